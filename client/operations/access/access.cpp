@@ -46,11 +46,11 @@ class AccessRun {
                                    : post("token", "", {"Quorate-Session: " + credential.text}));
     if (!is_cached) {
       QUORATE_TRY(credential, renew());
-      if (const Status kept =
+      if (const Status written =
               home::write_file(file, std::to_string(credential.expires_s) + " " + credential.text,
                                0600, home::Existing::replace);
-          !kept)
-        client_.observer().warn("warning: " + kept.error().message);
+          !written)
+        client_.observer().warn("warning: " + written.error().message);
     }
     return Access{is_ssh ? "" : credential.text, credential.expires_s};
   }
@@ -139,17 +139,17 @@ class AccessRun {
   CommandResult<attest::Found> ask_quorums() {
     attest::Found found;
     const auto ask = [&](Client& client) {
-      if (const auto asked = add_access_roots(client, found); !asked) {
-        absent_ += "; " + client.roster().quorum + ": " + asked.error().what;
-        lacks_nodes_ = lacks_nodes_ || asked.error().exit == Exit::too_few;
+      if (const auto added = add_access_roots(client, found); !added) {
+        absent_ += "; " + client.roster().quorum + ": " + added.error().what;
+        lacks_nodes_ = lacks_nodes_ || added.error().exit == Exit::too_few;
       }
     };
     ask(client_);
     std::error_code failed;
-    for (std::filesystem::directory_iterator one(other_homes(client_.home()), failed), end;
-         !failed && one != end; one.increment(failed)) {
-      if (!home::is_there(home::Home(one->path()).roster())) continue;
-      QUORATE_TRY(Client other, open_gateway_home(one->path()));
+    for (std::filesystem::directory_iterator entry(other_homes(client_.home()), failed), end;
+         !failed && entry != end; entry.increment(failed)) {
+      if (!home::is_there(home::Home(entry->path()).roster())) continue;
+      QUORATE_TRY(Client other, open_gateway_home(entry->path()));
       ask(other);
     }
     return found;
@@ -157,12 +157,12 @@ class AccessRun {
 
   std::vector<std::string> resources_of(const driver::AccessProfile& profile) const {
     std::set<std::string> resources;
-    for (const std::string& one : profile.resources) {
-      const bool is_pattern = one.ends_with("/*") || one.ends_with(statement::own_account_segment);
+    for (const std::string& resource : profile.resources) {
+      const bool is_pattern = resource.ends_with("/*") || resource.ends_with(statement::own_account_segment);
       if (!target_.site.is_ssh()) {
-        if (!is_pattern) resources.insert(one);
-      } else if (is_pattern || one.ends_with("/" + target_.account)) {
-        resources.insert(one.substr(0, one.rfind('/') + 1) + target_.account);
+        if (!is_pattern) resources.insert(resource);
+      } else if (is_pattern || resource.ends_with("/" + target_.account)) {
+        resources.insert(resource.substr(0, resource.rfind('/') + 1) + target_.account);
       }
     }
     return {resources.begin(), resources.end()};
@@ -172,17 +172,17 @@ class AccessRun {
   CommandResult<std::vector<attest::Offer>> offers_in(const attest::Found& found) const {
     std::vector<attest::Offer> offers = attest::offers_for(found.said, target_.site.url);
     const auto twice = std::ranges::adjacent_find(
-        offers, {}, [](const attest::Offer& one) { return one.profile.name; });
+        offers, {}, [](const attest::Offer& offer) { return offer.profile.name; });
     if (twice != offers.end())
       return rejection("refused",
                        "the profile " + twice->profile.name + " differs between " +
                            joined(twice->roots) + " and " + joined((twice + 1)->roots),
                        "their operators must make it the same");
-    const auto width = [&](const attest::Offer& one) {
-      return resources_of(one.profile).size() * one.profile.actions.size();
+    const auto width = [&](const attest::Offer& offer) {
+      return resources_of(offer.profile).size() * offer.profile.actions.size();
     };
-    std::erase_if(offers, [&](const attest::Offer& one) {
-      return !one.profile.client_id.empty() || width(one) == 0;
+    std::erase_if(offers, [&](const attest::Offer& offer) {
+      return !offer.profile.client_id.empty() || width(offer) == 0;
     });
     std::ranges::stable_sort(offers, std::greater(), width);
     if (!offers.empty()) return offers;

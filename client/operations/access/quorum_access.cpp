@@ -28,8 +28,8 @@ CommandResult<Done> add_access_roots(Client& client, attest::Found& found) {
   const std::size_t known = found.sources.size();
   const std::string_view purpose = statement::purpose(statement::Kind::access);
   for (const EpochRecord& record : *roots) {
-    const auto answers = [&](const driver::NodeDescription& one) {
-      return one.description && record.members.find(one.node.identity) != nullptr;
+    const auto answers = [&](const driver::NodeDescription& response) {
+      return response.description && record.members.find(response.node.identity) != nullptr;
     };
     if (record.purpose != purpose || record.algorithm() == ceremony::Algorithm::rsa ||
         is_retired(client.roster(), survey, record) ||
@@ -49,11 +49,11 @@ CommandResult<Done> add_access_roots(Client& client, attest::Found& found) {
 
 CommandResult<FetchedTrust> fetch_for_gateway(const Path& home, const statement::Hash& first) {
   QUORATE_TRY(Client client, open_gateway_home(home));
-  QUORATE_TRY(home::HeldTrust held, home::HeldTrust::open(client.home()));
-  QUORATE_CHECK(held.begin(first));
+  QUORATE_TRY(home::HeldTrust stored_trust, home::HeldTrust::open(client.home()));
+  QUORATE_CHECK(stored_trust.begin(first));
   QUORATE_CHECK(list_roots(client));  // which follows nodes that were replaced
-  QUORATE_CHECK(sync_bundles(client, held));
-  QUORATE_CHECK(follow_bundle(held));
+  QUORATE_CHECK(sync_bundles(client, stored_trust));
+  QUORATE_CHECK(follow_bundle(stored_trust));
   QUORATE_TRY(const ListRoot root, fetch_lists(client, ""));
   const revocation::ListExchange& exchange = root.lists->exchange();
   const statement::RootId id = root.record.root_id();

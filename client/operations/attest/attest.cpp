@@ -80,7 +80,7 @@ Found inquire(const attest::QuorumHomes& homes, const attestation::Policy& polic
   boost::asio::io_context loop(1);
   std::optional<Found> found;
   const attest::Discovery discovery(loop, homes, policy, options.timeout(),
-                                    [&](Found what) { found = std::move(what); });
+                                    [&](Found result) { found = std::move(result); });
   while (!found) loop.run_one();
   return *std::move(found);
 }
@@ -121,22 +121,22 @@ CommandResult<attest::Params> params_of(const home::Home& home, const AttestPara
     return usage("give --aud, --res and --act: they say which gateway is to allow what",
                  "or use --from to continue with a statement that --save wrote");
   }
-  attest::Params asked;
-  asked.audience = params.audience;
-  asked.resources = {params.resource};
-  asked.actions = {params.action};
-  QUORATE_TRY(asked.person, person_of(home, params, terms));
-  asked.issuer = optional(params.provider);
-  asked.subject = optional(params.provider_subject);
+  attest::Params payload_params;
+  payload_params.audience = params.audience;
+  payload_params.resources = {params.resource};
+  payload_params.actions = {params.action};
+  QUORATE_TRY(payload_params.person, person_of(home, params, terms));
+  payload_params.issuer = optional(params.provider);
+  payload_params.subject = optional(params.provider_subject);
   QUORATE_TRY(const attestation::HeldKey key, key_of(home, params));
-  asked.key_kind = key.kind;
-  asked.key = key.thumbprint;
-  asked.nonce = optional(params.nonce);
+  payload_params.key_kind = key.kind;
+  payload_params.key = key.thumbprint;
+  payload_params.nonce = optional(params.nonce);
   if (!params.life.empty()) {
-    QUORATE_TRY(const std::uint64_t life_s, parse_period(params.life));
-    asked.life_s = life_s;
+    QUORATE_TRY(const std::uint64_t lifetime_s, parse_period(params.life));
+    payload_params.life_s = lifetime_s;
   }
-  return asked;
+  return payload_params;
 }
 
 CommandResult<attestation::Envelope> compose(const home::Home& home, const AttestParams& params,
@@ -149,9 +149,9 @@ CommandResult<attestation::Envelope> compose(const home::Home& home, const Attes
                                             : "name a profile with --profile; operators add "
                                               "profiles with [profile.access] to policy.toml");
   }
-  QUORATE_TRY(const attest::Params asked, params_of(home, params, *terms));
+  QUORATE_TRY(const attest::Params payload_params, params_of(home, params, *terms));
   SystemEntropy entropy;
-  QUORATE_TRY(const Bytes payload, attest::compose(asked, *terms, now_s(), entropy));
+  QUORATE_TRY(const Bytes payload, attest::compose(payload_params, *terms, now_s(), entropy));
   return attest::begun_with(payload);
 }
 
@@ -177,9 +177,9 @@ Result<std::vector<request::Evidence>> kept_approvals(const home::Home& home,
   const Path file = request_file(home, statement);
   std::error_code ignored;
   if (!std::filesystem::exists(file, ignored)) return approvals;
-  QUORATE_TRY(const request::Request kept, home::read_request(file));
-  for (const request::Evidence& one : kept.evidence) {
-    if (one.type == request::approval) approvals.push_back(one);
+  QUORATE_TRY(const request::Request saved, home::read_request(file));
+  for (const request::Evidence& proof : saved.evidence) {
+    if (proof.type == request::approval) approvals.push_back(proof);
   }
   return approvals;
 }
@@ -205,9 +205,9 @@ Result<std::vector<request::Evidence>> evidence_for(const home::Home& home,
 }
 
 CommandResult<std::string> token_for(const Observer& observer, const AttestParams& params,
-                                     const attestation::Envelope& begun) {
+                                     const attestation::Envelope& draft) {
   if (!params.credentials.token) return std::string();
-  const std::string nonce = attestation::token_nonce(begun.payload);
+  const std::string nonce = attestation::token_nonce(draft.payload);
   if (params.credentials.token.file) observer.note("the token's nonce must be " + nonce);
   return read_token(params.credentials.token, nonce,
                     "--save FILE writes the statement and prints the nonce; fetch the ID token, "
@@ -222,8 +222,8 @@ std::vector<Path> keys_of(const home::Home& home, const AttestParams& params) {
 
 CommandResult<attest::EvidenceSources> means_of(const home::Home& home, const Observer& observer,
                                                 const AttestParams& params,
-                                                const attestation::Envelope& begun) {
-  QUORATE_TRY(const std::string token, token_for(observer, params, begun));
+                                                const attestation::Envelope& draft) {
+  QUORATE_TRY(const std::string token, token_for(observer, params, draft));
   return attest::EvidenceSources{
       [&home, credentials = params.credentials, token](const Bytes& statement) {
         return evidence_for(home, credentials, token, statement);
@@ -242,7 +242,7 @@ CommandResult<Gathered> gather(attest::Assignment assignment, const Observer& ob
                                {[&](const attest::RootOutcome& root) {
                                   observer.progress(root.root + ": " + format_outcome(root));
                                 },
-                                [&](Gathered what) { gathered = std::move(what); }}));
+                                [&](Gathered result) { gathered = std::move(result); }}));
   while (!gathered) loop.run_one();
   return *std::move(gathered);
 }
@@ -253,12 +253,12 @@ Result<std::vector<std::string>> add_people(const attestation::Policy& policy,
                                             attestation::Envelope& envelope) {
   QUORATE_TRY(const statement::SignedAccess about,
               statement::parse_signed_access(envelope.payload));
-  const auto there = attestation::who_vouches(envelope, policy, nullptr, now_s()).names;
+  const auto vouching = attestation::who_vouches(envelope, policy, nullptr, now_s()).names;
   const Bytes pae = statement::pae(envelope.payload_type, envelope.payload);
   std::vector<std::string> names;
   for (const attestation::Root& root : policy.roots()) {
     const bool may_vouch = root.trust.type == statement::TrustRoot::Type::ssh &&
-                           root.person != about.access.sub_id && !there.contains(root.trust.name);
+                           root.person != about.access.sub_id && !vouching.contains(root.trust.name);
     if (!may_vouch) continue;
     Result<Bytes> signature = voucher.vouch(root, pae);
     if (!signature && signature.error().code == Code::key_unknown) continue;
@@ -273,11 +273,11 @@ Result<std::vector<std::string>> add_people(const attestation::Policy& policy,
 CommandResult<Done> check_named_have_vouched(const attestation::Policy& policy,
                                              const AttestParams& params,
                                              const attestation::Envelope& envelope) {
-  const auto there = attestation::who_vouches(envelope, policy, nullptr, now_s()).names;
+  const auto vouching = attestation::who_vouches(envelope, policy, nullptr, now_s()).names;
   for (const Path& key : std::vector<Path>(params.vouchers.begin(), params.vouchers.end())) {
     const std::optional<ssh::PublicKey> known = public_half(key);
     const auto is_theirs = [&](const attestation::Root& root) {
-      return root.trust.key == known && there.contains(root.trust.name);
+      return root.trust.key == known && vouching.contains(root.trust.name);
     };
     if (known && std::ranges::any_of(policy.roots(), is_theirs)) continue;
     return usage("the key " + display(key) + " has not vouched, so nothing was saved",
@@ -298,9 +298,9 @@ CommandResult<Prepared> prepare(const ClientOptions& options, const attestation:
   QUORATE_TRY(home::Home home, home::Home::locate(options.home, home::Environment::of_process()));
   QUORATE_TRY(const attest::QuorumHomes homes, open_homes(home, params));
   Found found = inquire(homes, policy, options);
-  QUORATE_TRY(attestation::Envelope begun,
+  QUORATE_TRY(attestation::Envelope draft,
               params.begun ? read_begun(*params.begun) : compose(home, params, found));
-  return Prepared{std::move(home), std::move(found), std::move(begun)};
+  return Prepared{std::move(home), std::move(found), std::move(draft)};
 }
 
 Path attestation_file(const home::Home& home, const attestation::Envelope& envelope) {
@@ -395,17 +395,17 @@ CommandResult<Gathered> gather_attestation(const ClientOptions& options, const O
                                            const attestation::Policy& policy,
                                            const AttestParams& params) {
   QUORATE_TRY(Prepared prepared, prepare(options, policy, params));
-  auto& [home, found, begun] = prepared;
+  auto& [home, found, draft] = prepared;
   QUORATE_TRY(const auto tokens, attestation::ProviderKeys::of(policy));
-  QUORATE_TRY(attest::EvidenceSources means, means_of(home, observer, params, begun));
+  QUORATE_TRY(attest::EvidenceSources means, means_of(home, observer, params, draft));
   means.tokens = &tokens;
   QUORATE_TRY(Gathered gathered,
-              gather({policy, std::move(found.sources), std::move(found.missing), std::move(begun),
+              gather({policy, std::move(found.sources), std::move(found.missing), std::move(draft),
                       std::move(means), options.timeout(), now_s()},
                      observer));
   if (gathered.is_enough) return gathered;
-  QUORATE_TRY(CommandError why, shortfall_of(home, gathered, params.policy.file));
-  return Unexpected(std::move(why));
+  QUORATE_TRY(CommandError reason, shortfall_of(home, gathered, params.policy.file));
+  return Unexpected(std::move(reason));
 }
 
 CommandResult<Gathered> attest_by_offer(const Client& client, const Found& found,
@@ -424,13 +424,13 @@ CommandResult<Gathered> attest_by_offer(const Client& client, const Found& found
   params.key = key.thumbprint;
   SystemEntropy entropy;
   QUORATE_TRY(const Bytes payload, attest::compose(params, *offer.terms, now_s(), entropy));
-  const attestation::Envelope begun = attest::begun_with(payload);
+  const attestation::Envelope draft = attest::begun_with(payload);
   QUORATE_TRY(attest::EvidenceSources means,
-              means_of(client.home(), client.observer(), own, begun));
+              means_of(client.home(), client.observer(), own, draft));
   QUORATE_TRY(Gathered gathered, gather({std::move(policy),
                                          found.sources,
                                          {},
-                                         begun,
+                                         draft,
                                          std::move(means),
                                          client.options().timeout(),
                                          now_s()},
@@ -475,15 +475,15 @@ CommandResult<CommandError> shortfall_of(const home::Home& home, const attest::G
         (approvals.empty() ? "`quorate approve " : "` and `quorate approve ") + file.string();
   }
   if (approvals.empty()) return problem;
-  const Path begun = attestation_file(home, gathered.envelope);
-  QUORATE_CHECK(home::write_file(begun, attestation::write(gathered.envelope) + "\n", 0600,
+  const Path saved_path = attestation_file(home, gathered.envelope);
+  QUORATE_CHECK(home::write_file(saved_path, attestation::write(gathered.envelope) + "\n", 0600,
                                  home::Existing::replace));
   problem.exit = Exit::refused;
   problem.code = "pending";
   problem.next = "the approvers that the nodes name run " + approvals +
                  "`, then `quorate attest --policy " + display(policy_file) + " --from " +
-                 display(begun) + " -o OUT`";
-  problem.file = begun.string();
+                 display(saved_path) + " -o OUT`";
+  problem.file = saved_path.string();
   return problem;
 }
 

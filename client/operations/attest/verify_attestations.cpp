@@ -48,22 +48,22 @@ CommandResult<TrustFacts> read_trust_facts(const VerifyAttestationParams& params
   const bool demands_list = std::ranges::count(params.not_demanded, fact_of_revocation) == 0;
   TrustFacts out;
   if (!demands_bundle && !demands_list) return out;
-  CommandResult<home::HeldTrust> held =
+  CommandResult<home::HeldTrust> stored_trust =
       known ? CommandResult<home::HeldTrust>(*std::move(known)) : trust_for(params.policy, options);
-  if (!held) {
-    CommandError why = std::move(held).error();
+  if (!stored_trust) {
+    CommandError reason = std::move(stored_trust).error();
     // Only if the home has no bundle; an expired or split one must not be skipped.
-    if (why.code == name(Code::usage)) {
-      why.next += "; --not-demanded bundle,revocation judges for a gateway that does without them";
+    if (reason.code == name(Code::usage)) {
+      reason.next += "; --not-demanded bundle,revocation judges for a gateway that does without them";
     }
-    return Unexpected<CommandError>(std::move(why));
+    return Unexpected<CommandError>(std::move(reason));
   }
-  if (demands_bundle) out.bundles = held->chain()->recent();
+  if (demands_bundle) out.bundles = stored_trust->chain()->recent();
   if (!demands_list) return out;
   out.revocations = attestation::Unknown{};
-  if (held->lists()->number() == 0) return out;
+  if (stored_trust->lists()->number() == 0) return out;
   QUORATE_TRY(attestation::Revocations list,
-              attestation::Revocations::of(held->lists()->contents(), held->former_entries()));
+              attestation::Revocations::of(stored_trust->lists()->contents(), stored_trust->former_entries()));
   out.list = std::make_unique<const attestation::Revocations>(std::move(list));
   out.revocations = out.list.get();
   return out;
@@ -122,21 +122,21 @@ CommandResult<std::vector<Decision>> verify_attestations(const ClientOptions& op
 }
 
 CommandResult<home::HeldTrust> trust_for(const PolicyFile& policy, const ClientOptions& options) {
-  QUORATE_TRY(home::HeldTrust held, open_held(options));
-  QUORATE_CHECK(check_has_chain(held));
+  QUORATE_TRY(home::HeldTrust stored_trust, open_held(options));
+  QUORATE_CHECK(check_has_chain(stored_trust));
   if (policy.bundle) {
     QUORATE_TRY(const attestation::Envelope envelope,
                 home::read_envelope(*policy.bundle, attestation::bundle_form));
-    const auto taken = held.take_bundle(envelope);
+    const auto outcome = stored_trust.take_bundle(envelope);
     // follow_bundle() reports a split, and says where the proof is.
-    if (!taken && taken.error().code != Code::equivocation) {
+    if (!outcome && outcome.error().code != Code::equivocation) {
       return command_error(
-          {taken.error().code, policy.bundle->string() + ": " + taken.error().message},
+          {outcome.error().code, policy.bundle->string() + ": " + outcome.error().message},
           "`quorate trust update` fetches the newest bundle, and any that are missing before it");
     }
   }
-  QUORATE_CHECK(follow_bundle(held));
-  return held;
+  QUORATE_CHECK(follow_bundle(stored_trust));
+  return stored_trust;
 }
 
 CommandResult<LoadedPolicy> load_policy(const PolicyFile& policy, const ClientOptions& options) {
@@ -144,10 +144,10 @@ CommandResult<LoadedPolicy> load_policy(const PolicyFile& policy, const ClientOp
   QUORATE_TRY(const std::string text, home::read_file(policy.file, policy_limit));
   QUORATE_TRY(const bool needs_bundle, attestation::Policy::needs_bundle(text, name));
   if (needs_bundle) {
-    QUORATE_TRY(home::HeldTrust held, trust_for(policy, options));
+    QUORATE_TRY(home::HeldTrust stored_trust, trust_for(policy, options));
     QUORATE_TRY(attestation::Policy loaded,
-                attestation::Policy::load(text, name, held.chain()->links().back().contents));
-    return LoadedPolicy{std::move(loaded), std::move(held)};
+                attestation::Policy::load(text, name, stored_trust.chain()->links().back().contents));
+    return LoadedPolicy{std::move(loaded), std::move(stored_trust)};
   }
   if (policy.bundle) {
     return usage(name + " lists its roots itself, so --bundle would change nothing");

@@ -108,13 +108,13 @@ CommandResult<std::set<std::string>> find_who(const Client& client,
                                               const std::string& typed) {
   const auto open = [&](const ChooseRecords& choose) -> trust::ReadLedgers {
     const auto reader = std::make_shared<RecordReader>(client, replicas, choose);
-    return [&, reader](const trust::SeeRecord& see) -> Status {
+    return [&, reader](const trust::SeeRecord& on_record) -> Status {
       for (const audit::Replica& replica : replicas) {
         trust::Ledger ledger{
             replica.node(), owner_of(replica, client.roster()).identity, false, {}};
         QUORATE_CHECK(reader->read(replica, [&](const ReadRecord& read, const audit::Texts& texts) {
           ledger.text = std::cref(texts);
-          see(ledger, read.record);
+          on_record(ledger, read.record);
         }));
       }
       return Done{};
@@ -153,17 +153,17 @@ CommandResult<record::Hash> whole_request_id(const Client& client, const std::st
 }
 
 // No node has to be trusted, because the id is the statement's hash.
-bool is_statement_of(const attestation::Envelope& kept, const record::Hash& wanted) {
-  const statement::RequestId id = statement::request_id(kept.payload);
-  return wanted == (kept.signatures.empty()
+bool is_statement_of(const attestation::Envelope& envelope, const record::Hash& wanted) {
+  const statement::RequestId id = statement::request_id(envelope.payload);
+  return wanted == (envelope.signatures.empty()
                         ? id
-                        : statement::comment_request_id(id, kept.signatures.front().sig));
+                        : statement::comment_request_id(id, envelope.signatures.front().sig));
 }
 
 }  // namespace
 
 CommandResult<Done> find_records(const Client& client, const RecordFilter& filter,
-                                 const TakeMatch& take) {
+                                 const TakeMatch& on_match) {
   QUORATE_TRY(const std::vector<audit::Replica> replicas, open_with_former(client));
   QUORATE_TRY(const RootNames roots, root_names(client));
   QUORATE_TRY(Wanted wanted, parse(filter, roots));
@@ -179,7 +179,7 @@ CommandResult<Done> find_records(const Client& client, const RecordFilter& filte
                              ": `quorate audit pull` fetches its records");
     }
     QUORATE_CHECK(reader.read(replica, [&](const ReadRecord& read, const audit::Texts& texts) {
-      if (fits(read.record, wanted, texts)) take(read, {texts, roots});
+      if (fits(read.record, wanted, texts)) on_match(read, {texts, roots});
     }));
   }
   return Done{};
@@ -200,8 +200,8 @@ CommandResult<KeptStatement> fetch_statement(Client& client, const std::string& 
       none.value().nodes.push_back(
           {node.name, std::string(name(holding.error().code)), holding.error().message});
     if (!holding || !holding->envelope || !is_statement_of(*holding->envelope, whole)) continue;
-    QUORATE_TRY(statement::Statement kept, statement::parse(holding->envelope->payload));
-    return KeptStatement{whole, node.name, std::move(kept)};
+    QUORATE_TRY(statement::Statement stored, statement::parse(holding->envelope->payload));
+    return KeptStatement{whole, node.name, std::move(stored)};
   }
   return none;
 }
@@ -221,24 +221,24 @@ CommandResult<std::set<std::string>> requesters_called(const Client& client,
   const std::string text =
       typed.starts_with(prefix) ? typed.substr(prefix.size()) : name_on_card(typed).value_or(typed);
   QUORATE_TRY(std::vector<ceremony::EpochRecord> records, known_epochs(client));
-  std::ranges::stable_sort(records, {}, [](const auto& one) { return one.members.epoch; });
+  std::ranges::stable_sort(records, {}, [](const auto& candidate) { return candidate.members.epoch; });
   std::vector<trust::Coverage::Epoch> epochs;
   epochs.reserve(records.size());
   // Nobody is revoked here, so one ledger's word for a login is enough.
-  for (const ceremony::EpochRecord& one : records)
-    epochs.push_back({one.members, true, one.members.threshold});
+  for (const ceremony::EpochRecord& candidate : records)
+    epochs.push_back({candidate.members, true, candidate.members.threshold});
   QUORATE_TRY(trust::Witnesses witnesses, trust::read_witnesses(open, {text}));
   trust::Persons persons(std::move(witnesses), epochs);
-  std::vector<trust::Person> meant = persons.called(text);
+  std::vector<trust::Person> matches = persons.called(text);
   for (const std::string& subject : persons.subjects_ever(text)) {
-    const auto has_it = [&](const trust::Person& one) { return one.requesters.contains(subject); };
-    if (std::ranges::none_of(meant, has_it))
-      std::ranges::move(persons.called(subject), std::back_inserter(meant));
+    const auto has_it = [&](const trust::Person& person) { return person.requesters.contains(subject); };
+    if (std::ranges::none_of(matches, has_it))
+      std::ranges::move(persons.called(subject), std::back_inserter(matches));
   }
-  if (!meant.empty() && meant.front().handle == typed) meant.resize(1);
+  if (!matches.empty() && matches.front().handle == typed) matches.resize(1);
   std::set<std::string> requesters = {text};
   std::vector<std::string> handles;
-  for (trust::Person& person : meant) {
+  for (trust::Person& person : matches) {
     requesters.merge(person.requesters);
     handles.push_back(person.handle);
   }

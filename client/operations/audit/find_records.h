@@ -17,10 +17,10 @@ struct RecordFilter {
   std::string code;  // a refusal's name or number
 };
 
-// Calls `take` for every record that matches, one ledger after the other. Asks no node.
+// Calls `on_match` for every record that matches, one ledger after the other. Asks no node.
 using TakeMatch = std::function<void(const ReadRecord&, const RecordNames&)>;
 CommandResult<Done> find_records(const Client& client, const RecordFilter& filter,
-                                 const TakeMatch& take);
+                                 const TakeMatch& on_match);
 
 struct KeptStatement {
   record::Hash request_id;

@@ -47,9 +47,9 @@ Path former_folder(const Client& client) { return client.home().audit() / "forme
 std::vector<Path> paths_in(const Path& folder) {
   std::vector<Path> paths;
   std::error_code failed;
-  for (std::filesystem::directory_iterator one(folder, failed), end; !failed && one != end;
-       one.increment(failed)) {
-    paths.push_back(one->path());
+  for (std::filesystem::directory_iterator entry(folder, failed), end; !failed && entry != end;
+       entry.increment(failed)) {
+    paths.push_back(entry->path());
   }
   std::sort(paths.begin(), paths.end());
   return paths;
@@ -99,9 +99,9 @@ std::string how_to_replace(const Path& copy) {
   return "; to replace it, move " + display(copy) + ".* away, and run `quorate audit pull`";
 }
 
-std::string damage_of(Path file, const Error& why) {
+std::string damage_of(Path file, const Error& error) {
   file.replace_extension();
-  return "the copy " + display(file) + ".* is damaged: " + why.message + how_to_replace(file);
+  return "the copy " + display(file) + ".* is damaged: " + error.message + how_to_replace(file);
 }
 
 void tell_progress(const Client& client, const char* verb, const audit::Replica& copy,
@@ -266,15 +266,15 @@ ChooseRecords records_with(trust::Query query) {
 RecordReader::RecordReader(const Client& client, const Copies& copies, const ChooseRecords& choose)
     : client_(client) {
   const auto select_in_all = [&](const trust::Query& query,
-                                 const trust::SeeSelected& see) -> Status {
-    for (const audit::Replica& copy : copies) QUORATE_CHECK(select(copy, query, see));
+                                 const trust::SeeSelected& on_record) -> Status {
+    for (const audit::Replica& copy : copies) QUORATE_CHECK(select(copy, query, on_record));
     return Done{};
   };
   if (!choose(select_in_all)) chosen_.clear();
 }
 
 Status RecordReader::select(const audit::Replica& copy, const trust::Query& query,
-                            const trust::SeeSelected& see) {
+                            const trust::SeeSelected& on_record) {
   if (!copy.is_pulled()) return Done{};
   const auto add_found = [&](Chosen& chosen) -> Status {
     QUORATE_TRY(const audit::Numbers found, chosen.index.find(query));
@@ -282,7 +282,7 @@ Status RecordReader::select(const audit::Replica& copy, const trust::Query& quer
     std::ranges::set_union(chosen.numbers, found, std::back_inserter(all));
     chosen.numbers = std::move(all);
     return chosen.index.read(found, [&](std::uint64_t, const auto& record, const auto& texts) {
-      if (see) see(record, std::cref(texts));
+      if (on_record) on_record(record, std::cref(texts));
     });
   };
   if (!chosen_.contains(&copy)) {
@@ -297,13 +297,13 @@ Status RecordReader::select(const audit::Replica& copy, const trust::Query& quer
   return add_found(chosen);
 }
 
-Status RecordReader::read(const audit::Replica& copy, const Take& take) const {
+Status RecordReader::read(const audit::Replica& copy, const Take& on_record) const {
   if (!copy.is_pulled()) return Done{};
   if (const auto chosen = chosen_.find(&copy); chosen != chosen_.end()) {
     const auto& [index, numbers] = chosen->second;
     index.renew_allowance();
     return index.read(numbers, [&](std::uint64_t number, record::Record record, const auto& texts) {
-      take({copy.node(), number, std::move(record)}, texts);
+      on_record({copy.node(), number, std::move(record)}, texts);
     });
   }
   QUORATE_TRY(audit::Texts texts, audit::Texts::open(copy, copy.room()));
@@ -312,7 +312,7 @@ Status RecordReader::read(const audit::Replica& copy, const Take& take) const {
     QUORATE_TRY(const std::optional<Bytes> leaf, leaves.next());
     if (!leaf) return Done{};
     Result<record::Leaf> decoded = record::decode_leaf(*leaf);
-    if (decoded) take({copy.node(), number, std::move(decoded->record)}, texts);
+    if (decoded) on_record({copy.node(), number, std::move(decoded->record)}, texts);
     QUORATE_CHECK(texts.release());
     if (number > 0 && number % 262'144 == 0) tell_progress(client_, "reading ", copy, number);
   }

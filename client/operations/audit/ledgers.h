@@ -142,10 +142,10 @@ class RecordReader {
   // If not, nothing has checked the records against the copies' checkpoints.
   bool is_indexed() const { return !chosen_.empty(); }
 
-  // Calls `take` for the chosen records of one of the copies, in order, and perhaps for more. It skips a
+  // Calls `on_record` for the chosen records of one of the copies, in order, and perhaps for more. It skips a
   // leaf that does not decode, which verifying reports. Fails with `io` and `malformed`.
   using Take = std::function<void(const ReadRecord&, const audit::Texts&)>;
-  Status read(const audit::Replica& copy, const Take& take) const;
+  Status read(const audit::Replica& copy, const Take& on_record) const;
 
  private:
   struct Chosen {
@@ -153,7 +153,7 @@ class RecordReader {
     audit::Numbers numbers = {};
   };
   Status select(const audit::Replica& copy, const trust::Query& query,
-                const trust::SeeSelected& see);
+                const trust::SeeSelected& on_record);
 
   const Client& client_;
   std::map<const audit::Replica*, Chosen> chosen_;

@@ -21,12 +21,12 @@ CommandResult<bool> pull_changes(Client& client) {
   const std::uint64_t began_s = now_s();
   QUORATE_TRY(const auto session, ChangeSession::open(client));
   QUORATE_CHECK(session->fetch_all());
-  const changes::ChangeSet& held = session->known();
+  const changes::ChangeSet& stored = session->known();
   QUORATE_TRY(const audit::SeenChanges before, audit::read_seen_changes(client.home().audit()));
-  audit::SeenChanges seen{held.root(), began_s, {}};
+  audit::SeenChanges seen{stored.root(), began_s, {}};
   if (before.root_id == seen.root_id) seen.by_document = before.by_document;
-  for (const changes::Hash& id : held.ids()) {
-    const Bytes& payload = held.find(id)->payload;
+  for (const changes::Hash& id : stored.ids()) {
+    const Bytes& payload = stored.find(id)->payload;
     QUORATE_TRY(const changes::Entries entries, changes::decode(payload));
     std::vector<std::string> names;
     for (const changes::Entry& entry : entries) names.push_back(changes::display_name(entry.name));

@@ -171,9 +171,9 @@ class Pulling {
 
   void fetch_all() {
     for (Puller& puller : pullers_) {
-      puller.link->listen({[this, &puller](const std::string& why) {
+      puller.link->listen({[this, &puller](const std::string& reason) {
                              const Error lost =
-                                 puller.link->problem().value_or(Error{Code::unreachable, why});
+                                 puller.link->problem().value_or(Error{Code::unreachable, reason});
                              arrivals_.push_back({&puller, {}, false, Unexpected(lost)});
                            },
                            {}});
@@ -236,7 +236,7 @@ class Pulling {
     Puller& puller = *arrival.puller;
     if (!puller.is_busy()) return;
     puller.waited = {};
-    if (const Status taken = take_page(puller, arrival); !taken) give_up(puller, taken.error());
+    if (const Status accepted = take_page(puller, arrival); !accepted) give_up(puller, accepted.error());
     ask_more(puller);
   }
 
@@ -253,10 +253,10 @@ class Pulling {
     return written;
   }
 
-  void give_up(Puller& puller, const Error& why) {
-    puller.report.problem = NodeOutcome{puller.node.name, std::string(name(why.code)), why.message};
+  void give_up(Puller& puller, const Error& error) {
+    puller.report.problem = NodeOutcome{puller.node.name, std::string(name(error.code)), error.message};
     puller.report.is_cut_short =
-        ends_ && why.code == Code::timed_out && puller.pull.target_size() > 0;
+        ends_ && error.code == Code::timed_out && puller.pull.target_size() > 0;
     puller.link->forget();
   }
 
@@ -286,7 +286,7 @@ class Pulling {
 
   void keep_and_unlock(Puller& puller) {
     if (!puller.lock) return;
-    if (const Status kept = keep(puller); !kept && !failure_) failure_ = kept.error();
+    if (const Status stored = keep(puller); !stored && !failure_) failure_ = stored.error();
     puller.lock.reset();
   }
 
@@ -301,15 +301,15 @@ class Pulling {
     if (puller.pull.finding()) {
       (void)puller.replica.drop_progress();  // nothing reads what it would leave
       audit::Finding finding = *puller.pull.finding();
-      if (const Status shown = show_difference(puller, finding); !shown) {
-        finding.what += " (" + shown.error().message + ")";
+      if (const Status status = show_difference(puller, finding); !status) {
+        finding.what += " (" + status.error().message + ")";
       }
       return found(puller, std::move(finding));
     }
     if (is_audit_ || puller.pull.held().note != puller.replica.mark().held.note) {
-      if (const Status kept = puller.replica.keep(puller.pull.held(), puller.began_s); !kept) {
-        give_up(puller, kept.error());
-        return kept;
+      if (const Status stored = puller.replica.keep(puller.pull.held(), puller.began_s); !stored) {
+        give_up(puller, stored.error());
+        return stored;
       }
     }
     puller.report.grown = puller.replica.mark().held.frontier.size() - before;
@@ -322,33 +322,33 @@ class Pulling {
   Status found(Puller& puller, audit::Finding finding) {
     puller.report.is_up_to_date = false;
     report_.findings.push_back(std::move(finding));  // also if it can't be stored
-    const audit::Finding& kept = report_.findings.back();
-    QUORATE_CHECK(puller.replica.keep_contradiction(kept));
+    const audit::Finding& stored_finding = report_.findings.back();
+    QUORATE_CHECK(puller.replica.keep_contradiction(stored_finding));
     using enum audit::Kind;
-    if (kept.kind != shrunk && kept.kind != rewritten && kept.kind != split) return Done{};
+    if (stored_finding.kind != shrunk && stored_finding.kind != rewritten && stored_finding.kind != split) return Done{};
     return home::SeenLedgers(client_.home())
-        .keep_contradiction(puller.node.identity, kept.what,
+        .keep_contradiction(puller.node.identity, stored_finding.what,
                             "`quorate audit verify` shows the proof.\n");
   }
 
   // Finds the first record that has changed since it was pulled.
   Status show_difference(Puller& puller, audit::Finding& finding) {
     if (!puller.replica.is_pulled()) return Done{};
-    QUORATE_TRY(audit::Leaves ours, puller.replica.leaves());
+    QUORATE_TRY(audit::Leaves local_leaves, puller.replica.leaves());
     const std::uint64_t size = puller.replica.mark().held.frontier.size();
     for (std::uint64_t index = 0; index < size;) {
       const audit::HistoryAsk next{index, audit::leaves_per_ask, 0};
       const Answers answers = ask({{puller.link, driver::history_ask(next)}});
       if (!answers.front()) return Unexpected<Error>(answers.front().error());
       QUORATE_TRY(const audit::Page page, driver::decode_history(*answers.front()));
-      for (const ByteView theirs : page.leaves) {
-        QUORATE_TRY(const std::optional<Bytes> leaf, ours.next());
+      for (const ByteView remote_leaf : page.leaves) {
+        QUORATE_TRY(const std::optional<Bytes> leaf, local_leaves.next());
         if (!leaf) return Done{};
-        if (!std::ranges::equal(*leaf, theirs)) {
+        if (!std::ranges::equal(*leaf, remote_leaf)) {
           finding.what += "; record " + std::to_string(index) + " is the first that differs";
           finding.records.push_back({puller.node.name, index});
           finding.proofs.push_back({"leaf pulled before", to_hex(*leaf)});
-          finding.proofs.push_back({"leaf now", to_hex(theirs)});
+          finding.proofs.push_back({"leaf now", to_hex(remote_leaf)});
           return Done{};
         }
         ++index;
@@ -429,23 +429,23 @@ class Pulling {
 
   Result<audit::CosignOutcome> judge(Pair& pair, const Result<wire::v1::Answer>& answer) {
     if (!answer) return Unexpected<Error>(answer.error());
-    QUORATE_TRY(const wire::Cosigned said, driver::decode_cosigned(*answer));
-    return pair.cosigning.judge(said);
+    QUORATE_TRY(const wire::Cosigned response, driver::decode_cosigned(*answer));
+    return pair.cosigning.judge(response);
   }
 
   void settle(Pair& pair, const Result<audit::CosignOutcome>& outcome) {
     pair.needs_proof_from.reset();
     if (!outcome) return note(pair, outcome.error());
-    Status kept = Done{};
+    Status stored = Done{};
     if (const auto* cosigned = std::get_if<audit::CosignedNote>(&*outcome)) {
-      kept = pair.of->replica.keep_cosigned(pair.by->node.name, cosigned->note);
+      stored = pair.of->replica.keep_cosigned(pair.by->node.name, cosigned->note);
       pair.of->report.cosigned_by.push_back(pair.by->node.name);
     } else if (const auto* needs = std::get_if<audit::NeedsProof>(&*outcome)) {
       pair.needs_proof_from = needs->size;
     } else {
-      kept = found(*pair.of, std::get<audit::Finding>(*outcome));
+      stored = found(*pair.of, std::get<audit::Finding>(*outcome));
     }
-    if (!kept) note(pair, kept.error());
+    if (!stored) note(pair, stored.error());
   }
 
   static void note(Pair& pair, const Error& error) {
@@ -502,22 +502,22 @@ CommandResult<PullReport> pull_ledgers(Client& client, PullFor purpose, PullTime
   std::vector<Puller> pullers;
   for (audit::Replica& replica : replicas) {
     const home::RosterNode* const node = client.roster().find(replica.node());
-    audit::Node who = audit_node(client.roster(), *node);
+    audit::Node owner = audit_node(client.roster(), *node);
     const std::optional<Error> left = reason_to_leave(replica, locks, time);
     std::optional<audit::Frontier> unproven = left ? std::nullopt : replica.resume();
     if (unproven) {
-      client.observer().note("going on with " + who.name + " behind record " +
+      client.observer().note("going on with " + owner.name + " behind record " +
                              std::to_string(unproven->size()) + ", where a pull broke off");
     }
-    audit::Pull pull(who, replica.mark().held, std::move(unproven));
-    PulledNode report{who.name};
+    audit::Pull pull(owner, replica.mark().held, std::move(unproven));
+    PulledNode report{owner.name};
     report.is_retired = node->is_retired;
     report.is_locked = !locks.contains(node->name);
     if (left) {
-      report.problem = NodeOutcome{who.name, std::string(name(left->code)), left->message};
+      report.problem = NodeOutcome{owner.name, std::string(name(left->code)), left->message};
       report.is_cut_short = time == PullTime::limited;
     }
-    pullers.push_back(Puller{nullptr, std::move(who), std::move(replica), std::move(pull), now_s(),
+    pullers.push_back(Puller{nullptr, std::move(owner), std::move(replica), std::move(pull), now_s(),
                              std::move(report)});
     if (!left) pullers.back().lock = std::move(locks.at(node->name));
   }
@@ -532,9 +532,9 @@ CommandResult<PullReport> pull_ledgers(Client& client, PullFor purpose, PullTime
   QUORATE_TRY(
       PullReport report,
       Pulling(client, *quorum, std::move(pullers), std::move(seen_before)).run(purpose, time));
-  for (const auto& [node, why] : damaged) {
+  for (const auto& [node, reason] : damaged) {
     report.nodes.push_back(
-        {.node = node, .problem = NodeOutcome{node, std::string(name(why.code)), why.message}});
+        {.node = node, .problem = NodeOutcome{node, std::string(name(reason.code)), reason.message}});
   }
   return report;
 }

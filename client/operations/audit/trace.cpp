@@ -43,8 +43,8 @@ CommandResult<std::set<Hash>> requests_of(const Client& client,
   if (traced.first_document) documents.insert(*traced.first_document);
   std::set<Hash> requests;
   trust::Query query;
-  for (const Hash& one : documents)
-    query.terms.insert({trust::Field::document, std::string(text_of(one))});
+  for (const Hash& document_hash : documents)
+    query.terms.insert({trust::Field::document, std::string(text_of(document_hash))});
   const RecordReader reader(client, replicas, records_with(query));
   for (const audit::Replica& replica : replicas) {
     QUORATE_CHECK(reader.read(replica, [&](const ReadRecord& read, const audit::Texts&) {
@@ -56,8 +56,8 @@ CommandResult<std::set<Hash>> requests_of(const Client& client,
   return requests;
 }
 
-Status check_is_statement_of(const Client& client, const Traced& traced, ByteView asked) {
-  QUORATE_TRY(const statement::Statement parsed, statement::parse(asked));
+Status check_is_statement_of(const Client& client, const Traced& traced, ByteView statement_bytes) {
+  QUORATE_TRY(const statement::Statement parsed, statement::parse(statement_bytes));
   for (const auto& root : client.roots().value_or(std::vector<ceremony::EpochRecord>())) {
     if (root.root_id() != traced.root_id) continue;
     const auto bytes = statement::to_be_signed(parsed, root.public_key(), root.terms);
@@ -72,21 +72,21 @@ Status add_order(const Client& client, const Traced& traced, const record::Verdi
                  const audit::Texts& texts, std::optional<TracedOrder>& order) {
   if (verdict.evidence.size() != 1) return Done{};
   const Bytes* const text = texts.find(verdict.evidence.front().data);
-  const Bytes* const asked = texts.find(verdict.request_id);
-  if (text == nullptr || asked == nullptr) return Done{};
+  const Bytes* const statement_bytes = texts.find(verdict.request_id);
+  if (text == nullptr || statement_bytes == nullptr) return Done{};
   const auto evidence = acme::evidence_behind(verdict.evidence.front().type, *text);
   if (!evidence) return Done{};
-  QUORATE_CHECK(check_is_statement_of(client, traced, *asked));
-  QUORATE_CHECK(acme::check_request(*evidence, *asked));
+  QUORATE_CHECK(check_is_statement_of(client, traced, *statement_bytes));
+  QUORATE_CHECK(acme::check_request(*evidence, *statement_bytes));
   QUORATE_CHECK(acme::verify_validation_results(*evidence));
   const acme::Terms& terms = evidence->order.terms;
   if (!order) order = TracedOrder{terms.account};
   for (const acme::Witness& witness : evidence->witnesses) {
     QUORATE_TRY(const ed25519::Point identity, ed25519::Point::parse(witness.node));
     for (std::size_t index = 0; index < terms.names.size(); ++index) {
-      TracedValidation one{node_name(client.roster(), identity), x509::text(terms.names[index]),
+      TracedValidation validation{node_name(client.roster(), identity), x509::text(terms.names[index]),
                            witness.results[index].seen};
-      if (std::ranges::count(order->results, one) == 0) order->results.push_back(std::move(one));
+      if (std::ranges::count(order->results, validation) == 0) order->results.push_back(std::move(validation));
     }
   }
   return Done{};
@@ -117,12 +117,12 @@ CommandResult<ArtifactHistory> look_up(const Client& client,
     }));
   }
   std::ranges::stable_sort(history.decided, {},
-                           [](const TracedVerdict& one) { return one.read.record.time_ms; });
-  for (const TracedVerdict& one : history.decided) {
-    add_once(history.asked, one.persons.asked);
-    if (one.verdict().decision != record::Decision::approve) continue;
-    add_once(history.approved, one.persons.approved);
-    if (one.verdict().document == traced.document) history.signers.insert(one.read.node);
+                           [](const TracedVerdict& decision) { return decision.read.record.time_ms; });
+  for (const TracedVerdict& decision : history.decided) {
+    add_once(history.asked, decision.persons.asked);
+    if (decision.verdict().decision != record::Decision::approve) continue;
+    add_once(history.approved, decision.persons.approved);
+    if (decision.verdict().document == traced.document) history.signers.insert(decision.read.node);
   }
   return history;
 }
@@ -134,11 +134,11 @@ std::vector<audit::EpochCount> count_signers(const Traced& traced, const Artifac
     if (record.root_id() == traced.root_id) epochs.emplace(record.members.epoch, &record);
   }
   std::vector<audit::Approval> approvals;
-  for (const TracedVerdict& one : history.decided) {
-    const record::Verdict& verdict = one.verdict();
+  for (const TracedVerdict& decision : history.decided) {
+    const record::Verdict& verdict = decision.verdict();
     if (verdict.decision != record::Decision::approve || verdict.document != traced.document)
       continue;
-    approvals.push_back({one.identity, verdict.epoch, verdict.not_after});
+    approvals.push_back({decision.identity, verdict.epoch, verdict.not_after});
   }
   return audit::count_approvals(epochs, approvals);
 }
@@ -148,7 +148,7 @@ CommandResult<TraceConclusion> conclude(const Client& client, const Traced& trac
   if (!traced.problem.empty()) return TraceConclusion{traced.problem, false};
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, known_epochs(client));
   const auto root = std::ranges::find_if(
-      roots, [&](const ceremony::EpochRecord& one) { return one.root_id() == traced.root_id; });
+      roots, [&](const ceremony::EpochRecord& candidate) { return candidate.root_id() == traced.root_id; });
   if (root == roots.end()) {
     return TraceConclusion{"the root is not pinned here, so nobody can say whose key it is", false};
   }
@@ -223,28 +223,28 @@ CommandResult<Traced> trace_signature(std::string_view text, const Path& file,
 
 CommandResult<Traced> trace_request(const Path& file) {
   QUORATE_TRY(const LoadedRequest loaded, load_request(file));
-  const statement::Statement& asked = loaded.statement;
-  Traced traced{"request for " + std::string(title(asked.kind)),
-                asked.root_id,
+  const statement::Statement& statement = loaded.statement;
+  Traced traced{"request for " + std::string(title(statement.kind)),
+                statement.root_id,
                 {},
                 statement::request_id(loaded.request.statement),
                 ""};
-  if (is_x509(asked.kind)) {
-    traced.x509_statement = asked;
-    traced.names = certified_names(asked);
+  if (is_x509(statement.kind)) {
+    traced.x509_statement = statement;
+    traced.names = certified_names(statement);
     return traced;
   }
-  if (const auto* cosign = std::get_if<statement::Cosign>(&asked.body)) {
+  if (const auto* cosign = std::get_if<statement::Cosign>(&statement.body)) {
     traced.document = layout::document(cosign_message(*cosign));
     return traced;
   }
-  if (is_openpgp(asked.kind)) {
-    traced.openpgp_statement = asked;
+  if (is_openpgp(statement.kind)) {
+    traced.openpgp_statement = statement;
     return traced;
   }
-  const Result<ssh::PublicKey> root = statement::ed25519_root(asked.root_id);
+  const Result<ssh::PublicKey> root = statement::ed25519_root(statement.root_id);
   if (!root) return usage("the request's root id is not a valid key");
-  if (const auto bytes = statement::to_be_signed(asked, *root))
+  if (const auto bytes = statement::to_be_signed(statement, *root))
     traced.document = layout::document(*bytes);
   return traced;
 }

@@ -55,19 +55,19 @@ bool is_usable_certificate(const audit::Approved& approved, const Bytes* text,
     return revoked.find(type, value).until > now;
   };
   const bool is_kept = text != nullptr && statement::request_id(*text) == approved.request_id;
-  const Result<statement::Statement> asked = statement::parse(is_kept ? *text : Bytes());
-  const auto validity = asked ? validity_of(*asked) : std::nullopt;
+  const Result<statement::Statement> statement = statement::parse(is_kept ? *text : Bytes());
+  const auto validity = statement ? validity_of(*statement) : std::nullopt;
   const std::uint64_t ends_s =
       validity ? validity->valid_before : approved.not_after + trust::longest_life_of(kind);
   if (ends_s <= now) return false;
   if (is_x509(kind))
     return !is_listed(RevocationType::person,
                       statement::entry_value(approved.root_id, approved.request_id));
-  const auto* fields = asked ? std::get_if<statement::SshCertificate>(&asked->body) : nullptr;
+  const auto* fields = statement ? std::get_if<statement::SshCertificate>(&statement->body) : nullptr;
   if (fields == nullptr) return !is_listed(RevocationType::request, to_hex(approved.request_id));
   return !is_listed(RevocationType::key, ssh::PublicKey::fingerprint_of_blob(fields->subject)) &&
          !is_listed(RevocationType::serial,
-                    trust::serial_value(approved.root_id, serial_of(*asked, approved.request_id)));
+                    trust::serial_value(approved.root_id, serial_of(*statement, approved.request_id)));
 }
 
 class Verifying {
@@ -106,7 +106,7 @@ class Verifying {
     std::multiset<std::uint64_t> pulled_s;
     for (const home::RosterNode& node : client_.roster().nodes) {
       const auto found = std::ranges::find(
-          witnesses_, node.identity, [](const audit::Witness& one) { return one.node.identity; });
+          witnesses_, node.identity, [](const audit::Witness& candidate) { return candidate.node.identity; });
       if (!node.is_retired) pulled_s.insert(found == witnesses_.end() ? 0 : found->pulled_at_s);
     }
     add(changes_.findings(pulled_s.size() < 2 ? 0 : *std::next(pulled_s.begin())));
@@ -195,13 +195,13 @@ class Verifying {
 
   CommandResult<Done> prepare(const audit::Replica& replica) {
     const auto number = static_cast<std::uint32_t>(readings_.size());
-    const auto take = [this, number](const record::Hash& request_id,
+    const auto on_decision = [this, number](const record::Hash& request_id,
                                      const audit::Approved* approved) {
       readings_[number].decided.emplace_back(
           request_id, approved != nullptr ? std::optional(*approved) : std::nullopt);
     };
     Reading& reading = readings_.emplace_back(
-        replica, number, audit::LedgerCheck(owner_of(replica, client_.roster()), take));
+        replica, number, audit::LedgerCheck(owner_of(replica, client_.roster()), on_decision));
     if (client_.roster().find(reading.check.node().identity) == nullptr) return Done{};
     return expect_what_others_saw(replica, reading.check, reading.verified);
   }
@@ -228,7 +228,7 @@ class Verifying {
 
   void read_ledger(Reading& reading) {
     reading.index = audit::Index::check(
-        reading.replica, [&](const auto& take) { reading.leaves = take_all(reading, take); });
+        reading.replica, [&](const auto& callback) { reading.leaves = take_all(reading, callback); });
     (void)flush_decisions(reading);  // run() looks at the status
     reading.decided.shrink_to_fit();
   }
@@ -263,10 +263,10 @@ class Verifying {
   // The pull saw these records lead to the root that the node signed. Where they don't any more, it
   // is this disk that changed them, and nothing that they say now is held against anybody.
   void find_damage(const audit::Replica& replica, const Status& read) {
-    const std::string why =
+    const std::string reason =
         read ? "its records are not those that were pulled" : read.error().message;
     find(audit::Kind::file_damaged, replica.node(),
-         "the copy of " + replica.node() + " was damaged on this disk: " + why +
+         "the copy of " + replica.node() + " was damaged on this disk: " + reason +
              "; move its files away, and pull again",
          {{"checkpoint pulled", replica.mark().held.note}});
     out_.damaged.push_back(replica.node());
@@ -276,10 +276,10 @@ class Verifying {
   // With a lock for each decision, the threads would spend a fifth of their time waiting.
   Status flush_decisions(Reading& reading) {
     const std::lock_guard lock(mutex_);
-    const audit::TellDecision tell = decisions_.of_ledger(reading.number);
+    const audit::TellDecision on_decision = decisions_.of_ledger(reading.number);
     for (const auto& [request_id, approved] : reading.decided) {
       if (approved) changes_.take(reading.replica.node(), *approved, reading.number);
-      tell(request_id, approved ? &*approved : nullptr);
+      on_decision(request_id, approved ? &*approved : nullptr);
     }
     reading.decided.clear();
     return decisions_.status();
@@ -304,9 +304,9 @@ class Verifying {
     for (audit::Finding& finding : findings) of_single_ledgers_.push_back(std::move(finding));
   }
 
-  void find(audit::Kind kind, const std::string& node, std::string what,
+  void find(audit::Kind kind, const std::string& node, std::string description,
             std::vector<audit::Proof> proofs) {
-    of_single_ledgers_.push_back({kind, {node}, std::move(what), {}, std::move(proofs)});
+    of_single_ledgers_.push_back({kind, {node}, std::move(description), {}, std::move(proofs)});
   }
 
   // Checkpoints of this ledger that other nodes cosigned, and the last one that `status` saw.
@@ -386,8 +386,8 @@ using FindingsByDigest = std::map<std::string, audit::Finding>;
 
 CommandResult<std::string> digest_named(const FindingsByDigest& all, const std::string& id) {
   std::vector<std::string> digests;
-  for (auto one = all.lower_bound(id); one != all.end() && one->first.starts_with(id); ++one)
-    digests.push_back(one->first);
+  for (auto it = all.lower_bound(id); it != all.end() && it->first.starts_with(id); ++it)
+    digests.push_back(it->first);
   if (digests.empty()) return usage("no finding has the id " + id, where_ids_are);
   if (digests.size() > 1)
     return usage("several findings have the id " + id, "name one in full: " + joined(digests));
@@ -406,11 +406,11 @@ std::vector<driver::NodeDescription> describe_only(driver::NodeConnections& quor
     return std::ranges::count(nodes, link) > 0;
   };
   std::vector<driver::Question> questions = driver::describe_questions(quorum);
-  std::erase_if(questions, [&](const driver::Question& one) { return !is_asked(one.link); });
-  const driver::Answers said =
+  std::erase_if(questions, [&](const driver::Question& question) { return !is_asked(question.link); });
+  const driver::Answers responses =
       driver::ask_all(quorum, std::move(questions), timeout, driver::WaitPolicy::first_failure);
   driver::Answers all(quorum.links().size(), fail(Code::unreachable, "it did not answer before"));
-  auto next = said.begin();
+  auto next = responses.begin();
   for (std::size_t i = 0; i < all.size(); ++i) {
     if (is_asked(quorum.links()[i].get())) all[i] = *next++;
   }
@@ -465,7 +465,7 @@ CommandResult<std::vector<ExplainedFinding>> explain_findings(const Client& clie
     if (beginnings.contains(id_of(finding))) all.emplace(to_hex(digest_of(finding)), finding);
   };
   QUORATE_CHECK(verification.findings.each(keep_if_named));
-  for (const ExplainedFinding& one : verification.explained) keep_if_named(one.finding);
+  for (const ExplainedFinding& entry : verification.explained) keep_if_named(entry.finding);
   std::set<std::string> digests;
   for (const std::string& id : ids) {
     QUORATE_TRY(std::string digest, digest_named(all, id));

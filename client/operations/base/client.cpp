@@ -75,7 +75,7 @@ CommandError no_root_for(const std::string& purpose,
           "`quorate root create`, and with local files `quorate setup roots` makes the usual ones")
           .value();
   for (const driver::NodeDescription& answer : answers) {
-    if (const auto why = why_roots_are_hidden(answer)) out.nodes.push_back(*why);
+    if (const auto reason = why_roots_are_hidden(answer)) out.nodes.push_back(*reason);
   }
   if (out.nodes.empty()) return out;
   CommandError silent =
@@ -133,9 +133,9 @@ CommandResult<driver::NodeConnections*> Client::quorum() {
     SystemEntropy entropy;
     QUORATE_TRY(const ed25519::SigningKey identity,
                 home::load_or_create_identity(home_.identity(), entropy));
-    QUORATE_TRY(std::vector<home::RosterNode> asked, chosen_nodes(roster(), options_.nodes));
+    QUORATE_TRY(std::vector<home::RosterNode> targets, chosen_nodes(roster(), options_.nodes));
     QUORATE_TRY(quorum_, driver::NodeConnections::make(
-                             options_.identity ? *options_.identity : identity, std::move(asked)));
+                             options_.identity ? *options_.identity : identity, std::move(targets)));
     for (const auto& link : quorum_->links()) {
       if (options_.is_brief) link->be_brief();
     }
@@ -174,20 +174,20 @@ CommandResult<Done> Client::update_roots(
       std::move(answers));
   answers = std::move(updated.answers);
   note_details(answers);
-  for (const auto& [its_name, one] : updated.roots) {
-    if (one.problem) return command_error(*one.problem);
-    if (one.is_imported) imported_.insert(its_name);
+  for (const auto& [its_name, updated_root] : updated.roots) {
+    if (updated_root.problem) return command_error(*updated_root.problem);
+    if (updated_root.is_imported) imported_.insert(its_name);
   }
   return Done{};
 }
 
 CommandResult<ceremony::EpochRecord> Client::newest_root(
     const std::string& name, std::vector<driver::NodeDescription>& answers) {
-  QUORATE_CHECK(update_roots([&](const auto& one) { return one.root == name; }, answers));
+  QUORATE_CHECK(update_roots([&](const auto& candidate) { return candidate.root == name; }, answers));
   Result<ceremony::EpochRecord> record = known_roots().find(name);
   if (record) return quorum_->newest(*std::move(record));
   if (record.error().code != Code::unknown_root) return Unexpected(std::move(record).error());
-  if (auto why = home::agreed_record(name, roster(), driver::heard(answers)); !why) record = why;
+  if (auto reason = home::agreed_record(name, roster(), driver::heard(answers)); !reason) record = reason;
   // Who did not answer may be all that is missing.
   CommandError missing =
       command_error(std::move(record).error(), "`quorate root list` shows all roots").value();
@@ -197,12 +197,12 @@ CommandResult<ceremony::EpochRecord> Client::newest_root(
         "are down; if nodes were replaced, get a new roster.toml from an administrator";
   }
   if (missing.code == quorate::name(Code::too_few_nodes))
-    QUORATE_CHECK(check_roster_has([&](const auto& one) { return one.root == name; }, answers));
+    QUORATE_CHECK(check_roster_has([&](const auto& candidate) { return candidate.root == name; }, answers));
   for (const driver::NodeDescription& answer : answers) {
-    const std::optional<NodeOutcome> why = why_roots_are_hidden(answer);
-    if (!why) continue;
+    const std::optional<NodeOutcome> reason = why_roots_are_hidden(answer);
+    if (!reason) continue;
     if (missing.code != quorate::name(Code::equivocation)) missing.exit = Exit::too_few;
-    missing.nodes.push_back(*why);
+    missing.nodes.push_back(*reason);
   }
   if (missing.code == quorate::name(Code::unknown_root) && missing.nodes.empty()) {
     missing.exit = Exit::usage;
@@ -213,10 +213,10 @@ CommandResult<ceremony::EpochRecord> Client::newest_root(
 CommandResult<Done> Client::check_roster_has(
     const std::function<bool(const ceremony::EpochRecord&)>& is_wanted,
     const std::vector<driver::NodeDescription>& answers) const {
-  const std::string why = status::why_roster_is_old(roster(), answers, is_wanted);
-  if (why.empty()) return Done{};
+  const std::string reason = status::why_roster_is_old(roster(), answers, is_wanted);
+  if (reason.empty()) return Done{};
   CommandError error =
-      command_error({Code::too_few_nodes, why},
+      command_error({Code::too_few_nodes, reason},
                     "get a new roster.toml from an administrator, who prints it with `quorate "
                     "roster show`, and save it as " +
                         display(home_.roster()))
@@ -233,8 +233,8 @@ void Client::follow_pinned(const std::string& name) {
   if (!nodes) return observer_->warn(nodes.error().what);
   auto answers = driver::describe(**nodes, std::min(options_.timeout(), longest_look),
                                   driver::WaitPolicy::first_failure);
-  const auto is_wanted = [&](const ceremony::EpochRecord& one) {
-    return (name.empty() || one.root == name) && known_roots().find(one.root).has_value();
+  const auto is_wanted = [&](const ceremony::EpochRecord& candidate) {
+    return (name.empty() || candidate.root == name) && known_roots().find(candidate.root).has_value();
   };
   const CommandResult<Done> updated = update_roots(is_wanted, answers);
   if (!updated) observer_->warn(updated.error().what);
@@ -247,13 +247,13 @@ CommandResult<Done> Client::learn_roots(const std::vector<driver::NodeDescriptio
 
 CommandResult<nodes::Survey> Client::survey(driver::ConnectedNodes& connected,
                                             std::vector<driver::NodeDescription>* answers) {
-  std::vector<driver::NodeDescription> said = connected.describe();
+  std::vector<driver::NodeDescription> responses = connected.describe();
   // Catching up asks a node again that it has brought a certificate.
-  if (const CommandResult<Done> updated = update_roots({}, said); !updated)
+  if (const CommandResult<Done> updated = update_roots({}, responses); !updated)
     observer_->warn(updated.error().what);
   QUORATE_TRY(std::vector<ceremony::EpochRecord> records, roots());
-  nodes::Survey survey = driver::survey_of(std::move(records), said);
-  if (answers != nullptr) *answers = std::move(said);
+  nodes::Survey survey = driver::survey_of(std::move(records), responses);
+  if (answers != nullptr) *answers = std::move(responses);
   return survey;
 }
 

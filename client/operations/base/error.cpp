@@ -47,7 +47,7 @@ bool has_refused(const NodeOutcome& node) {
                                  Conduct::unstable, Conduct::malformed,   Conduct::lied,
                                  Conduct::not_asked};
   return std::ranges::none_of(others,
-                              [&](Conduct one) { return node.code == coordinator::name(one); });
+                              [&](Conduct status) { return node.code == coordinator::name(status); });
 }
 
 }  // namespace
@@ -105,12 +105,12 @@ Unexpected<CommandError> command_error(Error error, std::string next) {
                                                std::move(error.message), std::move(next)});
 }
 
-Unexpected<CommandError> rejection(std::string code, std::string what, std::string next) {
-  return Unexpected(CommandError{Exit::refused, std::move(code), std::move(what), std::move(next)});
+Unexpected<CommandError> rejection(std::string code, std::string message, std::string next) {
+  return Unexpected(CommandError{Exit::refused, std::move(code), std::move(message), std::move(next)});
 }
 
-Unexpected<CommandError> usage(std::string what, std::string next) {
-  return command_error(Error{Code::usage, std::move(what)}, std::move(next));
+Unexpected<CommandError> usage(std::string message, std::string next) {
+  return command_error(Error{Code::usage, std::move(message)}, std::move(next));
 }
 
 CommandError for_newcomer(CommandError error, const driver::Unknown& unknown) {
@@ -145,21 +145,21 @@ CommandError for_newcomer(CommandError error, const driver::Unknown& unknown) {
 }
 
 std::optional<NodeOutcome> why_roots_are_hidden(const driver::NodeDescription& answer) {
-  const auto& [node, said] = answer;
-  if (node.is_retired || (said && !(said->details && said->details->caller.is_guest())))
+  const auto& [node, description] = answer;
+  if (node.is_retired || (description && !(description->details && description->details->caller.is_guest())))
     return std::nullopt;
-  const Error why =
-      said ? Error{Code::not_pinned, "it takes this computer for a guest"} : said.error();
-  return NodeOutcome{node.name, std::string(name(why.code)), why.message};
+  const Error error =
+      description ? Error{Code::not_pinned, "it takes this computer for a guest"} : description.error();
+  return NodeOutcome{node.name, std::string(name(error.code)), error.message};
 }
 
 std::optional<CommandError> all_roots_hidden(const std::vector<driver::NodeDescription>& answers) {
   CommandError out = command_error(Error{Code::too_few_nodes, "no node shows its roots"}).value();
   for (const driver::NodeDescription& answer : answers) {
     if (answer.node.is_retired) continue;
-    const std::optional<NodeOutcome> why = why_roots_are_hidden(answer);
-    if (!why) return std::nullopt;
-    out.nodes.push_back(*why);
+    const std::optional<NodeOutcome> reason = why_roots_are_hidden(answer);
+    if (!reason) return std::nullopt;
+    out.nodes.push_back(*reason);
   }
   return out;
 }

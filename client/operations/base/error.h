@@ -59,10 +59,10 @@ Exit exit_of(Code code);
 Unexpected<CommandError> command_error(Error error, std::string next = {});
 
 // The command line itself is wrong.
-Unexpected<CommandError> usage(std::string what, std::string next = {});
+Unexpected<CommandError> usage(std::string message, std::string next = {});
 
 // Exit::refused, with a `code` that is no Code of the protocol.
-Unexpected<CommandError> rejection(std::string code, std::string what, std::string next = {});
+Unexpected<CommandError> rejection(std::string code, std::string message, std::string next = {});
 
 template <typename T>
 class [[nodiscard]] CommandResult : public Expected<T, CommandError> {

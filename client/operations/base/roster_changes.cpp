@@ -33,8 +33,8 @@ std::vector<std::string_view> cards_in(std::string_view text) {
 
 CommandResult<NodeEntries> entries_of_cards(std::string_view text, const std::string& file) {
   NodeEntries out{file, "", {}};
-  for (const std::string_view one : cards_in(text)) {
-    const Result<card::SignedNodeCard> read = card::parse_node_card(one);
+  for (const std::string_view card_text : cards_in(text)) {
+    const Result<card::SignedNodeCard> read = card::parse_node_card(card_text);
     if (!read) return usage(file + ": " + read.error().message, "ask for the node's card again");
     if (!out.quorum.empty() && out.quorum != read->card.quorum)
       return usage(file + " has cards of different quorums", "add those of one quorum only");
@@ -46,13 +46,13 @@ CommandResult<NodeEntries> entries_of_cards(std::string_view text, const std::st
 }
 
 // What two entries must not share; empty if they share nothing.
-std::string_view shared_by(const RosterNode& one, const RosterNode& other) {
-  if (one.name == other.name) return "name";
-  if (one.address == other.address) return "address";
+std::string_view shared_by(const RosterNode& node, const RosterNode& other) {
+  if (node.name == other.name) return "name";
+  if (node.address == other.address) return "address";
   const auto has = [&](const ed25519::Point& key) {
     return other.identity == key || other.cosigner == key;
   };
-  return has(one.identity) || has(one.cosigner) ? "key" : "";
+  return has(node.identity) || has(node.cosigner) ? "key" : "";
 }
 
 // A home's two files, changed in memory and then stored.
@@ -91,19 +91,19 @@ class RosterEdit {
           file + " gives " + old->name + " another name, operator or cosigner than the roster does",
           "if the file is right, use `quorate roster add --replace`");
     }
-    const What what = old->address == node.address ? What::unchanged : What::moved;
-    changes_.push_back({is_same ? what : What::replaced, node});
+    const What kind = old->address == node.address ? What::unchanged : What::moved;
+    changes_.push_back({is_same ? kind : What::replaced, node});
     *old = node;
     return Done{};
   }
 
   void remove(const RosterNode& node) {
-    const ed25519::Point& who = node.identity;
-    std::erase_if(written_.nodes, [&](const RosterNode& one) { return one.identity == who; });
-    std::erase_if(learned_.entries, [&](const auto& one) { return one.node.identity == who; });
+    const ed25519::Point& identity = node.identity;
+    std::erase_if(written_.nodes, [&](const RosterNode& candidate) { return candidate.identity == identity; });
+    std::erase_if(learned_.entries, [&](const auto& entry) { return entry.node.identity == identity; });
     for (auto* const set : {&learned_.members, &learned_.voters, &learned_.retired})
-      set->erase(who);
-    learned_.removed.insert_or_assign(node.name, who);
+      set->erase(identity);
+    learned_.removed.insert_or_assign(node.name, identity);
     changes_.push_back({What::removed, node});
   }
 
@@ -163,15 +163,15 @@ class RosterEdit {
       clashes.push_back("the " + std::string(shared) + " of " + other.name);
     }
     if (displaced.empty()) return Done{};
-    const std::string what = file + ": " + node.name + " has " + enumerated(clashes, " and ");
+    const std::string message = file + ": " + node.name + " has " + enumerated(clashes, " and ");
     const std::string advice =
         "ask its operator why; if those nodes have left, `quorate roster remove` takes them out";
-    if (displaced.size() > 1) return usage(what + ", and can replace only one node", advice);
+    if (displaced.size() > 1) return usage(message + ", and can replace only one node", advice);
     const RosterNode* const own = before.find(node.identity);
     if (own != nullptr && (!own->is_learned || (own->has_vote && !displaced.front()->is_retired)))
-      return usage(what + ", but is in the roster already, as " + own->name, advice);
+      return usage(message + ", but is in the roster already, as " + own->name, advice);
     if (clash == Clash::refuse) {
-      return usage(what + ", which is another node of the roster",
+      return usage(message + ", which is another node of the roster",
                    "if it takes that node's place, use `quorate roster add --replace`");
     }
     remove(*displaced.front());
@@ -226,26 +226,26 @@ CommandResult<NodeEntries> read_node_entries(const Path& file) {
     return NodeEntries{
         "the link", std::move(link.roster.quorum), std::move(link.roster.nodes), {}, true};
   }
-  const std::string shown = file == "-" ? "standard input" : utf8::printable(file.string());
+  const std::string display_name = file == "-" ? "standard input" : utf8::printable(file.string());
   const Result<std::string> text = home::read_file(file, home::roster_limit);
   if (!text) return usage(text.error().message, "name a roster, or a node's card");
   const std::string toml = settings::pasted_toml(*text);
-  Result<settings::Section> top = settings::Section::parse(toml, shown);
+  Result<settings::Section> top = settings::Section::parse(toml, display_name);
   // Before the cards, since a roster may have had cards appended to it.
   if (top && (top->has("version") || top->has("quorum"))) {
     if (file.extension() == ".card")
-      return usage(shown + " is a roster, and no node's card", "ask for the node's card again");
-    QUORATE_TRY(home::Roster whole, home::parse_roster(toml, shown));
-    return NodeEntries{shown, std::move(whole.quorum), std::move(whole.nodes), {}, true};
+      return usage(display_name + " is a roster, and no node's card", "ask for the node's card again");
+    QUORATE_TRY(home::Roster whole, home::parse_roster(toml, display_name));
+    return NodeEntries{display_name, std::move(whole.quorum), std::move(whole.nodes), {}, true};
   }
   // Of a person's card too, so that the message says what it is.
   if (card::is_node_card(*text) || text->find("-----BEGIN ") != std::string::npos)
-    return entries_of_cards(*text, shown);
+    return entries_of_cards(*text, display_name);
   if (!top) return command_error(std::move(top).error(), "name a roster, or a node's card");
   QUORATE_TRY(std::vector<settings::Section> sections,
               top->sections("node", home::roster_nodes_limit));
-  if (sections.empty()) return usage(shown + " names no node", "name a roster, or a node's card");
-  NodeEntries out{shown, "", {}};
+  if (sections.empty()) return usage(display_name + " names no node", "name a roster, or a node's card");
+  NodeEntries out{display_name, "", {}};
   for (settings::Section& section : sections) {
     QUORATE_TRY(RosterNode node, home::read_roster_node(section));
     QUORATE_CHECK(section.finish());
@@ -266,20 +266,20 @@ CommandResult<std::vector<RosterChange>> add_to_roster(const home::Home& home,
                  "each quorum has a home of its own: name another with --home");
   };
   QUORATE_CHECK(check_quorum(addition.quorum, "the addition"));
-  std::vector<RosterNode> given;
+  std::vector<RosterNode> added_nodes;
   for (const NodeEntries& entries : addition.entries) {
     QUORATE_CHECK(check_quorum(entries.quorum, entries.file));
     QUORATE_CHECK(check_one_change(edit, addition, entries));
     for (const RosterNode& node : entries.nodes) {
-      if (std::ranges::count(given, node) > 0) continue;
-      for (const RosterNode& other : given) {
+      if (std::ranges::count(added_nodes, node) > 0) continue;
+      for (const RosterNode& other : added_nodes) {
         const std::string_view shared = shared_by(node, other);
         if (shared.empty()) continue;
         return usage(entries.file + ": " + node.name + " has the " + std::string(shared) + " of " +
                          other.name + ", which is to be added too",
                      "give one entry for each node");
       }
-      given.push_back(node);
+      added_nodes.push_back(node);
       QUORATE_CHECK(edit.add(node, addition.clash, entries.file));
     }
   }
@@ -296,10 +296,10 @@ CommandResult<std::vector<RosterChange>> remove_from_roster(const home::Home& ho
                                                             const std::vector<std::string>& names) {
   QUORATE_TRY(RosterEdit edit, RosterEdit::open(home));
   const home::Roster before = edit.roster();
-  for (const std::string& one : std::set<std::string>(names.begin(), names.end())) {
-    const RosterNode* const node = before.find(one);
+  for (const std::string& name : std::set<std::string>(names.begin(), names.end())) {
+    const RosterNode* const node = before.find(name);
     if (node == nullptr) {
-      return usage("the roster has no node called " + utf8::printable(one),
+      return usage("the roster has no node called " + utf8::printable(name),
                    "`quorate roster show --all` shows its nodes");
     }
     edit.remove(*node);
@@ -322,9 +322,9 @@ std::vector<std::string> bring_cards(Client& client, std::span<const layout::Sig
   driver::RosterKeeper& keeper = *(*quorum)->keeper();
   keeper.learn(**quorum);
   silent = keeper.carry_cards(**quorum, answers, cards, timeout);
-  for (const auto& [node, said] : answers) {
+  for (const auto& [node, description] : answers) {
     const RosterNode* const now = client.roster().find(node.identity);
-    if (!said && now != nullptr && !now->is_retired) silent.push_back(node.name);
+    if (!description && now != nullptr && !now->is_retired) silent.push_back(node.name);
   }
   return silent;
 }

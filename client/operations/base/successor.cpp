@@ -9,12 +9,12 @@ std::optional<AgreedSuccessor> named_successor(
     const ceremony::EpochRecord& root, const std::vector<driver::NodeDescription>& answers) {
   // By name and id: each member's date.
   std::map<std::pair<std::string, ByteArray<32>>, std::map<ed25519::Point, std::uint64_t>> named;
-  for (const auto& [node, said] : answers) {
-    if (!said || !said->details || root.members.find(node.identity) == nullptr) continue;
-    const std::vector<details::Successor>& all = said->details->successors;
-    const auto one = std::ranges::find(all, root.root, &details::Successor::root);
-    if (one == all.end() || !one->id || one->by == root.root) continue;
-    named[{one->by, *one->id}].emplace(node.identity, one->renewals_from);
+  for (const auto& [node, description] : answers) {
+    if (!description || !description->details || root.members.find(node.identity) == nullptr) continue;
+    const std::vector<details::Successor>& all = description->details->successors;
+    const auto found = std::ranges::find(all, root.root, &details::Successor::root);
+    if (found == all.end() || !found->id || found->by == root.root) continue;
+    named[{found->by, *found->id}].emplace(node.identity, found->renewals_from);
   }
   const std::size_t threshold = root.members.threshold;
   std::optional<AgreedSuccessor> agreed;
@@ -22,7 +22,7 @@ std::optional<AgreedSuccessor> named_successor(
     if (members.size() < threshold) continue;
     if (agreed) return std::nullopt;
     std::vector<std::uint64_t> dates;
-    for (const auto& [who, from] : members) {
+    for (const auto& [identity, from] : members) {
       if (from != 0) dates.push_back(from);
     }
     std::ranges::sort(dates);

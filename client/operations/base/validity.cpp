@@ -151,22 +151,22 @@ Result<Validity> parse_certificate_validity(std::string_view text, std::uint64_t
                   std::string(text.substr(text.find(':'))));
 }
 
-Result<std::uint64_t> parse_days(std::string_view text, std::uint64_t most) {
+Result<std::uint64_t> parse_days(std::string_view text, std::uint64_t max_days) {
   constexpr std::size_t date_digits = 8;
-  const std::string said(text);
+  const std::string input(text);
   const bool is_number =
       !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
-  if (is_number && text.size() >= date_digits && text.starts_with("20") && parse_date(said + "Z")) {
-    return fail(Code::usage, "\"" + said + "\" could be a day or a number of seconds: write " +
-                                 said + "Z, or " + said + "s");
+  if (is_number && text.size() >= date_digits && text.starts_with("20") && parse_date(input + "Z")) {
+    return fail(Code::usage, "\"" + input + "\" could be a day or a number of seconds: write " +
+                                 input + "Z, or " + input + "s");
   }
   QUORATE_TRY(const std::uint64_t period, parse_period(text));
-  if (!is_number || period > most) return period;
-  return fail(Code::usage, "\"" + said + "\" has no unit: write " + said + "d for days, " + said +
-                               "h for hours, " + said + "s for seconds");
+  if (!is_number || period > max_days) return period;
+  return fail(Code::usage, "\"" + input + "\" has no unit: write " + input + "d for days, " + input +
+                               "h for hours, " + input + "s for seconds");
 }
 
-Result<std::uint64_t> parse_end(std::string_view text, std::uint64_t most, std::uint64_t now_s) {
+Result<std::uint64_t> parse_end(std::string_view text, std::uint64_t max_days, std::uint64_t now_s) {
   constexpr std::size_t size_with_dashes = 10;
   std::string day(text);
   if (day.size() == size_with_dashes && day[4] == '-' && day[7] == '-') {
@@ -178,7 +178,7 @@ Result<std::uint64_t> parse_end(std::string_view text, std::uint64_t most, std::
     QUORATE_TRY(end, parse_date(day));
   } else {
     QUORATE_TRY(const std::uint64_t period,
-                parse_days(text.starts_with('+') ? text.substr(1) : text, most));
+                parse_days(text.starts_with('+') ? text.substr(1) : text, max_days));
     end = now_s + period;
   }
   if (end > now_s) return end;

@@ -40,12 +40,12 @@ Result<Validity> parse_certificate_validity(std::string_view text, std::uint64_t
 Result<std::uint64_t> parse_period(std::string_view text);
 
 // The same for periods that people count in days. A number without a unit is refused if it looks
-// like a date, or is at most `most` and so could mean days or hours.
-Result<std::uint64_t> parse_days(std::string_view text, std::uint64_t most);
+// like a date, or is at most `max_days` and so could mean days or hours.
+Result<std::uint64_t> parse_days(std::string_view text, std::uint64_t max_days);
 
 // When something ends: such a period from now on, or a day: 20271231Z, 2027-12-31. Refuses with
 // `usage` what is over.
-Result<std::uint64_t> parse_end(std::string_view text, std::uint64_t most, std::uint64_t now_s);
+Result<std::uint64_t> parse_end(std::string_view text, std::uint64_t max_days, std::uint64_t now_s);
 
 // -V of an X.509 certificate: FROM:TO, or an end as parse_end() reads it, or ssh-keygen's date.
 // `+6M` and `+90` are refused, because its users may not know ssh-keygen's units.

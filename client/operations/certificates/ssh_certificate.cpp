@@ -108,9 +108,9 @@ CommandResult<SigningJob> ssh_job(const SshCertificateParams& params,
                                          std::move(options.critical),
                                          std::move(options.extensions)};
   const auto kind = is_host ? statement::Kind::ssh_host : statement::Kind::ssh_user;
-  QUORATE_TRY(statement::Statement asked, statement_for(record, params.request, kind, fields, now));
+  QUORATE_TRY(statement::Statement statement, statement_for(record, params.request, kind, fields, now));
   // As with ssh-keygen, a new certificate replaces the old one.
-  return SigningJob{std::move(asked), target, Overwrite::yes, key.comment};
+  return SigningJob{std::move(statement), target, Overwrite::yes, key.comment};
 }
 
 struct Extension {
@@ -146,17 +146,17 @@ bool is_same(std::string_view a, std::string_view b) {
 }
 
 // Without the prefix; none where the word begins otherwise.
-std::optional<std::string_view> behind(std::string_view prefix, std::string_view word) {
-  if (!is_same(word.substr(0, prefix.size()), prefix)) return std::nullopt;
-  return word.substr(prefix.size());
+std::optional<std::string_view> behind(std::string_view prefix, std::string_view argument) {
+  if (!is_same(argument.substr(0, prefix.size()), prefix)) return std::nullopt;
+  return argument.substr(prefix.size());
 }
 
 // sshd takes an address alone, and nodes want its length.
 Result<std::string> with_lengths(std::string_view list) {
   std::vector<std::string> networks;
-  for (const std::string_view one : split(list, ',')) {
-    QUORATE_TRY(const ssh::Network network, ssh::Network::read(one));
-    networks.push_back(one.find('/') == std::string_view::npos ? network.text() : std::string(one));
+  for (const std::string_view item : split(list, ',')) {
+    QUORATE_TRY(const ssh::Network network, ssh::Network::read(item));
+    networks.push_back(item.find('/') == std::string_view::npos ? network.text() : std::string(item));
   }
   return joined(networks, ",");
 }
@@ -168,24 +168,24 @@ class Parser {
     for (const Extension& extension : extensions) extensions_.emplace(extension.name, "");
   }
 
-  Status take(std::string_view word) {
-    if (is_same(word, "clear")) {
+  Status take(std::string_view argument) {
+    if (is_same(argument, "clear")) {
       std::erase_if(extensions_,
-                    [](const auto& one) { return !ssh::is_option_of_others(one.first); });
+                    [](const auto& entry) { return !ssh::is_option_of_others(entry.first); });
       return Done{};
     }
     for (const Extension& extension : extensions) {
-      if (is_same(word, extension.name)) extensions_.emplace(extension.name, "");
-      if (is_same(word, extension.without)) extensions_.erase(std::string(extension.name));
-      if (is_same(word, extension.name) || is_same(word, extension.without)) return Done{};
+      if (is_same(argument, extension.name)) extensions_.emplace(extension.name, "");
+      if (is_same(argument, extension.without)) extensions_.erase(std::string(extension.name));
+      if (is_same(argument, extension.name) || is_same(argument, extension.without)) return Done{};
     }
-    if (is_same(word, no_touch)) {
+    if (is_same(argument, no_touch)) {
       extensions_.emplace(no_touch, "");
       return Done{};
     }
-    if (const auto other = behind("extension:", word)) return take_extension(*other);
-    const std::optional<std::string_view> other = behind("critical:", word);
-    return take_critical(other.value_or(word), other.has_value());
+    if (const auto other = behind("extension:", argument)) return take_extension(*other);
+    const std::optional<std::string_view> other = behind("critical:", argument);
+    return take_critical(other.value_or(argument), other.has_value());
   }
 
   CertificateOptions result() const {
@@ -199,18 +199,18 @@ class Parser {
   }
 
  private:
-  Status take_extension(std::string_view word) {
-    const auto [name, value] = ssh::split_extension(word);
-    QUORATE_CHECK(check_own(word, name, value, ssh::is_extension(name)));
+  Status take_extension(std::string_view argument) {
+    const auto [name, value] = ssh::split_extension(argument);
+    QUORATE_CHECK(check_own(argument, name, value, ssh::is_extension(name)));
     return put(extensions_, name, value);
   }
 
   // `is_own`: it stood behind `critical:`.
-  Status take_critical(std::string_view word, bool is_own) {
-    auto [name, value] = ssh::split_extension(word);
+  Status take_critical(std::string_view argument, bool is_own) {
+    auto [name, value] = ssh::split_extension(argument);
     for (const Restriction& known : restrictions) {
       if (!is_same(name, known.name)) continue;
-      if (value.empty() != known.example.empty() || (value.empty() && word.ends_with('='))) {
+      if (value.empty() != known.example.empty() || (value.empty() && argument.ends_with('='))) {
         return fail(Code::usage, known.example.empty()
                                      ? "-O " + std::string(known.name) + " has no value"
                                      : "-O " + std::string(known.name) + " needs a value: -O " +
@@ -223,17 +223,17 @@ class Parser {
       return put(critical_, std::string(known.name), value);
     }
     if (is_own) {
-      QUORATE_CHECK(check_own(word, name, value, ssh::is_critical_option(name)));
+      QUORATE_CHECK(check_own(argument, name, value, ssh::is_critical_option(name)));
       return put(critical_, name, value);
     }
     return fail(Code::usage,
-                "there is no certificate option \"" + printable(word) +
+                "there is no certificate option \"" + printable(argument) +
                     "\": clear, permit-... and no-... of X11-forwarding, agent-forwarding, "
                     "port-forwarding, pty and user-rc, no-touch-required, force-command=, "
                     "source-address=, verify-required, extension:NAME and critical:NAME");
   }
 
-  static Status check_own(std::string_view word, const std::string& name, const std::string& value,
+  static Status check_own(std::string_view argument, const std::string& name, const std::string& value,
                           bool is_known) {
     if (!is_known) {
       return fail(Code::usage, "\"" + printable(name) +
@@ -243,7 +243,7 @@ class Parser {
     if (!value.empty() && !ssh::is_option_of_others(name)) {
       return fail(Code::usage, name + " has no value: write it without `=`");
     }
-    if (value.empty() && word.ends_with('=')) {
+    if (value.empty() && argument.ends_with('=')) {
       return fail(Code::usage, "the value of " + name + " is empty: write it without `=`");
     }
     return Done{};
@@ -252,8 +252,8 @@ class Parser {
   // Two force-commands: a server that takes the first and one that takes the last would differ.
   static Status put(std::map<std::string, std::string>& options, const std::string& name,
                     const std::string& value) {
-    const auto [there, is_new] = options.emplace(name, value);
-    if (is_new || there->second == value) return Done{};
+    const auto [it, is_new] = options.emplace(name, value);
+    if (is_new || it->second == value) return Done{};
     return fail(Code::usage, "-O " + name + " is there twice" +
                                  (name == "source-address" ? ": write one list, with commas" : ""));
   }
@@ -284,9 +284,9 @@ CommandResult<SigningResult> certify_ssh_key_files(Client& client,
   }
   if (files.size() == 1) {
     QUORATE_TRY(const ssh::Line key, read_subject(files.front()));
-    SshCertificateParams one = params;
-    if (!one.output) one.output = certificate_path(files.front());
-    return issue_ssh_certificate(client, one, key);
+    SshCertificateParams single = params;
+    if (!single.output) single.output = certificate_path(files.front());
+    return issue_ssh_certificate(client, single, key);
   }
   QUORATE_CHECK(
       check_several(files, option_for_one_file(client, params.request, params.output ? "-o" : "")));
@@ -299,10 +299,10 @@ CommandResult<SigningResult> certify_ssh_key_files(Client& client,
   return sign_several(client, record, params.request, {files, prepare, on_signed});
 }
 
-Result<CertificateOptions> parse_options(const std::vector<std::string>& words,
+Result<CertificateOptions> parse_options(const std::vector<std::string>& arguments,
                                          ssh::CertificateType type) {
   Parser parser(type);
-  for (const std::string& word : words) QUORATE_CHECK(parser.take(word));
+  for (const std::string& argument : arguments) QUORATE_CHECK(parser.take(argument));
   return parser.result();
 }
 

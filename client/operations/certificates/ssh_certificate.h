@@ -49,7 +49,7 @@ struct CertificateOptions {
 
 // Applies the words in order. As in ssh-keygen, `clear` removes only OpenSSH's own permissions that
 // come before it. A host has none by default. Refuses with `usage`.
-Result<CertificateOptions> parse_options(const std::vector<std::string>& words,
+Result<CertificateOptions> parse_options(const std::vector<std::string>& arguments,
                                          ssh::CertificateType type = ssh::CertificateType::user);
 
 }  // namespace quorate::operations

@@ -34,21 +34,21 @@ CommandResult<Path> new_key_file(const Path& target) {
   return file;
 }
 
-CommandError forbidden_by_terms(const Error& error, const statement::Statement& asked,
+CommandError forbidden_by_terms(const Error& error, const statement::Statement& statement,
                                 const x509::Scope& scope) {
-  CommandError why{Exit::usage, std::string(name(error.code)), error.message, ""};
-  const auto* leaf = std::get_if<x509::Leaf>(&asked.body);
-  if (error.code != Code::name_not_allowed || leaf == nullptr) return why;
+  CommandError reason{Exit::usage, std::string(name(error.code)), error.message, ""};
+  const auto* leaf = std::get_if<x509::Leaf>(&statement.body);
+  if (error.code != Code::name_not_allowed || leaf == nullptr) return reason;
   std::vector<std::string> within;
-  for (const x509::Name& one : leaf->names) {
-    if (covers(scope, one)) within.push_back(text(one));
+  for (const x509::Name& name : leaf->names) {
+    if (covers(scope, name)) within.push_back(text(name));
   }
-  if (within.size() == leaf->names.size()) return why;
-  why.next = within.empty() ? "--name gives a server's full name; a person has --common-name and "
+  if (within.size() == leaf->names.size()) return reason;
+  reason.next = within.empty() ? "--name gives a server's full name; a person has --common-name and "
                               "--usage client"
                             : "--name " + shell_word(joined(within, ",")) +
                                   " asks for the other names alone, whatever a CSR says";
-  return why;
+  return reason;
 }
 
 CommandResult<statement::Statement> x509_statement(Client& client,
@@ -68,12 +68,12 @@ CommandResult<statement::Statement> x509_statement(Client& client,
     QUORATE_TRY(body, x509::make_leaf(applicant, validity, issuer.terms.scope));
     kind = statement::kind_for(std::get<x509::Leaf>(body));
   }
-  QUORATE_TRY(statement::Statement asked,
+  QUORATE_TRY(statement::Statement statement,
               statement_for(record, params.request, kind, std::move(body), now));
   // Saved requests are checked too, so that nobody approves what can't be signed.
-  Result<Bytes> checked = statement::compose(asked);
-  if (checked) checked = statement::certificate_to_be_signed(asked, issuer);
-  if (!checked) return Unexpected(forbidden_by_terms(checked.error(), asked, issuer.terms.scope));
+  Result<Bytes> checked = statement::compose(statement);
+  if (checked) checked = statement::certificate_to_be_signed(statement, issuer);
+  if (!checked) return Unexpected(forbidden_by_terms(checked.error(), statement, issuer.terms.scope));
   const std::string left_out = joined(applicant.left_out);
   const bool is_of_subject =
       !applicant.has_exact_subject && left_out.find('=') != std::string::npos;
@@ -81,7 +81,7 @@ CommandResult<statement::Statement> x509_statement(Client& client,
     client.observer().warn(
         "not taken over: " + left_out +
         (is_of_subject ? "; --keep-subject asks for the CSR's whole subject" : ""));
-  return fit_to_chain(client, record, std::move(asked));
+  return fit_to_chain(client, record, std::move(statement));
 }
 
 using WriteCertificate = std::function<CommandResult<Signed>(Signed)>;
@@ -103,25 +103,25 @@ bool waits_for_approval(const CommandResult<SigningResult>& result) {
 }
 
 // Whether a node's reason has these words.
-bool is_refused_with(const CommandError& error, std::string_view words) {
+bool is_refused_with(const CommandError& error, std::string_view phrase) {
   return std::ranges::any_of(error.nodes, [&](const NodeOutcome& node) {
-    return node.reason.find(words) != std::string::npos;
+    return node.reason.find(phrase) != std::string::npos;
   });
 }
 
 // A CSR for both usages nearly always has one of its hosts as its common name, and most profiles give
 // a client no common name. Only the nodes know theirs, so they are asked once more, without it.
-std::optional<x509::Leaf> without_common_name(const statement::Statement& asked,
+std::optional<x509::Leaf> without_common_name(const statement::Statement& statement,
                                               const CommandError& refusal) {
-  const auto* leaf = std::get_if<x509::Leaf>(&asked.body);
+  const auto* leaf = std::get_if<x509::Leaf>(&statement.body);
   if (leaf == nullptr || leaf->usages != x509::Usages::both || refusal.code != "refused" ||
       leaf->holder.common_name().empty() ||
       !(is_refused_with(refusal, reasons::no_common_name) ||
         is_refused_with(refusal, std::string(reasons::not_in_setting) + "common_names`")))
     return std::nullopt;
   x509::Leaf less = *leaf;
-  std::erase_if(less.holder.subject, [](const x509::Attribute& one) {
-    return one.type == x509::AttributeType::common_name;
+  std::erase_if(less.holder.subject, [](const x509::Attribute& attribute) {
+    return attribute.type == x509::AttributeType::common_name;
   });
   return less;
 }
@@ -134,34 +134,34 @@ std::string pkcs12_command(const Path& target, const std::string& key) {
          shell_word(key) + " -out " + shell_word(target.string()) + "`";
 }
 
-Bytes der_of_signed(const Signed& made) {
-  return x509::assemble(made.signature.to_be_signed, made.record.public_key(),
-                        made.signature.bytes);
+Bytes der_of_signed(const Signed& result) {
+  return x509::assemble(result.signature.to_be_signed, result.record.public_key(),
+                        result.signature.bytes);
 }
 
 // Up to the trust anchor, which keytool wants when it takes a reply in.
-CommandResult<std::vector<Bytes>> with_whole_chain(Client& client, const Signed& made) {
+CommandResult<std::vector<Bytes>> with_whole_chain(Client& client, const Signed& result) {
   const auto timeout = client.options().timeout();
-  QUORATE_TRY(const HeldChain held, fetch_x509_chain(client, made.record, timeout));
-  std::vector<Bytes> all = held ? held->chain.certificates : std::vector<Bytes>();
+  QUORATE_TRY(const HeldChain stored_chain, fetch_x509_chain(client, result.record, timeout));
+  std::vector<Bytes> all = stored_chain ? stored_chain->chain.certificates : std::vector<Bytes>();
   if (all.empty()) {
-    QUORATE_TRY(const HeldCertificate root, fetch_x509_root(client, made.record, timeout));
+    QUORATE_TRY(const HeldCertificate root, fetch_x509_root(client, result.record, timeout));
     all.push_back(root.der);
   }
-  all.insert(all.begin(), der_of_signed(made));
+  all.insert(all.begin(), der_of_signed(result));
   return all;
 }
 
 // With mode 600, and never over another file.
-CommandResult<Signed> write_pkcs12(Client& client, Signed made, const x509::NewKey& key,
+CommandResult<Signed> write_pkcs12(Client& client, Signed result, const x509::NewKey& key,
                                    const key_file::Wiped& passphrase) {
-  note_others(client.observer(), made.signature);
-  QUORATE_TRY(const std::vector<Bytes> all, with_whole_chain(client, made));
+  note_others(client.observer(), result.signature);
+  QUORATE_TRY(const std::vector<Bytes> all, with_whole_chain(client, result));
   QUORATE_TRY(const Bytes content,
-              x509::pkcs12_of(all, key, passphrase, made.target.stem().string()));
-  QUORATE_CHECK(home::write_file(made.target, text_of(content), 0600, home::Existing::refuse));
-  made.artifact = artifact_of(made.record, made.statement, made.signature);
-  return made;
+              x509::pkcs12_of(all, key, passphrase, result.target.stem().string()));
+  QUORATE_CHECK(home::write_file(result.target, text_of(content), 0600, home::Existing::refuse));
+  result.artifact = artifact_of(result.record, result.statement, result.signature);
+  return result;
 }
 
 CommandResult<SigningResult> issue_pkcs12(Client& client, const X509Params& params,
@@ -180,11 +180,11 @@ CommandResult<SigningResult> issue_pkcs12(Client& client, const X509Params& para
   std::error_code ignored;  // if it stays, writing says that it exists
   std::filesystem::remove(target, ignored);
   QUORATE_TRY(const ceremony::EpochRecord record, client.root(params.request.root));
-  QUORATE_TRY(const statement::Statement asked,
+  QUORATE_TRY(const statement::Statement statement,
               x509_statement(client, record, params, std::move(applicant)));
   CommandResult<SigningResult> result = ask_for_x509(
-      client, record, params.request, {asked, target, Overwrite::no},
-      [&](Signed made) { return write_pkcs12(client, std::move(made), key, passphrase); });
+      client, record, params.request, {statement, target, Overwrite::no},
+      [&](Signed signed_result) { return write_pkcs12(client, std::move(signed_result), key, passphrase); });
   if (!waits_for_approval(result)) return result;
   QUORATE_CHECK(home::write_file(key_path, key.pem.expose_text(), 0600, home::Existing::refuse));
   client.observer().warn("its new key waits in " + display(key_path) + ", without a passphrase");
@@ -193,22 +193,22 @@ CommandResult<SigningResult> issue_pkcs12(Client& client, const X509Params& para
 }
 
 std::string way_to_ask_for_less(const CommandError& error, const x509::Leaf& leaf) {
-  const auto said = [&](std::string_view words) { return is_refused_with(error, words); };
+  const auto mentions = [&](std::string_view phrase) { return is_refused_with(error, phrase); };
   const std::string common_name = leaf.holder.common_name();
-  const bool is_about_common_name = said("common_name") || said("common name");
+  const bool is_about_common_name = mentions("common_name") || mentions("common name");
   if (!has_server(leaf.usages) && leaf.names.empty() &&
-      (is_about_common_name || said("allows the usage server;")))
+      (is_about_common_name || mentions("allows the usage server;")))
     return "this asks for a client's certificate; for a server, give its full host name with "
            "--name";
-  if (said("allows the usage server;")) return "--usage server asks for a server's certificate";
-  if (said("allows the usage client;")) return "--usage client asks for a client's certificate";
+  if (mentions("allows the usage server;")) return "--usage server asks for a server's certificate";
+  if (mentions("allows the usage client;")) return "--usage client asks for a client's certificate";
   if (is_about_common_name && has_server(leaf.usages) && !common_name.empty())
     return "--common-name gives another common name, and `--subject /` leaves it out";
   std::vector<std::string> others;
   for (const x509::Name& name : leaf.names) {
     const bool is_wide = name.type == x509::NameType::uri || name.type == x509::NameType::upn;
-    const bool is_refused = said("`" + std::string(text_of(name.value)) + "`") ||
-                            said("`" + text(name) + "`") || (is_wide && said("must be upgraded"));
+    const bool is_refused = mentions("`" + std::string(text_of(name.value)) + "`") ||
+                            mentions("`" + text(name) + "`") || (is_wide && mentions("must be upgraded"));
     if (!is_refused) others.push_back(text(name));
   }
   if (others.size() == leaf.names.size()) return "";
@@ -235,14 +235,14 @@ CommandResult<SigningResult> issue_x509(Client& client, const X509Params& params
   Path key_path;
   if (needs_key) {
     QUORATE_TRY(key_path, new_key_file(target));
-    QUORATE_TRY(x509::NewKey made, x509::make_key(new_key.type));
-    applicant.holder.key = key.emplace(std::move(made)).public_key.blob();
+    QUORATE_TRY(x509::NewKey generated, x509::make_key(new_key.type));
+    applicant.holder.key = key.emplace(std::move(generated)).public_key.blob();
   }
   QUORATE_CHECK(check_target(target, request.overwrite()));
   QUORATE_TRY(const ceremony::EpochRecord record, client.root(request.root));
   // An ID token in a file is good for one request.
   const bool may_ask_again = applicant.may_omit_common_name && !request.credentials.token.file;
-  QUORATE_TRY(const statement::Statement asked,
+  QUORATE_TRY(const statement::Statement requested,
               x509_statement(client, record, params, std::move(applicant)));
   // The key is written first, so that no certificate is issued for a key that is lost.
   if (key)
@@ -250,20 +250,20 @@ CommandResult<SigningResult> issue_x509(Client& client, const X509Params& params
   const auto ask = [&](const statement::Statement& statement) {
     return ask_for_x509(
         client, record, request, {statement, target, request.overwrite()},
-        [&](Signed made) { return write_x509(client, std::move(made), request.overwrite()); });
+        [&](Signed result) { return write_x509(client, std::move(result), request.overwrite()); });
   };
-  CommandResult<SigningResult> result = ask(asked);
+  CommandResult<SigningResult> result = ask(requested);
   if (const auto less =
-          !result && may_ask_again ? without_common_name(asked, result.error()) : std::nullopt) {
-    client.observer().warn("not taken over: CN=" + holder_of(asked)->common_name() +
+          !result && may_ask_again ? without_common_name(requested, result.error()) : std::nullopt) {
+    client.observer().warn("not taken over: CN=" + holder_of(requested)->common_name() +
                            ", which the profile does not allow a client; asking without it");
     QUORATE_TRY(const statement::Statement again,
                 statement_for(record, request, statement::kind_for(*less), *less));
     result = ask(again);
   }
   if ((result && !request.save) || waits_for_approval(result)) {
-    QUORATE_TRY(const x509::Validity wanted, x509_validity(params.validity, asked.not_before));
-    remember_lifetime(client.observer(), target, wanted, *validity_of(asked));
+    QUORATE_TRY(const x509::Validity wanted, x509_validity(params.validity, requested.not_before));
+    remember_lifetime(client.observer(), target, wanted, *validity_of(requested));
   }
   if (waits_for_approval(result)) result.error().next += " with -o " + shell_word(target.string());
   if (!key) return result;
@@ -301,31 +301,31 @@ CommandResult<X509Format> x509_format_without_key(const Path& target) {
                "use " + pkcs12_command(target, "KEY") + " where the key is");
 }
 
-CommandResult<Signed> write_x509(Client& client, Signed made, Overwrite overwrite) {
-  QUORATE_TRY(const X509Format format, x509_format_without_key(made.target));
-  if (format == X509Format::pem) return write_with_chain(client, std::move(made), overwrite);
-  note_others(client.observer(), made.signature);
-  Bytes content = der_of_signed(made);
+CommandResult<Signed> write_x509(Client& client, Signed result, Overwrite overwrite) {
+  QUORATE_TRY(const X509Format format, x509_format_without_key(result.target));
+  if (format == X509Format::pem) return write_with_chain(client, std::move(result), overwrite);
+  note_others(client.observer(), result.signature);
+  Bytes content = der_of_signed(result);
   if (format == X509Format::pkcs7) {
-    QUORATE_TRY(const std::vector<Bytes> all, with_whole_chain(client, made));
+    QUORATE_TRY(const std::vector<Bytes> all, with_whole_chain(client, result));
     QUORATE_TRY(content, x509::pkcs7_of(all));
   } else {
-    QUORATE_TRY(const std::vector<Bytes> behind, chain_behind(client, made.record, made.signature));
+    QUORATE_TRY(const std::vector<Bytes> behind, chain_behind(client, result.record, result.signature));
     if (!behind.empty())
-      client.observer().warn(display(made.target) +
+      client.observer().warn(display(result.target) +
                              " is DER, which has no room for the chain: `quorate root show " +
-                             made.record.root + " --format x509-chain` writes that");
+                             result.record.root + " --format x509-chain` writes that");
   }
-  QUORATE_CHECK(write_public_file(text_of(content), made.target, overwrite));
-  made.artifact = artifact_of(made.record, made.statement, made.signature);
-  return made;
+  QUORATE_CHECK(write_public_file(text_of(content), result.target, overwrite));
+  result.artifact = artifact_of(result.record, result.statement, result.signature);
+  return result;
 }
 
-CommandError with_x509_advice(CommandError error, const statement::Statement& asked) {
-  const auto* leaf = std::get_if<x509::Leaf>(&asked.body);
+CommandError with_x509_advice(CommandError error, const statement::Statement& statement) {
+  const auto* leaf = std::get_if<x509::Leaf>(&statement.body);
   if (leaf == nullptr || error.code == "pending") return error;
-  const std::string way = way_to_ask_for_less(error, *leaf);
-  if (!way.empty()) error.next += "; with `x509-cert`, " + way;
+  const std::string advice = way_to_ask_for_less(error, *leaf);
+  if (!advice.empty()) error.next += "; with `x509-cert`, " + advice;
   return error;
 }
 

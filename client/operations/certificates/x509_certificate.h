@@ -43,9 +43,9 @@ CommandResult<X509Format> x509_format_of(const Path& target);
 CommandResult<X509Format> x509_format_without_key(const Path& target);
 
 // With the chain, where the format has room for it. Not for PKCS#12.
-CommandResult<Signed> write_x509(Client& client, Signed made, Overwrite overwrite);
+CommandResult<Signed> write_x509(Client& client, Signed result, Overwrite overwrite);
 
 // Adds the flag of `x509-cert` that asks for less, where the nodes have refused a part of this leaf.
-CommandError with_x509_advice(CommandError error, const statement::Statement& asked);
+CommandError with_x509_advice(CommandError error, const statement::Statement& statement);
 
 }  // namespace quorate::operations

@@ -29,26 +29,26 @@ struct ChainAnswers {
 };
 
 ChainAnswers ask_for_chain(const Client& client, driver::ConnectedNodes& connected,
-                           const std::vector<nodes::Node>& asked,
+                           const std::vector<nodes::Node>& targets,
                            const ceremony::EpochRecord& record) {
   const statement::RootId id = record.root_id();
   const auto holdings =
-      connected.held(asked, {std::string(x509::chain_type), Bytes(id.begin(), id.end())});
+      connected.held(targets, {std::string(x509::chain_type), Bytes(id.begin(), id.end())});
   ChainAnswers out;
-  for (std::size_t i = 0; i < asked.size(); ++i) {
+  for (std::size_t i = 0; i < targets.size(); ++i) {
     const Result<nodes::Holding>& holding = holdings[i];
     // A release that does not know the type holds none.
     if (!holding && holding.error().code != Code::unknown_kind) continue;
     ++out.all;
-    if (record.members.find(asked[i].identity) != nullptr) ++out.members;
+    if (record.members.find(targets[i].identity) != nullptr) ++out.members;
     if (!holding || !holding->envelope) continue;
-    auto held = x509::verify_chain(holding->envelope->payload, record.public_key(),
+    auto verified = x509::verify_chain(holding->envelope->payload, record.public_key(),
                                    now_s() + statement::clock_skew_s);
-    if (!held) {
-      client.observer().warn("what " + asked[i].name + " gives is no chain of " + record.root +
-                             ": " + held.error().message);
-    } else if (!out.newest || replaces(*held, *out.newest)) {
-      out.newest = *std::move(held);
+    if (!verified) {
+      client.observer().warn("what " + targets[i].name + " gives is no chain of " + record.root +
+                             ": " + verified.error().message);
+    } else if (!out.newest || replaces(*verified, *out.newest)) {
+      out.newest = *std::move(verified);
     }
   }
   return out;
@@ -75,20 +75,20 @@ std::uint64_t self_signed_end(const CommandResult<HeldCertificate>& own) {
 }
 
 CommandResult<Signature> sign_as_administrator(Client& client, const ceremony::EpochRecord& record,
-                                               const statement::Statement& asked,
+                                               const statement::Statement& statement,
                                                const std::optional<Path>& key) {
   Credentials credentials;
   QUORATE_TRY(credentials.key, client.home().administrator_key(key));
-  CommandResult<Signature> signature = sign(client, record, asked, credentials);
+  CommandResult<Signature> signature = sign(client, record, statement, credentials);
   if (!signature) return Unexpected(for_administrators(signature.error(), std::nullopt));
   return signature;
 }
 
 // A parent often answers a renewal with the new certificate alone, and its own end still counts.
-x509::Chain with_held_parents(x509::Chain chain, const HeldChain& held,
+x509::Chain with_held_parents(x509::Chain chain, const HeldChain& stored_chain,
                               const x509::Issuer& issuer) {
-  if (chain.certificates.size() != 1 || !held || held->chain.certificates.size() < 2) return chain;
-  x509::Chain whole = held->chain;
+  if (chain.certificates.size() != 1 || !stored_chain || stored_chain->chain.certificates.size() < 2) return chain;
+  x509::Chain whole = stored_chain->chain;
   whole.certificates.front() = chain.certificates.front();
   return x509::check_chain(whole, issuer) ? whole : chain;
 }
@@ -96,13 +96,13 @@ x509::Chain with_held_parents(x509::Chain chain, const HeldChain& held,
 CommandResult<Done> check_chain_is_valid(const x509::Chain& chain) {
   const std::uint64_t now = now_s();
   for (const Bytes& der : chain.certificates) {
-    QUORATE_TRY(const x509::Certificate one, x509::read_certificate(der));
-    const std::string which = "the certificate of " + x509::subject_text(one.subject);
-    if (now >= one.validity.valid_before)
-      return usage(which + " ended on " + statement::utc(one.validity.valid_before),
+    QUORATE_TRY(const x509::Certificate certificate, x509::read_certificate(der));
+    const std::string which = "the certificate of " + x509::subject_text(certificate.subject);
+    if (now >= certificate.validity.valid_before)
+      return usage(which + " ended on " + statement::utc(certificate.validity.valid_before),
                    "give the one that is valid now");
-    if (one.validity.valid_after > now + statement::clock_skew_s)
-      return usage(which + " is valid only from " + statement::utc(one.validity.valid_after),
+    if (certificate.validity.valid_after > now + statement::clock_skew_s)
+      return usage(which + " is valid only from " + statement::utc(certificate.validity.valid_after),
                    "run the command again then: servers get the chain at once");
   }
   return Done{};
@@ -138,11 +138,11 @@ CommandResult<HeldChain> fetch_x509_chain(Client& client, const ceremony::EpochR
                                           driver::Milliseconds timeout) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   driver::ConnectedNodes connected(*quorum, timeout);
-  ChainAnswers said = ask_for_chain(client, connected, connected.all(), record);
+  ChainAnswers responses = ask_for_chain(client, connected, connected.all(), record);
   // With --nodes, the word of all that were named is enough.
-  const bool have_all_named = !client.options().nodes.empty() && said.all == connected.all().size();
-  if (said.newest || have_all_named || said.members >= record.members.threshold)
-    return std::move(said.newest);
+  const bool have_all_named = !client.options().nodes.empty() && responses.all == connected.all().size();
+  if (responses.newest || have_all_named || responses.members >= record.members.threshold)
+    return std::move(responses.newest);
   return command_error({Code::too_few_nodes, "too few members of " + record.root + " answer"},
                        "`quorate status` shows them");
 }
@@ -152,71 +152,71 @@ CommandResult<x509::Ending> fetch_x509_ending(Client& client, const ceremony::Ep
   QUORATE_TRY(const x509::Issuer issuer, x509_issuer(record));
   const auto own = fetch_x509_root(client, record, timeout);
   if (!own && own.error().code != name(Code::evidence_missing)) return Unexpected(own.error());
-  QUORATE_TRY(const HeldChain held, fetch_x509_chain(client, record, timeout));
-  return x509::ending_of(self_signed_end(own), issuer.terms, client.is_imported(record.root), held);
+  QUORATE_TRY(const HeldChain stored_chain, fetch_x509_chain(client, record, timeout));
+  return x509::ending_of(self_signed_end(own), issuer.terms, client.is_imported(record.root), stored_chain);
 }
 
 CommandResult<statement::Statement> fit_to_chain(Client& client,
                                                  const ceremony::EpochRecord& record,
-                                                 statement::Statement asked) {
+                                                 statement::Statement statement) {
   QUORATE_TRY(const x509::Issuer issuer, x509_issuer(record));
-  QUORATE_TRY(const ChainAnswers said, glance_at_chain(client, record));
-  const std::uint64_t end_s = validity_of(asked).value_or(x509::Validity()).valid_before;
+  QUORATE_TRY(const ChainAnswers responses, glance_at_chain(client, record));
+  const std::uint64_t end_s = validity_of(statement).value_or(x509::Validity()).valid_before;
   std::uint64_t own_s = issuer.terms.validity.valid_before;
-  if (said.newest && !said.newest->chain.certificates.empty()) {
-    QUORATE_TRY(const Bytes to_be_signed, statement::certificate_to_be_signed(asked, issuer));
-    if (const Status fits = x509::check_under(said.newest->chain, to_be_signed, issuer); !fits)
+  if (responses.newest && !responses.newest->chain.certificates.empty()) {
+    QUORATE_TRY(const Bytes to_be_signed, statement::certificate_to_be_signed(statement, issuer));
+    if (const Status fits = x509::check_under(responses.newest->chain, to_be_signed, issuer); !fits)
       return Unexpected(
           CommandError{Exit::usage, std::string(name(fits.error().code)),
                        "verifiers would refuse this certificate: " + fits.error().message,
                        "ask for less, or for another chain; `quorate root show " + record.root +
                            " --format x509-chain` writes the present one"});
   } else if (end_s > own_s) {
-    if (said.all == 0) return asked;
+    if (responses.all == 0) return statement;
     const auto own = fetch_x509_root(client, record, chain_wait(client));
     if (!own && own.error().code != name(Code::evidence_missing)) return Unexpected(own.error());
     if (own) own_s = own->validity.valid_before;
   }
   const x509::Ending ending =
-      x509::ending_of(own_s, issuer.terms, client.is_imported(record.root), said.newest);
-  if (ending.until_s == 0 || ending.until_s >= end_s) return asked;
-  const std::string what = "the root's " + std::string(x509::text(ending.of));
+      x509::ending_of(own_s, issuer.terms, client.is_imported(record.root), responses.newest);
+  if (ending.until_s == 0 || ending.until_s >= end_s) return statement;
+  const std::string subject = "the root's " + std::string(x509::text(ending.of));
   const std::string advice = x509::how_to_renew(ending.of, record.root);
   const std::string day = statement::utc(ending.until_s);
-  if (ending.until_s <= now_s()) return usage(what + " ended on " + day, advice);
-  if (ending.until_s <= validity_of(asked)->valid_after)
-    return usage(what + " ends before this certificate begins, on " + day, advice);
-  client.observer().warn("warning: " + what + " ends first, on " + day +
+  if (ending.until_s <= now_s()) return usage(subject + " ended on " + day, advice);
+  if (ending.until_s <= validity_of(statement)->valid_after)
+    return usage(subject + " ends before this certificate begins, on " + day, advice);
+  client.observer().warn("warning: " + subject + " ends first, on " + day +
                          ", and no certificate lasts longer: " + advice);
-  if (auto* leaf = std::get_if<x509::Leaf>(&asked.body)) {
+  if (auto* leaf = std::get_if<x509::Leaf>(&statement.body)) {
     leaf->validity.valid_before = ending.until_s;
-    asked.kind = statement::kind_for(*leaf);
+    statement.kind = statement::kind_for(*leaf);
   } else {
-    std::get<x509::IssuingCa>(asked.body).validity.valid_before = ending.until_s;
+    std::get<x509::IssuingCa>(statement.body).validity.valid_before = ending.until_s;
   }
-  return asked;
+  return statement;
 }
 
 void remember_lifetime(const Observer& observer, const Path& file, const x509::Validity& wanted,
-                       const x509::Validity& given) {
+                       const x509::Validity& granted) {
   if (file == "-") return;
   const Path note = file.string() + ".lifetime";
-  if (std::error_code ignored; wanted.valid_before <= given.valid_before) {
+  if (std::error_code ignored; wanted.valid_before <= granted.valid_before) {
     std::filesystem::remove(note, ignored);  // one that stays names another end
     return;
   }
-  const std::string text = std::to_string(given.valid_before) + " " +
+  const std::string text = std::to_string(granted.valid_before) + " " +
                            std::to_string(wanted.valid_before - wanted.valid_after) + "\n";
-  if (const Status kept = home::write_file(note, text, 0644, home::Existing::replace); !kept)
-    observer.warn("its renewals will be as short, unless they have -V: " + kept.error().message);
+  if (const Status stored = home::write_file(note, text, 0644, home::Existing::replace); !stored)
+    observer.warn("its renewals will be as short, unless they have -V: " + stored.error().message);
 }
 
-x509::Validity wanted_validity(const Path& file, const x509::Validity& given) {
+x509::Validity wanted_validity(const Path& file, const x509::Validity& granted) {
   const std::string text = read_path(file.string() + ".lifetime", 64, Pipes::refused).value_or("");
   std::string_view rest = text;
-  if (whole_number(take_until(rest, ' ')) != given.valid_before) return given;
-  const auto life_s = whole_number<std::uint32_t>(take_until(rest, '\n'));
-  return life_s ? x509::Validity{given.valid_after, given.valid_after + *life_s} : given;
+  if (whole_number(take_until(rest, ' ')) != granted.valid_before) return granted;
+  const auto lifetime_s = whole_number<std::uint32_t>(take_until(rest, '\n'));
+  return lifetime_s ? x509::Validity{granted.valid_after, granted.valid_after + *lifetime_s} : granted;
 }
 
 // The signers are a threshold of the newest epoch, and have just answered.
@@ -228,23 +228,23 @@ CommandResult<std::vector<Bytes>> chain_behind(Client& client, const ceremony::E
   std::erase_if(signers, [&](const nodes::Node& node) {
     return std::ranges::count(signature.signers, node.name, &NodeOutcome::node) == 0;
   });
-  ChainAnswers said = ask_for_chain(client, connected, signers, record);
-  if (said.all < signature.signers.size()) {
-    QUORATE_TRY(said.newest, fetch_x509_chain(client, record, client.options().timeout()));
+  ChainAnswers responses = ask_for_chain(client, connected, signers, record);
+  if (responses.all < signature.signers.size()) {
+    QUORATE_TRY(responses.newest, fetch_x509_chain(client, record, client.options().timeout()));
   }
-  if (!said.newest || said.newest->chain.certificates.empty()) return std::vector<Bytes>();
-  QUORATE_TRY(const x509::Certificate made,
+  if (!responses.newest || responses.newest->chain.certificates.empty()) return std::vector<Bytes>();
+  QUORATE_TRY(const x509::Certificate certificate,
               x509::read_certificate(
                   x509::assemble(signature.to_be_signed, record.public_key(), signature.bytes)));
-  if (made.validity.valid_before > common_validity(said.newest->chain).valid_before)
+  if (certificate.validity.valid_before > common_validity(responses.newest->chain).valid_before)
     return usage("the root's chain has changed, and ends before this certificate", "ask again");
-  return x509::intermediates(said.newest->chain);
+  return x509::intermediates(responses.newest->chain);
 }
 
-CommandResult<Signed> write_with_chain(Client& client, Signed made, Overwrite overwrite) {
-  QUORATE_TRY(const std::vector<Bytes> behind, chain_behind(client, made.record, made.signature));
-  made.artifact = artifact_of(made.record, made.statement, made.signature) + x509::pem_of(behind);
-  return write_out(client.observer(), std::move(made), overwrite);
+CommandResult<Signed> write_with_chain(Client& client, Signed result, Overwrite overwrite) {
+  QUORATE_TRY(const std::vector<Bytes> behind, chain_behind(client, result.record, result.signature));
+  result.artifact = artifact_of(result.record, result.statement, result.signature) + x509::pem_of(behind);
+  return write_out(client.observer(), std::move(result), overwrite);
 }
 
 CommandResult<Signed> request_parent(Client& client, const ceremony::EpochRecord& record,
@@ -252,17 +252,17 @@ CommandResult<Signed> request_parent(Client& client, const ceremony::EpochRecord
   QUORATE_TRY(const x509::Issuer issuer, x509_issuer(record));
   QUORATE_CHECK(check_target(params.output, params.overwrite));
   warn_of_parent_trust(client, issuer);
-  QUORATE_TRY(const statement::Statement asked,
+  QUORATE_TRY(const statement::Statement statement,
               new_statement(record, {statement::Kind::x509_request, "", saved_life_s,
                                      x509::ParentRequest{}}));
   CommandResult<Signature> signature =
-      sign_as_administrator(client, record, asked, params.administrator_key);
+      sign_as_administrator(client, record, statement, params.administrator_key);
   if (!signature && signature.error().code == "pending")
     signature.error().next += " with -o " + shell_word(params.output.string());
   if (!signature) return Unexpected(signature.error());
   return write_out(
       client.observer(),
-      {record, asked, *signature, params.output, artifact_of(record, asked, *signature)},
+      {record, statement, *signature, params.output, artifact_of(record, statement, *signature)},
       params.overwrite);
 }
 
@@ -291,44 +291,44 @@ CommandResult<PublishedChain> set_x509_chain(Client& client, const ceremony::Epo
   QUORATE_TRY(const x509::Issuer issuer, x509_issuer(record));
   if (const Status fits = x509::check_chain(chain, issuer); !fits)
     return usage(fits.error().message);
-  QUORATE_TRY(const HeldChain held, fetch_x509_chain(client, record, client.options().timeout()));
-  chain = with_held_parents(std::move(chain), held, issuer);
+  QUORATE_TRY(const HeldChain stored_chain, fetch_x509_chain(client, record, client.options().timeout()));
+  chain = with_held_parents(std::move(chain), stored_chain, issuer);
   QUORATE_CHECK(check_chain_is_valid(chain));
   if (!x509::intermediates(chain).empty()) warn_of_parent_trust(client, issuer);
   // Nobody has to approve again what too few members took the first time.
-  if (held && held->chain == chain) {
-    QUORATE_CHECK(publish_certificate(client, record, x509::chain_type, encode(*held)));
+  if (stored_chain && stored_chain->chain == chain) {
+    QUORATE_CHECK(publish_certificate(client, record, x509::chain_type, encode(*stored_chain)));
     return PublishedChain{record, std::move(chain)};
   }
   QUORATE_TRY(
-      const statement::Statement asked,
+      const statement::Statement statement,
       new_statement(record, {statement::Kind::x509_chain, "", saved_life_s, std::move(chain),
-                             std::max(now_s(), held ? held->issued + 1 : 0)}));
+                             std::max(now_s(), stored_chain ? stored_chain->issued + 1 : 0)}));
   QUORATE_TRY(const Signature signature,
-              sign_as_administrator(client, record, asked, administrator_key));
-  return publish_x509_chain(client, record, asked, signature);
+              sign_as_administrator(client, record, statement, administrator_key));
+  return publish_x509_chain(client, record, statement, signature);
 }
 
 CommandResult<PublishedChain> publish_x509_chain(Client& client,
                                                  const ceremony::EpochRecord& record,
-                                                 const statement::Statement& asked,
+                                                 const statement::Statement& statement,
                                                  const Signature& signature) {
   note_others(client.observer(), signature);
-  const x509::SignedChain made{asked.root_id, asked.not_before, std::get<x509::Chain>(asked.body),
+  const x509::SignedChain signed_chain{statement.root_id, statement.not_before, std::get<x509::Chain>(statement.body),
                                signature.bytes};
-  QUORATE_TRY(const HeldChain held, fetch_x509_chain(client, record, client.options().timeout()));
-  if (held && replaces(*held, made))
+  QUORATE_TRY(const HeldChain stored_chain, fetch_x509_chain(client, record, client.options().timeout()));
+  if (stored_chain && replaces(*stored_chain, signed_chain))
     return usage("another chain was set for " + record.root + " since this request was made",
                  "run `quorate root chain` anew, if this one is to replace it");
-  QUORATE_CHECK(publish_certificate(client, record, x509::chain_type, encode(made)));
-  warn_of_chain(client, record, made.chain);
-  return PublishedChain{record, made.chain};
+  QUORATE_CHECK(publish_certificate(client, record, x509::chain_type, encode(signed_chain)));
+  warn_of_chain(client, record, signed_chain.chain);
+  return PublishedChain{record, signed_chain.chain};
 }
 
 CommandResult<Done> publish_x509_chain_again(Client& client, const ceremony::EpochRecord& record) {
-  QUORATE_TRY(const HeldChain held, fetch_x509_chain(client, record, client.options().timeout()));
-  if (!held) return Done{};
-  return publish_certificate(client, record, x509::chain_type, encode(*held));
+  QUORATE_TRY(const HeldChain stored_chain, fetch_x509_chain(client, record, client.options().timeout()));
+  if (!stored_chain) return Done{};
+  return publish_certificate(client, record, x509::chain_type, encode(*stored_chain));
 }
 
 std::string format_chain(const x509::Chain& chain) {

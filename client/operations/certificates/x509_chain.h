@@ -25,19 +25,19 @@ CommandResult<x509::Ending> fetch_x509_ending(Client& client, const ceremony::Ep
 // where no node answers: signing will fail.
 CommandResult<statement::Statement> fit_to_chain(Client& client,
                                                  const ceremony::EpochRecord& record,
-                                                 statement::Statement asked);
+                                                 statement::Statement statement);
 
 // A renewal lasts as long as the old certificate was meant to. So FILE.lifetime keeps that beside one
-// that was shortened. It is removed, if `given` is what was `wanted`.
+// that was shortened. It is removed, if `granted` is what was `wanted`.
 void remember_lifetime(const Observer& observer, const Path& file, const x509::Validity& wanted,
-                       const x509::Validity& given);
-x509::Validity wanted_validity(const Path& file, const x509::Validity& given);
+                       const x509::Validity& granted);
+x509::Validity wanted_validity(const Path& file, const x509::Validity& granted);
 
 // What belongs behind the certificate with this signature, in DER. Empty unless the root has a parent.
 CommandResult<std::vector<Bytes>> chain_behind(Client& client, const ceremony::EpochRecord& record,
                                                const Signature& signature);
 // As write_out(), with the certificate and that chain as the artifact.
-CommandResult<Signed> write_with_chain(Client& client, Signed made, Overwrite overwrite);
+CommandResult<Signed> write_with_chain(Client& client, Signed result, Overwrite overwrite);
 
 struct ParentRequestParams {
   std::optional<Path> administrator_key;
@@ -64,7 +64,7 @@ CommandResult<PublishedChain> set_x509_chain(Client& client, const ceremony::Epo
 // The last step of that, for a statement of kind 35 that the root has signed.
 CommandResult<PublishedChain> publish_x509_chain(Client& client,
                                                  const ceremony::EpochRecord& record,
-                                                 const statement::Statement& asked,
+                                                 const statement::Statement& statement,
                                                  const Signature& signature);
 // Publishes the chain that the members hold once more, if there is one.
 CommandResult<Done> publish_x509_chain_again(Client& client, const ceremony::EpochRecord& record);

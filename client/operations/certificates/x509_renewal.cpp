@@ -130,9 +130,9 @@ CommandResult<Done> refuse_revoked(Client& client, const ceremony::EpochRecord& 
     revocation::ListExchange exchange(connected, stored, {{list_root, record.public_key()}});
     QUORATE_CHECK(exchange.fetch());
     const auto answered = std::ranges::count_if(connected.all(), [&](const nodes::Node& node) {
-      const revocation::Shown& shown = exchange.shown(node, list_root);
-      return !shown.problem && std::ranges::all_of(shown.newest, [&](const statement::Hash& one) {
-        return exchange.lists().has(list_root, one);
+      const revocation::Shown& node_state = exchange.shown(node, list_root);
+      return !node_state.problem && std::ranges::all_of(node_state.newest, [&](const statement::Hash& hash) {
+        return exchange.lists().has(list_root, hash);
       });
     });
     const revocation::Ends ends =
@@ -167,12 +167,12 @@ Result<Path> stage_beside(const Path& original, std::string_view content) {
   QUORATE_CHECK(home::write_file(staged, content, 0600, home::Existing::replace));
   const OpenFile file(::open(staged.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
   struct stat before{};
-  struct stat made{};
-  if (::stat(original.c_str(), &before) != 0 || ::fstat(file.number(), &made) != 0)
+  struct stat created{};
+  if (::stat(original.c_str(), &before) != 0 || ::fstat(file.number(), &created) != 0)
     return cannot("read", original);
-  const bool has_owner = made.st_uid == before.st_uid && made.st_gid == before.st_gid;
+  const bool has_owner = created.st_uid == before.st_uid && created.st_gid == before.st_gid;
   // Only its owner may set the mode, and that must never be for another group.
-  if ((!has_owner && ::fchown(file.number(), made.st_uid, before.st_gid) != 0) ||
+  if ((!has_owner && ::fchown(file.number(), created.st_uid, before.st_gid) != 0) ||
       ::fchmod(file.number(), before.st_mode & 0777) != 0 ||
       (!has_owner && ::fchown(file.number(), before.st_uid, before.st_gid) != 0) ||
       !sync_file(file))
@@ -181,17 +181,17 @@ Result<Path> stage_beside(const Path& original, std::string_view content) {
 }
 
 // Keeps what else the file holds, its owner and its mode.
-CommandResult<Done> replace_certificate(Client& client, Installed old, const Signed& made,
+CommandResult<Done> replace_certificate(Client& client, Installed old, const Signed& result,
                                         const ssh::PublicKey& signer) {
-  const ssh::PublicKey root = made.record.public_key();
+  const ssh::PublicKey root = result.record.public_key();
   if (signer != root) old.after = x509::without_chain(old.after, signer);
-  const Bytes der = x509::assemble(made.signature.to_be_signed, root, made.signature.bytes);
-  QUORATE_TRY(const std::vector<Bytes> behind, chain_behind(client, made.record, made.signature));
+  const Bytes der = x509::assemble(result.signature.to_be_signed, root, result.signature.bytes);
+  QUORATE_TRY(const std::vector<Bytes> behind, chain_behind(client, result.record, result.signature));
   QUORATE_TRY(const std::string content, x509::with_successor(old, der, behind, root));
   if (old.is_der && !behind.empty()) {
     client.observer().warn(display(old.file) +
                            " is DER, which has no room for the chain: `quorate root show " +
-                           made.record.root + " --format x509-chain` writes that");
+                           result.record.root + " --format x509-chain` writes that");
   }
   QUORATE_TRY(const Path staged, stage_beside(old.file, content));
   if (::rename(staged.c_str(), old.file.c_str()) != 0) return cannot("write", old.file);
@@ -221,14 +221,14 @@ CommandResult<Done> run_then(const std::string& command, const Path& file) {
 
 CommandResult<std::uint64_t> renewal_time(const Observer& observer, const x509::Validity& validity,
                                           const std::string& before) {
-  const std::uint64_t life_s =
+  const std::uint64_t lifetime_s =
       validity.valid_before - std::min(validity.valid_after, validity.valid_before);
-  if (before.empty()) return validity.valid_before - life_s / 3;
+  if (before.empty()) return validity.valid_before - lifetime_s / 3;
   QUORATE_TRY(const std::uint64_t ahead_s, parse_days(before, 366));
-  if (ahead_s + statement::longest_backdating_s >= life_s)
+  if (ahead_s + statement::longest_backdating_s >= lifetime_s)
     observer.warn("warning: --before " + before +
                   " covers this certificate's whole life, so every run renews it");
-  return validity.valid_before - std::min(ahead_s, life_s);
+  return validity.valid_before - std::min(ahead_s, lifetime_s);
 }
 
 // Whether the chain in the file ends before its leaf, and the root has a longer one by now. The server
@@ -242,27 +242,27 @@ bool has_outdated_chain(Client& client, const Installed& old) {
       used.certificates.empty() ? UINT64_MAX : common_validity(used).valid_before;
   if (end_s >= old.certificate.validity.valid_before) return false;
   const auto record = root_that_signed(client, old, "");
-  const CommandResult<HeldChain> held =
+  const CommandResult<HeldChain> stored_chain =
       record ? fetch_x509_chain(client, *record, client.options().timeout())
              : Unexpected(record.error());
-  if (held && *held) {
+  if (stored_chain && *stored_chain) {
     const x509::Chain next{x509::certificates_behind(
-        x509::with_chain(old.after, x509::intermediates((*held)->chain), record->public_key()))};
+        x509::with_chain(old.after, x509::intermediates((*stored_chain)->chain), record->public_key()))};
     if (common_validity(x509::Chain{x509::intermediates(next)}).valid_before > end_s) return true;
   }
   client.observer().warn("warning: the chain in " + display(old.file) + " ends first, on " +
                          statement::utc(end_s) + ", and " +
-                         (held ? "the root has no longer one yet" : held.error().what));
+                         (stored_chain ? "the root has no longer one yet" : stored_chain.error().what));
   return false;
 }
 
 // Policies count from the request on, so what the old one was backdated by is not added to the end.
 x509::Validity lasting_like(const x509::Validity& old, std::uint64_t now) {
-  const std::uint64_t life_s = old.valid_before - std::min(old.valid_after, old.valid_before);
-  const std::uint64_t odd_s = life_s % 3600;
-  const bool is_backdating = life_s > odd_s && odd_s <= statement::longest_backdating_s;
+  const std::uint64_t lifetime_s = old.valid_before - std::min(old.valid_after, old.valid_before);
+  const std::uint64_t odd_s = lifetime_s % 3600;
+  const bool is_backdating = lifetime_s > odd_s && odd_s <= statement::longest_backdating_s;
   const std::uint64_t after = now - std::max(backdate_s, is_backdating ? odd_s : 0);
-  return {after, after + life_s};
+  return {after, after + lifetime_s};
 }
 
 CommandResult<x509::Validity> next_validity(const X509Params& params, const Installed& old,
@@ -281,36 +281,36 @@ CommandResult<x509::Successor> whole_successor(const Observer& observer, const I
   if (!next) return usage(display(old.file) + ": " + next.error().message);
   if (!next->lost.empty()) {
     std::string flags;
-    for (const std::string& one : next->lost) flags += " --drop " + shell_word(one);
+    for (const std::string& field : next->lost) flags += " --drop " + shell_word(field);
     return usage(
         display(old.file) + " is not renewed, because it would lose: " + joined(next->lost),
         "if no peer relies on that, add" + flags);
   }
-  for (const std::string& one : changes.dropped) {
-    if (std::ranges::count(next->left_out, one) == 0)
-      observer.warn("there is no " + shell_word(printable(one)) + " to drop");
+  for (const std::string& field : changes.dropped) {
+    if (std::ranges::count(next->left_out, field) == 0)
+      observer.warn("there is no " + shell_word(printable(field)) + " to drop");
   }
   if (!next->left_out.empty()) observer.warn("not taken over: " + joined(next->left_out));
   return *std::move(next);
 }
 
 // A renewal asks for what nobody typed, so a refusal names the flag that asks for less.
-Unexpected<CommandError> with_way_out(CommandError error, const statement::Statement& asked) {
-  const auto says = [&](Code code) {
+Unexpected<CommandError> with_way_out(CommandError error, const statement::Statement& statement) {
+  const auto has_code = [&](Code code) {
     return error.code == name(code) ||
            std::ranges::count(error.nodes, name(code), &NodeOutcome::code) > 0;
   };
   const auto add = [&](const std::string& advice) {
     error.next += (error.next.empty() ? "" : "; ") + advice;
   };
-  if (says(Code::validity_not_allowed) ||
-      (asked.kind == statement::Kind::x509_long && says(Code::unknown_kind)))
+  if (has_code(Code::validity_not_allowed) ||
+      (statement.kind == statement::Kind::x509_long && has_code(Code::unknown_kind)))
     add("-V renews it for a shorter time, as in -V +90d");
-  const auto* leaf = std::get_if<x509::Leaf>(&asked.body);
+  const auto* leaf = std::get_if<x509::Leaf>(&statement.body);
   if (leaf != nullptr && leaf->usages == x509::Usages::both &&
-      (says(Code::option_not_allowed) || says(Code::malformed)))
+      (has_code(Code::option_not_allowed) || has_code(Code::malformed)))
     add("it is for a server and a client, and --usage renews it for one of them");
-  if (says(Code::name_not_allowed) || says(Code::malformed))
+  if (has_code(Code::name_not_allowed) || has_code(Code::malformed))
     add("--drop renews it without a name or an attribute that no peer relies on");
   return Unexpected(std::move(error));
 }
@@ -331,25 +331,25 @@ CommandResult<statement::Statement> successor_statement(Client& client,
   const auto ask_for = [&](const auto& body) {
     return statement_for(record, params.request, statement::kind_for(body), body, now);
   };
-  QUORATE_TRY(statement::Statement asked, std::visit(ask_for, next.body));
+  QUORATE_TRY(statement::Statement statement, std::visit(ask_for, next.body));
   // Saved requests are checked too, so that nobody approves what can't be signed.
-  Result<Bytes> checked = statement::compose(asked);
-  if (checked) checked = statement::certificate_to_be_signed(asked, issuer);
+  Result<Bytes> checked = statement::compose(statement);
+  if (checked) checked = statement::certificate_to_be_signed(statement, issuer);
   if (!checked)
     return with_way_out({Exit::usage, std::string(name(checked.error().code)),
                          display(old.file) + " is not renewed: " + checked.error().message, ""},
-                        asked);
-  return fit_to_chain(client, record, std::move(asked));
+                        statement);
+  return fit_to_chain(client, record, std::move(statement));
 }
 
 CommandResult<SigningResult> renew_under(Client& client, const ceremony::EpochRecord& record,
                                          const X509Params& params, const Installed& old,
                                          const x509::Changes& changes) {
-  QUORATE_TRY(const statement::Statement asked,
+  QUORATE_TRY(const statement::Statement statement,
               successor_statement(client, record, params, old, changes));
   CommandResult<SigningResult> result =
-      sign_or_save(client, record, params.request, {asked, "-", Overwrite::no});
-  if (!result) return with_way_out(std::move(result.error()), asked);
+      sign_or_save(client, record, params.request, {statement, "-", Overwrite::no});
+  if (!result) return with_way_out(std::move(result.error()), statement);
   return result;
 }
 
@@ -401,13 +401,13 @@ CommandResult<RenewalResult> renew_x509(Client& client, const X509Params& params
     QUORATE_TRY(SigningResult successor,
                 request_successor(client, roots, params, old, renewal.changes));
     if (auto* saved = std::get_if<SavedRequest>(&successor)) return std::move(*saved);
-    Signed& made = out.renewed.emplace(std::get<Signed>(std::move(successor)));
-    made.target = renewal.file;
+    Signed& result = out.renewed.emplace(std::get<Signed>(std::move(successor)));
+    result.target = renewal.file;
     if (!renewal.then.empty())
       QUORATE_CHECK(home::write_file(then_marker(file), "", 0644, home::Existing::replace));
-    QUORATE_CHECK(replace_certificate(client, old, made, roots.signer.public_key()));
-    QUORATE_TRY(const x509::Validity wanted, next_validity(params, old, made.statement.not_before));
-    remember_lifetime(client.observer(), file, wanted, *validity_of(made.statement));
+    QUORATE_CHECK(replace_certificate(client, old, result, roots.signer.public_key()));
+    QUORATE_TRY(const x509::Validity wanted, next_validity(params, old, result.statement.not_before));
+    remember_lifetime(client.observer(), file, wanted, *validity_of(result.statement));
     if (!sync_file(folder)) return cannot("sync", file.parent_path());
   }
   folder.close_now();  // the command may renew a file beside this one

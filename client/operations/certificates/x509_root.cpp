@@ -15,18 +15,18 @@ namespace {
 
 // Asks exactly a threshold of nodes, so that the share of each is in the signature.
 CommandResult<Signature> sign_with(const Client& client, const ceremony::EpochRecord& record,
-                                   const LoadedRequest& asked, std::vector<std::string> nodes) {
+                                   const LoadedRequest& loaded, std::vector<std::string> nodes) {
   ClientOptions options = client.options();
   options.nodes = std::move(nodes);
   options.record.reset();
   options.timeout_s = std::min(options.timeout_s, ClientOptions().timeout_s);
   QUORATE_TRY(Client few, Client::open(options, client.observer()));
-  return sign(few, record, asked.statement, asked.request, std::nullopt);
+  return sign(few, record, loaded.statement, loaded.request, std::nullopt);
 }
 
 // Returns the nodes whose share did not sign.
 std::vector<NodeOutcome> try_other_shares(const Client& client, const ceremony::EpochRecord& record,
-                                          const LoadedRequest& asked, const Signature& first) {
+                                          const LoadedRequest& loaded, const Signature& first) {
   std::vector<std::string> good;
   good.reserve(record.members.members.size());
   for (const NodeOutcome& signer : first.signers) good.push_back(signer.node);
@@ -39,14 +39,14 @@ std::vector<NodeOutcome> try_other_shares(const Client& client, const ceremony::
         good.end() - std::min<std::ptrdiff_t>(std::ssize(good), record.members.threshold - 1),
         good.end());
     nodes.push_back(node);
-    const CommandResult<Signature> made = sign_with(client, record, asked, std::move(nodes));
-    if (made) {
+    const CommandResult<Signature> signature = sign_with(client, record, loaded, std::move(nodes));
+    if (signature) {
       good.push_back(node);
       continue;
     }
-    const CommandError& why = made.error();
-    const auto own = std::ranges::find(why.nodes, node, &NodeOutcome::node);
-    failed.push_back(own == why.nodes.end() ? NodeOutcome{node, why.code, why.what} : *own);
+    const CommandError& reason = signature.error();
+    const auto own = std::ranges::find(reason.nodes, node, &NodeOutcome::node);
+    failed.push_back(own == reason.nodes.end() ? NodeOutcome{node, reason.code, reason.what} : *own);
   }
   return failed;
 }
@@ -56,10 +56,10 @@ x509::Ending compare_with_real_end(Client& client, const ceremony::EpochRecord& 
                                    const x509::Validity& validity) {
   const CommandResult<x509::Issuer> issuer = x509_issuer(record);
   if (!issuer) return {};
-  const HeldChain held =
+  const HeldChain stored_chain =
       fetch_x509_chain(client, record, client.options().timeout()).value_or(std::nullopt);
   const x509::Ending real =
-      x509::ending_of(validity.valid_before, issuer->terms, client.is_imported(record.root), held);
+      x509::ending_of(validity.valid_before, issuer->terms, client.is_imported(record.root), stored_chain);
   if (real.of == x509::Ending::Of::own || validity == issuer->terms.validity) return real;
   client.observer().warn(
       "WARNING: this renews only the quorum's self-signed certificate of " + record.root +
@@ -113,12 +113,12 @@ CommandResult<HeldCertificate> fetch_x509_root(Client& client, const ceremony::E
                         timeout)) {
     if (holding && record.members.find(node.identity) != nullptr) ++answered;
     if (!holding || !holding->envelope) continue;
-    const auto held = x509::verify_root_certificate(holding->envelope->payload, issuer);
-    if (!held) {
+    const auto stored = x509::verify_root_certificate(holding->envelope->payload, issuer);
+    if (!stored) {
       client.observer().warn("what " + node.name + " gives is no certificate of " + record.root +
-                             ": " + held.error().message);
-    } else if (held->validity.valid_before > best.validity.valid_before) {
-      best = {holding->envelope->payload, held->validity};
+                             ": " + stored.error().message);
+    } else if (stored->validity.valid_before > best.validity.valid_before) {
+      best = {holding->envelope->payload, stored->validity};
     }
   }
   if (!best.der.empty()) return best;
@@ -145,33 +145,33 @@ CommandResult<X509RootResult> certify_x509_root(Client& client, const ceremony::
   if (body.validity.valid_after > now + statement::clock_skew_s && !params.output)
     return usage("a published certificate must be valid from now on",
                  "give -V only the end, without FROM:");
-  QUORATE_TRY(const statement::Statement asked,
+  QUORATE_TRY(const statement::Statement statement,
               new_statement(record, {statement::Kind::x509_root, "", saved_life_s, body, now}));
   Credentials credentials;
   QUORATE_TRY(credentials.key, client.home().administrator_key(params.administrator_key));
-  QUORATE_TRY(const request::Request request, make_request(client, asked, credentials));
-  const CommandResult<Signature> signature = sign(client, record, asked, request, std::nullopt);
+  QUORATE_TRY(const request::Request request, make_request(client, statement, credentials));
+  const CommandResult<Signature> signature = sign(client, record, statement, request, std::nullopt);
   if (!signature) return Unexpected(for_administrators(signature.error(), params.output));
-  if (!params.output) return publish_x509_root(client, record, {request, asked}, *signature);
+  if (!params.output) return publish_x509_root(client, record, {request, statement}, *signature);
   compare_with_real_end(client, record, body.validity);
   return write_out(
       client.observer(),
-      {record, asked, *signature, *params.output, artifact_of(record, asked, *signature)},
+      {record, statement, *signature, *params.output, artifact_of(record, statement, *signature)},
       Overwrite::no);
 }
 
 CommandResult<CertifiedX509Root> publish_x509_root(Client& client,
                                                    const ceremony::EpochRecord& record,
-                                                   const LoadedRequest& asked,
+                                                   const LoadedRequest& loaded,
                                                    const Signature& signature) {
   note_others(client.observer(), signature);
-  const std::vector<NodeOutcome> not_signed = try_other_shares(client, record, asked, signature);
+  const std::vector<NodeOutcome> not_signed = try_other_shares(client, record, loaded, signature);
   HeldCertificate newest{
       x509::assemble(signature.to_be_signed, record.public_key(), signature.bytes),
-      std::get<x509::RootCertificate>(asked.statement.body).validity};
-  const auto held = fetch_x509_root(client, record, client.options().timeout());
-  const bool is_kept = held && held->validity.valid_before >= newest.validity.valid_before;
-  if (is_kept) newest = *held;
+      std::get<x509::RootCertificate>(loaded.statement.body).validity};
+  const auto stored = fetch_x509_root(client, record, client.options().timeout());
+  const bool is_kept = stored && stored->validity.valid_before >= newest.validity.valid_before;
+  if (is_kept) newest = *stored;
   QUORATE_CHECK(publish_certificate(client, record, x509::certificate_type, newest.der));
   return CertifiedX509Root{record,          signature,
                            newest.validity, is_kept,
@@ -192,11 +192,11 @@ CommandResult<Done> check_all_shares_signed(const CertifiedX509Root& root) {
       root.shares_not_signed});
 }
 
-CommandError for_administrators(CommandError why, const std::optional<Path>& output) {
-  if (why.code == "refused")
-    why.next = "use --admin-key with a key that the members' node.toml lists as an administrator's";
-  if (why.code == "pending" && output) why.next += " with -o FILE: without that it is published";
-  return why;
+CommandError for_administrators(CommandError reason, const std::optional<Path>& output) {
+  if (reason.code == "refused")
+    reason.next = "use --admin-key with a key that the members' node.toml lists as an administrator's";
+  if (reason.code == "pending" && output) reason.next += " with -o FILE: without that it is published";
+  return reason;
 }
 
 CommandResult<Done> publish_certificate(Client& client, const ceremony::EpochRecord& record,
@@ -206,11 +206,11 @@ CommandResult<Done> publish_certificate(Client& client, const ceremony::EpochRec
   for (const auto& link : quorum->links()) {
     if (record.members.find(link->node().identity) != nullptr) members.push_back(link->node());
   }
-  std::size_t taken = 0;
+  std::size_t accepted_count = 0;
   for (const auto& [node, newest] : driver::publish(
            *quorum, members, {std::string(type), certificate, {}}, client.options().timeout())) {
     if (newest) {
-      ++taken;
+      ++accepted_count;
     } else {
       client.observer().warn(node.name +
                              " did not take the certificate: " + newest.error().message);
@@ -219,10 +219,10 @@ CommandResult<Done> publish_certificate(Client& client, const ceremony::EpochRec
   // Whoever fetches it is content with a threshold of answers, so one of any threshold must have it.
   const std::size_t threshold = record.members.threshold;
   const std::size_t needed = std::max(threshold, record.members.members.size() - threshold + 1);
-  if (taken >= needed) return Done{};
+  if (accepted_count >= needed) return Done{};
   return command_error(
       {Code::too_few_nodes, "too few members took the certificate of " + record.root + ": " +
-                                std::to_string(taken) + " of the " + std::to_string(needed) +
+                                std::to_string(accepted_count) + " of the " + std::to_string(needed) +
                                 " that are needed"},
       "run the command again when more answer, or write the certificate to a file with -o FILE");
 }

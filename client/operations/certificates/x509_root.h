@@ -36,7 +36,7 @@ CommandResult<Done> check_all_shares_signed(const CertifiedX509Root& root);
 // is seen to work, and publishes the certificate.
 CommandResult<CertifiedX509Root> publish_x509_root(Client& client,
                                                    const ceremony::EpochRecord& record,
-                                                   const LoadedRequest& asked,
+                                                   const LoadedRequest& loaded,
                                                    const Signature& signature);
 
 struct X509RootParams {
@@ -49,7 +49,7 @@ CommandResult<X509RootResult> certify_x509_root(Client& client, const ceremony::
                                                 const X509RootParams& params);
 
 // Adds the next step to an error about a root's own certificate, X.509 or OpenPGP.
-CommandError for_administrators(CommandError why, const std::optional<Path>& output);
+CommandError for_administrators(CommandError reason, const std::optional<Path>& output);
 
 // Sends such a certificate to the members. Fails with `too_few_nodes` unless t of them take it, and n - t + 1.
 CommandResult<Done> publish_certificate(Client& client, const ceremony::EpochRecord& record,

@@ -31,10 +31,10 @@ CommandError too_few_apply(const std::string& title, const std::string& retry,
   for (const revocation::Holders& holders : all) {
     if (holders.are_enough()) continue;
     roots.push_back(holders.root.root);
-    for (const auto& [member, why] : holders.absent) {
+    for (const auto& [member, reason] : holders.absent) {
       if (std::ranges::count(out.nodes, member, &NodeOutcome::node) == 0)
-        out.nodes.push_back({member, std::string(name(why.code)), printable(why.message)});
-      if (why.code == Code::field_not_allowed)
+        out.nodes.push_back({member, std::string(name(reason.code)), printable(reason.message)});
+      if (reason.code == Code::field_not_allowed)
         out.next =
             "if local files hide it, their operators run `quorate-node follow DIR --tidy`; then "
             "run " +
@@ -69,7 +69,7 @@ CommandResult<std::unique_ptr<ChangeSession>> ChangeSession::open(Client& client
                                          "too few nodes answer that share their people and policy"})
                               .value();
     for (const driver::NodeDescription& answer : answers) {
-      if (const auto why = why_roots_are_hidden(answer)) silent.nodes.push_back(*why);
+      if (const auto reason = why_roots_are_hidden(answer)) silent.nodes.push_back(*reason);
     }
     if (!silent.nodes.empty()) return Unexpected(std::move(silent));
     return usage("these nodes keep people and policy in their own files",
@@ -92,10 +92,10 @@ CommandResult<Done> ChangeSession::check_enough_follow() const {
   CommandError out =
       command_error({Code::too_few_nodes, "too few nodes show the shared people and policy"})
           .value();
-  for (const auto& [node, why] : exchange_.problems()) {
+  for (const auto& [node, reason] : exchange_.problems()) {
     out.nodes.push_back(
-        {node_name(client_.roster(), node), std::string(name(why.code)), printable(why.message)});
-    if (why.code == Code::requester_not_allowed)
+        {node_name(client_.roster(), node), std::string(name(reason.code)), printable(reason.message)});
+    if (reason.code == Code::requester_not_allowed)
       out = {Exit::refused, "refused", out.what, "ask an operator", out.nodes};
   }
   return Unexpected(std::move(out));
@@ -130,9 +130,9 @@ std::string ChangeSession::fetch_policy() {
 
 nodes::TakeSurvey ChangeSession::survey() {
   return [this]() -> Result<nodes::Survey> {
-    CommandResult<nodes::Survey> taken = client_.survey(nodes_);
-    if (!taken) return fail(Code::io, taken.error().what);
-    return *std::move(taken);
+    CommandResult<nodes::Survey> snapshot = client_.survey(nodes_);
+    if (!snapshot) return fail(Code::io, snapshot.error().what);
+    return *std::move(snapshot);
   };
 }
 
@@ -162,11 +162,11 @@ ChangeResult ChangeSession::judged(ChangeResult result) const {
     std::map<std::string, std::string> absent;
     for (const revocation::Holders& holders : outcome.holders) {
       counted.insert(holders.counted.begin(), holders.counted.end());
-      for (const auto& [member, why] : holders.absent) absent.emplace(member, why.message);
+      for (const auto& [member, reason] : holders.absent) absent.emplace(member, reason.message);
     }
     result.in_force = title + " is in force at " + std::to_string(counted.size()) + " nodes";
-    for (const auto& [member, why] : absent)
-      result.in_force += "\n  not at " + member + ": " + printable(why);
+    for (const auto& [member, reason] : absent)
+      result.in_force += "\n  not at " + member + ": " + printable(reason);
   }
   return result;
 }
@@ -197,8 +197,8 @@ CommandResult<Done> ChangeSession::check_own_node_takes(const request::Request& 
   driver::InboxAsk ask = ask_about(statement::request_id(request.statement));
   ask.approved = request::encode(request);
   const auto responses = nodes_.ask_inboxes(own_nodes(client_, signature.key), ask);
-  const auto refuses = [](const auto& one) {
-    return !one && one.error().code == Code::field_not_allowed;
+  const auto refuses = [](const auto& result) {
+    return !result && result.error().code == Code::field_not_allowed;
   };
   if (responses.empty() || !std::ranges::all_of(responses, refuses)) return Done{};
   return usage("your node refuses " + printable(responses.front().error().message));
@@ -223,14 +223,14 @@ CommandResult<ChangeResult> ChangeSession::propose_one(const changes::Entries& e
   QUORATE_CHECK(client_.observer().confirm(
       {format_change(entries, exchange_.known().heads(), root_.members.threshold), "propose",
        params.is_confirmed, params.is_input_read}));
-  QUORATE_TRY(statement::Statement asked,
+  QUORATE_TRY(statement::Statement statement,
               new_statement(root_, {statement::Kind::change, "", params.life_s,
                                     statement::Change{own.blob(), payload}}));
   QUORATE_TRY(const Path key, client_.home().approver_key(params.key));
-  QUORATE_TRY(request::Request request, make_request(client_, asked, {key}));
+  QUORATE_TRY(request::Request request, make_request(client_, statement, {key}));
   if (entries.front().type == changes::EntryType::policy)
     QUORATE_CHECK(check_own_node_takes(request));
-  return complete({std::move(request), std::move(asked)});
+  return complete({std::move(request), std::move(statement)});
 }
 
 CommandResult<ChangeResults> ChangeSession::propose(changes::Entries drafts,
@@ -240,11 +240,11 @@ CommandResult<ChangeResults> ChangeSession::propose(changes::Entries drafts,
   QUORATE_TRY(const std::vector<Proposal> waiting, proposals(""));
   std::map<std::string, std::string>
       awaited;  // by name: a change that could still replace its head
-  for (const Proposal& one : waiting) {
+  for (const Proposal& proposal : waiting) {
     for (const changes::Entry& entry :
-         changes::decode(change_in(one.loaded).payload).value_or(changes::Entries())) {
+         changes::decode(change_in(proposal.loaded).payload).value_or(changes::Entries())) {
       if (entry.number == heads.of(entry.name).number + 1)
-        awaited[entry.name] = inbox::short_id(one.summary.id);
+        awaited[entry.name] = inbox::short_id(proposal.summary.id);
     }
   }
   std::vector<std::string> unchanged;
@@ -290,10 +290,10 @@ CommandResult<std::vector<ChangeSession::Proposal>> ChangeSession::proposals(
   std::vector<Proposal> found;
   for (inbox::Summary& summary : changes::list_proposals(nodes_, exchange_, root_, digits)) {
     std::optional<request::Request> request = changes::find_proposal(nodes_, exchange_, summary.id);
-    Result<statement::Statement> asked =
+    Result<statement::Statement> statement =
         statement::decode(request.value_or(request::Request()).statement);
-    if (asked && asked->root_id == root_.root_id())
-      found.push_back({std::move(summary), {*std::move(request), *std::move(asked)}});
+    if (statement && statement->root_id == root_.root_id())
+      found.push_back({std::move(summary), {*std::move(request), *std::move(statement)}});
   }
   return found;
 }
@@ -306,10 +306,10 @@ CommandResult<ChangeResult> ChangeSession::approve(const Proposal& proposal,
   QUORATE_CHECK(changes::check(entries));
   const changes::Heads& heads = fetch_heads(names_in(entries));
   QUORATE_TRY(const ssh::PublicKey own, operator_key(client_, params.key));
-  for (const inbox::Declined& one : proposal.summary.declined)
-    client_.observer().warn(printable(one.person) + " has declined the change " +
+  for (const inbox::Declined& refusal : proposal.summary.declined)
+    client_.observer().warn(printable(refusal.person) + " has declined the change " +
                             inbox::short_id(proposal.summary.id) + ": " +
-                            utf8::printable(one.reason));
+                            utf8::printable(refusal.reason));
   if (own_nodes(client_, own).empty())
     client_.observer().warn("your own node does not answer, and only it counts your approval");
   if (own.blob() == change.proposer ||
@@ -319,10 +319,10 @@ CommandResult<ChangeResult> ChangeSession::approve(const Proposal& proposal,
   const std::string proposer = proposal.summary.requester.value_or(
       "The key " + ssh::PublicKey::fingerprint_of_blob(change.proposer) +
       ", which too few nodes know,");
-  ApprovalParams shown = params;
-  shown.screen = proposer + " proposes the change " + inbox::short_id(proposal.summary.id) + ":\n" +
+  ApprovalParams approval_params = params;
+  approval_params.screen = proposer + " proposes the change " + inbox::short_id(proposal.summary.id) + ":\n" +
                  format_change(entries, heads, root_.members.threshold);
-  QUORATE_CHECK(add_approval(client_, shown, loaded));
+  QUORATE_CHECK(add_approval(client_, approval_params, loaded));
   return complete(loaded);
 }
 

@@ -92,13 +92,13 @@ CommandResult<Done> claim_name(ClientOptions options, const Token& token, const 
     CommandError out = command_error({Code::too_few_nodes, "too few nodes answer"},
                                      "run the same command again when they do")
                            .value();
-    for (const auto& [node, why] : exchange.problems()) {
+    for (const auto& [node, reason] : exchange.problems()) {
       const bool is_turned_away =
-          why.code == Code::not_pinned || reasons::has(why.message, reasons::unknown_client);
+          reason.code == Code::not_pinned || reasons::has(reason.message, reasons::unknown_client);
       out.nodes.push_back(
-          {node_name(client.roster(), node), std::string(quorate::name(why.code)),
-           is_turned_away ? "it does not know this token" : printable(why.message)});
-      if (why.code == Code::unreachable || why.code == Code::timed_out) continue;
+          {node_name(client.roster(), node), std::string(quorate::name(reason.code)),
+           is_turned_away ? "it does not know this token" : printable(reason.message)});
+      if (reason.code == Code::unreachable || reason.code == Code::timed_out) continue;
       out = {Exit::refused, "refused",
              "the nodes have no open invitation of " + name + " for this token",
              "--name gives this server's name. `quorate people " + name +
@@ -112,17 +112,17 @@ CommandResult<Done> claim_name(ClientOptions options, const Token& token, const 
   const ssh::PublicKey& key = server.card.keys.front();
   const Bytes payload = changes::encode(
       exchange.known().heads().next({changes::claim_entry(name, key, server.card.identity)}));
-  QUORATE_TRY(const statement::Statement asked,
+  QUORATE_TRY(const statement::Statement statement,
               new_statement(*root, {statement::Kind::change, "", usual_life_s,
                                     statement::Change{key.blob(), payload}}));
-  QUORATE_TRY(request::Request request, make_request(client, asked, {}));
+  QUORATE_TRY(request::Request request, make_request(client, statement, {}));
   QUORATE_CHECK(request::add(request, token.sign({statement::request_id(request.statement),
-                                                  asked.root_id,
-                                                  asked.not_before,
-                                                  asked.not_after,
+                                                  statement.root_id,
+                                                  statement.not_before,
+                                                  statement.not_after,
                                                   {}})));
   QUORATE_TRY(const Signature signature,
-              sign_as_it_is(client, *root, asked, request, std::nullopt));
+              sign_as_it_is(client, *root, statement, request, std::nullopt));
   QUORATE_CHECK(store_claim(file, root->root_id(), {payload, signature.ed25519()}));
   QUORATE_CHECK(publish_claim(exchange, file));
   return Done{};

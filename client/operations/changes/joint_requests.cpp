@@ -83,8 +83,8 @@ CommandResult<std::string> format_additions(Client& client, const WaitingRequest
   QUORATE_TRY(statement::RevocationContents list, statement::parse_revocation(payload));
   QUORATE_TRY(const ListRoot root, fetch_lists(client, waiting.root.root));
   const auto newest = root.lists->lists().newest(waiting.root.root_id());
-  for (const revocation::SignedList* held : newest)
-    list.entries = changes::added_entries(list, held->contents.entries);
+  for (const revocation::SignedList* stored_list : newest)
+    list.entries = changes::added_entries(list, stored_list->contents.entries);
   const bool is_replaced = !newest.empty() && newest.front()->contents.number >= list.number;
   if (is_replaced) {
     const revocation::Entries& listed = root.lists->lists().entries(waiting.root.root_id());
@@ -117,15 +117,15 @@ CommandResult<Done> check_bundle_is_new(Client& client, const std::string& id,
                                         const Bytes& payload) {
   QUORATE_TRY(const statement::BundleContents bundle, statement::parse_bundle(payload));
   QUORATE_CHECK(follow_own_bundles(client));
-  QUORATE_TRY(const home::HeldTrust held, home::HeldTrust::open(client.home()));
-  if (held.newest_bundle() == nullptr || held.newest_bundle()->contents.version < bundle.version)
+  QUORATE_TRY(const home::HeldTrust stored_trust, home::HeldTrust::open(client.home()));
+  if (stored_trust.newest_bundle() == nullptr || stored_trust.newest_bundle()->contents.version < bundle.version)
     return Done{};
   // A new home's chain begins with the newest bundle, so it can't tell whether an older one is void.
-  if (bundle.version < held.chain()->links().front().contents.version)
+  if (bundle.version < stored_trust.chain()->links().front().contents.version)
     return rejection("already_signed",
                      "a later bundle than that of the request " + id + " is published",
                      "`quorate trust show` shows the newest");
-  for (const auto& link : held.chain()->links()) {
+  for (const auto& link : stored_trust.chain()->links()) {
     if (link.envelope.payload == payload)
       return rejection("already_signed", "the bundle of the request " + id + " is published",
                        "`quorate trust show` shows the newest");
@@ -244,8 +244,8 @@ CommandResult<Approval> approve_jointly(Client& client, const WaitingRequest& wa
   if (waiting.summary.state == inbox::State::signed_) {
     QUORATE_CHECK(add_approval(client, params, loaded));
   } else {
-    QUORATE_TRY(const ApprovedAtNodes made, approve_waiting(client, waiting, params));
-    if (made.delivered.summary.state == inbox::State::waiting)
+    QUORATE_TRY(const ApprovedAtNodes approved, approve_waiting(client, waiting, params));
+    if (approved.delivered.summary.state == inbox::State::waiting)
       return rejection(
           "pending",
           "your approval is with the nodes, and the request " + id + " waits for more operators",
@@ -304,9 +304,9 @@ CommandResult<Done> approve_all(Client& client, const ApprovalParams& params,
   // The newest list comes first: it may repeat what a void one has, which then needs no report.
   std::multimap<std::uint64_t, const WaitingRequest*, std::greater<>> by_list_number;
   for (const WaitingRequest& waiting : requests) {
-    const statement::Statement& asked = waiting.loaded.statement;
-    if (!changes::is_joint(asked.kind) || asked.kind == statement::Kind::change) continue;
-    const auto list = requested_list(asked);
+    const statement::Statement& statement = waiting.loaded.statement;
+    if (!changes::is_joint(statement.kind) || statement.kind == statement::Kind::change) continue;
+    const auto list = requested_list(statement);
     by_list_number.emplace(list ? list->number : 0, &waiting);
   }
   for (const auto& [number, waiting] : by_list_number) {

@@ -117,7 +117,7 @@ CommandResult<ChangeResults> admit_gateway(ChangeSession& session, const std::st
     return usage("this quorum has no root `access` for gateways",
                  "create it once: see " + manual_page("docs/run/upgrade.md"));
   const std::string policy = session.fetch_policy();
-  QUORATE_TRY(const setup::GatewaySections made,
+  QUORATE_TRY(const setup::GatewaySections sections,
               setup::gateway_sections(
                   *gateway, client.roster().quorum, policy,
                   params.allows_new_issuer ? setup::NewIssuer::add : setup::NewIssuer::refuse));
@@ -125,11 +125,11 @@ CommandResult<ChangeResults> admit_gateway(ChangeSession& session, const std::st
   QUORATE_TRY(changes::Entry admitted,
               changes::admit(name, session.fetch_heads({name}).of(name), &gateway->client, params));
   QUORATE_CHECK(check_none_is_revoked(client, {admitted}));
-  client.observer().note(made.explanation + "Its `init` must then show the key " +
+  client.observer().note(sections.explanation + "Its `init` must then show the key " +
                          root->public_key().fingerprint() + ".");
   return session.propose(
-      {changes::policy_entry(setup::with_sections(setup::without_sections(policy, made.obsolete),
-                                                  made.issuer + made.sections)),
+      {changes::policy_entry(setup::with_sections(setup::without_sections(policy, sections.obsolete),
+                                                  sections.issuer + sections.sections)),
        std::move(admitted)},
       params.proposal);
 }
@@ -158,14 +158,14 @@ CommandResult<ChangeResults> admit(ChangeSession& session, const AdmitParams& pa
   if (params.words.empty()) return usage("name a card's file, or somebody who is admitted");
   std::vector<std::string> names;
   std::map<std::string, card::PersonCard> cards;
-  for (const std::string& word : params.words) {
-    names.push_back(word);
-    if (card::is_person_name(word) && !home::is_there(word)) continue;
-    QUORATE_TRY(const std::string text, home::read_file(word, card::file_limit));
+  for (const std::string& argument : params.words) {
+    names.push_back(argument);
+    if (card::is_person_name(argument) && !home::is_there(argument)) continue;
+    QUORATE_TRY(const std::string text, home::read_file(argument, card::file_limit));
     if (setup::is_gateway_card(text)) return admit_gateway(session, text, params);
-    QUORATE_TRY(const card::PersonCard one, parse_card(word, text));
-    names.back() = one.name;
-    cards.emplace(one.name, one);
+    QUORATE_TRY(const card::PersonCard person_card, parse_card(argument, text));
+    names.back() = person_card.name;
+    cards.emplace(person_card.name, person_card);
   }
   QUORATE_CHECK(check_typed_names(names));
   QUORATE_CHECK(check_groups_exist(session.client(), params.grants.groups));

@@ -65,7 +65,7 @@ usages = ["server"]
 from = [{ root = "acme", profile = "acme" }]
 )";
 
-Path setup_file(const QuorumFolder& place) { return place.front_end() / "dev.json"; }
+Path setup_file(const QuorumFolder& quorum_dir) { return quorum_dir.front_end() / "dev.json"; }
 
 // TOML reads JSON's strings.
 std::string toml_string(const std::string& text) {
@@ -77,11 +77,11 @@ Status append_to(const Path& file, std::string_view more) {
   return home::write_file(file, text + "\n" + std::string(more), 0600, home::Existing::replace);
 }
 
-std::string validation_section(const QuorumFolder& place, const AcmeParams& params) {
+std::string validation_section(const QuorumFolder& quorum_dir, const AcmeParams& params) {
   return "\n[validation]\nresolvers = [" +
          (params.resolver.empty() ? "" : toml_string(params.resolver)) +
          "]\nreach = [\"127.0.0.0/8\", \"::1/128\"]\nprober = " +
-         toml_string(place.prober_socket().string()) +
+         toml_string(quorum_dir.prober_socket().string()) +
          "\nhttp_port = " + std::to_string(params.http_port) +
          "\ntls_port = " + std::to_string(params.tls_port) + "\n";
 }
@@ -93,9 +93,9 @@ struct Introduction {
 };
 
 // It has a home of its own, so that it never writes the files of a command that a person runs.
-Result<Introduction> make_renewer(const QuorumFolder& place, const home::Roster& roster,
+Result<Introduction> make_renewer(const QuorumFolder& quorum_dir, const home::Roster& roster,
                                   Entropy& entropy) {
-  const home::Home own(place.renewer());
+  const home::Home own(quorum_dir.renewer());
   QUORATE_CHECK(home::write_file(own.roster(), home::format(roster), 0644, home::Existing::refuse));
   QUORATE_TRY(const ed25519::SigningKey identity,
               home::load_or_create_identity(own.identity(), entropy));
@@ -105,19 +105,19 @@ Result<Introduction> make_renewer(const QuorumFolder& place, const home::Roster&
                       "\n[[person]]\nname = \"renewer\"\nkeys = [\"" + key + "\"]\n"};
 }
 
-Result<Introduction> make_front_end(const QuorumFolder& place, const AcmeSetup& setup,
+Result<Introduction> make_front_end(const QuorumFolder& quorum_dir, const AcmeSetup& setup,
                                     const Path& roster) {
-  QUORATE_TRY(const std::string said, run(program_beside_us("quorate-acme"),
-                                          {"init", place.front_end().string(), "--url", setup.url(),
+  QUORATE_TRY(const std::string output, run(program_beside_us("quorate-acme"),
+                                          {"init", quorum_dir.front_end().string(), "--url", setup.url(),
                                            "--roster", roster.string(), "--root", acme_root,
                                            "--listen", "127.0.0.1:" + std::to_string(setup.port),
                                            "--identity", "localhost", "--json"}));
-  nlohmann::json answer = nlohmann::json::parse(unless_too_deep(said), nullptr, false);
+  nlohmann::json answer = nlohmann::json::parse(unless_too_deep(output), nullptr, false);
   if (!answer.is_object() || !answer["node_client"].is_string() ||
       !answer["policy_front"].is_string()) {
     return fail(Code::tool_failed, "quorate-acme init did not say what the nodes must add");
   }
-  QUORATE_CHECK(append_to(place.front_end() / "acme.toml", short_profile));
+  QUORATE_CHECK(append_to(quorum_dir.front_end() / "acme.toml", short_profile));
   return Introduction{answer["node_client"].get<std::string>() + "\n",
                       answer["policy_front"].get<std::string>() + "\n"};
 }
@@ -133,24 +133,24 @@ bool is_resolver(const std::string& text) {
 constexpr std::chrono::seconds directory_answers_within(5);
 constexpr std::size_t roster_copy_limit = std::size_t{1024} * 1024;
 
-Service prober_of(const QuorumFolder& place) { return {place.prober(), "quorate-prober"}; }
-Service front_end_of(const QuorumFolder& place) { return {place.front_end(), "quorate-acme"}; }
-Service renewer_of(const QuorumFolder& place) { return {place.renewer(), "quorate"}; }
+Service prober_of(const QuorumFolder& quorum_dir) { return {quorum_dir.prober(), "quorate-prober"}; }
+Service front_end_of(const QuorumFolder& quorum_dir) { return {quorum_dir.front_end(), "quorate-acme"}; }
+Service renewer_of(const QuorumFolder& quorum_dir) { return {quorum_dir.renewer(), "quorate"}; }
 
 // A node may have moved to another port. The service is stopped then, so that it starts anew.
-Status follow_roster(const QuorumFolder& place, const Service& service, const home::Home& own) {
+Status follow_roster(const QuorumFolder& quorum_dir, const Service& service, const home::Home& own) {
   QUORATE_TRY(const std::string roster,
-              home::read_file(home::Home(place.client()).roster(), roster_copy_limit));
+              home::read_file(home::Home(quorum_dir.client()).roster(), roster_copy_limit));
   if (home::read_file(own.roster(), roster_copy_limit).value_or("") == roster) return Done{};
   QUORATE_CHECK(halt(service));
   return home::write_file(own.roster(), roster, 0644, home::Existing::replace);
 }
 
-Status fetch_directory(const QuorumFolder& place, const AcmeSetup& setup) {
+Status fetch_directory(const QuorumFolder& quorum_dir, const AcmeSetup& setup) {
   // Setting TLS up costs far more than finding that nobody listens yet.
   if (!is_listening(setup.port)) return fail(Code::io, "it does not listen");
   const std::atomic<bool> is_stopping{false};
-  oidc::Connection connection(acme_root_certificate(place).string(),
+  oidc::Connection connection(acme_root_certificate(quorum_dir).string(),
                               oidc::Connection::Clock::now() + directory_answers_within,
                               is_stopping);
   QUORATE_CHECK(connection.get(setup.directory()));
@@ -161,64 +161,64 @@ Status fetch_directory(const QuorumFolder& place, const AcmeSetup& setup) {
 
 // What `dev up --acme` does once.
 
-Path acme_root_certificate(const QuorumFolder& place) { return place.trust() / "acme.pem"; }
+Path acme_root_certificate(const QuorumFolder& quorum_dir) { return quorum_dir.trust() / "acme.pem"; }
 
-Path acme_crl(const QuorumFolder& place) { return place.trust() / "acme.crl"; }
+Path acme_crl(const QuorumFolder& quorum_dir) { return quorum_dir.trust() / "acme.crl"; }
 
-Status check_acme(const QuorumFolder& place, const AcmeParams& params) {
+Status check_acme(const QuorumFolder& quorum_dir, const AcmeParams& params) {
   if (!params.resolver.empty() && !is_resolver(params.resolver)) {
     return fail(Code::usage,
                 "--resolver takes an IP address, perhaps with a port, as in 127.0.0.1@5353");
   }
-  if (place.prober_socket().string().size() >= sizeof(sockaddr_un::sun_path)) {
-    return fail(Code::usage, place.prober_socket().string() +
+  if (quorum_dir.prober_socket().string().size() >= sizeof(sockaddr_un::sun_path)) {
+    return fail(Code::usage, quorum_dir.prober_socket().string() +
                                  " is too long for the name of a socket; choose a shorter --dir");
   }
   return Done{};
 }
 
-Status make_acme(const QuorumFolder& place, const AcmeSetup& setup, const home::Roster& roster,
+Status make_acme(const QuorumFolder& quorum_dir, const AcmeSetup& setup, const home::Roster& roster,
                  Entropy& entropy) {
-  QUORATE_CHECK(home::make_folder(place.prober()));
-  QUORATE_TRY(const Introduction renewer, make_renewer(place, roster, entropy));
+  QUORATE_CHECK(home::make_folder(quorum_dir.prober()));
+  QUORATE_TRY(const Introduction renewer, make_renewer(quorum_dir, roster, entropy));
   QUORATE_TRY(const Introduction front,
-              make_front_end(place, setup, home::Home(place.renewer()).roster()));
+              make_front_end(quorum_dir, setup, home::Home(quorum_dir.renewer()).roster()));
   for (const home::RosterNode& node : roster.nodes) {
-    const Path dir = place.node(node.name);
+    const Path dir = quorum_dir.node(node.name);
     QUORATE_CHECK(append_to(dir / "node.toml",
-                            front.node + renewer.node + validation_section(place, setup.params)));
+                            front.node + renewer.node + validation_section(quorum_dir, setup.params)));
     QUORATE_CHECK(append_to(dir / "policy.toml", "# For `quorate dev up --acme`.\n" + front.policy +
                                                      renewer.policy + std::string(acme_profiles)));
   }
-  const nlohmann::json kept = {{"port", setup.port},
+  const nlohmann::json saved = {{"port", setup.port},
                                {"http_port", setup.params.http_port},
                                {"tls_port", setup.params.tls_port},
                                {"resolver", setup.params.resolver}};
-  return home::write_file(setup_file(place), kept.dump() + "\n", 0600, home::Existing::refuse);
+  return home::write_file(setup_file(quorum_dir), saved.dump() + "\n", 0600, home::Existing::refuse);
 }
 
-Result<std::optional<AcmeSetup>> load_acme(const QuorumFolder& place) {
-  if (!home::is_there(setup_file(place))) return std::optional<AcmeSetup>();
-  QUORATE_TRY(const std::string text, home::read_file(setup_file(place), settings_limit));
-  nlohmann::json kept = nlohmann::json::parse(unless_too_deep(text), nullptr, false);
+Result<std::optional<AcmeSetup>> load_acme(const QuorumFolder& quorum_dir) {
+  if (!home::is_there(setup_file(quorum_dir))) return std::optional<AcmeSetup>();
+  QUORATE_TRY(const std::string text, home::read_file(setup_file(quorum_dir), settings_limit));
+  nlohmann::json saved = nlohmann::json::parse(unless_too_deep(text), nullptr, false);
   const auto is_port = [&](const char* key) {
-    return kept[key].is_number_unsigned() && kept[key].get<std::uint64_t>() <= UINT16_MAX;
+    return saved[key].is_number_unsigned() && saved[key].get<std::uint64_t>() <= UINT16_MAX;
   };
-  if (!kept.is_object() || !is_port("port") || !is_port("http_port") || !is_port("tls_port") ||
-      !kept["resolver"].is_string()) {
-    return fail(Code::configuration, setup_file(place).string() + " is damaged");
+  if (!saved.is_object() || !is_port("port") || !is_port("http_port") || !is_port("tls_port") ||
+      !saved["resolver"].is_string()) {
+    return fail(Code::configuration, setup_file(quorum_dir).string() + " is damaged");
   }
-  const AcmeParams params{kept["http_port"].get<std::uint16_t>(),
-                          kept["tls_port"].get<std::uint16_t>(),
-                          kept["resolver"].get<std::string>()};
-  return std::optional<AcmeSetup>(AcmeSetup{params, kept["port"].get<std::uint16_t>()});
+  const AcmeParams params{saved["http_port"].get<std::uint16_t>(),
+                          saved["tls_port"].get<std::uint16_t>(),
+                          saved["resolver"].get<std::string>()};
+  return std::optional<AcmeSetup>(AcmeSetup{params, saved["port"].get<std::uint16_t>()});
 }
 
 // What `dev up` and `dev down` do each time for a quorum with ACME.
 
-Result<LocalService> start_prober(const QuorumFolder& place, const Progress& progress) {
-  const Service service = prober_of(place);
-  const Path socket = place.prober_socket();
+Result<LocalService> start_prober(const QuorumFolder& quorum_dir, const Progress& progress) {
+  const Service service = prober_of(quorum_dir);
+  const Path socket = quorum_dir.prober_socket();
   QUORATE_TRY(LocalService started, launch(service, {"--socket", socket.string()}, progress));
   QUORATE_CHECK(await(service, started, [&]() -> Status {
     if (is_listening(socket)) return Done{};
@@ -227,12 +227,12 @@ Result<LocalService> start_prober(const QuorumFolder& place, const Progress& pro
   return started;
 }
 
-Result<std::vector<LocalService>> start_front_end(const QuorumFolder& place, const AcmeSetup& setup,
+Result<std::vector<LocalService>> start_front_end(const QuorumFolder& quorum_dir, const AcmeSetup& setup,
                                                   const Progress& progress) {
-  const Service front = front_end_of(place);
-  const Service renewer = renewer_of(place);
-  QUORATE_CHECK(follow_roster(place, front, home::Home(front.dir / "client")));
-  QUORATE_CHECK(follow_roster(place, renewer, home::Home(renewer.dir)));
+  const Service front = front_end_of(quorum_dir);
+  const Service renewer = renewer_of(quorum_dir);
+  QUORATE_CHECK(follow_roster(quorum_dir, front, home::Home(front.dir / "client")));
+  QUORATE_CHECK(follow_roster(quorum_dir, renewer, home::Home(renewer.dir)));
   if (!front.running() && !is_free(setup.port)) {
     return fail(Code::usage, "another program has taken port " + std::to_string(setup.port) +
                                  ", which ACME clients know this quorum by; stop that program");
@@ -241,22 +241,22 @@ Result<std::vector<LocalService>> start_front_end(const QuorumFolder& place, con
 
   // Once in the foreground, so that the root's certificate and a fresh CRL are there.
   std::vector<std::string> renewal{"revoke", "--renew", "--home", renewer.dir.string(), "--to"};
-  renewal.push_back(place.trust().string());
-  if (!home::is_there(acme_crl(place)) || !home::is_there(acme_root_certificate(place)))
+  renewal.push_back(quorum_dir.trust().string());
+  if (!home::is_there(acme_crl(quorum_dir)) || !home::is_there(acme_root_certificate(quorum_dir)))
     QUORATE_CHECK(halt(renewer));
   if (!renewer.running()) {
     progress("making the revocation list and the CRL");
     QUORATE_CHECK(run(program_beside_us(renewer.program), renewal));
   }
-  QUORATE_CHECK(await(front, serving, [&] { return fetch_directory(place, setup); }));
+  QUORATE_CHECK(await(front, serving, [&] { return fetch_directory(quorum_dir, setup); }));
   renewal.insert(renewal.end(), {"--acme", setup.url(), "--gap", "0s", "--every", "2s"});
   QUORATE_TRY(const LocalService renewing, launch(renewer, renewal, progress));
   return std::vector{serving, renewing};
 }
 
-Result<std::vector<StoppedNode>> stop_services(const QuorumFolder& place) {
-  QUORATE_TRY(std::vector<StoppedNode> out, stop_gateway(place));
-  for (const Service& service : {renewer_of(place), front_end_of(place), prober_of(place)}) {
+Result<std::vector<StoppedNode>> stop_services(const QuorumFolder& quorum_dir) {
+  QUORATE_TRY(std::vector<StoppedNode> out, stop_gateway(quorum_dir));
+  for (const Service& service : {renewer_of(quorum_dir), front_end_of(quorum_dir), prober_of(quorum_dir)}) {
     if (!home::is_there(service.dir / "pid")) continue;  // it never ran here
     QUORATE_TRY(StoppedNode stopped, halt(service));
     out.insert(out.begin(), std::move(stopped));

@@ -23,25 +23,25 @@ struct AcmeSetup {
   std::string directory() const { return url() + "/directory"; }
 };
 
-Path acme_root_certificate(const QuorumFolder& place);
-Path acme_crl(const QuorumFolder& place);
+Path acme_root_certificate(const QuorumFolder& quorum_dir);
+Path acme_crl(const QuorumFolder& quorum_dir);
 
 // `usage` if the resolver has not its form, or the place's path is too long for a socket.
-Status check_acme(const QuorumFolder& place, const AcmeParams& params);
+Status check_acme(const QuorumFolder& quorum_dir, const AcmeParams& params);
 // For make(): the services' folders, and what the nodes' files need for them.
-Status make_acme(const QuorumFolder& place, const AcmeSetup& setup, const home::Roster& roster,
+Status make_acme(const QuorumFolder& quorum_dir, const AcmeSetup& setup, const home::Roster& roster,
                  Entropy& entropy);
 // None if the quorum was made without ACME. `io`, `configuration`.
-Result<std::optional<AcmeSetup>> load_acme(const QuorumFolder& place);
+Result<std::optional<AcmeSetup>> load_acme(const QuorumFolder& quorum_dir);
 
 // Both start what does not run, and return when it answers. They fail with `tool_failed`, `io` or
 // `timed_out`, and the message has the end of the log; with `usage` if the front end's port is taken.
-Result<LocalService> start_prober(const QuorumFolder& place, const Progress& progress);
+Result<LocalService> start_prober(const QuorumFolder& quorum_dir, const Progress& progress);
 // The front end and the renewer.
-Result<std::vector<LocalService>> start_front_end(const QuorumFolder& place, const AcmeSetup& setup,
+Result<std::vector<LocalService>> start_front_end(const QuorumFolder& quorum_dir, const AcmeSetup& setup,
                                                   const Progress& progress);
 
 // Also those of gateway.h.
-Result<std::vector<StoppedNode>> stop_services(const QuorumFolder& place);
+Result<std::vector<StoppedNode>> stop_services(const QuorumFolder& quorum_dir);
 
 }  // namespace quorate::dev

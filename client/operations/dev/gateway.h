@@ -13,8 +13,8 @@ namespace quorate::dev {
 
 inline constexpr const char* partner_quorum = "partner";
 
-inline QuorumFolder partner_of(const QuorumFolder& place) {
-  return QuorumFolder(place.folder() / partner_quorum);
+inline QuorumFolder partner_of(const QuorumFolder& quorum_dir) {
+  return QuorumFolder(quorum_dir.folder() / partner_quorum);
 }
 
 struct LocalGateway {
@@ -23,8 +23,8 @@ struct LocalGateway {
   LocalService service;
 };
 // Both quorums run, and have their roots. Returns when the gateway listens.
-Result<LocalGateway> start_gateway(const QuorumFolder& place, const Progress& progress);
+Result<LocalGateway> start_gateway(const QuorumFolder& quorum_dir, const Progress& progress);
 // The gateway and the second quorum, if there are any.
-Result<std::vector<StoppedNode>> stop_gateway(const QuorumFolder& place);
+Result<std::vector<StoppedNode>> stop_gateway(const QuorumFolder& quorum_dir);
 
 }  // namespace quorate::dev

@@ -47,17 +47,17 @@ Result<ed25519::Point> point_of(const nlohmann::json& answer, const char* field)
   return ed25519::Point::parse(bytes);
 }
 
-Result<home::RosterNode> make_node(const QuorumFolder& place, const std::string& name,
+Result<home::RosterNode> make_node(const QuorumFolder& quorum_dir, const std::string& name,
                                    std::uint16_t port, const Params& params, const People& people) {
-  const Path dir = place.node(name);
+  const Path dir = quorum_dir.node(name);
   const home::Address address{"127.0.0.1", port};
   const std::string operator_name = "ops-" + name;
-  QUORATE_TRY(const std::string said,
+  QUORATE_TRY(const std::string output,
               run(program_beside_us("quorate-node"),
                   {"init", dir.string(), "--name", name, "--quorum", params.quorum, "--operator",
                    operator_name, "--listen", address.text(), "--custody", word(params.custody),
                    "--json"}));
-  const nlohmann::json answer = nlohmann::json::parse(unless_too_deep(said), nullptr, false);
+  const nlohmann::json answer = nlohmann::json::parse(unless_too_deep(output), nullptr, false);
   if (!answer.is_object()) {
     return fail(Code::tool_failed, "quorate-node init did not answer with a JSON object");
   }
@@ -74,17 +74,17 @@ Result<home::RosterNode> make_node(const QuorumFolder& place, const std::string&
 }
 
 // The folders that make() creates.
-std::vector<Path> folders_of(const QuorumFolder& place, const Params& params) {
-  std::vector<Path> folders{place.nodes(), place.client()};
+std::vector<Path> folders_of(const QuorumFolder& quorum_dir, const Params& params) {
+  std::vector<Path> folders{quorum_dir.nodes(), quorum_dir.client()};
   if (params.acme)
     folders.insert(folders.end(),
-                   {place.prober(), place.front_end(), place.renewer(), place.trust()});
+                   {quorum_dir.prober(), quorum_dir.front_end(), quorum_dir.renewer(), quorum_dir.trust()});
   return folders;
 }
 
-Status refuse_leftovers(const QuorumFolder& place, const Params& params) {
+Status refuse_leftovers(const QuorumFolder& quorum_dir, const Params& params) {
   std::error_code failed;
-  for (const Path& folder : folders_of(place, params)) {
+  for (const Path& folder : folders_of(quorum_dir, params)) {
     if (exists(std::filesystem::symlink_status(folder, failed))) {
       return fail(Code::usage,
                   folder.string() +
@@ -123,42 +123,42 @@ class Started {
   std::vector<LocalNode> nodes_;
 };
 
-Status move_to_another_port(const QuorumFolder& place, home::Roster& roster,
+Status move_to_another_port(const QuorumFolder& quorum_dir, home::Roster& roster,
                             home::RosterNode& node) {
   QUORATE_TRY(const std::vector<std::uint16_t> ports, free_ports(1));
   node.address.port = ports.front();
-  const Path file = place.node(node.name) / "node.toml";
+  const Path file = quorum_dir.node(node.name) / "node.toml";
   QUORATE_TRY(const std::string text, home::read_file(file, small_file));
   QUORATE_TRY(const std::string changed, with_listen(text, node.address.text()));
   QUORATE_CHECK(home::write_file(file, changed, 0600, home::Existing::replace));
-  return home::write_file(home::Home(place.client()).roster(), home::format(roster), 0644,
+  return home::write_file(home::Home(quorum_dir.client()).roster(), home::format(roster), 0644,
                           home::Existing::replace);
 }
 
 // `quorate-node move` changes node.toml alone. If that file is damaged, the node says so.
-Status follow_move(const QuorumFolder& place, home::Roster& roster, home::RosterNode& node) {
+Status follow_move(const QuorumFolder& quorum_dir, home::Roster& roster, home::RosterNode& node) {
   const std::string text =
-      home::read_file(place.node(node.name) / "node.toml", small_file).value_or("");
+      home::read_file(quorum_dir.node(node.name) / "node.toml", small_file).value_or("");
   Result<settings::Section> file = settings::Section::parse(text, "node.toml");
   Result<home::Address> listens =
       home::parse_address(file ? file->text("listen").value_or("") : "");
   if (listens && listens->is_every_address()) listens->host = node.address.host;
   if (!listens || *listens == node.address) return Done{};
   node.address = *listens;
-  return home::write_file(home::Home(place.client()).roster(), home::format(roster), 0644,
+  return home::write_file(home::Home(quorum_dir.client()).roster(), home::format(roster), 0644,
                           home::Existing::replace);
 }
 
-Error ended(const QuorumFolder& place, const LocalNode& node) {
-  const Path log = place.node(node.name) / "log";
+Error ended(const QuorumFolder& quorum_dir, const LocalNode& node) {
+  const Path log = quorum_dir.node(node.name) / "log";
   return {Code::tool_failed, "node " + node.name + " exited before it answered; the end of " +
                                  log.string() + ":\n" + tail(log, 10)};
 }
 
-Error not_answering(const QuorumFolder& place, const driver::NodeDescription& answer,
-                    const std::string& why) {
-  const Path log = place.node(answer.node.name) / "log";
-  return {Code::timed_out, "node " + answer.node.name + " is not ready: " + why + "; the end of " +
+Error not_answering(const QuorumFolder& quorum_dir, const driver::NodeDescription& answer,
+                    const std::string& reason) {
+  const Path log = quorum_dir.node(answer.node.name) / "log";
+  return {Code::timed_out, "node " + answer.node.name + " is not ready: " + reason + "; the end of " +
                                log.string() + ":\n" + tail(log, 10)};
 }
 
@@ -169,10 +169,10 @@ std::optional<std::string> problem_of(const driver::NodeDescription& answer) {
   return std::nullopt;
 }
 
-Status wait_until_ready(const QuorumFolder& place, const home::Roster& roster,
+Status wait_until_ready(const QuorumFolder& quorum_dir, const home::Roster& roster,
                         const Started& started) {
   QUORATE_TRY(const ed25519::SigningKey identity,
-              home::load_identity(home::Home(place.client()).identity()));
+              home::load_identity(home::Home(quorum_dir.client()).identity()));
   QUORATE_TRY(const auto quorum, driver::NodeConnections::make(identity, roster.nodes));
   const std::uint64_t until =
       driver::NodeConnections::now_ms() + driver::Milliseconds(time_to_start).count();
@@ -180,12 +180,12 @@ Status wait_until_ready(const QuorumFolder& place, const home::Roster& roster,
     std::optional<Error> waiting;
     for (const driver::NodeDescription& answer :
          driver::describe(*quorum, one_look, driver::WaitPolicy::until_timeout)) {
-      const std::optional<std::string> why = problem_of(answer);
-      if (why) waiting = not_answering(place, answer, *why);
+      const std::optional<std::string> reason = problem_of(answer);
+      if (reason) waiting = not_answering(quorum_dir, answer, *reason);
     }
     if (!waiting) return Done{};
     for (const LocalNode& node : started.nodes()) {
-      if (!node.was_running && has_ended(node.process)) return Unexpected(ended(place, node));
+      if (!node.was_running && has_ended(node.process)) return Unexpected(ended(quorum_dir, node));
     }
     if (driver::NodeConnections::now_ms() >= until) return Unexpected(*std::move(waiting));
     quorum->run_for(between_looks);
@@ -193,12 +193,12 @@ Status wait_until_ready(const QuorumFolder& place, const home::Roster& roster,
 }
 
 // A node is rude from its start or not at all.
-Status refuse_running(const QuorumFolder& place, const home::Roster& roster) {
+Status refuse_running(const QuorumFolder& quorum_dir, const home::Roster& roster) {
   for (const home::RosterNode& node : roster.nodes) {
-    if (!running_node(place.node(node.name))) continue;
+    if (!running_node(quorum_dir.node(node.name))) continue;
     return fail(Code::usage, "node " + node.name +
                                  " runs already, and politely; `quorate dev down" + " --dir " +
-                                 place.folder().string() + "` stops it");
+                                 quorum_dir.folder().string() + "` stops it");
   }
   return Done{};
 }
@@ -213,39 +213,39 @@ std::vector<std::string> arguments_of(const Path& dir, const std::optional<Rude>
   return arguments;
 }
 
-Path gateway_policy_file(const QuorumFolder& place) {
-  return place.client() / "gateway-policy.toml";
+Path gateway_policy_file(const QuorumFolder& quorum_dir) {
+  return quorum_dir.client() / "gateway-policy.toml";
 }
 
 }  // namespace
 
-Result<Lock> Lock::take(const QuorumFolder& place) {
+Result<Lock> Lock::take(const QuorumFolder& quorum_dir) {
   std::error_code failed;
-  std::filesystem::create_directories(place.folder(), failed);
-  OpenFile file(failed ? -1 : open(place.lock().c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
+  std::filesystem::create_directories(quorum_dir.folder(), failed);
+  OpenFile file(failed ? -1 : open(quorum_dir.lock().c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
   if (file.number() < 0) {
-    const std::string why = failed ? failed.message() : std::system_category().message(errno);
-    return fail(Code::io, "can't write to " + place.folder().string() + ": " + why);
+    const std::string reason = failed ? failed.message() : std::system_category().message(errno);
+    return fail(Code::io, "can't write to " + quorum_dir.folder().string() + ": " + reason);
   }
   if (!lock_file(file, IfLocked::give_up)) {
-    return fail(Code::usage, "another `quorate dev` is running in " + place.folder().string());
+    return fail(Code::usage, "another `quorate dev` is running in " + quorum_dir.folder().string());
   }
   return Lock(std::move(file));
 }
 
-bool is_made(const QuorumFolder& place) {
+bool is_made(const QuorumFolder& quorum_dir) {
   std::error_code failed;
-  return std::filesystem::exists(place.client() / "roster.toml", failed);
+  return std::filesystem::exists(quorum_dir.client() / "roster.toml", failed);
 }
 
-Result<std::vector<StoppedNode>> stop(const QuorumFolder& place) {
-  QUORATE_TRY(const std::vector<std::string> names, place.node_names());
+Result<std::vector<StoppedNode>> stop(const QuorumFolder& quorum_dir) {
+  QUORATE_TRY(const std::vector<std::string> names, quorum_dir.node_names());
   std::vector<StoppedNode> out;
   std::vector<std::pair<std::size_t, Stopping>> under_way;  // all at once, then one by one
   for (const std::string& name : names) {
-    if (const std::optional<pid_t> process = running_node(place.node(name))) {
+    if (const std::optional<pid_t> process = running_node(quorum_dir.node(name))) {
       Result<Stopping> stopping = Stopping::of(*process);
-      if (stopping && running_node(place.node(name)) == process) {
+      if (stopping && running_node(quorum_dir.node(name)) == process) {
         QUORATE_CHECK(stopping->ask());
         under_way.emplace_back(out.size(), *std::move(stopping));
       }
@@ -263,19 +263,19 @@ Result<std::vector<StoppedNode>> stop(const QuorumFolder& place) {
 
 namespace {
 
-Status make_folders(const QuorumFolder& place, const Params& params, Entropy& entropy,
+Status make_folders(const QuorumFolder& quorum_dir, const Params& params, Entropy& entropy,
                     const Progress& progress) {
   std::error_code failed;
-  std::filesystem::create_directories(place.nodes(), failed);
-  if (!failed) std::filesystem::create_directories(place.client(), failed);
+  std::filesystem::create_directories(quorum_dir.nodes(), failed);
+  if (!failed) std::filesystem::create_directories(quorum_dir.client(), failed);
   if (failed) {
-    return fail(Code::io, "can't write to " + place.folder().string() + ": " + failed.message());
+    return fail(Code::io, "can't write to " + quorum_dir.folder().string() + ": " + failed.message());
   }
-  for (const Path& folder : {place.nodes(), place.client()}) {
+  for (const Path& folder : {quorum_dir.nodes(), quorum_dir.client()}) {
     std::filesystem::permissions(folder, std::filesystem::perms::owner_all, failed);
   }
 
-  const home::Home client(place.client());
+  const home::Home client(quorum_dir.client());
   progress("making the client's home: " + client.folder().string());
   QUORATE_TRY(const ed25519::SigningKey identity,
               home::load_or_create_identity(client.identity(), entropy));
@@ -296,52 +296,52 @@ Status make_folders(const QuorumFolder& place, const Params& params, Entropy& en
   for (std::size_t i = 0; i < params.nodes; ++i) {
     const std::string name = node_name(i);
     progress("making node " + name + ": its token, its PIN, its keys");
-    QUORATE_TRY(home::RosterNode node, make_node(place, name, ports[i], params, people));
+    QUORATE_TRY(home::RosterNode node, make_node(quorum_dir, name, ports[i], params, people));
     roster.nodes.push_back(std::move(node));
   }
   if (params.acme) {
     progress("making the ACME front end");
-    QUORATE_CHECK(make_acme(place, {*params.acme, ports.back()}, roster, entropy));
+    QUORATE_CHECK(make_acme(quorum_dir, {*params.acme, ports.back()}, roster, entropy));
   }
   return home::write_file(client.roster(), home::format(roster), 0644, home::Existing::refuse);
 }
 
 }  // namespace
 
-Status make(const QuorumFolder& place, const Params& params, Entropy& entropy,
+Status make(const QuorumFolder& quorum_dir, const Params& params, Entropy& entropy,
             const Progress& progress) {
-  QUORATE_CHECK(refuse_leftovers(place, params));
-  if (params.acme) QUORATE_CHECK(check_acme(place, *params.acme));
+  QUORATE_CHECK(refuse_leftovers(quorum_dir, params));
+  if (params.acme) QUORATE_CHECK(check_acme(quorum_dir, *params.acme));
   if (const auto version = run(program_beside_us("quorate-node"), {"--version"}); !version) {
     return fail(Code::tool_failed, version.error().message +
                                        "; on Linux install quorate-node, and elsewhere run the "
                                        "container image");
   }
-  Status made = make_folders(place, params, entropy, progress);
-  if (made) return made;
+  Status created = make_folders(quorum_dir, params, entropy, progress);
+  if (created) return created;
   // None of them existed before, and they would stop the next try.
   std::error_code ignored;
-  for (const Path& folder : folders_of(place, params)) std::filesystem::remove_all(folder, ignored);
-  return made;
+  for (const Path& folder : folders_of(quorum_dir, params)) std::filesystem::remove_all(folder, ignored);
+  return created;
 }
 
 // What `dev up` does each time.
 
-Result<std::vector<LocalNode>> start(const QuorumFolder& place, const std::optional<Rude>& rude,
+Result<std::vector<LocalNode>> start(const QuorumFolder& quorum_dir, const std::optional<Rude>& rude,
                                      const Progress& progress) {
-  QUORATE_TRY(home::Roster roster, home::load_roster(home::Home(place.client()).roster()));
+  QUORATE_TRY(home::Roster roster, home::load_roster(home::Home(quorum_dir.client()).roster()));
   const Path program = program_beside_us("quorate-node");
-  if (rude) QUORATE_CHECK(refuse_running(place, roster));
+  if (rude) QUORATE_CHECK(refuse_running(quorum_dir, roster));
   Started started;
   for (home::RosterNode& node : roster.nodes) {
-    const Path dir = place.node(node.name);
-    QUORATE_CHECK(follow_move(place, roster, node));
+    const Path dir = quorum_dir.node(node.name);
+    QUORATE_CHECK(follow_move(quorum_dir, roster, node));
     if (const std::optional<pid_t> process = running_node(dir)) {
       started.add({node.name, node.address, *process, true});
       continue;
     }
     if (!is_free(node.address.port)) {
-      QUORATE_CHECK(move_to_another_port(place, roster, node));
+      QUORATE_CHECK(move_to_another_port(quorum_dir, roster, node));
     }
     progress("starting node " + node.name + " on " + node.address.text());
     QUORATE_TRY(const pid_t process,
@@ -349,7 +349,7 @@ Result<std::vector<LocalNode>> start(const QuorumFolder& place, const std::optio
                     program, arguments_of(dir, rude, started.nodes().size(), roster), dir / "log"));
     started.add({node.name, node.address, process, false});
   }
-  QUORATE_CHECK(wait_until_ready(place, roster, started));
+  QUORATE_CHECK(wait_until_ready(quorum_dir, roster, started));
   return started.keep();
 }
 
@@ -381,12 +381,12 @@ Result<WatchEnd> watch(Running running, const OpenFile& stop, const Progress& re
       "all nodes that this command started have ended; see the file `log` in each node's folder");
 }
 
-Status write_gateway_policy(const QuorumFolder& place, const ceremony::EpochRecord& record) {
-  const Path file = gateway_policy_file(place);
+Status write_gateway_policy(const QuorumFolder& quorum_dir, const ceremony::EpochRecord& record) {
+  const Path file = gateway_policy_file(quorum_dir);
   std::error_code ignored;
   if (std::filesystem::exists(file, ignored)) return Done{};
   QUORATE_TRY(std::string approver,
-              home::read_file(place.client() / "approver.pub", std::size_t{16} * 1024));
+              home::read_file(quorum_dir.client() / "approver.pub", std::size_t{16} * 1024));
   while (!approver.empty() && approver.back() == '\n') approver.pop_back();
   const std::string text =
       "# Made by `quorate dev up`: who can let somebody in at a gateway. "

@@ -83,7 +83,7 @@ struct StoppedNode {
 class Lock {
  public:
   // Creates the folder where it is missing. `usage` while another one is at work there.
-  static Result<Lock> take(const QuorumFolder& place);
+  static Result<Lock> take(const QuorumFolder& quorum_dir);
 
  private:
   explicit Lock(OpenFile file) : file_(std::move(file)) {}
@@ -91,19 +91,19 @@ class Lock {
 };
 
 // Whether make() ran to its end here.
-[[nodiscard]] bool is_made(const QuorumFolder& place);
+[[nodiscard]] bool is_made(const QuorumFolder& quorum_dir);
 
 // The client's home with its keys, the nodes' folders, and the roster, in this order: with the
 // roster it is made. A failure leaves none of them behind. `usage` where an earlier make() was
 // killed, `tool_failed`, `io`.
-Status make(const QuorumFolder& place, const Params& params, Entropy& entropy,
+Status make(const QuorumFolder& quorum_dir, const Params& params, Entropy& entropy,
             const Progress& progress);
 
 // Starts what does not run, and returns when every node answers and has its keys at hand. Another
 // port where somebody else has taken a node's own meanwhile. Whatever fails (`tool_failed`, `io`,
 // `timed_out`), the nodes that were started here are stopped again; the message has the end of the
 // log. `usage` where nodes are to be rude and some run already.
-Result<std::vector<LocalNode>> start(const QuorumFolder& place, const std::optional<Rude>& rude,
+Result<std::vector<LocalNode>> start(const QuorumFolder& quorum_dir, const std::optional<Rude>& rude,
                                      const Progress& progress);
 
 enum class WatchEnd { stop_requested, nodes_stopped };
@@ -113,7 +113,7 @@ enum class WatchEnd { stop_requested, nodes_stopped };
 Result<WatchEnd> watch(Running running, const OpenFile& stop, const Progress& report);
 
 // Stops every node that runs here, and waits until it has ended.
-Result<std::vector<StoppedNode>> stop(const QuorumFolder& place);
+Result<std::vector<StoppedNode>> stop(const QuorumFolder& quorum_dir);
 
 // gateway-policy.toml in the home of a quorum to try: what a gateway in front of something would
 // demand of whoever asks: the quorum's word, and that of a second person.
@@ -122,6 +122,6 @@ Result<std::vector<StoppedNode>> stop(const QuorumFolder& place);
 inline constexpr std::string_view gateway_name = "https://gateway.dev";
 
 // `record` is that of the root `access`. A file that is there stays as it is.
-Status write_gateway_policy(const QuorumFolder& place, const ceremony::EpochRecord& record);
+Status write_gateway_policy(const QuorumFolder& quorum_dir, const ceremony::EpochRecord& record);
 
 }  // namespace quorate::dev

@@ -35,13 +35,13 @@ using boost::asio::ip::tcp;
 std::string message_of(int error) { return std::system_category().message(error); }
 
 Result<pid_t> start_with(process::Spawning& spawning, const Path& program,
-                         std::vector<std::string> words) {
-  words.insert(words.begin(), program.string());
+                         std::vector<std::string> arguments) {
+  arguments.insert(arguments.begin(), program.string());
   spawning.give_no_input();
   spawning.close_other_files();
   pid_t child = -1;
   const int error =
-      spawning.run(std::move(words), process::environment_without({"SOFTHSM2_CONF"}), child);
+      spawning.run(std::move(arguments), process::environment_without({"SOFTHSM2_CONF"}), child);
   if (error == 0) return child;
   return fail(Code::tool_failed, "can't start " + program.string() + ": " + message_of(error));
 }
@@ -129,10 +129,10 @@ Result<std::string> run(const Path& program, const std::vector<std::string>& arg
 
   const std::optional<int> status = process::wait_for(child);
   if (status && WIFEXITED(*status) && WEXITSTATUS(*status) == 0) return std::move(written.out);
-  const std::string said = without_line_feeds_at_end(std::move(written.complaints));
+  const std::string error_output = without_line_feeds_at_end(std::move(written.complaints));
   return fail(Code::tool_failed, program.filename().string() + " " +
                                      (arguments.empty() ? "" : arguments.front()) +
-                                     " failed: " + (said.empty() ? "it said nothing" : said));
+                                     " failed: " + (error_output.empty() ? "it said nothing" : error_output));
 }
 
 Result<pid_t> start_in_background(const Path& program, const std::vector<std::string>& arguments,
@@ -201,11 +201,11 @@ std::optional<pid_t> running_service(const Path& dir, const std::string& program
     return std::nullopt;
   const std::vector<std::string> line = process::command_line_of(process);
   if (line.empty() || Path(line[0]).filename() != program) return std::nullopt;
-  const bool names_dir = std::ranges::any_of(line, [&](const Path& word) {
+  const bool names_dir = std::ranges::any_of(line, [&](const Path& argument) {
     std::error_code ignored;
-    for (Path place = word; place.is_absolute() && place.has_relative_path();
-         place = place.parent_path()) {
-      if (std::filesystem::equivalent(place, dir, ignored)) return true;
+    for (Path ancestor = argument; ancestor.is_absolute() && ancestor.has_relative_path();
+         ancestor = ancestor.parent_path()) {
+      if (std::filesystem::equivalent(ancestor, dir, ignored)) return true;
     }
     return false;
   });
@@ -246,12 +246,12 @@ Result<Stopped> Stopping::wait(std::chrono::milliseconds timeout) {
 
 Result<std::vector<std::uint16_t>> free_ports(std::size_t count) {
   boost::asio::io_context loop;
-  std::vector<tcp::acceptor> held;  // until all are found, so that they differ
+  std::vector<tcp::acceptor> acceptors;  // until all are found, so that they differ
   std::vector<std::uint16_t> ports;
   for (std::size_t i = 0; i < count; ++i) {
-    held.emplace_back(loop);
-    boost::system::error_code failed = bind(held.back(), 0);
-    const std::uint16_t port = failed ? 0 : held.back().local_endpoint(failed).port();
+    acceptors.emplace_back(loop);
+    boost::system::error_code failed = bind(acceptors.back(), 0);
+    const std::uint16_t port = failed ? 0 : acceptors.back().local_endpoint(failed).port();
     if (failed) return fail(Code::io, "no free port on 127.0.0.1: " + failed.message());
     ports.push_back(port);
   }

@@ -34,10 +34,10 @@ Status await(const Service& service, const LocalService& started,
     if (ready) return ready;
     const bool is_gone = !started.was_running && has_ended(started.process);
     if (!is_gone && std::chrono::steady_clock::now() < until) continue;
-    const std::string why =
+    const std::string reason =
         is_gone ? " exited before it answered" : " is not ready: " + ready.error().message;
     return fail(is_gone ? Code::tool_failed : Code::timed_out,
-                service.program + why + "; the end of " + log.string() + ":\n" + tail(log, 10));
+                service.program + reason + "; the end of " + log.string() + ":\n" + tail(log, 10));
   }
 }
 

@@ -83,7 +83,7 @@ void look_at_login(const home::Home& home, const home::Defaults& defaults, docto
   const Path key =
       !last.key.empty() ? Path(last.key) : defaults.key.value_or(usual_ssh_key().value_or(Path()));
   if (look_at_certificate(
-          key, [&](const std::string& one) { return one == last.names.principal; }, facts))
+          key, [&](const std::string& principal) { return principal == last.names.principal; }, facts))
     facts.certificate->is_offered = is_offered_by_ssh(key);
 }
 
@@ -108,9 +108,9 @@ void look_at_defaults(const home::Home& home, const home::Defaults& defaults,
                       doctor::Facts& facts) {
   facts.name = utf8::printable(defaults.name);
   facts.has_link = home::is_there(home.domain());
-  for (const home::DefaultKey& one : home::default_keys()) {
-    const std::string root = one.key.ends_with("_root") ? value_of(defaults, one.key) : "";
-    if (!root.empty()) facts.default_roots.push_back({std::string(one.key), utf8::printable(root)});
+  for (const home::DefaultKey& setting : home::default_keys()) {
+    const std::string root = setting.key.ends_with("_root") ? value_of(defaults, setting.key) : "";
+    if (!root.empty()) facts.default_roots.push_back({std::string(setting.key), utf8::printable(root)});
   }
   look_at_key(home, defaults, facts);
   look_at_login(home, defaults, facts);
@@ -128,7 +128,7 @@ void look_at_units(doctor::Facts& facts) {
          end;
          !failed && entry != end; entry.increment(failed)) {
       const std::string unit = utf8::printable(entry->path().filename().string());
-      if (std::error_code gone; !unit.starts_with("quorate-") || !entry->exists(gone)) continue;
+      if (std::error_code ignored; !unit.starts_with("quorate-") || !entry->exists(ignored)) continue;
       if (state_of(unit) == "inactive\n") facts.stopped_units.push_back(unit);
       const std::string service = Path(unit).replace_extension(".service").string();
       if (state_of(service) == "failed\n") facts.failed_units.push_back(service);
@@ -138,9 +138,9 @@ void look_at_units(doctor::Facts& facts) {
 
 void look_for_leavers(Client& client, doctor::Facts& facts) {
   std::set<std::string> names;
-  for (const status::Difference& one : facts.quorum->differences) {
-    names.insert(one.adds.begin(), one.adds.end());
-    names.insert(one.lacks.begin(), one.lacks.end());
+  for (const status::Difference& difference : facts.quorum->differences) {
+    names.insert(difference.adds.begin(), difference.adds.end());
+    names.insert(difference.lacks.begin(), difference.lacks.end());
   }
   if (names.empty() || facts.quorum->newest_documents().lists.empty()) return;
   const CommandResult<ListRoot> root = fetch_lists(client, "");
@@ -159,8 +159,8 @@ bool is_superseded(const statement::Statement& request, const health::Health& ne
     return bundle && bundle->version <= newest.bundle_version;
   }
   const auto list = requested_list(request);
-  return list && std::ranges::any_of(newest.lists, [&](const health::List& held) {
-           return held.root == request.root && held.number >= list->number;
+  return list && std::ranges::any_of(newest.lists, [&](const health::List& stored_list) {
+           return stored_list.root == request.root && stored_list.number >= list->number;
          });
 }
 
@@ -234,29 +234,29 @@ class Trials {
   // Of any other root the report has said why not.
   static bool can_sign(const Root& root) { return root.life.is_in_use() && root.survives() >= 0; }
 
-  static void note(Root& root, Weight weight, std::string_view code, std::string words) {
+  static void note(Root& root, Weight weight, std::string_view code, std::string message) {
     root.life.notices.push_back(
-        {weight, std::string(status::trial_prefix).append(code), "", std::move(words)});
+        {weight, std::string(status::trial_prefix).append(code), "", std::move(message)});
   }
 
   const driver::Description* description_of(const ed25519::Point& node) const {
-    for (const driver::NodeDescription& one : answers_) {
-      if (one.node.identity == node && one.description) return &*one.description;
+    for (const driver::NodeDescription& response : answers_) {
+      if (response.node.identity == node && response.description) return &*response.description;
     }
     return nullptr;
   }
 
   std::vector<nodes::Node> triers_of(const Root& root) const {
-    std::vector<nodes::Node> asked;
+    std::vector<nodes::Node> targets;
     for (std::size_t i = 0; i < root.members.size(); ++i) {
       const ed25519::Point& node = root.record.members.members[i].identity;
-      const driver::Description* said = description_of(node);
-      if (root.members[i].is_usable && said != nullptr &&
-          said->features.contains(layout::trials_feature) && said->details &&
-          !said->details->caller.is_guest())
-        asked.push_back({root.members[i].name, node});
+      const driver::Description* description = description_of(node);
+      if (root.members[i].is_usable && description != nullptr &&
+          description->features.contains(layout::trials_feature) && description->details &&
+          !description->details->caller.is_guest())
+        targets.push_back({root.members[i].name, node});
     }
-    return asked;
+    return targets;
   }
 
   // Fails with the most common refusal, if so many members refuse that the others are too few.
@@ -264,33 +264,33 @@ class Trials {
     // A real request would bring what these miss.
     constexpr auto passing =
         std::to_array({Code::approval_missing, Code::evidence_missing, Code::touch_required});
-    const std::vector<nodes::Node> asked = triers_of(root);
-    const auto said = nodes_.try_out(
-        asked, {root.record.root_id(), static_cast<std::uint8_t>(kind), key, request});
+    const std::vector<nodes::Node> targets = triers_of(root);
+    const auto responses = nodes_.try_out(
+        targets, {root.record.root_id(), static_cast<std::uint8_t>(kind), key, request});
     std::map<Code, std::vector<std::size_t>> refusing;
     long spare = root.survives();
-    for (std::size_t i = 0; i < said.size(); ++i) {
-      if (said[i] || std::ranges::count(passing, said[i].error().code) > 0) continue;
-      refusing[said[i].error().code].push_back(i);
+    for (std::size_t i = 0; i < responses.size(); ++i) {
+      if (responses[i] || std::ranges::count(passing, responses[i].error().code) > 0) continue;
+      refusing[responses[i].error().code].push_back(i);
       --spare;
     }
     if (spare >= 0 || refusing.empty()) return Done{};
-    const auto& [code, places] =
-        *std::ranges::max_element(refusing, {}, [](const auto& one) { return one.second.size(); });
+    const auto& [code, indexes] =
+        *std::ranges::max_element(refusing, {}, [](const auto& entry) { return entry.second.size(); });
     std::vector<std::string> names;
-    for (const std::size_t index : places) names.push_back(asked[index].name);
-    return fail(code, joined(names) + ": " + printable(said[places.front()].error().message));
+    for (const std::size_t index : indexes) names.push_back(targets[index].name);
+    return fail(code, joined(names) + ": " + printable(responses[indexes.front()].error().message));
   }
 
   // Nodes that have dismissed a leaver tell them nothing, so most of the others are enough.
   void try_own_key() {
     for (Root& root : report_.roots) {
-      const std::vector<nodes::Node> asked = triers_of(root);
-      if (key_.empty() || asked.empty()) continue;
-      std::vector<Status> results = nodes_.try_out(asked, {root.record.root_id(), 0, key_, {}});
+      const std::vector<nodes::Node> targets = triers_of(root);
+      if (key_.empty() || targets.empty()) continue;
+      std::vector<Status> results = nodes_.try_out(targets, {root.record.root_id(), 0, key_, {}});
       std::erase_if(results,
-                    [](const Status& one) { return one || one.error().code != Code::revoked; });
-      if (2 * results.size() > asked.size())
+                    [](const Status& result) { return result || result.error().code != Code::revoked; });
+      if (2 * results.size() > targets.size())
         note(root, Weight::broken, "own_key",
              "no root signs for this home; " + printable(results.front().error().message));
       return;
@@ -305,15 +305,15 @@ class Trials {
            "computer");
     const Status tried = attempt(root, Kind{});
     if (tried) return;
-    const auto& [code, why] = tried.error();
+    const auto& [code, reason] = tried.error();
     if (code == Code::administrators_missing) {
       if (!std::exchange(lacks_administrators_, true))
         note(root, Weight::broken, "administrators",
-             "nobody can repair or change this root or others; " + why);
+             "nobody can repair or change this root or others; " + reason);
     } else if (code == Code::requester_not_allowed) {
-      note(root, Weight::note, "signing", "it signs for nobody yet; " + why);
+      note(root, Weight::note, "signing", "it signs for nobody yet; " + reason);
     } else {
-      note(root, Weight::broken, "signing", "it would refuse; " + why);
+      note(root, Weight::broken, "signing", "it would refuse; " + reason);
     }
   }
 
@@ -322,9 +322,9 @@ class Trials {
     if (std::ranges::count_if(report_.nodes, has_list) < 2) return;  // one could make it up
     std::vector<std::string> lacking;
     for (const ceremony::Member& member : root.record.members.members) {
-      const driver::Description* said = description_of(member.identity);
-      if (said != nullptr && said->health.time_s != 0 && !said->checkpoint.empty() &&
-          said->health.lists.empty())
+      const driver::Description* description = description_of(member.identity);
+      if (description != nullptr && description->health.time_s != 0 && !description->checkpoint.empty() &&
+          description->health.lists.empty())
         lacking.push_back(node_name(client_.roster(), member.identity));
     }
     if (lacking.empty()) return;
@@ -343,14 +343,14 @@ class Trials {
   bool needs_krl() const { return has_root_for(Kind::ssh_user) || has_root_for(Kind::ssh_host); }
 
   void try_for_keepers(const std::vector<Root*>& list_roots) {
-    const auto at_any = [&](const std::vector<Root*>& roots, Kind kind, const std::string& what) {
+    const auto at_any = [&](const std::vector<Root*>& roots, Kind kind, const std::string& action) {
       Status tried = Done{};
       for (Root* root : roots) {
         tried = attempt(*root, kind);
         if (tried) return;
       }
       note(*roots.back(), Weight::broken, "revoking",
-           "nobody can " + what + "; " + tried.error().message);
+           "nobody can " + action + "; " + tried.error().message);
     };
     at_any(list_roots, Kind::revocation, "revoke");
     if (needs_krl()) at_any(list_roots, Kind::krl, "get the KRL, so no revocation reaches sshd");
@@ -379,19 +379,19 @@ class Trials {
     return works_;
   }
 
-  void note_failure(Root& root, std::string_view code, const CommandError& why) {
+  void note_failure(Root& root, std::string_view code, const CommandError& reason) {
     works_ = false;
     note(root, Weight::broken, code,
-         "`quorate revoke` would fail here: " + why.what +
-             (why.next.empty() ? "" : "; " + why.next));
+         "`quorate revoke` would fail here: " + reason.what +
+             (reason.next.empty() ? "" : "; " + reason.next));
   }
 
   CommandResult<Done> try_list_krl_and_crls(Root& first) {
     QUORATE_TRY(const ListRoot lists, fetch_lists(client_, ""));
     QUORATE_TRY(const auto pinned, client_.roots());
-    const attestation::HeldLists& held = *lists.held->lists();
+    const attestation::HeldLists& stored_lists = *lists.held->lists();
     revocation::Goal goal{lists.record.root_id()};
-    if (!held.name().empty()) goal.list_name = held.name();
+    if (!stored_lists.name().empty()) goal.list_name = stored_lists.name();
     const auto make_plan = [&] {
       return revocation::plan_revocation(
           lists.lists->nodes(), *lists.lists, lists.lists->exchange(),
@@ -403,15 +403,15 @@ class Trials {
                      trust::serial_value(goal.root_id, UINT64_MAX)}};
     QUORATE_TRY(const revocation::Plan with_more, make_plan());
     QUORATE_CHECK(try_to_add(lists.record, with_more.next));
-    if (const auto why = explain_shortfall(plan.outcome, lists.record.root))
-      note_failure(first, "holders", *why);
-    for (const revocation::UnpinnedRoot& one : unpinned_roots(client_, lists)) {
-      if (!one.is_certain) continue;
+    if (const auto reason = explain_shortfall(plan.outcome, lists.record.root))
+      note_failure(first, "holders", *reason);
+    for (const revocation::UnpinnedRoot& unpinned_root : unpinned_roots(client_, lists)) {
+      if (!unpinned_root.is_certain) continue;
       note(first, Weight::broken, "holders",
-           "`quorate revoke` would fail here: too few nodes vouch for the root " + one.name +
+           "`quorate revoke` would fail here: too few nodes vouch for the root " + unpinned_root.name +
                "; start its members");
     }
-    if (plan.next.copied > 0 || (held.envelopes().empty() && lists.lists->lists().count() > 0)) {
+    if (plan.next.copied > 0 || (stored_lists.envelopes().empty() && lists.lists->lists().count() > 0)) {
       note(first, Weight::broken, "renewal",
            lists.record.root +
                " has not taken over what other revocation roots have listed: "
@@ -421,16 +421,16 @@ class Trials {
     QUORATE_TRY(const statement::Statement list, statement_for(lists.record, plan.next));
     try_statement(list, has_krl,
                   plan.next.batches.empty() ? std::nullopt : std::optional(Code::batch_missing));
-    if (held.envelopes().empty()) return Done{};
+    if (stored_lists.envelopes().empty()) return Done{};
     // They would be made of the next list, which the nodes don't hold yet.
-    const bool is_outdated = plan.next.is_needed || !check_fresh(held.contents().back(), now_s());
+    const bool is_outdated = plan.next.is_needed || !check_fresh(stored_lists.contents().back(), now_s());
     const auto excused = is_outdated ? std::optional(Code::field_not_allowed) : std::nullopt;
     QUORATE_TRY(const statement::Statement krl,
                 new_statement(
                     lists.record,
                     {Kind::krl, "", usual_life_s,
-                     statement::Krl{held.number(),
-                                    statement::list_document(held.envelopes().front().payload)}}));
+                     statement::Krl{stored_lists.number(),
+                                    statement::list_document(stored_lists.envelopes().front().payload)}}));
     if (needs_krl()) try_statement(krl, has_krl, excused);
     for (const ceremony::EpochRecord& root : plan.outcome.x509_roots) {
       QUORATE_TRY(const statement::Statement crl, crl_statement(lists, root, ""));
@@ -441,7 +441,7 @@ class Trials {
 
   Root* find_root(const statement::RootId& id) {
     const auto found =
-        std::ranges::find(report_.roots, id, [](const Root& one) { return one.record.root_id(); });
+        std::ranges::find(report_.roots, id, [](const Root& candidate) { return candidate.record.root_id(); });
     return found == report_.roots.end() ? nullptr : &*found;
   }
 
@@ -475,11 +475,11 @@ class Trials {
   }
 
   // Duties may be divided, so a home need not be allowed what it never had. And an option can name a profile.
-  void try_statement(const statement::Statement& asked, bool had_one, std::optional<Code> excused) {
-    Root* const root = find_root(asked.root_id);
+  void try_statement(const statement::Statement& statement, bool had_one, std::optional<Code> excused) {
+    Root* const root = find_root(statement.root_id);
     if (root == nullptr) return;
-    Status tried = attempt(*root, Kind{}, key_, request::encode({statement::encode(asked), {}}));
-    if (!root->life.is_in_use() && !is_crl(asked.kind))
+    Status tried = attempt(*root, Kind{}, key_, request::encode({statement::encode(statement), {}}));
+    if (!root->life.is_in_use() && !is_crl(statement.kind))
       tried = fail(Code::root_retired, "its root is turned off");
     if (tried || tried.error().code == excused) return;
     const Code code = tried.error().code;
@@ -487,7 +487,7 @@ class Trials {
         code == Code::profile_unknown || (code == Code::requester_not_allowed && !had_one);
     works_ = works_ && is_harmless;
     note(*root, is_harmless ? Weight::note : Weight::broken, "renewal",
-         "this home would get no " + std::string(statement::title(asked.kind)) + "; " +
+         "this home would get no " + std::string(statement::title(statement.kind)) + "; " +
              tried.error().message);
   }
 
@@ -527,8 +527,8 @@ doctor::Facts examine(const ClientOptions& options, const Observer& observer) {
       facts.defaults.problem = utf8::printable(defaults.error().message);
     return facts;
   }
-  if (const CommandResult<Done> asked = ask_nodes(options, observer, facts); !asked)
-    facts.failure = utf8::printable(asked.error().what);
+  if (const CommandResult<Done> queried = ask_nodes(options, observer, facts); !queried)
+    facts.failure = utf8::printable(queried.error().what);
   return facts;
 }
 

@@ -115,11 +115,11 @@ CommandResult<Joined> join(const JoinParams& params, const Observer& observer) {
   QUORATE_TRY(const home::Home home,
               home::Home::locate(params.home.home, home::Environment::of_process()));
   QUORATE_TRY(const home::Defaults defaults, home::load_defaults(home));
-  QUORATE_TRY(const std::string who, name_to_join_as(params, home, defaults));
+  QUORATE_TRY(const std::string name, name_to_join_as(params, home, defaults));
   card::Kind kind = params.kind;
   bool is_administrator = params.is_administrator;
   const std::optional<card::PersonCard> last = last_card_of(home);
-  if (last && last->name == who && kind == card::Kind::person && !is_administrator) {
+  if (last && last->name == name && kind == card::Kind::person && !is_administrator) {
     kind = last->kind;
     is_administrator = last->asks_to_administer;
   }
@@ -127,21 +127,21 @@ CommandResult<Joined> join(const JoinParams& params, const Observer& observer) {
     return usage("only a person can be an administrator, and no server or timer");
   QUORATE_TRY(const Path key, key_to_join_with(params.key ? params.key : defaults.key, kind, home));
 
-  QUORATE_TRY(MadeHome made, make_home(params.home));
+  QUORATE_TRY(MadeHome new_home, make_home(params.home));
   const bool may_ask = params.may_ask_passphrase && kind == card::Kind::person;
   if (may_ask && !home::is_there(key) && !home::is_there(key.string() + ".pub"))
     observer.note("Choose a passphrase for your new SSH key.");
-  QUORATE_TRY(const bool is_key_new, make_missing_key(key, who, may_ask));
+  QUORATE_TRY(const bool is_key_new, make_missing_key(key, name, may_ask));
   if (is_key_new)
     observer.note("made a new SSH key" + std::string(may_ask ? "" : " without a passphrase") +
                   ", " + display(key));
   QUORATE_TRY(ssh::PublicKey public_key, public_half_of(key));
-  card::PersonCard made_card{who, made.identity, {std::move(public_key)}, kind, is_administrator};
+  card::PersonCard made_card{name, new_home.identity, {std::move(public_key)}, kind, is_administrator};
   QUORATE_CHECK(card::check(made_card));
 
   // Without the private half, an agent has the key.
   const std::string named = home::is_there(key) ? key.string() : key.string() + ".pub";
-  std::vector<home::DefaultChange> changes = {{"name", who}};
+  std::vector<home::DefaultChange> changes = {{"name", name}};
   if (!defaults.key || params.key) changes.push_back({"key", named});
   // An administrator's key that its owner has set apart stays.
   const Result<Path> former = home.administrator_key({});
@@ -162,7 +162,7 @@ CommandResult<Joined> join(const JoinParams& params, const Observer& observer) {
     QUORATE_CHECK(
         home::write_file(home.card(), card::format(made_card), 0644, home::Existing::replace));
   }
-  return Joined{std::move(made), stored.key.value_or(named), is_key_new, std::move(made_card)};
+  return Joined{std::move(new_home), stored.key.value_or(named), is_key_new, std::move(made_card)};
 }
 
 CommandResult<Path> usual_ssh_key() {
@@ -182,14 +182,14 @@ CommandResult<bool> make_missing_key(const Path& key, const std::string& comment
   }
   QUORATE_CHECK(home::make_folder(key.parent_path()));
 
-  std::vector<std::string> words = {"ssh-keygen", "-q", "-t", "ed25519", "-C", comment, "-f", file};
+  std::vector<std::string> arguments = {"ssh-keygen", "-q", "-t", "ed25519", "-C", comment, "-f", file};
   process::Spawning spawning;
   if (!may_ask_passphrase) {
-    words.insert(words.end(), {"-N", ""});
+    arguments.insert(arguments.end(), {"-N", ""});
     spawning.give_no_input();
   }
   pid_t child = 0;
-  if (const int error = spawning.run(std::move(words), child); error != 0) {
+  if (const int error = spawning.run(std::move(arguments), child); error != 0) {
     return command_error(Error{Code::tool_failed,
                                "can't start ssh-keygen: " + std::generic_category().message(error)},
                          "install OpenSSH's client");

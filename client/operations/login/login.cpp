@@ -35,14 +35,14 @@ CommandError no_login(const Error& error, const std::vector<driver::NodeDescript
                    "them the card that `quorate join NAME` prints"};
   bool is_anybody_there = false;
   for (const driver::NodeDescription& answer : answers) {
-    const auto& said = answer.description;
-    if (!said) {
+    const auto& description = answer.description;
+    if (!description) {
       out.nodes.push_back(
-          {answer.node.name, std::string(name(said.error().code)), said.error().message});
-    } else if (!said->details || said->details->logins.empty()) {
+          {answer.node.name, std::string(name(description.error().code)), description.error().message});
+    } else if (!description->details || description->details->logins.empty()) {
       out.nodes.push_back({answer.node.name, "no_login", "it offers no login"});
     }
-    is_anybody_there = is_anybody_there || said || said.error().code == Code::not_pinned;
+    is_anybody_there = is_anybody_there || description || description.error().code == Code::not_pinned;
   }
   const auto is_away = [](const NodeOutcome& node) {
     return node.code == name(Code::unreachable) || node.code == name(Code::timed_out);
@@ -61,10 +61,10 @@ CommandResult<Done> check_own_clock(const std::vector<driver::NodeDescription>& 
   const std::uint64_t agreed_s = status::time_of_most(answers, own_s);
   const std::string error = status::format_clock_error(own_s, agreed_s);
   if (error.empty()) return Done{};
-  const std::string what = "this computer's clock is " + error + " the nodes'";
+  const std::string message = "this computer's clock is " + error + " the nodes'";
   if (own_s > agreed_s || agreed_s - own_s + 60 > login_request_life_s)
-    return rejection("own_clock_off", what, "set it; on Linux: `sudo timedatectl set-ntp true`");
-  observer.warn("warning: " + what);
+    return rejection("own_clock_off", message, "set it; on Linux: `sudo timedatectl set-ntp true`");
+  observer.warn("warning: " + message);
   return Done{};
 }
 
@@ -82,8 +82,8 @@ CommandResult<AgreedLogin> ask_for_login(Client& client, const std::string& prov
   std::vector<login::Offered> offers;
   for (const driver::NodeDescription& answer : answers) {
     if (!answer.description || !answer.description->details) continue;
-    const details::Details& said = *answer.description->details;
-    for (const details::Login& offer : said.logins) {
+    const details::Details& node_details = *answer.description->details;
+    for (const details::Login& offer : node_details.logins) {
       const auto root = std::ranges::find(roots, offer.root, &ceremony::EpochRecord::root);
       const bool is_member =
           root != roots.end() && root->members.find(answer.node.identity) != nullptr;
@@ -96,7 +96,7 @@ CommandResult<AgreedLogin> ask_for_login(Client& client, const std::string& prov
   if (!offer) {
     const auto is_offered = [&](const ceremony::EpochRecord& root) {
       return std::ranges::any_of(offers,
-                                 [&](const auto& one) { return one.login.root == root.root; });
+                                 [&](const auto& candidate) { return candidate.login.root == root.root; });
     };
     QUORATE_CHECK(client.check_roster_has(is_offered, answers));
     return Unexpected(no_login(offer.error(), answers));
@@ -107,9 +107,9 @@ CommandResult<AgreedLogin> ask_for_login(Client& client, const std::string& prov
   if (successor) offer->root = successor->root;
   const ceremony::Side& signers = successor ? successor->members : named.members;
   std::vector<std::string> names;
-  for (const auto& [node, said] : answers) {
-    if (said && said->details && signers.find(node.identity) != nullptr)
-      names.push_back(said->details->caller.person);
+  for (const auto& [node, description] : answers) {
+    if (description && description->details && signers.find(node.identity) != nullptr)
+      names.push_back(description->details->caller.person);
   }
   return AgreedLogin{*std::move(offer), login::agreed_person(names, signers.threshold)};
 }
@@ -214,20 +214,20 @@ class LoginAttempt {
   CommandResult<std::string> bound_token(const std::string& nonce) {
     for (;;) {
       const LoginWay chosen = way();
-      QUORATE_TRY(TokenOrClosed got, trip_.token(chosen, nonce, params_.read_line));
-      if (const auto* token = std::get_if<std::string>(&got)) {
+      QUORATE_TRY(TokenOrClosed outcome, trip_.token(chosen, nonce, params_.read_line));
+      if (const auto* token = std::get_if<std::string>(&outcome)) {
         const std::optional<TokenClaims> claims = claims_of(*token);
         if (chosen != LoginWay::device || !claims || claims->nonce == nonce) return *token;
-        got = ClosedWay{{Code::token_nonce,
+        outcome = ClosedWay{{Code::token_nonce,
                          "this provider's device login leaves the nonce out of its ID token, and "
                          "nodes accept only "
                          "a token that is bound to one request"},
                         true};
       }
-      const auto& [why, is_lasting] = std::get<ClosedWay>(got);
+      const auto& [reason, is_lasting] = std::get<ClosedWay>(outcome);
       if (params_.way)
-        return rejection(std::string(name(why.code)), why.message, "use `quorate login --paste`");
-      observer_.warn(why.message + "; trying another way");
+        return rejection(std::string(name(reason.code)), reason.message, "use `quorate login --paste`");
+      observer_.warn(reason.message + "; trying another way");
       closed_.insert(chosen);
       if (is_lasting) last_.has_useless_device_flow = true;
     }
@@ -267,13 +267,13 @@ home::Path last_login_file(const home::Home& home) { return home.folder() / "log
 }  // namespace
 
 CommandResult<LoggedIn> log_in(const LoginParams& params, const Observer& observer) {
-  QUORATE_TRY(const MadeHome made, make_home({params.client.home, params.roster}));
-  if (!made.has_roster) {
+  QUORATE_TRY(const MadeHome new_home, make_home({params.client.home, params.roster}));
+  if (!new_home.has_roster) {
     return usage("this computer does not know the nodes yet",
                  "get roster.toml from your administrator, and run `quorate login --roster "
                  "roster.toml`");
   }
-  QUORATE_TRY(LastLogin last, settings_for(made.home, params));
+  QUORATE_TRY(LastLogin last, settings_for(new_home.home, params));
   AgreedLogin agreed;
   Path key;
   SshCertificateParams wanted;
@@ -288,7 +288,7 @@ CommandResult<LoggedIn> log_in(const LoginParams& params, const Observer& observ
   QUORATE_TRY(const ProviderTrip trip, ProviderTrip::open(agreed.offer, last.access, observer));
   QUORATE_TRY(Signed certificate,
               LoginAttempt(params, agreed, trip, last, observer).certify(std::move(wanted), key));
-  if (const Status stored = store_last_login(made.home, last); !stored)
+  if (const Status stored = store_last_login(new_home.home, last); !stored)
     observer.warn("the next login will not remember this one: " + stored.error().message);
   const std::uint64_t valid_before =
       ceremony::held_as<statement::SshCertificate>(certificate.statement.body).valid_before;

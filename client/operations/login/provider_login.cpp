@@ -83,27 +83,27 @@ std::vector<std::string> command_words(const std::string& command) {
        end = command.rfind(' ', end - 1)) {
     const std::string path = command.substr(0, end);
     if (!path.starts_with('/') || !home::is_there(path)) continue;
-    std::vector<std::string> words = command_words(command.substr(end));
-    words.insert(words.begin(), path);
-    return words;
+    std::vector<std::string> arguments = command_words(command.substr(end));
+    arguments.insert(arguments.begin(), path);
+    return arguments;
   }
   wordexp_t split{};
   // NOLINTNEXTLINE(concurrency-mt-unsafe): the only caller
   if (::wordexp(command.c_str(), &split, WRDE_NOCMD) != 0) return {};
-  std::vector<std::string> words(split.we_wordv, split.we_wordv + split.we_wordc);
+  std::vector<std::string> arguments(split.we_wordv, split.we_wordv + split.we_wordc);
   ::wordfree(&split);
-  return words;
+  return arguments;
 }
 
 // The URL takes the place of %s, or else follows.
-std::optional<pid_t> start_browser(std::vector<std::string> words, const std::string& url) {
-  if (words.empty()) return std::nullopt;
-  const auto place = std::ranges::find_if(
-      words, [](const std::string& word) { return word.find("%s") != word.npos; });
-  if (place == words.end()) {
-    words.push_back(url);
+std::optional<pid_t> start_browser(std::vector<std::string> arguments, const std::string& url) {
+  if (arguments.empty()) return std::nullopt;
+  const auto placeholder = std::ranges::find_if(
+      arguments, [](const std::string& argument) { return argument.find("%s") != argument.npos; });
+  if (placeholder == arguments.end()) {
+    arguments.push_back(url);
   } else {
-    place->replace(place->find("%s"), 2, url);
+    placeholder->replace(placeholder->find("%s"), 2, url);
   }
   // A browser outlives us, and must neither write into our result nor keep a pipe open.
   const OpenFile nowhere(::open("/dev/null", O_WRONLY | O_CLOEXEC));
@@ -112,7 +112,7 @@ std::optional<pid_t> start_browser(std::vector<std::string> words, const std::st
   spawning.give(nowhere, STDOUT_FILENO);
   spawning.give(nowhere, STDERR_FILENO);
   pid_t child = 0;
-  return spawning.run(std::move(words), child) == 0 ? std::optional(child) : std::nullopt;
+  return spawning.run(std::move(arguments), child) == 0 ? std::optional(child) : std::nullopt;
 }
 
 http::Answer plain_page(unsigned status, const std::string& text) {
@@ -165,15 +165,15 @@ CommandResult<ProviderTrip> ProviderTrip::open(details::Login offer, ProviderAcc
   return ProviderTrip(std::move(offer), std::move(access), *std::move(endpoints), observer);
 }
 
-CommandResult<TokenOrClosed> ProviderTrip::token(LoginWay way, const std::string& nonce,
+CommandResult<TokenOrClosed> ProviderTrip::token(LoginWay method, const std::string& nonce,
                                                  const ReadLine& read_line) const {
   SystemEntropy entropy;
   Flow flow{{offer_.client_id, redirect_uri(access_.port), !access_.client_secret.empty()},
             login::AuthorizationFlow::draw(entropy, nonce),
             {.scope = "openid"}};
   for (const std::string& scope : offer_.scopes) flow.wanted.scope += " " + scope;
-  if (way == LoginWay::browser) return by_browser(flow);
-  return way == LoginWay::device ? by_device(flow) : by_paste(flow, read_line);
+  if (method == LoginWay::browser) return by_browser(flow);
+  return method == LoginWay::device ? by_device(flow) : by_paste(flow, read_line);
 }
 
 CommandResult<TokenOrClosed> ProviderTrip::by_browser(Flow& flow) const {
@@ -238,11 +238,11 @@ CommandResult<TokenOrClosed> ProviderTrip::exchange(const Flow& flow,
 CommandResult<TokenOrClosed> ProviderTrip::by_device(const Flow& flow) const {
   const std::string next = "`quorate login --paste` needs no browser on this machine either";
   if (!has_device_flow()) return usage(offer_.issuer + " has no device login", next);
-  const Result<oidc::Reply> begun = flow.post(
+  const Result<oidc::Reply> started = flow.post(
       access_, endpoints_.device, login::device_form(flow.client, flow.secrets, flow.wanted));
-  if (!begun) return ClosedWay{begun.error()};
-  Result<login::DeviceGrant> grant = login::parse_device_grant(begun->status, begun->body);
-  if (!grant) return ClosedWay{grant.error(), login::refuses_client(begun->body)};
+  if (!started) return ClosedWay{started.error()};
+  Result<login::DeviceGrant> grant = login::parse_device_grant(started->status, started->body);
+  if (!grant) return ClosedWay{grant.error(), login::refuses_client(started->body)};
   observer_->note("On any device, open " + grant->page + " and enter the code " + grant->user_code);
 
   const auto deadline = std::chrono::steady_clock::now() +

@@ -51,7 +51,7 @@ class ProviderTrip {
 
   // The ID token, unverified. By LoginWay::device it may lack the nonce. Each way waits ten minutes
   // at most, except for the line that is to be pasted.
-  CommandResult<TokenOrClosed> token(LoginWay way, const std::string& nonce,
+  CommandResult<TokenOrClosed> token(LoginWay method, const std::string& nonce,
                                      const ReadLine& read_line) const;
 
  private:

@@ -17,8 +17,8 @@ Path public_file_of(const Client& client, const ceremony::EpochRecord& record) {
 }
 
 Unexpected<CommandError> no_public_file(const Client& client, const ceremony::EpochRecord& record,
-                                        const std::string& why) {
-  return command_error({Code::configuration, display(public_file_of(client, record)) + ": " + why},
+                                        const std::string& reason) {
+  return command_error({Code::configuration, display(public_file_of(client, record)) + ": " + reason},
                        "put the public key of " + record.root +
                            " there, as its users have it; the home that imported it has a copy");
 }
@@ -113,8 +113,8 @@ CommandResult<openpgp::Certificate> fetch_self_signatures(Client& client,
     }
     if (record.members.find(node.identity) != nullptr) ++answered;
     if (!holding->envelope) continue;
-    const auto held = openpgp::verify_certificate(holding->envelope->payload, record.public_key());
-    const Status merged = held ? all.merge(*held) : Unexpected(held.error());
+    const auto stored = openpgp::verify_certificate(holding->envelope->payload, record.public_key());
+    const Status merged = stored ? all.merge(*stored) : Unexpected(stored.error());
     if (!merged)
       client.observer().warn("the certificate of " + node.name +
                              " is left out: " + merged.error().message);
@@ -127,8 +127,8 @@ CommandResult<openpgp::KeyringEntry> certified_key(Client& client,
                                                    const ceremony::EpochRecord& record,
                                                    driver::Milliseconds timeout) {
   QUORATE_TRY(openpgp::KeyringEntry entry, openpgp_key(client, record));
-  QUORATE_TRY(const openpgp::Certificate held, fetch_self_signatures(client, record, timeout));
-  if (!held.signatures.empty()) entry.add(held);
+  QUORATE_TRY(const openpgp::Certificate stored, fetch_self_signatures(client, record, timeout));
+  if (!stored.signatures.empty()) entry.add(stored);
   return entry;
 }
 
@@ -149,10 +149,10 @@ void warn_of_ended_key(Client& client, const ceremony::EpochRecord& record) {
   const auto entry = certified_key(client, record,
                                    std::min(client.options().timeout(), driver::Milliseconds(500)));
   if (!entry) return;
-  const std::string why = entry->is_revoked() ? "the OpenPGP key of " + record.root + " is REVOKED"
+  const std::string reason = entry->is_revoked() ? "the OpenPGP key of " + record.root + " is REVOKED"
                                               : expiry_warning(record.root, *entry, 0);
-  if (!why.empty())
-    client.observer().warn("warning: verifiers will reject this signature, because " + why);
+  if (!reason.empty())
+    client.observer().warn("warning: verifiers will reject this signature, because " + reason);
 }
 
 CommandResult<std::string> release_key_text(Client& client, const ceremony::EpochRecord& record,

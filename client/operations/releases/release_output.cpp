@@ -36,9 +36,9 @@ CommandResult<openpgp::Packets> sign_with_gpg(std::string_view text, const std::
     return command_error(
         {Code::tool_failed, "gpg did not sign with " + key + "; its own message is above"});
   ::lseek(out.number(), 0, SEEK_SET);
-  QUORATE_TRY(const std::string made,
+  QUORATE_TRY(const std::string output,
               read_all(out, "the output of gpg", statement::largest_statement));
-  QUORATE_TRY(openpgp::SignedFile signed_file, openpgp::read_signed(made));
+  QUORATE_TRY(openpgp::SignedFile signed_file, openpgp::read_signed(output));
   return std::move(signed_file.signatures);
 }
 
@@ -144,9 +144,9 @@ struct ReleaseWriter {
   // Whether what is signed is the file but for the blanks at the ends of its lines.
   bool has_lost_blanks() const {
     if (asked.kind != Kind::apt || file == "-") return false;
-    const std::string there = home::read_file(file, statement::largest_statement).value_or("");
-    return there != release_text(asked) &&
-           release::without_trailing_blanks(there) == release_text(asked);
+    const std::string existing = home::read_file(file, statement::largest_statement).value_or("");
+    return existing != release_text(asked) &&
+           release::without_trailing_blanks(existing) == release_text(asked);
   }
 
   bool lacks_list() const {
@@ -218,13 +218,13 @@ CommandResult<ReleaseSignatures> openpgp_signatures(const openpgp::Packets& pack
                                                     ByteView data) {
   if (packets.size() > most_traced_signatures) return usage("it has more than 256 signatures");
   std::vector<ReleaseSignature> all;
-  std::size_t kept = 0;
+  std::size_t total_bytes = 0;
   for (const openpgp::Packet& packet : packets) {
     const auto parsed = parse_signature(packet);
     if (!parsed || parsed->value.empty()) continue;
-    if (kept > most_traced_bytes) return usage("it has too many RSA signatures for its size");
+    if (total_bytes > most_traced_bytes) return usage("it has too many RSA signatures for its size");
     all.push_back({parsed->message(data), parsed->value});
-    kept += all.back().message.size();
+    total_bytes += all.back().message.size();
   }
   return all;
 }
@@ -299,8 +299,8 @@ CommandResult<ReleaseSignatures> release_signatures(std::string_view content, co
       narinfo && !is_detached && !content.starts_with("object ") && !content.starts_with("-----")) {
     if (narinfo->signatures.size() > most_traced_signatures)
       return usage("it has more than 256 signatures");
-    for (const nix::Named& one : narinfo->signatures)
-      all.push_back(signature_over(bytes_of(fingerprint(narinfo->info)), one.bytes));
+    for (const nix::Named& named : narinfo->signatures)
+      all.push_back(signature_over(bytes_of(fingerprint(narinfo->info)), named.bytes));
     return all;
   }
   if (const auto both = minisign::parse_signature(content)) {

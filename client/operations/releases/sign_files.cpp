@@ -111,16 +111,16 @@ constexpr std::size_t most_lanes = 4;
 // A node gives one person 6,000 signatures in any minute.
 constexpr std::size_t groups_a_minute = 11;
 
-CommandResult<std::vector<Path>> find_narinfos(const std::vector<std::string>& places) {
+CommandResult<std::vector<Path>> find_narinfos(const std::vector<std::string>& locations) {
   std::vector<Path> files;
-  for (const std::string& place : places) {
-    const Path path = place.starts_with("file://") ? place.substr(7) : place;
+  for (const std::string& location : locations) {
+    const Path path = location.starts_with("file://") ? location.substr(7) : location;
     if (home::is_there(path)) {
       files.push_back(path);
       continue;
     }
     if (!home::is_there(path / "nix-cache-info")) {
-      return usage(place + " is neither a .narinfo nor a folder with nix-cache-info",
+      return usage(location + " is neither a .narinfo nor a folder with nix-cache-info",
                    "`nix copy --to file:///FOLDER` makes a cache");
     }
     std::error_code failed;
@@ -128,7 +128,7 @@ CommandResult<std::vector<Path>> find_narinfos(const std::vector<std::string>& p
          at.increment(failed)) {
       if (at->path().extension() == ".narinfo") files.push_back(at->path());
     }
-    if (failed) return command_error({Code::io, "can't list " + place + ": " + failed.message()});
+    if (failed) return command_error({Code::io, "can't list " + location + ": " + failed.message()});
   }
   std::ranges::sort(files);
   files.erase(std::unique(files.begin(), files.end()), files.end());
@@ -138,9 +138,9 @@ CommandResult<std::vector<Path>> find_narinfos(const std::vector<std::string>& p
 bool has_signature(const Path& file, const std::string& key_name, const ed25519::Point& key) {
   const auto narinfo =
       nix::parse_narinfo(home::read_file(file, statement::largest_statement).value_or(""));
-  return narinfo && std::ranges::any_of(narinfo->signatures, [&](const nix::Named& one) {
-           return one.name == key_name &&
-                  ed25519::verifies(key, bytes_of(fingerprint(narinfo->info)), one.bytes);
+  return narinfo && std::ranges::any_of(narinfo->signatures, [&](const nix::Named& named) {
+           return named.name == key_name &&
+                  ed25519::verifies(key, bytes_of(fingerprint(narinfo->info)), named.bytes);
          });
 }
 
@@ -179,10 +179,10 @@ class CacheSigner {
   const SignedCache& result() const { return result_; }
 
  private:
-  void note_failure(const Path& file, CommandError what) {
-    what = about_file(file, std::move(what));
-    client_.observer().explain(what);
-    result_.failed.push_back({file, Unexpected(std::move(what))});
+  void note_failure(const Path& file, CommandError error) {
+    error = about_file(file, std::move(error));
+    client_.observer().explain(error);
+    result_.failed.push_back({file, Unexpected(std::move(error))});
   }
 
   CommandResult<Done> add(const Path& file) {
@@ -196,9 +196,9 @@ class CacheSigner {
   }
 
   // Whether every other path would fail in the same way.
-  static bool concerns_all(const CommandError& what) {
-    return what.code != "pending" &&
-           std::ranges::count(what.nodes, name(Code::field_not_allowed), &NodeOutcome::code) == 0;
+  static bool concerns_all(const CommandError& error) {
+    return error.code != "pending" &&
+           std::ranges::count(error.nodes, name(Code::field_not_allowed), &NodeOutcome::code) == 0;
   }
 
   CommandResult<Done> sign_group(std::span<const Path> files) {
@@ -373,9 +373,9 @@ CommandResult<SigningJob> file_job(const Client& client, const ceremony::EpochRe
   QUORATE_TRY(const FileDigest digest,
               digest_file(file, hashing_progress(client.observer(), file)));
   const statement::File body{params.name_space, digest.hash, digest.size, label_of(file)};
-  QUORATE_TRY(statement::Statement asked,
+  QUORATE_TRY(statement::Statement statement,
               statement_for(record, params.request, statement::Kind::file, body));
-  return SigningJob{std::move(asked), target, params.request.overwrite()};
+  return SigningJob{std::move(statement), target, params.request.overwrite()};
 }
 
 CommandResult<SigningJob> release_job(const Client& client, const ceremony::EpochRecord& record,
@@ -387,9 +387,9 @@ CommandResult<SigningJob> release_job(const Client& client, const ceremony::Epoc
     const std::string trimmed = release::without_trailing_blanks(quorate::text_of(text));
     text.assign(trimmed.begin(), trimmed.end());
   }
-  QUORATE_TRY(statement::Statement asked,
+  QUORATE_TRY(statement::Statement statement,
               release_statement(record, params.request, std::move(input.body)));
-  SigningJob job{std::move(asked), input.file, params.request.overwrite()};
+  SigningJob job{std::move(statement), input.file, params.request.overwrite()};
   if (params.request.save) return job;
   QUORATE_TRY(WriteRelease write, prepare_release(client, record, job.statement, input.file,
                                                   params.written, job.overwrite));
@@ -441,9 +441,9 @@ CommandResult<SignedFiles> sign_files(Client& client, const SignParams& params,
     return several;
   }
   QUORATE_TRY(const SigningJob job, prepare(files.front()));
-  QUORATE_TRY(auto one, sign_or_save(client, record, params.request, job));
+  QUORATE_TRY(auto result, sign_or_save(client, record, params.request, job));
   if (!params.request.save) warn_of_ended_key(client, record);
-  return one;
+  return result;
 }
 
 std::string sums_name(HashFunction function) {

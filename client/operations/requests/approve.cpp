@@ -103,14 +103,14 @@ struct Listing {
 };
 
 Unexpected<CommandError> no_listing(const InboxAnswers& answers) {
-  const auto says = [&](Code code) {
-    return std::ranges::any_of(answers, [&](const driver::NodeInbox& one) {
-      return !one.pending_requests && one.pending_requests.error().code == code;
+  const auto has_code = [&](Code code) {
+    return std::ranges::any_of(answers, [&](const driver::NodeInbox& response) {
+      return !response.pending_requests && response.pending_requests.error().code == code;
     });
   };
   CommandError error{Exit::too_few, std::string(name(Code::too_few_nodes)),
                      "too few nodes say which requests wait", "`quorate doctor` says why"};
-  if (says(Code::unknown_kind) && !says(Code::unreachable) && !says(Code::timed_out)) {
+  if (has_code(Code::unknown_kind) && !has_code(Code::unreachable) && !has_code(Code::timed_out)) {
     error = {Exit::refused, "no_inbox", "the nodes run an older release and pass no requests on",
              "have the requester send the request's file, and give that in the place of an ID"};
   }
@@ -126,21 +126,21 @@ CommandResult<Listing> take_listing(Client& client) {
   Listing out{inboxes, failures_in(answers), {}};
   bool has_enough = out.failures.empty();
   for (const ceremony::EpochRecord& root : roots) {
-    std::vector<inbox::Held> held;
+    std::vector<inbox::Held> copies;
     std::size_t answered = 0;
     for (const driver::NodeInbox& answer : answers) {
       if (!answer.pending_requests || !is_member(root, answer.node)) continue;
       ++answered;
       for (const inbox::PendingRequest& pending : *answer.pending_requests) {
-        if (pending.root == root.root) held.push_back({answer.node.name, pending});
+        if (pending.root == root.root) copies.push_back({answer.node.name, pending});
       }
     }
     has_enough = has_enough || answered >= root.members.threshold;
-    for (inbox::Summary& one : inbox::summarize_each(held, root.members.threshold))
-      out.requests.emplace_back(root, std::move(one));
+    for (inbox::Summary& summary : inbox::summarize_each(copies, root.members.threshold))
+      out.requests.emplace_back(root, std::move(summary));
   }
   if (!has_enough) return no_listing(answers);
-  std::ranges::stable_sort(out.requests, {}, [](const auto& one) { return one.second.since; });
+  std::ranges::stable_sort(out.requests, {}, [](const auto& entry) { return entry.second.since; });
   return out;
 }
 
@@ -149,22 +149,22 @@ std::optional<WaitingRequest> fetch_waiting(const Inboxes& inboxes,
                                             const ceremony::EpochRecord& root, const inbox::Id& id,
                                             std::vector<NodeOutcome>& failures) {
   const std::size_t threshold = root.members.threshold;
-  auto held = held_by_members(inboxes.ask_members(root, ask_about(id)), root, id);
-  std::optional<request::Request> request = inbox::request_of(held);
+  auto copies = held_by_members(inboxes.ask_members(root, ask_about(id)), root, id);
+  std::optional<request::Request> request = inbox::request_of(copies);
   if (!request) return std::nullopt;
-  Result<statement::Statement> asked = statement::decode(request->statement);
-  if (!asked || asked->root_id != root.root_id()) return std::nullopt;
-  if (held.size() < threshold) {
+  Result<statement::Statement> statement = statement::decode(request->statement);
+  if (!statement || statement->root_id != root.root_id()) return std::nullopt;
+  if (copies.size() < threshold) {
     const InboxAnswers answers = inboxes.bring(root, *request);
-    held = held_by_members(answers, root, id);
-    request = inbox::request_of(held);
-    if (!request || held.size() < threshold) {
+    copies = held_by_members(answers, root, id);
+    request = inbox::request_of(copies);
+    if (!request || copies.size() < threshold) {
       failures = failures_in(answers);
       return std::nullopt;
     }
   }
   return WaitingRequest{
-      inboxes, root, {*std::move(request), *std::move(asked)}, inbox::summarize(held, threshold)};
+      inboxes, root, {*std::move(request), *std::move(statement)}, inbox::summarize(copies, threshold)};
 }
 
 std::vector<WaitingRequest> fetch_listed(Listing& listing, const IsWanted& is_wanted) {
@@ -174,45 +174,45 @@ std::vector<WaitingRequest> fetch_listed(Listing& listing, const IsWanted& is_wa
     if (summary.nodes.size() < root.members.threshold &&
         ++listing.doubtful > most_doubtful_requests)
       continue;
-    if (auto one = fetch_waiting(listing.inboxes, root, summary.id, listing.failures))
-      found.push_back(*std::move(one));
+    if (auto waiting = fetch_waiting(listing.inboxes, root, summary.id, listing.failures))
+      found.push_back(*std::move(waiting));
   }
   return found;
 }
 
 CommandResult<Delivered> check_delivered(
-    const WaitingRequest& waiting, const InboxAnswers& answers, const std::string& what,
+    const WaitingRequest& waiting, const InboxAnswers& answers, const std::string& description,
     const std::function<bool(const inbox::PendingRequest&)>& shows_it) {
   const ceremony::EpochRecord& root = waiting.root;
-  std::vector<inbox::Held> held = held_by_members(answers, root, waiting.summary.id);
-  std::erase_if(held, [&](const inbox::Held& one) { return !shows_it(one.pending); });
+  std::vector<inbox::Held> copies = held_by_members(answers, root, waiting.summary.id);
+  std::erase_if(copies, [&](const inbox::Held& copy) { return !shows_it(copy.pending); });
   std::vector<NodeOutcome> others = failures_in(answers);
   std::size_t against = 0;
   for (const driver::NodeInbox& answer : answers) {
-    if (std::ranges::count(held, answer.node.name, &inbox::Held::node) > 0) continue;
+    if (std::ranges::count(copies, answer.node.name, &inbox::Held::node) > 0) continue;
     if (answer.pending_requests)
-      others.push_back({answer.node.name, "not_kept", "it did not keep " + what});
+      others.push_back({answer.node.name, "not_kept", "it did not keep " + description});
     if (answer.pending_requests || !is_unanswered(answer.pending_requests.error())) ++against;
   }
-  if (held.size() >= root.members.threshold)
-    return Delivered{inbox::summarize(held, root.members.threshold), std::move(others)};
+  if (copies.size() >= root.members.threshold)
+    return Delivered{inbox::summarize(copies, root.members.threshold), std::move(others)};
   if (against + root.members.threshold > root.members.members.size())
-    return Unexpected(CommandError{Exit::refused, "refused", "the nodes do not take " + what,
+    return Unexpected(CommandError{Exit::refused, "refused", "the nodes do not take " + description,
                                    "`quorate request show " + inbox::short_id(waiting.summary.id) +
                                        "` says who may approve; --key names another key of yours",
                                    std::move(others)});
   return Unexpected(CommandError{
-      Exit::too_few, std::string(name(Code::too_few_nodes)), "too few nodes have taken " + what,
+      Exit::too_few, std::string(name(Code::too_few_nodes)), "too few nodes have taken " + description,
       "give the same command again when `quorate status` shows them", std::move(others)});
 }
 
 // Puts `ask` to the root's members. Fails unless the pending requests of a threshold then show the
-// answer, which messages call `what`.
+// answer, which messages call `description`.
 CommandResult<Delivered> deliver(
     Client& client, const WaitingRequest& waiting, const driver::InboxAsk& ask,
-    const std::string& what, const std::function<bool(const inbox::PendingRequest&)>& shows_it) {
+    const std::string& description, const std::function<bool(const inbox::PendingRequest&)>& shows_it) {
   const auto attempt = [&] {
-    return check_delivered(waiting, waiting.inboxes.ask_members(waiting.root, ask), what, shows_it);
+    return check_delivered(waiting, waiting.inboxes.ask_members(waiting.root, ask), description, shows_it);
   };
   CommandResult<Delivered> first = attempt();
   if (first || first.error().exit != Exit::too_few) return first;
@@ -229,30 +229,30 @@ CommandResult<Approved> approve_request(const ClientOptions& options, const Obse
   QUORATE_TRY(LoadedRequest loaded, load_request(params.file));
   QUORATE_TRY(const home::Home home,
               home::Home::locate(options.home, home::Environment::of_process()));
-  QUORATE_TRY(const SignedApproval made, read_and_approve(home, observer, loaded, {}, params));
-  QUORATE_CHECK(request::add(loaded.request, made.evidence));
+  QUORATE_TRY(const SignedApproval approval, read_and_approve(home, observer, loaded, {}, params));
+  QUORATE_CHECK(request::add(loaded.request, approval.evidence));
   QUORATE_TRY(SavedRequest saved,
               save_request({loaded.request, params.output.value_or(params.file)}, Overwrite::yes));
-  return Approved{std::move(saved), made.approval, made.fingerprint};
+  return Approved{std::move(saved), approval.approval, approval.fingerprint};
 }
 
 CommandResult<ApprovedAtNodes> approve_waiting(Client& client, const WaitingRequest& waiting,
                                                const ApprovalParams& params) {
   QUORATE_CHECK(check_unsigned(waiting));
-  QUORATE_TRY(const SignedApproval made,
+  QUORATE_TRY(const SignedApproval approval,
               read_and_approve(client.home(), client.observer(), waiting.loaded,
                                names_of(waiting.summary), params));
   request::Request approved = waiting.loaded.request;
-  QUORATE_CHECK(request::add(approved, made.evidence));
+  QUORATE_CHECK(request::add(approved, approval.evidence));
   const auto has_it = [&](const inbox::PendingRequest& pending) {
     if (pending.state != inbox::State::waiting) return true;  // nodes need not keep a surplus one
-    const std::optional<request::Request> held = inbox::request_in(pending);
-    return held && std::ranges::count(held->evidence, made.evidence) > 0;
+    const std::optional<request::Request> stored = inbox::request_in(pending);
+    return stored && std::ranges::count(stored->evidence, approval.evidence) > 0;
   };
   driver::InboxAsk ask = ask_about(waiting.summary.id);
   ask.approved = request::encode(approved);
   QUORATE_TRY(Delivered delivered, deliver(client, waiting, ask, "your approval", has_it));
-  return ApprovedAtNodes{std::move(delivered), made.approval, made.fingerprint};
+  return ApprovedAtNodes{std::move(delivered), approval.approval, approval.fingerprint};
 }
 
 CommandResult<DeclinedAtNodes> decline_waiting(Client& client, const DeclineParams& params) {
@@ -287,7 +287,7 @@ CommandResult<std::vector<inbox::Summary>> list_waiting(Client& client) {
     client.observer().warn("warning: not in this list: " + node.node + " " + formatted(node));
   std::vector<inbox::Summary> all;
   all.reserve(listing.requests.size());
-  for (const auto& one : listing.requests) all.push_back(one.second);
+  for (const auto& entry : listing.requests) all.push_back(entry.second);
   return all;
 }
 
@@ -301,7 +301,7 @@ CommandResult<WaitingRequest> find_waiting(Client& client, const std::string& di
   if (!found.empty()) {
     std::vector<std::string> ids;
     ids.reserve(found.size());
-    for (const WaitingRequest& one : found) ids.push_back(to_hex(one.summary.id));
+    for (const WaitingRequest& candidate : found) ids.push_back(to_hex(candidate.summary.id));
     return usage("the ids of several requests begin with " + digits,
                  "give more digits of " + enumerated(ids, " or "));
   }
@@ -338,9 +338,9 @@ bool is_requester(const request::Request& request, const ssh::PublicKey& key) {
 
 CommandResult<Done> add_approval(const Client& client, const ApprovalParams& params,
                                  LoadedRequest& loaded) {
-  QUORATE_TRY(const SignedApproval made,
+  QUORATE_TRY(const SignedApproval approval,
               read_and_approve(client.home(), client.observer(), loaded, {}, params));
-  QUORATE_CHECK(request::add(loaded.request, made.evidence));
+  QUORATE_CHECK(request::add(loaded.request, approval.evidence));
   return Done{};
 }
 

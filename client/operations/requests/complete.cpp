@@ -43,9 +43,9 @@ CommandResult<Signature> send_saved(Client& client, const ceremony::EpochRecord&
     QUORATE_CHECK(home::write_request(*file, loaded.request, home::Existing::replace));
   CommandResult<Signature> signature = sign(client, record, loaded.statement, loaded.request, file);
   if (signature || !params.waits || !lacks_approvals(signature.error())) return signature;
-  const Path kept = file.value_or(signature.error().file);
-  if (kept.empty()) return signature;
-  return wait_for_approvals(client, record, loaded.statement, kept, signature.error());
+  const Path saved_path = file.value_or(signature.error().file);
+  if (saved_path.empty()) return signature;
+  return wait_for_approvals(client, record, loaded.statement, saved_path, signature.error());
 }
 
 // The file beside or into which the signature goes. The repository may have moved on while the request waited.
@@ -89,10 +89,10 @@ CommandResult<Signed> complete_release(Client& client, const ceremony::EpochReco
       with_file_to_finish(signature.error(), file, params.written, params.overwrite()));
 }
 
-CommandResult<StoredTrust> store_trust(Client& client, Signed made) {
-  QUORATE_TRY(made.target, finish_trust_request(client, made.record, made.statement, made.signature,
-                                                made.target));
-  return StoredTrust{std::move(made)};
+CommandResult<StoredTrust> store_trust(Client& client, Signed result) {
+  QUORATE_TRY(result.target, finish_trust_request(client, result.record, result.statement, result.signature,
+                                                result.target));
+  return StoredTrust{std::move(result)};
 }
 
 CommandResult<ceremony::EpochRecord> root_of_request(Client& client,
@@ -155,14 +155,14 @@ CommandResult<Completion> complete_request(Client& client, const CompletionParam
     return add_self_signature(client, record, statement, signature, output, params.overwrite());
   if (kind == Kind::revocation)
     return finish_revocation(client, record, statement, signature, params.credentials);
-  Signed made{record, statement, signature, target};
-  if (has_holder) return write_x509(client, std::move(made), params.overwrite());
+  Signed result{record, statement, signature, target};
+  if (has_holder) return write_x509(client, std::move(result), params.overwrite());
   if (purpose(kind) == "revocation" || kind == Kind::bundle || (is_crl(kind) && !output))
-    return store_trust(client, std::move(made));
+    return store_trust(client, std::move(result));
   const auto* certificate = std::get_if<statement::SshCertificate>(&statement.body);
-  made.artifact =
+  result.artifact =
       artifact_of(record, statement, signature, certificate == nullptr ? "" : certificate->key_id);
-  return write_out(client.observer(), std::move(made), params.overwrite());
+  return write_out(client.observer(), std::move(result), params.overwrite());
 }
 
 CommandResult<std::optional<Path>> kept_request(const home::Home& home, const std::string& digits) {
@@ -174,8 +174,8 @@ CommandResult<std::optional<Path>> kept_request(const home::Home& home, const st
     const std::string stem = file.stem().string();
     if (file.extension() != ".request" || !(stem.starts_with(digits) || digits.starts_with(stem)))
       continue;
-    const Result<request::Request> kept = home::read_request(file);
-    if (!kept || !to_hex(statement::request_id(kept->statement)).starts_with(digits)) continue;
+    const Result<request::Request> saved = home::read_request(file);
+    if (!saved || !to_hex(statement::request_id(saved->statement)).starts_with(digits)) continue;
     if (found)
       return usage("the ids of several requests begin with " + digits,
                    "give more digits of " + display(found->stem()) + " or " + stem);

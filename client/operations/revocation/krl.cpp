@@ -51,9 +51,9 @@ CommandResult<Done> check_age(const ssh::KrlHeader& header, const std::string& m
 
 // Has OpenSSH read the KRL, because sshd denies everybody if it can't.
 CommandResult<std::string> judged_by_openssh(const Path& file) {
-  Result<std::string> said = dev::run("ssh-keygen", {"-Q", "-l", "-f", file.string()});
-  if (said) return *std::move(said);
-  return rejection("unreadable", "sshd could not read this KRL: " + said.error().message);
+  Result<std::string> output = dev::run("ssh-keygen", {"-Q", "-l", "-f", file.string()});
+  if (output) return *std::move(output);
+  return rejection("unreadable", "sshd could not read this KRL: " + output.error().message);
 }
 
 // --signer; else the bundle's root, else the one that is pinned in the home.
@@ -67,9 +67,9 @@ CommandResult<ssh::PublicKey> krl_signer(const ClientOptions& options,
   }
   QUORATE_TRY(const home::Home home,
               home::Home::locate(options.home, home::Environment::of_process()));
-  QUORATE_TRY(home::HeldTrust held, home::HeldTrust::open(home));
-  if (held.chain()) {
-    QUORATE_TRY(const statement::TrustRoot* const root, follow_bundle(held));
+  QUORATE_TRY(home::HeldTrust stored_trust, home::HeldTrust::open(home));
+  if (stored_trust.chain()) {
+    QUORATE_TRY(const statement::TrustRoot* const root, follow_bundle(stored_trust));
     return *root->key;
   }
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, home::KnownRoots(home).list());
@@ -84,8 +84,8 @@ CommandResult<Done> check_signature(const Path& file, const ReadKrl& krl,
                                     const ssh::PublicKey& signer) {
   const Path beside = file.string() + ".sig";
   QUORATE_TRY(const std::string armour, home::read_file(beside, signature_limit));
-  const auto refused = [&](const std::string& why) {
-    return rejection("signature_invalid", display(beside) + ": " + why,
+  const auto refused = [&](const std::string& reason) {
+    return rejection("signature_invalid", display(beside) + ": " + reason,
                      "fetch both files again: they belong together");
   };
   const auto sshsig = ssh::Sshsig::parse_armour(armour);
@@ -96,11 +96,11 @@ CommandResult<Done> check_signature(const Path& file, const ReadKrl& krl,
   return Done{};
 }
 
-bool is_of_newest_list(const home::HeldTrust& held, const ssh::PublicKey& root) {
-  const CommandResult<ReadKrl> krl = read_krl(held.folder().krl());
-  return krl && krl->header.version == held.lists()->number() &&
-         krl->header.generated == held.lists()->contents().back().issued &&
-         check_signature(held.folder().krl(), *krl, root);
+bool is_of_newest_list(const home::HeldTrust& stored_trust, const ssh::PublicKey& root) {
+  const CommandResult<ReadKrl> krl = read_krl(stored_trust.folder().krl());
+  return krl && krl->header.version == stored_trust.lists()->number() &&
+         krl->header.generated == stored_trust.lists()->contents().back().issued &&
+         check_signature(stored_trust.folder().krl(), *krl, root);
 }
 
 // It has the fingerprint of the root that signed the installed KRL.
@@ -144,10 +144,10 @@ CommandResult<ssh::KrlHeader> put_in_place(const ReadKrl& krl, const ssh::Public
   // sshd reads the file at every login, so a copy is tested first, and the file is replaced at once.
   const Path candidate = target.string() + ".candidate";
   QUORATE_CHECK(home::write_file(candidate, krl.text, 0644, home::Existing::replace));
-  const CommandResult<std::string> judged = judged_by_openssh(candidate);
+  const CommandResult<std::string> checked = judged_by_openssh(candidate);
   std::error_code ignored;
   std::filesystem::remove(candidate, ignored);
-  if (!judged) return Unexpected(judged.error());
+  if (!checked) return Unexpected(checked.error());
   QUORATE_CHECK(home::write_file(target, krl.text, 0644, home::Existing::replace));
   QUORATE_CHECK(
       home::write_file(signer_file(target), signer.fingerprint(), 0644, home::Existing::replace));
@@ -163,26 +163,26 @@ std::string format_krl_header(const ssh::KrlHeader& header) {
 
 CommandResult<MadeKrl> make_krl(Client& client, const KrlParams& params) {
   QUORATE_TRY(const ListRoot root, fetch_lists(client, params.root));
-  const home::HeldTrust& held = *root.held;
-  QUORATE_TRY(const auto list, home::read_list(held.list_of(root.record.root_id())));
-  if (held.lists()->number() == 0 || !list) {
+  const home::HeldTrust& stored_trust = *root.held;
+  QUORATE_TRY(const auto list, home::read_list(stored_trust.list_of(root.record.root_id())));
+  if (stored_trust.lists()->number() == 0 || !list) {
     return usage("there is no revocation list yet", "`quorate revoke` makes the first one");
   }
-  MadeKrl made{root.record, held.lists()->number(),
-               params.to ? home::TrustFolder(*params.to).krl() : held.folder().krl()};
-  if (!params.is_renewal || !is_of_newest_list(held, root.record.public_key())) {
-    const statement::Krl body{made.number, statement::list_document(list->payload)};
+  MadeKrl result{root.record, stored_trust.lists()->number(),
+               params.to ? home::TrustFolder(*params.to).krl() : stored_trust.folder().krl()};
+  if (!params.is_renewal || !is_of_newest_list(stored_trust, root.record.public_key())) {
+    const statement::Krl body{result.number, statement::list_document(list->payload)};
     QUORATE_TRY(
-        const statement::Statement asked,
+        const statement::Statement statement,
         new_statement(root.record, {statement::Kind::krl, params.profile, usual_life_s, body}));
-    QUORATE_TRY(made.signature, sign(client, root.record, asked, params.credentials));
-    QUORATE_CHECK(finish_trust_request(client, root.record, asked, *made.signature, {}));
+    QUORATE_TRY(result.signature, sign(client, root.record, statement, params.credentials));
+    QUORATE_CHECK(finish_trust_request(client, root.record, statement, *result.signature, {}));
   }
-  QUORATE_CHECK(write_copy(held, params.to));
+  QUORATE_CHECK(write_copy(stored_trust, params.to));
   // Nodes sign only the KRL of their newest list. Without a signature nothing shows that this is it.
-  if (!made.signature)
+  if (!result.signature)
     QUORATE_CHECK(check_enough_answered(client, *root.lists, root.record.root_id()));
-  return made;
+  return result;
 }
 
 CommandResult<InspectedKrl> inspect_krl(const KrlFile& krl) {

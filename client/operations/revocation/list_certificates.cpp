@@ -61,7 +61,7 @@ CommandResult<certs::Listing> list_certificates(Client& client, certs::Filter& f
   QUORATE_CHECK(client.survey(connected, &answers));
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, client.roots());
   const bool has_failed =
-      std::ranges::any_of(answers, [](const auto& one) { return !one.description; });
+      std::ranges::any_of(answers, [](const auto& response) { return !response.description; });
   if (roots.empty() && has_failed) {
     CommandError error =
         command_error({Code::too_few_nodes, "too few nodes answer to say which roots there are"},
@@ -69,8 +69,8 @@ CommandResult<certs::Listing> list_certificates(Client& client, certs::Filter& f
             .value();
     for (const driver::NodeDescription& answer : answers) {
       if (answer.description) continue;
-      const Error& why = answer.description.error();
-      error.nodes.push_back({answer.node.name, std::string(name(why.code)), why.message});
+      const Error& reason = answer.description.error();
+      error.nodes.push_back({answer.node.name, std::string(name(reason.code)), reason.message});
     }
     return Unexpected(std::move(error));
   }
@@ -93,9 +93,9 @@ CommandResult<certs::Listing> list_certificates(Client& client, certs::Filter& f
   QUORATE_CHECK(ledgers.copies(pulled, choose)(
       [&](const auto& ledger, const auto& record) { inventory.see(ledger, record); }));
 
-  QUORATE_TRY(home::HeldTrust held, home::HeldTrust::open(client.home()));
-  QUORATE_TRY(revocation::ListRoots list_roots, known_list_roots(client, held));
-  QUORATE_TRY(const auto lists, HomeLists::open(client, held, std::move(list_roots)));
+  QUORATE_TRY(home::HeldTrust stored_trust, home::HeldTrust::open(client.home()));
+  QUORATE_TRY(revocation::ListRoots list_roots, known_list_roots(client, stored_trust));
+  QUORATE_TRY(const auto lists, HomeLists::open(client, stored_trust, std::move(list_roots)));
   lists->nodes().pass_over_silent(connected);
   QUORATE_CHECK(lists->exchange().fetch());
   const revocation::KnownLists& known = lists->lists();

@@ -24,24 +24,24 @@ CommandResult<Done> renew_root_certificate(Client& client, const home::TrustFold
   if (chain) QUORATE_CHECK(write_root_chain(folder, record, *chain));
   if (own) QUORATE_CHECK(write_root_certificate(folder, record, own->der, client.observer()));
   if (own || has_own) return Done{};
-  CommandError why = own.error();
-  why.what = "the revocation list is in force, but " + record.root + ".pem is missing: " + why.what;
-  return Unexpected(std::move(why));
+  CommandError reason = own.error();
+  reason.what = "the revocation list is in force, but " + record.root + ".pem is missing: " + reason.what;
+  return Unexpected(std::move(reason));
 }
 
 // Whether one had to be signed.
 CommandResult<bool> renew_crl(Client& client, const ListRoot& list_root,
                               const ceremony::EpochRecord& record, const CrlParams& params) {
-  const home::HeldTrust& held = *list_root.held;
-  if (held.lists()->envelopes().empty())
+  const home::HeldTrust& stored_trust = *list_root.held;
+  if (stored_trust.lists()->envelopes().empty())
     return command_error({Code::field_not_allowed, "this home has stored no revocation list"});
-  if (const std::optional<Bytes> crl = current_crl(held.folder(), record, held)) {
-    QUORATE_CHECK(write_crl(held.folder(), record, *crl));
+  if (const std::optional<Bytes> crl = current_crl(stored_trust.folder(), record, stored_trust)) {
+    QUORATE_CHECK(write_crl(stored_trust.folder(), record, *crl));
     return false;
   }
-  QUORATE_TRY(const statement::Statement asked, crl_statement(list_root, record, params.profile));
-  QUORATE_TRY(const Signature signature, sign(client, record, asked, params.credentials));
-  QUORATE_CHECK(finish_trust_request(client, record, asked, signature, {}));
+  QUORATE_TRY(const statement::Statement statement, crl_statement(list_root, record, params.profile));
+  QUORATE_TRY(const Signature signature, sign(client, record, statement, params.credentials));
+  QUORATE_CHECK(finish_trust_request(client, record, statement, signature, {}));
   return true;
 }
 
@@ -50,9 +50,9 @@ bool has_refusal(Code code, const CommandError& problem) {
          std::ranges::count(problem.nodes, name(code), &NodeOutcome::code) > 0;
 }
 
-bool is_crl_relied_on(const home::HeldTrust& held, const ceremony::EpochRecord& record,
+bool is_crl_relied_on(const home::HeldTrust& stored_trust, const ceremony::EpochRecord& record,
                       const CrlParams& params) {
-  if (held.folder().has_crl(record.root)) return true;
+  if (stored_trust.folder().has_crl(record.root)) return true;
   return std::ranges::any_of(params.added, [&](const statement::RevocationEntry& entry) {
     const auto revoked = certificate_in(entry);
     return revoked && revoked->root_id == record.root_id();
@@ -74,11 +74,11 @@ CommandError without_crl(CommandError problem, const std::string& root) {
 }
 
 CommandResult<Done> check_held_by_all(ListRoot& root, const std::vector<ed25519::Point>& members) {
-  std::vector<nodes::Node> asked = root.lists->nodes().all();
-  std::erase_if(asked, [&](const nodes::Node& node) {
+  std::vector<nodes::Node> targets = root.lists->nodes().all();
+  std::erase_if(targets, [&](const nodes::Node& node) {
     return std::ranges::count(members, node.identity) == 0;
   });
-  if (asked.size() < members.size())
+  if (targets.size() < members.size())
     return usage("every member of the root must get the old revocations, but some are not asked",
                  "leave out --nodes");
   CommandError lacking{
@@ -88,12 +88,12 @@ CommandResult<Done> check_held_by_all(ListRoot& root, const std::vector<ed25519:
       "list trust`); then run the command again"};
   const statement::RootId& root_id = root.record.root_id();
   const statement::Hash& document = root.lists->lists().newest(root_id).front()->document;
-  for (const nodes::Node& node : asked) {
-    const revocation::Shown& shown = root.lists->exchange().shown(node, root_id);
-    if (shown.newest.contains(document)) continue;
-    const Error why =
-        shown.problem.value_or(Error{Code::field_not_allowed, "it holds another list"});
-    lacking.nodes.push_back({node.name, std::string(name(why.code)), why.message});
+  for (const nodes::Node& node : targets) {
+    const revocation::Shown& node_state = root.lists->exchange().shown(node, root_id);
+    if (node_state.newest.contains(document)) continue;
+    const Error error =
+        node_state.problem.value_or(Error{Code::field_not_allowed, "it holds another list"});
+    lacking.nodes.push_back({node.name, std::string(name(error.code)), error.message});
   }
   if (lacking.nodes.empty()) return Done{};
   return Unexpected(std::move(lacking));
@@ -103,31 +103,31 @@ CommandResult<Done> check_held_by_all(ListRoot& root, const std::vector<ed25519:
 
 std::optional<CommandError> renew_crls(Client& client, const ListRoot& list_root,
                                        const CrlParams& params, std::vector<WrittenCrl>& written) {
-  const home::HeldTrust& held = *list_root.held;
-  const home::TrustFolder target = params.to ? home::TrustFolder(*params.to) : held.folder();
+  const home::HeldTrust& stored_trust = *list_root.held;
+  const home::TrustFolder target = params.to ? home::TrustFolder(*params.to) : stored_trust.folder();
   std::optional<CommandError> failed;
-  const auto report = [&](CommandError why, bool counts) {
+  const auto report = [&](CommandError reason, bool counts) {
     if (counts && !failed) {
-      failed = std::move(why);
+      failed = std::move(reason);
     } else {
-      client.observer().explain(why);
+      client.observer().explain(reason);
     }
   };
   for (const ceremony::EpochRecord& record : params.roots) {
-    const CommandResult<Done> has_own = renew_root_certificate(client, held.folder(), record);
+    const CommandResult<Done> has_own = renew_root_certificate(client, stored_trust.folder(), record);
     const CommandResult<bool> is_new = renew_crl(client, list_root, record, params);
     const bool counts = is_new || !has_refusal(Code::requester_not_allowed, is_new.error()) ||
-                        is_crl_relied_on(held, record, params);
+                        is_crl_relied_on(stored_trust, record, params);
     if (!is_new) report(without_crl(is_new.error(), record.root), counts);
     if (!has_own) report(has_own.error(), counts);
     if (!is_new) continue;
-    const auto fields = crl_of(record.root_id(), held.lists()->contents().back(),
+    const auto fields = crl_of(record.root_id(), stored_trust.lists()->contents().back(),
                                list_root.lists->lists().batches());
     written.push_back({record.root, fields ? fields->serials.size() : 0, *is_new,
                        target.crl(record.root), target.der_crl(record.root)});
   }
   if (!params.to) return failed;
-  const Status copied = copy_crls({held.folder(), target}, params.roots, held, client.observer());
+  const Status copied = copy_crls({stored_trust.folder(), target}, params.roots, stored_trust, client.observer());
   if (copied || failed) return failed;
   return command_error(copied.error()).value();
 }

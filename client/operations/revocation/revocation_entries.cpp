@@ -52,7 +52,7 @@ CommandResult<std::uint64_t> parse_until(const ToRevoke& wanted, const trust::Re
 }
 
 // The roots that sign SSH certificates: the pinned ones, and the others in the trust bundle.
-CommandResult<trust::RootIds> certificate_roots(const Client& client, const home::HeldTrust& held) {
+CommandResult<trust::RootIds> certificate_roots(const Client& client, const home::HeldTrust& stored_trust) {
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> known, client.known_roots().list());
   trust::RootIds roots;
   for (const ceremony::EpochRecord& record : known) {
@@ -61,10 +61,10 @@ CommandResult<trust::RootIds> certificate_roots(const Client& client, const home
       roots.emplace(record.root, record.root_id());
     }
   }
-  if (held.newest_bundle() == nullptr) return roots;
-  for (const statement::TrustRoot& root : held.newest_bundle()->contents.roots) {
+  if (stored_trust.newest_bundle() == nullptr) return roots;
+  for (const statement::TrustRoot& root : stored_trust.newest_bundle()->contents.roots) {
     const bool is_known = std::ranges::any_of(
-        known, [&](const ceremony::EpochRecord& one) { return one.root_id() == root.root_id(); });
+        known, [&](const ceremony::EpochRecord& candidate) { return candidate.root_id() == root.root_id(); });
     if (root.root_id() && !is_known) roots.emplace(root.name, *root.root_id());
   }
   return roots;
@@ -109,9 +109,9 @@ CommandResult<Done> check_what_stays(const RevocationTarget& target, std::uint64
         "valid: revoke them or their owner too");
   }
   if (!read.is_x509 || wanted.until.empty() || until >= *read.valid_before) return Done{};
-  const std::string what = printable(target.typed) + " may be valid again after --until";
-  if (wanted.is_stolen) return usage(what, "leave --until out");
-  observer.warn("WARNING: " + what);
+  const std::string message = printable(target.typed) + " may be valid again after --until";
+  if (wanted.is_stolen) return usage(message, "leave --until out");
+  observer.warn("WARNING: " + message);
   return Done{};
 }
 
@@ -129,9 +129,9 @@ CommandResult<Done> add_stolen_keys(std::vector<RevocationTarget>& targets) {
   return Done{};
 }
 
-Unexpected<CommandError> unknown_certificate(std::string what, std::string next) {
+Unexpected<CommandError> unknown_certificate(std::string message, std::string next) {
   return Unexpected(
-      CommandError{Exit::usage, "unknown_certificate", std::move(what), std::move(next)});
+      CommandError{Exit::usage, "unknown_certificate", std::move(message), std::move(next)});
 }
 
 CommandResult<Done> check_options(const ToRevoke& wanted,
@@ -173,8 +173,8 @@ CommandResult<Done> check_spared(const ToRevoke& wanted, const InLedgers& read) 
 CommandResult<Done> check_spares_caller(const InLedgers& read,
                                         const std::vector<driver::NodeDescription>& answers) {
   std::map<std::string, std::size_t> callers;
-  for (const auto& [node, said] : answers) {
-    if (said && said->details) ++callers[said->details->caller.person];
+  for (const auto& [node, description] : answers) {
+    if (description && description->details) ++callers[description->details->caller.person];
   }
   for (const RevocationEntry& name : read.found.names) {
     if (callers[name.value] < 2) continue;
@@ -186,11 +186,11 @@ CommandResult<Done> check_spares_caller(const InLedgers& read,
 }
 
 // Whether the ledgers must be read again once the list is in force.
-bool can_have_certificates(const trust::Sought& sought, const trust::X509Roots& x509_roots) {
-  return std::ranges::any_of(sought.revoked, [&](const Revocable& what) {
+bool can_have_certificates(const trust::Sought& query, const trust::X509Roots& x509_roots) {
+  return std::ranges::any_of(query.revoked, [&](const Revocable& revocable) {
     // A KRL can name a key; a CRL only its certificates.
-    if (what.type == RevocationType::key) return sought.takes_issued || !x509_roots.empty();
-    return !trust::names_one_certificate(what);
+    if (revocable.type == RevocationType::key) return query.takes_issued || !x509_roots.empty();
+    return !trust::names_one_certificate(revocable);
   });
 }
 
@@ -227,20 +227,20 @@ LookUp search_afterwards(std::shared_ptr<LedgerLookUp> ledgers,
           time](const revocation::Counted& counted) -> CommandResult<revocation::Found> {
     CommandResult<InLedgers> read = kept->search(time, counted);
     if (!read) {
-      CommandError why = std::move(read).error();
-      why.what =
+      CommandError reason = std::move(read).error();
+      reason.what =
           "the list is in force, but the ledgers could not be searched, so certificates may be "
           "missing from it: " +
-          why.what;
-      if (why.next.empty()) why.next = "mend that, and run the same `quorate revoke` again";
-      return Unexpected(std::move(why));
+          reason.what;
+      if (reason.next.empty()) reason.next = "mend that, and run the same `quorate revoke` again";
+      return Unexpected(std::move(reason));
     }
     CommandResult<Done> checked = check_spares_caller(*read, answers);
     if (checked && check) checked = check(*read);
     if (!checked) {
-      CommandError why = std::move(checked).error();
-      why.what = "what is named was entered, without its certificates, but " + why.what;
-      return Unexpected(std::move(why));
+      CommandError reason = std::move(checked).error();
+      reason.what = "what is named was entered, without its certificates, but " + reason.what;
+      return Unexpected(std::move(reason));
     }
     kept->warn_of(read->remarks);
     return std::move(read->found);
@@ -273,21 +273,21 @@ bool is_in_a_group(const std::string& name, const std::vector<driver::NodeDescri
   const auto has_her = [&](const details::GroupDigest& group) {
     return std::ranges::count(group.members, name) > 0;
   };
-  return std::ranges::any_of(answers, [&](const driver::NodeDescription& one) {
-    return one.description && one.description->details &&
-           std::ranges::any_of(one.description->details->groups, has_her);
+  return std::ranges::any_of(answers, [&](const driver::NodeDescription& response) {
+    return response.description && response.description->details &&
+           std::ranges::any_of(response.description->details->groups, has_her);
   });
 }
 
 // Such as john.key, or joe.pub.
-CommandResult<Done> check_no_name_is_a_file(const std::vector<std::string>& words,
+CommandResult<Done> check_no_name_is_a_file(const std::vector<std::string>& arguments,
                                             const std::vector<driver::NodeDescription>& answers) {
-  for (const std::string& word : words) {
+  for (const std::string& argument : arguments) {
     const bool is_file =
-        word.ends_with(".pub") || (word.find('.') != word.npos && home::is_there(word));
-    if (is_file && card::is_person_name(word) && is_in_a_group(word, answers))
-      return usage(word + " could mean a person or a file",
-                   joined(std::array{"write person:" + word, "./" + word}, " or "));
+        argument.ends_with(".pub") || (argument.find('.') != argument.npos && home::is_there(argument));
+    if (is_file && card::is_person_name(argument) && is_in_a_group(argument, answers))
+      return usage(argument + " could mean a person or a file",
+                   joined(std::array{"write person:" + argument, "./" + argument}, " or "));
   }
   return Done{};
 }
@@ -310,18 +310,18 @@ bool needs_ledgers_first(const RevocationTarget& target,
 CommandResult<std::vector<std::string>> with_whole_serials(Client& client, const ToRevoke& wanted,
                                                            const trust::RootIds& roots,
                                                            const trust::X509Roots& x509_roots) {
-  std::vector<std::string> words = wanted.targets;
+  std::vector<std::string> arguments = wanted.targets;
   std::map<std::size_t, trust::LooseSerial> loose;  // by its place among them
-  for (std::size_t i = 0; i < words.size(); ++i) {
-    if (auto one = trust::read_loose_serial(words[i], x509_roots)) loose[i] = *std::move(one);
+  for (std::size_t i = 0; i < arguments.size(); ++i) {
+    if (auto parsed = trust::read_loose_serial(arguments[i], x509_roots)) loose[i] = *std::move(parsed);
   }
-  if (loose.empty() || wanted.skips_ledgers) return words;
+  if (loose.empty() || wanted.skips_ledgers) return arguments;
   // With any certificate sought, the search also reads those that have ended long ago.
   const statement::RevokedCertificate any{x509_roots.front().id, loose.begin()->second.serial};
-  trust::Sought sought;
-  sought.revoked.push_back({RevocationType::person, statement::entry_value(any)});
-  for (const auto& [place, one] : loose) sought.other_serials.insert(one.serial);
-  LedgerLookUp ledgers(client, std::move(sought), roots, x509_roots);
+  trust::Sought query;
+  query.revoked.push_back({RevocationType::person, statement::entry_value(any)});
+  for (const auto& [index, loose_serial] : loose) query.other_serials.insert(loose_serial.serial);
+  LedgerLookUp ledgers(client, std::move(query), roots, x509_roots);
   for (const PullTime time : {PullTime::limited, PullTime::unlimited}) {
     CommandResult<InLedgers> searched = ledgers.search(time, {});
     if (is_fault_of_disk(searched)) {
@@ -329,16 +329,16 @@ CommandResult<std::vector<std::string>> with_whole_serials(Client& client, const
       break;
     }
     QUORATE_TRY(const InLedgers read, std::move(searched));
-    std::erase_if(loose, [&](const auto& one) {
-      const auto known = read.remarks.x509_serials.find(one.second.serial);
+    std::erase_if(loose, [&](const auto& entry) {
+      const auto known = read.remarks.x509_serials.find(entry.second.serial);
       if (known == read.remarks.x509_serials.end()) return false;
-      const std::string& root = one.second.root;
-      if (root.empty() || known->second.starts_with(root + ":")) words[one.first] = known->second;
+      const std::string& root = entry.second.root;
+      if (root.empty() || known->second.starts_with(root + ":")) arguments[entry.first] = known->second;
       return true;
     });
     if (loose.empty() || !read.is_cut_short) break;
   }
-  return words;
+  return arguments;
 }
 
 // Those whose keys have signed outside this quorum, or still do.
@@ -365,18 +365,18 @@ CommandResult<Done> check_typed_ids(const std::vector<RevocationTarget>& targets
   std::vector<std::string> known;
   std::vector<std::string> unchecked;
   for (const RevocationTarget& target : targets) {
-    const trust::Reading& one = target.reading;
-    if (one.source == trust::Reading::Source::other) continue;
+    const trust::Reading& reading = target.reading;
+    if (reading.source == trust::Reading::Source::other) continue;
     const std::string typed = printable(target.typed);
-    const auto [verdict, meant] = trust::check_typed_id(one, read, open);
+    const auto [verdict, intended] = trust::check_typed_id(reading, read, open);
     if (verdict == Verdict::mistyped)
       return unknown_certificate(
-          "no certificate has the serial " + typed + ", but it is another form of " + meant,
-          "`quorate revoke " + meant + "`");
-    if (verdict == Verdict::unknown && !one.doubt.empty())
-      return unknown_certificate(one.doubt, "`openssl x509 -noout -serial` shows a serial in hex");
+          "no certificate has the serial " + typed + ", but it is another form of " + intended,
+          "`quorate revoke " + intended + "`");
+    if (verdict == Verdict::unknown && !reading.doubt.empty())
+      return unknown_certificate(reading.doubt, "`openssl x509 -noout -serial` shows a serial in hex");
     if (verdict == Verdict::unknown) {
-      const bool is_request = one.what.type == RevocationType::request;
+      const bool is_request = reading.what.type == RevocationType::request;
       return unknown_certificate(
           "no ledger has " + typed + ", so it may be mistyped" +
               (is_request ? ", or a certificate's fingerprint, which no list can hold" : ""),
@@ -386,7 +386,7 @@ CommandResult<Done> check_typed_ids(const std::vector<RevocationTarget>& targets
     if (verdict == Verdict::unchecked) {
       unchecked.push_back(typed);
     } else if (known.size() < most_lines) {
-      known.push_back(typed + " was " + read.remarks.about.at(one.what.value));
+      known.push_back(typed + " was " + read.remarks.about.at(reading.what.value));
     }
   }
   for (const std::string& line : known) observer.note(line);
@@ -408,10 +408,10 @@ CommandResult<Done> check_with_ledgers(const Client& client,
   return check_typed_ids(targets, open, read, client.observer());
 }
 
-// `why` completes "WARNING: ... nothing checks".
+// `reason` completes "WARNING: ... nothing checks".
 CommandResult<Done> check_without_ledgers(const std::vector<RevocationTarget>& targets,
                                           const std::vector<driver::NodeDescription>& answers,
-                                          const std::string& why, const Observer& observer) {
+                                          const std::string& reason, const Observer& observer) {
   for (const RevocationTarget& target : targets) {
     if (target.reading.is_x509 && !target.reading.doubt.empty()) return usage(target.reading.doubt);
   }
@@ -422,7 +422,7 @@ CommandResult<Done> check_without_ledgers(const std::vector<RevocationTarget>& t
     return target.reading.source == trust::Reading::Source::typed;
   });
   if (typed != targets.end())
-    observer.warn("WARNING: " + why + " nothing checks " + printable(typed->typed) +
+    observer.warn("WARNING: " + reason + " nothing checks " + printable(typed->typed) +
                   ": a mistyped serial or id, or a certificate's fingerprint, revokes nothing");
   return Done{};
 }
@@ -468,42 +468,42 @@ std::string format_entry(const RevocationEntry& entry) {
   return "  " + type + entry.value + ", until " + statement::utc(entry.until) + "\n";
 }
 
-CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& held,
+CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& stored_trust,
                                        const ToRevoke& wanted,
                                        const std::vector<driver::NodeDescription>& answers) {
   if (wanted.targets.empty()) return NamedEntries{};
   const Observer& observer = client.observer();
-  QUORATE_TRY(const trust::RootIds roots, certificate_roots(client, held));
+  QUORATE_TRY(const trust::RootIds roots, certificate_roots(client, stored_trust));
   QUORATE_TRY(const trust::X509Roots x509_roots, revoking_x509_roots(client));
   QUORATE_CHECK(check_no_name_is_a_file(wanted.targets, answers));
-  QUORATE_TRY(const auto words, with_whole_serials(client, wanted, roots, x509_roots));
+  QUORATE_TRY(const auto arguments, with_whole_serials(client, wanted, roots, x509_roots));
   QUORATE_TRY(std::vector<RevocationTarget> targets,
-              read_targets(words, roots, x509_roots, observer));
+              read_targets(arguments, roots, x509_roots, observer));
   if (wanted.is_stolen) QUORATE_CHECK(add_stolen_keys(targets));
   QUORATE_CHECK(check_options(wanted, targets));
   warn_of_root_keys(targets, roots, observer);
   const std::uint64_t now = now_s();
-  trust::Sought sought = options_of(wanted);
+  trust::Sought query = options_of(wanted);
   NamedEntries named{{}, targets.size()};
   for (const RevocationTarget& target : targets) {
-    const Revocable& what = target.reading.what;
+    const Revocable& revocable = target.reading.what;
     QUORATE_TRY(const std::uint64_t until, parse_until(wanted, target.reading, now));
-    named.entries.push_back({what.type, until, what.value});
-    sought.revoked.push_back({what.type, what.value, until});
-    if (!target.reading.as_decimal.empty()) sought.other_serials.insert(target.reading.as_decimal);
+    named.entries.push_back({revocable.type, until, revocable.value});
+    query.revoked.push_back({revocable.type, revocable.value, until});
+    if (!target.reading.as_decimal.empty()) query.other_serials.insert(target.reading.as_decimal);
     if (!x509_roots.empty()) QUORATE_CHECK(check_what_stays(target, until, wanted, observer));
   }
   if (wanted.skips_ledgers) {
     QUORATE_CHECK(check_without_ledgers(targets, answers, "with --no-ledgers", observer));
-    if (!sought.people().empty())
+    if (!query.people().empty())
       observer.warn(
           "WARNING: with --no-ledgers the person's other names are not revoked, so their "
           "certificates, logins and sessions at gateways may continue");
     if (wanted.asks) QUORATE_CHECK(confirm_entries(named.entries, {}, "", observer));
     return named;
   }
-  const bool looks_again = can_have_certificates(sought, x509_roots);
-  const auto ledgers = std::make_shared<LedgerLookUp>(client, std::move(sought), roots, x509_roots);
+  const bool looks_again = can_have_certificates(query, x509_roots);
+  const auto ledgers = std::make_shared<LedgerLookUp>(client, std::move(query), roots, x509_roots);
   CheckFound check = [&client, wanted, targets, answers,
                       all = trust::SearchedRoots{{}, roots, x509_roots}](InLedgers& read) {
     see_subjects(answers, read.people);
@@ -512,7 +512,7 @@ CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& he
     return checked ? check_spares_caller(read, answers) : checked;
   };
   const bool is_needed = std::ranges::any_of(
-      targets, [&](const auto& one) { return needs_ledgers_first(one, answers); });
+      targets, [&](const auto& target) { return needs_ledgers_first(target, answers); });
   QUORATE_TRY(const std::optional<About> about,
               preview(*ledgers, wanted, is_needed, ledgers->are_short(answers), check,
                       named.entries, observer));
@@ -542,18 +542,18 @@ CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& he
   return named;
 }
 
-CommandResult<LookUp> look_up_for(Client& client, const home::HeldTrust& held,
+CommandResult<LookUp> look_up_for(Client& client, const home::HeldTrust& stored_trust,
                                   const ToRevoke& wanted, std::span<const RevocationEntry> targets,
                                   const std::vector<driver::NodeDescription>& answers) {
-  trust::Sought sought = options_of(wanted);
+  trust::Sought query = options_of(wanted);
   for (const RevocationEntry& entry : targets)
-    sought.revoked.push_back({entry.type, entry.value, entry.until});
-  if (wanted.skips_ledgers || std::ranges::all_of(sought.revoked, trust::names_one_certificate))
+    query.revoked.push_back({entry.type, entry.value, entry.until});
+  if (wanted.skips_ledgers || std::ranges::all_of(query.revoked, trust::names_one_certificate))
     return LookUp();
-  QUORATE_TRY(trust::RootIds roots, certificate_roots(client, held));
+  QUORATE_TRY(trust::RootIds roots, certificate_roots(client, stored_trust));
   QUORATE_TRY(trust::X509Roots x509_roots, revoking_x509_roots(client));
-  if (!can_have_certificates(sought, x509_roots)) return LookUp();
-  return search_afterwards(std::make_shared<LedgerLookUp>(client, std::move(sought),
+  if (!can_have_certificates(query, x509_roots)) return LookUp();
+  return search_afterwards(std::make_shared<LedgerLookUp>(client, std::move(query),
                                                           std::move(roots), std::move(x509_roots)),
                            answers);
 }

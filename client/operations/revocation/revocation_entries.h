@@ -42,12 +42,12 @@ struct NamedEntries {
 // Long ledgers are searched only once the targets are entered, unless nothing else can say what is meant.
 // Fails with `usage` if a target is doubtful, because an entry can't be taken back, and with
 // `unknown_certificate` for a typed serial or request id that no ledger has.
-CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& held,
+CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& stored_trust,
                                        const ToRevoke& wanted,
                                        const std::vector<driver::NodeDescription>& answers);
 
 // For targets that were checked by an earlier run. Only the options of `wanted` count.
-CommandResult<LookUp> look_up_for(Client& client, const home::HeldTrust& held,
+CommandResult<LookUp> look_up_for(Client& client, const home::HeldTrust& stored_trust,
                                   const ToRevoke& wanted,
                                   std::span<const statement::RevocationEntry> targets,
                                   const std::vector<driver::NodeDescription>& answers);

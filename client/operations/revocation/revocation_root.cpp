@@ -26,9 +26,9 @@ CommandResult<std::vector<ceremony::EpochRecord>> revocation_roots(const Client&
 std::optional<std::string> name_at_these_nodes(
     const statement::RootId& id, const std::vector<driver::NodeDescription>& answers) {
   std::map<std::string, std::set<ed25519::Point>> nodes;
-  for (const auto& [node, said] : answers) {
-    if (!said) continue;
-    for (const driver::DescribedRoot& root : said->roots) {
+  for (const auto& [node, description] : answers) {
+    if (!description) continue;
+    for (const driver::DescribedRoot& root : description->roots) {
       if (root.record.root_id() != id) continue;
       nodes[root.record.root].insert(node.identity);
       if (nodes[root.record.root].size() >= root.record.members.threshold) return root.record.root;
@@ -39,10 +39,10 @@ std::optional<std::string> name_at_these_nodes(
 
 // `roots` are those to choose from if neither a bundle nor a default says which.
 CommandResult<ceremony::EpochRecord> choose_list_root(
-    Client& client, const home::HeldTrust& held, const std::vector<ceremony::EpochRecord>& roots,
+    Client& client, const home::HeldTrust& stored_trust, const std::vector<ceremony::EpochRecord>& roots,
     const std::vector<driver::NodeDescription>& answers) {
   // Before the default: verifiers read the list that the bundle names, and nothing moves a default.
-  if (const auto* const link = held.newest_bundle()) {
+  if (const auto* const link = stored_trust.newest_bundle()) {
     const auto id = link->contents.find(link->contents.revocation_root)->root_id();
     QUORATE_TRY(const std::vector<ceremony::EpochRecord> pinned, revocation_roots(client));
     const auto named = std::ranges::find(pinned, *id, &ceremony::EpochRecord::root_id);
@@ -71,28 +71,28 @@ CommandResult<ceremony::EpochRecord> choose_list_root(
 // Another home may have had a bundle signed that names another root.
 CommandResult<home::HeldTrust> with_newest_bundle(
     Client& client, std::size_t list_roots, const std::vector<driver::NodeDescription>& answers) {
-  QUORATE_TRY(home::HeldTrust held, home::HeldTrust::open(client.home()));
+  QUORATE_TRY(home::HeldTrust stored_trust, home::HeldTrust::open(client.home()));
   const std::uint64_t own =
-      held.newest_bundle() == nullptr ? 0 : held.newest_bundle()->contents.version;
-  const bool is_behind = std::ranges::any_of(answers, [&](const driver::NodeDescription& one) {
-    return one.description && one.description->health.bundle_version > own;
+      stored_trust.newest_bundle() == nullptr ? 0 : stored_trust.newest_bundle()->contents.version;
+  const bool is_behind = std::ranges::any_of(answers, [&](const driver::NodeDescription& response) {
+    return response.description && response.description->health.bundle_version > own;
   });
   // A successor may have too few nodes up to be pinned.
   const bool has_choice =
-      list_roots > 1 || std::ranges::any_of(answers, [](const driver::NodeDescription& one) {
+      list_roots > 1 || std::ranges::any_of(answers, [](const driver::NodeDescription& response) {
         const auto signs_lists = [](const driver::DescribedRoot& root) {
           return root.record.purpose == list_purpose;
         };
-        return one.description && std::ranges::count_if(one.description->roots, signs_lists) > 1;
+        return response.description && std::ranges::count_if(response.description->roots, signs_lists) > 1;
       });
-  if (!is_behind || (!held.chain() && !has_choice)) return held;
+  if (!is_behind || (!stored_trust.chain() && !has_choice)) return stored_trust;
   if (const auto followed = follow_own_bundles(client); !followed)
     client.observer().warn("the newest trust bundle was not fetched: " + followed.error().what);
   QUORATE_TRY(home::HeldTrust newer, home::HeldTrust::open(client.home()));
   return newer;
 }
 
-CommandResult<Done> follow_revocation_root(home::HeldTrust& held,
+CommandResult<Done> follow_revocation_root(home::HeldTrust& stored_trust,
                                            const ceremony::EpochRecord& record) {
   if (record.purpose != list_purpose) {
     return usage("the root " + record.root + " has the purpose " + record.purpose +
@@ -102,11 +102,11 @@ CommandResult<Done> follow_revocation_root(home::HeldTrust& held,
   statement::TrustRoot root;
   root.name = record.root;
   root.key = record.public_key();
-  const auto* const link = held.newest_bundle();
+  const auto* const link = stored_trust.newest_bundle();
   const bool is_named =
       link != nullptr &&
       link->contents.find(link->contents.revocation_root)->root_id() == record.root_id();
-  QUORATE_CHECK(held.follow(root, is_named ? link->contents.revocation_list : ""));
+  QUORATE_CHECK(stored_trust.follow(root, is_named ? link->contents.revocation_list : ""));
   return Done{};
 }
 
@@ -120,23 +120,23 @@ CommandResult<ListRoot> fetch_lists(Client& client, const std::string& named, Fu
   QUORATE_TRY(const nodes::Survey survey, client.survey(connected, &answers));
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> pinned, revocation_roots(client));
   QUORATE_TRY(home::HeldTrust opened, with_newest_bundle(client, pinned.size(), answers));
-  auto held = std::make_unique<home::HeldTrust>(std::move(opened));
+  auto stored_trust = std::make_unique<home::HeldTrust>(std::move(opened));
   // Somebody else's new revocation root must not make a timer ask which one is meant.
   if (choice.size() != 1 || survey.is_retired(choice.front())) choice = pinned;
   if (choice.size() > 1)
-    std::erase_if(choice, [&](const auto& one) { return survey.is_retired(one); });
+    std::erase_if(choice, [&](const auto& candidate) { return survey.is_retired(candidate); });
   QUORATE_TRY(ceremony::EpochRecord record, named.empty()
-                                                ? choose_list_root(client, *held, choice, answers)
+                                                ? choose_list_root(client, *stored_trust, choice, answers)
                                                 : client.root(named));
   QUORATE_TRY(record, client.root(record.root));  // in the epoch that the survey has found
-  QUORATE_CHECK(follow_revocation_root(*held, record));
-  QUORATE_TRY(revocation::ListRoots roots, known_list_roots(client, *held));
+  QUORATE_CHECK(follow_revocation_root(*stored_trust, record));
+  QUORATE_TRY(revocation::ListRoots roots, known_list_roots(client, *stored_trust));
   roots.emplace(record.root_id(), record.public_key());
-  QUORATE_TRY(auto lists, HomeLists::open(client, *held, std::move(roots)));
+  QUORATE_TRY(auto lists, HomeLists::open(client, *stored_trust, std::move(roots)));
   lists->nodes().pass_over_silent(connected);
   if (full_home == FullHome::go_on) lists->exchange().defer_store_failures();
   QUORATE_CHECK(lists->exchange().gather());
-  return ListRoot{std::move(record), std::move(held), std::move(lists), std::move(answers)};
+  return ListRoot{std::move(record), std::move(stored_trust), std::move(lists), std::move(answers)};
 }
 
 std::vector<revocation::UnpinnedRoot> unpinned_roots(const Client& client, const ListRoot& root) {
@@ -164,18 +164,18 @@ CommandResult<Path> finish_trust_request(Client& client, const ceremony::EpochRe
                                          const statement::Statement& statement,
                                          const Signature& signature, const Path& target) {
   note_others(client.observer(), signature);
-  QUORATE_TRY(const home::HeldTrust held, home::HeldTrust::open(client.home()));
+  QUORATE_TRY(const home::HeldTrust stored_trust, home::HeldTrust::open(client.home()));
   if (statement.kind == statement::Kind::krl) {
     QUORATE_TRY(const Bytes krl, build_krl(client.home(), statement));
     const ssh::Sshsig sshsig = ssh::file_signature("krl", record.group_key(), signature.ed25519());
-    QUORATE_CHECK(held.folder().write_krl(text_of(krl), sshsig.armour()));
-    return held.folder().krl();
+    QUORATE_CHECK(stored_trust.folder().write_krl(text_of(krl), sshsig.armour()));
+    return stored_trust.folder().krl();
   }
   if (is_crl(statement.kind)) {
     QUORATE_CHECK(
-        write_crl(held.folder(), record,
+        write_crl(stored_trust.folder(), record,
                   x509::assemble(signature.to_be_signed, record.public_key(), signature.bytes)));
-    return held.folder().crl(record.root);
+    return stored_trust.folder().crl(record.root);
   }
   QUORATE_CHECK(home::write_envelope(target, envelope_of(record, statement, signature)));
   return target;

@@ -161,10 +161,10 @@ void note_what_is_odd(const std::string& name, const KnownPeople& people,
 
 std::string commands_for(std::span<const trust::Person> persons) {
   std::vector<std::string> commands;
-  for (const trust::Person& one : persons) {
-    trust::Names all = one.requesters;
-    all.insert(one.addresses.begin(), one.addresses.end());
-    commands.push_back("`quorate revoke " + shell_word(printable(one.handle)) + "` revokes " +
+  for (const trust::Person& person : persons) {
+    trust::Names all = person.requesters;
+    all.insert(person.addresses.begin(), person.addresses.end());
+    commands.push_back("`quorate revoke " + shell_word(printable(person.handle)) + "` revokes " +
                        joined(all));
   }
   return joined(commands, "; ");
@@ -175,17 +175,17 @@ CommandResult<bool> is_one_person(const RevocationTarget& target, const trust::P
                                   const Observer& observer) {
   const std::string& name = target.reading.what.value;
   if (target.reading.what.type != RevocationType::person || target.reading.is_x509) return false;
-  const std::vector<trust::Person> meant = persons.called(name);
-  if (meant.size() > 1 && meant.front().handle != target.typed)
-    return usage(quoted_name(name) + " could mean " + std::to_string(meant.size()) + " people",
-                 commands_for(meant));
-  if (meant.size() > 1) {
+  const std::vector<trust::Person> matches = persons.called(name);
+  if (matches.size() > 1 && matches.front().handle != target.typed)
+    return usage(quoted_name(name) + " could mean " + std::to_string(matches.size()) + " people",
+                 commands_for(matches));
+  if (matches.size() > 1) {
     observer.warn("WARNING: others have logged in to the account " + name +
                   ". Their certificates stay valid, "
                   "and they get new ones only if a policy names them: " +
-                  commands_for(std::span(meant).subspan(1)));
+                  commands_for(std::span(matches).subspan(1)));
   }
-  if (!meant.empty() || !persons.subjects_ever(name).empty()) return true;
+  if (!matches.empty() || !persons.subjects_ever(name).empty()) return true;
   const std::size_t colon = name.find(':');
   if (colon == std::string::npos || target.reading.form == Form::certain) return false;
   const std::vector<trust::Person> near = persons.called(name.substr(colon + 1));
@@ -200,31 +200,31 @@ CommandResult<std::vector<RevocationTarget>> read_targets(const std::vector<std:
                                                           const trust::X509Roots& x509_roots,
                                                           const Observer& observer) {
   std::vector<RevocationTarget> targets;
-  for (const std::string& one : typed) {
-    if (const std::optional<std::string> name = name_on_card(one)) {
-      targets.push_back({one, {.what = {RevocationType::person, *name}, .form = Form::name}});
+  for (const std::string& argument : typed) {
+    if (const std::optional<std::string> name = name_on_card(argument)) {
+      targets.push_back({argument, {.what = {RevocationType::person, *name}, .form = Form::name}});
       continue;
     }
-    if (one.ends_with(public_suffix) && !one.starts_with("person:")) {
-      QUORATE_TRY(Reading read, read_public_file(one, roots));
-      targets.push_back({one, std::move(read)});
+    if (argument.ends_with(public_suffix) && !argument.starts_with("person:")) {
+      QUORATE_TRY(Reading read, read_public_file(argument, roots));
+      targets.push_back({argument, std::move(read)});
       continue;
     }
-    QUORATE_TRY(std::optional<Reading> certificate, read_x509_target(one, x509_roots));
+    QUORATE_TRY(std::optional<Reading> certificate, read_x509_target(argument, x509_roots));
     if (certificate) {
       if (!certificate->as_decimal.empty() && certificate->doubt.empty())
-        observer.warn("WARNING: the serial of " + printable(one) +
+        observer.warn("WARNING: the serial of " + printable(argument) +
                       " is read as hex. If it is decimal, write it as 0x" +
                       to_hex(certificate->as_decimal));
-      targets.push_back({one, *std::move(certificate)});
+      targets.push_back({argument, *std::move(certificate)});
       continue;
     }
-    QUORATE_TRY(Reading read, trust::read_revocable(one, roots));
-    if (read.form == Form::name && has_certificate_suffix(one)) read.form = Form::doubtful;
+    QUORATE_TRY(Reading read, trust::read_revocable(argument, roots));
+    if (read.form == Form::name && has_certificate_suffix(argument)) read.form = Form::doubtful;
     if (read.form == Form::doubtful) {
-      QUORATE_TRY(read, look_into_files(one, std::move(read), roots, observer));
+      QUORATE_TRY(read, look_into_files(argument, std::move(read), roots, observer));
     }
-    targets.push_back({one, std::move(read)});
+    targets.push_back({argument, std::move(read)});
   }
   return targets;
 }

@@ -107,13 +107,13 @@ void judge_outcome(Revocation& out, const RevocationOrder& order, const Observer
 bool judge_unpinned(const Client& client, const ListRoot& root, const RevocationOrder& order,
                     Revocation& out) {
   const auto unpinned = unpinned_roots(client, root);
-  for (const revocation::UnpinnedRoot& one : unpinned) {
+  for (const revocation::UnpinnedRoot& unpinned_root : unpinned) {
     CommandError problem{Exit::too_few, "too_few_holders",
-                         "too few nodes vouch for the root " + one.name +
+                         "too few nodes vouch for the root " + unpinned_root.name +
                              ", so it may STILL SIGN for what the revocation list names",
                          "run the same command again when its members answer, or in a home that "
                          "knows that root"};
-    if (one.is_certain && !order.is_renewal()) {
+    if (unpinned_root.is_certain && !order.is_renewal()) {
       add_failure(out, std::move(problem), client.observer());
     } else {
       client.observer().warn("WARNING: " + problem.what + "; " + problem.next);
@@ -187,8 +187,8 @@ CommandResult<Revocation> run_revocation(Client& client, ListRoot& root,
   const bool is_revocation = goal.signing == Goal::Signing::always;
   KeptRun run = run_keeper(client, root, std::move(goal), params.signing, look_up);
   if (run.pending) {
-    if (const Status kept = keep_order(client.home(), *run.pending, order); !kept)
-      client.observer().warn(kept.error().message);
+    if (const Status stored = keep_order(client.home(), *run.pending, order); !stored)
+      client.observer().warn(stored.error().message);
   }
   Revocation out{root.record, root.held->list_of(root.record.root_id())};
   out.signature = std::move(run.signature);
@@ -217,15 +217,15 @@ CommandResult<Revocation> renew_with(Client& client, ListRoot& root, const Revok
   CommandResult<Revocation> out =
       run_revocation(client, root, order, {{}, admitted.entries, Goal::Signing::when_due}, {});
   if (admitted.entries.empty() || (out && !out->outcome.failure)) return out;
-  CommandError why = out ? *out->failure : out.error();
-  if (why.exit != Exit::refused) return out;
+  CommandError error = out ? *out->failure : out.error();
+  if (error.exit != Exit::refused) return out;
   QUORATE_TRY(Revocation plain,
               run_revocation(client, root, {params}, {{}, {}, Goal::Signing::when_due}, {}));
-  why.what = "the certificates that subscribers asked to revoke are NOT revoked: " + why.what;
-  if (std::ranges::count(why.nodes, name(Code::field_not_allowed), &NodeOutcome::code) > 0)
-    why.next =
+  error.what = "the certificates that subscribers asked to revoke are NOT revoked: " + error.what;
+  if (std::ranges::count(error.nodes, name(Code::field_not_allowed), &NodeOutcome::code) > 0)
+    error.next =
         "this requester's profile needs `adds = \"x509\"`: " + manual_page("docs/use/acme.md");
-  add_failure(plain, std::move(why), client.observer());
+  add_failure(plain, std::move(error), client.observer());
   plain.is_complete = false;
   return plain;
 }
@@ -250,24 +250,24 @@ CommandResult<Revocation> postpone_renewal(Client& client, ListRoot& root,
 
 CommandResult<Revocation> renew_for_subscribers(Client& client, ListRoot& root,
                                                 const RevokeParams& params, bool is_postponed) {
-  const SubscriberRequests asked =
+  const SubscriberRequests requests =
       fetch_subscriber_requests(client, root.held->folder(), params.front_ends);
   const Path last_list = client.home().folder() / "subscribers-list-time";
   const std::uint64_t last_s =
       whole_number(home::read_file(last_list, 32).value_or("")).value_or(0);
   const trust::Admitted admitted = trust::admit_subscribers(
-      root.lists->lists(), asked.entries, {root.record.root_id(), now_s(), params.gap_s, last_s});
+      root.lists->lists(), requests.entries, {root.record.root_id(), now_s(), params.gap_s, last_s});
   const std::size_t held_back = is_postponed ? admitted.entries.size() : 0;
   QUORATE_TRY(Revocation out, is_postponed ? postpone_renewal(client, root, params, held_back)
                                            : renew_with(client, root, params, admitted));
-  const auto is_entered = [&](const statement::RevocationEntry& one) {
-    return root.lists->lists().entries(root.record.root_id()).find(one.type, one.value).until > 0;
+  const auto is_entered = [&](const statement::RevocationEntry& entry) {
+    return root.lists->lists().entries(root.record.root_id()).find(entry.type, entry.value).until > 0;
   };
   if (std::ranges::any_of(admitted.entries, is_entered))
     QUORATE_CHECK(
         home::write_file(last_list, std::to_string(now_s()), 0600, home::Existing::replace));
   out.subscribers = LeftRequests{admitted.postponed + held_back, admitted.without_room,
-                                 asked.invalid, asked.failed};
+                                 requests.invalid, requests.failed};
   if (admitted.without_room > 0) {
     add_failure(out,
                 {Exit::refused, "list_full",
@@ -278,11 +278,11 @@ CommandResult<Revocation> renew_for_subscribers(Client& client, ListRoot& root,
                  "`quorate revoke FILE` can use the other half"},
                 client.observer());
   }
-  if (!asked.failed.empty()) {
+  if (!requests.failed.empty()) {
     add_failure(out,
                 {Exit::too_few, std::string(name(Code::unreachable)),
                  "the list is in force, but may lack what subscribers have asked to revoke at " +
-                     joined(asked.failed),
+                     joined(requests.failed),
                  "start that front end; the next run enters what waits there"},
                 client.observer());
   }
@@ -385,23 +385,23 @@ CommandError too_few_holders(const Outcome& outcome, const std::string& list_roo
     if (holders.are_enough()) continue;
     roots.push_back(holders.root.root + " (" + std::to_string(holders.counted.size()) + " of the " +
                     std::to_string(holders.needed()) + " that it takes)");
-    for (const auto& [member, why] : holders.absent) {
+    for (const auto& [member, reason] : holders.absent) {
       if (std::ranges::count(out.nodes, member, &NodeOutcome::node) > 0) continue;
       const bool does_not_trust =
-          why.code == Code::unknown_root || why.code == Code::signature_invalid;
+          reason.code == Code::unknown_root || reason.code == Code::signature_invalid;
       out.nodes.push_back(
-          {member, std::string(name(why.code)),
-           does_not_trust ? "it does not heed the lists of " + list_root : why.message});
+          {member, std::string(name(reason.code)),
+           does_not_trust ? "it does not heed the lists of " + list_root : reason.message});
       if (does_not_trust) {
         out.next = "`quorate root show " + list_root + " --format ssh > " + list_root +
                    ".pub`; the operator of " + member +
                    " stops it and runs `quorate-node list trust DIR " + list_root +
                    ".pub`; then run the same command again";
-      } else if (why.code == Code::unknown_kind) {
+      } else if (reason.code == Code::unknown_kind) {
         out.next =
             "remove the person at the identity provider now; upgrade those nodes, and run the same "
             "command again";
-      } else if (why.code == Code::handover_pending) {
+      } else if (reason.code == Code::handover_pending) {
         out.next = "`quorate root handover " + holders.root.root + "`, then the same command again";
       }
     }
@@ -461,18 +461,18 @@ DoubtText describe_doubt(const revocation::Doubt& doubt) {
 CommandError in_doubt(const Outcome& outcome) {
   constexpr std::size_t max_shown = 20;
   const std::vector<revocation::Doubt>& doubts = outcome.found.in_doubt;
-  std::string what = "the list is in force, but ";
+  std::string message = "the list is in force, but ";
   if (doubts.size() == 1) {
     const DoubtText text = describe_doubt(doubts.front());
-    return rejection("in_doubt", what + text.problem, text.advice).value();
+    return rejection("in_doubt", message + text.problem, text.advice).value();
   }
-  what += std::to_string(doubts.size()) + " names or certificates are in doubt:";
+  message += std::to_string(doubts.size()) + " names or certificates are in doubt:";
   for (std::size_t i = 0; i < std::min(doubts.size(), max_shown); ++i) {
     const DoubtText text = describe_doubt(doubts[i]);
-    what.append("\n  ").append(text.problem).append("\n    ").append(text.advice);
+    message.append("\n  ").append(text.problem).append("\n    ").append(text.advice);
   }
-  if (doubts.size() > max_shown) what += "\n  --json lists the others";
-  return rejection("in_doubt", what, "decide about each, and run the command again").value();
+  if (doubts.size() > max_shown) message += "\n  --json lists the others";
+  return rejection("in_doubt", message, "decide about each, and run the command again").value();
 }
 
 // None if it is missing or damaged.
@@ -489,10 +489,10 @@ std::optional<RevocationOrder> kept_order(const home::Home& home, const statemen
   if (!text) return std::nullopt;
   if (!to.empty()) params.to = to;
   statement::RevocationEntry entry{};
-  for (std::string word; text >> word >> entry.until >> std::quoted(entry.value);) {
-    if (word == "except") params.what.spared.push_back(entry.value);
+  for (std::string type_name; text >> type_name >> entry.until >> std::quoted(entry.value);) {
+    if (type_name == "except") params.what.spared.push_back(entry.value);
     for (const auto type : {Type::key, Type::person, Type::request, Type::serial}) {
-      if (name(type) == word) order.entries.push_back({type, entry.until, entry.value});
+      if (name(type) == type_name) order.entries.push_back({type, entry.until, entry.value});
     }
   }
   if (order.entries.size() != count || order.targets > count) return std::nullopt;
@@ -512,10 +512,10 @@ std::string anchor_of(Client& client, const home::TrustFolder& folder,
   const std::string file =
       home::read_file(folder.root_certificate(record.root), 2 * x509::certificate_limit)
           .value_or("");
-  const auto kept = x509::documents_in(x509::certificate_label, bytes_of(file));
-  if (kept && !kept->empty()) return x509::pem(x509::certificate_label, kept->front());
-  const auto held = fetch_x509_root(client, record, root_certificate_wait);
-  return held ? x509::pem(x509::certificate_label, held->der) : std::string();
+  const auto documents = x509::documents_in(x509::certificate_label, bytes_of(file));
+  if (documents && !documents->empty()) return x509::pem(x509::certificate_label, documents->front());
+  const auto stored = fetch_x509_root(client, record, root_certificate_wait);
+  return stored ? x509::pem(x509::certificate_label, stored->der) : std::string();
 }
 
 void check_requests(const std::vector<Bytes>& requests, const SubscribedRoot& root,
@@ -576,8 +576,8 @@ bool is_list_awaited(Client& client, const ListRoot& root) {
         return record.root == root.record.root;
       });
   return waiting && !newest.empty() &&
-         std::ranges::any_of(*waiting, [&](const WaitingRequest& one) {
-           const auto list = requested_list(one.loaded.statement);
+         std::ranges::any_of(*waiting, [&](const WaitingRequest& candidate) {
+           const auto list = requested_list(candidate.loaded.statement);
            return list && revocation::must_leave_waiting(newest.front()->contents, *list, now_s());
          });
 }
@@ -640,14 +640,14 @@ CommandResult<Done> check_may_ask_for_lists(const Client& client, const ListRoot
 
 // Somebody who returned under a new name may still be called by the old one.
 CommandResult<Done> check_no_target_is_an_account(ChangeSession& session,
-                                                  std::vector<std::string> words) {
-  std::erase_if(words, std::not_fn(card::is_person_name));
-  const changes::Heads& heads = session.fetch_heads(words);
-  for (const std::string& word : words) {
-    for (const std::string& owner : heads.names_with({changes::Field::account, word})) {
-      if (std::ranges::count(words, owner) == 0)
-        return usage(word + " is the account of " + owner,
-                     "write " + owner + " for that person, or person:" + word + " for the name");
+                                                  std::vector<std::string> arguments) {
+  std::erase_if(arguments, std::not_fn(card::is_person_name));
+  const changes::Heads& heads = session.fetch_heads(arguments);
+  for (const std::string& argument : arguments) {
+    for (const std::string& owner : heads.names_with({changes::Field::account, argument})) {
+      if (std::ranges::count(arguments, owner) == 0)
+        return usage(argument + " is the account of " + owner,
+                     "write " + owner + " for that person, or person:" + argument + " for the name");
     }
   }
   return Done{};
@@ -686,23 +686,23 @@ std::optional<CommandError> dismiss_revoked(ChangeSession& session, const Revoke
 CommandResult<Revocation> revoke(Client& client, const RevokeParams& params) {
   QUORATE_TRY(ListRoot root, fetch_lists(client, params.signing.root, FullHome::go_on));
   if (params.what.targets.empty()) return renew(client, root, params);
-  ToRevoke what = params.what;
+  ToRevoke to_revoke = params.what;
   std::unique_ptr<ChangeSession> session;
   std::optional<CommandError> not_dismissed;  // must not keep anybody off the list
   if (client.is_operator()) {
-    what.searches_first = true;
+    to_revoke.searches_first = true;
     if (auto opened = ChangeSession::open(client)) {
       session = *std::move(opened);
-      QUORATE_CHECK(check_no_target_is_an_account(*session, what.targets));
+      QUORATE_CHECK(check_no_target_is_an_account(*session, to_revoke.targets));
     } else {
       not_dismissed = std::move(opened).error();
     }
-  } else if (what.asks && client.followed_root()) {
+  } else if (to_revoke.asks && client.followed_root()) {
     QUORATE_CHECK(check_may_ask_for_lists(client, root, params.signing));
   }
-  QUORATE_TRY(NamedEntries named, entries_of(client, *root.held, what, root.answers));
+  QUORATE_TRY(NamedEntries named, entries_of(client, *root.held, to_revoke, root.answers));
   // With --until they are meant to come back.
-  if (session && what.until.empty())
+  if (session && to_revoke.until.empty())
     not_dismissed = dismiss_revoked(*session, params, named.entries);
   const RevocationOrder order{params, std::move(named.entries), named.targets};
   CommandResult<Revocation> done = run_revocation(
@@ -821,11 +821,11 @@ SubscriberRequests fetch_subscriber_requests(Client& client, const home::TrustFo
   }
   SubscriberRequests out;
   for (const std::string& url : urls) {
-    const Status asked = ask_front_end(url, roots, anchors, client.observer(), out);
-    if (asked) continue;
+    const Status fetched = ask_front_end(url, roots, anchors, client.observer(), out);
+    if (fetched) continue;
     out.failed.push_back(url);
     client.observer().warn("WARNING: subscribers' revocations may be missing: " +
-                           printable(asked.error().message));
+                           printable(fetched.error().message));
   }
   return out;
 }

@@ -23,10 +23,10 @@ CommandResult<std::vector<trust::RootPast>> root_pasts(const Client& client,
 
 }  // namespace
 
-LedgerLookUp::LedgerLookUp(Client& client, trust::Sought sought, trust::RootIds roots,
+LedgerLookUp::LedgerLookUp(Client& client, trust::Sought query, trust::RootIds roots,
                            trust::X509Roots x509_roots)
     : client_(client),
-      sought_(std::move(sought)),
+      sought_(std::move(query)),
       roots_(std::move(roots)),
       x509_roots_(std::move(x509_roots)) {}
 
@@ -60,18 +60,18 @@ CommandResult<trust::SearchedRoots> LedgerLookUp::searched_roots(const PullRepor
 bool LedgerLookUp::are_short(const std::vector<driver::NodeDescription>& answers) const {
   constexpr std::uint64_t most_records = 5000;                     // of one ledger
   constexpr std::uintmax_t most_bytes = std::uintmax_t{16} << 20;  // of all copies
-  for (const auto& [node, said] : answers) {
-    if (!said) continue;
-    const auto head = record::open_note(said->checkpoint, audit_node(client_.roster(), node).origin,
+  for (const auto& [node, description] : answers) {
+    if (!description) continue;
+    const auto head = record::open_note(description->checkpoint, audit_node(client_.roster(), node).origin,
                                         node.identity);
     if (head && head->tree.size > most_records) return false;
   }
   std::uintmax_t bytes = 0;
   std::error_code failed;
-  for (std::filesystem::recursive_directory_iterator one(client_.home().audit(), failed), end;
-       !failed && one != end; one.increment(failed)) {
+  for (std::filesystem::recursive_directory_iterator entry(client_.home().audit(), failed), end;
+       !failed && entry != end; entry.increment(failed)) {
     std::error_code is_no_file;
-    const std::uintmax_t size = one->file_size(is_no_file);
+    const std::uintmax_t size = entry->file_size(is_no_file);
     if (!is_no_file) bytes += size;
   }
   return bytes <= most_bytes;
@@ -86,17 +86,17 @@ trust::ReadLedgers LedgerLookUp::copies(const PullReport& pulled, const ChooseRe
   for (const std::string& line : all->damaged) warn_once(line);
   const auto were_read = std::make_shared<std::set<const LedgerCopy*>>();
   return [this, all, reader, were_read,
-          nodes = pulled.nodes](const trust::SeeRecord& see) -> Status {
+          nodes = pulled.nodes](const trust::SeeRecord& on_record) -> Status {
     for (const LedgerCopy& copy : all->opened) {
       const std::string& name = copy.replica.node();
       const bool is_fresh = std::ranges::any_of(nodes, [&](const PulledNode& node) {
         return !copy.is_former && node.node == name && node.is_up_to_date;
       });
       trust::Ledger ledger{copy.is_former ? name + " (former)" : name, copy.identity, is_fresh, {}};
-      Status read = reader->read(copy.replica, [&](const ReadRecord& one, const auto& texts) {
+      Status read = reader->read(copy.replica, [&](const ReadRecord& entry, const auto& texts) {
         were_read->insert(&copy);
         ledger.text = std::cref(texts);
-        see(ledger, one.record);
+        on_record(ledger, entry.record);
       });
       if (read) continue;
       // A copy that has counted as read must not be left out from there on, or of a second pass.
@@ -111,10 +111,10 @@ CommandResult<InLedgers> LedgerLookUp::search(PullTime time, const revocation::C
   const PullReport pulled = pull(time);
   QUORATE_TRY(const trust::SearchedRoots roots, searched_roots(pulled));
   const auto open = [&](const ChooseRecords& choose) { return copies(pulled, choose); };
-  trust::Sought sought = sought_;  // the names that a failed search has found were not entered
+  trust::Sought query = sought_;  // the names that a failed search has found were not entered
   QUORATE_TRY(trust::SearchReport report,
-              search_ledgers(sought, roots, now_s(), open, counted, room()));
-  sought_ = std::move(sought);
+              search_ledgers(query, roots, now_s(), open, counted, room()));
+  sought_ = std::move(query);
   return InLedgers{std::move(report), std::ranges::any_of(pulled.nodes, &PulledNode::is_cut_short)};
 }
 

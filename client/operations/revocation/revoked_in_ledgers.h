@@ -20,7 +20,7 @@ struct InLedgers : trust::SearchReport {
 class LedgerLookUp {
  public:
   // `roots`: those that sign SSH certificates. `client` must outlive this object.
-  LedgerLookUp(Client& client, trust::Sought sought, trust::RootIds roots,
+  LedgerLookUp(Client& client, trust::Sought query, trust::RootIds roots,
                trust::X509Roots x509_roots);
 
   // Pulls the ledgers, and searches every copy in the home. A ledger that can't be pulled or read is a

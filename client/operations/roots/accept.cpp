@@ -27,25 +27,25 @@ CommandResult<FoundCeremony> find_ceremony(const Client& client, const Survey& s
                                            const std::string& typed) {
   std::map<ceremony::Id, FoundCeremony> all;
   std::vector<ceremony::Id> ids;
-  Identities asked;
+  Identities targets;
   const auto note = [&](const ceremony::Id& id, Identities FoundCeremony::* where) {
     ids.push_back(id);
     Identities& nodes = all.try_emplace(id, FoundCeremony{id}).first->second.*where;
-    if (nodes.empty() || nodes.back() != asked.back()) nodes.push_back(asked.back());
+    if (nodes.empty() || nodes.back() != targets.back()) nodes.push_back(targets.back());
   };
   for (const driver::NodeDescription& answer : survey.answers) {
-    asked.push_back(answer.node.identity);
+    targets.push_back(answer.node.identity);
     if (!answer.description) continue;
     for (const ceremony::Waiting& waiting : answer.description->waiting)
       note(waiting.id, &FoundCeremony::waits_at);
-    for (const driver::DescribedCeremony& one : answer.description->ceremonies) {
-      if (one.state != "aborted") note(id(one.proposal), &FoundCeremony::open_at);
+    for (const driver::DescribedCeremony& described : answer.description->ceremonies) {
+      if (described.state != "aborted") note(id(described.proposal), &FoundCeremony::open_at);
     }
   }
   // The ceremony may wait at a node that was named, and is silent.
   if (!client.options().nodes.empty()) {
     QUORATE_CHECK(
-        check_present(client.roster(), survey, asked, "`quorate status` shows which nodes answer"));
+        check_present(client.roster(), survey, targets, "`quorate status` shows which nodes answer"));
   }
   const Result<ceremony::Id> id = ceremony::id_as_typed(typed, ids);
   if (id) return all.at(*id);
@@ -56,8 +56,8 @@ CommandResult<WaitingFile> fetch_waiting(Client& client, const FoundCeremony& fo
   QUORATE_TRY(const auto answers, ask_step(client, found.waits_at, ceremony::ask::Fetch{found.id}));
   for (const StepAnswer& answer : answers) {
     if (!answer.known) continue;
-    const auto shown = ceremony::show(answer.known->proposal, {}, {});
-    if (shown && shown->id == found.id)
+    const auto summary = ceremony::show(answer.known->proposal, {}, {});
+    if (summary && summary->id == found.id)
       return WaitingFile{answer.known->proposal, answer.known->administrators};
   }
   return command_error(
@@ -97,13 +97,13 @@ CommandResult<Done> check_has_handover(const Client& client, const WaitingFile& 
 
 CommandResult<Done> add_acceptance(const Client& client, const AcceptParams& params,
                                    WaitingFile& file) {
-  QUORATE_TRY(const ceremony::Shown shown,
+  QUORATE_TRY(const ceremony::Shown summary,
               ceremony::show(file.body, file.administrators, known_names(client)));
   if (!file.operator_word.empty() && !params.key) return Done{};
   QUORATE_CHECK(
-      client.observer().confirm({shown.text, "accept", params.is_confirmed, params.is_input_read}));
+      client.observer().confirm({summary.text, "accept", params.is_confirmed, params.is_input_read}));
   QUORATE_TRY(file.operator_word,
-              sign_id(client.home(), params.key, "--key", ceremony::operator_namespace, shown.id));
+              sign_id(client.home(), params.key, "--key", ceremony::operator_namespace, summary.id));
   return Done{};
 }
 
@@ -130,10 +130,10 @@ std::string warnings_after(const std::vector<ToAccept>& group,
                            const std::vector<EpochRecord>& pinned, const EpochRecord& followed) {
   std::map<std::string, EpochRecord> roots;
   for (const EpochRecord& root : pinned) roots.emplace(root.root, root);
-  for (const ToAccept& one : group) {
-    EpochRecord& root = roots.emplace(one.proposal.root, followed).first->second;
-    root.root = one.proposal.root;
-    root.members = one.proposal.target;
+  for (const ToAccept& item : group) {
+    EpochRecord& root = roots.emplace(item.proposal.root, followed).first->second;
+    root.root = item.proposal.root;
+    root.members = item.proposal.target;
   }
   std::string text;
   for (const auto& [name, root] : roots) {
@@ -148,19 +148,19 @@ CommandResult<Done> accept_group(Client& client, const AcceptParams& params,
                                  std::vector<OperatorResult>& results) {
   std::vector<ceremony::Id> ids;
   std::string screen;
-  for (const ToAccept& one : group) {
-    QUORATE_TRY(const ceremony::Shown shown,
-                ceremony::show(one.file.body, one.file.administrators, known_names(client)));
-    screen += shown.text + "\n";
-    ids.push_back(shown.id);
+  for (const ToAccept& item : group) {
+    QUORATE_TRY(const ceremony::Shown summary,
+                ceremony::show(item.file.body, item.file.administrators, known_names(client)));
+    screen += summary.text + "\n";
+    ids.push_back(summary.id);
   }
   QUORATE_TRY(const std::vector<EpochRecord> pinned, client.roots());
   if (params.followed_root) screen += warnings_after(group, pinned, *params.followed_root);
   QUORATE_CHECK(client.observer().confirm({screen, "accept all of", params.is_confirmed}));
-  QUORATE_TRY(const std::vector<Bytes> words,
+  QUORATE_TRY(const std::vector<Bytes> confirmations,
               sign_ids(client.home(), params.key, "--key", ceremony::operator_namespace, ids));
   for (std::size_t i = 0; i < group.size(); ++i) {
-    group[i].file.operator_word = words[i];
+    group[i].file.operator_word = confirmations[i];
     QUORATE_TRY(OperatorResult result, tell_nodes(client, ids[i], group[i].found.waits_at,
                                                   ask_of(group[i].file), "accepted"));
     results.push_back(std::move(result));
@@ -174,13 +174,13 @@ CommandResult<OperatorResult> accept_ceremony(Client& client, const AcceptParams
   WaitingFile file = params.file.value_or(WaitingFile());
   std::string typed = params.ceremony;
   if (params.file) {
-    QUORATE_TRY(const ceremony::Shown shown, ceremony::show(file.body, {}, {}));
-    if (!typed.empty() && !ceremony::id_as_typed(typed, {shown.id}))
-      return usage("the file is for another ceremony: " + to_hex(shown.id));
-    typed = to_hex(shown.id);
+    QUORATE_TRY(const ceremony::Shown summary, ceremony::show(file.body, {}, {}));
+    if (!typed.empty() && !ceremony::id_as_typed(typed, {summary.id}))
+      return usage("the file is for another ceremony: " + to_hex(summary.id));
+    typed = to_hex(summary.id);
     if (params.sends_nothing) {
       QUORATE_CHECK(add_acceptance(client, params, file));
-      return OperatorResult{shown.id, {}, std::move(file)};
+      return OperatorResult{summary.id, {}, std::move(file)};
     }
   }
   QUORATE_TRY(const Survey survey, take_survey(client));
@@ -212,8 +212,8 @@ CommandResult<std::vector<OperatorResult>> accept_all_ceremonies(Client& client,
   for (const driver::NodeDescription& answer : survey.answers) {
     QUORATE_CHECK(check_present(client.roster(), survey, {answer.node.identity},
                                 "`quorate status` shows which nodes answer"));
-    for (const ceremony::Waiting& one : answer.description->waiting)
-      found.try_emplace(one.id, FoundCeremony{one.id})
+    for (const ceremony::Waiting& waiting : answer.description->waiting)
+      found.try_emplace(waiting.id, FoundCeremony{waiting.id})
           .first->second.waits_at.push_back(answer.node.identity);
   }
   std::map<Bytes, std::vector<ToAccept>> groups;
@@ -222,8 +222,8 @@ CommandResult<std::vector<OperatorResult>> accept_all_ceremonies(Client& client,
     if (params.on_failure) params.on_failure(error);
     return !params.on_failure;
   };
-  for (const auto& [id, one] : found) {
-    QUORATE_TRY(WaitingFile file, fetch_waiting(client, one));
+  for (const auto& [id, entry] : found) {
+    QUORATE_TRY(WaitingFile file, fetch_waiting(client, entry));
     Result<ceremony::Proposal> proposal = ceremony::decode_proposal(file.body);
     if (!proposal && params.followed_root) {
       AcceptParams alone = params;
@@ -238,7 +238,7 @@ CommandResult<std::vector<OperatorResult>> accept_all_ceremonies(Client& client,
                    params.is_without_handover ? Done{} : check_has_handover(client, file);
                checked) {
       groups[params.followed_root ? group_of(*proposal, file) : Bytes()].push_back(
-          {one, file, *proposal});
+          {entry, file, *proposal});
     } else if (is_fatal(checked.error())) {
       return Unexpected(checked.error());
     }

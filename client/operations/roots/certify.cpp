@@ -31,14 +31,14 @@ CommandResult<openpgp::SelfSignature> revocation_to_sign(const CertifyParams& pa
 // The primary one first.
 CommandResult<std::vector<std::string>> user_ids_to_certify(const CertifyParams& params,
                                                             const openpgp::KeyringEntry& entry,
-                                                            const openpgp::Certificate& held) {
+                                                            const openpgp::Certificate& stored) {
   std::vector<std::string> ids = entry.live_user_ids();
   if (!params.user_id.empty() && std::ranges::count(ids, params.user_id) == 0) {
     if (!utf8::is_printable(params.user_id) || params.user_id.size() > openpgp::user_id_limit)
       return usage(
           "a user id has at most 2,048 bytes of UTF-8, and no control or invisible characters",
           "write it like \"Example Archive <archive@example.org>\"");
-    QUORATE_CHECK(held.check_fits({.created = held.key.created, .user_id = params.user_id}));
+    QUORATE_CHECK(stored.check_fits({.created = stored.key.created, .user_id = params.user_id}));
     ids.push_back(params.user_id);
   }
   if (!ids.empty()) return ids;
@@ -49,8 +49,8 @@ CommandResult<std::vector<std::string>> user_ids_to_certify(const CertifyParams&
 // One for each place in which some tool looks for the key's end.
 CommandResult<std::vector<openpgp::SelfSignature>> self_signatures_to_sign(
     const CertifyParams& params, const Observer& observer, openpgp::KeyringEntry entry,
-    const openpgp::Certificate& held) {
-  entry.add(held);
+    const openpgp::Certificate& stored) {
+  entry.add(stored);
   const std::uint64_t now = now_s();
   openpgp::SelfSignature self{.time = now, .created = entry.key().created};
   if (!params.reason.empty()) {
@@ -69,7 +69,7 @@ CommandResult<std::vector<openpgp::SelfSignature>> self_signatures_to_sign(
     return usage("the key has a photo id with an end, which gpg uses if no user id has one",
                  "give an end, such as -V +50y");
   }
-  QUORATE_TRY(const std::vector<std::string> ids, user_ids_to_certify(params, entry, held));
+  QUORATE_TRY(const std::vector<std::string> ids, user_ids_to_certify(params, entry, stored));
   std::vector<openpgp::SelfSignature> all(ids.size() + (entry.has_direct_end() ? 1 : 0), self);
   for (std::size_t i = 0; i < ids.size(); ++i) all[i].user_id = ids[i];
   all.front().is_primary = ids.size() > 1;
@@ -83,16 +83,16 @@ CommandResult<CertifyResult> sign_self_signatures(
   Credentials credentials;
   QUORATE_TRY(credentials.key, client.home().administrator_key(params.administrator_key));
   std::optional<std::pair<statement::Statement, Signature>> first;
-  openpgp::SelfSignatures made;
+  openpgp::SelfSignatures signatures;
   std::optional<CommandError> waiting;
   for (const openpgp::SelfSignature& self : wanted) {
-    QUORATE_TRY(const statement::Statement asked,
+    QUORATE_TRY(const statement::Statement statement,
                 new_statement(record, {statement::Kind::openpgp_certificate, "", saved_life_s, self,
                                        std::max(self.time, now_s())}));
-    const CommandResult<Signature> signature = sign(client, record, asked, credentials);
+    const CommandResult<Signature> signature = sign(client, record, statement, credentials);
     if (signature) {
-      made.emplace(self, signature->bytes);
-      if (!first) first.emplace(asked, *signature);
+      signatures.emplace(self, signature->bytes);
+      if (!first) first.emplace(statement, *signature);
     } else if (signature.error().code != "pending") {
       return Unexpected(for_administrators(signature.error(), params.output));
     } else if (waiting) {
@@ -103,7 +103,7 @@ CommandResult<CertifyResult> sign_self_signatures(
   }
   if (waiting) return Unexpected(*std::move(waiting));
   return add_self_signature(client, record, first->first, first->second, params.output,
-                            Overwrite::no, made);
+                            Overwrite::no, signatures);
 }
 
 }  // namespace
@@ -118,31 +118,31 @@ CommandResult<CertifyResult> certify_root(Client& client, const CertifyParams& p
           "a user id and --revoke are for OpenPGP",
           "an X.509 root keeps its subject; to end it, remove it from the clients that trust it");
     QUORATE_TRY(const X509RootResult result, certify_x509_root(client, record, params));
-    return std::visit([](const auto& one) { return CertifyResult(one); }, result);
+    return std::visit([](const auto& alternative) { return CertifyResult(alternative); }, result);
   }
   QUORATE_TRY(openpgp::KeyringEntry entry, openpgp_key(client, record));
   if (entry.is_subkey())
     return usage(record.root + " is a subkey, which only its primary key can renew or revoke",
                  "do that with gpg, and export it to roots/" + record.root + ".public in the home");
-  QUORATE_TRY(const openpgp::Certificate held,
+  QUORATE_TRY(const openpgp::Certificate stored,
               fetch_self_signatures(client, record, client.options().timeout()));
   QUORATE_TRY(const std::vector<openpgp::SelfSignature> wanted,
-              self_signatures_to_sign(params, client.observer(), std::move(entry), held));
+              self_signatures_to_sign(params, client.observer(), std::move(entry), stored));
   return sign_self_signatures(client, record, params, wanted);
 }
 
 CommandResult<Done> publish_again(Client& client, const EpochRecord& record) {
   if (!record.terms.empty()) {
     QUORATE_CHECK(publish_x509_chain_again(client, record));
-    QUORATE_TRY(const HeldCertificate held,
+    QUORATE_TRY(const HeldCertificate stored,
                 fetch_x509_root(client, record, client.options().timeout()));
-    return publish_certificate(client, record, x509::certificate_type, held.der);
+    return publish_certificate(client, record, x509::certificate_type, stored.der);
   }
   if (!fits_purpose(statement::Kind::openpgp_certificate, record.purpose)) return Done{};
-  QUORATE_TRY(const openpgp::Certificate held,
+  QUORATE_TRY(const openpgp::Certificate stored,
               fetch_self_signatures(client, record, client.options().timeout()));
-  if (held.signatures.empty()) return Done{};
-  return publish_certificate(client, record, openpgp::certificate_type, encode(held.packets()));
+  if (stored.signatures.empty()) return Done{};
+  return publish_certificate(client, record, openpgp::certificate_type, encode(stored.packets()));
 }
 
 CommandResult<CertifyResult> add_self_signature(Client& client, const EpochRecord& record,
@@ -177,9 +177,9 @@ CommandResult<CertifyResult> add_self_signature(Client& client, const EpochRecor
 CommandResult<Done> certify_unless_certified(Client& client, const EpochRecord& record,
                                              const Signers& signers) {
   if (record.terms.empty()) return Done{};
-  const auto held = fetch_x509_root(client, record, client.options().timeout());
-  if (held) return publish_certificate(client, record, x509::certificate_type, held->der);
-  if (held.error().code != name(Code::evidence_missing)) return Unexpected(held.error());
+  const auto stored = fetch_x509_root(client, record, client.options().timeout());
+  if (stored) return publish_certificate(client, record, x509::certificate_type, stored->der);
+  if (stored.error().code != name(Code::evidence_missing)) return Unexpected(stored.error());
   return certify_new_root(client, record, signers);
 }
 
@@ -188,17 +188,17 @@ CommandResult<Done> certify_new_root(Client& client, const EpochRecord& record,
   if (record.terms.empty()) return Done{};
   X509RootParams params;
   params.administrator_key = signers.requester_key();
-  CommandResult<X509RootResult> made = certify_x509_root(client, record, params);
-  if (made) {
-    const auto& certified = std::get<CertifiedX509Root>(*made);
+  CommandResult<X509RootResult> result = certify_x509_root(client, record, params);
+  if (result) {
+    const auto& certified = std::get<CertifiedX509Root>(*result);
     const std::string text = format_certified(certified);
     client.observer().warn(text.substr(0, text.size() - 1));
     return check_all_shares_signed(certified);
   }
-  CommandError why = std::move(made).error();
-  why.what = "the root " + record.root + " exists, but lacks its certificate: " + why.what;
-  why.next = "run `quorate root certify " + record.root + "` with an administrator's key";
-  return Unexpected(std::move(why));
+  CommandError reason = std::move(result).error();
+  reason.what = "the root " + record.root + " exists, but lacks its certificate: " + reason.what;
+  reason.next = "run `quorate root certify " + record.root + "` with an administrator's key";
+  return Unexpected(std::move(reason));
 }
 
 }  // namespace quorate::operations

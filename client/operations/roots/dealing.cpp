@@ -21,13 +21,13 @@ Path local_dealer_path(const Client& client, const std::string& root) {
 // Two deals for one proposal would be evidence against their dealer.
 driver::Holder dealing_once(const Client& client, const driver::Holder& deal) {
   return [proposals = home::Proposals(client.home()), deal](
-             const ceremony::Proposal& led,
+             const ceremony::Proposal& led_proposal,
              const std::vector<layout::Signed>& messages) -> Result<layout::Signed> {
     QUORATE_TRY(const auto earlier, proposals.dealt());
-    const auto kept = std::ranges::find(earlier, led, &home::Proposals::Dealt::proposal);
-    if (kept != earlier.end()) return kept->deal;
-    QUORATE_TRY(layout::Signed made, deal(led, messages));
-    return proposals.keep({led, std::move(made)});
+    const auto stored = std::ranges::find(earlier, led_proposal, &home::Proposals::Dealt::proposal);
+    if (stored != earlier.end()) return stored->deal;
+    QUORATE_TRY(layout::Signed result, deal(led_proposal, messages));
+    return proposals.keep({led_proposal, std::move(result)});
   };
 }
 
@@ -133,16 +133,16 @@ CommandResult<DealingOutcome> lead_dealing(Client& client, const Survey& survey,
     QUORATE_TRY(const Survey later, take_survey(client));
     return lead_dealing(client, later, proposal, accepted, dealer);
   }
-  std::optional<ceremony::ToDealer> asked;
-  const auto deal = [&](const ceremony::Proposal& led,
+  std::optional<ceremony::ToDealer> to_dealer;
+  const auto deal = [&](const ceremony::Proposal& led_proposal,
                         const std::vector<layout::Signed>& messages) -> Result<layout::Signed> {
-    if (dealer != nullptr) return dealer->deal({led, messages}, client.observer());
-    asked = {led, messages};
+    if (dealer != nullptr) return dealer->deal({led_proposal, messages}, client.observer());
+    to_dealer = {led_proposal, messages};
     return fail(Code::evidence_missing, "the dealer has not dealt yet");
   };
   CommandResult<EpochRecord> record =
       lead_ceremony(client, survey, {proposal, signers, {}, dealing_once(client, deal)});
-  if (!record && asked) return *std::move(asked);
+  if (!record && to_dealer) return *std::move(to_dealer);
   if (!record) return Unexpected(record.error());
   std::error_code ignored;  // a dealer's identity that stays behind is harmless
   std::filesystem::remove(local_dealer_path(client, record->root), ignored);
@@ -172,13 +172,13 @@ CommandResult<EpochRecord> lead_dealt(Client& client, const std::string& root, c
                  "use the home that wrote " + root +
                      ".to-dealer; a ceremony that has ended needs a new dealer");
   }
-  const auto bring = [&](const ceremony::Proposal& led,
+  const auto bring = [&](const ceremony::Proposal& led_proposal,
                          const auto& /*messages*/) -> Result<layout::Signed> {
-    if (led == proposal) return dealt->deal;
+    if (led_proposal == proposal) return dealt->deal;
     return fail(
         Code::message_differs,
         "the members have a later ceremony with this dealer; end it with: quorate root reject " +
-            ceremony::short_id(id(led)));
+            ceremony::short_id(id(led_proposal)));
   };
   QUORATE_TRY(const Survey survey, take_survey(client));
   return lead_ceremony(client, survey, {proposal, std::nullopt, {}, dealing_once(client, bring)});
@@ -194,11 +194,11 @@ CommandResult<Done> protect_secrets(const Observer& observer) {
   return Done{};
 }
 
-Result<layout::Signed> Dealer::deal(const ceremony::ToDealer& asked,
+Result<layout::Signed> Dealer::deal(const ceremony::ToDealer& to_dealer,
                                     const Observer& observer) const {
   SystemEntropy entropy;
-  if (!asked.proposal.is_rsa())
-    return ceremony_leader::deal_key(asked.proposal, asked.messages, identity, entropy);
+  if (!to_dealer.proposal.is_rsa())
+    return ceremony_leader::deal_key(to_dealer.proposal, to_dealer.messages, identity, entropy);
   const auto report = [&observer](const rsa::Progress& progress) {
     if (progress.candidates == 1)
       observer.warn("looking for two safe primes: this takes seconds to minutes");
@@ -207,7 +207,7 @@ Result<layout::Signed> Dealer::deal(const ceremony::ToDealer& asked,
                       std::to_string(progress.candidates) + " candidates");
   };
   const rsa::PrivateKey* const key = imported_rsa ? &*imported_rsa : nullptr;
-  return ceremony_leader::deal_rsa(asked, {identity, key, report}, entropy);
+  return ceremony_leader::deal_rsa(to_dealer, {identity, key, report}, entropy);
 }
 
 CommandResult<Dealer> offline_dealer(const key_file::Source& source) {

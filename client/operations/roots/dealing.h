@@ -23,7 +23,7 @@ struct Dealer {
   std::string format{};  // of the file of an imported Ed25519 key
 
   // Every call gives a different deal, and two deals for one proposal are evidence against the dealer.
-  Result<layout::Signed> deal(const ceremony::ToDealer& asked, const Observer& observer) const;
+  Result<layout::Signed> deal(const ceremony::ToDealer& to_dealer, const Observer& observer) const;
 };
 
 // A dealer for a machine without a network: of the key in `source`, or of a new RSA key if it names no file.

@@ -265,21 +265,21 @@ CommandResult<Done> keep_chain(Client& client, const EpochRecord& record, const 
   if (!job.ca && params.old_ca.certificate) {
     QUORATE_TRY(chain, read_chain_files(record, {params.old_ca.certificate->string()}));
   }
-  const std::vector<Bytes>& ours = chain.certificates;
-  QUORATE_TRY(const HeldChain held, fetch_x509_chain(client, record, client.options().timeout()));
-  if (ours.empty() || (held && (held->chain.certificates.empty() ||
-                                held->chain.certificates.front() != ours.front())))
+  const std::vector<Bytes>& own_certificates = chain.certificates;
+  QUORATE_TRY(const HeldChain stored_chain, fetch_x509_chain(client, record, client.options().timeout()));
+  if (own_certificates.empty() || (stored_chain && (stored_chain->chain.certificates.empty() ||
+                                stored_chain->chain.certificates.front() != own_certificates.front())))
     return Done{};
   const std::vector<std::string>& keys = params.signers.administrator_keys;
   const auto set = set_x509_chain(client, record, chain,
                                   keys.empty() ? std::nullopt : std::optional<Path>(keys.front()));
   if (set) return Done{};
-  CommandError why = set.error();
-  why.what = "the root " + record.root +
-             " exists, but the nodes do not hold the CA's certificate: " + why.what;
-  if (ours.size() > 1) return Unexpected(std::move(why));
+  CommandError reason = set.error();
+  reason.what = "the root " + record.root +
+             " exists, but the nodes do not hold the CA's certificate: " + reason.what;
+  if (own_certificates.size() > 1) return Unexpected(std::move(reason));
   // Nodes of an earlier release, or one administrator of several, can still import such a CA.
-  client.observer().explain(why);
+  client.observer().explain(reason);
   return Done{};
 }
 

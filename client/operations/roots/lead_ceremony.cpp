@@ -30,46 +30,46 @@ Reached reached_in(const std::string& state) {
   return state == "hello_sent" ? Reached::open : Reached::nothing;
 }
 
-bool has_same_target(const Proposal& one, const Proposal& requested) {
-  return ceremony::check(one) && one.kind_byte() == requested.kind_byte() &&
-         handover::is_part_of(one) == handover::is_part_of(requested) &&
-         one.root == requested.root && one.purpose == requested.purpose &&
-         has_members(one.target, requested.target.threshold, identities_of(requested.target));
+bool has_same_target(const Proposal& candidate, const Proposal& requested) {
+  return ceremony::check(candidate) && candidate.kind_byte() == requested.kind_byte() &&
+         handover::is_part_of(candidate) == handover::is_part_of(requested) &&
+         candidate.root == requested.root && candidate.purpose == requested.purpose &&
+         has_members(candidate.target, requested.target.threshold, identities_of(requested.target));
 }
 
 // The terms of a new root begin when it is proposed, so the same command gives other times an hour later.
-bool has_same_terms(const Proposal& one, const Proposal& requested) {
-  if (one.terms == requested.terms) return true;
-  Result<x509::Terms> found = x509::decode_terms(one.terms);
+bool has_same_terms(const Proposal& candidate, const Proposal& requested) {
+  if (candidate.terms == requested.terms) return true;
+  Result<x509::Terms> found = x509::decode_terms(candidate.terms);
   const Result<x509::Terms> wanted = x509::decode_terms(requested.terms);
-  if (!found || !wanted || !one.makes_key()) return false;
+  if (!found || !wanted || !candidate.makes_key()) return false;
   constexpr std::uint64_t slack_s = 600;
   const auto [after, before] = std::exchange(found->validity, wanted->validity);
   const x509::Validity& now = wanted->validity;
-  return *found == *wanted && after <= now.valid_after && after + slack_s >= one.not_before &&
+  return *found == *wanted && after <= now.valid_after && after + slack_s >= candidate.not_before &&
          after + ceremony::longest_window_s >= now.valid_after &&
          (before == now.valid_before || before - after == now.valid_before - now.valid_after);
 }
 
-bool has_same_base(const Proposal& one, const Proposal& requested) {
-  EpochRecord base = base_of(one);
+bool has_same_base(const Proposal& candidate, const Proposal& requested) {
+  EpochRecord base = base_of(candidate);
   base.terms = requested.terms;
-  return base == base_of(requested) && one.modulus_bits == requested.modulus_bits &&
-         has_same_terms(one, requested);
+  return base == base_of(requested) && candidate.modulus_bits == requested.modulus_bits &&
+         has_same_terms(candidate, requested);
 }
 
-bool may_resume(const Proposal& one, const CeremonyParams& params, Reached reached) {
+bool may_resume(const Proposal& candidate, const CeremonyParams& params, Reached reached) {
   const Proposal& requested = params.proposal;
-  if (reached == Reached::nothing || !has_same_target(one, requested) ||
-      !has_same_base(one, requested))
+  if (reached == Reached::nothing || !has_same_target(candidate, requested) ||
+      !has_same_base(candidate, requested))
     return false;
   // Administrators who ask for new shares get fresh ones, never a timed refresh or an expired one.
   const bool wants_fresh =
-      params.signers && (one.kind == Kind::refresh || one.kind == Kind::reshare);
-  if (wants_fresh && one.target.epoch == one.base.epoch + 1) return false;
+      params.signers && (candidate.kind == Kind::refresh || candidate.kind == Kind::reshare);
+  if (wants_fresh && candidate.target.epoch == candidate.base.epoch + 1) return false;
   const std::uint64_t now = now_s();
-  return one.not_before <= now &&
-         (now < one.not_after || (reached >= Reached::confirmed && !wants_fresh));
+  return candidate.not_before <= now &&
+         (now < candidate.not_after || (reached >= Reached::confirmed && !wants_fresh));
 }
 
 CommandResult<std::optional<Proposal>> find_in_home(const Client& client,
@@ -77,16 +77,16 @@ CommandResult<std::optional<Proposal>> find_in_home(const Client& client,
   const home::Proposals proposals(client.home());
   QUORATE_TRY(const std::vector<Bytes> bodies, proposals.unfinished());
   for (const Bytes& body : bodies) {
-    const Result<Proposal> one = ceremony::decode_proposal(body);
-    if (!one || !params.signers) continue;
+    const Result<Proposal> candidate = ceremony::decode_proposal(body);
+    if (!candidate || !params.signers) continue;
     // Other clients have delivered its certificate to some members: finish the last round.
     const bool is_present_epoch =
-        one->kind == Kind::reshare && one->target == params.proposal.base &&
-        has_same_target(*one, params.proposal) && params.without_share.empty();
-    if (is_present_epoch || may_resume(*one, params, Reached::open)) return std::optional(*one);
+        candidate->kind == Kind::reshare && candidate->target == params.proposal.base &&
+        has_same_target(*candidate, params.proposal) && params.without_share.empty();
+    if (is_present_epoch || may_resume(*candidate, params, Reached::open)) return std::optional(*candidate);
     const bool is_overtaken =
-        one->root == params.proposal.root && one->base.epoch < params.proposal.base.epoch;
-    if (is_overtaken || now_s() >= one->not_after) proposals.forget(id(*one));
+        candidate->root == params.proposal.root && candidate->base.epoch < params.proposal.base.epoch;
+    if (is_overtaken || now_s() >= candidate->not_after) proposals.forget(id(*candidate));
   }
   return std::optional<Proposal>();
 }
@@ -98,36 +98,36 @@ CommandResult<std::optional<Proposal>> find_at_receivers(Client& client, const S
     if (!params.signers || params.proposal.kind == Kind::create) return true;
     return std::ranges::count_if(
                params.proposal.target.members, [&](const ceremony::Member& member) {
-                 const driver::Description* said = survey.of(member.identity);
-                 return said != nullptr &&
-                        (std::ranges::count(said->waiting, ceremony, &ceremony::Waiting::id) > 0 ||
-                         std::ranges::any_of(said->ceremonies, [&](const auto& one) {
-                           return id(one.proposal) == ceremony;
+                 const driver::Description* description = survey.of(member.identity);
+                 return description != nullptr &&
+                        (std::ranges::count(description->waiting, ceremony, &ceremony::Waiting::id) > 0 ||
+                         std::ranges::any_of(description->ceremonies, [&](const auto& described) {
+                           return id(described.proposal) == ceremony;
                          }));
                }) >= params.proposal.target.threshold;
   };
   std::optional<Proposal> best;
   std::tuple<bool, std::uint64_t, Reached> best_rank{};
-  const auto consider = [&](const Proposal& one, Reached reached) {
-    const std::tuple rank(reached == Reached::active, one.target.epoch, reached);
-    if (rank <= best_rank || !may_resume(one, params, reached) || !is_witnessed(id(one))) return;
-    best = one;
+  const auto consider = [&](const Proposal& candidate, Reached reached) {
+    const std::tuple rank(reached == Reached::active, candidate.target.epoch, reached);
+    if (rank <= best_rank || !may_resume(candidate, params, reached) || !is_witnessed(id(candidate))) return;
+    best = candidate;
     best_rank = rank;
   };
   std::set<ceremony::Id> fetched;
   for (const ed25519::Point& node : identities_of(params.proposal.target)) {
-    const driver::Description* said = survey.of(node);
-    if (said == nullptr) continue;
-    for (const driver::DescribedCeremony& one : said->ceremonies)
-      consider(one.proposal, reached_in(one.state));
-    for (const ceremony::Waiting& waiting : said->waiting) {
+    const driver::Description* description = survey.of(node);
+    if (description == nullptr) continue;
+    for (const driver::DescribedCeremony& described : description->ceremonies)
+      consider(described.proposal, reached_in(described.state));
+    for (const ceremony::Waiting& waiting : description->waiting) {
       if (!params.proposal.needs_operators() || waiting.root != params.proposal.root ||
           !is_witnessed(waiting.id) || !fetched.insert(waiting.id).second)
         continue;
       QUORATE_TRY(const auto answers, ask_step(client, {node}, ceremony::ask::Fetch{waiting.id}));
       if (!answers.front().known) break;
-      if (const auto one = ceremony::decode_proposal(answers.front().known->proposal))
-        consider(*one, Reached::open);
+      if (const auto candidate = ceremony::decode_proposal(answers.front().known->proposal))
+        consider(*candidate, Reached::open);
     }
   }
   return best;
@@ -191,31 +191,31 @@ CommandError ceremony_error(const Client& client, const ceremony_leader::Report&
 }
 
 CommandResult<driver::CeremonyEnd> lead_once(Client& client, const CeremonyParams& params,
-                                             const Unfinished& led, Begin begin) {
-  const Proposal& proposal = led.proposal;
-  ceremony_leader::Plan plan{encode(proposal), led.administrators, {}, {}, params.without_share};
+                                             const Unfinished& to_lead, Begin begin) {
+  const Proposal& proposal = to_lead.proposal;
+  ceremony_leader::Plan plan{encode(proposal), to_lead.administrators, {}, {}, params.without_share};
   const home::Proposals proposals(client.home());
   const bool is_signed = params.signers && params.signers->made.contains(id(proposal));
   const bool signs = params.signers && !is_signed;
   if (is_signed) {
-    const ceremony::ask::Open& made = params.signers->made.at(id(proposal));
-    plan.administrators = made.administrators;
-    plan.operator_word = made.operator_word;
+    const ceremony::ask::Open& endorsed = params.signers->made.at(id(proposal));
+    plan.administrators = endorsed.administrators;
+    plan.operator_word = endorsed.operator_word;
   }
   if (signs && proposal.needs_operators()) {
-    QUORATE_TRY(const ceremony::Shown shown,
+    QUORATE_TRY(const ceremony::Shown summary,
                 ceremony::show(plan.proposal, {}, known_names(client)));
-    client.observer().note(shown.text + "  each node's operator agrees with: quorate root accept " +
-                           ceremony::short_id(shown.id) +
+    client.observer().note(summary.text + "  each node's operator agrees with: quorate root accept " +
+                           ceremony::short_id(summary.id) +
                            (client.followed_root()
                                 ? "\n  or: quorate approve --all"
                                 : "\n  or, on the node's machine: quorate-node accept DIR " +
-                                      ceremony::short_id(shown.id) + " --key KEY"));
+                                      ceremony::short_id(summary.id) + " --key KEY"));
   }
   if (signs) {
     QUORATE_TRY(plan.administrators,
                 sign_as_administrators(client, *params.signers, ceremony::proposal_namespace,
-                                       plan.proposal, led.administrators));
+                                       plan.proposal, to_lead.administrators));
   }
   if (signs && proposal.needs_operators()) {
     QUORATE_TRY(plan.operator_word, sign_as_operator(client, *params.signers, id(proposal)));
@@ -271,8 +271,8 @@ struct ToEndorse {
 Result<std::vector<ssh::Sshsig>> sign_messages(std::string_view name_space, const Path& key,
                                                const std::vector<Bytes>& messages) {
   if (messages.size() != 1) return ssh_keygen::sign_each(std::string(name_space), key, messages);
-  QUORATE_TRY(ssh::Sshsig one, ssh_keygen::sign({std::string(name_space), key, messages.front()}));
-  return std::vector{std::move(one)};
+  QUORATE_TRY(ssh::Sshsig signature, ssh_keygen::sign({std::string(name_space), key, messages.front()}));
+  return std::vector{std::move(signature)};
 }
 
 CommandResult<Done> add_signature_file(const std::string& file, std::string_view name_space,
@@ -282,16 +282,16 @@ CommandResult<Done> add_signature_file(const std::string& file, std::string_view
   if (!signature)
     return usage(file +
                  " is not a signature from `ssh-keygen -Y sign`: " + signature.error().message);
-  std::string why;
-  for (ToEndorse& one : all) {
-    const auto holds = ssh::verify(*signature, name_space, one.body);
+  std::string reason;
+  for (ToEndorse& item : all) {
+    const auto holds = ssh::verify(*signature, name_space, item.body);
     if (holds) {
-      one.by_key.emplace(signature->key, signature->blob());
+      item.by_key.emplace(signature->key, signature->blob());
       return Done{};
     }
-    why = holds.error().message;
+    reason = holds.error().message;
   }
-  return usage(file + " does not sign the current proposal: " + why,
+  return usage(file + " does not sign the current proposal: " + reason,
                "run the command without --admin-signature to see which file to sign");
 }
 
@@ -301,29 +301,29 @@ CommandResult<Done> endorse(const Client& client, const Signers& signers,
     QUORATE_CHECK(add_signature_file(file, name_space, all));
   std::vector<std::optional<Path>> keys(signers.administrator_keys.begin(),
                                         signers.administrator_keys.end());
-  const auto is_unsigned = [](const ToEndorse& one) {
-    return one.by_key.empty() && one.known.empty();
+  const auto is_unsigned = [](const ToEndorse& item) {
+    return item.by_key.empty() && item.known.empty();
   };
   if (keys.empty() &&
       (std::ranges::any_of(all, is_unsigned) || client.home().administrator_key({})))
     keys.emplace_back();
   std::vector<Bytes> bodies;
   bodies.reserve(all.size());
-  for (const ToEndorse& one : all) bodies.push_back(one.body);
+  for (const ToEndorse& item : all) bodies.push_back(item.body);
   for (const std::optional<Path>& option : keys) {
     QUORATE_TRY(const Path key, client.home().administrator_key(option));
     QUORATE_TRY(const auto signatures, sign_messages(name_space, key, bodies));
     for (std::size_t i = 0; i < all.size(); ++i)
       all[i].by_key.emplace(signatures[i].key, signatures[i].blob());
   }
-  for (ToEndorse& one : all) {
-    if (one.by_key.size() > ceremony::most_administrators)
+  for (ToEndorse& item : all) {
+    if (item.by_key.size() > ceremony::most_administrators)
       return usage("at most 16 administrators can sign");
-    for (const Bytes& blob : one.known) {
+    for (const Bytes& blob : item.known) {
       const Result<ssh::Sshsig> signature = ssh::Sshsig::parse_blob(blob);
-      if (one.by_key.size() < ceremony::most_administrators && signature &&
-          ssh::verify(*signature, name_space, one.body)) {
-        one.by_key.emplace(signature->key, blob);
+      if (item.by_key.size() < ceremony::most_administrators && signature &&
+          ssh::verify(*signature, name_space, item.body)) {
+        item.by_key.emplace(signature->key, blob);
       }
     }
   }
@@ -347,24 +347,24 @@ CommandResult<EpochRecord> lead_ceremony(Client& client, const Survey& survey,
   if (params.proposal.needs_operators() && target.members.size() == target.threshold)
     client.observer().warn(no_spare_member);
   QUORATE_TRY(const std::optional<Unfinished> unfinished, find_unfinished(client, survey, params));
-  Unfinished led = unfinished.value_or(Unfinished{params.proposal});
+  Unfinished to_lead = unfinished.value_or(Unfinished{params.proposal});
   QUORATE_TRY(driver::CeremonyEnd end,
-              lead_once(client, params, led, unfinished ? Begin::resume : Begin::anew));
+              lead_once(client, params, to_lead, unfinished ? Begin::resume : Begin::anew));
   const auto* failed = std::get_if<ceremony_leader::Failed>(&end);
-  if (led.proposal != params.proposal && failed != nullptr && failed->report.is_spoiled) {
+  if (to_lead.proposal != params.proposal && failed != nullptr && failed->report.is_spoiled) {
     client.observer().warn("proposing a new ceremony, because the previous one has ended: " +
                            failed->report.error.message);
-    led = {params.proposal};
-    QUORATE_TRY(end, lead_once(client, params, led, Begin::anew));
+    to_lead = {params.proposal};
+    QUORATE_TRY(end, lead_once(client, params, to_lead, Begin::anew));
     failed = std::get_if<ceremony_leader::Failed>(&end);
   }
   if (failed != nullptr)
-    return Unexpected(ceremony_error(client, failed->report, params, led.proposal));
+    return Unexpected(ceremony_error(client, failed->report, params, to_lead.proposal));
 
   const auto& finished = std::get<ceremony_leader::Finished>(end);
   warn_of_members(client.observer(), finished);
   QUORATE_CHECK(client.known_roots().pin(finished.certificate));
-  home::Proposals(client.home()).forget(id(led.proposal));
+  home::Proposals(client.home()).forget(id(to_lead.proposal));
   return finished.record;
 }
 
@@ -402,9 +402,9 @@ CommandResult<std::vector<Bytes>> sign_as_administrators(const Client& client,
                                                          std::string_view name_space,
                                                          const Bytes& body,
                                                          const std::vector<Bytes>& known) {
-  std::vector<ToEndorse> one{{body, known}};
-  QUORATE_CHECK(endorse(client, signers, name_space, one));
-  return one.front().blobs();
+  std::vector<ToEndorse> single{{body, known}};
+  QUORATE_CHECK(endorse(client, signers, name_space, single));
+  return single.front().blobs();
 }
 
 CommandResult<Done> sign_proposals(const Client& client, Signers& signers,
@@ -412,33 +412,33 @@ CommandResult<Done> sign_proposals(const Client& client, Signers& signers,
   if (proposals.empty()) return Done{};
   std::vector<ToEndorse> all;
   all.reserve(proposals.size());
-  for (ceremony::ask::Open& one : proposals)
-    all.push_back({std::move(one.proposal), std::move(one.administrators)});
+  for (ceremony::ask::Open& opening : proposals)
+    all.push_back({std::move(opening.proposal), std::move(opening.administrators)});
   QUORATE_CHECK(endorse(client, signers, ceremony::proposal_namespace, all));
   std::vector<ceremony::ask::Open*> for_operators;
   std::vector<ceremony::Id> ids;
-  for (const ToEndorse& one : all) {
-    QUORATE_TRY(const ceremony::Proposal proposal, ceremony::decode_proposal(one.body));
+  for (const ToEndorse& item : all) {
+    QUORATE_TRY(const ceremony::Proposal proposal, ceremony::decode_proposal(item.body));
     const ceremony::Id id = ceremony::id(proposal);
-    ceremony::ask::Open& made = signers.made[id];
-    made = {one.body, one.blobs()};
+    ceremony::ask::Open& endorsed = signers.made[id];
+    endorsed = {item.body, item.blobs()};
     if (!proposal.needs_operators()) continue;
-    for_operators.push_back(&made);
+    for_operators.push_back(&endorsed);
     ids.push_back(id);
   }
   if (ids.empty() || (!signers.operator_key && !client.home().administrator_key({}))) return Done{};
-  QUORATE_TRY(const std::vector<Bytes> words,
+  QUORATE_TRY(const std::vector<Bytes> confirmations,
               sign_ids(client.home(), signers.operator_key, "--operator-key",
                        ceremony::operator_namespace, ids));
-  for (std::size_t i = 0; i < words.size(); ++i) for_operators[i]->operator_word = words[i];
+  for (std::size_t i = 0; i < confirmations.size(); ++i) for_operators[i]->operator_word = confirmations[i];
   return Done{};
 }
 
 CommandResult<Bytes> sign_id(const home::Home& home, const std::optional<Path>& key,
                              std::string_view flag, std::string_view name_space,
                              const ceremony::Id& id) {
-  QUORATE_TRY(std::vector<Bytes> words, sign_ids(home, key, flag, name_space, {id}));
-  return std::move(words.front());
+  QUORATE_TRY(std::vector<Bytes> confirmations, sign_ids(home, key, flag, name_space, {id}));
+  return std::move(confirmations.front());
 }
 
 CommandResult<std::vector<Bytes>> sign_ids(const home::Home& home, const std::optional<Path>& key,
@@ -454,10 +454,10 @@ CommandResult<std::vector<Bytes>> sign_ids(const home::Home& home, const std::op
   messages.reserve(ids.size());
   for (const ceremony::Id& id : ids) messages.emplace_back(id.begin(), id.end());
   QUORATE_TRY(const auto signatures, sign_messages(name_space, *file, messages));
-  std::vector<Bytes> words;
-  words.reserve(signatures.size());
-  for (const ssh::Sshsig& signature : signatures) words.push_back(signature.blob());
-  return words;
+  std::vector<Bytes> confirmations;
+  confirmations.reserve(signatures.size());
+  for (const ssh::Sshsig& signature : signatures) confirmations.push_back(signature.blob());
+  return confirmations;
 }
 
 CommandResult<Bytes> sign_as_operator(const Client& client, const Signers& signers,

@@ -21,40 +21,40 @@ bool may_pass(Code code) {
   return std::ranges::count(passing, code) > 0;
 }
 
-bool is_over(const OpenCeremony& one) {
+bool is_over(const OpenCeremony& opening) {
   constexpr std::array for_good = {Code::ceremony_ended, Code::epoch_used, Code::base_differs,
                                    Code::rolled_back};
-  return one.failure &&
-         std::ranges::any_of(for_good, [&](Code code) { return one.failure->code == name(code); });
+  return opening.failure &&
+         std::ranges::any_of(for_good, [&](Code code) { return opening.failure->code == name(code); });
 }
 
-void ask_to_open(Client& client, const Survey& survey, const Signers& signers, OpenCeremony& one) {
-  if (!one.proposal.needs_operators() && !client.followed_root()) return;
-  Identities nodes = identities_of(one.proposal.target);
-  for (const ed25519::Point& node : identities_of(one.proposal.base)) {
-    if (one.proposal.target.find(node) == nullptr && survey.of(node) != nullptr)
+void ask_to_open(Client& client, const Survey& survey, const Signers& signers, OpenCeremony& opening) {
+  if (!opening.proposal.needs_operators() && !client.followed_root()) return;
+  Identities nodes = identities_of(opening.proposal.target);
+  for (const ed25519::Point& node : identities_of(opening.proposal.base)) {
+    if (opening.proposal.target.find(node) == nullptr && survey.of(node) != nullptr)
       nodes.push_back(node);
   }
-  const auto answers = ask_step(client, nodes, signers.made.at(id(one.proposal)));
-  if (answers) return judge_openings(*answers, one);
-  one.failure = answers.error();
+  const auto answers = ask_step(client, nodes, signers.made.at(id(opening.proposal)));
+  if (answers) return judge_openings(*answers, opening);
+  opening.failure = answers.error();
 }
 
 CommandResult<Done> sign_and_send(Client& client, const Survey& survey, Signers& signers,
                                   std::vector<ceremony::ask::Open> asks,
                                   const std::vector<OpenCeremony*>& ceremonies) {
   // The administrator's key may also be an operator's, so this can be a node's consent.
-  for (const OpenCeremony* one : ceremonies) {
-    if (!one->proposal.needs_operators()) continue;
-    QUORATE_TRY(const ceremony::Shown shown,
-                ceremony::show(encode(one->proposal), {}, known_names(client)));
-    client.observer().note(shown.text);
+  for (const OpenCeremony* opening : ceremonies) {
+    if (!opening->proposal.needs_operators()) continue;
+    QUORATE_TRY(const ceremony::Shown summary,
+                ceremony::show(encode(opening->proposal), {}, known_names(client)));
+    client.observer().note(summary.text);
   }
   QUORATE_CHECK(sign_proposals(client, signers, std::move(asks)));
   const home::Proposals proposals(client.home());
-  for (const OpenCeremony* one : ceremonies)
-    QUORATE_CHECK(proposals.keep(id(one->proposal), encode(one->proposal)));
-  for (OpenCeremony* one : ceremonies) ask_to_open(client, survey, signers, *one);
+  for (const OpenCeremony* opening : ceremonies)
+    QUORATE_CHECK(proposals.keep(id(opening->proposal), encode(opening->proposal)));
+  for (OpenCeremony* opening : ceremonies) ask_to_open(client, survey, signers, *opening);
   return Done{};
 }
 
@@ -62,10 +62,10 @@ CommandResult<Done> sign_and_send(Client& client, const Survey& survey, Signers&
 std::string awaited_consent(const home::Roster& roster, const std::vector<OpenCeremony>& opened) {
   std::set<std::string> nodes;
   std::vector<std::string> roots;
-  for (const OpenCeremony& one : opened) {
-    if (!one.waits()) continue;
-    roots.push_back(one.proposal.root);
-    for (const ed25519::Point& node : one.waits_for) nodes.insert(node_name(roster, node));
+  for (const OpenCeremony& opening : opened) {
+    if (!opening.waits()) continue;
+    roots.push_back(opening.proposal.root);
+    for (const ed25519::Point& node : opening.waits_for) nodes.insert(node_name(roster, node));
   }
   if (roots.empty()) return {};
   return (nodes.size() == 1 ? "the operator of " : "the operators of ") +
@@ -78,38 +78,38 @@ void announce_waiting(const Client& client, const std::vector<OpenCeremony>& ope
   std::string text = "waiting for " + awaited + ". Each runs" +
                      (client.followed_root() ? "" : ", on the node's machine") + ":\n  " +
                      accept_command(client) + "\nThey should see these ceremonies:";
-  for (const OpenCeremony& one : opened) {
-    if (!one.waits()) continue;
-    text += "\n  " + ceremony::short_id(id(one.proposal)) + "  " + one.proposal.root;
-    if (one.proposal.has_rsa_dealer())
-      text += ", dealer " + ceremony::in_groups(one.proposal.base.members.front().identity.bytes());
+  for (const OpenCeremony& opening : opened) {
+    if (!opening.waits()) continue;
+    text += "\n  " + ceremony::short_id(id(opening.proposal)) + "  " + opening.proposal.root;
+    if (opening.proposal.has_rsa_dealer())
+      text += ", dealer " + ceremony::in_groups(opening.proposal.base.members.front().identity.bytes());
   }
   client.observer().note(text);
 }
 
 void give_up_waiting(const Client& client, std::vector<OpenCeremony>& opened) {
-  CommandError why{Exit::refused, std::string(name(Code::operator_missing)),
+  CommandError reason{Exit::refused, std::string(name(Code::operator_missing)),
                    "still waiting for " + awaited_consent(client.roster(), opened), ""};
   std::uint64_t ends = UINT64_MAX;
-  for (const OpenCeremony& one : opened) {
-    if (!one.waits()) continue;
-    ends = std::min(ends, one.proposal.not_after);
-    for (const NodeOutcome& node : one.reasons) {
-      if (std::ranges::count(why.nodes, node.node, &NodeOutcome::node) == 0)
-        why.nodes.push_back(node);
+  for (const OpenCeremony& opening : opened) {
+    if (!opening.waits()) continue;
+    ends = std::min(ends, opening.proposal.not_after);
+    for (const NodeOutcome& node : opening.reasons) {
+      if (std::ranges::count(reason.nodes, node.node, &NodeOutcome::node) == 0)
+        reason.nodes.push_back(node);
     }
   }
-  if (why.nodes.empty()) return;
-  why.next = "each operator runs `" + accept_command(client) +
+  if (reason.nodes.empty()) return;
+  reason.next = "each operator runs `" + accept_command(client) +
              "`; then run the same command again, before " + ceremony::format_minute(ends) +
              ". With --wait it keeps waiting for them";
-  if (std::ranges::count(why.nodes, why.code, &NodeOutcome::code) == 0) {
-    why = {Exit::too_few, std::string(name(Code::too_few_nodes)),
+  if (std::ranges::count(reason.nodes, reason.code, &NodeOutcome::code) == 0) {
+    reason = {Exit::too_few, std::string(name(Code::too_few_nodes)),
            "some nodes can't take part at the moment", "run the same command again when they can",
-           why.nodes};
+           reason.nodes};
   }
-  for (OpenCeremony& one : opened) {
-    if (one.waits()) one.failure = why;
+  for (OpenCeremony& opening : opened) {
+    if (opening.waits()) opening.failure = reason;
   }
 }
 
@@ -120,11 +120,11 @@ void judge_openings(const std::vector<StepAnswer>& answers, OpenCeremony& ceremo
   ceremony.waits_for.clear();
   ceremony.reasons.clear();
   const auto wait_for = [&](const StepAnswer& answer) {
-    const Error& why = *answer.refusal;
+    const Error& error = *answer.refusal;
     ceremony.waits_for.push_back(*answer.identity);
     ceremony.reasons.push_back(
-        {answer.node, std::string(name(why.code)),
-         why.code == Code::operator_missing ? "its operator has not accepted yet" : why.message});
+        {answer.node, std::string(name(error.code)),
+         error.code == Code::operator_missing ? "its operator has not accepted yet" : error.message});
   };
   std::vector<StepAnswer> refusing;
   std::vector<StepAnswer> leaving;  // that could deal, and don't yet
@@ -166,9 +166,9 @@ CommandResult<std::vector<OpenCeremony>> open_ceremonies(Client& client, const S
   std::vector<OpenCeremony*> to_send;
   std::vector<ceremony::ask::Open> asks;
   for (const CeremonyParams& plan : plans) {
-    QUORATE_TRY(Unfinished led, ceremony_to_lead(client, survey, plan));
-    asks.push_back({encode(led.proposal), std::move(led.administrators)});
-    opened.push_back({std::move(led.proposal), plan.without_share});
+    QUORATE_TRY(Unfinished to_lead, ceremony_to_lead(client, survey, plan));
+    asks.push_back({encode(to_lead.proposal), std::move(to_lead.administrators)});
+    opened.push_back({std::move(to_lead.proposal), plan.without_share});
     to_send.push_back(&opened.back());
   }
   QUORATE_CHECK(
@@ -186,11 +186,11 @@ CommandResult<std::vector<OpenCeremony>> open_ceremonies(Client& client, const S
   QUORATE_CHECK(sign_and_send(client, survey, signers, std::move(asks), to_send));
 
   std::vector<std::string> files;
-  for (const OpenCeremony& one : opened) files.push_back(proposals.path(id(one.proposal)).string());
-  for (OpenCeremony& one : opened) {
-    if (!one.failure || one.failure->code != name(Code::administrators_missing)) continue;
-    one.failure->file = proposals.path(id(one.proposal)).string();
-    one.failure->next = administrators_advice(ceremony::proposal_namespace, joined(files, " "));
+  for (const OpenCeremony& opening : opened) files.push_back(proposals.path(id(opening.proposal)).string());
+  for (OpenCeremony& opening : opened) {
+    if (!opening.failure || opening.failure->code != name(Code::administrators_missing)) continue;
+    opening.failure->file = proposals.path(id(opening.proposal)).string();
+    opening.failure->next = administrators_advice(ceremony::proposal_namespace, joined(files, " "));
   }
   return opened;
 }
@@ -199,32 +199,32 @@ void wait_for_operators(Client& client, const Survey& survey, const Signers& sig
                         std::vector<OpenCeremony>& opened, WaitPolicy wait_policy,
                         const std::function<CommandResult<Done>(std::size_t)>& lead) {
   const std::uint64_t began_ms = driver::NodeConnections::now_ms();
-  std::string said;
+  std::string announced;
   for (;;) {
     const std::uint64_t waited_ms = driver::NodeConnections::now_ms() - began_ms;
     const bool is_last = wait_policy == WaitPolicy::timeout
                              ? driver::Milliseconds(waited_ms) >= client.options().timeout()
-                             : std::ranges::none_of(opened, [](const OpenCeremony& one) {
-                                 return one.waits() && now_s() < one.proposal.not_after;
+                             : std::ranges::none_of(opened, [](const OpenCeremony& opening) {
+                                 return opening.waits() && now_s() < opening.proposal.not_after;
                                });
     bool are_held_back = false;
     for (std::size_t i = 0; i < opened.size(); ++i) {
-      OpenCeremony& one = opened[i];
-      if (one.waits() && one.proposal.purpose == "revocation" && !is_last) are_held_back = true;
-      if (one.is_led || one.failure || one.waits() || are_held_back) continue;
-      one.is_led = true;
-      if (CommandResult<Done> done = lead(i); !done) one.failure = std::move(done).error();
+      OpenCeremony& opening = opened[i];
+      if (opening.waits() && opening.proposal.purpose == "revocation" && !is_last) are_held_back = true;
+      if (opening.is_led || opening.failure || opening.waits() || are_held_back) continue;
+      opening.is_led = true;
+      if (CommandResult<Done> done = lead(i); !done) opening.failure = std::move(done).error();
     }
     const std::string awaited = awaited_consent(client.roster(), opened);
     if (awaited.empty()) return;
-    if (said.empty()) announce_waiting(client, opened, awaited);
-    if (!said.empty() && said != awaited) client.observer().note("waiting for " + awaited);
-    said = awaited;
+    if (announced.empty()) announce_waiting(client, opened, awaited);
+    if (!announced.empty() && announced != awaited) client.observer().note("waiting for " + awaited);
+    announced = awaited;
     const auto quorum = client.quorum();
     if (is_last || !quorum) return give_up_waiting(client, opened);
     (*quorum)->run_for(driver::Milliseconds(waited_ms < 120'000 ? 500 : 5000));
-    for (OpenCeremony& one : opened) {
-      if (one.waits()) ask_to_open(client, survey, signers, one);
+    for (OpenCeremony& opening : opened) {
+      if (opening.waits()) ask_to_open(client, survey, signers, opening);
     }
   }
 }
@@ -242,15 +242,15 @@ CommandResult<Signers> await_consent(Client& client, const Survey& survey,
 std::optional<CommandError> failure_of(const Client& client,
                                        const std::vector<OpenCeremony>& opened) {
   std::vector<CommandError> all;
-  for (const OpenCeremony& one : opened) {
+  for (const OpenCeremony& opening : opened) {
     const auto is_alike = [&](const CommandError& other) {
-      return other.code == one.failure->code && other.next == one.failure->next;
+      return other.code == opening.failure->code && other.next == opening.failure->next;
     };
-    if (one.failure && std::ranges::none_of(all, is_alike)) all.push_back(*one.failure);
+    if (opening.failure && std::ranges::none_of(all, is_alike)) all.push_back(*opening.failure);
   }
   if (all.empty()) return std::nullopt;
-  std::stable_partition(all.begin(), all.end(), [](const CommandError& one) {
-    return one.code != name(Code::operator_missing);
+  std::stable_partition(all.begin(), all.end(), [](const CommandError& error) {
+    return error.code != name(Code::operator_missing);
   });
   for (std::size_t i = 1; i < all.size(); ++i) client.observer().explain(all[i]);
   return all.front();

@@ -43,21 +43,21 @@ Schedule schedule_of(const Survey& survey, const EpochRecord& record) {
   for (const ed25519::Point& node : identities_of(record.members)) {
     const driver::DescribedRoot* root = survey.root_at(node, record);
     if (!survey.has_share(node, record)) continue;
-    const driver::Description& said = *survey.of(node);
+    const driver::Description& description = *survey.of(node);
     if (root->life.refresh_due == 0) schedule.unwilling.push_back(node);
     schedule.is_wanted = schedule.is_wanted || root->life.refresh_due != 0;
     schedule.due = std::max(schedule.due, root->life.refresh_due);
     const bool is_overdue =
-        said.refresh_every_s != 0 &&
+        description.refresh_every_s != 0 &&
         now_s() >= root->life.not_before +
-                       2 * std::max(said.refresh_every_s, ceremony::timed_refresh_window_s);
+                       2 * std::max(description.refresh_every_s, ceremony::timed_refresh_window_s);
     schedule.is_overdue = schedule.is_overdue || is_overdue;
     schedule.is_overdue_everywhere = schedule.is_overdue_everywhere && is_overdue;
     schedule.is_under_way =
-        schedule.is_under_way || std::ranges::any_of(said.ceremonies, [&](const auto& one) {
-          return one.proposal.kind == ceremony::Kind::refresh &&
-                 one.proposal.base == record.members && one.proposal.root == record.root &&
-                 one.state != "aborted" && one.state != "spoiled";
+        schedule.is_under_way || std::ranges::any_of(description.ceremonies, [&](const auto& described) {
+          return described.proposal.kind == ceremony::Kind::refresh &&
+                 described.proposal.base == record.members && described.proposal.root == record.root &&
+                 described.state != "aborted" && described.state != "spoiled";
         });
   }
   return schedule;

@@ -51,18 +51,18 @@ CommandResult<ed25519::Point> typed_newcomer(const Client& client, const std::st
 }
 
 CommandResult<TypedReplacements> typed_replacements(const Client& client,
-                                                    const std::vector<std::string>& words,
+                                                    const std::vector<std::string>& arguments,
                                                     const std::vector<EpochRecord>& pinned) {
   TypedReplacements typed;
   std::set<ed25519::Point> named;
-  for (const std::string& word : words) {
-    const std::size_t mark = word.find('=');
-    if (mark == std::string::npos || mark == 0 || mark + 1 == word.size())
-      return usage("--replace takes OLD=NEW, not \"" + printable(word) + "\"",
+  for (const std::string& argument : arguments) {
+    const std::size_t mark = argument.find('=');
+    if (mark == std::string::npos || mark == 0 || mark + 1 == argument.size())
+      return usage("--replace takes OLD=NEW, not \"" + printable(argument) + "\"",
                    "such as --replace charlie=delta.card");
-    QUORATE_TRY(const ed25519::Point leaves, typed_leaver(client, word.substr(0, mark), pinned));
+    QUORATE_TRY(const ed25519::Point leaves, typed_leaver(client, argument.substr(0, mark), pinned));
     QUORATE_TRY(const ed25519::Point comes,
-                typed_newcomer(client, word.substr(mark + 1), typed.files));
+                typed_newcomer(client, argument.substr(mark + 1), typed.files));
     if (!named.insert(leaves).second || !named.insert(comes).second)
       return usage("--replace names a node twice");
     typed.all.push_back({leaves, comes});
@@ -73,8 +73,8 @@ CommandResult<TypedReplacements> typed_replacements(const Client& client,
 CommandResult<Done> add_newcomers(Client& client, const TypedReplacements& typed) {
   if (typed.files.empty()) return Done{};
   QUORATE_TRY(const std::vector<RosterChange> changes, add_nodes(client, {typed.files}));
-  for (const auto& [what, node] : changes) {
-    if (what == RosterChange::What::unchanged) continue;
+  for (const auto& [kind, node] : changes) {
+    if (kind == RosterChange::What::unchanged) continue;
     client.observer().note("the roster now has " + node.name + " at " + node.address.text() +
                            ", identity " + to_hex(node.identity.bytes()));
   }
@@ -98,24 +98,24 @@ std::optional<CommandError> failure_of_unproven(const Client& client, const Unpr
 
 ReshareParams reshare_of(const Client& client, const ReplaceParams& params,
                          const RootsToChange::Root& root) {
-  ReshareParams one;
-  one.name = root.record.root;
-  one.threshold = root.record.members.threshold;
+  ReshareParams reshare;
+  reshare.name = root.record.root;
+  reshare.threshold = root.record.members.threshold;
   for (const ed25519::Point& node : root.members)
-    one.members.push_back(node_name(client.roster(), node));
-  one.left_behind = params.left_behind;
-  one.signers = params.signers;
-  one.is_without_handover = params.is_without_handover;
-  one.is_one_of_several = true;
-  return one;
+    reshare.members.push_back(node_name(client.roster(), node));
+  reshare.left_behind = params.left_behind;
+  reshare.signers = params.signers;
+  reshare.is_without_handover = params.is_without_handover;
+  reshare.is_one_of_several = true;
+  return reshare;
 }
 
 // The first failure is the command's; the others are shown as well, unless they say the same.
-void report_failure(const Client& client, ReplacedNodes& out, CommandError why) {
+void report_failure(const Client& client, ReplacedNodes& out, CommandError reason) {
   if (!out.failure) {
-    out.failure = std::move(why);
-  } else if (why.what != out.failure->what) {
-    client.observer().explain(why);
+    out.failure = std::move(reason);
+  } else if (reason.what != out.failure->what) {
+    client.observer().explain(reason);
   }
 }
 
@@ -129,7 +129,7 @@ CommandResult<Done> settle_root(Client& client, const Survey& survey, const Epoc
                                 ReplacedNodes& out) {
   QUORATE_CHECK(settle_reshare(client, survey, record));
   // The earlier run may have ended between the hand-over and this.
-  for (std::string& what : republish(client, record)) out.undelivered.insert(std::move(what));
+  for (std::string& item : republish(client, record)) out.undelivered.insert(std::move(item));
   return Done{};
 }
 
@@ -153,12 +153,12 @@ CommandResult<Done> reshare_each(Client& client, ReplaceParams& params, Survey& 
   QUORATE_TRY(std::vector<OpenCeremony> opened,
               open_ceremonies(client, survey, plans, params.signers));
   const auto lead = [&](std::size_t index) -> CommandResult<Done> {
-    const std::size_t place = indexes[index];
-    const ReshareParams one = reshare_of(client, params, wanted.roots[place]);
-    QUORATE_TRY(Reshared done, reshare_root(client, one));
-    client.observer().note(one.name + " is now held by " + joined(one.members));
+    const std::size_t position = indexes[index];
+    const ReshareParams reshare = reshare_of(client, params, wanted.roots[position]);
+    QUORATE_TRY(Reshared done, reshare_root(client, reshare));
+    client.observer().note(reshare.name + " is now held by " + joined(reshare.members));
     out.undelivered.insert(done.undone.begin(), done.undone.end());
-    out.roots[place] = {std::move(done.record), ReplacedNodes::State::reshared};
+    out.roots[position] = {std::move(done.record), ReplacedNodes::State::reshared};
     return Done{};
   };
   wait_for_operators(client, survey, params.signers, opened, params.wait_policy, lead);
@@ -171,10 +171,10 @@ CommandResult<std::set<ed25519::Point>> spared_leavers(const Client& client,
                                                        const TypedReplacements& typed,
                                                        const std::vector<EpochRecord>& pinned) {
   std::set<ed25519::Point> spared;
-  for (const std::string& word : params.without_ledger) {
-    const CommandResult<ed25519::Point> node = typed_leaver(client, word, pinned);
+  for (const std::string& argument : params.without_ledger) {
+    const CommandResult<ed25519::Point> node = typed_leaver(client, argument, pinned);
     if (!node || std::ranges::count(typed.all, *node, &Replacement::leaves) == 0)
-      return usage("--without-ledger names \"" + printable(word) +
+      return usage("--without-ledger names \"" + printable(argument) +
                    "\", which is no OLD of --replace");
     spared.insert(*node);
   }
@@ -208,8 +208,8 @@ std::vector<std::string> bring_new_cards(Client& client, const TypedReplacements
 std::vector<std::string> copy_ledgers(const Client& client, const TypedReplacements& typed,
                                       const std::set<ed25519::Point>& spared) {
   std::vector<std::string> leavers;
-  for (const Replacement& one : typed.all) {
-    if (const home::RosterNode* node = client.roster().find(one.leaves))
+  for (const Replacement& replacement : typed.all) {
+    if (const home::RosterNode* node = client.roster().find(replacement.leaves))
       leavers.push_back(node->name);
   }
   if (leavers.empty()) return {};
@@ -225,9 +225,9 @@ std::vector<CommandError> finish_moving(Client& client, const TypedReplacements&
                                         const std::set<ed25519::Point>& spared,
                                         const ReplacedNodes& out) {
   std::vector<CommandError> undone;
-  const auto leave = [&](std::string what, std::string next) {
+  const auto leave = [&](std::string message, std::string next) {
     undone.push_back(
-        command_error({Code::too_few_nodes, std::move(what)}, std::move(next)).value());
+        command_error({Code::too_few_nodes, std::move(message)}, std::move(next)).value());
   };
   if (!out.undelivered.empty())
     leave("the new members may lack " + joined(out.undelivered),
@@ -238,10 +238,10 @@ std::vector<CommandError> finish_moving(Client& client, const TypedReplacements&
         "run the same command again when they answer");
   if (const auto lacking = copy_ledgers(client, typed, spared); !lacking.empty()) {
     const std::string names = joined(lacking, ",");
-    std::string what;
-    for (const std::string& leaver : lacking) what += shortfall_of_copy(client, leaver) + "; ";
+    std::string message;
+    for (const std::string& leaver : lacking) message += shortfall_of_copy(client, leaver) + "; ";
     leave(
-        what +
+        message +
             "`quorate revoke` needs a leaver's ledger for a year, and for ten where certificates "
             "last longer",
         "while it still runs: `quorate audit pull --nodes " + names +
@@ -274,25 +274,25 @@ CommandResult<RootsToChange> roots_to_change(const home::Roster& roster, const S
     if (is_retired(roster, survey, record)) continue;
     RootsToChange::Root root{record, identities_of(record.members), true};
     bool is_concerned = false;
-    for (const Replacement& one : replacements) {
-      const bool has_leaver = record.members.find(one.leaves) != nullptr;
-      const bool has_newcomer = record.members.find(one.comes) != nullptr;
+    for (const Replacement& replacement : replacements) {
+      const bool has_leaver = record.members.find(replacement.leaves) != nullptr;
+      const bool has_newcomer = record.members.find(replacement.comes) != nullptr;
       if (has_leaver && has_newcomer)
-        return usage(node_name(roster, one.comes) + " is a member of " + record.root +
-                         " already, so it can't take the place of " + node_name(roster, one.leaves),
+        return usage(node_name(roster, replacement.comes) + " is a member of " + record.root +
+                         " already, so it can't take the place of " + node_name(roster, replacement.leaves),
                      "`quorate root reshare " + record.root +
                          " --threshold T --members A,B,...` gives that root any members");
       if (!has_leaver && !has_newcomer) continue;
       is_concerned = true;
-      used.insert(one.leaves);
+      used.insert(replacement.leaves);
       root.is_done = root.is_done && !has_leaver;
-      std::ranges::replace(root.members, one.leaves, one.comes);
+      std::ranges::replace(root.members, replacement.leaves, replacement.comes);
     }
     if (is_concerned) out.roots.push_back(std::move(root));
   }
-  for (const Replacement& one : replacements) {
-    if (!used.contains(one.leaves))
-      return usage(node_name(roster, one.leaves) + " holds no share that could be replaced",
+  for (const Replacement& replacement : replacements) {
+    if (!used.contains(replacement.leaves))
+      return usage(node_name(roster, replacement.leaves) + " holds no share that could be replaced",
                    "`quorate status` shows the roots and their members");
   }
   std::stable_partition(out.roots.begin(), out.roots.end(), [](const RootsToChange::Root& root) {
@@ -317,16 +317,16 @@ UnprovenRoots unproven_roots(const home::Roster& roster, const Survey& survey,
            std::ranges::count(pinned, root.record.root_id(), &EpochRecord::root_id) == 0;
   };
   std::map<ByteArray<32>, std::set<ed25519::Point>> describing;
-  for (const auto& [node, said] : survey.answers) {
-    if (!said) continue;
-    for (const driver::DescribedRoot& root : said->roots) {
+  for (const auto& [node, description] : survey.answers) {
+    if (!description) continue;
+    for (const driver::DescribedRoot& root : description->roots) {
       if (is_unproven(root)) describing[root.record.root_id()].insert(node.identity);
     }
   }
   UnprovenRoots out;
-  for (const auto& [node, said] : survey.answers) {
-    if (!said || leaves(node.identity)) continue;
-    for (const driver::DescribedRoot& root : said->roots) {
+  for (const auto& [node, description] : survey.answers) {
+    if (!description || leaves(node.identity)) continue;
+    for (const driver::DescribedRoot& root : description->roots) {
       if (!is_unproven(root)) continue;
       if (describing[root.record.root_id()].size() > 1 ||
           std::ranges::any_of(identities_of(root.record.members), is_silent)) {
@@ -358,7 +358,7 @@ CommandResult<ReplacedNodes> replace_nodes(Client& client, ReplaceParams params)
   QUORATE_TRY(const std::set<ed25519::Point> spared, spared_leavers(client, params, typed, pinned));
   const bool has_bundle_root = std::ranges::count(pinned, "bundle", &EpochRecord::purpose) > 0;
   if (!params.root.empty())
-    std::erase_if(pinned, [&](const EpochRecord& one) { return one.root != params.root; });
+    std::erase_if(pinned, [&](const EpochRecord& candidate) { return candidate.root != params.root; });
   QUORATE_TRY(const RootsToChange wanted,
               roots_to_change(client.roster(), survey, pinned, typed.all));
   QUORATE_CHECK(add_newcomers(client, typed));
@@ -380,7 +380,7 @@ CommandResult<ReplacedNodes> replace_nodes(Client& client, ReplaceParams params)
           "the roots have their new members, but no trust bundle says so: " + out.failure->what;
     }
   }
-  for (CommandError& one : undone) report_failure(client, out, std::move(one));
+  for (CommandError& error : undone) report_failure(client, out, std::move(error));
   if (params.root.empty()) {
     const UnprovenRoots unproven = unproven_roots(client.roster(), survey, pinned, typed.all);
     if (auto failure = failure_of_unproven(client, unproven))

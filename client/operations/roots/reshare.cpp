@@ -27,7 +27,7 @@ namespace {
 // The members that answer, and any machine that has taken a lost member's name in the roster.
 CommandResult<Identities> members_after_repair(const home::Roster& roster, const Survey& survey,
                                                const EpochRecord& record, const Identities& lost,
-                                               const std::vector<Bytes>& begun, std::uint64_t now) {
+                                               const std::vector<Bytes>& unfinished, std::uint64_t now) {
   Identities members;
   std::size_t replaced = 0;
   for (const Point& node : identities_of(record.members)) {
@@ -43,7 +43,7 @@ CommandResult<Identities> members_after_repair(const home::Roster& roster, const
     members.push_back(node);
   }
   // A member that is away at the moment stays in a repair that operators have already accepted.
-  for (const Bytes& body : begun) {
+  for (const Bytes& body : unfinished) {
     const auto proposal = ceremony::decode_proposal(body);
     if (!proposal || proposal->root != record.root || now >= proposal->not_after) continue;
     const Identities before = identities_of(proposal->target);
@@ -92,8 +92,8 @@ bool is_only_handover_left(const ReshareParams& params, const home::Roster& rost
 }
 
 void forget_proposals_of(const Client& client, const EpochRecord& record,
-                         const std::vector<Bytes>& begun) {
-  for (const Bytes& body : begun) {
+                         const std::vector<Bytes>& unfinished) {
+  for (const Bytes& body : unfinished) {
     const auto proposal = ceremony::decode_proposal(body);
     if (proposal && proposal->root == record.root && proposal->target == record.members)
       home::Proposals(client.home()).forget(id(*proposal));
@@ -122,7 +122,7 @@ EpochRecord epoch_of_leavers(Client& client, const Survey& survey, const EpochRe
   std::erase_if(past, std::not_fn(has_leaver));
   if (past.empty()) return base;
   return *std::ranges::max_element(
-      past, [](const auto& one, const auto& other) { return is_newer(other, one); });
+      past, [](const auto& candidate, const auto& other) { return is_newer(other, candidate); });
 }
 
 // Only they know which certificates they signed, and their machines may be switched off soon.
@@ -187,10 +187,10 @@ std::pair<std::string, std::string> describe(const Client& client,
 }
 
 // Fails if more than `spared` of the members don't know afterwards what is revoked.
-CommandResult<Done> bring_lists(Client& client, home::HeldTrust& held, const Identities& members,
+CommandResult<Done> bring_lists(Client& client, home::HeldTrust& stored_trust, const Identities& members,
                                 std::size_t spared) {
-  QUORATE_TRY(revocation::ListRoots list_roots, known_list_roots(client, held));
-  QUORATE_TRY(const auto lists, HomeLists::open(client, held, std::move(list_roots)));
+  QUORATE_TRY(revocation::ListRoots list_roots, known_list_roots(client, stored_trust));
+  QUORATE_TRY(const auto lists, HomeLists::open(client, stored_trust, std::move(list_roots)));
   QUORATE_CHECK(lists->exchange().gather());
   QUORATE_TRY(const std::vector<EpochRecord> roots, client.roots());
   CommandError out{Exit::too_few, "too_few_holders", "",
@@ -200,13 +200,13 @@ CommandResult<Done> bring_lists(Client& client, home::HeldTrust& held, const Ide
     if (std::ranges::count(members, node.identity) == 0) continue;
     const auto lacking = revocation::lacking_list(lists->exchange(), node, roots, now_s());
     if (!lacking) continue;
-    const Error why =
+    const Error error =
         lists->exchange()
             .shown(node, *lacking)
             .problem.value_or(Error{Code::field_not_allowed, "it does not hold the newest list"});
     names.push_back(node.name);
-    out.nodes.push_back({node.name, std::string(name(why.code)), why.message});
-    if (why.code != Code::unknown_root && why.code != Code::signature_invalid) continue;
+    out.nodes.push_back({node.name, std::string(name(error.code)), error.message});
+    if (error.code != Code::unknown_root && error.code != Code::signature_invalid) continue;
     out.next =
         "`quorate root show " + name_of_list_root(client, *lacking) +
         " --format ssh > lists.pub`; the operator of each stops it and runs `quorate-node list "
@@ -222,9 +222,9 @@ CommandResult<Done> bring_lists(Client& client, home::HeldTrust& held, const Ide
 // Brings all nodes the bundles and lists. Fails with `too_few_holders` if one of `members` does not
 // know afterwards what is revoked.
 CommandResult<Done> publish_all_lists(Client& client, const Identities& members) {
-  QUORATE_TRY(home::HeldTrust held, home::HeldTrust::open(client.home()));
-  if (check_has_chain(held)) QUORATE_CHECK(sync_bundles(client, held));
-  return bring_lists(client, held, members, 0);
+  QUORATE_TRY(home::HeldTrust stored_trust, home::HeldTrust::open(client.home()));
+  if (check_has_chain(stored_trust)) QUORATE_CHECK(sync_bundles(client, stored_trust));
+  return bring_lists(client, stored_trust, members, 0);
 }
 
 // Fails, naming what is missing, unless the notes of the present members would count at each of `target`.
@@ -242,8 +242,8 @@ CommandResult<Done> check_handover_would_work(Client& client, const Survey& surv
       "and would sign nothing",
       ""};
   for (const handover::Obstacle& obstacle : obstacles) {
-    auto [why, next] = describe(client, obstacle, base.root);
-    out.nodes.push_back({obstacle.member.name, out.code, std::move(why)});
+    auto [reason, next] = describe(client, obstacle, base.root);
+    out.nodes.push_back({obstacle.member.name, out.code, std::move(reason)});
     if (out.next.empty()) out.next = std::move(next);
   }
   return Unexpected(std::move(out));
@@ -253,8 +253,8 @@ CommandResult<Done> check_handover_would_work(Client& client, const Survey& surv
 
 std::vector<std::string> republish(Client& client, const EpochRecord& record) {
   std::vector<std::string> undone;
-  if (const auto told = publish_all_lists(client, identities_of(record.members)); !told) {
-    client.observer().explain(told.error());
+  if (const auto published = publish_all_lists(client, identities_of(record.members)); !published) {
+    client.observer().explain(published.error());
     undone.emplace_back("the revocation lists");
   }
   const CommandResult<Done> published = publish_again(client, record);
@@ -269,13 +269,13 @@ std::vector<std::string> republish(Client& client, const EpochRecord& record) {
 
 CommandResult<CeremonyParams> plan_reshare(const ReshareParams& params, const home::Roster& roster,
                                            const Survey& survey, ceremony_leader::Base base,
-                                           const std::vector<Bytes>& begun, std::uint64_t now,
+                                           const std::vector<Bytes>& unfinished, std::uint64_t now,
                                            Entropy& entropy) {
   const EpochRecord& record = base.record;
   QUORATE_TRY(Identities members, identities_of(roster, params.members, "--members"));
   QUORATE_TRY(const Identities lost, identities_of(roster, params.lost, "--lost"));
   if (!lost.empty()) {
-    QUORATE_TRY(members, members_after_repair(roster, survey, record, lost, begun, now));
+    QUORATE_TRY(members, members_after_repair(roster, survey, record, lost, unfinished, now));
   }
   base.beyond = survey.bounds(record.root, members);
   base.beyond.epoch =
@@ -303,8 +303,8 @@ std::vector<std::string> pull_ledgers_of(const Client& client,
   options.record.reset();
   constexpr double longest_wait_s = 20;
   options.timeout_s = std::min(options.timeout_s, longest_wait_s);
-  const auto warn = [&](const std::string& node, const std::string& why) {
-    client.observer().warn("warning: " + shortfall_of_copy(client, node) + ": " + why);
+  const auto warn = [&](const std::string& node, const std::string& reason) {
+    client.observer().warn("warning: " + shortfall_of_copy(client, node) + ": " + reason);
   };
   CommandResult<Client> of_leavers = Client::open(options, client.observer());
   const auto pulled = of_leavers ? pull_ledgers(*of_leavers) : Unexpected(of_leavers.error());
@@ -326,7 +326,7 @@ std::vector<std::string> pull_ledgers_of(const Client& client,
 
 CommandResult<CeremonyParams> prepare_reshare(Client& client, const ReshareParams& params,
                                               Survey& survey, const ceremony_leader::Base& base) {
-  QUORATE_TRY(const std::vector<Bytes> begun, home::Proposals(client.home()).unfinished());
+  QUORATE_TRY(const std::vector<Bytes> unfinished, home::Proposals(client.home()).unfinished());
   // A member that waits can't deal. If it can't be helped, the others may be enough.
   if (!waiting_members(survey, base.record).empty()) {
     (void)hand_over(client, params.name);
@@ -334,12 +334,12 @@ CommandResult<CeremonyParams> prepare_reshare(Client& client, const ReshareParam
   }
   SystemEntropy entropy;
   QUORATE_TRY(CeremonyParams plan,
-              plan_reshare(params, client.roster(), survey, base, begun, now_s(), entropy));
+              plan_reshare(params, client.roster(), survey, base, unfinished, now_s(), entropy));
   if (handover::is_part_of(plan.proposal)) {
     // A member that lacks a batch could not give the list that names it.
     (void)client.learn_roots(survey.answers);
-    if (const auto told = publish_all_lists(client, {}); !told)
-      client.observer().warn(told.error().what);
+    if (const auto published = publish_all_lists(client, {}); !published)
+      client.observer().warn(published.error().what);
     QUORATE_CHECK(check_handover_would_work(client, survey, base.record, plan.proposal.target));
   }
   return plan;
@@ -358,11 +358,11 @@ CommandResult<Done> settle_reshare(Client& client, const Survey& survey,
         "`quorate status` says why; `quorate root repair " + record.root + " --lost " + called +
             "` gives it one");
   }
-  QUORATE_TRY(const std::vector<Bytes> begun, home::Proposals(client.home()).unfinished());
+  QUORATE_TRY(const std::vector<Bytes> unfinished, home::Proposals(client.home()).unfinished());
   std::vector<std::string> warned_of;
   if (!waiting_members(survey, record).empty())
     QUORATE_CHECK(welcome_members(client, record, true, warned_of));
-  forget_proposals_of(client, record, begun);
+  forget_proposals_of(client, record, unfinished);
   return Done{};
 }
 
@@ -375,14 +375,14 @@ CommandResult<Reshared> reshare_root(Client& client, const ReshareParams& params
                           : identities_of(client.roster(), params.members, "--members"));
   QUORATE_TRY(Survey survey, take_survey(client));
   QUORATE_TRY(const ceremony_leader::Base base, find_base(client, survey, params.name));
-  QUORATE_TRY(const std::vector<Bytes> begun, home::Proposals(client.home()).unfinished());
+  QUORATE_TRY(const std::vector<Bytes> unfinished, home::Proposals(client.home()).unfinished());
   std::vector<std::string> undone;
   if (is_only_handover_left(params, client.roster(), survey, base.record)) {
     const CommandResult<Done> welcomed = welcome_members(client, base.record, true, undone);
     if (!params.is_one_of_several)
       pull_ledgers_of_leavers(client, survey, base.record, base.record);
     QUORATE_CHECK(welcomed);
-    forget_proposals_of(client, base.record, begun);
+    forget_proposals_of(client, base.record, unfinished);
     return Reshared{base.record, true, std::move(undone)};
   }
   QUORATE_TRY(const CeremonyParams plan, prepare_reshare(client, params, survey, base));
@@ -393,8 +393,8 @@ CommandResult<Reshared> reshare_root(Client& client, const ReshareParams& params
   }
   const bool has_handover = handover::is_part_of(plan.proposal);
   QUORATE_TRY(EpochRecord record, lead_ceremony(client, survey, plan));
-  const auto is_new = [&](const ceremony::Member& one) {
-    return base.record.members.find(one.identity) == nullptr;
+  const auto is_new = [&](const ceremony::Member& member) {
+    return base.record.members.find(member.identity) == nullptr;
   };
   if (!params.is_one_of_several && std::ranges::any_of(record.members.members, is_new))
     client.observer().warn("a new member signs once its policy.toml has a profile for " +
@@ -416,14 +416,14 @@ CommandResult<Done> check_founders_know_lists(Client& client, const Survey& surv
                                               const ceremony::Proposal& proposal) {
   if (!proposal.makes_key() && proposal.kind != ceremony::Kind::import) return Done{};
   const Identities members = identities_of(proposal.target);
-  const bool has_list_root = std::ranges::any_of(survey.answers, [](const auto& one) {
-    return one.description && !one.description->health.lists.empty();
+  const bool has_list_root = std::ranges::any_of(survey.answers, [](const auto& response) {
+    return response.description && !response.description->health.lists.empty();
   });
   if (has_list_root) QUORATE_CHECK(client.learn_roots(survey.answers));
-  QUORATE_TRY(home::HeldTrust held, home::HeldTrust::open(client.home()));
+  QUORATE_TRY(home::HeldTrust stored_trust, home::HeldTrust::open(client.home()));
   // Those who sign a successor's first list must be able to check it.
   const bool signs_lists = fits_purpose(statement::Kind::revocation, proposal.purpose);
-  return bring_lists(client, held, members, signs_lists ? 0 : proposal.target.threshold - 1U);
+  return bring_lists(client, stored_trust, members, signs_lists ? 0 : proposal.target.threshold - 1U);
 }
 
 CommandResult<HandedOver> hand_over(Client& client, const std::string& name) {
@@ -442,18 +442,18 @@ CommandResult<HandedOver> hand_over(Client& client, const std::string& name) {
           ", but these members may not know yet what is revoked, and sign nothing until then",
       "when they and the former members answer, run `quorate root handover " + name +
           "`; if too few of those are left, reshare again with --without-handover"};
-  for (const auto& [node, why] : carried.waiting)
-    out.nodes.push_back({node.name, std::string(quorate::name(why.code)), why.message});
+  for (const auto& [node, reason] : carried.waiting)
+    out.nodes.push_back({node.name, std::string(quorate::name(reason.code)), reason.message});
   for (const ceremony::Member& member : record.members.members) {
-    const nodes::Surveyed* said = survey.find(member.identity);
-    const nodes::RootAtNode* root = said == nullptr ? nullptr : said->root(pinned.root_id());
+    const nodes::Surveyed* snapshot = survey.find(member.identity);
+    const nodes::RootAtNode* root = snapshot == nullptr ? nullptr : snapshot->root(pinned.root_id());
     if (root != nullptr && root->record == record) continue;
-    if (said == nullptr && !client.options().nodes.empty()) continue;
-    const Error why = said != nullptr && said->problem
-                          ? *said->problem
+    if (snapshot == nullptr && !client.options().nodes.empty()) continue;
+    const Error error = snapshot != nullptr && snapshot->problem
+                          ? *snapshot->problem
                           : Error{Code::epoch_behind, "it does not describe this epoch"};
     out.nodes.push_back({node_name(client.roster(), member.identity),
-                         std::string(quorate::name(why.code)), why.message});
+                         std::string(quorate::name(error.code)), error.message});
   }
   if (out.nodes.empty()) return done;
   return Unexpected(std::move(out));

@@ -42,10 +42,10 @@ std::vector<std::string> republish(Client& client, const EpochRecord& record);
 std::vector<std::string> pull_ledgers_of(const Client& client,
                                          const std::vector<std::string>& leavers);
 
-// The ceremony to lead, or why none may begin. `begun` are the home's unfinished proposals.
+// The ceremony to lead, or why none may begin. `unfinished` are the home's unfinished proposals.
 CommandResult<CeremonyParams> plan_reshare(const ReshareParams& params, const home::Roster& roster,
                                            const Survey& survey, ceremony_leader::Base base,
-                                           const std::vector<Bytes>& begun, std::uint64_t now,
+                                           const std::vector<Bytes>& unfinished, std::uint64_t now,
                                            Entropy& entropy);
 
 // What a command does about hand-overs, before a reshare and after it. client/ceremony has the rules.

@@ -35,8 +35,8 @@ struct Retiring {
   std::set<ceremony::Id> taken_back{};
   std::set<std::string> turned_away{};
 
-  Entry& entry(const Retirement& one) {
-    return entries.try_emplace(id(one), Entry{one}).first->second;
+  Entry& entry(const Retirement& retirement) {
+    return entries.try_emplace(id(retirement), Entry{retirement}).first->second;
   }
 };
 
@@ -44,15 +44,15 @@ CommandResult<Done> add_retirements_of(Client& client, const driver::NodeDescrip
                                        Retiring& root) {
   const ed25519::Point& node = answer.node.identity;
   std::size_t count = 0;
-  for (const driver::DescribedRoot& held : answer.description->roots) {
-    if (held.record.root_id() != root.record.root_id()) continue;
-    root.turned_away.insert(held.life.turned_away.begin(), held.life.turned_away.end());
-    for (const ceremony::TakenRetirement& taken : held.life.retirements) {
-      if (taken.retirement.root_id != root.record.root_id()) continue;
-      if (taken.is_taken_back) {
-        root.taken_back.insert(id(taken.retirement));
-      } else if (now_s() < taken.ends || taken.retirement.what == Retirement::What::retire) {
-        if (++count <= most_retirements_of_a_node) root.entry(taken.retirement).nodes.insert(node);
+  for (const driver::DescribedRoot& described : answer.description->roots) {
+    if (described.record.root_id() != root.record.root_id()) continue;
+    root.turned_away.insert(described.life.turned_away.begin(), described.life.turned_away.end());
+    for (const ceremony::TakenRetirement& accepted : described.life.retirements) {
+      if (accepted.retirement.root_id != root.record.root_id()) continue;
+      if (accepted.is_taken_back) {
+        root.taken_back.insert(id(accepted.retirement));
+      } else if (now_s() < accepted.ends || accepted.retirement.what == Retirement::What::retire) {
+        if (++count <= most_retirements_of_a_node) root.entry(accepted.retirement).nodes.insert(node);
       }
     }
   }
@@ -60,8 +60,8 @@ CommandResult<Done> add_retirements_of(Client& client, const driver::NodeDescrip
     if (waiting.root != root.record.root || ++count > most_retirements_of_a_node) continue;
     QUORATE_TRY(const auto fetched, ask_step(client, {node}, ceremony::ask::Fetch{waiting.id}));
     if (!fetched.front().known) break;
-    const auto one = ceremony::decode_retirement(fetched.front().known->proposal);
-    if (one && one->root_id == root.record.root_id()) root.entry(*one);
+    const auto retirement = ceremony::decode_retirement(fetched.front().known->proposal);
+    if (retirement && retirement->root_id == root.record.root_id()) root.entry(*retirement);
   }
   return Done{};
 }
@@ -70,9 +70,9 @@ CommandResult<Done> add_retirements_of(Client& client, const driver::NodeDescrip
 void warn_of_unfinished(const Observer& observer, const driver::NodeDescription& answer,
                         const EpochRecord& record) {
   const bool holds_a_part =
-      std::ranges::any_of(answer.description->ceremonies, [&](const auto& one) {
-        return one.proposal.root == record.root &&
-               (one.state == "confirmed" || one.state == "spoiled");
+      std::ranges::any_of(answer.description->ceremonies, [&](const auto& described) {
+        return described.proposal.root == record.root &&
+               (described.state == "confirmed" || described.state == "spoiled");
       });
   if (!holds_a_part || record.members.find(answer.node.identity) != nullptr) return;
   observer.warn("warning: " + answer.node.name +
@@ -87,8 +87,8 @@ CommandResult<Retiring> find_retiring(Client& client, const std::string& name) {
   const std::vector<std::string>& only = client.options().nodes;
   for (const ed25519::Point& node : identities_of(root.record.members)) {
     if (!only.empty() && std::ranges::count(only, node_name(client.roster(), node)) == 0) continue;
-    if (const auto why = why_absent(client.roster(), survey, node)) {
-      root.absent.push_back({why->node, Error{Code::unreachable, why->reason}});
+    if (const auto reason = why_absent(client.roster(), survey, node)) {
+      root.absent.push_back({reason->node, Error{Code::unreachable, reason->reason}});
     } else {
       root.present.push_back(node);
     }
@@ -100,11 +100,11 @@ CommandResult<Retiring> find_retiring(Client& client, const std::string& name) {
     if (std::ranges::count(root.present, answer.node.identity) > 0)
       QUORATE_CHECK(add_retirements_of(client, answer, root));
   }
-  QUORATE_TRY(const std::vector<Bytes> ours, home::Proposals(client.home()).unfinished());
-  for (const Bytes& body : ours) {
-    const auto one = ceremony::decode_retirement(body);
-    if (one && one->root_id == root.record.root_id() && now_s() < one->until)
-      root.entry(*one).is_ours = true;
+  QUORATE_TRY(const std::vector<Bytes> own_proposals, home::Proposals(client.home()).unfinished());
+  for (const Bytes& body : own_proposals) {
+    const auto retirement = ceremony::decode_retirement(body);
+    if (retirement && retirement->root_id == root.record.root_id() && now_s() < retirement->until)
+      root.entry(*retirement).is_ours = true;
   }
   return root;
 }
@@ -113,10 +113,10 @@ CommandResult<Retiring> find_retiring(Client& client, const std::string& name) {
 // where a threshold of operators have agreed to them.
 CommandResult<Retirement> choose_retirement(const RetireParams& params, const Retiring& root,
                                             const Observer& observer) {
-  const auto what = params.is_drill ? Retirement::What::drill : Retirement::What::retire;
+  const auto kind = params.is_drill ? Retirement::What::drill : Retirement::What::retire;
   const std::uint64_t now = now_s();
   for (const auto& [id, entry] : root.entries) {
-    if (entry.retirement.what != what || now >= entry.retirement.until ||
+    if (entry.retirement.what != kind || now >= entry.retirement.until ||
         root.taken_back.contains(id))
       continue;
     if (!entry.is_ours && entry.nodes.size() < root.record.members.threshold) continue;
@@ -130,7 +130,7 @@ CommandResult<Retirement> choose_retirement(const RetireParams& params, const Re
     observer.warn("continuing the drill or retirement that is under way");
     return entry.retirement;
   }
-  Retirement next{what, root.record.root_id(), now, 0};
+  Retirement next{kind, root.record.root_id(), now, 0};
   if (!params.from.empty()) {
     QUORATE_TRY(next.from, parse_end(params.from, 3650, now));
   }
@@ -199,15 +199,15 @@ void warn_without_successor(const Client& client, const Retiring& root,
 
 CommandResult<Retired> retire_root(Client& client, const RetireParams& params) {
   QUORATE_TRY(Retiring root, find_retiring(client, params.name));
-  QUORATE_TRY(const Retirement one, choose_retirement(params, root, client.observer()));
-  const ceremony::Id id = ceremony::id(one);
+  QUORATE_TRY(const Retirement retirement, choose_retirement(params, root, client.observer()));
+  const ceremony::Id id = ceremony::id(retirement);
   if (!root.entries.contains(id)) root.turned_away.clear();  // by an earlier one
-  ceremony::ask::Retire ask{encode(one), {}};
+  ceremony::ask::Retire ask{encode(retirement), {}};
   const home::Proposals proposals(client.home());
-  QUORATE_TRY(const ceremony::Shown shown, ceremony::show(ask.retirement, {}, known_names(client)));
-  client.observer().note(shown.text.substr(0, shown.text.size() - 1));
-  warn_without_successor(client, root, one);
-  const std::optional<std::uint64_t> last_ends = find_last_certificate(client, root.record, one);
+  QUORATE_TRY(const ceremony::Shown summary, ceremony::show(ask.retirement, {}, known_names(client)));
+  client.observer().note(summary.text.substr(0, summary.text.size() - 1));
+  warn_without_successor(client, root, retirement);
+  const std::optional<std::uint64_t> last_ends = find_last_certificate(client, root.record, retirement);
   QUORATE_TRY(
       ask.administrators,
       sign_as_administrators(client, params.signers, ceremony::retire_namespace, ask.retirement));
@@ -215,19 +215,19 @@ CommandResult<Retired> retire_root(Client& client, const RetireParams& params) {
   QUORATE_CHECK(proposals.keep(id, ask.retirement));
 
   QUORATE_TRY(std::vector<StepAnswer> answers, ask_step(client, root.present, ask));
-  std::size_t taken = 0;
+  std::size_t accepted_count = 0;
   for (StepAnswer& answer : answers) {
     if (answer.state == "taken_back")
       answer.refusal = Error{Code::ceremony_ended, "its operator has taken it back"};
-    if (!answer.refusal) ++taken;
+    if (!answer.refusal) ++accepted_count;
     if (answer.refusal && answer.refusal->code == Code::ceremony_ended) proposals.forget(id);
   }
   answers.insert(answers.end(), root.absent.begin(), root.absent.end());
   const ceremony::Side& members = root.record.members;
   const std::string count =
-      std::to_string(taken) + " of " + std::to_string(members.members.size()) +
+      std::to_string(accepted_count) + " of " + std::to_string(members.members.size()) +
       " members have taken it" +
-      (members.members.size() - taken >= members.threshold ? ", and the others are enough to sign"
+      (members.members.size() - accepted_count >= members.threshold ? ", and the others are enough to sign"
                                                            : "");
   if (auto refused = refusals_of(answers, count)) {
     refused->next =
@@ -237,7 +237,7 @@ CommandResult<Retired> retire_root(Client& client, const RetireParams& params) {
     return Unexpected(*std::move(refused));
   }
   proposals.forget(id);
-  return Retired{one, count, root.turned_away, last_ends};
+  return Retired{retirement, count, root.turned_away, last_ends};
 }
 
 CommandResult<TakenBack> take_back_retirements(Client& client, const std::string& name,
@@ -250,10 +250,10 @@ CommandResult<TakenBack> take_back_retirements(Client& client, const std::string
     back.what = Retirement::What::take_back;
     QUORATE_TRY(Bytes signature, sign_id(client.home(), operator_key, "--operator-key",
                                          ceremony::operator_namespace, ceremony::id(back)));
-    QUORATE_TRY(const auto some,
+    QUORATE_TRY(const auto responses,
                 ask_step(client, root.present,
                          ceremony::ask::Retire{encode(back), {}, std::move(signature)}));
-    answers.insert(answers.end(), some.begin(), some.end());
+    answers.insert(answers.end(), responses.begin(), responses.end());
     home::Proposals(client.home()).forget(id);
     result.retirements.push_back(id);
   }

@@ -67,12 +67,12 @@ CommandResult<Done> fill_in_terms(RootParams& params, const x509::Terms& old,
   terms.is_issuing = terms.is_issuing || old.issuing != x509::Issuing::none;
   if (terms.usage.empty() && old.issuing == x509::Issuing::mutual_tls) terms.usage = "both";
   QUORATE_TRY(const Bytes encoded, terms_of(terms, x509::root_purpose));
-  QUORATE_TRY(const x509::Terms made, x509::decode_terms(encoded));
-  if (x509::is_same_subject(made.subject, old.subject))
+  QUORATE_TRY(const x509::Terms new_options, x509::decode_terms(encoded));
+  if (x509::is_same_subject(new_options.subject, old.subject))
     return usage("verifiers would confuse two roots with the same subject",
                  "leave --subject out, or give another");
-  if (const auto taken = addresses.find(made.crl); taken != addresses.end())
-    return usage(made.crl + " is the address of the CRL of " + taken->second,
+  if (const auto existing = addresses.find(new_options.crl); existing != addresses.end())
+    return usage(new_options.crl + " is the address of the CRL of " + existing->second,
                  "give another with --crl");
   return Done{};
 }
@@ -103,15 +103,15 @@ struct Acknowledged {
 // Of the members of `heir`: how many say that it replaces `old`, and how many did not answer.
 Acknowledged count_acknowledging(const Survey& survey, const EpochRecord& heir,
                                  const EpochRecord& old) {
-  const auto says_so = [&](const details::Successor& one) {
-    return one.root == old.root && one.by == heir.root && one.id == heir.root_id();
+  const auto says_so = [&](const details::Successor& successor) {
+    return successor.root == old.root && successor.by == heir.root && successor.id == heir.root_id();
   };
   Acknowledged out;
   for (const ceremony::Member& member : heir.members.members) {
-    const driver::Description* const said = survey.of(member.identity);
-    if (said == nullptr) {
+    const driver::Description* const description = survey.of(member.identity);
+    if (description == nullptr) {
       ++out.silent;
-    } else if (said->details && std::ranges::any_of(said->details->successors, says_so)) {
+    } else if (description->details && std::ranges::any_of(description->details->successors, says_so)) {
       ++out.naming;
     }
   }
@@ -120,14 +120,14 @@ Acknowledged count_acknowledging(const Survey& survey, const EpochRecord& heir,
 
 Unexpected<CommandError> members_are_silent(const home::Roster& roster, const Survey& survey,
                                             const EpochRecord& record, const std::string& whether) {
-  CommandError why{Exit::too_few, std::string(name(Code::too_few_nodes)),
+  CommandError reason{Exit::too_few, std::string(name(Code::too_few_nodes)),
                    "too few members of " + record.root + " say whether " + whether,
                    "try again when they answer; `quorate root show " + record.root +
                        " --format F` prints that root alone"};
   for (const ed25519::Point& node : identities_of(record.members)) {
-    if (auto absent = why_absent(roster, survey, node)) why.nodes.push_back(*std::move(absent));
+    if (auto absent = why_absent(roster, survey, node)) reason.nodes.push_back(*std::move(absent));
   }
-  return Unexpected(std::move(why));
+  return Unexpected(std::move(reason));
 }
 
 }  // namespace
@@ -137,26 +137,26 @@ NamedSuccessor succession_of(const Survey& survey, const EpochRecord& record) {
   NamedSuccessor out;
   std::size_t silent = 0;
   for (const ceremony::Member& member : record.members.members) {
-    const driver::Description* const said = survey.of(member.identity);
-    if (said == nullptr) ++silent;
-    if (said == nullptr || !said->details) continue;
-    const auto& all = said->details->successors;
-    const auto one = std::ranges::find(all, record.root, &details::Successor::root);
-    if (one == all.end() || !one->id) continue;
-    out.named.insert(one->by);
-    times[{one->by, *one->id}].push_back(one->renewals_from == 0 ? UINT64_MAX : one->renewals_from);
+    const driver::Description* const description = survey.of(member.identity);
+    if (description == nullptr) ++silent;
+    if (description == nullptr || !description->details) continue;
+    const auto& all = description->details->successors;
+    const auto successor = std::ranges::find(all, record.root, &details::Successor::root);
+    if (successor == all.end() || !successor->id) continue;
+    out.named.insert(successor->by);
+    times[{successor->by, *successor->id}].push_back(successor->renewals_from == 0 ? UINT64_MAX : successor->renewals_from);
   }
   const std::size_t threshold = record.members.threshold;
-  std::size_t most = 0;
+  std::size_t max_count = 0;
   for (auto& [successor, from] : times) {
-    most = std::max(most, from.size());
+    max_count = std::max(max_count, from.size());
     if (from.size() < threshold) continue;
     if (out.agreed) return {std::nullopt, true, out.named};
     std::ranges::sort(from);
     const std::uint64_t time = from[threshold - 1];
     out.agreed = {successor.first, successor.second, time == UINT64_MAX ? 0 : time};
   }
-  out.is_in_doubt = !out.agreed && most + silent >= threshold;
+  out.is_in_doubt = !out.agreed && max_count + silent >= threshold;
   return out;
 }
 
@@ -205,7 +205,7 @@ CommandResult<std::vector<EpochRecord>> trusted_with(const home::Roster& roster,
       }
     }
   }
-  std::erase_if(line, [&](const EpochRecord& one) { return is_retired(roster, survey, one); });
+  std::erase_if(line, [&](const EpochRecord& candidate) { return is_retired(roster, survey, candidate); });
   if (!line.empty()) return line;
   return rejection(std::string(name(Code::root_retired)),
                    "the root " + record.root + " is retired, and has no successor",
@@ -249,17 +249,17 @@ CommandResult<EpochRecord> create_root_like(Client& client, const RootParams& pa
   QUORATE_CHECK(client.learn_roots(survey.answers));
   QUORATE_TRY(const std::vector<EpochRecord> pinned, client.roots());
   QUORATE_TRY(const RootParams like, params_like(params, model, pinned, client.roster()));
-  const auto made = std::ranges::find(pinned, like.name, &EpochRecord::root);
-  if (made != pinned.end()) {
+  const auto existing = std::ranges::find(pinned, like.name, &EpochRecord::root);
+  if (existing != pinned.end()) {
     QUORATE_TRY(const Identities members,
                 identities_of(client.roster(), like.members, "--members"));
-    if (made->purpose != model.purpose || made->algorithm() != model.algorithm() ||
-        !has_members(made->members, like.threshold.value_or(0), members))
+    if (existing->purpose != model.purpose || existing->algorithm() != model.algorithm() ||
+        !has_members(existing->members, like.threshold.value_or(0), members))
       return usage("there is a root " + like.name + " already, which is not like " + old,
                    "`quorate root show " + like.name + "` shows it; choose another name");
     client.observer().note("the root " + like.name + " exists already, and stays as it is");
-    QUORATE_CHECK(certify_unless_certified(client, *made, like.signers));
-    return *made;
+    QUORATE_CHECK(certify_unless_certified(client, *existing, like.signers));
+    return *existing;
   }
   if (model.algorithm() != ceremony::Algorithm::rsa) return create_root(client, like);
   const auto bits = static_cast<std::uint16_t>(model.rsa_key().sharing.modulus.size() * 8);

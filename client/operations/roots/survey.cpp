@@ -42,10 +42,10 @@ const driver::Description* Survey::of(const Point& node) const {
 }
 
 const driver::DescribedRoot* Survey::root_at(const Point& node, const EpochRecord& record) const {
-  const driver::Description* said = of(node);
-  if (said == nullptr) return nullptr;
-  const auto found = std::ranges::find(said->roots, record, &driver::DescribedRoot::record);
-  return found == said->roots.end() ? nullptr : &*found;
+  const driver::Description* description = of(node);
+  if (description == nullptr) return nullptr;
+  const auto found = std::ranges::find(description->roots, record, &driver::DescribedRoot::record);
+  return found == description->roots.end() ? nullptr : &*found;
 }
 
 bool Survey::has_share(const Point& node, const EpochRecord& record) const {
@@ -56,19 +56,19 @@ bool Survey::has_share(const Point& node, const EpochRecord& record) const {
 
 ceremony_leader::ProposalBounds Survey::bounds(const std::string& root,
                                                const Identities& nodes) const {
-  ceremony_leader::ProposalBounds most;
+  ceremony_leader::ProposalBounds bounds;
   for (const Point& node : nodes) {
-    const driver::Description* said = of(node);
-    if (said == nullptr) continue;
-    for (const driver::DescribedCeremony& one : said->ceremonies) {
-      if (one.proposal.root == root) most.epoch = std::max(most.epoch, one.proposal.target.epoch);
+    const driver::Description* description = of(node);
+    if (description == nullptr) continue;
+    for (const driver::DescribedCeremony& described : description->ceremonies) {
+      if (described.proposal.root == root) bounds.epoch = std::max(bounds.epoch, described.proposal.target.epoch);
     }
-    for (const driver::DescribedRoot& one : said->roots) {
-      if (one.record.root == root)
-        most.not_before = std::max(most.not_before, one.life.refuses_before);
+    for (const driver::DescribedRoot& described : description->roots) {
+      if (described.record.root == root)
+        bounds.not_before = std::max(bounds.not_before, described.life.refuses_before);
     }
   }
-  return most;
+  return bounds;
 }
 
 CommandResult<Survey> take_survey(Client& client) {
@@ -86,13 +86,13 @@ CommandResult<ceremony_leader::Base> find_base(Client& client, Survey& survey,
 }
 
 bool is_retired(const home::Roster& roster, const Survey& survey, const EpochRecord& record) {
-  const nodes::Survey said = driver::survey_of({}, survey.answers);
-  if (said.is_retired(record)) return true;
+  const nodes::Survey snapshot = driver::survey_of({}, survey.answers);
+  if (snapshot.is_retired(record)) return true;
   Identities left = identities_of(record.members);
   std::erase_if(left, [&](const Point& node) { return roster.find(node) == nullptr; });
   return !left.empty() && std::ranges::all_of(left, [&](const Point& node) {
-    const nodes::Surveyed* one = said.find(node);
-    const nodes::RootAtNode* root = one == nullptr ? nullptr : one->root(record.root_id());
+    const nodes::Surveyed* node_snapshot = snapshot.find(node);
+    const nodes::RootAtNode* root = node_snapshot == nullptr ? nullptr : node_snapshot->root(record.root_id());
     return root != nullptr && root->state == "retired";
   });
 }
@@ -149,9 +149,9 @@ CommandResult<Done> check_present(const home::Roster& roster, const Survey& surv
   Identities absent;
   std::vector<NodeOutcome> reasons;
   for (const Point& node : nodes) {
-    if (auto why = why_absent(roster, survey, node)) {
+    if (auto reason = why_absent(roster, survey, node)) {
       absent.push_back(node);
-      reasons.push_back(*std::move(why));
+      reasons.push_back(*std::move(reason));
     }
   }
   if (absent.empty()) return Done{};
@@ -170,8 +170,8 @@ CommandResult<Done> check_releases(const home::Roster& roster, const Survey& sur
   Identities old;
   std::vector<NodeOutcome> reasons;
   for (const Point& node : identities_of(proposal.target)) {
-    const driver::Description* said = survey.of(node);
-    if (said == nullptr || said->features.contains(feature)) continue;
+    const driver::Description* description = survey.of(node);
+    if (description == nullptr || description->features.contains(feature)) continue;
     old.push_back(node);
     reasons.push_back({node_name(roster, node), std::string(name(Code::unknown_kind)),
                        "it is of an older release: upgrade it first"});
@@ -241,11 +241,11 @@ CommandResult<std::vector<StepAnswer>> ask_step(Client& client, const Identities
 }
 
 std::optional<CommandError> refusals_of(const std::vector<StepAnswer>& answers,
-                                        const std::string& what) {
+                                        const std::string& message) {
   std::optional<CommandError> out;
   for (const StepAnswer& answer : answers) {
     if (!answer.refusal) continue;
-    if (!out) out = command_error({answer.refusal->code, what}).value();
+    if (!out) out = command_error({answer.refusal->code, message}).value();
     out->nodes.push_back(
         {answer.node, std::string(name(answer.refusal->code)), answer.refusal->message});
   }
@@ -259,7 +259,7 @@ CommandResult<std::vector<EpochRecord>> list_roots(Client& client, Survey* surve
   QUORATE_CHECK(client.learn_roots(answers));
   if (survey != nullptr) survey->answers = answers;
   QUORATE_TRY(std::vector<EpochRecord> roots, client.roots());
-  if (std::ranges::any_of(answers, [](const auto& one) { return one.description.has_value(); })) {
+  if (std::ranges::any_of(answers, [](const auto& response) { return response.description.has_value(); })) {
     // Whoever joined under a name wants more than the roots for guests.
     auto hidden = client.defaults().name.empty() ? std::nullopt : all_roots_hidden(answers);
     if (hidden) return Unexpected(*std::move(hidden));

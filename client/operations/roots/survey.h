@@ -74,7 +74,7 @@ CommandResult<std::vector<StepAnswer>> ask_step(Client& client, const Identities
                                                 const ceremony::Ask& ask);
 // An error with the code of the first refusal, which lists all refusals. None if all nodes agreed.
 std::optional<CommandError> refusals_of(const std::vector<StepAnswer>& answers,
-                                        const std::string& what);
+                                        const std::string& message);
 
 // Looks at the nodes and their roots.
 

@@ -22,11 +22,11 @@ CommandResult<std::string> certificates_of(Client& client, const EpochRecord& re
   QUORATE_CHECK(x509_issuer(record));
   const driver::Milliseconds timeout = client.options().timeout();
   if (format != "x509-self-signed") {
-    QUORATE_TRY(const HeldChain held, fetch_x509_chain(client, record, timeout));
-    std::vector<Bytes> all = held ? held->chain.certificates : std::vector<Bytes>();
+    QUORATE_TRY(const HeldChain stored_chain, fetch_x509_chain(client, record, timeout));
+    std::vector<Bytes> all = stored_chain ? stored_chain->chain.certificates : std::vector<Bytes>();
     if (!all.empty() && format == "x509") all.resize(1);
     if (!all.empty()) return x509::pem_of(all);
-    if (!held && client.is_imported(record.root))
+    if (!stored_chain && client.is_imported(record.root))
       client.observer().warn(
           "warning: this is the quorum's self-signed certificate, under which the CA's earlier "
           "certificates may not verify: `quorate root chain " +

@@ -60,13 +60,13 @@ CommandResult<std::vector<WatchedNode>> nodes_of_roster(const ClientOptions& opt
     const home::RosterNode* const node = client.roster().find(answer.node.identity);
     if (node == nullptr || node->is_retired) continue;
     nodes.push_back({node->name, std::nullopt});
-    const auto is_its = [&](const std::string& one) { return one.starts_with(node->name + "="); };
+    const auto is_its = [&](const std::string& argument) { return argument.starts_with(node->name + "="); };
     if (std::ranges::any_of(typed, is_its)) continue;
     QUORATE_CHECK(
         check_present(client.roster(), survey, {node->identity},
                       "try again when it answers, or add --target " + node->name + "=HOST:PORT"));
-    for (const layout::Signed& one : answer.description->cards) {
-      const Result<card::NodeCard> own = card::verify(one);
+    for (const layout::Signed& signed_card : answer.description->cards) {
+      const Result<card::NodeCard> own = card::verify(signed_card);
       if (own && own->identity == node->identity) nodes.back().web = own->web;
     }
   }
@@ -75,8 +75,8 @@ CommandResult<std::vector<WatchedNode>> nodes_of_roster(const ClientOptions& opt
 
 std::string targets_text(const std::vector<ScrapeTarget>& targets) {
   std::string text = "# The quorum's nodes. `quorate setup alerts` writes this file anew.\n";
-  for (const ScrapeTarget& one : targets)
-    text += "- targets: [\"" + one.address + "\"]  # " + one.node + "\n";
+  for (const ScrapeTarget& target : targets)
+    text += "- targets: [\"" + target.address + "\"]  # " + target.node + "\n";
   return text;
 }
 
@@ -96,24 +96,24 @@ std::string prometheus_text(const std::string& alertmanager) {
 
 CommandResult<std::vector<ScrapeTarget>> scrape_targets(const std::vector<WatchedNode>& nodes,
                                                         const std::vector<std::string>& typed) {
-  std::map<std::string, std::string> given;
-  for (const std::string& word : typed) {
-    const std::size_t mark = word.find('=');
-    const std::string node = word.substr(0, mark);
+  std::map<std::string, std::string> addresses;
+  for (const std::string& argument : typed) {
+    const std::size_t mark = argument.find('=');
+    const std::string node = argument.substr(0, mark);
     if (mark == std::string::npos || std::ranges::count(nodes, node, &WatchedNode::name) == 0)
-      return usage("--target takes NODE=HOST:PORT for one of the nodes, not \"" + printable(word) +
+      return usage("--target takes NODE=HOST:PORT for one of the nodes, not \"" + printable(argument) +
                    "\"");
-    given[node] = word.substr(mark + 1);
+    addresses[node] = argument.substr(mark + 1);
   }
   std::vector<ScrapeTarget> targets;
   for (const WatchedNode& node : nodes) {
-    if (node.web) given.emplace(node.name, node.web->text());
-    if (!given.contains(node.name))
+    if (node.web) addresses.emplace(node.name, node.web->text());
+    if (!addresses.contains(node.name))
       return usage(node.name + " does not say where its metrics are",
                    "its operator sets [web] in node.toml, with `public = true`; if Prometheus "
                    "reaches them another way, add --target " +
                        node.name + "=HOST:PORT");
-    QUORATE_TRY(std::string address, scraped_address(given.at(node.name)));
+    QUORATE_TRY(std::string address, scraped_address(addresses.at(node.name)));
     if (std::ranges::count(targets, address, &ScrapeTarget::address) > 0)
       return usage("two nodes have their metrics at " + address,
                    "add --target " + node.name + "=HOST:PORT");

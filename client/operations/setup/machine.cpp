@@ -51,15 +51,15 @@ CommandResult<std::vector<Machine>> Machine::choose(const std::vector<changes::H
     return usage("several nodes on one machine need --dir");
   std::vector<Machine> machines;
   for (const std::string& name : names) {
-    const auto host = std::ranges::find_if(hosts, [&](const changes::Host& one) {
-      return one.name == name || one.address.host == name;
+    const auto host = std::ranges::find_if(hosts, [&](const changes::Host& candidate) {
+      return candidate.name == name || candidate.address.host == name;
     });
     if (host == hosts.end())
       return usage(
           utf8::printable(name) + " is not among the hosts",
           "--ssh names your node's machine; if that has another name in --hosts, add --node NAME");
     if (std::ranges::count(machines, host->name,
-                           [](const Machine& one) { return one.host().name; }) > 0)
+                           [](const Machine& candidate) { return candidate.host().name; }) > 0)
       return usage(host->name + " is named twice");
     machines.push_back(
         Machine(*host, params.ssh.empty() ? "" : params.ssh[machines.size()], params));

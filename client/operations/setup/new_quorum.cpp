@@ -22,8 +22,8 @@ namespace {
 
 constexpr std::uint64_t first_bundle_life_s = 366 * saved_life_s;
 
-Unexpected<CommandError> not_yet(std::string what) {
-  return command_error({Code::timed_out, std::move(what)});
+Unexpected<CommandError> not_yet(std::string message) {
+  return command_error({Code::timed_out, std::move(message)});
 }
 
 // Repeats a step that needs the other operators, for up to an hour. A mistake of this one ends it.
@@ -85,10 +85,10 @@ CommandResult<Done> trust_hosts(const home::QuorumLink& link, const Observer& ob
 }
 
 NodeEntries entries_of_card(const card::SignedNodeCard& node) {
-  const card::NodeCard& one = node.card;
-  return {"the card of " + one.name,
-          one.quorum,
-          {{one.name, one.operator_name, one.address, one.identity, one.cosigner}},
+  const card::NodeCard& node_card = node.card;
+  return {"the card of " + node_card.name,
+          node_card.quorum,
+          {{node_card.name, node_card.operator_name, node_card.address, node_card.identity, node_card.cosigner}},
           {node.signed_card}};
 }
 
@@ -152,7 +152,7 @@ class Founding {
   bool is_leader() const { return offers_.front().operator_card == own_; }
   const Machine* machine_of(const changes::Host& host) const {
     const auto found =
-        std::ranges::find(machines_, host.name, [](const Machine& one) { return one.host().name; });
+        std::ranges::find(machines_, host.name, [](const Machine& candidate) { return candidate.host().name; });
     return found == machines_.end() ? nullptr : &*found;
   }
   std::vector<std::string> operators() const {
@@ -196,9 +196,9 @@ class Founding {
     for (std::string text;;) {
       QUORATE_TRY(const std::string typed, params_.ask("Type the code for " + host.name + ": "));
       QUORATE_CHECK(wait_for_others(observer_, [&]() -> CommandResult<Done> {
-        Result<std::string> shown = driver::fetch_offer(host.address, identity, options_.timeout());
-        if (!shown) return not_yet(shown.error().message);
-        text = *std::move(shown);
+        Result<std::string> fetched = driver::fetch_offer(host.address, identity, options_.timeout());
+        if (!fetched) return not_yet(fetched.error().message);
+        text = *std::move(fetched);
         return Done{};
       }));
       if (digits_of(typed) != digits_of(changes::offer_code(text))) {
@@ -295,8 +295,8 @@ class Founding {
     if (!unopened.empty()) return not_yet("the same set-up has not begun at " + joined(unopened));
     // The own node has a share only from a ceremony that this operator has signed.
     const Result<EpochRecord> record = client.known_roots().find(proposal.root);
-    if (record && std::ranges::all_of(offers_, [&](const changes::Offer& one) {
-          return survey.has_share(one.node, *record);
+    if (record && std::ranges::all_of(offers_, [&](const changes::Offer& offer) {
+          return survey.has_share(offer.node, *record);
         }))
       return *record;
     if (is_leader()) return lead_ceremony(client, survey, {proposal, signers});
@@ -345,10 +345,10 @@ class Founding {
         options_, observer_, [&](Client& client, const Survey& /*survey*/) -> CommandResult<Done> {
           QUORATE_TRY(const Inboxes inboxes, Inboxes::open(client));
           const inbox::Id id = statement::request_id(own.request.statement);
-          for (const inbox::Held& held : held_by_members(inboxes.ask(ask_about(id)), trust, id)) {
-            for (const request::Evidence& one :
-                 inbox::request_in(held.pending).value_or(request::Request()).evidence)
-              request.evidence.push_back(one);
+          for (const inbox::Held& copy : held_by_members(inboxes.ask(ask_about(id)), trust, id)) {
+            for (const request::Evidence& proof :
+                 inbox::request_in(copy.pending).value_or(request::Request()).evidence)
+              request.evidence.push_back(proof);
           }
           request = changes::first_request(first, request.evidence, offers_, now_s());
           // Until the change is in force, a node keeps only its own operator's signature and the proposer's.
@@ -386,8 +386,8 @@ class Founding {
                       fetch_all_waiting(client, [](const auto& root, const auto&) {
                         return root.purpose == "bundle";
                       }));
-          const auto same = std::ranges::find_if(requests, [&](const WaitingRequest& one) {
-            const auto* const bundle = std::get_if<statement::Bundle>(&one.loaded.statement.body);
+          const auto same = std::ranges::find_if(requests, [&](const WaitingRequest& candidate) {
+            const auto* const bundle = std::get_if<statement::Bundle>(&candidate.loaded.statement.body);
             return bundle != nullptr && bundle->payload == *payload;
           });
           if (same != requests.end()) {
@@ -402,10 +402,10 @@ class Founding {
             }
           } else if (is_leader()) {
             const EpochRecord& root = *std::ranges::find(roots_, "bundle", &EpochRecord::purpose);
-            QUORATE_TRY(const statement::Statement asked,
+            QUORATE_TRY(const statement::Statement statement,
                         new_statement(root, {statement::Kind::bundle, "", saved_life_s,
                                              statement::Bundle{*payload}}));
-            QUORATE_TRY(const request::Request request, make_request(client, asked, {}));
+            QUORATE_TRY(const request::Request request, make_request(client, statement, {}));
             QUORATE_TRY(const Inboxes inboxes, Inboxes::open(client));
             inboxes.bring(root, request);
           }
@@ -460,11 +460,11 @@ CommandResult<std::string> write_cards(const changes::Host& host,
   std::string files;
   std::string codes;
   for (const std::string& text : {cards.operator_card, cards.timer}) {
-    QUORATE_TRY(const card::PersonCard one, card::parse_person_card(text));
-    if (one.name == host.name) return usage("a node and its operator need different names");
-    QUORATE_CHECK(home::write_file(one.name + ".card", text, 0644, home::Existing::replace));
-    files += one.name + ".card ";
-    codes += "\n  " + one.name + "  " + card::check_code(one);
+    QUORATE_TRY(const card::PersonCard person_card, card::parse_person_card(text));
+    if (person_card.name == host.name) return usage("a node and its operator need different names");
+    QUORATE_CHECK(home::write_file(person_card.name + ".card", text, 0644, home::Existing::replace));
+    files += person_card.name + ".card ";
+    codes += "\n  " + person_card.name + "  " + card::check_code(person_card);
   }
   QUORATE_CHECK(home::write_file(host.name + ".card", cards.node, 0644, home::Existing::replace));
   return "Send " + files + "and " + host.name + ".card to an operator, who runs\n  quorate admit " +
@@ -515,10 +515,10 @@ CommandResult<std::string> set_up_node(const ClientOptions& options, const Obser
                             ". Whoever made it could rule your node.\nHave as many operators as "
                             "can sign together read you theirs, from `quorate link`.\n",
                         "trust", params.is_confirmed}));
-  QUORATE_TRY(const MadeHome made, make_home({options.home, {home::format(link)}}));
-  QUORATE_CHECK(quorum_domain(made.home, link.domain));
+  QUORATE_TRY(const MadeHome new_home, make_home({options.home, {home::format(link)}}));
+  QUORATE_CHECK(quorum_domain(new_home.home, link.domain));
   QUORATE_CHECK(trust_hosts(link, observer));
-  QUORATE_TRY(const Joined own, join_as_operator(made.home, observer, params));
+  QUORATE_TRY(const Joined own, join_as_operator(new_home.home, observer, params));
   QUORATE_TRY(const changes::OfferedCards cards, machine.create(link.roster.quorum, own.card));
   QUORATE_TRY(const card::SignedNodeCard node, card::parse_node_card(cards.node));
   QUORATE_CHECK(machine.set_operator(own.card));
@@ -538,7 +538,7 @@ CommandResult<std::string> set_up_node(const ClientOptions& options, const Obser
       }));
   QUORATE_CHECK(machine.follow(link.followed_root));
   // Only now: most nodes of a roster must describe a root before it is pinned, and this one has none.
-  QUORATE_CHECK(add_to_roster(made.home, {{entries_of_card(node)}}));
+  QUORATE_CHECK(add_to_roster(new_home.home, {{entries_of_card(node)}}));
   const auto bring_changes = [&](Client& client, const Survey& /*survey*/) -> CommandResult<Done> {
     const auto details = client.node_details().find(node.card.identity);
     if (details != client.node_details().end() && !details->second.caller.groups.empty())

@@ -163,8 +163,8 @@ CommandResult<Done> sign_first_bundle(Client& client, const Credentials& credent
     if (root.record.purpose != x509::root_purpose) renewal.added.push_back(root.record.root);
   }
   QUORATE_CHECK(renew_bundle(client, renewal));
-  QUORATE_TRY(const home::HeldTrust held, home::HeldTrust::open(client.home()));
-  const auto* const link = held.newest_bundle();
+  QUORATE_TRY(const home::HeldTrust stored_trust, home::HeldTrust::open(client.home()));
+  const auto* const link = stored_trust.newest_bundle();
   QUORATE_INVARIANT(link != nullptr);
   out.bundle_version = link->contents.version;
   out.bundle_hash = link->hash;

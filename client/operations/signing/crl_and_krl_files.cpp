@@ -41,18 +41,18 @@ Status write_certificate_file(const home::Path& file, ByteView der) {
 
 // Of the root's self-signed certificate `own` and what the file holds.
 Bytes longer_lasting(const home::Path& file, const ceremony::EpochRecord& record, ByteView own) {
-  Bytes there = only_document_in(file, x509::certificate_label);
-  const auto held = as_certificate_of(record, there);
-  const auto brought = as_certificate_of(record, own);
-  if (held && brought && held->validity.valid_before >= brought->validity.valid_before)
-    return there;
+  Bytes existing = only_document_in(file, x509::certificate_label);
+  const auto stored = as_certificate_of(record, existing);
+  const auto incoming = as_certificate_of(record, own);
+  if (stored && incoming && stored->validity.valid_before >= incoming->validity.valid_before)
+    return existing;
   return {own.begin(), own.end()};
 }
 
-statement::RootKeys root_keys(const home::HeldTrust& held) {
+statement::RootKeys root_keys(const home::HeldTrust& stored_trust) {
   statement::RootKeys keys;
-  if (!held.chain() || held.chain()->links().empty()) return keys;
-  for (const statement::TrustRoot& root : held.chain()->links().back().contents.roots) {
+  if (!stored_trust.chain() || stored_trust.chain()->links().empty()) return keys;
+  for (const statement::TrustRoot& root : stored_trust.chain()->links().back().contents.roots) {
     if (const auto id = root.root_id()) keys.insert_or_assign(*id, *root.key);
   }
   return keys;
@@ -63,22 +63,22 @@ statement::RootKeys root_keys(const home::HeldTrust& held) {
 Result<Bytes> build_crl(const home::Home& home, const ceremony::EpochRecord& record,
                         const statement::Statement& statement) {
   QUORATE_TRY(const x509::Issuer issuer, x509::Issuer::of(record.public_key(), record.terms));
-  QUORATE_TRY(const home::HeldTrust held, home::HeldTrust::open(home));
+  QUORATE_TRY(const home::HeldTrust stored_trust, home::HeldTrust::open(home));
   QUORATE_TRY(const auto list,
-              home::read_list(held.list_of(std::get<statement::Crl>(statement.body).list_root)));
+              home::read_list(stored_trust.list_of(std::get<statement::Crl>(statement.body).list_root)));
   if (!list)
     return fail(Code::field_not_allowed, "there is no revocation list here to make a CRL of");
   QUORATE_TRY(const auto contents, statement::parse_revocation(list->payload));
-  return crl_to_be_signed(statement, issuer, list->payload, held.folder().batches_of(contents));
+  return crl_to_be_signed(statement, issuer, list->payload, stored_trust.folder().batches_of(contents));
 }
 
 std::optional<Bytes> current_crl(const home::TrustFolder& folder,
-                                 const ceremony::EpochRecord& record, const home::HeldTrust& held) {
+                                 const ceremony::EpochRecord& record, const home::HeldTrust& stored_trust) {
   const auto issuer = x509::Issuer::of(record.public_key(), record.terms);
-  if (!issuer || !held.lists() || held.lists()->envelopes().size() != 1) return std::nullopt;
+  if (!issuer || !stored_trust.lists() || stored_trust.lists()->envelopes().size() != 1) return std::nullopt;
   if (!folder.has_crl(record.root)) return std::nullopt;
-  const statement::RevocationContents& list = held.lists()->contents().back();
-  auto fields = crl_of(record.root_id(), list, held.folder().batches_of(list));
+  const statement::RevocationContents& list = stored_trust.lists()->contents().back();
+  auto fields = crl_of(record.root_id(), list, stored_trust.folder().batches_of(list));
   if (!fields) return std::nullopt;
   const Bytes expected = x509::to_be_signed(*std::move(fields), *issuer);
   for (const home::Path& file : {folder.crl(record.root), folder.der_crl(record.root)}) {
@@ -100,8 +100,8 @@ Status write_crl(const home::TrustFolder& folder, const ceremony::EpochRecord& r
 
 Status write_root_chain(const home::TrustFolder& folder, const ceremony::EpochRecord& record,
                         const x509::SignedChain& chain) {
-  const std::optional<x509::SignedChain> held = chain_in(folder, record);
-  if (held && !replaces(chain, *held)) return Done{};
+  const std::optional<x509::SignedChain> stored_chain = chain_in(folder, record);
+  if (stored_chain && !replaces(chain, *stored_chain)) return Done{};
   return home::write_file(folder.chain(record.root), text_of(encode(chain)), 0644,
                           home::Existing::replace);
 }
@@ -109,37 +109,37 @@ Status write_root_chain(const home::TrustFolder& folder, const ceremony::EpochRe
 Status write_root_certificate(const home::TrustFolder& folder, const ceremony::EpochRecord& record,
                               ByteView der, const Observer& observer) {
   QUORATE_CHECK(as_certificate_of(record, der));
-  const std::optional<x509::SignedChain> held = chain_in(folder, record);
-  if (held) {
+  const std::optional<x509::SignedChain> stored_chain = chain_in(folder, record);
+  if (stored_chain) {
     const home::Path beside = folder.self_signed(record.root);
     QUORATE_CHECK(write_certificate_file(beside, longer_lasting(beside, record, der)));
   }
   const home::Path file = folder.root_certificate(record.root);
-  const Bytes there = only_document_in(file, x509::certificate_label);
-  const auto read = x509::read_certificate(there);
-  const bool is_own = as_certificate_of(record, there).has_value();
-  if (home::is_there(file) && !is_own && !(held && read && read->key == record.public_key())) {
+  const Bytes existing = only_document_in(file, x509::certificate_label);
+  const auto read = x509::read_certificate(existing);
+  const bool is_own = as_certificate_of(record, existing).has_value();
+  if (home::is_there(file) && !is_own && !(stored_chain && read && read->key == record.public_key())) {
     observer.warn("WARNING: " + display(file) +
                   " holds something other than the certificate of the root " + record.root +
                   ", and is left as it is");
     return Done{};
   }
   const Bytes own = longer_lasting(file, record, der);
-  if (!held || held->chain.certificates.empty()) return write_certificate_file(file, own);
-  const Bytes& real = held->chain.certificates.front();
-  if (!read || !x509::is_self_signed(there) ||
+  if (!stored_chain || stored_chain->chain.certificates.empty()) return write_certificate_file(file, own);
+  const Bytes& real = stored_chain->chain.certificates.front();
+  if (!read || !x509::is_self_signed(existing) ||
       x509::can_replace_anchor(real, read->validity.valid_before))
     return write_certificate_file(file, real);
-  QUORATE_TRY(const x509::Certificate kept, x509::read_certificate(is_own ? own : there));
-  if (there != real)
+  QUORATE_TRY(const x509::Certificate retained, x509::read_certificate(is_own ? own : existing));
+  if (existing != real)
     observer.note(display(file) + " stays a self-signed certificate, valid until " +
-                  statement::utc(kept.validity.valid_before) +
+                  statement::utc(retained.validity.valid_before) +
                   ", since servers may trust it; remove it to get the root's real one there");
-  return write_certificate_file(file, is_own ? own : there);
+  return write_certificate_file(file, is_own ? own : existing);
 }
 
 Status copy_crls(const FolderCopy& copy, const std::vector<ceremony::EpochRecord>& roots,
-                 const home::HeldTrust& held, const Observer& observer) {
+                 const home::HeldTrust& stored_trust, const Observer& observer) {
   for (const ceremony::EpochRecord& record : roots) {
     if (record.terms.empty()) continue;
     if (const auto chain = chain_in(copy.from, record))
@@ -149,8 +149,8 @@ Status copy_crls(const FolderCopy& copy, const std::vector<ceremony::EpochRecord
       own = only_document_in(copy.from.root_certificate(record.root), x509::certificate_label);
     if (as_certificate_of(record, own))
       QUORATE_CHECK(write_root_certificate(copy.to, record, own, observer));
-    std::optional<Bytes> crl = current_crl(copy.to, record, held);
-    if (!crl) crl = current_crl(copy.from, record, held);
+    std::optional<Bytes> crl = current_crl(copy.to, record, stored_trust);
+    if (!crl) crl = current_crl(copy.from, record, stored_trust);
     if (crl) {
       QUORATE_CHECK(write_crl(copy.to, record, *crl));
     } else if (copy.from.has_crl(record.root)) {
@@ -163,16 +163,16 @@ Status copy_crls(const FolderCopy& copy, const std::vector<ceremony::EpochRecord
 }
 
 Result<Bytes> build_krl(const home::Home& home, const statement::Statement& statement) {
-  QUORATE_TRY(const home::HeldTrust held, home::HeldTrust::open(home));
-  QUORATE_TRY(const auto list, home::read_list(held.list_of(statement.root_id)));
+  QUORATE_TRY(const home::HeldTrust stored_trust, home::HeldTrust::open(home));
+  QUORATE_TRY(const auto list, home::read_list(stored_trust.list_of(statement.root_id)));
   if (!list) {
     return fail(Code::field_not_allowed, "there is no revocation list here to make a KRL of");
   }
-  return statement::krl_of(statement, list->payload, root_keys(held));
+  return statement::krl_of(statement, list->payload, root_keys(stored_trust));
 }
 
-Result<Bytes> build_krl(const home::HeldTrust& held, const statement::RevocationContents& list) {
-  return statement::krl_of(list, root_keys(held));
+Result<Bytes> build_krl(const home::HeldTrust& stored_trust, const statement::RevocationContents& list) {
+  return statement::krl_of(list, root_keys(stored_trust));
 }
 
 }  // namespace quorate::operations

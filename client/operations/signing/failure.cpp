@@ -159,8 +159,8 @@ std::vector<driver::Link*> links_of(driver::NodeConnections& quorum,
 std::optional<ceremony::Certificate> certificate_of(Client& client,
                                                     const ceremony::EpochRecord& record,
                                                     const std::set<frost::Identifier>& honest) {
-  Result<ceremony::Certificate> kept = client.known_roots().certificate(record);
-  if (kept) return *std::move(kept);
+  Result<ceremony::Certificate> stored = client.known_roots().certificate(record);
+  if (stored) return *std::move(stored);
   const CommandResult<driver::NodeConnections*> quorum = client.quorum();
   if (!quorum) return std::nullopt;
   Result<ceremony::Certificate> fetched = driver::fetch_certificate(
@@ -256,12 +256,12 @@ std::map<std::string, Path> keep_evidence(Client& client, const ceremony::EpochR
     if (!certificate) certificate = certificate_of(client, record, honest);
     blame::WrongPartial evidence = *node.evidence;
     evidence.certificate = certificate;
-    const Result<Path> kept = home::Blames(client.home()).keep(evidence);
-    if (!kept) {
+    const Result<Path> saved_path = home::Blames(client.home()).keep(evidence);
+    if (!saved_path) {
       client.observer().warn("the proof against " + node.name +
-                             " was not kept: " + kept.error().message);
-    } else if (!kept->empty()) {
-      files.emplace(node.name, *kept);
+                             " was not kept: " + saved_path.error().message);
+    } else if (!saved_path->empty()) {
+      files.emplace(node.name, *saved_path);
     }
   }
   return files;

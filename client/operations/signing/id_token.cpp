@@ -36,9 +36,9 @@ std::vector<std::string> audiences_in(const nlohmann::json& claims) {
   std::vector<std::string> out;
   if (audience == claims.end()) return out;
   // One text is as good as a list of it.
-  for (const nlohmann::json& one :
+  for (const nlohmann::json& entry :
        audience->is_array() ? *audience : nlohmann::json::array({*audience})) {
-    if (one.is_string()) out.push_back(printable(one.get<std::string>()));
+    if (entry.is_string()) out.push_back(printable(entry.get<std::string>()));
   }
   return out;
 }
@@ -69,10 +69,10 @@ std::string taken_out(std::string text) {
 }
 
 std::string fill_places(std::string command, const std::string& nonce) {
-  const auto fill = [&command](std::string_view place, const std::string& value) {
-    for (std::size_t at = command.find(place); at != std::string::npos;
-         at = command.find(place, at + value.size())) {
-      command.replace(at, place.size(), value);
+  const auto fill = [&command](std::string_view placeholder, const std::string& value) {
+    for (std::size_t at = command.find(placeholder); at != std::string::npos;
+         at = command.find(placeholder, at + value.size())) {
+      command.replace(at, placeholder.size(), value);
     }
   };
   fill("{audience}", statement::token_audience(nonce));

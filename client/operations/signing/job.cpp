@@ -24,9 +24,9 @@ bool is_pending(const CommandResult<Signature>& outcome) {
 CommandResult<Signed> finish_job(const Client& client, const ceremony::EpochRecord& record,
                                  const SigningJob& job, CommandResult<Signature> outcome) {
   if (job.finish) {
-    CommandResult<Signed> made = job.finish(std::move(outcome));
-    if (made) made->statement = job.statement;  // its life may have changed since `finish` was made
-    return made;
+    CommandResult<Signed> result = job.finish(std::move(outcome));
+    if (result) result->statement = job.statement;  // its life may have changed since `finish` was made
+    return result;
   }
   QUORATE_TRY(const Signature signature, std::move(outcome));
   return write_out(client.observer(),
@@ -49,21 +49,21 @@ class JobLife {
 
   void set(SigningJob& job) {
     if (!is_ours_) return;
-    statement::Statement& asked = job.statement;
+    statement::Statement& statement = job.statement;
     // What is remembered may be of another profile of the root, and whoever waits needs the day.
-    if (allowed_s_ == 0) allowed_s_ = params_.waits ? saved_life_s : remembered_life(home_, asked);
-    asked.not_after = asked.not_before + life_for_approvals(asked, allowed_s_);
+    if (allowed_s_ == 0) allowed_s_ = params_.waits ? saved_life_s : remembered_life(home_, statement);
+    statement.not_after = statement.not_before + life_for_approvals(statement, allowed_s_);
   }
 
   // Whether the job was refused for its life, so that set() now gives a shorter one.
   bool shorten(const SigningJob& job, const CommandResult<Signature>& outcome) {
     if (!is_ours_ || outcome) return false;
-    const statement::Statement& asked = job.statement;
-    const auto life_s = shorter_life(outcome.error(), asked.not_after - asked.not_before);
-    if (!life_s) return false;
+    const statement::Statement& statement = job.statement;
+    const auto lifetime_s = shorter_life(outcome.error(), statement.not_after - statement.not_before);
+    if (!lifetime_s) return false;
     // The nodes' word is tried once, and then the hour.
-    allowed_s_ = std::exchange(was_shortened_, true) ? usual_life_s : *life_s;
-    remember_life(home_, asked, allowed_s_);
+    allowed_s_ = std::exchange(was_shortened_, true) ? usual_life_s : *lifetime_s;
+    remember_life(home_, statement, allowed_s_);
     return true;
   }
 
@@ -79,9 +79,9 @@ CommandResult<Signature> sign_job(Client& client, const ceremony::EpochRecord& r
                                   const RequestParams& params, const SigningJob& job) {
   if (!params.looks_for_successor) return sign(client, record, job.statement, params.credentials);
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  SuccessorQuery look(client, *quorum, record);
+  SuccessorQuery query(client, *quorum, record);
   return sign(client, record, job.statement, params.credentials, [&]() -> CommandResult<Done> {
-    if (!look.finish()) return Done{};
+    if (!query.finish()) return Done{};
     return rejection(std::string(root_replaced), "the root " + record.root + " is replaced");
   });
 }
@@ -97,10 +97,10 @@ CommandResult<Signature> send_prepared(Client& client, const ceremony::EpochReco
 CommandResult<std::vector<request::Request>> requests_for(const Client& client,
                                                           const Credentials& credentials,
                                                           std::span<SigningJob> jobs,
-                                                          JobLife& life) {
+                                                          JobLife& lifetime) {
   std::vector<request::Request> requests;
   for (SigningJob& job : jobs) {
-    life.set(job);
+    lifetime.set(job);
     QUORATE_TRY(request::Request request,
                 make_request(client, job.statement, {.is_left_out = true}));
     requests.push_back(std::move(request));
@@ -141,9 +141,9 @@ CommandResult<Done> check_waiting(const Client& client, const RequestParams& par
 CommandResult<statement::Statement> statement_for(const ceremony::EpochRecord& record,
                                                   const RequestParams& params, statement::Kind kind,
                                                   statement::Body body, std::uint64_t begin_s) {
-  QUORATE_TRY(const std::uint64_t life_s,
+  QUORATE_TRY(const std::uint64_t lifetime_s,
               life_of(params.life, params.save ? Sent::later : Sent::now));
-  return new_statement(record, {kind, params.profile, life_s, std::move(body), begin_s});
+  return new_statement(record, {kind, params.profile, lifetime_s, std::move(body), begin_s});
 }
 
 CommandResult<SigningResult> sign_or_save(Client& client, const ceremony::EpochRecord& record,
@@ -154,14 +154,14 @@ CommandResult<SigningResult> sign_or_save(Client& client, const ceremony::EpochR
     QUORATE_TRY(request::Request request, make_request(client, job.statement, params.credentials));
     return save_request({std::move(request), *params.save}, params.overwrite());
   }
-  JobLife life(client, params);
+  JobLife lifetime(client, params);
   SigningJob timed = job;
   for (;;) {
-    life.set(timed);
+    lifetime.set(timed);
     timed.statement.not_after = std::min(timed.statement.not_after, params.deadline_s);
     if (params.credentials.visits) QUORATE_CHECK(bind_to_client(client, timed.statement));
     CommandResult<Signature> outcome = sign_job(client, record, params, timed);
-    if (life.shorten(timed, outcome)) continue;
+    if (lifetime.shorten(timed, outcome)) continue;
     if (is_pending(outcome)) {
       const CommandError refusal = outcome.error();
       remember_target(client, refusal.file, {job.target, job.overwrite});
@@ -209,13 +209,13 @@ CommandResult<SigningResult> sign_several(Client& client, const ceremony::EpochR
   const Credentials& credentials = params.credentials;
   if (credentials.is_left_out) return usage("--unsigned works only with --save");
   std::vector<std::optional<CommandResult<Signed>>> ends(several.files.size());
-  const auto conclude = [&](std::size_t index, CommandResult<Signed> made) {
-    if (made && several.on_signed) several.on_signed(*made);
-    if (!made) {
-      made.error() = about_file(several.files[index], made.error());
-      client.observer().explain(made.error());
+  const auto conclude = [&](std::size_t index, CommandResult<Signed> result) {
+    if (result && several.on_signed) several.on_signed(*result);
+    if (!result) {
+      result.error() = about_file(several.files[index], result.error());
+      client.observer().explain(result.error());
     }
-    ends[index].emplace(std::move(made));
+    ends[index].emplace(std::move(result));
   };
   std::vector<SigningJob> jobs;      // that could be prepared
   std::vector<std::size_t> indexes;  // of their files
@@ -231,17 +231,17 @@ CommandResult<SigningResult> sign_several(Client& client, const ceremony::EpochR
     indexes.push_back(index);
   }
 
-  JobLife life(client, params);
+  JobLife lifetime(client, params);
   std::vector<std::pair<std::size_t, CommandError>> waiting;
   // If a life is refused, the requests from there on are made again.
   for (std::size_t i = 0; i < jobs.size();) {
     QUORATE_TRY(std::vector<request::Request> requests,
-                requests_for(client, credentials, std::span(jobs).subspan(i), life));
+                requests_for(client, credentials, std::span(jobs).subspan(i), lifetime));
     for (request::Request& request : requests) {
       const SigningJob& job = jobs[i];
       CommandResult<Signature> outcome =
           send_prepared(client, record, credentials.token, job, request);
-      if (life.shorten(job, outcome)) break;
+      if (lifetime.shorten(job, outcome)) break;
       if (is_pending(outcome))
         remember_target(client, outcome.error().file, {job.target, job.overwrite});
       if (is_pending(outcome) && params.waits) {
@@ -320,16 +320,16 @@ CommandResult<Done> write_public_file(std::string_view text, const Path& path,
   return Done{};
 }
 
-CommandResult<Signed> write_out(const Observer& observer, Signed made, Overwrite overwrite) {
-  note_others(observer, made.signature);
-  if (is_crl(made.statement.kind) && made.target.extension() == ".der") {
+CommandResult<Signed> write_out(const Observer& observer, Signed result, Overwrite overwrite) {
+  note_others(observer, result.signature);
+  if (is_crl(result.statement.kind) && result.target.extension() == ".der") {
     const Bytes der =
-        x509::assemble(made.signature.to_be_signed, made.record.public_key(), made.signature.bytes);
-    QUORATE_CHECK(write_public_file(text_of(der), made.target, overwrite));
-    return made;
+        x509::assemble(result.signature.to_be_signed, result.record.public_key(), result.signature.bytes);
+    QUORATE_CHECK(write_public_file(text_of(der), result.target, overwrite));
+    return result;
   }
-  if (made.target != "-") QUORATE_CHECK(write_public_file(made.artifact, made.target, overwrite));
-  return made;
+  if (result.target != "-") QUORATE_CHECK(write_public_file(result.artifact, result.target, overwrite));
+  return result;
 }
 
 CommandResult<SavedRequest> save_request(SavedRequest saved, Overwrite overwrite) {
@@ -361,9 +361,9 @@ SuccessorQuery::~SuccessorQuery() = default;
 std::optional<ceremony::EpochRecord> SuccessorQuery::finish() {
   quorum_.run_until([&] { return asking_->answers.has_value(); });
   asking_->round.reset();
-  const auto says_moved = [&](const driver::NodeDescription& one) {
-    return one.description && one.description->details &&
-           std::ranges::any_of(one.description->details->successors, [&](const auto& successor) {
+  const auto says_moved = [&](const driver::NodeDescription& response) {
+    return response.description && response.description->details &&
+           std::ranges::any_of(response.description->details->successors, [&](const auto& successor) {
              return successor.root == root_.root && successor.renewals_from != 0 &&
                     successor.renewals_from <= now_s();
            });

@@ -40,7 +40,7 @@ struct Signed {
   std::optional<Path> list = {};         // the list of hashes that was signed
 };
 // Warns of nodes that lied or refused, and writes the artifact to its target.
-CommandResult<Signed> write_out(const Observer& observer, Signed made, Overwrite overwrite);
+CommandResult<Signed> write_out(const Observer& observer, Signed result, Overwrite overwrite);
 
 struct SavedRequest {
   request::Request request;

@@ -94,12 +94,12 @@ class Wait {
     for (bool is_first = true; now_s() < end_s_; is_first = false) {
       const ceremony::EpochRecord root = quorum_.newest(record);
       const InboxAnswers answers = look(root);
-      const std::vector<inbox::Held> held = held_by_members(answers, root, id_);
-      const inbox::Summary summary = inbox::summarize(held, root.members.threshold);
+      const std::vector<inbox::Held> copies = held_by_members(answers, root, id_);
+      const inbox::Summary summary = inbox::summarize(copies, root.members.threshold);
       if (is_first) announce(root, summary, refusal);
       tell_news(summary);
       const bool has_more_in_file = read_file_again();
-      const bool has_more = inboxes_.collect(root, held, offers_, request_) || has_more_in_file;
+      const bool has_more = inboxes_.collect(root, copies, offers_, request_) || has_more_in_file;
       if (has_more || (is_worth_sending(root, answers, summary) && take_turn(sendings_, ""))) {
         CommandResult<Signature> signature = send(root);
         if (signature || is_final(signature.error(), root)) return signature;
@@ -125,9 +125,9 @@ class Wait {
 
   // A node that was away has not said yet whether it has an inbox.
   InboxAnswers look(const ceremony::EpochRecord& root) {
-    const auto is_back = [&](const driver::NodeDescription& one) {
-      const driver::Link* const link = quorum_.find(one.node.identity);
-      return !one.description && link != nullptr && !link->problem();
+    const auto is_back = [&](const driver::NodeDescription& response) {
+      const driver::Link* const link = quorum_.find(response.node.identity);
+      return !response.description && link != nullptr && !link->problem();
     };
     if (std::ranges::any_of(inboxes_.described(), is_back) && take_turn(descriptions_, ""))
       inboxes_.describe_again();
@@ -145,11 +145,11 @@ class Wait {
     }
     if (const std::string advice = advice_on_approvers(client_, refusal); !advice.empty())
       observer.note("  " + advice);
-    const std::string who =
+    const std::string approvers =
         summary.may_approve.empty() ? "the approvers" : enumerated(summary.may_approve, " or ");
     const bool is_by_file = inboxes_.are_too_old(root);
     const std::string file = shell_word(file_.string());
-    observer.note("  " + who + " can approve it with: quorate approve " + (is_by_file ? file : id));
+    observer.note("  " + approvers + " can approve it with: quorate approve " + (is_by_file ? file : id));
     if (is_by_file)
       observer.note(
           "  the nodes run an older release and pass no approvals on: send that file to the "
@@ -172,8 +172,8 @@ class Wait {
   }
 
   bool read_file_again() {
-    const Result<request::Request> kept = home::read_request(file_);
-    return kept && inbox::add_approvals(request_, kept->evidence, now_s());
+    const Result<request::Request> saved = home::read_request(file_);
+    return saved && inbox::add_approvals(request_, saved->evidence, now_s());
   }
 
   // Only an attempt to sign tells whether the nodes' refusals are final.
@@ -210,7 +210,7 @@ class Wait {
 
   static Unexpected<CommandError> declined(const inbox::Summary& summary) {
     std::vector<std::string> people;
-    for (const inbox::Declined& one : summary.declined) people.push_back(one.person);
+    for (const inbox::Declined& refusal : summary.declined) people.push_back(refusal.person);
     if (people.empty())
       return rejection("declined", "the nodes know nobody who could approve this request",
                        "ask their operators to admit an approver");
@@ -298,22 +298,22 @@ Field format_evidence(const request::Evidence& evidence, const LoadedRequest& lo
 CommandError keep_pending(Client& client, const ceremony::EpochRecord& record,
                           const statement::Statement& statement, const request::Request& request,
                           const std::optional<Path>& file, CommandError refusal) {
-  const Path kept = file.value_or(pending_file(client, request));
+  const Path saved_path = file.value_or(pending_file(client, request));
   if (!file) {
-    const Status written = home::write_request(kept, request, home::Existing::replace);
+    const Status written = home::write_request(saved_path, request, home::Existing::replace);
     if (!written) return command_error(written.error()).value();
   }
   const CommandResult<Inboxes> inboxes = Inboxes::open(client);
   const bool is_by_file = !inboxes || inboxes->are_too_old(record);
   // Also to those that were busy or slow when they were asked to sign.
   if (inboxes) inboxes->bring_all(record, request);
-  const std::string path = shell_word(kept.string());
+  const std::string path = shell_word(saved_path.string());
   const std::string id =
       is_by_file ? path : inbox::short_id(statement::request_id(request.statement));
   refusal.exit = Exit::refused;
   refusal.code = "pending";
   refusal.what = "the request waits for approvals, and can be completed until " +
-                 until(statement.not_after) + "; it is kept in " + display(kept);
+                 until(statement.not_after) + "; it is kept in " + display(saved_path);
   const std::string advice = advice_on_approvers(client, refusal);
   refusal.next =
       std::string(is_by_file ? "the nodes run an older release and pass no approvals on, so send "
@@ -321,7 +321,7 @@ CommandError keep_pending(Client& client, const ceremony::EpochRecord& record,
                              : "") +
       (advice.empty() ? "the approvers named above" : advice + ". The approvers") +
       " run `quorate approve " + id + "`, then `quorate request sign " +
-      (kept == pending_file(client, request) ? id : path) + "`";
+      (saved_path == pending_file(client, request) ? id : path) + "`";
 
   if (changes::is_joint(statement.kind) && client.is_operator()) {
     refusal.what = "the request " + id + " (" + std::string(statement::title(statement.kind)) +
@@ -332,7 +332,7 @@ CommandError keep_pending(Client& client, const ceremony::EpochRecord& record,
              node.code == coordinator::name(coordinator::Conduct::answered);
     });
   }
-  refusal.file = kept;
+  refusal.file = saved_path;
   return refusal;
 }
 
@@ -403,9 +403,9 @@ void Inboxes::describe_again() {
 }
 
 bool Inboxes::are_too_old(const ceremony::EpochRecord& root) const {
-  const auto old = std::ranges::count_if(described_, [&](const driver::NodeDescription& one) {
-    return is_member(root, one.node) && one.description &&
-           !one.description->features.contains(layout::inbox_feature);
+  const auto old = std::ranges::count_if(described_, [&](const driver::NodeDescription& response) {
+    return is_member(root, response.node) && response.description &&
+           !response.description->features.contains(layout::inbox_feature);
   });
   return std::ssize(root.members.members) - old < root.members.threshold;
 }
@@ -416,13 +416,13 @@ InboxAnswers Inboxes::ask(const driver::InboxAsk& ask) const {
 
 InboxAnswers Inboxes::ask_members(const ceremony::EpochRecord& root, const driver::InboxAsk& ask,
                                   std::span<const std::string> nodes) const {
-  std::vector<driver::NodeDescription> asked;
-  for (const driver::NodeDescription& one : described_) {
-    if (is_member(root, one.node) &&
-        (nodes.empty() || std::ranges::count(nodes, one.node.name) > 0))
-      asked.push_back(one);
+  std::vector<driver::NodeDescription> targets;
+  for (const driver::NodeDescription& response : described_) {
+    if (is_member(root, response.node) &&
+        (nodes.empty() || std::ranges::count(nodes, response.node.name) > 0))
+      targets.push_back(response);
   }
-  return driver::ask_inboxes(*quorum_, asked, ask, timeout_);
+  return driver::ask_inboxes(*quorum_, targets, ask, timeout_);
 }
 
 InboxAnswers Inboxes::bring(const ceremony::EpochRecord& root, const request::Request& request,
@@ -442,11 +442,11 @@ void Inboxes::bring_all(const ceremony::EpochRecord& root, const request::Reques
   }
 }
 
-bool Inboxes::collect(const ceremony::EpochRecord& root, std::span<const inbox::Held> held,
+bool Inboxes::collect(const ceremony::EpochRecord& root, std::span<const inbox::Held> copies,
                       inbox::Pauses& offers, request::Request& request) const {
   const std::size_t threshold = root.members.threshold;
   const inbox::Id id = statement::request_id(request.statement);
-  inbox::NewApprovals found = inbox::new_approvals(request, held, threshold, now_s());
+  inbox::NewApprovals found = inbox::new_approvals(request, copies, threshold, now_s());
   std::map<std::string, bool> has_turn;
   for (const auto& [node, approval] : found.doubtful) {
     if (!has_turn.contains(node))
@@ -455,8 +455,8 @@ bool Inboxes::collect(const ceremony::EpochRecord& root, std::span<const inbox::
     // Each goes alone, because a node refuses all evidence for one piece that is wrong.
     request::Request trial = inbox::without_approvals(request);
     if (!request::add(trial, approval)) continue;
-    const auto taken = held_by_members(bring(root, trial), root, id);
-    const auto agreed = inbox::new_approvals(request, taken, threshold, now_s()).agreed;
+    const auto updated_copies = held_by_members(bring(root, trial), root, id);
+    const auto agreed = inbox::new_approvals(request, updated_copies, threshold, now_s()).agreed;
     found.agreed.insert(found.agreed.end(), agreed.begin(), agreed.end());
   }
   return inbox::add_approvals(request, found.agreed, now_s());
@@ -472,14 +472,14 @@ bool is_member(const ceremony::EpochRecord& root, const home::RosterNode& node) 
 
 std::vector<inbox::Held> held_by_members(const InboxAnswers& answers,
                                          const ceremony::EpochRecord& root, const inbox::Id& id) {
-  std::vector<inbox::Held> held;
+  std::vector<inbox::Held> copies;
   for (const driver::NodeInbox& answer : answers) {
     if (!answer.pending_requests || !is_member(root, answer.node)) continue;
     const auto pending =
         std::ranges::find(*answer.pending_requests, id, &inbox::PendingRequest::id);
-    if (pending != answer.pending_requests->end()) held.push_back({answer.node.name, *pending});
+    if (pending != answer.pending_requests->end()) copies.push_back({answer.node.name, *pending});
   }
-  return held;
+  return copies;
 }
 
 bool is_unanswered(const Error& error) {
@@ -512,13 +512,13 @@ CommandResult<LoadedRequest> load_request(const Path& file) {
       request ? statement::decode(request->statement)
               : Result<statement::Statement>(Unexpected<Error>(request.error()));
   if (statement) return LoadedRequest{*std::move(request), *std::move(statement)};
-  CommandError what =
+  CommandError error =
       command_error(
           statement.error(),
           "`quorate sign --save FILE` and `quorate ssh-cert --save FILE` write request files")
           .value();
-  what.exit = Exit::usage;
-  return Unexpected<CommandError>(std::move(what));
+  error.exit = Exit::usage;
+  return Unexpected<CommandError>(std::move(error));
 }
 
 Fields fields_of(const LoadedRequest& loaded, std::uint64_t now_s) {
@@ -539,10 +539,10 @@ Fields fields_of(const LoadedRequest& loaded, std::uint64_t now_s) {
 std::string formatted(const Fields& fields) {
   std::size_t width = 0;
   for (const auto& [name, value] : fields) width = std::max(width, name.size());
-  std::string words;
+  std::string text;
   for (const auto& [name, value] : fields)
-    words += name + std::string(width - name.size() + 2, ' ') + value + "\n";
-  return words;
+    text += name + std::string(width - name.size() + 2, ' ') + value + "\n";
+  return text;
 }
 
 }  // namespace quorate::operations

@@ -77,7 +77,7 @@ class Inboxes {
 
   // Adds the approvals that a threshold of members have, and returns whether there were new ones.
   // Those that fewer have are first brought to the others, as often as `offers` allows.
-  bool collect(const ceremony::EpochRecord& root, std::span<const inbox::Held> held,
+  bool collect(const ceremony::EpochRecord& root, std::span<const inbox::Held> copies,
                inbox::Pauses& offers, request::Request& request) const;
 
  private:

@@ -20,20 +20,20 @@ driver::Milliseconds preflight_timeout(driver::Milliseconds timeout) {
   return std::clamp(driver::Milliseconds(2000), timeout / 5, timeout);
 }
 
-bool are_alike(const driver::Description& one, const driver::Description& other) {
-  if (!one.details || !other.details) return true;  // it is too old for a trial
-  const details::Caller& caller = one.details->caller;
+bool are_alike(const driver::Description& description, const driver::Description& other) {
+  if (!description.details || !other.details) return true;  // it is too old for a trial
+  const details::Caller& caller = description.details->caller;
   return caller.groups == other.details->caller.groups &&
-         caller.keys == other.details->caller.keys && one.policies == other.policies &&
-         std::ranges::equal(one.health.lists, other.health.lists, {}, &health::List::number,
+         caller.keys == other.details->caller.keys && description.policies == other.policies &&
+         std::ranges::equal(description.health.lists, other.health.lists, {}, &health::List::number,
                             &health::List::number);
 }
 
 bool knows_other_members(const driver::Description& description,
                          const ceremony::EpochRecord& root) {
-  return std::ranges::any_of(description.roots, [&](const driver::DescribedRoot& one) {
-    const ceremony::Side& side = one.record.members;
-    return is_same_root(one.record, root) && is_newer(one.record, root) &&
+  return std::ranges::any_of(description.roots, [&](const driver::DescribedRoot& described) {
+    const ceremony::Side& side = described.record.members;
+    return is_same_root(described.record, root) && is_newer(described.record, root) &&
            (side.members != root.members.members || side.threshold != root.members.threshold);
   });
 }
@@ -60,35 +60,35 @@ Preflight::Preflight(const Client& client, driver::NodeConnections& quorum,
   for (const driver::Question& question : driver::describe_questions(quorum)) {
     if (root.members.find(question.link->node().identity) == nullptr) continue;
     ++open_;
-    const auto take = [this, link = question.link](const driver::Answers& answers) {
+    const auto on_response = [this, link = question.link](const driver::Answers& answers) {
       --open_;
-      driver::NodeDescription one = driver::description_from(*link, answers.front());
-      if (one.description) described_.push_back(std::move(one));
+      driver::NodeDescription response = driver::description_from(*link, answers.front());
+      if (response.description) described_.push_back(std::move(response));
     };
-    rounds_.emplace_back(quorum, std::vector{question}, terms, take);
+    rounds_.emplace_back(quorum, std::vector{question}, terms, on_response);
   }
 }
 
 std::size_t Preflight::try_key() {
-  std::vector<nodes::Node> asked;
+  std::vector<nodes::Node> targets;
   for (const auto& [node, description] : described_) {
     // An older node would close the connection.
     if (tried_.emplace(node.identity, Done{}).second &&
         description->features.contains(layout::trials_feature))
-      asked.push_back({node.name, node.identity});
+      targets.push_back({node.name, node.identity});
   }
   const std::vector<Status> results =
-      driver::ConnectedNodes(quorum_, timeout_).try_out(asked, trial_);
+      driver::ConnectedNodes(quorum_, timeout_).try_out(targets, trial_);
   for (std::size_t i = 0; i < results.size(); ++i) {
     if (results[i]) continue;
     const Code code = results[i].error().code;
     // A node also says `key_unknown` of somebody else's key, for which it would sign.
     if (code == Code::requester_not_allowed || code == Code::revoked ||
         (code == Code::key_unknown && is_own_key_))
-      tried_.at(asked[i].identity) = results[i];
+      tried_.at(targets[i].identity) = results[i];
   }
   return static_cast<std::size_t>(
-      std::ranges::count_if(tried_, [](const auto& one) { return one.second.has_value(); }));
+      std::ranges::count_if(tried_, [](const auto& entry) { return entry.second.has_value(); }));
 }
 
 coordinator::NodeReport Preflight::report_of(const ceremony::Member& member) const {
@@ -96,8 +96,8 @@ coordinator::NodeReport Preflight::report_of(const ceremony::Member& member) con
   const driver::Link* const link = quorum_.find(member.identity);
   if (link == nullptr) return {member.index, name, Conduct::not_asked, 0, "", {}};
   if (const auto tried = tried_.find(member.identity); tried != tried_.end() && !tried->second) {
-    const Error& why = tried->second.error();
-    return {member.index, name, Conduct::refused, number(why.code), why.message, {}};
+    const Error& error = tried->second.error();
+    return {member.index, name, Conduct::refused, number(error.code), error.message, {}};
   }
   if (const std::optional<Error>& problem = link->rejection() ? link->rejection() : link->problem())
     return {member.index, name, Conduct::unreachable, 0, printable(problem->message), {}};
@@ -107,13 +107,13 @@ coordinator::NodeReport Preflight::report_of(const ceremony::Member& member) con
 CommandResult<Done> Preflight::finish() {
   const std::size_t threshold = root_.members.threshold;
   quorum_.run_until([&] { return open_ == 0 || described_.size() >= threshold; });
-  const auto is_like_first = [&](const driver::NodeDescription& one) {
-    return are_alike(*one.description, *described_.front().description);
+  const auto is_like_first = [&](const driver::NodeDescription& response) {
+    return are_alike(*response.description, *described_.front().description);
   };
   if (std::ranges::all_of(described_, is_like_first) || try_key() >= threshold) return Done{};
   quorum_.run_until([&] { return open_ == 0; });
-  const auto is_ahead = [&](const driver::NodeDescription& one) {
-    return knows_other_members(*one.description, root_);
+  const auto is_ahead = [&](const driver::NodeDescription& response) {
+    return knows_other_members(*response.description, root_);
   };
   if (try_key() == 0 || std::ranges::any_of(described_, is_ahead)) return Done{};
   coordinator::Report report{coordinator::Outcome::too_few_nodes, root_.members.threshold, {}, 0};

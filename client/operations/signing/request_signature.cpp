@@ -42,9 +42,9 @@ Result<Bytes> bytes_to_sign(const Client& client, const ceremony::EpochRecord& r
 template <typename T>
 CommandResult<T> ours(Result<T> result) {
   if (result) return *std::move(result);
-  CommandError what = command_error(std::move(result).error()).value();
-  what.exit = Exit::usage;
-  return Unexpected<CommandError>(std::move(what));
+  CommandError error = command_error(std::move(result).error()).value();
+  error.exit = Exit::usage;
+  return Unexpected<CommandError>(std::move(error));
 }
 
 Result<ssh_keygen::SshKeygen> start_evidence(const Client& client, const Bytes& statement,
@@ -150,11 +150,11 @@ void show_to_the_rest(const Client& client, driver::NodeConnections& quorum,
                       coordinator::Report& report) {
   const auto rest = nodes_with(report, coordinator::Conduct::answered);
   if (rest.empty()) return;
-  const auto shown =
+  const auto reports =
       driver::show(quorum, task, request::encode(request), rest, client.options().timeout());
-  for (const coordinator::NodeReport& node : shown) {
-    const auto place = std::ranges::find(report.nodes, node.node, &coordinator::NodeReport::node);
-    if (place != report.nodes.end()) *place = node;
+  for (const coordinator::NodeReport& node : reports) {
+    const auto existing = std::ranges::find(report.nodes, node.node, &coordinator::NodeReport::node);
+    if (existing != report.nodes.end()) *existing = node;
   }
 }
 
@@ -181,16 +181,16 @@ Unexpected<CommandError> signing_failure(Client& client, driver::NodeConnections
   return Unexpected(std::move(out));
 }
 
-Signature signature_of(Client& client, const coordinator::Task& asked, const Answers& answers) {
+Signature signature_of(Client& client, const coordinator::Task& task, const Answers& answers) {
   const auto& finished = std::get<coordinator::Finished>(answers.end);
   const ceremony::EpochRecord& record = answers.task.record;
-  Signature signature{finished.signature,           asked.to_be_signed, asked.request_id, {}, {},
+  Signature signature{finished.signature,           task.to_be_signed, task.request_id, {}, {},
                       record.members.members.size()};
   std::set<frost::Identifier> signers;
   for (const coordinator::NodeReport& node : finished.nodes) {
     const bool is_notable = node.conduct != coordinator::Conduct::answered &&
                             node.conduct != coordinator::Conduct::not_asked &&
-                            (node.conduct != coordinator::Conduct::silent || asked.asks_everybody);
+                            (node.conduct != coordinator::Conduct::silent || task.asks_everybody);
     const bool has_signed = finished.verdicts.contains(node.node);
     if (has_signed) {
       signers.insert(node.node);
@@ -253,17 +253,17 @@ CommandResult<Signature> gather_all(Client& client, std::optional<driver::Signin
 }
 
 std::string advice_for_guest(const std::vector<NodeOutcome>& nodes) {
-  const auto says = [&](auto... codes) {
+  const auto has_code = [&](auto... codes) {
     return ((std::ranges::count(nodes, name(codes), &NodeOutcome::code) > 0) || ...);
   };
-  if (says(Code::revoked)) return "you or your key are revoked: ask an administrator";
-  if (says(Code::requester_not_allowed))
+  if (has_code(Code::revoked)) return "you or your key are revoked: ask an administrator";
+  if (has_code(Code::requester_not_allowed))
     return "if you lack a group, ask who runs the identity provider to add you, and log in again";
-  if (says(Code::key_not_allowed))
+  if (has_code(Code::key_not_allowed))
     return "name a key of another type with --key; a missing one is made";
-  if (says(Code::validity_not_allowed)) return "ask for less time with -V";
-  if (says(Code::rate_limited, Code::busy, Code::outside_hours)) return "try again later";
-  if (says(Code::not_yet, Code::expired, Code::token_expired))
+  if (has_code(Code::validity_not_allowed)) return "ask for less time with -V";
+  if (has_code(Code::rate_limited, Code::busy, Code::outside_hours)) return "try again later";
+  if (has_code(Code::not_yet, Code::expired, Code::token_expired))
     return "log in again; `quorate doctor` compares the clocks";
   return "show them to the nodes' operators";
 }
@@ -322,23 +322,23 @@ CommandResult<Signature> gather_as_guest(Client& client, const Underway& underwa
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   std::optional<driver::Signing> signing;
   signing.emplace(*quorum, underway.record, passes.members);
-  CommandResult<Signature> made = gather_all(client, signing, underway, std::move(to_be_signed));
-  std::vector<NodeOutcome>& nodes = made ? made->other_nodes : made.error().nodes;
+  CommandResult<Signature> result = gather_all(client, signing, underway, std::move(to_be_signed));
+  std::vector<NodeOutcome>& nodes = result ? result->other_nodes : result.error().nodes;
   for (const NodeOutcome& other : passes.others) {
-    std::erase_if(nodes, [&](const NodeOutcome& one) { return one.node == other.node; });
+    std::erase_if(nodes, [&](const NodeOutcome& outcome) { return outcome.node == other.node; });
     nodes.push_back(other);
   }
-  return made;
+  return result;
 }
 
 constexpr std::uint64_t life_remembered_s = 7 * saved_life_s;
 
 // Of "... allows requests that live at most 90 min; ...". 0 where the words are other ones.
 std::uint64_t life_allowed_by(const std::string& reason) {
-  constexpr std::string_view words = reasons::longest_life;
-  const std::size_t place = reason.find(words);
-  if (place == std::string::npos) return 0;
-  std::istringstream rest(reason.substr(place + words.size()));
+  constexpr std::string_view phrase = reasons::longest_life;
+  const std::size_t index = reason.find(phrase);
+  if (index == std::string::npos) return 0;
+  std::istringstream rest(reason.substr(index + phrase.size()));
   std::uint32_t count = 0;
   std::string unit;
   rest >> count >> unit;
@@ -354,11 +354,11 @@ Path life_file(const home::Home& home, const statement::Statement& statement) {
 
 }  // namespace
 
-ed25519::Signature Signature::ed25519(std::size_t place) const {
-  ed25519::Signature one;
-  QUORATE_INVARIANT(bytes.size() >= (place + 1) * one.size());
-  std::ranges::copy(ByteView(bytes).subspan(place * one.size(), one.size()), one.begin());
-  return one;
+ed25519::Signature Signature::ed25519(std::size_t index) const {
+  ed25519::Signature signature;
+  QUORATE_INVARIANT(bytes.size() >= (index + 1) * signature.size());
+  std::ranges::copy(ByteView(bytes).subspan(index * signature.size(), signature.size()), signature.begin());
+  return signature;
 }
 
 std::optional<ssh::PublicKey> public_half(const Path& key) {
@@ -377,11 +377,11 @@ Path pending_file(const Client& client, const request::Request& request) {
 
 CommandResult<std::uint64_t> life_of(const std::string& option, Sent sent) {
   if (option.empty()) return sent == Sent::now ? usual_life_s : saved_life_s;
-  QUORATE_TRY(const std::uint64_t life_s, parse_period(option));
-  if (life_s == 0 || life_s > statement::longest_life_s) {
+  QUORATE_TRY(const std::uint64_t lifetime_s, parse_period(option));
+  if (lifetime_s == 0 || lifetime_s > statement::longest_life_s) {
     return usage("--life is " + option + ", and a request lives for at most 7d");
   }
-  return life_s;
+  return lifetime_s;
 }
 
 CommandResult<statement::Statement> new_statement(const ceremony::EpochRecord& record,
@@ -494,9 +494,9 @@ CommandResult<Signature> sign(Client& client, const ceremony::EpochRecord& recor
 }
 
 void keep_approvals(const Client& client, const Path& file, const request::Request& request) {
-  Result<request::Request> kept = home::read_request(file);
-  if (!kept || !inbox::add_approvals(*kept, request.evidence, now_s())) return;
-  const Status written = home::write_request(file, *kept, home::Existing::replace);
+  Result<request::Request> saved = home::read_request(file);
+  if (!saved || !inbox::add_approvals(*saved, request.evidence, now_s())) return;
+  const Status written = home::write_request(file, *saved, home::Existing::replace);
   if (!written) client.observer().warn(written.error().message);
 }
 
@@ -532,29 +532,29 @@ std::uint64_t life_for_approvals(const statement::Statement& statement, std::uin
   return std::clamp(std::min(useful_s, allowed_s), usual_life_s, saved_life_s);
 }
 
-std::optional<std::uint64_t> shorter_life(const CommandError& refusal, std::uint64_t life_s) {
-  if (refusal.code == "pending" || life_s <= usual_life_s) return std::nullopt;
+std::optional<std::uint64_t> shorter_life(const CommandError& refusal, std::uint64_t lifetime_s) {
+  if (refusal.code == "pending" || lifetime_s <= usual_life_s) return std::nullopt;
   std::optional<std::uint64_t> least_s;
   for (const NodeOutcome& node : refusal.nodes) {
     if (node.code == name(Code::life))
       least_s = std::min(least_s.value_or(UINT64_MAX), life_allowed_by(node.reason));
   }
   if (!least_s) return std::nullopt;
-  return *least_s < life_s ? std::max(*least_s, usual_life_s) : usual_life_s;
+  return *least_s < lifetime_s ? std::max(*least_s, usual_life_s) : usual_life_s;
 }
 
 std::uint64_t remembered_life(const home::Home& home, const statement::Statement& statement) {
   std::istringstream text(home::read_file(life_file(home, statement), 64).value_or(""));
-  std::uint64_t life_s = 0;
+  std::uint64_t lifetime_s = 0;
   std::uint64_t until_s = 0;
-  text >> life_s >> until_s;
-  return now_s() < until_s ? life_s : saved_life_s;
+  text >> lifetime_s >> until_s;
+  return now_s() < until_s ? lifetime_s : saved_life_s;
 }
 
 void remember_life(const home::Home& home, const statement::Statement& statement,
-                   std::uint64_t life_s) {
+                   std::uint64_t lifetime_s) {
   const std::string text =
-      std::to_string(life_s) + " " + std::to_string(now_s() + life_remembered_s) + "\n";
+      std::to_string(lifetime_s) + " " + std::to_string(now_s() + life_remembered_s) + "\n";
   static_cast<void>(
       home::write_file(life_file(home, statement), text, 0644, home::Existing::replace));
 }
@@ -573,11 +573,11 @@ CommandResult<Signature> sign_joint(Client& client, const ceremony::EpochRecord&
                                     const Credentials& credentials) {
   if (client.is_operator()) statement.not_after = statement.not_before + saved_life_s;
   CommandResult<Signature> signature = sign(client, record, statement, credentials);
-  const auto life_s =
+  const auto lifetime_s =
       signature ? std::nullopt
                 : shorter_life(signature.error(), statement.not_after - statement.not_before);
-  if (!life_s) return signature;
-  statement.not_after = statement.not_before + *life_s;
+  if (!lifetime_s) return signature;
+  statement.not_after = statement.not_before + *lifetime_s;
   return sign(client, record, statement, credentials);
 }
 

@@ -27,7 +27,7 @@ struct Signature {
   std::size_t members = 0;               // of the epoch in which it was made
 
   // For formats that know only Ed25519. minisign's second signature has the place 1.
-  ed25519::Signature ed25519(std::size_t place = 0) const;
+  ed25519::Signature ed25519(std::size_t index = 0) const;
 };
 
 // How long a request may be sent, in seconds. A saved one lives longer: it may wait for approvals.
@@ -113,15 +113,15 @@ void note_others(const Observer& observer, const Signature& signature);
 // A day, but no longer than the certificate that it asks for, nor than `allowed_s`. An hour at least.
 std::uint64_t life_for_approvals(const statement::Statement& statement, std::uint64_t allowed_s);
 
-// The life to try after nodes refused `life_s` as too long; an hour at least. None: that was not the
+// The life to try after nodes refused `lifetime_s` as too long; an hour at least. None: that was not the
 // reason, or it was an hour already.
-std::optional<std::uint64_t> shorter_life(const CommandError& refusal, std::uint64_t life_s);
+std::optional<std::uint64_t> shorter_life(const CommandError& refusal, std::uint64_t lifetime_s);
 
 // What the statement's root and profile allowed last time; else a day.
 std::uint64_t remembered_life(const home::Home& home, const statement::Statement& statement);
 // Does nothing in a home that can't be written.
 void remember_life(const home::Home& home, const statement::Statement& statement,
-                   std::uint64_t life_s);
+                   std::uint64_t lifetime_s);
 
 // A client that the nodes don't know shows them its request first, and gets a pass to have it signed.
 

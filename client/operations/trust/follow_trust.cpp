@@ -17,36 +17,36 @@ using home::HeldTrust;
 // What an update has not done. It is reported at the end, when all that did arrive is written.
 using NotTaken = std::optional<CommandError>;
 
-NotTaken not_taken(const home::TrustFolder& folder, const std::string& what, const Error& why) {
-  return rejection(std::string(name(why.code)),
-                   what + " in " + display(folder.folder()) + " is not valid: " + why.message,
+NotTaken not_taken(const home::TrustFolder& folder, const std::string& description, const Error& error) {
+  return rejection(std::string(name(error.code)),
+                   description + " in " + display(folder.folder()) + " is not valid: " + error.message,
                    "fetch the folder again; if that does not help, ask those who publish it")
       .value();
 }
 
 // A folder may well have bundles from before the one that this home began with.
-NotTaken bundle_left_over(const HeldTrust& held, const home::TrustFolder& folder,
+NotTaken bundle_left_over(const HeldTrust& stored_trust, const home::TrustFolder& folder,
                           const std::vector<Envelope>& bundles) {
   for (const Envelope& envelope : bundles) {
     const auto contents = statement::parse_bundle(envelope.payload);
-    if (contents && contents->version <= held.newest_bundle()->contents.version) continue;
-    attestation::TrustChain chain = *held.chain();
-    if (const auto taken = chain.take(envelope); !taken)
-      return not_taken(folder, "a trust bundle", taken.error());
+    if (contents && contents->version <= stored_trust.newest_bundle()->contents.version) continue;
+    attestation::TrustChain chain = *stored_trust.chain();
+    if (const auto outcome = chain.take(envelope); !outcome)
+      return not_taken(folder, "a trust bundle", outcome.error());
   }
   return std::nullopt;
 }
 
-CommandResult<NotTaken> take_folder(const Observer& observer, HeldTrust& held,
+CommandResult<NotTaken> take_folder(const Observer& observer, HeldTrust& stored_trust,
                                     const home::TrustFolder& folder) {
   QUORATE_TRY(const std::vector<Envelope> bundles, folder.bundles());
   for (const Envelope& envelope : bundles) {
-    QUORATE_CHECK(take_bundle(observer, held, folder.folder().string(), envelope));
+    QUORATE_CHECK(take_bundle(observer, stored_trust, folder.folder().string(), envelope));
   }
-  if (held.chain()->links().empty()) {
+  if (stored_trust.chain()->links().empty()) {
     return command_error(
         Error{Code::unknown_root, display(folder.folder()) + " does not have the trust bundle " +
-                                      to_hex(held.chain()->first())},
+                                      to_hex(stored_trust.chain()->first())},
         "check the hash with the person who gave it to you");
   }
   QUORATE_TRY(const std::optional<Envelope> list, folder.revocation_list());
@@ -54,38 +54,38 @@ CommandResult<NotTaken> take_folder(const Observer& observer, HeldTrust& held,
     return usage(display(folder.folder()) + " has neither a trust bundle nor a revocation list",
                  "--from names a folder that --to has written");
   }
-  const NotTaken of_bundles = bundle_left_over(held, folder, bundles);
-  if (!list || !held.chain()->trusted(now_s())) return of_bundles;
-  QUORATE_CHECK(follow_bundle(held));
-  if (attestation::HeldLists tried = *held.lists(); tried.take(*list))
-    QUORATE_CHECK(held.folder().copy_batches(folder, *list));
-  const auto taken = held.take_list(*list);
-  if (!taken && taken.error().code == Code::io) return Unexpected<Error>(taken.error());
-  if (taken || of_bundles) return of_bundles;
-  return not_taken(folder, "the revocation list", taken.error());
+  const NotTaken of_bundles = bundle_left_over(stored_trust, folder, bundles);
+  if (!list || !stored_trust.chain()->trusted(now_s())) return of_bundles;
+  QUORATE_CHECK(follow_bundle(stored_trust));
+  if (attestation::HeldLists tried = *stored_trust.lists(); tried.take(*list))
+    QUORATE_CHECK(stored_trust.folder().copy_batches(folder, *list));
+  const auto outcome = stored_trust.take_list(*list);
+  if (!outcome && outcome.error().code == Code::io) return Unexpected<Error>(outcome.error());
+  if (outcome || of_bundles) return of_bundles;
+  return not_taken(folder, "the revocation list", outcome.error());
 }
 
 CommandResult<NotTaken> take_from_nodes(const ClientOptions& options, const Observer& observer,
-                                        HeldTrust& held) {
+                                        HeldTrust& stored_trust) {
   QUORATE_TRY(Client client, Client::open(options, observer));
-  QUORATE_CHECK(sync_bundles(client, held));
-  const CommandResult<const statement::TrustRoot*> root = follow_bundle(held);
+  QUORATE_CHECK(sync_bundles(client, stored_trust));
+  const CommandResult<const statement::TrustRoot*> root = follow_bundle(stored_trust);
   if (!root) return NotTaken();  // followed() reports it, after the folders are written
   const auto id = (*root)->root_id();
   if (!id) return NotTaken();
-  QUORATE_TRY(const auto lists, HomeLists::open(client, held, {{*id, *(*root)->key}}));
+  QUORATE_TRY(const auto lists, HomeLists::open(client, stored_trust, {{*id, *(*root)->key}}));
   QUORATE_CHECK(lists->exchange().gather());
-  const CommandResult<Done> heard = check_enough_answered(client, *lists, *id);
-  return heard ? NotTaken() : NotTaken(heard.error());
+  const CommandResult<Done> enough = check_enough_answered(client, *lists, *id);
+  return enough ? NotTaken() : NotTaken(enough.error());
 }
 
 // Servers would go on with a CRL that lacks what the list has.
-CommandResult<Done> check_crls_came(const HeldTrust& held, const home::TrustFolder& from,
+CommandResult<Done> check_crls_came(const HeldTrust& stored_trust, const home::TrustFolder& from,
                                     const std::vector<ceremony::EpochRecord>& roots) {
-  if (!held.lists()) return Done{};
+  if (!stored_trust.lists()) return Done{};
   for (const ceremony::EpochRecord& record : roots) {
     if (record.terms.empty() || !from.has_crl(record.root) ||
-        current_crl(held.folder(), record, held))
+        current_crl(stored_trust.folder(), record, stored_trust))
       continue;
     return rejection("stale", "the root " + record.root + " has no CRL of the newest list here",
                      "run `quorate revoke --renew --to DIR` where the folder is made, and fetch it "
@@ -96,10 +96,10 @@ CommandResult<Done> check_crls_came(const HeldTrust& held, const home::TrustFold
   return Done{};
 }
 
-CommandResult<HeldTrust> followed(HeldTrust held) {
-  const CommandResult<const statement::TrustRoot*> root = follow_bundle(held);
+CommandResult<HeldTrust> followed(HeldTrust stored_trust) {
+  const CommandResult<const statement::TrustRoot*> root = follow_bundle(stored_trust);
   if (!root && root.error().code != "bundle_expired") return Unexpected(root.error());
-  return held;
+  return stored_trust;
 }
 
 // How far a chain is searched. A node that invents versions must not keep the client busy forever.
@@ -115,39 +115,39 @@ CommandResult<std::vector<NodeHolding>> ask_for_bundle(Client& client, std::uint
   return ask(client, {std::string(statement::bundle_type), {}, version, index});
 }
 
-Unexpected<CommandError> split_error(const HeldTrust& held, const Error& error) {
+Unexpected<CommandError> split_error(const HeldTrust& stored_trust, const Error& error) {
   return rejection("split", error.message,
                    "ask the people who sign the bundles which one is right; the proof is in " +
-                       display(held.folder().folder()) + "/split-1.json and split-2.json");
+                       display(stored_trust.folder().folder()) + "/split-1.json and split-2.json");
 }
 
-CommandResult<bool> take_version(Client& client, HeldTrust& held, std::uint64_t version) {
+CommandResult<bool> take_version(Client& client, HeldTrust& stored_trust, std::uint64_t version) {
   QUORATE_TRY(const std::vector<NodeHolding> answers, ask_for_bundle(client, version));
   bool is_new = false;
-  std::uint32_t most = 1;
+  std::uint32_t max_count = 1;
   for (const NodeHolding& answer : answers) {
     if (!answer.holding || !answer.holding->envelope) continue;
     QUORATE_TRY(const bool was_new,
-                take_bundle(client.observer(), held, answer.node.name, *answer.holding->envelope));
+                take_bundle(client.observer(), stored_trust, answer.node.name, *answer.holding->envelope));
     is_new = is_new || was_new;
-    most = std::max(most, answer.holding->count);
+    max_count = std::max(max_count, answer.holding->count);
   }
-  if (most == 1) return is_new;
+  if (max_count == 1) return is_new;
   // A node holds two bundles with this version. Fetch the other one, to get the proof of the split.
   QUORATE_TRY(const std::vector<NodeHolding> others, ask_for_bundle(client, version, 1));
   for (const NodeHolding& answer : others) {
     if (!answer.holding || !answer.holding->envelope) continue;
     QUORATE_CHECK(
-        take_bundle(client.observer(), held, answer.node.name, *answer.holding->envelope));
+        take_bundle(client.observer(), stored_trust, answer.node.name, *answer.holding->envelope));
   }
   return is_new;
 }
 
 // People are usually given the hash of the newest bundle, which is version 0 here. Else all are tried.
-CommandResult<Done> find_first(Client& client, HeldTrust& held) {
+CommandResult<Done> find_first(Client& client, HeldTrust& stored_trust) {
   for (std::uint64_t version = 0; version <= most_versions; ++version) {
-    QUORATE_CHECK(take_version(client, held, version));
-    if (!held.chain()->links().empty()) return Done{};
+    QUORATE_CHECK(take_version(client, stored_trust, version));
+    if (!stored_trust.chain()->links().empty()) return Done{};
     QUORATE_TRY(const std::vector<NodeHolding> answers, ask_for_bundle(client, version + 1));
     const bool is_there = std::ranges::any_of(answers, [](const NodeHolding& answer) {
       return answer.holding && answer.holding->envelope;
@@ -155,16 +155,16 @@ CommandResult<Done> find_first(Client& client, HeldTrust& held) {
     if (!is_there) break;
   }
   return rejection("unknown_bundle",
-                   "no node has the trust bundle " + to_hex(held.chain()->first()),
+                   "no node has the trust bundle " + to_hex(stored_trust.chain()->first()),
                    "check the hash with the person who gave it to you; `--from DIR` reads a trust "
                    "folder instead of asking the nodes");
 }
 
-void note_refusal(const Client& client, const driver::NodeTaken& answer, const std::string& what) {
+void note_refusal(const Client& client, const driver::NodeTaken& answer, const std::string& description) {
   const Error& error = answer.newest.error();
   // `quorate status` reports nodes that are down, and the next sync sends them what they missed.
   if (error.code == Code::unreachable || error.code == Code::timed_out) return;
-  client.observer().warn(answer.node.name + " did not take " + what + ": " + error.message);
+  client.observer().warn(answer.node.name + " did not take " + description + ": " + error.message);
 }
 
 // A home's chain begins with the bundle that it was first given, and a node needs all after its
@@ -174,9 +174,9 @@ CommandResult<std::vector<Envelope>> bundles_between(Client& client, std::uint64
   std::vector<Envelope> found;
   while (next.version > 1 && next.version - 1 > newest) {
     QUORATE_TRY(const std::vector<NodeHolding> answers, ask_for_bundle(client, next.version - 1));
-    const auto answer = std::ranges::find_if(answers, [&](const NodeHolding& one) {
-      return one.holding && one.holding->envelope &&
-             statement::bundle_hash(one.holding->envelope->payload) == next.prev;
+    const auto answer = std::ranges::find_if(answers, [&](const NodeHolding& candidate) {
+      return candidate.holding && candidate.holding->envelope &&
+             statement::bundle_hash(candidate.holding->envelope->payload) == next.prev;
     });
     if (answer == answers.end()) return std::vector<Envelope>();
     found.insert(found.begin(), *answer->holding->envelope);
@@ -185,10 +185,10 @@ CommandResult<std::vector<Envelope>> bundles_between(Client& client, std::uint64
   return found;
 }
 
-CommandResult<Done> bring_bundles(Client& client, const HeldTrust& held) {
+CommandResult<Done> bring_bundles(Client& client, const HeldTrust& stored_trust) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   QUORATE_TRY(const std::vector<NodeHolding> answers, ask_for_bundle(client, 0));
-  const std::vector<attestation::TrustChain::Link>& links = held.chain()->links();
+  const std::vector<attestation::TrustChain::Link>& links = stored_trust.chain()->links();
   for (const NodeHolding& answer : answers) {
     if (!answer.holding) continue;
     const auto bring = [&](const Envelope& bundle) {
@@ -198,19 +198,19 @@ CommandResult<Done> bring_bundles(Client& client, const HeldTrust& held) {
                 bundles_between(client, answer.holding->newest, links.front().contents));
     bool knows_no_root = false;
     for (const Envelope& bundle : earlier) {
-      const driver::NodeTaken taken = bring(bundle);
-      if (taken.newest) continue;
+      const driver::NodeTaken outcome = bring(bundle);
+      if (outcome.newest) continue;
       // Otherwise its operator may have trusted a later one by its hash.
-      knows_no_root = taken.newest.error().code == Code::unknown_root;
-      if (knows_no_root) note_refusal(client, taken, "the first trust bundle");
+      knows_no_root = outcome.newest.error().code == Code::unknown_root;
+      if (knows_no_root) note_refusal(client, outcome, "the first trust bundle");
       break;
     }
     if (knows_no_root) continue;
     for (const attestation::TrustChain::Link& link : links) {
       if (link.contents.version <= answer.holding->newest) continue;
-      const driver::NodeTaken taken = bring(link.envelope);
-      if (taken.newest) continue;
-      note_refusal(client, taken,
+      const driver::NodeTaken outcome = bring(link.envelope);
+      if (outcome.newest) continue;
+      note_refusal(client, outcome,
                    "version " + std::to_string(link.contents.version) + " of the trust bundle");
       break;
     }
@@ -221,81 +221,81 @@ CommandResult<Done> bring_bundles(Client& client, const HeldTrust& held) {
 }  // namespace
 
 CommandResult<HeldTrust> current_trust(const ClientOptions& options) {
-  QUORATE_TRY(HeldTrust held, open_held(options));
-  return followed(std::move(held));
+  QUORATE_TRY(HeldTrust stored_trust, open_held(options));
+  return followed(std::move(stored_trust));
 }
 
 CommandResult<HeldTrust> update_trust(const ClientOptions& options, const Observer& observer,
                                       const TrustUpdate& params) {
   QUORATE_TRY(const home::Home home,
               home::Home::locate(options.home, home::Environment::of_process()));
-  QUORATE_TRY(HeldTrust held, HeldTrust::open(home));
-  const bool is_new = !held.chain();
-  if (params.first) QUORATE_CHECK(held.begin(*params.first));
-  QUORATE_CHECK(check_has_chain(held));
-  const CommandResult<NotTaken> taken =
-      params.from ? take_folder(observer, held, home::TrustFolder(*params.from))
-                  : take_from_nodes(options, observer, held);
-  if (!taken) {
+  QUORATE_TRY(HeldTrust stored_trust, HeldTrust::open(home));
+  const bool is_new = !stored_trust.chain();
+  if (params.first) QUORATE_CHECK(stored_trust.begin(*params.first));
+  QUORATE_CHECK(check_has_chain(stored_trust));
+  const CommandResult<NotTaken> outcome =
+      params.from ? take_folder(observer, stored_trust, home::TrustFolder(*params.from))
+                  : take_from_nodes(options, observer, stored_trust);
+  if (!outcome) {
     // A mistyped hash must not keep the home from starting with the right one.
     std::error_code ignored;
-    const bool is_empty = held.chain()->links().empty() && !held.chain()->split();
-    if (is_new && is_empty) std::filesystem::remove(held.folder().folder() / "first", ignored);
-    return Unexpected(taken.error());
+    const bool is_empty = stored_trust.chain()->links().empty() && !stored_trust.chain()->split();
+    if (is_new && is_empty) std::filesystem::remove(stored_trust.folder().folder() / "first", ignored);
+    return Unexpected(outcome.error());
   }
-  QUORATE_CHECK(write_copy(held, params.to));
+  QUORATE_CHECK(write_copy(stored_trust, params.to));
   // Nodes keep no CRLs, so these can only come from a folder.
   QUORATE_TRY(const auto roots, home::KnownRoots(home).list());
   if (params.from)
     QUORATE_CHECK(
-        copy_crls({home::TrustFolder(*params.from), held.folder()}, roots, held, observer));
+        copy_crls({home::TrustFolder(*params.from), stored_trust.folder()}, roots, stored_trust, observer));
   if (params.to)
-    QUORATE_CHECK(copy_crls({held.folder(), home::TrustFolder(*params.to)}, roots, held, observer));
-  if (*taken) return Unexpected(**taken);
-  if (params.from) QUORATE_CHECK(check_crls_came(held, home::TrustFolder(*params.from), roots));
-  return followed(std::move(held));
+    QUORATE_CHECK(copy_crls({stored_trust.folder(), home::TrustFolder(*params.to)}, roots, stored_trust, observer));
+  if (*outcome) return Unexpected(**outcome);
+  if (params.from) QUORATE_CHECK(check_crls_came(stored_trust, home::TrustFolder(*params.from), roots));
+  return followed(std::move(stored_trust));
 }
 
 CommandResult<VerifiedTrustFile> verify_trust_file(const ClientOptions& options, const Path& file) {
-  QUORATE_TRY(HeldTrust held, open_held(options));
-  QUORATE_CHECK(follow_bundle(held));
+  QUORATE_TRY(HeldTrust stored_trust, open_held(options));
+  QUORATE_CHECK(follow_bundle(stored_trust));
   if (const auto bundle = home::read_envelope(file, attestation::bundle_form)) {
-    attestation::TrustChain chain = *held.chain();
-    const auto taken = chain.take(*bundle);
-    if (!taken)
-      return command_error(taken.error(), "`quorate trust update` fetches the missing bundles");
+    attestation::TrustChain chain = *stored_trust.chain();
+    const auto outcome = chain.take(*bundle);
+    if (!outcome)
+      return command_error(outcome.error(), "`quorate trust update` fetches the missing bundles");
     return VerifiedTrustFile{.is_bundle = true,
-                             .is_known = *taken == attestation::TrustChain::Taken::known};
+                             .is_known = *outcome == attestation::TrustChain::Taken::known};
   }
   QUORATE_TRY(const Envelope list, home::read_envelope(file, attestation::revocation_form));
-  attestation::HeldLists lists = *held.lists();
-  QUORATE_TRY(const auto taken, lists.take(list));
-  if (taken == attestation::HeldLists::Taken::older) return VerifiedTrustFile{.is_older = true};
+  attestation::HeldLists lists = *stored_trust.lists();
+  QUORATE_TRY(const auto outcome, lists.take(list));
+  if (outcome == attestation::HeldLists::Taken::older) return VerifiedTrustFile{.is_older = true};
   return VerifiedTrustFile{.is_overdue = lists.contents().back().next_update <= now_s()};
 }
 
 CommandResult<HeldTrust> open_held(const ClientOptions& options) {
   QUORATE_TRY(const home::Home home,
               home::Home::locate(options.home, home::Environment::of_process()));
-  QUORATE_TRY(HeldTrust held, HeldTrust::open(home));
-  return held;
+  QUORATE_TRY(HeldTrust stored_trust, HeldTrust::open(home));
+  return stored_trust;
 }
 
-CommandResult<Done> check_has_chain(const HeldTrust& held) {
-  if (held.chain()) return Done{};
+CommandResult<Done> check_has_chain(const HeldTrust& stored_trust) {
+  if (stored_trust.chain()) return Done{};
   return usage(
       "this client follows no chain of trust bundles yet",
       "run `quorate trust init --sha256 …` with a bundle's hash from somebody you trust; or make a "
       "quorum's first bundle with `quorate trust draft` and `quorate trust propose`");
 }
 
-CommandResult<bool> take_bundle(const Observer& observer, HeldTrust& held, const std::string& from,
+CommandResult<bool> take_bundle(const Observer& observer, HeldTrust& stored_trust, const std::string& from,
                                 const Envelope& envelope) {
-  const bool had_begun = held.newest_bundle() != nullptr;
-  const auto taken = held.take_bundle(envelope);
-  if (taken) return *taken == HeldTrust::Taken::taken;
-  const Error& error = taken.error();
-  if (error.code == Code::equivocation) return split_error(held, error);
+  const bool had_begun = stored_trust.newest_bundle() != nullptr;
+  const auto outcome = stored_trust.take_bundle(envelope);
+  if (outcome) return *outcome == HeldTrust::Taken::taken;
+  const Error& error = outcome.error();
+  if (error.code == Code::equivocation) return split_error(stored_trust, error);
   if (error.code == Code::io) return Unexpected<Error>(error);
   if (had_begun) {
     observer.warn(from + " has a trust bundle that is not valid: " + error.message);
@@ -303,25 +303,25 @@ CommandResult<bool> take_bundle(const Observer& observer, HeldTrust& held, const
   return false;
 }
 
-CommandResult<Done> sync_bundles(Client& client, HeldTrust& held) {
-  QUORATE_CHECK(check_has_chain(held));
-  if (held.chain()->links().empty()) QUORATE_CHECK(find_first(client, held));
+CommandResult<Done> sync_bundles(Client& client, HeldTrust& stored_trust) {
+  QUORATE_CHECK(check_has_chain(stored_trust));
+  if (stored_trust.chain()->links().empty()) QUORATE_CHECK(find_first(client, stored_trust));
   // Ask for our newest version again: a different bundle with that version would be a split.
-  std::uint64_t version = held.chain()->links().back().contents.version;
-  QUORATE_CHECK(take_version(client, held, version));
+  std::uint64_t version = stored_trust.chain()->links().back().contents.version;
+  QUORATE_CHECK(take_version(client, stored_trust, version));
   for (std::uint64_t seen = 0; seen < most_versions; ++seen) {
-    QUORATE_TRY(const bool is_new, take_version(client, held, ++version));
+    QUORATE_TRY(const bool is_new, take_version(client, stored_trust, ++version));
     if (!is_new) break;
   }
-  return bring_bundles(client, held);
+  return bring_bundles(client, stored_trust);
 }
 
-CommandResult<const statement::TrustRoot*> follow_bundle(HeldTrust& held) {
-  QUORATE_CHECK(check_has_chain(held));
-  const auto trusted = held.chain()->trusted(now_s());
+CommandResult<const statement::TrustRoot*> follow_bundle(HeldTrust& stored_trust) {
+  QUORATE_CHECK(check_has_chain(stored_trust));
+  const auto trusted = stored_trust.chain()->trusted(now_s());
   if (!trusted) {
     const Error& error = trusted.error();
-    if (error.code == Code::equivocation) return split_error(held, error);
+    if (error.code == Code::equivocation) return split_error(stored_trust, error);
     if (error.code != Code::expired) return rejection(std::string(name(error.code)), error.message);
     return rejection(
         "bundle_expired", error.message,
@@ -330,7 +330,7 @@ CommandResult<const statement::TrustRoot*> follow_bundle(HeldTrust& held) {
   }
   const statement::BundleContents& bundle = (*trusted)->contents;
   const statement::TrustRoot* const root = bundle.find(bundle.revocation_root);
-  QUORATE_CHECK(held.follow(*root, bundle.revocation_list));
+  QUORATE_CHECK(stored_trust.follow(*root, bundle.revocation_list));
   return root;
 }
 
@@ -338,19 +338,19 @@ CommandResult<Done> check_enough_answered(const Client& client, HomeLists& lists
                                           const statement::RootId& root_id) {
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, client.roots());
   const auto root = std::ranges::find(roots, root_id, &ceremony::EpochRecord::root_id);
-  const std::size_t asked = lists.nodes().all().size();
+  const std::size_t node_count = lists.nodes().all().size();
   const std::size_t needed =
-      std::min<std::size_t>(asked, root == roots.end() ? 1 : root->members.threshold);
+      std::min<std::size_t>(node_count, root == roots.end() ? 1 : root->members.threshold);
   std::vector<NodeOutcome> silent;
   for (const nodes::Node& node : lists.nodes().all()) {
-    const revocation::Shown& shown = lists.exchange().shown(node, root_id);
-    if (shown.problem && shown.newest.empty() && shown.problem->code != Code::unknown_root)
-      silent.push_back({node.name, std::string(name(shown.problem->code)), shown.problem->message});
+    const revocation::Shown& node_state = lists.exchange().shown(node, root_id);
+    if (node_state.problem && node_state.newest.empty() && node_state.problem->code != Code::unknown_root)
+      silent.push_back({node.name, std::string(name(node_state.problem->code)), node_state.problem->message});
   }
-  if (asked - silent.size() >= needed) return lists.check_has_newest();
+  if (node_count - silent.size() >= needed) return lists.check_has_newest();
   auto few = command_error(
       {Code::too_few_nodes, "too few nodes say which revocation list is the newest: " +
-                                std::to_string(asked - silent.size()) + " of the " +
+                                std::to_string(node_count - silent.size()) + " of the " +
                                 std::to_string(needed) + " that are needed"});
   few.value().nodes = std::move(silent);
   return few;
@@ -372,26 +372,26 @@ CommandResult<std::size_t> publish_to_nodes(Client& client, const Envelope& enve
   return holders;
 }
 
-CommandResult<Done> write_copy(const HeldTrust& held, const std::optional<Path>& to) {
+CommandResult<Done> write_copy(const HeldTrust& stored_trust, const std::optional<Path>& to) {
   if (!to) return Done{};
   const home::TrustFolder target(*to);
-  if (held.chain()) {
-    for (const attestation::TrustChain::Link& link : held.chain()->links()) {
+  if (stored_trust.chain()) {
+    for (const attestation::TrustChain::Link& link : stored_trust.chain()->links()) {
       QUORATE_CHECK(target.write_bundle(link.contents.version, link.envelope));
     }
   }
-  QUORATE_TRY(const std::optional<Envelope> list, held.folder().revocation_list());
+  QUORATE_TRY(const std::optional<Envelope> list, stored_trust.folder().revocation_list());
   if (list) {
-    QUORATE_CHECK(target.copy_batches(held.folder(), *list));
+    QUORATE_CHECK(target.copy_batches(stored_trust.folder(), *list));
     QUORATE_CHECK(target.write_list(*list));
     target.drop_unnamed_batches();
   }
   std::error_code failed;
-  if (!std::filesystem::exists(held.folder().krl(), failed)) return Done{};
+  if (!std::filesystem::exists(stored_trust.folder().krl(), failed)) return Done{};
   constexpr std::size_t file_limit = std::size_t{4} * 1024 * 1024;
-  QUORATE_TRY(const std::string krl, home::read_file(held.folder().krl(), file_limit));
+  QUORATE_TRY(const std::string krl, home::read_file(stored_trust.folder().krl(), file_limit));
   QUORATE_TRY(const std::string signature,
-              home::read_file(held.folder().krl_signature(), file_limit));
+              home::read_file(stored_trust.folder().krl_signature(), file_limit));
   QUORATE_CHECK(target.write_krl(krl, signature));
   return Done{};
 }
@@ -411,32 +411,32 @@ Envelope envelope_of(const ceremony::EpochRecord& record, const statement::State
 }
 
 CommandResult<revocation::ListRoots> known_list_roots(const Client& client,
-                                                      const home::HeldTrust& held) {
+                                                      const home::HeldTrust& stored_trust) {
   revocation::ListRoots roots;
   QUORATE_TRY(const auto pinned, client.roots());
   for (const ceremony::EpochRecord& record : pinned) {
     if (fits_purpose(statement::Kind::revocation, record.purpose))
       roots.emplace(record.root_id(), record.public_key());
   }
-  if (!held.chain()) return roots;
-  for (const attestation::TrustChain::Link& link : held.chain()->links()) {
+  if (!stored_trust.chain()) return roots;
+  for (const attestation::TrustChain::Link& link : stored_trust.chain()->links()) {
     const statement::TrustRoot& root = *link.contents.find(link.contents.revocation_root);
     if (const auto id = root.root_id()) roots.emplace(*id, *root.key);
   }
   return roots;
 }
 
-HomeLists::HomeLists(Client& client, driver::NodeConnections& quorum, home::HeldTrust& held,
+HomeLists::HomeLists(Client& client, driver::NodeConnections& quorum, home::HeldTrust& stored_trust,
                      revocation::ListRoots roots)
     : observer_(client.observer()),
-      held_(held),
+      held_(stored_trust),
       nodes_(quorum, client.options().timeout()),
       exchange_(nodes_, *this, std::move(roots)) {}
 
-CommandResult<std::unique_ptr<HomeLists>> HomeLists::open(Client& client, home::HeldTrust& held,
+CommandResult<std::unique_ptr<HomeLists>> HomeLists::open(Client& client, home::HeldTrust& stored_trust,
                                                           revocation::ListRoots roots) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  return std::unique_ptr<HomeLists>(new HomeLists(client, *quorum, held, std::move(roots)));
+  return std::unique_ptr<HomeLists>(new HomeLists(client, *quorum, stored_trust, std::move(roots)));
 }
 
 CommandResult<Done> HomeLists::check_has_newest() const {
@@ -471,11 +471,11 @@ Status HomeLists::store_list(const revocation::SignedList& list) {
   if (!is_followed || (lists().roots().size() > 1 && held_.newest_bundle() == nullptr))
     QUORATE_CHECK(held_.keep_aside(list.root_id, list.envelope));
   if (!is_followed) return Done{};
-  const auto taken = held_.take_list(list.envelope);
-  if (taken) return Done{};
-  if (taken.error().code == Code::io) return Unexpected(taken.error());
+  const auto outcome = held_.take_list(list.envelope);
+  if (outcome) return Done{};
+  if (outcome.error().code == Code::io) return Unexpected(outcome.error());
   warn("the revocation list " + std::to_string(list.contents.number) +
-       " is not stored: " + taken.error().message);
+       " is not stored: " + outcome.error().message);
   return Done{};
 }
 

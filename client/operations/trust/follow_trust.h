@@ -17,13 +17,13 @@ namespace quorate::operations {
 
 // The roots of purpose `revocation` that the client has pinned, and those that its bundles name.
 CommandResult<revocation::ListRoots> known_list_roots(const Client& client,
-                                                      const home::HeldTrust& held);
+                                                      const home::HeldTrust& stored_trust);
 
 class HomeLists final : public revocation::ListHome {
  public:
-  // `client` and `held` outlive it. If `held` follows the lists of a root, it takes those as they come.
+  // `client` and `stored_trust` outlive it. If `stored_trust` follows the lists of a root, it takes those as they come.
   // The others are kept beside them, so that a later run has them when the nodes are gone.
-  static CommandResult<std::unique_ptr<HomeLists>> open(Client& client, home::HeldTrust& held,
+  static CommandResult<std::unique_ptr<HomeLists>> open(Client& client, home::HeldTrust& stored_trust,
                                                         revocation::ListRoots roots);
 
   driver::ConnectedNodes& nodes() { return nodes_; }
@@ -40,7 +40,7 @@ class HomeLists final : public revocation::ListHome {
   Status store_list(const revocation::SignedList& list) override;
 
  private:
-  HomeLists(Client& client, driver::NodeConnections& quorum, home::HeldTrust& held,
+  HomeLists(Client& client, driver::NodeConnections& quorum, home::HeldTrust& stored_trust,
             revocation::ListRoots roots);
 
   const Observer& observer_;
@@ -78,19 +78,19 @@ CommandResult<VerifiedTrustFile> verify_trust_file(const ClientOptions& options,
 CommandResult<home::HeldTrust> open_held(const ClientOptions& options);
 
 // Fails with `usage` if the home has not been told which bundle to start from.
-CommandResult<Done> check_has_chain(const home::HeldTrust& held);
+CommandResult<Done> check_has_chain(const home::HeldTrust& stored_trust);
 
 // Takes a bundle that `from` supplied, and returns whether it was new. An invalid bundle is only a
 // warning. Two valid bundles with one version fail with `split`.
-CommandResult<bool> take_bundle(const Observer& observer, home::HeldTrust& held,
+CommandResult<bool> take_bundle(const Observer& observer, home::HeldTrust& stored_trust,
                                 const std::string& from, const attestation::Envelope& envelope);
 
 // Takes the bundles that this home lacks from the nodes, then sends each node those that it lacks.
-CommandResult<Done> sync_bundles(Client& client, home::HeldTrust& held);
+CommandResult<Done> sync_bundles(Client& client, home::HeldTrust& stored_trust);
 
-// Makes `held` follow the lists of the root that the newest bundle names, and returns that root.
+// Makes `stored_trust` follow the lists of the root that the newest bundle names, and returns that root.
 // Fails with `bundle_expired` or `split`.
-CommandResult<const statement::TrustRoot*> follow_bundle(home::HeldTrust& held);
+CommandResult<const statement::TrustRoot*> follow_bundle(home::HeldTrust& stored_trust);
 
 // After an exchange of lists. Fails with `too_few_nodes` unless as many nodes have said what they hold
 // as the root's threshold, so that one of them has every list that `quorate revoke` succeeded with.
@@ -103,7 +103,7 @@ CommandResult<Done> check_enough_answered(const Client& client, HomeLists& lists
 CommandResult<std::size_t> publish_to_nodes(Client& client, const attestation::Envelope& envelope);
 
 // Copies the bundles, the list with its batches, and the KRL, as far as the home has them, to the trust folder `to`.
-CommandResult<Done> write_copy(const home::HeldTrust& held, const std::optional<Path>& to);
+CommandResult<Done> write_copy(const home::HeldTrust& stored_trust, const std::optional<Path>& to);
 
 // A root's signature over the list or bundle in this statement, as an envelope.
 attestation::Envelope envelope_of(const ceremony::EpochRecord& record,

@@ -32,10 +32,10 @@ enum class Proposer { this_client, somebody_else };
 // A bundle that is collecting signatures. Each new one is written to its file at once.
 class PendingBundle {
  public:
-  PendingBundle(Client& client, HeldTrust& held, const BundleParams& params, Path file,
+  PendingBundle(Client& client, HeldTrust& stored_trust, const BundleParams& params, Path file,
                 Envelope envelope, BundleContents contents)
       : client_(client),
-        held_(held),
+        held_(stored_trust),
         params_(params),
         file_(std::move(file)),
         envelope_(std::move(envelope)),
@@ -54,9 +54,9 @@ class PendingBundle {
       }
       return Unexpected(std::move(error));
     }
-    if (const std::optional<std::string> why = missing()) {
+    if (const std::optional<std::string> reason = missing()) {
       auto pending =
-          rejection("pending", "the trust bundle " + version + " waits: " + *why,
+          rejection("pending", "the trust bundle " + version + " waits: " + *reason,
                     "send this file to the holders of the other roots, who run " + command + "");
       pending.value().file = file_.string();
       return pending;
@@ -100,11 +100,11 @@ class PendingBundle {
     for (const TrustRoot* const root : asked()) {
       if (!missing()) break;
       if (has_signed(*root)) continue;
-      const auto ours = std::ranges::find_if(known, [&](const ceremony::EpochRecord& record) {
+      const auto own_record = std::ranges::find_if(known, [&](const ceremony::EpochRecord& record) {
         return record.purpose == "bundle" && root->root_id() == record.root_id();
       });
-      if (ours != known.end()) {
-        QUORATE_CHECK(sign_with(*ours));
+      if (own_record != known.end()) {
+        QUORATE_CHECK(sign_with(*own_record));
       } else if (root->type == TrustRoot::Type::ssh) {
         QUORATE_CHECK(sign_as(*root));
       }
@@ -225,10 +225,10 @@ CommandResult<std::vector<ceremony::EpochRecord>> roots_for_bundle(Client& clien
 }
 
 // Whether the file has a bundle of the chain, so that nothing is lost with it.
-bool is_published(const Path& file, const HeldTrust& held) {
-  if (std::error_code ignored; !held.chain() || !is_regular_file(file, ignored)) return false;
+bool is_published(const Path& file, const HeldTrust& stored_trust) {
+  if (std::error_code ignored; !stored_trust.chain() || !is_regular_file(file, ignored)) return false;
   const Result<Envelope> found = home::read_envelope(file, attestation::bundle_form);
-  return found && std::ranges::count(held.chain()->links(), statement::bundle_hash(found->payload),
+  return found && std::ranges::count(stored_trust.chain()->links(), statement::bundle_hash(found->payload),
                                      &TrustChain::Link::hash) > 0;
 }
 
@@ -270,13 +270,13 @@ CommandResult<std::optional<statement::Hash>> find_own_bundle(Client& client) {
     found = statement::bundle_hash(holding->envelope->payload);
   }
   if (found || holders.empty()) return found;
-  const std::string what = joined(names) + (names.size() == 1 ? " holds" : " hold") +
+  const std::string message = joined(names) + (names.size() == 1 ? " holds" : " hold") +
                            " a trust bundle that no root of this quorum has signed";
   if (!client.roster().is_majority(holders) && !could_sign_bundles(holders, known)) {
-    client.observer().warn("warning: " + what);
+    client.observer().warn("warning: " + message);
     return found;
   }
-  return usage(what,
+  return usage(message,
                "get its hash from somebody who follows it, and run `quorate trust init --sha256 "
                "HASH`");
 }
@@ -285,8 +285,8 @@ CommandResult<std::string> renewal_draft(Client& client, const RenewBundleParams
                                          const statement::BundleContents* before) {
   QUORATE_TRY(std::string text, draft_bundle(client));
   if (params.life_s || before != nullptr) {
-    const std::uint64_t life_s = params.life_s ? *params.life_s : before->expires - before->issued;
-    text = with_life(std::move(text), life_s);
+    const std::uint64_t lifetime_s = params.life_s ? *params.life_s : before->expires - before->issued;
+    text = with_life(std::move(text), lifetime_s);
   }
   if (before == nullptr) return text;
   for (const std::string& name : std::set(params.added.begin(), params.added.end())) {
@@ -320,12 +320,12 @@ std::optional<statement::BundleContents> attempted_bundle(const Path& file) {
 
 // Goes on with a file that propose_bundle() wrote in this home, without asking anybody.
 CommandResult<PublishedBundle> resume_bundle(Client& client, const BundleParams& params) {
-  QUORATE_TRY(HeldTrust held, HeldTrust::open(client.home()));
+  QUORATE_TRY(HeldTrust stored_trust, HeldTrust::open(client.home()));
   QUORATE_TRY(Envelope envelope, home::read_envelope(params.file, attestation::bundle_form));
   QUORATE_TRY(BundleContents contents, statement::parse_bundle(envelope.payload));
-  if (const TrustChain::Link* const before = held.newest_bundle())
+  if (const TrustChain::Link* const before = stored_trust.newest_bundle())
     QUORATE_CHECK(statement::check_follows(contents, before->contents, before->envelope.payload));
-  return PendingBundle(client, held, params, params.file, std::move(envelope), std::move(contents))
+  return PendingBundle(client, stored_trust, params, params.file, std::move(envelope), std::move(contents))
       .sign_and_publish(Proposer::this_client);
 }
 
@@ -342,21 +342,21 @@ CommandResult<PublishedBundle> sign_next_bundle(Client& client, const RenewBundl
     QUORATE_TRY(const std::string text, renewal_draft(client, params, before));
     QUORATE_CHECK(home::write_file(draft, text, 0644, home::Existing::replace));
   }
-  const BundleParams asked{is_resumed ? file : draft, params.profile, params.credentials,
+  const BundleParams bundle_params{is_resumed ? file : draft, params.profile, params.credentials,
                            params.to};
-  CommandResult<PublishedBundle> made = is_resumed
-                                            ? resume_bundle(client, asked)
-                                            : propose_bundle(client, asked, file, Overwrite::yes);
+  CommandResult<PublishedBundle> published = is_resumed
+                                            ? resume_bundle(client, bundle_params)
+                                            : propose_bundle(client, bundle_params, file, Overwrite::yes);
   std::error_code ignored;  // what stays behind is replaced, or is of an earlier version
   std::filesystem::remove(draft, ignored);
-  if (made) made->file = home::TrustFolder(client.home().trust()).bundle(made->version);
-  if (made || (!is_resumed && is_refused_by_all(made.error()))) {
+  if (published) published->file = home::TrustFolder(client.home().trust()).bundle(published->version);
+  if (published || (!is_resumed && is_refused_by_all(published.error()))) {
     std::filesystem::remove(file, ignored);
-    if (!made && made.error().next.find(file.string()) != std::string::npos)
-      made.error().next =
+    if (!published && published.error().next.find(file.string()) != std::string::npos)
+      published.error().next =
           "have `quorate trust renew` run by somebody whom the nodes' policies allow";
   }
-  return made;
+  return published;
 }
 
 // Whether the bundle names other members or another threshold than one of these roots has.
@@ -364,7 +364,7 @@ bool has_former_members(const statement::BundleContents& bundle,
                         const std::vector<EpochRecord>& roots) {
   const auto is_outdated = [&](const statement::TrustRoot& named) {
     const auto record = std::ranges::find_if(
-        roots, [&](const EpochRecord& one) { return named.root_id() == one.root_id(); });
+        roots, [&](const EpochRecord& candidate) { return named.root_id() == candidate.root_id(); });
     // An imported root stands there as a quorum of one, whoever its members are.
     if (record == roots.end() || named.threshold <= 1) return false;
     const ceremony::Side& now = record->members;
@@ -378,53 +378,53 @@ bool has_former_members(const statement::BundleContents& bundle,
 }  // namespace
 
 CommandResult<std::string> draft_bundle(Client& client) {
-  QUORATE_TRY(const HeldTrust held, HeldTrust::open(client.home()));
+  QUORATE_TRY(const HeldTrust stored_trust, HeldTrust::open(client.home()));
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> known, roots_for_bundle(client));
-  return trust::draft(held.newest_bundle(), known, client.roster().quorum);
+  return trust::draft(stored_trust.newest_bundle(), known, client.roster().quorum);
 }
 
 CommandResult<PublishedBundle> propose_bundle(Client& client, const BundleParams& params,
                                               const Path& output, Overwrite overwrite) {
-  QUORATE_TRY(HeldTrust held, HeldTrust::open(client.home()));
-  if (held.chain()) QUORATE_CHECK(sync_bundles(client, held));
-  if (!is_published(output, held)) QUORATE_CHECK(check_target(output, overwrite));
+  QUORATE_TRY(HeldTrust stored_trust, HeldTrust::open(client.home()));
+  if (stored_trust.chain()) QUORATE_CHECK(sync_bundles(client, stored_trust));
+  if (!is_published(output, stored_trust)) QUORATE_CHECK(check_target(output, overwrite));
   QUORATE_TRY(const std::string text, home::read_file(params.file, text_limit));
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> known, roots_for_bundle(client));
   const trust::ReadFile read = [&](const std::string& path) {
     return home::read_file(params.file.parent_path() / path, text_limit);
   };
   QUORATE_TRY(Bytes payload, trust::next_bundle(text, params.file.string(),
-                                                {held.newest_bundle(), known, read, now_s()}));
+                                                {stored_trust.newest_bundle(), known, read, now_s()}));
   QUORATE_TRY(BundleContents contents, statement::parse_bundle(payload));
   Envelope envelope{std::string(statement::bundle_type), std::move(payload), {}};
   QUORATE_CHECK(home::write_envelope(output, envelope));
-  return PendingBundle(client, held, params, output, std::move(envelope), std::move(contents))
+  return PendingBundle(client, stored_trust, params, output, std::move(envelope), std::move(contents))
       .sign_and_publish(Proposer::this_client);
 }
 
 CommandResult<PublishedBundle> sign_bundle(Client& client, const BundleParams& params,
                                            bool is_confirmed) {
-  QUORATE_TRY(HeldTrust held, HeldTrust::open(client.home()));
+  QUORATE_TRY(HeldTrust stored_trust, HeldTrust::open(client.home()));
   QUORATE_TRY(Envelope envelope, home::read_envelope(params.file, attestation::bundle_form));
   QUORATE_TRY(BundleContents contents, statement::parse_bundle(envelope.payload));
-  if (held.chain()) QUORATE_CHECK(sync_bundles(client, held));
-  if (const TrustChain::Link* const before = held.newest_bundle()) {
+  if (stored_trust.chain()) QUORATE_CHECK(sync_bundles(client, stored_trust));
+  if (const TrustChain::Link* const before = stored_trust.newest_bundle()) {
     QUORATE_CHECK(statement::check_follows(contents, before->contents, before->envelope.payload));
   } else if (contents.version != 1) {
-    QUORATE_CHECK(check_has_chain(held));
+    QUORATE_CHECK(check_has_chain(stored_trust));
   }
   const std::string screen =
       "Somebody proposes this as version " + std::to_string(contents.version) +
       " of the trust bundle, until " + statement::utc(contents.expires) + ":\n\n" +
       trust::on_screen({envelope, contents, statement::bundle_hash(envelope.payload)}) + "\n";
   QUORATE_CHECK(client.observer().confirm({screen, "sign", is_confirmed}));
-  return PendingBundle(client, held, params, params.file, std::move(envelope), std::move(contents))
+  return PendingBundle(client, stored_trust, params, params.file, std::move(envelope), std::move(contents))
       .sign_and_publish(Proposer::somebody_else);
 }
 
 bool could_sign_bundles(const std::set<ed25519::Point>& nodes,
                         const std::vector<EpochRecord>& roots) {
-  const auto is_among = [&](const ceremony::Member& one) { return nodes.contains(one.identity); };
+  const auto is_among = [&](const ceremony::Member& member) { return nodes.contains(member.identity); };
   return std::ranges::any_of(roots, [&](const EpochRecord& root) {
     return root.purpose == "bundle" &&
            std::ranges::count_if(root.members.members, is_among) >= root.members.threshold;
@@ -432,19 +432,19 @@ bool could_sign_bundles(const std::set<ed25519::Point>& nodes,
 }
 
 CommandResult<bool> follow_own_bundles(Client& client) {
-  QUORATE_TRY(home::HeldTrust held, home::HeldTrust::open(client.home()));
-  if (!held.chain()) {
+  QUORATE_TRY(home::HeldTrust stored_trust, home::HeldTrust::open(client.home()));
+  if (!stored_trust.chain()) {
     QUORATE_TRY(const std::optional<statement::Hash> first, find_own_bundle(client));
     if (!first) return false;
-    QUORATE_CHECK(held.begin(*first));
+    QUORATE_CHECK(stored_trust.begin(*first));
   }
   // A run that was killed may have noted the first bundle's hash, and not yet have stored it.
   const Path first_attempt = client.home().folder() / "ceremonies" / "next-bundle-1.json";
-  if (held.newest_bundle() == nullptr && home::is_there(first_attempt)) {
+  if (stored_trust.newest_bundle() == nullptr && home::is_there(first_attempt)) {
     const auto envelope = home::read_envelope(first_attempt, attestation::bundle_form);
-    if (envelope) (void)held.take_bundle(*envelope);
+    if (envelope) (void)stored_trust.take_bundle(*envelope);
   }
-  QUORATE_CHECK(sync_bundles(client, held));
+  QUORATE_CHECK(sync_bundles(client, stored_trust));
   return true;
 }
 
@@ -456,9 +456,9 @@ CommandResult<std::optional<PublishedBundle>> renew_bundle(Client& client,
   QUORATE_CHECK(follow_own_bundles(client));
   std::optional<PublishedBundle> last;
   for (bool is_resumed = true; is_resumed;) {
-    QUORATE_TRY(const home::HeldTrust held, home::HeldTrust::open(client.home()));
+    QUORATE_TRY(const home::HeldTrust stored_trust, home::HeldTrust::open(client.home()));
     QUORATE_TRY(const std::vector<EpochRecord> roots, client.roots());
-    const auto* const link = held.newest_bundle();
+    const auto* const link = stored_trust.newest_bundle();
     const statement::BundleContents* const before = link == nullptr ? nullptr : &link->contents;
     const auto is_named = [&](const std::string& name) { return before->find(name) != nullptr; };
     const bool is_current = before != nullptr && before->expires > now_s() &&
@@ -473,11 +473,11 @@ CommandResult<std::optional<PublishedBundle>> renew_bundle(Client& client,
   return last;
 }
 
-std::string with_life(std::string draft, std::uint64_t life_s) {
+std::string with_life(std::string draft, std::uint64_t lifetime_s) {
   const std::size_t line = draft.find("\nlife = ");
   QUORATE_INVARIANT(line != std::string::npos);
   return draft.replace(line, draft.find('\n', line + 1) - line,
-                       "\nlife = \"" + std::to_string(life_s) + "s\"");
+                       "\nlife = \"" + std::to_string(lifetime_s) + "s\"");
 }
 
 CommandResult<PublishedBundle> publish_signed_bundle(Client& client, const Path& file) {

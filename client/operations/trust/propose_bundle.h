@@ -11,7 +11,7 @@ namespace quorate::operations {
 // The text of a draft, filled in from the newest bundle and the pinned roots.
 CommandResult<std::string> draft_bundle(Client& client);
 
-std::string with_life(std::string draft, std::uint64_t life_s);
+std::string with_life(std::string draft, std::uint64_t lifetime_s);
 
 struct BundleParams {
   Path file;  // the draft to propose, or the bundle to sign
