@@ -73,8 +73,8 @@ std::optional<IssueValue> parse_issue_value(std::string_view text) {
 
 Status check_caa(const Task& task, const std::vector<probe::Caa>& records,
                  const std::string& owner) {
-  const auto forbid = [&owner](const std::string& what) {
-    return fail(Code::caa_forbids, "the CAA records of " + owner + " " + what);
+  const auto forbid = [&owner](const std::string& detail) {
+    return fail(Code::caa_forbids, "the CAA records of " + owner + " " + detail);
   };
   std::vector<std::string_view> issue;
   std::vector<std::string_view> issuewild;

@@ -41,8 +41,8 @@ std::optional<x509::Name> host_of_url(std::string_view text) {
 }  // namespace
 
 Status check_page(const Task& task, const probe::Page& page, const std::string& from) {
-  const auto absent = [&from](const std::string& what) {
-    return fail(Code::proof_absent, from + " answered " + what);
+  const auto absent = [&from](const std::string& detail) {
+    return fail(Code::proof_absent, from + " answered " + detail);
   };
   if (page.status != 200) return absent(std::to_string(page.status));
   const std::string body = bare_proof(page.body);
@@ -73,8 +73,8 @@ Status check_texts(const Task& task, const probe::Texts& texts, const std::strin
 
 Status check_presented(const Task& task, const probe::Presented& presented,
                        const std::string& from) {
-  const auto absent = [&from](const std::string& what) {
-    return fail(Code::proof_absent, from + " presented a certificate " + what);
+  const auto absent = [&from](const std::string& detail) {
+    return fail(Code::proof_absent, from + " presented a certificate " + detail);
   };
   if (presented.alpn != "acme-tls/1")
     return fail(Code::proof_absent, from + " did not agree on acme-tls/1");

@@ -46,20 +46,20 @@ std::string listed(const std::vector<Bytes>& addresses) {
   return joined(texts);
 }
 
-Error prober_fault(const std::string& what) {
-  return {Code::prober_unavailable, "the node's prober " + what};
+Error prober_fault(const std::string& detail) {
+  return {Code::prober_unavailable, "the node's prober " + detail};
 }
 
 Error misfit() { return prober_fault("gave an answer that does not fit the probe"); }
 
-// `what` is "the CAA records of corp.example".
-Error query_error(Failure why, const std::string& what) {
-  switch (why) {
-    case Failure::dns: return {Code::dns_failed, "DNS failed for " + what};
-    case Failure::bogus: return {Code::dns_failed, "DNSSEC does not hold for " + what};
-    case Failure::timeout: return {Code::dns_failed, "no DNS server answered in time for " + what};
-    case Failure::malformed: return {Code::dns_failed, what + " are malformed"};
-    case Failure::too_large: return {Code::dns_failed, what + " are too many or too long"};
+// `subject` is "the CAA records of corp.example".
+Error query_error(Failure reason, const std::string& subject) {
+  switch (reason) {
+    case Failure::dns: return {Code::dns_failed, "DNS failed for " + subject};
+    case Failure::bogus: return {Code::dns_failed, "DNSSEC does not hold for " + subject};
+    case Failure::timeout: return {Code::dns_failed, "no DNS server answered in time for " + subject};
+    case Failure::malformed: return {Code::dns_failed, subject + " are malformed"};
+    case Failure::too_large: return {Code::dns_failed, subject + " are too many or too long"};
     case Failure::prober: return prober_fault("can't make a query: see its log");
     case Failure::not_connected:
     case Failure::closed:
@@ -69,9 +69,9 @@ Error query_error(Failure why, const std::string& what) {
   return misfit();
 }
 
-Error connection_error(Failure why, acme::Method method, const std::string& from) {
+Error connection_error(Failure reason, acme::Method method, const std::string& from) {
   const bool is_http = method == acme::Method::http_01;
-  switch (why) {
+  switch (reason) {
     case Failure::timeout: return {Code::connection_failed, from + " did not answer in time"};
     case Failure::closed:
       return {Code::connection_failed, from + " closed the connection before it had answered"};
@@ -174,11 +174,11 @@ class ChallengeValidation::State {
 
   Step query(const std::string& name, RecordType type) {
     asked_ = name;
-    const std::string said =
+    const std::string display_name =
         type == RecordType::a || type == RecordType::aaaa ? target_text() : name;
-    if (!probe::is_dns_name(name)) return refuse({Code::dns_failed, said + " is too long for DNS"});
+    if (!probe::is_dns_name(name)) return refuse({Code::dns_failed, display_name + " is too long for DNS"});
     if (!is_resolvable(settings_.dns, name))
-      return refuse({Code::dns_failed, "the node has no resolver and no zone for " + said});
+      return refuse({Code::dns_failed, "the node has no resolver and no zone for " + display_name});
     return send({probe::Query{name, type, settings_.dns, closed_networks(settings_.dns)},
                  std::min(left_ms_, query_limit_ms)},
                 type);
@@ -198,9 +198,9 @@ class ChallengeValidation::State {
   }
 
   Step take_caa(const probe::Answer& answer) {
-    if (const auto* why = std::get_if<Failure>(&answer)) {
+    if (const auto* reason = std::get_if<Failure>(&answer)) {
       if (QUORATE_PLANTED(caa_fails_open)) return seek_proof();
-      return refuse(query_error(*why, "the CAA records of " + asked_));
+      return refuse(query_error(*reason, "the CAA records of " + asked_));
     }
     const auto* found = std::get_if<probe::CaaSet>(&answer);
     if (found == nullptr) return refuse(misfit());
@@ -222,8 +222,8 @@ class ChallengeValidation::State {
   }
 
   Step take_texts(const probe::Answer& answer) {
-    if (const auto* why = std::get_if<Failure>(&answer))
-      return refuse(query_error(*why, "the TXT records of " + asked_));
+    if (const auto* reason = std::get_if<Failure>(&answer))
+      return refuse(query_error(*reason, "the TXT records of " + asked_));
     const auto* found = std::get_if<probe::Texts>(&answer);
     return found != nullptr ? conclude(check_texts(task_, *found, asked_)) : refuse(misfit());
   }
@@ -243,10 +243,10 @@ class ChallengeValidation::State {
   }
 
   Step take_addresses(const probe::Answer& answer, std::size_t size) {
-    if (const auto* why = std::get_if<Failure>(&answer)) {
-      Error error = query_error(*why, "the addresses of " + target_text());
+    if (const auto* reason = std::get_if<Failure>(&answer)) {
+      Error error = query_error(*reason, "the addresses of " + target_text());
       // Only a failure is passed over. A bogus answer may be somebody's attack.
-      if (*why == Failure::bogus || error.code != Code::dns_failed) return refuse(std::move(error));
+      if (*reason == Failure::bogus || error.code != Code::dns_failed) return refuse(std::move(error));
       query_error_ = std::move(error);
     } else {
       const auto* found = std::get_if<probe::Addresses>(&answer);
@@ -294,9 +294,9 @@ class ChallengeValidation::State {
   }
 
   Step take_connection(const probe::Answer& answer) {
-    if (const auto* why = std::get_if<Failure>(&answer)) {
-      if (*why != Failure::not_connected)
-        return refuse(connection_error(*why, task_.method, peer()));
+    if (const auto* reason = std::get_if<Failure>(&answer)) {
+      if (*reason != Failure::not_connected)
+        return refuse(connection_error(*reason, task_.method, peer()));
       if (tried_ + 1 == tries_.size()) {
         return refuse({Code::connection_failed, "can't connect to port " + std::to_string(port()) +
                                                     " of " + listed(tries_)});
@@ -383,7 +383,7 @@ Status Validations::begin(Wanted wanted, const validation::Settings& settings, c
                           const ValidationLimits& limits) {
   if (running_.size() >= limits.under_way) return fail(Code::busy, "too many looks are under way");
   const auto of_client = std::ranges::count_if(
-      running_, [&](const auto& one) { return one.second.client == wanted.client; });
+      running_, [&](const auto& entry) { return entry.second.client == wanted.client; });
   if (static_cast<std::size_t>(of_client) >= limits.of_a_client)
     return fail(Code::busy, "too many looks of this client are under way");
   const std::uint64_t key = ++last_number_;

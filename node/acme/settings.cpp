@@ -17,8 +17,8 @@ bool is_one_of(std::string_view word, std::initializer_list<std::string_view> wo
 // `OWNER [TTL] [IN] DS|DNSKEY FIELDS…`, with single blanks.
 Result<std::string> anchor_line(const Words& words) {
   const std::string line = joined(words, " ");
-  const auto wrong = [&line](const std::string& what) {
-    return fail(Code::configuration, "`" + printable(line.substr(0, 60)) + "`: " + what);
+  const auto invalid = [&line](const std::string& reason) {
+    return fail(Code::configuration, "`" + printable(line.substr(0, 60)) + "`: " + reason);
   };
   std::size_t type = 1;
   while (type < std::min<std::size_t>(words.size(), 3) &&
@@ -27,21 +27,21 @@ Result<std::string> anchor_line(const Words& words) {
   const std::string kind = type < words.size() ? in_lower_case(words[type]) : "";
   if (!is_one_of(kind, {"ds", "dnskey"}) || words.size() < type + 5 || !is_printable(line) ||
       (words[0] != "." && !parse_zone(words[0])) || !whole_number<std::uint16_t>(words[type + 1]))
-    return wrong("expected a DS or DNSKEY record, as a zone file has it");
+    return invalid("expected a DS or DNSKEY record, as a zone file has it");
 
   // libunbound drops an anchor that it can't use, and would then take the zone for unsigned.
   const bool is_ds = kind == "ds";
   if (!is_one_of(words[type + (is_ds ? 2 : 3)], {"8", "10", "13", "14", "15"}))
-    return wrong("expected the algorithm 8, 10, 13, 14 or 15");
+    return invalid("expected the algorithm 8, 10, 13, 14 or 15");
   if (!is_one_of(words[type + (is_ds ? 3 : 2)], {is_ds ? "2" : "3", is_ds ? "4" : "3"}))
-    return wrong(is_ds ? "expected the digest type 2 or 4" : "expected the protocol 3");
+    return invalid(is_ds ? "expected the digest type 2 or 4" : "expected the protocol 3");
 
   const std::string data = joined(std::span(words).subspan(type + 4), "");
   const bool is_whole =
       is_ds ? data.size() == (words[type + 3] == "2" ? 64U : 96U) &&
                   std::ranges::all_of(data, [](char c) { return hex_value(c) >= 0; })
             : data.size() % 4 == 0 && is_made_of(data, Letters::any_case, "+/=");
-  if (!is_whole) return wrong(is_ds ? "the digest is damaged" : "the key is damaged");
+  if (!is_whole) return invalid(is_ds ? "the digest is damaged" : "the key is damaged");
   return line;
 }
 

@@ -26,9 +26,9 @@ constexpr auto waiting_poll = std::chrono::milliseconds(20);
 
 ceremony::Names names_with(const WaitingFolder& waiting, const std::vector<card::NodeCard>& cards) {
   ceremony::Names names = waiting.names();
-  for (const card::NodeCard& one : cards) {
-    names.nodes.emplace(one.identity, one.name + " (by your --card) [" +
-                                          to_hex(one.identity.bytes()).substr(0, 16) + "]");
+  for (const card::NodeCard& node_card : cards) {
+    names.nodes.emplace(node_card.identity, node_card.name + " (by your --card) [" +
+                                          to_hex(node_card.identity.bytes()).substr(0, 16) + "]");
   }
   return names;
 }
@@ -41,18 +41,18 @@ Result<ceremony::Shown> show_waiting(const WaitingFolder& waiting, const config:
     const auto person = signature ? config.people.person_of(signature->key) : std::nullopt;
     if (person) names.people.emplace(signature->key.fingerprint(), *person);
   }
-  QUORATE_TRY(ceremony::Shown shown, ceremony::show(file.body, file.administrators, names));
-  if (shown.id != id)
+  QUORATE_TRY(ceremony::Shown summary, ceremony::show(file.body, file.administrators, names));
+  if (summary.id != id)
     return fail(Code::io, "the file of " + ceremony::short_id(id) + " holds another ceremony");
-  return shown;
+  return summary;
 }
 
 // A stranger can call itself anything, so that stands apart from the ceremony, and its warning stays.
 void print_claims(const WaitingFolder& waiting, const std::vector<ceremony::Shown>& ceremonies) {
   bool has_unknown = false;
   for (const auto& [identity, claim] : waiting.claims()) {
-    const auto is_unknown = [&key = identity](const ceremony::Shown& shown) {
-      return shown.text.find("UNKNOWN " + key) != std::string::npos;
+    const auto is_unknown = [&key = identity](const ceremony::Shown& summary) {
+      return summary.text.find("UNKNOWN " + key) != std::string::npos;
     };
     if (std::ranges::none_of(ceremonies, is_unknown)) continue;
     std::cout << (std::exchange(has_unknown, true) ? "" : "\n") << "UNKNOWN "
@@ -103,9 +103,9 @@ void await_removal(const WaitingFolder& waiting, const Ids& decided) {
 }
 
 // Ids in, a line of hex for each signature out: one run of ssh-keygen, which asks for a passphrase once.
-Deputy::Job signing_job(const std::string& key, Word word) {
-  return [key, word](ByteView ids) -> Result<Bytes> {
-    const std::string name_space(word == Word::accept ? ceremony::operator_namespace
+Deputy::Job signing_job(const std::string& key, Word decision) {
+  return [key, decision](ByteView ids) -> Result<Bytes> {
+    const std::string name_space(decision == Word::accept ? ceremony::operator_namespace
                                                       : ceremony::reject_namespace);
     constexpr std::size_t size = sizeof(ceremony::Id);
     std::vector<Bytes> messages;
@@ -113,8 +113,8 @@ Deputy::Job signing_job(const std::string& key, Word word) {
       messages.emplace_back(ids.begin(), ids.begin() + size);
     std::vector<ssh::Sshsig> signatures;
     if (messages.size() == 1) {  // this way needs no folder for temporary files
-      QUORATE_TRY(ssh::Sshsig made, ssh_keygen::sign({name_space, key, messages.front()}));
-      signatures.push_back(std::move(made));
+      QUORATE_TRY(ssh::Sshsig signature, ssh_keygen::sign({name_space, key, messages.front()}));
+      signatures.push_back(std::move(signature));
     } else {
       QUORATE_TRY(signatures, ssh_keygen::sign_each(name_space, key, messages));
     }
@@ -138,15 +138,15 @@ Result<std::vector<Bytes>> sign_ids(Deputy& signer, const Ids& ids) {
 Result<Bytes> read_signature_file(const std::string& file) {
   QUORATE_TRY(const std::string text, read_text(file, Pipes::read));
   if (const auto saved = ceremony::decode_waiting_file(text)) return saved->operator_word;
-  QUORATE_TRY(const ssh::Sshsig given, ssh::Sshsig::parse_armour(text));
-  return given.blob();
+  QUORATE_TRY(const ssh::Sshsig parsed, ssh::Sshsig::parse_armour(text));
+  return parsed.blob();
 }
 
-Result<int> deliver(const Arguments& arguments, Word word, const Ids& ids,
+Result<int> deliver(const Arguments& arguments, Word decision, const Ids& ids,
                     const std::vector<Bytes>& signatures) {
   const WaitingFolder waiting(arguments.directory);
   for (std::size_t i = 0; i < ids.size(); ++i)
-    QUORATE_CHECK(waiting.leave(ids[i], word, signatures[i]));
+    QUORATE_CHECK(waiting.leave(ids[i], decision, signatures[i]));
   const auto silence =
       fail(Code::unreachable,
            "the node does not answer; it will read your decision at its next start or SIGHUP");
@@ -160,7 +160,7 @@ Result<int> deliver(const Arguments& arguments, Word word, const Ids& ids,
     if (!answer) return silence;
     const std::string which = arguments.takes_all ? " " + ceremony::short_id(id) : "";
     if (answer->empty()) {
-      std::cout << (word == Word::accept ? "accepted" : "rejected") << which << "\n";
+      std::cout << (decision == Word::accept ? "accepted" : "rejected") << which << "\n";
       decided.push_back(id);
     } else {
       tell("refused" + which + ": " + *answer);
@@ -185,9 +185,9 @@ Result<Ids> show_ceremonies(const Arguments& arguments, const config::NodeConfig
   const ceremony::Names names = names_with(waiting, cards);
   std::vector<ceremony::Shown> ceremonies;
   for (const ceremony::Id& id : ids) {
-    QUORATE_TRY(ceremony::Shown shown, show_waiting(waiting, config, names, id));
-    if (!arguments.takes_all) std::cout << shown.text;
-    ceremonies.push_back(std::move(shown));
+    QUORATE_TRY(ceremony::Shown summary, show_waiting(waiting, config, names, id));
+    if (!arguments.takes_all) std::cout << summary.text;
+    ceremonies.push_back(std::move(summary));
   }
   if (arguments.takes_all) std::cout << setup::ceremony_screen(ceremonies);
   print_claims(waiting, ceremonies);
@@ -196,7 +196,7 @@ Result<Ids> show_ceremonies(const Arguments& arguments, const config::NodeConfig
   return ids;
 }
 
-Result<int> decide(const Arguments& arguments, Word word) {
+Result<int> decide(const Arguments& arguments, Word decision) {
   QUORATE_CHECK(check_file_size(arguments.key, ssh_keygen::key_file_limit));
   QUORATE_CHECK(check_file_size(arguments.signature, settings::file_limit));
   if (arguments.takes_all && arguments.key.empty()) return fail(Code::usage, "--all needs --key");
@@ -206,10 +206,10 @@ Result<int> decide(const Arguments& arguments, Word word) {
   }
   std::vector<card::NodeCard> cards;
   for (const std::string& file : arguments.node_cards) {
-    QUORATE_TRY(card::NodeCard one, read_node_card(file));
-    cards.push_back(std::move(one));
+    QUORATE_TRY(card::NodeCard node_card, read_node_card(file));
+    cards.push_back(std::move(node_card));
   }
-  QUORATE_TRY(Deputy signer, Deputy::start(arguments.directory, signing_job(arguments.key, word)));
+  QUORATE_TRY(Deputy signer, Deputy::start(arguments.directory, signing_job(arguments.key, decision)));
   QUORATE_CHECK(become_owner(arguments.directory));
 
   QUORATE_TRY(const config::NodeConfig config, read_config(arguments.directory));
@@ -222,15 +222,15 @@ Result<int> decide(const Arguments& arguments, Word word) {
   if (ids.empty()) return exit_refused;
 
   if (signatures.empty()) {
-    if (word == Word::accept && !arguments.is_answered) {
-      const std::string what = ids.size() == 1 ? "it" : "all " + std::to_string(ids.size());
+    if (decision == Word::accept && !arguments.is_answered) {
+      const std::string subject = ids.size() == 1 ? "it" : "all " + std::to_string(ids.size());
       QUORATE_TRY(const bool agrees,
-                  is_confirmed(std::cout, "accept " + what + " as the operator of " + config.name));
+                  is_confirmed(std::cout, "accept " + subject + " as the operator of " + config.name));
       if (!agrees) return exit_refused;
     }
     QUORATE_TRY(signatures, sign_ids(signer, ids));
   }
-  return deliver(arguments, word, ids, signatures);
+  return deliver(arguments, decision, ids, signatures);
 }
 
 }  // namespace

@@ -88,8 +88,8 @@ Result<std::optional<folder::ReloadReport>> ask_to_reload(const fs::path& direct
   return std::optional<folder::ReloadReport>();
 }
 
-Reloaded not_in_force(const fs::path& directory, const std::string& why) {
-  tell("the files are NOT in force: " + why + ". Afterwards run `quorate-node reload " +
+Reloaded not_in_force(const fs::path& directory, const std::string& reason) {
+  tell("the files are NOT in force: " + reason + ". Afterwards run `quorate-node reload " +
        directory.string() + "`");
   return {State::not_in_force};
 }
@@ -111,7 +111,7 @@ Result<OpenFile> lock_directory(const fs::path& directory) {
 
 Result<Reloaded> reload_files(const fs::path& directory, const folder::Folder& wanted) {
   const std::string& name = wanted.config.name;
-  std::string why;
+  std::string reason;
   // The first report may be of a reload that began before the files were written.
   for (int attempt = 0; attempt < 3; ++attempt) {
     const Result<std::optional<NodeProcess>> node = NodeProcess::find(directory);
@@ -122,7 +122,7 @@ Result<Reloaded> reload_files(const fs::path& directory, const folder::Folder& w
     }
     QUORATE_TRY(const auto report, ask_to_reload(directory, **node));
     if (!report) {
-      why =
+      reason =
           "the node does not answer. Read its log: it may be of an older release, and need a "
           "restart";
       if ((*node)->has_ended()) continue;
@@ -143,14 +143,14 @@ Result<Reloaded> reload_files(const fs::path& directory, const folder::Folder& w
       return Reloaded{is_waiting ? State::stopped : State::in_force, report->needs_restart};
     }
     if (is_waiting) {
-      why = "the node is still starting, and has not looked at them. Read its log";
+      reason = "the node is still starting, and has not looked at them. Read its log";
       continue;
     }
-    why = report->error.empty()
+    reason = report->error.empty()
               ? "somebody edited them meanwhile. See that they are as you want them"
               : "the node keeps the earlier ones, and says: " + utf8::printable(report->error);
   }
-  return not_in_force(directory, why);
+  return not_in_force(directory, reason);
 }
 
 Result<Reloaded> change_files(const Arguments& arguments, const Planner& planner) {
@@ -259,8 +259,8 @@ Result<std::string> find_program(const std::string& typed) {
   if (typed.find('/') != std::string::npos)
     return fs::absolute(typed, ignored).lexically_normal().string();
   const char* const path = std::getenv("PATH");  // NOLINT(concurrency-mt-unsafe): one thread
-  for (const std::string_view place : split(path != nullptr ? path : "", ':')) {
-    const fs::path program = fs::path(place) / typed;
+  for (const std::string_view search_dir : split(path != nullptr ? path : "", ':')) {
+    const fs::path program = fs::path(search_dir) / typed;
     if (program.is_absolute() && can_run(program)) return program.string();
   }
   return fail(Code::usage, "there is no program `" + utf8::printable(typed) +
@@ -278,12 +278,12 @@ Status check_program(const fs::path& directory, const std::string& program) {
                                        "; is it there, and executable?");
 }
 
-Result<bool> is_confirmed(std::ostream& out, const std::string& what) {
+Result<bool> is_confirmed(std::ostream& out, const std::string& action) {
   if (::isatty(STDIN_FILENO) != 1) {
     return fail(Code::usage,
                 "there is no terminal to ask for confirmation; read what is above, then add --yes");
   }
-  out << "Type yes to " << what << ": " << std::flush;
+  out << "Type yes to " << action << ": " << std::flush;
   if (read_line(std::cin, "the terminal", 1024).value_or(std::nullopt) == "yes") return true;
   tell("you did not type yes: nothing was signed or changed");
   return false;

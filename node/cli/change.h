@@ -72,7 +72,7 @@ Status check_program(const std::filesystem::path& directory, const std::string& 
 
 // Asks "Type yes to WHAT", and says so on standard error if the answer is another. Fails with `usage`
 // where there is no terminal.
-Result<bool> is_confirmed(std::ostream& out, const std::string& what);
+Result<bool> is_confirmed(std::ostream& out, const std::string& action);
 
 // "quorate-node: TEXT" on standard error, after all that was printed before.
 void tell(const std::string& text);

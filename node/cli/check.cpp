@@ -63,10 +63,10 @@ Status check_issuer_files(const PolicyFiles& files) {
 }
 
 void check_web(const settings::Web& web, Findings& findings) {
-  const Result<listener::Endpoint> place = listener::resolve(web.listen.host, web.listen.port);
-  if (!place) {
-    findings.warnings.push_back("[web]: " + place.error().message);
-  } else if (!web.is_public && !place->address.address().is_loopback()) {
+  const Result<listener::Endpoint> endpoint = listener::resolve(web.listen.host, web.listen.port);
+  if (!endpoint) {
+    findings.warnings.push_back("[web]: " + endpoint.error().message);
+  } else if (!web.is_public && !endpoint->address.address().is_loopback()) {
     findings.mistakes.push_back("node.toml: [web] listens on a loopback address only, not on " +
                                 web.listen.host + ", unless you set `public = true`");
   }
@@ -88,13 +88,13 @@ void check_database(const fs::path& directory, const config::NodeConfig& config,
 // Only a warning, since a profile may be written before its root is created.
 void check_roots(const policy::Contents& contents, const folder::Known& known, Findings& findings) {
   if (known.roots.empty()) return;
-  const settings::Words held(known.roots.begin(), known.roots.end());
+  const settings::Words root_names(known.roots.begin(), known.roots.end());
   for (const policy::Profile& profile : contents.profiles) {
-    if (std::ranges::any_of(held, [&](std::string_view root) { return profile.judges_for(root); }))
+    if (std::ranges::any_of(root_names, [&](std::string_view root) { return profile.judges_for(root); }))
       continue;
     findings.warnings.push_back("profile " + profile.name +
                                 " allows nothing yet: this node holds no root " + profile.root +
-                                settings::did_you_mean(profile.root, held));
+                                settings::did_you_mean(profile.root, root_names));
   }
 }
 
@@ -163,15 +163,15 @@ Result<int> check_node(const Arguments& arguments) {
   constexpr int exit_mistake = 2;
   QUORATE_TRY(const folder::Folder files, folder::load(arguments.directory));
   const Findings findings = look_over(arguments.directory, files);
-  const Standing standing = standing_of(arguments.directory, files);
+  const Standing state = standing_of(arguments.directory, files);
   const policy::Contents& contents = files.policy.policy.contents();
   const std::size_t people = setup::everybody(files).size();
   const bool is_sound = findings.mistakes.empty();
   if (arguments.as_json) {
     const nlohmann::json out{
         {"result", is_sound ? "sound" : "failed"}, {"node", files.config.name},
-        {"digest", to_hex(files.digest)},          {"state", standing.word},
-        {"needs_restart", standing.needs_restart}, {"people", people},
+        {"digest", to_hex(files.digest)},          {"state", state.word},
+        {"needs_restart", state.needs_restart}, {"people", people},
         {"groups", contents.groups.size()},        {"profiles", contents.profiles.size()},
         {"mistakes", findings.mistakes},           {"warnings", findings.warnings}};
     print_json_line(out);
@@ -181,10 +181,10 @@ Result<int> check_node(const Arguments& arguments) {
   std::cout << "The files of " << files.config.name << (is_sound ? " are sound" : " have mistakes")
             << ". People: " << people << ", groups: " << contents.groups.size()
             << ", profiles: " << contents.profiles.size() << ".\n"
-            << utf8::printable(standing.sentence) << "\n";
-  if (!standing.needs_restart.empty()) {
+            << utf8::printable(state.sentence) << "\n";
+  if (!state.needs_restart.empty()) {
     std::cout << "Only a restart of the node takes these changes in node.toml: "
-              << utf8::printable(joined(standing.needs_restart)) << ".\n";
+              << utf8::printable(joined(state.needs_restart)) << ".\n";
   }
   for (const std::string& warning : findings.warnings)
     std::cout << "warning: " << utf8::printable(warning) << "\n";

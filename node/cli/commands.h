@@ -114,8 +114,8 @@ Result<std::unique_ptr<store::Store>> store_to_change(const std::filesystem::pat
 Status finish_change(store::Store& store);
 
 // What a command prints with --json. Bytes that are no UTF-8, as in a file's name, become U+FFFD.
-inline void print_json_line(const nlohmann::json& said) {
-  std::cout << said.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) << "\n";
+inline void print_json_line(const nlohmann::json& object) {
+  std::cout << object.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) << "\n";
 }
 
 }  // namespace quorate::node

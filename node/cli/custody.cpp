@@ -63,9 +63,9 @@ Result<int> bench_custody(const Arguments& arguments) {
                 QUORATE_CHECK(custody.open_seed(custody::Purpose::identity, sealed));
                 return Done{};
               }));
-  QUORATE_TRY(const Price kept, price_of(reveal_once));
+  QUORATE_TRY(const Price reveal_price, price_of(reveal_once));
   const double each_use_ms = uses_a_signature * use.median_ms;
-  const double open_ms = uses_a_signature * kept.median_ms;
+  const double open_ms = uses_a_signature * reveal_price.median_ms;
   if (arguments.as_json) {
     print_json_line({{"custody", custody.description()},
                      {"uses", use.uses},

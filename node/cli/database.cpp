@@ -153,9 +153,9 @@ Result<Replicas> read_replicas(store::Database& database) {
   Result<std::vector<health::Replica>> all = replicas::list(database, locked.run, locked.time_ms);
   database.server()->unlock();
   if (!all) return Unexpected(all.error());
-  for (health::Replica& one : *all) {
-    one.name = printable(one.name);
-    one.release = printable(one.release);
+  for (health::Replica& replica : *all) {
+    replica.name = printable(replica.name);
+    replica.release = printable(replica.release);
   }
   return Replicas{*std::move(all), locked.time_ms / 1000, locked.run};
 }
@@ -163,15 +163,15 @@ Result<Replicas> read_replicas(store::Database& database) {
 std::string table_of(const Replicas& seen) {
   std::size_t name_width = 0;
   std::size_t release_width = 0;
-  for (const health::Replica& one : seen.all) {
-    name_width = std::max(name_width, one.name.size() + 2);
-    release_width = std::max(release_width, one.release.size() + 2);
+  for (const health::Replica& replica : seen.all) {
+    name_width = std::max(name_width, replica.name.size() + 2);
+    release_width = std::max(release_width, replica.release.size() + 2);
   }
   std::string out;
-  for (const health::Replica& one : seen.all) {
-    out.append("  ").append(one.name).append(name_width - one.name.size(), ' ');
-    out.append(one.release).append(release_width - one.release.size(), ' ');
-    out.append(status::format_state(one, seen.server_s)).append("\n");
+  for (const health::Replica& replica : seen.all) {
+    out.append("  ").append(replica.name).append(name_width - replica.name.size(), ' ');
+    out.append(replica.release).append(release_width - replica.release.size(), ' ');
+    out.append(status::format_state(replica, seen.server_s)).append("\n");
   }
   return out;
 }
@@ -201,7 +201,7 @@ Status check_is_replica(const Replicas& seen, const std::string& name) {
   if (found == seen.all.end()) {
     std::vector<std::string> names;
     names.reserve(seen.all.size());
-    for (const health::Replica& one : seen.all) names.push_back(one.name);
+    for (const health::Replica& replica : seen.all) names.push_back(replica.name);
     return fail(Code::usage, "the node has no replica " + printable(name) +
                                  "; its replicas are: " + joined_or(names, "none"));
   }
@@ -255,11 +255,11 @@ Result<int> show_database(const Arguments& arguments) {
   }
   if (arguments.as_json) {
     nlohmann::json all = nlohmann::json::array();
-    for (const health::Replica& one : seen.all) {
-      all.push_back({{"name", one.name},
-                     {"state", one.state},
-                     {"release", one.release},
-                     {"heard", one.heard_s}});
+    for (const health::Replica& replica : seen.all) {
+      all.push_back({{"name", replica.name},
+                     {"state", replica.state},
+                     {"release", replica.release},
+                     {"heard", replica.heard_s}});
     }
     print_json_line({{"node", config.name},
                      {"database", config.database ? "postgresql" : "sqlite"},

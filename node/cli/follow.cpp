@@ -24,17 +24,17 @@ using ceremony::EpochRecord;
 using config::PersonRole;
 
 // `typed` is a root's name or its id. A node without roots can follow an id that it will get later.
-Result<changes::RootId> root_to_follow(const std::vector<EpochRecord>& held,
+Result<changes::RootId> root_to_follow(const std::vector<EpochRecord>& roots,
                                        const std::string& typed) {
   const auto id = from_hex_exactly<32>(typed);
-  if (id && held.empty()) return *id;
+  if (id && roots.empty()) return *id;
   const auto root = std::ranges::find_if(
-      held, [&](const EpochRecord& one) { return id ? one.root_id() == *id : one.root == typed; });
-  if (root == held.end() || root->purpose != "bundle")
+      roots, [&](const EpochRecord& candidate) { return id ? candidate.root_id() == *id : candidate.root == typed; });
+  if (root == roots.end() || root->purpose != "bundle")
     return fail(Code::usage, "this node has no root `" + printable_lines(typed) +
                                  "` with the purpose bundle. Name one with --root; after an "
                                  "upgrade, start the node first");
-  for (const EpochRecord& other : held) {
+  for (const EpochRecord& other : roots) {
     if (const Status governs = changes::check_governs(*root, other); !governs)
       return fail(Code::usage, governs.error().message + "; reshare " + root->root +
                                    " to the same members and threshold first");
@@ -47,28 +47,28 @@ Result<std::string> admit_operators(const std::string& directory,
                                     const std::vector<card::PersonCard>& cards,
                                     folder::Changes& changes) {
   std::string screen;
-  for (const card::PersonCard& one : cards) {
+  for (const card::PersonCard& person_card : cards) {
     QUORATE_TRY(const folder::Folder now, folder::load(directory, changes));
     setup::Grants grants{{changes::operators_group},
                          {},
                          {config::ClientRole::operator_, config::ClientRole::auditor}};
-    if (one == cards.front())
+    if (person_card == cards.front())
       grants.person_roles = {PersonRole::administrator, PersonRole::operator_};
-    QUORATE_TRY(const setup::Admitted admitted, setup::admit(now, {{one}, {}, grants}));
+    QUORATE_TRY(const setup::Admitted admitted, setup::admit(now, {{person_card}, {}, grants}));
     for (const auto& [path, text] : admitted.changes) changes[path] = text;
     screen += admitted.cards;
   }
   return screen;
 }
 
-std::string format_authorities(const folder::Folder& files, const std::vector<EpochRecord>& held) {
+std::string format_authorities(const folder::Folder& files, const std::vector<EpochRecord>& roots) {
   std::vector<std::string> operators;
   std::vector<std::string> administrators;
   for (const std::string& name : files.config.people.names())
     (files.config.people.has_role(name, PersonRole::operator_) ? operators : administrators)
         .push_back(name);
   std::vector<std::string> list_roots;
-  for (const EpochRecord& root : held) {
+  for (const EpochRecord& root : roots) {
     if (root.purpose == "revocation") list_roots.push_back(root.root);
   }
   return files.config.name +
@@ -87,13 +87,13 @@ Result<Plan> plan_following(const Arguments& arguments, const std::vector<card::
                             const folder::Folder& now) {
   if (cards.empty() && now.config.people.count(PersonRole::operator_) == 0)
     return fail(Code::usage, "give the cards of all operators, your own first");
-  std::vector<EpochRecord> held;
+  std::vector<EpochRecord> roots;
   for (const std::string& hex : folder::read_known(arguments.directory).records) {
     QUORATE_TRY(EpochRecord record, ceremony::decode_epoch_record(from_hex(hex).value_or(Bytes())));
-    held.push_back(std::move(record));
+    roots.push_back(std::move(record));
   }
   QUORATE_TRY(const changes::RootId root,
-              root_to_follow(held, arguments.root.empty() ? "trust" : arguments.root));
+              root_to_follow(roots, arguments.root.empty() ? "trust" : arguments.root));
   if (now.config.follow.value_or(root) != root)
     return fail(Code::usage,
                 "this node follows another root; run `quorate-node follow DIR --off` first");
@@ -105,8 +105,8 @@ Result<Plan> plan_following(const Arguments& arguments, const std::vector<card::
     plan.changes["policy.d/operators.toml"] =
         "version = 1\n\n" + setup::group_section(changes::operators_group);
   QUORATE_TRY(const std::string screen, admit_operators(arguments.directory, cards, plan.changes));
-  plan.words = [screen, held](const folder::Folder& then) {
-    return screen + format_authorities(then, held);
+  plan.words = [screen, roots](const folder::Folder& then) {
+    return screen + format_authorities(then, roots);
   };
   plan.question = "have " + now.config.name + " follow it";
   return plan;
@@ -185,9 +185,9 @@ Result<int> move_shared_entries(const Arguments& arguments) {
 Result<int> follow_root(const Arguments& arguments) {
   std::vector<card::PersonCard> cards;
   for (const std::string& file : arguments.words) {
-    QUORATE_TRY(card::PersonCard one, read_person_card(file));
-    if (one.kind != card::Kind::person) return fail(Code::usage, file + " is not a person's card");
-    cards.push_back(std::move(one));
+    QUORATE_TRY(card::PersonCard person_card, read_person_card(file));
+    if (person_card.kind != card::Kind::person) return fail(Code::usage, file + " is not a person's card");
+    cards.push_back(std::move(person_card));
   }
   QUORATE_CHECK(become_owner(arguments.directory));
   if (arguments.tidies || arguments.turns_off) return move_shared_entries(arguments);
@@ -207,7 +207,7 @@ Result<int> set_operator(const Arguments& arguments) {
     QUORATE_TRY(const std::string text,
                 setup::with_offer(setup::with_operator(now.texts.at("node.toml"), person),
                                   arguments.offer, arguments.clients));
-    const auto words = [&](const folder::Folder& then) {
+    const auto describe = [&](const folder::Folder& then) {
       std::string screen = own.name + ", with the check code " + card::check_code(own) +
                            ", will approve changes and ceremonies for this node.\n";
       for (const std::string& other : then.config.people.names()) {
@@ -217,7 +217,7 @@ Result<int> set_operator(const Arguments& arguments) {
       return screen;
     };
     return Plan{
-        {{"node.toml", text}}, words, "make " + own.name + " the operator of " + now.config.name};
+        {{"node.toml", text}}, describe, "make " + own.name + " the operator of " + now.config.name};
   };
   QUORATE_TRY(const Reloaded reloaded, change_files(arguments, planner));
   return exit_of(arguments, reloaded);

@@ -45,10 +45,10 @@ Result<std::string> current_card(const fs::path& directory) {
   std::string text =
       read_text(directory / card_file, Pipes::refused, card::file_limit).value_or("");
   std::uint64_t issued_s = read_clocks().wall_ms / 1000;
-  if (const Result<card::SignedNodeCard> kept = card::parse_node_card(text)) {
-    const card::NodeCard& said = kept->card;
-    if (implied_card(config, said.identity, said.cosigner, said.issued_s) == said) return text;
-    issued_s = std::max(issued_s, said.issued_s + 1);  // of two cards, the later one counts
+  if (const Result<card::SignedNodeCard> stored = card::parse_node_card(text)) {
+    const card::NodeCard& stored_card = stored->card;
+    if (implied_card(config, stored_card.identity, stored_card.cosigner, stored_card.issued_s) == stored_card) return text;
+    issued_s = std::max(issued_s, stored_card.issued_s + 1);  // of two cards, the later one counts
   }
   QUORATE_TRY(const std::optional<NodeProcess> node, NodeProcess::find(directory));
   if (!node) return sign_card_anew(directory, config, issued_s);

@@ -23,14 +23,14 @@ Result<std::vector<card::PersonCard>> read_person_cards(const std::vector<std::s
                                                         card::Kind kind) {
   std::vector<card::PersonCard> cards;
   for (const std::string& file : files) {
-    QUORATE_TRY(card::PersonCard one, read_person_card(file));
-    if (one.kind != kind) {
+    QUORATE_TRY(card::PersonCard person_card, read_person_card(file));
+    if (person_card.kind != kind) {
       const std::string option = kind == card::Kind::timer ? "--timer" : "--admin";
-      return fail(Code::usage, display(file) + " is the card of a " + std::string(name(one.kind)) +
+      return fail(Code::usage, display(file) + " is the card of a " + std::string(name(person_card.kind)) +
                                    ", and " + option + " takes one from `quorate join NAME " +
                                    option + "`");
     }
-    cards.push_back(std::move(one));
+    cards.push_back(std::move(person_card));
   }
   return cards;
 }
@@ -130,8 +130,8 @@ void print_init_text(const InitArguments& arguments, const InitOptions& options,
   }
   if (!files.cards.empty()) std::cout << "\n" << files.cards;
   for (const auto* cards : {&beginning.admins, &beginning.timers}) {
-    for (const card::PersonCard& one : *cards)
-      std::cout << "\n" << setup::format_rights(files.folder, one.name);
+    for (const card::PersonCard& person_card : *cards)
+      std::cout << "\n" << setup::format_rights(files.folder, person_card.name);
   }
   if (arguments.card.empty()) {
     print_roster_entry(options, done);
@@ -237,9 +237,9 @@ Result<int> run_init(const InitArguments& arguments) {
     print_init_text(arguments, options, done, files);
   }
   const config::NodeConfig& config = files.folder.config;
-  const Result<listener::Endpoint> place =
+  const Result<listener::Endpoint> endpoint =
       listener::resolve(config.listen_host, config.listen_port);
-  if (const auto warning = place ? place->loopback_warning() : std::nullopt)
+  if (const auto warning = endpoint ? endpoint->loopback_warning() : std::nullopt)
     std::cerr << "warning: " << *warning << "\n";
   return 0;
 }

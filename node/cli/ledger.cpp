@@ -180,10 +180,10 @@ Result<int> downgrade_database(const Arguments& arguments) {
   }
   QUORATE_TRY(const std::int64_t now, store.layout_number());
   if (arguments.as_json) {
-    const json said{{"result", now == before ? "unchanged" : "downgraded"},
+    const json output{{"result", now == before ? "unchanged" : "downgraded"},
                     {"layout", now},
                     {"verdicts", verdicts}};
-    print_json_line(said);
+    print_json_line(output);
   } else if (now == before) {
     std::cout << "the database of " << opened.origin << " has layout " << now
               << " already; nothing was changed\n";

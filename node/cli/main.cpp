@@ -38,7 +38,7 @@ using quorate::node::RunOptions;
 using quorate::command_line::exit_internal;
 using quorate::command_line::exit_usage;
 
-void complain(const std::string& what) { quorate::command_line::complain("quorate-node", what); }
+void complain(const std::string& message) { quorate::command_line::complain("quorate-node", message); }
 
 int report(const Error& error) {
   complain(error.message);
@@ -69,11 +69,11 @@ void add_run(CLI::App& app, RunOptions& options, bool& accept_clock) {
                 "prune, erase and archive by it at once; for one start, never in a service file");
   run->add_option_function<std::string>(
          "--wait",
-         [&options](const std::string& word) {
+         [&options](const std::string& argument) {
            std::uint32_t seconds = 0;
-           const char* const end = word.data() + word.size();
-           const auto read = std::from_chars(word.data(), end, seconds);
-           if (word == "forever") {
+           const char* const end = argument.data() + argument.size();
+           const auto read = std::from_chars(argument.data(), end, seconds);
+           if (argument == "forever") {
              options.wait.reset();
            } else if (read.ec == std::errc() && read.ptr == end) {
              options.wait = std::chrono::seconds(seconds);
@@ -102,13 +102,13 @@ void add_run(CLI::App& app, RunOptions& options, bool& accept_clock) {
       ->check(CLI::Range(1, 1 << 20));
   run->add_option_function<std::vector<std::uint64_t>>(
          "--rude",
-         [&options](const std::vector<std::uint64_t>& words) {
-           if (std::any_of(words.begin() + 1, words.end(), [](auto word) { return word > 64; })) {
+         [&options](const std::vector<std::uint64_t>& values) {
+           if (std::any_of(values.begin() + 1, values.end(), [](auto value) { return value > 64; })) {
              throw CLI::ValidationError("--rude", "a quorum has at most 64 nodes");
            }
-           options.rude = {words[0], static_cast<std::uint16_t>(words[1]),
-                           static_cast<std::uint16_t>(words[2]),
-                           static_cast<std::uint16_t>(words[3])};
+           options.rude = {values[0], static_cast<std::uint16_t>(values[1]),
+                           static_cast<std::uint16_t>(values[2]),
+                           static_cast<std::uint16_t>(values[3])};
          },
          "SEED SEAT NODES UNWELL: for tests, now and then answer late, refuse or go offline; on a "
          "loopback address only; see `quorate dev up --rude`")

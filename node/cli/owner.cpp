@@ -48,32 +48,32 @@ Result<Way> way_to(const fs::path& directory) {
   const fs::path whole = fs::absolute(directory, failed);
   if (failed) return fail(Code::io, "can't find the folder `" + directory.string() + "`");
   std::deque<fs::path> rest(whole.begin(), whole.end());
-  Way way;
-  fs::path place;
+  Way walk;
+  fs::path current;
   for (int links = 0; !rest.empty();) {
     const fs::path part = std::move(rest.front());
     rest.pop_front();
     if (part.empty()) continue;
-    const fs::path next = part == "." ? place : part == ".." ? place.parent_path() : place / part;
+    const fs::path next = part == "." ? current : part == ".." ? current.parent_path() : current / part;
     struct stat status{};
     if (::lstat(next.c_str(), &status) != 0) {
       // It would lead back to folders that were not looked at.
       if (std::ranges::count(rest, fs::path("..")) > 0) return cannot("find", next.string());
-      way.absent = next;
+      walk.absent = next;
       break;
     }
-    way.steps.push_back({next, status});
+    walk.steps.push_back({next, status});
     if (!S_ISLNK(status.st_mode)) {
-      place = next;
+      current = next;
       continue;
     }
-    const fs::path target = place / fs::read_symlink(next, failed);
+    const fs::path target = current / fs::read_symlink(next, failed);
     if (failed || ++links > most_links)
       return fail(Code::io, "can't follow the link " + next.string());
     rest.insert(rest.begin(), target.begin(), target.end());
   }
-  if (way.steps.empty()) return cannot("find", directory.string());
-  return way;
+  if (walk.steps.empty()) return cannot("find", directory.string());
+  return walk;
 }
 
 bool is_shared(const struct stat& status) {
@@ -82,14 +82,14 @@ bool is_shared(const struct stat& status) {
 }
 
 // Whose node it is, where root made it in a folder that was there before.
-bool has_files_of_root(const Way& way) {
+bool has_files_of_root(const Way& walk) {
   const auto is_roots = [&](const char* file) {
     struct stat status{};
-    return ::lstat((way.steps.back().place / file).c_str(), &status) == 0 &&
+    return ::lstat((walk.steps.back().place / file).c_str(), &status) == 0 &&
            S_ISREG(status.st_mode) && status.st_uid == 0;
   };
   // A replica may have no node.db.
-  return way.absent.empty() && (is_roots("node.db") || is_roots(replica_lock_file)) &&
+  return walk.absent.empty() && (is_roots("node.db") || is_roots(replica_lock_file)) &&
          is_roots("node.toml");
 }
 
@@ -98,34 +98,34 @@ bool has_files_of_root(const Way& way) {
 // and a folder that others can write to.
 Result<std::optional<struct stat>> other_owner(const fs::path& directory) {
   if (::geteuid() != 0) return std::optional<struct stat>();
-  QUORATE_TRY(const Way way, way_to(directory));
-  const struct stat& folder = way.steps.back().status;
+  QUORATE_TRY(const Way walk, way_to(directory));
+  const struct stat& folder = walk.steps.back().status;
   const auto refusal = [&](const PathStep& step, const char* cause) {
     return fail(Code::io, "root does not work on " + directory.string() + ", because " +
                               step.place.string() + cause);
   };
-  if (folder.st_uid != 0 && !has_files_of_root(way)) return std::optional(folder);
-  for (const PathStep& step : way.steps) {
+  if (folder.st_uid != 0 && !has_files_of_root(walk)) return std::optional(folder);
+  for (const PathStep& step : walk.steps) {
     if (S_ISLNK(step.status.st_mode) && step.status.st_uid != 0 &&
         step.status.st_uid != folder.st_uid)
       return refusal(step, " is a link that belongs to another user: name the folder itself");
   }
   // A user's folder can often be written by that user's own group.
   const bool is_open = folder.st_uid == 0 ? is_shared(folder) : (folder.st_mode & S_IWOTH) != 0;
-  if (way.absent.empty() && is_open)
-    return refusal(way.steps.back(), " can be written by others: run `chmod go-w` on it");
+  if (walk.absent.empty() && is_open)
+    return refusal(walk.steps.back(), " can be written by others: run `chmod go-w` on it");
   return std::optional<struct stat>();
 }
 
 // Where everybody can make the absent folder, somebody else might do so after it was looked for.
 Status claim_if_shared(const fs::path& directory, IfAbsent if_absent) {
   if (::geteuid() != 0) return Done{};
-  QUORATE_TRY(const Way way, way_to(directory));
-  const struct stat& above = way.steps.back().status;
-  if (way.absent.empty() || above.st_uid != 0 || !is_shared(above)) return Done{};
+  QUORATE_TRY(const Way walk, way_to(directory));
+  const struct stat& above = walk.steps.back().status;
+  if (walk.absent.empty() || above.st_uid != 0 || !is_shared(above)) return Done{};
   if (if_absent == IfAbsent::fail)
-    return fail(Code::io, "there is no folder " + way.absent.string());
-  if (::mkdir(way.absent.c_str(), 0700) != 0) return cannot("make", way.absent.string());
+    return fail(Code::io, "there is no folder " + walk.absent.string());
+  if (::mkdir(walk.absent.c_str(), 0700) != 0) return cannot("make", walk.absent.string());
   return Done{};
 }
 
@@ -217,15 +217,15 @@ Result<Deputy> Deputy::start(const fs::path& directory, Job job) {
   std::array<int, 2> ends{};
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0)
     return cannot("start", "a helper process");
-  OpenFile ours(ends[0]);
-  const OpenFile theirs(ends[1]);
+  OpenFile parent_end(ends[0]);
+  const OpenFile child_end(ends[1]);
   const pid_t child = ::fork();
   if (child < 0) return cannot("start", "a helper process");
   if (child == 0) {
-    ours.close_now();
-    serve_once(theirs, job);
+    parent_end.close_now();
+    serve_once(child_end, job);
   }
-  return Deputy({}, child, std::move(ours));
+  return Deputy({}, child, std::move(parent_end));
 }
 
 Result<Deputy> Deputy::for_output(const fs::path& directory, const std::string& file) {

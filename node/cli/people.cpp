@@ -73,11 +73,11 @@ std::string advice_on_groups(const folder::Folder& then, const std::string& name
 Status check_not_the_node(const fs::path& directory, const std::vector<card::PersonCard>& cards) {
   const Result<card::SignedNodeCard> own = card::parse_node_card(
       read_text(directory / card_file, Pipes::refused, card::file_limit).value_or(""));
-  for (const card::PersonCard& one : cards) {
-    if (own && one.identity == own->card.identity)
+  for (const card::PersonCard& person_card : cards) {
+    if (own && person_card.identity == own->card.identity)
       return fail(
           Code::usage,
-          "the card of " + one.name +
+          "the card of " + person_card.name +
               " names this node's own key as its client; `quorate join` makes no such card");
   }
   return Done{};
@@ -90,7 +90,7 @@ Result<Plan> plan_gateway(const Arguments& arguments, const setup::Admission& ad
                           const setup::GatewayCard& gateway, const folder::Folder& now) {
   if (arguments.words.size() > 1 || !arguments.groups.empty() || !arguments.roles.empty())
     return fail(Code::usage, "admit a gateway's card by itself, without groups or roles");
-  QUORATE_TRY(const setup::GatewaySections made,
+  QUORATE_TRY(const setup::GatewaySections generated,
               setup::gateway_sections(
                   gateway, now.config.quorum, policy_sections(now),
                   arguments.allows_new_issuer ? setup::NewIssuer::add : setup::NewIssuer::refuse));
@@ -101,23 +101,23 @@ Result<Plan> plan_gateway(const Arguments& arguments, const setup::Admission& ad
   };
   const std::string path = "policy.d/gateway-" + name + ".toml";
   admitted.changes[path] = setup::with_sections(
-      setup::without_sections(text_of_file(path), made.obsolete), made.sections);
-  if (!made.issuer.empty()) {
-    const bool is_of_logins = setup::split_sections(made.issuer).back().title() == "issuer login";
+      setup::without_sections(text_of_file(path), generated.obsolete), generated.sections);
+  if (!generated.issuer.empty()) {
+    const bool is_of_logins = setup::split_sections(generated.issuer).back().title() == "issuer login";
     const std::string issuer_path =
         is_of_logins ? setup::login_path : "policy.d/issuer-" + name + ".toml";
-    admitted.changes[issuer_path] = setup::with_sections(text_of_file(issuer_path), made.issuer);
+    admitted.changes[issuer_path] = setup::with_sections(text_of_file(issuer_path), generated.issuer);
   }
   return Plan{std::move(admitted.changes),
-              [text = made.explanation](const folder::Folder&) { return text; },
+              [text = generated.explanation](const folder::Folder&) { return text; },
               "admit " + name + " at " + now.config.name};
 }
 
 Result<Plan> plan_admission(const Arguments& arguments, setup::Admission admission,
                             const MaybeNames& maybe_names, const folder::Folder& now) {
-  for (const auto& [name, why] : maybe_names) {
+  for (const auto& [name, reason] : maybe_names) {
     if (!setup::entry_of(now, name).is_known())
-      return fail(Code::usage, knows_nobody(now, name) + " (and it is no card: " + why + ")");
+      return fail(Code::usage, knows_nobody(now, name) + " (and it is no card: " + reason + ")");
     admission.names.push_back(name);
   }
   QUORATE_TRY(admission.grants, setup::grants_as_typed(now, arguments.groups, arguments.roles));
@@ -130,7 +130,7 @@ Result<Plan> plan_admission(const Arguments& arguments, setup::Admission admissi
     if (now.person(name) == nullptr && was_dismissed(arguments.directory, name))
       cards += "warning: somebody called " + name + " was dismissed at this node before\n";
   }
-  const auto words = [cards, people = admitted.people,
+  const auto describe = [cards, people = admitted.people,
                       known = folder::read_known(arguments.directory)](const folder::Folder& then) {
     std::string text = cards;
     for (const std::string& name : people) {
@@ -139,36 +139,36 @@ Result<Plan> plan_admission(const Arguments& arguments, setup::Admission admissi
     }
     return text + "\n";
   };
-  return Plan{std::move(admitted.changes), words,
+  return Plan{std::move(admitted.changes), describe,
               "admit " + enumerated(admitted.people, " and ") + " at " + now.config.name};
 }
 
 std::string after_dismissal(const setup::Dismissed& dismissed, const folder::Folder& then,
                             const folder::Known& known) {
-  std::string words;
+  std::string message;
   std::string commands;
   for (const std::string& name : dismissed.gone) {
     if (known.is_revoked(name, unix_s())) {
-      words += name + " is revoked already.\n";
+      message += name + " is revoked already.\n";
     } else {
       commands += "  quorate revoke " + name + "\n";
     }
   }
   if (!commands.empty()) {
-    words += "Certificates that they have stay valid until an admin revokes them:\n" + commands;
+    message += "Certificates that they have stay valid until an admin revokes them:\n" + commands;
     if (!then.policy.policy.logins().empty())
-      words += "They can still use `quorate login`, unless the identity provider shuts them out.\n";
+      message += "They can still use `quorate login`, unless the identity provider shuts them out.\n";
   }
   if (!dismissed.lost_keys.empty()) {
-    words +=
+    message +=
         "Certificates stay valid until an admin runs `quorate revoke KEY.pub --issued`, with each "
         "of these as KEY.pub:\n";
     for (const std::string& line : dismissed.lost_keys)
-      words += "  " + line + (line.ends_with('\n') ? "" : "\n");
+      message += "  " + line + (line.ends_with('\n') ? "" : "\n");
   }
   if (!dismissed.changes.empty())
-    words += "The other nodes decide for themselves: tell their operators.\n";
-  return words;
+    message += "The other nodes decide for themselves: tell their operators.\n";
+  return message;
 }
 
 Plan plan_dismissal(const fs::path& directory, const folder::Folder& now,
@@ -182,7 +182,7 @@ Plan plan_dismissal(const fs::path& directory, const folder::Folder& now,
       left.push_back(knows_nobody(now, name));
     }
   }
-  const auto words = [dismissed, before = now.config.people,
+  const auto describe = [dismissed, before = now.config.people,
                       known = folder::read_known(directory)](const folder::Folder& then) {
     std::string text = dismissed.done + after_dismissal(dismissed, then, known);
     for (const auto role : {config::PersonRole::administrator, config::PersonRole::operator_}) {
@@ -198,14 +198,14 @@ Plan plan_dismissal(const fs::path& directory, const folder::Folder& now,
   const auto keep_last_files = [directory, last_files]() -> Status {
     // A full disk must not keep somebody in, so this may fail.
     for (const auto& [name, text] : last_files) {
-      if (const Status kept =
+      if (const Status written =
               write_replacing(dismissed_file(directory, name), bytes_of(text), 0644);
-          !kept)
-        tell("warning: " + kept.error().message);
+          !written)
+        tell("warning: " + written.error().message);
     }
     return Done{};
   };
-  return Plan{dismissed.changes, words, {}, keep_last_files};
+  return Plan{dismissed.changes, describe, {}, keep_last_files};
 }
 
 nlohmann::json person_json(const folder::Folder& files, const setup::PersonEntry& entry) {
@@ -227,14 +227,14 @@ Result<int> admit_people(const Arguments& arguments) {
   admission.allows_system_account = arguments.allows_system_account;
   MaybeNames maybe_names;
   std::optional<setup::GatewayCard> gateway;
-  for (const std::string& word : arguments.words) {
-    Result<card::PersonCard> read = read_person_card(word, &gateway);
-    if (!read && (!card::is_person_name(word) || word.ends_with(".card")))
+  for (const std::string& argument : arguments.words) {
+    Result<card::PersonCard> read = read_person_card(argument, &gateway);
+    if (!read && (!card::is_person_name(argument) || argument.ends_with(".card")))
       return Unexpected(read.error());
     if (read) {
       admission.cards.push_back(*std::move(read));
     } else {
-      maybe_names.emplace_back(word, read.error().message);
+      maybe_names.emplace_back(argument, read.error().message);
     }
   }
   QUORATE_CHECK(become_owner(arguments.directory));
@@ -286,8 +286,8 @@ Result<int> list_people(const Arguments& arguments) {
     for (const std::string& key : entry.keys) std::cout << "key      " << key << "\n";
     for (const std::string& client : entry.clients) std::cout << "client   " << client << "\n";
     if (!entry.file.empty()) std::cout << "file     " << entry.file << "\n";
-    for (const std::string& place : setup::places_by_hand(files, entry.name))
-      std::cout << "by hand  " << place << "\n";
+    for (const std::string& location : setup::places_by_hand(files, entry.name))
+      std::cout << "by hand  " << location << "\n";
   }
   return 0;
 }

@@ -19,13 +19,13 @@ namespace quorate::node {
 
 namespace {
 
-Plan plan_saying(folder::Changes changes, std::string words) {
-  return {std::move(changes), [text = std::move(words)](const folder::Folder&) { return text; }};
+Plan plan_saying(folder::Changes changes, std::string message) {
+  return {std::move(changes), [text = std::move(message)](const folder::Folder&) { return text; }};
 }
 
-Plan plan_removal(const folder::Folder& now, const std::string& path, const std::string& words) {
+Plan plan_removal(const folder::Folder& now, const std::string& path, const std::string& message) {
   if (!now.texts.contains(path)) return plan_saying({}, "There is no " + path + ".\n");
-  return plan_saying({{path, std::nullopt}}, words);
+  return plan_saying({{path, std::nullopt}}, message);
 }
 
 Result<int> carry_out(const Arguments& arguments, const Planner& planner) {
@@ -34,11 +34,11 @@ Result<int> carry_out(const Arguments& arguments, const Planner& planner) {
 }
 
 // `--off` removes only what the command wrote. What somebody wrote by hand must not pass for gone.
-Result<Plan> unless_by_hand(Plan plan, const Arguments& arguments, const std::string& what,
+Result<Plan> unless_by_hand(Plan plan, const Arguments& arguments, const std::string& subject,
                             const std::function<bool(const policy::Policy&)>& stays) {
   QUORATE_TRY(const folder::Folder then, folder::load(arguments.directory, plan.changes));
   if (!plan.changes.empty() || !stays(then.policy.policy)) return plan;
-  return fail(Code::usage, what +
+  return fail(Code::usage, subject +
                                " is written by hand, in policy.toml or another file of policy.d. "
                                "Remove it there, and run `quorate-node reload DIR`");
 }
@@ -66,19 +66,19 @@ Result<Plan> plan_successor(const Arguments& arguments, std::optional<std::uint6
       renewals_s = step.renewals_from;
   }
   const std::string by = printable(arguments.by);
-  std::string words = "Whoever may ask the root " + root + " for something may ask " + by +
+  std::string message = "Whoever may ask the root " + root + " for something may ask " + by +
                       " for the same" +
                       (profiles.empty() ? "" : " (profiles: " + joined(profiles) + ")") + ".\n";
-  words += renewals_s ? "From " + calendar::utc(*renewals_s) + " on, clients renew under " + by +
+  message += renewals_s ? "From " + calendar::utc(*renewals_s) + " on, clients renew under " + by +
                             ", if a threshold of the nodes says so.\n"
                       : "Renewals stay with " + root +
                             ". When everybody trusts both roots, run this again with "
                             "--renewals-from now.\n";
   for (const details::Successor& step : policy.successors()) {
     if (step.root == root && step.by != arguments.by)
-      words += "The profiles of " + root + " no longer hold for " + step.by + ".\n";
+      message += "The profiles of " + root + " no longer hold for " + step.by + ".\n";
   }
-  return plan_saying({{path, setup::successor_text(root, arguments.by, renewals_s)}}, words);
+  return plan_saying({{path, setup::successor_text(root, arguments.by, renewals_s)}}, message);
 }
 
 Result<std::string> node_toml_with(const Arguments& arguments, const std::string& text,
@@ -163,16 +163,16 @@ Result<int> set_notification(const Arguments& arguments) {
   }
   QUORATE_CHECK(become_owner(arguments.directory));
   std::optional<std::string> value;
-  std::string words = "The node runs no program when a request waits for approval.\n";
+  std::string message = "The node runs no program when a request waits for approval.\n";
   if (!turns_off) {
     QUORATE_CHECK(check_program(arguments.directory, command.front()));
     value = setup::toml_list(command);
-    words = "When a request waits for approval, the node runs " + utf8::printable(*value) + ".\n";
+    message = "When a request waits for approval, the node runs " + utf8::printable(*value) + ".\n";
   }
   return carry_out(arguments, [&](const folder::Folder& now) -> Result<Plan> {
     QUORATE_TRY(const std::string text,
                 node_toml_with(arguments, now.texts.at("node.toml"), "on_waiting", value));
-    return plan_saying({{"node.toml", text}}, words);
+    return plan_saying({{"node.toml", text}}, message);
   });
 }
 

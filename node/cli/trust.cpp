@@ -28,21 +28,21 @@ Result<HeldTrust> open_with_roots(store::Store& store) {
 }
 
 // By its name at this node or in its bundle, or by its id.
-Result<trust::RootId> trusted_root_called(const std::string& word, store::Store& store,
+Result<trust::RootId> trusted_root_called(const std::string& argument, store::Store& store,
                                           HeldTrust& held_trust) {
   std::optional<trust::RootId> id;
-  if (const auto bytes = from_hex_exactly<32>(word)) id = *bytes;
+  if (const auto bytes = from_hex_exactly<32>(argument)) id = *bytes;
   QUORATE_TRY(const std::vector<statement::TrustRoot> named, held_trust.bundle_roots());
   for (const statement::TrustRoot& root : named) {
-    if (root.name == word) id = root.root_id();
+    if (root.name == argument) id = root.root_id();
   }
-  QUORATE_TRY(const std::optional<store::RootRow> own, store.roots().find(word));
+  QUORATE_TRY(const std::optional<store::RootRow> own, store.roots().find(argument));
   if (own) id = own->root_id;
   QUORATE_TRY(const revocation::ListRoots trusted, held_trust.trusted_list_roots());
   if (id && trusted.contains(*id)) return *id;
   std::string ids;
   for (const auto& [root_id, key] : trusted) ids += " " + to_hex(root_id);
-  return fail(Code::usage, "this node heeds no revocation root " + word +
+  return fail(Code::usage, "this node heeds no revocation root " + argument +
                                (ids.empty() ? "" : "; the ids of those that it heeds:" + ids));
 }
 

@@ -45,16 +45,16 @@ Result<std::vector<std::string>> read_on_waiting(Section& section) {
   constexpr std::string_view key = "on_waiting";
   constexpr std::size_t most_words = 64;
   if (!section.has(key)) return std::vector<std::string>();
-  Result<std::vector<std::string>> words = section.texts(key);
-  if (const Result<std::string> program = section.text(key)) words = std::vector{*program};
-  const auto has_nul = [](const std::string& word) { return word.find('\0') != std::string::npos; };
-  if (!words || words->size() > most_words || std::ranges::any_of(*words, has_nul) ||
-      (!words->empty() && words->front().empty())) {
+  Result<std::vector<std::string>> arguments = section.texts(key);
+  if (const Result<std::string> program = section.text(key)) arguments = std::vector{*program};
+  const auto has_nul = [](const std::string& argument) { return argument.find('\0') != std::string::npos; };
+  if (!arguments || arguments->size() > most_words || std::ranges::any_of(*arguments, has_nul) ||
+      (!arguments->empty() && arguments->front().empty())) {
     return section.expected(key,
                             "a program, or a list of a program and its arguments, as in "
                             "[\"/usr/local/bin/notify\", \"--channel\", \"ops\"]");
   }
-  return words;
+  return arguments;
 }
 
 std::string place_of(const Section& section, std::string_view key, const std::string& file) {
@@ -140,9 +140,9 @@ Status read_client(Section& section, const std::string& file, NodeConfig& config
     return section.expected("person", card::person_name_rule);
   Client client{
       std::move(name), *identity, {}, std::move(person), place_of(section, "identity", file)};
-  QUORATE_TRY(const std::vector<std::string> words, section.texts("roles"));
-  for (const std::string& word : words) {
-    const std::optional<ClientRole> role = client_role_of(word);
+  QUORATE_TRY(const std::vector<std::string> role_names, section.texts("roles"));
+  for (const std::string& role_name : role_names) {
+    const std::optional<ClientRole> role = client_role_of(role_name);
     if (!role) return section.expected("roles", "any of \"operator\", \"auditor\", \"acme\"");
     client.roles.insert(*role);
   }
@@ -171,8 +171,8 @@ Status read_person(Section& section, const std::string& file, NodeConfig& config
         "roles",
         "\"administrator\" or \"operator\"; requesters and approvers belong in policy.toml");
   }
-  for (const std::string& word : roles) {
-    const std::optional<PersonRole> role = person_role_of(word);
+  for (const std::string& role_name : roles) {
+    const std::optional<PersonRole> role = person_role_of(role_name);
     if (!role) return section.expected("roles", "any of \"administrator\", \"operator\"");
     config.people.add_role(name, *role);
   }
@@ -189,14 +189,14 @@ Status read_each(Section& top, const std::string& file, std::string_view key, Re
   return Done{};
 }
 
-bool has_same_validation(const NodeConfig& one, const NodeConfig& other) {
-  const auto& a = one.validation_as_read;
+bool has_same_validation(const NodeConfig& config, const NodeConfig& other) {
+  const auto& a = config.validation_as_read;
   const auto& b = other.validation_as_read;
   if (!a || !b) return !a && !b;
   const auto text = [](const ssh::Network& network) { return network.text(); };
   return a->dns == b->dns && std::ranges::equal(a->reach, b->reach, {}, text, text) &&
          a->prober == b->prober && a->http_port == b->http_port && a->tls_port == b->tls_port &&
-         a->redirect_ports == b->redirect_ports && one.anchors_file == other.anchors_file;
+         a->redirect_ports == b->redirect_ports && config.anchors_file == other.anchors_file;
 }
 
 enum class Takes { reload, restart };
@@ -245,17 +245,17 @@ constexpr std::size_t networks_limit = 1024;
 
 template <typename T>
 Result<std::vector<T>> read_parsed(settings::Section& section, std::string_view key,
-                                   std::string_view what, std::size_t most,
+                                   std::string_view expectation, std::size_t max_items,
                                    Result<T> (*parse_one)(std::string_view)) {
   QUORATE_TRY(const std::vector<settings::Item> items, section.items(key));
-  if (items.size() > most)
-    return section.expected(key, "at most " + std::to_string(most) + " entries");
+  if (items.size() > max_items)
+    return section.expected(key, "at most " + std::to_string(max_items) + " entries");
   std::vector<T> out;
   for (const settings::Item& item : items) {
-    Result<T> one = parse_one(item.text);
-    if (!one)
-      return section.expected(key, item, std::string(what) + " (" + one.error().message + ")");
-    out.push_back(*std::move(one));
+    Result<T> parsed = parse_one(item.text);
+    if (!parsed)
+      return section.expected(key, item, std::string(expectation) + " (" + parsed.error().message + ")");
+    out.push_back(*std::move(parsed));
   }
   return out;
 }
@@ -359,17 +359,17 @@ Status read_limits(settings::Section& top, const std::string& file, NodeConfig& 
   if (!top.has("limits")) return Done{};
   QUORATE_TRY(settings::Section section, top.section("limits"));
   Limits& limits = config.limits;
-  for (const LimitKey& one : limit_keys) {
-    std::size_t& limit = limits.*one.member;
-    QUORATE_TRY(limit, section.integer_or(one.key, one.least, one.most, limit));
+  for (const LimitKey& limit_key : limit_keys) {
+    std::size_t& limit = limits.*limit_key.member;
+    QUORATE_TRY(limit, section.integer_or(limit_key.key, limit_key.least, limit_key.most, limit));
   }
-  for (const LimitKey& one : limit_keys) {
-    if (one.of_all == nullptr || !section.has(one.key) || limits.*one.member <= limits.*one.of_all)
+  for (const LimitKey& limit_key : limit_keys) {
+    if (limit_key.of_all == nullptr || !section.has(limit_key.key) || limits.*limit_key.member <= limits.*limit_key.of_all)
       continue;
-    const char* const of_all = std::ranges::find(limit_keys, one.of_all, &LimitKey::member)->key;
-    config.warnings.push_back(file + ":" + std::to_string(section.line_of(one.key)) + ": `" +
-                              one.key + "` is above `" + of_all + "`, so one client can take all " +
-                              std::to_string(limits.*one.of_all) + " and no more: raise that too");
+    const char* const of_all = std::ranges::find(limit_keys, limit_key.of_all, &LimitKey::member)->key;
+    config.warnings.push_back(file + ":" + std::to_string(section.line_of(limit_key.key)) + ": `" +
+                              limit_key.key + "` is above `" + of_all + "`, so one client can take all " +
+                              std::to_string(limits.*limit_key.of_all) + " and no more: raise that too");
   }
   return section.finish();
 }
@@ -378,10 +378,10 @@ Status read_limits(settings::Section& top, const std::string& file, NodeConfig& 
 // "limits.queue".
 std::vector<std::string> apply_limits(Limits& running, const Limits& wanted) {
   std::vector<std::string> needs_restart;
-  for (const LimitKey& one : limit_keys) {
-    if (one.takes == Takes::reload) running.*one.member = wanted.*one.member;
-    if (running.*one.member != wanted.*one.member)
-      needs_restart.push_back(std::string("limits.") + one.key);
+  for (const LimitKey& limit_key : limit_keys) {
+    if (limit_key.takes == Takes::reload) running.*limit_key.member = wanted.*limit_key.member;
+    if (running.*limit_key.member != wanted.*limit_key.member)
+      needs_restart.push_back(std::string("limits.") + limit_key.key);
   }
   return needs_restart;
 }

@@ -21,16 +21,16 @@ std::string_view name(ClientRole role) {
   return {};
 }
 
-std::optional<PersonRole> person_role_of(std::string_view word) {
+std::optional<PersonRole> person_role_of(std::string_view text) {
   for (const PersonRole role : {PersonRole::administrator, PersonRole::operator_}) {
-    if (name(role) == word) return role;
+    if (name(role) == text) return role;
   }
   return std::nullopt;
 }
 
-std::optional<ClientRole> client_role_of(std::string_view word) {
+std::optional<ClientRole> client_role_of(std::string_view text) {
   for (const ClientRole role : {ClientRole::operator_, ClientRole::auditor, ClientRole::acme}) {
-    if (name(role) == word) return role;
+    if (name(role) == text) return role;
   }
   return std::nullopt;
 }

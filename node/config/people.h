@@ -23,8 +23,8 @@ enum class ClientRole { operator_, auditor, acme };
 // As the files spell them.
 std::string_view name(PersonRole role);
 std::string_view name(ClientRole role);
-std::optional<PersonRole> person_role_of(std::string_view word);
-std::optional<ClientRole> client_role_of(std::string_view word);
+std::optional<PersonRole> person_role_of(std::string_view text);
+std::optional<ClientRole> client_role_of(std::string_view text);
 
 class People final : public request::People {
  public:

@@ -60,7 +60,7 @@ Result<bool> Aging::advance(Frontier& frontier, std::uint64_t from, std::uint64_
   }
   if (frontier.next >= to || horizon_ms <= frontier.age_ms) return false;
   const std::uint64_t end = std::min(to, frontier.next + leaves_of_slice);
-  const auto look = [&](std::uint64_t index, ByteView /*leaf*/,
+  const auto visit_leaf = [&](std::uint64_t index, ByteView /*leaf*/,
                         const record::Record& record) -> Result<bool> {
     if (record.time_ms <= horizon_ms + one_day_ms) {
       const bool is_young = record.time_ms >= horizon_ms - frontier.age_ms;
@@ -70,7 +70,7 @@ Result<bool> Aging::advance(Frontier& frontier, std::uint64_t from, std::uint64_
     frontier.next = index + 1;
     return true;
   };
-  QUORATE_CHECK(ledger_.read(frontier.next, end, look));
+  QUORATE_CHECK(ledger_.read(frontier.next, end, visit_leaf));
   return frontier.next == end && end < to;
 }
 
@@ -158,8 +158,8 @@ Result<bool> Aging::index_run(std::uint64_t first) {
   }
   if (is_shared() && run.written > 0) {
     // A failover may have lost the last slices, and no replica's proof covers them.
-    QUORATE_TRY(const bool stands, is_in_found(store_.database(), run.rows[run.written - 1]));
-    if (!stands) run.written = 0;
+    QUORATE_TRY(const bool is_present, is_in_found(store_.database(), run.rows[run.written - 1]));
+    if (!is_present) run.written = 0;
   }
   const std::size_t rows =
       std::min<std::size_t>(run.rows.size() - run.written, 2 * leaves_of_slice);
@@ -196,9 +196,9 @@ Result<bool> Aging::erase_rows(std::uint64_t horizon_ms, std::uint64_t keep_ms) 
   if (to_erase_.old <= from) {
     QUORATE_TRY(is_more, advance(to_erase_, from, tree.size, horizon_ms));
   }
-  const std::uint64_t most = is_shared() ? erased_of_turn : leaves_of_slice;
+  const std::uint64_t max_leaves = is_shared() ? erased_of_turn : leaves_of_slice;
   const std::uint64_t to =
-      std::min(to_erase_.old, from + (from < old_texts ? old_texts_of_slice : most));
+      std::min(to_erase_.old, from + (from < old_texts ? old_texts_of_slice : max_leaves));
   if (to <= from) return is_more;
   QUORATE_REACHED("ledger: texts erased by their age");
   Erased erased;

@@ -294,15 +294,15 @@ Status Archive::empty_texts(std::uint64_t segment) {
 // Reading the segments that are noted, and remembering which could not be read.
 
 Unexpected<Error> Archive::bad(const Segment& segment, Holds holds, std::size_t part,
-                               const Error& why) {
+                               const Error& error) {
   QUORATE_REACHED("archive: a file is missing or damaged");
   const std::string name = name_of(segment.number, holds);
   // Clients are told of it, and the path is none of their business.
   const std::string path = (folder_.path / name).string() + ": ";
-  const std::string reason = why.message.substr(why.message.starts_with(path) ? path.size() : 0);
-  const std::string what = "archive/" + name + " is missing or damaged (" + reason + ")";
-  bad_.insert_or_assign({segment.number, holds}, Bad{part, what});
-  return fail(Code::io, what);
+  const std::string reason = error.message.substr(error.message.starts_with(path) ? path.size() : 0);
+  const std::string message = "archive/" + name + " is missing or damaged (" + reason + ")";
+  bad_.insert_or_assign({segment.number, holds}, Bad{part, message});
+  return fail(Code::io, message);
 }
 
 Status Archive::read_head(const Segment& segment) {
@@ -370,9 +370,9 @@ Status Archive::read_texts(std::uint64_t index) {
   if (texts_.has(index)) return Done{};
   QUORATE_TRY(const Extent all, extent());
   QUORATE_TRY(const Segment segment, noted(index >> all.level));
-  QUORATE_TRY(const std::uint64_t gone, erased(segment.number));
+  QUORATE_TRY(const std::uint64_t erased_count, erased(segment.number));
   Block block{index - index % segment.block_size(), std::vector<Bytes>(segment.block_size()), {}};
-  if (gone < segment.size()) {
+  if (erased_count < segment.size()) {
     const std::size_t part = (index - segment.first()) >> segment.block_level();
     QUORATE_TRY(const Bytes content, part_of_texts(segment, part));
     auto rows = items_of(content, segment.block_size());
@@ -406,19 +406,19 @@ Result<std::vector<std::uint64_t>> Archive::places_of(const Hash& request_id,
   std::vector<std::uint64_t> indexes;
   for (layout::Reader in(content); in.left() > 0;) {
     const auto id = in.u64("id");
-    const auto place = in.u32("place");
-    if (!id || !place || *place >= segment.size()) {
+    const auto position = in.u32("place");
+    if (!id || !position || *position >= segment.size()) {
       return bad(segment, Holds::texts, part, changed());
     }
-    if (*id == wanted) indexes.push_back(segment.first() + *place);
+    if (*id == wanted) indexes.push_back(segment.first() + *position);
   }
   return indexes;
 }
 
 Status Archive::check_places(std::uint64_t number) {
   QUORATE_TRY(const Segment segment, noted(number));
-  QUORATE_TRY(const std::uint64_t gone, erased(number));
-  if (gone >= segment.size()) return Done{};
+  QUORATE_TRY(const std::uint64_t erased_count, erased(number));
+  if (erased_count >= segment.size()) return Done{};
   for (std::size_t part = segment.blocks(); part < segment.parts(Holds::texts); ++part) {
     QUORATE_CHECK(part_of_texts(segment, part));
   }
@@ -427,8 +427,8 @@ Status Archive::check_places(std::uint64_t number) {
 
 Status Archive::check_presence(const Segment& segment, Holds holds) {
   if (holds == Holds::texts) {
-    QUORATE_TRY(const std::uint64_t gone, erased(segment.number));
-    if (gone >= segment.size()) return Done{};
+    QUORATE_TRY(const std::uint64_t erased_count, erased(segment.number));
+    if (erased_count >= segment.size()) return Done{};
   }
   const Status framed = check_frame_of(folder_, segment, holds);
   if (!framed) return bad(segment, holds, 0, framed.error());
@@ -454,8 +454,8 @@ Status Archive::read_again(std::uint64_t number, Holds holds, std::size_t part) 
   QUORATE_CHECK(check_presence(segment, holds));
   forget_read();
   if (holds == Holds::leaves) return read_leaves(segment.first() + part * segment.block_size());
-  QUORATE_TRY(const std::uint64_t gone, erased(number));
-  if (gone < segment.size()) QUORATE_CHECK(part_of_texts(segment, part));
+  QUORATE_TRY(const std::uint64_t erased_count, erased(number));
+  if (erased_count < segment.size()) QUORATE_CHECK(part_of_texts(segment, part));
   return Done{};
 }
 
@@ -464,15 +464,15 @@ void Archive::look() {
   if (!all || all->segments == 0) return;
   if (next_look_ >= all->segments) next_look_ = 0;
   // Bad files are not read at every look. Those that are well again make room for the next.
-  auto one = next_look_ % looks_between_retries == 0 ? bad_.begin() : bad_.end();
+  auto it = next_look_ % looks_between_retries == 0 ? bad_.begin() : bad_.end();
   for (std::uint64_t failed = 0, seen = 0;
-       one != bad_.end() && failed < files_named && seen < files_of_a_retry; ++seen) {
-    const auto [number, holds] = one->first;
-    if (read_again(number, holds, one->second.part)) {
-      one = bad_.erase(one);
+       it != bad_.end() && failed < files_named && seen < files_of_a_retry; ++seen) {
+    const auto [number, holds] = it->first;
+    if (read_again(number, holds, it->second.part)) {
+      it = bad_.erase(it);
     } else {
       ++failed;
-      ++one;
+      ++it;
     }
   }
   (void)check_presence(next_look_++);  // state() has what came of it

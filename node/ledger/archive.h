@@ -155,7 +155,7 @@ class Archive {
   Status read_leaves(std::uint64_t index);
   Status read_texts(std::uint64_t index);
   Result<Bytes> part_of_texts(const Segment& segment, std::size_t part);
-  Unexpected<Error> bad(const Segment& segment, Holds holds, std::size_t part, const Error& why);
+  Unexpected<Error> bad(const Segment& segment, Holds holds, std::size_t part, const Error& error);
   Status read_again(std::uint64_t number, Holds holds, std::size_t part);
   Status remove_for_good(const std::vector<std::string>& names);
   Result<LeftOver> find_left_over();

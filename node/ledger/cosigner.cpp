@@ -40,11 +40,11 @@ Result<Opened> open_as_a_members(const std::string& note, const std::set<ed25519
 
 }  // namespace
 
-Result<Cosigner::Answer> Cosigner::cosign(const Asked& asked,
+Result<Cosigner::Answer> Cosigner::cosign(const Asked& incoming,
                                           const std::set<ed25519::Point>& members,
                                           const ed25519::SigningKey& cosigner,
                                           std::uint64_t time_s) {
-  QUORATE_TRY(const Opened opened, open_as_a_members(asked.note, members));
+  QUORATE_TRY(const Opened opened, open_as_a_members(incoming.note, members));
   const record::Checkpoint& now = opened.checkpoint;
   if (now.tree.size == 0) return fail(Code::malformed, "an empty ledger has nothing to cosign");
   QUORATE_TRY(const std::optional<Held> before, held(opened.identity));
@@ -63,16 +63,16 @@ Result<Cosigner::Answer> Cosigner::cosign(const Asked& asked,
       return answer;
     }
     const bool is_larger = now.tree.size > then.tree.size;
-    if (is_larger && asked.from != then.tree.size) return answer;
+    if (is_larger && incoming.from != then.tree.size) return answer;
     const std::vector<record::Hash> none;
-    if (!record::extends(now.tree, then.tree, is_larger ? asked.consistency : none)) {
+    if (!record::extends(now.tree, then.tree, is_larger ? incoming.consistency : none)) {
       QUORATE_REACHED("cosigner: contradiction");
       answer.contradicted = before->note;
       return answer;
     }
   }
   if (!before || before->checkpoint != now) {
-    QUORATE_CHECK(remember(opened.identity, now.origin, asked.note));
+    QUORATE_CHECK(remember(opened.identity, now.origin, incoming.note));
   }
   answer.cosignature = record::sign_cosignature(now, origin_, cosigner, time_s);
   return answer;
@@ -84,14 +84,14 @@ Result<std::optional<Cosigner::Held>> Cosigner::held(const ed25519::Point& ident
                                        identity.bytes()));
   QUORATE_TRY(const bool has_row, query.step());
   if (!has_row) return std::optional<Held>();
-  Held held{{}, query.text(1)};
-  auto checkpoint = record::open_note(held.note, query.text(0), identity);
+  Held stored{{}, query.text(1)};
+  auto checkpoint = record::open_note(stored.note, query.text(0), identity);
   if (!checkpoint) {
     return rewritten("what it cosigned of node " + to_hex(identity.bytes()) +
                      " is not signed by that node: " + checkpoint.error().message);
   }
-  held.checkpoint = std::move(*checkpoint);
-  return std::optional<Held>(std::move(held));
+  stored.checkpoint = std::move(*checkpoint);
+  return std::optional<Held>(std::move(stored));
 }
 
 Status Cosigner::remember(const ed25519::Point& identity, const std::string& origin,

@@ -50,7 +50,7 @@ class Cosigner {
   //   message_differs        its signer was cosigned under another origin before: a ledger has one
   //                          origin for life
   //   ledger_rewritten       what is remembered of that node was changed
-  Result<Answer> cosign(const Asked& asked, const std::set<ed25519::Point>& members,
+  Result<Answer> cosign(const Asked& incoming, const std::set<ed25519::Point>& members,
                         const ed25519::SigningKey& cosigner, std::uint64_t time_s);
 
  private:

@@ -149,8 +149,8 @@ class Eraser {
     QUORATE_TRY(const std::vector<store::Texts::InForce> shared, texts_.shared());
     for (const store::Texts::InForce& text : shared) {
       if (!text.until && store_.database().server() != nullptr) continue;
-      const auto kept = std::ranges::upper_bound(kept_, text.since, {}, &Stretch::to);
-      if (kept != kept_.end() && kept->from < text.until.value_or(size)) continue;
+      const auto retained = std::ranges::upper_bound(kept_, text.since, {}, &Stretch::to);
+      if (retained != kept_.end() && retained->from < text.until.value_or(size)) continue;
       QUORATE_CHECK(texts_.erase_shared(text.hash));
       ++erased_.texts;
     }
@@ -182,10 +182,10 @@ Result<Erased> erase(store::Store& store, Ledger& ledger, std::uint64_t before_m
 Status rewrite_file(store::Database& database) {
   if (database.server() != nullptr) return Done{};
   // The copy goes beside the file: it has the sealed shares, and may not fit into memory.
-  std::string place = "PRAGMA temp_store_directory = '";
-  for (const char c : (database.folder() / ".").string()) place.append(c == '\'' ? 2 : 1, c);
-  place += "'";
-  for (const char* sql : {place.c_str(), "PRAGMA temp_store=FILE", "VACUUM"})
+  std::string pragma = "PRAGMA temp_store_directory = '";
+  for (const char c : (database.folder() / ".").string()) pragma.append(c == '\'' ? 2 : 1, c);
+  pragma += "'";
+  for (const char* sql : {pragma.c_str(), "PRAGMA temp_store=FILE", "VACUUM"})
     QUORATE_CHECK(database.run(sql));
   return database.empty_log(0);
 }

@@ -39,18 +39,18 @@ class Capacity {
   std::size_t fields_ = Ledger::history_fields;
 };
 
-bool take_text(Capacity& room, const record::TextView& text) {
-  return room.take(text.salt.size() + text.text.size(), fields_of_text);
+bool take_text(Capacity& capacity, const record::TextView& text) {
+  return capacity.take(text.salt.size() + text.text.size(), fields_of_text);
 }
 
 // Whole, or not at all.
-bool take_leaf(Capacity& room, ByteView leaf, const record::PackedTexts& texts) {
-  Capacity trial = room;
+bool take_leaf(Capacity& capacity, ByteView leaf, const record::PackedTexts& texts) {
+  Capacity trial = capacity;
   if (!trial.take(leaf.size(), 1)) return false;
   for (const record::TextView text : texts) {
     if (!take_text(trial, text)) return false;
   }
-  room = trial;
+  capacity = trial;
   return true;
 }
 
@@ -68,12 +68,12 @@ class Ledger::TextsOf {
   static Result<TextsOf> begin(Ledger& ledger, std::uint64_t first) {
     store::Texts texts(ledger.database_);
     QUORATE_TRY(store::Texts::Range rows, texts.range(first));
-    TextsOf begun(ledger, std::move(rows));
+    TextsOf reader(ledger, std::move(rows));
     QUORATE_TRY(const archive::Extent archived, ledger.archive_.extent());
-    begun.archived_ = archived.leaves();
-    QUORATE_TRY(begun.old_texts_, texts.mark(store::Texts::Mark::old_texts));
-    QUORATE_TRY(begun.erased_, texts.mark(store::Texts::Mark::erased));
-    return begun;
+    reader.archived_ = archived.leaves();
+    QUORATE_TRY(reader.old_texts_, texts.mark(store::Texts::Mark::old_texts));
+    QUORATE_TRY(reader.erased_, texts.mark(store::Texts::Mark::erased));
+    return reader;
   }
 
   bool may_be_old_text(std::uint64_t index) const { return index < old_texts_; }
@@ -161,8 +161,8 @@ Result<std::vector<store::Text>> Ledger::archived_texts(std::uint64_t index,
 Result<std::optional<Bytes>> Ledger::archived_statement(const Hash& request_id) {
   QUORATE_TRY(const std::uint64_t erased, store::Texts(database_).mark(store::Texts::Mark::erased));
   const auto look_in = [&](std::uint64_t segment) -> Result<std::optional<Bytes>> {
-    QUORATE_TRY(const std::vector<std::uint64_t> places, archive_.places_of(request_id, segment));
-    for (const std::uint64_t index : places) {
+    QUORATE_TRY(const std::vector<std::uint64_t> indexes, archive_.places_of(request_id, segment));
+    for (const std::uint64_t index : indexes) {
       if (index < erased) continue;
       QUORATE_TRY(std::vector<store::Text> texts, archive_.texts(index));
       for (store::Text& text : texts) {
@@ -194,36 +194,36 @@ Result<History> Ledger::history(std::uint64_t from, std::uint64_t count,
   if (consistent_with > 0 && consistent_with < size) {
     QUORATE_TRY(history.consistency, consistency_path(consistent_with, size));
   }
-  Capacity room;
+  Capacity capacity;
   QUORATE_INVARIANT(
-      room.take(history.note.size(), 1) &&
-      room.take(history.consistency.size() * sizeof(Hash), history.consistency.size()));
+      capacity.take(history.note.size(), 1) &&
+      capacity.take(history.consistency.size() * sizeof(Hash), history.consistency.size()));
   const std::uint64_t first = std::min(from, size);
-  std::uint64_t most = QUORATE_SOMETIMES("ledger: one leaf at a time") ? 1 : history_leaves;
+  std::uint64_t max_leaves = QUORATE_SOMETIMES("ledger: one leaf at a time") ? 1 : history_leaves;
   QUORATE_TRY(TextsOf texts_of, TextsOf::begin(*this, first));
   if (database_.server() != nullptr && texts_of.may_be_old_text(first)) {
-    most = std::min(most, old_texts_of_answer);
+    max_leaves = std::min(max_leaves, old_texts_of_answer);
   }
-  const std::uint64_t to = first + std::min({count, most, size - first});
+  const std::uint64_t to = first + std::min({count, max_leaves, size - first});
   history.leaves.reserve((to - first) * usual_leaf);
   history.texts.reserve((to - first) * usual_texts);
-  const auto take = [&](std::uint64_t index, ByteView leaf,
+  const auto add_leaf = [&](std::uint64_t index, ByteView leaf,
                         const record::Record& record) -> Result<bool> {
     QUORATE_TRY(const record::PackedTexts* const texts, texts_of.next(index, record));
-    if (take_leaf(room, leaf, *texts)) {
+    if (take_leaf(capacity, leaf, *texts)) {
       history.texts.add_all(*texts);
     } else {
       if (!history.leaves.empty()) return false;
       // Alone it would be asked for again for ever: what is too long stays behind its salted hash.
-      QUORATE_INVARIANT(room.take(leaf.size(), 1));
+      QUORATE_INVARIANT(capacity.take(leaf.size(), 1));
       for (const record::TextView text : *texts) {
-        if (take_text(room, text)) history.texts.add(text);
+        if (take_text(capacity, text)) history.texts.add(text);
       }
     }
     history.leaves.add(leaf);
     return true;
   };
-  QUORATE_CHECK(read(first, to, take));
+  QUORATE_CHECK(read(first, to, add_leaf));
   return history;
 }
 

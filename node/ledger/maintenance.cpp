@@ -189,9 +189,9 @@ Result<bool> Maintenance::erase(const Ages& ages) {
 Result<bool> Maintenance::archive_some(const Time& time, const Ages& ages) {
   const std::uint64_t after_ms = ages.archive_after_s * 1000;
   if (!is_shared()) return aging_.archive_some(stored_ms_, after_ms);
-  if (const Status heard = hear_complaints(time); !heard) {
+  if (const Status status = hear_complaints(time); !status) {
     aging_.drop_work();  // or erasing would wait for a segment that does not go on
-    return Unexpected(heard.error());
+    return Unexpected(status.error());
   }
   return aging_.archive_some(stored_ms_, after_ms, seen_by_all_);
 }

@@ -65,10 +65,10 @@ constexpr std::uint64_t records_of_page = store::Pages::most_rows;
 std::int64_t first_row(std::uint64_t number) { return number == 0 ? INT64_MIN : as_row(number); }
 
 // Fails with `ledger_rewritten` where the column holds no hash.
-Result<Hash> hash_in(const store::Query& row, int column, const std::string& what) {
+Result<Hash> hash_in(const store::Query& row, int column, const std::string& subject) {
   const Bytes bytes = row.blob(column);
   Hash hash;
-  if (bytes.size() != hash.size()) return rewritten("the hash over " + what + " is not a hash");
+  if (bytes.size() != hash.size()) return rewritten("the hash over " + subject + " is not a hash");
   std::copy(bytes.begin(), bytes.end(), hash.begin());
   return hash;
 }
@@ -157,9 +157,9 @@ Result<Ledger::Leaves> Ledger::read_together(std::span<const Range> ranges, Rang
       QUORATE_TRY(const bool has_row, query.step());
       if (!has_row) break;
       const bool is_leaf = query.integer(0) == 0;
-      const WantedRows& asked = is_leaf ? leaves : hashes;
-      const auto row = asked.find(query.integer(1));
-      if (row == asked.end()) continue;
+      const WantedRows& wanted_rows = is_leaf ? leaves : hashes;
+      const auto row = wanted_rows.find(query.integer(1));
+      if (row == wanted_rows.end()) continue;
       if (is_leaf) {
         read.emplace(row->second, record::leaf_hash(query.view(2)));
         found.emplace(row->second.first, query.blob(2));
@@ -323,14 +323,14 @@ Status Ledger::check_verdicts(std::uint64_t size) {
   std::vector<Bytes> page;
   const auto keep = [&](std::uint64_t /*index*/, ByteView bytes,
                         const record::Record& /*record*/) -> Result<bool> {
-    const ByteView stands = record_in(bytes);
-    page.emplace_back(stands.begin(), stands.end());
+    const ByteView record_bytes = record_in(bytes);
+    page.emplace_back(record_bytes.begin(), record_bytes.end());
     return true;
   };
   return store::Verdicts(database_).check_all(size, [&](std::uint64_t index) -> Result<Bytes> {
     if (database_.server() == nullptr || index >= size) {
-      QUORATE_TRY(record::Leaf stands, leaf(index));
-      return std::move(stands.record_bytes);
+      QUORATE_TRY(record::Leaf stored_leaf, leaf(index));
+      return std::move(stored_leaf.record_bytes);
     }
     if (index < first || index - first >= page.size()) {
       first = index;

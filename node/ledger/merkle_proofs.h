@@ -63,8 +63,8 @@ inline ByteView record_in(ByteView leaf) {
   return leaf.subspan(std::min(leaf.size(), sizeof(record::Salt)));
 }
 
-inline Unexpected<Error> rewritten(const std::string& what) {
-  return fail(Code::ledger_rewritten, "this node's ledger was rewritten: " + what);
+inline Unexpected<Error> rewritten(const std::string& detail) {
+  return fail(Code::ledger_rewritten, "this node's ledger was rewritten: " + detail);
 }
 
 // `leaf 5`, `the leaves 4 to 7`.

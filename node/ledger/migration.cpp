@@ -70,11 +70,11 @@ Status put_old_rows(store::Database& database, const StoredVerdict& stored,
       verdict.request_id, verdict.decision, verdict.code, verdict.profile, verdict.revocation,
       stored.policy_file, stored.record, signatures.verdict, stored.reason_salt, stored.person,
       stored.leaf, stored.lists, stored.stands_until, signatures.vouched));
-  for (const RowSignatures::Listed& one : signatures.listed) {
+  for (const RowSignatures::Listed& entry : signatures.listed) {
     QUORATE_CHECK(
         database.run("INSERT INTO listed (request_id, evidence, vouched) VALUES (?1, ?2, ?3) ON "
                      "CONFLICT DO NOTHING",
-                     verdict.request_id, one.id, one.vouched));
+                     verdict.request_id, entry.id, entry.vouched));
   }
   return Done{};
 }
@@ -88,8 +88,8 @@ Result<std::uint64_t> write_verdicts_back(store::Store& store, ledger::Ledger& l
     if (!has_row) return written;
     const auto leaf = leaves.number(0);
     QUORATE_TRY(store::AnswerRow row, store.verdicts().answer(leaf));
-    QUORATE_TRY(record::Leaf stands, ledger.leaf(leaf));
-    QUORATE_TRY(const StoredVerdict stored, key.open(leaf, std::move(stands), std::move(row)));
+    QUORATE_TRY(record::Leaf stored_leaf, ledger.leaf(leaf));
+    QUORATE_TRY(const StoredVerdict stored, key.open(leaf, std::move(stored_leaf), std::move(row)));
     QUORATE_CHECK(put_old_rows(store.database(), stored, key.sign(stored)));
   }
 }
@@ -99,8 +99,8 @@ Status write_serials_back(store::Store& store, ledger::Ledger& ledger) {
   for (;;) {
     QUORATE_TRY(const bool has_row, live.step());
     if (!has_row) return Done{};
-    QUORATE_TRY(const record::Leaf stands, ledger.leaf(live.number(0)));
-    const auto* verdict = std::get_if<record::Verdict>(&stands.record.body);
+    QUORATE_TRY(const record::Leaf stored_leaf, ledger.leaf(live.number(0)));
+    const auto* verdict = std::get_if<record::Verdict>(&stored_leaf.record.body);
     if (verdict == nullptr) {
       return fail(Code::ledger_rewritten, "a stored serial names leaf " +
                                               std::to_string(live.integer(0)) +

@@ -38,9 +38,9 @@ std::string unfinished_name_of(std::uint64_t segment, Holds holds, std::uint64_t
 }
 
 Hash checksum(const Segment& segment, std::size_t part, ByteView content) {
-  layout::Writer place;
-  place.u64(part);
-  return layout::sha256({segment.root, place.bytes(), content});
+  layout::Writer position;
+  position.u64(part);
+  return layout::sha256({segment.root, position.bytes(), content});
 }
 
 Result<std::vector<Bytes>> items_of(ByteView block, std::size_t count) {
@@ -78,8 +78,8 @@ Result<std::vector<PartReader::Entry>> PartReader::entries(std::size_t first, st
 }
 
 Result<PartReader::Part> PartReader::read(std::size_t part) {
-  QUORATE_TRY(const std::vector<Entry> one, entries(part, 1));
-  const Entry& entry = one.front();
+  QUORATE_TRY(const std::vector<Entry> single, entries(part, 1));
+  const Entry& entry = single.front();
   if (entry.offset > file_->size() ||
       entry.size > std::min(file_->size() - entry.offset, largest_part)) {
     return misshapen();
@@ -206,7 +206,7 @@ Status TextsWriter::finish() {
     abandon();
     return Done{};
   }
-  for (const layout::Writer& places : places_) QUORATE_CHECK(add_part(places.bytes()));
+  for (const layout::Writer& index_part : places_) QUORATE_CHECK(add_part(index_part.bytes()));
   return parts_.finish();
 }
 

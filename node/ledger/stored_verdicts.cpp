@@ -19,8 +19,8 @@ Result<std::vector<StoredVerdict>> StoredVerdicts::of_request(std::uint64_t not_
   std::vector<StoredVerdict> found;
   for (const std::uint64_t leaf : leaves) {
     QUORATE_TRY(store::AnswerRow row, store_.verdicts().answer(leaf));
-    QUORATE_TRY(record::Leaf stands, ledger_.leaf(leaf));
-    QUORATE_TRY(StoredVerdict stored, key_.open(leaf, std::move(stands), std::move(row)));
+    QUORATE_TRY(record::Leaf stored_leaf, ledger_.leaf(leaf));
+    QUORATE_TRY(StoredVerdict stored, key_.open(leaf, std::move(stored_leaf), std::move(row)));
     if (stored.verdict.request_id == request_id) found.push_back(std::move(stored));
   }
   return found;
@@ -96,9 +96,9 @@ layout::Hash evidence_id(const layout::Hash& request_id, ByteView data) {
 
 void put_signatures(store::AnswerRow& row, const RowSignatures& signatures) {
   row.listed.clear();
-  for (const RowSignatures::Listed& one : signatures.listed) {
-    append(row.listed, one.id);
-    append(row.listed, one.vouched);
+  for (const RowSignatures::Listed& entry : signatures.listed) {
+    append(row.listed, entry.id);
+    append(row.listed, entry.vouched);
   }
   row.proof.assign(signatures.verdict.begin(), signatures.verdict.end());
   append(row.proof, signatures.vouched);
@@ -144,9 +144,9 @@ store::AnswerRow VerdictKey::row_of(const StoredVerdict& stored) const {
                        {},
                        {}};
   row.listed.reserve(stored.listed.size() * listed_size);
-  for (const ListedEvidence& one : stored.listed) {
-    append(row.listed, one.id);
-    row.listed.push_back(one.is_token ? 1 : 0);
+  for (const ListedEvidence& entry : stored.listed) {
+    append(row.listed, entry.id);
+    row.listed.push_back(entry.is_token ? 1 : 0);
   }
   const layout::Hash mac = mac_of(stored, row.listed);
   row.proof.assign(mac.begin(), mac.end());
@@ -163,27 +163,27 @@ bool VerdictKey::take_signed(StoredVerdict& stored, const RowSignatures& signatu
       !layout::verifies(own, stored_approval_label, vouched_body(stored), signatures.vouched)) {
     return false;
   }
-  for (const RowSignatures::Listed& one : signatures.listed) {
-    const bool is_token = one.vouched != ed25519::Signature{} &&
-                          layout::verifies(own, listed_label, one.id, one.vouched);
-    stored.listed.push_back({one.id, is_token});
+  for (const RowSignatures::Listed& entry : signatures.listed) {
+    const bool is_token = entry.vouched != ed25519::Signature{} &&
+                          layout::verifies(own, listed_label, entry.id, entry.vouched);
+    stored.listed.push_back({entry.id, is_token});
   }
   return true;
 }
 
-Result<StoredVerdict> VerdictKey::open(std::uint64_t leaf, record::Leaf stands,
+Result<StoredVerdict> VerdictKey::open(std::uint64_t leaf, record::Leaf stored_leaf,
                                        store::AnswerRow row) const {
   const auto forged = [&] {
     return fail(Code::ledger_rewritten,
                 "the verdict that this node's database has in leaf " + std::to_string(leaf) +
                     " is not one that the node wrote; nothing is signed for its request");
   };
-  auto* verdict = std::get_if<record::Verdict>(&stands.record.body);
+  auto* verdict = std::get_if<record::Verdict>(&stored_leaf.record.body);
   if (verdict == nullptr) return forged();
   const std::optional<RowSignatures> signatures = signatures_in(row);
   StoredVerdict stored{leaf,
-                       stands.salt,
-                       std::move(stands.record_bytes),
+                       stored_leaf.salt,
+                       std::move(stored_leaf.record_bytes),
                        std::move(*verdict),
                        std::move(row.person),
                        row.policy_file,
@@ -208,9 +208,9 @@ RowSignatures VerdictKey::sign(const StoredVerdict& stored) const {
   signatures.verdict = layout::sign(identity_, record::verdict_label, stored.record);
   if (stored.is_approval())
     signatures.vouched = layout::sign(identity_, stored_approval_label, vouched_body(stored));
-  for (const ListedEvidence& one : stored.listed) {
-    signatures.listed.push_back({one.id, one.is_token
-                                             ? layout::sign(identity_, listed_label, one.id)
+  for (const ListedEvidence& entry : stored.listed) {
+    signatures.listed.push_back({entry.id, entry.is_token
+                                             ? layout::sign(identity_, listed_label, entry.id)
                                              : ed25519::Signature{}});
   }
   return signatures;

@@ -79,9 +79,9 @@ class VerdictKey {
   explicit VerdictKey(const ed25519::SigningKey& identity);
 
   store::AnswerRow row_of(const StoredVerdict& stored) const;
-  // `stands` is what the ledger has at `leaf`. Fails with `ledger_rewritten` unless this node wrote the
+  // `stored_leaf` is what the ledger has at `leaf`. Fails with `ledger_rewritten` unless this node wrote the
   // row for it.
-  Result<StoredVerdict> open(std::uint64_t leaf, record::Leaf stands, store::AnswerRow row) const;
+  Result<StoredVerdict> open(std::uint64_t leaf, record::Leaf stored_leaf, store::AnswerRow row) const;
   // For the way back to an older layout, of what open() has returned.
   RowSignatures sign(const StoredVerdict& stored) const;
 

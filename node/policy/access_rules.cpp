@@ -31,14 +31,14 @@ struct AccessRules final : Rules {
   std::uint64_t version = 1;
   bool names_foreign_list = false;  // not in the hash, which both quorums must share
 
-  bool allows_resource(const Case& asked, const std::string& resource) const;
+  bool allows_resource(const Case& context, const std::string& resource) const;
   bool is_version_2() const override { return version == 2; }
   bool is_foreign() const override { return names_foreign_list; }
   json to_json() const override;
   std::string describe(const Profile& profile) const override;
   Status check_templates(const TemplateCheck& check) const override;
-  Check check_before_limits(const Case& asked) const override;
-  Check check_after_limits(const Case& asked) const override;
+  Check check_before_limits(const Case& context) const override;
+  Check check_after_limits(const Case& context) const override;
 };
 
 // A `*` is a whole last segment or a mistake.
@@ -49,8 +49,8 @@ bool is_resource(const std::string& text) {
 }
 
 Result<std::vector<std::string>> read_texts(Section& section, std::string_view key,
-                                            std::string_view what) {
-  QUORATE_TRY(const std::vector<Item> items, read_list(section, key, what));
+                                            std::string_view expectation) {
+  QUORATE_TRY(const std::vector<Item> items, read_list(section, key, expectation));
   std::vector<std::string> texts;
   for (const Item& item : items) {
     if (item.text.empty() || item.text.size() > text_limit || !is_printable(item.text)) {
@@ -91,8 +91,8 @@ Status AccessRules::check_templates(const TemplateCheck& check) const {
 }
 
 // check_fields() has read this payload before.
-std::optional<AccessPayload> access_of(const Case& asked) {
-  const auto& access = std::get<statement::Access>(asked.facts.statement.body);
+std::optional<AccessPayload> access_of(const Case& context) {
+  const auto& access = std::get<statement::Access>(context.facts.statement.body);
   Result<AccessPayload> payload = statement::parse_access(access.payload);
   if (!payload) return std::nullopt;
   return *std::move(payload);
@@ -112,114 +112,114 @@ bool is_subject(const std::string& text) {
   return !text.empty() && text.size() <= subject_limit && is_printable(text);
 }
 
-Check field(const Case& asked, const std::string& key, const std::string& reason) {
-  return breach(asked, key, Code::field_not_allowed, reason);
+Check field(const Case& context, const std::string& key, const std::string& reason) {
+  return breach(context, key, Code::field_not_allowed, reason);
 }
 
-Check check_holder(const Case& asked, const Template& subject, const AccessPayload& payload) {
+Check check_holder(const Case& context, const Template& subject, const AccessPayload& payload) {
   const Result<std::string> filled =
-      subject.fill(identity_of(asked.facts.judgement, asked.contents));
-  if (!filled) return field(asked, "access.subject", "sub.id: " + filled.error().message);
+      subject.fill(identity_of(context.facts.judgement, context.contents));
+  if (!filled) return field(context, "access.subject", "sub.id: " + filled.error().message);
   if (!is_subject(*filled)) {
-    return field(asked, "access.subject", "sub.id comes out with characters that it may not have");
+    return field(context, "access.subject", "sub.id comes out with characters that it may not have");
   }
   if (payload.sub_id != *filled) {
-    return field(asked, "access.subject",
+    return field(context, "access.subject",
                  "sub.id " + shown(payload.sub_id) + " is not who the evidence names; it must be " +
                      shown(*filled));
   }
   // The provider and its subject may stand beside it, both, and as the token has them.
   if (!payload.sub_idp && !payload.sub_idp_sub) return std::nullopt;
-  for (const request::Requester& one : asked.facts.judgement.requesters) {
-    if (!one.token) continue;
-    const oidc::Issuer* issuer = asked.contents.issuer(one.token->issuer);
+  for (const request::Requester& requester : context.facts.judgement.requesters) {
+    if (!requester.token) continue;
+    const oidc::Issuer* issuer = context.contents.issuer(requester.token->issuer);
     if (issuer != nullptr && payload.sub_idp == issuer->identifier &&
-        payload.sub_idp_sub == one.token->subject) {
+        payload.sub_idp_sub == requester.token->subject) {
       return std::nullopt;
     }
   }
-  return field(asked, "access.subject",
+  return field(context, "access.subject",
                "sub.idp and sub.idp_sub are not the issuer and the subject of a token that the "
                "request brings");
 }
 
-Check check_token_claims(const Case& asked, const AccessPayload& payload) {
+Check check_token_claims(const Case& context, const AccessPayload& payload) {
   if (payload.sub_email &&
-      *payload.sub_email != identity_of(asked.facts.judgement, asked.contents).email.text)
-    return field(asked, "access.subject", "sub.email is not the verified address of the token");
+      *payload.sub_email != identity_of(context.facts.judgement, context.contents).email.text)
+    return field(context, "access.subject", "sub.email is not the verified address of the token");
   for (const std::string& group : payload.sub_groups) {
-    const auto claims_it = [&](const request::Requester& one) {
-      return one.token && one.token->claims.contains("groups") &&
-             has(one.token->claims.at("groups"), group);
+    const auto claims_it = [&](const request::Requester& requester) {
+      return requester.token && requester.token->claims.contains("groups") &&
+             has(requester.token->claims.at("groups"), group);
     };
-    if (std::ranges::none_of(asked.facts.judgement.requesters, claims_it))
-      return field(asked, "access.subject",
+    if (std::ranges::none_of(context.facts.judgement.requesters, claims_it))
+      return field(context, "access.subject",
                    "sub.groups: the token's claim `groups` lacks " + shown(group));
   }
   return std::nullopt;
 }
 
-bool AccessRules::allows_resource(const Case& asked, const std::string& resource) const {
+bool AccessRules::allows_resource(const Case& context, const std::string& resource) const {
   return std::ranges::any_of(resources, [&](const std::string& pattern) {
     if (version == 1 || !pattern.ends_with(statement::own_account_segment))
       return statement::covers_resource(pattern, resource);
-    const std::string account = identity_of(asked.facts.judgement, asked.contents).own_account.text;
+    const std::string account = identity_of(context.facts.judgement, context.contents).own_account.text;
     return !account.empty() && resource == pattern.substr(0, pattern.rfind('/') + 1) + account;
   });
 }
 
 // What a node would have written itself.
-Check check_derived(const Case& asked, const AccessPayload& payload) {
-  const std::string hash = to_hex(asked.profile.hash);
-  if (payload.pol_name != asked.profile.name || payload.pol_sha256 != hash) {
-    return field(asked, "access",
-                 "pol must be the profile " + asked.profile.name + " with the hash " + hash);
+Check check_derived(const Case& context, const AccessPayload& payload) {
+  const std::string hash = to_hex(context.profile.hash);
+  if (payload.pol_name != context.profile.name || payload.pol_sha256 != hash) {
+    return field(context, "access",
+                 "pol must be the profile " + context.profile.name + " with the hash " + hash);
   }
   if (!payload.ev.empty()) {
-    return field(asked, "access",
+    return field(context, "access",
                  "ev must be empty: all evidence here is bound to the statement itself");
   }
   return std::nullopt;
 }
 
-Check AccessRules::check_before_limits(const Case& asked) const {
-  const auto payload = access_of(asked);
+Check AccessRules::check_before_limits(const Case& context) const {
+  const auto payload = access_of(context);
   if (!payload || payload->exp <= payload->iat) return std::nullopt;
-  const std::uint64_t life_s = payload->exp - payload->iat;
-  if (life_s <= max_life_s) return std::nullopt;
-  return breach(asked, "access.max_life", Code::validity_not_allowed,
-                "profile " + asked.profile.name + " allows at most " + format_duration(max_life_s) +
-                    "; this asks for " + format_duration(life_s));
+  const std::uint64_t lifetime_s = payload->exp - payload->iat;
+  if (lifetime_s <= max_life_s) return std::nullopt;
+  return breach(context, "access.max_life", Code::validity_not_allowed,
+                "profile " + context.profile.name + " allows at most " + format_duration(max_life_s) +
+                    "; this asks for " + format_duration(lifetime_s));
 }
 
-Check AccessRules::check_after_limits(const Case& asked) const {
-  const auto payload = access_of(asked);
+Check AccessRules::check_after_limits(const Case& context) const {
+  const auto payload = access_of(context);
   if (!payload) return std::nullopt;
   if (payload->version != version)
-    return field(asked, "access.version",
-                 "profile " + asked.profile.name + " takes only statements of version " +
+    return field(context, "access.version",
+                 "profile " + context.profile.name + " takes only statements of version " +
                      std::to_string(version));
   for (const std::string& audience : payload->aud) {
     if (has(audiences, audience)) continue;
-    return field(asked, "access.audiences",
-                 "audience " + shown(audience) + " is not in profile " + asked.profile.name +
+    return field(context, "access.audiences",
+                 "audience " + shown(audience) + " is not in profile " + context.profile.name +
                      "; allowed: " + listed(audiences));
   }
   for (const std::string& resource : payload->res) {
-    if (allows_resource(asked, resource)) continue;
-    return field(asked, "access.resources",
-                 "resource " + shown(resource) + " is not in profile " + asked.profile.name +
+    if (allows_resource(context, resource)) continue;
+    return field(context, "access.resources",
+                 "resource " + shown(resource) + " is not in profile " + context.profile.name +
                      "; allowed: " + listed(resources));
   }
   for (const std::string& action : payload->act) {
     if (has(actions, action)) continue;
-    return field(asked, "access.actions",
-                 "action " + shown(action) + " is not in profile " + asked.profile.name +
+    return field(context, "access.actions",
+                 "action " + shown(action) + " is not in profile " + context.profile.name +
                      "; allowed: " + listed(actions));
   }
-  if (Check wrong = check_token_claims(asked, *payload)) return wrong;
-  if (Check wrong = check_holder(asked, subject, *payload)) return wrong;
-  return check_derived(asked, *payload);
+  if (Check violation = check_token_claims(context, *payload)) return violation;
+  if (Check violation = check_holder(context, subject, *payload)) return violation;
+  return check_derived(context, *payload);
 }
 
 }  // namespace

@@ -13,9 +13,9 @@ using Accounts = AcmeRules::Accounts;
 constexpr std::array<std::string_view, 3> account_words = {"any", "caa", "listed"};
 
 std::vector<std::string> method_names(const AcmeRules& rules) {
-  std::vector<std::string> words;
-  for (const acme::Method method : rules.methods) words.emplace_back(acme::name(method));
-  return words;
+  std::vector<std::string> names;
+  for (const acme::Method method : rules.methods) names.emplace_back(acme::name(method));
+  return names;
 }
 
 Status read_methods(Section& section, AcmeRules& rules) {
@@ -23,12 +23,12 @@ Status read_methods(Section& section, AcmeRules& rules) {
     rules.methods = {acme::Method::http_01, acme::Method::dns_01, acme::Method::tls_alpn_01};
     return Done{};
   }
-  settings::Words words;
-  for (const acme::Method method : acme::all_methods) words.push_back(acme::name(method));
+  settings::Words names;
+  for (const acme::Method method : acme::all_methods) names.push_back(acme::name(method));
   QUORATE_TRY(const std::vector<Item> items, read_list(section, "methods", "one method"));
   for (const Item& item : items) {
     const std::optional<acme::Method> method = acme::method_named(item.text);
-    if (!method) return section.expected_word("methods", item, words);
+    if (!method) return section.expected_word("methods", item, names);
     if (method == acme::Method::dns_persist_01 && rules.identity.empty())
       return section.expected("methods", item, "`identity` beside " + item.text);
     rules.methods.push_back(*method);
@@ -115,12 +115,12 @@ std::string describe_acme(const AcmeRules& rules) {
          entry("CAA", rules.identity.empty() ? "is not read" : caa);
 }
 
-Check check_acme_names(const Case& asked) {
-  if (!asked.profile.acme || !asked.profile.acme->caa_must_pin_account()) return std::nullopt;
-  for (const x509::Name& name : std::get<x509::Leaf>(asked.facts.statement.body).names) {
+Check check_acme_names(const Case& context) {
+  if (!context.profile.acme || !context.profile.acme->caa_must_pin_account()) return std::nullopt;
+  for (const x509::Name& name : std::get<x509::Leaf>(context.facts.statement.body).names) {
     if (name.type == x509::NameType::host) continue;
-    return breach(asked, "acme.accounts", Code::name_not_allowed,
-                  "profile " + asked.profile.name + " needs a CAA record that names the account, " +
+    return breach(context, "acme.accounts", Code::name_not_allowed,
+                  "profile " + context.profile.name + " needs a CAA record that names the account, " +
                       "and the address " + x509::text(name) + " can't have one");
   }
   return std::nullopt;

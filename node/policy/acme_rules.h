@@ -16,6 +16,6 @@ nlohmann::json acme_json(const AcmeRules& rules);
 // Lines that entry() made.
 std::string describe_acme(const AcmeRules& rules);
 
-Check check_acme_names(const Case& asked);  // 311
+Check check_acme_names(const Case& context);  // 311
 
 }  // namespace quorate::policy

@@ -17,12 +17,12 @@ namespace {
 
 // The issuers that know the requester, where nothing else does: of somebody without an entry of
 // theirs nobody can tell that he is not the requester.
-std::vector<std::string> only_known_to(const Case& asked) {
+std::vector<std::string> only_known_to(const Case& context) {
   std::vector<std::string> issuers;
-  if (asked.contents.person(asked.facts.judgement.person) != nullptr) return issuers;
-  for (const request::Requester& one : asked.facts.judgement.requesters) {
-    if (one.token && asked.contents.names_people(one.token->issuer)) {
-      issuers.push_back(one.token->issuer);
+  if (context.contents.person(context.facts.judgement.person) != nullptr) return issuers;
+  for (const request::Requester& requester : context.facts.judgement.requesters) {
+    if (requester.token && context.contents.names_people(requester.token->issuer)) {
+      issuers.push_back(requester.token->issuer);
     }
   }
   return issuers;
@@ -46,29 +46,29 @@ bool is_recent(const Approver& approver, const ApprovalRule& rule, std::uint64_t
 
 enum class Verdict { counts, too_old, does_not_fit };
 
-Verdict judge(const Approver& approver, const ApprovalRule& rule, const Case& asked) {
-  if (!is_member(approver.person, rule.groups, asked.contents) ||
+Verdict judge(const Approver& approver, const ApprovalRule& rule, const Case& context) {
+  if (!is_member(approver.person, rule.groups, context.contents) ||
       !is_good_enough(approver, rule.evidence)) {
     return Verdict::does_not_fit;
   }
-  return is_recent(approver, rule, asked.facts.now_s) ? Verdict::counts : Verdict::too_old;
+  return is_recent(approver, rule, context.facts.now_s) ? Verdict::counts : Verdict::too_old;
 }
 
 // Why an approval serves no rule at all; none where it may.
-std::optional<Error> ruled_out(const Approver& approver, const Case& asked) {
+std::optional<Error> ruled_out(const Approver& approver, const Case& context) {
   const std::string by = reasons::of_an_approval + approver.person;
-  if (const Status on_time = request::check_time(approver.approval, asked.facts.now_s); !on_time) {
+  if (const Status on_time = request::check_time(approver.approval, context.facts.now_s); !on_time) {
     return Error{Code::approval_expired, by + ": " + on_time.error().message};
   }
-  if (approver.person == asked.facts.judgement.person) {
+  if (approver.person == context.facts.judgement.person) {
     return Error{Code::approval_by_requester,
                  by + " does not count: nobody can approve their own request, under whichever key"};
   }
-  if (asked.facts.is_revoked && asked.facts.is_revoked(approver.person, approver.key)) {
+  if (context.facts.is_revoked && context.facts.is_revoked(approver.person, approver.key)) {
     return Error{Code::revoked, by + " does not count: the person or the key is revoked"};
   }
-  const Person* person = asked.contents.person(approver.person);
-  if (person == nullptr || !is_known_to_all(*person, only_known_to(asked))) {
+  const Person* person = context.contents.person(approver.person);
+  if (person == nullptr || !is_known_to_all(*person, only_known_to(context))) {
     return Error{Code::approval_missing,
                  by + " does not count: a token alone names the requester, and the policy has no "
                       "`oidc` entry of its issuer that would show them to be two"};
@@ -77,12 +77,12 @@ std::optional<Error> ruled_out(const Approver& approver, const Case& asked) {
 }
 
 // Why an approval that is not ruled out did not count in the end.
-Error passed_over(const Approver& approver, const Case& asked) {
+Error passed_over(const Approver& approver, const Case& context) {
   const std::string by = reasons::of_an_approval + approver.person;
-  for (const ApprovalRule& rule : asked.profile.approvals) {
-    if (judge(approver, rule, asked) == Verdict::too_old) {
+  for (const ApprovalRule& rule : context.profile.approvals) {
+    if (judge(approver, rule, context) == Verdict::too_old) {
       return {Code::approval_expired, by + " is older than the " + format_duration(rule.within_s) +
-                                          " that profile " + asked.profile.name + " allows"};
+                                          " that profile " + context.profile.name + " allows"};
     }
   }
   return {Code::approval_missing, by + " does not count, or not once more"};
@@ -94,16 +94,16 @@ struct Candidate {
   std::map<std::size_t, std::size_t> approval_for;
 };
 
-std::vector<Candidate> candidates_of(const Case& asked) {
+std::vector<Candidate> candidates_of(const Case& context) {
   std::vector<Candidate> out;
-  const auto& approvers = asked.facts.judgement.approvers;
+  const auto& approvers = context.facts.judgement.approvers;
   for (std::size_t i = 0; i < approvers.size(); ++i) {
-    if (ruled_out(approvers[i], asked)) continue;
+    if (ruled_out(approvers[i], context)) continue;
     auto found = std::ranges::find_if(
-        out, [&](const Candidate& one) { return one.person == approvers[i].person; });
+        out, [&](const Candidate& candidate) { return candidate.person == approvers[i].person; });
     if (found == out.end()) found = out.insert(out.end(), Candidate{approvers[i].person, {}});
-    for (std::size_t rule = 0; rule < asked.profile.approvals.size(); ++rule) {
-      if (judge(approvers[i], asked.profile.approvals[rule], asked) == Verdict::counts) {
+    for (std::size_t rule = 0; rule < context.profile.approvals.size(); ++rule) {
+      if (judge(approvers[i], context.profile.approvals[rule], context) == Verdict::counts) {
         found->approval_for.emplace(rule, i);
       }
     }
@@ -112,23 +112,23 @@ std::vector<Candidate> candidates_of(const Case& asked) {
 }
 
 // "1 more approval by carol or dave with a touched key": who could complete the request.
-std::string still_needed(const Case& asked, const std::vector<Candidate>& candidates,
+std::string still_needed(const Case& context, const std::vector<Candidate>& candidates,
                          const Assignment& assignment) {
-  std::vector<std::string> excluded = {asked.facts.judgement.person};
+  std::vector<std::string> excluded = {context.facts.judgement.person};
   for (std::size_t i = 0; i < candidates.size(); ++i) {
     if (assignment.rule_of[i]) excluded.push_back(candidates[i].person);
   }
   std::string out;
-  for (std::size_t i = 0; i < asked.profile.approvals.size(); ++i) {
+  for (std::size_t i = 0; i < context.profile.approvals.size(); ++i) {
     if (assignment.lacking[i] == 0) continue;
-    const ApprovalRule& rule = asked.profile.approvals[i];
-    const std::vector<std::string> issuers = only_known_to(asked);
+    const ApprovalRule& rule = context.profile.approvals[i];
+    const std::vector<std::string> issuers = only_known_to(context);
     std::vector<std::string> people;
-    for (const Person& person : asked.contents.persons) {
+    for (const Person& person : context.contents.persons) {
       const bool is_excluded = std::ranges::find(excluded, person.name) != excluded.end();
       const bool has_key =
           rule.evidence == Evidence::key ? !person.keys.empty() : person.has_fido_key();
-      if (!is_excluded && has_key && is_member(person.name, rule.groups, asked.contents) &&
+      if (!is_excluded && has_key && is_member(person.name, rule.groups, context.contents) &&
           is_known_to_all(person, issuers)) {
         people.push_back(person.name);
       }
@@ -149,22 +149,22 @@ class Matching {
   Matching(const std::vector<std::vector<std::size_t>>& fits, std::vector<std::size_t> indexes)
       : fits_(fits), places_(std::move(indexes)), place_of_(fits.size()) {}
 
-  bool fill(std::size_t place) {
-    std::vector<bool> asked(fits_.size());
-    return fill(place, asked);
+  bool fill(std::size_t index) {
+    std::vector<bool> visited(fits_.size());
+    return fill(index, visited);
   }
   const std::vector<std::optional<std::size_t>>& place_of() const { return place_of_; }
 
  private:
-  bool fill(std::size_t place, std::vector<bool>& asked) {
+  bool fill(std::size_t index, std::vector<bool>& visited) {
     for (std::size_t person = 0; person < fits_.size(); ++person) {
       const auto& rules = fits_[person];
-      if (asked[person] || std::find(rules.begin(), rules.end(), places_[place]) == rules.end()) {
+      if (visited[person] || std::find(rules.begin(), rules.end(), places_[index]) == rules.end()) {
         continue;
       }
-      asked[person] = true;
-      if (!place_of_[person] || fill(*place_of_[person], asked)) {
-        place_of_[person] = place;
+      visited[person] = true;
+      if (!place_of_[person] || fill(*place_of_[person], visited)) {
+        place_of_[person] = index;
         return true;
       }
     }
@@ -178,8 +178,8 @@ class Matching {
 
 }  // namespace
 
-Approvals check_approvals(const Case& asked) {
-  const std::vector<Candidate> candidates = candidates_of(asked);
+Approvals check_approvals(const Case& context) {
+  const std::vector<Candidate> candidates = candidates_of(context);
   std::vector<std::vector<std::size_t>> fits;
   for (const Candidate& candidate : candidates) {
     std::vector<std::size_t> rules;
@@ -187,7 +187,7 @@ Approvals check_approvals(const Case& asked) {
     fits.push_back(std::move(rules));
   }
   std::vector<std::uint64_t> counts;
-  for (const ApprovalRule& rule : asked.profile.approvals) counts.push_back(rule.count);
+  for (const ApprovalRule& rule : context.profile.approvals) counts.push_back(rule.count);
   const Assignment assignment = assign(fits, counts);
 
   Approvals out;
@@ -200,17 +200,17 @@ Approvals check_approvals(const Case& asked) {
   if (assignment.is_complete()) return out;
 
   const std::string needed =
-      "profile " + asked.profile.name + " needs " + still_needed(asked, candidates, assignment);
+      "profile " + context.profile.name + " needs " + still_needed(context, candidates, assignment);
   const auto lacking = std::find_if(assignment.lacking.begin(), assignment.lacking.end(),
                                     [](std::uint64_t many) { return many > 0; });
   const auto rule = static_cast<std::size_t>(lacking - assignment.lacking.begin());
   out.lacking =
-      Breach{{Code::approval_missing, needed}, "approval", asked.profile.approvals[rule].line};
-  const auto& approvers = asked.facts.judgement.approvers;
+      Breach{{Code::approval_missing, needed}, "approval", context.profile.approvals[rule].line};
+  const auto& approvers = context.facts.judgement.approvers;
   for (std::size_t i = 0; i < approvers.size(); ++i) {
     if (std::find(out.counted.begin(), out.counted.end(), i) != out.counted.end()) continue;
-    const std::optional<Error> why = ruled_out(approvers[i], asked);
-    const Error first = why ? *why : passed_over(approvers[i], asked);
+    const std::optional<Error> error = ruled_out(approvers[i], context);
+    const Error first = error ? *error : passed_over(approvers[i], context);
     out.lacking->error = {first.code, first.message + "; " + needed};
     break;
   }
@@ -229,11 +229,11 @@ Assignment assign(const std::vector<std::vector<std::size_t>>& fits,
   }
   Assignment out{std::vector<std::optional<std::size_t>>(fits.size()), counts};
   Matching matching(fits, indexes);
-  for (std::size_t place = 0; place < indexes.size(); ++place) {
-    if (matching.fill(place)) --out.lacking[indexes[place]];
+  for (std::size_t index = 0; index < indexes.size(); ++index) {
+    if (matching.fill(index)) --out.lacking[indexes[index]];
   }
   for (std::size_t person = 0; person < fits.size(); ++person) {
-    if (const auto place = matching.place_of()[person]) out.rule_of[person] = indexes[*place];
+    if (const auto slot = matching.place_of()[person]) out.rule_of[person] = indexes[*slot];
   }
   return out;
 }

@@ -46,7 +46,7 @@ class BelievingTokens final : public request::Tokens {
 };
 
 Status explain_order(Explanation& out, const Policy& policy, const request::Request& request,
-                     const statement::Statement& asked, std::uint64_t now_s) {
+                     const statement::Statement& statement, std::uint64_t now_s) {
   out.not_looked_at.emplace_back(
       "whether this node stamped the order and saw its proofs, and which witnesses count");
   QUORATE_TRY(const acme::Evidence evidence, acme::evidence_in(request));
@@ -55,7 +55,7 @@ Status explain_order(Explanation& out, const Policy& policy, const request::Requ
   out.requester = policy.person_of_account(acme::thumb(evidence.order.terms.account));
   QUORATE_CHECK(statement::decode(request.statement));
   const request::Judgement judgement{out.requester, {}, {}};
-  Facts facts{asked, judgement, now_s};
+  Facts facts{statement, judgement, now_s};
   facts.way = Way::finalize;
   out.decision = policy.judge(facts, NoLimits());
   return Done{};
@@ -64,26 +64,26 @@ Status explain_order(Explanation& out, const Policy& policy, const request::Requ
 Status explain_into(Explanation& out, const Policy& policy,
                     const std::map<std::string, std::string>& pinned,
                     const request::Request& request, std::uint64_t now_s) {
-  QUORATE_TRY(const statement::Statement asked, statement::parse(request.statement));
+  QUORATE_TRY(const statement::Statement statement, statement::parse(request.statement));
   out.request_id = to_hex(statement::request_id(request.statement));
-  QUORATE_CHECK(statement::check_time(asked, now_s));
-  QUORATE_CHECK(statement::check_life(asked));
-  if (is_root_certificate(asked.kind)) {
+  QUORATE_CHECK(statement::check_time(statement, now_s));
+  QUORATE_CHECK(statement::check_life(statement));
+  if (is_root_certificate(statement.kind)) {
     return fail(
         Code::profile_unknown,
         "no profile decides this: the running node signs it for the administrators of node.toml");
   }
-  if (has_names(asked.kind))
+  if (has_names(statement.kind))
     out.not_looked_at.emplace_back("which names were released before (final_after)");
-  if (holder_of(asked) != nullptr)
+  if (holder_of(statement) != nullptr)
     out.not_looked_at.emplace_back(
         "the root's terms: its scope, its subject, whether it has issuing CAs");
-  if (request::has_acme(request)) return explain_order(out, policy, request, asked, now_s);
+  if (request::has_acme(request)) return explain_order(out, policy, request, statement, now_s);
   oidc::Providers providers;
   QUORATE_CHECK(providers.configure(policy.issuers(), pinned));
   const BelievingTokens tokens(policy, providers, now_s);
   const Result<request::Judgement> judgement =
-      request::judge_evidence(request, asked, policy, tokens);
+      request::judge_evidence(request, statement, policy, tokens);
   if (!tokens.believed().empty()) {
     out.not_looked_at.push_back("the token's signature: the keys of " + tokens.believed() +
                                 " are fetched by the running node only");
@@ -92,16 +92,16 @@ Status explain_into(Explanation& out, const Policy& policy,
   out.requester = judgement->person;
   QUORATE_CHECK(statement::decode(request.statement));
 
-  out.decision = policy.judge(Facts{asked, *judgement, now_s}, NoLimits());
+  out.decision = policy.judge(Facts{statement, *judgement, now_s}, NoLimits());
   for (const std::size_t index : out.decision.approvals) {
     out.approved_by.push_back(judgement->approvers[index].person);
   }
   return Done{};
 }
 
-std::string line(const std::string& what, const std::string& text) {
+std::string line(const std::string& label, const std::string& text) {
   constexpr std::size_t column = 15;
-  return what + std::string(column - what.size(), ' ') + text + "\n";
+  return label + std::string(column - label.size(), ' ') + text + "\n";
 }
 
 }  // namespace
@@ -112,8 +112,8 @@ Explanation explain(const Policy& policy, const std::map<std::string, std::strin
   out.not_looked_at = {"the node's roots, and whether another request has the serial",
                        "how often the profile was used (rates)",
                        "the revocation lists and bundles that the node holds"};
-  if (const Status judged = explain_into(out, policy, pinned, request, now_s); !judged) {
-    out.decision.status = Unexpected(judged.error());
+  if (const Status status = explain_into(out, policy, pinned, request, now_s); !status) {
+    out.decision.status = Unexpected(status.error());
     out.decision.rule = before_policy;
   }
   return out;
@@ -139,7 +139,7 @@ std::string formatted(const Explanation& explanation) {
   if (!explanation.requester.empty()) out += line("requester", explanation.requester);
   for (const std::string& person : explanation.approved_by) out += line("approved by", person);
   if (!explanation.request_id.empty()) out += line("request", explanation.request_id);
-  for (const std::string& what : explanation.not_looked_at) out += line("not looked at", what);
+  for (const std::string& item : explanation.not_looked_at) out += line("not looked at", item);
   return out;
 }
 

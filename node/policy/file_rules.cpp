@@ -19,8 +19,8 @@ struct FileRules final : Rules {
 
   json to_json() const override;
   std::string describe(const Profile& profile) const override;
-  Check check_before_limits(const Case& asked) const override;
-  Check check_after_limits(const Case& asked) const override;
+  Check check_before_limits(const Case& context) const override;
+  Check check_after_limits(const Case& context) const override;
 };
 
 json FileRules::to_json() const {
@@ -34,19 +34,19 @@ std::string FileRules::describe(const Profile& /*profile*/) const {
                         : "any");
 }
 
-Check FileRules::check_before_limits(const Case& asked) const {
-  const std::string& name_space = std::get<statement::File>(asked.facts.statement.body).name_space;
+Check FileRules::check_before_limits(const Case& context) const {
+  const std::string& name_space = std::get<statement::File>(context.facts.statement.body).name_space;
   if (std::ranges::find(namespaces, name_space) != namespaces.end()) return std::nullopt;
-  return breach(asked, "file.namespaces", Code::namespace_not_allowed,
-                "namespace " + name_space + " is not in profile " + asked.profile.name +
+  return breach(context, "file.namespaces", Code::namespace_not_allowed,
+                "namespace " + name_space + " is not in profile " + context.profile.name +
                     "; allowed: " + listed(namespaces));
 }
 
-Check FileRules::check_after_limits(const Case& asked) const {
-  const std::uint64_t size = std::get<statement::File>(asked.facts.statement.body).size;
+Check FileRules::check_after_limits(const Case& context) const {
+  const std::uint64_t size = std::get<statement::File>(context.facts.statement.body).size;
   if (!max_size || size <= *max_size) return std::nullopt;
-  return breach(asked, "file.max_size", Code::field_not_allowed,
-                "profile " + asked.profile.name + " allows files of at most " +
+  return breach(context, "file.max_size", Code::field_not_allowed,
+                "profile " + context.profile.name + " allows files of at most " +
                     std::to_string(*max_size) + " bytes; " +
                     (size == statement::unknown_size
                          ? "the requester does not know the size of this one"

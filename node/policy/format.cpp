@@ -42,8 +42,8 @@ std::vector<std::string> people_of(const std::vector<std::string>& groups,
                                    const Contents& contents) {
   std::vector<std::string> out;
   std::set<std::string> seen;
-  const auto add = [&](const std::string& one) {
-    if (seen.insert(one).second) out.push_back(one);
+  const auto add = [&](const std::string& value) {
+    if (seen.insert(value).second) out.push_back(value);
   };
   for (const std::string& name : groups) {
     for (const std::string& member : contents.group(name)->members) add(member);
@@ -93,8 +93,8 @@ std::string takes(const Profile& profile, const Contents& contents) {
 }
 
 std::string format_limits(const Profile& profile) {
-  const auto rate = [](const Rate& one) {
-    return std::to_string(one.count) + " in " + format_duration(one.seconds);
+  const auto rate = [](const Rate& limit) {
+    return std::to_string(limit.count) + " in " + format_duration(limit.seconds);
   };
   std::string out;
   if (profile.acme) out += entry("each name", rate(profile.acme->per_name));
@@ -135,37 +135,37 @@ void compare(const std::string& path, const json& before, const json& after,
     }
     return;
   }
-  const auto shown = [](const json& value) { return value.is_null() ? "none" : value.dump(); };
-  out.push_back(path + ": " + shown(before) + " -> " + shown(after));
+  const auto to_text = [](const json& value) { return value.is_null() ? "none" : value.dump(); };
+  out.push_back(path + ": " + to_text(before) + " -> " + to_text(after));
 }
 
 // By name, so that another order of sections is no difference.
 json by_name(const json& list) {
   json out = json::object();
-  for (const json& one : list) out[one.at("name").get<std::string>()] = one;
+  for (const json& item : list) out[item.at("name").get<std::string>()] = item;
   return out;
 }
 
-void compare_named(const std::string& what, const json& before, const json& after,
+void compare_named(const std::string& noun, const json& before, const json& after,
                    std::vector<std::string>& out) {
   for (const auto& [name, value] : before.items()) {
     if (!after.contains(name)) {
-      out.push_back(what + " " + name + ": removed");
+      out.push_back(noun + " " + name + ": removed");
     } else {
-      compare(what + " " + name, value, after.at(name), out);
+      compare(noun + " " + name, value, after.at(name), out);
     }
   }
   for (const auto& [name, value] : after.items()) {
-    if (!before.contains(name)) out.push_back(what + " " + name + ": added");
+    if (!before.contains(name)) out.push_back(noun + " " + name + ": added");
   }
 }
 
 json profiles_of(const Contents& contents) {
   json out = json::object();
   for (const Profile& profile : contents.profiles) {
-    json one = json::parse(canonical_json(profile));
-    one["root"] = profile.root;
-    out[profile.name] = std::move(one);
+    json object = json::parse(canonical_json(profile));
+    object["root"] = profile.root;
+    out[profile.name] = std::move(object);
   }
   return out;
 }
@@ -178,11 +178,11 @@ std::string with_name(std::string text, const std::string& name, const Contents&
 }
 
 // By the line's label too, so that a principal called `none` is shown.
-bool gives_nothing(const std::string& what, const std::string& text) {
-  if (what == "extensions" || what == "organizations") return text == "none";
-  if (what == "common name")
+bool gives_nothing(const std::string& label, const std::string& text) {
+  if (label == "extensions" || label == "organizations") return text == "none";
+  if (label == "common name")
     return text.starts_with("none, ") && text.find(';') == std::string::npos;
-  return (what == "command" && text == "forbidden") || (what == "source" && text == "may be named");
+  return (label == "command" && text == "forbidden") || (label == "source" && text == "may be named");
 }
 
 // The profile's description, without the lines that say nothing about what somebody gets.
@@ -196,11 +196,11 @@ std::vector<std::string> terms_of(const Profile& profile) {
   const std::size_t column = entry("", "").size() - 1;
   for (const std::string_view line : split(description, '\n')) {
     if (line.size() <= column) continue;
-    std::string what(line.substr(2, column - 2));
-    what.erase(what.find_last_not_of(' ') + 1);
+    std::string label(line.substr(2, column - 2));
+    label.erase(label.find_last_not_of(' ') + 1);
     const std::string text(line.substr(column));
-    const bool is_detail = what == "subject keys" || what == "key id" || what == "one person";
-    if (!is_detail && !gives_nothing(what, text)) terms.push_back(what + " " + text);
+    const bool is_detail = label == "subject keys" || label == "key id" || label == "one person";
+    if (!is_detail && !gives_nothing(label, text)) terms.push_back(label + " " + text);
   }
   return terms;
 }
@@ -251,8 +251,8 @@ Bytes member_bytes(const Person& person, const Contents& contents) {
   ByteSet keys;
   for (const ssh::PublicKey& key : person.keys) keys.insert(key.blob());
   ByteSet subjects;
-  for (const Subject& one : person.subjects)
-    subjects.insert(begin_with_issuer(one.issuer, contents).blob(bytes_of(one.subject)).bytes());
+  for (const Subject& subject : person.subjects)
+    subjects.insert(begin_with_issuer(subject.issuer, contents).blob(bytes_of(subject.subject)).bytes());
   ByteSet accounts;
   for (const std::string& thumb : person.accounts) accounts.emplace(thumb.begin(), thumb.end());
   layout::Writer out;
@@ -269,9 +269,9 @@ Bytes rule_bytes(const ClaimRule& rule, const Contents& contents) {
     // A pattern without a star means the same as an exact value.
     const bool is_pattern =
         test.match == ClaimTest::Match::as_pattern && test.value.find('*') != std::string::npos;
-    layout::Writer one;
-    one.blob(bytes_of(test.claim)).blob(bytes_of(test.value)).u8(is_pattern ? 1 : 0);
-    tests.insert(std::move(one).bytes());
+    layout::Writer encoded;
+    encoded.blob(bytes_of(test.claim)).blob(bytes_of(test.value)).u8(is_pattern ? 1 : 0);
+    tests.insert(std::move(encoded).bytes());
   }
   layout::Writer out = begin_with_issuer(rule.issuer, contents);
   write_set(out, tests);
@@ -306,11 +306,11 @@ std::string formatted(const Policy& policy) {
            (login.admits_guests ? "; clients that nobody admitted may connect for it.\n"
                                 : "; only admitted clients may connect.\n");
   }
-  for (const details::Successor& one : contents.successors) {
-    out += "\nThe root " + one.by + " replaces " + one.root +
-           (one.renewals_from == 0
+  for (const details::Successor& successor : contents.successors) {
+    out += "\nThe root " + successor.by + " replaces " + successor.root +
+           (successor.renewals_from == 0
                 ? "; no date is set for renewals to move over.\n"
-                : "; renewals move over from " + calendar::utc(one.renewals_from) + ".\n");
+                : "; renewals move over from " + calendar::utc(successor.renewals_from) + ".\n");
   }
   return out;
 }
@@ -427,9 +427,9 @@ void compute_digests(Contents& contents) {
 const std::vector<details::GroupDigest>& Policy::group_digests() const {
   if (contents_->group_digests) return *contents_->group_digests;
   std::vector<details::GroupDigest>& digests = contents_->group_digests.emplace();
-  for (const auto& [name, place] : contents_->group_places) {
+  for (const auto& [name, index] : contents_->group_places) {
     if (digests.size() == details::most_digests) break;
-    digests.push_back(digest_of(contents_->groups[place], *contents_));
+    digests.push_back(digest_of(contents_->groups[index], *contents_));
   }
   return digests;
 }

@@ -16,7 +16,7 @@ constexpr std::array<std::string_view, 7> day_names = {"Sun", "Mon", "Tue", "Wed
 constexpr std::string_view form = "hours like \"Mon-Fri 07:00-19:00 Europe/Berlin\"";
 constexpr std::uint32_t whole_day = 24 * 60;
 
-Unexpected<Error> wrong(std::string what) { return fail(Code::configuration, std::move(what)); }
+Unexpected<Error> wrong(std::string message) { return fail(Code::configuration, std::move(message)); }
 
 std::optional<std::size_t> day_of(std::string_view name) {
   const auto* found = std::find(day_names.begin(), day_names.end(), name);
@@ -38,7 +38,7 @@ bool mark_days(std::string_view range, std::array<bool, 7>& days) {
 
 bool parse_days(std::string_view list, std::array<bool, 7>& days) {
   return std::ranges::all_of(split(list, ','),
-                             [&](std::string_view one) { return mark_days(one, days); });
+                             [&](std::string_view item) { return mark_days(item, days); });
 }
 
 // "07:00", in minutes; up to 24:00.

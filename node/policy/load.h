@@ -17,18 +17,18 @@ Status read_issuer(Section& section, const std::string& file, Contents& contents
 Status read_person(Section& section, const std::string& file, Contents& contents);
 Status read_group(Section& section, const std::string& file, Contents& contents);
 
-// load_people.cpp. Each claim_...() notes that something stands at `place`, and gives it to the
+// load_people.cpp. Each claim_...() notes that something stands at `location`, and gives it to the
 // person. If it is taken or malformed, it returns what was expected instead.
-[[nodiscard]] std::optional<std::string> claim_name(const std::string& what,
-                                                    const std::string& name, const Location& place,
+[[nodiscard]] std::optional<std::string> claim_name(const std::string& noun,
+                                                    const std::string& name, const Location& location,
                                                     Contents& contents);
-[[nodiscard]] std::optional<std::string> claim_key(const ssh::PublicKey& key, const Location& place,
+[[nodiscard]] std::optional<std::string> claim_key(const ssh::PublicKey& key, const Location& location,
                                                    Person& person, Contents& contents);
 [[nodiscard]] std::optional<std::string> claim_subject(const Subject& subject,
-                                                       const Location& place, Person& person,
+                                                       const Location& location, Person& person,
                                                        Contents& contents);
 [[nodiscard]] std::optional<std::string> claim_account(const std::string& thumb,
-                                                       const Location& place, Person& person,
+                                                       const Location& location, Person& person,
                                                        Contents& contents);
 // A file of people.d: the first before groups are read, the second after.
 Status add_person(const config::PersonFile& file, Contents& contents);
@@ -76,12 +76,12 @@ Result<std::string> read_name(Section& section, std::string_view key);
 // Reads `key` as something that a token's claim may be compared with.
 Result<std::string> read_claim_text(Section& section, std::string_view key);
 
-// Reads `name`, which no other `what` ("group") of any file has.
+// Reads `name`, which no other `noun` ("group") of any file has.
 Result<std::string> read_new_name(Section& section, const std::string& file,
-                                  const std::string& what, Contents& contents);
+                                  const std::string& noun, Contents& contents);
 
-// A list that is not empty, none of it twice. `what` is what messages call one: "a principal".
-Result<std::vector<Item>> read_list(Section& section, std::string_view key, std::string_view what);
+// A list that is not empty, none of it twice. `expectation` is what messages call one: "a principal".
+Result<std::vector<Item>> read_list(Section& section, std::string_view key, std::string_view expectation);
 
 // A duration up to `most`, which messages call `words`.
 struct Longest {

@@ -42,8 +42,8 @@ Status read_keys(Section& section, const std::string& file, Person& person, Cont
       return section.expected("keys", line,
                               "OpenSSH public key lines (" + key.error().message + ")");
     }
-    if (const auto taken = claim_key(*key, {file, line.line}, person, contents))
-      return section.expected("keys", line, *taken);
+    if (const auto conflict = claim_key(*key, {file, line.line}, person, contents))
+      return section.expected("keys", line, *conflict);
   }
   return Done{};
 }
@@ -56,8 +56,8 @@ Status read_subjects(Section& section, const std::string& file, Person& person,
     QUORATE_TRY(subject.issuer, read_issuer_name(entry, contents));
     QUORATE_TRY(subject.subject, read_claim_text(entry, "subject"));
     QUORATE_CHECK(entry.finish());
-    if (const auto taken = claim_subject(subject, {file, entry.line()}, person, contents))
-      return entry.expected("subject", *taken);
+    if (const auto conflict = claim_subject(subject, {file, entry.line()}, person, contents))
+      return entry.expected("subject", *conflict);
   }
   return Done{};
 }
@@ -66,8 +66,8 @@ Status read_accounts(Section& section, const std::string& file, Person& person,
                      Contents& contents) {
   QUORATE_TRY(const std::vector<Item> thumbs, section.items("acme"));
   for (const Item& thumb : thumbs) {
-    if (const auto taken = claim_account(thumb.text, {file, thumb.line}, person, contents))
-      return section.expected("acme", thumb, *taken);
+    if (const auto conflict = claim_account(thumb.text, {file, thumb.line}, person, contents))
+      return section.expected("acme", thumb, *conflict);
   }
   return Done{};
 }
@@ -111,12 +111,12 @@ Status read_source(Section& section, oidc::Issuer& issuer) {
 
 // How its tokens say for which request they are.
 Status read_binding(Section& section, oidc::Issuer& issuer) {
-  QUORATE_TRY(const std::string word, section.text_or("binding", "nonce"));
-  if (word != "nonce" && word != "audience") {
+  QUORATE_TRY(const std::string binding, section.text_or("binding", "nonce"));
+  if (binding != "nonce" && binding != "audience") {
     return section.expected(
-        "binding", "\"nonce\", or \"audience\" for jobs of CI systems, not `" + word + "`");
+        "binding", "\"nonce\", or \"audience\" for jobs of CI systems, not `" + binding + "`");
   }
-  const bool is_by_audience = word == "audience";
+  const bool is_by_audience = binding == "audience";
   if (is_by_audience) issuer.binding = oidc::Binding::audience;
   if (is_by_audience && !section.has("audience")) return Done{};
   QUORATE_TRY(issuer.audience, read_claim_text(section, "audience"));
@@ -216,43 +216,43 @@ Status read_members(Section& section, const std::string& file, Group& group, Con
 }
 
 Unexpected<Error> expected_at(const PersonFile& file, std::size_t line, const std::string& key,
-                              const std::string& what) {
-  return fail(Code::configuration, file.place(line) + ": `" + key + "`: expected " + what);
+                              const std::string& expectation) {
+  return fail(Code::configuration, file.place(line) + ": `" + key + "`: expected " + expectation);
 }
 
 Status add_identifiers(const PersonFile& file, Person& person, Contents& contents) {
   for (const PersonFile::Key& key : file.keys) {
-    if (const auto taken = claim_key(key.key, {file.file, key.line}, person, contents))
-      return expected_at(file, key.line, "keys", *taken);
+    if (const auto conflict = claim_key(key.key, {file.file, key.line}, person, contents))
+      return expected_at(file, key.line, "keys", *conflict);
   }
-  for (const PersonFile::Subject& one : file.subjects) {
-    if (contents.issuer(one.issuer) == nullptr) {
-      return expected_at(file, one.line, "issuer",
-                         "the name of an [[issuer]], not `" + printable(one.issuer) + "`");
+  for (const PersonFile::Subject& subject : file.subjects) {
+    if (contents.issuer(subject.issuer) == nullptr) {
+      return expected_at(file, subject.line, "issuer",
+                         "the name of an [[issuer]], not `" + printable(subject.issuer) + "`");
     }
-    if (const auto taken =
-            claim_subject({one.issuer, one.subject}, {file.file, one.line}, person, contents))
-      return expected_at(file, one.line, "subject", *taken);
+    if (const auto conflict =
+            claim_subject({subject.issuer, subject.subject}, {file.file, subject.line}, person, contents))
+      return expected_at(file, subject.line, "subject", *conflict);
   }
   for (const PersonFile::Word& thumb : file.accounts) {
-    if (const auto taken = claim_account(thumb.text, {file.file, thumb.line}, person, contents))
-      return expected_at(file, thumb.line, "acme", *taken);
+    if (const auto conflict = claim_account(thumb.text, {file.file, thumb.line}, person, contents))
+      return expected_at(file, thumb.line, "acme", *conflict);
   }
   return Done{};
 }
 
-// Null if `what` is new; it is then noted as standing at `place`.
-const Location* earlier_place(const std::string& what, const Location& place, Contents& contents) {
-  const auto [found, is_new] = contents.places.emplace(what, place);
+// Null if `key` is new; it is then noted as standing at `location`.
+const Location* earlier_place(const std::string& key, const Location& location, Contents& contents) {
+  const auto [found, is_new] = contents.places.emplace(key, location);
   return is_new ? nullptr : &found->second;
 }
 
-std::string taken_by(const std::string& what, const std::string& which, const std::string& owner,
+std::string taken_by(const std::string& noun, const std::string& which, const std::string& owner,
                      const Location& first, const Location& second) {
   if (first.file == second.file)
-    return "each " + what + " only once in this file: " + which + " belongs to " + owner +
+    return "each " + noun + " only once in this file: " + which + " belongs to " + owner +
            " already";
-  return "each " + what + " only once: " + which + " belongs to " + owner + " in " + first.text();
+  return "each " + noun + " only once: " + which + " belongs to " + owner + " in " + first.text();
 }
 
 constexpr std::size_t most_scopes = 16;
@@ -303,7 +303,7 @@ details::Login offer_of(const LoginRule& login, const oidc::Issuer& issuer,
                        issuer.trusted_email_claim,
                        issuer.account_claim};
   // These allow any value, and so name none that a login could ask for.
-  std::erase_if(offer.extensions, [](const std::string& one) { return one.ends_with("=*"); });
+  std::erase_if(offer.extensions, [](const std::string& extension) { return extension.ends_with("=*"); });
   std::ranges::sort(offer.extensions);
   return offer;
 }
@@ -315,17 +315,17 @@ Result<std::string> read_name(Section& section, std::string_view key) {
 }
 
 Result<std::string> read_new_name(Section& section, const std::string& file,
-                                  const std::string& what, Contents& contents) {
+                                  const std::string& noun, Contents& contents) {
   QUORATE_TRY(std::string name,
-              what == "person" ? config::read_person_name(section) : read_name(section, "name"));
-  if (const auto taken = claim_name(what, name, {file, section.line_of("name")}, contents))
-    return section.expected("name", *taken);
+              noun == "person" ? config::read_person_name(section) : read_name(section, "name"));
+  if (const auto conflict = claim_name(noun, name, {file, section.line_of("name")}, contents))
+    return section.expected("name", *conflict);
   return name;
 }
 
-Result<std::vector<Item>> read_list(Section& section, std::string_view key, std::string_view what) {
+Result<std::vector<Item>> read_list(Section& section, std::string_view key, std::string_view expectation) {
   QUORATE_TRY(std::vector<Item> items, section.items(key));
-  if (items.empty()) return section.expected(key, "at least " + std::string(what));
+  if (items.empty()) return section.expected(key, "at least " + std::string(expectation));
   std::set<std::string_view> seen;
   for (const Item& item : items) {
     if (!seen.insert(item.text).second) {
@@ -406,51 +406,51 @@ Status read_group(Section& section, const std::string& file, Contents& contents)
 // The persons of people.d, and the rule that holds across all files: one owner for each name, key,
 // subject and account.
 
-std::optional<std::string> claim_name(const std::string& what, const std::string& name,
-                                      const Location& place, Contents& contents) {
-  const Location* first = earlier_place(what + " " + name, place, contents);
+std::optional<std::string> claim_name(const std::string& noun, const std::string& name,
+                                      const Location& location, Contents& contents) {
+  const Location* first = earlier_place(noun + " " + name, location, contents);
   if (first == nullptr) return std::nullopt;
-  return "a name that no other " + what + " has" +
-         (first->file == place.file ? "" : ": " + name + " is in " + first->text() + " too");
+  return "a name that no other " + noun + " has" +
+         (first->file == location.file ? "" : ": " + name + " is in " + first->text() + " too");
 }
 
-std::optional<std::string> claim_key(const ssh::PublicKey& key, const Location& place,
+std::optional<std::string> claim_key(const ssh::PublicKey& key, const Location& location,
                                      Person& person, Contents& contents) {
   const std::string fingerprint = key.fingerprint();
-  if (const Location* first = earlier_place("key " + fingerprint, place, contents))
-    return taken_by("key", fingerprint, contents.keys.at(key), *first, place);
+  if (const Location* first = earlier_place("key " + fingerprint, location, contents))
+    return taken_by("key", fingerprint, contents.keys.at(key), *first, location);
   contents.keys.emplace(key, person.name);
   contents.owners.emplace(fingerprint, person.name);
   person.keys.push_back(key);
   return std::nullopt;
 }
 
-std::optional<std::string> claim_subject(const Subject& subject, const Location& place,
+std::optional<std::string> claim_subject(const Subject& subject, const Location& location,
                                          Person& person, Contents& contents) {
   const std::string name = subject.issuer + ":" + subject.subject;
-  if (const Location* first = earlier_place("subject " + name, place, contents))
-    return taken_by("subject", "this one", contents.owners.at(name), *first, place);
+  if (const Location* first = earlier_place("subject " + name, location, contents))
+    return taken_by("subject", "this one", contents.owners.at(name), *first, location);
   contents.owners.emplace(name, person.name);
   person.subjects.push_back(subject);
   return std::nullopt;
 }
 
-std::optional<std::string> claim_account(const std::string& thumb, const Location& place,
+std::optional<std::string> claim_account(const std::string& thumb, const Location& location,
                                          Person& person, Contents& contents) {
   if (!acme::account_of_thumb(thumb))
     return "thumbprints of account keys, as `quorate acme account` prints them";
   const std::string name = std::string(acme::requester_prefix) + thumb;
-  if (const Location* first = earlier_place("account " + thumb, place, contents))
-    return taken_by("account", "this one", contents.owners.at(name), *first, place);
+  if (const Location* first = earlier_place("account " + thumb, location, contents))
+    return taken_by("account", "this one", contents.owners.at(name), *first, location);
   contents.owners.emplace(name, person.name);
   person.accounts.push_back(thumb);
   return std::nullopt;
 }
 
 Status add_person(const PersonFile& file, Contents& contents) {
-  if (const auto taken = claim_name("person", file.name, {file.file, file.line}, contents))
+  if (const auto conflict = claim_name("person", file.name, {file.file, file.line}, contents))
     return expected_at(file, file.line, "name",
-                       *taken + "; keep the person in one of the two files");
+                       *conflict + "; keep the person in one of the two files");
   Person person{file.name, {}, {}, {}, file.own_account.value_or(file.name)};
   QUORATE_CHECK(add_identifiers(file, person, contents));
   contents.person_places.emplace(person.name, contents.persons.size());

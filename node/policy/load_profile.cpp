@@ -29,11 +29,11 @@ constexpr std::array<Evidence, 5> all_evidence = {Evidence::key, Evidence::key_t
                                                   Evidence::key_and_oidc};
 
 Result<Evidence> read_evidence(Section& section) {
-  QUORATE_TRY(const std::string word, section.text_or("evidence", name(Evidence::key)));
+  QUORATE_TRY(const std::string text, section.text_or("evidence", name(Evidence::key)));
   for (const Evidence evidence : all_evidence) {
-    if (name(evidence) == word) return evidence;
+    if (name(evidence) == text) return evidence;
   }
-  return section.expected_word("evidence", word,
+  return section.expected_word("evidence", text,
                                {"key", "key-touch", "key-verified", "oidc", "key+oidc"});
 }
 

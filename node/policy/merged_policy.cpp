@@ -107,18 +107,18 @@ void MergedPolicy::add_name(const std::string& name, const changes::Heads& heads
 bool MergedPolicy::add_attribute(const changes::Attribute& attribute, Person& person) {
   using changes::Field;
   const std::string& value = attribute.value;
-  const Location place{"shared people"};
+  const Location location{"shared people"};
   switch (attribute.field) {
     case Field::kind: return card::kind_of(value).has_value();
     case Field::key: {
       const Result<ssh::PublicKey> key = ssh::PublicKey::parse(bytes_of(value));
-      return key && !claim_key(*key, place, person, *contents_);
+      return key && !claim_key(*key, location, person, *contents_);
     }
     case Field::client: {
       const Result<ed25519::Point> identity = ed25519::Point::parse(bytes_of(value));
       if (identity)
         clients_.emplace(*identity,
-                         config::Client{person.name, *identity, {}, person.name, place.file});
+                         config::Client{person.name, *identity, {}, person.name, location.file});
       return identity.has_value();
     }
     case Field::role: {
@@ -140,9 +140,9 @@ bool MergedPolicy::add_attribute(const changes::Attribute& attribute, Person& pe
       const std::size_t colon = value.find(':');
       const Subject subject{value.substr(0, colon), value.substr(colon + 1)};
       return contents_->issuer(subject.issuer) == nullptr ||
-             !claim_subject(subject, place, person, *contents_);
+             !claim_subject(subject, location, person, *contents_);
     }
-    case Field::acme: return !claim_account(value, place, person, *contents_);
+    case Field::acme: return !claim_account(value, location, person, *contents_);
     case Field::account: person.own_account = value; break;
     case Field::token_key:
     case Field::token_client:

@@ -10,18 +10,18 @@ bool fits_pattern(std::string_view text, std::string_view pattern, std::string_v
   const std::size_t end = pattern.size();
   const auto is_star = [&](std::size_t index) { return index < end && pattern[index] == '*'; };
   // A star may stand for nothing.
-  const auto pass_stars = [&](std::vector<bool>& places) {
+  const auto pass_stars = [&](std::vector<bool>& positions) {
     for (std::size_t index = 0; index < end; ++index) {
-      if (places[index] && is_star(index)) places[index + 1] = true;
+      if (positions[index] && is_star(index)) positions[index + 1] = true;
     }
   };
-  std::vector<bool> places(end + 1, false);
-  places[0] = true;
-  pass_stars(places);
+  std::vector<bool> positions(end + 1, false);
+  positions[0] = true;
+  pass_stars(positions);
   for (const char c : text) {
     std::vector<bool> next(end + 1, false);
     for (std::size_t index = 0; index < end; ++index) {
-      if (!places[index]) continue;
+      if (!positions[index]) continue;
       if (!is_star(index)) {
         if (pattern[index] == c) next[index + 1] = true;
       } else if (stops.find(c) == std::string_view::npos || is_star(index + 1)) {
@@ -29,9 +29,9 @@ bool fits_pattern(std::string_view text, std::string_view pattern, std::string_v
       }
     }
     pass_stars(next);
-    places = std::move(next);
+    positions = std::move(next);
   }
-  return places[end];
+  return positions[end];
 }
 
 }  // namespace quorate::policy

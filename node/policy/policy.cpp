@@ -41,13 +41,13 @@ Status read_each(std::vector<ParsedFile>& files, const std::string& key, ReadSec
                  Contents& contents) {
   // Each issuer and each profile is compared with all before it.
   const bool is_people = key == "person" || key == "group";
-  const std::size_t most = is_people ? settings::most_sections : settings::usual_sections;
+  const std::size_t max_sections = is_people ? settings::most_sections : settings::usual_sections;
   std::size_t count = 0;
   for (ParsedFile& file : files) {
-    QUORATE_TRY(std::vector<Section> sections, file.top.sections(key, most));
+    QUORATE_TRY(std::vector<Section> sections, file.top.sections(key, max_sections));
     count += sections.size();
-    if (count > most)
-      return file.top.expected(key, "at most " + std::to_string(most) + " sections in all files");
+    if (count > max_sections)
+      return file.top.expected(key, "at most " + std::to_string(max_sections) + " sections in all files");
     for (Section& section : sections) QUORATE_CHECK(read(section, file.name, contents));
   }
   return Done{};
@@ -75,18 +75,18 @@ Status read_files(std::vector<ParsedFile>& files, std::span<const config::Person
 
 // In the order of docs/protocol/README.md: the first that fails is the answer, so that two nodes with one
 // policy refuse alike.
-Check first_breach(const Case& asked) {
-  const Rules* rules = asked.profile.rules.get();
-  Check wrong = check_life(asked);
-  if (!wrong) wrong = check_evidence(asked);
-  if (!wrong && rules != nullptr) wrong = rules->check_before_limits(asked);
-  if (!wrong) wrong = check_limits(asked);
-  if (!wrong) wrong = check_hours(asked);
-  if (!wrong && rules != nullptr) wrong = rules->check_after_limits(asked);
-  if (!wrong) wrong = check_fresh_list(asked);
-  if (!wrong && rules != nullptr) wrong = rules->check_last(asked);
-  if (!wrong) wrong = check_acme_names(asked);
-  return wrong;
+Check first_breach(const Case& context) {
+  const Rules* rules = context.profile.rules.get();
+  Check violation = check_life(context);
+  if (!violation) violation = check_evidence(context);
+  if (!violation && rules != nullptr) violation = rules->check_before_limits(context);
+  if (!violation) violation = check_limits(context);
+  if (!violation) violation = check_hours(context);
+  if (!violation && rules != nullptr) violation = rules->check_after_limits(context);
+  if (!violation) violation = check_fresh_list(context);
+  if (!violation && rules != nullptr) violation = rules->check_last(context);
+  if (!violation) violation = check_acme_names(context);
+  return violation;
 }
 
 std::optional<std::string> find_owner(const Contents& contents, const std::string& credential) {
@@ -94,8 +94,8 @@ std::optional<std::string> find_owner(const Contents& contents, const std::strin
   return found == contents.owners.end() ? std::nullopt : std::optional(found->second);
 }
 
-std::string rule_at(const Contents& contents, const Location& place, const std::string& key) {
-  return place.line == 0 ? contents.file + ": no profile" : place.text() + ": " + key;
+std::string rule_at(const Contents& contents, const Location& location, const std::string& key) {
+  return location.line == 0 ? contents.file + ": no profile" : location.text() + ": " + key;
 }
 
 }  // namespace
@@ -167,8 +167,8 @@ bool Policy::is_in_group(const std::string& person, const std::string& group) co
 
 std::vector<std::string> Policy::groups_of(const std::string& person) const {
   std::vector<std::string> names;
-  for (const auto& [group, place] : contents_->group_places) {
-    if (contents_->groups[place].has_member(person)) names.push_back(group);
+  for (const auto& [group, index] : contents_->group_places) {
+    if (contents_->groups[index].has_member(person)) names.push_back(group);
   }
   return names;
 }
@@ -238,19 +238,19 @@ Decision Policy::judge(const Facts& facts, const Limits& limits) const {
   const Profile& profile = *selection.profile;
   decision.profile = profile.hash;
   decision.profile_name = profile.name;
-  const Case asked{*contents_, profile, facts, limits};
-  Check wrong = first_breach(asked);
-  if (!wrong) {
-    Approvals approvals = check_approvals(asked);
+  const Case context{*contents_, profile, facts, limits};
+  Check violation = first_breach(context);
+  if (!violation) {
+    Approvals approvals = check_approvals(context);
     decision.approvals = std::move(approvals.counted);
-    wrong = std::move(approvals.lacking);
+    violation = std::move(approvals.lacking);
   }
-  if (wrong) {
-    decision.status = Unexpected(wrong->error);
-    decision.rule = rule_at(*contents_, {profile.file, wrong->line}, wrong->key);
+  if (violation) {
+    decision.status = Unexpected(violation->error);
+    decision.rule = rule_at(*contents_, {profile.file, violation->line}, violation->key);
     return decision;
   }
-  decision.charges = charges(asked);
+  decision.charges = charges(context);
   decision.status = Done{};
   decision.rule = rule_at(*contents_, {profile.file, profile.line}, "profile " + profile.name);
   return decision;
@@ -271,10 +271,10 @@ std::vector<AccessProfile> Policy::access_profiles() const {
     std::vector<std::string> roots = {profile.root};
     roots.insert(roots.end(), profile.later_roots.begin(), profile.later_roots.end());
     std::string issuer;
-    for (const oidc::Issuer& one : contents_->issuers) {
-      if (profile.client && one.identifier == profile.client->url &&
-          contents_->names_people(one.name))
-        issuer = one.name;
+    for (const oidc::Issuer& candidate : contents_->issuers) {
+      if (profile.client && candidate.identifier == profile.client->url &&
+          contents_->names_people(candidate.name))
+        issuer = candidate.name;
     }
     for (std::string& root : roots) {
       if (!profile.rules->is_version_2() && ++of_version_1 > access_profiles_limit) continue;

@@ -62,11 +62,11 @@ std::string_view name(Evidence evidence) {
 std::string_view word(statement::Kind kind) { return info_of(kind).name; }
 
 std::vector<std::string_view> kind_names() {
-  std::vector<std::string_view> words;
+  std::vector<std::string_view> names;
   for (const statement::KindInfo& info : statement::kinds) {
-    if (!info.name.empty()) words.push_back(info.name);
+    if (!info.name.empty()) names.push_back(info.name);
   }
-  return words;
+  return names;
 }
 
 bool Profile::judges_for(std::string_view root_name) const {
@@ -132,8 +132,8 @@ std::string canonical_people(const Contents& contents, std::size_t first_person)
     json keys = json::array();
     for (const ssh::PublicKey& key : person.keys) keys.push_back(key.fingerprint());
     json subjects = json::array();
-    for (const Subject& one : person.subjects) {
-      subjects.push_back({{"issuer", one.issuer}, {"subject", one.subject}});
+    for (const Subject& subject : person.subjects) {
+      subjects.push_back({{"issuer", subject.issuer}, {"subject", subject.subject}});
     }
     persons.push_back({{"keys", keys}, {"name", person.name}, {"oidc", subjects}});
     // Only where there are any, so that other people keep their text.
@@ -180,9 +180,9 @@ std::string canonical_people(const Contents& contents, std::size_t first_person)
                                {"scopes", login->second.scopes}};
   }
   json out = {{"groups", groups}, {"issuers", issuers}, {"persons", persons}};
-  for (const details::Successor& one : contents.successors) {
+  for (const details::Successor& successor : contents.successors) {
     out["successors"].push_back(
-        json{{"by", one.by}, {"name", one.root}, {"renewals_from", one.renewals_from}});
+        json{{"by", successor.by}, {"name", successor.root}, {"renewals_from", successor.renewals_from}});
   }
   return statement::canonical(out);
 }

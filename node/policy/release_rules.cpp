@@ -34,7 +34,7 @@ struct ReleaseRules final : Rules {
 
   json to_json() const override;
   std::string describe(const Profile& profile) const override;
-  Check check_after_limits(const Case& asked) const override;
+  Check check_after_limits(const Case& context) const override;
 };
 
 // In `suites` it allows a Release that names none. Flat repositories have it in their sources line.
@@ -113,12 +113,12 @@ std::string ReleaseRules::describe(const Profile& profile) const {
                                   "while fewer than 2t - n are corrupt or new");
 }
 
-Breach not_released(const Case& asked, const std::string& key, const std::string& why) {
-  return breach(asked, asked.profile.section + "." + key, Code::field_not_allowed,
-                key + ": " + why);
+Breach not_released(const Case& context, const std::string& key, const std::string& reason) {
+  return breach(context, context.profile.section + "." + key, Code::field_not_allowed,
+                key + ": " + reason);
 }
 
-Check check_listed(const Case& asked, const ReleaseRules& rules, const std::string& key,
+Check check_listed(const Case& context, const ReleaseRules& rules, const std::string& key,
                    const std::string& name) {
   const auto list = rules.lists.find(key);
   if (list == rules.lists.end()) return std::nullopt;
@@ -139,117 +139,117 @@ Check check_listed(const Case& asked, const ReleaseRules& rules, const std::stri
                            : is_allowed("/") ? "; `*` stops at a blank, and `**` does not"
                            : is_option       ? "; `*` stands for no `-` at the beginning"
                                              : "";
-  return not_released(asked, key,
-                      printable("profile " + asked.profile.name + " does not allow `" + name +
+  return not_released(context, key,
+                      printable("profile " + context.profile.name + " does not allow `" + name +
                                 "`, only " + listed(list->second) + hint));
 }
 
-Check check_apt(const Case& asked, const ReleaseRules& rules, const release::AptRelease& apt) {
+Check check_apt(const Case& context, const ReleaseRules& rules, const release::AptRelease& apt) {
   // apt takes such a Release for any suite.
-  if (apt.suites.empty() && check_listed(asked, rules, "suites", flat_suite)) {
-    return not_released(asked, "suites",
+  if (apt.suites.empty() && check_listed(context, rules, "suites", flat_suite)) {
+    return not_released(context, "suites",
                         "Release has neither Suite nor Codename: give apt-ftparchive -o "
                         "APT::FTPArchive::Release::Suite=stable, or add \"./\" to the profile's "
                         "suites for a flat repository");
   }
   for (const std::string& suite : apt.suites) {
-    if (Check wrong = check_listed(asked, rules, "suites", suite)) return wrong;
+    if (Check violation = check_listed(context, rules, "suites", suite)) return violation;
   }
-  if (Check wrong = check_listed(asked, rules, "origins", apt.field("Origin").value_or("")))
-    return wrong;
-  if (asked.facts.statement.not_before - apt.date > *rules.max_age_s) {
-    return not_released(asked, "max_age",
+  if (Check violation = check_listed(context, rules, "origins", apt.field("Origin").value_or("")))
+    return violation;
+  if (context.facts.statement.not_before - apt.date > *rules.max_age_s) {
+    return not_released(context, "max_age",
                         "Date is more than " + format_duration(*rules.max_age_s) +
                             " before the request: make Release anew");
   }
   if (rules.max_validity_s &&
       (!apt.valid_until || *apt.valid_until - apt.date > *rules.max_validity_s)) {
-    return not_released(asked, "max_validity",
+    return not_released(context, "max_validity",
                         "Release needs a Valid-Until at most " +
                             format_duration(*rules.max_validity_s) + " after its Date");
   }
   return std::nullopt;
 }
 
-std::string how_to_replace(const Case& asked) {
-  for (const Profile& other : asked.contents.profiles) {
+std::string how_to_replace(const Case& context) {
+  for (const Profile& other : context.contents.profiles) {
     const auto* rules = dynamic_cast<const ReleaseRules*>(other.rules.get());
-    if (other.judges_for(asked.facts.statement.root) && rules != nullptr && !rules->final_after_s)
+    if (other.judges_for(context.facts.statement.root) && rules != nullptr && !rules->final_after_s)
       return "profile " + other.name + " can replace it";
   }
   return "only a profile with final_after = \"never\" could replace it";
 }
 
-Check check_release(const Case& asked, const ReleaseRules& rules) {
-  const statement::Statement& statement = asked.facts.statement;
+Check check_release(const Case& context, const ReleaseRules& rules) {
+  const statement::Statement& statement = context.facts.statement;
   if (const auto* info = std::get_if<nix::PathInfo>(&statement.body))
-    return check_listed(asked, rules, "paths", info->name());
+    return check_listed(context, rules, "paths", info->name());
   if (const auto* file = std::get_if<minisign::File>(&statement.body)) {
-    const std::uint64_t most = rules.max_size.value_or(UINT64_MAX);
-    if (file->size > most)
-      return not_released(asked, "max_size",
-                          "the file has more than " + std::to_string(most) + " bytes");
+    const std::uint64_t max_size = rules.max_size.value_or(UINT64_MAX);
+    if (file->size > max_size)
+      return not_released(context, "max_size",
+                          "the file has more than " + std::to_string(max_size) + " bytes");
     // Tabs separate fields as blanks do, so no star passes one.
     std::string comment = file->comment;
     std::ranges::replace(comment, '\t', ' ');
-    return check_listed(asked, rules, "comments", comment);
+    return check_listed(context, rules, "comments", comment);
   }
   const std::string_view text = release_text(statement);
   if (statement.kind == statement::Kind::apt)
-    return check_apt(asked, rules, *release::parse_apt(text));
+    return check_apt(context, rules, *release::parse_apt(text));
   if (statement.kind == statement::Kind::rpm) {
     const release::RpmHeader header = *release::parse_rpm_header(bytes_of(text));
-    if (Check wrong = check_listed(asked, rules, "packages", header.name)) return wrong;
-    return check_listed(asked, rules, "architectures", header.architecture);
+    if (Check violation = check_listed(context, rules, "packages", header.name)) return violation;
+    return check_listed(context, rules, "architectures", header.architecture);
   }
   if (statement.kind == statement::Kind::git)
-    return check_listed(asked, rules, "tags", release::parse_tag(text)->name);
+    return check_listed(context, rules, "tags", release::parse_tag(text)->name);
   const release::Sums sums = *release::parse_sums(text);
   for (const release::ListedFile& file : sums.files) {
-    if (Check wrong = check_listed(asked, rules, "files", file.name)) return wrong;
+    if (Check violation = check_listed(context, rules, "files", file.name)) return violation;
   }
   return std::nullopt;
 }
 
 // `names`: first the one that gets `content`, then others under which the same thing may be out.
-Check check_final(const Case& asked, std::uint64_t final_after_s, const std::string& shown,
+Check check_final(const Case& context, std::uint64_t final_after_s, const std::string& display_name,
                   const std::vector<std::string>& names, const std::string& content) {
   for (const std::string& name : names) {
-    const auto found = asked.facts.released(name);
-    if (!found) return Breach{found.error(), "final_after", asked.profile.line};
+    const auto found = context.facts.released(name);
+    if (!found) return Breach{found.error(), "final_after", context.profile.line};
     const std::optional<store::ReleasedName>& before = *found;
     if (!before) continue;
     if (before->content == content) break;
     // A clock that was set back opens nothing again.
-    const std::uint64_t now_s = asked.facts.now_s;
+    const std::uint64_t now_s = context.facts.now_s;
     if (now_s >= before->since_s && now_s - before->since_s < final_after_s) continue;
-    const char* const why =
+    const char* const reason =
         name == names.front()
             ? " and takes no other content: release a new version; "
             : " with another hash function, and nodes can't tell that the file is the same; ";
-    return not_released(asked, "final_after",
-                        printable(shown) + " was first approved on " +
-                            statement::utc(before->since_s) + why + how_to_replace(asked));
+    return not_released(context, "final_after",
+                        printable(display_name) + " was first approved on " +
+                            statement::utc(before->since_s) + reason + how_to_replace(context));
   }
   return std::nullopt;
 }
 
-Check ReleaseRules::check_after_limits(const Case& asked) const {
-  if (Check wrong = check_release(asked, *this)) return wrong;
-  if (!final_after_s || !asked.facts.released) return std::nullopt;
-  if (asked.facts.statement.kind != statement::Kind::sums) {
-    for (const auto& [name, content] : released_names(asked.facts.statement)) {
-      if (Check wrong = check_final(asked, *final_after_s, name, {name}, content)) return wrong;
+Check ReleaseRules::check_after_limits(const Case& context) const {
+  if (Check violation = check_release(context, *this)) return violation;
+  if (!final_after_s || !context.facts.released) return std::nullopt;
+  if (context.facts.statement.kind != statement::Kind::sums) {
+    for (const auto& [name, content] : released_names(context.facts.statement)) {
+      if (Check violation = check_final(context, *final_after_s, name, {name}, content)) return violation;
     }
     return std::nullopt;
   }
   using enum release::HashFunction;
-  const release::Sums sums = *release::parse_sums(release_text(asked.facts.statement));
+  const release::Sums sums = *release::parse_sums(release_text(context.facts.statement));
   for (const release::ListedFile& file : sums.files) {
     const std::vector<std::string> names = {
         remembered_name(file.name, file.function),
         remembered_name(file.name, file.function == sha256 ? sha512 : sha256)};
-    if (Check wrong = check_final(asked, *final_after_s, file.name, names, file.hash)) return wrong;
+    if (Check violation = check_final(context, *final_after_s, file.name, names, file.hash)) return violation;
   }
   return std::nullopt;
 }

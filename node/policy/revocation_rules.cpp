@@ -23,10 +23,10 @@ struct RevocationRules final : Rules {
   // A timer needs a few lists a week, and each makes every node store and verify one.
   std::optional<Rate> usual_rate() const override { return Rate{100, std::uint64_t{24} * 3600}; }
 
-  Check check_after_limits(const Case& asked) const override {
-    if (asked.facts.adds <= adds || QUORATE_PLANTED(timer_adds)) return std::nullopt;
-    return breach(asked, "revocation.adds", Code::field_not_allowed,
-                  "adds: profile " + asked.profile.name + " may add " +
+  Check check_after_limits(const Case& context) const override {
+    if (context.facts.adds <= adds || QUORATE_PLANTED(timer_adds)) return std::nullopt;
+    return breach(context, "revocation.adds", Code::field_not_allowed,
+                  "adds: profile " + context.profile.name + " may add " +
                       (adds == ListAdds::x509 ? "only X.509 certificates" : "nothing") +
                       " to the revocation list, and this list has other new entries");
   }

@@ -64,10 +64,10 @@ std::string said_of(const Miss& miss) {
          (values.empty() ? "missing" : oidc::shown(values)) + ", and must be " + wanted;
 }
 
-Check needs(const Case& asked, Code code, const std::string& what) {
-  return breach(asked, "requester", code,
-                "profile " + asked.profile.name + " takes the evidence `" +
-                    std::string(name(asked.profile.evidence)) + "`: " + what);
+Check needs(const Case& context, Code code, const std::string& detail) {
+  return breach(context, "requester", code,
+                "profile " + context.profile.name + " takes the evidence `" +
+                    std::string(name(context.profile.evidence)) + "`: " + detail);
 }
 
 std::string format_wait(std::uint64_t wait_ms) { return format_duration((wait_ms + 999) / 1000); }
@@ -106,15 +106,15 @@ bool allows(const SubjectKey& rule, const ssh::PublicKey& key) {
 
 }  // namespace
 
-Breach breach(const Case& asked, const std::string& key, Code code, std::string reason) {
-  return {{code, std::move(reason)}, key, asked.profile.line_of(key)};
+Breach breach(const Case& context, const std::string& key, Code code, std::string reason) {
+  return {{code, std::move(reason)}, key, context.profile.line_of(key)};
 }
 
 std::string listed(const std::vector<std::string>& texts) { return joined_or(texts, "none"); }
 
-std::string entry(const std::string& what, const std::string& text) {
+std::string entry(const std::string& label, const std::string& text) {
   constexpr std::size_t column = 14;
-  return "  " + what + std::string(column - std::min(column - 1, what.size()), ' ') + text + "\n";
+  return "  " + label + std::string(column - std::min(column - 1, label.size()), ' ') + text + "\n";
 }
 
 std::string either(const std::vector<std::string>& names) {
@@ -160,7 +160,7 @@ bool is_in(const std::vector<std::string>& groups, const request::Judgement& jud
     if (group.has_member(judgement.person)) return true;
     return std::any_of(group.claims.begin(), group.claims.end(), [&](const ClaimRule& rule) {
       return std::any_of(judgement.requesters.begin(), judgement.requesters.end(),
-                         [&](const Requester& one) { return one.token && fits(*one.token, rule); });
+                         [&](const Requester& requester) { return requester.token && fits(*requester.token, rule); });
     });
   });
 }
@@ -170,9 +170,9 @@ std::string claim_that_is_off(const std::vector<std::string>& groups,
   Miss nearest;
   for (const std::string& name : groups) {
     for (const ClaimRule& rule : contents.group(name)->claims) {
-      for (const Requester& one : judgement.requesters) {
-        if (!one.token || one.token->issuer != rule.issuer) continue;
-        const Miss miss = miss_of(*one.token, rule);
+      for (const Requester& requester : judgement.requesters) {
+        if (!requester.token || requester.token->issuer != rule.issuer) continue;
+        const Miss miss = miss_of(*requester.token, rule);
         if (miss.count == 0) return {};
         if (nearest.first == nullptr || miss.count < nearest.count) nearest = miss;
       }
@@ -184,7 +184,7 @@ std::string claim_that_is_off(const std::vector<std::string>& groups,
 Identity identity_of(const request::Judgement& judgement, const Contents& contents) {
   const subject::Naming none;
   const auto bearer = std::ranges::find_if(
-      judgement.requesters, [](const Requester& one) { return one.token.has_value(); });
+      judgement.requesters, [](const Requester& requester) { return requester.token.has_value(); });
   const auto* const token = bearer == judgement.requesters.end() ? nullptr : &*bearer->token;
   const oidc::Issuer* const issuer = token == nullptr ? nullptr : contents.issuer(token->issuer);
   Identity identity =
@@ -194,23 +194,23 @@ Identity identity_of(const request::Judgement& judgement, const Contents& conten
   return identity;
 }
 
-Check check_life(const Case& asked) {
-  const statement::Statement& statement = asked.facts.statement;
-  const std::uint64_t life_s = statement.not_after - statement.not_before;
-  if (life_s <= asked.profile.life_s) return std::nullopt;
-  return breach(asked, "life", Code::life,
-                "profile " + asked.profile.name + " allows requests that" + reasons::longest_life +
-                    format_duration(asked.profile.life_s) + "; this one lives " +
-                    format_duration(life_s));
+Check check_life(const Case& context) {
+  const statement::Statement& statement = context.facts.statement;
+  const std::uint64_t lifetime_s = statement.not_after - statement.not_before;
+  if (lifetime_s <= context.profile.life_s) return std::nullopt;
+  return breach(context, "life", Code::life,
+                "profile " + context.profile.name + " allows requests that" + reasons::longest_life +
+                    format_duration(context.profile.life_s) + "; this one lives " +
+                    format_duration(lifetime_s));
 }
 
 Status check_clients(const Profile& profile, const request::Judgement& judgement,
                      const Contents& contents) {
-  for (const Requester& one : judgement.requesters) {
-    if (!one.token) continue;
+  for (const Requester& requester : judgement.requesters) {
+    if (!requester.token) continue;
     std::optional<OAuthClient> client;
-    if (!one.token->named_client.empty())
-      client = {contents.issuer(one.token->issuer)->identifier, one.token->named_client};
+    if (!requester.token->named_client.empty())
+      client = {contents.issuer(requester.token->issuer)->identifier, requester.token->named_client};
     if (client == profile.client) continue;
     return fail(
         Code::token_audience,
@@ -222,89 +222,89 @@ Status check_clients(const Profile& profile, const request::Judgement& judgement
   return Done{};
 }
 
-Check check_evidence(const Case& asked) {
-  if (asked.profile.acme) return std::nullopt;  // select() saw that it came by ACME
+Check check_evidence(const Case& context) {
+  if (context.profile.acme) return std::nullopt;  // select() saw that it came by ACME
   // Also where a key is enough, since a token's claims may have put the requester in the group.
-  if (Status fits = check_clients(asked.profile, asked.facts.judgement, asked.contents); !fits)
-    return breach(asked, "requester", fits.error().code, fits.error().message);
-  const Evidence evidence = asked.profile.evidence;
-  const auto& requesters = asked.facts.judgement.requesters;
+  if (Status fits = check_clients(context.profile, context.facts.judgement, context.contents); !fits)
+    return breach(context, "requester", fits.error().code, fits.error().message);
+  const Evidence evidence = context.profile.evidence;
+  const auto& requesters = context.facts.judgement.requesters;
   const auto any = [&](auto&& is) { return std::any_of(requesters.begin(), requesters.end(), is); };
-  if (takes_key(evidence) && !any([](const Requester& one) { return one.key.has_value(); })) {
-    return needs(asked, Code::evidence_missing, "the requester's own SSH signature is missing");
+  if (takes_key(evidence) && !any([](const Requester& requester) { return requester.key.has_value(); })) {
+    return needs(context, Code::evidence_missing, "the requester's own SSH signature is missing");
   }
-  if (takes_token(evidence) && !any([](const Requester& one) { return one.token.has_value(); })) {
-    return needs(asked, Code::evidence_missing, "an ID token is missing");
+  if (takes_token(evidence) && !any([](const Requester& requester) { return requester.token.has_value(); })) {
+    return needs(context, Code::evidence_missing, "an ID token is missing");
   }
   if (evidence == Evidence::key_touch &&
-      !any([](const Requester& one) { return one.fido && one.fido->touched(); })) {
-    return needs(asked, Code::touch_required, "a FIDO key (sk-) that was touched");
+      !any([](const Requester& requester) { return requester.fido && requester.fido->touched(); })) {
+    return needs(context, Code::touch_required, "a FIDO key (sk-) that was touched");
   }
-  if (evidence == Evidence::key_verified && !any([](const Requester& one) {
-        return one.fido && one.fido->touched() && one.fido->person_verified();
+  if (evidence == Evidence::key_verified && !any([](const Requester& requester) {
+        return requester.fido && requester.fido->touched() && requester.fido->person_verified();
       })) {
-    return needs(asked, Code::touch_required,
+    return needs(context, Code::touch_required,
                  "a FIDO key (sk-) that was touched and asked for its PIN or a fingerprint");
   }
   return std::nullopt;
 }
 
-std::vector<Charge> charges(const Case& asked) {
+std::vector<Charge> charges(const Case& context) {
   std::vector<Charge> out;
-  const Profile& profile = asked.profile;
+  const Profile& profile = context.profile;
   if (profile.per_requester) {
-    out.push_back({profile.name + "/" + asked.facts.judgement.person, *profile.per_requester});
+    out.push_back({profile.name + "/" + context.facts.judgement.person, *profile.per_requester});
   }
   if (profile.per_profile) out.push_back({profile.name, *profile.per_profile});
   if (!profile.acme) return out;
-  for (const x509::Name& name : std::get<x509::Leaf>(asked.facts.statement.body).names)
+  for (const x509::Name& name : std::get<x509::Leaf>(context.facts.statement.body).names)
     out.push_back({profile.name + " " + x509::text(name), profile.acme->per_name});
   return out;
 }
 
-Check check_limits(const Case& asked) {
-  const Profile& profile = asked.profile;
-  Check wrong;
+Check check_limits(const Case& context) {
+  const Profile& profile = context.profile;
+  Check violation;
   std::uint64_t longest_ms = 0;
-  for (const Charge& charge : charges(asked)) {
+  for (const Charge& charge : charges(context)) {
     const std::string_view part = std::string_view(charge.bucket).substr(profile.name.size());
     std::string key = part.empty() ? "limits.per_profile" : "limits.per_requester";
-    std::string whose = part.empty() ? " in all" : " to each requester";
+    std::string scope = part.empty() ? " in all" : " to each requester";
     if (part.starts_with(' ')) {
       key = "acme.per_name";
-      whose = " for the name" + std::string(part);
+      scope = " for the name" + std::string(part);
     }
-    const Result<std::uint64_t> wait_ms = asked.limits.wait_ms(charge);
+    const Result<std::uint64_t> wait_ms = context.limits.wait_ms(charge);
     if (!wait_ms) return Breach{wait_ms.error(), key, profile.line_of(key)};
     if (*wait_ms <= longest_ms) continue;
     longest_ms = *wait_ms;
-    wrong = breach(asked, key, Code::rate_limited,
+    violation = breach(context, key, Code::rate_limited,
                    "profile " + profile.name + " allows " + std::to_string(charge.rate.count) +
-                       " in " + format_duration(charge.rate.seconds) + whose + "; ask again in " +
+                       " in " + format_duration(charge.rate.seconds) + scope + "; ask again in " +
                        format_wait(*wait_ms));
     // ACME clients come back by themselves when they are told to, so they get the longest wait.
     if (!profile.acme) break;
   }
-  return wrong;
+  return violation;
 }
 
-Check check_hours(const Case& asked) {
-  if (asked.profile.hours.empty()) return std::nullopt;
+Check check_hours(const Case& context) {
+  if (context.profile.hours.empty()) return std::nullopt;
   std::vector<std::string> windows;
-  for (const WeeklyHours& hours : asked.profile.hours) {
-    const Result<bool> inside = hours.contains(asked.facts.now_s);
-    if (!inside) return breach(asked, "limits.hours", Code::outside_hours, inside.error().message);
+  for (const WeeklyHours& hours : context.profile.hours) {
+    const Result<bool> inside = hours.contains(context.facts.now_s);
+    if (!inside) return breach(context, "limits.hours", Code::outside_hours, inside.error().message);
     if (*inside) return std::nullopt;
     windows.push_back(hours.text());
   }
-  return breach(asked, "limits.hours", Code::outside_hours,
-                "profile " + asked.profile.name + " signs only: " + listed(windows));
+  return breach(context, "limits.hours", Code::outside_hours,
+                "profile " + context.profile.name + " signs only: " + listed(windows));
 }
 
-Check check_fresh_list(const Case& asked) {
-  if (!asked.profile.needs_fresh_list || asked.facts.list == ListState::fresh) return std::nullopt;
-  return breach(asked, "needs_fresh_list", Code::field_not_allowed,
-                "profile " + asked.profile.name +
+Check check_fresh_list(const Case& context) {
+  if (!context.profile.needs_fresh_list || context.facts.list == ListState::fresh) return std::nullopt;
+  return breach(context, "needs_fresh_list", Code::field_not_allowed,
+                "profile " + context.profile.name +
                     " needs a fresh revocation list, and the newest one that this node holds is "
                     "past its next update; bring it a newer one");
 }
@@ -340,25 +340,25 @@ Result<std::vector<SubjectKey>> read_subject_keys(Section& section, std::vector<
   return keys;
 }
 
-Check check_max_validity(const Case& asked, std::uint64_t end, std::uint64_t longest) {
-  const Profile& profile = asked.profile;
+Check check_max_validity(const Case& context, std::uint64_t end, std::uint64_t longest) {
+  const Profile& profile = context.profile;
   // Counted from the statement's not_before, so that a backdated start does not turn "24 h" into a
   // refusal.
-  const std::uint64_t begin = asked.facts.statement.not_before;
+  const std::uint64_t begin = context.facts.statement.not_before;
   if (end <= begin || end - begin <= longest) return std::nullopt;
-  return breach(asked, profile.section + ".max_validity", Code::validity_not_allowed,
+  return breach(context, profile.section + ".max_validity", Code::validity_not_allowed,
                 "profile " + profile.name + " allows at most " + format_duration(longest) +
                     "; this asks for " + format_duration(end - begin));
 }
 
-Check check_subject_key(const Case& asked, ByteView blob, const std::vector<SubjectKey>& kinds) {
-  const Profile& profile = asked.profile;
+Check check_subject_key(const Case& context, ByteView blob, const std::vector<SubjectKey>& kinds) {
+  const Profile& profile = context.profile;
   const Result<ssh::PublicKey> key = ssh::PublicKey::parse(blob);
   if (key && std::any_of(kinds.begin(), kinds.end(),
                          [&](const SubjectKey& rule) { return allows(rule, *key); })) {
     return std::nullopt;
   }
-  return breach(asked, profile.section + ".subject_keys", Code::key_not_allowed,
+  return breach(context, profile.section + ".subject_keys", Code::key_not_allowed,
                 "the subject's key" +
                     (key ? " (" + std::string(ssh::type_name(key->kind())) + ")" : std::string()) +
                     " is not of a kind that profile " + profile.name +

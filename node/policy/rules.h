@@ -60,7 +60,7 @@ class Rules {
   virtual Check check_last(const Case& /*asked*/) const { return {}; }           // 311
 };
 
-Breach breach(const Case& asked, const std::string& key, Code code, std::string reason);
+Breach breach(const Case& context, const std::string& key, Code code, std::string reason);
 // "alice, deploy"; "none" where there is nothing.
 std::string listed(const std::vector<std::string>& texts);
 // "carol, dave or erin"; "nobody" for none.
@@ -71,11 +71,11 @@ template <typename T>
 std::vector<std::string> texts_of(const std::vector<T>& all) {
   std::vector<std::string> texts;
   texts.reserve(all.size());
-  for (const T& one : all) texts.push_back(one.text());
+  for (const T& item : all) texts.push_back(item.text());
   return texts;
 }
 // One line of a profile's description, in two columns.
-std::string entry(const std::string& what, const std::string& text);
+std::string entry(const std::string& label, const std::string& text);
 // "8 h", "90 s": as a person says it.
 std::string format_duration(std::uint64_t seconds);
 
@@ -96,21 +96,21 @@ Status check_clients(const Profile& profile, const request::Judgement& judgement
                      const Contents& contents);
 
 // rules.cpp, in the order of the codes
-Check check_life(const Case& asked);        // 106
-Check check_evidence(const Case& asked);    // 200, 205
-Check check_limits(const Case& asked);      // 307
-Check check_hours(const Case& asked);       // 308
-Check check_fresh_list(const Case& asked);  // 310
+Check check_life(const Case& context);        // 106
+Check check_evidence(const Case& context);    // 200, 205
+Check check_limits(const Case& context);      // 307
+Check check_hours(const Case& context);       // 308
+Check check_fresh_list(const Case& context);  // 310
 
 // The buckets that an approval under this profile takes from.
-std::vector<Charge> charges(const Case& asked);
+std::vector<Charge> charges(const Case& context);
 
 // approvals.cpp: those that count, as places in judgement.approvers, or why they are too few.
 struct Approvals {
   std::vector<std::size_t> counted;
   Check lacking;
 };
-Approvals check_approvals(const Case& asked);
+Approvals check_approvals(const Case& context);
 
 // The section that a profile has for its kind of statement, such as [profile.ssh]. A kind with rules
 // of its own needs a row here, and a file that implements its Rules. Inside node/policy only.
@@ -177,8 +177,8 @@ struct SubjectKey {
 };
 Result<std::vector<SubjectKey>> read_subject_keys(Section& section, std::vector<SubjectKey> usual);
 
-Check check_max_validity(const Case& asked, std::uint64_t end, std::uint64_t longest);  // 303
-Check check_subject_key(const Case& asked, ByteView blob,
+Check check_max_validity(const Case& context, std::uint64_t end, std::uint64_t longest);  // 303
+Check check_subject_key(const Case& context, ByteView blob,
                         const std::vector<SubjectKey>& kinds);  // 304
 
 }  // namespace quorate::policy

@@ -12,8 +12,8 @@ namespace {
 
 using Profiles = std::vector<const Profile*>;
 
-Selection none_of(Code code, std::string reason, Location place = {}) {
-  return {nullptr, {code, std::move(reason)}, std::move(place)};
+Selection none_of(Code code, std::string reason, Location location = {}) {
+  return {nullptr, {code, std::move(reason)}, std::move(location)};
 }
 
 bool is_known_to(const std::string& issuer, const std::string& person, const Contents& contents) {
@@ -28,10 +28,10 @@ std::vector<std::string> names_of(const Profiles& profiles) {
 }
 
 // Nobody's profile, by the evidence that came. What a token could change is worth a word.
-Selection nobody_lets(const Facts& facts, const std::string& what, const Profiles& candidates,
+Selection nobody_lets(const Facts& facts, const std::string& subject, const Profiles& candidates,
                       const Contents& contents) {
   std::string reason =
-      "no profile of this node lets " + facts.judgement.person + " ask for the " + what;
+      "no profile of this node lets " + facts.judgement.person + " ask for the " + subject;
   for (const Profile* profile : candidates) {
     reason += "; " + profile->name + " would, if a token put them in " + either(profile->groups);
     const std::string off = claim_that_is_off(profile->groups, facts.judgement, contents);
@@ -40,7 +40,7 @@ Selection nobody_lets(const Facts& facts, const std::string& what, const Profile
   return none_of(Code::requester_not_allowed, std::move(reason));
 }
 
-Selection select_named(const Facts& facts, const std::string& what, const Profiles& profiles,
+Selection select_named(const Facts& facts, const std::string& subject, const Profiles& profiles,
                        const Profiles& fitting, const Contents& contents) {
   const std::string& name = facts.statement.profile;
   for (const Profile* profile : profiles) {
@@ -52,16 +52,16 @@ Selection select_named(const Facts& facts, const std::string& what, const Profil
                        listed(profile->groups) + (off.empty() ? "" : "; " + off),
                    {profile->file, profile->line_of("requester")});
   }
-  return none_of(Code::profile_unknown, "this node has no profile " + name + " for the " + what);
+  return none_of(Code::profile_unknown, "this node has no profile " + name + " for the " + subject);
 }
 
 // The profile of an order is the one that its terms name.
-Selection select_for_acme(const Facts& facts, const Profile* named, const std::string& what,
+Selection select_for_acme(const Facts& facts, const Profile* named, const std::string& subject,
                           const Contents& contents) {
   const std::string& name = facts.statement.profile;
   const std::string& person = facts.judgement.person;
   if (named == nullptr)
-    return none_of(Code::profile_unknown, "this node has no profile " + name + " for the " + what);
+    return none_of(Code::profile_unknown, "this node has no profile " + name + " for the " + subject);
   if (!named->acme || plain_kind(facts.statement.kind) != statement::Kind::x509)
     return none_of(Code::requester_not_allowed, "profile " + name + " takes no orders by ACME",
                    {named->file, named->line});
@@ -98,11 +98,11 @@ bool is_for_login(const Profile& profile, const Contents& contents) {
 }
 
 Selection select(const Contents& contents, const Facts& facts) {
-  const statement::Statement& asked = facts.statement;
+  const statement::Statement& statement = facts.statement;
   const std::string& person = facts.judgement.person;
-  const std::string what = std::string(statement::title(asked.kind)) + " of root " + asked.root;
-  const Profile* named = contents.profile(asked.root, asked.profile);
-  if (facts.way != Way::direct) return select_for_acme(facts, named, what, contents);
+  const std::string subject = std::string(statement::title(statement.kind)) + " of root " + statement.root;
+  const Profile* named = contents.profile(statement.root, statement.profile);
+  if (facts.way != Way::direct) return select_for_acme(facts, named, subject, contents);
   if (named != nullptr && named->acme) {
     return none_of(Code::requester_not_allowed,
                    "profile " + named->name + " takes only orders by ACME",
@@ -112,7 +112,7 @@ Selection select(const Contents& contents, const Facts& facts) {
   Profiles candidates;
   Profiles fitting;  // all of them candidates
   for (const Profile& profile : contents.profiles) {
-    if (!profile.judges_for(asked.root) || profile.kind != plain_kind(asked.kind) || profile.acme)
+    if (!profile.judges_for(statement.root) || profile.kind != plain_kind(statement.kind) || profile.acme)
       continue;
     if (profile.rules && profile.rules->is_version_2() && &profile != named) continue;
     profiles.push_back(&profile);
@@ -120,15 +120,15 @@ Selection select(const Contents& contents, const Facts& facts) {
     if (fits || could_take(profile, person, contents)) candidates.push_back(&profile);
     if (fits) fitting.push_back(&profile);
   }
-  if (fitting.empty()) return nobody_lets(facts, what, candidates, contents);
-  if (!asked.profile.empty()) return select_named(facts, what, profiles, fitting, contents);
-  if (candidates.size() > 1 && !meant_for(fitting, asked).empty()) {
-    candidates = meant_for(candidates, asked);
-    fitting = meant_for(fitting, asked);
+  if (fitting.empty()) return nobody_lets(facts, subject, candidates, contents);
+  if (!statement.profile.empty()) return select_named(facts, subject, profiles, fitting, contents);
+  if (candidates.size() > 1 && !meant_for(fitting, statement).empty()) {
+    candidates = meant_for(candidates, statement);
+    fitting = meant_for(fitting, statement);
   }
   if (candidates.size() == 1) return {fitting.front()};
   Profiles others = candidates;
-  std::erase_if(others, [&](const Profile* one) { return is_for_login(*one, contents); });
+  std::erase_if(others, [&](const Profile* candidate) { return is_for_login(*candidate, contents); });
   if (others.size() == 1 && std::ranges::count(fitting, others.front()) > 0)
     return {others.front()};
   return none_of(Code::profile_unknown,

@@ -34,9 +34,9 @@ Result<Section> parse_section(const SectionText& section) {
 
 Status check_not_local(std::string_view type, Section& section, const Contents& contents) {
   const std::string name = section.text(type == "successor" ? "root" : "name").value_or("");
-  const auto place = contents.places.find(std::string(type) + " " + name);
-  if (place == contents.places.end() || place->second.file == shared_file) return Done{};
-  return fail(Code::configuration, place->second.text() + " keeps its own " + place->first);
+  const auto found = contents.places.find(std::string(type) + " " + name);
+  if (found == contents.places.end() || found->second.file == shared_file) return Done{};
+  return fail(Code::configuration, found->second.text() + " keeps its own " + found->first);
 }
 
 // Local files must declare the groups that they use. Without claims, that hides nothing.

@@ -22,12 +22,12 @@ struct OptionRule {
   std::optional<Template> value;  // none: a flag; `*`: any
 
   std::string text() const { return value ? name + "=" + value->text() : name; }
-  // Whether `asked` is that option for this requester.
-  bool allows(const ssh::Option& asked, const Identity& identity) const {
-    if (asked.name != name || asked.value.empty() == value.has_value()) return false;
+  // Whether `option` is that option for this requester.
+  bool allows(const ssh::Option& option, const Identity& identity) const {
+    if (option.name != name || option.value.empty() == value.has_value()) return false;
     if (!value || value->text() == "*") return true;
     const Result<std::string> filled = value->fill(identity);
-    return filled && *filled == asked.value;
+    return filled && *filled == option.value;
   }
 };
 
@@ -59,8 +59,8 @@ struct SshRules final : Rules {
   json to_json() const override;
   std::string describe(const Profile& profile) const override;
   Status check_templates(const TemplateCheck& check) const override;
-  Check check_before_limits(const Case& asked) const override;
-  Check check_after_limits(const Case& asked) const override;
+  Check check_before_limits(const Case& context) const override;
+  Check check_after_limits(const Case& context) const override;
 };
 
 constexpr std::size_t command_limit = 1024;
@@ -104,7 +104,7 @@ Result<std::vector<OptionRule>> read_options(Section& section, std::string_view 
     } else if (has_value) {
       QUORATE_TRY(rule.value, parse_template(section, key, {value, item.line}));
     }
-    if (std::ranges::any_of(out, [&](const OptionRule& one) { return one.text() == item.text; })) {
+    if (std::ranges::any_of(out, [&](const OptionRule& existing) { return existing.text() == item.text; })) {
       return section.expected(key, item, "each item only once; `" + item.text + "` is there twice");
     }
     out.push_back(std::move(rule));
@@ -130,11 +130,11 @@ Status read_source_address(Section& section, SshRules& rules) {
 
 // "Forbidden", "allow", "none": a rule that was written otherwise, and not the name of a program.
 std::string misread_rule(const std::string& text) {
-  const std::string word = in_lower_case(text);
-  const bool is_known = std::find(rule_words.begin(), rule_words.end(), word) != rule_words.end();
-  const std::string meant = settings::did_you_mean(text, {"forbidden", "allowed"});
-  if (!is_known && meant.empty()) return {};
-  return ", not `" + text + "`" + meant + " (if you mean a command of that name, write its path)";
+  const std::string lowered = in_lower_case(text);
+  const bool is_known = std::find(rule_words.begin(), rule_words.end(), lowered) != rule_words.end();
+  const std::string suggestion = settings::did_you_mean(text, {"forbidden", "allowed"});
+  if (!is_known && suggestion.empty()) return {};
+  return ", not `" + text + "`" + suggestion + " (if you mean a command of that name, write its path)";
 }
 
 Status read_force_command(Section& section, SshRules& rules) {
@@ -248,12 +248,12 @@ std::optional<AllowedPrincipal> allowed_principal(const Template& rule, const st
   return AllowedPrincipal{filled, is_pattern};
 }
 
-Check option_not_allowed(const Case& asked, const std::string& key, const std::string& reason) {
-  return breach(asked, key, Code::option_not_allowed, reason);
+Check option_not_allowed(const Case& context, const std::string& key, const std::string& reason) {
+  return breach(context, key, Code::option_not_allowed, reason);
 }
 
-bool is_one_of(const std::vector<OptionRule>& rules, const ssh::Option& option, const Case& asked) {
-  const Identity identity = identity_of(asked.facts.judgement, asked.contents);
+bool is_one_of(const std::vector<OptionRule>& rules, const ssh::Option& option, const Case& context) {
+  const Identity identity = identity_of(context.facts.judgement, context.contents);
   return std::any_of(rules.begin(), rules.end(),
                      [&](const OptionRule& rule) { return rule.allows(option, identity); });
 }
@@ -262,7 +262,7 @@ std::string option_text(const ssh::Option& option) {
   return option.value.empty() ? option.name : option.name + "=" + option.value;
 }
 
-Check check_source_address(const Case& asked, const SshRules& rules, const std::string& list) {
+Check check_source_address(const Case& context, const SshRules& rules, const std::string& list) {
   const auto networks = ssh::Network::parse_list(list);
   const bool is_inside =
       networks && std::all_of(networks->begin(), networks->end(), [&](const ssh::Network& inner) {
@@ -271,30 +271,30 @@ Check check_source_address(const Case& asked, const SshRules& rules, const std::
             [&](const NamedNetwork& outer) { return outer.network.contains(inner); });
       });
   if (is_inside || rules.source_within.empty()) return std::nullopt;
-  return option_not_allowed(asked, "ssh.source_address",
+  return option_not_allowed(context, "ssh.source_address",
                             "source-address " + list + " is not within " +
                                 listed(texts_of(rules.source_within)) + ", as profile " +
-                                asked.profile.name + " demands");
+                                context.profile.name + " demands");
 }
 
-Check check_force_command(const Case& asked, const SshRules& rules, const std::string* command) {
+Check check_force_command(const Case& context, const SshRules& rules, const std::string* command) {
   const std::string& wanted = rules.force_command.command;
   switch (rules.force_command.rule) {
     case ForceCommand::Rule::allowed: return std::nullopt;
     case ForceCommand::Rule::forbidden:
       if (command == nullptr) return std::nullopt;
-      return option_not_allowed(asked, "ssh.force_command",
-                                "profile " + asked.profile.name + " allows no force-command");
+      return option_not_allowed(context, "ssh.force_command",
+                                "profile " + context.profile.name + " allows no force-command");
     case ForceCommand::Rule::exact:
       if (command != nullptr && *command == wanted) return std::nullopt;
       return option_not_allowed(
-          asked, "ssh.force_command",
-          "profile " + asked.profile.name + " demands the force-command `" + wanted + "`");
+          context, "ssh.force_command",
+          "profile " + context.profile.name + " demands the force-command `" + wanted + "`");
   }
   return std::nullopt;
 }
 
-Check check_critical(const Case& asked, const SshRules& rules, const SshCertificate& certificate) {
+Check check_critical(const Case& context, const SshRules& rules, const SshCertificate& certificate) {
   const std::string* source_address = nullptr;
   const std::string* force_command = nullptr;
   for (const ssh::Option& option : certificate.critical) {
@@ -303,48 +303,48 @@ Check check_critical(const Case& asked, const SshRules& rules, const SshCertific
     } else if (option.name == "force-command") {
       force_command = &option.value;
     } else if (option.name != "verify-required" &&  // which only takes away from the certificate
-               !is_one_of(rules.critical_options, option, asked)) {
-      return option_not_allowed(asked, "ssh.critical_options",
+               !is_one_of(rules.critical_options, option, context)) {
+      return option_not_allowed(context, "ssh.critical_options",
                                 "critical option " + option_text(option) + " is not in profile " +
-                                    asked.profile.name +
+                                    context.profile.name +
                                     "; allowed: " + listed(texts_of(rules.critical_options)));
     }
   }
-  if (const Check wrong = check_force_command(asked, rules, force_command)) return wrong;
-  if (source_address != nullptr) return check_source_address(asked, rules, *source_address);
+  if (const Check violation = check_force_command(context, rules, force_command)) return violation;
+  if (source_address != nullptr) return check_source_address(context, rules, *source_address);
   if (!rules.source_address_required) return std::nullopt;
-  return option_not_allowed(asked, "ssh.source_address",
-                            "profile " + asked.profile.name + " demands a source-address");
+  return option_not_allowed(context, "ssh.source_address",
+                            "profile " + context.profile.name + " demands a source-address");
 }
 
 // Whoever can take the address root@ must not become root by it.
-bool lacks_consent(const Case& asked, const std::string& account) {
-  if (asked.profile.kind != statement::Kind::ssh_user || !subject::is_system_account(account))
+bool lacks_consent(const Case& context, const std::string& account) {
+  if (context.profile.kind != statement::Kind::ssh_user || !subject::is_system_account(account))
     return false;
-  return std::ranges::any_of(asked.facts.judgement.requesters, [&](const request::Requester& one) {
-    const oidc::Issuer* issuer = one.token ? asked.contents.issuer(one.token->issuer) : nullptr;
+  return std::ranges::any_of(context.facts.judgement.requesters, [&](const request::Requester& requester) {
+    const oidc::Issuer* issuer = requester.token ? context.contents.issuer(requester.token->issuer) : nullptr;
     return issuer != nullptr && !issuer->system_accounts.contains(in_lower_case(account));
   });
 }
 
-Check check_principals(const Case& asked, const SshRules& rules,
+Check check_principals(const Case& context, const SshRules& rules,
                        const SshCertificate& certificate) {
-  const Identity identity = identity_of(asked.facts.judgement, asked.contents);
+  const Identity identity = identity_of(context.facts.judgement, context.contents);
   std::vector<AllowedPrincipal> allowed;
   std::string unfilled;  // what no evidence fills: the others are allowed all the same
   for (const Template& principal : rules.principals) {
     const Result<std::string> filled = principal.fill(identity);
-    const std::optional<AllowedPrincipal> one =
+    const std::optional<AllowedPrincipal> candidate =
         filled ? allowed_principal(principal, *filled) : std::nullopt;
-    if (one && principal.needs_token() && lacks_consent(asked, one->text)) {
+    if (candidate && principal.needs_token() && lacks_consent(context, candidate->text)) {
       unfilled +=
-          "; " + one->text + " is a system account, and not in the issuer's `system_accounts`";
-    } else if (one) {
-      allowed.push_back(*one);
+          "; " + candidate->text + " is a system account, and not in the issuer's `system_accounts`";
+    } else if (candidate) {
+      allowed.push_back(*candidate);
       if (!principal.needs_token()) continue;
       const std::string small =
-          principal.fill(with_lower_case_address(identity)).value_or(one->text);
-      if (small != one->text) allowed.push_back({small, one->is_pattern});
+          principal.fill(with_lower_case_address(identity)).value_or(candidate->text);
+      if (small != candidate->text) allowed.push_back({small, candidate->is_pattern});
     } else {
       unfilled += "; " + (filled ? "`" + principal.text() +
                                        "` comes out with characters that no principal may have"
@@ -353,67 +353,67 @@ Check check_principals(const Case& asked, const SshRules& rules,
   }
   for (const std::string& principal : certificate.principals) {
     if (std::any_of(allowed.begin(), allowed.end(),
-                    [&](const AllowedPrincipal& one) { return one.covers(principal); })) {
+                    [&](const AllowedPrincipal& candidate) { return candidate.covers(principal); })) {
       continue;
     }
     std::vector<std::string> texts;
-    for (const AllowedPrincipal& one : allowed) texts.push_back(one.text);
-    return breach(asked, "ssh.principals", Code::principal_not_allowed,
-                  "principal " + principal + " is not in profile " + asked.profile.name +
+    for (const AllowedPrincipal& candidate : allowed) texts.push_back(candidate.text);
+    return breach(context, "ssh.principals", Code::principal_not_allowed,
+                  "principal " + principal + " is not in profile " + context.profile.name +
                       "; allowed: " + listed(texts) + unfilled);
   }
   return std::nullopt;
 }
 
-Check check_options(const Case& asked, const SshRules& rules, const SshCertificate& certificate) {
-  if (asked.profile.kind == statement::Kind::ssh_host) return std::nullopt;
+Check check_options(const Case& context, const SshRules& rules, const SshCertificate& certificate) {
+  if (context.profile.kind == statement::Kind::ssh_host) return std::nullopt;
   for (const std::string& extension : certificate.extensions) {
     const auto& allowed = rules.extensions;
-    if (is_one_of(allowed, ssh::split_extension(extension), asked)) continue;
-    return option_not_allowed(asked, "ssh.extensions",
+    if (is_one_of(allowed, ssh::split_extension(extension), context)) continue;
+    return option_not_allowed(context, "ssh.extensions",
                               "extension " + extension + " is not in profile " +
-                                  asked.profile.name + "; allowed: " + listed(texts_of(allowed)));
+                                  context.profile.name + "; allowed: " + listed(texts_of(allowed)));
   }
-  return check_critical(asked, rules, certificate);
+  return check_critical(context, rules, certificate);
 }
 
-Check check_key_id(const Case& asked, const SshRules& rules, const SshCertificate& certificate) {
+Check check_key_id(const Case& context, const SshRules& rules, const SshCertificate& certificate) {
   if (!rules.key_id) return std::nullopt;
-  const auto wrong = [&](const std::string& reason) {
-    return breach(asked, "ssh.key_id", Code::key_id_not_allowed, reason);
+  const auto refuse = [&](const std::string& reason) {
+    return breach(context, "ssh.key_id", Code::key_id_not_allowed, reason);
   };
   const Result<std::string> filled =
-      rules.key_id->fill(identity_of(asked.facts.judgement, asked.contents));
-  if (!filled) return wrong(filled.error().message);
+      rules.key_id->fill(identity_of(context.facts.judgement, context.contents));
+  if (!filled) return refuse(filled.error().message);
   if (filled->size() > ssh::key_id_limit || !is_printable(*filled)) {
-    return wrong("`" + rules.key_id->text() +
+    return refuse("`" + rules.key_id->text() +
                  "` comes out with characters that no key id may have, or too many");
   }
   if (*filled == certificate.key_id) return std::nullopt;
-  return wrong("the key id must be `" + *filled + "`, by profile " + asked.profile.name);
+  return refuse("the key id must be `" + *filled + "`, by profile " + context.profile.name);
 }
 
-Check check_serial(const Case& asked, const SshRules& rules) {
-  if (!asked.facts.statement.chosen || rules.allows_chosen_serials) return std::nullopt;
-  return breach(asked, "ssh.chosen_serials", Code::field_not_allowed,
-                "profile " + asked.profile.name +
+Check check_serial(const Case& context, const SshRules& rules) {
+  if (!context.facts.statement.chosen || rules.allows_chosen_serials) return std::nullopt;
+  return breach(context, "ssh.chosen_serials", Code::field_not_allowed,
+                "profile " + context.profile.name +
                     " has no `chosen_serials = true`, which `ssh-keygen -U -s` needs; `quorate "
                     "ssh-cert` does not");
 }
 
-Check SshRules::check_before_limits(const Case& asked) const {
-  const auto& certificate = std::get<SshCertificate>(asked.facts.statement.body);
-  if (Check wrong = check_principals(asked, *this, certificate)) return wrong;
-  if (Check wrong = check_max_validity(asked, certificate.valid_before, max_validity_s))
-    return wrong;
-  if (Check wrong = check_subject_key(asked, certificate.subject, subject_keys)) return wrong;
-  return check_options(asked, *this, certificate);
+Check SshRules::check_before_limits(const Case& context) const {
+  const auto& certificate = std::get<SshCertificate>(context.facts.statement.body);
+  if (Check violation = check_principals(context, *this, certificate)) return violation;
+  if (Check violation = check_max_validity(context, certificate.valid_before, max_validity_s))
+    return violation;
+  if (Check violation = check_subject_key(context, certificate.subject, subject_keys)) return violation;
+  return check_options(context, *this, certificate);
 }
 
-Check SshRules::check_after_limits(const Case& asked) const {
-  const auto& certificate = std::get<SshCertificate>(asked.facts.statement.body);
-  if (Check wrong = check_key_id(asked, *this, certificate)) return wrong;
-  return check_serial(asked, *this);
+Check SshRules::check_after_limits(const Case& context) const {
+  const auto& certificate = std::get<SshCertificate>(context.facts.statement.body);
+  if (Check violation = check_key_id(context, *this, certificate)) return violation;
+  return check_serial(context, *this);
 }
 
 }  // namespace

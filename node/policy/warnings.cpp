@@ -110,15 +110,15 @@ std::vector<std::pair<std::string, std::string>> everybody(const Contents& conte
 // Whoever can never leave the name of the profile out, a sentence for each set of profiles that
 // stand in each other's way. Empty where everybody may.
 std::vector<std::string> must_be_named(const Contents& contents) {
-  std::map<std::pair<std::string, statement::Kind>, std::vector<const Profile*>> places;
+  std::map<std::pair<std::string, statement::Kind>, std::vector<const Profile*>> by_root_and_kind;
   for (const Profile& profile : contents.profiles) {
-    places[{profile.root, profile.kind}].push_back(&profile);
+    by_root_and_kind[{profile.root, profile.kind}].push_back(&profile);
     for (const std::string& root : profile.later_roots)
-      places[{root, profile.kind}].push_back(&profile);
+      by_root_and_kind[{root, profile.kind}].push_back(&profile);
   }
   std::vector<std::string> out;
-  for (const auto& [place, profiles] : places) {
-    std::map<std::vector<std::string>, std::vector<std::string>> who;  // by names of profiles
+  for (const auto& [root_and_kind, profiles] : by_root_and_kind) {
+    std::map<std::vector<std::string>, std::vector<std::string>> requesters;  // by names of profiles
     for (const auto& [person, called] : everybody(contents)) {
       std::vector<std::string> candidates;
       std::size_t for_servers = 0;
@@ -130,10 +130,10 @@ std::vector<std::string> must_be_named(const Contents& contents) {
         if (allows_usages(*profile, x509::Usages::server)) ++for_servers;
         if (allows_usages(*profile, x509::Usages::client)) ++for_clients;
       }
-      if (for_servers > 1 || for_clients > 1) who[candidates].push_back(called);
+      if (for_servers > 1 || for_clients > 1) requesters[candidates].push_back(called);
     }
-    for (const auto& [names, people] : who) {
-      if (place.second == statement::Kind::cosign) {
+    for (const auto& [names, people] : requesters) {
+      if (root_and_kind.second == statement::Kind::cosign) {
         out.push_back(either(people) +
                       " must set QUORATE_PROFILE for a type or repository that several of these "
                       "profiles allow: " +
@@ -141,7 +141,7 @@ std::vector<std::string> must_be_named(const Contents& contents) {
         continue;
       }
       out.push_back(either(people) + " must always name the profile for " +
-                    std::string(word(place.second)) + " under the root " + place.first +
+                    std::string(word(root_and_kind.second)) + " under the root " + root_and_kind.first +
                     ": --profile " + either(names));
     }
   }
@@ -213,7 +213,7 @@ Requesters requesters_of(const Profile& profile, const Contents& contents, const
     const bool may_be_in =
         is_member(person.name, profile.groups, contents) ||
         std::any_of(person.subjects.begin(), person.subjects.end(),
-                    [&](const Subject& one) { return claim_issuers.contains(one.issuer); });
+                    [&](const Subject& subject) { return claim_issuers.contains(subject.issuer); });
     if (!may_be_in || !can_give(person, profile.evidence, is_out)) continue;
     out.persons.push_back(&person);
     if (!takes_token(profile.evidence)) continue;
@@ -255,11 +255,11 @@ bool somebody_can_be_approved(const Profile& profile, const Contents& contents,
     return false;
   const auto without = [&](const Person* requester) {
     return can_be_met(profile, contents, is_out,
-                      [&](const Person& one) { return &one != requester; });
+                      [&](const Person& person) { return &person != requester; });
   };
   const auto told_apart = [&](const std::string& issuer) {
-    return can_be_met(profile, contents, is_out, [&](const Person& one) {
-      return !contents.names_people(issuer) || one.is_known_to(issuer);
+    return can_be_met(profile, contents, is_out, [&](const Person& person) {
+      return !contents.names_people(issuer) || person.is_known_to(issuer);
     });
   };
   return std::ranges::any_of(requesters.persons, without) ||
@@ -378,24 +378,24 @@ std::vector<std::string> warnings(const Policy& policy) {
 // Whether what a profile asks for can be given: by whom, with what, often enough.
 
 Status TemplateCheck::operator()(const Template& text, const std::string& key) const {
-  const Item place{text.text(), profile.line_of(key)};
+  const Item item{text.text(), profile.line_of(key)};
   const std::string name = key.substr(key.find('.') + 1);
   if (profile.acme && (text.needs_token() || text.has(Template::Placeholder::own_account) ||
                        (profile.groups.empty() && text.has(Template::Placeholder::person)))) {
     return section.expected(
-        name, place,
+        name, item,
         "no such placeholder in `" + text.text() +
             "`: ACME fills only {person}, and only with `accounts = \"listed\"`");
   }
   if (text.needs_token() && !takes_token(profile.evidence)) {
-    return section.expected(name, place,
+    return section.expected(name, item,
                             "no ID token placeholder in `" + text.text() + "`: the evidence `" +
                                 std::string(policy::name(profile.evidence)) +
                                 "` includes no ID token");
   }
   if (text.has(Template::Placeholder::email_local) && !has_email_domains) {
     return section.expected(
-        name, place,
+        name, item,
         "an issuer with `email_domains` for `" + text.text() +
             "`: otherwise anyone who can choose their email address could choose this value");
   }
@@ -435,7 +435,7 @@ Status check_sound(const Section& section, const Profile& profile, Contents& con
 
 Status Policy::check_somebody_can(std::string_view root, std::optional<statement::Kind> kind,
                                   const IsOut& is_out) const {
-  Error why{Code::requester_not_allowed, "its policy has no profile for that"};
+  Error error{Code::requester_not_allowed, "its policy has no profile for that"};
   for (const Profile& profile : contents_->profiles) {
     // A root that signs only CRLs signs for nobody. A profile for lists has rules only to add less.
     if (!profile.judges_for(root) ||
@@ -445,12 +445,12 @@ Status Policy::check_somebody_can(std::string_view root, std::optional<statement
     const std::string lacking = what_is_lacking(profile, *contents_, is_out);
     if (lacking.empty()) return Done{};
     if (what_is_lacking(profile, *contents_, nobody_is_out).empty()) {
-      why = {Code::revoked, "profile " + profile.name + ": without the revoked, " + lacking};
-    } else if (why.code != Code::revoked) {
-      why.message = "profile " + profile.name + ": " + lacking;
+      error = {Code::revoked, "profile " + profile.name + ": without the revoked, " + lacking};
+    } else if (error.code != Code::revoked) {
+      error.message = "profile " + profile.name + ": " + lacking;
     }
   }
-  return Unexpected(std::move(why));
+  return Unexpected(std::move(error));
 }
 
 bool Policy::has_profile_for(const std::string& person, std::string_view root,

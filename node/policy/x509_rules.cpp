@@ -213,16 +213,16 @@ Status read_issuing_rules(Section& section, X509Rules& rules) {
 
 // How many X.509 certificates one requester can have at a time. None: the profile sets no rate.
 std::optional<std::uint64_t> most_at_once(const Profile& profile, const X509Rules& rules) {
-  std::optional<std::uint64_t> most;
+  std::optional<std::uint64_t> max_count;
   // Where no group is asked for, whoever wants more makes another ACME account.
   const std::optional<Rate> own = profile.groups.empty() ? std::nullopt : profile.per_requester;
   for (const std::optional<Rate>& rate : {own, profile.per_profile}) {
     if (!rate) continue;
     const std::uint64_t count =
         rate->count * std::max(rules.max_validity_s, rate->seconds) / rate->seconds;
-    most = std::min(most.value_or(count), count);
+    max_count = std::min(max_count.value_or(count), count);
   }
-  return most;
+  return max_count;
 }
 
 // A key of the profile, filled in for this requester.
@@ -255,8 +255,8 @@ std::string_view overreach(const X509Rules& rules, const std::string& key, const
   }
   if (key == "email" || key == "upn" || rules.has_free_placeholders) return "";
   // Some verifiers fold letters of other scripts into those of somebody else's name.
-  const auto is_unusual = [&](Template::Placeholder place, const std::string& value) {
-    return rule.has(place) && !x509::is_plain_attribute(value);
+  const auto is_unusual = [&](Template::Placeholder placeholder, const std::string& value) {
+    return rule.has(placeholder) && !x509::is_plain_attribute(value);
   };
   const bool has_unusual =
       is_unusual(Template::Placeholder::person, identity.person) ||
@@ -267,16 +267,16 @@ std::string_view overreach(const X509Rules& rules, const std::string& key, const
   return has_unusual ? "such characters take `free_placeholders = true`" : "";
 }
 
-Filled fill_in(const Case& asked, const X509Rules& rules, const std::string& key,
+Filled fill_in(const Case& context, const X509Rules& rules, const std::string& key,
                const std::vector<Template>& entries) {
-  const Identity identity = identity_of(asked.facts.judgement, asked.contents);
+  const Identity identity = identity_of(context.facts.judgement, context.contents);
   Filled out{key};
   for (const Template& rule : entries) {
     const Result<std::string> text = rule.fill(identity);
     if (!text) {
       out.unfilled += "; " + text.error().message;
-    } else if (const auto why = overreach(rules, key, rule, identity, *text); !why.empty()) {
-      out.unfilled += "; `" + rule.text() + "` gives " + *text + ", and " + std::string(why);
+    } else if (const auto reason = overreach(rules, key, rule, identity, *text); !reason.empty()) {
+      out.unfilled += "; `" + rule.text() + "` gives " + *text + ", and " + std::string(reason);
     } else {
       out.texts.push_back(*text);
     }
@@ -290,15 +290,15 @@ Filled networks_of(const X509Rules& rules) {
   return out;
 }
 
-Breach not_among(const Case& asked, const Filled& allowed, const std::string& what) {
-  return breach(asked, "x509." + allowed.key, Code::name_not_allowed,
-                "`" + printable(what) + "`" + reasons::not_in_setting + allowed.key +
-                    "` of profile " + asked.profile.name +
+Breach not_among(const Case& context, const Filled& allowed, const std::string& value) {
+  return breach(context, "x509." + allowed.key, Code::name_not_allowed,
+                "`" + printable(value) + "`" + reasons::not_in_setting + allowed.key +
+                    "` of profile " + context.profile.name +
                     "; allowed: " + printable(listed(allowed.texts) + allowed.unfilled));
 }
 
-Check check_host(const Case& asked, const X509Rules& rules, const std::string& host) {
-  const Filled hosts = fill_in(asked, rules, "dns", rules.dns);
+Check check_host(const Case& context, const X509Rules& rules, const std::string& host) {
+  const Filled hosts = fill_in(context, rules, "dns", rules.dns);
   bool fits = hosts.has(host);
   bool fits_but_for_underscores = false;
   for (const std::string& entry : hosts.texts) {
@@ -308,14 +308,14 @@ Check check_host(const Case& asked, const X509Rules& rules, const std::string& h
     (is_allowed ? fits : fits_but_for_underscores) = true;
   }
   if (!fits && fits_but_for_underscores) {
-    return breach(asked, "x509.underscores", Code::name_not_allowed,
-                  "`" + host + "` has an underscore, which profile " + asked.profile.name +
+    return breach(context, "x509.underscores", Code::name_not_allowed,
+                  "`" + host + "` has an underscore, which profile " + context.profile.name +
                       " allows only with `underscores = true`");
   }
-  if (!fits) return not_among(asked, hosts, host);
+  if (!fits) return not_among(context, hosts, host);
   if (!host.starts_with('*') || rules.allows_wildcards) return std::nullopt;
-  return breach(asked, "x509.wildcards", Code::name_not_allowed,
-                "profile " + asked.profile.name + " allows each host of `" + host +
+  return breach(context, "x509.wildcards", Code::name_not_allowed,
+                "profile " + context.profile.name + " allows each host of `" + host +
                     "` by name, and no wildcard: that takes `wildcards = true`");
 }
 
@@ -324,89 +324,89 @@ x509::Usages usages_of(const statement::Statement& statement) {
   return leaf != nullptr ? leaf->usages : std::get<x509::IssuingCa>(statement.body).usages;
 }
 
-Check check_usages(const Case& asked, const X509Rules& rules, Code code) {
-  if (rules.is_meant_for(asked.facts.statement)) return std::nullopt;
-  return breach(asked, "x509.usages", code,
-                "profile " + asked.profile.name + " allows the usage " +
+Check check_usages(const Case& context, const X509Rules& rules, Code code) {
+  if (rules.is_meant_for(context.facts.statement)) return std::nullopt;
+  return breach(context, "x509.usages", code,
+                "profile " + context.profile.name + " allows the usage " +
                     std::string(x509::text(rules.usages)) + "; this asks for " +
-                    std::string(x509::text(usages_of(asked.facts.statement))));
+                    std::string(x509::text(usages_of(context.facts.statement))));
 }
 
-Check check_listed(const Case& asked, const Filled& allowed, const std::string& value) {
+Check check_listed(const Case& context, const Filled& allowed, const std::string& value) {
   if (allowed.has(value)) return std::nullopt;
-  return not_among(asked, allowed, value);
+  return not_among(context, allowed, value);
 }
 
-Check check_uri(const Case& asked, const X509Rules& rules, const std::string& uri) {
-  const Filled patterns = fill_in(asked, rules, "uri", rules.uri);
+Check check_uri(const Case& context, const X509Rules& rules, const std::string& uri) {
+  const Filled patterns = fill_in(context, rules, "uri", rules.uri);
   const bool fits = std::ranges::any_of(patterns.texts, [&](const std::string& pattern) {
     return fits_pattern(uri, pattern, pattern.find("://") == std::string::npos ? ":/" : "/");
   });
   if (fits) return std::nullopt;
-  return not_among(asked, patterns, uri);
+  return not_among(context, patterns, uri);
 }
 
-Check check_x509_name(const Case& asked, const X509Rules& rules, const x509::Name& name) {
+Check check_x509_name(const Case& context, const X509Rules& rules, const x509::Name& name) {
   const std::string value(text_of(name.value));
   switch (name.type) {
-    case x509::NameType::host: return check_host(asked, rules, value);
-    case x509::NameType::uri: return check_uri(asked, rules, value);
+    case x509::NameType::host: return check_host(context, rules, value);
+    case x509::NameType::uri: return check_uri(context, rules, value);
     case x509::NameType::mailbox:
-      return check_listed(asked, fill_in(asked, rules, "email", rules.email), value);
+      return check_listed(context, fill_in(context, rules, "email", rules.email), value);
     case x509::NameType::upn:
-      return check_listed(asked, fill_in(asked, rules, "upn", rules.upn), value);
+      return check_listed(context, fill_in(context, rules, "upn", rules.upn), value);
     case x509::NameType::address: break;
   }
   if (covers(rules.ip, name)) return std::nullopt;
-  return not_among(asked, networks_of(rules), x509::text(name));
+  return not_among(context, networks_of(rules), x509::text(name));
 }
 
-Check check_ca_scope(const Case& asked, const X509Rules& rules, const x509::IssuingCa& ca) {
-  const Filled hosts = fill_in(asked, rules, "dns", rules.dns);
+Check check_ca_scope(const Case& context, const X509Rules& rules, const x509::IssuingCa& ca) {
+  const Filled hosts = fill_in(context, rules, "dns", rules.dns);
   std::vector<x509::Base> widest = rules.ip;
   for (const std::string& host : hosts.texts)
     widest.push_back({x509::NameType::host, Bytes(host.begin(), host.end())});
   for (const x509::Base& base : ca.scope) {
     if (covers(widest, base)) continue;
-    return not_among(asked, base.type == x509::NameType::address ? networks_of(rules) : hosts,
+    return not_among(context, base.type == x509::NameType::address ? networks_of(rules) : hosts,
                      x509::text(base));
   }
   return std::nullopt;
 }
 
 // All but the common name.
-Check check_attributes(const Case& asked, const X509Rules& rules, const x509::Holder& holder) {
-  const Filled organizations = fill_in(asked, rules, "organizations", rules.organizations);
-  const Filled others = fill_in(asked, rules, "subject", rules.subject);
+Check check_attributes(const Case& context, const X509Rules& rules, const x509::Holder& holder) {
+  const Filled organizations = fill_in(context, rules, "organizations", rules.organizations);
+  const Filled others = fill_in(context, rules, "subject", rules.subject);
   for (const x509::Attribute& attribute : holder.subject) {
     if (attribute.type == x509::AttributeType::common_name) continue;
-    Check wrong =
+    Check violation =
         attribute.type == x509::AttributeType::organization
-            ? check_listed(asked, organizations, attribute.value)
-            : check_listed(asked, others,
+            ? check_listed(context, organizations, attribute.value)
+            : check_listed(context, others,
                            x509::text(x509::Attribute{attribute.type, ""}) + attribute.value);
-    if (wrong) return wrong;
+    if (violation) return violation;
   }
   return std::nullopt;
 }
 
 // `leaf`: null for an issuing CA, whose profile has a `common_name`.
-Check check_common_name(const Case& asked, const X509Rules& rules, const x509::Leaf* leaf) {
-  const std::string common_name = holder_of(asked.facts.statement)->common_name();
-  const auto refused = [&](const std::string& why) {
-    return breach(asked, "x509.common_name", Code::name_not_allowed,
-                  "profile " + asked.profile.name + printable(why));
+Check check_common_name(const Case& context, const X509Rules& rules, const x509::Leaf* leaf) {
+  const std::string common_name = holder_of(context.facts.statement)->common_name();
+  const auto refused = [&](const std::string& reason) {
+    return breach(context, "x509.common_name", Code::name_not_allowed,
+                  "profile " + context.profile.name + printable(reason));
   };
   const std::optional<x509::Name> as_name =
       leaf != nullptr ? name_in_common_name(*leaf) : std::nullopt;
   // Some verifiers take it for one more of the server's names.
   if (as_name && has_server(leaf->usages)) {
-    if (Check wrong = check_x509_name(asked, rules, *as_name)) return wrong;
+    if (Check violation = check_x509_name(context, rules, *as_name)) return violation;
   }
-  const auto fits = [&](const std::string& one) { return fits_pattern(common_name, one, "."); };
+  const auto fits = [&](const std::string& pattern) { return fits_pattern(common_name, pattern, "."); };
   if (!common_name.empty() && std::ranges::any_of(rules.common_names, fits)) return std::nullopt;
   if (rules.common_name) {
-    const Filled wanted = fill_in(asked, rules, "common_name", {*rules.common_name});
+    const Filled wanted = fill_in(context, rules, "common_name", {*rules.common_name});
     if (wanted.texts.empty()) return refused(" demands a common name" + wanted.unfilled);
     if (!wanted.has(common_name))
       return refused(" demands the common name `" + wanted.texts.front() + "`, not `" +
@@ -429,15 +429,15 @@ Check check_common_name(const Case& asked, const X509Rules& rules, const x509::L
   if (has_client(leaf->usages) && rules.common_names.empty())
     return refused(std::string(reasons::no_common_name) +
                    ", so what serves as a client's certificate has none");
-  return not_among(asked, {"common_names", rules.common_names}, common_name);
+  return not_among(context, {"common_names", rules.common_names}, common_name);
 }
 
 }  // namespace
 
 json X509Rules::to_json() const {
-  json words = json::array();
-  if (has_server(usages)) words.push_back("server");
-  if (has_client(usages)) words.push_back("client");
+  json names = json::array();
+  if (has_server(usages)) names.push_back("server");
+  if (has_client(usages)) names.push_back("client");
   json networks = json::array();
   for (const x509::Base& network : ip) networks.push_back(x509::text(network));
   json out = {{"common_name", common_name ? json(common_name->text()) : json(nullptr)},
@@ -447,7 +447,7 @@ json X509Rules::to_json() const {
               {"max_validity", max_validity_s},
               {"organizations", texts_of(organizations)},
               {"subject_keys", texts_of(subject_keys)},
-              {"usages", words},
+              {"usages", names},
               {"wildcards", allows_wildcards}};
   // Only where they are used, so that other profiles keep their hashes.
   if (allows_underscores) out["underscores"] = true;
@@ -479,13 +479,13 @@ std::string X509Rules::describe(const Profile& profile) const {
   std::string called =
       common_name ? common_name->text() : "none, or of a server alone one of its hosts";
   if (!common_names.empty()) called += "; or, for whoever asks, " + listed(common_names);
-  const std::optional<std::uint64_t> most = most_at_once(profile, *this);
+  const std::optional<std::uint64_t> max_count = most_at_once(profile, *this);
   return out + entry("common name", called) +
          entry("organizations", listed(texts_of(organizations))) +
          entry("validity", "at most " + format_duration(max_validity_s)) +
          entry("subject keys", listed(texts_of(subject_keys))) +
          entry("one person",
-               most ? "can hold " + std::to_string(*most) + " of them"
+               max_count ? "can hold " + std::to_string(*max_count) + " of them"
                     : "can hold more than can be revoked: there is no `per_requester`");
 }
 
@@ -507,9 +507,9 @@ std::optional<std::string> X509Rules::warning(const Profile& profile) const {
            " has no `per_requester` in [profile.limits]: one requester can get more certificates "
            "than can be revoked, and can fill this node's disk";
   }
-  const std::uint64_t most = limited.value_or(0);
-  if (most <= most_revocable) return std::nullopt;
-  return "profile " + profile.name + " lets one requester have " + std::to_string(most) +
+  const std::uint64_t max_count = limited.value_or(0);
+  if (max_count <= most_revocable) return std::nullopt;
+  return "profile " + profile.name + " lets one requester have " + std::to_string(max_count) +
          " certificates at once, and more than 2,000 may not fit the revocation list: "
          "lower per_requester or max_validity";
 }
@@ -570,36 +570,36 @@ std::optional<std::string_view> starred_part(std::string_view entry, std::string
   return host;
 }
 
-Check X509Rules::check_before_limits(const Case& asked) const {
-  const statement::Statement& statement = asked.facts.statement;
+Check X509Rules::check_before_limits(const Case& context) const {
+  const statement::Statement& statement = context.facts.statement;
   const std::uint64_t end = validity_of(statement)->valid_before;
-  if (Check wrong = check_max_validity(asked, end, max_validity_s)) return wrong;
-  if (asked.facts.way != Way::order) {
-    if (Check wrong = check_subject_key(asked, holder_of(statement)->key, subject_keys))
-      return wrong;
+  if (Check violation = check_max_validity(context, end, max_validity_s)) return violation;
+  if (context.facts.way != Way::order) {
+    if (Check violation = check_subject_key(context, holder_of(statement)->key, subject_keys))
+      return violation;
   }
   if (!std::holds_alternative<x509::Leaf>(statement.body)) return std::nullopt;
-  return check_usages(asked, *this, Code::option_not_allowed);
+  return check_usages(context, *this, Code::option_not_allowed);
 }
 
-Check X509Rules::check_after_limits(const Case& asked) const {
-  if (!std::holds_alternative<x509::IssuingCa>(asked.facts.statement.body)) return std::nullopt;
-  return check_usages(asked, *this, Code::field_not_allowed);
+Check X509Rules::check_after_limits(const Case& context) const {
+  if (!std::holds_alternative<x509::IssuingCa>(context.facts.statement.body)) return std::nullopt;
+  return check_usages(context, *this, Code::field_not_allowed);
 }
 
-Check X509Rules::check_last(const Case& asked) const {
-  const statement::Statement& statement = asked.facts.statement;
+Check X509Rules::check_last(const Case& context) const {
+  const statement::Statement& statement = context.facts.statement;
   const auto* leaf = std::get_if<x509::Leaf>(&statement.body);
   if (leaf != nullptr) {
     for (const x509::Name& name : leaf->names) {
-      if (Check wrong = check_x509_name(asked, *this, name)) return wrong;
+      if (Check violation = check_x509_name(context, *this, name)) return violation;
     }
-  } else if (Check wrong =
-                 check_ca_scope(asked, *this, std::get<x509::IssuingCa>(statement.body))) {
-    return wrong;
+  } else if (Check violation =
+                 check_ca_scope(context, *this, std::get<x509::IssuingCa>(statement.body))) {
+    return violation;
   }
-  if (Check wrong = check_attributes(asked, *this, *holder_of(statement))) return wrong;
-  return check_common_name(asked, *this, leaf);
+  if (Check violation = check_attributes(context, *this, *holder_of(statement))) return violation;
+  return check_common_name(context, *this, leaf);
 }
 
 }  // namespace quorate::policy

@@ -26,16 +26,16 @@ struct X509Rules final : Rules {
   std::uint64_t max_validity_s = 0;
   std::vector<SubjectKey> subject_keys;
 
-  bool allows(x509::Usages asked) const { return usages == x509::Usages::both || usages == asked; }
+  bool allows(x509::Usages requested) const { return usages == x509::Usages::both || usages == requested; }
 
   nlohmann::json to_json() const override;
   std::string describe(const Profile& profile) const override;
   std::optional<std::string> warning(const Profile& profile) const override;
   bool is_meant_for(const statement::Statement& statement) const override;
   Status check_templates(const TemplateCheck& check) const override;
-  Check check_before_limits(const Case& asked) const override;
-  Check check_after_limits(const Case& asked) const override;
-  Check check_last(const Case& asked) const override;
+  Check check_before_limits(const Case& context) const override;
+  Check check_after_limits(const Case& context) const override;
+  Check check_last(const Case& context) const override;
 };
 
 // Of an entry of `dns`: the host below `*.` or `**.`, else the entry itself.

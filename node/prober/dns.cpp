@@ -36,9 +36,9 @@ void delete_context(ub_ctx* context) {
 
 using DnsContext = Owned<ub_ctx, delete_context>;
 
-Status accepted(int error, const char* what) {
+Status accepted(int error, const char* subject) {
   if (error == 0) return Done{};
-  return fail(Code::io, std::string("libunbound refuses ") + what + ": " + ub_strerror(error));
+  return fail(Code::io, std::string("libunbound refuses ") + subject + ": " + ub_strerror(error));
 }
 
 Status set_dns_option(ub_ctx* context, const char* option, const std::string& value) {
@@ -90,7 +90,7 @@ Status remove_built_in_zones(ub_ctx* context, std::string_view name) {
   return Done{};
 }
 
-Status make_context(const probe::Query& query, DnsContext& made) {
+Status make_context(const probe::Query& query, DnsContext& owned_context) {
   static constexpr std::array<std::pair<const char*, const char*>, 10> options{{
       {"do-not-query-localhost:", "no"},  // the probe says what is closed
       {"qname-minimisation:", "no"},
@@ -104,8 +104,8 @@ Status make_context(const probe::Query& query, DnsContext& made) {
       {"infra-cache-numhosts:", "256"},
   }};
   const std::lock_guard lock(contexts_mutex);
-  made.reset(ub_ctx_create());
-  ub_ctx* const context = made.get();
+  owned_context.reset(ub_ctx_create());
+  ub_ctx* const context = owned_context.get();
   if (context == nullptr) return fail(Code::io, "libunbound can't make a context");
   QUORATE_CHECK(accepted(ub_ctx_debugout(context, nullptr), "to be silent"));
   // Only a query on a thread of its own can be given up.
@@ -146,9 +146,9 @@ struct Resolving {
   std::optional<probe::Answer> answer{};
 };
 
-void take_result(void* argument, int error, ub_result* given) {
+void take_result(void* argument, int error, ub_result* raw_result) {
   Resolving& resolving = *static_cast<Resolving*>(argument);
-  const Owned<ub_result, ub_resolve_free> result(given);
+  const Owned<ub_result, ub_resolve_free> result(raw_result);
   if (error == 0 && result->bogus != 0) {
     resolving.answer = probe::Failure::bogus;
   } else if (error != 0 || (result->rcode != no_error && result->rcode != no_such_name) ||
@@ -205,10 +205,10 @@ std::optional<probe::Answer> answer_in(ns_msg& reply, const probe::Query& query)
 // aliases, delegations, truncation, errors, silence, and a packet that does not parse.
 std::optional<probe::Answer> ask_plainly(const probe::Query& query, const Deadline& deadline) {
   const probe::Zone* zone = nullptr;
-  for (const probe::Zone& one : query.dns.zones) {
-    if (probe::is_within(query.name, one.name) &&
-        (zone == nullptr || probe::is_within(one.name, zone->name)))
-      zone = &one;
+  for (const probe::Zone& candidate : query.dns.zones) {
+    if (probe::is_within(query.name, candidate.name) &&
+        (zone == nullptr || probe::is_within(candidate.name, zone->name)))
+      zone = &candidate;
   }
   const auto& servers = zone != nullptr ? zone->servers : query.dns.resolvers;
   if (servers.empty() || !query.dns.anchors.empty() || probe::is_within(query.name, "localhost"))

@@ -88,10 +88,10 @@ Result<probe::Answer> perform(const probe::Get& get, const Deadline& deadline) {
   // The URL has no port, so that Host is the name alone. Where to connect is said apart from it.
   const std::string url = (get.is_tls ? "https://" : "http://") + get.host + get.path;
   const std::string address = probe::address_text(get.to.address);
-  const std::string place = (get.to.address.size() == 16 ? "::[" + address + "]" : "::" + address) +
+  const std::string connect_rule = (get.to.address.size() == 16 ? "::[" + address + "]" : "::" + address) +
                             ":" + std::to_string(get.to.port);
   const Owned<curl_slist, curl_slist_free_all> connect_to(
-      curl_slist_append(nullptr, place.c_str()));
+      curl_slist_append(nullptr, connect_rule.c_str()));
   const Owned<CURL, curl_easy_cleanup> curl(curl_easy_init());
   if (!curl || !connect_to) return fail(Code::io, "libcurl can't begin a transfer");
 

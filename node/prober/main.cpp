@@ -21,8 +21,8 @@ namespace {
 using quorate::command_line::exit_internal;
 using quorate::command_line::exit_usage;
 
-int report(const std::string& what, int exit) {
-  quorate::command_line::complain("quorate-prober", what);
+int report(const std::string& message, int exit) {
+  quorate::command_line::complain("quorate-prober", message);
   return exit;
 }
 

@@ -44,17 +44,17 @@ Result<OpenFile> inherited_socket() {
 }
 
 bool connect_in_time(int socket, const probe::Endpoint& to, const Deadline& deadline) {
-  int begun = 0;
+  int result = 0;
   if (to.address.size() == 16) {
     sockaddr_in6 address{AF_INET6, htons(to.port), 0, {}, 0};
     std::memcpy(&address.sin6_addr, to.address.data(), to.address.size());
-    begun = connect(socket, reinterpret_cast<const sockaddr*>(&address), sizeof address);
+    result = connect(socket, reinterpret_cast<const sockaddr*>(&address), sizeof address);
   } else {
     sockaddr_in address{AF_INET, htons(to.port), {}, {}};
     std::memcpy(&address.sin_addr, to.address.data(), to.address.size());
-    begun = connect(socket, reinterpret_cast<const sockaddr*>(&address), sizeof address);
+    result = connect(socket, reinterpret_cast<const sockaddr*>(&address), sizeof address);
   }
-  if (begun != 0 && errno != EINPROGRESS) return false;
+  if (result != 0 && errno != EINPROGRESS) return false;
   int error = 0;
   socklen_t size = sizeof error;
   return deadline.within(probe::connect_timeout_ms).wait(socket, POLLOUT) &&

@@ -30,15 +30,15 @@ constexpr rlim_t files_of_a_probe = 32;
 // For the node to send its probe, and to take the answer.
 constexpr std::uint32_t node_timeout_ms = 5'000;
 
-void complain(const std::string& what) {
-  static_cast<void>(std::fprintf(stderr, "quorate-prober: %s\n", what.c_str()));
+void complain(const std::string& message) {
+  static_cast<void>(std::fprintf(stderr, "quorate-prober: %s\n", message.c_str()));
 }
 
 bool receive(int node, Bytes& into, const Deadline& deadline) {
   for (std::size_t has = 0; has < into.size();) {
-    const ssize_t got = recv(node, into.data() + has, into.size() - has, 0);
-    if (got == 0 || (got < 0 && (errno != EAGAIN || !deadline.wait(node, POLLIN)))) return false;
-    if (got > 0) has += static_cast<std::size_t>(got);
+    const ssize_t bytes_read = recv(node, into.data() + has, into.size() - has, 0);
+    if (bytes_read == 0 || (bytes_read < 0 && (errno != EAGAIN || !deadline.wait(node, POLLIN)))) return false;
+    if (bytes_read > 0) has += static_cast<std::size_t>(bytes_read);
   }
   return true;
 }
@@ -54,10 +54,10 @@ void send_answer(int node, const probe::Answer& answer) {
 }
 
 Result<probe::Answer> answer_to(ByteView bytes, int node) {
-  const Result<probe::Probe> asked = probe::decode_probe(bytes);
-  if (!asked) return fail(asked.error().code, "can't read a probe: " + asked.error().message);
-  const Deadline deadline(node, asked->timeout_ms);
-  return std::visit([&deadline](const auto& what) { return perform(what, deadline); }, asked->what);
+  const Result<probe::Probe> decoded = probe::decode_probe(bytes);
+  if (!decoded) return fail(decoded.error().code, "can't read a probe: " + decoded.error().message);
+  const Deadline deadline(node, decoded->timeout_ms);
+  return std::visit([&deadline](const auto& alternative) { return perform(alternative, deadline); }, decoded->what);
 }
 
 // A node that only wants to know whether the prober is there connects, and sends nothing.
@@ -77,7 +77,7 @@ void serve_connection(int node) {
 // Idle threads wait in accept(). The one that takes the last place there starts another.
 class Threads {
  public:
-  Threads(int listening, rlim_t most) : listening_(listening), most_(most) {}
+  Threads(int listening, rlim_t max_threads) : listening_(listening), most_(max_threads) {}
 
   // False if no thread is idle, and none could be added.
   bool keep_one_idle() {

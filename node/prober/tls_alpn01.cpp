@@ -18,14 +18,14 @@ namespace {
 // One for all threads. It keeps no sessions, and verifies nothing: the certificate is self-signed.
 SSL_CTX* tls_context() {
   static SSL_CTX* const context = []() -> SSL_CTX* {
-    Owned<SSL_CTX, SSL_CTX_free> made(SSL_CTX_new(TLS_client_method()));
+    Owned<SSL_CTX, SSL_CTX_free> created(SSL_CTX_new(TLS_client_method()));
     const ByteView protocols = bytes_of("\012acme-tls/1");
-    if (!made || SSL_CTX_set_min_proto_version(made.get(), TLS1_2_VERSION) != 1 ||
-        SSL_CTX_set_alpn_protos(made.get(), protocols.data(),
+    if (!created || SSL_CTX_set_min_proto_version(created.get(), TLS1_2_VERSION) != 1 ||
+        SSL_CTX_set_alpn_protos(created.get(), protocols.data(),
                                 static_cast<unsigned>(protocols.size())) != 0)
       return nullptr;
-    SSL_CTX_set_session_cache_mode(made.get(), SSL_SESS_CACHE_OFF);
-    return made.release();
+    SSL_CTX_set_session_cache_mode(created.get(), SSL_SESS_CACHE_OFF);
+    return created.release();
   }();
   return context;
 }

@@ -159,7 +159,7 @@ Result<std::uint64_t> count_rows(Database& file) {
 
 // Each table ends with an empty page.
 Status for_each_page(Database& file, const RowProgress& progress,
-                     const std::function<Status(const Table&, const Page&)>& take) {
+                     const std::function<Status(const Table&, const Page&)>& on_page) {
   QUORATE_TRY(const std::uint64_t all, count_rows(file));
   std::uint64_t done = 0;
   progress(done, all);
@@ -168,7 +168,7 @@ Status for_each_page(Database& file, const RowProgress& progress,
     QUORATE_TRY(Query rows, file.query(sql.c_str()));
     for (bool has_ended = false;;) {
       QUORATE_TRY(const Page page, next_page(rows, table, has_ended));
-      QUORATE_CHECK(take(table, page));
+      QUORATE_CHECK(on_page(table, page));
       if (page.empty()) break;
       done += page.size();
       progress(done, all);
@@ -393,10 +393,10 @@ class Mover {
   // node may have signed, and no database that is still to be enabled compares equal.
   Status compare_with_barred() {
     QUORATE_TRY(const auto file, store::Sqlite::open(plan_.file, files_));
-    QUORATE_TRY(const std::set<std::string> there, store::tables_in(*file));
+    QUORATE_TRY(const std::set<std::string> existing, store::tables_in(*file));
     // Our SQL must not meet a file without one of its tables, and the empty one lacks some.
     for (const store::Table& table : store::all_tables()) {
-      if (there.contains(std::string(table.name))) continue;
+      if (existing.contains(std::string(table.name))) continue;
       return fail(Code::io,
                   "node.db was emptied when the move ended, but this database is from before that. "
                   "Was the database restored, or a standby promoted?");
@@ -415,7 +415,7 @@ class Mover {
       return Done{};
     std::vector<std::string> names;
     names.reserve(known.size());
-    for (const health::Replica& one : known) names.push_back(printable(one.name));
+    for (const health::Replica& replica : known) names.push_back(printable(replica.name));
     return fail(Code::configuration, "the move has given this folder another name than " +
                                          plan_.first.name + ": add --replica " +
                                          enumerated(names, " or "));
@@ -448,8 +448,8 @@ Result<Moved> move_to(std::unique_ptr<Database> database, const Plan& plan, Entr
   Mover mover(std::move(database), plan, entropy);
   Result<Moved> moved = mover.run();
   if (moved) return moved;
-  const std::string& why = moved.error().message;
-  return fail(moved.error().code, why + (why.ends_with('?') ? " " : ". ") + mover.way_on());
+  const std::string& reason = moved.error().message;
+  return fail(moved.error().code, reason + (reason.ends_with('?') ? " " : ". ") + mover.way_on());
 }
 
 namespace fs = std::filesystem;

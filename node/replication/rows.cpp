@@ -234,11 +234,11 @@ Result<bool> has_change(Database& database, const Change& change) {
 }
 
 Result<Topics> topics_after(Database& database, std::uint64_t change) {
-  QUORATE_TRY(const auto each,
+  QUORATE_TRY(const auto topic_sets,
               database.all(store::row_of<Topics>,
                            "SELECT DISTINCT topics FROM change WHERE number > ?1", change));
   Topics topics = 0;
-  for (const Topics some : each) topics |= some;
+  for (const Topics row_topics : topic_sets) topics |= row_topics;
   return topics;
 }
 
@@ -376,20 +376,20 @@ std::vector<health::Replica> replicas_in(const View& view, const Bytes& run,
                                          std::uint64_t server_ms, const std::optional<Id>& self) {
   std::vector<health::Replica> all;
   for (const Row& row : view.rows) {
-    health::Replica one{row.name, word_for(state_of(row, view, run, server_ms)), row.release,
+    health::Replica replica{row.name, word_for(state_of(row, view, run, server_ms)), row.release,
                         row.heard_ms / 1000, row.id == self};
-    if (all.empty() || all.back().name != one.name) {
-      all.push_back(std::move(one));
-    } else if (one.is_self || (!all.back().is_self && one.heard_s > all.back().heard_s)) {
-      all.back() = std::move(one);
+    if (all.empty() || all.back().name != replica.name) {
+      all.push_back(std::move(replica));
+    } else if (replica.is_self || (!all.back().is_self && replica.heard_s > all.back().heard_s)) {
+      all.back() = std::move(replica);
     }
   }
   return all;
 }
 
 std::optional<health::Fault> warning_about(const Row& row, State state) {
-  const auto warning = [&](const std::string& words) {
-    return health::Fault{std::string(health::replica_down), "", "replica " + row.name + words,
+  const auto warning = [&](const std::string& detail) {
+    return health::Fault{std::string(health::replica_down), "", "replica " + row.name + detail,
                          false};
   };
   switch (state) {

@@ -35,8 +35,8 @@ std::int64_t offset_of(std::uint64_t clock_ms, std::uint64_t server_ms) {
   return static_cast<std::int64_t>(clock_ms - server_ms);
 }
 
-std::uint64_t distance_ms(std::uint64_t one, std::uint64_t other) {
-  return std::max(one, other) - std::min(one, other);
+std::uint64_t distance_ms(std::uint64_t time_ms, std::uint64_t other) {
+  return std::max(time_ms, other) - std::min(time_ms, other);
 }
 
 Result<std::string> read_again_and_prove(const Proof& proof, store::Database& database,

@@ -19,8 +19,8 @@ using statement::TrustRoot;
 
 namespace {
 
-Unexpected<Error> not_allowed(std::string why) {
-  return fail(Code::field_not_allowed, std::move(why));
+Unexpected<Error> not_allowed(std::string reason) {
+  return fail(Code::field_not_allowed, std::move(reason));
 }
 
 // A chain of which two bundles claim one place proves nothing any more.
@@ -35,16 +35,16 @@ Status check_access(HeldTrust& held_trust, Rows& rows, const Statement& statemen
   QUORATE_TRY(const statement::AccessPayload payload,
               statement::parse_access(std::get<statement::Access>(statement.body).payload));
   QUORATE_CHECK(check_no_split(rows));
-  QUORATE_TRY(const std::optional<NewestList> held, held_trust.counting_list());
-  if (held) {
-    const bool is_newest = payload.rev_number == held->number;
+  QUORATE_TRY(const std::optional<NewestList> stored_list, held_trust.counting_list());
+  if (stored_list) {
+    const bool is_newest = payload.rev_number == stored_list->number;
     // Written before its requester could know of the newest, by which he is judged here all the
     // same. Only of the list before it is known when it was followed up.
-    const bool was_newest = payload.rev_number + 1 == held->number &&
-                            payload.iat <= held->issued + statement::list_delivery_s;
-    if (payload.rev_list == held->list && (is_newest || was_newest)) return Done{};
-    return not_allowed("rev: this node's newest list is " + held->list + " " +
-                       std::to_string(held->number));
+    const bool was_newest = payload.rev_number + 1 == stored_list->number &&
+                            payload.iat <= stored_list->issued + statement::list_delivery_s;
+    if (payload.rev_list == stored_list->list && (is_newest || was_newest)) return Done{};
+    return not_allowed("rev: this node's newest list is " + stored_list->list + " " +
+                       std::to_string(stored_list->number));
   }
   if (payload.rev_number != 0) {
     return not_allowed("rev.number: this node holds no revocation list, so it must be 0");
@@ -57,9 +57,9 @@ Status check_access(HeldTrust& held_trust, Rows& rows, const Statement& statemen
 }
 
 // Where in the chain it would stand.
-Status check_place(Rows& rows, const BundleContents& asked, const Hash& hash) {
-  const std::string version = std::to_string(asked.version);
-  QUORATE_TRY(const std::optional<BundleRow> same, rows.bundle(asked.version));
+Status check_place(Rows& rows, const BundleContents& proposed, const Hash& hash) {
+  const std::string version = std::to_string(proposed.version);
+  QUORATE_TRY(const std::optional<BundleRow> same, rows.bundle(proposed.version));
   if (same) {
     if (same->hash == hash) return Done{};
     return not_allowed("version: this node holds another bundle of version " + version);
@@ -67,18 +67,18 @@ Status check_place(Rows& rows, const BundleContents& asked, const Hash& hash) {
   QUORATE_TRY(const std::optional<BundleRow> newest, rows.newest_bundle());
   if (newest) {
     QUORATE_TRY(const BundleContents before, statement::parse_bundle(newest->payload));
-    return statement::check_follows(asked, before, newest->payload);
+    return statement::check_follows(proposed, before, newest->payload);
   }
-  if (asked.version != 1) {
+  if (proposed.version != 1) {
     return not_allowed("version: this node holds no bundle; bring version " +
-                       std::to_string(asked.version - 1) + " first");
+                       std::to_string(proposed.version - 1) + " first");
   }
   return Done{};
 }
 
 // Whoever held an imported key can still sign alone, and no bundle may promise more.
-Status check_imported(const KnownRoots& own, const BundleContents& asked) {
-  for (const statement::TrustRoot& root : asked.roots) {
+Status check_imported(const KnownRoots& own, const BundleContents& proposed) {
+  for (const statement::TrustRoot& root : proposed.roots) {
     const std::optional<RootId> id = root.root_id();
     if (!id || !own.contains(*id) || !own.at(*id).is_imported || root.members.empty()) continue;
     if (root.members.size() != 1 || root.members.front().bytes() != *id) {
@@ -91,21 +91,21 @@ Status check_imported(const KnownRoots& own, const BundleContents& asked) {
 
 Status check_bundle(Rows& rows, const KnownRoots& own, const Statement& statement) {
   const Bytes& payload = std::get<statement::Bundle>(statement.body).payload;
-  QUORATE_TRY(const BundleContents asked, statement::parse_bundle(payload));
+  QUORATE_TRY(const BundleContents proposed, statement::parse_bundle(payload));
   QUORATE_CHECK(check_no_split(rows));
   const Hash hash = statement::bundle_hash(payload);
-  QUORATE_CHECK(check_place(rows, asked, hash));
-  QUORATE_CHECK(check_imported(own, asked));
-  if (asked.issued > statement.not_before) {
+  QUORATE_CHECK(check_place(rows, proposed, hash));
+  QUORATE_CHECK(check_imported(own, proposed));
+  if (proposed.issued > statement.not_before) {
     return not_allowed("issued: later than the statement's not_before");
   }
-  if (statement.not_before >= asked.expires) {
+  if (statement.not_before >= proposed.expires) {
     return not_allowed("expires: not after the statement's not_before");
   }
-  QUORATE_TRY(const std::optional<Hash> approved, rows.approved_bundle(asked.version));
+  QUORATE_TRY(const std::optional<Hash> approved, rows.approved_bundle(proposed.version));
   if (approved && *approved != hash) {
     return not_allowed("version: this node approved another bundle of version " +
-                       std::to_string(asked.version) +
+                       std::to_string(proposed.version) +
                        "; its operator can free it with `quorate-node bundle free`");
   }
   return Done{};

@@ -64,17 +64,17 @@ Envelope envelope_of(BundleRow row) {
 Result<HeldTrust::Held> held_lists(Rows rows, const ListIndex& index, std::uint64_t now_s,
                                    const RootId& root_id, const HeldTrust::Wanted& wanted) {
   const RootLists& lists = index.of(root_id);
-  std::vector<const IndexedList*> some;
+  std::vector<const IndexedList*> candidates;
   if (wanted.number == 0) {
-    for (const IndexedList& list : lists.newest) some.push_back(&list);
+    for (const IndexedList& list : lists.newest) candidates.push_back(&list);
   } else {
-    some = binding_older(lists, now_s);
+    candidates = binding_older(lists, now_s);
   }
-  HeldTrust::Held held{lists.number(), some.size()};
-  if (wanted.place >= some.size()) return held;
-  QUORATE_TRY(ListRow row, rows.list(root_id, some[wanted.place]->document));
-  held.envelope = envelope_of(std::move(row));
-  return held;
+  HeldTrust::Held holding{lists.number(), candidates.size()};
+  if (wanted.place >= candidates.size()) return holding;
+  QUORATE_TRY(ListRow row, rows.list(root_id, candidates[wanted.place]->document));
+  holding.envelope = envelope_of(std::move(row));
+  return holding;
 }
 
 Result<HeldTrust::Held> held_bundles(Rows rows, const HeldTrust::Wanted& wanted) {
@@ -83,11 +83,11 @@ Result<HeldTrust::Held> held_bundles(Rows rows, const HeldTrust::Wanted& wanted)
   const std::uint64_t version = wanted.number == 0 ? newest->version : wanted.number;
   QUORATE_TRY(std::optional<BundleRow> first, rows.bundle(version));
   QUORATE_TRY(std::optional<BundleRow> other, rows.split_bundle(version));
-  HeldTrust::Held held{newest->version};
+  HeldTrust::Held holding{newest->version};
   for (std::optional<BundleRow>* row : {&first, &other}) {
-    if (*row && held.count++ == wanted.place) held.envelope = envelope_of(std::move(**row));
+    if (*row && holding.count++ == wanted.place) holding.envelope = envelope_of(std::move(**row));
   }
-  return held;
+  return holding;
 }
 
 Status read_trusted_roots(Rows rows, const KnownRoots& roots, Summary& out) {

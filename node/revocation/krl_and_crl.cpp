@@ -26,16 +26,16 @@ namespace {
 // In bytes. Reading a list takes about a millisecond for each 50 KiB.
 constexpr std::size_t longest_quick_list = std::size_t{64} * 1024;
 
-Status check_is_only_newest(const std::vector<IndexedList>& held, const statement::Crl& asked) {
-  if (held.empty())
+Status check_is_only_newest(const std::vector<IndexedList>& stored, const statement::Crl& requested) {
+  if (stored.empty())
     return fail(Code::field_not_allowed,
-                "this node holds no revocation list of root " + to_hex(asked.list_root) +
+                "this node holds no revocation list of root " + to_hex(requested.list_root) +
                     ": if it does not heed that root, its operator runs `quorate-node list trust`");
-  const std::string number = std::to_string(held.front().contents.number);
-  if (held.size() > 1)
+  const std::string number = std::to_string(stored.front().contents.number);
+  if (stored.size() > 1)
     return fail(Code::field_not_allowed, "this node holds two lists of number " + number +
                                              ": `quorate revoke --renew` makes one of both");
-  if (held.front().contents.number != asked.number || held.front().document != asked.list_document)
+  if (stored.front().contents.number != requested.number || stored.front().document != requested.list_document)
     return fail(Code::field_not_allowed,
                 "this node's newest list is " + number + ", and the statement names another");
   return Done{};
@@ -50,8 +50,8 @@ Status check_lacks_nothing(const revocation::Entries& listed, std::uint64_t issu
                            std::uint64_t now_s, const Matters& matters) {
   for (const auto& [root_id, key] : trusted) {
     // A CRL leaves out those of its batches that had ended when the list was issued.
-    const auto lacking = index.of(root_id).entries.select(listed, [&](auto held, auto there) {
-      return held.until > now_s && there.on_newest <= issued;
+    const auto lacking = index.of(root_id).entries.select(listed, [&](auto stored, auto in_list) {
+      return stored.until > now_s && in_list.on_newest <= issued;
     });
     const auto entry = std::ranges::find_if(lacking, matters);
     if (entry == lacking.end()) continue;
@@ -83,10 +83,10 @@ std::optional<BackgroundJob> job_for(BackgroundJobs& jobs, const Result<Recipe>&
 }  // namespace
 
 Result<Recipe> HeldTrust::crl_recipe(const Statement& statement, const x509::Issuer& issuer) {
-  const auto& asked = std::get<statement::Crl>(statement.body);
+  const auto& requested = std::get<statement::Crl>(statement.body);
   QUORATE_CHECK(summary());
-  QUORATE_CHECK(check_is_only_newest(index_->of(asked.list_root).newest, asked));
-  const IndexedList& newest = index_->of(asked.list_root).newest.front();
+  QUORATE_CHECK(check_is_only_newest(index_->of(requested.list_root).newest, requested));
+  const IndexedList& newest = index_->of(requested.list_root).newest.front();
   QUORATE_CHECK(check_fresh(newest.contents, now_s_));
   // Of its time nothing else counts, which may therefore stay out of the key.
   QUORATE_CHECK(check_fresh(newest.contents, statement.not_before));
@@ -94,8 +94,8 @@ Result<Recipe> HeldTrust::crl_recipe(const Statement& statement, const x509::Iss
   inputs.u8(static_cast<std::uint8_t>(statement.kind)).raw(newest.document).raw(statement.root_id);
   inputs.blob(bytes_of(issuer.key.fingerprint())).blob(x509::encode(issuer.terms));
   for (const auto& [hash, batch] : index_->batches()) inputs.raw(hash);
-  const auto prepare = [this, &statement, &asked, &issuer]() -> Result<Build> {
-    QUORATE_TRY(ListRow list, Rows(*database_).list(asked.list_root, asked.list_document));
+  const auto prepare = [this, &statement, &requested, &issuer]() -> Result<Build> {
+    QUORATE_TRY(ListRow list, Rows(*database_).list(requested.list_root, requested.list_document));
     return Build(
         [statement, issuer, payload = std::move(list.payload), batches = index_->batches()] {
           return statement::crl_to_be_signed(statement, issuer, payload, batches);
@@ -105,17 +105,17 @@ Result<Recipe> HeldTrust::crl_recipe(const Statement& statement, const x509::Iss
 }
 
 Result<Recipe> HeldTrust::krl_recipe(const Statement& statement) {
-  const auto& asked = std::get<statement::Krl>(statement.body);
+  const auto& requested = std::get<statement::Krl>(statement.body);
   QUORATE_CHECK(summary());
-  const std::vector<IndexedList>& held = index_->of(statement.root_id).newest;
-  const auto list = std::find_if(held.begin(), held.end(), [&](const IndexedList& one) {
-    return one.contents.number == asked.number && one.document == asked.list_document;
+  const std::vector<IndexedList>& stored = index_->of(statement.root_id).newest;
+  const auto list = std::find_if(stored.begin(), stored.end(), [&](const IndexedList& candidate) {
+    return candidate.contents.number == requested.number && candidate.document == requested.list_document;
   });
-  if (list == held.end()) {
+  if (list == stored.end()) {
     return fail(Code::field_not_allowed,
-                held.empty() ? "number: this node holds no list of this root"
+                stored.empty() ? "number: this node holds no list of this root"
                              : "number: this node's newest list is " +
-                                   std::to_string(held.front().contents.number) +
+                                   std::to_string(stored.front().contents.number) +
                                    ", and of that number it holds no list with this document");
   }
   statement::RootKeys keys;
@@ -124,10 +124,10 @@ Result<Recipe> HeldTrust::krl_recipe(const Statement& statement) {
     if (const auto root_id = root.root_id()) keys.emplace(*root_id, *root.key);
   }
   layout::Writer inputs;
-  inputs.u8(static_cast<std::uint8_t>(statement.kind)).raw(asked.list_document);
+  inputs.u8(static_cast<std::uint8_t>(statement.kind)).raw(requested.list_document);
   for (const auto& [root_id, key] : keys) inputs.raw(root_id);  // which follows from the key
-  const auto prepare = [this, &statement, &asked, keys]() -> Result<Build> {
-    QUORATE_TRY(ListRow row, Rows(*database_).list(statement.root_id, asked.list_document));
+  const auto prepare = [this, &statement, &requested, keys]() -> Result<Build> {
+    QUORATE_TRY(ListRow row, Rows(*database_).list(statement.root_id, requested.list_document));
     return Build([statement, payload = std::move(row.payload), keys] {
       return statement::krl_of(statement, payload, keys);
     });

@@ -66,8 +66,8 @@ Result<ListIndex> ListIndex::read(Rows& rows) {
     RootLists& lists = index.roots_[root_id];
     QUORATE_TRY(const std::vector<ListRow> newest, rows.lists(root_id));
     QUORATE_CHECK(read_lists(newest, lists.newest));
-    QUORATE_TRY(const std::vector<ListRow> kept, rows.kept_lists(root_id));
-    QUORATE_CHECK(read_lists(kept, lists.kept));
+    QUORATE_TRY(const std::vector<ListRow> older_rows, rows.kept_lists(root_id));
+    QUORATE_CHECK(read_lists(older_rows, lists.kept));
     index.sum_up(lists);
   }
   return index;
@@ -133,16 +133,16 @@ Status ListIndex::drop_unneeded(Rows& rows, const RootId& root_id, std::uint64_t
   RootLists& lists = roots_.at(root_id);
   std::vector<IndexedList> all = std::exchange(lists.kept, {});
   std::ranges::stable_sort(all, std::greater<>(), &IndexedList::lost_until);
-  std::size_t room = QUORATE_PLANTED(clock_drops_entries) ? 0 : ended_lists_kept;
+  std::size_t capacity = QUORATE_PLANTED(clock_drops_entries) ? 0 : ended_lists_kept;
   bool has_forgotten = false;
   for (IndexedList& list : all) {
     const bool has_ended = list.lost_until <= now_s;
-    if (list.lost_until == 0 || (has_ended && room == 0)) {
+    if (list.lost_until == 0 || (has_ended && capacity == 0)) {
       has_forgotten = has_forgotten || list.lost_until > 0;
       QUORATE_CHECK(rows.drop_kept_list(root_id, list.document));
       continue;
     }
-    if (has_ended) --room;
+    if (has_ended) --capacity;
     lists.kept.push_back(std::move(list));
   }
   if (has_forgotten) sum_up(lists);
@@ -156,20 +156,20 @@ Status ListIndex::drop_unneeded(Rows& rows, const RootId& root_id, std::uint64_t
 }
 
 bool OfferedBatches::is_awaited(const statement::Hash& hash) const {
-  return std::ranges::any_of(awaited_, [&](const auto& one) { return one.second.contains(hash); });
+  return std::ranges::any_of(awaited_, [&](const auto& entry) { return entry.second.contains(hash); });
 }
 
 void OfferedBatches::put(const ByteArray<32>& client, const statement::Hash& hash, Bytes batch) {
   constexpr std::size_t most_of_all_clients = 8 * revocation::most_offered_batches;
   erase(hash);
   offers_.push_back({client, hash, std::move(batch)});
-  const auto keep_at_most = [&](std::size_t most, const auto& counts) {
-    while (static_cast<std::size_t>(std::ranges::count_if(offers_, counts)) > most)
+  const auto keep_at_most = [&](std::size_t max_count, const auto& counts) {
+    while (static_cast<std::size_t>(std::ranges::count_if(offers_, counts)) > max_count)
       offers_.erase(std::ranges::find_if(offers_, counts));
   };
   keep_at_most(revocation::most_offered_batches,
-               [&](const Offer& one) { return one.client == client && !is_awaited(one.hash); });
-  keep_at_most(most_of_all_clients, [&](const Offer& one) { return !is_awaited(one.hash); });
+               [&](const Offer& offer) { return offer.client == client && !is_awaited(offer.hash); });
+  keep_at_most(most_of_all_clients, [&](const Offer& offer) { return !is_awaited(offer.hash); });
 }
 
 const Bytes* OfferedBatches::find(const statement::Hash& hash) const {
@@ -178,7 +178,7 @@ const Bytes* OfferedBatches::find(const statement::Hash& hash) const {
 }
 
 void OfferedBatches::erase(const statement::Hash& hash) {
-  std::erase_if(offers_, [&](const Offer& one) { return one.hash == hash; });
+  std::erase_if(offers_, [&](const Offer& offer) { return offer.hash == hash; });
 }
 
 }  // namespace quorate::node::trust

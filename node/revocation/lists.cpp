@@ -19,26 +19,26 @@ using statement::RevocationContents;
 namespace {
 
 // Whether an older list has anything that the held ones lack, and that would be kept.
-bool is_worth_keeping(const RootLists& held, const RevocationContents& list, std::uint64_t now_s) {
+bool is_worth_keeping(const RootLists& stored, const RevocationContents& list, std::uint64_t now_s) {
   std::uint64_t lost_until = 0;
   for (const RevocationEntry& entry : list.entries) {
     const auto batch = batch_in(entry);
-    const bool is_known = batch ? held.names(batch->hash)
-                                : held.entries.find(entry.type, entry.value).until >= entry.until;
+    const bool is_known = batch ? stored.names(batch->hash)
+                                : stored.entries.find(entry.type, entry.value).until >= entry.until;
     if (!is_known) lost_until = std::max(lost_until, entry.until);
   }
-  const auto is_preferred = [&](const IndexedList& kept) {
-    return kept.lost_until >= lost_until && kept.lost_until <= now_s;
+  const auto is_preferred = [&](const IndexedList& older) {
+    return older.lost_until >= lost_until && older.lost_until <= now_s;
   };
   return lost_until > 0 && static_cast<std::size_t>(
-                               std::ranges::count_if(held.kept, is_preferred)) < ended_lists_kept;
+                               std::ranges::count_if(stored.kept, is_preferred)) < ended_lists_kept;
 }
 
-Status check_capacity_for(const RootLists& held, const RevocationContents& list) {
+Status check_capacity_for(const RootLists& stored, const RevocationContents& list) {
   constexpr std::size_t most_kept = 256 + ended_lists_kept;
-  if (list.number == held.number() && held.newest.size() >= lists_of_one_number_limit)
+  if (list.number == stored.number() && stored.newest.size() >= lists_of_one_number_limit)
     return fail(Code::list_full, "number: too many lists of one number");
-  if (list.number < held.number() && held.kept.size() >= most_kept)
+  if (list.number < stored.number() && stored.kept.size() >= most_kept)
     return fail(Code::list_full, "number: too many older lists that no newer one covers");
   return Done{};
 }
@@ -70,67 +70,67 @@ Result<revocation::Author> author_of(const Summary& known, const Envelope& envel
 
 constexpr std::size_t roots_that_fit = 5;  // with as many certificates as one root may have
 
-Unexpected<Error> wrong_list(std::string why) {
-  return fail(Code::field_not_allowed, std::move(why));
+Unexpected<Error> wrong_list(std::string reason) {
+  return fail(Code::field_not_allowed, std::move(reason));
 }
 
 std::string entry_text(const RevocationEntry& entry) {
   return std::string(name(entry.type)) + " " + entry.value;
 }
 
-Status check_follows_newest(const RootLists& own, const RevocationContents& asked,
+Status check_follows_newest(const RootLists& own, const RevocationContents& proposed,
                             std::uint64_t now_s) {
-  const std::uint64_t held = own.number();
-  if (asked.number != held + 1) {
-    return wrong_list("number: this node holds list " + std::to_string(held) +
-                      (asked.number > held ? "; bring those between first"
-                                           : "; the next one is " + std::to_string(held + 1)));
+  const std::uint64_t stored_number = own.number();
+  if (proposed.number != stored_number + 1) {
+    return wrong_list("number: this node holds list " + std::to_string(stored_number) +
+                      (proposed.number > stored_number ? "; bring those between first"
+                                           : "; the next one is " + std::to_string(stored_number + 1)));
   }
   for (const IndexedList& before : own.newest) {
     const bool is_ahead = before.contents.issued > now_s + revocation::ahead_s &&
                           !QUORATE_PLANTED(clock_blocks_lists);
-    if (asked.issued < before.contents.issued && !is_ahead)
-      return wrong_list("issued: before that of list " + std::to_string(held));
+    if (proposed.issued < before.contents.issued && !is_ahead)
+      return wrong_list("issued: before that of list " + std::to_string(stored_number));
   }
   return Done{};
 }
 
-Status check_nothing_is_lost(const Entries& held, const Entries& asked, std::uint64_t issued) {
-  const auto lost = held.select(asked, [&](Ends before, Ends now) {
+Status check_nothing_is_lost(const Entries& stored, const Entries& proposed, std::uint64_t issued) {
+  const auto lost = stored.select(proposed, [&](Ends before, Ends now) {
     return before.until > issued && now.until < revocation::until_on_list(before.until, issued);
   });
   if (lost.empty()) return Done{};
   const RevocationEntry& entry = lost.front();
   if (const auto batch = batch_in(entry)) return statement::missing_batch(batch->hash);
   const std::string until = std::to_string(entry.until);
-  if (asked.find(entry.type, entry.value).until == 0)
+  if (proposed.find(entry.type, entry.value).until == 0)
     return wrong_list("entries: " + entry_text(entry) + " is missing; it stays until " + until);
   return wrong_list("entries: until of " + entry_text(entry) + " was " + until +
                     ", and can't become earlier");
 }
 
 // The bytes of the payload count here, so the name of a batch is an entry and its certificates are none.
-Status check_capacity(const RootLists& own, const RevocationContents& asked, std::size_t bytes,
+Status check_capacity(const RootLists& own, const RevocationContents& proposed, std::size_t bytes,
                       const revocation::Limits& limits) {
-  std::set<std::pair<RevocationType, std::string_view>> held;
+  std::set<std::pair<RevocationType, std::string_view>> stored;
   for (const auto* lists : {&own.newest, &own.kept}) {
     for (const IndexedList& list : *lists) {
       for (const RevocationEntry& entry : list.contents.entries)
-        held.emplace(entry.type, entry.value);
+        stored.emplace(entry.type, entry.value);
     }
   }
   std::size_t added = 0;
-  for (const RevocationEntry& entry : asked.entries) {
-    if (held.contains({entry.type, entry.value}) || is_clock_mark(entry)) continue;
+  for (const RevocationEntry& entry : proposed.entries) {
+    if (stored.contains({entry.type, entry.value}) || is_clock_mark(entry)) continue;
     added += revocation::size_on_list(entry);
     const bool is_certificate =
         revocation::is_certificate_entry(entry) && !QUORATE_PLANTED(no_room_for_people);
-    const std::size_t room =
+    const std::size_t capacity =
         is_certificate ? limits.bytes_with_certificates : limits.bytes_with_others;
-    if (bytes <= room) continue;
+    if (bytes <= capacity) continue;
     return fail(Code::list_full, "the revocation list would have " + std::to_string(bytes) +
                                      " bytes, and has room for " + entry_text(entry) +
-                                     " only up to " + std::to_string(room));
+                                     " only up to " + std::to_string(capacity));
   }
   if (added <= limits.added_bytes) return Done{};
   return wrong_list("entries: new to this node are " + std::to_string(added) + " bytes, and " +
@@ -138,7 +138,7 @@ Status check_capacity(const RootLists& own, const RevocationContents& asked, std
                     " is the most for one list: add them in several, one after the other");
 }
 
-Status check_counts(const Entries& asked, const std::vector<RevocationEntry>& added,
+Status check_counts(const Entries& proposed, const std::vector<RevocationEntry>& added,
                     std::uint64_t now_s, const revocation::Limits& limits) {
   std::set<RootId> growing;
   for (const RevocationEntry& entry : added) {
@@ -146,14 +146,14 @@ Status check_counts(const Entries& asked, const std::vector<RevocationEntry>& ad
   }
   // Any 32 bytes pass as a root's id, and a certificate that has ended takes memory too.
   std::size_t of_all_roots = 0;
-  for (const auto& [root_id, some] : asked.certificates()) of_all_roots += some.size();
-  const std::size_t most = roots_that_fit * limits.certificates_of_a_root;
-  if (!growing.empty() && of_all_roots > most) {
+  for (const auto& [root_id, of_root] : proposed.certificates()) of_all_roots += of_root.size();
+  const std::size_t max_total = roots_that_fit * limits.certificates_of_a_root;
+  if (!growing.empty() && of_all_roots > max_total) {
     return fail(Code::list_full,
-                "a list and its batches have at most " + std::to_string(most) + " certificates");
+                "a list and its batches have at most " + std::to_string(max_total) + " certificates");
   }
   for (const RootId& root_id : growing) {
-    if (asked.count_certificates(root_id, now_s) <= limits.certificates_of_a_root) continue;
+    if (proposed.count_certificates(root_id, now_s) <= limits.certificates_of_a_root) continue;
     return fail(Code::list_full, "at most " + std::to_string(limits.certificates_of_a_root) +
                                      " certificates of root " + to_hex(root_id) +
                                      " can be revoked at a time");
@@ -161,21 +161,21 @@ Status check_counts(const Entries& asked, const std::vector<RevocationEntry>& ad
   return Done{};
 }
 
-Status check_approved_entries(Rows& rows, const RootId& root_id, const Entries& asked,
+Status check_approved_entries(Rows& rows, const RootId& root_id, const Entries& proposed,
                               std::uint64_t issued) {
   QUORATE_TRY(const std::vector<EntryRow> known, rows.entries(root_id));
   Entries approved;
   for (const EntryRow& row : known) {
     if (row.listed == 0 && !batch_in(row.entry)) approved.add(row.entry, {}, Entries::Age::older);
   }
-  return check_nothing_is_lost(approved, asked, issued);
+  return check_nothing_is_lost(approved, proposed, issued);
 }
 
 Result<statement::Batches> batches_of(const ListIndex& index, const OfferedBatches& offered,
-                                      const RootLists& own, const RevocationContents& asked) {
+                                      const RootLists& own, const RevocationContents& proposed) {
   statement::Batches batches;
   std::size_t count = 0;
-  for (const RevocationEntry& entry : asked.entries) {
+  for (const RevocationEntry& entry : proposed.entries) {
     const auto name = batch_in(entry);
     if (!name) continue;
     if (++count > revocation::most_batches_of_a_list)
@@ -202,15 +202,15 @@ Result<statement::Batches> batches_of(const ListIndex& index, const OfferedBatch
 // While a held list is ahead of the clock, the mark must end a second after that list was issued.
 // At no other time may a list bring it: it would raise the numbers of CRLs at will.
 Status check_clock_mark(const ListIndex& index, std::uint64_t now_s,
-                        const revocation::ListRoots& trusted, const Entries& asked, bool is_new) {
+                        const revocation::ListRoots& trusted, const Entries& proposed, bool is_new) {
   std::uint64_t ahead = 0;
   for (const auto& [root_id, key] : trusted) {
     const RootLists& lists = index.of(root_id);
-    for (const auto* some : {&lists.newest, &lists.kept}) {
-      for (const IndexedList& list : *some) ahead = std::max(ahead, list.contents.issued);
+    for (const auto* group : {&lists.newest, &lists.kept}) {
+      for (const IndexedList& list : *group) ahead = std::max(ahead, list.contents.issued);
     }
   }
-  const std::uint64_t until = asked.find(RevocationType::person, statement::clock_mark).until;
+  const std::uint64_t until = proposed.find(RevocationType::person, statement::clock_mark).until;
   if (ahead <= now_s + revocation::ahead_s) {
     if (!is_new) return Done{};
     return wrong_list("entries: X509:CLOCK is new, and this node holds no list of a wrong clock");
@@ -226,49 +226,49 @@ Result<Taken> HeldTrust::take_list(const Envelope& envelope, const HandedBatches
   QUORATE_TRY(RevocationContents list, statement::parse_revocation(envelope.payload));
   QUORATE_TRY(const Summary* const known, summary());
   QUORATE_TRY(const revocation::Author author, author_of(*known, envelope));
-  const RootLists& held = index_->of(author.root_id);
+  const RootLists& stored = index_->of(author.root_id);
   // The givers are bound by this list, so its name counts for more than one that was only expected.
-  if (handed == nullptr || !held.newest.empty())
+  if (handed == nullptr || !stored.newest.empty())
     QUORATE_CHECK(check_list_name(Rows(*database_), roots_, author.root_id, list.list));
   // A list that is never past its next update would never have to be renewed.
   QUORATE_CHECK(statement::check_times(list));
   const Hash document = statement::list_document(envelope.payload);
-  Taken taken{std::max(held.number(), list.number), {}};
-  if (held.has(document) || (list.number < held.number() && !is_worth_keeping(held, list, now_s_)))
-    return taken;
+  Taken result{std::max(stored.number(), list.number), {}};
+  if (stored.has(document) || (list.number < stored.number() && !is_worth_keeping(stored, list, now_s_)))
+    return result;
   Rows rows(*database_);
   QUORATE_TRY(const std::uint64_t freed, rows.freed_up_to(author.root_id));
   if (list.number <= freed) {
-    if (handed != nullptr) return taken;
+    if (handed != nullptr) return result;
     return fail(Code::list_full, "this node's operator has dropped the other lists up to number " +
                                      std::to_string(freed));
   }
   // What a hand-over brings is in force at the giver, and must not be lost.
-  if (handed == nullptr) QUORATE_CHECK(check_capacity_for(held, list));
-  if (list.number == held.number()) {
-    taken.alarm = "root " + to_hex(author.root_id) + " signed two lists of number " +
+  if (handed == nullptr) QUORATE_CHECK(check_capacity_for(stored, list));
+  if (list.number == stored.number()) {
+    result.alarm = "root " + to_hex(author.root_id) + " signed two lists of number " +
                   std::to_string(list.number) + ", documents " +
-                  to_hex(held.newest.front().document) + " and " + to_hex(document) +
+                  to_hex(stored.newest.front().document) + " and " + to_hex(document) +
                   "; the entries of both are revoked, and the next number heals it";
   }
 
-  std::map<Hash, const Bytes*> brought;
+  std::map<Hash, const Bytes*> incoming;
   std::set<Hash> unstored;
   for (const statement::BatchName& name : batches_named(list)) {
     if (index_->batches().contains(name.hash)) continue;
     const bool is_handed = handed != nullptr && handed->contains(name.hash);
     const Bytes* bytes = is_handed ? &handed->at(name.hash) : offered_.find(name.hash);
-    if (bytes != nullptr || !held.names(name.hash)) brought.emplace(name.hash, bytes);
+    if (bytes != nullptr || !stored.names(name.hash)) incoming.emplace(name.hash, bytes);
     if (unstored.size() < revocation::most_batches_of_a_list) unstored.insert(name.hash);
   }
-  for (const auto& [hash, bytes] : brought) {
+  for (const auto& [hash, bytes] : incoming) {
     if (bytes != nullptr) continue;
     offered_.await(author.root_id, std::move(unstored));
     return statement::missing_batch(hash);
   }
 
   begin_change();
-  for (const auto& [hash, bytes] : brought) QUORATE_CHECK(index_->put_batch(rows, hash, *bytes));
+  for (const auto& [hash, bytes] : incoming) QUORATE_CHECK(index_->put_batch(rows, hash, *bytes));
   QUORATE_CHECK(rows.put_list_name(author.root_id, list.list));
   const ListRow row{author.root_id, list.number,      document,         list.list,
                     list.issued,    list.next_update, envelope.payload, author.signature};
@@ -276,16 +276,16 @@ Result<Taken> HeldTrust::take_list(const Envelope& envelope, const HandedBatches
   // Only its batches made it look new. That cost a pass over all entries, so it counts as refused.
   if (handed == nullptr && !index_->of(author.root_id).has(document))
     return fail(Code::field_not_allowed, "number: newer lists have all that this one has");
-  for (const auto& [hash, bytes] : brought) {
+  for (const auto& [hash, bytes] : incoming) {
     offered_.erase(hash);
     // An older release may have taken a list of another root that names it.
-    const auto names_it = [&, id = hash](const auto& one) {
-      return one.first != author.root_id && one.second.names(id);
+    const auto names_it = [&, id = hash](const auto& entry) {
+      return entry.first != author.root_id && entry.second.names(id);
     };
     if (std::ranges::any_of(index_->roots(), names_it)) index_->count_batch(hash);
   }
-  taken.is_new = true;
-  return taken;
+  result.is_new = true;
+  return result;
 }
 
 Result<Taken> HeldTrust::take_batch(const Envelope& envelope, const ByteArray<32>& client) {
@@ -296,7 +296,7 @@ Result<Taken> HeldTrust::take_batch(const Envelope& envelope, const ByteArray<32
   const Hash hash = statement::batch_hash(envelope.payload);
   if (index_->batches().contains(hash)) return Taken{1, {}};
   if (std::ranges::none_of(index_->roots(),
-                           [&](const auto& one) { return one.second.names(hash); })) {
+                           [&](const auto& entry) { return entry.second.names(hash); })) {
     offered_.put(client, hash, envelope.payload);
     return Taken{1, {}};
   }
@@ -336,7 +336,7 @@ Result<std::uint64_t> HeldTrust::free_list(const RootId& root_id) {
   forget_index();
   Rows rows(*database_);
   QUORATE_TRY(const std::vector<ListRow> newest, rows.lists(root_id));
-  QUORATE_TRY(const std::vector<ListRow> kept, rows.kept_lists(root_id));
+  QUORATE_TRY(const std::vector<ListRow> older_rows, rows.kept_lists(root_id));
   QUORATE_TRY(const std::optional<std::string> name, rows.list_name(root_id));
   QUORATE_CHECK(rows.drop_lists(root_id));
   if (newest.empty()) return name ? 1U : 0U;
@@ -346,8 +346,8 @@ Result<std::uint64_t> HeldTrust::free_list(const RootId& root_id) {
   QUORATE_CHECK(rows.put_list_name(root_id, row.list));
   QUORATE_CHECK(rows.put_list(row, list.entries));
   // The dropped ones stay validly signed, and any client could bring them again.
-  if (newest.size() + kept.size() > 1) QUORATE_CHECK(rows.put_freed_up_to(root_id, row.number));
-  return newest.size() - 1 + kept.size();
+  if (newest.size() + older_rows.size() > 1) QUORATE_CHECK(rows.put_freed_up_to(root_id, row.number));
+  return newest.size() - 1 + older_rows.size();
 }
 
 // Which revocation list this node signs next: docs/protocol/lists-and-bundles.md.
@@ -366,33 +366,33 @@ Result<std::vector<RevocationEntry>> HeldTrust::check_list(const Statement& stat
   QUORATE_CHECK(check_follows_newest(own, list, now_s_));
 
   QUORATE_TRY(const statement::Batches batches, batches_of(*index_, offered_, own, list));
-  Entries asked;
-  asked.add(list.entries, batches, Entries::Age::newest);
-  QUORATE_CHECK(check_nothing_is_lost(own.entries, asked, list.issued));
+  Entries proposed;
+  proposed.add(list.entries, batches, Entries::Age::newest);
+  QUORATE_CHECK(check_nothing_is_lost(own.entries, proposed, list.issued));
   if (QUORATE_PLANTED(approval_binds))
-    QUORATE_CHECK(check_approved_entries(rows, statement.root_id, asked, list.issued));
+    QUORATE_CHECK(check_approved_entries(rows, statement.root_id, proposed, list.issued));
 
   // An entry that has ended is in force again as long as it stands on the newest list.
   // `issued` is the requester's word, so this node's clock has a say too.
   const std::uint64_t ended_s =
       std::max(list.issued, now_s_ - std::min(now_s_, revocation::ahead_s));
   const bool is_overdue = now_s_ >= own.next_update();
-  const auto is_new = [&](Ends wanted, Ends held) {
-    return wanted.until > held.until ||
-           (wanted.until <= ended_s && (held.on_newest == 0 || is_overdue));
+  const auto is_new = [&](Ends wanted, Ends stored) {
+    return wanted.until > stored.until ||
+           (wanted.until <= ended_s && (stored.on_newest == 0 || is_overdue));
   };
-  std::vector<RevocationEntry> added = asked.select(own.entries, is_new);
+  std::vector<RevocationEntry> added = proposed.select(own.entries, is_new);
   for (const auto& [root_id, key] : known->trusted_list_roots) {
     if (root_id == statement.root_id) continue;
-    const Entries& theirs = index_->of(root_id).entries;
+    const Entries& root_entries = index_->of(root_id).entries;
     std::erase_if(added, [&](const RevocationEntry& entry) {
-      return entry.until > ended_s && theirs.find(entry.type, entry.value).until >= entry.until;
+      return entry.until > ended_s && root_entries.find(entry.type, entry.value).until >= entry.until;
     });
   }
-  QUORATE_CHECK(check_clock_mark(*index_, now_s_, known->trusted_list_roots, asked,
+  QUORATE_CHECK(check_clock_mark(*index_, now_s_, known->trusted_list_roots, proposed,
                                  std::erase_if(added, statement::is_clock_mark) > 0));
   QUORATE_CHECK(check_capacity(own, list, payload.size(), limits_));
-  QUORATE_CHECK(check_counts(asked, added, now_s_, limits_));
+  QUORATE_CHECK(check_counts(proposed, added, now_s_, limits_));
   return added;
 }
 

@@ -19,25 +19,25 @@ namespace {
 
 using TrustRoots = revocation::ListRoots;
 
-Unexpected<Error> rewritten(const std::string& what) {
-  return fail(Code::ledger_rewritten, "this node's holdings were rewritten: " + what);
+Unexpected<Error> rewritten(const std::string& detail) {
+  return fail(Code::ledger_rewritten, "this node's holdings were rewritten: " + detail);
 }
 
 // --- bundles
 
 Result<BundleContents> read(const BundleRow& row) {
-  const std::string what = "bundle " + std::to_string(row.version);
+  const std::string label = "bundle " + std::to_string(row.version);
   auto bundle = statement::parse_bundle(row.payload);
-  if (!bundle) return rewritten(what + " is invalid: " + bundle.error().message);
+  if (!bundle) return rewritten(label + " is invalid: " + bundle.error().message);
   if (bundle->version != row.version || statement::bundle_hash(row.payload) != row.hash) {
-    return rewritten(what + " is another payload");
+    return rewritten(label + " is another payload");
   }
   if (bundle->expires != row.expires || bundle->revocation_list != row.list ||
       bundle->find(bundle->revocation_root)->root_id() != row.list_root) {
-    return rewritten(what + ": its payload says otherwise when it expires, or whose list counts");
+    return rewritten(label + ": its payload says otherwise when it expires, or whose list counts");
   }
   if (!statement::check_update(*bundle, row.payload, row.signatures)) {
-    return rewritten(what + " is not signed as it demands");
+    return rewritten(label + " is not signed as it demands");
   }
   return bundle;
 }
@@ -107,14 +107,14 @@ bool is_signed(const ListRow& row, const TrustRoots& named) {
 }
 
 Result<RevocationContents> read(const ListRow& row, const TrustRoots& named) {
-  const std::string what = "list " + std::to_string(row.number) + " of root " + to_hex(row.root_id);
+  const std::string label = "list " + std::to_string(row.number) + " of root " + to_hex(row.root_id);
   auto list = statement::parse_revocation(row.payload);
-  if (!list) return rewritten(what + " is invalid: " + list.error().message);
-  if (!is_signed(row, named)) return rewritten(what + " is not signed by its root");
+  if (!list) return rewritten(label + " is invalid: " + list.error().message);
+  if (!is_signed(row, named)) return rewritten(label + " is not signed by its root");
   const Bytes message = statement::pae(statement::revocation_type, row.payload);
   if (list->number != row.number || list->list != row.list || list->issued != row.issued ||
       list->next_update != row.next_update || layout::document(message) != row.document) {
-    return rewritten(what + ": its payload says otherwise");
+    return rewritten(label + ": its payload says otherwise");
   }
   return list;
 }
@@ -135,14 +135,14 @@ Status check_entries(const RevocationContents& list, const RootId& root_id,
 }
 
 Status check_lists(Rows& rows, const RootId& root_id, const TrustRoots& named) {
-  QUORATE_TRY(const std::vector<ListRow> held, rows.lists(root_id));
+  QUORATE_TRY(const std::vector<ListRow> newest_rows, rows.lists(root_id));
   QUORATE_TRY(const std::optional<std::string> name, rows.list_name(root_id));
   QUORATE_TRY(const std::vector<EntryRow> stored, rows.entries(root_id));
   Entries entries;
   for (const EntryRow& row : stored) entries[{row.entry.type, row.entry.value}] = row;
-  const std::uint64_t number = held.empty() ? 0 : held.front().number;
+  const std::uint64_t number = newest_rows.empty() ? 0 : newest_rows.front().number;
   std::map<std::pair<RevocationType, std::string>, bool> on_list;
-  for (const ListRow& row : held) {
+  for (const ListRow& row : newest_rows) {
     QUORATE_TRY(const RevocationContents list, read(row, named));
     if (row.number != number || name != list.list) {
       return rewritten("root " + to_hex(root_id) + " has lists of two numbers, or of two names");
@@ -150,8 +150,8 @@ Status check_lists(Rows& rows, const RootId& root_id, const TrustRoots& named) {
     QUORATE_CHECK(check_entries(list, root_id, entries));
     for (const RevocationEntry& entry : list.entries) on_list[{entry.type, entry.value}] = true;
   }
-  QUORATE_TRY(const std::vector<ListRow> kept, rows.kept_lists(root_id));
-  for (const ListRow& row : kept) {
+  QUORATE_TRY(const std::vector<ListRow> older_rows, rows.kept_lists(root_id));
+  for (const ListRow& row : older_rows) {
     QUORATE_CHECK(read(row, named));
     if (row.number >= number)
       return rewritten("root " + to_hex(root_id) + " has an older list, and not the newest");
@@ -185,8 +185,8 @@ Status drop_orphaned_lists(Rows& rows) {
   QUORATE_TRY(const TrustRoots named, named_roots(rows));
   QUORATE_TRY(const std::vector<RootId> root_ids, rows.list_roots());
   for (const RootId& root_id : root_ids) {
-    QUORATE_TRY(const std::vector<ListRow> held, rows.lists(root_id));
-    const bool is_orphan = std::any_of(held.begin(), held.end(),
+    QUORATE_TRY(const std::vector<ListRow> stored, rows.lists(root_id));
+    const bool is_orphan = std::any_of(stored.begin(), stored.end(),
                                        [&](const ListRow& row) { return !is_signed(row, named); });
     if (is_orphan) QUORATE_CHECK(rows.drop_lists(root_id));
   }

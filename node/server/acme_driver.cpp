@@ -39,7 +39,7 @@ Status AcmeDriver::start(const config::NodeConfig& config, Core& core, server::W
   worker_ = &worker;
   is_replica_ = config.database.has_value();
   if (!config.validation) return Done{};
-  const auto tell = [this](std::uint64_t ticket, Result<Bytes> answer) {
+  const auto on_response = [this](std::uint64_t ticket, Result<Bytes> answer) {
     worker_->post([this, ticket, told = std::move(answer)] {
       const Now now = read_clocks();
       if (!told) reached_ms_.reset();
@@ -47,7 +47,7 @@ Status AcmeDriver::start(const config::NodeConfig& config, Core& core, server::W
       act(now);
     });
   };
-  QUORATE_TRY(prober_, server::Prober::open(io_, config.validation->prober, tell));
+  QUORATE_TRY(prober_, server::Prober::open(io_, config.validation->prober, on_response));
   keep_checking();
   return Done{};
 }
@@ -72,7 +72,7 @@ void AcmeDriver::check_prober(const Now& now) {
   core_->prober_checked(std::move(reached));
 }
 
-bool AcmeDriver::takes(const server::Worker::Asked& raw, const Ask& ask, std::size_t place) {
+bool AcmeDriver::takes(const server::Worker::Asked& raw, const Ask& ask, std::size_t index) {
   if (std::holds_alternative<Describe>(ask)) check_prober(read_clocks());
   if (!is_for_acme(ask)) return false;
   const Now now = read_clocks();
@@ -86,20 +86,20 @@ bool AcmeDriver::takes(const server::Worker::Asked& raw, const Ask& ask, std::si
     stalled_ = answer;
   recorder_.answers({&answer, 1}, now);
   if (!answer) {
-    parked_.emplace(tag, worker_->take_reply(place));
+    parked_.emplace(tag, worker_->take_reply(index));
     act(now);
     return true;
   }
   if (const auto* const at_node = std::get_if<Validate>(&ask))
     page_.count_validation(acme::method_of_number(at_node->method), *answer);
-  worker_->take_reply(place)(encode(*answer));
+  worker_->take_reply(index)(encode(*answer));
   return true;
 }
 
 void AcmeDriver::act(const Now& now) {
   const ValidationActions actions = core_->take_validation_actions();
-  for (const ProbeToSend& one : actions.probes)
-    prober_->send(one.ticket, probe::encode(one.probe), std::chrono::milliseconds(one.wait_ms));
+  for (const ProbeToSend& outgoing : actions.probes)
+    prober_->send(outgoing.ticket, probe::encode(outgoing.probe), std::chrono::milliseconds(outgoing.wait_ms));
   for (const std::uint64_t ticket : actions.dropped) prober_->drop(ticket);
   for (const EndedValidation& ended : actions.ended) {
     const Answer answer = answer_of(ended);
@@ -127,25 +127,25 @@ struct Prober::Exchange {
 };
 
 Result<std::unique_ptr<Prober>> Prober::open(boost::asio::io_context& io, std::string path,
-                                             Tell tell) {
+                                             Tell on_response) {
   constexpr std::size_t longest_path = sizeof(sockaddr_un::sun_path) - 1;
   if (path.size() > longest_path) {
     return fail(Code::configuration, "the path of the prober's socket may have " +
                                          std::to_string(longest_path) + " bytes at most: " + path);
   }
-  return std::unique_ptr<Prober>(new Prober(io, std::move(path), std::move(tell)));
+  return std::unique_ptr<Prober>(new Prober(io, std::move(path), std::move(on_response)));
 }
 
 // Not by Asio, which takes a full backlog for a connection that is under way.
 Status Prober::check() const {
-  const Local::endpoint place(path_);
+  const Local::endpoint endpoint(path_);
   const int descriptor = ::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-  const bool is_there = descriptor >= 0 && ::connect(descriptor, place.data(),
-                                                     static_cast<socklen_t>(place.size())) == 0;
-  const int why = errno;
+  const bool is_there = descriptor >= 0 && ::connect(descriptor, endpoint.data(),
+                                                     static_cast<socklen_t>(endpoint.size())) == 0;
+  const int reason = errno;
   if (descriptor >= 0) ::close(descriptor);
   if (is_there) return Done{};
-  return fail(Code::unreachable, path_ + ": " + std::generic_category().message(why));
+  return fail(Code::unreachable, path_ + ": " + std::generic_category().message(reason));
 }
 
 void Prober::send(std::uint64_t ticket, Bytes probe, std::chrono::milliseconds wait) {

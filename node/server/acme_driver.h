@@ -39,7 +39,7 @@ class Prober {
 
   // Connects to nothing yet. `configuration`: the path is too long for a socket.
   static Result<std::unique_ptr<Prober>> open(boost::asio::io_context& io, std::string path,
-                                              Tell tell);
+                                              Tell on_response);
 
   // Connects and hangs up, which the kernel does without the prober's help. `unreachable`.
   Status check() const;
@@ -52,8 +52,8 @@ class Prober {
   struct Exchange;
   using Shared = std::shared_ptr<Exchange>;
 
-  Prober(boost::asio::io_context& io, std::string path, Tell tell)
-      : io_(io), path_(std::move(path)), tell_(std::move(tell)) {}
+  Prober(boost::asio::io_context& io, std::string path, Tell on_response)
+      : io_(io), path_(std::move(path)), tell_(std::move(on_response)) {}
   void connect(const Shared& exchange);
   void write(const Shared& exchange);
   void read_length(const Shared& exchange);

@@ -36,9 +36,9 @@ void Handshakes::add(boost::asio::ip::tcp::socket socket, const Address& from) {
   const Network network = network_of(from);
   Lane& lane = known_networks_.contains(network) ? known() : others();
   if (lane.waiting.size() >= limits_.waiting) {
-    const std::size_t most = lane.waiting_counts.most();
-    remove(lane, **std::ranges::find_if(lane.waiting, [&](const auto& one) {
-             return lane.waiting_counts.of(one->network) == most;
+    const std::size_t max_count = lane.waiting_counts.most();
+    remove(lane, **std::ranges::find_if(lane.waiting, [&](const auto& entry) {
+             return lane.waiting_counts.of(entry->network) == max_count;
            }));
   }
   const auto added = std::make_shared<Waiting>(Waiting{
@@ -68,13 +68,13 @@ void Handshakes::know(const Address& address) {
   known_networks_.insert_or_assign(network_of(address), Clock::now());
   if (known_networks_.size() <= limits_.known_networks) return;
   known_networks_.erase(
-      std::ranges::min_element(known_networks_, {}, [](const auto& one) { return one.second; }));
+      std::ranges::min_element(known_networks_, {}, [](const auto& entry) { return entry.second; }));
 }
 
-void Handshakes::close_all(const Error& why) {
+void Handshakes::close_all(const Error& error) {
   for (Lane& lane : lanes_) {
     while (!lane.waiting.empty()) remove(lane, *lane.waiting.front());
-    for (const Running& one : lane.running) one.stream->close(why);
+    for (const Running& handshake : lane.running) handshake.stream->close(error);
   }
   retry_.cancel();
 }
@@ -101,7 +101,7 @@ void Handshakes::take_turn() {
     return;
   }
   const auto has_ready = [](const Lane& lane) {
-    return std::ranges::any_of(lane.waiting, [](const auto& one) { return one->has_sent; });
+    return std::ranges::any_of(lane.waiting, [](const auto& entry) { return entry->has_sent; });
   };
   if (std::ranges::none_of(lanes_, has_ready)) return;
   retry_.expires_after(next_turn_after);
@@ -112,8 +112,8 @@ void Handshakes::take_turn() {
 
 bool Handshakes::begin_one(Lane& lane) {
   std::set<Network> full;
-  for (auto place = lane.waiting.rbegin(); place != lane.waiting.rend(); ++place) {
-    Waiting& next = **place;
+  for (auto it = lane.waiting.rbegin(); it != lane.waiting.rend(); ++it) {
+    Waiting& next = **it;
     if (!next.has_sent || full.contains(next.network)) continue;
     if (lane.running_counts.of(next.network) >= limits_.per_network &&
         !make_room(lane, &next.network)) {
@@ -129,11 +129,11 @@ bool Handshakes::begin_one(Lane& lane) {
 
 // Among the handshakes of one network, or with null among all.
 bool Handshakes::make_room(Lane& lane, const Network* within) {
-  const auto counts = [&](const Running& one) {
-    return within == nullptr || one.network == *within;
+  const auto counts = [&](const Running& handshake) {
+    return within == nullptr || handshake.network == *within;
   };
   auto leaving = std::ranges::find_if(
-      lane.running, [&](const Running& one) { return counts(one) && *one.is_refused; });
+      lane.running, [&](const Running& handshake) { return counts(handshake) && *handshake.is_refused; });
   if (leaving == lane.running.end()) {
     leaving = std::ranges::find_if(lane.running, counts);
     if (leaving == lane.running.end() || Clock::now() - leaving->since < limits_.grace)
@@ -159,7 +159,7 @@ void Handshakes::begin(Lane& lane, Waiting& waiting) {
   stream->handshake([this, &lane, stream, address = waiting.address](const Status& done) {
     --unended_;
     // Gone already, if it had to make room for another.
-    if (lane.running.remove_if([&](const Running& one) { return one.stream == stream; }) > 0)
+    if (lane.running.remove_if([&](const Running& handshake) { return handshake.stream == stream; }) > 0)
       lane.running_counts.remove(network_of(address));
     schedule();
     calls_.ended(stream, address, done);
@@ -178,7 +178,7 @@ void Guests::add(const std::shared_ptr<Connection>& connection) {
 
 void Guests::remove(const std::shared_ptr<Connection>& connection) {
   const auto found =
-      std::ranges::find_if(guests_, [&](const auto& one) { return one->connection == connection; });
+      std::ranges::find_if(guests_, [&](const auto& entry) { return entry->connection == connection; });
   if (found == guests_.end()) return;
   counts_.remove((*found)->network);
   guests_.erase(found);
@@ -187,7 +187,7 @@ void Guests::remove(const std::shared_ptr<Connection>& connection) {
 void Guests::note_pass(const ed25519::Point& key, std::chrono::seconds lasts) {
   passes_.insert_or_assign(key, Clock::now() + lasts);
   if (passes_.size() <= limits_.passes) return;
-  passes_.erase(std::ranges::min_element(passes_, {}, [](const auto& one) { return one.second; }));
+  passes_.erase(std::ranges::min_element(passes_, {}, [](const auto& entry) { return entry.second; }));
 }
 
 bool Guests::has_pass(const ed25519::Point& key) const {
@@ -196,7 +196,7 @@ bool Guests::has_pass(const ed25519::Point& key) const {
 }
 
 void Guests::make_room_for(const ed25519::Point& key, const Network& network) {
-  const auto has_key = [&](const auto& one) { return one->connection->client() == key; };
+  const auto has_key = [&](const auto& entry) { return entry->connection->client() == key; };
   const bool is_key_full =
       static_cast<std::size_t>(std::ranges::count_if(guests_, has_key)) >= limits_.per_key;
   const bool is_network_full = counts_.of(network) >= limits_.per_network;

@@ -98,7 +98,7 @@ class Handshakes {
   void add(boost::asio::ip::tcp::socket socket, const Address& from);
   // A known client has proved its key from there.
   void know(const Address& address);
-  void close_all(const Error& why);
+  void close_all(const Error& error);
 
   std::size_t waiting() const { return lanes_[0].waiting.size() + lanes_[1].waiting.size(); }
   std::size_t running() const { return lanes_[0].running.size() + lanes_[1].running.size(); }

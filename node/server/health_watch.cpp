@@ -32,10 +32,10 @@ void HealthWatch::keep_looking(server::Worker& worker, Core& core, store::Databa
 void HealthWatch::before(std::span<const server::Worker::Asked> asks, store::Database& database,
                          const Now& now) {
   bool has_describe = false;
-  for (const server::Worker::Asked& asked : asks) {
-    if (!asked.ask.has_describe() || asked.is_guest) continue;
+  for (const server::Worker::Asked& incoming : asks) {
+    if (!incoming.ask.has_describe() || incoming.is_guest) continue;
     has_describe = true;
-    clocks_.hear(asked.client, asked.ask.describe().time_s(), now);
+    clocks_.hear(incoming.client, incoming.ask.describe().time_s(), now);
   }
   if (has_describe) database.look_at_disk();
 }
@@ -66,12 +66,12 @@ bool HealthWatch::look(Core& core, store::Database& database, const Now& now) {
   add_clock(own, now);
   add_warnings(own);
   for (health::Fault& fault : core.faults_of_shares()) own.faults.push_back(std::move(fault));
-  const FaultLog::News news = log_.update(status::faults_of(own, now.wall_ms / 1000));
-  for (const health::Fault& fault : news.begun) {
+  const FaultLog::News changes = log_.update(status::faults_of(own, now.wall_ms / 1000));
+  for (const health::Fault& fault : changes.begun) {
     spdlog::log(fault.refuses ? spdlog::level::err : spdlog::level::warn, "{}: {}", fault.code,
                 printable(fault.words));
   }
-  for (const std::string& line : news.over) spdlog::info("{}", line);
+  for (const std::string& line : changes.over) spdlog::info("{}", line);
   return serves;
 }
 
@@ -98,24 +98,24 @@ struct StandIn::Asked {
   Reply reply;  // none: it is answered
 };
 
-StandIn::StandIn(boost::asio::io_context& io, Service& behind, Look look)
-    : io_(io), behind_(behind), look_(std::move(look)), alive_(std::make_shared<StandIn*>(this)) {}
+StandIn::StandIn(boost::asio::io_context& io, Service& behind, Look poll)
+    : io_(io), behind_(behind), look_(std::move(poll)), alive_(std::make_shared<StandIn*>(this)) {}
 
 void StandIn::ask(const Caller& caller, wire::v1::Ask ask, Reply reply) {
   if (!ask.has_describe() || caller.is_guest) {
     behind_.ask(caller, std::move(ask), std::move(reply));
     return;
   }
-  const auto asked = std::make_shared<Asked>(io_, std::move(reply));
+  const auto incoming = std::make_shared<Asked>(io_, std::move(reply));
   behind_.ask(caller, std::move(ask),
-              [asked, executor = io_.get_executor(),
+              [incoming, executor = io_.get_executor(),
                weak = std::weak_ptr<StandIn*>(alive_)](wire::v1::Answer answer) {
-                boost::asio::post(executor, [asked, weak, answer = std::move(answer)]() mutable {
+                boost::asio::post(executor, [incoming, weak, answer = std::move(answer)]() mutable {
                   if (const auto self = weak.lock()) (*self)->remember(answer);
-                  asked->answer(std::move(answer));
+                  incoming->answer(std::move(answer));
                 });
               });
-  wait(asked);
+  wait(incoming);
 }
 
 void StandIn::remember(const wire::v1::Answer& answer) {
@@ -128,19 +128,19 @@ void StandIn::remember(const wire::v1::Answer& answer) {
     last_->mutable_description()->mutable_health()->clear_replicas();
 }
 
-void StandIn::wait(const std::shared_ptr<Asked>& asked) {
-  asked->timer.expires_after(between_glances);
-  asked->timer.async_wait(
-      [asked, weak = std::weak_ptr<StandIn*>(alive_)](const boost::system::error_code& cancelled) {
+void StandIn::wait(const std::shared_ptr<Asked>& incoming) {
+  incoming->timer.expires_after(between_glances);
+  incoming->timer.async_wait(
+      [incoming, weak = std::weak_ptr<StandIn*>(alive_)](const boost::system::error_code& cancelled) {
         const auto self = weak.lock();
-        if (!cancelled && self && asked->reply) (*self)->look(asked);
+        if (!cancelled && self && incoming->reply) (*self)->look(incoming);
       });
 }
 
-void StandIn::look(const std::shared_ptr<Asked>& asked) {
+void StandIn::look(const std::shared_ptr<Asked>& incoming) {
   Keys keys = look_();
   if (keys.are_well || !last_) {
-    wait(asked);
+    wait(incoming);
     return;
   }
   wire::v1::Answer answer = *last_;
@@ -149,7 +149,7 @@ void StandIn::look(const std::shared_ptr<Asked>& asked) {
   description.set_custody_state(std::move(keys.state));
   description.clear_checkpoint();
   if (description.has_health()) description.mutable_health()->clear_time_s();
-  asked->answer(std::move(answer));
+  incoming->answer(std::move(answer));
 }
 
 }  // namespace quorate::server

@@ -86,7 +86,7 @@ class StandIn final : public Service {
   using Look = std::function<Keys()>;
 
   // `io` runs the server, and outlives this; so does `behind`.
-  StandIn(boost::asio::io_context& io, Service& behind, Look look);
+  StandIn(boost::asio::io_context& io, Service& behind, Look poll);
   StandIn(const StandIn&) = delete;
   StandIn& operator=(const StandIn&) = delete;
   ~StandIn() override = default;
@@ -99,8 +99,8 @@ class StandIn final : public Service {
 
  private:
   struct Asked;
-  void wait(const std::shared_ptr<Asked>& asked);
-  void look(const std::shared_ptr<Asked>& asked);
+  void wait(const std::shared_ptr<Asked>& incoming);
+  void look(const std::shared_ptr<Asked>& incoming);
 
   boost::asio::io_context& io_;
   Service& behind_;

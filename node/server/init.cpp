@@ -72,43 +72,43 @@ Result<custody::pkcs11::Params> params_of(const InitOptions& options) {
 Result<Made> make_token(const InitOptions& options, store::Store& store, Entropy& entropy,
                         std::optional<SealKey>& seal_key) {
   QUORATE_TRY(const custody::pkcs11::Params params, params_of(options));
-  Made made{{CustodySettings::Kind::pkcs11, options.uri, options.pin_file}, {}};
+  Made created{{CustodySettings::Kind::pkcs11, options.uri, options.pin_file}, {}};
   if (options.uri.empty()) {
     QUORATE_TRY(const auto token,
                 custody::pkcs11::make_softhsm_token(options.directory, options.name, entropy));
-    made.settings.uri = custody::pkcs11::to_string(token);
-    made.settings.pin_file = "pin";
-    made.note =
+    created.settings.uri = custody::pkcs11::to_string(token);
+    created.settings.pin_file = "pin";
+    created.note =
         "a SoftHSM token is software: it is good for trying out, but does not protect the keys";
     if (!options.pin_file.empty())
-      made.note += "; --pin-file was not used, because without --uri the token gets a new PIN";
+      created.note += "; --pin-file was not used, because without --uri the token gets a new PIN";
   }
   custody::pkcs11::use_softhsm_configuration(options.directory);
-  QUORATE_TRY(const auto uri, custody::pkcs11::parse_uri(made.settings.uri));
+  QUORATE_TRY(const auto uri, custody::pkcs11::parse_uri(created.settings.uri));
   custody::PinSource pin{uri.pin_file};
-  if (!made.settings.pin_file.empty()) {
-    pin.file = custody::pin_file_in(options.directory, made.settings.pin_file);
+  if (!created.settings.pin_file.empty()) {
+    pin.file = custody::pin_file_in(options.directory, created.settings.pin_file);
   }
   QUORATE_TRY(const auto keys, custody::pkcs11::init_token_keys(uri, pin, entropy, {}, params));
   seal_key = SealKey{uri, pin, keys.sealing};
-  made.mode = name(custody::pkcs11::mode_of(keys.sealing.way));
-  made.passed_over = keys.passed_over;
+  created.mode = name(custody::pkcs11::mode_of(keys.sealing.way));
+  created.passed_over = keys.passed_over;
   QUORATE_CHECK(custody::pkcs11::sync_token(
       options.uri.empty() ? std::optional(options.directory / "token") : std::nullopt));
-  if (!keys.note.empty()) made.note += (made.note.empty() ? "" : "; ") + keys.note;
+  if (!keys.note.empty()) created.note += (created.note.empty() ? "" : "; ") + keys.note;
   QUORATE_CHECK(store.put_fact(token_fact, encode(keys.sealing)));
   QUORATE_CHECK(store.put_fact(plain_pin_fact, Bytes{1}));
-  return made;
+  return created;
 }
 
 Result<Made> make_passphrase(const InitOptions& options, Entropy& entropy) {
-  Made made{{CustodySettings::Kind::file, {}, options.pin_file},
+  Made created{{CustodySettings::Kind::file, {}, options.pin_file},
             "file custody is a passphrase, not an HSM"};
   custody::file::Argon2Cost cost;
   if (options.pin_file.empty()) {
     // Nobody can guess 192 random bits, so making each guess slow would only slow the node's start.
     cost = {.memory_kib = 8, .passes = 1};
-    made.settings.pin_file = "passphrase";
+    created.settings.pin_file = "passphrase";
     SecretBytes<24> random;
     entropy.fill(random.writable());
     SecretBytes<sodium_base64_ENCODED_LEN(24, sodium_base64_VARIANT_URLSAFE_NO_PADDING)> text;
@@ -117,11 +117,11 @@ Result<Made> make_passphrase(const InitOptions& options, Entropy& entropy) {
                       sodium_base64_VARIANT_URLSAFE_NO_PADDING);
     QUORATE_CHECK(write_new(options.directory / "passphrase", bytes_of(characters), 0600));
   }
-  const custody::PinSource source{custody::pin_file_in(options.directory, made.settings.pin_file)};
+  const custody::PinSource source{custody::pin_file_in(options.directory, created.settings.pin_file)};
   QUORATE_TRY(const custody::Pin passphrase, custody::read_pin(source));
   QUORATE_CHECK(
       custody::file::initialize(options.directory, passphrase.bytes.expose(), cost, entropy));
-  return made;
+  return created;
 }
 
 Result<setup::FirstFiles> files_with(const InitOptions& options, const CustodySettings& custody) {
@@ -157,22 +157,22 @@ Result<Initialized> init_in(const InitOptions& options, std::optional<SealKey>& 
   QUORATE_CHECK(files_with(options, {}));  // the names are judged before anything is made
   QUORATE_TRY(const std::unique_ptr<store::Store> store,
               store::Store::open(options.directory / "node.db"));
-  QUORATE_TRY(const Made made, options.custody == "pkcs11"
+  QUORATE_TRY(const Made created, options.custody == "pkcs11"
                                    ? make_token(options, *store, entropy, seal_key)
                                    : make_passphrase(options, entropy));
   QUORATE_TRY(const std::unique_ptr<custody::Backend> backend,
-              open_backend(options.directory, made.settings, *store, {}));
+              open_backend(options.directory, created.settings, *store, {}));
   custody::Custody custody(*backend, entropy);
   QUORATE_TRY(const PublicKeys keys, make_keys(custody, *store, entropy));
-  QUORATE_TRY(const setup::FirstFiles files, files_with(options, made.settings));
+  QUORATE_TRY(const setup::FirstFiles files, files_with(options, created.settings));
   QUORATE_TRY(const Keys secret, open_keys(custody, *store));
   QUORATE_TRY(const std::string card_text,
               signed_card_text(files.folder.config, secret, read_clocks().wall_ms / 1000));
   if (!card_text.empty())
     QUORATE_CHECK(write_new(options.directory / card_file, bytes_of(card_text), 0644));
   QUORATE_CHECK(write_first_files(options.directory, files));
-  return Initialized{keys,      custody.description(), made.mode,       made.passed_over,
-                     made.note, options.listen,        options.address, card_text};
+  return Initialized{keys,      custody.description(), created.mode,       created.passed_over,
+                     created.note, options.listen,        options.address, card_text};
 }
 
 }  // namespace
@@ -182,10 +182,10 @@ Result<setup::FirstFiles> preview(InitOptions options) {
   return files_with(options, {});
 }
 
-Result<Initialized> init(const InitOptions& given) {
-  InitOptions options = given;
+Result<Initialized> init(const InitOptions& raw_options) {
+  InitOptions options = raw_options;
   QUORATE_CHECK(settle_addresses(options));
-  QUORATE_CHECK(make_directory(given.directory));
+  QUORATE_CHECK(make_directory(raw_options.directory));
   // Told as in node.toml, from the node's directory, or else from where the caller stands.
   std::error_code unseen;
   if (!options.pin_file.empty() &&

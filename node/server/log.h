@@ -28,12 +28,12 @@ inline std::optional<std::string> format_refused_token(const Answer& answer) {
 // Says a thing when it changes, and not every second.
 class Complaint {
  public:
-  void say(const std::string& what) {
-    if (what == last_) return;
-    last_ = what;
-    spdlog::warn("{}; waiting", utf8::printable(what));
+  void say(const std::string& message) {
+    if (message == last_) return;
+    last_ = message;
+    spdlog::warn("{}; waiting", utf8::printable(message));
     // A boot must not wait with it, and a start that timed out would try a wrong PIN again.
-    tell_systemd("READY=1\nSTATUS=waiting: " + utf8::printable(what));
+    tell_systemd("READY=1\nSTATUS=waiting: " + utf8::printable(message));
   }
 
  private:

@@ -41,8 +41,8 @@ Inventory inventory_of(const config::NodeConfig& config, const policy::Policy& p
   for (const auto& profile : policy.profile_digests())
     all["profile " + profile.name] = to_hex(profile.hash);
   for (const auto& group : policy.group_digests()) all["group " + group.name] = to_hex(group.hash);
-  for (const auto& one : policy.successors())
-    all["successor of root " + one.root] = one.by + " " + std::to_string(one.renewals_from);
+  for (const auto& successor : policy.successors())
+    all["successor of root " + successor.root] = successor.by + " " + std::to_string(successor.renewals_from);
   for (const auto& login : policy.logins()) all["login with " + login.issuer] = login.profile;
   if (policy.admits_guests()) all["guests"] = "";
   if (!config.on_waiting.empty()) all["on_waiting"] = joined(config.on_waiting);
@@ -58,16 +58,16 @@ std::vector<std::string> format_changes(const Inventory& before, const Inventory
   std::vector<std::string> added;
   std::vector<std::string> removed;
   std::vector<std::string> changed;
-  for (const auto& [what, text] : after) {
-    const auto earlier = before.find(what);
+  for (const auto& [label, text] : after) {
+    const auto earlier = before.find(label);
     if (earlier == before.end()) {
-      added.push_back(what);
+      added.push_back(label);
     } else if (earlier->second != text) {
-      changed.push_back(what);
+      changed.push_back(label);
     }
   }
-  for (const auto& [what, text] : before) {
-    if (!after.contains(what)) removed.push_back(what);
+  for (const auto& [label, text] : before) {
+    if (!after.contains(label)) removed.push_back(label);
   }
   std::vector<std::string> lines;
   add_line(lines, "added", std::move(added));
@@ -77,25 +77,25 @@ std::vector<std::string> format_changes(const Inventory& before, const Inventory
 }
 
 FaultLog::News FaultLog::update(const std::vector<health::Fault>& faults) {
-  News news;
+  News changes;
   const auto before = std::exchange(said_, {});
   for (const health::Fault& fault : faults) {
     const auto [key, is_first] = said_.emplace(fault.code, fault.root);
-    if (is_first && !before.contains(*key)) news.begun.push_back(fault);
+    if (is_first && !before.contains(*key)) changes.begun.push_back(fault);
   }
   for (const auto& [code, root] : before) {
     if (!said_.contains({code, root}))
-      news.over.push_back(code + (root.empty() ? "" : " of root " + root) + " is over");
+      changes.over.push_back(code + (root.empty() ? "" : " of root " + root) + " is over");
   }
-  return news;
+  return changes;
 }
 
 std::optional<std::string> StrangerLog::filter(const ed25519::Point& key, std::string line,
                                                std::uint64_t now_ms) {
-  std::erase_if(logged_ms_, [&](const auto& one) { return now_ms - one.second >= key_pause_ms; });
+  std::erase_if(logged_ms_, [&](const auto& entry) { return now_ms - entry.second >= key_pause_ms; });
   if (logged_ms_.contains(key)) return std::nullopt;
   const auto lately = std::ranges::count_if(
-      logged_ms_, [&](const auto& one) { return now_ms - one.second < 60'000; });
+      logged_ms_, [&](const auto& entry) { return now_ms - entry.second < 60'000; });
   if (static_cast<std::size_t>(lately) >= lines_per_minute) {
     ++left_out_;
     return std::nullopt;
@@ -111,9 +111,9 @@ void ClientClocks::hear(const ed25519::Point& client, std::uint64_t time_s, cons
 
 std::optional<health::Fault> ClientClocks::fault(const Now& now) const {
   std::vector<std::uint64_t> times_s;
-  for (const auto& [client, heard] : heard_) {
-    const std::uint64_t since_ms = ticks(now) - heard.at_ms;
-    if (since_ms <= remembered_ms) times_s.push_back(heard.time_s + since_ms / 1000);
+  for (const auto& [client, last_seen] : heard_) {
+    const std::uint64_t since_ms = ticks(now) - last_seen.at_ms;
+    if (since_ms <= remembered_ms) times_s.push_back(last_seen.time_s + since_ms / 1000);
   }
   // Its own clock has no vote, or it would always win against a single client.
   const std::uint64_t own_s = now.wall_ms / 1000;

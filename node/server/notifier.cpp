@@ -32,9 +32,9 @@ Notifier::~Notifier() {
   if (thread_.joinable()) thread_.join();
 }
 
-void Notifier::use(std::vector<std::string> words) {
+void Notifier::use(std::vector<std::string> arguments) {
   const std::lock_guard lock(mutex_);
-  words_ = std::move(words);
+  words_ = std::move(arguments);
   failure_.clear();
   if (words_.empty()) queue_.clear();
 }
@@ -133,14 +133,14 @@ int spawn(Program& program, const OpenFile& input, const OpenFile& output, pid_t
 }
 
 // The rest is read too, and dropped, so that a program that prints much does not block.
-void take_output(OpenFile& pipe, std::string& kept, int wait_ms) {
+void take_output(OpenFile& pipe, std::string& output, int wait_ms) {
   pollfd ready{pipe.number(), POLLIN, 0};  // a closed one is passed over: this only waits then
   if (::poll(&ready, 1, wait_ms) <= 0) return;
   std::array<char, 4096> chunk{};
   const ssize_t size = ::read(pipe.number(), chunk.data(), chunk.size());
   if (size == 0) pipe.close_now();
   if (size <= 0) return;
-  kept.append(chunk.data(), std::min(static_cast<std::size_t>(size), output_kept - kept.size()));
+  output.append(chunk.data(), std::min(static_cast<std::size_t>(size), output_kept - output.size()));
 }
 
 std::string failure_of(int status) {

@@ -93,7 +93,7 @@ class Notifier {
   Notifier& operator=(const Notifier&) = delete;
 
   // The program and its arguments; empty: events are ignored. Forgets the last failure.
-  void use(std::vector<std::string> words);
+  void use(std::vector<std::string> arguments);
   void send(Event event);
 
   // The last Outcome::failure, until a run succeeds with no event left in the queue; else empty.

@@ -10,22 +10,22 @@ namespace quorate::node {
 
 namespace {
 
-status::Endpoint::For audience_at(const listener::Endpoint& place) {
+status::Endpoint::For audience_at(const listener::Endpoint& endpoint) {
   using For = status::Endpoint::For;
-  return place.address.address().is_loopback() ? For::loopback : For::anybody;
+  return endpoint.address.address().is_loopback() ? For::loopback : For::anybody;
 }
 
 }  // namespace
 
 PageServer::PageServer(boost::asio::io_context& io, quorate::settings::Web settings)
     : io_(io), settings_(std::move(settings)), pause_(io) {
-  const auto place = listener::resolve(settings_.listen.host, settings_.listen.port);
-  if (place && is_allowed(*place) && listener::check_is_up(*place)) (void)listen(*place);
+  const auto endpoint = listener::resolve(settings_.listen.host, settings_.listen.port);
+  if (endpoint && is_allowed(*endpoint) && listener::check_is_up(*endpoint)) (void)listen(*endpoint);
 }
 
-void PageServer::open(status::Endpoint::Look look, ReadyRoute::Obstacle obstacle,
+void PageServer::open(status::Endpoint::Look poll, ReadyRoute::Obstacle obstacle,
                       StartupWait startup_wait, GiveUp give_up) {
-  look_ = std::move(look);
+  look_ = std::move(poll);
   obstacle_ = std::move(obstacle);
   startup_wait_ = std::move(startup_wait);
   give_up_ = std::move(give_up);
@@ -33,20 +33,20 @@ void PageServer::open(status::Endpoint::Look look, ReadyRoute::Obstacle obstacle
   take(listener::resolve(settings_.listen.host, settings_.listen.port));
 }
 
-bool PageServer::is_allowed(const listener::Endpoint& place) const {
-  return place.address.address().is_loopback() || settings_.is_public;
+bool PageServer::is_allowed(const listener::Endpoint& endpoint) const {
+  return endpoint.address.address().is_loopback() || settings_.is_public;
 }
 
-void PageServer::take(const Result<listener::Endpoint>& place) {
-  if (!place) return try_again_after(place.error());
-  if (!is_allowed(*place)) {
+void PageServer::take(const Result<listener::Endpoint>& endpoint) {
+  if (!endpoint) return try_again_after(endpoint.error());
+  if (!is_allowed(*endpoint)) {
     return give_up_(
         {Code::configuration,
          "node.toml: [web] listens on a loopback address only, not on " + settings_.listen.host +
              "; to show the page to everybody who can reach that address, set `public = true`"});
   }
-  if (const Status up = listener::check_is_up(*place); !up) return try_again_after(up.error());
-  if (const Status bound = listen(*place); !bound) return give_up_(bound.error());
+  if (const Status up = listener::check_is_up(*endpoint); !up) return try_again_after(up.error());
+  if (const Status bound = listen(*endpoint); !bound) return give_up_(bound.error());
   serve();
 }
 
@@ -58,18 +58,18 @@ void PageServer::try_again_after(const Error& error) {
   pause_.async_wait([this](const boost::system::error_code& cancelled) {
     if (cancelled) return;
     boost::asio::post(*lookups_, [this] {
-      const Result<listener::Endpoint> place =
+      const Result<listener::Endpoint> endpoint =
           listener::resolve(settings_.listen.host, settings_.listen.port);
-      boost::asio::post(io_, [this, place] { take(place); });
+      boost::asio::post(io_, [this, endpoint] { take(endpoint); });
     });
   });
 }
 
-Status PageServer::listen(const listener::Endpoint& place) {
-  place_ = place;
-  route_ = std::make_unique<ReadyRoute>(audience_at(place));
+Status PageServer::listen(const listener::Endpoint& endpoint) {
+  place_ = endpoint;
+  route_ = std::make_unique<ReadyRoute>(audience_at(endpoint));
   web::Settings where;
-  where.listen = place.address;
+  where.listen = endpoint.address;
   QUORATE_TRY(server_, web::Server::open(io_, where, *route_));
   return Done{};
 }

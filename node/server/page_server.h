@@ -80,14 +80,14 @@ class PageServer {
   // For a node that serves.
   // Tries at once, and then for as long as `io` runs and `startup_wait` allows. Calls `give_up` when
   // that ends, when the port is taken, or when the address is not loopback and not `public`.
-  void open(status::Endpoint::Look look, ReadyRoute::Obstacle obstacle, StartupWait startup_wait,
+  void open(status::Endpoint::Look poll, ReadyRoute::Obstacle obstacle, StartupWait startup_wait,
             GiveUp give_up);
 
  private:
-  void take(const Result<listener::Endpoint>& place);
+  void take(const Result<listener::Endpoint>& endpoint);
   void try_again_after(const Error& error);
-  bool is_allowed(const listener::Endpoint& place) const;
-  Status listen(const listener::Endpoint& place);
+  bool is_allowed(const listener::Endpoint& endpoint) const;
+  Status listen(const listener::Endpoint& endpoint);
   void serve();
 
   boost::asio::io_context& io_;

@@ -28,8 +28,8 @@ void Recorder::reload(const recording::Reload& reload) {
 void Recorder::asks(std::span<const server::Worker::Asked* const> asks, const Now& now) {
   if (!is_on()) return;
   recording::Asks entry{now, {}};
-  for (const server::Worker::Asked* one : asks) {
-    entry.asks.push_back({one->client, wire::encode(one->ask)});
+  for (const server::Worker::Asked* incoming : asks) {
+    entry.asks.push_back({incoming->client, wire::encode(incoming->ask)});
   }
   append(NodeEntry::asks, now, recording::encode(entry));
 }

@@ -23,8 +23,8 @@ void give_way() {
     (void)::setpriority(PRIO_PROCESS, 0, ::getpriority(PRIO_PROCESS, 0) + rsa_niceness);
 }
 
-wire::v1::Answer busy_answer(std::string why) {
-  wire::v1::Answer answer = refusal({Code::busy, std::move(why)});
+wire::v1::Answer busy_answer(std::string reason) {
+  wire::v1::Answer answer = refusal({Code::busy, std::move(reason)});
   answer.mutable_refused()->set_wait_s(node::busy_wait_s);
   return answer;
 }
@@ -113,7 +113,7 @@ namespace {
 void pay_partials(const std::vector<OwedPartial>& owed) {
   std::vector<const RsaWork*> together;
   together.reserve(owed.size());
-  for (const OwedPartial& one : owed) together.push_back(&one.work);
+  for (const OwedPartial& partial : owed) together.push_back(&partial.work);
   const std::vector<Answer> answers = compute_partials(together);
   if (const auto* refused = std::get_if<Refused>(&answers.front()))
     spdlog::warn("approved, but not signed: {}", refused->refusal.error.message);
@@ -146,10 +146,10 @@ void answer_later(server::RsaQueue& queue, OwedPartials& backlog, std::vector<Ow
 }
 
 void ask_again_after(server::RsaQueue& queue, server::Worker& worker, BackgroundJob job,
-                     const server::Worker::Asked& asked, server::Service::Reply reply) {
+                     const server::Worker::Asked& incoming, server::Service::Reply reply) {
   // The worker runs tasks before asks, so the ask finds the result.
   queue.post_job([&worker, job = std::move(job)] { worker.post(job()); },
-                 {asked.client, asked.protocol, asked.is_guest}, asked.ask, std::move(reply));
+                 {incoming.client, incoming.protocol, incoming.is_guest}, incoming.ask, std::move(reply));
 }
 
 }  // namespace quorate::node

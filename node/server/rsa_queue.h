@@ -97,10 +97,10 @@ class Backlog {
   void work_off(const Do& do_together) {
     std::unique_lock lock(mutex_);
     if (waiting_.empty()) return;
-    const std::vector<Piece> taken = take();
+    const std::vector<Piece> pieces = take();
     ++busy_;
     lock.unlock();
-    do_together(taken);
+    do_together(pieces);
     lock.lock();
     --busy_;
   }
@@ -108,18 +108,18 @@ class Backlog {
  private:
   std::vector<Piece> take() {
     const std::size_t idle = limits_.threads > busy_ ? limits_.threads - busy_ : 1;
-    const std::size_t most = std::min((waiting_.size() + idle - 1) / idle, limits_.together);
-    std::vector<Piece> taken;
+    const std::size_t max_pieces = std::min((waiting_.size() + idle - 1) / idle, limits_.together);
+    std::vector<Piece> pieces;
     std::deque<Piece> left;
     for (Piece& piece : waiting_) {
-      if (taken.empty() || (taken.size() < most && taken.front().goes_with(piece))) {
-        taken.push_back(std::move(piece));
+      if (pieces.empty() || (pieces.size() < max_pieces && pieces.front().goes_with(piece))) {
+        pieces.push_back(std::move(piece));
       } else {
         left.push_back(std::move(piece));
       }
     }
     waiting_ = std::move(left);
-    return taken;
+    return pieces;
   }
 
   const Limits limits_;
@@ -153,6 +153,6 @@ void answer_later(server::RsaQueue& queue, OwedPartials& backlog, std::vector<Ow
 
 // Runs the background job, and then hands the ask to the worker anew.
 void ask_again_after(server::RsaQueue& queue, server::Worker& worker, BackgroundJob job,
-                     const server::Worker::Asked& asked, server::Service::Reply reply);
+                     const server::Worker::Asked& incoming, server::Service::Reply reply);
 
 }  // namespace quorate::node

@@ -203,10 +203,10 @@ Status RunningNode::start_core() {
   parts.replica = replica_;
   const Result<std::string> card_text =
       read_text(options_.directory / card_file, Pipes::refused, card::file_limit);
-  if (const auto kept = card::parse_node_card(card_text.value_or("")))
-    parts.earlier_card = kept->card;
+  if (const auto stored = card::parse_node_card(card_text.value_or("")))
+    parts.earlier_card = stored->card;
   if (options_.has_small_segments) parts.segments = {.level = 4, .newest_kept = 16};
-  const ClockWord word =
+  const ClockWord confirmation =
       options_.accept_clock == AcceptClock::yes ? ClockWord::given : ClockWord::none;
   // Once more: the node may have waited long for its token or its clock.
   const Result<folder::Folder> read = folder::load(options_.directory);
@@ -223,11 +223,11 @@ Status RunningNode::start_core() {
                              read->texts.at("node.toml"),
                              keys_->identity.public_key(),
                              now,
-                             word,
+                             confirmation,
                              texts_of(options_.directory, read),
                              root_records()};
   }
-  QUORATE_TRY(core_, Core::start(parts, read->policy, now, word));
+  QUORATE_TRY(core_, Core::start(parts, read->policy, now, confirmation));
   say_alarms();
   if (begin) recorder_.begin(*begin);  // of the attempt that succeeded
   Loaded loaded = note_loaded(*read, std::move(applied.needs_restart), now);
@@ -275,15 +275,15 @@ server::Service& RunningNode::service() {
 }
 
 Status RunningNode::listen() {
-  listener::Endpoint place;
+  listener::Endpoint endpoint;
   QUORATE_CHECK(wait_out(Code::io, [&]() -> Status {
-    QUORATE_TRY(place, listener::resolve(config_.listen_host, config_.listen_port));
-    return listener::check_is_up(place);
+    QUORATE_TRY(endpoint, listener::resolve(config_.listen_host, config_.listen_port));
+    return listener::check_is_up(endpoint);
   }));
   if (is_stopping_) return Done{};
   maintenance_.start(*worker_, *core_, store_->database(), [this] { say_alarms(); });
   server::Settings settings;
-  settings.listen = place.address;
+  settings.listen = endpoint.address;
   settings.limits.connections = config_.limits.connections;
   settings.limits.connections_per_client = config_.limits.connections_of_a_client;
   settings.limits.asks_in_flight = config_.limits.asks_of_a_connection;
@@ -295,9 +295,9 @@ Status RunningNode::listen() {
                            },
                            service()));
   admit(admission_);
-  if (const auto warning = place.loopback_warning()) spdlog::warn("{}", *warning);
+  if (const auto warning = endpoint.loopback_warning()) spdlog::warn("{}", *warning);
   spdlog::info("{} of quorum {}, custody {}, listening on {}", config_.name, config_.quorum,
-               custody_->description(), place.text());
+               custody_->description(), endpoint.text());
   spdlog::info("identity {}", to_hex(keys_->identity.public_key().bytes()));
   if (replica_) spdlog::info("replica {}, on PostgreSQL", replica_->name);
   if (rude_) start_rudeness(*rude_, *server_, options_.rude->seed);

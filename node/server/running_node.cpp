@@ -45,10 +45,10 @@ bool is_for_guests(const wire::v1::Ask& ask) {
          ask.ceremony().has_fetch();
 }
 
-std::optional<wire::v1::Answer> refusal_of_guest(Core& core, const server::Worker::Asked& asked,
+std::optional<wire::v1::Answer> refusal_of_guest(Core& core, const server::Worker::Asked& incoming,
                                                  const Ask& ask) {
-  if (!asked.is_guest) return std::nullopt;
-  Answered<Done> allowed = core.may_ask({asked.client, ask, asked.protocol}, read_clocks());
+  if (!incoming.is_guest) return std::nullopt;
+  Answered<Done> allowed = core.may_ask({incoming.client, ask, incoming.protocol}, read_clocks());
   if (allowed) return std::nullopt;
   return encode(Answer(Refused{std::move(allowed).error()}));
 }
@@ -97,8 +97,8 @@ std::vector<std::optional<wire::v1::Answer>> RunningNode::answer(
     }
     if (ask) {
       if (!asks[i].is_guest && std::holds_alternative<CeremonyAsk>(*ask)) has_ceremony = true;
-      const auto* const brought = std::get_if<CardsAsk>(&*ask);
-      if (brought != nullptr && !brought->cards.empty()) has_cards = true;
+      const auto* const cards_call = std::get_if<CardsAsk>(&*ask);
+      if (cards_call != nullptr && !cards_call->cards.empty()) has_cards = true;
       decoded.push_back({asks[i].client, *std::move(ask), asks[i].protocol});
       formatted.push_back(&asks[i]);
       indexes.push_back(i);
@@ -113,7 +113,7 @@ std::vector<std::optional<wire::v1::Answer>> RunningNode::answer(
   const std::int64_t began_us = read_clock_us(CLOCK_MONOTONIC);
   std::vector<RsaWork> deferred;
   std::vector<PostponedStep> postponed;
-  auto said = core_->handle(decoded, now, &deferred, &postponed);
+  auto responses = core_->handle(decoded, now, &deferred, &postponed);
   std::vector<OwedPartial> owed;
   for (RsaWork& work : deferred) {
     server::Service::Reply reply = worker_->take_reply(indexes[work.place]);
@@ -124,17 +124,17 @@ std::vector<std::optional<wire::v1::Answer>> RunningNode::answer(
     ask_again_after(*rsa_, *worker_, std::move(step.job), *formatted[step.place],
                     worker_->take_reply(indexes[step.place]));
   }
-  recorder_.answers(said, now);
+  recorder_.answers(responses, now);
   // A newcomer's card comes after the proposal, and gives `accept` its name.
   if (has_ceremony || has_cards) show_waiting();
   if (has_ceremony) note_roots(now);
-  if (std::ranges::any_of(formatted, [](const auto* one) { return one->ask.has_publish(); }))
+  if (std::ranges::any_of(formatted, [](const auto* incoming) { return incoming->ask.has_publish(); }))
     update_known_file();
   admit_shared_clients();
   follow_replicas();
   const auto took_us = static_cast<std::uint64_t>(read_clock_us(CLOCK_MONOTONIC) - began_us);
   for (std::size_t i = 0; i < indexes.size(); ++i) {
-    if (said[i]) answers[indexes[i]] = send_off(*formatted[i], *std::move(said[i]), now, took_us);
+    if (responses[i]) answers[indexes[i]] = send_off(*formatted[i], *std::move(responses[i]), now, took_us);
   }
   notify_of_pending();
   say_alarms();
@@ -143,20 +143,20 @@ std::vector<std::optional<wire::v1::Answer>> RunningNode::answer(
 }
 
 // Counts and logs an answer, and adds what only the process knows.
-wire::v1::Answer RunningNode::send_off(const server::Worker::Asked& asked, Answer said,
+wire::v1::Answer RunningNode::send_off(const server::Worker::Asked& incoming, Answer response,
                                        const Now& now, std::uint64_t took_us) {
-  if (asked.ask.has_sign()) status_page_.count(said, now.wall_ms, took_us);
-  if (asked.ask.has_sign() || asked.ask.has_visit()) {
-    std::optional<std::string> line = format_refused_token(said);
-    if (line && asked.is_guest) line = guest_log_.filter(asked.client, *line, ticks(now));
+  if (incoming.ask.has_sign()) status_page_.count(response, now.wall_ms, took_us);
+  if (incoming.ask.has_sign() || incoming.ask.has_visit()) {
+    std::optional<std::string> line = format_refused_token(response);
+    if (line && incoming.is_guest) line = guest_log_.filter(incoming.client, *line, ticks(now));
     if (line) spdlog::warn("{}", *line);
   }
-  auto* const description = std::get_if<Description>(&said);
-  if (description == nullptr || asked.is_guest) return encode(said);
+  auto* const description = std::get_if<Description>(&response);
+  if (description == nullptr || incoming.is_guest) return encode(response);
   health_.add_warnings(description->health);
   description->uses_softhsm =
       in_lower_case(config_.custody.uri).find("softhsm") != std::string::npos;
-  return encode(said);
+  return encode(response);
 }
 
 void RunningNode::say_alarms() {
@@ -173,8 +173,8 @@ void RunningNode::on_fetched(std::uint64_t ticket, const Result<oidc::Documents>
 }
 
 // On the worker's thread.
-Answer RunningNode::ask_self(Ask what, const Now& now) {
-  const Asked ask{keys_->identity.public_key(), std::move(what)};
+Answer RunningNode::ask_self(Ask body, const Now& now) {
+  const Asked ask{keys_->identity.public_key(), std::move(body)};
   return *core_->handle({&ask, 1}, now).front();
 }
 
@@ -183,21 +183,21 @@ void RunningNode::open_status_page() {
   if (!config_.web || !page_server_) return;
   const ShowNames names = config_.web->is_public ? ShowNames::no : ShowNames::yes;
   const std::uint64_t started_ms = read_clocks().wall_ms;
-  const auto look = [this, started_ms, names](status::Endpoint::Tell tell) {
+  const auto poll = [this, started_ms, names](status::Endpoint::Tell respond) {
     const status::Connections connections{.clients = server_->connections(),
                                           .guests = server_->guests().size(),
                                           .guests_admitted = server_->guests_admitted(),
                                           .guests_displaced = server_->guests().displaced(),
                                           .turned_away = server_->turned_away()};
-    worker_->post_chore([this, started_ms, names, connections, tell = std::move(tell)] {
+    worker_->post_chore([this, started_ms, names, connections, respond = std::move(respond)] {
       const Now now = read_clocks();
       store_->database().look_at_disk();
       Describe everything{.with_certificates = true, .with_pending = true};
       everything.with_replicas = true;
       Answer self = ask_self(everything, now);
-      if (auto* const said = std::get_if<Description>(&self)) {
-        health_.add_clock(said->health, now);
-        health_.add_warnings(said->health);
+      if (auto* const description = std::get_if<Description>(&self)) {
+        health_.add_clock(description->health, now);
+        health_.add_warnings(description->health);
       }
       status::Overview seen =
           status_page_.overview(self, config_.quorum, started_ms, now.wall_ms, names);
@@ -205,12 +205,12 @@ void RunningNode::open_status_page() {
       seen.extras = extras_of_storage(core_->storage(), now.wall_ms);
       // A core whose disk fails can't describe itself.
       seen.disk_problem = store_->database().problem();
-      tell(std::move(seen));
+      respond(std::move(seen));
       say_alarms();
     });
   };
   page_server_->open(
-      look, [this] { return obstacle(); }, StartupWait(options_.wait),
+      poll, [this] { return obstacle(); }, StartupWait(options_.wait),
       [this](const Error& error) {
         if (is_stopping_) return;
         page_outcome_ = Unexpected(error);
@@ -228,12 +228,12 @@ std::string RunningNode::obstacle() const {
 void RunningNode::log_stranger(const ed25519::Point& key, const boost::asio::ip::address& from,
                                server::Stranger stranger) {
   const bool is_guest = stranger == server::Stranger::guest;
-  const std::string who =
+  const std::string client_text =
       "an unknown client from " + from.to_string() + " with the key " + to_hex(key.bytes());
   const auto line = stranger_log_.filter(
       key,
-      is_guest ? who + " connected as a guest"
-               : "turned away " + who + "; if it is a newcomer, the operators admit their card",
+      is_guest ? client_text + " connected as a guest"
+               : "turned away " + client_text + "; if it is a newcomer, the operators admit their card",
       ticks(read_clocks()));
   if (line) spdlog::log(is_guest ? spdlog::level::info : spdlog::level::warn, "{}", *line);
 }
@@ -263,10 +263,10 @@ void RunningNode::update_known_file() {
 }
 
 void RunningNode::take_decisions() {
-  const Status taken = WaitingFolder(options_.directory).take_decisions([this](ceremony::Ask step) {
+  const Status applied = WaitingFolder(options_.directory).take_decisions([this](ceremony::Ask step) {
     return ask_self(std::move(step), read_clocks());
   });
-  if (!taken) spdlog::warn("{}", taken.error().message);
+  if (!applied) spdlog::warn("{}", applied.error().message);
   show_waiting();
   update_known_file();
   say_alarms();
@@ -275,10 +275,10 @@ void RunningNode::take_decisions() {
 void RunningNode::show_waiting(Notify of_new) {
   if (replica_ && !is_serving_) return;  // follow_database() makes up for it
   const WaitingFolder waiting(options_.directory);
-  const Status shown = waiting.show(*store_, keys_->identity.public_key(), config_.name);
-  if (!shown)
+  const Status published = waiting.show(*store_, keys_->identity.public_key(), config_.name);
+  if (!published)
     spdlog::warn("can't update the list of ceremonies that wait for the operator: {}",
-                 shown.error().message);
+                 published.error().message);
   const std::vector<ceremony::Id> ids = waiting.ids();
   if (of_new == Notify::no) notified_.insert(ids.begin(), ids.end());
   notify_of_ceremonies(ids);
@@ -316,17 +316,17 @@ void RunningNode::follow_replicas() {
 
 void RunningNode::notify_of_pending() {
   for (const inbox::PendingRequest& pending : core_->take_newly_pending()) {
-    const status::Waiting shown = waiting_of(pending, ShowNames::yes);
+    const status::Waiting waiting = waiting_of(pending, ShowNames::yes);
     notifier_.send({.kind = notify::Event::Kind::approval,
                     .quorum = config_.quorum,
                     .node = config_.name,
-                    .id = shown.request,
+                    .id = waiting.request,
                     .requester = pending.requester,
                     .what = pending.what,
                     .root = pending.root,
                     .may_approve = pending.may_approve,
                     .until_s = pending.not_after,
-                    .command = shown.command()});
+                    .command = waiting.command()});
   }
 }
 
@@ -340,17 +340,17 @@ void RunningNode::notify_of_ceremonies(const std::vector<ceremony::Id>& ids) {
   std::error_code ignored;  // the path as it was typed is the next best
   const std::filesystem::path whole = std::filesystem::canonical(options_.directory, ignored);
   const std::string directory = shell_word(whole.empty() ? options_.directory : whole);
-  for (const ceremony::Waiting& one : description->waiting) {
-    if (before.contains(one.id) || !notified_.contains(one.id)) continue;
-    const std::string id = ceremony::short_id(one.id);
+  for (const ceremony::Waiting& waiting : description->waiting) {
+    if (before.contains(waiting.id) || !notified_.contains(waiting.id)) continue;
+    const std::string id = ceremony::short_id(waiting.id);
     notifier_.send({.kind = notify::Event::Kind::ceremony,
                     .quorum = config_.quorum,
                     .node = config_.name,
                     .id = id,
-                    .what = one.what,
-                    .root = one.root,
+                    .what = waiting.what,
+                    .root = waiting.root,
                     .may_approve = {config_.operator_name},
-                    .until_s = one.not_after,
+                    .until_s = waiting.not_after,
                     .command = "quorate-node accept " + directory + " " + id + " --key KEY"});
   }
 }
@@ -443,8 +443,8 @@ void RunningNode::admit(Admission admission) {
 // A node whose folder takes no writes still runs, and says so in its health.
 void RunningNode::publish(const Loaded& loaded) const {
   if (loaded.card) {
-    if (const Status kept = keep_card_file(options_.directory / "card", *loaded.card); !kept)
-      spdlog::warn("can't update the node's card: {}", kept.error().message);
+    if (const Status written = keep_card_file(options_.directory / "card", *loaded.card); !written)
+      spdlog::warn("can't update the node's card: {}", written.error().message);
   }
   if (const Status written = folder::write_reload_report(options_.directory, loaded.report);
       !written) {

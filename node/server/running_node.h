@@ -71,9 +71,9 @@ class RunningNode {
 
   // running_node.cpp: answers and the status page.
   std::vector<std::optional<wire::v1::Answer>> answer(std::span<const server::Worker::Asked> asks);
-  wire::v1::Answer send_off(const server::Worker::Asked& asked, Answer said, const Now& now,
+  wire::v1::Answer send_off(const server::Worker::Asked& incoming, Answer response, const Now& now,
                             std::uint64_t took_us);
-  Answer ask_self(Ask what, const Now& now);
+  Answer ask_self(Ask body, const Now& now);
   std::vector<Bytes> root_records();
   void note_roots(const Now& now);
   void say_alarms();

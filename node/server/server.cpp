@@ -32,10 +32,10 @@ std::size_t size_of_answer_to(const wire::v1::Ask& ask) {
 }
 
 // Says why with an answer of id 0, lets the client take it, and closes.
-void dismiss(channel::Stream& stream, const Error& why) {
+void dismiss(channel::Stream& stream, const Error& error) {
   // An error here means that the connection has ended already: there is nobody to tell.
-  const Status queued = stream.write_frame(wire::encode(refusal(why)));
-  if (queued) stream.close_after_writing(why);
+  const Status queued = stream.write_frame(wire::encode(refusal(error)));
+  if (queued) stream.close_after_writing(error);
 }
 
 }  // namespace
@@ -83,9 +83,9 @@ void Server::on_accept(ErrorCode failed, Tcp::socket socket) {
     });
     return;
   }
-  ErrorCode gone;
-  const auto peer = socket.remote_endpoint(gone);
-  if (!gone && !is_away_) handshakes_.add(std::move(socket), peer.address());
+  ErrorCode error;
+  const auto peer = socket.remote_endpoint(error);
+  if (!error && !is_away_) handshakes_.add(std::move(socket), peer.address());
   accept();
 }
 
@@ -190,9 +190,9 @@ void Server::recheck_clients() {
 
 void Server::stay_away() {
   is_away_ = true;
-  const Error why{Code::unreachable, "this node is away"};
-  handshakes_.close_all(why);
-  for (const auto& connection : open_) connection->close(why);
+  const Error error{Code::unreachable, "this node is away"};
+  handshakes_.close_all(error);
+  for (const auto& connection : open_) connection->close(error);
 }
 
 void Server::stop(std::function<void()> stopped) {
@@ -202,13 +202,13 @@ void Server::stop(std::function<void()> stopped) {
   ErrorCode ignored;
   acceptor_.close(ignored);
   retry_.cancel();
-  const Error why{Code::stopping, "this node is stopping"};
-  handshakes_.close_all(why);
+  const Error error{Code::stopping, "this node is stopping"};
+  handshakes_.close_all(error);
   for (const auto& connection : open_) connection->finish();
   stopping_.expires_after(settings_.stop);
-  stopping_.async_wait([this, why](ErrorCode cancelled) {
+  stopping_.async_wait([this, error](ErrorCode cancelled) {
     if (cancelled) return;
-    for (const auto& connection : open_) connection->close(why);
+    for (const auto& connection : open_) connection->close(error);
   });
   boost::asio::post(io_, [this] { finish_stopping(); });
 }

@@ -163,7 +163,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void start(std::function<void()> ended, Passed passed);
   // Reads no more, and closes when all that is in flight is answered.
   void finish();
-  void close(const Error& why) { stream_->close(why); }
+  void close(const Error& error) { stream_->close(error); }
 
  private:
   void read();

@@ -66,8 +66,8 @@ status::Root root_of(const RootLine& line, const ceremony::EpochRecord& record,
                       now_s);
   if (record.terms.empty() || !root.life.is_in_use()) return root;
   status::add_certificate_end(root.life, record.root, line.ending, now_s);
-  for (const auto& one : line.certificates)
-    root.issued.push_back({one.name, one.validity.valid_after, one.validity.valid_before});
+  for (const auto& certificate : line.certificates)
+    root.issued.push_back({certificate.name, certificate.validity.valid_after, certificate.validity.valid_before});
   return root;
 }
 
@@ -106,8 +106,8 @@ status::Waiting waiting_of(const inbox::PendingRequest& pending_request, ShowNam
   waiting.requester = pending_request.requester;
   waiting.approved_by = pending_request.approved_by;
   waiting.may_approve = pending_request.may_approve;
-  for (const inbox::Declined& one : pending_request.declined)
-    waiting.declined_by.push_back(one.person);
+  for (const inbox::Declined& declined : pending_request.declined)
+    waiting.declined_by.push_back(declined.person);
   return waiting;
 }
 

@@ -13,10 +13,10 @@
 namespace quorate::node {
 
 Status begin_test_modes(const RunOptions& options, const std::string& host) {
-  const auto check_address = [&](const std::string& who) -> Status {
-    QUORATE_TRY(const listener::Endpoint place, listener::resolve(host, 0));
-    if (place.address.address().is_loopback()) return Done{};
-    return fail(Code::configuration, who + " listens on a loopback address only, not on " + host);
+  const auto check_address = [&](const std::string& subject) -> Status {
+    QUORATE_TRY(const listener::Endpoint endpoint, listener::resolve(host, 0));
+    if (endpoint.address.address().is_loopback()) return Done{};
+    return fail(Code::configuration, subject + " listens on a loopback address only, not on " + host);
   };
 #if QUORATE_PLANT
   if (options.planted != plant::Bug::none) {
@@ -68,8 +68,8 @@ AskKind kind_of(const wire::v1::Ask& ask) {
 
 // An answer that lets another one of its client go first.
 struct RudeService::Held {
-  Held(boost::asio::io_context& io, Answer held, Reply to)
-      : timer(io), answer(std::move(held)), reply(std::move(to)) {}
+  Held(boost::asio::io_context& io, Answer response, Reply to)
+      : timer(io), answer(std::move(response)), reply(std::move(to)) {}
   boost::asio::steady_timer timer;
   Answer answer;
   Reply reply;
@@ -87,17 +87,17 @@ RudeService::~RudeService() = default;
 void RudeService::ask(const Caller& caller, wire::v1::Ask ask, Reply reply) {
   const AskKind kind = kind_of(ask);
   is_in_use_ = is_in_use_ || kind != AskKind::other;
-  RudeAction what = action(rudeness_, steady_ms(), kind, counts_[kind]++);
+  RudeAction rude_action = action(rudeness_, steady_ms(), kind, counts_[kind]++);
   // An RSA root has no nonce to forget.
-  if (what.what == RudeAction::What::nonce_unknown && ask.sign().commitments().empty())
-    what.what = RudeAction::What::pass;
-  ++deeds_[what.what];
-  switch (what.what) {
+  if (rude_action.what == RudeAction::What::nonce_unknown && ask.sign().commitments().empty())
+    rude_action.what = RudeAction::What::pass;
+  ++deeds_[rude_action.what];
+  switch (rude_action.what) {
     case RudeAction::What::nonce_unknown:
     case RudeAction::What::busy:
-    case RudeAction::What::no_custody: refuse(what, reply); return;
+    case RudeAction::What::no_custody: refuse(rude_action, reply); return;
     case RudeAction::What::pass:
-    case RudeAction::What::hold: pass(what, caller, std::move(ask), std::move(reply)); return;
+    case RudeAction::What::hold: pass(rude_action, caller, std::move(ask), std::move(reply)); return;
   }
 }
 
@@ -153,11 +153,11 @@ void RudeService::send_later(std::uint32_t delay_ms, Answer answer, const Reply&
 }
 
 void RudeService::hold(const ed25519::Point& client, Answer answer, const Reply& reply) {
-  const auto held = std::make_shared<Held>(io_, std::move(answer), reply);
-  held_.emplace(client, held);
-  held->timer.expires_after(std::chrono::milliseconds(longest_hold_ms));
-  held->timer.async_wait([weak = std::weak_ptr<RudeService*>(alive_), client,
-                          held](const boost::system::error_code& cancelled) {
+  const auto delayed = std::make_shared<Held>(io_, std::move(answer), reply);
+  held_.emplace(client, delayed);
+  delayed->timer.expires_after(std::chrono::milliseconds(longest_hold_ms));
+  delayed->timer.async_wait([weak = std::weak_ptr<RudeService*>(alive_), client,
+                          delayed](const boost::system::error_code& cancelled) {
     const auto self = weak.lock();
     if (!cancelled && self) (*self)->release(client);
   });
@@ -166,10 +166,10 @@ void RudeService::hold(const ed25519::Point& client, Answer answer, const Reply&
 void RudeService::release(const ed25519::Point& client) {
   const auto found = held_.find(client);
   if (found == held_.end()) return;
-  const std::shared_ptr<Held> held = found->second;
+  const std::shared_ptr<Held> delayed = found->second;
   held_.erase(found);
-  held->timer.cancel();
-  held->reply(std::move(held->answer));
+  delayed->timer.cancel();
+  delayed->reply(std::move(delayed->answer));
 }
 
 void RudeService::watch(std::function<void(Presence)> changed) {
@@ -199,8 +199,8 @@ void RudeService::look() {
 }
 
 std::string RudeService::summary() const {
-  const auto count = [this](RudeAction::What what) {
-    const auto found = deeds_.find(what);
+  const auto count = [this](RudeAction::What kind) {
+    const auto found = deeds_.find(kind);
     return std::to_string(found == deeds_.end() ? 0 : found->second);
   };
   return "seed " + std::to_string(rudeness_.seed) + ": late " + std::to_string(late_) + ", held " +

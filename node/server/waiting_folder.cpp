@@ -16,8 +16,8 @@ namespace fs = std::filesystem;
 
 namespace {
 
-std::string_view suffix_of(WaitingFolder::Word word) {
-  return word == WaitingFolder::Word::accept ? ".word" : ".reject";
+std::string_view suffix_of(WaitingFolder::Word decision) {
+  return decision == WaitingFolder::Word::accept ? ".word" : ".reject";
 }
 
 void discard(const fs::path& file) {
@@ -47,12 +47,12 @@ Result<std::string> name_lines(store::Store& store, const ed25519::Point& identi
   std::map<std::string, std::string> claimed;
   std::map<std::string, int> claimants = {{name, 1}};
   QUORATE_TRY(const auto cards, read_cards(store));
-  for (const card::NodeCard& one : cards) {
-    if (one.identity != identity) ++claimants[one.name];
+  for (const card::NodeCard& node_card : cards) {
+    if (node_card.identity != identity) ++claimants[node_card.name];
   }
-  for (const card::NodeCard& one : cards) {
-    claimed[to_hex(one.identity.bytes())] =
-        one.name + (claimants[one.name] > 1 ? " (ANOTHER KEY claims this name too)" : "");
+  for (const card::NodeCard& node_card : cards) {
+    claimed[to_hex(node_card.identity.bytes())] =
+        node_card.name + (claimants[node_card.name] > 1 ? " (ANOTHER KEY claims this name too)" : "");
   }
   const auto call = [&](const std::string& key, const std::string& otherwise) {
     partners.emplace(key, claimed.contains(key) ? claimed.at(key) : otherwise);
@@ -113,16 +113,16 @@ Status WaitingFolder::show(store::Store& store, const ed25519::Point& identity,
 
 Status WaitingFolder::take_decisions(const std::function<Answer(ceremony::Ask)>& ask) const {
   for (const ceremony::Id& id : ids()) {
-    for (const Word word : {Word::reject, Word::accept}) {
-      const Result<std::string> blob = read_text(file(id, suffix_of(word)));
+    for (const Word decision : {Word::reject, Word::accept}) {
+      const Result<std::string> blob = read_text(file(id, suffix_of(decision)));
       if (!blob) continue;
       QUORATE_TRY(ceremony::WaitingFile waiting, read(id));
       waiting.operator_word.assign(blob->begin(), blob->end());
       const Answer answer =
-          ask(word == Word::accept ? ask_of(waiting)
+          ask(decision == Word::accept ? ask_of(waiting)
                                    : ceremony::ask::Reject{id, waiting.operator_word});
       const auto* refused = std::get_if<Refused>(&answer);
-      discard(file(id, suffix_of(word)));
+      discard(file(id, suffix_of(decision)));
       QUORATE_CHECK(
           hand_over(file(id, ".answer"), refused != nullptr ? refused->refusal.error.message : ""));
     }
@@ -145,14 +145,14 @@ Result<ceremony::WaitingFile> WaitingFolder::read(const ceremony::Id& id) const 
 ceremony::Names WaitingFolder::names() const {
   ceremony::Names names;
   std::istringstream lines(read_text(folder_ / "names").value_or(""));
-  std::string what;
+  std::string kind;
   std::string hex;
   std::string name;
-  while (lines >> what >> hex >> std::ws && std::getline(lines, name)) {
+  while (lines >> kind >> hex >> std::ws && std::getline(lines, name)) {
     const auto key = ed25519::Point::parse(from_hex(hex).value_or(Bytes()));
-    if (key && what == "root") names.roots.emplace(key->bytes(), printable(name));
+    if (key && kind == "root") names.roots.emplace(key->bytes(), printable(name));
     // An origin is what a node calls itself, so its key stands beside it.
-    if (key && what == "node")
+    if (key && kind == "node")
       names.nodes.emplace(*key, printable(name) + " [" + hex.substr(0, 16) + "]");
   }
   return names;
@@ -161,18 +161,18 @@ ceremony::Names WaitingFolder::names() const {
 std::map<std::string, std::string> WaitingFolder::claims() const {
   std::map<std::string, std::string> claims;
   std::istringstream lines(read_text(folder_ / "names").value_or(""));
-  std::string what;
+  std::string kind;
   std::string hex;
   std::string name;
-  while (lines >> what >> hex >> std::ws && std::getline(lines, name)) {
-    if (what == "claim") claims.emplace(printable(hex), printable(name));
+  while (lines >> kind >> hex >> std::ws && std::getline(lines, name)) {
+    if (kind == "claim") claims.emplace(printable(hex), printable(name));
   }
   return claims;
 }
 
-Status WaitingFolder::leave(const ceremony::Id& id, Word word, ByteView signature) const {
+Status WaitingFolder::leave(const ceremony::Id& id, Word decision, ByteView signature) const {
   discard(file(id, ".answer"));
-  return hand_over(file(id, suffix_of(word)), text_of(signature));
+  return hand_over(file(id, suffix_of(decision)), text_of(signature));
 }
 
 std::optional<std::string> WaitingFolder::take_answer(const ceremony::Id& id) const {

@@ -37,7 +37,7 @@ class WaitingFolder {
   // What the others call themselves, by their identities in hex.
   std::map<std::string, std::string> claims() const;
   enum class Word { accept, reject };
-  Status leave(const ceremony::Id& id, Word word, ByteView signature) const;
+  Status leave(const ceremony::Id& id, Word decision, ByteView signature) const;
   std::optional<std::string> take_answer(const ceremony::Id& id) const;
 
  private:

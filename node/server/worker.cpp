@@ -115,8 +115,8 @@ void Worker::run() {
   }
   // Nobody adds to the queues any more.
   const auto refuse = [](const std::deque<Waiting>& asks) {
-    for (const Waiting& one : asks) {
-      one.reply(refusal({Code::stopping, "this node is stopping"}));
+    for (const Waiting& waiting : asks) {
+      waiting.reply(refusal({Code::stopping, "this node is stopping"}));
     }
   };
   for (const auto& [client, asks] : queues_) refuse(asks);
@@ -141,14 +141,14 @@ bool Worker::has_room_for(const Caller& caller) const {
          (queue == queues_.end() || queue->second.size() < limits_.per_client);
 }
 
-bool Worker::can_park(const Asked& asked) const {
+bool Worker::can_park(const Asked& incoming) const {
   std::size_t alike = 0;
   std::size_t of_client = 0;
-  for (const Waiting& one : parked_) {
-    if (one.asked.is_guest == asked.is_guest) ++alike;
-    if (one.asked.client == asked.client) ++of_client;
+  for (const Waiting& waiting : parked_) {
+    if (waiting.asked.is_guest == incoming.is_guest) ++alike;
+    if (waiting.asked.client == incoming.client) ++of_client;
   }
-  return alike < (asked.is_guest ? limits_.guests_parked : limits_.parked) &&
+  return alike < (incoming.is_guest ? limits_.guests_parked : limits_.parked) &&
          of_client < limits_.parked_per_client;
 }
 
@@ -198,7 +198,7 @@ std::vector<Worker::Waiting> Worker::take_batch() {
 void Worker::serve(std::vector<Waiting> batch) {
   std::vector<Asked> asks;
   asks.reserve(batch.size());
-  for (Waiting& one : batch) asks.push_back(std::move(one.asked));
+  for (Waiting& waiting : batch) asks.push_back(std::move(waiting.asked));
   in_hand_ = batch;
   auto answers = handle_(asks);
   in_hand_ = {};
@@ -220,9 +220,9 @@ void Worker::serve(std::vector<Waiting> batch) {
   }
 }
 
-wire::v1::Answer Worker::come_again(Code code, const std::string& why) const {
+wire::v1::Answer Worker::come_again(Code code, const std::string& reason) const {
   wire::v1::Answer answer =
-      refusal({code, why + "; ask again in " + std::to_string(limits_.wait_s) + " s"});
+      refusal({code, reason + "; ask again in " + std::to_string(limits_.wait_s) + " s"});
   answer.mutable_refused()->set_wait_s(limits_.wait_s);
   return answer;
 }

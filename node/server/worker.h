@@ -108,11 +108,11 @@ class Worker : public Service {
   };
   void run();
   bool has_room_for(const Caller& caller) const;
-  bool can_park(const Asked& asked) const;
+  bool can_park(const Asked& incoming) const;
   std::deque<Waiting>& queue_of(const ed25519::Point& client);
   std::vector<Waiting> take_batch();
   void serve(std::vector<Waiting> batch);
-  wire::v1::Answer come_again(Code code, const std::string& why) const;
+  wire::v1::Answer come_again(Code code, const std::string& reason) const;
 
   const Handle handle_;
   const Limits limits_;

@@ -18,10 +18,10 @@ struct SameChange {
   const ceremony::Shown* first;
 };
 
-SameChange taken_apart(const ceremony::Shown& shown) {
-  std::string_view rest = shown.text;
+SameChange taken_apart(const ceremony::Shown& summary) {
+  std::string_view rest = summary.text;
   std::string_view title = take_until(rest, '\n');
-  SameChange parts{std::string(take_until(title, ';')) + "\n", {""}, &shown};
+  SameChange parts{std::string(take_until(title, ';')) + "\n", {""}, &summary};
   while (!rest.empty()) {
     const std::string_view line = take_until(rest, '\n');
     const bool is_shared = std::ranges::any_of(
@@ -36,8 +36,8 @@ SameChange taken_apart(const ceremony::Shown& shown) {
 
 std::string ceremony_screen(const std::vector<ceremony::Shown>& ceremonies) {
   std::vector<SameChange> changes;
-  for (const ceremony::Shown& shown : ceremonies) {
-    SameChange parts = taken_apart(shown);
+  for (const ceremony::Shown& summary : ceremonies) {
+    SameChange parts = taken_apart(summary);
     const auto same = std::ranges::find(changes, parts.shared, &SameChange::shared);
     if (same == changes.end()) {
       changes.push_back(std::move(parts));

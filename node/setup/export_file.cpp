@@ -91,7 +91,7 @@ bool is_exported_path(std::string_view path) {
 
 bool is_free_for_issuer(std::string_view path) {
   const std::vector<std::string_view> parts = split(path, '/');
-  const auto is_first = [&](std::string_view word) { return parts.front() == word; };
+  const auto is_first = [&](std::string_view name) { return parts.front() == name; };
   const auto ends_in = [&](std::string_view end) { return path.ends_with(end); };
   return std::ranges::all_of(parts, is_plain_part) &&
          std::ranges::none_of(settings::Words{"token", "waiting", "people.d", "policy.d",
@@ -213,10 +213,10 @@ Result<Export> parse_export(std::string_view text, const std::string& file) {
   QUORATE_TRY(texts["node.toml"], with_shared_settings(std::string(any_node_toml), read));
   const Result<folder::Folder> loaded = folder::parse(std::move(texts), read.pinned_keys);
   if (!loaded) return fail(Code::configuration, file + ": " + loaded.error().message);
-  QUORATE_TRY(Export taken, export_of(*loaded, read.certificates));
-  taken.quorum = read.quorum;
-  taken.node = read.node;
-  return taken;
+  QUORATE_TRY(Export exported, export_of(*loaded, read.certificates));
+  exported.quorum = read.quorum;
+  exported.node = read.node;
+  return exported;
 }
 
 Result<std::string> with_shared_settings(std::string node_toml, const Export& exported) {
@@ -255,49 +255,49 @@ Result<folder::Texts> issuer_files(const Export& exported, const policy::Policy&
 std::string format_adoption(const folder::Folder& folder, const Export& exported) {
   const policy::Policy& policy = folder.policy.policy;
   const std::vector<PersonEntry> people = everybody(folder);
-  std::string words = policy::formatted(policy) + "\n" + people_table(people) + "\n";
-  for (const PersonEntry& one : people) words += format_proofs(folder, one);
+  std::string text = policy::formatted(policy) + "\n" + people_table(people) + "\n";
+  for (const PersonEntry& entry : people) text += format_proofs(folder, entry);
   for (const config::Client& client : folder.config.clients) {
     if (!client.person.empty()) continue;
-    words += "nobody's\n  client   " + to_hex(client.identity.bytes());
-    for (const config::ClientRole role : client.roles) words.append(" ").append(config::name(role));
-    words += "\n";
+    text += "nobody's\n  client   " + to_hex(client.identity.bytes());
+    for (const config::ClientRole role : client.roles) text.append(" ").append(config::name(role));
+    text += "\n";
   }
-  words +=
+  text +=
       "Whoever has one of these is that person. Compare them with the people's own cards, or with\n"
       "`quorate-node people DIR NAME` at another operator's node than the one that exported "
       "them.\n\n";
   for (const oidc::Issuer& issuer : policy.issuers()) {
-    words += "The node believes ID tokens from " + printable(issuer.identifier) + " (" +
+    text += "The node believes ID tokens from " + printable(issuer.identifier) + " (" +
              issuer.name + ")";
-    if (issuer.is_pinned()) words += ", by the keys in " + printable(issuer.keys_file);
-    if (!issuer.ca_file.empty()) words += ", under the CAs in " + printable(issuer.ca_file);
-    if (policy.admits_guests_of(issuer.name)) words += ", and lets ANY client connect to log in";
-    words += ".\n";
+    if (issuer.is_pinned()) text += ", by the keys in " + printable(issuer.keys_file);
+    if (!issuer.ca_file.empty()) text += ", under the CAs in " + printable(issuer.ca_file);
+    if (policy.admits_guests_of(issuer.name)) text += ", and lets ANY client connect to log in";
+    text += ".\n";
     for (const ByIssuer* files : {&exported.pinned_keys, &exported.certificates}) {
       const auto file = files->find(issuer.name);
       if (file == files->end()) continue;
-      words += std::string("  SHA-256 of the ") +
+      text += std::string("  SHA-256 of the ") +
                (files == &exported.pinned_keys ? "keys  " : "CAs  ") +
                to_hex(layout::sha256({bytes_of(file->second)})) + "\n";
     }
   }
   for (const details::Successor& step : policy.successors())
-    words += "Every profile of the root " + step.root + " also holds for " + step.by + ".\n";
+    text += "Every profile of the root " + step.root + " also holds for " + step.by + ".\n";
   const config::NodeConfig& config = folder.config;
-  words += "A ceremony takes " + std::to_string(config.administrators_needed) +
+  text += "A ceremony takes " + std::to_string(config.administrators_needed) +
            " of the administrators. A retired share is kept for " +
            duration_text(config.retire_wait_s) + " at least.\n";
   if (config.refresh_every_s > 0) {
-    words += "Shares are refreshed without an administrator after " +
+    text += "Shares are refreshed without an administrator after " +
              duration_text(config.refresh_every_s) + ".\n";
   }
-  for (const PersonEntry& one : people) {
-    if (const auto account = system_account(folder, one.name, one.groups))
-      words += "warning: " + one.name + " could log in to the system account " + *account + "\n";
+  for (const PersonEntry& entry : people) {
+    if (const auto account = system_account(folder, entry.name, entry.groups))
+      text += "warning: " + entry.name + " could log in to the system account " + *account + "\n";
   }
-  for (const std::string& warning : policy::warnings(policy)) words += "warning: " + warning + "\n";
-  return words;
+  for (const std::string& warning : policy::warnings(policy)) text += "warning: " + warning + "\n";
+  return text;
 }
 
 }  // namespace quorate::setup

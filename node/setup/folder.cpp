@@ -71,7 +71,7 @@ bool is_drop_in(std::string_view path, std::string_view folder) {
 
 // The drop-ins of one folder, ascending by path.
 Result<std::vector<policy::Source>> sources_in(const Texts& texts, const std::string& folder,
-                                               std::size_t most, const fs::path& directory) {
+                                               std::size_t max_files, const fs::path& directory) {
   std::vector<policy::Source> sources;
   for (auto at = texts.upper_bound(folder); at != texts.end() && at->first.starts_with(folder);
        ++at) {
@@ -81,10 +81,10 @@ Result<std::vector<policy::Source>> sources_in(const Texts& texts, const std::st
     }
     sources.push_back({called(directory, at->first), at->second});
   }
-  if (sources.size() <= most) return sources;
+  if (sources.size() <= max_files) return sources;
   return fail(Code::configuration, called(directory, folder) + " has " +
                                        std::to_string(sources.size()) +
-                                       " files, and a node reads at most " + std::to_string(most));
+                                       " files, and a node reads at most " + std::to_string(max_files));
 }
 
 Result<std::vector<PersonFile>> people_in(const Texts& texts, const fs::path& directory) {
@@ -273,23 +273,23 @@ struct Reading {
 
 // False if the folder does not exist.
 Result<bool> read_drop_ins(const std::string& folder, std::size_t limit, Reading& reading) {
-  const fs::path place = reading.directory / folder.substr(0, folder.size() - 1);
-  if (is_absent(place)) return false;
-  QUORATE_TRY(const std::set<std::string> names, names_in(place));
+  const fs::path folder_path = reading.directory / folder.substr(0, folder.size() - 1);
+  if (is_absent(folder_path)) return false;
+  QUORATE_TRY(const std::set<std::string> names, names_in(folder_path));
   for (const std::string& name : names) {
     const std::string path = folder + name;
     if (is_leftover(name) || reading.trial.contains(path)) continue;
     if (!is_drop_in(path, folder)) {
-      reading.warnings.push_back((place / printable(name)).string() +
+      reading.warnings.push_back((folder_path / printable(name)).string() +
                                  " is not read: its name does not end in .toml");
       continue;
     }
-    Result<std::string> text = read_limited(place / name, limit);
-    if (!text && is_absent(place / name)) continue;  // removed since the folder was listed
+    Result<std::string> text = read_limited(folder_path / name, limit);
+    if (!text && is_absent(folder_path / name)) continue;  // removed since the folder was listed
     if (!text) return Unexpected(std::move(text).error());
     reading.size += text->size();
     if (reading.size > drop_ins_size_limit) {
-      return fail(Code::configuration, place.string() +
+      return fail(Code::configuration, folder_path.string() +
                                            ": people.d and policy.d together have more than " +
                                            std::to_string(drop_ins_size_limit >> 20) + " MiB");
     }
@@ -401,16 +401,16 @@ std::string format(const ReloadReport& report) {
 
 Result<ReloadReport> parse_reload_report(std::string_view text) {
   const json in = json::parse(unless_too_deep(text), nullptr, false);
-  const auto wrong = [] { return fail(Code::malformed, "not a node's report of a reload"); };
-  if (!in.is_object()) return wrong();
+  const auto malformed = [] { return fail(Code::malformed, "not a node's report of a reload"); };
+  if (!in.is_object()) return malformed();
   const auto field = [&](const char* key) { return in.value(key, json()); };
   for (const char* key : {"pid", "start_ticks", "count", "at_ms"}) {
-    if (!field(key).is_number_unsigned()) return wrong();
+    if (!field(key).is_number_unsigned()) return malformed();
   }
   if (!field("digest").is_string() || !field("error").is_string() ||
       !field("needs_restart").is_array() ||
       field("pid").get<std::uint64_t>() > std::uint64_t{std::numeric_limits<pid_t>::max()}) {
-    return wrong();
+    return malformed();
   }
   ReloadReport report;
   report.process = {field("pid").get<std::int64_t>(), field("start_ticks").get<std::uint64_t>()};
@@ -419,7 +419,7 @@ Result<ReloadReport> parse_reload_report(std::string_view text) {
   QUORATE_TRY(report.digest, from_hex_exactly<32>(field("digest").get<std::string>()));
   report.error = field("error").get<std::string>();
   for (const json& key : in.at("needs_restart")) {
-    if (!key.is_string()) return wrong();
+    if (!key.is_string()) return malformed();
     report.needs_restart.push_back(key.get<std::string>());
   }
   return report;

@@ -74,8 +74,8 @@ changes::Attributes attributes_of(const policy::Person& person, const folder::Fo
   if (kind == card::Kind::person && !person.own_account.empty())
     all.insert({Field::account, person.own_account});
   for (const ssh::PublicKey& key : person.keys) all.insert(changes::key_attribute(key));
-  for (const policy::Subject& one : person.subjects)
-    all.insert({Field::subject, one.issuer + ":" + one.subject});
+  for (const policy::Subject& subject : person.subjects)
+    all.insert({Field::subject, subject.issuer + ":" + subject.subject});
   for (const std::string& thumb : person.accounts) all.insert({Field::acme, thumb});
   for (const std::string& group : files.policy.policy.groups_of(person.name))
     all.insert({Field::group, group});
@@ -91,8 +91,8 @@ PersonFile file_of(const policy::Person& person, const policy::Policy& merged,
       (file.kind == card::Kind::person || !person.own_account.empty()))
     file.own_account = person.own_account;
   for (const ssh::PublicKey& key : person.keys) file.keys.push_back({key});
-  for (const policy::Subject& one : person.subjects)
-    file.subjects.push_back({one.issuer, one.subject});
+  for (const policy::Subject& subject : person.subjects)
+    file.subjects.push_back({subject.issuer, subject.subject});
   for (const std::string& thumb : person.accounts) file.accounts.push_back({thumb});
   for (const std::string& group : merged.groups_of(person.name)) file.groups.push_back({group});
   return file;
@@ -139,10 +139,10 @@ void take_over_from_node_toml(const config::NodeConfig& before, const config::No
 std::string applied_sections(const policy::Contents& local, const policy::Contents& merged,
                              const changes::Head& head) {
   std::set<std::string> titles;
-  for (const oidc::Issuer& one : merged.issuers) titles.insert("issuer " + one.name);
-  for (const policy::Group& one : merged.groups) titles.insert("group " + one.name);
-  for (const policy::Profile& one : merged.profiles) titles.insert("profile " + one.name);
-  for (const details::Successor& one : merged.successors) titles.insert("successor " + one.root);
+  for (const oidc::Issuer& issuer : merged.issuers) titles.insert("issuer " + issuer.name);
+  for (const policy::Group& group : merged.groups) titles.insert("group " + group.name);
+  for (const policy::Profile& profile : merged.profiles) titles.insert("profile " + profile.name);
+  for (const details::Successor& successor : merged.successors) titles.insert("successor " + successor.root);
   std::erase_if(titles, [&](const std::string& title) { return local.places.contains(title); });
   std::string text;
   for (const SectionText& section : agreed_sections(head)) {
@@ -158,7 +158,7 @@ std::string applied_sections(const policy::Contents& local, const policy::Conten
 
 std::string with_operator(const std::string& node_toml, const PersonFile& person) {
   std::vector<std::string> keys;
-  for (const PersonFile::Key& one : person.keys) keys.push_back(one.key.line(""));
+  for (const PersonFile::Key& key : person.keys) keys.push_back(key.key.line(""));
   std::string block = "\n[[person]]\nname = " + in_quotes(person.name) +
                       "\nkeys = " + toml_list(keys) +
                       "\nroles = " + toml_list({"administrator", "operator"});
@@ -279,7 +279,7 @@ Result<folder::Changes> stop_following(const folder::Folder& files, const change
   std::string sections =
       applied_sections(local, all.contents(), set.heads().of(changes::policy_name));
   // Earlier releases know no {account}.
-  const auto has_account = [](const PersonFile& one) { return one.own_account.has_value(); };
+  const auto has_account = [](const PersonFile& person) { return person.own_account.has_value(); };
   if (std::ranges::none_of(files.people, has_account) &&
       std::ranges::none_of(people, has_account, &decltype(people)::value_type::second))
     replace_all(sections, "{account}", "{person}");

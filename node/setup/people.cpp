@@ -30,9 +30,9 @@ constexpr std::array<RoleMeaning, 5> role_meanings = {{
     {"acme", "brings orders as an ACME front end"},
 }};
 
-std::string format_counted(const std::vector<std::string>& words, const std::string& noun) {
-  if (words.empty()) return "no " + noun;
-  return "the " + noun + (words.size() == 1 ? " " : "s ") + joined(words);
+std::string format_counted(const std::vector<std::string>& items, const std::string& noun) {
+  if (items.empty()) return "no " + noun;
+  return "the " + noun + (items.size() == 1 ? " " : "s ") + joined(items);
 }
 
 // The first 16 hex digits.
@@ -62,7 +62,7 @@ bool brings_nothing_new(const card::PersonCard& card, const PersonFile& person) 
 }
 
 std::vector<std::string> person_sections(const folder::Folder& now, const std::string& name) {
-  std::vector<std::string> places;
+  std::vector<std::string> locations;
   for (const auto& [path, text] : now.texts) {
     if (path.starts_with(folder::people_folder)) continue;
     Result<settings::Section> file = settings::Section::parse(text, path);
@@ -71,10 +71,10 @@ std::vector<std::string> person_sections(const folder::Folder& now, const std::s
         file->sections("person", settings::most_sections);
     if (!persons) continue;
     for (settings::Section& person : *persons) {
-      if (person.text("name") == name) places.push_back(path + ":" + std::to_string(person.line()));
+      if (person.text("name") == name) locations.push_back(path + ":" + std::to_string(person.line()));
     }
   }
-  return places;
+  return locations;
 }
 
 Status check_not_by_hand(const folder::Folder& now, const std::string& name) {
@@ -91,18 +91,18 @@ void take_card(const card::PersonCard& card, SecondCard second, PersonFile& pers
     roles.insert(client.roles.begin(), client.roles.end());
   if (second == SecondCard::replace) {
     std::erase_if(person.keys,
-                  [&](const auto& had) { return std::ranges::count(card.keys, had.key) == 0; });
-    std::erase_if(person.clients, [&](const auto& had) { return had.identity != card.identity; });
+                  [&](const auto& existing) { return std::ranges::count(card.keys, existing.key) == 0; });
+    std::erase_if(person.clients, [&](const auto& existing) { return existing.identity != card.identity; });
   }
   if (std::ranges::count(person.clients, card.identity, &PersonFile::Client::identity) == 0)
     person.clients.push_back({card.identity, roles});
   const std::string mark = client_mark(card.identity);
   for (const ssh::PublicKey& key : card.keys) {
-    const auto had = std::ranges::find(person.keys, key, &PersonFile::Key::key);
-    if (had == person.keys.end()) {
+    const auto existing = std::ranges::find(person.keys, key, &PersonFile::Key::key);
+    if (existing == person.keys.end()) {
       person.keys.push_back({key, mark});
-    } else if (had->comment.find(mark) == std::string::npos) {
-      had->comment += (had->comment.empty() ? "" : " ") + mark;
+    } else if (existing->comment.find(mark) == std::string::npos) {
+      existing->comment += (existing->comment.empty() ? "" : " ") + mark;
     }
   }
 }
@@ -127,14 +127,14 @@ std::string second_card_lines(const folder::Folder& now, const PersonFile& perso
 // What `--replace` takes away.
 std::string replaced_lines(const card::PersonCard& card, const PersonFile& person) {
   std::string lines;
-  for (const PersonFile::Key& had : person.keys) {
-    if (std::ranges::count(card.keys, had.key) > 0) continue;
-    lines += "  removes     the key " + had.key.fingerprint() +
+  for (const PersonFile::Key& existing : person.keys) {
+    if (std::ranges::count(card.keys, existing.key) > 0) continue;
+    lines += "  removes     the key " + existing.key.fingerprint() +
              "; its certificates stay valid until `quorate revoke`\n";
   }
-  for (const PersonFile::Client& had : person.clients) {
-    if (had.identity != card.identity)
-      lines += "  removes     the client " + short_identity(had.identity) + "\n";
+  for (const PersonFile::Client& existing : person.clients) {
+    if (existing.identity != card.identity)
+      lines += "  removes     the client " + short_identity(existing.identity) + "\n";
   }
   return lines;
 }
@@ -198,7 +198,7 @@ void note_change(const folder::Folder& now, const PersonFile& person, folder::Ch
 
 void take_away(const Dismissal& dismissal, PersonFile& person, std::set<std::string>& found,
                Dismissed& out) {
-  const auto say = [&](const std::string& what) { out.done += person.name + " " + what + ".\n"; };
+  const auto report = [&](const std::string& change) { out.done += person.name + " " + change + ".\n"; };
   std::vector<PersonFile::Key> lost;
   std::erase_if(person.keys, [&](const PersonFile::Key& key) {
     const std::string fingerprint = key.key.fingerprint();
@@ -206,7 +206,7 @@ void take_away(const Dismissal& dismissal, PersonFile& person, std::set<std::str
     found.insert(fingerprint);
     lost.push_back(key);
     out.lost_keys.push_back(key.key.line(person.name));
-    say("loses the key " + fingerprint);
+    report("loses the key " + fingerprint);
     return true;
   });
   std::erase_if(person.clients, [&](const PersonFile::Client& client) {
@@ -217,22 +217,22 @@ void take_away(const Dismissal& dismissal, PersonFile& person, std::set<std::str
       found.insert(typed);
       goes = true;
     }
-    if (goes) say("loses the client " + short_identity(client.identity));
+    if (goes) report("loses the client " + short_identity(client.identity));
     return goes;
   });
   const Grants& grants = dismissal.grants;
   std::erase_if(person.groups, [&](const PersonFile::Word& group) {
     const bool goes = std::ranges::count(grants.groups, group.text) > 0;
-    if (goes) say("leaves the group " + group.text);
+    if (goes) report("leaves the group " + group.text);
     return goes;
   });
   for (const config::PersonRole role : grants.person_roles) {
-    if (person.roles.erase(role) > 0) say("loses the role " + role_word(role));
+    if (person.roles.erase(role) > 0) report("loses the role " + role_word(role));
   }
   for (const config::ClientRole role : grants.client_roles) {
     std::size_t erased = 0;
     for (PersonFile::Client& client : person.clients) erased += client.roles.erase(role);
-    if (erased > 0) say("loses the role " + std::string(name(role)));
+    if (erased > 0) report("loses the role " + std::string(name(role)));
   }
 }
 
@@ -260,8 +260,8 @@ void note_what_stays(const folder::Folder& now, const Grants& grants, const std:
                      std::vector<std::string>& left) {
   const std::string advice = ". Edit that, and run `quorate-node reload DIR`";
   for (const std::string& group : grants.groups) {
-    if (const auto place = member_by_hand(now, group, person))
-      left.push_back(person + " stays in " + group + ", whose `members` name them at " + *place +
+    if (const auto location = member_by_hand(now, group, person))
+      left.push_back(person + " stays in " + group + ", whose `members` name them at " + *location +
                      advice);
   }
   for (const config::Client& client : now.config.clients) {
@@ -352,12 +352,12 @@ std::string role_word(config::PersonRole role) {
 
 std::string format_roles(const folder::Folder& folder, const std::string& name) {
   const PersonEntry entry = entry_of(folder, name);
-  std::string words = name + " has " + groups_and_roles(entry) + ".\n";
+  std::string text = name + " has " + groups_and_roles(entry) + ".\n";
   for (const RoleMeaning& role : role_meanings) {
     if (std::ranges::count(entry.roles, role.word) == 0) continue;
-    words.append("  ").append(role.word).append(": ").append(role.meaning) += '\n';
+    text.append("  ").append(role.word).append(": ").append(role.meaning) += '\n';
   }
-  return words;
+  return text;
 }
 
 std::string format_rights(const folder::Folder& folder, const std::string& name) {
@@ -374,25 +374,25 @@ std::optional<std::string> system_account(const folder::Folder& folder, const st
 }
 
 std::string format_proofs(const folder::Folder& folder, const PersonEntry& entry) {
-  std::string words = entry.name + "\n";
-  for (const std::string& key : entry.keys) words += "  key      " + key + "\n";
-  for (const std::string& client : entry.clients) words += "  client   " + client + "\n";
+  std::string text = entry.name + "\n";
+  for (const std::string& key : entry.keys) text += "  key      " + key + "\n";
+  for (const std::string& client : entry.clients) text += "  client   " + client + "\n";
   if (const policy::Person* person = folder.policy.policy.contents().person(entry.name)) {
-    for (const policy::Subject& one : person->subjects)
-      words += "  subject  " + printable(one.subject) + " at " + one.issuer + "\n";
+    for (const policy::Subject& subject : person->subjects)
+      text += "  subject  " + printable(subject.subject) + " at " + subject.issuer + "\n";
     for (const std::string& account : person->accounts)
-      words += "  acme     " + printable(account) + "\n";
+      text += "  acme     " + printable(account) + "\n";
   }
-  return words;
+  return text;
 }
 
 std::string people_table(const std::vector<PersonEntry>& people) {
   using Row = std::array<std::string, 6>;
   std::vector<Row> rows = {Row{"NAME", "KIND", "KEYS", "CLIENTS", "GROUPS", "ROLES"}};
-  for (const PersonEntry& one : people) {
-    rows.push_back({one.name, one.kind.empty() ? "by hand" : one.kind,
-                    std::to_string(one.keys.size()), std::to_string(one.clients.size()),
-                    joined_or(one.groups, "-"), joined_or(one.roles, "-")});
+  for (const PersonEntry& entry : people) {
+    rows.push_back({entry.name, entry.kind.empty() ? "by hand" : entry.kind,
+                    std::to_string(entry.keys.size()), std::to_string(entry.clients.size()),
+                    joined_or(entry.groups, "-"), joined_or(entry.roles, "-")});
   }
   std::array<std::size_t, 6> widths{};
   for (const Row& row : rows) {
@@ -499,13 +499,13 @@ Dismissed dismiss(const folder::Folder& now, const Dismissal& dismissal) {
   std::set<std::string> found;
   for (const std::string& name : std::set(dismissal.names.begin(), dismissal.names.end())) {
     const PersonFile* known = now.person(name);
-    const std::vector<std::string> places = places_by_hand(now, name);
-    if (!places.empty() && (known == nullptr || !dismissal.is_partial())) {
-      out.left.push_back(name + " is written by hand at " + joined(places) +
+    const std::vector<std::string> locations = places_by_hand(now, name);
+    if (!locations.empty() && (known == nullptr || !dismissal.is_partial())) {
+      out.left.push_back(name + " is written by hand at " + joined(locations) +
                          ". Edit that, and run `quorate-node reload DIR`");
     }
     if (known == nullptr) {
-      if (places.empty()) out.unknown.push_back(name);
+      if (locations.empty()) out.unknown.push_back(name);
     } else if (dismissal.is_partial()) {
       PersonFile person = *known;
       take_away(dismissal, person, found, out);
@@ -520,10 +520,10 @@ Dismissed dismiss(const folder::Folder& now, const Dismissal& dismissal) {
     }
   }
   for (const auto* typed : {&dismissal.keys, &dismissal.clients}) {
-    for (const std::string& one : *typed) {
-      if (found.contains(one)) continue;
+    for (const std::string& item : *typed) {
+      if (found.contains(item)) continue;
       out.left.push_back("no key or client of " + printable(joined(dismissal.names)) +
-                         " in people.d is " + printable(one) +
+                         " in people.d is " + printable(item) +
                          "; `quorate-node people DIR NAME` shows those that there are");
     }
   }
@@ -531,12 +531,12 @@ Dismissed dismiss(const folder::Folder& now, const Dismissal& dismissal) {
 }
 
 std::vector<std::string> places_by_hand(const folder::Folder& now, const std::string& name) {
-  std::vector<std::string> places;
-  if (now.person(name) == nullptr) places = person_sections(now, name);
+  std::vector<std::string> locations;
+  if (now.person(name) == nullptr) locations = person_sections(now, name);
   for (const config::Client& client : now.config.clients) {
-    if (client.person == name && is_by_hand(now, client)) places.push_back(client.place);
+    if (client.person == name && is_by_hand(now, client)) locations.push_back(client.place);
   }
-  return places;
+  return locations;
 }
 
 }  // namespace quorate::setup

@@ -31,9 +31,9 @@ Status read_head(Section& top, PersonFile& person) {
         "name", "the name of this file: rename it to " + person.name + ".toml, or correct `name`");
   }
   person.line = top.line_of("name");
-  QUORATE_TRY(const std::string word, top.text_or("kind", "person"));
-  const std::optional<card::Kind> kind = card::kind_of(word);
-  if (!kind) return top.expected_word("kind", word, {"person", "server", "timer"});
+  QUORATE_TRY(const std::string kind_name, top.text_or("kind", "person"));
+  const std::optional<card::Kind> kind = card::kind_of(kind_name);
+  if (!kind) return top.expected_word("kind", kind_name, {"person", "server", "timer"});
   person.kind = *kind;
   QUORATE_TRY(person.own_account, top.text_if_present("account"));
   if (const std::string account = person.own_account.value_or("");
@@ -164,8 +164,8 @@ Result<PersonFile> parse_person(std::string_view text, const std::string& file) 
 }
 
 std::string format(const PersonFile& person) {
-  const auto word = [](const PersonFile::Word& one) { return one.text; };
-  const auto role = [](auto one) { return config::name(one); };
+  const auto to_text = [](const PersonFile::Word& item) { return item.text; };
+  const auto role = [](auto item) { return config::name(item); };
   std::string text =
       "# `quorate-node admit` and `dismiss` write this file anew. After editing it, run\n"
       "# `quorate-node reload`.\n"
@@ -173,20 +173,20 @@ std::string format(const PersonFile& person) {
   text += "name = " + in_quotes(person.name) + "\n";
   text += "kind = " + in_quotes(card::name(person.kind)) + "\n";
   if (person.own_account) text += "account = " + in_quotes(*person.own_account) + "\n";
-  text += list_line("groups", person.groups, word);
+  text += list_line("groups", person.groups, to_text);
   if (!person.roles.empty()) text += list_line("roles", person.roles, role);
   text += "keys = [\n";
   for (const PersonFile::Key& key : person.keys) text += "  " + in_quotes(key_line(key)) + ",\n";
   text += "]\n";
   if (!person.subjects.empty()) {
     text += "oidc = [\n";
-    for (const PersonFile::Subject& one : person.subjects) {
-      text += "  { issuer = " + in_quotes(one.issuer) + ", subject = " + in_quotes(one.subject) +
+    for (const PersonFile::Subject& subject : person.subjects) {
+      text += "  { issuer = " + in_quotes(subject.issuer) + ", subject = " + in_quotes(subject.subject) +
               " },\n";
     }
     text += "]\n";
   }
-  if (!person.accounts.empty()) text += list_line("acme", person.accounts, word);
+  if (!person.accounts.empty()) text += list_line("acme", person.accounts, to_text);
   for (const PersonFile::Client& client : person.clients) {
     text += "\n[[client]]\n";
     if (!client.name.empty()) text += "name = " + in_quotes(client.name) + "\n";
