@@ -15,8 +15,6 @@
 
 namespace quorate::cli {
 
-// `quorate revoke --renew --every`: a renewal that is repeated until the process is stopped.
-
 namespace {
 
 using statement::RevocationContents;
@@ -249,8 +247,9 @@ CommandResult<Done> renew_once(const RevokeParams& params, const Common& common,
   return Done{};
 }
 
-// Returns only if the home can't be opened at first. Its log stays short: it prints a result only if
-// that is news, and a warning or an error only if the round before did not have it.
+// Implements `quorate revoke --renew --every`: repeats the renewal until the process is stopped.
+// Returns only if the home cannot be opened at the start. To keep the log short, a round prints a
+// result only if it is new, and a warning or an error only if the previous round did not have it.
 CommandResult<Exit> repeat_renewal(const RevokeParams& params, std::chrono::seconds pause,
                                    const Common& common, const Console& console) {
   QUORATE_CHECK(Client::open(common, console));

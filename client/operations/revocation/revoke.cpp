@@ -25,23 +25,24 @@
 
 namespace quorate::operations {
 
-// Fetches from ACME front ends what their subscribers ask to revoke.
-
+// The revocations that subscribers have requested at ACME front ends.
 struct SubscriberRequests {
   std::vector<statement::RevocationEntry> entries = {};  // of the requests that hold
   std::size_t invalid = 0;
   std::vector<std::string> failed = {};  // the URLs of front ends that did not give all answers
 };
 
-// Asks each front end about each pinned X.509 root, for ten seconds in all. The pinned roots and the
-// system's verify it. Whatever goes wrong is only a warning.
+// Fetches from ACME front ends what their subscribers ask to revoke. Each front end is queried
+// about every pinned X.509 root, and has ten seconds for all of its responses. Its TLS certificate
+// is verified against the pinned roots and the system's. A failure is only a warning here, and is
+// recorded in the result.
 SubscriberRequests fetch_subscriber_requests(Client& client, const home::TrustFolder& folder,
                                              const std::vector<std::string>& urls);
 
-// What a person asked `quorate revoke` for. While a list waits for approvals the home keeps this, as
-// requests/HASH.revoke with the hash of that list: the list itself shows neither the options, nor
-// whose certificates it has, nor what is left for the next one.
-
+// The options and entries of one run of `quorate revoke`. While a list waits for approvals, the
+// home stores the order as requests/HASH.revoke, where HASH is the hash of that list. The list
+// itself shows neither the options, nor whose certificates it has, nor what is left for the next
+// list.
 struct RevocationOrder {
   RevokeParams params;  // the home keeps neither `signing` nor the typed targets
   std::vector<statement::RevocationEntry> entries = {};
