@@ -134,9 +134,9 @@ class Index::Builder {
         rows.add({tag_of(key, term), number, term.time_s});
       }
     }
-    for (const Texts::Stretch& one : texts.stretches_found())
+    for (const Texts::Stretch& stretch : texts.stretches_found())
       rows.add(
-          {tag_of_record(number) | texts_sort, static_cast<std::uint32_t>(one.size), one.offset});
+          {tag_of_record(number) | texts_sort, static_cast<std::uint32_t>(stretch.size), stretch.offset});
     return texts.release();
   }
 
@@ -150,8 +150,8 @@ Result<Hash> Index::hash_texts_before(std::uint64_t end) const {
   const std::uint64_t size = std::min(end, hashed_texts);
   QUORATE_TRY(const Bytes bytes, size == 0 ? Bytes() : texts_->read_at(end - size, size));
   // Texts that were cut off may be put back.
-  const bool are_whole = texts_size_ == replica_->mark().texts_bytes;
-  return layout::sha256({bytes_of(index_version), bytes_of(are_whole ? "+" : "-"), bytes});
+  const bool is_complete = texts_size_ == replica_->mark().texts_bytes;
+  return layout::sha256({bytes_of(index_version), bytes_of(is_complete ? "+" : "-"), bytes});
 }
 
 Result<Index> Index::load(const Replica& replica) {
@@ -182,21 +182,21 @@ Result<Index> Index::load(const Replica& replica) {
 }
 
 Result<Index> Index::open(const Replica& replica, const Progress& progress,
-                          std::size_t rows_of_a_file) {
+                          std::size_t rows_per_file) {
   QUORATE_TRY(Index index, load(replica));
   const bool is_new = index.files_.empty();
   if (is_new) remove(replica);
   const IndexHead before = index.last_head();
-  Status whole = index.extend(before, replica.index_folder(), progress, rows_of_a_file);
-  if (!whole && whole.error().code == Code::malformed && !is_new) {
+  Status extended = index.extend(before, replica.index_folder(), progress, rows_per_file);
+  if (!extended && extended.error().code == Code::malformed && !is_new) {
     index.files_.clear();
-    whole = index.extend({}, replica.index_folder(), progress, rows_of_a_file);
+    extended = index.extend({}, replica.index_folder(), progress, rows_per_file);
   }
-  if (whole && index.last_head() != before) index.remove_other_files();
-  if (whole) return index;
+  if (extended && index.last_head() != before) index.remove_other_files();
+  if (extended) return index;
   // It is of a damaged copy, or may have taken the room that a search without it needs.
-  if (is_new || whole.error().code == Code::malformed) remove(replica);
-  return Unexpected(whole.error());
+  if (is_new || extended.error().code == Code::malformed) remove(replica);
+  return Unexpected(extended.error());
 }
 
 Status Index::write_part(const Replica& replica, const std::optional<Mark>& begin,
@@ -214,7 +214,7 @@ Status Index::write_part(const Replica& replica, const std::optional<Mark>& begi
 }
 
 Status Index::extend(IndexHead head, const Path& folder, const Progress& progress,
-                     std::size_t rows_of_a_file) {
+                     std::size_t rows_per_file) {
   const Frontier& wanted = replica_->mark().held.frontier;
   QUORATE_TRY(Builder builder, Builder::after(*this, head));
   QUORATE_TRY(Frontier frontier, frontier_at_end(head));
@@ -224,7 +224,7 @@ Status Index::extend(IndexHead head, const Path& folder, const Progress& progres
     head.begin = head.end;
     head.root_before = frontier.root();
     Rows rows;
-    while (frontier.size() < wanted.size() && rows.size() < rows_of_a_file) {
+    while (frontier.size() < wanted.size() && rows.size() < rows_per_file) {
       QUORATE_TRY(const std::optional<Bytes> bytes, leaves.next());
       if (!bytes) return fail(Code::malformed, "its records end too early");
       const DecodedLeaf leaf(*bytes);
@@ -237,18 +237,18 @@ Status Index::extend(IndexHead head, const Path& folder, const Progress& progres
     head.texts_size = texts_size_;
     if (head.end == wanted.size()) head.later_texts = texts_size_;
     QUORATE_TRY(head.texts_tail, hash_texts_before(texts_size_));
-    std::size_t kept = files_.size();
-    for (; kept > 0; --kept) {
-      const IndexHead& before = files_[kept - 1].head();
-      if (before.rows > 2 * rows.size() || before.rows + rows.size() > rows_of_a_file) break;
-      QUORATE_CHECK(files_[kept - 1].read_all([&](const IndexRow& row) { rows.add(row); }));
+    std::size_t unmerged = files_.size();
+    for (; unmerged > 0; --unmerged) {
+      const IndexHead& before = files_[unmerged - 1].head();
+      if (before.rows > 2 * rows.size() || before.rows + rows.size() > rows_per_file) break;
+      QUORATE_CHECK(files_[unmerged - 1].read_all([&](const IndexRow& row) { rows.add(row); }));
       head.begin = before.begin;
       head.root_before = before.root_before;
     }
     for (const auto& [fact, number] : rows.facts) rows.list.push_back({fact_tag, number, fact});
     const Path path = folder / std::to_string(head.begin);
     QUORATE_TRY(IndexFile file, IndexFile::write(path, key_, head, rows.list));
-    files_.erase(files_.begin() + static_cast<std::ptrdiff_t>(kept), files_.end());
+    files_.erase(files_.begin() + static_cast<std::ptrdiff_t>(unmerged), files_.end());
     files_.push_back(std::move(file));
     if (progress && head.end < wanted.size()) progress(head.end);
   }
@@ -262,18 +262,18 @@ void Index::remove_other_files() const {
   std::error_code failed;
   const fs::file_time_type now =
       fs::last_write_time(replica_->index_folder() / std::to_string(last_head().begin), failed);
-  for (fs::directory_iterator one(replica_->index_folder(), failed), end; !failed && one != end;
-       one.increment(failed)) {
-    const std::string name = one->path().filename().string();
-    const auto is_it = [&](const IndexFile& file) {
+  for (fs::directory_iterator entry(replica_->index_folder(), failed), end; !failed && entry != end;
+       entry.increment(failed)) {
+    const std::string name = entry->path().filename().string();
+    const auto has_name = [&](const IndexFile& file) {
       return name == std::to_string(file.head().begin);
     };
     std::error_code ignored;
     const bool may_be_written =  // by another command, under a temporary name
         name.find_first_not_of("0123456789") != name.npos &&
-        one->last_write_time(ignored) > now - std::chrono::hours(1);
-    if (!may_be_written && std::ranges::none_of(files_, is_it))
-      fs::remove_all(one->path(), ignored);
+        entry->last_write_time(ignored) > now - std::chrono::hours(1);
+    if (!may_be_written && std::ranges::none_of(files_, has_name))
+      fs::remove_all(entry->path(), ignored);
   }
 }
 
@@ -287,19 +287,19 @@ Status Index::check(const Replica& replica,
   const Result<Index> index = load(replica);
   Result<Builder> builder = index ? Builder::after(*index, {}) : Unexpected(index.error());
   Rows stored;
-  Rows made;
+  Rows rebuilt;
   std::uint64_t difference = 0;
   std::size_t files_done = 0;
   const auto compare = [&](const DecodedLeaf& leaf) -> Status {
-    QUORATE_CHECK(builder->add_next(leaf, made));
-    difference -= made.take_sum(index->key_);
+    QUORATE_CHECK(builder->add_next(leaf, rebuilt));
+    difference -= rebuilt.take_sum(index->key_);
     if (builder->records < index->files_[files_done].head().end) return Done{};
     QUORATE_CHECK(index->files_[files_done++].read_all([&](const IndexRow& row) {
       stored.add(row);
       difference += stored.take_sum(index->key_);
     }));
     // No search takes so many.
-    if (made.size() > most_found) stored.facts = made.facts = {};
+    if (rebuilt.size() > most_found) stored.facts = rebuilt.facts = {};
     return Done{};
   };
   Status compared = builder ? Status(Done{}) : Unexpected(builder.error());
@@ -307,42 +307,42 @@ Status Index::check(const Replica& replica,
     if (compared && files_done < index->files_.size()) compared = compare(leaf);
   });
   QUORATE_CHECK(compared);
-  if (files_done == index->files_.size() && difference == 0 && stored.facts == made.facts)
+  if (files_done == index->files_.size() && difference == 0 && stored.facts == rebuilt.facts)
     return Done{};
   return fail(Code::malformed, "its index differs from its records");
 }
 
 Status Index::read_bucket(const IndexFile& file, std::uint32_t tag,
-                          const IndexFile::TakeRow& take) const {
+                          const IndexFile::TakeRow& on_row) const {
   constexpr std::uint64_t usual_rows = 64;
-  constexpr std::uint64_t rows_for_a_record = 500;  // take as long as reading it without an index
+  constexpr std::uint64_t rows_per_record = 500;  // take as long as reading it without an index
   std::uint64_t rows = 0;
   QUORATE_CHECK(file.read_bucket(tag, [&](const IndexRow& row) {
     ++rows;
-    take(row);
+    on_row(row);
   }));
   crowded_rows_ += rows - std::min(rows, usual_rows);
-  if (crowded_rows_ <= rows_for_a_record * (files_.back().head().end + 10'000)) return Done{};
+  if (crowded_rows_ <= rows_per_record * (files_.back().head().end + 10'000)) return Done{};
   return fail(Code::too_large, "its index is crowded");
 }
 
 Result<Numbers> Index::find(const trust::Query& query) const {
   Numbers numbers;
-  Rows of_facts;
+  Rows fact_rows;
   for (const trust::Term& term : query.terms) {
     const std::uint32_t tag = is_fact(term.field) ? fact_tag : tag_of(key_, term);
-    const IndexFile::TakeRow take = [&](const IndexRow& row) {
+    const IndexFile::TakeRow on_row = [&](const IndexRow& row) {
       if (row.tag != tag) return;
       if (tag != fact_tag && row.value >= term.time_s) numbers.push_back(row.number);
-      if (tag == fact_tag && Field(row.value & sort_bits) == term.field) of_facts.add(row);
+      if (tag == fact_tag && Field(row.value & sort_bits) == term.field) fact_rows.add(row);
     };
     for (const IndexFile& file : files_) {
-      QUORATE_CHECK(read_bucket(file, tag, take));
-      if (numbers.size() + of_facts.size() > most_found)
+      QUORATE_CHECK(read_bucket(file, tag, on_row));
+      if (numbers.size() + fact_rows.size() > most_found)
         return fail(Code::too_large, "too many records match");
     }
   }
-  for (const auto& fact : of_facts.facts) numbers.push_back(fact.second);
+  for (const auto& fact : fact_rows.facts) numbers.push_back(fact.second);
   std::ranges::sort(numbers);
   numbers.erase(std::unique(numbers.begin(), numbers.end()), numbers.end());
   return numbers;
@@ -350,7 +350,7 @@ Result<Numbers> Index::find(const trust::Query& query) const {
 
 Result<Bytes> Index::read_leaf(std::uint32_t number, Texts& texts) const {
   const auto file = std::ranges::partition_point(
-      files_, [&](const IndexFile& one) { return one.head().end <= number; });
+      files_, [&](const IndexFile& candidate) { return candidate.head().end <= number; });
   const auto changed = [&] {
     return fail(Code::malformed, "record " + std::to_string(number) + " is not as it was pulled");
   };
@@ -375,7 +375,7 @@ Result<Bytes> Index::read_leaf(std::uint32_t number, Texts& texts) const {
   return *std::move(leaf);
 }
 
-Status Index::read(const Numbers& numbers, const Take& take) const {
+Status Index::read(const Numbers& numbers, const Take& on_record) const {
   for (const std::uint32_t number : numbers) {
     Texts texts;
     QUORATE_TRY(const Bytes leaf, read_leaf(number, texts));
@@ -385,11 +385,11 @@ Status Index::read(const Numbers& numbers, const Take& take) const {
     const auto* verdict = std::get_if<record::Verdict>(&decoded->record.body);
     if (verdict != nullptr && verdict->decision != record::Decision::approve &&
         is_x509(statement::Kind{verdict->kind})) {
-      QUORATE_TRY(const Numbers others,
+      QUORATE_TRY(const Numbers approvals,
                   find({{{Field::request, trust::request_term(verdict->request_id), 1}}}));
-      if (!others.empty()) QUORATE_CHECK(read_leaf(others.back(), texts));
+      if (!approvals.empty()) QUORATE_CHECK(read_leaf(approvals.back(), texts));
     }
-    take(number, std::move(decoded->record), texts);
+    on_record(number, std::move(decoded->record), texts);
   }
   return Done{};
 }
@@ -418,8 +418,8 @@ Result<IndexFile> IndexFile::write(const home::Path& path, const IndexKey& key, 
     end += sizeof row;
   }
   for (std::size_t bucket = 0; bucket < count_buckets(head); ++bucket) {
-    const ByteView its = ByteView(out).subspan(offsets[bucket], ends[bucket] - offsets[bucket]);
-    put(ends[bucket], keyed_hash(key, its) + head_checksum + bucket);
+    const ByteView row_bytes = ByteView(out).subspan(offsets[bucket], ends[bucket] - offsets[bucket]);
+    put(ends[bucket], keyed_hash(key, row_bytes) + head_checksum + bucket);
   }
   QUORATE_CHECK(home::write_file(path, text_of(out), 0600, home::Existing::replace));
   QUORATE_TRY(IndexFile file, open(path, key));
@@ -437,20 +437,20 @@ Result<IndexFile> IndexFile::open(const home::Path& path, const IndexKey& key) {
   return file;
 }
 
-Status IndexFile::read_bucket(std::uint32_t tag, const TakeRow& take) const {
-  return read_buckets(bucket_of(tag, head_), 1, take);
+Status IndexFile::read_bucket(std::uint32_t tag, const TakeRow& on_row) const {
+  return read_buckets(bucket_of(tag, head_), 1, on_row);
 }
 
-Status IndexFile::read_all(const TakeRow& take) const {
+Status IndexFile::read_all(const TakeRow& on_row) const {
   constexpr std::uint64_t buckets_at_once = 1024;
   const std::uint64_t count = count_buckets(head_);
   for (std::uint64_t first = 0; first < count; first += buckets_at_once)
-    QUORATE_CHECK(read_buckets(first, std::min(buckets_at_once, count - first), take));
+    QUORATE_CHECK(read_buckets(first, std::min(buckets_at_once, count - first), on_row));
   return Done{};
 }
 
 Status IndexFile::read_buckets(std::uint64_t first, std::uint64_t count,
-                               const TakeRow& take) const {
+                               const TakeRow& on_row) const {
   QUORATE_TRY(const Bytes offsets,
               file_.read_at(offsets_begin + first * sizeof(Offset), (count + 1) * sizeof(Offset)));
   const auto offset = [&](std::size_t i) { return stored_at<Offset>(offsets, i * sizeof(Offset)); };
@@ -467,7 +467,7 @@ Status IndexFile::read_buckets(std::uint64_t first, std::uint64_t count,
         keyed_hash(key_, rows) + head_checksum_ + first + i)
       return damaged_index();
     for (std::size_t at = 0; at < rows.size(); at += sizeof(IndexRow))
-      take(stored_at<IndexRow>(rows, at));
+      on_row(stored_at<IndexRow>(rows, at));
     rest = rest.subspan(length);
   }
   return Done{};

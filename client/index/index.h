@@ -79,12 +79,12 @@ class IndexFile {
 
   const IndexHead& head() const { return head_; }
   // Gives all rows with this tag, among others.
-  Status read_bucket(std::uint32_t tag, const TakeRow& take) const;
-  Status read_all(const TakeRow& take) const;
+  Status read_bucket(std::uint32_t tag, const TakeRow& on_row) const;
+  Status read_all(const TakeRow& on_row) const;
 
  private:
   IndexFile(home::FileReader file, const IndexKey& key) : file_(std::move(file)), key_(key) {}
-  Status read_buckets(std::uint64_t first, std::uint64_t count, const TakeRow& take) const;
+  Status read_buckets(std::uint64_t first, std::uint64_t count, const TakeRow& on_row) const;
 
   home::FileReader file_;
   IndexKey key_;
@@ -104,7 +104,7 @@ class Index {
   // the index. Fails with `io`, with `malformed` if the copy is damaged, and `too_large` for one
   // with 2^32 records, or with a record that has over a thousand terms.
   static Result<Index> open(const Replica& replica, const Progress& progress = {},
-                            std::size_t rows_of_a_file = usual_rows_of_a_file);
+                            std::size_t rows_per_file = usual_rows_of_a_file);
   // Writes the files for the records from `begin` to the replica's end into another folder, so that
   // several threads can each index a part. Without `begin`, the part starts where the index ends.
   // Fails as open() does.
@@ -126,7 +126,7 @@ class Index {
   // some buckets so that the allowance is used up. It may find more than was asked for.
   Result<Numbers> find(const trust::Query& query) const;
   // Passes over leaves that hold no record. `texts` has those of that record alone.
-  Status read(const Numbers& numbers, const Take& take) const;
+  Status read(const Numbers& numbers, const Take& on_record) const;
   // Then all can be read once more that was read so far.
   void renew_allowance() const { crowded_rows_ = 0; }
 
@@ -141,10 +141,10 @@ class Index {
   Result<Hash> hash_texts_before(std::uint64_t end) const;
   // Indexes the records behind `head`, which is that of the last file if there is one.
   Status extend(IndexHead head, const Path& folder, const Progress& progress,
-                std::size_t rows_of_a_file);
+                std::size_t rows_per_file);
   IndexHead last_head() const { return files_.empty() ? IndexHead() : files_.back().head(); }
   Status read_bucket(const IndexFile& file, std::uint32_t tag,
-                     const IndexFile::TakeRow& take) const;
+                     const IndexFile::TakeRow& on_row) const;
   // Adds its texts.
   Result<Bytes> read_leaf(std::uint32_t number, Texts& texts) const;
 

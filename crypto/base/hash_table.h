@@ -36,15 +36,15 @@ class HashTable {
   }
   // Null, and nothing changes, where the key is there already.
   Value* add(const Key& key, Value value) {
-    const auto [place, is_new] = all_.emplace(key, std::move(value));
-    return is_new ? &place->second : nullptr;
+    const auto [entry, is_new] = all_.emplace(key, std::move(value));
+    return is_new ? &entry->second : nullptr;
   }
   void erase(const Key& key) { all_.erase(key); }
   // `goes` may change the value that it is given, and nothing by which its order of calls would show.
   template <typename Condition>
-  void erase_if(Condition goes) {
-    for (auto one = all_.begin(); one != all_.end();)
-      one = goes(one->second) ? all_.erase(one) : std::next(one);
+  void erase_if(Condition should_erase) {
+    for (auto entry = all_.begin(); entry != all_.end();)
+      entry = should_erase(entry->second) ? all_.erase(entry) : std::next(entry);
   }
   std::size_t size() const { return all_.size(); }
 

@@ -9,8 +9,8 @@ namespace quorate {
 template <auto release>
 struct Released {
   template <typename T>
-  void operator()(T* made) const {
-    release(made);
+  void operator()(T* object) const {
+    release(object);
   }
 };
 

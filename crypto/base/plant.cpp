@@ -122,15 +122,15 @@ Bug planted = Bug::none;  // NOLINT(*-avoid-non-const-global-variables): of the 
 }  // namespace
 
 std::optional<Bug> bug_named(std::string_view name) {
-  const auto* const found = std::find_if(all.begin(), all.end(), [&](const Named& one) {
-    return one.name == name || one.former == name;
+  const auto* const found = std::find_if(all.begin(), all.end(), [&](const Named& entry) {
+    return entry.name == name || entry.former == name;
   });
   return found == all.end() ? std::nullopt : std::optional(found->bug);
 }
 
 std::string_view name(Bug bug) {
   const auto* const found =
-      std::find_if(all.begin(), all.end(), [&](const Named& one) { return one.bug == bug; });
+      std::find_if(all.begin(), all.end(), [&](const Named& entry) { return entry.bug == bug; });
   return found == all.end() ? "none" : found->name;
 }
 

@@ -56,10 +56,10 @@ class KnownKeys {
   // Most keys that are only looked at are those of certificates, and never come again once theirs is
   // made. They have a few places of their own, and displace no key that verifies.
   bool is_usable(const vartime::Encoding& key) {
-    std::optional<vartime::Encoding>& place = usable_[key[0]];
-    if (place == key || keys_.find(key) != nullptr) return true;
+    std::optional<vartime::Encoding>& slot = usable_[key[0]];
+    if (slot == key || keys_.find(key) != nullptr) return true;
     if (!decode_usable(key)) return false;
-    place = key;
+    slot = key;
     return true;
   }
 

@@ -13,8 +13,8 @@ namespace quorate::ed25519 {
 static_assert(crypto_core_ed25519_BYTES == 32);
 
 Result<Point> Point::parse(ByteView encoded) {
-  QUORATE_TRY(const std::vector<Point> one, parse_all({&encoded, 1}));
-  return one.front();
+  QUORATE_TRY(const std::vector<Point> points, parse_all({&encoded, 1}));
+  return points.front();
 }
 
 Result<std::vector<Point>> Point::parse_all(std::span<const ByteView> encoded) {
@@ -26,7 +26,7 @@ Result<std::vector<Point>> Point::parse_all(std::span<const ByteView> encoded) {
     decoded[i].encoding = points[i].bytes_;
   }
   if (QUORATE_PLANTED(identity_point))
-    std::erase_if(decoded, [](const auto& one) { return one.encoding == vartime::Encoding{1}; });
+    std::erase_if(decoded, [](const auto& point) { return point.encoding == vartime::Encoding{1}; });
   if (!vartime::fastest_curve().decode_prime_order(decoded))
     return fail(Code::malformed, "not a point of the Ed25519 prime-order group");
   if (QUORATE_PLANTED(identity_point)) return points;

@@ -83,13 +83,13 @@ SecretScalar SecretScalar::reduce(ByteArray<64>& wiped_source) {
 }
 
 Result<SecretScalar> SecretScalar::parse(std::span<std::uint8_t, 32> wiped_source) {
-  SecretBytes<32> given(wiped_source);
+  SecretBytes<32> input(wiped_source);
   SecretBytes<64> wide;
-  std::copy(given.expose().begin(), given.expose().end(), wide.writable().begin());
+  std::copy(input.expose().begin(), input.expose().end(), wide.writable().begin());
   SecretScalar scalar;
   crypto_core_ed25519_scalar_reduce(scalar.bytes_.writable().data(), wide.expose().data());
   // libsodium 1.0.18 exports no scalar_is_canonical.
-  if (sodium_memcmp(scalar.expose().data(), given.expose().data(), 32) != 0) {
+  if (sodium_memcmp(scalar.expose().data(), input.expose().data(), 32) != 0) {
     return fail(Code::malformed, "a secret scalar must be smaller than the group order");
   }
   return scalar;

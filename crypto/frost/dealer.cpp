@@ -74,8 +74,8 @@ Commitments Polynomial::commitments() const {
   return commitments;
 }
 
-SecretScalar Polynomial::at(Identifier place) const {
-  const Scalar x = Scalar::of(place.number());
+SecretScalar Polynomial::at(Identifier index) const {
+  const Scalar x = Scalar::of(index.number());
   SecretScalar value = Scalar::of(1) * coefficients_.back();
   for (auto c = coefficients_.rbegin() + 1; c != coefficients_.rend(); ++c) {
     value = x * value + *c;  // Horner

@@ -54,7 +54,7 @@ class Polynomial {
   static Result<Polynomial> of(std::vector<ed25519::SecretScalar> coefficients);
 
   Commitments commitments() const;
-  ed25519::SecretScalar at(frost::Identifier place) const;
+  ed25519::SecretScalar at(frost::Identifier index) const;
   // `context` names the ceremony, so that the proof serves no other. `nonce` is fresh and used for
   // this proof only: taken by value, gone afterwards.
   Proof prove(frost::Identifier dealer, ByteView context, ed25519::SecretScalar nonce) const;

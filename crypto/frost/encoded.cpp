@@ -14,18 +14,18 @@ std::vector<EncodedCommitment> encoded(std::span<const Commitment> commitments) 
 }
 
 Result<Commitment> decoded(const EncodedCommitment& commitment) {
-  QUORATE_TRY(const std::vector<Commitment> one, decoded(std::span(&commitment, 1)));
-  return one.front();
+  QUORATE_TRY(const std::vector<Commitment> commitments, decoded(std::span(&commitment, 1)));
+  return commitments.front();
 }
 
 Result<std::vector<Commitment>> decoded(std::span<const EncodedCommitment> commitments) {
-  std::vector<ByteView> halves;
-  halves.reserve(2 * commitments.size());
+  std::vector<ByteView> encodings;
+  encodings.reserve(2 * commitments.size());
   for (const EncodedCommitment& commitment : commitments) {
-    halves.emplace_back(commitment.hiding);
-    halves.emplace_back(commitment.binding);
+    encodings.emplace_back(commitment.hiding);
+    encodings.emplace_back(commitment.binding);
   }
-  QUORATE_TRY(const std::vector<ed25519::Point> points, ed25519::Point::parse_all(halves));
+  QUORATE_TRY(const std::vector<ed25519::Point> points, ed25519::Point::parse_all(encodings));
   std::vector<Commitment> out;
   out.reserve(commitments.size());
   for (std::size_t i = 0; i < commitments.size(); ++i)

@@ -32,9 +32,9 @@ bool is_strictly_ascending(std::span<const Identifier> set) {
 
 // An inversion costs more than a signature, and the same few sets of signers come again and again.
 Scalar remembered_inverse(const Scalar& denominator) {
-  constexpr std::size_t most_remembered = 1024;
+  constexpr std::size_t max_cached = 1024;
   thread_local std::map<ByteArray<32>, Scalar> inverses;
-  if (inverses.size() == most_remembered) inverses.clear();
+  if (inverses.size() == max_cached) inverses.clear();
   Scalar& inverse = inverses[denominator.bytes()];
   // Checked each time: a flipped bit would spoil a partial and its check alike.
   if (inverse * denominator != Scalar::of(1)) inverse = denominator.inverted();
@@ -109,30 +109,30 @@ Scalar challenge(const Point& group_commitment, const Point& group_key, ByteView
   return Scalar::reduce(hash_challenge({group_commitment.bytes(), group_key.bytes(), message}));
 }
 
-Result<Scalar> lagrange_coefficient(std::span<const Identifier> set, Identifier of,
+Result<Scalar> lagrange_coefficient(std::span<const Identifier> set, Identifier signer,
                                     std::uint16_t x) {
   if (!is_strictly_ascending(set) && !QUORATE_PLANTED(any_signer)) {
     return fail(Code::wrong_participants, "the set is not strictly ascending");
   }
-  if (std::find(set.begin(), set.end(), of) == set.end()) {
+  if (std::find(set.begin(), set.end(), signer) == set.end()) {
     return fail(Code::unknown_participant,
-                "participant " + std::to_string(of.number()) + " is not in the set");
+                "participant " + std::to_string(signer.number()) + " is not in the set");
   }
   // The product over j != i of (x - j) / (i - j). No factor of the denominator is zero: the set has
   // no number twice, and all are far smaller than the group order.
   Scalar numerator = Scalar::of(1);
   Scalar denominator = Scalar::of(1);
   for (const Identifier other : set) {
-    if (other == of) continue;
+    if (other == signer) continue;
     const Scalar j = Scalar::of(other.number());
     numerator = numerator * (Scalar::of(x) - j);
-    denominator = denominator * (Scalar::of(of.number()) - j);
+    denominator = denominator * (Scalar::of(signer.number()) - j);
   }
   return numerator * remembered_inverse(denominator);
 }
 
-Scalar lagrange_coefficient(const Package& package, Identifier of) {
-  const Result<Scalar> coefficient = lagrange_coefficient(signers_of(package.commitments()), of, 0);
+Scalar lagrange_coefficient(const Package& package, Identifier signer) {
+  const Result<Scalar> coefficient = lagrange_coefficient(signers_of(package.commitments()), signer, 0);
   QUORATE_INVARIANT(coefficient.has_value());
   return *coefficient;
 }

@@ -70,13 +70,13 @@ Result<ed25519::Point> group_commitment(const Package& package, const BindingFac
 ed25519::Scalar challenge(const ed25519::Point& group_commitment, const ed25519::Point& group_key,
                           ByteView message);
 
-// The Lagrange coefficient of `of` at `x` over the set: RFC 9591 section 4.2 at x = 0. Fails with
-// `unknown_participant` when `of` is not in the set, `wrong_participants` when the set is not
+// The Lagrange coefficient of `signer` at `x` over the set: RFC 9591 section 4.2 at x = 0. Fails with
+// `unknown_participant` when `signer` is not in the set, `wrong_participants` when the set is not
 // strictly ascending.
-Result<ed25519::Scalar> lagrange_coefficient(std::span<const Identifier> set, Identifier of,
+Result<ed25519::Scalar> lagrange_coefficient(std::span<const Identifier> set, Identifier signer,
                                              std::uint16_t x = 0);
 
-// The same for a package's own signers. `of` is one of them.
-ed25519::Scalar lagrange_coefficient(const Package& package, Identifier of);
+// The same for a package's own signers. `signer` is one of them.
+ed25519::Scalar lagrange_coefficient(const Package& package, Identifier signer);
 
 }  // namespace quorate::frost

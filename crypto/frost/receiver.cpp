@@ -16,7 +16,7 @@ using frost::Identifier;
 
 namespace {
 
-PublicSum value_at(const Commitments& commitments, Identifier place) {
+PublicSum value_at(const Commitments& commitments, Identifier index) {
   PublicSum sum;
   Scalar power = Scalar::of(1);
   for (const Point& commitment : commitments) {
@@ -25,15 +25,15 @@ PublicSum value_at(const Commitments& commitments, Identifier place) {
     } else {
       sum.add_product(power, commitment);
     }
-    power = power * Scalar::of(place.number());
+    power = power * Scalar::of(index.number());
   }
   return sum;
 }
 
 }  // namespace
 
-Result<Point> evaluate(const Commitments& commitments, Identifier place) {
-  return value_at(commitments, place).value_vartime();
+Result<Point> evaluate(const Commitments& commitments, Identifier index) {
+  return value_at(commitments, index).value_vartime();
 }
 
 Status check_share(Identifier receiver, const SecretScalar& share, const Commitments& commitments) {

@@ -16,7 +16,7 @@ namespace quorate::dkg {
 
 // The polynomial in the exponent: the sum over k of place^k times commitments[k]. Of a root's
 // summed commitments this is the verification share Y. Fails with `identity_reached`.
-Result<ed25519::Point> evaluate(const Commitments& commitments, frost::Identifier place);
+Result<ed25519::Point> evaluate(const Commitments& commitments, frost::Identifier index);
 
 // share·B = evaluate(commitments, receiver)? Fails with `share_invalid`. A share of zero is valid
 // where the commitments say zero: whoever judges a complaint computes just this equation.

@@ -50,8 +50,8 @@ Result<Response> respond(const Share& share, NoncePair nonce, const Package& pac
   if (package.epoch() != share.epoch) {
     return fail(Code::wrong_epoch, "the package is for another epoch of this root");
   }
-  const Commitment* ours = package.find(share.holder);
-  if (ours == nullptr || *ours != nonce.commitment_) {
+  const Commitment* own_commitment = package.find(share.holder);
+  if (own_commitment == nullptr || *own_commitment != nonce.commitment_) {
     return fail(Code::commitment_mismatch, "the package does not carry this nonce's commitment");
   }
 
@@ -74,29 +74,29 @@ Result<Partial> sign(const Share& share, NoncePair nonce, const Package& package
 }
 
 // z B - (c lambda) Y is the own term of R, reached in another way than respond() took. With the others' terms it is R.
-bool are_faultless(std::span<const Response> own, const Point& verification_share) {
-  ed25519::PublicSum anew;
+bool are_faultless(std::span<const Response> responses, const Point& verification_share) {
+  ed25519::PublicSum recomputed;
   ed25519::PublicSum used;
-  Scalar of_share;
+  Scalar share_factor;
   // 1, 3, 5, ...: the same bit flipped in two partials, once up and once down, must not cancel.
   Scalar weight = Scalar::of(1);
-  for (const auto& [partial, own_factor, commitment, package] : own) {
+  for (const auto& [partial, own_factor, commitment, package] : responses) {
     const BindingFactors factors = binding_factors(*package);
     if (factors.at(partial.signer) != own_factor)
       return false;  // it would be wrong in z and R alike
-    const Commitment* ours = package->find(partial.signer);
+    const Commitment* own_commitment = package->find(partial.signer);
     for (const Commitment& other : package->commitments()) {
-      if (&other != ours)
-        anew.add_product(weight, other.hiding)
+      if (&other != own_commitment)
+        recomputed.add_product(weight, other.hiding)
             .add_product(weight * factors.at(other.signer), other.binding);
     }
-    anew.add_base_product(weight * partial.value);
-    of_share = of_share - weight * challenge(commitment, package->group_key(), package->message()) *
+    recomputed.add_base_product(weight * partial.value);
+    share_factor = share_factor - weight * challenge(commitment, package->group_key(), package->message()) *
                               lagrange_coefficient(*package, partial.signer);
     used.add_product(weight, commitment);
     weight = weight + Scalar::of(2);
   }
-  const Result<Point> left = anew.add_product(of_share, verification_share).value_vartime();
+  const Result<Point> left = recomputed.add_product(share_factor, verification_share).value_vartime();
   const Result<Point> right = used.value_vartime();
   return left && right ? *left == *right : !left && !right;
 }

@@ -77,7 +77,7 @@ Result<Response> respond(const Share& share, NoncePair nonce, const Package& pac
 
 // Whether all of one signer's own responses are right, from public values and by one equation. That finds
 // what a faulty machine does, not what a liar does: two errors can be chosen to cancel.
-[[nodiscard]] bool are_faultless(std::span<const Response> own,
+[[nodiscard]] bool are_faultless(std::span<const Response> responses,
                                  const ed25519::Point& verification_share);
 
 }  // namespace quorate::frost

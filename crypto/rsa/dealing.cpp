@@ -20,8 +20,8 @@ bool is_quorum(std::size_t threshold, std::size_t members) {
   return threshold >= 2 && threshold <= members && members <= most_members;
 }
 
-Unexpected<Error> invalid_deal(const std::string& why) {
-  return fail(Code::deal_invalid, "the RSA key's sharing is invalid: " + why);
+Unexpected<Error> invalid_deal(const std::string& reason) {
+  return fail(Code::deal_invalid, "the RSA key's sharing is invalid: " + reason);
 }
 
 Integer draw_square(const Modulus& modulus, Entropy& entropy) {

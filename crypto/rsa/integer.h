@@ -87,7 +87,7 @@ class Modulus {
   // In (0, N), and coprime to N.
   bool is_unit(const Integer& number) const;
 
-  Integer product(const Integer& one, const Integer& other) const { return one * other % value_; }
+  Integer product(const Integer& a, const Integer& b) const { return a * b % value_; }
   std::optional<Integer> inverse(const Integer& number) const;
   // Where the exponent is negative, the base must be a unit.
   Integer power(const Integer& base, const Integer& exponent) const;

@@ -28,10 +28,10 @@ Fraction interpolate(const Modulus& modulus, const Powers& known, std::uint16_t 
                      const Integer& delta) {
   Fraction out;
   for (const auto& [index, coefficient] : lagrange(known, at, delta)) {
-    const bool is_below = coefficient.is_negative();
-    Integer& side = is_below ? out.denominator : out.numerator;
+    const bool in_denominator = coefficient.is_negative();
+    Integer& side = in_denominator ? out.denominator : out.numerator;
     side = modulus.product(side,
-                           modulus.power(known.at(index), is_below ? -coefficient : coefficient));
+                           modulus.power(known.at(index), in_denominator ? -coefficient : coefficient));
   }
   return out;
 }

@@ -143,8 +143,8 @@ bool can_be_partial(const Sharing& sharing, ByteView partial) {
          Modulus(Integer(sharing.modulus)).is_unit(Integer(partial));
 }
 
-bool is_same_partial(const Sharing& sharing, ByteView one, ByteView other) {
-  return (Integer(one) - Integer(other)) * (Integer(one) + Integer(other)) %
+bool is_same_partial(const Sharing& sharing, ByteView a, ByteView b) {
+  return (Integer(a) - Integer(b)) * (Integer(a) + Integer(b)) %
              Integer(sharing.modulus) ==
          Integer();
 }
@@ -154,7 +154,7 @@ Result<Bytes> combine(const Sharing& sharing, const Padded& message, const Parti
   if (partials.size() != sharing.threshold || partials.begin()->first == 0 ||
       partials.rbegin()->first > members)
     return fail(Code::wrong_participants, "a signature takes the partials of exactly t members");
-  const auto wrong = [] { return fail(Code::partial_invalid, "these partials give no signature"); };
+  const auto invalid = [] { return fail(Code::partial_invalid, "these partials give no signature"); };
   const Modulus modulus{Integer(sharing.modulus)};
   const Integer delta = factorial(members);
   const Integer& x = message.number();
@@ -162,14 +162,14 @@ Result<Bytes> combine(const Sharing& sharing, const Padded& message, const Parti
   // With w the square of this fraction, w^e = x^E. Then y = w^a / x^b, where a E - b e = 1.
   const Fraction root = interpolate(modulus, as_powers(partials), 0, delta);
   const Integer scaled = Integer(4) * delta * delta * Integer(sharing.scale);
-  if (!has_power(modulus, root, 2 * public_exponent, modulus.power(x, scaled))) return wrong();
+  if (!has_power(modulus, root, 2 * public_exponent, modulus.power(x, scaled))) return invalid();
   const Integer e(public_exponent);
   const Integer a = Modulus(e).power(scaled, Integer(-1));
-  const std::optional<Integer> below = modulus.inverse(
+  const std::optional<Integer> reciprocal = modulus.inverse(
       modulus.product(modulus.power(root.denominator, a + a), modulus.power(x, a * scaled / e)));
-  if (!below) return wrong();
-  const Integer signature = modulus.product(modulus.power(root.numerator, a + a), *below);
-  if (modulus.power(signature, e) != x) return wrong();
+  if (!reciprocal) return invalid();
+  const Integer signature = modulus.product(modulus.power(root.numerator, a + a), *reciprocal);
+  if (modulus.power(signature, e) != x) return invalid();
   return signature.bytes(modulus.size());
 }
 

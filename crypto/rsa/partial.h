@@ -32,7 +32,7 @@ Bytes partial_base(const Sharing& sharing, const Padded& message);
 bool can_be_partial(const Sharing& sharing, ByteView partial);
 
 // Whether their squares are equal.
-bool is_same_partial(const Sharing& sharing, ByteView one, ByteView other);
+bool is_same_partial(const Sharing& sharing, ByteView a, ByteView b);
 
 using Partials = std::map<std::uint16_t, Bytes>;  // by holder
 

@@ -10,9 +10,9 @@ namespace quorate::rsa {
 
 namespace {
 
-Unexpected<Error> unfit_key(const std::string& why) {
+Unexpected<Error> unfit_key(const std::string& reason) {
   return fail(Code::key_not_allowed,
-              "this RSA key " + why + "; make a new root with `quorate root deal`");
+              "this RSA key " + reason + "; make a new root with `quorate root deal`");
 }
 
 Status check_key_bits(std::size_t bits) {
@@ -21,9 +21,9 @@ Status check_key_bits(std::size_t bits) {
               "an RSA root has 2048, 3072 or 4096 bits, not " + std::to_string(bits));
 }
 
-SecretInteger secret_product(const SecretInteger& one, const SecretInteger& other) {
+SecretInteger secret_product(const SecretInteger& a, const SecretInteger& b) {
   SecretInteger out;
-  QUORATE_INVARIANT(BN_mul(out.writable(), one.expose(), other.expose(), scratch().get()) == 1);
+  QUORATE_INVARIANT(BN_mul(out.writable(), a.expose(), b.expose(), scratch().get()) == 1);
   return out;
 }
 
@@ -36,12 +36,12 @@ SecretInteger half_of(const SecretInteger& prime) {
 
 // lcm(p - 1, q - 1)
 SecretInteger carmichael(const SecretInteger& p, const SecretInteger& q) {
-  const SecretInteger one = half_of(p);
-  const SecretInteger other = half_of(q);
+  const SecretInteger half_p = half_of(p);
+  const SecretInteger half_q = half_of(q);
   SecretInteger common;
   SecretInteger out;
-  QUORATE_INVARIANT(BN_gcd(common.writable(), one.expose(), other.expose(), scratch().get()) == 1 &&
-                    BN_div(out.writable(), nullptr, secret_product(one, other).expose(),
+  QUORATE_INVARIANT(BN_gcd(common.writable(), half_p.expose(), half_q.expose(), scratch().get()) == 1 &&
+                    BN_div(out.writable(), nullptr, secret_product(half_p, half_q).expose(),
                            common.expose(), scratch().get()) == 1);
   return out.times_plus(Integer(2), {});
 }

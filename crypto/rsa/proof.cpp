@@ -39,7 +39,7 @@ struct NonceCommitments {
   Integer of_lifted;  // X'
 };
 
-ByteArray<32> challenge_of(const Claim& claim, const EqualLogarithms& said,
+ByteArray<32> challenge_of(const Claim& claim, const EqualLogarithms& relation,
                            const NonceCommitments& commitments) {
   Bytes transcript;
   const auto add = [&](ByteView field) {
@@ -53,9 +53,9 @@ ByteArray<32> challenge_of(const Claim& claim, const EqualLogarithms& said,
   add(claim.sharing.scale);
   add(claim.sharing.modulus);
   add(Integer(public_exponent).bytes());
-  for (const Integer* number : {&said.base, &said.lifted, &said.key, &said.square,
+  for (const Integer* number : {&relation.base, &relation.lifted, &relation.key, &relation.square,
                                 &commitments.of_base, &commitments.of_lifted})
-    add(number->bytes(said.modulus.size()));
+    add(number->bytes(relation.modulus.size()));
   ByteArray<32> challenge;
   std::ranges::copy(digest_of(Digest::sha256, {bytes_of("quorate/rsa-partial-proof/v1"),
                                                ByteArray<1>{}, transcript}),
@@ -96,10 +96,10 @@ SecretInteger draw_nonce(const Claim& claim, const Share& share, Entropy& entrop
 
 Proof prove(const Claim& claim, const Share& share, Entropy& entropy) {
   QUORATE_INVARIANT(claim.holder == share.holder);
-  const EqualLogarithms said(claim);
+  const EqualLogarithms relation(claim);
   const SecretInteger nonce = draw_nonce(claim, share, entropy);
   const ByteArray<32> challenge = challenge_of(
-      claim, said, {said.modulus.power(said.base, nonce), said.modulus.power(said.lifted, nonce)});
+      claim, relation, {relation.modulus.power(relation.base, nonce), relation.modulus.power(relation.lifted, nonce)});
   return {challenge, share.secret.times_plus(Integer(challenge), nonce).publish().bytes()};
 }
 
@@ -109,15 +109,15 @@ bool verifies(const Claim& claim, const Proof& proof) {
       !can_be_partial(claim.sharing, claim.partial) ||
       response.bits() > claim.sharing.share_bits + nonce_extra_bits + 1)
     return false;
-  const EqualLogarithms said(claim);
-  if (!said.modulus.is_unit(said.key)) return false;
+  const EqualLogarithms relation(claim);
+  if (!relation.modulus.is_unit(relation.key)) return false;
   const auto commitment = [&](const Integer& base, const Integer& power) {
-    return said.modulus.product(said.modulus.power(base, response),
-                                said.modulus.power(power, -Integer(proof.challenge)));
+    return relation.modulus.product(relation.modulus.power(base, response),
+                                relation.modulus.power(power, -Integer(proof.challenge)));
   };
   return proof.challenge ==
-         challenge_of(claim, said,
-                      {commitment(said.base, said.key), commitment(said.lifted, said.square)});
+         challenge_of(claim, relation,
+                      {commitment(relation.base, relation.key), commitment(relation.lifted, relation.square)});
 }
 
 }  // namespace quorate::rsa

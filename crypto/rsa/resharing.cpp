@@ -53,7 +53,7 @@ struct Weighting {
 template <typename ByDealer>
 Weighting weighting_of(const Change& change, const ByDealer& dealt) {
   Powers ones;
-  for (const auto& [dealer, what] : dealt) {
+  for (const auto& [dealer, part] : dealt) {
     if (change.is_refresh || ones.size() < change.base.threshold) ones.emplace(dealer, Integer(1));
   }
   if (change.is_refresh) return {std::move(ones), Integer()};
@@ -168,9 +168,9 @@ Result<Sharing> next_sharing(const Change& change, const SubDeals& deals) {
   const Weighting weighting = weighting_of(change, deals);
   const Integer offset_power = modulus.power(Integer(change.base.base), weighting.offset);
   Sharing next = sharing_after(change, weighting.offset.bits());
-  for (std::size_t place = 0; place < change.members; ++place) {
-    const auto receiver = static_cast<std::uint16_t>(place + 1);
-    Fraction key{change.is_refresh ? Integer(change.base.verification_keys.at(place))
+  for (std::size_t index = 0; index < change.members; ++index) {
+    const auto receiver = static_cast<std::uint16_t>(index + 1);
+    Fraction key{change.is_refresh ? Integer(change.base.verification_keys.at(index))
                                    : modulus.power(offset_power, Integer(receiver))};
     for (const auto& [dealer, weight] : weighting.weights) {
       const Integer power =

@@ -2,6 +2,6 @@
 
 namespace quorate::rsa {
 
-bool operator==(const Sharing& one, const Sharing& other) = default;
+bool operator==(const Sharing& a, const Sharing& b) = default;
 
 }  // namespace quorate::rsa

@@ -19,7 +19,7 @@ struct Sharing {
   Bytes base;                            // v
   std::vector<Bytes> verification_keys;  // v_1 .. v_n
 
-  friend bool operator==(const Sharing& one, const Sharing& other);
+  friend bool operator==(const Sharing& a, const Sharing& b);
 };
 
 // What one member deals in a refresh or a reshare: resharing.h.

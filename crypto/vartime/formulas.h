@@ -16,13 +16,13 @@ class Formulas final : public Curve, Field {
   std::optional<Decoded> decode(const Encoding& encoding) const override {
     if (!is_reduced(encoding)) return std::nullopt;
     const Element yy = square(y_of(encoding));
-    const Element above = sub(yy, one);
-    if (above == zero)
+    const Element numerator = sub(yy, one);
+    if (numerator == zero)
       return is_odd(encoding) ? std::nullopt : std::optional(Decoded{encoding, {}});
-    const Element both = times(above, add(times(d, yy), one));
-    Element root = power(both);
-    if (!make_inverse_root(root, both)) return std::nullopt;
-    return Decoded{encoding, signed_as(encoding, times(above, root))};
+    const Element product = times(numerator, add(times(d, yy), one));
+    Element root = power(product);
+    if (!make_inverse_root(root, product)) return std::nullopt;
+    return Decoded{encoding, signed_as(encoding, times(numerator, root))};
   }
 
   // Without a multiplication by L. The group is Z/8 x Z/L. On the Montgomery form v² = u³ + Au² + u a point is a double
@@ -58,17 +58,17 @@ class Formulas final : public Curve, Field {
   }
 
   bool find_each_x(std::span<Decoded> points) const override {
-    std::vector<Element> aboves(points.size());
-    std::vector<Element> boths(points.size());
+    std::vector<Element> numerators(points.size());
+    std::vector<Element> products(points.size());
     for (std::size_t i = 0; i < points.size(); ++i) {
       const Element yy = square(y_of(points[i].encoding));
-      aboves[i] = sub(yy, one);
-      boths[i] = times(aboves[i], add(times(d, yy), one));
+      numerators[i] = sub(yy, one);
+      products[i] = times(numerators[i], add(times(d, yy), one));
     }
-    std::vector<Element> roots = powers(boths);
+    std::vector<Element> roots = powers(products);
     for (std::size_t i = 0; i < points.size(); ++i) {
-      if (!make_inverse_root(roots[i], boths[i])) return false;
-      points[i].x = signed_as(points[i].encoding, times(aboves[i], roots[i]));
+      if (!make_inverse_root(roots[i], products[i])) return false;
+      points[i].x = signed_as(points[i].encoding, times(numerators[i], roots[i]));
     }
     return true;
   }
@@ -92,9 +92,9 @@ class Formulas final : public Curve, Field {
     for (const Addend& addend : all) before.push_back(times(before.back(), addend.z));
     Element rest = times(two, inverse(before.back()));
     for (std::size_t i = all.size(); i-- > 0;) {
-      const Element by = times(rest, before[i]);
+      const Element factor = times(rest, before[i]);
       rest = times(rest, all[i].z);
-      all[i] = {times(all[i].sum, by), times(all[i].difference, by), times(all[i].t, by), two};
+      all[i] = {times(all[i].sum, factor), times(all[i].difference, factor), times(all[i].t, factor), two};
     }
     return table;
   }
@@ -118,8 +118,8 @@ class Formulas final : public Curve, Field {
       schedule.add(term.scalar, std::span(multiples).last(count));
     }
     const Extended total = follow(schedule);
-    const Element by = inverse(total.z);
-    Decoded out{canonical(times(total.y, by)), canonical(times(total.x, by))};
+    const Element z_inverse = inverse(total.z);
+    Decoded out{canonical(times(total.y, z_inverse)), canonical(times(total.x, z_inverse))};
     out.encoding[31] |= static_cast<std::uint8_t>(out.x[0] << 7);
     return out;
   }
@@ -219,11 +219,11 @@ class Formulas final : public Curve, Field {
       const Element a = square(p.x);
       const Element b = square(p.y);
       const Element c = square(p.z);
-      const Element both = square(add(p.x, p.y));
+      const Element sum_squared = square(add(p.x, p.y));
       const Element h = add(a, b);
       const Element g = sub(a, b);
       const Element f = add(add(c, c), g);
-      const Element e = sub(h, both);
+      const Element e = sub(h, sum_squared);
       p.y = mul(g, h);
       p.x = mul(e, f);
       p.z = mul(f, g);

@@ -8,7 +8,7 @@ namespace {
 
 // take(position, |digit| / 2, digit < 0)
 template <typename Take>
-void each_digit(const ByteArray<32>& scalar, std::size_t multiples, Take take) {
+void each_digit(const ByteArray<32>& scalar, std::size_t multiples, Take on_digit) {
   QUORATE_INVARIANT(scalar[31] < 0x20);
   const Element number = number_in(scalar);
   const auto bits_at = [&](unsigned at) {
@@ -24,7 +24,7 @@ void each_digit(const ByteArray<32>& scalar, std::size_t multiples, Take take) {
     if (differing == 0) continue;
     const std::uint64_t digit = (bits_at(at) & (window - 1)) + carry;
     carry = digit > window / 2 ? 1 : 0;
-    take(at, ((digit ^ (0 - carry)) & (window - 1)) / 2, carry != 0);
+    on_digit(at, ((digit ^ (0 - carry)) & (window - 1)) / 2, carry != 0);
     at += static_cast<unsigned>(std::countr_zero(window));
   }
 }
