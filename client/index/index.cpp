@@ -1,10 +1,14 @@
-// The lowest four bits of a row's tag say what it is:
+// An index has four kinds of row, distinguished by the low four bits of `IndexRow::tag`:
 //
-//              rest of the tag    number                       value
-//   a term     its value's hash   the record's                 its time
-//   a fact     constant           the last record that has it  its hash ‖ its field
-//   a leaf     of its number      four bytes of its hash       offset ‖ u16 size
-//   texts      of the same        size                         offset
+//   kind    rest of the tag             `number`                    `value`
+//   term    hash of the term            record number               the term's `time_s`
+//   fact    zero                        last record with the fact   hash ‖ 4-bit field
+//   leaf    hash of the record number   4 bytes of the leaf hash    file offset ‖ u16 size
+//   texts   hash of the record number   size in bytes               file offset
+//
+// Term and fact rows map a query to record numbers. A fact, such as that a name has used a key, is
+// a term of which only the latest occurrence matters. Leaf and texts rows locate a record's data in
+// the ledger copy.
 
 #include "client/index/index.h"
 
@@ -32,9 +36,9 @@ constexpr std::uint32_t fact_tag = static_cast<std::uint32_t>(Field::fact);
 static_assert(static_cast<std::uint32_t>(Field::erased) < leaf_sort);
 constexpr std::uint64_t hashed_texts = 4096;
 constexpr std::size_t most_found = 2'000'000;
-constexpr std::size_t most_terms = 1000;  // of one record
+constexpr std::size_t most_terms = 1000;  // per record
 
-// SipHash.
+// Computes SipHash-2-4.
 std::uint64_t keyed_hash(const IndexKey& key, ByteView bytes) {
   ByteArray<crypto_shorthash_BYTES> hash;
   crypto_shorthash(hash.data(), bytes.data(), bytes.size(), key.data());
@@ -43,10 +47,12 @@ std::uint64_t keyed_hash(const IndexKey& key, ByteView bytes) {
 
 bool is_fact(Field field) { return field == Field::fact || field == Field::use; }
 
-// The factor is odd, so no two records of a file have the same.
+// Spreads record numbers over the upper 28 bits of a tag. Multiplication by an odd factor is a
+// bijection modulo 2^28, so no two records of one file get the same tag.
 std::uint32_t tag_of_record(std::uint32_t number) { return number * 0x9e3779b1U << 4U; }
 
-// Terms of different fields may have the same value, and must not share a bucket for that.
+// Returns the tag of a term's rows. The field is also mixed into the upper bits, so that equal
+// values in different fields do not all fall into one bucket.
 std::uint32_t tag_of(const IndexKey& key, const trust::Term& term) {
   const auto field = static_cast<std::uint32_t>(term.field);
   const auto hash = static_cast<std::uint32_t>(keyed_hash(key, bytes_of(term.value)));
@@ -58,6 +64,7 @@ Result<Frontier> frontier_at_end(const IndexHead& head) {
   return Frontier::make(head.end, {head.subtrees.begin(), head.subtrees.begin() + count});
 }
 
+// Collects rows in memory. For each fact, it keeps only the highest record number.
 struct Rows {
   std::vector<IndexRow> list;
   std::unordered_map<std::uint64_t, std::uint32_t> facts;
@@ -68,7 +75,8 @@ struct Rows {
     std::uint32_t& last = facts[row.value];
     last = std::max(last, row.number);
   }
-  // Empties the list. Where a text lies is left out, since a node may give one several times.
+  // Returns an order-independent checksum of `list`, and clears it. Texts rows are excluded: a node
+  // may send the same text several times, so more than one offset can be correct.
   std::uint64_t take_sum(const IndexKey& key) {
     std::uint64_t sum = 0;
     for (const IndexRow& row : list) {
@@ -98,7 +106,7 @@ Unexpected<Error> damaged_index() { return fail(Code::malformed, "its index is d
 
 }  // namespace
 
-// Makes the rows of one record after the other, from the end of a file on.
+// Generates the rows of consecutive records, starting where an index file ends.
 class Index::Builder {
  public:
   static Result<Builder> after(const Index& index, const IndexHead& head) {
@@ -116,7 +124,8 @@ class Index::Builder {
   }
 
   Status add_record(std::uint32_t number, const record::Record& record, Rows& rows) {
-    // No term needs these texts, but whoever reads the record does.
+    // No term needs these texts, but readers of the record do. Looking them up makes
+    // `stretches_found()` report their locations below.
     const auto* verdict = std::get_if<record::Verdict>(&record.body);
     if (verdict != nullptr && verdict->reason != Hash{}) texts.find(verdict->reason);
     if (const auto* people = std::get_if<record::People>(&record.body)) {
@@ -124,7 +133,8 @@ class Index::Builder {
     }
     trust::RecordTerms terms = trust::terms_of(record, std::cref(texts));
     if (terms.all.size() > most_terms) return fail(Code::too_large, "a record has too many terms");
-    // So that a search learns of a ledger that has nothing else for it.
+    // The first record always matches the background query, so that a search learns of this ledger
+    // even if no other record matches.
     if (number == 0) terms.all.push_back({Field::background});
     for (const trust::Term& term : terms.all) {
       if (is_fact(term.field)) {
@@ -142,14 +152,15 @@ class Index::Builder {
 
   IndexKey key;
   std::uint64_t records;
-  std::uint64_t offset;  // of the next leaf
+  std::uint64_t offset;  // position of the next leaf in the leaves file
   Texts texts;
 };
 
 Result<Hash> Index::hash_texts_before(std::uint64_t end) const {
   const std::uint64_t size = std::min(end, hashed_texts);
   QUORATE_TRY(const Bytes bytes, size == 0 ? Bytes() : texts_->read_at(end - size, size));
-  // Texts that were cut off may be put back.
+  // A truncated texts file may be restored later. Hashing this flag then invalidates an index that
+  // was built while texts were missing.
   const bool is_complete = texts_size_ == replica_->mark().texts_bytes;
   return layout::sha256({bytes_of(index_version), bytes_of(is_complete ? "+" : "-"), bytes});
 }
@@ -188,13 +199,15 @@ Result<Index> Index::open(const Replica& replica, const Progress& progress,
   if (is_new) remove(replica);
   const IndexHead before = index.last_head();
   Status extended = index.extend(before, replica.index_folder(), progress, rows_per_file);
+  // The damage may be in an existing index file rather than in the copy, so rebuild from scratch.
   if (!extended && extended.error().code == Code::malformed && !is_new) {
     index.files_.clear();
     extended = index.extend({}, replica.index_folder(), progress, rows_per_file);
   }
   if (extended && index.last_head() != before) index.remove_other_files();
   if (extended) return index;
-  // It is of a damaged copy, or may have taken the room that a search without it needs.
+  // Discard an index of a damaged copy. Also discard an unfinished new index, which may occupy disk
+  // space that an unindexed search needs.
   if (is_new || extended.error().code == Code::malformed) remove(replica);
   return Unexpected(extended.error());
 }
@@ -237,6 +250,8 @@ Status Index::extend(IndexHead head, const Path& folder, const Progress& progres
     head.texts_size = texts_size_;
     if (head.end == wanted.size()) head.later_texts = texts_size_;
     QUORATE_TRY(head.texts_tail, hash_texts_before(texts_size_));
+    // Absorb preceding files while each has at most twice the rows collected so far and the result
+    // fits in one file. This keeps the number of files small despite frequent pulls.
     std::size_t unmerged = files_.size();
     for (; unmerged > 0; --unmerged) {
       const IndexHead& before = files_[unmerged - 1].head();
@@ -278,7 +293,7 @@ void Index::remove_other_files() const {
 }
 
 void Index::remove(const Replica& replica) {
-  std::error_code ignored;  // one that stays is used only as far as it fits
+  std::error_code ignored;  // harmless, since `load()` validates leftover files
   std::filesystem::remove_all(replica.index_folder(), ignored);
 }
 
@@ -298,7 +313,7 @@ Status Index::check(const Replica& replica,
       stored.add(row);
       difference += stored.take_sum(index->key_);
     }));
-    // No search takes so many.
+    // Bound memory use by not comparing these facts. `find()` refuses results of this size.
     if (rebuilt.size() > most_found) stored.facts = rebuilt.facts = {};
     return Done{};
   };
@@ -312,10 +327,13 @@ Status Index::check(const Replica& replica,
   return fail(Code::malformed, "its index differs from its records");
 }
 
+// A malicious node can choose records whose rows pile up in a few buckets. Rows beyond the usual
+// bucket size are therefore charged to a budget that roughly equals the cost of a full scan.
 Status Index::read_bucket(const IndexFile& file, std::uint32_t tag,
                           const IndexFile::TakeRow& on_row) const {
   constexpr std::uint64_t usual_rows = 64;
-  constexpr std::uint64_t rows_per_record = 500;  // take as long as reading it without an index
+  // Reading this many rows takes about as long as reading one record without an index.
+  constexpr std::uint64_t rows_per_record = 500;
   std::uint64_t rows = 0;
   QUORATE_CHECK(file.read_bucket(tag, [&](const IndexRow& row) {
     ++rows;
@@ -381,7 +399,9 @@ Status Index::read(const Numbers& numbers, const Take& on_record) const {
     QUORATE_TRY(const Bytes leaf, read_leaf(number, texts));
     Result<record::Leaf> decoded = record::decode_leaf(leaf);
     if (!decoded) continue;
-    // The names that were asked for come only with an approval, which may be later.
+    // The names in an X.509 request arrive only with an approving verdict, which may be a later
+    // record. Load that verdict's texts too. The minimum time of 1 skips records without a
+    // certificate.
     const auto* verdict = std::get_if<record::Verdict>(&decoded->record.body);
     if (verdict != nullptr && verdict->decision != record::Decision::approve &&
         is_x509(statement::Kind{verdict->kind})) {
@@ -417,6 +437,8 @@ Result<IndexFile> IndexFile::write(const home::Path& path, const IndexKey& key, 
     put(end, row);
     end += sizeof row;
   }
+  // Each checksum includes the head's checksum and the bucket number, so that an intact bucket from
+  // another file or position does not verify.
   for (std::size_t bucket = 0; bucket < count_buckets(head); ++bucket) {
     const ByteView row_bytes = ByteView(out).subspan(offsets[bucket], ends[bucket] - offsets[bucket]);
     put(ends[bucket], keyed_hash(key, row_bytes) + head_checksum + bucket);

@@ -19,11 +19,11 @@ std::string to_base64url(ByteView bytes) {
 Result<Bytes> from_base64url(std::string_view text) {
   Bytes bytes(text.size() * 3 / 4 + 1);
   std::size_t size = 0;
-  // With nowhere to say where it ended, libsodium refuses what follows the last digit.
+  // Given no end pointer, libsodium rejects trailing characters.
   const bool decoded = sodium_base642bin(bytes.data(), bytes.size(), text.data(), text.size(),
                                          nullptr, &size, nullptr, variant) == 0;
   bytes.resize(size);
-  // Equal again when written: libsodium takes every byte above 7f for a digit.
+  // libsodium accepts every byte above 0x7f as a digit, so re-encode and compare.
   if (!decoded || to_base64url(bytes) != text) {
     return fail(Code::malformed, "not base64url in its one form without padding");
   }

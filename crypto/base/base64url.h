@@ -1,4 +1,4 @@
-// Base64 for URLs without padding (RFC 4648 section 5), as JOSE and OAuth write bytes.
+// URL-safe Base64 without padding (RFC 4648 section 5), as used by JOSE and OAuth.
 
 #pragma once
 
@@ -12,8 +12,8 @@ namespace quorate {
 
 std::string to_base64url(ByteView bytes);
 
-// Refuses padding, blanks, unused bits that are not zero, and anything else that to_base64url()
-// would not have written: `malformed`.
+// Accepts only the canonical form that `to_base64url()` writes. Fails with `malformed` on anything
+// else, including padding, whitespace and nonzero unused bits.
 Result<Bytes> from_base64url(std::string_view text);
 
 }  // namespace quorate

@@ -4,8 +4,8 @@
 
 namespace quorate {
 
-// Switches over the table: so the compiler refuses a number that was given out twice.
-// clang-format would draw each #include into its macro.
+// Both functions expand the table into a switch, so a duplicate number is a compile error.
+// Formatting is disabled because it would join each #include to the preceding macro.
 // clang-format off
 
 std::string_view name(Code code) {

@@ -1,5 +1,5 @@
-// The stable names and numbers of everything that may go wrong. Programs, exit codes, wire
-// refusals and tests depend on these; nobody ever looks inside a message.
+// Error codes with stable names and numbers. Programs, exit codes, refusals on the wire and tests
+// depend on these codes, so that they need not parse messages.
 
 #pragma once
 
@@ -9,17 +9,17 @@
 
 namespace quorate {
 
-// Code::malformed = 100 and so on: crypto/base/codes.inc has them all, each with its meaning. From
-// 100 on the numbers travel; below they stay on this machine.
+// crypto/base/codes.inc lists and explains the enumerators. Codes from 100 up may be sent over the
+// wire, and lower codes are local.
 enum class Code : std::uint16_t {
 #define QUORATE_CODE(name, number) name = (number),
 #include "crypto/base/codes.inc"
 };
 
-// `malformed`, `nonce_unknown`, ...: the name as in that table and in docs/reference/codes.md.
+// Returns the code's name as listed in docs/reference/codes.md, such as "nonce_unknown".
 std::string_view name(Code code);
 
-// The code that travelled as `number` (100 and up), if there is one.
+// Decodes a number received from a peer. Returns nullopt if it is unknown or below 100.
 std::optional<Code> code_of_number(std::uint32_t number);
 
 constexpr std::uint16_t number(Code code) { return static_cast<std::uint16_t>(code); }

@@ -5,8 +5,9 @@
 
 namespace quorate {
 
-// The only source of randomness below the programs. The operating system's in production, a
-// seeded stream in the simulator, and fixed bytes in a known-answer test.
+// The interface through which library code obtains randomness. Injecting it makes runs
+// reproducible: production uses the operating system's generator, the simulator a seeded stream,
+// and known-answer tests fixed bytes.
 class Entropy {
  public:
   virtual ~Entropy() = default;

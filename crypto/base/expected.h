@@ -1,12 +1,13 @@
-// A value, or the reason why there is none: the part of C++23's std::expected that we use.
+// `Expected` holds either a value or an error. It is a subset of C++23's `std::expected`.
 //
 //   Expected<Signature, Fault> aggregate(...) {
 //     if (is_wrong) return Unexpected(Fault{...});
 //     return signature;
 //   }
 //
-// Most code uses it as Result (result.h). It is ours, and not a library's, because nearly every function
-// returns one: tl::expected has seven base classes for each type, and took a quarter of the compiler's time.
+// Most code uses it through `Result` (result.h). We implement it ourselves because nearly every
+// function returns one: `tl::expected` instantiates seven base classes per type, which costs a
+// quarter of the compile time.
 
 #pragma once
 
@@ -18,7 +19,7 @@
 
 namespace quorate {
 
-// An error on its way into an Expected.
+// Wraps an error so that it converts to a failed `Expected`.
 template <typename E>
 class Unexpected {
  public:
@@ -49,7 +50,7 @@ class Expected {  // NOLINT(*-special-member-functions): one assignment does for
       : value_(std::forward<U>(value)), has_value_(true) {}
   Expected(Unexpected<E>&& error) : error_(std::move(error.value())), has_value_(false) {}
   Expected(const Unexpected<E>& error) : error_(error.value()), has_value_(false) {}
-  // An error or a value that converts, such as one of a variant's alternatives.
+  // These two accept a convertible error or value, such as one alternative of a variant.
   template <typename F>
     requires(!std::is_same_v<F, E> && std::is_convertible_v<F, E>)
   Expected(Unexpected<F> error) : error_(std::move(error.value())), has_value_(false) {}
@@ -74,7 +75,7 @@ class Expected {  // NOLINT(*-special-member-functions): one assignment does for
     }
   }
   Expected(Expected&& other) noexcept { take(other); }
-  // By value: what is assigned may be a part of what it replaces.
+  // Takes `other` by value, because the source may be part of the object that is destroyed here.
   Expected& operator=(Expected other) noexcept {
     destroy();
     take(other);
@@ -85,7 +86,7 @@ class Expected {  // NOLINT(*-special-member-functions): one assignment does for
   bool has_value() const { return has_value_; }
   explicit operator bool() const { return has_value_; }
 
-  // These end the process if what they are asked for is not there.
+  // These accessors abort the process if the requested value or error is absent.
   T* operator->() { return &**this; }
   const T* operator->() const { return &**this; }
   T& operator*() & {
@@ -107,7 +108,7 @@ class Expected {  // NOLINT(*-special-member-functions): one assignment does for
   }
   E&& error() && { return std::move(error()); }
 
-  // These throw instead, so that one test fails and the others still run.
+  // `value()` throws instead of aborting, so that a failing test does not stop the other tests.
   T& value() & {
     if (!has_value_) throw_for_missing_value();
     return value_;
@@ -127,7 +128,7 @@ class Expected {  // NOLINT(*-special-member-functions): one assignment does for
     return has_value_ ? std::move(value_) : static_cast<T>(std::forward<U>(otherwise));
   }
 
-  // An error equals no value.
+  // A failed `Expected` compares unequal to every value.
   template <typename U>
     requires(!std::is_base_of_v<Expected, U>)
   bool operator==(const U& value) const {

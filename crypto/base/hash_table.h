@@ -1,6 +1,6 @@
-// A hash table for keys that strangers choose. It hashes by SipHash under a key of the process,
-// so nobody can aim at one bucket. Its order differs from run to run, and so it can't be walked: a core
-// may use it.
+// A hash table for keys that an attacker may choose. It resists hash flooding by using SipHash
+// under a per-process key. That makes the order of entries differ between runs, so the table offers
+// no iteration, and deterministic cores can safely use it.
 
 #pragma once
 
@@ -12,8 +12,9 @@
 
 namespace quorate {
 
-// First in main(), while no table has anything in it and no other thread runs. A program whose tables
-// no stranger fills need not call it: the key is then zeros.
+// Draws the process's SipHash key. Call it at the start of `main()`, while all tables are empty and
+// no other thread runs. Without this call the key is all zeros, which is acceptable only if no
+// untrusted party fills the program's tables.
 void draw_key_of_hash_tables(Entropy& entropy);
 
 struct KeyedHash {
@@ -21,11 +22,12 @@ struct KeyedHash {
   std::size_t operator()(std::string_view text) const { return (*this)(bytes_of(text)); }
 };
 
-// Key is made of bytes or characters. A value stays where it is until it is erased.
+// `Key` must be a sequence of bytes or characters. A pointer to a value remains valid until that
+// value is erased.
 template <typename Key, typename Value>
 class HashTable {
  public:
-  // Null where there is none.
+  // Returns null if the key is absent.
   Value* find(const Key& key) {
     const auto found = all_.find(key);
     return found == all_.end() ? nullptr : &found->second;
@@ -34,13 +36,14 @@ class HashTable {
     const auto found = all_.find(key);
     return found == all_.end() ? nullptr : &found->second;
   }
-  // Null, and nothing changes, where the key is there already.
+  // Inserts the value and returns its address. If the key exists, returns null and changes nothing.
   Value* add(const Key& key, Value value) {
     const auto [entry, is_new] = all_.emplace(key, std::move(value));
     return is_new ? &entry->second : nullptr;
   }
   void erase(const Key& key) { all_.erase(key); }
-  // `goes` may change the value that it is given, and nothing by which its order of calls would show.
+  // Erases the values for which `should_erase` returns true. The predicate may modify its argument,
+  // but must have no effect that depends on the order in which values are visited.
   template <typename Condition>
   void erase_if(Condition should_erase) {
     for (auto entry = all_.begin(); entry != all_.end();)

@@ -12,7 +12,7 @@ std::string to_hex(ByteView bytes) {
 }
 
 Result<Bytes> from_hex(std::string_view text) {
-  if (text.empty()) return Bytes{};  // libsodium wants memory to write to, even for nothing
+  if (text.empty()) return Bytes{};  // libsodium requires a non-null output buffer
   Bytes bytes(text.size() / 2);
   std::size_t written = 0;
   const bool decoded =

@@ -1,4 +1,4 @@
-// Lower-case hexadecimal, the only form in which our files and tools write bytes for people.
+// Lower-case hexadecimal, for bytes that people read in files and command output.
 
 #pragma once
 
@@ -11,9 +11,11 @@ namespace quorate {
 
 std::string to_hex(ByteView bytes);
 
-// Refuses upper case, odd length and anything else to_hex() would not have written: `malformed`.
+// Accepts only the form that `to_hex()` writes. Fails with `malformed` on anything else, including
+// upper case and an odd length.
 Result<Bytes> from_hex(std::string_view text);
 
+// Like `from_hex()`, but also fails with `malformed` unless the result has `n` bytes.
 template <std::size_t n>
 Result<ByteArray<n>> from_hex_exactly(std::string_view text) {
   QUORATE_TRY(const Bytes bytes, from_hex(text));

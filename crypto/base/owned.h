@@ -1,4 +1,4 @@
-// What a C library made, released once: Owned<EVP_PKEY, EVP_PKEY_free>.
+// A `std::unique_ptr` for objects that a C library allocates: `Owned<EVP_PKEY, EVP_PKEY_free>`.
 
 #pragma once
 

@@ -134,7 +134,8 @@ std::string_view name(Bug bug) {
   return found == all.end() ? "none" : found->name;
 }
 
-// Also without QUORATE_PLANT, since the simulator's group always asks. No program of a release links this file.
+// These are defined even without `QUORATE_PLANT`, because the simulator's group implementation
+// always calls `is_planted()`. No release program links this file.
 void plant(Bug bug) { planted = bug; }
 bool is_planted(Bug bug) { return planted == bug; }
 

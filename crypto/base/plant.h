@@ -1,16 +1,15 @@
-// Bugs that are planted on purpose, to prove that the simulator finds what it claims to find. Each
-// stands where a careless hand would have put it, in one line:
+// Deliberate bugs that can be switched on to prove that the simulator detects them. Each is written
+// at the place where a programmer could make that mistake, usually in one line:
 //
 //   if (QUORATE_PLANTED(no_backoff)) return 0;
 //
-// One that takes more than a line has its body in planted.h of the same module, so that whoever reads
-// the code need not read around it:
+// A longer bug has its body in the module's planted.h, to keep the real code readable:
 //
 //   QUORATE_IF_PLANTED(nonces_on_disk, Planted::save_nonces(*this));
 //
-// Without -DQUORATE_PLANT=ON the condition is the constant `false`, the second line is empty, and
-// so are those files: a release holds none of them. docs/contributing/planted-bugs.md says what each bug is, and
-// which property catches it.
+// Without -DQUORATE_PLANT=ON, the first macro is the constant `false`, the second does nothing, and
+// the planted.h files are empty. A release therefore contains none of the bugs.
+// docs/contributing/planted-bugs.md describes each bug and the property that catches it.
 
 #pragma once
 
@@ -127,13 +126,13 @@ enum class Bug {
   canary,  // a property that fails after an hour of virtual time
 };
 
-// By its name, or by the number that it had in its place before (`B24`), which scripts and saved
-// runs may still hold. Nothing where there is no such bug.
+// Looks up a bug by name, or by the numeric alias (such as `B24`) that scripts and saved runs may
+// use. Returns nullopt if there is no such bug.
 std::optional<Bug> bug_named(std::string_view name);
 std::string_view name(Bug bug);
 
 #if QUORATE_PLANT
-// One bug at a time, for the whole process.
+// Activates `bug` for the whole process, replacing any bug that was active.
 void plant(Bug bug);
 bool is_planted(Bug bug);
 #define QUORATE_PLANTED(bug) (::quorate::plant::is_planted(::quorate::plant::Bug::bug))

@@ -1,5 +1,6 @@
-// Printable ASCII, from the blank to `~`: all that texts in signed bytes consist of, and all of
-// what others wrote that may reach a terminal or a log.
+// Helpers for printable ASCII (space to `~`). Strings in signed data are restricted to this range.
+// Untrusted text is escaped to it, so that it cannot inject control characters into a terminal or
+// log.
 
 #pragma once
 
@@ -11,7 +12,7 @@ namespace quorate {
 constexpr bool is_printable(char c) { return c >= 0x20 && c <= 0x7e; }
 bool is_printable(std::string_view text);
 
-// Whatever is not printable stands there as \x1b.
+// Returns `text` with each unprintable byte replaced by a hex escape such as `\x1b`.
 std::string printable(std::string_view text);
 
 }  // namespace quorate

@@ -1,11 +1,13 @@
-// Marks for the simulator. QUORATE_REACHED names a rare state, so that a swarm can say which it
-// never saw. QUORATE_SOMETIMES lets it choose the unlikely side of an interior choice that is right
-// either way: a smaller batch, another order of equals, "try later".
+// Hooks for the simulator. `QUORATE_REACHED` marks a rare state, so that a set of runs can report
+// which states it never covered. `QUORATE_SOMETIMES` lets the simulator take an unlikely but valid
+// branch, such as a smaller batch, a different tie-break or "try later". If its name begins with
+// "fault: ", the branch injects a failure instead.
 //
 //   QUORATE_REACHED("last session opened");
 //   const std::size_t size = QUORATE_SOMETIMES("batch of one") ? 1 : limits.batch;
 //
-// Without -DQUORATE_PLANT=ON both are nothing. With it they do nothing until somebody listens.
+// Without -DQUORATE_PLANT=ON, the macros compile to a no-op and to `false`. With it, they behave
+// that way until a `Listener` is installed.
 
 #pragma once
 
@@ -22,7 +24,7 @@ class Listener {
   virtual bool sometimes(const char* name) = 0;
 };
 
-// nullptr: nobody. The listener outlives its being set.
+// Installs the process-wide listener, which must stay alive while installed. Null removes it.
 void listen(Listener* listener);
 void reached(const char* name);
 bool sometimes(const char* name);

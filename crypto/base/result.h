@@ -1,5 +1,6 @@
-// What a call returns when the world, and not our code, may be at fault: a value, or an Error.
-// A mistake of our own is no Error; it ends the process (see invariant.h).
+// Error handling for failures with an external cause, such as bad input, a peer or the disk. A
+// function that can fail in this way returns a `Result`, which holds a value or an `Error`.
+// Programming errors abort the process instead (invariant.h).
 
 #pragma once
 
@@ -11,7 +12,7 @@
 
 namespace quorate {
 
-// For a person: what happened, to which thing, and if possible what to do about it.
+// `code` is for programs. `message` tells a person what failed and, if possible, how to fix it.
 struct Error {
   Code code;
   std::string message;
@@ -20,7 +21,7 @@ struct Error {
 template <typename T>
 using Result = Expected<T, Error>;
 
-// What a call returns that has nothing to say but that it worked.
+// The success value of a function that has no other result.
 struct Done {};
 using Status = Result<Done>;
 
@@ -28,7 +29,10 @@ inline Unexpected<Error> fail(Code code, std::string message) {
   return Unexpected<Error>(Error{code, std::move(message)});
 }
 
-// QUORATE_TRY(const Point point, Point::parse(bytes)): declares `point`, or returns the error.
+// Unwraps a `Result`, or returns its error from the enclosing function. It expands to several
+// statements, so it needs braces as the body of an `if` or a loop.
+//
+//   QUORATE_TRY(const Point point, Point::parse(bytes));
 #define QUORATE_TRY(declaration, expression) QUORATE_TRY_AT(__LINE__, declaration, expression)
 #define QUORATE_TRY_AT(line, declaration, expression) QUORATE_TRY_IN(line, declaration, expression)
 #define QUORATE_TRY_IN(line, declaration, expression)                                 \
@@ -36,7 +40,7 @@ inline Unexpected<Error> fail(Code code, std::string message) {
   if (!result_##line) return ::quorate::Unexpected(std::move(result_##line).error()); \
   declaration = *std::move(result_##line)  // NOLINT(bugprone-macro-parentheses)
 
-// QUORATE_CHECK(reader.finish()): goes on, or returns the error. For a Status.
+// Returns the error from the enclosing function if `expression`, usually a `Status`, has failed.
 #define QUORATE_CHECK(expression)                              \
   do {                                                         \
     if (auto status = (expression); !status) {                 \

@@ -1,4 +1,4 @@
-// Bytes that nobody may see: keys, seeds, PINs' digests.
+// A fixed-size buffer for secrets such as keys, seeds and PIN digests.
 
 #pragma once
 
@@ -11,14 +11,14 @@
 
 namespace quorate {
 
-// Wiped when it dies and when it is moved from. No copy, no ==, no <<: what is inside leaves only
-// through expose(), a word the reviewer can search for. Starts as zeroes, to be filled through
-// writable().
+// The buffer starts as zeros and is filled through `writable()`. It is wiped on destruction and
+// when moved from. To prevent accidental leaks it cannot be copied, compared or printed. Code reads
+// it through `expose()`, which a reviewer can search for. The class does not lock its memory.
 template <std::size_t n>
 class SecretBytes {
  public:
   SecretBytes() = default;
-  // Takes the bytes, and wipes where they came from.
+  // Copies the bytes and wipes the source.
   explicit SecretBytes(std::span<std::uint8_t, n> wiped_source) {
     std::copy(wiped_source.begin(), wiped_source.end(), bytes_.begin());
     sodium_memzero(wiped_source.data(), n);

@@ -1,6 +1,6 @@
 #include "crypto/base/sha512.h"
 
-// EVP allocates and looks a provider up for each hash.
+// Use OpenSSL's deprecated low-level API, because EVP allocates and looks up a provider per hash.
 #define OPENSSL_SUPPRESS_DEPRECATED
 #include <openssl/sha.h>
 

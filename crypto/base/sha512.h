@@ -6,7 +6,8 @@
 
 namespace quorate {
 
-// Of `start` and the parts, one after the other. Twice as fast as libsodium's, and wipes nothing: for public data.
+// Returns the SHA-512 of `start` followed by `parts`. It is twice as fast as libsodium's, but does
+// not wipe its state, so the input must be public.
 ByteArray<64> public_sha512(std::initializer_list<ByteView> parts, ByteView start = {});
 
 }  // namespace quorate

@@ -5,7 +5,8 @@
 namespace quorate {
 
 void SystemEntropy::fill(std::span<std::uint8_t> out) {
-  if (!out.empty()) randombytes_buf(out.data(), out.size());  // nothing may be at no address
+  // An empty span may have a null pointer, which libsodium does not allow.
+  if (!out.empty()) randombytes_buf(out.data(), out.size());
 }
 
 }  // namespace quorate

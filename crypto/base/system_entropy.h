@@ -1,4 +1,4 @@
-// The operating system's randomness: for programs, which hand it to the cores.
+// The operating system's random generator. Programs create it and pass it to their cores.
 
 #pragma once
 

@@ -15,7 +15,10 @@ bool is_usable_key(ByteView encoded) {
   return is_known_as_usable(key);
 }
 
-// S < L; S·B - k·A has the very bytes of R, without the cofactor; neither A nor R is of small order.
+// A signature (R, S) under key A is valid if all of these hold, with k = SHA-512(R ‖ A ‖ message):
+// - S is below the group order L, and A is canonically encoded.
+// - S·B - k·A encodes to exactly the bytes of R (cofactorless verification).
+// - Neither A nor R has small order.
 bool verifies_for(ByteView encoded_key, ByteView message, ByteView signature) {
   vartime::Encoding key;
   if (encoded_key.size() != key.size() || signature.size() != 64) return false;

@@ -1,5 +1,5 @@
-// Keys that other people's programs made, and their signatures. A Point is stricter than they need
-// be: what somebody brings may lie outside the prime-order group, and is judged by its encoding.
+// Validates Ed25519 keys and signatures made by other software. Such a key may lie outside the
+// prime-order subgroup, which `Point` does not allow, so these functions take the encoded key.
 
 #pragma once
 
@@ -7,11 +7,13 @@
 
 namespace quorate::ed25519 {
 
-// Canonical, on the curve, not of small order (under which the signatures of anybody would verify).
-// Of mixed order is allowed: the verifier judges such keys unambiguously.
+// Returns true if the key is canonically encoded, on the curve and not of small order. Anyone could
+// forge signatures under a small-order key. Mixed-order keys are allowed, because the verifier's
+// result for them is well defined.
 [[nodiscard]] bool is_usable_key(ByteView encoded);
 
-// The same verifier as verifies() of signing_key.h. False also where a length is wrong.
+// Verifies a signature by the same rules as `verifies()` in signing_key.h. Also returns false if
+// the key or signature has the wrong length.
 [[nodiscard]] bool verifies_for(ByteView encoded_key, ByteView message, ByteView signature);
 
 }  // namespace quorate::ed25519

@@ -8,16 +8,17 @@ namespace quorate::ed25519 {
 
 namespace {
 
-// At most 36 MiB a thread, and only where so many keys come again and again.
+// These limits bound the cache to about 36 MiB per thread. It reaches that size only if this many
+// keys are used repeatedly.
 constexpr std::size_t most_known_keys = 4096;
 constexpr std::size_t most_large_tables = 128;
-// A table costs what it saves in so many verifications.
+// Break-even points: building a table costs as much as it saves in this many verifications.
 constexpr unsigned uses_before_small_table = 3;
 constexpr unsigned uses_before_large_table = 63;
 
 struct KnownKey {
   vartime::Decoded negative;
-  unsigned uses = 0;  // of late; counted up to one more than a large table needs
+  unsigned uses = 0;  // recent uses, capped at `uses_before_large_table` + 1
   bool has_large_table = false;
   std::shared_ptr<const vartime::Table> table{};
 };
@@ -30,12 +31,14 @@ std::optional<vartime::Decoded> decode_usable(const vartime::Encoding& key) {
 
 class KnownKeys {
  public:
-  // Null where the key is not usable.
+  // Returns the key's cache entry, or null if the key is unusable. Counts the use, and builds a
+  // table once the key has been used often enough.
   const KnownKey* use(const vartime::Encoding& key) {
     KnownKey* known = keys_.find(key);
     if (known == nullptr) {
       std::optional<vartime::Decoded> point = decode_usable(key);
       if (!point) return nullptr;
+      // Flipping the sign bit negates the point. Verification needs -A.
       point->encoding[31] ^= 0x80;
       if (keys_.size() == most_known_keys) forget_rare_ones();
       known = keys_.add(key, {*point});
@@ -53,8 +56,9 @@ class KnownKeys {
     return known;
   }
 
-  // Most keys that are only looked at are those of certificates, and never come again once theirs is
-  // made. They have a few places of their own, and displace no key that verifies.
+  // Validates a key without adding it to `keys_`. Most such keys are certificate subjects that
+  // never recur after issuance. They get a small separate cache, so that they cannot evict keys
+  // that verify signatures.
   bool is_usable(const vartime::Encoding& key) {
     std::optional<vartime::Encoding>& slot = usable_[key[0]];
     if (slot == key || keys_.find(key) != nullptr) return true;
@@ -64,7 +68,8 @@ class KnownKeys {
   }
 
  private:
-  // A flood of keys that come once leaves those in use where they are.
+  // Halves all use counts and evicts the keys that reach zero, until a quarter of the cache is
+  // free. A flood of single-use keys therefore does not evict keys that are in frequent use.
   void forget_rare_ones() {
     while (keys_.size() > most_known_keys / 4 * 3) {
       keys_.erase_if([this](KnownKey& known) {
@@ -77,7 +82,7 @@ class KnownKeys {
 
   HashTable<vartime::Encoding, KnownKey> keys_;
   std::size_t large_tables_ = 0;
-  std::vector<std::optional<vartime::Encoding>> usable_ =  // by their first byte
+  std::vector<std::optional<vartime::Encoding>> usable_ =  // indexed by the key's first byte
       std::vector<std::optional<vartime::Encoding>>(256);
 };
 

@@ -1,4 +1,5 @@
-// Elements of the prime-order subgroup of Ed25519, without the identity: nothing else parses.
+// A validated Ed25519 group element. Every `Point` is in the prime-order subgroup and is not the
+// identity, so code that receives one needs no further checks against small-subgroup attacks.
 
 #pragma once
 
@@ -12,22 +13,22 @@ namespace quorate::ed25519 {
 
 class Point {
  public:
-  // RFC 9591 section 6.1, DeserializeElement. Refuses with `malformed`: non-canonical encodings,
-  // points off the curve, the identity, and points outside the prime-order subgroup.
+  // Implements DeserializeElement of RFC 9591 section 6.1. Fails with `malformed` for a
+  // non-canonical encoding, a point off the curve, the identity, or a point outside the subgroup.
   static Result<Point> parse(ByteView encoded);
-  // The same for several, all or none, in half of the time.
+  // Parses several points in about half the time of separate calls. Fails if any is invalid.
   static Result<std::vector<Point>> parse_all(std::span<const ByteView> encoded);
-  // scalar·B in constant time. The scalar is not zero: SecretScalar::draw() never gives zero, and
-  // whoever computes one checks is_zero() first.
+  // Computes scalar·B in constant time, where B is the base point. Aborts if the scalar is zero.
+  // `SecretScalar::draw()` never returns zero, but a computed scalar needs an `is_zero()` check.
   static Point base_times(const SecretScalar& scalar);
-  // A PublicSum must decode each point that base_times() made. This does it beforehand, for several in
-  // half of the time.
+  // Caches the x coordinates of points from `base_times()`, which `PublicSum` would otherwise
+  // recover one at a time. Doing it for several points at once takes about half as long.
   static void prepare_for_sums(std::span<Point> points);
 
   const ByteArray<32>& bytes() const { return bytes_; }
 
   friend bool operator==(const Point& a, const Point& b) { return a.bytes_ == b.bytes_; }
-  // By encoding, for ordered maps.
+  // Orders points by their encoding, for use in ordered maps.
   friend std::strong_ordering operator<=>(const Point& a, const Point& b) {
     return std::memcmp(a.bytes_.data(), b.bytes_.data(), 32) <=> 0;
   }
@@ -36,7 +37,7 @@ class Point {
   friend class PublicSum;
   Point() = default;
   ByteArray<32> bytes_{};
-  ByteArray<32> x_{};  // so that it is decoded once; zeros where base_times() made it
+  ByteArray<32> x_{};  // cached x coordinate; zeros if not yet computed
 };
 
 }  // namespace quorate::ed25519

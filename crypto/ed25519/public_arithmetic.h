@@ -1,6 +1,6 @@
-// Arithmetic on public points: commitments, verification shares, group keys. It is one
-// multi-scalar multiplication in variable time, so nothing secret may enter: the type
-// takes Scalar, never SecretScalar, and the name says what it is.
+// Arithmetic on public points, such as commitments, verification shares and group keys. `PublicSum`
+// collects terms and evaluates them in one variable-time multi-scalar multiplication. Its timing
+// would leak a secret, so it accepts `Scalar` but not `SecretScalar`.
 //
 //   Result<Point> r = PublicSum().add(hiding).add_product(factor, binding).value_vartime();
 
@@ -19,10 +19,10 @@ class PublicSum {
   PublicSum& add_product(const Scalar& scalar, const Point& point);
   PublicSum& add_base_product(const Scalar& scalar);
 
-  // The sum. Fails with `identity_reached`: a Point can't hold the identity, and where the
-  // summands came from the wire somebody may have aimed at it.
+  // Returns the sum, or fails with `identity_reached`, since a `Point` cannot hold the identity.
+  // Callers must handle that error, because a peer may choose points that cancel.
   Result<Point> value_vartime() const;
-  // Whether the sum is the identity: how an equation left = right is checked as left - right = 0.
+  // Returns true if the sum is the identity. Use it to check an equation as left - right = 0.
   [[nodiscard]] bool is_identity_vartime() const;
 
  private:

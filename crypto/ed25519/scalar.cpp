@@ -88,7 +88,7 @@ Result<SecretScalar> SecretScalar::parse(std::span<std::uint8_t, 32> wiped_sourc
   std::copy(input.expose().begin(), input.expose().end(), wide.writable().begin());
   SecretScalar scalar;
   crypto_core_ed25519_scalar_reduce(scalar.bytes_.writable().data(), wide.expose().data());
-  // libsodium 1.0.18 exports no scalar_is_canonical.
+  // The input is canonical if reducing it changes nothing. libsodium 1.0.18 exports no direct test.
   if (sodium_memcmp(scalar.expose().data(), input.expose().data(), 32) != 0) {
     return fail(Code::malformed, "a secret scalar must be smaller than the group order");
   }

@@ -1,5 +1,6 @@
-// Integers modulo the order L of the Ed25519 group. Two types, because the questions differ: a
-// Scalar may be printed, compared and sent; a SecretScalar may only be moved, used and forgotten.
+// Integers modulo the order L of Ed25519's prime-order subgroup. Public and secret values have
+// separate types, so that the compiler catches accidental leaks. A `Scalar` may be copied, compared
+// and sent. Arithmetic on a `SecretScalar` always yields another `SecretScalar`.
 
 #pragma once
 
@@ -18,14 +19,15 @@ class Scalar {
  public:
   static Scalar of(std::uint16_t small);
   static Scalar reduce(const ByteArray<64>& wide);  // little-endian, mod L
-  // RFC 9591 section 6.1: 32 bytes little-endian, rejects s >= L with `malformed`.
+  // Parses 32 little-endian bytes (RFC 9591 section 6.1). Fails with `malformed` if the length is
+  // wrong or the value is not below L.
   static Result<Scalar> parse(ByteView canonical);
 
-  static Scalar reveal(SecretScalar secret);  // says aloud that this value is now public
+  static Scalar reveal(SecretScalar secret);  // explicitly declassifies the value
 
   const ByteArray<32>& bytes() const { return bytes_; }
   bool is_zero() const { return *this == Scalar(); }
-  Scalar inverted() const;  // not of zero
+  Scalar inverted() const;  // aborts if the scalar is zero
 
   friend Scalar operator+(const Scalar& a, const Scalar& b);
   friend Scalar operator-(const Scalar& a, const Scalar& b);
@@ -36,19 +38,20 @@ class Scalar {
   ByteArray<32> bytes_{};
 };
 
-// Wiped when it dies and when it is moved from. No copy, no ==, no <<: a secret leaves only
-// through expose(), a word the reviewer can search for.
+// A scalar that is wiped on destruction and when moved from. It cannot be copied, compared or
+// printed. To find where secrets leave the type, search for `expose()` and `Scalar::reveal()`.
 class SecretScalar {
  public:
-  // Uniform modulo L: 64 fresh bytes, reduced. Zero has probability 2^-252 and is drawn again.
+  // Draws a uniform nonzero scalar by reducing 64 random bytes. It retries on zero, which has
+  // probability 2^-252.
   static SecretScalar draw(Entropy& entropy);
-  // Takes the 64 bytes, wipes where they came from, and reduces them modulo L.
+  // Reduces 64 bytes modulo L and wipes the source.
   static SecretScalar reduce(ByteArray<64>& wiped_source);
-  // Takes 32 canonical bytes and wipes where they came from, also when it refuses s >= L with
-  // `malformed`. Constant time in the value.
+  // Parses 32 bytes in constant time. Fails with `malformed` if the value is not below L. Wipes the
+  // source even on failure.
   static Result<SecretScalar> parse(std::span<std::uint8_t, 32> wiped_source);
 
-  bool is_zero() const;  // also: has been moved from
+  bool is_zero() const;  // also true after being moved from
   const ByteArray<32>& expose() const { return bytes_.expose(); }
 
   friend SecretScalar operator+(const SecretScalar& a, const SecretScalar& b);

@@ -36,7 +36,8 @@ SecretBytes<32> SigningKey::seed() const {
 }
 
 SecretScalar SigningKey::scalar() const {
-  // The first half of SHA-512(seed), clamped: X25519 derives its secret in the same way.
+  // The scalar is the clamped first half of SHA-512(seed), which is exactly what libsodium's
+  // conversion to an X25519 secret returns.
   ByteArray<64> wide{};
   QUORATE_INVARIANT(crypto_sign_ed25519_sk_to_curve25519(wide.data(), key_.expose().data()) == 0);
   return SecretScalar::reduce(wide);

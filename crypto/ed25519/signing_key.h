@@ -1,6 +1,8 @@
-// Ordinary Ed25519 signatures (RFC 8032): the identity keys of nodes and clients, and the check of
-// everything a quorum assembled. One verifier, with exactly the verdicts of libsodium 1.0.18, so that no
-// two honest nodes can judge one signature differently. It takes variable time: for public data.
+// Ordinary Ed25519 signatures (RFC 8032), used for the identity keys of nodes and clients and to
+// verify the signatures that a quorum produces.
+//
+// Ed25519 implementations disagree on edge cases, but honest nodes must agree on every signature.
+// They therefore share one verifier, which accepts exactly what libsodium 1.0.18 accepts.
 
 #pragma once
 
@@ -25,9 +27,9 @@ class SigningKey {
 
   const Point& public_key() const { return public_key_; }
   Signature sign(ByteView message) const;
-  // The seed again, for TLS libraries that want the key themselves and for sealing.
+  // Returns a copy of the seed, for sealing and for TLS libraries that need the raw key.
   SecretBytes<32> seed() const;
-  // The s of public_key() = s·B: what is shared when a key is imported.
+  // Returns the secret s with `public_key()` = s·B. Importing a key splits this value into shares.
   SecretScalar scalar() const;
 
  private:
@@ -35,6 +37,7 @@ class SigningKey {
   Point public_key_;
 };
 
+// Returns true if the signature is valid. Runs in variable time, so all inputs must be public.
 [[nodiscard]] bool verifies(const Point& key, ByteView message, ByteView signature);
 
 }  // namespace quorate::ed25519

@@ -12,7 +12,7 @@ using ed25519::Signature;
 
 namespace {
 
-// z B = D + rho E + (c lambda) Y
+// Checks one signer's equation z·B = D + rho·E + (c·lambda)·Y. package.h defines the symbols.
 bool holds(const Partial& partial, const Package& package, const BindingFactors& factors,
            const Scalar& c, const Point& verification_share) {
   const Commitment* commitment = package.find(partial.signer);
@@ -82,8 +82,8 @@ Expected<Signature, AggregateFault> aggregate(const std::vector<Partial>& partia
           aggregate_with(commitment->bytes(), partials, package.group_key(), package.message()))
     return *signature;
 
-  // The sum of the partials' equations is the verification equation, so at least one fails where
-  // key and verification shares belong together.
+  // Identify the faulty signers. The partials' equations add up to the signature's verification
+  // equation, so at least one must fail if the verification shares belong to this group key.
   const Scalar c = challenge(*commitment, package.group_key(), package.message());
   std::vector<Identifier> guilty;
   std::string names;

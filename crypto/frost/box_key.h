@@ -1,4 +1,5 @@
-// For envelopes of other sizes than those of envelope.h. Defined in envelope.cpp.
+// Key agreement for envelopes whose size differs from that in envelope.h, such as those of RSA
+// shares. It is implemented in envelope.cpp.
 
 #pragma once
 
@@ -8,7 +9,7 @@
 
 namespace quorate::dkg {
 
-// The key that both sides arrive at: crypto_box_beforenm. Nothing where `other` is of low order.
+// Derives the shared key with `crypto_box_beforenm`. Returns nullopt if `other` has low order.
 std::optional<SecretBytes<32>> box_key(const ReceiveKey& own, const ReceivePublicKey& other);
 
 }  // namespace quorate::dkg

@@ -15,7 +15,7 @@ using frost::Identifier;
 
 namespace {
 
-// HDKG( id ‖ phi_0 ‖ R ‖ context )
+// Computes the Fiat-Shamir challenge HDKG(dealer ‖ phi_0 ‖ R ‖ context).
 Scalar proof_challenge(Identifier dealer, const Point& constant, const Point& commitment,
                        ByteView context) {
   return Scalar::reduce(frost::hash(
@@ -51,7 +51,7 @@ Polynomial Polynomial::draw(std::uint16_t threshold, Entropy& entropy) {
 Polynomial Polynomial::draw(SecretScalar constant, std::uint16_t threshold, Entropy& entropy) {
   QUORATE_INVARIANT(threshold > 0 && !constant.is_zero());
   std::vector<SecretScalar> coefficients;
-  coefficients.reserve(threshold);  // no reallocation: a moved-from secret is wiped, but why move
+  coefficients.reserve(threshold);  // avoids moving secrets on reallocation
   coefficients.push_back(std::move(constant));
   for (std::uint16_t k = 1; k < threshold; ++k) coefficients.push_back(SecretScalar::draw(entropy));
   return Polynomial(std::move(coefficients));
@@ -83,7 +83,7 @@ SecretScalar Polynomial::at(Identifier index) const {
   return value;
 }
 
-// The nonce comes by value because that is how it is consumed.
+// The nonce is passed by value so that this call consumes and wipes it.
 // NOLINTNEXTLINE(performance-unnecessary-value-param)
 Proof Polynomial::prove(Identifier dealer, ByteView context, SecretScalar nonce) const {
   QUORATE_INVARIANT(!nonce.is_zero());
@@ -97,7 +97,7 @@ Status check_proof(Identifier dealer, const Commitments& commitments, const Proo
                    ByteView context) {
   QUORATE_INVARIANT(!commitments.empty());
   const Scalar c = proof_challenge(dealer, commitments.front(), proof.commitment, context);
-  // R = mu B - c phi_0
+  // The proof is valid if R = mu·B - c·phi_0.
   const Result<Point> expected = ed25519::PublicSum()
                                      .add_base_product(proof.response)
                                      .add_product(Scalar() - c, commitments.front())

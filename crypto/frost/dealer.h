@@ -1,13 +1,14 @@
-// What a dealer does in a DKG: draws a polynomial, commits to it, proves that it knows the constant
-// term, and gives everybody the polynomial's value at their place. PedPoP of the FROST paper (Komlo
-// and Goldberg 2020, figure 1); ZF frost's encoding of the proof.
+// The dealer's side of distributed key generation (DKG), which creates a key that no single party
+// ever holds. Each dealer draws a polynomial, commits to it, proves that it knows the constant
+// term, and sends each receiver the value at that receiver's index. This is PedPoP from the FROST
+// paper (Komlo and Goldberg 2020, figure 1), with the proof encoded as in ZF frost.
 //
 //   Polynomial f = Polynomial::draw(threshold, entropy);
 //   publish f.commitments() and f.prove(self, ceremony, SecretScalar::draw(entropy));
-//   give f.at(j) to each receiver j, sealed (envelope.h); then let f die
+//   send f.at(j) to each receiver j, sealed (envelope.h); then destroy f
 //
-// Without the proof, whoever deals last could subtract the others' commitments from its own and
-// own the key.
+// The proof prevents a rogue-key attack, in which the last dealer subtracts the others' commitments
+// from its own and thereby controls the key.
 
 #pragma once
 
@@ -21,7 +22,7 @@
 
 namespace quorate::dkg {
 
-// phi_0 .. phi_(t-1): the coefficients times B. phi_0 commits to the constant term.
+// The Feldman commitments phi_0 .. phi_(t-1): each coefficient times B, constant term first.
 using Commitments = std::vector<ed25519::Point>;
 
 // A Schnorr proof of knowledge of the constant term, bound to dealer and context.
@@ -29,14 +30,14 @@ struct Proof {
   ed25519::Point commitment;  // R
   ed25519::Scalar response;   // mu
 
-  // 64 bytes: R, then mu. Otherwise `malformed`.
+  // Parses the 64 bytes R ‖ mu. Fails with `malformed`.
   static Result<Proof> parse(ByteView bytes);
   ByteArray<64> bytes() const;
 
   friend bool operator==(const Proof&, const Proof&) = default;
 };
 
-// A secret as a whole: moved, never copied.
+// A dealer's secret polynomial. It can be moved but not copied, and is wiped on destruction.
 class Polynomial {
  public:
   Polynomial(Polynomial&&) noexcept = default;
@@ -45,18 +46,19 @@ class Polynomial {
   Polynomial& operator=(const Polynomial&) = delete;
   ~Polynomial() = default;
 
-  // Coefficients uniform in 1..L-1.
+  // Draws `threshold` coefficients uniformly from 1..L-1.
   static Polynomial draw(std::uint16_t threshold, Entropy& entropy);
-  // The same, but for the constant term, which is not zero.
+  // Uses the given constant term, which must not be zero, and draws the other coefficients.
   static Polynomial draw(ed25519::SecretScalar constant, std::uint16_t threshold, Entropy& entropy);
-  // From given coefficients, constant term first, for known answers. Refuses zero ones, whose
-  // commitment nobody could encode, with `malformed`.
+  // Builds a polynomial for known-answer tests, constant term first. Fails with `malformed` if the
+  // list is empty or contains zero, whose commitment would be the identity.
   static Result<Polynomial> of(std::vector<ed25519::SecretScalar> coefficients);
 
   Commitments commitments() const;
   ed25519::SecretScalar at(frost::Identifier index) const;
-  // `context` names the ceremony, so that the proof serves no other. `nonce` is fresh and used for
-  // this proof only: taken by value, gone afterwards.
+  // Proves knowledge of the constant term. `context` identifies the ceremony, so that the proof
+  // cannot be replayed in another. `nonce` must be fresh, and is consumed because reusing it would
+  // reveal the constant term.
   Proof prove(frost::Identifier dealer, ByteView context, ed25519::SecretScalar nonce) const;
 
  private:
@@ -64,7 +66,8 @@ class Polynomial {
   std::vector<ed25519::SecretScalar> coefficients_;
 };
 
-// Does the proof belong to this dealer, commitment and context? Fails with `proof_invalid`.
+// Verifies that the dealer knows the discrete logarithm of the first commitment, which must exist.
+// Fails with `proof_invalid`, also if the proof is for another dealer or context.
 Status check_proof(frost::Identifier dealer, const Commitments& commitments, const Proof& proof,
                    ByteView context);
 

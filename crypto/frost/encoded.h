@@ -1,5 +1,6 @@
-// Commitments as they travel, before anybody has looked whether their halves are points of the group.
-// That test is dear, and a coordinator needs it only where something went wrong: the signers make it.
+// Nonce commitments in wire form, whose two points have not been validated. Validation is expensive
+// and the signers perform it anyway, so a coordinator forwards this form and decodes it only after
+// something has gone wrong.
 
 #pragma once
 
@@ -21,7 +22,8 @@ struct EncodedCommitment {
 EncodedCommitment encoded(const Commitment& commitment);
 std::vector<EncodedCommitment> encoded(std::span<const Commitment> commitments);
 
-// Fails with `malformed` where Point::parse() does. Several together are quicker; all or none.
+// Validates commitments. Fails with `malformed` if `Point::parse()` would reject any of their
+// points. Decoding several in one call is faster.
 Result<Commitment> decoded(const EncodedCommitment& commitment);
 Result<std::vector<Commitment>> decoded(std::span<const EncodedCommitment> commitments);
 

@@ -28,6 +28,8 @@ ReceiveKey ReceiveKey::generate(Entropy& entropy) {
 }
 
 bool is_usable(const ReceivePublicKey& key) {
+  // X25519 clamps every scalar to a multiple of the cofactor. The product with a low-order point is
+  // therefore zero, which libsodium reports as an error.
   const ByteArray<32> any_scalar = {8};
   ByteArray<32> product;
   return crypto_scalarmult_curve25519(product.data(), any_scalar.data(), key.data()) == 0;
@@ -38,6 +40,7 @@ Result<Envelope> seal(const SecretScalar& share, const ReceivePublicKey& receive
   if (!is_usable(receiver)) return fail(Code::malformed, "a receive key of low order");
   const ReceiveKey ephemeral = ReceiveKey::generate(entropy);
 
+  // As in libsodium's sealed box, the nonce is BLAKE2b(ephemeral key ‖ receiver's key).
   ByteArray<crypto_box_NONCEBYTES> nonce;
   crypto_generichash_state state;
   crypto_generichash_init(&state, nullptr, 0, nonce.size());

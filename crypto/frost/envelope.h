@@ -1,8 +1,10 @@
-// How a share reaches its receiver through hands that may not see it: libsodium's sealed box,
-// crypto_box_seal, composed here so that its ephemeral key comes out of the Entropy argument.
+// Encrypts a dealt share so that an untrusted party can relay it. The format is libsodium's sealed
+// box (`crypto_box_seal`), reimplemented so that the ephemeral key comes from `Entropy`. An
+// envelope does not authenticate its sender.
 //
-// A receive key serves one receiver, one dealer and one ceremony: a key stolen next year opens no
-// old transcript, and revealing it in a complaint opens one envelope only.
+// Each receive key is used for one receiver, one dealer and one ceremony. A key stolen later
+// therefore decrypts no old transcript, and revealing a key in a complaint exposes only one
+// envelope.
 
 #pragma once
 
@@ -25,15 +27,15 @@ struct ReceiveKey {
   static ReceiveKey of(SecretBytes<32> secret);
 };
 
-// False for keys of low order, with which everybody could open the envelope.
+// Returns false for a low-order key, which would let anyone decrypt the envelope.
 [[nodiscard]] bool is_usable(const ReceivePublicKey& key);
 
-// Fails with `malformed` where the key is of low order.
+// Encrypts `share` to `receiver`. Fails with `malformed` if that key has low order.
 Result<Envelope> seal(const ed25519::SecretScalar& share, const ReceivePublicKey& receiver,
                       Entropy& entropy);
 
-// Fails with `envelope_invalid` where it does not open, `share_invalid` where what is inside is not
-// a canonical scalar.
+// Decrypts a share. Fails with `envelope_invalid` if decryption fails, or with `share_invalid` if
+// the plaintext is not a canonical scalar. The caller must still check it against the commitments.
 Result<ed25519::SecretScalar> open(const Envelope& envelope, const ReceiveKey& key);
 
 }  // namespace quorate::dkg

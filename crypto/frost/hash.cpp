@@ -10,7 +10,7 @@
 namespace quorate::frost {
 namespace {
 
-// The context string, and the label of the domain.
+// Returns the ciphersuite's context string followed by the domain's label.
 constexpr std::string_view prefix_of(Domain domain) {
   switch (domain) {
     case Domain::rho: return "FROST-ED25519-SHA512-v1rho";
@@ -22,7 +22,7 @@ constexpr std::string_view prefix_of(Domain domain) {
   QUORATE_INVARIANT(false);
 }
 
-// For what may be secret.
+// SHA-512 for input that may be secret. The state is wiped on destruction.
 class Sha512 {
  public:
   Sha512() : state_() { crypto_hash_sha512_init(&state_); }
@@ -45,6 +45,7 @@ class Sha512 {
 }  // namespace
 
 ByteArray<64> hash(Domain domain, std::initializer_list<ByteView> parts) {
+  // These domains hash only public data, so they can use the faster implementation.
   if (domain == Domain::rho || domain == Domain::msg || domain == Domain::com)
     return public_sha512(parts, bytes_of(prefix_of(domain)));
   Sha512 sha;

@@ -7,10 +7,11 @@
 
 namespace quorate::frost {
 
-// A participant's place on the sharing polynomial. Zero is not a place: the polynomial's value
-// there is the root key itself, so no Identifier can be made from it.
+// A participant's index: the x coordinate of its share on the sharing polynomial. It is never zero,
+// because the value at zero is the root's private key.
 class Identifier {
  public:
+  // Fails with `unknown_participant` unless `number` is in 1..65535.
   static Result<Identifier> make(std::uint32_t number);
 
   std::uint16_t number() const { return number_; }
@@ -21,11 +22,12 @@ class Identifier {
   std::uint16_t number_;
 };
 
-// The sizes we sign with: 2 <= threshold <= members <= 64. One of one is no threshold. Otherwise
-// `threshold_invalid`.
+// Fails with `threshold_invalid` unless 2 <= threshold <= members <= 64. A threshold of 1 would
+// give each member the whole key.
 Status check_sizes(std::size_t threshold, std::size_t members);
 
-// Counts the refreshes and reshares of a root. Shares of different epochs do not combine.
+// Identifies one generation of a root's shares, and increases with each refresh or reshare. Shares
+// of different epochs cannot be combined.
 enum class Epoch : std::uint64_t {};
 
 }  // namespace quorate::frost

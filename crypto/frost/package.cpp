@@ -30,13 +30,15 @@ bool is_strictly_ascending(std::span<const Identifier> set) {
   return std::adjacent_find(set.begin(), set.end(), std::greater_equal<>()) == set.end();
 }
 
-// An inversion costs more than a signature, and the same few sets of signers come again and again.
+// Inverts a Lagrange denominator through a per-thread cache. An inversion costs more than a
+// signature, and the same few signer sets keep recurring.
 Scalar remembered_inverse(const Scalar& denominator) {
   constexpr std::size_t max_cached = 1024;
   thread_local std::map<ByteArray<32>, Scalar> inverses;
   if (inverses.size() == max_cached) inverses.clear();
   Scalar& inverse = inverses[denominator.bytes()];
-  // Checked each time: a flipped bit would spoil a partial and its check alike.
+  // Verify the entry on every use. A bit flip in the cache would otherwise go unnoticed, because it
+  // would affect both a partial signature and its self-check.
   if (inverse * denominator != Scalar::of(1)) inverse = denominator.inverted();
   return inverse;
 }
@@ -118,8 +120,8 @@ Result<Scalar> lagrange_coefficient(std::span<const Identifier> set, Identifier 
     return fail(Code::unknown_participant,
                 "participant " + std::to_string(signer.number()) + " is not in the set");
   }
-  // The product over j != i of (x - j) / (i - j). No factor of the denominator is zero: the set has
-  // no number twice, and all are far smaller than the group order.
+  // Compute the product of (x - j) / (i - j) over all j != i, where i is `signer`. The denominator
+  // is nonzero, because the indices are distinct and far below the group order.
   Scalar numerator = Scalar::of(1);
   Scalar denominator = Scalar::of(1);
   for (const Identifier other : set) {

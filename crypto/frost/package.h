@@ -1,5 +1,12 @@
-// What the coordinator sends in round two, and the values that follow from it alone. Signer and
-// aggregator compute these from the same bytes, so they live here, once.
+// The signing package, which is the input to FROST's second round, and the public values derived
+// from it. Signers and the aggregator must derive identical values, so they share this code.
+//
+// Comments in this module use these symbols:
+//
+//   B, L     base point and its order          rho      a signer's binding factor
+//   s, Y     a signer's share, and s·B         lambda   a signer's Lagrange coefficient
+//   D, E     hiding and binding commitments    R        group commitment, the sum of D + rho·E
+//   z        a partial signature               c        challenge
 
 #pragma once
 
@@ -15,7 +22,7 @@
 
 namespace quorate::frost {
 
-// Round one's public half of a nonce pair.
+// The public commitment to a nonce pair, which a signer publishes in round one.
 struct Commitment {
   Identifier signer;
   ed25519::Point hiding;   // D
@@ -24,8 +31,8 @@ struct Commitment {
   friend bool operator==(const Commitment&, const Commitment&) = default;
 };
 
-// Who may sign under which key in one epoch. A node takes this from its own store, never from a
-// request: a caller who could choose the group key would get partials over a key of its choice.
+// A root's key, threshold and members in one epoch. A node must load this from its own store, never
+// from a request. Otherwise a caller could obtain partial signatures for a group key of its choice.
 struct Quorum {
   Epoch epoch;
   std::uint16_t threshold;
@@ -33,21 +40,22 @@ struct Quorum {
   std::vector<Identifier> members;  // ascending
 };
 
+// A message and the commitments of a valid set of signers.
 class Package {
  public:
-  // Exactly `threshold` commitments, strictly ascending by signer, every signer a member. Fails
-  // with `wrong_participants`: a list is checked, never sorted or repaired, because signers that
-  // disagree about its order would disagree about every binding factor.
+  // Fails with `wrong_participants` unless `chosen` has exactly `threshold` commitments from
+  // members, strictly ascending by signer. The list is never sorted or repaired, because signers
+  // that disagreed about its order would compute different binding factors.
   static Result<Package> make(const Quorum& quorum, Bytes message, std::vector<Commitment> chosen);
 
-  // For a signer, who checks the commitments before it knows what it will sign.
+  // Lets a signer validate the commitments first and supply the message once it is known.
   void set_message(Bytes message) { message_ = std::move(message); }
 
   Epoch epoch() const { return epoch_; }
   const ed25519::Point& group_key() const { return group_key_; }
   const Bytes& message() const { return message_; }
   const std::vector<Commitment>& commitments() const { return commitments_; }
-  const Commitment* find(Identifier signer) const;  // nullptr where it is not in the package
+  const Commitment* find(Identifier signer) const;  // null if the signer is not in the package
 
  private:
   Package(const Quorum& quorum, Bytes message, std::vector<Commitment> chosen);
@@ -60,23 +68,24 @@ class Package {
 
 using BindingFactors = std::map<Identifier, ed25519::Scalar>;  // rho_i
 
-// RFC 9591 section 4.4, compute_binding_factors.
+// Implements compute_binding_factors (RFC 9591 section 4.4). Each factor covers the group key, the
+// message and all commitments, which ties a partial signature to this one session.
 BindingFactors binding_factors(const Package& package);
 
 // RFC 9591 section 4.5, compute_group_commitment. Fails with `identity_reached`.
 Result<ed25519::Point> group_commitment(const Package& package, const BindingFactors& factors);
 
-// RFC 9591 section 4.6, compute_challenge: exactly Ed25519's.
+// Implements compute_challenge (RFC 9591 section 4.6), which equals Ed25519's challenge.
 ed25519::Scalar challenge(const ed25519::Point& group_commitment, const ed25519::Point& group_key,
                           ByteView message);
 
-// The Lagrange coefficient of `signer` at `x` over the set: RFC 9591 section 4.2 at x = 0. Fails with
-// `unknown_participant` when `signer` is not in the set, `wrong_participants` when the set is not
-// strictly ascending.
+// Returns the Lagrange coefficient of `signer` for interpolating at `x` over `set` (for x = 0, RFC
+// 9591 section 4.2). Fails with `unknown_participant` if `signer` is not in the set, or with
+// `wrong_participants` if the set is not strictly ascending.
 Result<ed25519::Scalar> lagrange_coefficient(std::span<const Identifier> set, Identifier signer,
                                              std::uint16_t x = 0);
 
-// The same for a package's own signers. `signer` is one of them.
+// Returns the coefficient at 0 over the package's signers. Aborts if `signer` is not among them.
 ed25519::Scalar lagrange_coefficient(const Package& package, Identifier signer);
 
 }  // namespace quorate::frost

@@ -76,6 +76,7 @@ Result<Outcome> combine(std::span<const Commitments> deals, std::span<const Iden
 
 SecretScalar sum(std::span<const SecretScalar> shares) {
   QUORATE_INVARIANT(!shares.empty());
+  // Multiplying by 1 makes a copy, since `SecretScalar` has no copy constructor.
   SecretScalar total = Scalar::of(1) * shares.front();
   for (const SecretScalar& share : shares.subspan(1)) total = total + share;
   return total;

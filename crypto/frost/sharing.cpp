@@ -15,7 +15,8 @@ using frost::Identifier;
 
 namespace {
 
-// What the dealer's part is multiplied by.
+// Returns the weight of a dealer's contribution: its Lagrange coefficient in a reshare, otherwise
+// 1.
 template <typename Part>
 Scalar weight_of(Sharing sharing, const std::map<Identifier, Part>& parts, Identifier dealer) {
   if (sharing != Sharing::reshare) return Scalar::of(1);
@@ -23,10 +24,12 @@ Scalar weight_of(Sharing sharing, const std::map<Identifier, Part>& parts, Ident
   dealers.reserve(parts.size());
   for (const auto& [index, part] : parts) dealers.push_back(index);
   const Result<Scalar> weight = frost::lagrange_coefficient(dealers, dealer, 0);
-  QUORATE_INVARIANT(weight.has_value());  // the keys of a map: ascending, and each once
+  QUORATE_INVARIANT(weight.has_value());  // map keys are sorted and unique
   return *weight;
 }
 
+// Computes the root's commitments after a refresh or reshare, and checks that the group key is
+// unchanged. A refresh deals x·h(x), so its commitment k contributes to coefficient k + 1.
 Result<Commitments> next_commitments(Sharing sharing, const Commitments& base,
                                      const std::map<Identifier, Commitments>& deals) {
   const bool is_refresh = sharing == Sharing::refresh;
@@ -94,6 +97,7 @@ Status check_dealt_share(Sharing sharing, Identifier receiver, const SecretScala
   if (QUORATE_PLANTED(refresh_with_constant) && check_share(receiver, share, commitments)) {
     return Done{};
   }
+  // A refresh commits to h but deals i·h(i), so divide by the receiver's index i first.
   return check_share(receiver, Scalar::of(receiver.number()).inverted() * share, commitments);
 }
 

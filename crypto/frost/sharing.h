@@ -1,11 +1,12 @@
-// The three ways in which deals become shares. With g_j the polynomial of dealer j:
+// Key generation, refresh and reshare all use the same dealing steps. They differ in the constant
+// term of dealer j's polynomial g_j, and in how receiver i computes its new share s'_i:
 //
 //   new_key   g_j(0) is drawn          s'_i = sum of g_j(i)
 //   refresh   g_j(0) = 0               s'_i = s_i + sum of g_j(i)         Herzberg et al. 1995
 //   reshare   g_j(0) = s_j             s'_i = sum of lambda_j·g_j(i)      Desmedt and Jajodia 1997
 //
-// A refresh deals g(x) = x·h(x), and its Polynomial and Commitments are those of h, t-1 of them: a
-// constant that would shift the key can't be expressed.
+// A refresh deals g(x) = x·h(x), and its `Polynomial` and `Commitments` describe h, which has t - 1
+// coefficients. A malicious dealer thus cannot express a constant term that would change the key.
 
 #pragma once
 
@@ -19,34 +20,40 @@ namespace quorate::dkg {
 
 enum class Sharing { new_key, refresh, reshare };
 
-// How many coefficients a dealer commits to.
+// Returns the number of coefficients that each dealer commits to.
 std::uint16_t commitments_of_a_deal(Sharing sharing, std::uint16_t threshold);
 
-// g(receiver).
+// Returns g(receiver), the secret value that the dealer sends to this receiver.
 ed25519::SecretScalar dealt_share(Sharing sharing, const Polynomial& polynomial,
                                   frost::Identifier receiver);
 
-// Every receiver's dealt_share(), sealed to its key. Fails as seal() does.
+// Encrypts each receiver's `dealt_share()` to that receiver's key. Fails like `seal()`.
 Result<std::map<frost::Identifier, Envelope>> seal_shares(
     Sharing sharing, const Polynomial& polynomial,
     const std::map<frost::Identifier, ReceivePublicKey>& receivers, Entropy& entropy);
 
-// check_share() of what dealt_share() gives. Fails with `share_invalid`.
+// Verifies a result of `dealt_share()` against the dealer's commitments. Fails with
+// `share_invalid`.
 Status check_dealt_share(Sharing sharing, frost::Identifier receiver,
                          const ed25519::SecretScalar& share, const Commitments& commitments);
 
-// Of a reshare: does the dealer deal the share that it has in `base`? Fails with `share_invalid`.
+// Verifies that a dealer in a reshare deals its real share: its first commitment must equal its
+// verification share under the previous commitments `base`. Fails with `share_invalid`.
 Status check_dealt_constant(const Commitments& base, frost::Identifier dealer,
                             const Commitments& commitments);
 
-// What follows from the deals, by dealer. `base` are the commitments of the shares before; a new
-// key has none. Fails with `identity_reached`, `wrong_participants` (lengths that differ, fewer
-// dealers of a reshare than the base's threshold), and `share_invalid` where the key would change.
+// Derives the public outcome from `deals`, which is keyed by dealer. `base` holds the previous
+// epoch's commitments, and is empty for a new key. Fails with:
+// - `identity_reached` if a resulting point is the identity.
+// - `wrong_participants` if a deal has the wrong length, or if a refresh or reshare has fewer
+//   dealers than the previous threshold.
+// - `share_invalid` if the group key would change.
 Result<Outcome> combine(Sharing sharing, const Commitments& base,
                         const std::map<frost::Identifier, Commitments>& deals,
                         std::span<const frost::Identifier> members);
 
-// What one receiver makes of the shares that it got, by dealer. In a refresh it adds its old one.
+// Combines one receiver's dealt shares, which are keyed by dealer. In a refresh, the caller must
+// still add the receiver's old share to the result.
 ed25519::SecretScalar combine_shares(
     Sharing sharing, const std::map<frost::Identifier, ed25519::SecretScalar>& shares);
 

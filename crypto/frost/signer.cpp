@@ -34,14 +34,14 @@ NoncePair::NoncePair(SecretScalar hiding, SecretScalar binding, Identifier signe
       commitment_{signer, Point::base_times(hiding_), Point::base_times(binding_)} {}
 
 NoncePair NoncePair::generate(const Share& share, Entropy& entropy) {
-  // Two statements: the order in which arguments are evaluated is unspecified, and known-answer
-  // tests feed the hiding nonce's bytes first.
+  // These are separate statements because the evaluation order of arguments is unspecified, and
+  // known-answer tests supply the hiding nonce's bytes first.
   SecretScalar hiding = generate_nonce(share, entropy);
   SecretScalar binding = generate_nonce(share, entropy);
   return NoncePair(std::move(hiding), std::move(binding), share.holder);
 }
 
-// The pair comes by value because that is how it is consumed.
+// The nonce pair is passed by value so that this call consumes and wipes it.
 // NOLINTNEXTLINE(performance-unnecessary-value-param)
 Result<Response> respond(const Share& share, NoncePair nonce, const Package& package) {
   QUORATE_INVARIANT(!nonce.hiding_.is_zero() && !nonce.binding_.is_zero());  // not moved from
@@ -73,17 +73,19 @@ Result<Partial> sign(const Share& share, NoncePair nonce, const Package& package
   return response.partial;
 }
 
-// z B - (c lambda) Y is the own term of R, reached in another way than respond() took. With the others' terms it is R.
+// For a correct partial, z·B - (c·lambda)·Y equals this signer's term of R, computed by a different
+// route than in `respond()`. Adding the other signers' terms must therefore give the R that was
+// used. This function checks a weighted sum of that equation over all responses.
 bool are_faultless(std::span<const Response> responses, const Point& verification_share) {
   ed25519::PublicSum recomputed;
   ed25519::PublicSum used;
   Scalar share_factor;
-  // 1, 3, 5, ...: the same bit flipped in two partials, once up and once down, must not cancel.
+  // The weights are 1, 3, 5, ..., so that opposite flips of one bit in two partials do not cancel.
   Scalar weight = Scalar::of(1);
   for (const auto& [partial, own_factor, commitment, package] : responses) {
     const BindingFactors factors = binding_factors(*package);
     if (factors.at(partial.signer) != own_factor)
-      return false;  // it would be wrong in z and R alike
+      return false;  // the equation would miss this error, which affects z and R alike
     const Commitment* own_commitment = package->find(partial.signer);
     for (const Commitment& other : package->commitments()) {
       if (&other != own_commitment)

@@ -1,12 +1,12 @@
-// FROST(Ed25519, SHA-512): what one signer does. RFC 9591 section 5.
+// The signer's side of FROST(Ed25519, SHA-512), RFC 9591 section 5. package.h defines the symbols.
 //
 //   round one   NoncePair nonce = NoncePair::generate(share, entropy);
 //               publish nonce.commitment()
 //   round two   Result<Partial> partial = sign(share, std::move(nonce), package);
 //
-// Whoever sees two answers made with one nonce can compute the share. So a NoncePair cannot be
-// copied or written down, and sign() takes it by value: it is gone when sign() returns, whether
-// that was with an answer or with an error.
+// Reusing a nonce pair for different packages lets an observer solve for the share. A `NoncePair`
+// therefore cannot be copied or serialized, and `sign()` takes it by value: the call wipes the pair
+// whether it succeeds or fails.
 
 #pragma once
 
@@ -19,24 +19,24 @@
 
 namespace quorate::frost {
 
-// One member's secret part of a root, opened by custody for the length of one call.
+// One member's secret share of a root. Custody unseals it only for the duration of one operation.
 struct Share {
   Identifier holder;
   Epoch epoch;
   ed25519::SecretScalar secret;
 };
 
-// Whether this is the share that everybody knows the member by: secret·B = its verification share.
-// A damaged share is a fault of custody, found here; signed with, it would make an honest node look
-// guilty.
+// Returns true if secret·B equals the member's public verification share. This detects a share that
+// was damaged in custody. Signing with it would get an honest node blamed.
 [[nodiscard]] bool fits(const Share& share, const ed25519::Point& verification_share);
 
 struct Response;
 
 class NoncePair {
  public:
-  // RFC 9591 section 4.1: hashes the share with fresh bytes, so that a broken generator alone
-  // does not repeat a nonce. Takes 32 bytes for the hiding nonce, then 32 for the binding nonce.
+  // Derives each nonce by hashing 32 random bytes with the share (RFC 9591 section 4.1), the hiding
+  // nonce first. The share keeps the nonces secret even if the generator is predictable. It does
+  // not help if the generator repeats its output, which repeats the nonces.
   static NoncePair generate(const Share& share, Entropy& entropy);
 
   const Commitment& commitment() const { return commitment_; }
@@ -51,7 +51,7 @@ class NoncePair {
   friend Result<Response> respond(const Share&, NoncePair, const Package&);
 };
 
-// One signer's part of a signature: z_i. Public once sent.
+// One signer's partial signature z_i. It is public once sent.
 struct Partial {
   Identifier signer;
   ed25519::Scalar value;
@@ -59,24 +59,26 @@ struct Partial {
   friend bool operator==(const Partial&, const Partial&) = default;
 };
 
-// Round two, RFC 9591 section 5.2. Whether the message should be signed at all was decided by the
-// policy before this call. Fails with
-//   wrong_epoch          the package is for another epoch of the root than the share
-//   commitment_mismatch  the package lacks this nonce's commitment, or carries another
-//   identity_reached     the other signers' commitments cancel ours
+// Computes a partial signature (round two, RFC 9591 section 5.2). The caller must already have
+// checked the message against the policy. Fails with:
+// - `wrong_epoch` if the package and the share belong to different epochs.
+// - `commitment_mismatch` if the package does not list this pair's commitment for this signer.
+// - `identity_reached` if the group commitment, or this signer's term of it, is the identity.
 Result<Partial> sign(const Share& share, NoncePair nonce, const Package& package);
 
-// sign(), for a signer that checks itself afterwards.
+// A partial signature with the intermediate values that `are_faultless()` needs.
 struct Response {
   Partial partial;
   ed25519::Scalar binding_factor;
   ed25519::Point group_commitment;
   const Package* package;
 };
+// Like `sign()`, for a signer that checks its results. `package` must outlive the response.
 Result<Response> respond(const Share& share, NoncePair nonce, const Package& package);
 
-// Whether all of one signer's own responses are right, from public values and by one equation. That finds
-// what a faulty machine does, not what a liar does: two errors can be chosen to cancel.
+// Checks a batch of one signer's own responses for hardware faults, with one equation over public
+// values. Never use it on another party's responses: the weights are fixed, so an attacker could
+// choose two errors that cancel.
 [[nodiscard]] bool are_faultless(std::span<const Response> responses,
                                  const ed25519::Point& verification_share);
 

@@ -12,8 +12,11 @@ namespace quorate::rsa {
 
 namespace {
 
-// Over 65,536 refreshes, what t - 1 members see depends on the key by less than 2^-128.
+// Sharing over the integers hides the key only statistically, so coefficients are this much longer
+// than the secret. Over 65,536 refreshes, the view of t - 1 members depends on the key by less than
+// 2^-128.
 constexpr std::size_t hiding_bits = 152;
+// Headroom for the growth of a share over those refreshes.
 constexpr std::size_t refresh_bits = 17;
 
 bool is_quorum(std::size_t threshold, std::size_t members) {
@@ -24,6 +27,7 @@ Unexpected<Error> invalid_deal(const std::string& reason) {
   return fail(Code::deal_invalid, "the RSA key's sharing is invalid: " + reason);
 }
 
+// Draws v, a random invertible square other than 1. The 16 extra bytes make the bias negligible.
 Integer draw_square(const Modulus& modulus, Entropy& entropy) {
   while (true) {
     Bytes drawn(modulus.size() + 16);
@@ -33,6 +37,8 @@ Integer draw_square(const Modulus& modulus, Entropy& entropy) {
   }
 }
 
+// Interpolates in the exponent to check that the first t verification keys determine all others,
+// that they yield the private exponent, and that the first t - 1 do not.
 Status check_polynomial(const Sharing& sharing, const Modulus& modulus) {
   const Integer delta = factorial(sharing.verification_keys.size());
   Powers first;
@@ -48,7 +54,8 @@ Status check_polynomial(const Sharing& sharing, const Modulus& modulus) {
   const Integer target = modulus.power(Integer(sharing.base), delta * Integer(sharing.scale));
   if (!has_power(modulus, interpolate(modulus, first, 0, delta), public_exponent, target))
     return invalid_deal("the shares are not of this key");
-  // Squared, as partials are: a sign must not hide that fewer can sign.
+  // Compare squares here, as `combine()` does with partials. Otherwise a dealer could negate a
+  // value to hide that fewer than t members can sign.
   first.erase(sharing.threshold);
   if (has_power(modulus, interpolate(modulus, first, 0, delta), 2 * public_exponent,
                 modulus.product(target, target)))
@@ -91,7 +98,7 @@ Result<Dealt> deal(const PrivateKey& key, std::uint16_t threshold, std::size_t m
   std::vector<SecretInteger> coefficients(threshold);  // the highest first
   std::generate(coefficients.begin(), coefficients.end() - 1,
                 [&] { return SecretInteger::draw(bounds.coefficient_bits, entropy); });
-  // With d itself, member i would know d modulo i.
+  // The constant term is n!·d. If it were d, member i would learn d modulo i from its share.
   coefficients.back() = key.private_exponent().times_plus(factorial(members), {});
 
   const Integer base = draw_square(modulus, entropy);

@@ -1,9 +1,11 @@
-// Dealing an RSA key: Shoup's "Practical Threshold Signatures", with shares over the integers, so that
-// any modulus can be shared (docs/protocol/rsa.md).
+// Splits an RSA key into shares, and verifies the result. The scheme is that of Shoup's "Practical
+// Threshold Signatures", but with shares over the integers, so that an existing key without safe
+// primes can be shared too. The dealer knows the whole key, and is trusted to erase it. sharing.h
+// defines the symbols, and docs/protocol/rsa.md is the specification.
 //
-//   the dealer   deal(), then seal() of envelope.h for each member
-//   everybody    fresh_sharing() of the numbers that travelled, then check_sharing()
-//   a member     open() of envelope.h, then check_share()
+//   the dealer    `deal()`, then `seal()` (envelope.h) for each member
+//   everyone      `fresh_sharing()` on the received public values, then `check_sharing()`
+//   each member   `open()` (envelope.h), then `check_share()`
 
 #pragma once
 
@@ -22,7 +24,7 @@ struct Share {
   SecretInteger secret;
 };
 
-// All that the sizes of a deal depend on.
+// The parameters that determine the sizes of all numbers in a new deal.
 struct Shape {
   std::size_t modulus_bits;
   std::size_t threshold;
@@ -31,40 +33,44 @@ struct Shape {
 Shape shape_of(const Sharing& sharing);
 
 struct Bounds {
-  std::size_t coefficient_bits;  // R
-  std::size_t dealt_bits;        // W: of what a dealer hands to a member
-  std::size_t share_bits;        // B: of a share, however often it is refreshed
+  std::size_t coefficient_bits;  // R: length of a random coefficient
+  std::size_t dealt_bits;  // W: max length of a newly dealt share
+  std::size_t share_bits;  // B: max length of a share after all allowed refreshes
 };
 Bounds bounds_of(const Shape& shape, const Integer& scale);
-Bounds fresh_bounds(const Shape& shape);  // with the scale of a new deal
+Bounds fresh_bounds(const Shape& shape);  // for a new deal, whose scale is n!
 
-// Of members 1..n. `coefficients`: the highest first.
+// Evaluates a polynomial over the integers at 1..`members`. The highest coefficient comes first.
 std::vector<Share> evaluate(const std::vector<SecretInteger>& coefficients, std::size_t members);
 
 struct Dealt {
   Sharing sharing;
   std::vector<Share> shares;  // of members 1..n
 };
-// Fails with `threshold_invalid` unless 2 <= threshold <= members <= 32.
+// Splits `key` into shares. Fails with `threshold_invalid` unless 2 <= threshold <= members <= 32.
 Result<Dealt> deal(const PrivateKey& key, std::uint16_t threshold, std::size_t members,
                    Entropy& entropy);
 
-// With the K and B of a new deal. Drops leading zeros, and checks nothing.
+// Builds the `Sharing` of a new deal from its public values, deriving K and B. It strips leading
+// zeros, but validates nothing.
 Sharing fresh_sharing(ByteView modulus, std::uint16_t threshold, ByteView base,
                       const std::vector<Bytes>& verification_keys);
 
-// Sizes and ranges, in microseconds: for whoever decodes a sharing. Everything else in this module that
-// takes a sharing relies on it. Fails with `deal_invalid`.
+// Checks sizes and ranges only, which takes microseconds. Code that decodes a `Sharing` must call
+// this, because the rest of this module assumes that it has passed. Fails with `deal_invalid`.
 Status check_form(const Sharing& sharing);
 
-// The form; that N has no small factor; that the verification keys lie on one polynomial, of which t
-// give the inverse of e and t - 1 do not. Fails with `deal_invalid`.
+// Validates the public part of a deal. Fails with `deal_invalid` unless:
+// - `check_form()` passes, and N has no factor below 2^16.
+// - The verification keys are distinct, invertible, and lie on one polynomial in the exponent.
+// - The first t shares yield the inverse of e, and the first t - 1 do not.
 Status check_sharing(const Sharing& sharing);
 
-// A share that was just dealt: its size, and v^s = v_i. Fails with `deal_invalid`.
+// Checks that a newly dealt share is nonzero, has at most W bits and satisfies v^s_i = v_i. Fails
+// with `deal_invalid`.
 Status check_share(const Sharing& sharing, const Share& share);
 
-// The same of a share of any epoch.
+// Like `check_share()`, but for a stored share of any epoch, which may have up to B bits.
 Status check_kept_share(const Sharing& sharing, const Share& share);
 
 }  // namespace quorate::rsa

@@ -13,7 +13,8 @@ namespace {
 
 static_assert(sizeof(BN_ULONG) == sizeof(std::uint64_t));
 
-// Also holds the ephemeral keys of a node's TLS connections.
+// The size of OpenSSL's secure heap, which also holds the ephemeral keys of a node's TLS
+// connections.
 constexpr std::size_t locked_bytes = std::size_t{1} << 20;
 
 void read_into(BIGNUM* number, ByteView bytes) {
@@ -129,7 +130,8 @@ Modulus::Modulus(Integer odd) : value_(std::move(odd)), montgomery_(BN_MONT_CTX_
 void Modulus::release(BN_MONT_CTX* montgomery) { BN_MONT_CTX_free(montgomery); }
 
 bool Modulus::is_unit(const Integer& number) const {
-  // The Jacobi symbol is 0 just where there is a common factor, in a quarter of BN_gcd()'s time.
+  // The Jacobi symbol is 0 exactly if there is a common factor, and is four times as fast to
+  // compute as `BN_gcd()`.
   return number > Integer() && number < value_ &&
          std::abs(BN_kronecker(number.get(), value_.get(), scratch().get())) == 1;
 }
@@ -138,7 +140,7 @@ std::optional<Integer> Modulus::inverse(const Integer& number) const {
   Integer out;
   if (BN_mod_inverse(out.writable(), number.get(), value_.get(), scratch().get()) != nullptr)
     return out;
-  ERR_clear_error();  // or this thread's next TLS call would report it
+  ERR_clear_error();  // otherwise this thread's next TLS call would report the error
   return std::nullopt;
 }
 
@@ -162,7 +164,7 @@ Integer Modulus::power(const Integer& base, const SecretInteger& exponent) const
   return out;
 }
 
-// Straus: all bases share the squarings.
+// Uses Straus's method, in which all bases share one sequence of squarings.
 Integer Modulus::product_of_powers(std::span<const Integer> bases,
                                    std::span<const std::uint32_t> exponents) const {
   QUORATE_INVARIANT(bases.size() == exponents.size());

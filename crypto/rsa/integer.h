@@ -1,5 +1,6 @@
-// Integers of any size, on OpenSSL's BIGNUM: public ones, secret ones, and arithmetic modulo an odd
-// number. Bytes are big-endian. Running out of memory ends the process.
+// Arbitrary-precision integers on top of OpenSSL's `BIGNUM`. Public and secret values have separate
+// types, so that a secret exponent always selects constant-time exponentiation. Byte strings are
+// big-endian. Running out of memory aborts the process.
 
 #pragma once
 
@@ -17,7 +18,7 @@ namespace quorate::rsa {
 
 void wipe_and_free(BIGNUM* number);
 
-// Public: the time of every operation depends on its value.
+// A public signed integer. Its operations take variable time, so it must not hold a secret.
 class Integer {
  public:
   explicit Integer(std::int64_t value = 0);
@@ -29,7 +30,8 @@ class Integer {
   ~Integer() = default;
 
   std::size_t bits() const;
-  // Of the magnitude: without leading zeros, or in `size` bytes, which must be enough.
+  // These encode the absolute value, either without leading zeros or padded to `size` bytes. The
+  // process aborts if `size` is too small.
   Bytes bytes() const { return bytes((bits() + 7) / 8); }
   Bytes bytes(std::size_t size) const;
   std::uint64_t remainder(std::uint64_t divisor) const;
@@ -51,19 +53,22 @@ class Integer {
   Owned<BIGNUM, wipe_and_free> number_;
 };
 
-// A prime, a private exponent, a share or a nonce. Marked for OpenSSL's constant-time code, wiped
-// when it dies, and in locked memory after lock_secrets(). No copy, no ==, no <<.
+// A secret such as a prime, private exponent, share or nonce. It has `BN_FLG_CONSTTIME` set, so
+// OpenSSL uses constant-time code where it has any. It is wiped on destruction, lives in locked
+// memory if created after `lock_secrets()`, and cannot be copied, compared or printed.
 class SecretInteger {
  public:
   SecretInteger();
-  explicit SecretInteger(ByteView bytes);  // which the caller wipes
-  // Uniform in [0, 2^bits).
+  explicit SecretInteger(ByteView bytes);  // the caller must wipe `bytes`
+  // Draws a uniform integer in [0, 2^bits).
   static SecretInteger draw(std::size_t bits, Entropy& entropy);
 
   std::size_t bits() const;
-  void write(std::span<std::uint8_t> out) const;  // which must be long enough
+  void write(std::span<std::uint8_t> out) const;  // pads with zeros; aborts if `out` is too short
+  // Returns this * factor + summand.
   SecretInteger times_plus(const Integer& factor, const SecretInteger& summand) const;
-  // For what hides the secrets that it was made of: a modulus, the response of a proof.
+  // Declassifies the value. Use it only for a result that hides the secrets it was computed from,
+  // such as a modulus or the response of a proof.
   Integer publish() const;
 
   const BIGNUM* expose() const { return number_.get(); }
@@ -73,27 +78,29 @@ class SecretInteger {
   Owned<BIGNUM, wipe_and_free> number_;
 };
 
-// From now on secret integers and their intermediate values lie in one locked block between guard
-// pages, left out of core dumps (OpenSSL's secure heap). Once, before there are threads. False where
-// the system does not lock it.
+// Enables OpenSSL's secure heap: one locked block between guard pages that is excluded from core
+// dumps. Secret integers and their intermediate values are then allocated there. Call it once,
+// before starting threads. Returns false if the memory could not be protected.
 [[nodiscard]] bool lock_secrets();
 
+// Arithmetic modulo a public odd number N.
 class Modulus {
  public:
   explicit Modulus(Integer odd);
 
   const Integer& value() const { return value_; }
   std::size_t size() const { return (value_.bits() + 7) / 8; }  // in bytes
-  // In (0, N), and coprime to N.
+  // Returns true if `number` is in (0, N) and coprime to N.
   bool is_unit(const Integer& number) const;
 
   Integer product(const Integer& a, const Integer& b) const { return a * b % value_; }
   std::optional<Integer> inverse(const Integer& number) const;
-  // Where the exponent is negative, the base must be a unit.
+  // Exponentiates in variable time. Aborts if the exponent is negative and the base has no inverse.
   Integer power(const Integer& base, const Integer& exponent) const;
-  // In constant time.
+  // Exponentiates in constant time.
   Integer power(const Integer& base, const SecretInteger& exponent) const;
-  // Of each base to the exponent at its place, in about sixteen multiplications a base.
+  // Returns the product of bases[i]^exponents[i]. It runs in variable time, with about sixteen
+  // multiplications per base.
   Integer product_of_powers(std::span<const Integer> bases,
                             std::span<const std::uint32_t> exponents) const;
 

@@ -64,7 +64,7 @@ Padded Padded::pss(const Sharing& sharing, ByteView message, Digest digest,
   for (std::int64_t counter = 0; mask.size() < encoded.size(); ++counter)
     append(mask, digest_of(digest, {seed, Integer(counter).bytes(4)}));
   for (std::size_t i = 0; i < encoded.size(); ++i) encoded[i] ^= mask[i];
-  encoded[0] &= 0x7f;  // every modulus fills its bytes
+  encoded[0] &= 0x7f;  // EM has one bit less than N, whose length is a multiple of 8
   append(encoded, seed);
   encoded.push_back(0xbc);
   return Padded(encoded);

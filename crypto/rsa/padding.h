@@ -1,5 +1,6 @@
-// The number that an RSA signature is the e-th root of: EM of RFC 8017, section 9. It can only be made
-// from a message, so that nobody can have a share applied to a number of his choice.
+// Message padding for RSA signatures. `Padded` is the encoded message EM of RFC 8017 section 9. It
+// can be constructed only by hashing and padding a message, so a caller cannot use a share as a raw
+// RSA oracle on a number of its choice.
 
 #pragma once
 
@@ -14,8 +15,8 @@ class Padded {
  public:
   // EMSA-PKCS1-v1_5. Certificates and CRLs use it with SHA-256.
   static Padded pkcs1(const Sharing& sharing, ByteView message, Digest digest = Digest::sha256);
-  // EMSA-PSS, with the same digest in MGF1. All members need one salt: it is as long as the digest,
-  // and derived from the request's id.
+  // Applies EMSA-PSS, using `digest` for MGF1 too. All members must use the same salt, so it is
+  // derived from `request_id`. The salt is as long as the digest.
   static Padded pss(const Sharing& sharing, ByteView message, Digest digest,
                     const ByteArray<32>& request_id);
 
@@ -27,6 +28,7 @@ class Padded {
   Integer number_;
 };
 
+// Hashes the concatenation of `parts`.
 Bytes digest_of(Digest digest, std::initializer_list<ByteView> parts);
 
 }  // namespace quorate::rsa

@@ -10,13 +10,14 @@ namespace quorate::rsa {
 
 namespace {
 
-// A check computes it anew: a wrong one that went into both sides would not show.
+// Returns 2·D. The fault checks deliberately call this once for each side of their equation,
+// because a corrupted value that both sides shared would go undetected.
 Integer twice_delta(const Sharing& sharing) {
   return Integer(2) * factorial(sharing.verification_keys.size());
 }
 
-// Fermat's test to base 2, which one composite in 10^9 of this size passes, after trial division.
-// BN_check_prime() would take a tenth of a partial's time.
+// Applies trial division and Fermat's test to base 2, which about one 64-bit composite in 10^9
+// passes. `BN_check_prime()` would add a tenth to the time of a partial signature.
 bool is_likely_prime(std::uint64_t odd) {
   for (const std::uint64_t small : {3U, 5U, 7U, 11U, 13U}) {
     if (odd % small == 0) return false;
@@ -26,19 +27,22 @@ bool is_likely_prime(std::uint64_t odd) {
   return power == 2;
 }
 
+// Draws the random 64-bit prime r for the fault check of `sign_partial()`.
 Integer draw_check_prime(Entropy& entropy) {
   ByteArray<8> drawn;
   entropy.fill(drawn);
-  // 10...1 in binary, which leaves room above it.
+  // Start at an odd number whose top bits are 10, so that the upward search cannot overflow.
   std::uint64_t prime = std::bit_cast<std::uint64_t>(drawn) >> 2 | std::uint64_t{1} << 63 | 1;
   while (!is_likely_prime(prime)) prime += 2;
   return Integer(static_cast<std::int64_t>(prime / 2)) * Integer(2) + Integer(1);
 }
 
-// For fewer, a further exponentiation costs more than the wider modulus of sign_partial().
+// For smaller batches, the extra exponentiation of `sign_together()` costs more than the wider
+// modulus of `sign_partial()`.
 constexpr std::size_t fewest_checked_together = 3;
 
-// Odd, so that none is zero and no single sign is lost.
+// Draws the random exponents of the batch check. They are odd, so that none is zero and a single
+// negated partial is detected.
 std::vector<std::uint32_t> draw_weights(std::size_t count, Entropy& entropy) {
   std::vector<std::uint32_t> weights(count);
   for (std::uint32_t& weight : weights) {
@@ -49,8 +53,12 @@ std::vector<std::uint32_t> draw_weights(std::size_t count, Entropy& entropy) {
   return weights;
 }
 
-// (v (prod x_j^r_j)^(2 D))^s = v_i prod y_j^r_j. The share and the modulus go into both sides, so
-// without v and v_i the equation would hold for wrong ones too.
+// Computes the partial y_j of each message x_j, and checks them all with random weights r_j:
+//
+//   (v · (prod x_j^r_j)^(2·D))^s_i = v_i · prod y_j^r_j
+//
+// The share and the modulus enter both sides. Without v and v_i, the equation would hold even if
+// they were corrupted.
 std::optional<std::vector<Bytes>> sign_together(const Sharing& sharing, const Share& share,
                                                 std::span<const Padded> messages,
                                                 Entropy& entropy) {
@@ -60,7 +68,7 @@ std::optional<std::vector<Bytes>> sign_together(const Sharing& sharing, const Sh
   std::vector<Integer> numbers;
   numbers.reserve(messages.size());
   for (const Padded& message : messages) numbers.push_back(message.number());
-  // First, so that a bit of a message that flips while it waits for its turn shows too.
+  // Compute the left side first, to detect a bit flip in a message that is waiting to be signed.
   const Integer expected = modulus.power(
       modulus.product(
           Integer(sharing.base),
@@ -75,11 +83,11 @@ std::optional<std::vector<Bytes>> sign_together(const Sharing& sharing, const Sh
     if (QUORATE_SOMETIMES("fault: custody computes wrongly")) partials.back().back() ^= 1U;
   }
 
-  // From the bytes that will leave.
+  // Check the very bytes that are returned, so that a fault in encoding them is detected too.
   numbers.clear();
   for (const Bytes& partial : partials) numbers.emplace_back(ByteView(partial));
   const Integer key(sharing.verification_keys.at(share.holder - 1U));
-  // A zero on both sides would hide every other fault.
+  // Reject zero, because a zero on both sides would mask every other fault.
   if (expected == Integer() ||
       modulus.product(key, modulus.product_of_powers(numbers, weights)) != expected)
     return std::nullopt;
@@ -98,14 +106,15 @@ std::optional<Bytes> sign_partial(const Sharing& sharing, const Share& share, co
                                   Entropy& entropy) {
   const Integer exponent = twice_delta(sharing);
   const Modulus small(draw_check_prime(entropy));
-  // First, so that a bit of the share that flips later shows too.
+  // Compute the expected result modulo r first, so that a later bit flip in the share is detected.
   SecretInteger reduced;
   QUORATE_INVARIANT(BN_nnmod(reduced.writable(), share.secret.expose(),
                              (small.value() - Integer(1)).get(), scratch().get()) == 1);
   const Integer expected =
       small.power(small.power(message.number(), twice_delta(sharing)), reduced);
 
-  // r^8: OpenSSL's fast code is for multiples of eight words, and N r would take a third longer.
+  // Work modulo N·r^8. OpenSSL's fast path needs a multiple of eight words, so the shorter modulus
+  // N·r would take a third longer.
   Integer multiple = small.value();
   for (int i = 0; i < 3; ++i) multiple = multiple * multiple;
   const Integer modulus(sharing.modulus);
@@ -113,7 +122,7 @@ std::optional<Bytes> sign_partial(const Sharing& sharing, const Share& share, co
   Integer power = wide.power(wide.power(message.number(), exponent), share.secret);
   if (QUORATE_SOMETIMES("fault: custody computes wrongly")) power = power + Integer(1);
   Bytes partial = (power % modulus).bytes(sharing.modulus.size());
-  // From the bytes that will leave, so that the last reduction is covered.
+  // Rebuild the wide result from the returned bytes, so that the check covers the final reduction.
   if ((power / modulus * modulus + Integer(partial)) % small.value() != expected)
     return std::nullopt;
   return partial;
@@ -159,7 +168,8 @@ Result<Bytes> combine(const Sharing& sharing, const Padded& message, const Parti
   const Integer delta = factorial(members);
   const Integer& x = message.number();
 
-  // With w the square of this fraction, w^e = x^E. Then y = w^a / x^b, where a E - b e = 1.
+  // Let w be the square of `root`, and E = 4·D²·K (`scaled`). Correct partials give w^e = x^E. The
+  // signature is then w^a / x^b, where a·E - b·e = 1.
   const Fraction root = interpolate(modulus, as_powers(partials), 0, delta);
   const Integer scaled = Integer(4) * delta * delta * Integer(sharing.scale);
   if (!has_power(modulus, root, 2 * public_exponent, modulus.power(x, scaled))) return invalid();

@@ -1,5 +1,8 @@
-// Partial signatures, and the ordinary RSA signature that t of them give (docs/protocol/rsa.md). A
-// partial is x_i = x^(2 D s_i), as long as the modulus. Only its square counts.
+// Computes partial RSA signatures, and combines t of them into an ordinary signature. sharing.h
+// defines the symbols, and docs/protocol/rsa.md is the specification.
+//
+// Member i's partial for the padded message x is x_i = x^(2·D·s_i) mod N, encoded at the length of
+// the modulus. Combining uses only its square, so partials with equal squares are equivalent.
 
 #pragma once
 
@@ -12,36 +15,41 @@
 
 namespace quorate::rsa {
 
-// Computed modulo a multiple of N and of a random prime r, and compared modulo r. Nothing where the
-// two differ: the machine computed wrongly, and the result might tell bits of the share.
+// Computes a partial signature with a check against hardware faults. It works modulo a multiple of
+// N and a random prime r, and compares the result with a separate computation modulo r. Returns
+// nullopt on a mismatch, because a faulty result could leak bits of the share.
 [[nodiscard]] std::optional<Bytes> sign_partial(const Sharing& sharing, const Share& share,
                                                 const Padded& message, Entropy& entropy);
 
-// The partials of these messages, in their order, or none at all. Fewer than three are checked as by
-// sign_partial(). More share one check that costs a little more than one further partial, and that
-// also notices a share or a modulus which was wrong from the start. `share` is of this sharing.
+// Returns the partials of `messages` in order, or nullopt if any fault is detected. `share` must
+// belong to `sharing`. One or two messages are checked as in `sign_partial()`. Three or more share
+// one check, which costs slightly more than an extra partial and also detects a share or modulus
+// that was corrupt before the call.
 [[nodiscard]] std::optional<std::vector<Bytes>> sign_partials(const Sharing& sharing,
                                                               const Share& share,
                                                               std::span<const Padded> messages,
                                                               Entropy& entropy);
 
-// x^(2 D), as long as the modulus: what a token that holds the share raises to it.
+// Returns x^(2·D) at the length of the modulus. An HSM that holds the share computes the partial by
+// raising this value to the share.
 Bytes partial_base(const Sharing& sharing, const Padded& message);
 
-// As long as the modulus, in (0, N), and coprime to N.
+// Returns true if `partial` has the length of the modulus, is in (0, N), and is coprime to N.
 bool can_be_partial(const Sharing& sharing, ByteView partial);
 
-// Whether their squares are equal.
+// Returns true if the two partials have the same square modulo N.
 bool is_same_partial(const Sharing& sharing, ByteView a, ByteView b);
 
 using Partials = std::map<std::uint16_t, Bytes>;  // by holder
 
-// The signature, verified. Fails with `wrong_participants` unless they are of exactly t members, and
-// with `partial_invalid`, which does not tell whose.
+// Combines partials into a signature and verifies it. Fails with `wrong_participants` unless they
+// come from exactly t members, or with `partial_invalid` if they yield no valid signature.
+// Identifying the faulty member requires proofs (proof.h).
 Result<Bytes> combine(const Sharing& sharing, const Padded& message, const Partials& partials);
 
-// Whether another member's partial is the one that follows from those of t members. That it is not
-// shows no guilt: the errors of two members can cancel in one set.
+// Returns true if `partial` matches the value interpolated for `holder` from t other members'
+// `partials`. A mismatch does not prove `holder` faulty, even if those partials yield a valid
+// signature, because the errors of two members can cancel.
 bool follows_from(const Sharing& sharing, const Partials& partials, std::uint16_t holder,
                   ByteView partial);
 

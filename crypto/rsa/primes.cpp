@@ -7,13 +7,13 @@ namespace quorate::rsa {
 
 namespace {
 
-// BN_generate_prime_ex() takes no generator of ours, and sieves with a few hundred primes, which
-// leaves three times as many candidates to test.
+// We search for primes ourselves because `BN_generate_prime_ex()` cannot use our `Entropy`. It also
+// sieves with only a few hundred primes, which leaves three times as many candidates to test.
 constexpr std::uint32_t sieve_limit = 1U << 20;
 constexpr std::size_t window = 1U << 18;
 
-// Marks each i for which start + 4i is 0 or 1 modulo a small prime: that prime divides p or
-// (p - 1) / 2.
+// Marks each i for which p = start + 4i is 0 or 1 modulo a small prime. That prime then divides p
+// or (p - 1) / 2, so p is not a safe prime.
 void sieve(const SecretInteger& start, std::span<std::uint8_t> is_out) {
   static const std::vector<std::uint32_t> primes = odd_primes_below(sieve_limit);
   for (const std::uint64_t prime : primes) {
@@ -26,7 +26,8 @@ void sieve(const SecretInteger& start, std::span<std::uint8_t> is_out) {
   }
 }
 
-// With (p - 1) / 2 prime, Fermat's test to base 2 proves p prime (Pocklington).
+// Only (p - 1) / 2 needs a full primality test. If it is prime, Fermat's test to base 2 proves that
+// p is prime too (Pocklington's criterion).
 bool is_safe_prime(const SecretInteger& candidate) {
   const auto context = scratch();
   SecretInteger power;
@@ -35,7 +36,8 @@ bool is_safe_prime(const SecretInteger& candidate) {
                                               candidate.expose(), candidate.expose(), context.get(),
                                               nullptr) == 1 &&
                     BN_rshift1(half.writable(), candidate.expose()) == 1);
-  // Miller-Rabin's bases are OpenSSL's own. The answer does not depend on them.
+  // OpenSSL draws the Miller-Rabin bases from its own generator. The search stays reproducible,
+  // because the bases affect the result only with negligible probability.
   return BN_is_word(power.expose(), 2) == 1 &&
          BN_check_prime(half.expose(), context.get(), nullptr) == 1;
 }
@@ -49,6 +51,7 @@ SecretInteger find_safe_prime(std::size_t bits, Entropy& entropy,
   const int top = static_cast<int>(bits) - 1;
   while (true) {
     SecretInteger candidate = SecretInteger::draw(bits, entropy);
+    // The low bits make p and (p - 1) / 2 odd. The top bits give the modulus its full length.
     for (const int bit : {0, 1, top - 1, top})
       QUORATE_INVARIANT(BN_set_bit(candidate.writable(), bit) == 1);
     ScratchBytes marks(window);

@@ -27,14 +27,14 @@ SecretInteger secret_product(const SecretInteger& a, const SecretInteger& b) {
   return out;
 }
 
-// (p - 1) / 2
+// Returns (prime - 1) / 2 for an odd prime.
 SecretInteger half_of(const SecretInteger& prime) {
   SecretInteger out;
   QUORATE_INVARIANT(BN_rshift1(out.writable(), prime.expose()) == 1);
   return out;
 }
 
-// lcm(p - 1, q - 1)
+// Returns lcm(p - 1, q - 1).
 SecretInteger carmichael(const SecretInteger& p, const SecretInteger& q) {
   const SecretInteger half_p = half_of(p);
   const SecretInteger half_q = half_of(q);
@@ -55,14 +55,16 @@ Result<SecretInteger> invert_exponent(const SecretInteger& order) {
   return out;
 }
 
-// Then Fermat's method may factor their product: the bound is that of FIPS 186.
+// Returns true if the primes are so close that Fermat's method might factor their product. The
+// bound is taken from FIPS 186.
 bool are_close(const SecretInteger& p, const SecretInteger& q, std::size_t modulus_bits) {
   SecretInteger distance;
   QUORATE_INVARIANT(BN_sub(distance.writable(), p.expose(), q.expose()) == 1);
   return distance.bits() + 100 <= modulus_bits / 2;
 }
 
-// CVE-2017-15361: from 1984 bits on, such a modulus is a power of 65537 modulo each prime up to 701.
+// Detects keys from the generator with the ROCA flaw (CVE-2017-15361). Its moduli of 1984 bits or
+// more are a power of 65537 modulo every prime up to 701.
 bool has_roca_fingerprint(const Integer& modulus) {
   return std::ranges::all_of(odd_primes_below(702), [&](std::uint64_t prime) {
     const std::uint64_t wanted = modulus.remainder(prime);

@@ -1,4 +1,5 @@
-// A whole RSA key, as a dealer has it for some minutes. It signs nothing: it can only be dealt.
+// A complete RSA private key, which the dealer holds only until it is split into shares
+// (dealing.h). The class has no signing operation.
 
 #pragma once
 
@@ -19,19 +20,21 @@ struct Progress {
 
 class PrivateKey {
  public:
-  // Of two safe primes. The same entropy gives the same key. `report` is called for each candidate.
-  // Fails with `key_not_allowed` for a size that is_modulus_bits() refuses.
+  // Generates a key from two safe primes. The same entropy gives the same key. `report` is called
+  // for each candidate prime. Fails with `key_not_allowed` if `is_modulus_bits()` rejects the size.
   static Result<PrivateKey> generate(std::size_t bits, Entropy& entropy,
                                      const std::function<void(const Progress&)>& report = {});
 
-  // A key that exists. The caller wipes p and q. Fails with `key_not_allowed`, and says which: another
-  // size, e is not 65537, more than two primes, primes that are none, close or lopsided, ROCA.
+  // The big-endian components of an existing key. The caller must wipe `p` and `q`.
   struct Numbers {
     ByteView modulus;
     ByteView exponent;  // e
     ByteView p;
     ByteView q;
   };
+  // Imports an existing key. Fails with `key_not_allowed` and a specific message if the size is
+  // unsupported, e is not 65537 or has no inverse, the modulus has the ROCA fingerprint or is not
+  // the product of two primes p and q, or the primes are too close or too unequal in size.
   static Result<PrivateKey> from(const Numbers& numbers);
 
   const Bytes& modulus() const { return modulus_; }

@@ -12,12 +12,13 @@ namespace quorate::rsa {
 
 namespace {
 
-// The challenge's 256, and as many again that hide its product with the share.
+// The response z = s_i·c + r is not reduced, so the nonce r must be longer than the share: by 256
+// bits for the challenge c, and by 256 more to hide the product statistically.
 constexpr std::size_t nonce_extra_bits = 512;
 
 Bytes u32_of(std::size_t number) { return Integer(static_cast<std::int64_t>(number)).bytes(4); }
 
-// The logarithm of `square` to the base `lifted` is that of `key` to `base`.
+// The relation to be proved: log_X(x_i²) = log_v(v_i). Both logarithms are the share s_i.
 struct EqualLogarithms {
   explicit EqualLogarithms(const Claim& claim)
       : modulus(Integer(claim.sharing.modulus)),
@@ -29,16 +30,17 @@ struct EqualLogarithms {
 
   Modulus modulus;
   Integer base;    // v
-  Integer lifted;  // X
+  Integer lifted;  // X = x^(4·D)
   Integer key;     // v_i
-  Integer square;  // of x_i
+  Integer square;  // x_i²
 };
 
 struct NonceCommitments {
-  Integer of_base;    // v'
-  Integer of_lifted;  // X'
+  Integer of_base;  // v' = v^r
+  Integer of_lifted;  // X' = X^r
 };
 
+// Computes the Fiat-Shamir challenge. Length prefixes make the transcript unambiguous.
 ByteArray<32> challenge_of(const Claim& claim, const EqualLogarithms& relation,
                            const NonceCommitments& commitments) {
   Bytes transcript;
@@ -63,6 +65,7 @@ ByteArray<32> challenge_of(const Claim& claim, const EqualLogarithms& relation,
   return challenge;
 }
 
+// Derives the nonce r with SHAKE256 from random bytes, the message, the share and the context.
 SecretInteger draw_nonce(const Claim& claim, const Share& share, Entropy& entropy) {
   SecretBytes<64> fresh;
   entropy.fill(fresh.writable());
@@ -111,6 +114,7 @@ bool verifies(const Claim& claim, const Proof& proof) {
     return false;
   const EqualLogarithms relation(claim);
   if (!relation.modulus.is_unit(relation.key)) return false;
+  // Recover v^r and X^r as base^z / power^c. The checks above ensure that `power` is invertible.
   const auto commitment = [&](const Integer& base, const Integer& power) {
     return relation.modulus.product(relation.modulus.power(base, response),
                                 relation.modulus.power(power, -Integer(proof.challenge)));

@@ -1,6 +1,9 @@
-// The proof that a partial signature is right: Chaum-Pedersen in the squares modulo N
-// (docs/protocol/rsa.md). An honest member's verifies under every modulus. Making or checking one takes
-// two exponentiations, so it is asked for only after partials failed to combine.
+// A zero-knowledge proof that a partial signature is correct, used to identify faulty members. It
+// is a Chaum-Pedersen proof in the group of squares modulo N (docs/protocol/rsa.md).
+//
+// An honest member's proof verifies under any modulus. However, someone who knows the factors of an
+// imported key can make a wrong partial pass. Creating or verifying a proof takes two long
+// exponentiations, so clients request proofs only after partials have failed to combine.
 
 #pragma once
 
@@ -9,7 +12,7 @@
 
 namespace quorate::rsa {
 
-// That `partial` is this holder's for this message.
+// The claim that `partial` is the partial signature of member `holder` on `message`.
 struct Claim {
   const Sharing& sharing;
   const Padded& message;
@@ -23,10 +26,12 @@ struct Proof {
   Bytes response;           // z, without leading zeros
 };
 
-// Draws 64 bytes. The nonce depends on share, message and context too, so a generator that repeats
-// itself gives nothing away.
+// Proves the claim, drawing 64 random bytes. The nonce also depends on the share, the message and
+// the context, so a generator that repeats itself does not reuse a nonce across messages or
+// contexts.
 Proof prove(const Claim& claim, const Share& share, Entropy& entropy);
 
+// Returns true if the proof is valid. The holder, the partial and the proof may be untrusted.
 [[nodiscard]] bool verifies(const Claim& claim, const Proof& proof);
 
 }  // namespace quorate::rsa

@@ -20,19 +20,24 @@ Shape shape_after(const Change& change) {
   return {shape_of(change.base).modulus_bits, change.threshold, change.members};
 }
 
-// R. In a reshare it has to drown how the dealer's share depends on the key, which is 169 bits below B.
+// Returns R, the length of a dealer's random coefficients. In a reshare, they must mask the part of
+// the dealer's share that depends on the key, which is below 2^(B - 169). docs/protocol/dealing.md
+// gives the argument.
 std::size_t sub_coefficient_bits(const Change& change) {
   if (change.is_refresh)
     return bounds_of(shape_after(change), Integer(change.base.scale)).coefficient_bits;
   return change.base.share_bits + factorial(change.members).bits() + 1;
 }
 
-// A dealer's constant is its share times this. With the share itself, receiver j would know it modulo j.
+// Returns the factor by which a dealer multiplies its share to get its constant term: zero in a
+// refresh, and the new n! in a reshare. With a factor of 1, receiver j would learn the dealer's
+// share modulo j.
 Integer constant_factor(const Change& change) {
   return change.is_refresh ? Integer() : factorial(change.members);
 }
 
-// v to what the dealer owes this receiver.
+// Returns v^g(receiver) for the dealer's polynomial g, by Horner's rule on the commitments. The
+// constant term comes from the dealer's existing verification key, so the dealer cannot choose it.
 Integer committed_power(const Change& change, const Modulus& modulus, const Delivery& delivery,
                         const SubDeal& deal) {
   Integer power(1);
@@ -43,8 +48,9 @@ Integer committed_power(const Change& change, const Modulus& modulus, const Deli
   return modulus.product(power, modulus.power(key, constant_factor(change)));
 }
 
-// Receiver j takes j * offset + the sum of weight * sub-share. Some weights of a reshare are negative;
-// the offset keeps every sum on the way positive, and adds nothing at j = 0.
+// Describes how receiver j combines sub-shares: j * offset + the sum of weight * sub-share. Some
+// Lagrange weights of a reshare are negative, and the offset keeps every intermediate sum positive.
+// Its term vanishes at j = 0, so it does not change the shared secret.
 struct Weighting {
   std::map<std::uint16_t, Integer> weights;
   Integer offset;
@@ -67,7 +73,7 @@ Weighting weighting_of(const Change& change, const ByDealer& dealt) {
   return {std::move(weights), Integer(power_of_two)};
 }
 
-// Without its verification keys.
+// Returns the parameters of the sharing after the change, with the verification keys left empty.
 Sharing sharing_after(const Change& change, std::size_t offset_bits) {
   Sharing next = change.base;
   next.verification_keys.clear();
@@ -77,14 +83,16 @@ Sharing sharing_after(const Change& change, std::size_t offset_bits) {
                         factorial(change.members);
   next.threshold = change.threshold;
   next.scale = scale.bytes();
-  // A share is below (n + 1) * offset, and all later refreshes together add less than a fresh B.
+  // A new share is below (n + 1) * offset. All later refreshes together add less than the bound
+  // that `bounds_of()` gives for a share at the new scale.
   next.share_bits =
       static_cast<std::uint32_t>(std::max(offset_bits + index_bits(change.members),
                                           bounds_of(shape_after(change), scale).share_bits + 1));
   return next;
 }
 
-// No weight is above D * n^(t - 1), whoever deals.
+// Returns the worst case of `sharing_after()` over all sets of dealers. No Lagrange weight exceeds
+// D * n^(t - 1).
 Sharing longest_sharing_after(const Change& change) {
   const Shape before = shape_of(change.base);
   const std::size_t weight_bits =
@@ -113,7 +121,7 @@ std::size_t reshares_left(const Sharing& sharing) {
   std::size_t left = 0;
   for (; check_change(change); ++left) {
     change.base = longest_sharing_after(change);
-    change.base.verification_keys.resize(change.members);  // only their number counts
+    change.base.verification_keys.resize(change.members);  // only their count matters
   }
   return left;
 }
@@ -141,6 +149,7 @@ Result<SubDeal> deal_again(const Change& change, const ByteArray<32>& ceremony, 
 
 Status check_commitments(const Change& change, const SubDeal& deal) {
   const Modulus modulus{Integer(change.base.modulus)};
+  // The product is invertible only if every factor is, so one test covers all commitments.
   Integer product(1);
   for (const Bytes& commitment : deal.commitments) {
     const Integer number(commitment);
@@ -178,7 +187,8 @@ Result<Sharing> next_sharing(const Change& change, const SubDeals& deals) {
       Integer& side = weight.is_negative() ? key.denominator : key.numerator;
       side = modulus.product(side, modulus.power(power, weight.is_negative() ? -weight : weight));
     }
-    // Zero where the base is no sharing, which check_sharing() refuses.
+    // If the previous sharing is invalid, the denominator may have no inverse. The key then becomes
+    // zero, which `check_sharing()` rejects.
     next.verification_keys.push_back(
         modulus.product(key.numerator, modulus.inverse(key.denominator).value_or(Integer()))
             .bytes());

@@ -1,4 +1,5 @@
-// Memory for intermediate values, wiped when it dies. For this module's own sources.
+// Temporary storage for secret intermediate values. It is wiped when freed, and comes from the
+// secure heap once `lock_secrets()` has been called. Internal to crypto/rsa.
 
 #pragma once
 
@@ -17,7 +18,7 @@ inline Owned<BN_CTX, BN_CTX_free> scratch() {
   return context;
 }
 
-// Zeroed at first.
+// A zero-initialized buffer for secret bytes.
 class ScratchBytes {
  public:
   explicit ScratchBytes(std::size_t size)

@@ -5,7 +5,7 @@
 
 namespace quorate::rsa {
 
-// Ascending, from 3.
+// Returns the odd primes below `limit` in ascending order, by the sieve of Eratosthenes.
 inline std::vector<std::uint32_t> odd_primes_below(std::uint32_t limit) {
   std::vector<std::uint8_t> has_factor(limit);
   std::vector<std::uint32_t> primes;

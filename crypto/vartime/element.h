@@ -1,4 +1,5 @@
-// Integers modulo p = 2^255 - 19, as any number below 2^256.
+// Field elements modulo p = 2^255 - 19. Reduction is lazy: any number below 2^256 is a valid
+// representation, and `canonical()` reduces it fully.
 
 #pragma once
 
@@ -9,11 +10,12 @@
 namespace quorate::vartime {
 
 struct Element {
-  std::uint64_t limb[4];  // the lowest first
+  std::uint64_t limb[4];  // least significant first
 };
 
 inline constexpr std::uint64_t top_bit = std::uint64_t{1} << 63;
 
+// Loads a 256-bit little-endian number without reducing it.
 inline Element number_in(const ByteArray<32>& bytes) {
   auto out = std::bit_cast<Element>(bytes);
   if constexpr (std::endian::native == std::endian::big) {
@@ -22,7 +24,7 @@ inline Element number_in(const ByteArray<32>& bytes) {
   return out;
 }
 
-// Returns the carry out of 2^256.
+// Adds `small` to `a` modulo 2^256. Returns true if the addition overflowed.
 inline bool add_small(Element& a, std::uint64_t small) {
   for (std::uint64_t& limb : a.limb) {
     limb += small;
@@ -32,7 +34,7 @@ inline bool add_small(Element& a, std::uint64_t small) {
   return true;
 }
 
-// Below p, little-endian.
+// Returns the little-endian encoding of the unique representative below p.
 inline ByteArray<32> canonical(Element a) {
   const std::uint64_t top = a.limb[3] >> 63;
   a.limb[3] &= ~top_bit;

@@ -1,5 +1,6 @@
-// Curve over a Field, which has add, sub, mul and square, and `root_powers` where it can take several at once.
-// Inside crypto/vartime only.
+// Implements `Curve` once for all field implementations. The curve is -x² + y² = 1 + dx²y². `Field`
+// provides `add`, `sub`, `mul` and `square`, and optionally `root_powers`, which applies
+// `root_power()` to several elements at once. Internal to crypto/vartime.
 
 #pragma once
 
@@ -13,6 +14,8 @@ class Formulas final : public Curve, Field {
   using Field::add, Field::sub, Field::mul, Field::square;
 
  public:
+  // Solves x² = n/m, with n = y² - 1 and m = dy² + 1, as x = n/√(nm). That takes one
+  // exponentiation.
   std::optional<Decoded> decode(const Encoding& encoding) const override {
     if (!is_reduced(encoding)) return std::nullopt;
     const Element yy = square(y_of(encoding));
@@ -25,11 +28,18 @@ class Formulas final : public Curve, Field {
     return Decoded{encoding, signed_as(encoding, times(numerator, root))};
   }
 
-  // Without a multiplication by L. The group is Z/8 x Z/L. On the Montgomery form v² = u³ + Au² + u a point is a double
-  // just if u = (1+y)/(1-y) is a square, that is, if both halves of x² = (1-y²)/(-1-dy²) are. Then it is the image of a
-  // point (X, Y) of the 2-isogenous curve Y² = X(X-A-2)(X-A+2), with X = A + 2u + 2v/√u and Y = 2X√u. That group has
-  // the part Z/2 x Z/4, and the Tate pairing with one of its points of order 4 is 1 just for those whose image has odd order. It
-  // is the quartic character of (Y - slope·(X-A-2))² / (X-A-2).
+  // Tests subgroup membership without the cost of a multiplication by L. The curve's group is Z/8 x
+  // Z/L, and the test has two steps.
+  //
+  // First, the point must be twice another point. On the Montgomery form v² = u³ + Au² + u, that
+  // holds exactly if u = (1+y)/(1-y) is a square. Equivalently, both the numerator and the
+  // denominator of x² = (1-y²)/(-1-dy²) must be squares. `halves` holds these two for each point.
+  // The identity fails here, because its numerator is zero.
+  //
+  // Second, such a point is the image of a point (X, Y) on the 2-isogenous curve Y² =
+  // X(X-A-2)(X-A+2), where X = A + 2u + 2v/√u and Y = 2X√u. The 2-part of that curve's group is Z/2
+  // x Z/4. The Tate pairing of (X, Y) with a fixed point of order 4 is 1 exactly if the image has
+  // odd order. That pairing is the quartic character of (Y - slope·(X-A-2))² / (X-A-2).
   bool decode_prime_order(std::span<Decoded> points) const override {
     std::vector<Element> halves;
     halves.reserve(2 * points.size());
@@ -76,7 +86,7 @@ class Formulas final : public Curve, Field {
   bool has_small_order(const Decoded& point) const override {
     Extended multiple = extended(point);
     double_up(multiple, 2);
-    return multiple.x == zero;  // of order 1 or 2
+    return multiple.x == zero;  // 4·point has order 1 or 2
   }
 
   std::shared_ptr<const Table> table_of(const Decoded& point, TableSize size) const override {
@@ -87,7 +97,7 @@ class Formulas final : public Curve, Field {
       odd_multiples(shifted, all.subspan(at, table->multiples));
       double_up(shifted, table->stride);
     }
-    // One inversion for all.
+    // Normalize all entries to Z = 1 with a single inversion (Montgomery's trick).
     std::vector<Element> before = {one};
     for (const Addend& addend : all) before.push_back(times(before.back(), addend.z));
     Element rest = times(two, inverse(before.back()));
@@ -108,7 +118,8 @@ class Formulas final : public Curve, Field {
         schedule.add(term.scalar, *term.table);
         continue;
       }
-      // For all terms at once, since the schedule points into it.
+      // Reserve space for all terms. The schedule points into this vector, so it must not
+      // reallocate.
       multiples.reserve(terms.size() * usual_multiples);
       const Element scalar = number_in(term.scalar);
       const std::size_t count =
@@ -129,7 +140,8 @@ class Formulas final : public Curve, Field {
   }
 
  private:
-  // x = X/Z, y = Y/Z, xy = T/Z: RFC 8032 section 5.1.4, whose formulas hold for all points.
+  // Extended coordinates, with x = X/Z, y = Y/Z and xy = T/Z. The formulas of RFC 8032 section
+  // 5.1.4 are complete, so no point needs special handling.
   struct Extended {
     Element x, y, z, t;
   };
@@ -142,9 +154,10 @@ class Formulas final : public Curve, Field {
   static constexpr Element root_of_minus_one{
       {0xc4ee1b274a0ea0b0, 0x2f431806ad2fe478, 0x2b4d00993dfbd7a7, 0x2b8324804fc1df0b}};
 
-  // mul() for where its size matters more than a call.
+  // An out-of-line `mul()`, for places where code size matters more than call overhead.
   [[gnu::noinline]] static Element times(const Element& a, const Element& b) { return mul(a, b); }
 
+  // Returns a^(2^squarings)·b.
   [[gnu::noinline]] static Element squares_times(const Element& a, int squarings,
                                                  const Element& b) {
     Element raised = a;
@@ -165,7 +178,7 @@ class Formulas final : public Curve, Field {
     return all;
   }
 
-  // From power(a) to 1/√a. False where a is zero, or no square.
+  // Turns `root` from `power(a)` into 1/√a. Returns false if `a` is zero or not a square.
   static bool make_inverse_root(Element& root, const Element& a) {
     const Element character = squares_times(root, 1, a);
     if (character == one) return true;
@@ -173,9 +186,10 @@ class Formulas final : public Curve, Field {
     return add(character, one) == zero;
   }
 
-  // Up to fourth powers. `above` and `below` are roots of 1 - y² and -1 - dy².
+  // Returns the value whose quartic character `decode_prime_order()` tests, up to a factor that is
+  // a fourth power. `above` and `below` are square roots of 1 - y² and -1 - dy².
   static Element pairing(const Element& y, const Element& above, const Element& below) {
-    // 2√(-A-2); and √(A+2) - 2, of the tangent at the point of order 4.
+    // `scale` is 2√(-A-2). `slope` is √(A+2) - 2, the slope of the tangent at the point of order 4.
     constexpr Element scale{
         {0x98dc0955fe8afc0c, 0x8b43a7a296fa3505, 0xa4f611b807f89efd, 0x1e4ddbe8c1400d77}};
     constexpr Element slope{
@@ -198,12 +212,13 @@ class Formulas final : public Curve, Field {
     encoding[31] &= 0x7f;
     return canonical(number_in(encoding)) == encoding;
   }
+  // Returns x or -x, whichever matches the sign bit of `encoding`.
   static ByteArray<32> signed_as(const Encoding& encoding, const Element& x) {
     const ByteArray<32> bytes = canonical(x);
     return (bytes[0] % 2 == 1) == is_odd(encoding) ? bytes : canonical(sub(zero, x));
   }
 
-  // The sign is the encoding's: with its top bit flipped, a Decoded is the negative.
+  // Takes the sign of x from the encoding, so callers can negate a `Decoded` by flipping that bit.
   static Extended extended(const Decoded& point) {
     const Element x = number_in(signed_as(point.encoding, number_in(point.x)));
     const Element y = y_of(point.encoding);
@@ -213,7 +228,7 @@ class Formulas final : public Curve, Field {
     return {add(p.y, p.x), sub(p.y, p.x), times(p.t, twice_d), add(p.z, p.z)};
   }
 
-  // Needs no T, and leaves one.
+  // Doubles `p` repeatedly. Doubling does not read T, so only the last iteration computes it.
   [[gnu::noinline]] static void double_up(Extended& p, std::size_t doublings) {
     while (doublings-- > 0) {
       const Element a = square(p.x);
@@ -231,10 +246,11 @@ class Formulas final : public Curve, Field {
     }
   }
 
-  // Leaves a T only if another step follows.
+  // Adds the step's point to `p`, or subtracts it. T is updated only if another addition follows
+  // directly, because a doubling does not need it.
   [[gnu::noinline]] static void take_step(Extended& p, const Schedule::Step& step) {
     const Addend& q = *step.addend;
-    // By index, not by a branch, which no processor could guess.
+    // Select by index for speed: a branch on the digit's sign would be unpredictable.
     const std::size_t swapped = step.is_negative ? 1 : 0;
     const Element* const factors[2] = {&q.difference, &q.sum};
     const Element a = mul(sub(p.y, p.x), *factors[swapped]);
@@ -250,6 +266,7 @@ class Formulas final : public Curve, Field {
     p.z = mul(f_and_g[0], f_and_g[1]);
   }
 
+  // Fills `out` with p, 3p, 5p, ...
   static void odd_multiples(Extended p, std::span<Addend> out) {
     out[0] = addend_of(p);
     if (out.size() == 1) return;
@@ -262,9 +279,10 @@ class Formulas final : public Curve, Field {
     }
   }
 
+  // Executes the schedule by double-and-add, from the highest bit position down.
   static Extended follow(const Schedule& schedule) {
     Extended total{zero, one, one, zero};
-    std::size_t last = 0;  // the position of the steps before
+    std::size_t last = 0;  // bit position of the previous additions
     for (std::size_t at = schedule.first.size(); at-- > 0;) {
       if (schedule.first[at] == 0) continue;
       if (last > at) double_up(total, last - at);

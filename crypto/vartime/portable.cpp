@@ -1,4 +1,4 @@
-// The field for any processor with 64 bits. 2^256 is 38 there.
+// Field arithmetic for any 64-bit processor. Reduction uses the identity 2^256 = 38 (mod p).
 
 #include "crypto/vartime/formulas.h"
 
@@ -15,6 +15,7 @@ struct PortableField {
     return low;
   }
 
+  // Reduces low + high·2^256 to 256 bits, for a small `high`.
   static Element folded(Element low, Wide high) {
     if (add_small(low, 38 * take_limb(high))) low.limb[0] += 38;
     return low;
@@ -28,7 +29,7 @@ struct PortableField {
     return folded(out, sum);
   }
 
-  // a + (2^256 - 1 - b) + (2^256 - 75) = a - b + 4p
+  // Avoids borrows by computing a - b + 4p, as a + (2^256 - 1 - b) + (2^256 - 75).
   static Element sub(const Element& a, const Element& b) {
     Element out{};
     Wide sum = 0;

@@ -1,10 +1,12 @@
-// a^((p-5)/8), from which follow the inverse, the square roots, and whether a is a fourth power.
+// An addition chain for a^((p-5)/8). Inversion, square roots and the test for fourth powers are all
+// derived from this one exponentiation.
 
 #pragma once
 
 namespace quorate::vartime {
 
-// step(a, n, b) is a^(2^n)·b. The exponent is 2^252 - 3; `onesN` has the exponent 2^N - 1.
+// Raises `a` to (p-5)/8 = 2^252 - 3. `step(a, n, b)` must return a^(2^n)·b. Each `onesN` is a^(2^N
+// - 1).
 template <typename Number, typename Step>
 Number root_power(const Number& a, Step step) {
   const Number ones2 = step(a, 1, a);

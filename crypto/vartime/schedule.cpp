@@ -6,7 +6,8 @@ namespace quorate::vartime {
 
 namespace {
 
-// take(position, |digit| / 2, digit < 0)
+// Recodes `scalar` in windowed non-adjacent form, with odd digits of magnitude below 2 *
+// `multiples`. Calls `on_digit(bit position, |digit| / 2, digit < 0)` for each nonzero digit.
 template <typename Take>
 void each_digit(const ByteArray<32>& scalar, std::size_t multiples, Take on_digit) {
   QUORATE_INVARIANT(scalar[31] < 0x20);
@@ -18,7 +19,7 @@ void each_digit(const ByteArray<32>& scalar, std::size_t multiples, Take on_digi
   const std::uint64_t window = 4 * multiples;
   std::uint64_t carry = 0;
   for (unsigned at = 0; at < 256;) {
-    // With a carry it is the ones that give no digit.
+    // Skip the bits that yield zero digits: zeros normally, but ones while a carry is pending.
     const std::uint64_t differing = bits_at(at) ^ (0 - carry);
     at += static_cast<unsigned>(std::countr_zero(differing));
     if (differing == 0) continue;

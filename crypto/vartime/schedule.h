@@ -1,5 +1,6 @@
-// Which multiples are added between which doublings, so that all products of a sum share their doublings
-// (Straus). Scalars are in non-adjacent form: odd digits of either sign, with zeros between them.
+// Plans a multi-scalar multiplication in which all terms share one sequence of doublings (Straus's
+// method). Each scalar is recoded in non-adjacent form, as signed odd digits separated by zeros.
+// For each bit position, the schedule has a linked list of the multiples to add there.
 
 #pragma once
 
@@ -7,7 +8,7 @@
 
 namespace quorate::vartime {
 
-// A point as additions want it: Y + X, Y - X, 2dT, 2Z.
+// A point in the form that the addition formula uses: (Y + X, Y - X, 2dT, 2Z).
 struct Addend {
   Element sum, difference, t, z;
 };
@@ -18,30 +19,31 @@ struct Table {
         multiples(size == TableSize::large ? 16 : 8),
         rows(256 / stride * multiples) {}
 
-  std::size_t stride;  // bits; a power of two
+  std::size_t stride;  // bits between rows; a power of two
   std::size_t multiples;
-  // 2^(stride·row) times 1, 3, 5, ..., with Z = 1.
+  // Row r holds 1, 3, 5, ... times 2^(stride·r) times the point, normalized to Z = 1.
   std::vector<Addend> rows;
 };
 
 struct Schedule {
   struct Step {
     const Addend* addend;
-    std::uint32_t next;  // in `steps`; 0: none
+    std::uint32_t next;  // index into `steps`; 0 ends the list
     bool is_negative;
     bool is_affine;
   };
 
   explicit Schedule(std::size_t terms) {
     steps.reserve(1 + terms * 48);
-    steps.emplace_back();  // so that no step has the number 0
+    steps.emplace_back();  // reserves index 0 as the end marker
   }
 
-  // `multiples`: 1, 3, 5, ... times the point; a power of two of them.
+  // Schedules one term. `multiples` holds 1, 3, 5, ... times the point, and its size must be a
+  // power of two. The schedule keeps pointers into `multiples` or `table`.
   void add(const ByteArray<32>& scalar, std::span<const Addend> multiples);
   void add(const ByteArray<32>& scalar, const Table& table);
 
-  std::array<std::uint32_t, 256> first{};  // by the number of doublings that follow
+  std::array<std::uint32_t, 256> first{};  // head of the list for each bit position
   std::vector<Step> steps;
 };
 

@@ -1,4 +1,5 @@
-// The field by BMI2 and ADX, whose two chains of carries no compiler writes. 2^256 is 38 there.
+// Field arithmetic with BMI2 and ADX. It is in assembly because compilers do not generate ADX's two
+// interleaved carry chains. Reduction uses the identity 2^256 = 38 (mod p).
 
 #include "crypto/vartime/formulas.h"
 #include "crypto/vartime/x86_64_lanes.h"
@@ -10,16 +11,16 @@ namespace quorate::vartime {
 namespace {
 
 // clang-format off
-// A and B gain the low and the high half of rdx·FACTOR.
+// Adds the low half of rdx·FACTOR to A, and the high half to B.
 #define ADD_PRODUCT(FACTOR, A, B) \
   "mulx " FACTOR ", %[lo], %[hi]; adox %[lo], %[" #A "]; adcx %[hi], %[" #B "];"
-// A to D gain rdx times four factors; E gets what is above.
+// Adds rdx times the four limbs F0..F3 to A..D, and stores the overflow limb in E.
 #define ADD_ROW(F0, F1, F2, F3, A, B, C, D, E) \
   ADD_PRODUCT(F0, A, B) ADD_PRODUCT(F1, B, C) ADD_PRODUCT(F2, C, D) \
   "mulx " F3 ", %[lo], %[hi]; adox %[lo], %[" #D "]; mov $0, %k[" #E "]; adcx %[" #E "], %[hi]; adox %[hi], %[" #E "];"
 #define ROW(AT, A, B, C, D, E) \
   "mov " #AT "(%[a]), %%rdx; xor %k[lo], %k[lo];" ADD_ROW("(%[b])", "8(%[b])", "16(%[b])", "24(%[b])", A, B, C, D, E)
-// Adds or subtracts a small number. It hardly ever carries out of the first limb.
+// Adds a small number to r0..r3, or subtracts it. A branch handles the rare carry out of r0.
 #define FOLD(OP, OP_WITH_CARRY, SMALL) \
   OP " %[" #SMALL "], %[r0]; jnc 1f;" \
   OP_WITH_CARRY " $0, %[r1];" OP_WITH_CARRY " $0, %[r2];" OP_WITH_CARRY " $0, %[r3]; jnc 1f;" OP " $38, %[r0]; 1:"
@@ -58,7 +59,7 @@ struct AdxField {
 
   [[gnu::always_inline]] static Element square(const Element& a) {
     std::uint64_t r0, r1, r2, r3, r4, r5, r6, r7, lo, hi;
-    // The six products of two different limbs first.
+    // Sum the six products of distinct limbs first. Then double the sum and add the squares.
     asm("mov (%[a]), %%rdx; xor %k[r7], %k[r7]; mulx 8(%[a]), %[r1], %[r2];"
         "mulx 16(%[a]), %[lo], %[r3]; adcx %[lo], %[r2];"
         "mulx 24(%[a]), %[lo], %[r4]; adcx %[lo], %[r3];"

@@ -9,8 +9,11 @@
 namespace quorate::vartime {
 namespace {
 
-// Ten limbs of 26 and 25 bits in turn, since lanes multiply 32 bits. Between operations each is at most 2^18 above that: 19
-// times any, and 38 times an odd one, fit 32 bits, and sums of products stay below 2^61.
+// `Four` holds four field elements, one per AVX2 lane. A lane multiplies only 32-bit operands, so
+// an element has ten limbs of alternately 26 and 25 bits.
+//
+// Between operations, a limb exceeds its nominal range by at most 2^18. Hence 19 times any limb,
+// and 38 times an odd-numbered limb, fit in 32 bits, and sums of products stay below 2^61.
 using Lanes = std::uint64_t __attribute__((vector_size(32)));
 struct alignas(32) Four {
   Lanes limb[10];
@@ -20,7 +23,8 @@ constexpr int start_of(int limb) { return (51 * limb + 1) / 2; }
 constexpr int width_of(int limb) { return 26 - limb % 2; }
 constexpr std::uint64_t mask_of(int limb) { return (std::uint64_t{1} << width_of(limb)) - 1; }
 
-// In assembly: compilers make a full 64-bit product of the intrinsic, or put all products before all sums.
+// Multiplies the low 32 bits of each lane. It uses assembly because compilers turn the intrinsic
+// into a full 64-bit multiplication, or schedule all products before all sums.
 [[gnu::target("avx2"), gnu::always_inline]] inline Lanes product(Lanes a, const Lanes& b) {
   Lanes out;
   asm("vpmuludq %2, %1, %0" : "=x"(out) : "x"(a), "xm"(b));
@@ -33,7 +37,7 @@ constexpr std::uint64_t mask_of(int limb) { return (std::uint64_t{1} << width_of
 }
 
 [[gnu::target("avx2"), gnu::always_inline]] inline void carry(Four& a) {
-  // Two chains side by side.
+  // Interleave two carry chains, which start at limbs 0 and 5.
 #pragma GCC unroll 12
   for (int step = 0; step < 12; ++step) {
     const int i = (step / 2 + step % 2 * 5) % 10;
@@ -43,7 +47,8 @@ constexpr std::uint64_t mask_of(int limb) { return (std::uint64_t{1} << width_of
   }
 }
 
-// The product of two odd limbs counts twice, and what lies beyond 2^255 counts 19 times.
+// Sets `a` to a·b. The mixed radix requires doubling the product of two odd-numbered limbs. Terms
+// from 2^255 up wrap around with a factor of 19, since 2^255 = 19 (mod p).
 template <bool is_square>
 [[gnu::target("avx2"), gnu::always_inline]] inline void multiply(Four& a, const Four& b) {
   Four beyond;
@@ -66,7 +71,8 @@ template <bool is_square>
   for (int i = 0; i < 10; ++i) a.limb[i] = out.limb[i];
 }
 
-// With several, the carries of one are done while the next multiplies.
+// Returns a^(2^squarings)·b in every lane. With several vectors, the processor can overlap the
+// carries of one with the multiplications of the next.
 template <std::size_t n>
 [[gnu::target("avx2")]] std::array<Four, n> squares_times_in_lanes(const std::array<Four, n>& a,
                                                                    int squarings,
@@ -79,6 +85,7 @@ template <std::size_t n>
   return raised;
 }
 
+// Applies `root_power()` in place to the first 4·n elements at most, and returns their count.
 template <std::size_t n>
 std::size_t raise(std::span<Element> elements) {
   __extension__ using Wide = unsigned __int128;

@@ -1,4 +1,4 @@
-// Several powers at once, by AVX2. Inside crypto/vartime only.
+// Exponentiates several field elements in parallel with AVX2. Internal to crypto/vartime.
 
 #pragma once
 
@@ -6,7 +6,8 @@
 
 namespace quorate::vartime {
 
-// Replaces the first eight or more, or all, by their root_power(); returns how many.
+// Replaces leading elements by their `root_power()`, and returns how many it replaced: all of them
+// if there are at most twelve, and otherwise eight.
 std::size_t root_powers_in_lanes(std::span<Element> elements);
 
 }  // namespace quorate::vartime
