@@ -21,8 +21,8 @@ std::size_t work_of(const EpochRecord& record) {
   return members * members;
 }
 
-bool is_member(const Point& who, const EpochRecord& record) {
-  return record.members.find(who) != nullptr;
+bool is_member(const Point& identity, const EpochRecord& record) {
+  return record.members.find(identity) != nullptr;
 }
 
 // Two reshares of one base may have one number.
@@ -36,14 +36,14 @@ std::uint64_t rivals_from(const EpochRecord& record) {
 }
 
 // Such a node has a share but no root, and refuses to be left out until it has the first certificate.
-bool lacks_first(const Standing& standing) {
-  return !standing.confirmed_first.empty() && !standing.unfinished_base;
+bool lacks_first(const Standing& root_state) {
+  return !root_state.confirmed_first.empty() && !root_state.unfinished_base;
 }
 
 // A creation that failed may have had the same name.
-bool has_confirmed_first(const Standing& standing, const Chain& chain) {
+bool has_confirmed_first(const Standing& root_state, const Chain& chain) {
   return !chain.links.empty() &&
-         std::ranges::count(standing.confirmed_first, chain.links.back()->record.members) > 0;
+         std::ranges::count(root_state.confirmed_first, chain.links.back()->record.members) > 0;
 }
 
 }  // namespace
@@ -53,23 +53,23 @@ CatchUp::CatchUp(Search search)
       roster_size_(search.roster_size),
       history_from_(search.history_from),
       uncounted_(std::move(search.uncounted)) {
-  for (const Point& who : search.nodes) {
-    Node& node = nodes_[who];
-    node.is_lost = search.lost.contains(who);
-    const auto described = search.described.find(who);
+  for (const Point& identity : search.nodes) {
+    Node& node = nodes_[identity];
+    node.is_lost = search.lost.contains(identity);
+    const auto described = search.described.find(identity);
     if (described == search.described.end()) continue;
     node.standing = std::move(described->second);
     node.is_outdated = false;
   }
 }
 
-std::vector<Question> CatchUp::handle(std::uint64_t now_ms, const News& news) {
+std::vector<Question> CatchUp::handle(std::uint64_t now_ms, const News& event) {
   now_ = now_ms;
-  std::visit([this](const auto& what) { on(what); }, news);
-  for (auto& [who, node] : nodes_) {
+  std::visit([this](const auto& alternative) { on(alternative); }, event);
+  for (auto& [identity, node] : nodes_) {
     if (!node.is_outdated || node.is_lost || node.open != Open::nothing) continue;
     node.is_outdated = false;
-    if (node.descriptions < most_descriptions) ask(node, Open::describe, {who, Describe{}});
+    if (node.descriptions < most_descriptions) ask(node, Open::describe, {identity, Describe{}});
   }
   // Oldest first: a quorum that has handed the root on vouches for nothing after that.
   for (const EpochRecord* claim : claims()) {
@@ -95,7 +95,7 @@ void CatchUp::on(const Reply& reply) {
     case Open::nothing: return;
     case Open::describe:
       ++node.descriptions;
-      if (const auto* standing = std::get_if<Standing>(&reply.what)) node.standing = *standing;
+      if (const auto* root_state = std::get_if<Standing>(&reply.what)) node.standing = *root_state;
       return;
     case Open::fetch:
       node.fetched.insert(node.about->transcript);
@@ -123,8 +123,8 @@ void CatchUp::on(const Lost& lost) {
   found->second.open = Open::nothing;
 }
 
-void CatchUp::on(const Reconnected& back) {
-  const auto found = nodes_.find(back.node);
+void CatchUp::on(const Reconnected& reconnected) {
+  const auto found = nodes_.find(reconnected.node);
   if (found != nodes_.end()) found->second.is_lost = false;
 }
 
@@ -139,7 +139,7 @@ void CatchUp::on(const Introduced& introduced) {
 
 bool CatchUp::has_introduced_member(const EpochRecord& record) const {
   return std::ranges::any_of(introduced_,
-                             [&](const auto& one) { return is_member(one.first, record); });
+                             [&](const auto& entry) { return is_member(entry.first, record); });
 }
 
 void CatchUp::meet_members(const EpochRecord& record) {
@@ -156,7 +156,7 @@ void CatchUp::meet_members(const EpochRecord& record) {
 
 std::vector<const EpochRecord*> CatchUp::claims() const {
   std::vector<const EpochRecord*> found;
-  for (const auto& [who, node] : nodes_) {
+  for (const auto& [identity, node] : nodes_) {
     if (!node.standing || !node.standing->record) continue;
     const EpochRecord& record = *node.standing->record;
     if (is_same_root(record, newest_) && is_newer(record, newest_) &&
@@ -170,8 +170,8 @@ std::vector<const EpochRecord*> CatchUp::claims() const {
 
 std::set<Point> CatchUp::witnesses(const EpochRecord& record) const {
   std::set<Point> found;
-  for (const auto& [who, node] : nodes_) {
-    if (node.standing && node.standing->record == record) found.insert(who);
+  for (const auto& [identity, node] : nodes_) {
+    if (node.standing && node.standing->record == record) found.insert(identity);
   }
   return found;
 }
@@ -185,20 +185,20 @@ bool CatchUp::descends(const EpochRecord& head) const {
 }
 
 bool CatchUp::is_rival(const EpochRecord& head) const {
-  const Chain ours = certificates_.chain(newest_, rivals_from(newest_));
-  const Chain theirs = certificates_.chain(head, epoch_after(newest_, head));
-  if (theirs.links.empty() || !theirs.links.back()->base) return false;
-  return std::ranges::count(ours.links, theirs.links.back()->base, &Certified::base) > 0;
+  const Chain proven_chain = certificates_.chain(newest_, rivals_from(newest_));
+  const Chain claimed_chain = certificates_.chain(head, epoch_after(newest_, head));
+  if (claimed_chain.links.empty() || !claimed_chain.links.back()->base) return false;
+  return std::ranges::count(proven_chain.links, claimed_chain.links.back()->base, &Certified::base) > 0;
 }
 
 bool CatchUp::is_proven(const EpochRecord& claim) const {
   if (certificates_.find(claim) == nullptr) return false;
-  const std::set<Point> who = witnesses(claim);
-  if (has_threshold(newest_, who)) return true;
+  const std::set<Point> sources = witnesses(claim);
+  if (has_threshold(newest_, sources)) return true;
   const auto votes =
-      std::ranges::count_if(who, [this](const Point& one) { return !uncounted_.contains(one); });
+      std::ranges::count_if(sources, [this](const Point& identity) { return !uncounted_.contains(identity); });
   const bool is_majority = roster_size_ > 0 && static_cast<std::size_t>(votes) > roster_size_ / 2;
-  return has_threshold(claim, who) && (is_majority || descends(claim));
+  return has_threshold(claim, sources) && (is_majority || descends(claim));
 }
 
 std::vector<const Certified*> CatchUp::candidates() const {
@@ -218,55 +218,55 @@ bool CatchUp::is_at(const Point& node, const EpochRecord& record) const {
          found.standing->record == record;
 }
 
-std::uint64_t CatchUp::lacks_from(const Point& who, const Node& node, const EpochRecord& head) {
+std::uint64_t CatchUp::lacks_from(const Point& identity, const Node& node, const EpochRecord& head) {
   if (node.is_lost || !node.standing || !node.standing->takes_certificates) return no_epoch;
-  const Standing& standing = *node.standing;
-  const std::optional<EpochRecord>& own = standing.record;
-  if (own && !is_newer(head, *own)) return no_epoch;
-  const bool stays = is_member(who, head);
-  if (stays && node.brought.contains(head.transcript)) return no_epoch;
-  if (stays && standing.forgotten_epoch == head.members.epoch) return no_epoch;  // it has seen it
+  const Standing& root_state = *node.standing;
+  const std::optional<EpochRecord>& node_record = root_state.record;
+  if (node_record && !is_newer(head, *node_record)) return no_epoch;
+  const bool is_head_member = is_member(identity, head);
+  if (is_head_member && node.brought.contains(head.transcript)) return no_epoch;
+  if (is_head_member && root_state.forgotten_epoch == head.members.epoch) return no_epoch;  // it has seen it
   if (node.refusals >= most_refusals || node.descriptions >= most_descriptions) {
-    return stays ? head.members.epoch : no_epoch;
+    return is_head_member ? head.members.epoch : no_epoch;
   }
-  if (own && is_member(who, *own)) return epoch_after(*own, head);
-  if (standing.unfinished_base && is_newer(head, *standing.unfinished_base)) {
-    return epoch_after(*standing.unfinished_base, head);
+  if (node_record && is_member(identity, *node_record)) return epoch_after(*node_record, head);
+  if (root_state.unfinished_base && is_newer(head, *root_state.unfinished_base)) {
+    return epoch_after(*root_state.unfinished_base, head);
   }
-  if (stays) return head.members.epoch;
+  if (is_head_member) return head.members.epoch;
   std::uint64_t first = no_epoch;
-  for (const ceremony::Side& side : standing.confirmed_first) first = std::min(first, side.epoch);
+  for (const ceremony::Side& member_set : root_state.confirmed_first) first = std::min(first, member_set.epoch);
   return first;
 }
 
-const Certified* CatchUp::next_for(const Point& who, const Node& node, const Chain& chain) {
+const Certified* CatchUp::next_for(const Point& identity, const Node& node, const Chain& chain) {
   if (chain.links.empty()) return nullptr;
-  const std::uint64_t from = lacks_from(who, node, chain.links.front()->record);
-  const Standing& standing = *node.standing;
+  const std::uint64_t from = lacks_from(identity, node, chain.links.front()->record);
+  const Standing& root_state = *node.standing;
   const Certified* oldest = nullptr;
   bool has_later_confirm = false;
   for (const Certified* link : chain.links) {
     const EpochRecord& record = link->record;
     if (record.members.epoch < from) break;
-    if (standing.record && !is_newer(record, *standing.record)) break;
+    if (root_state.record && !is_newer(record, *root_state.record)) break;
     // Nobody gives a share up without administrators. And who has forgotten one confirm need not
     // refuse all that followed: the last tells it as much.
-    bool is_of_use = !link->certificate.administrators.empty();
-    if (is_member(who, record)) {
-      const bool forgets = node.refusals > 0 || standing.forgotten_epoch > 0;
-      is_of_use =
-          record.members.epoch != standing.forgotten_epoch && !(forgets && has_later_confirm);
+    bool is_useful = !link->certificate.administrators.empty();
+    if (is_member(identity, record)) {
+      const bool forgets = node.refusals > 0 || root_state.forgotten_epoch > 0;
+      is_useful =
+          record.members.epoch != root_state.forgotten_epoch && !(forgets && has_later_confirm);
       has_later_confirm = true;
     }
-    if (is_of_use && !node.brought.contains(record.transcript)) oldest = link;
+    if (is_useful && !node.brought.contains(record.transcript)) oldest = link;
   }
   return oldest;
 }
 
 void CatchUp::serve(const EpochRecord& head) {
   const bool is_newest = &head == &newest_;
-  const std::set<Point> seen_by = witnesses(head);
-  const bool can_sign = has_threshold(head, seen_by);
+  const std::set<Point> sources = witnesses(head);
+  const bool can_sign = has_threshold(head, sources);
   // The later of two reshares of one base ends the earlier: its members judge that for themselves.
   const bool evicts = is_newest || (can_sign && is_rival(head));
 
@@ -280,42 +280,42 @@ void CatchUp::serve(const EpochRecord& head) {
     oldest = std::min(oldest, rivals_from(newest_));
   }
   std::map<Point, std::uint64_t> behind;
-  for (const auto& [who, node] : nodes_) {
-    const std::uint64_t from = lacks_from(who, node, head);
-    if (from == no_epoch || (!evicts && !is_member(who, head))) continue;
-    behind.emplace(who, from);
+  for (const auto& [identity, node] : nodes_) {
+    const std::uint64_t from = lacks_from(identity, node, head);
+    if (from == no_epoch || (!evicts && !is_member(identity, head))) continue;
+    behind.emplace(identity, from);
     if (evicts) oldest = std::min(oldest, from);
   }
 
   const Chain chain = certificates_.chain(head, oldest);
-  std::uint64_t coming = 0;
+  std::uint64_t awaited_epoch = 0;
   if (chain.missing != nullptr && fetch(*chain.missing, head))
-    coming = chain.missing->members.epoch;
-  for (const auto& [who, from] : behind) {
-    Node& node = nodes_.at(who);
+    awaited_epoch = chain.missing->members.epoch;
+  for (const auto& [identity, from] : behind) {
+    Node& node = nodes_.at(identity);
     // Oldest first, unless the root can't sign until this member has the newest.
-    const bool is_urgent = !can_sign && is_member(who, head);
-    if (node.open != Open::nothing || (coming >= from && !is_urgent)) continue;
-    if (!is_member(who, head) &&
+    const bool is_urgent = !can_sign && is_member(identity, head);
+    if (node.open != Open::nothing || (awaited_epoch >= from && !is_urgent)) continue;
+    if (!is_member(identity, head) &&
         (lacks_first(*node.standing) ? !has_confirmed_first(*node.standing, chain)
-                                     : try_other_administrators(who, chain, head))) {
+                                     : try_other_administrators(identity, chain, head))) {
       continue;
     }
-    if (const Certified* const next = next_for(who, node, chain)) {
+    if (const Certified* const next = next_for(identity, node, chain)) {
       node.about = next->record;
-      ask(node, Open::activate, {who, Activate{next->certificate}});
+      ask(node, Open::activate, {identity, Activate{next->certificate}});
     }
   }
 }
 
 // No transcript covers those signatures. Whoever answers first could strip them, and so keep the share
 // of an honest node alive that was away when it was left out.
-bool CatchUp::try_other_administrators(const Point& who, const Chain& chain,
+bool CatchUp::try_other_administrators(const Point& identity, const Chain& chain,
                                        const EpochRecord& head) {
-  Node& node = nodes_.at(who);
+  Node& node = nodes_.at(identity);
   const Certified* eviction = nullptr;
   for (const Certified* link : chain.links) {
-    if (link->record.members.epoch >= lacks_from(who, node, head) && !is_member(who, link->record))
+    if (link->record.members.epoch >= lacks_from(identity, node, head) && !is_member(identity, link->record))
       eviction = link;
   }
   if (eviction == nullptr) return false;
@@ -328,37 +328,37 @@ bool CatchUp::try_other_administrators(const Point& who, const Chain& chain,
   node.tried.insert(certificate.administrators);
   std::map<std::vector<Bytes>, std::size_t> sources;
   for (const auto& [other, source] : nodes_) {
-    const auto gave = source.gave.find(transcript);
-    if (gave != source.gave.end() && !node.tried.contains(gave->second)) ++sources[gave->second];
+    const auto supplied = source.gave.find(transcript);
+    if (supplied != source.gave.end() && !node.tried.contains(supplied->second)) ++sources[supplied->second];
   }
   if (sources.empty() || node.open != Open::nothing) return node.open != Open::nothing;
   certificate.administrators =
-      std::ranges::max_element(sources, {}, [](const auto& one) { return one.second; })->first;
+      std::ranges::max_element(sources, {}, [](const auto& entry) { return entry.second; })->first;
   node.tried.insert(certificate.administrators);
   node.about = eviction->record;
-  ask(node, Open::activate, {who, Activate{std::move(certificate)}});
+  ask(node, Open::activate, {identity, Activate{std::move(certificate)}});
   return true;
 }
 
 bool CatchUp::fetch(const EpochRecord& record, const EpochRecord& head) {
-  bool may_come = false;
-  for (auto& [who, node] : nodes_) {
+  bool may_arrive = false;
+  for (auto& [identity, node] : nodes_) {
     if (node.is_lost || !node.standing || !node.standing->gives_certificates) continue;
-    const std::optional<EpochRecord>& own = node.standing->record;
-    if (!own || is_newer(record, *own) || node.fetched.contains(record.transcript)) continue;
+    const std::optional<EpochRecord>& node_record = node.standing->record;
+    if (!node_record || is_newer(record, *node_record) || node.fetched.contains(record.transcript)) continue;
     if (&head != &newest_) {
       // A claim is for those to back who make it.
-      if (&record == &head && *own != head) continue;
+      if (&record == &head && *node_record != head) continue;
       if (node.unproven_work >= most_unproven_work) continue;
     }
     if (node.open == Open::nothing) {
       node.about = record;
-      ask(node, Open::fetch, {who, Fetch{record.transcript}});
+      ask(node, Open::fetch, {identity, Fetch{record.transcript}});
     }
-    may_come = may_come || now_ < node.asked_at + slow_node_wait_ms;
+    may_arrive = may_arrive || now_ < node.asked_at + slow_node_wait_ms;
   }
-  is_fetching_ = is_fetching_ || may_come;
-  return may_come;
+  is_fetching_ = is_fetching_ || may_arrive;
+  return may_arrive;
 }
 
 void CatchUp::ask(Node& node, Open open, Question question) {
@@ -381,18 +381,18 @@ bool CatchUp::is_awaited(const Node& node) const {
 
 bool CatchUp::is_settled() const {
   return !is_fetching_ &&
-         std::ranges::none_of(nodes_, [this](const auto& one) { return is_awaited(one.second); });
+         std::ranges::none_of(nodes_, [this](const auto& entry) { return is_awaited(entry.second); });
 }
 
-bool CatchUp::is_settled_for(const std::set<Point>& these) const {
-  return !is_fetching_ && std::ranges::none_of(nodes_, [&](const auto& one) {
-    return is_awaited(one.second) && (one.second.standing || these.contains(one.first));
+bool CatchUp::is_settled_for(const std::set<Point>& required) const {
+  return !is_fetching_ && std::ranges::none_of(nodes_, [&](const auto& entry) {
+    return is_awaited(entry.second) && (entry.second.standing || required.contains(entry.first));
   });
 }
 
 std::optional<std::uint64_t> CatchUp::wake_at() const {
   std::optional<std::uint64_t> soonest;
-  for (const auto& [who, node] : nodes_) {
+  for (const auto& [identity, node] : nodes_) {
     const std::uint64_t due = node.asked_at + slow_node_wait_ms;
     if (node.open != Open::nothing && due > now_) soonest = std::min(soonest.value_or(due), due);
   }
@@ -400,8 +400,8 @@ std::optional<std::uint64_t> CatchUp::wake_at() const {
 }
 
 bool has_threshold(const EpochRecord& record, const std::set<Point>& nodes) {
-  const auto is_there = [&](const ceremony::Member& one) { return nodes.contains(one.identity); };
-  return std::ranges::count_if(record.members.members, is_there) >= record.members.threshold;
+  const auto is_present = [&](const ceremony::Member& member) { return nodes.contains(member.identity); };
+  return std::ranges::count_if(record.members.members, is_present) >= record.members.threshold;
 }
 
 void Certificates::add(const ceremony::Certificate& certificate, const EpochRecord& record) {

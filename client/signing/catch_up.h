@@ -141,14 +141,14 @@ class CatchUp {
 
   // Nothing, and settled, where all are described and nobody is ahead or behind.
   [[nodiscard]] std::vector<Question> begin(std::uint64_t now_ms) { return handle(now_ms, Tick{}); }
-  [[nodiscard]] std::vector<Question> handle(std::uint64_t now_ms, const News& news);
+  [[nodiscard]] std::vector<Question> handle(std::uint64_t now_ms, const News& event);
   std::optional<std::uint64_t> wake_at() const;
 
   // Nothing is worth waiting for. A node that is brought a certificate is waited for without end:
   // the caller has a deadline.
   bool is_settled() const;
-  // The same, but of those who have not described themselves yet only `these` count.
-  bool is_settled_for(const std::set<Point>& these) const;
+  // The same, but of those who have not described themselves yet only `required` count.
+  bool is_settled_for(const std::set<Point>& required) const;
 
   const EpochRecord& newest() const { return newest_; }  // that is proven
   // Certified and newer still, oldest first: those that descend from newest(), or that a threshold
@@ -182,7 +182,7 @@ class CatchUp {
 
   void on(const Reply& reply);
   void on(const Lost& lost);
-  void on(const Reconnected& back);
+  void on(const Reconnected& reconnected);
   void on(const Outdated& outdated);
   void on(const Introduced& introduced);
   void on(const Tick& /*tick*/) {}
@@ -195,11 +195,11 @@ class CatchUp {
   bool is_rival(const EpochRecord& head) const;  // of newest_: both come from one base
   bool is_awaited(const Node& node) const;
   // The oldest epoch of which the node may lack the certificate on the way to `head`, or no_epoch.
-  static std::uint64_t lacks_from(const Point& who, const Node& node, const EpochRecord& head);
-  static const Certified* next_for(const Point& who, const Node& node, const Chain& chain);
+  static std::uint64_t lacks_from(const Point& identity, const Node& node, const EpochRecord& head);
+  static const Certified* next_for(const Point& identity, const Node& node, const Chain& chain);
   void serve(const EpochRecord& head);
   // Whether the node is asked, or will be.
-  bool try_other_administrators(const Point& who, const Chain& chain, const EpochRecord& head);
+  bool try_other_administrators(const Point& identity, const Chain& chain, const EpochRecord& head);
   bool fetch(const EpochRecord& record, const EpochRecord& head);  // whether it may still come
   void ask(Node& node, Open open, Question question);
 

@@ -9,21 +9,21 @@ namespace quorate::coordinator {
 
 void CommitmentCache::put(std::uint64_t now_ms, const RootId& root, std::uint64_t epoch,
                           const ed25519::Point& node, const Fresh& fresh) {
-  NodeCommitments* found = shelf({root, node}, epoch, fresh.boot, now_ms);
-  if (found == nullptr) return;
-  drop_old(now_ms, *found);
+  NodeCommitments* cached = shelf({root, node}, epoch, fresh.boot, now_ms);
+  if (cached == nullptr) return;
+  drop_old(now_ms, *cached);
   for (const frost::EncodedCommitment& commitment : fresh.pairs) {
-    if (!found->remember(commitment, now_ms)) continue;
+    if (!cached->remember(commitment, now_ms)) continue;
     // A node keeps as many, and makes room by forgetting its oldest: so do we, or before long we
     // hold none but those that it forgot.
-    if (found->pairs.size() == signing::most_pairs) found->pairs.pop_front();
-    found->pairs.push_back({commitment, fresh.boot, now_ms});
+    if (cached->pairs.size() == signing::most_pairs) cached->pairs.pop_front();
+    cached->pairs.push_back({commitment, fresh.boot, now_ms});
   }
 }
 
 std::map<frost::Identifier, Pair> CommitmentCache::take(std::uint64_t now_ms,
                                                         const ceremony::EpochRecord& record) {
-  std::map<frost::Identifier, Pair> taken;
+  std::map<frost::Identifier, Pair> commitments;
   for (const ceremony::Member& member : record.members.members) {
     const auto found = shelves_.find({record.root_id(), member.identity});
     if (found == shelves_.end() || found->second.epoch != record.members.epoch) continue;
@@ -31,14 +31,14 @@ std::map<frost::Identifier, Pair> CommitmentCache::take(std::uint64_t now_ms,
     std::deque<Pair>& pairs = found->second.pairs;
     if (QUORATE_SOMETIMES("cache: dropped")) pairs.clear();
     // A pair that names another member than the node that sent it is of no use to anybody.
-    while (!pairs.empty() && !taken.contains(member.index)) {
+    while (!pairs.empty() && !commitments.contains(member.index)) {
       if (pairs.front().commitment.signer == member.index) {
-        taken.emplace(member.index, pairs.front());
+        commitments.emplace(member.index, pairs.front());
       }
       pairs.pop_front();
     }
   }
-  return taken;
+  return commitments;
 }
 
 void CommitmentCache::give_back(const ceremony::EpochRecord& record,
@@ -46,15 +46,15 @@ void CommitmentCache::give_back(const ceremony::EpochRecord& record,
   for (const Leftover& leftover : leftovers) {
     const ceremony::Member* member = record.members.find(leftover.node);
     if (member == nullptr) continue;
-    NodeCommitments* found = shelf({record.root_id(), member->identity}, record.members.epoch,
+    NodeCommitments* cached = shelf({record.root_id(), member->identity}, record.members.epoch,
                                    leftover.pair.boot, leftover.pair.received_ms);
-    if (found == nullptr) continue;
-    found->remember(leftover.pair.commitment, leftover.pair.received_ms);
-    const auto place = std::lower_bound(
-        found->pairs.begin(), found->pairs.end(), leftover.pair,
-        [](const Pair& one, const Pair& other) { return one.received_ms < other.received_ms; });
-    found->pairs.insert(place, leftover.pair);
-    if (found->pairs.size() > signing::most_pairs) found->pairs.pop_front();
+    if (cached == nullptr) continue;
+    cached->remember(leftover.pair.commitment, leftover.pair.received_ms);
+    const auto position = std::lower_bound(
+        cached->pairs.begin(), cached->pairs.end(), leftover.pair,
+        [](const Pair& left, const Pair& right) { return left.received_ms < right.received_ms; });
+    cached->pairs.insert(position, leftover.pair);
+    if (cached->pairs.size() > signing::most_pairs) cached->pairs.pop_front();
   }
 }
 
@@ -69,29 +69,29 @@ std::size_t CommitmentCache::count(std::uint64_t now_ms, const RootId& root,
 CommitmentCache::NodeCommitments* CommitmentCache::shelf(const Key& key, std::uint64_t epoch,
                                                          const Boot& boot,
                                                          std::uint64_t received_ms) {
-  NodeCommitments& found = shelves_[key];
-  if (epoch < found.epoch) return nullptr;
-  if (epoch > found.epoch || boot != found.boot) {
+  NodeCommitments& cached = shelves_[key];
+  if (epoch < cached.epoch) return nullptr;
+  if (epoch > cached.epoch || boot != cached.boot) {
     // An answer that was under way while the node started anew must not bring the old boot back.
-    if (epoch == found.epoch && received_ms < found.newest_ms) return nullptr;
-    found = NodeCommitments{epoch, boot, received_ms, {}, {}};
+    if (epoch == cached.epoch && received_ms < cached.newest_ms) return nullptr;
+    cached = NodeCommitments{epoch, boot, received_ms, {}, {}};
   }
-  found.newest_ms = std::max(found.newest_ms, received_ms);
-  return &found;
+  cached.newest_ms = std::max(cached.newest_ms, received_ms);
+  return &cached;
 }
 
-void CommitmentCache::drop_old(std::uint64_t now_ms, NodeCommitments& shelf) {
-  while (!shelf.pairs.empty() &&
-         now_ms - shelf.pairs.front().received_ms > signing::commitment_life_ms) {
-    shelf.pairs.pop_front();
+void CommitmentCache::drop_old(std::uint64_t now_ms, NodeCommitments& cached) {
+  while (!cached.pairs.empty() &&
+         now_ms - cached.pairs.front().received_ms > signing::commitment_life_ms) {
+    cached.pairs.pop_front();
   }
   // The node itself has dropped them by then, so a repeat would be refused anyway.
-  constexpr std::size_t most_seen = 4096;  // four times what it holds for one client
-  for (auto& order = shelf.seen_at; !order.empty(); order.pop_front()) {
-    if (order.size() <= most_seen &&
+  constexpr std::size_t max_seen = 4096;  // four times what it holds for one client
+  for (auto& order = cached.seen_at; !order.empty(); order.pop_front()) {
+    if (order.size() <= max_seen &&
         now_ms - order.front().first <= 2 * signing::commitment_life_ms)
       break;
-    shelf.seen.erase(order.front().second);
+    cached.seen.erase(order.front().second);
   }
 }
 
@@ -105,16 +105,16 @@ bool CommitmentCache::NodeCommitments::remember(const frost::EncodedCommitment& 
 // By transcript, since two records of a root may have one epoch number. A record only claims its
 // transcript, so the whole of it is compared.
 Result<std::shared_ptr<const KnownEpoch>> known_epoch(const ceremony::EpochRecord& record) {
-  constexpr std::size_t most_epochs = 64;
+  constexpr std::size_t max_epochs = 64;
   thread_local std::map<layout::Hash, std::shared_ptr<const KnownEpoch>> known;
   const auto found = known.find(record.transcript);
   if (found != known.end() && found->second->record == record) return found->second;
   QUORATE_TRY(frost::VerificationShares shares, record.verification_shares());
-  auto made =
+  auto epoch =
       std::make_shared<const KnownEpoch>(KnownEpoch{record, record.quorum(), std::move(shares)});
-  if (known.size() == most_epochs) known.clear();
-  known.insert_or_assign(record.transcript, made);
-  return made;
+  if (known.size() == max_epochs) known.clear();
+  known.insert_or_assign(record.transcript, epoch);
+  return epoch;
 }
 
 }  // namespace quorate::coordinator

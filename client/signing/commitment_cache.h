@@ -81,7 +81,7 @@ class CommitmentCache {
   // holds; nullptr where they are older.
   NodeCommitments* shelf(const Key& key, std::uint64_t epoch, const Boot& boot,
                          std::uint64_t received_ms);
-  static void drop_old(std::uint64_t now_ms, NodeCommitments& shelf);
+  static void drop_old(std::uint64_t now_ms, NodeCommitments& cached);
 
   std::map<Key, NodeCommitments> shelves_;
 };

@@ -28,7 +28,7 @@ std::vector<Action> Coordinator::handle(std::uint64_t now_ms, const Event& event
   if (finished_) return {};
   QUORATE_INVARIANT(now_ms >= now_);
   now_ = now_ms;
-  std::visit([this](const auto& what) { on(what); }, event);
+  std::visit([this](const auto& alternative) { on(alternative); }, event);
   ask_those_who_were_busy();
   advance();
   plan_wake();
@@ -37,16 +37,16 @@ std::vector<Action> Coordinator::handle(std::uint64_t now_ms, const Event& event
 
 void Coordinator::on(const Start& event) {
   started_at_ = now_;
-  for (auto& [who, node] : nodes_) {
-    const auto cached = event.cached.find(who);
+  for (auto& [node_id, node] : nodes_) {
+    const auto cached = event.cached.find(node_id);
     // A pair under another's number came from a node, and would be its word against itself.
-    if (cached == event.cached.end() || cached->second.commitment.signer != who) {
-      ask_commitments(who, node);
+    if (cached == event.cached.end() || cached->second.commitment.signer != node_id) {
+      ask_commitments(node_id, node);
     } else {
       node.pairs.push_back(cached->second);
       node.state = State::ready;
       // One that was silent shows first that it is back. Nobody waits for that.
-      if (latencies_->is_silent(node.identity)) ask_commitments(who, node);
+      if (latencies_->is_silent(node.identity)) ask_commitments(node_id, node);
     }
   }
   fail_if_hopeless();
@@ -56,10 +56,10 @@ void Coordinator::on(const CommitmentsArrived& event) {
   Node* node = find(event.node);
   if (node == nullptr || node->state != State::asking) return;  // repeated, or late
   latencies_->record(node->identity, now_ - node->asked_at);
-  const Status kept = keep(event.node, *node, event.fresh);
-  if (!kept || node->pairs.empty()) {
+  const Status stored = keep(event.node, *node, event.fresh);
+  if (!stored || node->pairs.empty()) {
     exclude(event.node, Conduct::malformed,
-            kept ? "sent no commitments that were not used before" : kept.error().message);
+            stored ? "sent no commitments that were not used before" : stored.error().message);
     return;
   }
   node->state = State::ready;
@@ -82,9 +82,9 @@ void Coordinator::on(const PartialArrived& event) {
   }
   if (QUORATE_PLANTED(session_freed_early)) QUORATE_INVARIANT(now_ < session.stalls_at);
   Result<Approval> approval = check(event.node, *node, event, body->partial);
-  const Status kept = keep(event.node, *node, event.fresh);
-  if (!approval || !kept) {
-    exclude(event.node, Conduct::malformed, (approval ? kept.error() : approval.error()).message);
+  const Status stored = keep(event.node, *node, event.fresh);
+  if (!approval || !stored) {
+    exclude(event.node, Conduct::malformed, (approval ? stored.error() : approval.error()).message);
     return;
   }
   latencies_->record(node->identity, now_ - node->asked_at);
@@ -161,32 +161,32 @@ void Coordinator::on(const Deadline& /*event*/) {
   finish(Failed{report(Outcome::too_few_nodes, Conduct::silent)});
 }
 
-void Coordinator::ask_commitments(Identifier who, Node& node) {
+void Coordinator::ask_commitments(Identifier node_id, Node& node) {
   node.state = State::asking;
   node.asked_at = now_;
   node.ask_at.reset();
-  actions_.emplace_back(AskCommitments{who});
+  actions_.emplace_back(AskCommitments{node_id});
 }
 
 void Coordinator::ask_those_who_were_busy() {
   if (finished_) return;
-  for (auto& [who, node] : nodes_) {
+  for (auto& [node_id, node] : nodes_) {
     if (node.state == State::idle && node.ask_at && *node.ask_at <= now_) {
-      ask_commitments(who, node);
+      ask_commitments(node_id, node);
     }
   }
 }
 
-Status Coordinator::keep(Identifier who, Node& node, const Fresh& fresh) {
+Status Coordinator::keep(Identifier node_id, Node& node, const Fresh& fresh) {
   if (!node.pairs.empty() && node.pairs.front().boot != fresh.boot) node.pairs.clear();
   for (const frost::EncodedCommitment& commitment : fresh.pairs) {
-    if (commitment.signer != who) {
+    if (commitment.signer != node_id) {
       return fail(Code::malformed,
                   "sent commitments of participant " + std::to_string(commitment.signer.number()));
     }
-    const bool is_here = std::ranges::any_of(
+    const bool is_duplicate = std::ranges::any_of(
         node.pairs, [&](const Pair& pair) { return pair.commitment.hiding == commitment.hiding; });
-    if (is_here || was_used(commitment)) continue;
+    if (is_duplicate || was_used(commitment)) continue;
     if (node.pairs.size() < signing::most_pairs)
       node.pairs.push_back({commitment, fresh.boot, now_});
   }
@@ -194,28 +194,28 @@ Status Coordinator::keep(Identifier who, Node& node, const Fresh& fresh) {
 }
 
 // What was said to `sign` counts as a nonce forgotten, or the sessions would have no bound.
-void Coordinator::come_again_later(Identifier who, Node& node, const Refused& event) {
+void Coordinator::come_again_later(Identifier node_id, Node& node, const Refused& event) {
   if (node.state == State::pending) {
     leave_session(node);
     if (++node.stale_answers > stale_answers_limit) {
-      exclude(who, Conduct::refused, fit_to_show(event.reason), event.code);
+      exclude(node_id, Conduct::refused, fit_to_show(event.reason), event.code);
       return;
     }
   }
   let_rest(node, event);
 }
 
-void Coordinator::free_with(Identifier who, Node& node, const Fresh& fresh) {
-  if (const Status kept = keep(who, node, fresh); !kept) {
-    exclude(who, Conduct::malformed, kept.error().message);
+void Coordinator::free_with(Identifier node_id, Node& node, const Fresh& fresh) {
+  if (const Status stored = keep(node_id, node, fresh); !stored) {
+    exclude(node_id, Conduct::malformed, stored.error().message);
   } else {
-    free(who, node);
+    free(node_id, node);
   }
 }
 
-void Coordinator::free(Identifier who, Node& node) {
+void Coordinator::free(Identifier node_id, Node& node) {
   if (node.pairs.empty()) {
-    ask_commitments(who, node);
+    ask_commitments(node_id, node);
   } else {
     node.state = State::ready;
   }
@@ -227,20 +227,20 @@ void Coordinator::leave_session(const Node& node) {
   }
 }
 
-void Coordinator::exclude(Identifier who, Conduct conduct, std::string reason, std::uint32_t code) {
-  leave_session(nodes_.at(who));
-  leave_out(who, conduct, std::move(reason), code);
+void Coordinator::exclude(Identifier node_id, Conduct conduct, std::string reason, std::uint32_t code) {
+  leave_session(nodes_.at(node_id));
+  leave_out(node_id, conduct, std::move(reason), code);
   fail_if_hopeless();
 }
 
 std::vector<Leftover> Coordinator::leftovers() const {
-  std::vector<Leftover> left;
-  left.reserve(2 * nodes_.size());
-  for (const auto& [who, node] : nodes_) {
+  std::vector<Leftover> unused;
+  unused.reserve(2 * nodes_.size());
+  for (const auto& [node_id, node] : nodes_) {
     if (node.state == State::excluded) continue;
-    for (const Pair& pair : node.pairs) left.push_back({who, pair});
+    for (const Pair& pair : node.pairs) unused.push_back({node_id, pair});
   }
-  return left;
+  return unused;
 }
 
 void Coordinator::plan_wake() {
@@ -282,8 +282,8 @@ std::size_t Coordinator::ready_and_unblamed() const {
 // Some liar is ready before enough others are: give those a moment.
 bool Coordinator::waits_for_the_unblamed() const {
   if (task_.blamed.empty() || now_ >= started_at_ + task_.hedge.least_ms) return false;
-  const std::size_t others = ready_and_unblamed();
-  if (others >= threshold() || others == ready().size()) return false;
+  const std::size_t unblamed = ready_and_unblamed();
+  if (unblamed >= threshold() || unblamed == ready().size()) return false;
   return std::any_of(nodes_.begin(), nodes_.end(), [this](const auto& entry) {
     return entry.second.state == State::asking && !entry.second.lost && !is_blamed(entry.first);
   });
@@ -305,24 +305,24 @@ bool Coordinator::is_unstalled_session_open() const {
 }
 
 std::optional<Identifier> Coordinator::any_answered() const {
-  for (const auto& [who, node] : nodes_) {
-    if (node.state == State::answered) return who;
+  for (const auto& [node_id, node] : nodes_) {
+    if (node.state == State::answered) return node_id;
   }
   return std::nullopt;
 }
 
 bool Coordinator::was_used(const frost::EncodedCommitment& commitment) const {
-  const auto is_it = [&](const frost::EncodedCommitment& used) {
+  const auto matches = [&](const frost::EncodedCommitment& used) {
     return used.signer == commitment.signer && used.hiding == commitment.hiding;
   };
   return std::ranges::any_of(sessions_, [&](const Session& session) {
-    return std::ranges::any_of(session.commitments, is_it);
+    return std::ranges::any_of(session.commitments, matches);
   });
 }
 
-bool Coordinator::may_be_brief(Identifier who) const {
+bool Coordinator::may_be_brief(Identifier node_id) const {
   return task_.wants_brief && task_.verdicts == record::Use::kept &&
-         !latencies_->is_doubted(nodes_.at(who).identity);
+         !latencies_->is_doubted(nodes_.at(node_id).identity);
 }
 
 std::optional<frost::Package> Coordinator::package_of(
@@ -334,13 +334,13 @@ std::optional<frost::Package> Coordinator::package_of(
     return *std::move(package);
   }
   for (const frost::EncodedCommitment& commitment : commitments) {
-    const Result<frost::Commitment> alone = frost::decoded(commitment);
-    if (alone) continue;
+    const Result<frost::Commitment> decoded = frost::decoded(commitment);
+    if (decoded) continue;
     if (!QUORATE_PLANTED(refuser_left_out))
       latencies_->doubt(nodes_.at(commitment.signer).identity);
     if (find(commitment.signer) != nullptr)
       exclude(commitment.signer, Conduct::malformed,
-              "sent a bad commitment: " + alone.error().message);
+              "sent a bad commitment: " + decoded.error().message);
   }
   return std::nullopt;
 }
@@ -362,14 +362,14 @@ void Coordinator::open_session() {
   std::sort(members.begin(), members.end());
   std::vector<frost::EncodedCommitment> commitments;
   commitments.reserve(members.size());
-  for (const Identifier who : members) {
-    const std::vector<Pair>& pairs = nodes_.at(who).pairs;
+  for (const Identifier node_id : members) {
+    const std::vector<Pair>& pairs = nodes_.at(node_id).pairs;
     QUORATE_INVARIANT(!pairs.empty() && !was_used(pairs.front().commitment));
     commitments.push_back(pairs.front().commitment);
   }
   // A full answer names no R. So these points will be needed, and a bad one need cost no session.
   std::optional<frost::Package> package;
-  if (!std::ranges::all_of(members, [this](Identifier who) { return may_be_brief(who); })) {
+  if (!std::ranges::all_of(members, [this](Identifier node_id) { return may_be_brief(node_id); })) {
     package = package_of(commitments);
     if (!package) return;
   }
@@ -383,37 +383,37 @@ void Coordinator::open_session() {
   // Each earlier session still holds a member down that sits in no other (it has not answered), or
   // cost a member for good, or ended by a tolerated `nonce_unknown`.
   std::size_t stale = 0;
-  for (const auto& [who, node] : nodes_) stale += node.stale_answers;
-  const std::size_t most = nodes_.size() - threshold() + 1 + stale;
-  if (!QUORATE_PLANTED(blame_nobody)) QUORATE_INVARIANT(sessions_.size() <= most);
-  if (sessions_.size() == most) QUORATE_REACHED("coordinator: last session opened");
+  for (const auto& [node_id, node] : nodes_) stale += node.stale_answers;
+  const std::size_t max_sessions = nodes_.size() - threshold() + 1 + stale;
+  if (!QUORATE_PLANTED(blame_nobody)) QUORATE_INVARIANT(sessions_.size() <= max_sessions);
+  if (sessions_.size() == max_sessions) QUORATE_REACHED("coordinator: last session opened");
 
   if (std::any_of(sessions_.begin(), std::prev(sessions_.end()),
                   [](const Session& session) { return session.is_open; })) {
     QUORATE_REACHED("coordinator: second session beside an open one");
   }
-  for (const Identifier who : members) {
-    Node& node = nodes_.at(who);
+  for (const Identifier node_id : members) {
+    Node& node = nodes_.at(node_id);
     node.pairs.erase(node.pairs.begin());  // used from here on, whatever comes back
     node.state = State::pending;
     node.session = sessions_.size() - 1;
     node.asked_at = now_;
-    node.is_asked_briefly = may_be_brief(who);
-    ask_to_sign(who, sessions_.back());
+    node.is_asked_briefly = may_be_brief(node_id);
+    ask_to_sign(node_id, sessions_.back());
   }
 }
 
-void Coordinator::ask_to_sign(Identifier who, const Session& session) {
+void Coordinator::ask_to_sign(Identifier node_id, const Session& session) {
   actions_.emplace_back(
-      AskToSign{who, session.commitments, false, nodes_.at(who).is_asked_briefly});
+      AskToSign{node_id, session.commitments, false, nodes_.at(node_id).is_asked_briefly});
 }
 
 // All that must hold of an answer but the partial's equation and its signature, which wait until they
 // are needed. None of it convinces anybody else, so whoever fails here is left out and not accused.
-Result<Coordinator::Approval> Coordinator::check(Identifier who, const Node& node,
+Result<Coordinator::Approval> Coordinator::check(Identifier node_id, const Node& node,
                                                  const PartialArrived& event,
                                                  const frost::Partial& partial) const {
-  if (partial.signer != who) {
+  if (partial.signer != node_id) {
     return fail(Code::malformed, "sent a partial signature in another's name");
   }
   if (event.brief && !node.is_asked_briefly)
@@ -421,65 +421,65 @@ Result<Coordinator::Approval> Coordinator::check(Identifier who, const Node& nod
   return check_approval(node, event.verdict);
 }
 
-void Coordinator::accept(Identifier who, Node& node, Answer answer) {
+void Coordinator::accept(Identifier node_id, Node& node, Answer answer) {
   Session& session = sessions_[node.session];
   if (!session.is_open) QUORATE_REACHED("coordinator: partial for a dead session");
   node.state = State::answered;
-  session.answers.emplace(who, std::move(answer));
+  session.answers.emplace(node_id, std::move(answer));
   // News, so wait a little longer; but not without end, or t - 1 liars answer one by one, each just
   // in time.
   session.stalls_at = std::min(now_ + session.hedge_ms, session.opened_at + 2 * session.hedge_ms);
-  if (session.is_open && session.answers.size() == threshold()) conclude(node.session, who);
+  if (session.is_open && session.answers.size() == threshold()) conclude(node.session, node_id);
 }
 
-void Coordinator::verify_one(Identifier who) {
-  Node& node = nodes_.at(who);
+void Coordinator::verify_one(Identifier node_id) {
+  Node& node = nodes_.at(node_id);
   QUORATE_INVARIANT(node.state == State::answered);
   Session& session = sessions_[node.session];
   QUORATE_REACHED("coordinator: partial verified by itself");
   if (!decode(session)) {
-    leave_out_signer_of_spoiled(who);
+    leave_out_signer_of_spoiled(node_id);
   } else if (QUORATE_PLANTED(blame_nobody) ||
-             frost::check(session.answers.at(who).partial, *session.package,
-                          epoch_->shares.at(who))) {
-    free(who, node);
+             frost::check(session.answers.at(node_id).partial, *session.package,
+                          epoch_->shares.at(node_id))) {
+    free(node_id, node);
   } else {
-    convict(who, session);
+    convict(node_id, session);
   }
 }
 
 // No honest node does that. Its partial can't be judged, so there is no evidence.
-void Coordinator::leave_out_signer_of_spoiled(Identifier who) {
-  if (find(who) != nullptr)
-    exclude(who, Conduct::malformed, "signed in a session with a bad commitment");
+void Coordinator::leave_out_signer_of_spoiled(Identifier node_id) {
+  if (find(node_id) != nullptr)
+    exclude(node_id, Conduct::malformed, "signed in a session with a bad commitment");
 }
 
 const ByteArray<32>* Coordinator::r_named_by_all(const Session& session) {
-  const ByteArray<32>* named = nullptr;
-  for (const auto& [who, answer] : session.answers) {
-    if (!answer.brief || (named != nullptr && *named != answer.brief->named_r)) return nullptr;
-    named = &answer.brief->named_r;
+  const ByteArray<32>* common_r = nullptr;
+  for (const auto& [node_id, answer] : session.answers) {
+    if (!answer.brief || (common_r != nullptr && *common_r != answer.brief->named_r)) return nullptr;
+    common_r = &answer.brief->named_r;
   }
-  return named;
+  return common_r;
 }
 
 void Coordinator::doubt_who_named_another_r(const Session& session) {
   const frost::Package& package = *session.package;
   const Result<ed25519::Point> r =
       frost::group_commitment(package, frost::binding_factors(package));
-  for (const auto& [who, answer] : session.answers) {
+  for (const auto& [node_id, answer] : session.answers) {
     if (!answer.brief || (r && r->bytes() == answer.brief->named_r)) continue;
     QUORATE_REACHED("coordinator: a wrong R was named");
-    latencies_->doubt(nodes_.at(who).identity);
-    if (QUORATE_PLANTED(blames_by_named_r)) convict(who, session);
+    latencies_->doubt(nodes_.at(node_id).identity);
+    if (QUORATE_PLANTED(blames_by_named_r)) convict(node_id, session);
   }
 }
 
 void Coordinator::finish_with(const ed25519::Signature& signature, Session& session) {
   Finished result{
       Bytes(signature.begin(), signature.end()), {}, node_reports(Conduct::answered), true};
-  for (auto& [who, answer] : session.answers) {
-    result.verdicts.emplace(who, std::move(answer.verdict));
+  for (auto& [node_id, answer] : session.answers) {
+    result.verdicts.emplace(node_id, std::move(answer.verdict));
     result.is_brief = result.is_brief && answer.brief.has_value();
   }
   finish(std::move(result));
@@ -489,46 +489,46 @@ void Coordinator::conclude(SessionIndex index, Identifier last) {
   Session& session = sessions_[index];
   std::vector<frost::Partial> partials;
   partials.reserve(session.answers.size());
-  for (const auto& [who, answer] : session.answers) partials.push_back(answer.partial);
-  if (const ByteArray<32>* const named = r_named_by_all(session)) {
-    const auto made =
-        frost::aggregate_with(*named, partials, epoch_->quorum.group_key, task_.to_be_signed);
-    if (made) return finish_with(*made, session);
+  for (const auto& [node_id, answer] : session.answers) partials.push_back(answer.partial);
+  if (const ByteArray<32>* const common_r = r_named_by_all(session)) {
+    const auto signature =
+        frost::aggregate_with(*common_r, partials, epoch_->quorum.group_key, task_.to_be_signed);
+    if (signature) return finish_with(*signature, session);
   }
   if (!decode(session)) {
-    for (const auto& [who, answer] : session.answers) leave_out_signer_of_spoiled(who);
+    for (const auto& [node_id, answer] : session.answers) leave_out_signer_of_spoiled(node_id);
     return;
   }
   const auto signature = frost::aggregate(partials, *session.package, epoch_->shares);
   // A signature begins with its R: who named that one costs no second computation.
-  const bool has_named_another = std::ranges::any_of(session.answers, [&](const auto& entry) {
+  const bool has_suspect_r = std::ranges::any_of(session.answers, [&](const auto& entry) {
     const std::optional<signing::Brief>& brief = entry.second.brief;
     return brief && !(signature &&
                       std::equal(brief->named_r.begin(), brief->named_r.end(), signature->begin()));
   });
-  if (has_named_another) doubt_who_named_another_r(session);
+  if (has_suspect_r) doubt_who_named_another_r(session);
   if (signature) return finish_with(*signature, session);
   session.is_open = false;
   std::vector<Identifier> guilty = signature.error().guilty;
   if (QUORATE_PLANTED(blame_last)) guilty = {last};
   if (QUORATE_PLANTED(blame_nobody)) guilty = {*Identifier::make(65535)};  // who is no member
-  for (const auto& [who, answer] : session.answers) {
+  for (const auto& [node_id, answer] : session.answers) {
     if (finished_) return;
-    Node& node = nodes_.at(who);
+    Node& node = nodes_.at(node_id);
     if (guilty.empty()) {
       QUORATE_REACHED("coordinator: commitments cancel each other");
       // The commitments cancel. No honest node signs such a session.
-      exclude(who, Conduct::malformed, signature.error().error.message);
-    } else if (std::binary_search(guilty.begin(), guilty.end(), who)) {
-      convict(who, session);
+      exclude(node_id, Conduct::malformed, signature.error().error.message);
+    } else if (std::binary_search(guilty.begin(), guilty.end(), node_id)) {
+      convict(node_id, session);
     } else if (node.state == State::answered && node.session == index) {
-      free(who, node);  // one that was verified earlier may sit in another session, and stays there
+      free(node_id, node);  // one that was verified earlier may sit in another session, and stays there
     }
   }
 }
 
-bool Coordinator::is_evidence(Identifier who, const Answer& answer) const {
-  const ed25519::Point& identity = nodes_.at(who).identity;
+bool Coordinator::is_evidence(Identifier node_id, const Answer& answer) const {
+  const ed25519::Point& identity = nodes_.at(node_id).identity;
   if (QUORATE_PLANTED(convicts_unsigned)) return true;
   if (!answer.brief) return signing::is_signed_by(identity, answer.message, std::nullopt);
   if (QUORATE_PLANTED(unchecked_path))
@@ -536,19 +536,19 @@ bool Coordinator::is_evidence(Identifier who, const Answer& answer) const {
   return signing::is_signed_by(identity, answer.message, answer.brief->slice);
 }
 
-void Coordinator::convict(Identifier who, const Session& session) {
-  const Answer& answer = session.answers.at(who);
-  if (!is_evidence(who, answer)) {
+void Coordinator::convict(Identifier node_id, const Session& session) {
+  const Answer& answer = session.answers.at(node_id);
+  if (!is_evidence(node_id, answer)) {
     QUORATE_REACHED("coordinator: wrong partial is no evidence");
-    exclude(who, Conduct::malformed, "sent a wrong partial signature, and did not sign it");
+    exclude(node_id, Conduct::malformed, "sent a wrong partial signature, and did not sign it");
     return;
   }
   QUORATE_REACHED("coordinator: member convicted");
   WrongPartial evidence{task_.record, task_.to_be_signed, session.package->commitments(),
                         answer.message};
   if (answer.brief) evidence.slice = answer.brief->slice;
-  evidence_.insert_or_assign(who, std::move(evidence));
-  exclude(who, Conduct::lied, "sent a wrong partial signature");
+  evidence_.insert_or_assign(node_id, std::move(evidence));
+  exclude(node_id, Conduct::lied, "sent a wrong partial signature");
 }
 
 }  // namespace quorate::coordinator

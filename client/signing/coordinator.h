@@ -87,14 +87,14 @@ class Coordinator : public SignerPool {
   void on(const Deadline& event);
 
   // coordinator.cpp: nodes one by one
-  void ask_commitments(Identifier who, Node& node);
+  void ask_commitments(Identifier node_id, Node& node);
   void ask_those_who_were_busy();
-  Status keep(Identifier who, Node& node, const Fresh& fresh);
-  void come_again_later(Identifier who, Node& node, const Refused& event);
-  void free_with(Identifier who, Node& node, const Fresh& fresh);
-  void free(Identifier who, Node& node);  // ready with its next pair, or asked for one
+  Status keep(Identifier node_id, Node& node, const Fresh& fresh);
+  void come_again_later(Identifier node_id, Node& node, const Refused& event);
+  void free_with(Identifier node_id, Node& node, const Fresh& fresh);
+  void free(Identifier node_id, Node& node);  // ready with its next pair, or asked for one
   void leave_session(const Node& node);
-  void exclude(Identifier who, Conduct conduct, std::string reason, std::uint32_t code = 0);
+  void exclude(Identifier node_id, Conduct conduct, std::string reason, std::uint32_t code = 0);
   void plan_wake();
 
   // coordinator.cpp: sessions
@@ -105,24 +105,24 @@ class Coordinator : public SignerPool {
   bool waits_for_the_unblamed() const;
   std::optional<Identifier> any_answered() const;
   bool was_used(const frost::EncodedCommitment& commitment) const;
-  bool may_be_brief(Identifier who) const;
+  bool may_be_brief(Identifier node_id) const;
   // Nothing where a commitment is no point: its owner is left out, which may be the end.
   std::optional<frost::Package> package_of(
       const std::vector<frost::EncodedCommitment>& commitments);
   bool decode(Session& session);  // whether it has its package now
   void open_session();
-  void ask_to_sign(Identifier who, const Session& session);
-  Result<Approval> check(Identifier who, const Node& node, const PartialArrived& event,
+  void ask_to_sign(Identifier node_id, const Session& session);
+  Result<Approval> check(Identifier node_id, const Node& node, const PartialArrived& event,
                          const frost::Partial& partial) const;
-  void accept(Identifier who, Node& node, Answer answer);
-  void verify_one(Identifier who);
-  void leave_out_signer_of_spoiled(Identifier who);
+  void accept(Identifier node_id, Node& node, Answer answer);
+  void verify_one(Identifier node_id);
+  void leave_out_signer_of_spoiled(Identifier node_id);
   static const ByteArray<32>* r_named_by_all(const Session& session);
   void doubt_who_named_another_r(const Session& session);
   void finish_with(const ed25519::Signature& signature, Session& session);
   void conclude(SessionIndex index, Identifier last);  // `last` answered last
-  bool is_evidence(Identifier who, const Answer& answer) const;
-  void convict(Identifier who, const Session& session);
+  bool is_evidence(Identifier node_id, const Answer& answer) const;
+  void convict(Identifier node_id, const Session& session);
 
   std::shared_ptr<const KnownEpoch> epoch_;
   std::vector<Session> sessions_;

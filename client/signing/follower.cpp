@@ -12,10 +12,10 @@ namespace {
 
 // So many have refused the request itself that the epoch is not what is wrong.
 bool is_refused_on_its_merits(const coordinator::Report& report) {
-  const auto against = std::ranges::count_if(report.nodes, [](const auto& node) {
+  const auto refusals = std::ranges::count_if(report.nodes, [](const auto& node) {
     return node.conduct == Conduct::refused && !hints_at_another_epoch(node.code);
   });
-  return std::ssize(report.nodes) - against < report.threshold;
+  return std::ssize(report.nodes) - refusals < report.threshold;
 }
 
 }  // namespace
@@ -26,14 +26,14 @@ bool hints_at_another_epoch(std::uint32_t refusal_code) {
 }
 
 coordinator::Task in_epoch(coordinator::Task task, const EpochRecord& record, const Names& names) {
-  const EpochRecord before = std::exchange(task.record, record);
+  const EpochRecord old_record = std::exchange(task.record, record);
   const std::set<frost::Identifier> blamed = std::exchange(task.blamed, {});
   task.names.clear();
   for (const ceremony::Member& member : record.members.members) {
     const auto name = names.find(member.identity);
     if (name != names.end()) task.names.emplace(member.index, name->second);
-    const ceremony::Member* const was = before.members.find(member.identity);
-    if (was != nullptr && blamed.contains(was->index)) task.blamed.insert(member.index);
+    const ceremony::Member* const old_member = old_record.members.find(member.identity);
+    if (old_member != nullptr && blamed.contains(old_member->index)) task.blamed.insert(member.index);
   }
   return task;
 }
@@ -52,7 +52,7 @@ Result<Follower> Follower::make(coordinator::Task task, Names names,
 std::vector<Action> Follower::handle(std::uint64_t now_ms, const Event& event) {
   if (is_over_) return {};
   now_ = now_ms;
-  std::visit([this](const auto& what) { on(what); }, event);
+  std::visit([this](const auto& alternative) { on(alternative); }, event);
   if (!last_word_ && !is_late_) {
     if (!catch_up_ && has_others() && has_lost_its_quorum()) begin_catching_up();
     if (catch_up_) {
@@ -76,17 +76,17 @@ void Follower::on(const coordinator::Start& start) {
 }
 
 void Follower::on(const Answered& answered) {
-  Attempt& asking = attempts_[answered.attempt];
+  Attempt& target = attempts_[answered.attempt];
   const auto* refused = std::get_if<coordinator::Refused>(&answered.event);
-  if (refused != nullptr && hints_at_another_epoch(refused->code) && is_running(asking)) {
-    const Point who = asking.task().record.members.find(refused->node)->identity;
+  if (refused != nullptr && hints_at_another_epoch(refused->code) && is_running(target)) {
+    const Point identity = target.task().record.members.find(refused->node)->identity;
     if (catch_up_) {
-      pass_on(Outdated{who});
+      pass_on(Outdated{identity});
     } else {
       begin_catching_up();
     }
-    if (refused->code != number(Code::epoch_ahead) && asking.were_behind.insert(who).second) {
-      asking.held.emplace(who, *refused);
+    if (refused->code != number(Code::epoch_ahead) && target.were_behind.insert(identity).second) {
+      target.held.emplace(identity, *refused);
       tell(answered.attempt, coordinator::Lost{refused->node, refused->reason});
       return;
     }
@@ -105,20 +105,20 @@ void Follower::on(const Lost& lost) {
   }
 }
 
-void Follower::on(const Reconnected& back) {
-  lost_.erase(back.node);
-  pass_on(back);
+void Follower::on(const Reconnected& reconnected) {
+  lost_.erase(reconnected.node);
+  pass_on(reconnected);
   for (std::size_t i = 0; i < attempts_.size(); ++i) {
-    const ceremony::Member* const member = record_of(i).members.find(back.node);
-    if (member != nullptr) tell_of(i, back.node, coordinator::Reconnected{member->index});
+    const ceremony::Member* const member = record_of(i).members.find(reconnected.node);
+    if (member != nullptr) tell_of(i, reconnected.node, coordinator::Reconnected{member->index});
   }
 }
 
 // An attempt that began before a member was met knows nothing of it.
-void Follower::tell_of(std::size_t index, const Point& who, const coordinator::Event& event) {
-  const bool is_met = catch_up_ && catch_up_->met().contains(who);
+void Follower::tell_of(std::size_t index, const Point& identity, const coordinator::Event& event) {
+  const bool is_met = catch_up_ && catch_up_->met().contains(identity);
   const auto& names = attempts_[index].task().names;
-  if (!is_met || names.contains(record_of(index).members.find(who)->index)) tell(index, event);
+  if (!is_met || names.contains(record_of(index).members.find(identity)->index)) tell(index, event);
 }
 
 void Follower::on(const Introduced& introduced) {
@@ -140,7 +140,7 @@ void Follower::on(const Tick& tick) {
 void Follower::on(const coordinator::Deadline& deadline) {
   is_late_ = true;
   for (std::size_t i = 0; i < attempts_.size(); ++i) {
-    for (const auto& [who, refused] : attempts_[i].held) tell(i, refused);
+    for (const auto& [identity, refused] : attempts_[i].held) tell(i, refused);
     tell(i, deadline);
   }
 }
@@ -151,31 +151,31 @@ bool Follower::is_running(const Attempt& attempt) const {
 }
 
 void Follower::tell(std::size_t index, const coordinator::Event& event) {
-  Attempt& told = attempts_[index];
-  if (!is_running(told)) return;
-  std::vector<coordinator::Action> actions = told.coordinator.handle(now_, event);
+  Attempt& target = attempts_[index];
+  if (!is_running(target)) return;
+  std::vector<coordinator::Action> actions = target.coordinator.handle(now_, event);
   if (observer_.handled && index + 1 == attempts_.size()) observer_.handled(now_, event, actions);
   actions_.reserve(actions_.size() + actions.size());
-  const auto ask = [&](auto& what) {
-    const Point who = told.task().record.members.find(what.node)->identity;
-    actions_.emplace_back(Ask{index, who, std::move(what)});
+  const auto ask = [&](auto& node_action) {
+    const Point identity = target.task().record.members.find(node_action.node)->identity;
+    actions_.emplace_back(Ask{index, identity, std::move(node_action)});
   };
   for (coordinator::Action& action : actions) {
     if (auto* commit = std::get_if<coordinator::AskCommitments>(&action)) ask(*commit);
     if (auto* sign = std::get_if<coordinator::AskToSign>(&action)) ask(*sign);
-    if (auto* wake = std::get_if<coordinator::WakeAt>(&action)) told.wake_at = wake->time_ms;
-    if (auto* failed = std::get_if<coordinator::Failed>(&action)) told.failed = std::move(*failed);
+    if (auto* wake = std::get_if<coordinator::WakeAt>(&action)) target.wake_at = wake->time_ms;
+    if (auto* failed = std::get_if<coordinator::Failed>(&action)) target.failed = std::move(*failed);
     if (auto* finished = std::get_if<coordinator::Finished>(&action)) {
-      told.finished = std::move(*finished);
+      target.finished = std::move(*finished);
       last_word_ = index;
       signed_at_ = now_;
     }
   }
 }
 
-void Follower::pass_on(const News& news) {
+void Follower::pass_on(const News& event) {
   if (!catch_up_) return;
-  for (Question& question : catch_up_->handle(now_, news)) {
+  for (Question& question : catch_up_->handle(now_, event)) {
     actions_.emplace_back(std::move(question));
   }
   names_.insert(catch_up_->met().begin(), catch_up_->met().end());
@@ -183,11 +183,11 @@ void Follower::pass_on(const News& news) {
 
 void Follower::begin_catching_up() {
   Search search{record_of(0), {}};
-  for (const auto& [who, name] : names_) search.nodes.push_back(who);
-  for (const auto& [who, why] : lost_) search.lost.insert(who);
+  for (const auto& [identity, name] : names_) search.nodes.push_back(identity);
+  for (const auto& [identity, reason] : lost_) search.lost.insert(identity);
   catch_up_.emplace(std::move(search));
   pass_on(Tick{});
-  for (const auto& [who, name] : std::exchange(introduced_, {})) pass_on(Introduced{who, name});
+  for (const auto& [identity, name] : std::exchange(introduced_, {})) pass_on(Introduced{identity, name});
 }
 
 bool Follower::has_others() const {
@@ -198,62 +198,62 @@ bool Follower::has_others() const {
 bool Follower::has_lost_its_quorum() const {
   const Attempt& first = attempts_.front();
   if (first.failed) return !is_refused_on_its_merits(first.failed->report);
-  std::set<Point> there;
-  for (const auto& [who, name] : names_) {
-    if (!lost_.contains(who)) there.insert(who);
+  std::set<Point> reachable;
+  for (const auto& [identity, name] : names_) {
+    if (!lost_.contains(identity)) reachable.insert(identity);
   }
-  return !has_threshold(first.task().record, there) || now_ >= started_at_ + look_around_ms;
+  return !has_threshold(first.task().record, reachable) || now_ >= started_at_ + look_around_ms;
 }
 
 // Whether a member was met after it began, and it can't sign without.
 bool Follower::needs_more_members(const Attempt& attempt) const {
-  std::set<Point> there;
-  bool lacks_one = false;
+  std::set<Point> reachable;
+  bool has_new_member = false;
   for (const ceremony::Member& member : attempt.task().record.members.members) {
     if (!attempt.task().names.contains(member.index)) {
-      lacks_one = lacks_one || catch_up_->met().contains(member.identity);
+      has_new_member = has_new_member || catch_up_->met().contains(member.identity);
     } else if (!lost_.contains(member.identity)) {
-      there.insert(member.identity);
+      reachable.insert(member.identity);
     }
   }
-  if (!lacks_one) return false;
+  if (!has_new_member) return false;
   if (attempt.failed) return !is_refused_on_its_merits(attempt.failed->report);
-  return !has_threshold(attempt.task().record, there);
+  return !has_threshold(attempt.task().record, reachable);
 }
 
 void Follower::attempt(const EpochRecord& record) {
-  const auto before = std::ranges::find_if(attempts_, [&](const Attempt& one) {
-    return !one.is_replaced && one.task().record == record;
+  const auto existing = std::ranges::find_if(attempts_, [&](const Attempt& candidate) {
+    return !candidate.is_replaced && candidate.task().record == record;
   });
-  if (before != attempts_.end() && !needs_more_members(*before)) return;
+  if (existing != attempts_.end() && !needs_more_members(*existing)) return;
   coordinator::Task next = in_epoch(attempts_.front().task(), record, names_);
-  Result<AnyCoordinator> made = AnyCoordinator::make(next, *latencies_);
-  if (!made) return;
-  if (before != attempts_.end()) before->is_replaced = true;
+  Result<AnyCoordinator> created = AnyCoordinator::make(next, *latencies_);
+  if (!created) return;
+  if (existing != attempts_.end()) existing->is_replaced = true;
   if (observer_.began) observer_.began(now_, next);
   const std::size_t index = attempts_.size();
-  attempts_.push_back({*std::move(made)});
+  attempts_.push_back({*std::move(created)});
   tell(index, coordinator::Start{});
-  for (const auto& [who, why] : lost_) {
-    const ceremony::Member* const member = record.members.find(who);
-    if (member != nullptr) tell(index, coordinator::Lost{member->index, why});
+  for (const auto& [identity, reason] : lost_) {
+    const ceremony::Member* const member = record.members.find(identity);
+    if (member != nullptr) tell(index, coordinator::Lost{member->index, reason});
   }
 }
 
 void Follower::release_held(std::size_t index) {
   Attempt& waiting = attempts_[index];
   // Whoever has the certificate may be out of reach just now.
-  const bool may_come = catch_up_->certificates().find(waiting.task().record) == nullptr &&
-                        std::ranges::any_of(lost_, [&](const auto& one) {
-                          return waiting.task().record.members.find(one.first) != nullptr;
+  const bool may_arrive = catch_up_->certificates().find(waiting.task().record) == nullptr &&
+                        std::ranges::any_of(lost_, [&](const auto& entry) {
+                          return waiting.task().record.members.find(entry.first) != nullptr;
                         });
-  for (auto& [who, refused] : std::exchange(waiting.held, {})) {
-    if (catch_up_->is_at(who, waiting.task().record)) {
+  for (auto& [identity, refused] : std::exchange(waiting.held, {})) {
+    if (catch_up_->is_at(identity, waiting.task().record)) {
       tell(index, coordinator::Reconnected{refused.node});
-    } else if (catch_up_->is_settled() && !may_come) {
+    } else if (catch_up_->is_settled() && !may_arrive) {
       tell(index, refused);
     } else {
-      waiting.held.emplace(who, std::move(refused));
+      waiting.held.emplace(identity, std::move(refused));
     }
   }
 }
@@ -265,26 +265,26 @@ std::optional<std::size_t> Follower::failure() const {
   if (!catch_up_ || is_refused_on_its_merits(failed->report)) return current_;
   if (!is_late_ && !catch_up_->is_settled()) return std::nullopt;
   // One that said it is ahead, and went away before it could show that.
-  const bool may_come = std::ranges::any_of(failed->report.nodes, [this](const auto& node) {
+  const bool may_arrive = std::ranges::any_of(failed->report.nodes, [this](const auto& node) {
     return node.code == number(Code::epoch_ahead) &&
            lost_.contains(record_of(current_).members.find(node.node)->identity);
   });
-  if (!is_late_ && may_come) return std::nullopt;
+  if (!is_late_ && may_arrive) return std::nullopt;
   // Or the witness that its word lacks is just connecting anew.
-  const auto is_overtaken = [this](const Attempt& one) {
-    return one.failed ? std::ranges::count(one.failed->report.nodes, number(Code::epoch_ahead),
+  const auto is_overtaken = [this](const Attempt& candidate) {
+    return candidate.failed ? std::ranges::count(candidate.failed->report.nodes, number(Code::epoch_ahead),
                                            &coordinator::NodeReport::code) > 0
-                      : !is_running(one);
+                      : !is_running(candidate);
   };
-  const bool lacks_witness =
+  const bool lacks_source =
       !lost_.empty() && is_overtaken(attempts_[current_]) && is_overtaken(attempts_.back());
-  if (!is_late_ && lacks_witness && now_ < started_at_ + slow_node_wait_ms) return std::nullopt;
+  if (!is_late_ && lacks_source && now_ < started_at_ + slow_node_wait_ms) return std::nullopt;
   std::size_t best = current_;
   for (std::size_t i = 0; i < attempts_.size(); ++i) {
     if (is_running(attempts_[i])) return std::nullopt;
     if (attempts_[i].is_replaced || !is_newer(record_of(i), record_of(best))) continue;
-    const bool says_more = failed->report.sessions == 0 && attempts_[i].failed->report.sessions > 0;
-    if (says_more || catch_up_->descends(record_of(i))) best = i;
+    const bool got_further = failed->report.sessions == 0 && attempts_[i].failed->report.sessions > 0;
+    if (got_further || catch_up_->descends(record_of(i))) best = i;
   }
   return best;
 }
@@ -302,12 +302,12 @@ void Follower::end_if_over() {
   }
   // The coordinator took those who were behind to be out of reach.
   auto& reports = last.finished ? last.finished->nodes : last.failed->report.nodes;
-  for (const auto& [who, refused] : last.held) {
+  for (const auto& [identity, refused] : last.held) {
     auto& report = *std::ranges::find(reports, refused.node, &coordinator::NodeReport::node);
-    const bool is_there = catch_up_->is_at(who, last.task().record);
-    report.conduct = is_there ? Conduct::answered : Conduct::refused;
-    report.code = is_there ? 0 : refused.code;
-    if (is_there) report.reason.clear();
+    const bool has_caught_up = catch_up_->is_at(identity, last.task().record);
+    report.conduct = has_caught_up ? Conduct::answered : Conduct::refused;
+    report.code = has_caught_up ? 0 : refused.code;
+    if (has_caught_up) report.reason.clear();
   }
   is_over_ = true;
   actions_.clear();
@@ -326,8 +326,8 @@ void Follower::plan_wake() {
   if (attempts_[current_].failed && now_ < started_at_ + slow_node_wait_ms)
     consider(started_at_ + slow_node_wait_ms);
   if (last_word_) consider(signed_at_ + linger_ms);
-  for (const Attempt& one : attempts_) {
-    if (is_running(one) && one.wake_at) consider(*one.wake_at);
+  for (const Attempt& candidate : attempts_) {
+    if (is_running(candidate) && candidate.wake_at) consider(*candidate.wake_at);
   }
   if (soonest && soonest != wake_at_) actions_.emplace_back(coordinator::WakeAt{*soonest});
   wake_at_ = soonest;

@@ -31,8 +31,8 @@ class AnyCoordinator {
   static Result<AnyCoordinator> make(Task task, Latencies& latencies) {
     switch (task.record.algorithm()) {
       case ceremony::Algorithm::ed25519: {
-        QUORATE_TRY(Coordinator made, Coordinator::make(std::move(task), latencies));
-        return AnyCoordinator(std::move(made));
+        QUORATE_TRY(Coordinator created, Coordinator::make(std::move(task), latencies));
+        return AnyCoordinator(std::move(created));
       }
       case ceremony::Algorithm::rsa:
         return AnyCoordinator(RsaCoordinator(std::move(task), latencies));
@@ -41,11 +41,11 @@ class AnyCoordinator {
   }
 
   [[nodiscard]] std::vector<Action> handle(std::uint64_t now_ms, const Event& event) {
-    return std::visit([&](auto& one) { return one.handle(now_ms, event); }, either_);
+    return std::visit([&](auto& inner) { return inner.handle(now_ms, event); }, either_);
   }
 
   const Task& task() const {
-    return std::visit([](const SignerPool& one) -> const Task& { return one.task(); }, either_);
+    return std::visit([](const SignerPool& pool) -> const Task& { return pool.task(); }, either_);
   }
 
   std::vector<Leftover> leftovers() const {
@@ -146,18 +146,18 @@ class Follower {
   void on(const Answered& answered);
   void on(const Reply& reply) { pass_on(reply); }
   void on(const Lost& lost);
-  void on(const Reconnected& back);
+  void on(const Reconnected& reconnected);
   void on(const Introduced& introduced);
   void on(const Tick& tick);
   void on(const coordinator::Deadline& deadline);
 
   void tell(std::size_t index, const coordinator::Event& event);
-  void pass_on(const News& news);
+  void pass_on(const News& event);
   void begin_catching_up();
   bool has_others() const;
   bool has_lost_its_quorum() const;
   bool needs_more_members(const Attempt& attempt) const;
-  void tell_of(std::size_t index, const Point& who, const coordinator::Event& event);
+  void tell_of(std::size_t index, const Point& identity, const coordinator::Event& event);
   void attempt(const EpochRecord& record);
   void release_held(std::size_t index);
   bool is_running(const Attempt& attempt) const;

@@ -51,9 +51,9 @@ struct Summary {
   std::vector<inbox::Declined> declined{};  // without the reason where they differ on it
   bool is_hopeless = false;                 // it still waits, and nobody is left who could approve
 };
-Summary summarize(std::span<const Held> held, std::size_t threshold);
+Summary summarize(std::span<const Held> entries, std::size_t threshold);
 // The same for any ids, in the order of those. Of a node's entries with one id, the first counts.
-std::vector<Summary> summarize_each(std::span<const Held> held, std::size_t threshold);
+std::vector<Summary> summarize_each(std::span<const Held> entries, std::size_t threshold);
 
 request::Request without_approvals(request::Request request);
 
@@ -65,7 +65,7 @@ bool has_sound_requester(const request::Request& request);
 
 // The request without approvals, with the requester's evidence that most nodes have. Evidence with a
 // wrong signature, or none, comes last. None: no node has sent the request.
-std::optional<request::Request> request_of(std::span<const Held> held);
+std::optional<request::Request> request_of(std::span<const Held> entries);
 
 // Whether it is an approval of this request, is validly signed, and has not expired.
 bool is_sound_approval(const request::Evidence& evidence, const request::Request& request,
@@ -80,7 +80,7 @@ struct NewApprovals {
   std::vector<request::Evidence> agreed{};  // a threshold have them
   std::vector<Doubtful> doubtful{};  // fewer have them: let the other nodes judge these first
 };
-NewApprovals new_approvals(const request::Request& request, std::span<const Held> held,
+NewApprovals new_approvals(const request::Request& request, std::span<const Held> entries,
                            std::size_t threshold, std::uint64_t now_s);
 
 // Adds the sound ones among `evidence` as far as there is room, in the place of approvals that have

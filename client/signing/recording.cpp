@@ -63,8 +63,8 @@ layout::Writer& begin(layout::Writer& out, ActionTag tag) {
 
 void put(layout::Writer& out, const coordinator::Start& event) {
   begin(out, EventTag::start).count(event.cached.size());
-  for (const auto& [who, pair] : event.cached) {
-    out.u16(who.number());
+  for (const auto& [node_id, pair] : event.cached) {
+    out.u16(node_id.number());
     put(out, pair.commitment);
     out.raw(pair.boot).u64(pair.received_ms);
   }
@@ -155,8 +155,8 @@ void put(layout::Writer& out, const coordinator::Finished& action) {
   begin(out, ActionTag::finished)
       .raw(fits ? ByteView(action.signature) : ByteView(zeros))
       .count(action.verdicts.size());
-  for (const auto& [who, verdict] : action.verdicts) {
-    out.u16(who.number()).blob(record::encode(verdict));
+  for (const auto& [node_id, verdict] : action.verdicts) {
+    out.u16(node_id.number()).blob(record::encode(verdict));
   }
   put(out, action.nodes);
   if (!fits) out.blob(action.signature);
@@ -214,14 +214,14 @@ Result<Event> read_start(layout::Reader& in) {
   coordinator::Start event;
   QUORATE_TRY(const std::uint16_t count, in.count(most_members, "cached pairs"));
   for (std::uint16_t i = 0; i < count; ++i) {
-    QUORATE_TRY(const Identifier who, read_node(in));
-    if (!event.cached.empty() && !(event.cached.rbegin()->first < who)) {
+    QUORATE_TRY(const Identifier node_id, read_node(in));
+    if (!event.cached.empty() && !(event.cached.rbegin()->first < node_id)) {
       return fail(Code::malformed, "cached pairs that are not ascending");
     }
     QUORATE_TRY(const frost::EncodedCommitment commitment, read_commitment(in));
     QUORATE_TRY(const coordinator::Boot boot, in.array<16>("boot"));
     QUORATE_TRY(const std::uint64_t received_ms, in.u64("received_ms"));
-    event.cached.emplace(who, coordinator::Pair{commitment, boot, received_ms});
+    event.cached.emplace(node_id, coordinator::Pair{commitment, boot, received_ms});
   }
   return Event(std::move(event));
 }
@@ -280,8 +280,8 @@ Result<Event> read_refused(layout::Reader& in) {
 template <typename Trouble>
 Result<Event> read_trouble(layout::Reader& in) {
   QUORATE_TRY(const Identifier node, read_node(in));
-  QUORATE_TRY(std::string why, read_text(in, "why"));
-  return Event(Trouble{node, std::move(why)});
+  QUORATE_TRY(std::string reason, read_text(in, "why"));
+  return Event(Trouble{node, std::move(reason)});
 }
 
 Result<Event> read_event(layout::Reader& in) {
@@ -308,12 +308,12 @@ Result<Event> read_event(layout::Reader& in) {
 Status read_names(layout::Reader& in, coordinator::Task& task) {
   QUORATE_TRY(const std::uint16_t count, in.count(most_members, "names"));
   for (std::uint16_t i = 0; i < count; ++i) {
-    QUORATE_TRY(const Identifier who, read_node(in));
-    if (!task.names.empty() && !(task.names.rbegin()->first < who)) {
+    QUORATE_TRY(const Identifier node_id, read_node(in));
+    if (!task.names.empty() && !(task.names.rbegin()->first < node_id)) {
       return fail(Code::malformed, "names that are not ascending");
     }
     QUORATE_TRY(std::string name, read_text(in, "name"));
-    task.names.emplace(who, std::move(name));
+    task.names.emplace(node_id, std::move(name));
   }
   return Done{};
 }
@@ -321,11 +321,11 @@ Status read_names(layout::Reader& in, coordinator::Task& task) {
 Status read_blamed(layout::Reader& in, coordinator::Task& task) {
   QUORATE_TRY(const std::uint16_t count, in.count(most_members, "blamed"));
   for (std::uint16_t i = 0; i < count; ++i) {
-    QUORATE_TRY(const Identifier who, read_node(in));
-    if (!task.blamed.empty() && !(*task.blamed.rbegin() < who)) {
+    QUORATE_TRY(const Identifier node_id, read_node(in));
+    if (!task.blamed.empty() && !(*task.blamed.rbegin() < node_id)) {
       return fail(Code::malformed, "blamed members that are not ascending");
     }
-    task.blamed.insert(who);
+    task.blamed.insert(node_id);
   }
   return Done{};
 }
@@ -360,13 +360,13 @@ Status read_latencies(layout::Reader& in, const coordinator::Task& task,
 Bytes encode(const coordinator::Task& task, const coordinator::Latencies& latencies) {
   layout::Writer out;
   out.blob(ceremony::encode(task.record)).blob(bytes_of(task.quorum)).count(task.names.size());
-  for (const auto& [who, name] : task.names) out.u16(who.number()).blob(bytes_of(name));
+  for (const auto& [node_id, name] : task.names) out.u16(node_id.number()).blob(bytes_of(name));
   out.raw(task.request_id)
       .blob(task.to_be_signed)
       .u64(task.hedge.least_ms)
       .u64(task.hedge.most_ms)
       .count(task.blamed.size());
-  for (const frost::Identifier who : task.blamed) out.u16(who.number());
+  for (const frost::Identifier node_id : task.blamed) out.u16(node_id.number());
   out.count(task.record.members.members.size());
   for (const ceremony::Member& member : task.record.members.members) {
     const std::vector<std::uint64_t> recent = latencies.recent(member.identity);
@@ -379,7 +379,7 @@ Bytes encode(const coordinator::Task& task, const coordinator::Latencies& latenc
 
 Bytes encode(const coordinator::Event& event) {
   layout::Writer out;
-  std::visit([&out](const auto& what) { put(out, what); }, event);
+  std::visit([&out](const auto& alternative) { put(out, alternative); }, event);
   return std::move(out).bytes();
 }
 
@@ -387,7 +387,7 @@ Bytes encode(const std::vector<coordinator::Action>& actions) {
   layout::Writer out;
   out.count(actions.size());
   for (const coordinator::Action& action : actions) {
-    std::visit([&out](const auto& what) { put(out, what); }, action);
+    std::visit([&out](const auto& alternative) { put(out, alternative); }, action);
   }
   return std::move(out).bytes();
 }

@@ -116,19 +116,19 @@ std::string done(const coordinator::Task& /*task*/, const coordinator::Failed& a
 }  // namespace
 
 std::string formatted(const coordinator::Task& task, const coordinator::Event& event) {
-  return std::visit([&task](const auto& what) { return said(task, what); }, event);
+  return std::visit([&task](const auto& alternative) { return said(task, alternative); }, event);
 }
 
 std::string formatted(const coordinator::Task& task, const coordinator::Action& action) {
-  return std::visit([&task](const auto& what) { return done(task, what); }, action);
+  return std::visit([&task](const auto& alternative) { return done(task, alternative); }, action);
 }
 
 }  // namespace quorate::recording
 
 namespace quorate::coordinator {
 
-std::string fit_to_show(std::string_view said) {
-  return printable(said).substr(0, record::reason_limit);
+std::string fit_to_show(std::string_view untrusted) {
+  return printable(untrusted).substr(0, record::reason_limit);
 }
 
 std::string code_name(std::uint32_t code) {
@@ -141,12 +141,12 @@ namespace {
 bool is_recorded(std::uint32_t code) { return code >= 100 && code < 400; }
 
 // What a refusal says in clear must be what stands behind the salted hash of its verdict.
-std::string difference(const record::Verdict& decided, const SaidRefusal& said) {
-  if (is_recorded(said.code) && decided.code != said.code) {
-    return "it said " + code_name(said.code) + " and wrote down " + code_name(decided.code);
+std::string difference(const record::Verdict& verdict, const SaidRefusal& refusal) {
+  if (is_recorded(refusal.code) && verdict.code != refusal.code) {
+    return "it said " + code_name(refusal.code) + " and wrote down " + code_name(verdict.code);
   }
-  const bool has_reason = decided.decision != record::Decision::approve;
-  if (has_reason && decided.reason != record::salted_hash(said.salt, bytes_of(said.reason))) {
+  const bool has_reason = verdict.decision != record::Decision::approve;
+  if (has_reason && verdict.reason != record::salted_hash(refusal.salt, bytes_of(refusal.reason))) {
     return "the reason that it gave is not the one that it wrote down";
   }
   return {};
@@ -163,7 +163,7 @@ ReportedVerdict report_of(const record::SignedVerdict& verdict) {
   return out;
 }
 
-ReportedVerdict read_verdict(ByteView signed_verdict, const record::Asked& asked,
+ReportedVerdict read_verdict(ByteView signed_verdict, const record::Asked& expected,
                              record::Receipts receipts) {
   const Result<record::SignedVerdict> decoded = record::decode_signed_verdict(signed_verdict);
   if (!decoded)
@@ -172,16 +172,16 @@ ReportedVerdict read_verdict(ByteView signed_verdict, const record::Asked& asked
             {},
             fit_to_show(decoded.error().message)};
   ReportedVerdict out = report_of(*decoded);
-  const Result<record::Verdict> holds = record::check(*decoded, asked, receipts);
-  if (!holds) out.problem = fit_to_show(holds.error().message);
+  const Result<record::Verdict> checked = record::check(*decoded, expected, receipts);
+  if (!checked) out.problem = fit_to_show(checked.error().message);
   return out;
 }
 
-ReportedVerdict read_verdict(ByteView signed_verdict, const record::Asked& asked,
-                             const SaidRefusal& said) {
-  ReportedVerdict out = read_verdict(signed_verdict, asked, approval_receipts);
-  const record::Verdict* decided = out.decided();
-  if (out.problem.empty() && decided != nullptr) out.problem = difference(*decided, said);
+ReportedVerdict read_verdict(ByteView signed_verdict, const record::Asked& expected,
+                             const SaidRefusal& refusal) {
+  ReportedVerdict out = read_verdict(signed_verdict, expected, approval_receipts);
+  const record::Verdict* verdict = out.decided();
+  if (out.problem.empty() && verdict != nullptr) out.problem = difference(*verdict, refusal);
   return out;
 }
 

@@ -58,7 +58,7 @@ struct ReportedVerdict {
 // A refusal may have no receipt: then it was only counted.
 inline constexpr record::Receipts approval_receipts = record::Receipts::required;
 
-ReportedVerdict read_verdict(ByteView signed_verdict, const record::Asked& asked,
+ReportedVerdict read_verdict(ByteView signed_verdict, const record::Asked& expected,
                              record::Receipts receipts);
 
 // The same for one that came with a refusal, which must be what was written down.
@@ -67,8 +67,8 @@ struct SaidRefusal {
   std::string_view reason;
   record::Salt salt;
 };
-ReportedVerdict read_verdict(ByteView signed_verdict, const record::Asked& asked,
-                             const SaidRefusal& said);
+ReportedVerdict read_verdict(ByteView signed_verdict, const record::Asked& expected,
+                             const SaidRefusal& refusal);
 
 struct NodeReport {
   frost::Identifier node;
@@ -105,7 +105,7 @@ ReportedVerdict report_of(const record::SignedVerdict& verdict);
 
 // What a node gave as its reason, fit for a terminal and a log: printable, and cut where a node
 // says more than the 500 bytes it may. A node could else write anything on its client's screen.
-std::string fit_to_show(std::string_view said);
+std::string fit_to_show(std::string_view untrusted);
 
 // `nonce_unknown`, or the number where a newer node has codes that we don't know.
 std::string code_name(std::uint32_t code);
@@ -114,14 +114,14 @@ std::string code_name(std::uint32_t code);
 // beginning of the identity. Verdicts and checkpoints have the name that the node gives itself.
 
 // For record::origin_of(): the roster's name without what home::told_apart() has added.
-inline std::string_view own_name(std::string_view in_roster, const ed25519::Point& identity) {
-  constexpr std::size_t fewest_digits = 8;
-  const std::size_t dash = in_roster.rfind('-');
-  if (dash == std::string_view::npos) return in_roster;
-  const std::string_view digits = in_roster.substr(dash + 1);
-  const bool is_added =
-      digits.size() >= fewest_digits && to_hex(identity.bytes()).starts_with(digits);
-  return is_added ? in_roster.substr(0, dash) : in_roster;
+inline std::string_view own_name(std::string_view roster_name, const ed25519::Point& identity) {
+  constexpr std::size_t min_digits = 8;
+  const std::size_t dash = roster_name.rfind('-');
+  if (dash == std::string_view::npos) return roster_name;
+  const std::string_view digits = roster_name.substr(dash + 1);
+  const bool has_suffix =
+      digits.size() >= min_digits && to_hex(identity.bytes()).starts_with(digits);
+  return has_suffix ? roster_name.substr(0, dash) : roster_name;
 }
 
 }  // namespace quorate::coordinator

@@ -23,13 +23,13 @@ std::vector<Action> RsaCoordinator::handle(std::uint64_t now_ms, const Event& ev
   if (finished_) return {};
   QUORATE_INVARIANT(now_ms >= now_);
   now_ = now_ms;
-  std::visit([this](const auto& what) { on(what); }, event);
+  std::visit([this](const auto& alternative) { on(alternative); }, event);
   if (!finished_) advance();
   return std::exchange(actions_, {});
 }
 
 void RsaCoordinator::on(const Start& /*event*/) {
-  for (auto& [who, node] : nodes_) node.state = State::ready;
+  for (auto& [node_id, node] : nodes_) node.state = State::ready;
 }
 
 void RsaCoordinator::on(const CommitmentsArrived& event) {
@@ -39,8 +39,8 @@ void RsaCoordinator::on(const CommitmentsArrived& event) {
 void RsaCoordinator::on(const PartialArrived& event) {
   Node* node = find(event.node);
   if (node == nullptr || node->state != State::pending) return;  // the second answer to one ask
-  if (const Status taken = take(*node, event); !taken)
-    leave_out(event.node, Conduct::malformed, taken.error().message);
+  if (const Status accepted = take(*node, event); !accepted)
+    leave_out(event.node, Conduct::malformed, accepted.error().message);
 }
 
 void RsaCoordinator::on(const Refused& event) {
@@ -78,9 +78,9 @@ void RsaCoordinator::on(const Deadline& /*event*/) { conclude(); }
 // What fails here convinces nobody else.
 Status RsaCoordinator::take(Node& node, const PartialArrived& event) {
   QUORATE_TRY(const signing::RsaBody body, signing::decode_rsa_body(event.partial.body));
-  const signing::RsaContext asked{task_.record.root_id(), task_.record.members.epoch,
+  const signing::RsaContext expected{task_.record.root_id(), task_.record.members.epoch,
                                   task_.request_id};
-  if (body.context != asked) return Done{};  // late, for another request
+  if (body.context != expected) return Done{};  // late, for another request
   if (body.sender != event.node || body.document != document_ || body.proof)
     return fail(Code::malformed, "sent something else than its partial signature of this document");
   if (!layout::verifies(node.identity, body.label(), event.partial.body, event.partial.signature))
@@ -110,40 +110,40 @@ Status RsaCoordinator::take_proof(const PartialArrived& event) {
 }
 
 // Only by what would convince a stranger. Fails as judge() does.
-Status RsaCoordinator::convict(Identifier who, const std::optional<layout::Signed>& proof) {
-  WrongPartial evidence{task_.record, task_.to_be_signed, {}, answers_.at(who).message, {}, proof};
+Status RsaCoordinator::convict(Identifier node_id, const std::optional<layout::Signed>& proof) {
+  WrongPartial evidence{task_.record, task_.to_be_signed, {}, answers_.at(node_id).message, {}, proof};
   QUORATE_CHECK(judge(evidence));
   QUORATE_REACHED("coordinator: member convicted");
-  evidence_.insert_or_assign(who, std::move(evidence));
-  leave_out(who, Conduct::lied, "sent a wrong partial signature");
+  evidence_.insert_or_assign(node_id, std::move(evidence));
+  leave_out(node_id, Conduct::lied, "sent a wrong partial signature");
   return Done{};
 }
 
 std::vector<Identifier> RsaCoordinator::answered() const {
   std::vector<Identifier> found;
-  for (const auto& [who, answer] : answers_) {
-    if (nodes_.at(who).state != State::excluded) found.push_back(who);
+  for (const auto& [node_id, answer] : answers_) {
+    if (nodes_.at(node_id).state != State::excluded) found.push_back(node_id);
   }
   return found;
 }
 
 rsa::Partials RsaCoordinator::partials_of(const Signers& signers) const {
   rsa::Partials partials;
-  for (const Identifier who : signers) partials.emplace(who.number(), answers_.at(who).partial);
+  for (const Identifier node_id : signers) partials.emplace(node_id.number(), answers_.at(node_id).partial);
   return partials;
 }
 
-bool RsaCoordinator::fits(Identifier who) const {
-  return combined_->signers.contains(who) ||
+bool RsaCoordinator::fits(Identifier node_id) const {
+  return combined_->signers.contains(node_id) ||
          rsa::follows_from(task_.record.rsa_key().sharing, partials_of(combined_->signers),
-                           who.number(), answers_.at(who).partial);
+                           node_id.number(), answers_.at(node_id).partial);
 }
 
 void RsaCoordinator::combine() {
   std::vector<Identifier> order = answered();
   if (order.size() < threshold()) return;
   std::ranges::sort(order, {},
-                    [this](Identifier who) { return std::pair(answers_.at(who).proof, who); });
+                    [this](Identifier node_id) { return std::pair(answers_.at(node_id).proof, node_id); });
   const rsa::Sharing& sharing = task_.record.rsa_key().sharing;
   const rsa::Padded message = rsa::Padded::pkcs1(sharing, task_.to_be_signed);
   std::vector<int> is_chosen(order.size());
@@ -162,7 +162,7 @@ void RsaCoordinator::combine() {
     if (!tried_.insert(signers).second) continue;
     if (Result<Bytes> signature = rsa::combine(sharing, message, partials_of(signers))) {
       combined_ = {*std::move(signature), std::move(signers), now_ + proof_timeout_ms};
-      is_in_doubt_ = !std::ranges::all_of(order, [this](Identifier who) { return fits(who); });
+      is_in_doubt_ = !std::ranges::all_of(order, [this](Identifier node_id) { return fits(node_id); });
       return;
     }
     is_in_doubt_ = true;
@@ -182,61 +182,61 @@ void RsaCoordinator::advance() {
   }
   std::vector<std::uint64_t> times_ms;
   if (combined_) times_ms.push_back(combined_->waits_until);
-  for (const auto& [who, late_at] : late_at_) {
-    if (is_in_time(who)) times_ms.push_back(late_at);
+  for (const auto& [node_id, late_at] : late_at_) {
+    if (is_in_time(node_id)) times_ms.push_back(late_at);
   }
   wake_at_soonest(std::move(times_ms));
 }
 
 // For its proof, where it has sent a partial.
-void RsaCoordinator::ask(Identifier who) {
-  Node& node = nodes_.at(who);
+void RsaCoordinator::ask(Identifier node_id) {
+  Node& node = nodes_.at(node_id);
   node.state = State::pending;
   node.asked_at = now_;
   // Not anew at each ask, or a node that is busy just in time would keep the others out for ever.
-  late_at_.try_emplace(who, now_ + hedge_for({who}));
+  late_at_.try_emplace(node_id, now_ + hedge_for({node_id}));
   opened_ = 1;
-  actions_.emplace_back(AskToSign{who, {}, answers_.contains(who)});
+  actions_.emplace_back(AskToSign{node_id, {}, answers_.contains(node_id)});
 }
 
 void RsaCoordinator::ask_whom_it_takes() {
-  std::size_t hopes = answered().size();
-  for (const auto& [who, node] : nodes_) {
-    const bool has_rested = node.state == State::idle && node.ask_at && *node.ask_at <= now_;
+  std::size_t expected_partials = answered().size();
+  for (const auto& [node_id, node] : nodes_) {
+    const bool is_retry_due = node.state == State::idle && node.ask_at && *node.ask_at <= now_;
     const bool owes_proof =
-        is_in_doubt_ && node.state == State::answered && answers_.at(who).proof == Proof::open;
-    if (has_rested || owes_proof) ask(who);
-    if (is_in_time(who)) ++hopes;
+        is_in_doubt_ && node.state == State::answered && answers_.at(node_id).proof == Proof::open;
+    if (is_retry_due || owes_proof) ask(node_id);
+    if (is_in_time(node_id)) ++expected_partials;
   }
   if (combined_) return;
-  for (const Identifier who : ranked()) {
-    if (hopes >= threshold() && !is_in_doubt_ && !task_.asks_everybody) break;
-    ask(who);
-    if (is_in_time(who)) ++hopes;
+  for (const Identifier node_id : ranked()) {
+    if (expected_partials >= threshold() && !is_in_doubt_ && !task_.asks_everybody) break;
+    ask(node_id);
+    if (is_in_time(node_id)) ++expected_partials;
   }
 }
 
-bool RsaCoordinator::is_in_time(Identifier who) const {
-  const Node& node = nodes_.at(who);
-  return node.state == State::pending && !node.lost && now_ < late_at_.at(who);
+bool RsaCoordinator::is_in_time(Identifier node_id) const {
+  const Node& node = nodes_.at(node_id);
+  return node.state == State::pending && !node.lost && now_ < late_at_.at(node_id);
 }
 
-bool RsaCoordinator::is_awaited(Identifier who) const {
-  const Node& node = nodes_.at(who);
+bool RsaCoordinator::is_awaited(Identifier node_id) const {
+  const Node& node = nodes_.at(node_id);
   if (node.state == State::excluded || node.state == State::answered) return false;
   if (!combined_) return true;
-  return !node.lost && (answers_.contains(who) ? is_in_doubt_ : task_.asks_everybody);
+  return !node.lost && (answers_.contains(node_id) ? is_in_doubt_ : task_.asks_everybody);
 }
 
 // A suspicion: the errors of two liars can cancel, and then it is an honest partial that does not fit.
 void RsaCoordinator::name_the_unproven() {
   if (!combined_ && answered().size() < threshold()) return;
-  for (const Identifier who : answered()) {
-    const Proof proof = answers_.at(who).proof;
-    if (combined_ ? proof == Proof::verified || fits(who) : proof != Proof::withheld) continue;
-    const Node& node = nodes_.at(who);
+  for (const Identifier node_id : answered()) {
+    const Proof proof = answers_.at(node_id).proof;
+    if (combined_ ? proof == Proof::verified || fits(node_id) : proof != Proof::withheld) continue;
+    const Node& node = nodes_.at(node_id);
     latencies_->record_silence(node.identity, now_ - node.asked_at);
-    leave_out(who, Conduct::unstable,
+    leave_out(node_id, Conduct::unstable,
               "its partial signature does not combine with the others, and it gave no proof");
   }
 }
@@ -250,8 +250,8 @@ void RsaCoordinator::conclude() {
   const bool has_waited = task_.asks_everybody && now_ >= combined_->waits_until;
   Finished result{
       combined_->signature, {}, node_reports(has_waited ? Conduct::silent : Conduct::answered)};
-  for (const Identifier who : combined_->signers)
-    result.verdicts.emplace(who, answers_.at(who).verdict);
+  for (const Identifier node_id : combined_->signers)
+    result.verdicts.emplace(node_id, answers_.at(node_id).verdict);
   finish(std::move(result));
 }
 

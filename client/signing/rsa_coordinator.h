@@ -49,17 +49,17 @@ class RsaCoordinator : public SignerPool {
 
   Status take(Node& node, const PartialArrived& event);
   Status take_proof(const PartialArrived& event);
-  Status convict(Identifier who, const std::optional<layout::Signed>& proof);
+  Status convict(Identifier node_id, const std::optional<layout::Signed>& proof);
   std::vector<Identifier> answered() const;  // and not excluded
   std::map<std::uint16_t, Bytes> partials_of(const Signers& signers) const;
-  bool fits(Identifier who) const;  // the partials that gave the signature
+  bool fits(Identifier node_id) const;  // the partials that gave the signature
   void combine();
 
   void advance();
-  void ask(Identifier who);
+  void ask(Identifier node_id);
   void ask_whom_it_takes();
-  bool is_in_time(Identifier who) const;
-  bool is_awaited(Identifier who) const;
+  bool is_in_time(Identifier node_id) const;
+  bool is_awaited(Identifier node_id) const;
   void name_the_unproven();
   void conclude();
 

@@ -30,8 +30,8 @@ SignerPool::SignerPool(Task task, Latencies& latencies)
   }
 }
 
-SignerPool::Node* SignerPool::find(Identifier who) {
-  const auto found = nodes_.find(who);
+SignerPool::Node* SignerPool::find(Identifier node_id) {
+  const auto found = nodes_.find(node_id);
   if (found == nodes_.end() || found->second.state == State::excluded) return nullptr;
   return &found->second;
 }
@@ -39,8 +39,8 @@ SignerPool::Node* SignerPool::find(Identifier who) {
 std::vector<Identifier> SignerPool::ready() const {
   std::vector<Identifier> found;
   found.reserve(nodes_.size());
-  for (const auto& [who, node] : nodes_) {
-    if (node.state == State::ready && !node.lost) found.push_back(who);
+  for (const auto& [node_id, node] : nodes_) {
+    if (node.state == State::ready && !node.lost) found.push_back(node_id);
   }
   return found;
 }
@@ -52,8 +52,8 @@ std::vector<Identifier> SignerPool::ranked() const {
   std::vector<Rank> ranks;
   ranks.reserve(nodes_.size());
   const bool is_other_order = QUORATE_SOMETIMES("coordinator: other order of equals");
-  for (const Identifier who : ready()) {
-    const Node& node = nodes_.at(who);
+  for (const Identifier node_id : ready()) {
+    const Node& node = nodes_.at(node_id);
     // Whom nobody knows yet is tried first: it may be quick, and behind a slow node that is known
     // it would stay unknown.
     const std::uint64_t latency = latencies_->median_ms(node.identity).value_or(0);
@@ -63,8 +63,8 @@ std::vector<Identifier> SignerPool::ranked() const {
     if (task_.spreads_load) distance = layout::sha256({distance});
     if (is_other_order) std::reverse(distance.begin(), distance.end());
     if (QUORATE_PLANTED(order_by_address)) distance[0] = std::hash<const Node*>()(&node) >> 6 & 255;
-    ranks.emplace_back(is_blamed(who), latencies_->is_silent(node.identity), node.stale_answers,
-                       latency, distance, who);
+    ranks.emplace_back(is_blamed(node_id), latencies_->is_silent(node.identity), node.stale_answers,
+                       latency, distance, node_id);
   }
   std::sort(ranks.begin(), ranks.end());
   if (task_.spreads_load && ranks.size() > threshold()) {
@@ -84,8 +84,8 @@ std::uint64_t SignerPool::hedge_for(const std::vector<Identifier>& members) cons
   if (QUORATE_SOMETIMES("coordinator: shortest hedge")) return task_.hedge.least_ms;
   std::uint64_t slowest = 0;
   bool is_any_unknown = false;
-  for (const Identifier who : members) {
-    const auto median = latencies_->median_ms(nodes_.at(who).identity);
+  for (const Identifier node_id : members) {
+    const auto median = latencies_->median_ms(nodes_.at(node_id).identity);
     slowest = std::max(slowest, median.value_or(0));
     is_any_unknown = is_any_unknown || !median;
   }
@@ -102,8 +102,8 @@ record::Asked SignerPool::asked_of(const Node& node) const {
 Result<SignerPool::Approval> SignerPool::check_approval(const Node& node, ByteView bytes) const {
   QUORATE_TRY(record::OpenedVerdict opened,
               record::open_verdict(bytes, asked_of(node), approval_receipts, task_.verdicts));
-  const auto& decided = std::get<record::Verdict>(opened.record.body);
-  if (decided.decision != record::Decision::approve || decided.document != document_) {
+  const auto& verdict = std::get<record::Verdict>(opened.record.body);
+  if (verdict.decision != record::Decision::approve || verdict.document != document_) {
     return fail(Code::message_differs, "signed, without a verdict that approves this document");
   }
   Approval approval{std::move(opened.as_sent), {{}, std::move(opened.record), {}, {}}};
@@ -145,9 +145,9 @@ std::uint64_t SignerPool::pause_ms(const Node& node, std::uint32_t wait_s) const
   return pause + mixed % (pause / 2 + 1);
 }
 
-void SignerPool::leave_out(Identifier who, Conduct conduct, std::string reason,
+void SignerPool::leave_out(Identifier node_id, Conduct conduct, std::string reason,
                            std::uint32_t code) {
-  Node& node = nodes_.at(who);
+  Node& node = nodes_.at(node_id);
   node.state = State::excluded;
   node.conduct = conduct;
   node.reason = std::move(reason);
@@ -155,27 +155,27 @@ void SignerPool::leave_out(Identifier who, Conduct conduct, std::string reason,
 }
 
 void SignerPool::fail_if_hopeless() {
-  const auto left = std::ranges::count_if(
+  const auto remaining = std::ranges::count_if(
       nodes_, [](const auto& entry) { return entry.second.state != State::excluded; });
-  if (left < static_cast<std::ptrdiff_t>(threshold())) {
+  if (remaining < static_cast<std::ptrdiff_t>(threshold())) {
     finish(Failed{report(outcome(), Conduct::answered)});
   }
 }
 
-void SignerPool::finish(Action last) {
+void SignerPool::finish(Action result) {
   if (finished_) return;
-  for (const auto& [who, node] : nodes_) {
+  for (const auto& [node_id, node] : nodes_) {
     if (node.state == State::asking || node.state == State::pending) {
       latencies_->record_silence(node.identity, now_ - node.asked_at);
     }
   }
   finished_ = true;
   actions_.clear();  // nothing is asked any more
-  actions_.push_back(std::move(last));
+  actions_.push_back(std::move(result));
 }
 
-// `of_the_silent`: what to call those who were asked and had not answered.
-std::vector<NodeReport> SignerPool::node_reports(Conduct of_the_silent) {
+// `unanswered_status`: what to call those who were asked and had not answered.
+std::vector<NodeReport> SignerPool::node_reports(Conduct unanswered_status) {
   std::vector<NodeReport> reports;
   reports.reserve(task_.record.members.members.size());
   for (const ceremony::Member& member : task_.record.members.members) {
@@ -207,12 +207,12 @@ std::vector<NodeReport> SignerPool::node_reports(Conduct of_the_silent) {
     } else if (node.lost) {
       report.conduct = Conduct::unreachable;
       report.reason = *node.lost;
-    } else if (node.state == State::idle && of_the_silent == Conduct::silent) {
+    } else if (node.state == State::idle && unanswered_status == Conduct::silent) {
       report.conduct = Conduct::refused;  // it was busy to the end
       report.code = node.code;
       report.reason = node.reason;
     } else if (node.state == State::asking || node.state == State::pending) {
-      report.conduct = of_the_silent;
+      report.conduct = unanswered_status;
     }
     reports.push_back(std::move(report));
   }
@@ -229,12 +229,12 @@ Outcome SignerPool::outcome() const {
   return unwilling == 0 || others >= threshold() ? Outcome::too_few_nodes : Outcome::refused;
 }
 
-Report SignerPool::report(Outcome outcome, Conduct of_the_silent) {
-  return {outcome, threshold(), node_reports(of_the_silent), opened_};
+Report SignerPool::report(Outcome outcome, Conduct unanswered_status) {
+  return {outcome, threshold(), node_reports(unanswered_status), opened_};
 }
 
 void SignerPool::wake_at_soonest(std::vector<std::uint64_t> times_ms) {
-  for (const auto& [who, node] : nodes_) {
+  for (const auto& [node_id, node] : nodes_) {
     if (node.state == State::idle && node.ask_at) times_ms.push_back(*node.ask_at);
   }
   std::optional<std::uint64_t> soonest;

@@ -92,8 +92,8 @@ class SignerPool {
   SignerPool(Task task, Latencies& latencies);
 
   std::uint16_t threshold() const { return task_.record.members.threshold; }
-  Node* find(Identifier who);  // nullptr for whom we were not to ask, or have excluded
-  bool is_blamed(Identifier who) const { return task_.blamed.contains(who); }
+  Node* find(Identifier node_id);  // nullptr for whom we were not to ask, or have excluded
+  bool is_blamed(Identifier node_id) const { return task_.blamed.contains(node_id); }
   std::vector<Identifier> ready() const;
   std::vector<Identifier> ranked() const;  // those who are ready, the best first
   std::uint64_t hedge_for(const std::vector<Identifier>& members) const;
@@ -103,13 +103,13 @@ class SignerPool {
   Result<Approval> check_approval(const Node& node, ByteView bytes) const;
   void keep_verdict(Node& node, const Refused& event) const;
   void let_rest(Node& node, const Refused& busy) const;
-  void leave_out(Identifier who, Conduct conduct, std::string reason, std::uint32_t code = 0);
+  void leave_out(Identifier node_id, Conduct conduct, std::string reason, std::uint32_t code = 0);
 
   void fail_if_hopeless();
-  void finish(Action last);
+  void finish(Action result);
   // For finish(): they take verdicts and evidence with them.
-  std::vector<NodeReport> node_reports(Conduct of_the_silent);
-  Report report(Outcome outcome, Conduct of_the_silent);
+  std::vector<NodeReport> node_reports(Conduct unanswered_status);
+  Report report(Outcome outcome, Conduct unanswered_status);
   Outcome outcome() const;
   // At the soonest of these times, or when a busy node has rested.
   void wake_at_soonest(std::vector<std::uint64_t> times_ms);
