@@ -57,9 +57,9 @@ Option describe_option(const CLI::Option& source) {
   option.what = source.get_description();
   option.is_required = source.get_required();
   option.group = source.get_group();
-  const int words = source.get_allow_extra_args() ? source.get_items_expected_max()
+  const int argument_count = source.get_allow_extra_args() ? source.get_items_expected_max()
                                                   : source.get_items_expected_min();
-  option.words = static_cast<std::size_t>(std::max(words, 0));
+  option.words = static_cast<std::size_t>(std::max(argument_count, 0));
   if (option.words == 0) return option;
   read_type(source.get_type_name(), option);
   name_value(option);
@@ -110,8 +110,8 @@ std::string label_of(const Option& option) {
 std::string meaning_of(const Option& option) {
   std::vector<std::string> facts;
   if (option.is_required && option.names.front().starts_with('-')) facts.emplace_back("required");
-  const auto is_named = [&](const std::string& one) {
-    return option.what.find(one) != std::string::npos;
+  const auto is_named = [&](const std::string& candidate) {
+    return option.what.find(candidate) != std::string::npos;
   };
   if (!std::ranges::all_of(option.choices, is_named))
     facts.push_back(enumerated(option.choices, " or "));
@@ -120,9 +120,9 @@ std::string meaning_of(const Option& option) {
   if (!option.usual.empty()) facts.push_back("default: " + option.usual);
   if (option.is_repeatable && !is_named("repeat")) facts.emplace_back("may be repeated");
   if (facts.empty()) return option.what;
-  const std::string& what = option.what;
-  const bool has_default = what.ends_with(')') && what.find("(default") == what.rfind('(');
-  return (has_default ? what.substr(0, what.size() - 1) + "; " : what + " (") +
+  const std::string& description = option.what;
+  const bool has_default = description.ends_with(')') && description.find("(default") == description.rfind('(');
+  return (has_default ? description.substr(0, description.size() - 1) + "; " : description + " (") +
          joined(facts, "; ") + ")";
 }
 
@@ -133,8 +133,8 @@ std::string usage_of(const Command& command) {
     if (option.is_required) out += " " + option.names.back() + " " + option.value;
   }
   out += " [OPTIONS]";
-  for (const Option& place : command.places)
-    out += place.is_required ? " " + label_of(place) : " [" + label_of(place) + "]";
+  for (const Option& positional : command.places)
+    out += positional.is_required ? " " + label_of(positional) : " [" + label_of(positional) + "]";
   return out;
 }
 

@@ -60,8 +60,8 @@ std::vector<Row> rows_of(const Command& command) {
   rows.reserve(command.commands.size() + command.places.size() + command.options.size());
   for (const Command& below : command.commands)
     rows.push_back({below.group, below.name, below.what});
-  for (const Option& place : command.places)
-    rows.push_back({"Arguments", label_of(place), meaning_of(place)});
+  for (const Option& positional : command.places)
+    rows.push_back({"Arguments", label_of(positional), meaning_of(positional)});
   for (const Option& option : command.options) {
     if (option.names.back() != "--help")
       rows.push_back({option.group, label_of(option), meaning_of(option)});
@@ -172,12 +172,12 @@ std::string entry(const Option& option) {
   }
   out += names;
   if (!option.value.empty() && !is_place) out += " " + italic(option.value);
-  std::string what = sentence(option.what);
-  if (!option.choices.empty()) what += " One of: " + joined(option.choices) + ".";
-  if (!option.range.empty()) what += " Range: " + option.range + ".";
-  if (!option.usual.empty()) what += " Default: " + option.usual + ".";
-  if (option.is_required && !is_place) what += " Required.";
-  return out + "\n" + line(what);
+  std::string description = sentence(option.what);
+  if (!option.choices.empty()) description += " One of: " + joined(option.choices) + ".";
+  if (!option.range.empty()) description += " Range: " + option.range + ".";
+  if (!option.usual.empty()) description += " Default: " + option.usual + ".";
+  if (option.is_required && !is_place) description += " Required.";
+  return out + "\n" + line(description);
 }
 
 std::string synopsis(const Command& command) {
@@ -186,9 +186,9 @@ std::string synopsis(const Command& command) {
     if (option.is_required) out += " " + bold(option.names.back()) + " " + italic(option.value);
   }
   out += " [" + italic("OPTION") + "...]";
-  for (const Option& place : command.places) {
-    const std::string name = italic(place.names.front()) + (place.words > 1 ? "..." : "");
-    out += place.is_required ? " " + name : " [" + name + "]";
+  for (const Option& positional : command.places) {
+    const std::string name = italic(positional.names.front()) + (positional.words > 1 ? "..." : "");
+    out += positional.is_required ? " " + name : " [" + name + "]";
   }
   if (!command.commands.empty()) out += " " + italic("COMMAND");
   return out;
@@ -196,9 +196,9 @@ std::string synopsis(const Command& command) {
 
 std::string entries(const Command& command, std::string_view left_out = "") {
   std::string out;
-  for (const Option& place : command.places) out += entry(place);
-  for (const Option& each : command.options) {
-    if (each.names.back() != left_out) out += entry(each);
+  for (const Option& positional : command.places) out += entry(positional);
+  for (const Option& option : command.options) {
+    if (option.names.back() != left_out) out += entry(option);
   }
   return out;
 }
@@ -245,51 +245,51 @@ struct Position {
   std::size_t place = 0;           // else: behind so many words that are no options
 };
 
-void step_over(Position& position, const std::string& word) {
-  if (word == "=") return;  // bash splits there
-  if (position.values > 0 && !word.starts_with("--")) {
+void step_over(Position& position, const std::string& argument) {
+  if (argument == "=") return;  // bash splits there
+  if (position.values > 0 && !argument.starts_with("--")) {
     --position.values;
     return;
   }
   position.values = 0;
-  if (word.starts_with('-')) {
-    position.option = find_option(*position.command, word);
+  if (argument.starts_with('-')) {
+    position.option = find_option(*position.command, argument);
     position.values = position.option == nullptr ? 0 : position.option->words;
-  } else if (const Command* below = find_command(*position.command, word)) {
+  } else if (const Command* below = find_command(*position.command, argument)) {
     position = {below};
   } else {
     ++position.place;
   }
 }
 
-void add(std::vector<Candidate>& candidates, std::string_view begun, std::string text,
-         const std::string& what) {
-  if (text.starts_with(begun)) candidates.push_back({std::move(text), what});
+void add(std::vector<Candidate>& candidates, std::string_view prefix, std::string text,
+         const std::string& description) {
+  if (text.starts_with(prefix)) candidates.push_back({std::move(text), description});
 }
 
-std::optional<std::vector<Candidate>> values_of(const Option& option, std::string_view begun,
+std::optional<std::vector<Candidate>> values_of(const Option& option, std::string_view prefix,
                                                 const std::string& before) {
   if (option.choices.empty()) return std::nullopt;
   std::vector<Candidate> out;
-  for (const std::string& choice : option.choices) add(out, begun, before + choice, "");
+  for (const std::string& choice : option.choices) add(out, prefix, before + choice, "");
   return out;
 }
 
-std::vector<Candidate> options_of(const Command& command, std::string_view begun) {
+std::vector<Candidate> options_of(const Command& command, std::string_view prefix) {
   std::vector<Candidate> out;
   for (const Option& option : command.options) {
-    for (const std::string& name : option.names) add(out, begun, name, option.what);
+    for (const std::string& name : option.names) add(out, prefix, name, option.what);
   }
   return out;
 }
 
 }  // namespace
 
-std::string help_text(const Command& command, const std::string& name, Shown shown) {
+std::string help_text(const Command& command, const std::string& name, Shown detail) {
   std::vector<Row> rows = rows_of(command);
   const auto rare = std::stable_partition(
       rows.begin(), rows.end(), [](const Row& row) { return row.group != rarely_needed; });
-  const bool hides = shown == Shown::usual && rare != rows.end();
+  const bool hides = detail == Shown::usual && rare != rows.end();
   if (hides) rows.erase(rare, rows.end());
   std::string out =
       wrapped_notes(command.what) + "\nUsage: " + wrapped(name + usage_of(command), 7);
@@ -301,11 +301,11 @@ std::string help_text(const Command& command, const std::string& name, Shown sho
 std::string help_json(const Command& program) { return json_of(program).dump() + "\n"; }
 
 std::string man_page(const Command& program, const Edition& edition) {
-  std::string what = program.what.substr(0, program.what.find('\n'));
-  if (what.ends_with('.')) what.pop_back();
+  std::string description = program.what.substr(0, program.what.find('\n'));
+  if (description.ends_with('.')) description.pop_back();
   std::string out = ".TH " + plain(upper(program.name)) + " 1 " + edition.date + " \"" +
                     plain("Quorate " + edition.version) + "\" \"User Commands\"\n";
-  out += ".SH NAME\n" + plain(program.name) + " \\- " + plain(what) + "\n";
+  out += ".SH NAME\n" + plain(program.name) + " \\- " + plain(description) + "\n";
   out += ".SH SYNOPSIS\n" + bold(program.name) + synopsis(program) + "\n";
   out += ".SH OPTIONS\n" + entries(program);
   if (!program.commands.empty()) out += ".SH COMMANDS\n" + sections(program, program.name);
@@ -316,27 +316,27 @@ std::string man_page(const Command& program, const Edition& edition) {
 }
 
 std::optional<std::vector<Candidate>> complete(const Command& program,
-                                               const std::vector<std::string>& words) {
+                                               const std::vector<std::string>& arguments) {
   Position position{&program};
-  for (std::size_t i = 0; i + 1 < words.size(); ++i) step_over(position, words[i]);
-  const std::string begun = words.empty() || words.back() == "=" ? "" : words.back();
+  for (std::size_t i = 0; i + 1 < arguments.size(); ++i) step_over(position, arguments[i]);
+  const std::string prefix = arguments.empty() || arguments.back() == "=" ? "" : arguments.back();
   const Command& command = *position.command;
 
-  if (begun.starts_with('-')) {
-    const std::size_t equals = begun.find('=');
-    if (equals == std::string::npos) return options_of(command, begun);
-    const Option* const option = find_option(command, begun.substr(0, equals));
+  if (prefix.starts_with('-')) {
+    const std::size_t equals = prefix.find('=');
+    if (equals == std::string::npos) return options_of(command, prefix);
+    const Option* const option = find_option(command, prefix.substr(0, equals));
     return option == nullptr ? std::nullopt
-                             : values_of(*option, begun, begun.substr(0, equals + 1));
+                             : values_of(*option, prefix, prefix.substr(0, equals + 1));
   }
-  if (position.values > 0) return values_of(*position.option, begun, "");
+  if (position.values > 0) return values_of(*position.option, prefix, "");
   if (!command.commands.empty()) {
     std::vector<Candidate> out;
-    for (const Command& below : command.commands) add(out, begun, below.name, below.what);
+    for (const Command& below : command.commands) add(out, prefix, below.name, below.what);
     return out;
   }
-  if (command.places.empty()) return options_of(command, begun);
-  return values_of(command.places[std::min(position.place, command.places.size() - 1)], begun, "");
+  if (command.places.empty()) return options_of(command, prefix);
+  return values_of(command.places[std::min(position.place, command.places.size() - 1)], prefix, "");
 }
 
 }  // namespace quorate::command_line

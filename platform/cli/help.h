@@ -16,7 +16,7 @@ enum class Shown { usual, all };
 
 // `name` is the command as it is typed: "quorate root create". Text is wrapped at 100 columns. Lines of
 // the notes that begin with two blanks are examples, and stay as they are.
-std::string help_text(const Command& command, const std::string& name, Shown shown);
+std::string help_text(const Command& command, const std::string& name, Shown detail);
 
 // Every command and option, for script/docs.
 std::string help_json(const Command& program);
@@ -43,6 +43,6 @@ struct Candidate {
 // are those behind the program's name, as bash has them: --name=value may be three. Nothing: any
 // text may stand there, so the shell offers files.
 std::optional<std::vector<Candidate>> complete(const Command& program,
-                                               const std::vector<std::string>& words);
+                                               const std::vector<std::string>& arguments);
 
 }  // namespace quorate::command_line

@@ -34,21 +34,21 @@ std::vector<Level> levels_of(const CLI::App& program) {
   return levels;
 }
 
-std::string did_you_mean(const std::string& word, const std::vector<std::string>& known) {
-  const std::string meant = spelling::nearest(word, known);
-  return meant.empty() ? "" : "; did you mean `" + meant + "`?";
+std::string did_you_mean(const std::string& argument, const std::vector<std::string>& known) {
+  const std::string suggestion = spelling::nearest(argument, known);
+  return suggestion.empty() ? "" : "; did you mean `" + suggestion + "`?";
 }
 
-// `word` is one that the level's command did not know what to do with; `last` is the command that
+// `argument` is one that the level's command did not know what to do with; `last` is the command that
 // the line came to.
-Ended explain(const Level& level, const Level& last, const std::string& word) {
+Ended explain(const Level& level, const Level& last, const std::string& argument) {
   const Command command = describe(*level.app);
   std::vector<std::string> known;
-  if (word.size() > 1 && word.starts_with('-')) {
-    const std::string name = word.substr(0, word.find('='));
+  if (argument.size() > 1 && argument.starts_with('-')) {
+    const std::string name = argument.substr(0, argument.find('='));
     if (find_option(describe(*last.app), name) != nullptr) {
       return {exit_usage, name + " stands behind the command",
-              "`" + last.name + " " + word + "`, and the rest of the line"};
+              "`" + last.name + " " + argument + "`, and the rest of the line"};
     }
     for (const Option& option : command.options) {
       known.insert(known.end(), option.names.begin(), option.names.end());
@@ -57,12 +57,12 @@ Ended explain(const Level& level, const Level& last, const std::string& word) {
             "`" + level.name + " --help` lists its options"};
   }
   if (command.commands.empty()) {
-    return {exit_usage, "`" + level.name + "` does not take '" + word + "'",
+    return {exit_usage, "`" + level.name + "` does not take '" + argument + "'",
             "`" + level.name + " --help` shows what it takes, with an example"};
   }
   for (const Command& below : command.commands) known.push_back(below.name);
   return {exit_usage,
-          "`" + level.name + "` has no command '" + word + "'" + did_you_mean(word, known),
+          "`" + level.name + "` has no command '" + argument + "'" + did_you_mean(argument, known),
           "`" + level.name + " --help` lists its commands"};
 }
 
@@ -75,8 +75,8 @@ Ended explain(const CLI::App& program, const CLI::ParseError& error) {
                               dynamic_cast<const CLI::RequiredError*>(&error) != nullptr;
   if (is_about_words) {
     for (const Level& level : levels) {
-      for (const std::string& word : level.app->remaining()) {
-        if (word != "--") return explain(level, last, word);
+      for (const std::string& argument : level.app->remaining()) {
+        if (argument != "--") return explain(level, last, argument);
       }
     }
     if (last.app->get_require_subcommand_min() > 0) {
@@ -88,8 +88,8 @@ Ended explain(const CLI::App& program, const CLI::ParseError& error) {
           "`" + last.name + " --help` shows what it takes, with an example"};
 }
 
-Ended print_candidates(const CLI::App& program, const std::vector<std::string>& words) {
-  const auto candidates = complete(describe(program), words);
+Ended print_candidates(const CLI::App& program, const std::vector<std::string>& arguments) {
+  const auto candidates = complete(describe(program), arguments);
   if (!candidates) return {exit_any_text};
   for (const Candidate& candidate : *candidates) {
     std::cout << candidate.text << '\t' << candidate.what << '\n';
@@ -102,19 +102,19 @@ Ended print_answer(const CLI::App& program, const std::string& text) {
   return {exit_after_output(program.get_name(), 0)};
 }
 
-Ended print_help(const CLI::App& program, const Level& level, Shown shown) {
-  return print_answer(program, help_text(describe(*level.app), level.name, shown));
+Ended print_help(const CLI::App& program, const Level& level, Shown detail) {
+  return print_answer(program, help_text(describe(*level.app), level.name, detail));
 }
 
-// `words` follow `help` on the line.
-Ended print_help_on(const CLI::App& program, const std::vector<std::string>& words) {
+// `arguments` follow `help` on the line.
+Ended print_help_on(const CLI::App& program, const std::vector<std::string>& arguments) {
   Level level{&program, program.get_name()};
-  for (const std::string& word : words) {
-    if (word.starts_with('-')) break;
+  for (const std::string& argument : arguments) {
+    if (argument.starts_with('-')) break;
     const auto below =
-        level.app->get_subcommands([&](const CLI::App* app) { return app->get_name() == word; });
-    if (below.empty()) return explain(level, level, word);
-    level = {below.front(), level.name + " " + word};
+        level.app->get_subcommands([&](const CLI::App* app) { return app->get_name() == argument; });
+    if (below.empty()) return explain(level, level, argument);
+    level = {below.front(), level.name + " " + argument};
   }
   return print_help(program, level, Shown::usual);
 }
@@ -161,8 +161,8 @@ std::optional<int> parse_or_explain(CLI::App& program, int argc, const char* con
   return print_mistake(program.get_name(), *ended);
 }
 
-void complain(std::string_view program, std::string_view what) {
-  std::cerr << std::string(program) + ": " + printable_lines(what) + "\n";
+void complain(std::string_view program, std::string_view message) {
+  std::cerr << std::string(program) + ": " + printable_lines(message) + "\n";
 }
 
 int run_program(std::string_view program, int (*run)(int, char**), int argc, char** argv) {
@@ -178,8 +178,8 @@ int run_program(std::string_view program, int (*run)(int, char**), int argc, cha
 int exit_after_output(std::string_view program, int exit) {
   // std::cout writes through `stdout`, whose error stays set after a write that failed earlier.
   if ((std::fflush(stdout) == 0 && std::ferror(stdout) == 0) || errno == EPIPE) return exit;
-  const std::string why = std::generic_category().message(errno);
-  std::cerr << program << ": can't write the result: " << why << "\n";
+  const std::string reason = std::generic_category().message(errno);
+  std::cerr << program << ": can't write the result: " << reason << "\n";
   return exit == 0 ? exit_usage : exit;
 }
 

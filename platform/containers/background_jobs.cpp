@@ -10,7 +10,7 @@ const std::any* BackgroundJobs::result(const Key& key) const {
 }
 
 void BackgroundJobs::forget(const Key& key) {
-  std::erase_if(state_->results, [&](const auto& one) { return one.first == key; });
+  std::erase_if(state_->results, [&](const auto& entry) { return entry.first == key; });
 }
 
 std::optional<BackgroundJob> BackgroundJobs::begin(const Key& key, std::function<std::any()> work) {

@@ -21,7 +21,7 @@ std::uint64_t prefix_of(ByteView row) {
   return prefix;
 }
 
-bool is_before(ByteView one, ByteView other) { return text_of(one) < text_of(other); }
+bool is_before(ByteView left, ByteView right) { return text_of(left) < text_of(right); }
 
 class RunReader {
  public:
@@ -44,16 +44,16 @@ class RunReader {
 
  private:
   Status have(std::size_t size) {
-    const std::size_t kept = buffer_.size() - used_;
-    if (kept >= size) return Done{};
+    const std::size_t buffered = buffer_.size() - used_;
+    if (buffered >= size) return Done{};
     const std::size_t more =
-        std::min<std::uint64_t>(std::max(size, buffer_size_) - kept, end_ - next_);
-    if (kept + more < size) return fail(Code::io, "a temporary file was damaged on its disk");
+        std::min<std::uint64_t>(std::max(size, buffer_size_) - buffered, end_ - next_);
+    if (buffered + more < size) return fail(Code::io, "a temporary file was damaged on its disk");
     buffer_.erase(buffer_.begin(), buffer_.begin() + static_cast<std::ptrdiff_t>(used_));
     used_ = 0;
-    buffer_.resize(kept + more);
+    buffer_.resize(buffered + more);
     next_ += more;
-    return file_->read(next_ - more, std::span(buffer_).subspan(kept));
+    return file_->read(next_ - more, std::span(buffer_).subspan(buffered));
   }
 
   const ScratchFile* file_;
@@ -67,8 +67,8 @@ class RunReader {
 
 }  // namespace
 
-Sorter::Sorter(Capacity room)
-    : room_(std::move(room)),
+Sorter::Sorter(Capacity capacity)
+    : room_(std::move(capacity)),
       state_{ScratchFile(Capacity{room_.folder, std::min(room_.memory, largest_buffer)})} {}
 
 void Sorter::add(ByteView row) {
@@ -85,8 +85,8 @@ Status Sorter::status() const {
   return Done{};
 }
 
-ByteView Sorter::row_at(const Position& place) const {
-  return ByteView(state_.rows).subspan(place.offset, place.size);
+ByteView Sorter::row_at(const Position& position) const {
+  return ByteView(state_.rows).subspan(position.offset, position.size);
 }
 
 void Sorter::sort_rows() const {
@@ -98,12 +98,12 @@ void Sorter::sort_rows() const {
 void Sorter::write_run() const {
   if (state_.places.empty()) return;
   sort_rows();
-  for (const Position& place : state_.places) {
-    const auto size = static_cast<RowSize>(place.size);
+  for (const Position& position : state_.places) {
+    const auto size = static_cast<RowSize>(position.size);
     ByteArray<sizeof(RowSize)> head;
     std::memcpy(head.data(), &size, head.size());
     Status written = state_.file.append(head);
-    if (written) written = state_.file.append(row_at(place));
+    if (written) written = state_.file.append(row_at(position));
     if (written) continue;
     state_.failure = written.error();
     break;
@@ -113,7 +113,7 @@ void Sorter::write_run() const {
   state_.places.clear();
 }
 
-Status Sorter::merge(const std::function<Status(ByteView row)>& take) const {
+Status Sorter::merge(const std::function<Status(ByteView row)>& callback) const {
   const std::size_t buffer_size =
       std::clamp<std::size_t>(room_.memory / state_.ends.size(), 64, largest_buffer);
   std::vector<RunReader> runs;
@@ -126,13 +126,13 @@ Status Sorter::merge(const std::function<Status(ByteView row)>& take) const {
     QUORATE_TRY(const bool has_row, run.advance());
     if (has_row) heap.push_back(&run);
   }
-  const auto is_later = [](const RunReader* one, const RunReader* other) {
-    return is_before(other->row(), one->row());
+  const auto is_later = [](const RunReader* left, const RunReader* right) {
+    return is_before(right->row(), left->row());
   };
   std::ranges::make_heap(heap, is_later);
   while (!heap.empty()) {
     std::ranges::pop_heap(heap, is_later);
-    QUORATE_CHECK(take(heap.back()->row()));
+    QUORATE_CHECK(callback(heap.back()->row()));
     QUORATE_TRY(const bool has_more, heap.back()->advance());
     if (has_more) {
       std::ranges::push_heap(heap, is_later);
@@ -143,17 +143,17 @@ Status Sorter::merge(const std::function<Status(ByteView row)>& take) const {
   return Done{};
 }
 
-Status Sorter::each(const std::function<Status(ByteView row)>& take) const {
+Status Sorter::each(const std::function<Status(ByteView row)>& callback) const {
   if (state_.ends.empty()) {
     sort_rows();
-    for (const Position& place : state_.places) QUORATE_CHECK(take(row_at(place)));
+    for (const Position& position : state_.places) QUORATE_CHECK(callback(row_at(position)));
     return Done{};
   }
   write_run();
   if (state_.failure) return status();
   state_.rows = Bytes();  // the runs' buffers take their memory
   state_.places = std::vector<Position>();
-  return merge(take);
+  return merge(callback);
 }
 
 Status ScratchFile::create() {
@@ -180,12 +180,12 @@ Status ScratchFile::read(std::uint64_t offset, std::span<std::uint8_t> out) cons
   QUORATE_INVARIANT(offset + out.size() <= size());
   while (!out.empty() && offset < written_) {
     const std::size_t wanted = std::min<std::uint64_t>(out.size(), written_ - offset);
-    const ssize_t got = ::pread(file_.number(), out.data(), wanted, static_cast<off_t>(offset));
-    if (got < 0 && errno == EINTR) continue;
-    if (got == 0) errno = EIO;
-    if (got <= 0) return cannot("read a temporary file in", room_.folder);
-    offset += static_cast<std::uint64_t>(got);
-    out = out.subspan(static_cast<std::size_t>(got));
+    const ssize_t bytes_read = ::pread(file_.number(), out.data(), wanted, static_cast<off_t>(offset));
+    if (bytes_read < 0 && errno == EINTR) continue;
+    if (bytes_read == 0) errno = EIO;
+    if (bytes_read <= 0) return cannot("read a temporary file in", room_.folder);
+    offset += static_cast<std::uint64_t>(bytes_read);
+    out = out.subspan(static_cast<std::size_t>(bytes_read));
   }
   if (!out.empty())
     std::ranges::copy(ByteView(newest_).subspan(offset - written_, out.size()), out.begin());

@@ -46,7 +46,7 @@ struct Capacity {
 
 class ScratchFile {
  public:
-  explicit ScratchFile(Capacity room = {}) : room_(std::move(room)) {}
+  explicit ScratchFile(Capacity capacity = {}) : room_(std::move(capacity)) {}
 
   // Both fail with `io`, in words that name the folder.
   Status append(ByteView bytes);
@@ -69,16 +69,16 @@ class ScratchFile {
 
 class Sorter {
  public:
-  explicit Sorter(Capacity room = {});
+  explicit Sorter(Capacity capacity = {});
 
   // After a failure it drops rows, and status() and each() report that failure.
   void add(ByteView row);
   Status status() const;
   std::uint64_t size() const { return size_; }
 
-  // Calls `take` with every row in order, until it fails. It may be called again. A row is valid
+  // Calls `callback` with every row in order, until it fails. It may be called again. A row is valid
   // during its call, in which nothing may be added to this sorter. Fails with `io`.
-  Status each(const std::function<Status(ByteView row)>& take) const;
+  Status each(const std::function<Status(ByteView row)>& callback) const;
 
  private:
   struct Position {
@@ -95,10 +95,10 @@ class Sorter {
     std::optional<Error> failure = {};
   };
 
-  ByteView row_at(const Position& place) const;
+  ByteView row_at(const Position& position) const;
   void sort_rows() const;
   void write_run() const;
-  Status merge(const std::function<Status(ByteView row)>& take) const;
+  Status merge(const std::function<Status(ByteView row)>& callback) const;
 
   Capacity room_;
   mutable State state_;
@@ -110,11 +110,11 @@ namespace packing {
 template <typename T>
 concept Number = std::is_integral_v<T> || std::is_enum_v<T>;
 template <typename T>
-concept Optional = requires(T one) { one.has_value(); };
+concept Optional = requires(T value) { value.has_value(); };
 template <typename T>
 concept Array = requires { std::tuple_size<T>::value; };
 template <typename T>
-concept Range = requires(T one) { one.begin(); };
+concept Range = requires(T value) { value.begin(); };
 
 template <typename T>
 void pack(Bytes& out, const T& value) {
@@ -187,7 +187,7 @@ template <typename Value>
 class Sorted {
  public:
   Sorted() = default;
-  explicit Sorted(Capacity room) : sorter_(std::move(room)) {}
+  explicit Sorted(Capacity capacity) : sorter_(std::move(capacity)) {}
 
   // A failure shows in status() and each().
   template <typename... Parts>
@@ -216,7 +216,7 @@ class Sorted {
 
   // As Sorter::each(). `take` returns nothing or a Status.
   template <typename Take>
-  Status each(const Take& take) const {
+  Status each(const Take& callback) const {
     Bytes whole;
     return sorter_.each([&](ByteView row) -> Status {
       const ByteView shared = row.first(shared_size_);
@@ -229,10 +229,10 @@ class Sorted {
       Value value{};
       packing::unpack(row, value);
       if constexpr (std::is_void_v<std::invoke_result_t<const Take&, Value>>) {
-        take(std::move(value));
+        callback(std::move(value));
         return Done{};
       } else {
-        return take(std::move(value));
+        return callback(std::move(value));
       }
     });
   }

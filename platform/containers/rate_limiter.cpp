@@ -38,13 +38,13 @@ RateLimiter::Iterator RateLimiter::remember(ByteView key) {
   } else {
     by_latest_.emplace_back();
   }
-  const Iterator place = std::prev(by_latest_.end());
-  place->key = text_of(key);
-  place->all.clear();
-  if (place->all.capacity() > 1) place->all.shrink_to_fit();
-  place->over = place->sum = 0;
-  by_key_.add(place->key, place);
-  return place;
+  const Iterator entry = std::prev(by_latest_.end());
+  entry->key = text_of(key);
+  entry->all.clear();
+  if (entry->all.capacity() > 1) entry->all.shrink_to_fit();
+  entry->over = entry->sum = 0;
+  by_key_.add(entry->key, entry);
+  return entry;
 }
 
 }  // namespace quorate::node

@@ -57,8 +57,8 @@ std::string_view trimmed(std::string_view text) {
   return text;
 }
 
-Unexpected<Error> refused(std::string_view why) {
-  return fail(Code::malformed, "the path of a request " + std::string(why));
+Unexpected<Error> refused(std::string_view reason) {
+  return fail(Code::malformed, "the path of a request " + std::string(reason));
 }
 
 // What a careless program behind us would decode once more.

@@ -32,11 +32,11 @@ constexpr auto linger_for = std::chrono::seconds(1);
 constexpr std::size_t linger_limit = std::size_t{1} << 20;
 
 std::string address_of(const asio::generic::stream_protocol::socket& socket) {
-  beast::error_code gone;
-  const auto peer = socket.remote_endpoint(gone);
-  if (!gone && peer.data()->sa_family == AF_UNIX) return std::string(http::local_peer);
+  beast::error_code error;
+  const auto peer = socket.remote_endpoint(error);
+  if (!error && peer.data()->sa_family == AF_UNIX) return std::string(http::local_peer);
   asio::ip::tcp::endpoint endpoint;
-  if (!gone && peer.size() <= endpoint.capacity()) {
+  if (!error && peer.size() <= endpoint.capacity()) {
     std::memcpy(endpoint.data(), peer.data(), peer.size());
   }
   asio::ip::address address = endpoint.address();
@@ -275,8 +275,8 @@ void Connection::parse_header() {
   parser_.emplace();
   parser_->header_limit(static_cast<std::uint32_t>(limits_.header_bytes));
   parser_->body_limit(limits_.body_bytes);
-  static auto check_extensions = [](std::uint64_t, beast::string_view text, ErrorCode& wrong) {
-    if (text.find('\n') != text.npos) wrong = beast::http::error::bad_chunk_extension;
+  static auto check_extensions = [](std::uint64_t, beast::string_view text, ErrorCode& parse_error) {
+    if (text.find('\n') != text.npos) parse_error = beast::http::error::bad_chunk_extension;
   };
   parser_->on_chunk_header(check_extensions);
   ErrorCode failed;
@@ -368,10 +368,10 @@ void Connection::on_answer(Answer answer) {
   write(std::move(answer));
 }
 
-void Connection::refuse(unsigned status, const std::string& why) {
+void Connection::refuse(unsigned status, const std::string& reason) {
   is_last_ = true;
   lingered_bytes_ = 1;
-  write(service_.refusal(status, why));
+  write(service_.refusal(status, reason));
 }
 
 void Connection::write(Answer answer) {

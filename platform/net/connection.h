@@ -99,7 +99,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void hand_over();
   void on_answer(Answer answer);
   void on_unreadable(ErrorCode failed);
-  void refuse(unsigned status, const std::string& why);
+  void refuse(unsigned status, const std::string& reason);
   void write(Answer answer);
   void on_written(ErrorCode failed);
   void stop_sending();

@@ -115,14 +115,14 @@ Result<Endpoint> resolve(const std::string& host, std::uint16_t port) {
   return Endpoint{host, found.begin()->endpoint()};
 }
 
-Status check_is_up(const Endpoint& place) {
+Status check_is_up(const Endpoint& endpoint) {
   boost::asio::io_context io;
   Tcp::socket trial(io);
   boost::system::error_code failed;
-  trial.open(place.address.protocol(), failed);
-  if (!failed) trial.bind(Tcp::endpoint(place.address.address(), 0), failed);
+  trial.open(endpoint.address.protocol(), failed);
+  if (!failed) trial.bind(Tcp::endpoint(endpoint.address.address(), 0), failed);
   if (failed != boost::system::errc::address_not_available) return Done{};
-  return fail(Code::io, "cannot listen on " + place.text() + ": no interface has that address");
+  return fail(Code::io, "cannot listen on " + endpoint.text() + ": no interface has that address");
 }
 
 }  // namespace quorate::listener

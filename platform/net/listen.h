@@ -43,6 +43,6 @@ Result<Endpoint> resolve(const std::string& host, std::uint16_t port);
 
 // Fails with `io` while no interface has the address. All other faults, such as a port that is taken,
 // are left to listen().
-Status check_is_up(const Endpoint& place);
+Status check_is_up(const Endpoint& endpoint);
 
 }  // namespace quorate::listener

@@ -104,14 +104,14 @@ void Server::welcome(Stream::socket socket) {
 // Whoever holds connections open must not keep others out. So nobody loses one to a network that has
 // more, and a request is cut off only for a network that has fewer: never for its own proxy.
 bool Server::make_room(const std::string& network) {
-  std::map<std::string_view, std::size_t> held;
-  for (const auto& connection : connections_) ++held[connection->network()];
-  const std::size_t own = held[network];
+  std::map<std::string_view, std::size_t> connection_counts;
+  for (const auto& connection : connections_) ++connection_counts[connection->network()];
+  const std::size_t own = connection_counts[network];
   const Connection::Clock::time_point now = Connection::Clock::now();
   std::shared_ptr<Connection> chosen;
   std::tuple<std::size_t, bool, Connection::Clock::duration> highest;
   for (const auto& connection : connections_) {
-    const std::size_t count = held[connection->network()];
+    const std::size_t count = connection_counts[connection->network()];
     const auto since = connection->idle_since();
     if (connection->waits_for_service() || count < own + (since ? 0 : 1)) continue;
     const auto rank =

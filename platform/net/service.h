@@ -24,8 +24,8 @@ class Service {
   // Whether it reads this target itself. One with several readings then comes with `path` undecoded.
   virtual bool takes_any_path(std::string_view /*target*/) const { return false; }
   // The answer to what the server refuses by itself, as server.h lists it. On the server's thread.
-  virtual Answer refusal(unsigned status, const std::string& why) {
-    return {status, "text/plain; charset=utf-8", why + "\n", {}};
+  virtual Answer refusal(unsigned status, const std::string& reason) {
+    return {status, "text/plain; charset=utf-8", reason + "\n", {}};
   }
 };
 

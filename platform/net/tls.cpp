@@ -7,9 +7,9 @@
 namespace quorate::web {
 namespace {
 
-Unexpected<Error> unusable(const std::string& what) {
+Unexpected<Error> unusable(const std::string& message) {
   ERR_clear_error();  // else the next user of OpenSSL on this thread takes it for its own
-  return fail(Code::configuration, what);
+  return fail(Code::configuration, message);
 }
 
 }  // namespace

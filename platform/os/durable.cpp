@@ -51,8 +51,8 @@ Status write_replacing(const std::filesystem::path& file, ByteView content, mode
   return failure;
 }
 
-bool lock_file(const OpenFile& file, IfLocked what) {
-  while (::flock(file.number(), what == IfLocked::wait ? LOCK_EX : LOCK_EX | LOCK_NB) != 0) {
+bool lock_file(const OpenFile& file, IfLocked if_locked) {
+  while (::flock(file.number(), if_locked == IfLocked::wait ? LOCK_EX : LOCK_EX | LOCK_NB) != 0) {
     if (errno != EINTR) return false;
   }
   return true;

@@ -35,6 +35,6 @@ enum class IfLocked { wait, give_up };
 
 // An exclusive lock, which ends with the file or the process. Where there is none, errno says why:
 // EWOULDBLOCK if another has it.
-[[nodiscard]] bool lock_file(const OpenFile& file, IfLocked what);
+[[nodiscard]] bool lock_file(const OpenFile& file, IfLocked if_locked);
 
 }  // namespace quorate

@@ -63,11 +63,11 @@ Result<std::string> read_all(const OpenFile& file, const std::string& name, std:
   content.reserve(expected);
   char buffer[4096];
   while (true) {
-    const ssize_t got = ::read(file.number(), buffer, sizeof buffer);
-    if (got < 0 && errno == EINTR) continue;
-    if (got < 0) return cannot("read", name);
-    if (got == 0) return content;
-    content.append(buffer, static_cast<std::size_t>(got));
+    const ssize_t bytes_read = ::read(file.number(), buffer, sizeof buffer);
+    if (bytes_read < 0 && errno == EINTR) continue;
+    if (bytes_read < 0) return cannot("read", name);
+    if (bytes_read == 0) return content;
+    content.append(buffer, static_cast<std::size_t>(bytes_read));
     if (content.size() > limit) return over_limit(name, limit);
   }
 }

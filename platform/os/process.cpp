@@ -74,26 +74,26 @@ void Spawning::start_own_session() {
                              POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSID);
 }
 
-int Spawning::start(const char* program, std::vector<std::string>& words, char* const* environment,
+int Spawning::start(const char* program, std::vector<std::string>& arguments, char* const* environment,
                     pid_t& child) {
   if (error_ != 0) return error_;
-  return ::posix_spawnp(&child, program, &actions_, &attributes_, pointers_to(words).data(),
+  return ::posix_spawnp(&child, program, &actions_, &attributes_, pointers_to(arguments).data(),
                         environment);
 }
 
-int Spawning::run(std::vector<std::string> words, pid_t& child) {
-  return start(words.front().c_str(), words, environ, child);
+int Spawning::run(std::vector<std::string> arguments, pid_t& child) {
+  return start(arguments.front().c_str(), arguments, environ, child);
 }
 
 int Spawning::run_shell(const std::string& command, std::vector<std::string> environment,
                         pid_t& child) {
-  std::vector<std::string> words = {"sh", "-c", command};
-  return start("/bin/sh", words, pointers_to(environment).data(), child);
+  std::vector<std::string> arguments = {"sh", "-c", command};
+  return start("/bin/sh", arguments, pointers_to(environment).data(), child);
 }
 
-int Spawning::run(std::vector<std::string> words, std::vector<std::string> environment,
+int Spawning::run(std::vector<std::string> arguments, std::vector<std::string> environment,
                   pid_t& child) {
-  return start(words.front().c_str(), words, pointers_to(environment).data(), child);
+  return start(arguments.front().c_str(), arguments, pointers_to(environment).data(), child);
 }
 
 std::optional<int> wait_for(pid_t child) {

@@ -40,15 +40,15 @@ class Spawning {
   void start_own_session();
 
   // The program of that name in PATH, in our environment. 0, or why it did not start.
-  int run(std::vector<std::string> words, pid_t& child);
+  int run(std::vector<std::string> arguments, pid_t& child);
   // `sh -c command`, in this environment.
   int run_shell(const std::string& command, std::vector<std::string> environment, pid_t& child);
   // As run(), in this environment.
-  int run(std::vector<std::string> words, std::vector<std::string> environment, pid_t& child);
+  int run(std::vector<std::string> arguments, std::vector<std::string> environment, pid_t& child);
 
  private:
   void keep_first(int error);
-  int start(const char* program, std::vector<std::string>& words, char* const* environment,
+  int start(const char* program, std::vector<std::string>& arguments, char* const* environment,
             pid_t& child);
 
   posix_spawn_file_actions_t actions_{};

@@ -58,8 +58,8 @@ bool needs_new_connection(std::string_view state) {
 
 using Addresses = std::vector<std::string>;
 
-Unexpected<Error> out_of_reach(const Host& host, const std::string& why) {
-  return fail(Code::io, "can't reach PostgreSQL at " + host.shown() + " (" + why +
+Unexpected<Error> out_of_reach(const Host& host, const std::string& reason) {
+  return fail(Code::io, "can't reach PostgreSQL at " + host.shown() + " (" + reason +
                             "): check that it runs, and the URL");
 }
 
@@ -71,9 +71,9 @@ Result<Addresses> look_up(const Host& host) {
   if (code != 0) return out_of_reach(host, ::gai_strerror(code));
   const Owned<addrinfo, ::freeaddrinfo> found(first);
   Addresses addresses;
-  for (const addrinfo* one = first; one != nullptr; one = one->ai_next) {
+  for (const addrinfo* entry = first; entry != nullptr; entry = entry->ai_next) {
     std::array<char, NI_MAXHOST> text{};
-    const int failure = ::getnameinfo(one->ai_addr, one->ai_addrlen, text.data(), text.size(),
+    const int failure = ::getnameinfo(entry->ai_addr, entry->ai_addrlen, text.data(), text.size(),
                                       nullptr, 0, NI_NUMERICHOST);
     if (failure == 0) addresses.emplace_back(text.data());
   }
@@ -118,8 +118,8 @@ std::string last_reason(std::string_view report) {
 // Before it is logged in, libpq tells the server's SQLSTATE only as a part of its report.
 Unexpected<Error> why_not_connected(const PGconn* handle, const Host& host) {
   const std::string_view report = PQerrorMessage(handle);
-  const auto says = [&](std::string_view words) {
-    return report.find(words) != std::string_view::npos;
+  const auto mentions = [&](std::string_view phrase) {
+    return report.find(phrase) != std::string_view::npos;
   };
   const auto refused = [&](const char* way_out) {
     return fail(Code::configuration, "can't log in to PostgreSQL at " + host.shown() + " (" +
@@ -130,18 +130,18 @@ Unexpected<Error> why_not_connected(const PGconn* handle, const Host& host) {
         "put the password into a file, and name that in `database_password_file` (for `database "
         "move`: --password-file)");
   }
-  if (says(" 28P01: ")) return refused("correct the password in its file, or the user in the URL");
-  if (says(" 28000: ")) return refused("correct the user in the URL, or the server's pg_hba.conf");
-  if (says(" 3D000: ")) return refused("create the database, or correct its name in the URL");
-  if (says(" 42501: ")) return refused("make the user the owner of the database");
-  if (says(" 42704: ") || says(" 42601: ") || says(" 22023: "))
+  if (mentions(" 28P01: ")) return refused("correct the password in its file, or the user in the URL");
+  if (mentions(" 28000: ")) return refused("correct the user in the URL, or the server's pg_hba.conf");
+  if (mentions(" 3D000: ")) return refused("create the database, or correct its name in the URL");
+  if (mentions(" 42501: ")) return refused("make the user the owner of the database");
+  if (mentions(" 42704: ") || mentions(" 42601: ") || mentions(" 22023: "))
     return refused("correct the parameters in the URL");
 
   // The rest goes by libpq's own words, not by names of hosts or databases, which may hold any.
   const std::string reason = last_reason(report);
-  if (says("FATAL:  ")) return out_of_reach(host, reason);
-  const auto is_about = [&](std::string_view words) {
-    return reason.find(words) != std::string::npos;
+  if (mentions("FATAL:  ")) return out_of_reach(host, reason);
+  const auto is_about = [&](std::string_view phrase) {
+    return reason.find(phrase) != std::string::npos;
   };
   if (reason.starts_with("invalid ")) return refused("correct the parameters in the URL");
   if (is_about("does not support SSL")) return refused("set `ssl = on` at the server, for TLS");
@@ -179,8 +179,8 @@ Result<Handle> log_in(const std::string& options, const Host& host, const Passwo
     state = PQconnectPoll(handle.get());
   }
   // libpq keeps it only for PQreset(), which we never call.
-  char* const kept = PQpass(handle.get());
-  if (kept != nullptr && *kept != '\0') sodium_memzero(kept, std::strlen(kept));
+  char* const stored_password = PQpass(handle.get());
+  if (stored_password != nullptr && *stored_password != '\0') sodium_memzero(stored_password, std::strlen(stored_password));
   return handle;
 }
 
@@ -297,9 +297,9 @@ Result<Handle> dial(const Url& url, const Host& host, const Settings& settings,
   QUORATE_TRY(const Addresses addresses, addresses_of(host));
   std::optional<Error> first_failure;
   for (const std::string& address : addresses) {
-    const Host there{host.name, address, host.port};
+    const Host resolved_host{host.name, address, host.port};
     Result<Handle> handle =
-        log_in(url.for_libpq(there, settings.folder, settings.application), host, password);
+        log_in(url.for_libpq(resolved_host, settings.folder, settings.application), host, password);
     if (handle || handle.error().code == Code::configuration) return handle;
     if (!first_failure) first_failure = handle.error();
   }
@@ -344,8 +344,8 @@ Command::Command(std::string text, std::span<const Parameter> parameters) : sql(
   }
 }
 
-Connection::Connection(Handle handle, std::string place)
-    : handle_(std::move(handle)), place_(std::move(place)) {
+Connection::Connection(Handle handle, std::string endpoint)
+    : handle_(std::move(handle)), place_(std::move(endpoint)) {
   PQsetNoticeReceiver(handle_.get(), on_notice, this);
   if (PQsetnonblocking(handle_.get(), 1) != 0 || PQenterPipelineMode(handle_.get()) != 1) lose();
 }
@@ -483,21 +483,21 @@ Error Connection::refusal(const PGresult* result) {
           "PostgreSQL at " + place_ + ": " + message_of(result) + way_out_of(failed_state_)};
 }
 
-Unexpected<Error> Connection::lose(std::string why) {
+Unexpected<Error> Connection::lose(std::string reason) {
   if (!is_open()) return Unexpected(loss_);
-  if (why.empty()) {
+  if (reason.empty()) {
     const std::string_view report = PQerrorMessage(handle_.get());
-    why = printable(report.substr(0, report.find('\n')));
+    reason = printable(report.substr(0, report.find('\n')));
     // What the server said last may be unread.
     if (PQisBusy(handle_.get()) == 0) {
       const Owned<PGresult, PQclear> last(PQgetResult(handle_.get()));
       if (ends_session(last.get())) farewell_ = message_of(last.get());
     }
-    if (!farewell_.empty()) why = farewell_;
-    if (why.empty()) why = "an answer came out of turn";
+    if (!farewell_.empty()) reason = farewell_;
+    if (reason.empty()) reason = "an answer came out of turn";
   }
   handle_.reset();
-  loss_.message = "the connection to PostgreSQL at " + place_ + " was lost (" + why + ")";
+  loss_.message = "the connection to PostgreSQL at " + place_ + " was lost (" + reason + ")";
   return Unexpected(loss_);
 }
 

@@ -42,7 +42,7 @@ struct Command {
 
 class Connection {
  public:
-  Connection(Handle handle, std::string place);
+  Connection(Handle handle, std::string endpoint);
   ~Connection() = default;
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
@@ -77,7 +77,7 @@ class Connection {
   Status wait(short events);
   Error refusal(const PGresult* result);
   // Closes the connection. Without a reason, it takes the server's or libpq's.
-  Unexpected<Error> lose(std::string why = {});
+  Unexpected<Error> lose(std::string reason = {});
   static void on_notice(void* connection, const PGresult* notice);
 
   Handle handle_;

@@ -34,13 +34,13 @@ Status Driver::connect() {
   return Done{};
 }
 
-void Driver::close(const Error& why) {
-  absence_ = why;
+void Driver::close(const Error& reason) {
+  absence_ = reason;
   connection_.reset();
 }
 
-Unexpected<Error> Driver::pause(const Error& why) {
-  close(why);
+Unexpected<Error> Driver::pause(const Error& reason) {
+  close(reason);
   next_try_ = std::chrono::steady_clock::now() + std::chrono::seconds(1);
   return Unexpected(absence_);
 }
@@ -91,10 +91,10 @@ Status Driver::read_snapshot() {
   if (is_snapshot_) return Done{};
   pending_.add_last(Command("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY"));
   pending_.add_last(Command("SELECT 1"));  // the first query takes the snapshot
-  const Status taken = send_all();
-  if (!taken) close(taken.error());
-  is_snapshot_ = taken.has_value();
-  return taken;
+  const Status sent = send_all();
+  if (!sent) close(sent.error());
+  is_snapshot_ = sent.has_value();
+  return sent;
 }
 
 std::uint64_t Driver::silence_ms() const {

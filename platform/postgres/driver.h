@@ -55,8 +55,8 @@ class Driver final : public Database, public Server {
   Status send_all();
   Status check_no_warning() const;
   // Both close the connection. The second also makes the next second's tries fail.
-  void close(const Error& why);
-  Unexpected<Error> pause(const Error& why);
+  void close(const Error& reason);
+  Unexpected<Error> pause(const Error& reason);
 
   Settings settings_;
   Url url_;

@@ -32,7 +32,7 @@ class KnownText::Bound final : public Statement {
     bind(parameter, {Type::bigint, false, bytes}, Keeping::copy);
   }
   void bind_null(int parameter) override {
-    if (const auto place = place_of(parameter)) clear(*place);
+    if (const auto index = place_of(parameter)) clear(*index);
   }
 
   Result<bool> step() override {
@@ -69,7 +69,7 @@ class KnownText::Bound final : public Statement {
 
   void release() override {
     reset();
-    for (std::size_t place = 0; place < parameters_.size(); ++place) clear(place);
+    for (std::size_t index = 0; index < parameters_.size(); ++index) clear(index);
     is_in_use_ = false;
   }
 
@@ -82,20 +82,20 @@ class KnownText::Bound final : public Statement {
   }
 
   void bind(int parameter, Parameter value, Keeping keeping) {
-    const std::optional<std::size_t> place = place_of(parameter);
-    if (!place) return;
+    const std::optional<std::size_t> index = place_of(parameter);
+    if (!index) return;
     if (keeping == Keeping::copy) {
-      copies_[*place].assign(value.bytes.begin(), value.bytes.end());
-      value.bytes = copies_[*place];
+      copies_[*index].assign(value.bytes.begin(), value.bytes.end());
+      value.bytes = copies_[*index];
     }
-    parameters_[*place] = value;
+    parameters_[*index] = value;
   }
 
   // The type stays, so that a NULL needs no prepared statement of its own. The value may be a sealed key.
-  void clear(std::size_t place) {
-    parameters_[place].is_null = true;
-    parameters_[place].bytes = {};
-    Bytes& copy = copies_[place];
+  void clear(std::size_t index) {
+    parameters_[index].is_null = true;
+    parameters_[index].bytes = {};
+    Bytes& copy = copies_[index];
     if (!copy.empty()) sodium_memzero(copy.data(), copy.size());
     copy.clear();
     if (copy.capacity() > most_kept_bytes) copy.shrink_to_fit();
@@ -197,7 +197,7 @@ class Tokens {
   const Token& operator[](std::size_t i) const { return i < all_.size() ? all_[i] : none_; }
   bool has(std::size_t i, std::initializer_list<std::string_view> texts) const {
     return std::ranges::all_of(texts,
-                               [&](std::string_view one) { return (*this)[i++].text == one; });
+                               [&](std::string_view expected) { return (*this)[i++].text == expected; });
   }
   // What follows a list in brackets that has no brackets inside; `i` itself where none begins there.
   std::size_t after_list(std::size_t i) const {
@@ -258,8 +258,8 @@ bool Pending::Held::takes(const SqlText& other, std::span<const Parameter> param
   if (&other != text) return false;
   for (std::size_t i = 0; i < columns.size(); ++i) {
     const Parameter& value = parameters[text->plain->places[i]];
-    const Type so_far = columns[i].type;
-    if (!value.is_null && so_far != Type::unknown && so_far != value.type) return false;
+    const Type current_type = columns[i].type;
+    if (!value.is_null && current_type != Type::unknown && current_type != value.type) return false;
   }
   return true;
 }
@@ -291,9 +291,9 @@ Command Pending::Held::command() const {
 }
 
 void Pending::add(const SqlText& text, std::span<const Parameter> parameters) {
-  for (auto held = held_.begin(); held != held_.end();) {
-    const bool is_concerned = text.is_definition || text.words.contains(held->first);
-    held = is_concerned ? release(held) : std::next(held);
+  for (auto entry = held_.begin(); entry != held_.end();) {
+    const bool is_concerned = text.is_definition || text.words.contains(entry->first);
+    entry = is_concerned ? release(entry) : std::next(entry);
   }
   enqueue(Command(text.translated, parameters), &text);
 }
@@ -308,13 +308,13 @@ void Pending::add_or_hold(const SqlText& text, std::span<const Parameter> parame
   const auto earlier = held_.find(table);
   if (earlier != held_.end() && !earlier->second.takes(text, parameters)) release(earlier);
 
-  Held& held = held_[table];
-  held.text = &text;
-  held.columns.resize(text.plain->places.size());
-  ++held.rows;
-  for (std::size_t i = 0; i < held.columns.size(); ++i) {
+  Held& buffered = held_[table];
+  buffered.text = &text;
+  buffered.columns.resize(text.plain->places.size());
+  ++buffered.rows;
+  for (std::size_t i = 0; i < buffered.columns.size(); ++i) {
     const Parameter& value = parameters[text.plain->places[i]];
-    Column& column = held.columns[i];
+    Column& column = buffered.columns[i];
     if (value.is_null) {
       column.has_null = true;
       append_int32(column.elements, -1);
@@ -323,7 +323,7 @@ void Pending::add_or_hold(const SqlText& text, std::span<const Parameter> parame
       append_int32(column.elements, std::ssize(value.bytes));
       append(column.elements, value.bytes);
     }
-    held.bytes += 4 + value.bytes.size();
+    buffered.bytes += 4 + value.bytes.size();
     held_bytes_ += 4 + value.bytes.size();
   }
 }
@@ -347,7 +347,7 @@ std::set<std::string> Pending::perhaps_changed() const {
   for (const Command& command : queue_) {
     if (!command.target.empty()) tables.insert(command.target);
   }
-  for (const auto& [table, held] : held_) tables.insert(table);
+  for (const auto& [table, buffered] : held_) tables.insert(table);
   return tables;
 }
 
@@ -360,10 +360,10 @@ void Pending::enqueue(Command command, const SqlText* text) {
   queue_.push_back(std::move(command));
 }
 
-Pending::ByTable::iterator Pending::release(ByTable::iterator held) {
-  enqueue(held->second.command(), held->second.text);
-  held_bytes_ -= held->second.bytes;
-  return held_.erase(held);
+Pending::ByTable::iterator Pending::release(ByTable::iterator entry) {
+  enqueue(entry->second.command(), entry->second.text);
+  held_bytes_ -= entry->second.bytes;
+  return held_.erase(entry);
 }
 
 SqlText SqlText::read(std::string_view sql) {

@@ -103,7 +103,7 @@ class Pending {
   using ByTable = std::map<std::string, Held>;
 
   void enqueue(Command command, const SqlText* text);
-  ByTable::iterator release(ByTable::iterator held);
+  ByTable::iterator release(ByTable::iterator entry);
 
   std::vector<Command> queue_;
   ByTable held_;

@@ -49,8 +49,8 @@ constexpr std::array<std::pair<const char*, const char*>, 23> usual_options{{
     {"tcp_user_timeout", "15000"},
 }};
 
-Unexpected<Error> bad_url(const std::string& what) {
-  return fail(Code::configuration, "the database's URL " + what);
+Unexpected<Error> bad_url(const std::string& problem) {
+  return fail(Code::configuration, "the database's URL " + problem);
 }
 
 // libpq's own message is not passed on: it quotes the URL.
@@ -68,9 +68,9 @@ bool is_loopback(const std::string& address) {
 }
 
 bool is_address(const std::string& text) {
-  in6_addr room{};
-  return ::inet_pton(AF_INET, text.c_str(), &room) == 1 ||
-         ::inet_pton(AF_INET6, text.c_str(), &room) == 1;
+  in6_addr parsed{};
+  return ::inet_pton(AF_INET, text.c_str(), &parsed) == 1 ||
+         ::inet_pton(AF_INET6, text.c_str(), &parsed) == 1;
 }
 
 // libpq ends the user's part at the first slash or @, so it takes pieces of a password that has one
@@ -208,8 +208,8 @@ bool Host::is_local() const {
 
 std::string Host::shown() const {
   if (is_socket()) return name.empty() ? "its default socket" : printable(name);
-  const std::string& place = address.empty() ? name : address;
-  return printable(place.find(':') == std::string::npos ? place : "[" + place + "]") + ":" + port;
+  const std::string& host = address.empty() ? name : address;
+  return printable(host.find(':') == std::string::npos ? host : "[" + host + "]") + ":" + port;
 }
 
 Result<Url> Url::parse(const std::string& url) {

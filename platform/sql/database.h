@@ -175,11 +175,11 @@ class Query {
 template <typename Row, typename... Columns>
 Result<Row> row_of(const Query& query) {
   std::conditional_t<sizeof...(Columns) == 0, std::tuple<Row>, std::tuple<Columns...>> values{};
-  QUORATE_CHECK(std::apply([&](auto&... each) { return query.read(each...); }, values));
+  QUORATE_CHECK(std::apply([&](auto&... fields) { return query.read(fields...); }, values));
   if constexpr (sizeof...(Columns) == 0) {
     return std::get<0>(std::move(values));
   } else {
-    return std::apply([](auto&... each) { return Row{std::move(each)...}; }, values);
+    return std::apply([](auto&... fields) { return Row{std::move(fields)...}; }, values);
   }
 }
 
@@ -224,43 +224,43 @@ class Database {
   // These do the same, with `values` as ?1, ?2 and so on.
   template <typename... Values>
   Result<Query> select(const char* sql, const Values&... values) {
-    Result<Query> made = query(sql);
-    if (made) made->bind_all(values...);
-    return made;
+    Result<Query> prepared = query(sql);
+    if (prepared) prepared->bind_all(values...);
+    return prepared;
   }
   template <typename... Values>
   Status run(const char* sql, const Values&... values) {
-    QUORATE_TRY(Query made, select(sql, values...));
-    return made.run();
+    QUORATE_TRY(Query prepared, select(sql, values...));
+    return prepared.run();
   }
   template <typename... Values>
   Result<std::uint64_t> run_and_count(const char* sql, const Values&... values) {
-    QUORATE_TRY(Query made, select(sql, values...));
-    return made.run_and_count();
+    QUORATE_TRY(Query prepared, select(sql, values...));
+    return prepared.run_and_count();
   }
   template <typename... Values>
   Result<bool> has_row(const char* sql, const Values&... values) {
-    QUORATE_TRY(Query made, select(sql, values...));
-    return made.step();
+    QUORATE_TRY(Query prepared, select(sql, values...));
+    return prepared.step();
   }
   // What `read` makes of the first row, and of all.
   template <typename Row, typename... Values>
   Result<std::optional<Row>> first(Result<Row> (*read)(const Query&), const char* sql,
                                    const Values&... values) {
-    QUORATE_TRY(Query made, select(sql, values...));
-    QUORATE_TRY(const bool is_there, made.step());
+    QUORATE_TRY(Query prepared, select(sql, values...));
+    QUORATE_TRY(const bool is_there, prepared.step());
     if (!is_there) return std::optional<Row>();
-    QUORATE_TRY(Row row, read(made));
+    QUORATE_TRY(Row row, read(prepared));
     return std::optional<Row>(std::in_place, std::move(row));
   }
   template <typename Row, typename... Values>
   Result<std::vector<Row>> all(Result<Row> (*read)(const Query&), const char* sql,
                                const Values&... values) {
-    QUORATE_TRY(Query made, select(sql, values...));
+    QUORATE_TRY(Query prepared, select(sql, values...));
     for (std::vector<Row> rows;;) {
-      QUORATE_TRY(const bool is_there, made.step());
+      QUORATE_TRY(const bool is_there, prepared.step());
       if (!is_there) return rows;
-      QUORATE_TRY(Row row, read(made));
+      QUORATE_TRY(Row row, read(prepared));
       rows.push_back(std::move(row));
     }
   }

@@ -49,12 +49,12 @@ class RealFile final : public File {
 
   Status read_at(std::uint64_t offset, std::span<std::uint8_t> out) override {
     while (!out.empty()) {
-      const ssize_t got = ::pread(descriptor_, out.data(), out.size(), static_cast<off_t>(offset));
-      if (got < 0 && errno == EINTR) continue;
-      if (got < 0) return failed_on(path_);
-      if (got == 0) return fail(Code::io, path_.string() + ": it ends early");
-      offset += static_cast<std::uint64_t>(got);
-      out = out.subspan(static_cast<std::size_t>(got));
+      const ssize_t bytes_read = ::pread(descriptor_, out.data(), out.size(), static_cast<off_t>(offset));
+      if (bytes_read < 0 && errno == EINTR) continue;
+      if (bytes_read < 0) return failed_on(path_);
+      if (bytes_read == 0) return fail(Code::io, path_.string() + ": it ends early");
+      offset += static_cast<std::uint64_t>(bytes_read);
+      out = out.subspan(static_cast<std::size_t>(bytes_read));
     }
     return Done{};
   }

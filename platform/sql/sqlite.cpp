@@ -13,8 +13,8 @@
 namespace quorate::store {
 namespace {
 
-Unexpected<Error> failed(sqlite3* database, std::string_view what) {
-  return fail(Code::io, std::string(what) + ": " + sqlite3_errmsg(database));
+Unexpected<Error> failed(sqlite3* database, std::string_view operation) {
+  return fail(Code::io, std::string(operation) + ": " + sqlite3_errmsg(database));
 }
 
 // For its statistics SQLite takes a lock at each allocation. This works only before its first use
@@ -61,9 +61,9 @@ class Sqlite::Prepared final : public Statement {
   Prepared& operator=(const Prepared&) = delete;
   ~Prepared() override { sqlite3_finalize(statement_); }
 
-  Query use(Sqlite& database, Prepared*& place) {
+  Query use(Sqlite& database, Prepared*& cache_slot) {
     database_ = &database;  // another object may have prepared it: take_over()
-    place_ = &place;
+    place_ = &cache_slot;
     return Query(*this);
   }
 
@@ -198,9 +198,9 @@ Status Sqlite::empty_log(int least_pages) {
   if (code == SQLITE_OK) {
     pages_in_log_ = 0;
   } else {
-    const std::string why = std::string("emptying the log: ") + sqlite3_errstr(code);
-    if (!is_disk_failure(code)) return fail(Code::io, why);
-    poison(why);
+    const std::string reason = std::string("emptying the log: ") + sqlite3_errstr(code);
+    if (!is_disk_failure(code)) return fail(Code::io, reason);
+    poison(reason);
     QUORATE_CHECK(move());
   }
   for (const std::filesystem::path& older : older_generations(file_, files_)) files_.remove(older);
@@ -287,14 +287,14 @@ Result<Query> Sqlite::prepare(const char* sql) {
     if (found == idle_.end()) found = idle_.emplace(sql, nullptr).first;
     known = &*found;
   }
-  Prepared*& place = known->second;
-  if (place != nullptr) return std::exchange(place, nullptr)->use(*this, place);
+  Prepared*& cache_slot = known->second;
+  if (cache_slot != nullptr) return std::exchange(cache_slot, nullptr)->use(*this, cache_slot);
   sqlite3_stmt* statement = nullptr;
   const int code =
       sqlite3_prepare_v3(handle_, sql, -1, SQLITE_PREPARE_PERSISTENT, &statement, nullptr);
   QUORATE_INVARIANT(code != SQLITE_ERROR && code != SQLITE_MISUSE);  // our own SQL
   if (code != SQLITE_OK) return failed(handle_, "the node's database");
-  return (new Prepared(*this, statement))->use(*this, place);
+  return (new Prepared(*this, statement))->use(*this, cache_slot);
 }
 
 Status Sqlite::recover() {
@@ -333,11 +333,11 @@ std::string Sqlite::write_problem() const {
 
 void Sqlite::look_at_disk() {
   std::error_code ignored;
-  const Status room = files_.check_capacity(std::filesystem::absolute(file_, ignored).parent_path(),
+  const Status disk_space = files_.check_capacity(std::filesystem::absolute(file_, ignored).parent_path(),
                                             least_room_bytes);
-  no_room_ = room ? "" : room.error().message;
+  no_room_ = disk_space ? "" : disk_space.error().message;
   // Leaving a poisoned file copies all of it, which is no work for every second.
-  if (!room || poison_ || failed_write_.empty()) return;
+  if (!disk_space || poison_ || failed_write_.empty()) return;
   if (try_to_write()) failed_write_.clear();
 }
 
@@ -352,18 +352,18 @@ Status Sqlite::try_to_write() {
   return written;
 }
 
-void Sqlite::poison(const std::string& why) {
+void Sqlite::poison(const std::string& reason) {
   if (poison_) return;
   QUORATE_REACHED("database: poisoned");
-  why_ = why;
-  poison_ = "a write to the disk failed (" + why +
+  why_ = reason;
+  poison_ = "a write to the disk failed (" + reason +
             "); nothing is done until the database is copied to a new file";
   alarm(*poison_);
 }
 
-void Sqlite::alarm(std::string what) {
-  problem_ = what;
-  alarm_ = std::move(what);
+void Sqlite::alarm(std::string message) {
+  problem_ = message;
+  alarm_ = std::move(message);
 }
 
 void Sqlite::take_over(Sqlite& opened) {

@@ -100,8 +100,8 @@ class Sqlite final : public Database {
   // Copies everything to the next generation, and goes on with that.
   Status move();
   Status try_to_write();
-  void poison(const std::string& why);
-  void alarm(std::string what);
+  void poison(const std::string& reason);
+  void alarm(std::string message);
 
   std::filesystem::path file_;  // the first generation's name
   Files& files_;

@@ -20,9 +20,9 @@ struct Unit {
 
 // Removes the leading characters that are among `allowed`, and returns them.
 std::string_view take_while(std::string_view& text, std::string_view allowed) {
-  const std::string_view taken = text.substr(0, text.find_first_not_of(allowed));
-  text.remove_prefix(taken.size());
-  return taken;
+  const std::string_view prefix = text.substr(0, text.find_first_not_of(allowed));
+  text.remove_prefix(prefix.size());
+  return prefix;
 }
 
 std::optional<std::uint64_t> parse_thousandths(std::string_view number) {

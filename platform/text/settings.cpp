@@ -86,20 +86,20 @@ std::optional<std::uint64_t> parse_size(std::string_view text) {
 }
 
 // By how many letters the two differ, if one may have been meant by the other.
-std::optional<std::size_t> slips(std::string_view written, std::string_view meant) {
-  constexpr std::size_t most = 64;  // of letters: no key or word of ours is longer
-  if (written.empty() || written.size() > most) return std::nullopt;
-  const std::string one = in_lower_case(written);
-  const std::string other = in_lower_case(meant);
-  if (one.size() > 2 && other.starts_with(one))
-    return std::min<std::size_t>(spelling::slips_between(one, other), 2);
-  const std::size_t count = spelling::slips_between(one, other);
-  const bool is_close = one.front() == other.front() && count <= (other.size() > 4 ? 2 : 1);
+std::optional<std::size_t> slips(std::string_view written, std::string_view candidate) {
+  constexpr std::size_t max_length = 64;  // of letters: no key or word of ours is longer
+  if (written.empty() || written.size() > max_length) return std::nullopt;
+  const std::string lower_written = in_lower_case(written);
+  const std::string lower_candidate = in_lower_case(candidate);
+  if (lower_written.size() > 2 && lower_candidate.starts_with(lower_written))
+    return std::min<std::size_t>(spelling::slips_between(lower_written, lower_candidate), 2);
+  const std::size_t count = spelling::slips_between(lower_written, lower_candidate);
+  const bool is_close = lower_written.front() == lower_candidate.front() && count <= (lower_candidate.size() > 4 ? 2 : 1);
   return is_close ? std::optional(count) : std::nullopt;
 }
 
-bool looks_like(std::string_view written, std::string_view meant) {
-  return slips(written, meant).has_value();
+bool looks_like(std::string_view written, std::string_view candidate) {
+  return slips(written, candidate).has_value();
 }
 
 bool looks_like_toml(std::string_view line) {
@@ -138,14 +138,14 @@ constexpr std::array remedies = {
 
 bool begins_character(char c) { return (static_cast<unsigned char>(c) & 0xc0) != 0x80; }
 
-std::string_view text_from(std::string_view text, LineAndColumn place) {
-  for (; place.line > 1; --place.line) {
+std::string_view text_from(std::string_view text, LineAndColumn position) {
+  for (; position.line > 1; --position.line) {
     const std::size_t end = text.find('\n');
     if (end == std::string_view::npos) return {};
     text.remove_prefix(end + 1);
   }
   for (std::size_t i = 0; i < text.size(); ++i) {
-    if (begins_character(text[i]) && --place.column == 0) return text.substr(i);
+    if (begins_character(text[i]) && --position.column == 0) return text.substr(i);
   }
   return {};
 }
@@ -228,7 +228,7 @@ std::string without_paste_marks(std::string_view text) {
     const bool begins_line = out.empty() || out.back() == '\n';
     const std::string_view line = begins_line ? text.substr(0, text.find('\n')) : "";
     const auto* const space = std::ranges::find_if(
-        no_break_spaces, [&](std::string_view one) { return text.starts_with(one); });
+        no_break_spaces, [&](std::string_view candidate) { return text.starts_with(candidate); });
     if (is_code_fence(line)) {
       text.remove_prefix(line.size());
     } else if (space != no_break_spaces.end()) {
@@ -277,9 +277,9 @@ Result<std::string> toml_text(std::string_view text) {
 std::optional<Excess> first_excess(std::string_view text) {
   Extent extent;
   for (std::size_t i = 0; i < text.size(); i += size_of_token(text.substr(i))) {
-    if (std::optional<std::string> what = extent.add(text[i])) {
+    if (std::optional<std::string> problem = extent.add(text[i])) {
       const auto before = static_cast<std::size_t>(std::ranges::count(text.substr(0, i), '\n'));
-      return Excess{before + 1, *std::move(what)};
+      return Excess{before + 1, *std::move(problem)};
     }
   }
   return std::nullopt;
@@ -287,10 +287,10 @@ std::optional<Excess> first_excess(std::string_view text) {
 
 // What the parser said of `text`, and what to do about it where people often stumble: backslashes,
 // typographic quotes, blanks that are none, other encodings.
-std::string with_remedy(std::string_view description, std::string_view text, LineAndColumn place) {
-  const std::string_view here = text_from(text, place);
-  const auto* const found = std::find_if(remedies.begin(), remedies.end(), [&](const Remedy& one) {
-    return description.find(one.problem) != std::string_view::npos || here.starts_with(one.problem);
+std::string with_remedy(std::string_view description, std::string_view text, LineAndColumn position) {
+  const std::string_view here = text_from(text, position);
+  const auto* const found = std::find_if(remedies.begin(), remedies.end(), [&](const Remedy& remedy) {
+    return description.find(remedy.problem) != std::string_view::npos || here.starts_with(remedy.problem);
   });
   std::string out(description);
   if (found != remedies.end()) out.append("; ").append(found->words);
@@ -299,14 +299,14 @@ std::string with_remedy(std::string_view description, std::string_view text, Lin
 
 }  // namespace
 
-std::string did_you_mean(std::string_view written, const Words& words) {
+std::string did_you_mean(std::string_view written, const Words& choices) {
   std::string_view closest;
   std::size_t fewest = std::string::npos;
-  for (const std::string_view word : words) {
-    const auto count = slips(written, word);
+  for (const std::string_view choice : choices) {
+    const auto count = slips(written, choice);
     if (!count || *count >= fewest) continue;
     fewest = *count;
-    closest = word;
+    closest = choice;
   }
   return closest.empty() ? "" : "; did you mean " + in_backquotes(closest) + "?";
 }
@@ -352,8 +352,8 @@ struct Section::Position {
     for (const std::string& key : known) {
       if (!table->contains(key)) free.emplace_back(key);
     }
-    const std::string meant = did_you_mean(written, free);
-    return meant.empty() ? "; is it misspelt?" : meant;
+    const std::string suggestion = did_you_mean(written, free);
+    return suggestion.empty() ? "; is it misspelt?" : suggestion;
   }
 };
 
@@ -420,35 +420,35 @@ std::size_t Section::line_of(std::string_view key) const {
   return node == nullptr ? line() : settings::line_of(*node);
 }
 
-Unexpected<Error> Section::expected(std::string_view key, std::string_view what) const {
+Unexpected<Error> Section::expected(std::string_view key, std::string_view expectation) const {
   const std::string where = place(position_->file, line_of(key));
   if (!has(key)) {
-    return mistake(where + in_backquotes(key) + " is missing: expected " + std::string(what) +
+    return mistake(where + in_backquotes(key) + " is missing: expected " + std::string(expectation) +
                    position_->misspelt(key));
   }
-  return mistake(where + in_backquotes(key) + ": expected " + std::string(what));
+  return mistake(where + in_backquotes(key) + ": expected " + std::string(expectation));
 }
 
 Unexpected<Error> Section::expected(std::string_view key, const Item& item,
-                                    std::string_view what) const {
+                                    std::string_view expectation) const {
   return mistake(place(position_->file, item.line) + in_backquotes(key) + ": expected " +
-                 std::string(what));
+                 std::string(expectation));
 }
 
 Unexpected<Error> Section::expected_word(std::string_view key, const Item& written,
-                                         const Words& words) const {
+                                         const Words& choices) const {
   return expected(key, written,
-                  enumerated(words, " or ") + ", not " + in_backquotes(printable(written.text)) +
-                      did_you_mean(written.text, words));
+                  enumerated(choices, " or ") + ", not " + in_backquotes(printable(written.text)) +
+                      did_you_mean(written.text, choices));
 }
 
 Unexpected<Error> Section::expected_word(std::string_view key, const std::string& written,
-                                         const Words& words) const {
-  return expected_word(key, Item{written, line_of(key)}, words);
+                                         const Words& choices) const {
+  return expected_word(key, Item{written, line_of(key)}, choices);
 }
 
-Unexpected<Error> Section::wrong(std::string_view what) const {
-  return mistake(place(position_->file, line()) + std::string(what));
+Unexpected<Error> Section::wrong(std::string_view problem) const {
+  return mistake(place(position_->file, line()) + std::string(problem));
 }
 
 Result<std::string> Section::text(std::string_view key) {
@@ -488,13 +488,13 @@ Result<std::optional<Web>> read_web(Section& file, std::string_view example, Bra
   return web;
 }
 
-Result<std::int64_t> Section::integer_between(std::string_view key, std::int64_t least,
-                                              std::int64_t most) {
+Result<std::int64_t> Section::integer_between(std::string_view key, std::int64_t min_value,
+                                              std::int64_t max_value) {
   const toml::node* node = position_->ask(key);
   const auto* value = node == nullptr ? nullptr : node->as_integer();
-  if (value == nullptr || value->get() < least || value->get() > most) {
-    if (least == most) return expected(key, "the number " + std::to_string(least));
-    return expected(key, "a number from " + std::to_string(least) + " to " + std::to_string(most));
+  if (value == nullptr || value->get() < min_value || value->get() > max_value) {
+    if (min_value == max_value) return expected(key, "the number " + std::to_string(min_value));
+    return expected(key, "a number from " + std::to_string(min_value) + " to " + std::to_string(max_value));
   }
   return value->get();
 }
@@ -518,17 +518,17 @@ Result<bool> Section::truth_or(std::string_view key, bool otherwise) {
   return truth.value_or(otherwise);
 }
 
-Result<std::vector<std::int64_t>> Section::integers(std::string_view key, std::int64_t least,
-                                                    std::int64_t most) {
+Result<std::vector<std::int64_t>> Section::integers(std::string_view key, std::int64_t min_value,
+                                                    std::int64_t max_value) {
   const toml::node* node = position_->ask(key);
   std::vector<std::int64_t> numbers;
   if (node == nullptr) return numbers;
   const std::string rule =
-      "a list of numbers from " + std::to_string(least) + " to " + std::to_string(most);
+      "a list of numbers from " + std::to_string(min_value) + " to " + std::to_string(max_value);
   if (!node->is_array()) return expected(key, rule);
   for (const toml::node& item : *node->as_array()) {
     const auto* value = item.as_integer();
-    if (value == nullptr || value->get() < least || value->get() > most) return expected(key, rule);
+    if (value == nullptr || value->get() < min_value || value->get() > max_value) return expected(key, rule);
     numbers.push_back(value->get());
   }
   return numbers;
@@ -562,13 +562,13 @@ Result<Section> Section::section(std::string_view key) {
   return Section(position_->inside(table, key));
 }
 
-Result<std::vector<Section>> Section::sections(std::string_view key, std::size_t most) {
+Result<std::vector<Section>> Section::sections(std::string_view key, std::size_t max_count) {
   const toml::node* node = position_->ask(key);
   std::vector<Section> sections;
   if (node == nullptr) return sections;
   const toml::array* array = node->as_array();
   if (array == nullptr) return expected(key, "sections [" + position_->header(key) + "]");
-  if (array->size() > most) return expected(key, "at most " + std::to_string(most) + " sections");
+  if (array->size() > max_count) return expected(key, "at most " + std::to_string(max_count) + " sections");
   for (const toml::node& item : *array) {
     const toml::table* table = item.as_table();
     if (table == nullptr) return expected(key, "sections [" + position_->header(key) + "]");

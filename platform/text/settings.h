@@ -41,7 +41,7 @@ using Words = std::vector<std::string_view>;
 
 // "; did you mean `forbidden`?": where somebody who wrote this may have meant one of these words, in
 // another case, with a slip or two, or only begun. Empty where none is close.
-std::string did_you_mean(std::string_view written, const Words& words);
+std::string did_you_mean(std::string_view written, const Words& choices);
 
 // The text as TOML writes it, in quotes: for files that programs write.
 std::string in_quotes(std::string_view text);
@@ -80,19 +80,19 @@ class Section {
                            std::string_view rule);
   // `least` <= value <= `most`. T can hold both.
   template <typename T = std::int64_t>
-  Result<T> integer(std::string_view key, std::int64_t least, std::int64_t most) {
-    QUORATE_TRY(const std::int64_t value, integer_between(key, least, most));
+  Result<T> integer(std::string_view key, std::int64_t min_value, std::int64_t max_value) {
+    QUORATE_TRY(const std::int64_t value, integer_between(key, min_value, max_value));
     return static_cast<T>(value);
   }
   template <typename T>
-  Result<T> integer_or(std::string_view key, std::int64_t least, std::int64_t most, T otherwise) {
+  Result<T> integer_or(std::string_view key, std::int64_t min_value, std::int64_t max_value, T otherwise) {
     if (!has(key)) return otherwise;
-    return integer<T>(key, least, most);
+    return integer<T>(key, min_value, max_value);
   }
 
   // An array of such; empty where the key is absent.
-  Result<std::vector<std::int64_t>> integers(std::string_view key, std::int64_t least,
-                                             std::int64_t most);
+  Result<std::vector<std::int64_t>> integers(std::string_view key, std::int64_t min_value,
+                                             std::int64_t max_value);
   // An array of strings; empty where the key is absent.
   Result<std::vector<std::string>> texts(std::string_view key);
   Result<std::vector<Item>> items(std::string_view key);
@@ -107,7 +107,7 @@ class Section {
   Result<Section> section(std::string_view key);
   // [[key]], or `key = [{ … }, …]`; none where the key is absent. More than `usual_sections` are
   // for a caller whose work grows no faster than their number.
-  Result<std::vector<Section>> sections(std::string_view key, std::size_t most = usual_sections);
+  Result<std::vector<Section>> sections(std::string_view key, std::size_t max_count = usual_sections);
   // "90s", "30m", "24h", "7d": in seconds.
   Result<std::uint64_t> duration_s(std::string_view key);
   Result<std::uint64_t> duration_s_or(std::string_view key, std::uint64_t otherwise);
@@ -120,17 +120,17 @@ class Section {
   Status finish() const;
 
   // For rules of the caller's own about the value of `key`, or about the section itself.
-  [[nodiscard]] Unexpected<Error> expected(std::string_view key, std::string_view what) const;
+  [[nodiscard]] Unexpected<Error> expected(std::string_view key, std::string_view expectation) const;
   // The same about one item of a list, which may stand lines below the key.
   [[nodiscard]] Unexpected<Error> expected(std::string_view key, const Item& item,
-                                           std::string_view what) const;
+                                           std::string_view expectation) const;
   // For a text that must be one of these words: "expected key, oidc or key+oidc, not `Oidc`; did you
   // mean `oidc`?"
   [[nodiscard]] Unexpected<Error> expected_word(std::string_view key, const Item& written,
-                                                const Words& words) const;
+                                                const Words& choices) const;
   [[nodiscard]] Unexpected<Error> expected_word(std::string_view key, const std::string& written,
-                                                const Words& words) const;
-  [[nodiscard]] Unexpected<Error> wrong(std::string_view what) const;
+                                                const Words& choices) const;
+  [[nodiscard]] Unexpected<Error> wrong(std::string_view problem) const;
   // Where the key stands, or the section that lacks it.
   std::size_t line_of(std::string_view key) const;
   std::size_t line() const;
@@ -138,7 +138,7 @@ class Section {
  private:
   struct Position;
   explicit Section(std::unique_ptr<Position> position);
-  Result<std::int64_t> integer_between(std::string_view key, std::int64_t least, std::int64_t most);
+  Result<std::int64_t> integer_between(std::string_view key, std::int64_t min_value, std::int64_t max_value);
   std::unique_ptr<Position> position_;
 };
 

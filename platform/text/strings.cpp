@@ -32,13 +32,13 @@ std::size_t slips_between(std::string_view a, std::string_view b) {
 }
 
 std::string nearest(std::string_view word, const std::vector<std::string>& known) {
-  const std::string_view wrong = without_dashes(word);
+  const std::string_view misspelled = without_dashes(word);
   std::string closest;
-  std::size_t fewest = std::max<std::size_t>(1, wrong.size() / 3) + 1;
+  std::size_t fewest = std::max<std::size_t>(1, misspelled.size() / 3) + 1;
   for (const std::string& name : known) {
     const std::string_view right = without_dashes(name);
-    const bool is_begun = wrong.size() > 1 && right.starts_with(wrong);
-    const std::size_t slips = is_begun ? 1 : slips_between(wrong, right);
+    const bool is_begun = misspelled.size() > 1 && right.starts_with(misspelled);
+    const std::size_t slips = is_begun ? 1 : slips_between(misspelled, right);
     // Of a single letter everything else is one slip away.
     if (slips >= fewest || slips >= right.size()) continue;
     fewest = slips;

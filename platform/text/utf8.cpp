@@ -34,8 +34,8 @@ std::optional<char32_t> take_character(std::string_view& text) {
     if ((byte & 0xc0) != 0x80) return std::nullopt;
     point = point << 6 | (byte & 0x3fU);
   }
-  constexpr std::array<char32_t, 4> least{0, 0x80, 0x800, 0x10000};
-  if (point < least[following] || point > 0x10ffff || (point >= 0xd800 && point <= 0xdfff))
+  constexpr std::array<char32_t, 4> min_code_point{0, 0x80, 0x800, 0x10000};
+  if (point < min_code_point[following] || point > 0x10ffff || (point >= 0xd800 && point <= 0xdfff))
     return std::nullopt;
   text.remove_prefix(following);
   return point;
@@ -123,8 +123,8 @@ constexpr std::array spellings = {
 const Spelling* spelling_at(std::string_view text) {
   const char first = text.front();
   if (first >= ' ' && first <= '~') return nullptr;
-  for (const Spelling& one : spellings) {
-    if (*one.written.data() == first && text.starts_with(one.written)) return &one;
+  for (const Spelling& spelling : spellings) {
+    if (*spelling.written.data() == first && text.starts_with(spelling.written)) return &spelling;
   }
   return nullptr;
 }

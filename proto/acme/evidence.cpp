@@ -16,11 +16,11 @@ static_assert(order_limit < std::size_t{1} << 24);
 Result<Witness> read_witness(layout::Reader& in, const Terms& terms) {
   Witness out{};
   QUORATE_TRY(out.node, in.array<32>("a witness"));
-  for (const x509::Name& one : terms.names) {
+  for (const x509::Name& ordered_name : terms.names) {
     QUORATE_TRY(ValidationResult result, read_validation_result(in));
-    if (!has(methods_for(one), result.seen.method)) {
+    if (!has(methods_for(ordered_name), result.seen.method)) {
       return fail(Code::malformed,
-                  std::string(name(result.seen.method)) + " can't prove `" + x509::text(one) + "`");
+                  std::string(name(result.seen.method)) + " can't prove `" + x509::text(ordered_name) + "`");
     }
     out.results.push_back(std::move(result));
   }
@@ -137,8 +137,8 @@ Status verify_validation_results(const Evidence& evidence) {
 std::vector<Identity> counted_witnesses(const Evidence& evidence,
                                         const std::function<bool(const Identity&)>& is_member,
                                         Methods allowed) {
-  const auto is_allowed = [&](const ValidationResult& one) {
-    return has(allowed, one.seen.method);
+  const auto is_allowed = [&](const ValidationResult& result) {
+    return has(allowed, result.seen.method);
   };
   std::vector<Identity> out;
   for (const Witness& witness : evidence.witnesses) {

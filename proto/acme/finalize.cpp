@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::size_t longest_shown_name = 100;
 
-Unexpected<Error> misfit(std::string why) { return fail(Code::order_invalid, std::move(why)); }
+Unexpected<Error> misfit(std::string reason) { return fail(Code::order_invalid, std::move(reason)); }
 
 template <typename T>
 Result<T> as_misfit(Result<T> result, const std::string& before = "") {
@@ -25,9 +25,9 @@ Result<T> as_misfit(Result<T> result, const std::string& before = "") {
 // Nodes store the JWS, so it has little room for padding. With two RSA keys of 8,192 bits it takes
 // some 7 KiB without names. A name has up to 4 bytes of DER before it, and base64url twice makes 16 of 9.
 std::size_t room_for_jws(const Terms& terms) {
-  std::size_t room = std::size_t{10} * 1024;
-  for (const x509::Name& one : terms.names) room += 2 * (one.value.size() + 4);
-  return room;
+  std::size_t max_size = std::size_t{10} * 1024;
+  for (const x509::Name& name : terms.names) max_size += 2 * (name.value.size() + 4);
+  return max_size;
 }
 
 // No other member, so that nothing which the account signed for another purpose passes for this.
@@ -42,37 +42,37 @@ Result<Bytes> csr_in_payload(std::string_view payload) {
 }
 
 // In lower case; empty if there is none.
-Result<std::string> common_name_in(const x509::SaidFields& said) {
+Result<std::string> common_name_in(const x509::SaidFields& fields) {
   constexpr auto type = x509::AttributeType::common_name;
-  if (std::ranges::count(said.subject, type, &x509::Attribute::type) > 1)
+  if (std::ranges::count(fields.subject, type, &x509::Attribute::type) > 1)
     return misfit("the CSR has more than one common name");
-  const auto found = std::ranges::find(said.subject, type, &x509::Attribute::type);
-  return found == said.subject.end() ? std::string() : in_lower_case(found->value);
+  const auto found = std::ranges::find(fields.subject, type, &x509::Attribute::type);
+  return found == fields.subject.end() ? std::string() : in_lower_case(found->value);
 }
 
-Status check_csr_names(const x509::SaidFields& said, const std::string& common_name,
+Status check_csr_names(const x509::SaidFields& fields, const std::string& common_name,
                        const std::vector<x509::Name>& ordered) {
-  const auto is_extra = [](const std::string& what) {
-    return misfit("the CSR has " + what + ", which the order does not have");
+  const auto is_extra = [](const std::string& description) {
+    return misfit("the CSR has " + description + ", which the order does not have");
   };
-  for (const std::string& lost : said.lost) {
+  for (const std::string& lost : fields.lost) {
     if (lost.starts_with("a name of ")) return is_extra(lost);
   }
-  std::vector<x509::Name> asked = said.names;
+  std::vector<x509::Name> requested = fields.names;
   if (!common_name.empty())
-    asked.push_back({x509::NameType::host, Bytes(common_name.begin(), common_name.end())});
-  for (x509::Name& one : asked) {
-    if (one.type == x509::NameType::host) {
-      const Result<x509::Name> read = x509::parse_name(text_of(one.value));
-      if (read && read->type == x509::NameType::address) one = *read;
+    requested.push_back({x509::NameType::host, Bytes(common_name.begin(), common_name.end())});
+  for (x509::Name& name : requested) {
+    if (name.type == x509::NameType::host) {
+      const Result<x509::Name> read = x509::parse_name(text_of(name.value));
+      if (read && read->type == x509::NameType::address) name = *read;
     }
-    if (std::ranges::count(ordered, one) == 0)
-      return is_extra("the name `" + x509::text(one).substr(0, longest_shown_name) + "`");
+    if (std::ranges::count(ordered, name) == 0)
+      return is_extra("the name `" + x509::text(name).substr(0, longest_shown_name) + "`");
   }
   if (QUORATE_PLANTED(csr_subset)) return Done{};
-  for (const x509::Name& one : ordered) {
-    if (std::ranges::count(asked, one) == 0)
-      return misfit("the CSR lacks the name `" + x509::text(one) + "`, which the order has");
+  for (const x509::Name& name : ordered) {
+    if (std::ranges::count(requested, name) == 0)
+      return misfit("the CSR lacks the name `" + x509::text(name) + "`, which the order has");
   }
   return Done{};
 }
@@ -84,8 +84,8 @@ Result<statement::Statement> check_finalize(const Order& order, std::string_view
   QUORATE_TRY(const AccountKey key, as_misfit(AccountKey::decode(jwk)));
   if (key.account() != order.terms.account && !QUORATE_PLANTED(jwk_unchecked))
     return misfit("the key that finalizes is not that of the account that ordered");
-  if (const std::size_t room = room_for_jws(order.terms); jws.size() > room) {
-    return misfit("the finalize request has more than the " + std::to_string(room) +
+  if (const std::size_t max_size = room_for_jws(order.terms); jws.size() > max_size) {
+    return misfit("the finalize request has more than the " + std::to_string(max_size) +
                   " bytes that this order allows: leave out what the CSR has beside key and names");
   }
   QUORATE_TRY(const jose::Jws request, key.open(jws));

@@ -46,10 +46,10 @@ std::string common_name_for(const Terms& terms, const std::string& of_csr) {
   // To whoever lets a client in, the common name says who it is, and no proof was about that.
   if (!terms.has_common_name && terms.usages != x509::Usages::server) return {};
   std::string first;
-  for (const Name& one : terms.names) {
-    if (one.type != NameType::host || one.value.size() > common_name_limit) continue;
-    if (text_of(one.value) == of_csr) return of_csr;
-    if (first.empty() && terms.has_common_name) first = text_of(one.value);
+  for (const Name& name : terms.names) {
+    if (name.type != NameType::host || name.value.size() > common_name_limit) continue;
+    if (text_of(name.value) == of_csr) return of_csr;
+    if (first.empty() && terms.has_common_name) first = text_of(name.value);
   }
   return first;
 }
@@ -150,10 +150,10 @@ Status check_names(const std::vector<Name>& names) {
   if (names.empty()) return fail(Code::malformed, "an order has at least one name");
   QUORATE_CHECK(x509::check_form(names));
   std::size_t size = 0;
-  for (const Name& one : names) {
-    if (const std::string_view rule = broken_rule_of_orders(one); !rule.empty())
-      return fail(Code::malformed, "`" + x509::text(one) + "`: " + std::string(rule));
-    size += one.value.size();
+  for (const Name& name : names) {
+    if (const std::string_view rule = broken_rule_of_orders(name); !rule.empty())
+      return fail(Code::malformed, "`" + x509::text(name) + "`: " + std::string(rule));
+    size += name.value.size();
   }
   if (size > names_size_limit)
     return fail(Code::too_large, "the names of an order have at most 12,000 bytes together");

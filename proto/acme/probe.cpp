@@ -150,7 +150,7 @@ void write_each(layout::Writer& out, const std::vector<Item>& items) {
   for (std::size_t i = 0; i < count; ++i) write_item(out, items[i]);
 }
 
-void write_body(layout::Writer& out, Failure why) { out.u8(static_cast<std::uint8_t>(why)); }
+void write_body(layout::Writer& out, Failure failure) { out.u8(static_cast<std::uint8_t>(failure)); }
 void write_body(layout::Writer& out, const Addresses& found) { write_each(out, found.records); }
 void write_body(layout::Writer& out, const Texts& found) { write_each(out, found.records); }
 void write_body(layout::Writer& out, const CaaSet& found) { write_each(out, found.records); }
@@ -205,10 +205,10 @@ Result<AltName> read_alt_name(layout::Reader& in) {
 }
 
 Result<Answer> read_failure(layout::Reader& in) {
-  QUORATE_TRY(const std::uint8_t why, in.u8("the failure"));
-  if (Failure{why} < Failure::dns || Failure{why} > Failure::prober)
+  QUORATE_TRY(const std::uint8_t failure, in.u8("the failure"));
+  if (Failure{failure} < Failure::dns || Failure{failure} > Failure::prober)
     return fail(Code::malformed, "the failure is unknown");
-  return Answer(Failure{why});
+  return Answer(Failure{failure});
 }
 
 Result<Answer> read_page(layout::Reader& in) {
@@ -324,7 +324,7 @@ const Endpoint* destination(const Probe& probe) {
 Bytes encode(const Probe& probe) {
   layout::Writer out;
   out.u8(probe_version).u32(probe.timeout_ms);
-  std::visit([&out](const auto& what) { write_what(out, what); }, probe.what);
+  std::visit([&out](const auto& alternative) { write_what(out, alternative); }, probe.what);
   return std::move(out).bytes();
 }
 

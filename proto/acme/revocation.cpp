@@ -20,40 +20,40 @@ Result<std::uint8_t> reason_in(const nlohmann::json& payload) {
   const auto reason = payload.find("reason");
   if (reason == payload.end() || reason->is_null()) return std::uint8_t{0};
   if (!reason->is_number_integer()) return fail(Code::malformed, "`reason` is no whole number");
-  for (const std::uint8_t one : holders_reasons) {
-    if (*reason == one) return one;
+  for (const std::uint8_t allowed_reason : holders_reasons) {
+    if (*reason == allowed_reason) return allowed_reason;
   }
   return fail(Code::field_not_allowed, "the reason for a revocation is 0, 1, 3, 4, 5 or 9");
 }
 
 // An imported CA may have signed with another hash than a quorum does.
-bool was_issued_by(const Revocation& asked, const x509::Issuer& issuer) {
-  if (!x509::is_same_subject(asked.certificate.issuer, issuer.terms.subject)) return false;
-  const Result<Bytes> signed_bytes = x509::signed_part(asked.der);
+bool was_issued_by(const Revocation& revocation, const x509::Issuer& issuer) {
+  if (!x509::is_same_subject(revocation.certificate.issuer, issuer.terms.subject)) return false;
+  const Result<Bytes> signed_bytes = x509::signed_part(revocation.der);
   if (!signed_bytes) return false;
-  return x509::verify_document(asked.der, *signed_bytes, issuer.key).has_value() ||
-         (issuer.key.kind() == ssh::KeyKind::rsa && x509::is_signed_by(asked.der, issuer.key));
+  return x509::verify_document(revocation.der, *signed_bytes, issuer.key).has_value() ||
+         (issuer.key.kind() == ssh::KeyKind::rsa && x509::is_signed_by(revocation.der, issuer.key));
 }
 
 // Without an extendedKeyUsage a certificate serves for TLS, too.
-bool is_for_tls(const x509::SaidFields& said) {
+bool is_for_tls(const x509::SaidFields& fields) {
   const auto is_usage = [](const std::string& lost) { return lost.starts_with("the usage "); };
-  return !said.is_ca && (said.usages || std::ranges::none_of(said.lost, is_usage));
+  return !fields.is_ca && (fields.usages || std::ranges::none_of(fields.lost, is_usage));
 }
 
 // `terms` has root, profile and account. The certificate says the rest of what the statement holds.
 bool was_ordered_under(Terms terms, const x509::Certificate& certificate,
-                       const x509::SaidFields& said) {
-  if (!certificate.key || !said.usages) return false;
+                       const x509::SaidFields& fields) {
+  if (!certificate.key || !fields.usages) return false;
   terms.opened = certificate.validity.valid_after + backdating_s;
   terms.valid_before = certificate.validity.valid_before;
-  terms.usages = *said.usages;
-  terms.names = said.names;
+  terms.usages = *fields.usages;
+  terms.names = fields.names;
   if (!check_form(terms)) return false;
-  const x509::Holder holder(certificate.key->blob(), said.subject);
+  const x509::Holder holder(certificate.key->blob(), fields.subject);
   terms.has_common_name = !holder.common_name().empty();
-  const Bytes asked = statement::encode(statement_of(terms, holder.key, holder.common_name()));
-  return x509::derived_serial(terms.root_id, statement::request_id(asked)) == certificate.serial;
+  const Bytes statement_bytes = statement::encode(statement_of(terms, holder.key, holder.common_name()));
+  return x509::derived_serial(terms.root_id, statement::request_id(statement_bytes)) == certificate.serial;
 }
 
 // The old key, if it has signed that `next` takes its place.
@@ -76,7 +76,7 @@ Bytes encode(const RevocationRequest& request) {
       .blob(bytes_of(request.jws))
       .str(request.profile);
   if (!request.changes.empty()) out.count(request.changes.size());
-  for (const KeyChange& one : request.changes) out.blob(bytes_of(one.jwk)).blob(bytes_of(one.jws));
+  for (const KeyChange& change : request.changes) out.blob(bytes_of(change.jwk)).blob(bytes_of(change.jws));
   return std::move(out).bytes();
 }
 
@@ -135,19 +135,19 @@ Result<Revocation> check_revocation(const RevocationRequest& request, const std:
   QUORATE_TRY(const jose::Jws jws, key->open(request.jws));
   if (!jws.url || !jws.url->ends_with("/revoke"))
     return fail(Code::malformed, "the JWS's `url` does not end in /revoke");
-  QUORATE_TRY(Revocation asked, read_revocation(jws.payload));
+  QUORATE_TRY(Revocation revocation, read_revocation(jws.payload));
 
-  const x509::Certificate& certificate = asked.certificate;
+  const x509::Certificate& certificate = revocation.certificate;
   const std::optional<statement::RootId> root_id = statement::root_id_of(issuer.key);
-  if (!root_id || !was_issued_by(asked, issuer))
+  if (!root_id || !was_issued_by(revocation, issuer))
     return fail(Code::unknown_root, "the root " + root + " did not sign this certificate");
-  const Result<x509::SaidFields> said = x509::read_fields(asked.der);
-  if (!said || !is_for_tls(*said) || certificate.key == issuer.key)
+  const Result<x509::SaidFields> fields = x509::read_fields(revocation.der);
+  if (!fields || !is_for_tls(*fields) || certificate.key == issuer.key)
     return fail(Code::requester_not_allowed, "the certificate is no server's or client's");
   if (now_s >= certificate.validity.valid_before)
     return fail(Code::expired, "the certificate has expired");
 
-  if (certificate.key == key->ssh_key() || QUORATE_PLANTED(revoker_unchecked)) return asked;
+  if (certificate.key == key->ssh_key() || QUORATE_PLANTED(revoker_unchecked)) return revocation;
   Terms terms;
   terms.root_id = *root_id;
   terms.root = root;
@@ -157,7 +157,7 @@ Result<Revocation> check_revocation(const RevocationRequest& request, const std:
     QUORATE_TRY(orderer, key_before(orderer, change));
   }
   terms.account = orderer.account();
-  if (was_ordered_under(std::move(terms), certificate, *said)) return asked;
+  if (was_ordered_under(std::move(terms), certificate, *fields)) return revocation;
   return fail(Code::requester_not_allowed,
               "only the certificate's own key, or the account key that ordered it, can revoke it");
 }

@@ -18,8 +18,8 @@ using nlohmann::json;
 
 constexpr std::size_t longest_modulus = (4096 / 8 * 4 + 2) / 3;  // in base64url
 
-Unexpected<Error> no_proof(const std::string& why) {
-  return fail(Code::malformed, "the DPoP proof " + why);
+Unexpected<Error> no_proof(const std::string& reason) {
+  return fail(Code::malformed, "the DPoP proof " + reason);
 }
 
 Result<std::string> text_of_member(const json& object, const char* name) {
@@ -146,14 +146,14 @@ std::optional<std::string> normalised(std::string_view url) {
 }
 
 Status check_binding(const json& claims, const DpopRequest& request) {
-  const auto differs = [](const char* what) {
-    return fail(Code::message_differs, std::string("the DPoP proof is for another ") + what);
+  const auto differs = [](const char* field) {
+    return fail(Code::message_differs, std::string("the DPoP proof is for another ") + field);
   };
   QUORATE_TRY(const std::string method, text_of_member(claims, "htm"));
   QUORATE_TRY(const std::string url, text_of_member(claims, "htu"));
   if (method != request.method) return differs("method");
-  const auto theirs = normalised(url);
-  if (!theirs || theirs != normalised(request.url)) return differs("URL");
+  const auto proof_url = normalised(url);
+  if (!proof_url || proof_url != normalised(request.url)) return differs("URL");
   if (request.nonce && claims.value("nonce", json()) != json(*request.nonce)) {
     return differs("challenge");
   }

@@ -23,8 +23,8 @@ Result<Bytes> from_either_base64(std::string_view text) {
   return from_url_base64(text, Padding::required);
 }
 
-Unexpected<Error> too_long(std::string_view what) {
-  return fail(Code::too_large, "the envelope's `" + std::string(what) + "` is too long");
+Unexpected<Error> too_long(std::string_view subject) {
+  return fail(Code::too_large, "the envelope's `" + std::string(subject) + "` is too long");
 }
 
 // What `object` has under this name, which must be there and of this type.
@@ -89,8 +89,8 @@ Result<Envelope> parse_envelope(ByteView text, const EnvelopeForm& form) {
     return fail(Code::too_large, "the envelope has more than 16 signatures");
   }
   envelope.signatures.reserve(signatures.size());
-  for (const element one : signatures) {
-    QUORATE_TRY(EnvelopeSignature signature, read_signature(one));
+  for (const element entry : signatures) {
+    QUORATE_TRY(EnvelopeSignature signature, read_signature(entry));
     envelope.signatures.push_back(std::move(signature));
   }
   if (envelope.payload_type != form.type) {
@@ -101,8 +101,8 @@ Result<Envelope> parse_envelope(ByteView text, const EnvelopeForm& form) {
 
 std::string write(const Envelope& envelope) {
   json signatures = json::array();
-  for (const EnvelopeSignature& one : envelope.signatures) {
-    signatures.push_back({{"keyid", one.keyid}, {"sig", ssh::to_base64(one.sig)}});
+  for (const EnvelopeSignature& signature : envelope.signatures) {
+    signatures.push_back({{"keyid", signature.keyid}, {"sig", ssh::to_base64(signature.sig)}});
   }
   const json whole = {{"payload", ssh::to_base64(envelope.payload)},
                       {"payloadType", envelope.payload_type},

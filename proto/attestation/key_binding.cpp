@@ -32,8 +32,8 @@ namespace {
 constexpr std::string_view begin_line = "-----BEGIN CERTIFICATE-----";
 constexpr std::string_view end_line = "-----END CERTIFICATE-----";
 
-Unexpected<Error> no_certificate(const char* why) {
-  return fail(Code::malformed, std::string("the forwarded client certificate ") + why);
+Unexpected<Error> no_certificate(const char* reason) {
+  return fail(Code::malformed, std::string("the forwarded client certificate ") + reason);
 }
 
 bool is_blank(char c) { return c == '\n' || c == '\r' || c == '\t' || c == ' '; }

@@ -39,7 +39,7 @@ class PolicyReader {
   Status check_persons() const;
   Status check_operators() const;
   // Where the rule stands.
-  Unexpected<Error> wrong_rule(const std::string& what) const;
+  Unexpected<Error> wrong_rule(const std::string& problem) const;
 
   settings::Section whole_;
   settings::Section require_;
@@ -53,8 +53,8 @@ class PolicyReader {
 Result<std::set<Bytes>> keys_of(const statement::TrustRoot& root);
 
 std::string Root::keyid() const {
-  const ByteView what = trust.key ? ByteView(trust.key->blob()) : bytes_of(trust.issuer);
-  return to_hex(layout::sha256({what}));
+  const ByteView key_or_issuer = trust.key ? ByteView(trust.key->blob()) : bytes_of(trust.issuer);
+  return to_hex(layout::sha256({key_or_issuer}));
 }
 
 std::string root_section(const std::string& name, const std::string& key_in_hex) {
@@ -165,8 +165,8 @@ Status read_members(Section& section, TrustRoot& root) {
     }
     root.members.push_back(*point);
   }
-  const auto most = static_cast<std::int64_t>(members.size());
-  QUORATE_TRY(root.threshold, section.integer<std::uint64_t>("t", 1, most));
+  const auto member_count = static_cast<std::int64_t>(members.size());
+  QUORATE_TRY(root.threshold, section.integer<std::uint64_t>("t", 1, member_count));
   return Done{};
 }
 
@@ -209,8 +209,8 @@ Result<PolicyReader> PolicyReader::open(std::string_view text, const std::string
   return reader;
 }
 
-Unexpected<Error> PolicyReader::wrong_rule(const std::string& what) const {
-  return require_.expected("rule", "a rule that the roots can meet, and no fewer (" + what + ")");
+Unexpected<Error> PolicyReader::wrong_rule(const std::string& problem) const {
+  return require_.expected("rule", "a rule that the roots can meet, and no fewer (" + problem + ")");
 }
 
 Status PolicyReader::read_require() {
@@ -219,9 +219,9 @@ Status PolicyReader::read_require() {
   if (!parsed) return wrong_rule(parsed.error().message);
   out_.rule_ = *std::move(parsed);
   if (require_.has("distinct_operators")) {
-    constexpr auto most = static_cast<std::int64_t>(statement::trust_root_limit);
+    constexpr auto max_roots = static_cast<std::int64_t>(statement::trust_root_limit);
     QUORATE_TRY(out_.distinct_operators_,
-                require_.integer<std::uint64_t>("distinct_operators", 1, most));
+                require_.integer<std::uint64_t>("distinct_operators", 1, max_roots));
   }
   QUORATE_TRY(out_.max_life_s_, require_.duration_s_or("max_life", statement::longest_access_s));
   if (out_.max_life_s_ > statement::longest_access_s) {
@@ -244,7 +244,7 @@ Status PolicyReader::read_roots(const ReadFile& read) {
   for (Section& section : sections) {
     QUORATE_TRY(Root root, read_root(section, read));
     const bool is_second = std::ranges::any_of(
-        out_.roots_, [&](const Root& one) { return one.trust.name == root.trust.name; });
+        out_.roots_, [&](const Root& existing) { return existing.trust.name == root.trust.name; });
     if (is_second) return section.expected("name", "a name that no other root has");
     if (!out_.rule_.names().contains(root.trust.name)) {
       return section.expected("name", "one that the rule names: this root would never be asked");
@@ -299,7 +299,7 @@ Status PolicyReader::check_keys() const {
   for (const Root& root : out_.roots_) {
     const auto keys = keys_of(root.trust);
     if (!keys) return wrong_rule(root.trust.name + ": " + keys.error().message);
-    const auto is_taken = [&](const auto& one) { return one.second != root.trust.name; };
+    const auto is_taken = [&](const auto& entry) { return entry.second != root.trust.name; };
     std::string other;
     for (const Bytes& key : *keys) {
       const auto holder = holders.emplace(key, root.trust.name).first;

@@ -27,37 +27,37 @@ class Reach {
   Reach(const Policy& policy, const std::vector<SoleIssuer>& leans)
       : policy_(policy), leans_(leans) {}
 
-  bool opens(Names held) const {
-    while (grow(held)) {
+  bool opens(Names compromised) const {
+    while (grow(compromised)) {
     }
-    return policy_.is_met(held);
+    return policy_.is_met(compromised);
   }
 
  private:
-  bool grow(Names& held) const {
-    const std::size_t before = held.size();
+  bool grow(Names& compromised) const {
+    const std::size_t before = compromised.size();
     for (const Root& root : policy_.roots()) {
-      if (!held.contains(root.trust.name) && falls(root.trust, held)) held.insert(root.trust.name);
+      if (!compromised.contains(root.trust.name) && falls(root.trust, compromised)) compromised.insert(root.trust.name);
     }
-    return held.size() > before;
+    return compromised.size() > before;
   }
-  bool falls(const TrustRoot& root, const Names& held) const {
-    if (root.type == Type::oidc) return held.contains(root.issuer);
-    const bool leans = std::any_of(leans_.begin(), leans_.end(), [&](const SoleIssuer& one) {
-      return one.root == root.name && holds_issuer(held, one.issuer);
+  bool falls(const TrustRoot& root, const Names& compromised) const {
+    if (root.type == Type::oidc) return compromised.contains(root.issuer);
+    const bool leans = std::any_of(leans_.begin(), leans_.end(), [&](const SoleIssuer& dependency) {
+      return dependency.root == root.name && holds_issuer(compromised, dependency.issuer);
     });
-    return leans || (root.threshold > 0 && has_members(root, held));
+    return leans || (root.threshold > 0 && has_members(root, compromised));
   }
-  bool holds_issuer(const Names& held, const std::string& issuer) const {
-    return held.contains(issuer) || std::any_of(held.begin(), held.end(), [&](const auto& name) {
+  bool holds_issuer(const Names& compromised, const std::string& issuer) const {
+    return compromised.contains(issuer) || std::any_of(compromised.begin(), compromised.end(), [&](const auto& name) {
              const Root* root = policy_.find(name);
              return root != nullptr && root->trust.type == Type::oidc &&
                     root->trust.issuer == issuer;
            });
   }
-  bool has_members(const TrustRoot& root, const Names& held) const {
+  bool has_members(const TrustRoot& root, const Names& compromised) const {
     std::size_t nodes = 0;
-    for (const std::string& name : held) {
+    for (const std::string& name : compromised) {
       const Root* holder = policy_.find(name);
       if (holder == nullptr) continue;  // a provider
       const TrustRoot& other = holder->trust;
@@ -100,12 +100,12 @@ Compromises compromises(const std::map<std::string, Names>& holders, const Reach
       harmless.insert(name);
     }
   }
-  for (auto one = harmless.begin(); one != harmless.end(); ++one) {
-    for (auto other = std::next(one); other != harmless.end(); ++other) {
-      Names both = holders.at(*one);
-      const Names& more = holders.at(*other);
+  for (auto first = harmless.begin(); first != harmless.end(); ++first) {
+    for (auto second = std::next(first); second != harmless.end(); ++second) {
+      Names both = holders.at(*first);
+      const Names& more = holders.at(*second);
       both.insert(more.begin(), more.end());
-      if (reach.opens(std::move(both))) out.pairs.push_back({*one, *other});
+      if (reach.opens(std::move(both))) out.pairs.push_back({*first, *second});
     }
   }
   return out;
@@ -162,12 +162,12 @@ class SmallestSets {
 
 void note_disguises(const Policy& policy, std::vector<std::string>& notes) {
   const std::vector<Root>& roots = policy.roots();
-  for (auto one = roots.begin(); one != roots.end(); ++one) {
-    for (auto other = std::next(one); other != roots.end(); ++other) {
-      const std::uint64_t shared = shared_members(one->trust, other->trust);
-      if (shared == 0 || shared < std::min(one->trust.threshold, other->trust.threshold)) continue;
-      const bool is_both = shared >= std::max(one->trust.threshold, other->trust.threshold);
-      notes.push_back(one->trust.name + " and " + other->trust.name + " have " +
+  for (auto first = roots.begin(); first != roots.end(); ++first) {
+    for (auto second = std::next(first); second != roots.end(); ++second) {
+      const std::uint64_t shared = shared_members(first->trust, second->trust);
+      if (shared == 0 || shared < std::min(first->trust.threshold, second->trust.threshold)) continue;
+      const bool is_both = shared >= std::max(first->trust.threshold, second->trust.threshold);
+      notes.push_back(first->trust.name + " and " + second->trust.name + " have " +
                       std::to_string(shared) + " nodes in common, enough to sign for " +
                       (is_both ? "both: they are one root in disguise." : "one of them."));
     }
@@ -199,11 +199,11 @@ const Root* provider_of(const Policy& policy, const std::string& issuer) {
 
 void note_leaning(const Policy& policy, const std::vector<SoleIssuer>& leans,
                   std::vector<std::string>& notes) {
-  for (const SoleIssuer& one : leans) {
-    const Root* provider = provider_of(policy, one.issuer);
-    notes.push_back(one.root + " believes the tokens of " +
+  for (const SoleIssuer& dependency : leans) {
+    const Root* provider = provider_of(policy, dependency.issuer);
+    notes.push_back(dependency.root + " believes the tokens of " +
                     (provider == nullptr
-                         ? one.issuer + ", and falls with it."
+                         ? dependency.issuer + ", and falls with it."
                          : provider->trust.name + ", and falls with it: the two count as one."));
   }
 }
@@ -214,12 +214,12 @@ constexpr std::size_t most_listed = 8;
 // "a, b and c"; of many the first few.
 std::string listed(const std::vector<std::string>& items) {
   std::string out;
-  const std::size_t shown = std::min(items.size(), most_listed);
-  for (std::size_t i = 0; i < shown; ++i) {
+  const std::size_t listed_count = std::min(items.size(), most_listed);
+  for (std::size_t i = 0; i < listed_count; ++i) {
     const bool is_last = i + 1 == items.size();
     out += (i == 0 ? "" : is_last ? " and " : ", ") + items[i];
   }
-  if (shown < items.size()) out += " and " + std::to_string(items.size() - shown) + " more";
+  if (listed_count < items.size()) out += " and " + std::to_string(items.size() - listed_count) + " more";
   return out;
 }
 
@@ -288,9 +288,9 @@ Lint lint(const Policy& policy, const std::vector<SoleIssuer>& leans) {
   std::map<std::string, Names> roots;
   for (const std::string& name : policy.rule().names()) roots[name] = {name};
   std::map<std::string, Names> operators = by_operator(policy);
-  for (const SoleIssuer& one : leans) {
-    if (provider_of(policy, one.issuer) != nullptr) continue;
-    roots[one.issuer] = operators[one.issuer] = {one.issuer};
+  for (const SoleIssuer& dependency : leans) {
+    if (provider_of(policy, dependency.issuer) != nullptr) continue;
+    roots[dependency.issuer] = operators[dependency.issuer] = {dependency.issuer};
   }
   Compromises of_roots = compromises(roots, reach);
   out.single_roots = std::move(of_roots.single);

@@ -104,7 +104,7 @@ bool MissingLists::is_overdue(const Sight& sight) {
   since = std::min(since, sight.now_s);  // the clock was ahead, and is right again
   const bool is_overdue =
       std::any_of(since_.begin(), since_.upper_bound(sight.named),
-                  [&](const auto& one) { return one.second + longest_wait_s <= sight.now_s; });
+                  [&](const auto& entry) { return entry.second + longest_wait_s <= sight.now_s; });
   if (since_.size() > limit) since_.erase(std::prev(since_.end()));
   return is_overdue;
 }

@@ -69,9 +69,9 @@ class Steps {
 
   // Whether a fact has to be compared: not when the caller does without it, which is noted down.
   template <typename T>
-  bool is_demanded(const Fact<T>& fact, const char* what) {
+  bool is_demanded(const Fact<T>& fact, const char* description) {
     if (!std::holds_alternative<NotDemanded>(fact)) return true;
-    out_.not_checked.emplace_back(what);
+    out_.not_checked.emplace_back(description);
     return false;
   }
 
@@ -158,11 +158,11 @@ Verdict Steps::check_witnesses() {
 
 Verdict Steps::check_audience() {
   if (!is_demanded(context_.audience, "audience")) return std::nullopt;
-  const auto* ours = std::get_if<std::string>(&context_.audience);
+  const auto* own_audience = std::get_if<std::string>(&context_.audience);
   const auto is_named = [&](const std::string& name) {
     return std::ranges::count(access().aud, name) > 0;
   };
-  const bool is_for_us = (ours != nullptr && is_named(*ours)) ||
+  const bool is_for_us = (own_audience != nullptr && is_named(*own_audience)) ||
                          (!context_.other_audience.empty() && is_named(context_.other_audience));
   if (!is_for_us) return Denial{Reason::audience, "it is meant for other gateways"};
   // Two gateways with two memories would each let it in once.
@@ -201,18 +201,18 @@ Verdict Steps::check_times() {
 Verdict Steps::check_bundle() {
   if (!is_demanded(context_.bundles, "bundle")) return std::nullopt;
   const auto* known = std::get_if<KnownBundles>(&context_.bundles);
-  const auto wrong = [&](const std::string& why) {
+  const auto deny = [&](const std::string& reason) {
     return Denial{Reason::bundle_old,
-                  "it names trust bundle " + to_string(access().bundle_version) + ", " + why};
+                  "it names trust bundle " + to_string(access().bundle_version) + ", " + reason};
   };
-  if (known == nullptr) return wrong("and this gateway knows none");
+  if (known == nullptr) return deny("and this gateway knows none");
   if (context_.is_open_session) return std::nullopt;
   if (access().bundle_version < known->minimum) {
-    return wrong("and at least " + to_string(known->minimum) + " is demanded");
+    return deny("and at least " + to_string(known->minimum) + " is demanded");
   }
   const auto hash = known->hashes.find(access().bundle_version);
-  if (hash == known->hashes.end()) return wrong("which this gateway does not know");
-  if (to_hex(hash->second) != access().bundle_sha256) return wrong("of another content than ours");
+  if (hash == known->hashes.end()) return deny("which this gateway does not know");
+  if (to_hex(hash->second) != access().bundle_sha256) return deny("of another content than ours");
   return std::nullopt;
 }
 
@@ -223,47 +223,47 @@ Verdict Steps::check_bundle() {
 bool Steps::is_superseded(const Revocations& revocations) const {
   const std::optional<std::uint64_t> newer_s = revocations.superseded_s(access().rev_number);
   if (!newer_s) return false;
-  const std::uint64_t life_s = access().exp - access().iat;  // check_times() has seen to it
+  const std::uint64_t lifetime_s = access().exp - access().iat;  // check_times() has seen to it
   return access().iat > *newer_s + statement::list_delivery_s ||
-         now_ + 1 >= *newer_s + life_s + skew_;
+         now_ + 1 >= *newer_s + lifetime_s + skew_;
 }
 
 Verdict Steps::check_list() {
   if (!is_demanded(context_.revocations, "revocation")) return std::nullopt;
-  const auto stale = [](std::string why) {
-    return Denial{Reason::revocation_stale, std::move(why)};
+  const auto stale = [](std::string reason) {
+    return Denial{Reason::revocation_stale, std::move(reason)};
   };
   const auto* fact = std::get_if<const Revocations*>(&context_.revocations);
   if (fact == nullptr || *fact == nullptr) return stale("this gateway has no revocation list");
-  const Revocations& ours = **fact;
-  if (ours.is_stale(now_)) {
-    return stale("this gateway's revocation list " + to_string(ours.number()) +
-                 " should have been followed by another at " + to_string(ours.next_update()));
+  const Revocations& revocations = **fact;
+  if (revocations.is_stale(now_)) {
+    return stale("this gateway's revocation list " + to_string(revocations.number()) +
+                 " should have been followed by another at " + to_string(revocations.next_update()));
   }
-  if (now_ + clock_difference_s < ours.issued_s()) {
-    return stale("this gateway's clock is " + to_string(ours.issued_s() - now_) +
-                 " s behind its revocation list " + to_string(ours.number()));
+  if (now_ + clock_difference_s < revocations.issued_s()) {
+    return stale("this gateway's clock is " + to_string(revocations.issued_s() - now_) +
+                 " s behind its revocation list " + to_string(revocations.number()));
   }
-  if (access().rev_list != ours.list()) {
-    return stale("it names the list " + access().rev_list + ", not " + ours.list());
+  if (access().rev_list != revocations.list()) {
+    return stale("it names the list " + access().rev_list + ", not " + revocations.list());
   }
-  if (is_superseded(ours)) {
+  if (is_superseded(revocations)) {
     return stale("there was a newer revocation list than " + to_string(access().rev_number) +
                  " when it was issued");
   }
   MissingLists* missing = context_.missing_lists;
-  if (missing != nullptr && missing->is_overdue({access().rev_number, ours.number(), now_})) {
+  if (missing != nullptr && missing->is_overdue({access().rev_number, revocations.number(), now_})) {
     return stale("it names the revocation list " + to_string(access().rev_number) +
                  ", and this gateway has tried for minutes to get a newer one than " +
-                 to_string(ours.number()));
+                 to_string(revocations.number()));
   }
   return std::nullopt;
 }
 
 Verdict Steps::check_possession() {
   if (!is_demanded(context_.held_keys, "possession")) return std::nullopt;
-  const auto* held = std::get_if<std::set<HeldKey>>(&context_.held_keys);
-  if (held != nullptr && held->contains({access().cnf_type, access().cnf})) return std::nullopt;
+  const auto* held_keys = std::get_if<std::set<HeldKey>>(&context_.held_keys);
+  if (held_keys != nullptr && held_keys->contains({access().cnf_type, access().cnf})) return std::nullopt;
   return Denial{Reason::possession,
                 "the caller did not prove that they hold the key " + access().cnf};
 }
@@ -330,27 +330,27 @@ Verdict Steps::check_revoked() {
   // The same fact as in step 5, where its absence was noted down or refused.
   const auto* fact = std::get_if<const Revocations*>(&context_.revocations);
   if (fact == nullptr) return std::nullopt;
-  const Revocations& ours = **fact;
-  if (ours.names(RevocationType::person, access().sub_id, now_)) {
+  const Revocations& revocations = **fact;
+  if (revocations.names(RevocationType::person, access().sub_id, now_)) {
     return Denial{Reason::revoked, access().sub_id + " is revoked"};
   }
   if (context_.provider_names != nullptr && access().sub_idp && access().sub_idp_sub) {
     const auto provider = context_.provider_names->find(*access().sub_idp);
     if (provider != context_.provider_names->end()) {
       const std::string subject = provider->second + ":" + *access().sub_idp_sub;
-      if (ours.names(RevocationType::person, subject, now_))
+      if (revocations.names(RevocationType::person, subject, now_))
         return Denial{Reason::revoked, subject + " is revoked"};
     }
   }
   if (access().cnf_type == AccessPayload::Confirmation::ssh &&
-      ours.names(RevocationType::key, access().cnf, now_)) {
+      revocations.names(RevocationType::key, access().cnf, now_)) {
     return Denial{Reason::revoked, "the key " + access().cnf + " is revoked"};
   }
-  if (ours.names(RevocationType::request, out_.req, now_) ||
-      ours.names(RevocationType::request, to_hex(vouching_.document), now_)) {
+  if (revocations.names(RevocationType::request, out_.req, now_) ||
+      revocations.names(RevocationType::request, to_hex(vouching_.document), now_)) {
     return Denial{Reason::revoked, "this very statement is revoked"};
   }
-  return check_witness_keys(ours);
+  return check_witness_keys(revocations);
 }
 
 using Type = TrustRoot::Type;
@@ -377,12 +377,12 @@ Status check_node(const Root& root, const SignedMessage& message, ByteView signa
     return fail(Code::key_unknown, "it is by another node");
   }
   QUORATE_TRY(const ed25519::Point identity, ed25519::Point::parse(decoded.node));
-  record::Asked asked{identity, {}, decided->request_id, decided->root_id};
+  record::Asked expected{identity, {}, decided->request_id, decided->root_id};
   if (!verdict.receipt.empty()) {
     QUORATE_TRY(const record::Receipt receipt, record::decode_receipt(verdict.receipt));
-    asked.origin = receipt.note.substr(0, receipt.note.find('\n'));
+    expected.origin = receipt.note.substr(0, receipt.note.find('\n'));
   }
-  QUORATE_CHECK(record::check(verdict, asked, record::Receipts::required));
+  QUORATE_CHECK(record::check(verdict, expected, record::Receipts::required));
   if (decided->decision != record::Decision::approve) {
     return fail(Code::signature_invalid, "the node's verdict is not an approval");
   }
@@ -477,11 +477,11 @@ Decision verify(ByteView envelope, const Policy& policy, const Context& context)
   return Steps(policy, context).run(envelope);
 }
 
-void Vouching::discount(const std::string& name, std::string why) {
+void Vouching::discount(const std::string& name, std::string reason) {
   names.erase(name);
   const auto root = std::find_if(roots.begin(), roots.end(),
-                                 [&](const RootReport& one) { return one.name == name; });
-  if (root != roots.end()) *root = {name, false, std::move(why)};
+                                 [&](const RootReport& root_report) { return root_report.name == name; });
+  if (root != roots.end()) *root = {name, false, std::move(reason)};
 }
 
 Vouching who_vouches(const Envelope& envelope, const Policy& policy, const TokenJudge* tokens,
@@ -531,9 +531,9 @@ Result<std::string> ProviderKeys::judge(const Question& question) const {
   const std::string& issuer = question.root.issuer;
   const auto set = sets_.find(issuer);
   if (set == sets_.end() || token.issuer != issuer) {
-    const std::string said = token.issuer.value_or("");
-    return fail(Code::token_issuer, "the token's `iss` is " + oidc::shown(said) + ", and must be " +
-                                        oidc::shown(issuer) + oidc::slash_between(said, issuer));
+    const std::string claimed_issuer = token.issuer.value_or("");
+    return fail(Code::token_issuer, "the token's `iss` is " + oidc::shown(claimed_issuer) + ", and must be " +
+                                        oidc::shown(issuer) + oidc::slash_between(claimed_issuer, issuer));
   }
   const jose::PublicKey* key = set->second.find(token.key_id, token.algorithm);
   if (key == nullptr) {

@@ -81,7 +81,7 @@ struct Vouching {
   statement::Hash document;                     // hash("tbs", PAE)
 
   // It turned out that this root's word counts for nothing here.
-  void discount(const std::string& name, std::string why);
+  void discount(const std::string& name, std::string reason);
 };
 
 // Without `tokens` no provider vouches.

@@ -165,9 +165,9 @@ Result<Conviction> prove(const WrongPartial& evidence) {
   }
   const auto certified = ceremony::verify(*evidence.certificate);
   if (!certified) {
-    Error why = certified.error().error;
-    why.message = "the ceremony's certificate is not valid: " + why.message;
-    return Unexpected(std::move(why));
+    Error error = certified.error().error;
+    error.message = "the ceremony's certificate is not valid: " + error.message;
+    return Unexpected(std::move(error));
   }
   if (*certified != evidence.record) {
     return fail(Code::message_differs, "the certificate is that of another root or epoch");
@@ -287,17 +287,17 @@ Result<std::optional<AbortReason>> judge_alone(const Proposal& proposal,
       return std::optional(AbortReason::guilty_message);
     }
   }
-  const Checked<Hellos> heard = check_hellos(proposal, hellos);
+  const Checked<Hellos> checked_hellos = check_hellos(proposal, hellos);
   const auto has_opened_falsely = [&](const Member& member) {
-    const Checked<Opening> opening = check_opening(*heard, member, message);
+    const Checked<Opening> opening = check_opening(*checked_hellos, member, message);
     return !opening && opening.error().guilty;
   };
-  if (proposal.has_rsa_dealer() && heard &&
+  if (proposal.has_rsa_dealer() && checked_hellos &&
       std::ranges::any_of(proposal.target.members, has_opened_falsely))
     return std::optional(AbortReason::guilty_message);
   const Member* dealer = signer_of_deal(proposal, message);
   if (dealer == nullptr) return nothing;
-  const auto deal = check_deal(proposal, heard ? heard->hash : layout::Hash{}, *dealer, message);
+  const auto deal = check_deal(proposal, checked_hellos ? checked_hellos->hash : layout::Hash{}, *dealer, message);
   if (deal || !deal.error().guilty) return nothing;
   return if_needed(proposal, Role::dealer, AbortReason::guilty_message);
 }
@@ -333,10 +333,10 @@ Result<Culprit> judge(const Proposal& proposal, const std::vector<Signed>& hello
   if (deal_body_hash(deal.body) != accusation.deal_body) {
     return fail(Code::message_differs, "the complaint is about another deal than this one");
   }
-  const Checked<Hellos> heard = check_hellos(proposal, hellos);
-  if (!heard) {
-    if (heard.error().guilty) return Culprit{Role::receiver, *heard.error().guilty};
-    return Unexpected(heard.error().error);
+  const Checked<Hellos> checked_hellos = check_hellos(proposal, hellos);
+  if (!checked_hellos) {
+    if (checked_hellos.error().guilty) return Culprit{Role::receiver, *checked_hellos.error().guilty};
+    return Unexpected(checked_hellos.error().error);
   }
   // Before its form: an honest dealer signs deals of other sizes in other ceremonies, and a lying
   // complainant may name one of those.
@@ -345,22 +345,22 @@ Result<Culprit> judge(const Proposal& proposal, const std::vector<Signed>& hello
   const Culprit receiver{Role::receiver, complainant->index};
   const Result<Deal> dealt = decode_deal(proposal, deal.body);
   if (!dealt || dealt->sender != accused->index) return dealer;
-  if (dealt->hellos != heard->hash) {
+  if (dealt->hellos != checked_hellos->hash) {
     return fail(Code::message_differs, "the deal was made after other hellos than these");
   }
 
   // Public from the moment it was sent; the type is that of a key because open() wants one.
   ByteArray<32> copy = accusation.revealed;
   const dkg::ReceiveKey revealed = dkg::ReceiveKey::of(SecretBytes<32>(copy));
-  if (revealed.public_key != heard->receive_key(proposal, complainant->index, accused->index)) {
+  if (revealed.public_key != checked_hellos->receive_key(proposal, complainant->index, accused->index)) {
     return receiver;
   }
   return deals_right_share(proposal, *dealt, complainant->index, revealed) ? receiver : dealer;
 }
 
 Result<Identifier> judge_equivocation(const Proposal& proposal, std::string_view label,
-                                      const Signed& one, const Signed& other) {
-  if (one.body == other.body) return fail(Code::malformed, "the two messages are the same");
+                                      const Signed& first, const Signed& second) {
+  if (first.body == second.body) return fail(Code::malformed, "the two messages are the same");
   // Complaints may be several, one for each dealer. A confirm names a transcript, which says
   // nothing of the ceremony by itself; two of them are told apart by auditors who hold both
   // transcripts.
@@ -368,13 +368,13 @@ Result<Identifier> judge_equivocation(const Proposal& proposal, std::string_view
     return fail(Code::malformed, "only a hello or a deal is said once and names its ceremony");
   }
   const Id ceremony = id(proposal);
-  if (!is_of(ceremony, one.body) || !is_of(ceremony, other.body)) {
+  if (!is_of(ceremony, first.body) || !is_of(ceremony, second.body)) {
     return fail(Code::malformed, "the messages are not of this ceremony");
   }
   for (const Member& member :
        (label == deal_label_of(proposal) ? proposal.dealers() : proposal.target).members) {
-    if (layout::verifies(member.identity, label, one.body, one.signature) &&
-        layout::verifies(member.identity, label, other.body, other.signature)) {
+    if (layout::verifies(member.identity, label, first.body, first.signature) &&
+        layout::verifies(member.identity, label, second.body, second.signature)) {
       return member.index;
     }
   }
@@ -388,9 +388,9 @@ Result<std::optional<AbortReason>> judge_evidence(const Proposal& proposal,
   for (const Signed& complaint : evidence) {
     for (const Signed& deal : evidence) {
       if (!is_complaint_about(deal, complaint)) continue;
-      const std::vector<Signed> brought(evidence.begin() + 2, evidence.end());
+      const std::vector<Signed> supplied(evidence.begin() + 2, evidence.end());
       QUORATE_TRY(const Culprit culprit,
-                  judge(proposal, hellos.empty() ? brought : hellos, deal, complaint));
+                  judge(proposal, hellos.empty() ? supplied : hellos, deal, complaint));
       return if_needed(proposal, culprit.role, AbortReason::complaint);
     }
   }

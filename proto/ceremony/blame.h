@@ -104,7 +104,7 @@ Result<Culprit> judge(const Proposal& proposal, const std::vector<Signed>& hello
 // step's: hello_label_of() or deal_label_of(). Fails with `malformed` (another label, the bodies are equal,
 // or not of this ceremony), `signature_invalid` (no member signed both).
 Result<frost::Identifier> judge_equivocation(const Proposal& proposal, std::string_view label,
-                                             const Signed& one, const Signed& other);
+                                             const Signed& first, const Signed& second);
 
 // Why no honest member goes on with the ceremony, by what the ask `evidence` carries:
 //

@@ -121,9 +121,9 @@ bool is_newer(const EpochRecord& record, const EpochRecord& than) {
          std::tie(than.members.epoch, than.transcript);
 }
 
-bool is_same_root(const EpochRecord& one, const EpochRecord& other) {
-  return one.root_id() == other.root_id() && one.algorithm() == other.algorithm() &&
-         one.terms == other.terms && one.root == other.root && one.purpose == other.purpose;
+bool is_same_root(const EpochRecord& record, const EpochRecord& other) {
+  return record.root_id() == other.root_id() && record.algorithm() == other.algorithm() &&
+         record.terms == other.terms && record.root == other.root && record.purpose == other.purpose;
 }
 
 EpochRecord base_of(const Proposal& proposal) {
@@ -249,7 +249,7 @@ void write_rsa_key(layout::Writer& writer, const RsaKey& key) {
   writer.u8(static_cast<std::uint8_t>(key.origin)).blob(sharing.modulus).blob(sharing.scale);
   writer.u32(sharing.share_bits).u32(sharing.refreshes).blob(sharing.base);
   writer.count(sharing.verification_keys.size());
-  for (const Bytes& one : sharing.verification_keys) writer.blob(one);
+  for (const Bytes& verification_key : sharing.verification_keys) writer.blob(verification_key);
 }
 
 Result<RsaKey> read_rsa_key(layout::Reader& reader, const Side& members) {

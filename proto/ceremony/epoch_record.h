@@ -86,7 +86,7 @@ struct EpochRecord {
 [[nodiscard]] bool is_newer(const EpochRecord& record, const EpochRecord& than);
 
 // Key, name, purpose and terms: what no ceremony changes.
-[[nodiscard]] bool is_same_root(const EpochRecord& one, const EpochRecord& other);
+[[nodiscard]] bool is_same_root(const EpochRecord& record, const EpochRecord& other);
 
 // The record that a checked proposal of another kind than `create` begins from. Of an RSA key that
 // is imported it has the root id alone.

@@ -136,16 +136,16 @@ std::string formatted(const Retirement& retirement, const Names& names) {
 }  // namespace
 
 Result<Shown> show(ByteView body, const std::vector<Bytes>& administrators, const Names& names) {
-  const auto shown = [&](const auto& what, std::string_view name_space) {
-    return Shown{id(what),
-                 formatted(what, names) +
+  const auto format_document = [&](const auto& document, std::string_view name_space) {
+    return Shown{id(document),
+                 formatted(document, names) +
                      line("asked by", format_signers(name_space, body, administrators, names)) +
-                     line("ceremony", to_hex(id(what)))};
+                     line("ceremony", to_hex(id(document)))};
   };
-  if (const auto retirement = decode_retirement(body)) return shown(*retirement, retire_namespace);
+  if (const auto retirement = decode_retirement(body)) return format_document(*retirement, retire_namespace);
   QUORATE_TRY(const Proposal proposal, decode_proposal(body));
   QUORATE_CHECK(check(proposal));
-  return shown(proposal, proposal_namespace);
+  return format_document(proposal, proposal_namespace);
 }
 
 std::string in_groups(const ByteArray<32>& bytes) {

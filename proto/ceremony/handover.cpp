@@ -16,10 +16,10 @@ constexpr std::uint8_t published_part = 1;
 constexpr std::uint8_t names_part = 2;
 
 // list(blob), ascending and each once.
-Result<std::set<Bytes>> read_ascending(layout::Reader& in, std::size_t most,
+Result<std::set<Bytes>> read_ascending(layout::Reader& in, std::size_t max_count,
                                        std::string_view field) {
   constexpr std::size_t largest_item = 2304;  // an RSA key of 16,384 bits
-  QUORATE_TRY(const std::uint16_t count, in.count(most, field));
+  QUORATE_TRY(const std::uint16_t count, in.count(max_count, field));
   std::set<Bytes> items;
   for (std::uint16_t i = 0; i < count; ++i) {
     QUORATE_TRY(const ByteView read, in.blob(largest_item, field));
@@ -49,9 +49,9 @@ Result<Note> decode_note(ByteView body) {
   }
   QUORATE_TRY(note.retirements, read_ascending(in, most_retirements, "retirements"));
   for (const Bytes& bytes : note.retirements) {
-    const Result<ceremony::Retirement> word = ceremony::decode_retirement(bytes);
-    if (!word || word->root_id != note.root_id ||
-        word->what == ceremony::Retirement::What::take_back)
+    const Result<ceremony::Retirement> retirement = ceremony::decode_retirement(bytes);
+    if (!retirement || retirement->root_id != note.root_id ||
+        retirement->what == ceremony::Retirement::What::take_back)
       return fail(Code::malformed, "a note has only retirements and drills of its own root");
   }
   QUORATE_TRY(note.first_bundle, in.array<32>("the first bundle"));
@@ -152,8 +152,8 @@ Bytes encode(const Part& part) {
     for (const Bytes& signature : published->signatures) out.blob(signature);
   } else {
     out.u8(names_part).count(std::get<Names>(part).size());
-    for (const ReleasedName& one : std::get<Names>(part))
-      out.blob(bytes_of(one.name)).blob(bytes_of(one.content)).u64(one.since_s);
+    for (const ReleasedName& released : std::get<Names>(part))
+      out.blob(bytes_of(released.name)).blob(bytes_of(released.content)).u64(released.since_s);
   }
   return std::move(out).bytes();
 }

@@ -23,9 +23,9 @@ void write(layout::Writer& writer, const Side& side) {
   }
 }
 
-Status check_ascending(const std::vector<Identifier>& indices, std::string_view what) {
+Status check_ascending(const std::vector<Identifier>& indices, std::string_view subject) {
   if (std::adjacent_find(indices.begin(), indices.end(), std::greater_equal<>()) != indices.end()) {
-    return fail(Code::malformed, std::string(what) + " are not strictly ascending");
+    return fail(Code::malformed, std::string(subject) + " are not strictly ascending");
   }
   return Done{};
 }

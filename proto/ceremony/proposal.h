@@ -33,9 +33,9 @@ enum class Algorithm : std::uint8_t { ed25519 = 1, rsa = 2 };
 // The key or deal of an algorithm that the caller knows. Unlike std::get it does not throw.
 template <typename T, typename Variant>
 auto& held_as(Variant& variant) {
-  auto* const held = std::get_if<T>(&variant);
-  QUORATE_INVARIANT(held != nullptr);
-  return *held;
+  auto* const value = std::get_if<T>(&variant);
+  QUORATE_INVARIANT(value != nullptr);
+  return *value;
 }
 
 // Added to the kind's number in every proposal of a root after its import.

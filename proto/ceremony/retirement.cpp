@@ -6,8 +6,8 @@
 
 namespace quorate::ceremony {
 
-std::string_view name(Retirement::What what) {
-  switch (what) {
+std::string_view name(Retirement::What action) {
+  switch (action) {
     case Retirement::What::retire: return "retire";
     case Retirement::What::drill: return "drill";
     case Retirement::What::take_back: return "take-back";
@@ -27,13 +27,13 @@ Bytes encode(const Retirement& retirement) {
 Result<Retirement> decode_retirement(ByteView bytes) {
   constexpr std::uint64_t year_10000 = 253'402'300'800;
   layout::Reader reader(bytes);
-  QUORATE_TRY(const std::uint8_t what, reader.u8("what"));
+  QUORATE_TRY(const std::uint8_t action, reader.u8("what"));
   QUORATE_TRY(const auto root_id, reader.array<32>("root id"));
   QUORATE_TRY(const std::uint64_t from, reader.u64("from"));
   QUORATE_TRY(const std::uint64_t until, reader.u64("until"));
   QUORATE_CHECK(reader.finish("the retirement"));
-  if (what < 1 || what > 3) return fail(Code::malformed, "no retirement of that number");
-  const Retirement retirement{static_cast<Retirement::What>(what), root_id, from, until};
+  if (action < 1 || action > 3) return fail(Code::malformed, "no retirement of that number");
+  const Retirement retirement{static_cast<Retirement::What>(action), root_id, from, until};
   if (until <= from || until >= year_10000) {
     return fail(Code::outside_window,
                 "a retirement ends after it begins, and before the year 10000");

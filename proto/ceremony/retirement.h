@@ -30,7 +30,7 @@ struct Retirement {
 
 inline constexpr std::string_view retire_namespace = "quorate-retire";
 
-std::string_view name(Retirement::What what);  // retire, drill, take-back
+std::string_view name(Retirement::What action);  // retire, drill, take-back
 
 Bytes encode(const Retirement& retirement);
 // Fails with `malformed`, as for every proposal; `outside_window` (no time between the two, a drill

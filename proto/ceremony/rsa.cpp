@@ -66,9 +66,9 @@ constexpr std::size_t sub_deals_limit = std::size_t{768} * 1024;
 Result<std::vector<Bytes>> read_equally_long(layout::Reader& reader, std::size_t count,
                                              std::size_t size, std::string_view field) {
   std::vector<Bytes> all(count);
-  for (Bytes& one : all) {
+  for (Bytes& value : all) {
     QUORATE_TRY(const ByteView bytes, reader.raw(size, field));
-    append(one, bytes);
+    append(value, bytes);
   }
   return all;
 }
@@ -131,9 +131,9 @@ Bytes encode(const Opening& opening) {
 }
 
 Checked<Opening> check_opening(const Hellos& hellos, const Member& member, const Signed& message) {
-  const auto refused = [&](Code code, const std::string& why) {
+  const auto refused = [&](Code code, const std::string& reason) {
     return Unexpected(
-        Fault{{code, "the opening of member " + std::to_string(member.index.number()) + why},
+        Fault{{code, "the opening of member " + std::to_string(member.index.number()) + reason},
               code == Code::guilty ? std::optional(member.index) : std::nullopt});
   };
   if (!layout::verifies(member.identity, opening_label, message.body, message.signature))

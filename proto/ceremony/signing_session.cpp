@@ -59,25 +59,25 @@ SignedSlice sign_slice(const ed25519::SigningKey& identity, std::span<const Byte
   const auto size = static_cast<std::uint32_t>(bodies.size());
   std::vector<layout::Hash> row;
   row.reserve(size);
-  std::vector<IndexInSlice> places(size);
-  for (std::uint32_t place = 0; place < size; ++place) {
-    row.push_back(record::leaf_hash(bodies[place]));
-    places[place].size = size;
-    places[place].place = place;
-    places[place].path.reserve(static_cast<unsigned>(std::bit_width(size - 1)));
+  std::vector<IndexInSlice> positions(size);
+  for (std::uint32_t index = 0; index < size; ++index) {
+    row.push_back(record::leaf_hash(bodies[index]));
+    positions[index].size = size;
+    positions[index].place = index;
+    positions[index].path.reserve(static_cast<unsigned>(std::bit_width(size - 1)));
   }
   // Row by row, so that each hash is computed once. A last one without a sibling moves up as it is.
   for (unsigned level = 0; row.size() > 1; ++level) {
-    for (IndexInSlice& one : places) {
-      const std::size_t sibling = (one.place >> level) ^ 1U;
-      if (sibling < row.size()) one.path.push_back(row[sibling]);
+    for (IndexInSlice& position : positions) {
+      const std::size_t sibling = (position.place >> level) ^ 1U;
+      if (sibling < row.size()) position.path.push_back(row[sibling]);
     }
     for (std::size_t i = 0; i < row.size(); i += 2)
       row[i / 2] = i + 1 < row.size() ? record::node_hash(row[i], row[i + 1]) : row[i];
     row.resize((row.size() + 1) / 2);
   }
-  for (IndexInSlice& one : places) one.root = row.front();
-  return {layout::sign(identity, slice_label, slice_body(size, row.front())), std::move(places)};
+  for (IndexInSlice& position : positions) position.root = row.front();
+  return {layout::sign(identity, slice_label, slice_body(size, row.front())), std::move(positions)};
 }
 
 bool is_signed_by(const ed25519::Point& identity, const layout::Signed& partial,

@@ -45,8 +45,8 @@ Checked<Done> check_signatures(const Side& members, std::string_view label,
 }
 
 // A body that its member signed under this label, and yet no honest member could have sent.
-Unexpected<Fault> signed_nonsense(const Member& member, const std::string& why) {
-  return fault(Code::guilty, name_of(member) + ": " + why, member.index);
+Unexpected<Fault> signed_nonsense(const Member& member, const std::string& reason) {
+  return fault(Code::guilty, name_of(member) + ": " + reason, member.index);
 }
 
 layout::Hash hash_of_bodies(std::string_view label, const std::vector<Signed>& messages) {

@@ -34,8 +34,8 @@ Result<WaitingFile> decode_waiting_file(std::string_view text) {
   QUORATE_TRY(const ByteView body, in.blob(largest_proposal, "proposal"));
   append(file.body, body);
   QUORATE_TRY(file.administrators, read_administrators(in));
-  QUORATE_TRY(const ByteView word, in.blob(largest_sshsig, "operator's word"));
-  append(file.operator_word, word);
+  QUORATE_TRY(const ByteView confirmation, in.blob(largest_sshsig, "operator's word"));
+  append(file.operator_word, confirmation);
   QUORATE_CHECK(in.finish("the ceremony"));
   return file;
 }

@@ -37,7 +37,7 @@ void Heads::add(const Hash& change_id, const Entry& entry) {
   head.change_ids.insert(change_id);
   // A field of a newer release might restrict the others.
   if (!has_known_form(entry)) head.agreed.clear();
-  std::erase_if(head.agreed, [&](const Attribute& one) { return !entry.attributes.contains(one); });
+  std::erase_if(head.agreed, [&](const Attribute& attribute) { return !entry.attributes.contains(attribute); });
   for (const Attribute& attribute : head.agreed) {
     if (is_exclusive(attribute.field)) names_by_attribute_[attribute].insert(entry.name);
   }
@@ -56,9 +56,9 @@ const std::set<std::string>& Heads::names_with(const Attribute& attribute) const
 }
 
 bool Heads::is_owner(const std::string& name, const Attribute& attribute) const {
-  const auto is_claimed = [&](const std::string& one) {
+  const auto is_claimed = [&](const std::string& candidate) {
     return std::ranges::any_of(
-        of(one).entries, [](const auto& item) { return item.second.type == EntryType::claim; });
+        of(candidate).entries, [](const auto& item) { return item.second.type == EntryType::claim; });
   };
   const std::set<std::string>& names = names_with(attribute);
   return names.contains(name) && std::ranges::all_of(names, [&](const std::string& other) {

@@ -229,10 +229,10 @@ constexpr auto conversions = std::to_array<Conversion>({
     {krl, Wanted::traceable, "name its signature, FILE.sig"},
 });
 
-bool is_served_by(Wanted wanted, Wanted made) {
-  if (wanted == Wanted::revocable && made == Wanted::ssh_key) return true;
+bool is_served_by(Wanted wanted, Wanted produced) {
+  if (wanted == Wanted::revocable && produced == Wanted::ssh_key) return true;
   const bool takes_certificates = wanted == Wanted::revocable || wanted == Wanted::traceable;
-  return made == wanted || (takes_certificates && made == Wanted::certificate);
+  return produced == wanted || (takes_certificates && produced == Wanted::certificate);
 }
 
 }  // namespace
@@ -242,8 +242,8 @@ std::optional<std::string> wrong_file(std::string_view content, Wanted wanted) {
   const Want want = want_of(wanted);
   if (types.empty() || std::ranges::find_first_of(types, want.types) != types.end())
     return std::nullopt;
-  const auto conversion = std::ranges::find_if(conversions, [&](const Conversion& one) {
-    return one.from == types.front() && is_served_by(wanted, one.to);
+  const auto conversion = std::ranges::find_if(conversions, [&](const Conversion& candidate) {
+    return candidate.from == types.front() && is_served_by(wanted, candidate.to);
   });
   return "it is " + std::string(types.front().name) + ", not " + std::string(want.name) + ": " +
          std::string(conversion == conversions.end() ? want.advice : conversion->how);

@@ -117,10 +117,10 @@ Result<ed25519::Point> Reader::point(std::string_view field) {
   return *parsed;
 }
 
-Status Reader::finish(std::string_view what) const {
+Status Reader::finish(std::string_view subject) const {
   if (!rest_.empty()) {
     return fail(Code::malformed,
-                std::to_string(rest_.size()) + " bytes too many after " + std::string(what));
+                std::to_string(rest_.size()) + " bytes too many after " + std::string(subject));
   }
   return Done{};
 }

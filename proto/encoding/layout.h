@@ -50,7 +50,7 @@ class Reader {
   }
 
   std::size_t left() const { return rest_.size(); }
-  Status finish(std::string_view what) const;
+  Status finish(std::string_view subject) const;
 
  private:
   [[gnu::cold]] static Unexpected<Error> ends_early(std::string_view field);

@@ -44,16 +44,16 @@ Result<Reader> Reader::open(ByteView bytes) {
 
 Result<std::optional<Entry>> Reader::next() {
   if (rest_.empty()) return std::optional<Entry>();
-  const std::string place = "entry " + std::to_string(count_ + 1);
+  const std::string location = "entry " + std::to_string(count_ + 1);
   if (rest_.size() < length_size) {
     is_cut_ = true;
     return std::optional<Entry>();
   }
   layout::Reader reader(rest_);
   QUORATE_TRY(const std::uint32_t length, reader.u32("length"));
-  if (length < fixed_size) return fail(Code::malformed, place + " is shorter than any");
+  if (length < fixed_size) return fail(Code::malformed, location + " is shorter than any");
   if (length > largest_body + fixed_size) {
-    return fail(Code::too_large, place + " claims to be longer than any");
+    return fail(Code::too_large, location + " claims to be longer than any");
   }
   if (reader.left() < length) {
     is_cut_ = true;
@@ -62,7 +62,7 @@ Result<std::optional<Entry>> Reader::next() {
   const ByteView covered = rest_.first(length_size + length - check_size);
   Bytes check = check_of(check_, covered);
   if (!std::ranges::equal(check, rest_.subspan(covered.size(), check_size))) {
-    return fail(Code::malformed, place + " was changed after it was written");
+    return fail(Code::malformed, location + " was changed after it was written");
   }
   QUORATE_TRY(const std::uint8_t kind, reader.u8("kind"));
   QUORATE_TRY(const std::uint64_t time_ms, reader.u64("time"));
@@ -139,9 +139,9 @@ Status Writer::write(ByteView bytes) {
     const ssize_t written = ::write(file_, bytes.data(), bytes.size());
     if (written < 0 && errno == EINTR) continue;
     if (written <= 0) {
-      const std::string why = last_error();
+      const std::string reason = last_error();
       close();
-      return fail(Code::io, "the recording ends here: " + why);
+      return fail(Code::io, "the recording ends here: " + reason);
     }
     bytes = bytes.subspan(static_cast<std::size_t>(written));
   }

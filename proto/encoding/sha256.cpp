@@ -13,8 +13,8 @@ ByteArray<32> sha256(std::initializer_list<ByteView> parts) { return sha256({}, 
 ByteArray<32> sha256(std::initializer_list<ByteView> start, std::initializer_list<ByteView> parts) {
   SHA256_CTX hash;
   bool is_well = SHA256_Init(&hash) == 1;
-  for (const std::initializer_list<ByteView>& some : {start, parts}) {
-    for (const ByteView part : some)
+  for (const std::initializer_list<ByteView>& group : {start, parts}) {
+    for (const ByteView part : group)
       is_well = is_well && SHA256_Update(&hash, part.data(), part.size()) == 1;
   }
   ByteArray<32> digest;

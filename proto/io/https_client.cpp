@@ -62,8 +62,8 @@ int look_up(void* is_stopping, curl_off_t /*down*/, curl_off_t /*so_far*/, curl_
   return static_cast<const std::atomic<bool>*>(is_stopping)->load() ? 1 : 0;
 }
 
-Unexpected<Error> unavailable(const std::string& url, const std::string& why) {
-  return fail(Code::provider_unavailable, url + ": " + why);
+Unexpected<Error> unavailable(const std::string& url, const std::string& reason) {
+  return fail(Code::provider_unavailable, url + ": " + reason);
 }
 
 }  // namespace
@@ -114,7 +114,7 @@ Connection::Connection(const std::string& ca_file, Clock::time_point deadline,
 Connection::~Connection() = default;
 
 // Sends what was set up, and gives the status.
-Result<unsigned> Connection::perform(const std::string& url, std::string& body, std::size_t most) {
+Result<unsigned> Connection::perform(const std::string& url, std::string& body, std::size_t max_size) {
   CURL* curl = handle_->curl.get();
   const auto left = std::chrono::duration_cast<std::chrono::milliseconds>(deadline_ - Clock::now());
   if (left.count() <= 0) return unavailable(url, "no time is left for it");
@@ -126,14 +126,14 @@ Result<unsigned> Connection::perform(const std::string& url, std::string& body, 
   set(curl, CURLOPT_URL, url.c_str());
   set(curl, CURLOPT_TIMEOUT_MS, static_cast<long>(left.count()));
   set(curl, CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(left.count()));
-  BodyBuffer basket{body, most};
+  BodyBuffer basket{body, max_size};
   set(curl, CURLOPT_WRITEDATA, static_cast<void*>(&basket));
-  set(curl, CURLOPT_MAXFILESIZE, static_cast<long>(most));
+  set(curl, CURLOPT_MAXFILESIZE, static_cast<long>(max_size));
   handle_->complaint.front() = '\0';
 
   const CURLcode ended = curl_easy_perform(curl);
   if (ended == CURLE_WRITE_ERROR || ended == CURLE_FILESIZE_EXCEEDED) {
-    return unavailable(url, "it sends more than " + std::to_string(most / 1024) + " KiB");
+    return unavailable(url, "it sends more than " + std::to_string(max_size / 1024) + " KiB");
   }
   if (ended != CURLE_OK) {
     const char* complaint = handle_->complaint.data();
@@ -161,11 +161,11 @@ void Connection::use_proxy_variables() {
   set(handle_->curl.get(), CURLOPT_PROXY, static_cast<const char*>(nullptr));
 }
 
-Result<Page> Connection::get(const std::string& url, std::size_t most) {
+Result<Page> Connection::get(const std::string& url, std::size_t max_size) {
   CURL* curl = handle_->curl.get();
   Page page;
   set(curl, CURLOPT_HTTPGET, 1L);
-  QUORATE_TRY(const unsigned status, perform(url, page.body, most));
+  QUORATE_TRY(const unsigned status, perform(url, page.body, max_size));
   if (status != 200) {
     return unavailable(url, "it answers with status " + std::to_string(status) +
                                 " (and redirects are not followed)");

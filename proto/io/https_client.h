@@ -52,15 +52,15 @@ class Connection {
   // Goes by https_proxy, all_proxy and no_proxy, as curl does.
   void use_proxy_variables();
 
-  // `provider_unavailable` says why not: also for a page of more than `most` bytes.
-  Result<Page> get(const std::string& url, std::size_t most = largest_document);
+  // `provider_unavailable` says why not: also for a page of more than `max_size` bytes.
+  Result<Page> get(const std::string& url, std::size_t max_size = largest_document);
   // `form` is application/x-www-form-urlencoded. Without a secret no credentials are sent. Fails,
   // as above, only where no answer came.
   Result<Reply> post(const std::string& url, const std::string& form,
                      const Credentials& credentials);
 
  private:
-  Result<unsigned> perform(const std::string& url, std::string& body, std::size_t most);
+  Result<unsigned> perform(const std::string& url, std::string& body, std::size_t max_size);
 
   struct Handle;
 

@@ -72,7 +72,7 @@ BlockingCalls::~BlockingCalls() {
   for (Running& running : running_) running.thread.join();
 }
 
-bool BlockingCalls::start(Call call, std::size_t most) {
+bool BlockingCalls::start(Call call, std::size_t max_running) {
   const std::lock_guard lock(mutex_);
   for (auto running = running_.begin(); running != running_.end();) {
     if (!running->has_ended) {
@@ -82,7 +82,7 @@ bool BlockingCalls::start(Call call, std::size_t most) {
     running->thread.join();
     running = running_.erase(running);
   }
-  if (running_.size() >= most) return false;
+  if (running_.size() >= max_running) return false;
   Running& running = running_.emplace_back();
   running.thread = std::thread([this, call = std::move(call), &running] {
     call(is_stopping_);

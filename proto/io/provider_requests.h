@@ -29,8 +29,8 @@ class BlockingCalls {
   BlockingCalls(const BlockingCalls&) = delete;
   BlockingCalls& operator=(const BlockingCalls&) = delete;
 
-  // False where `most` run already.
-  bool start(Call call, std::size_t most);
+  // False where `max_running` run already.
+  bool start(Call call, std::size_t max_running);
 
  private:
   struct Running {

@@ -25,8 +25,8 @@ Status fill(const OpenFile& file, ByteView content) {
 
 std::string content_of(const OpenFile& file) {
   std::string out(output_limit, '\0');
-  const ssize_t got = ::pread(file.number(), out.data(), out.size(), 0);
-  out.resize(got < 0 ? 0 : static_cast<std::size_t>(got));
+  const ssize_t bytes_read = ::pread(file.number(), out.data(), out.size(), 0);
+  out.resize(bytes_read < 0 ? 0 : static_cast<std::size_t>(bytes_read));
   return out;
 }
 
@@ -87,17 +87,17 @@ Result<ssh::Sshsig> read_signature(const ToSign& to_sign, const std::string& arm
 
 Unexpected<Error> did_not_sign(const std::string& tool, const std::filesystem::path& key,
                                const OpenFile& complaints) {
-  const std::string said = complaints.number() >= 0 ? ": " + one_line(content_of(complaints))
+  const std::string error_output = complaints.number() >= 0 ? ": " + one_line(content_of(complaints))
                                                     : "; its own message is above";
   // The agent's protocol gives no reason. What went to a terminal, we have not seen.
   const bool may_be_agent = complaints.number() >= 0
-                                ? said.find("agent refused operation") != std::string::npos
+                                ? error_output.find("agent refused operation") != std::string::npos
                                 : key.extension() == ".pub";
   const char* const advice =
       may_be_agent ? "; an agent signs only logins with a key that was added with `ssh-add -h`: if "
                      "this one was, add it without -h, or use another key"
                    : "";
-  return fail(Code::tool_failed, tool + " did not sign with " + key.string() + said + advice);
+  return fail(Code::tool_failed, tool + " did not sign with " + key.string() + error_output + advice);
 }
 
 // For what the tool reads and writes by name; gone with all that is in it.
@@ -188,25 +188,25 @@ Result<std::vector<ssh::Sshsig>> sign_each(const std::string& name_space,
   if (folder.path().empty()) {
     return fail(Code::io, "can't make a folder for temporary files: " + reason(errno));
   }
-  std::vector<std::string> words = {tool, "-q", "-Y", "sign", "-n", name_space, "-f", key.string()};
-  const std::size_t first = words.size();
+  std::vector<std::string> arguments = {tool, "-q", "-Y", "sign", "-n", name_space, "-f", key.string()};
+  const std::size_t first = arguments.size();
   for (const Bytes& message : messages) {
-    words.push_back((folder.path() / std::to_string(words.size() - first)).string());
+    arguments.push_back((folder.path() / std::to_string(arguments.size() - first)).string());
     const OpenFile file(
-        ::open(words.back().c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
-    if (file.number() < 0) return fail(Code::io, "can't write " + words.back());
+        ::open(arguments.back().c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
+    if (file.number() < 0) return fail(Code::io, "can't write " + arguments.back());
     QUORATE_CHECK(fill(file, message));
   }
   process::Spawning spawning;
   QUORATE_TRY(const OpenFile complaints, listen_to(spawning));
   pid_t child = -1;
-  if (const int error = spawning.run(words, child); error != 0) return does_not_start(tool, error);
+  if (const int error = spawning.run(arguments, child); error != 0) return does_not_start(tool, error);
   const int status = process::wait_for(child).value_or(0);
   if (!WIFEXITED(status) || WEXITSTATUS(status) != 0) return did_not_sign(tool, key, complaints);
   std::vector<ssh::Sshsig> signatures;
   for (std::size_t i = 0; i < messages.size(); ++i) {
     QUORATE_TRY(ssh::Sshsig signature, read_signature({name_space, key, messages[i], tool},
-                                                      file_content(words[first + i] + ".sig")));
+                                                      file_content(arguments[first + i] + ".sig")));
     signatures.push_back(std::move(signature));
   }
   return signatures;

@@ -64,7 +64,7 @@ void Endpoint::tell(const Overview& overview) {
     seen_ = overview;
     seen_at_ = std::chrono::steady_clock::now();
   }
-  for (Waiting& one : waiting) one.reply(show(overview, one.wants_metrics));
+  for (Waiting& waiter : waiting) waiter.reply(show(overview, waiter.wants_metrics));
 }
 
 web::Answer Endpoint::show(const Overview& overview, bool wants_metrics) {

@@ -26,11 +26,11 @@ bool names_loopback(std::string_view host_header);
 class Endpoint : public web::Service {
  public:
   using Tell = std::function<void(Overview)>;
-  // Has `tell` be called once, from any thread, or dropped when the program stops.
-  using Look = std::function<void(Tell tell)>;
+  // Has `callback` be called once, from any thread, or dropped when the program stops.
+  using Look = std::function<void(Tell callback)>;
   enum class For { loopback, anybody };
 
-  Endpoint(Look look, For whom) : look_(std::move(look)), whom_(whom) {}
+  Endpoint(Look poll_status, For whom) : look_(std::move(poll_status)), whom_(whom) {}
 
   void answer(web::Request request, Reply reply) override;
 

@@ -47,9 +47,9 @@ int verify(X509_STORE_CTX* store, void*) {
 
 int select_protocol(SSL*, const unsigned char** chosen, unsigned char* chosen_size,
                     const unsigned char* offered, unsigned int offered_size, void*) {
-  const ByteView ours = bytes_of(protocols);
+  const ByteView supported = bytes_of(protocols);
   unsigned char* found = nullptr;
-  if (SSL_select_next_proto(&found, chosen_size, ours.data(), static_cast<unsigned>(ours.size()),
+  if (SSL_select_next_proto(&found, chosen_size, supported.data(), static_cast<unsigned>(supported.size()),
                             offered, offered_size) != OPENSSL_NPN_NEGOTIATED) {
     return SSL_TLSEXT_ERR_ALERT_FATAL;
   }
@@ -133,7 +133,7 @@ Result<Certificate> self_signed(const ed25519::SigningKey& identity) {
   X509_NAME* const subject = X509_get_subject_name(x);
   const ByteView name = bytes_of("quorate");
   // Fixed dates, so that no clock is read: nobody looks at them. Version 3 is written as 2.
-  const bool made = X509_set_version(x, 2) == 1 &&
+  const bool succeeded = X509_set_version(x, 2) == 1 &&
                     ASN1_INTEGER_set(X509_get_serialNumber(x), 1) == 1 &&
                     X509_NAME_add_entry_by_NID(subject, NID_commonName, MBSTRING_ASC, name.data(),
                                                static_cast<int>(name.size()), -1, 0) == 1 &&
@@ -141,7 +141,7 @@ Result<Certificate> self_signed(const ed25519::SigningKey& identity) {
                     ASN1_TIME_set_string(X509_getm_notBefore(x), "19700101000000Z") == 1 &&
                     ASN1_TIME_set_string(X509_getm_notAfter(x), "99991231235959Z") == 1 &&
                     X509_set_pubkey(x, key.get()) == 1 && X509_sign(x, key.get(), nullptr) > 0;
-  if (!made) return openssl_failed("making a certificate");
+  if (!succeeded) return openssl_failed("making a certificate");
   return certificate;
 }
 

@@ -77,8 +77,8 @@ void Stream::on_handshake(ErrorCode failed) {
   if (Status verdict = judge_handshake(failed); !verdict) {
     end_ = verdict.error();
     // The peer must be able to read our alert, and counts as a handshake under way until then.
-    closed_ = [done = std::exchange(handshake_done_, {})](const Error& why) {
-      done(Unexpected(why));
+    closed_ = [done = std::exchange(handshake_done_, {})](const Error& reason) {
+      done(Unexpected(reason));
     };
     arm(writing_, deadlines_.linger, [this] { close_socket(); });
     if (is_gone(failed)) {
@@ -235,15 +235,15 @@ void Stream::on_written(ErrorCode failed, const Outgoing& sent) {
 
 // ---- The end
 
-void Stream::close(Error why) {
+void Stream::close(Error reason) {
   begin_writing();  // what was queued in this very turn leaves, if the socket takes it at once
-  end(std::move(why));
+  end(std::move(reason));
 }
 
-void Stream::close_after_writing(Error why) {
+void Stream::close_after_writing(Error reason) {
   QUORATE_INVARIANT(!handshake_done_);
   if (end_) return;
-  end_ = std::move(why);
+  end_ = std::move(reason);
   reading_.cancel();
   idle_.cancel();
   if (read_done_) answer_read(Unexpected(*end_));
@@ -293,8 +293,8 @@ void Stream::close_socket() {
   }
 }
 
-void Stream::end(Error why) {
-  if (!end_) end_ = std::move(why);
+void Stream::end(Error reason) {
+  if (!end_) end_ = std::move(reason);
   if (read_done_) answer_read(Unexpected(*end_));
   if (handshake_done_) {
     asio::post(tls_.get_executor(), [done = std::exchange(handshake_done_, {}), error = *end_] {
@@ -338,10 +338,10 @@ Error Stream::explain(ErrorCode failed) const {
   if (judgement_.refusal) return *judgement_.refusal;
   if (failed.category() == asio::error::get_ssl_category() &&
       ERR_GET_REASON(static_cast<unsigned>(failed.value())) == SSL_R_SSLV3_ALERT_BAD_CERTIFICATE) {
-    const std::string ours = to_hex(identity_.bytes());
+    const std::string own_identity = to_hex(identity_.bytes());
     return {Code::not_pinned, side_ == Side::client
-                                  ? reasons::unknown_client + (", whose identity key is " + ours)
-                                  : "the client does not take this node's identity key, " + ours};
+                                  ? reasons::unknown_client + (", whose identity key is " + own_identity)
+                                  : "the client does not take this node's identity key, " + own_identity};
   }
   if (failed == asio::error::eof || failed == asio::ssl::error::stream_truncated) {
     return {Code::unreachable, "the peer closed the connection"};

@@ -67,13 +67,13 @@ class Stream : public std::enable_shared_from_this<Stream> {
 
   // `closed` is called once, when the connection has been closed by whomever and the socket is
   // gone. Not before the handshake's callback said Done: a failed handshake needs no second word.
-  void when_closed(std::function<void(const Error& why)> closed) { closed_ = std::move(closed); }
+  void when_closed(std::function<void(const Error& reason)> closed) { closed_ = std::move(closed); }
 
-  // At once. Whoever waits for a read or a handshake gets `why`.
-  void close(Error why);
+  // At once. Whoever waits for a read or a handshake gets `reason`.
+  void close(Error reason);
   // First sends what is queued and TLS's goodbye, and lets the peer take it (Deadlines::linger).
   // Not during the handshake. Ends a pending read at once; nothing can be read or queued after it.
-  void close_after_writing(Error why);
+  void close_after_writing(Error reason);
 
   bool is_open() const { return !end_.has_value(); }
   // The peer's key: after a successful handshake always, after a refused one where it was seen.
@@ -107,7 +107,7 @@ class Stream : public std::enable_shared_from_this<Stream> {
   void say_goodbye();
   void linger();
   void close_socket();
-  void end(Error why);
+  void end(Error reason);
   void watch_idleness();
   void watch_writing();
   Error explain(ErrorCode failed) const;

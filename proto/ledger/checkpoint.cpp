@@ -29,8 +29,8 @@ std::optional<std::string_view> take_line(std::string_view& rest) {
   return line;
 }
 
-Unexpected<Error> no_checkpoint(std::string_view why) {
-  return fail(Code::malformed, "not a checkpoint: " + std::string(why));
+Unexpected<Error> no_checkpoint(std::string_view reason) {
+  return fail(Code::malformed, "not a checkpoint: " + std::string(reason));
 }
 
 Result<std::uint64_t> parse_size(std::string_view digits) {

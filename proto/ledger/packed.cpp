@@ -99,8 +99,8 @@ std::vector<Bytes> unpacked(const PackedLeaves& leaves) {
 std::vector<Text> unpacked(const PackedTexts& texts) {
   std::vector<Text> all;
   all.reserve(texts.size());
-  for (const TextView one : texts)
-    all.push_back({one.salt, Bytes(one.text.begin(), one.text.end())});
+  for (const TextView text : texts)
+    all.push_back({text.salt, Bytes(text.text.begin(), text.text.end())});
   return all;
 }
 

@@ -56,9 +56,9 @@ class Packed {
       ++*this;
       return before;
     }
-    friend bool operator==(const Iterator& one, const Iterator& other) {
-      return one.item_.has_value() == other.item_.has_value() &&
-             one.rest_.size() == other.rest_.size();
+    friend bool operator==(const Iterator& left, const Iterator& right) {
+      return left.item_.has_value() == right.item_.has_value() &&
+             left.rest_.size() == right.rest_.size();
     }
 
    private:

@@ -61,26 +61,26 @@ Result<OpenedVerdict> take_apart(ByteView bytes) {
                        std::move(receipt)};
 }
 
-Status check_record(const SignedVerdict& verdict, const Record& record, const Asked& asked,
+Status check_record(const SignedVerdict& verdict, const Record& record, const Asked& expected,
                     Use use) {
   const auto& decided = std::get<Verdict>(record.body);
   const bool receipt_will_do =
       use == Use::kept && decided.decision == Decision::approve && !verdict.receipt.empty();
   if (!receipt_will_do &&
-      !layout::verifies(asked.node, verdict_label, verdict.record, verdict.signature)) {
+      !layout::verifies(expected.node, verdict_label, verdict.record, verdict.signature)) {
     return fail(Code::signature_invalid, "the verdict is not signed by the node's key");
   }
-  if (record.node != asked.node.bytes() || decided.request_id != asked.request_id ||
-      decided.root_id != asked.root_id) {
+  if (record.node != expected.node.bytes() || decided.request_id != expected.request_id ||
+      decided.root_id != expected.root_id) {
     return fail(Code::message_differs, "the verdict is about another node, request or root");
   }
   return Done{};
 }
 
 Status check_receipt(const SignedVerdict& verdict, const Record& record,
-                     const std::optional<Receipt>& receipt, const Asked& asked, Receipts receipts) {
+                     const std::optional<Receipt>& receipt, const Asked& expected, Receipts receipts) {
   if (receipt) {
-    QUORATE_CHECK(check(*receipt, verdict.record, asked.origin, asked.node));
+    QUORATE_CHECK(check(*receipt, verdict.record, expected.origin, expected.node));
   } else if (receipts == Receipts::required &&
              std::get<Verdict>(record.body).decision == Decision::approve) {
     return fail(Code::receipt_invalid, "the node approved without a receipt of its ledger");
@@ -160,18 +160,18 @@ Result<Verdict> peek_verdict(ByteView bytes) {
   return std::get<Verdict>(std::move(record.body));
 }
 
-Result<Verdict> check(const SignedVerdict& verdict, const Asked& asked, Receipts receipts) {
+Result<Verdict> check(const SignedVerdict& verdict, const Asked& expected, Receipts receipts) {
   QUORATE_TRY(Record record, decode_verdict(verdict.record));
-  QUORATE_CHECK(check_record(verdict, record, asked, Use::handed_on));
+  QUORATE_CHECK(check_record(verdict, record, expected, Use::handed_on));
   QUORATE_TRY(const std::optional<Receipt> receipt, decode_any_receipt(verdict.receipt));
-  QUORATE_CHECK(check_receipt(verdict, record, receipt, asked, receipts));
+  QUORATE_CHECK(check_receipt(verdict, record, receipt, expected, receipts));
   return std::get<Verdict>(std::move(record.body));
 }
 
-Result<OpenedVerdict> open_verdict(ByteView bytes, const Asked& asked, Receipts receipts, Use use) {
+Result<OpenedVerdict> open_verdict(ByteView bytes, const Asked& expected, Receipts receipts, Use use) {
   QUORATE_TRY(OpenedVerdict opened, take_apart(bytes));
-  QUORATE_CHECK(check_record(opened.as_sent, opened.record, asked, use));
-  QUORATE_CHECK(check_receipt(opened.as_sent, opened.record, opened.receipt, asked, receipts));
+  QUORATE_CHECK(check_record(opened.as_sent, opened.record, expected, use));
+  QUORATE_CHECK(check_receipt(opened.as_sent, opened.record, opened.receipt, expected, receipts));
   return opened;
 }
 

@@ -89,7 +89,7 @@ enum class Receipts { required, optional };
 //   message_differs    it is about another request or root, or by another node
 //   signature_invalid  the node did not sign it, or not the checkpoint
 //   receipt_invalid    the receipt is missing where it is required, or does not hold
-Result<Verdict> check(const SignedVerdict& verdict, const Asked& asked, Receipts receipts);
+Result<Verdict> check(const SignedVerdict& verdict, const Asked& expected, Receipts receipts);
 
 // A receipt proves all that the signature does. So whoever keeps an approval to itself may skip the
 // signature, which a brief answer does not even have. Whoever hands it on may not: others look at it.
@@ -103,6 +103,6 @@ struct OpenedVerdict {
 
 // decode_signed_verdict() and check() in one, with their errors. With Use::kept the signature of an
 // approval that has a receipt is not looked at.
-Result<OpenedVerdict> open_verdict(ByteView bytes, const Asked& asked, Receipts receipts, Use use);
+Result<OpenedVerdict> open_verdict(ByteView bytes, const Asked& expected, Receipts receipts, Use use);
 
 }  // namespace quorate::record

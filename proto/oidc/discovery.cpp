@@ -20,12 +20,12 @@ Result<json> document_of(std::string_view issuer, std::string_view document) {
   }
   QUORATE_TRY(json parsed, jose::parse_object(document, called));
   const auto found = parsed.find("issuer");
-  const std::string said =
+  const std::string claimed =
       found != parsed.end() && found->is_string() ? found->get<std::string>() : "";
-  if (said != issuer) {
+  if (claimed != issuer) {
     return fail(Code::malformed, std::string(called) + " is another's: its `issuer` is " +
-                                     shown(said) + ", and must be " + shown(issuer) +
-                                     slash_between(said, issuer));
+                                     shown(claimed) + ", and must be " + shown(issuer) +
+                                     slash_between(claimed, issuer));
   }
   return parsed;
 }
@@ -52,8 +52,8 @@ constexpr std::string_view scheme = "https://";
 
 bool is_of_address(char c) { return hex_value(c) >= 0 || c == ':' || c == '.'; }
 
-Unexpected<Error> wrong(const std::string& why) {
-  return fail(Code::malformed, "a provider's URL " + why);
+Unexpected<Error> wrong(const std::string& reason) {
+  return fail(Code::malformed, "a provider's URL " + reason);
 }
 
 // `authority` is HOST[:PORT].

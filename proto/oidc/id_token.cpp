@@ -24,8 +24,8 @@ constexpr std::array forbidden = {"crit", "jwk", "x5c", "b64", "zip", "enc", "ct
 // What the judge of a token looks at itself.
 constexpr std::array judged = {"iss", "sub", "aud", "exp", "nbf", "iat", "nonce"};
 
-Unexpected<Error> invalid(const std::string& why) {
-  return fail(Code::token_invalid, "the token is not valid: " + why);
+Unexpected<Error> invalid(const std::string& reason) {
+  return fail(Code::token_invalid, "the token is not valid: " + reason);
 }
 
 template <typename T>
@@ -142,8 +142,8 @@ constexpr std::size_t head_size = 60;
 constexpr std::size_t tail_size = 40;
 constexpr std::size_t most_shown = 3;
 
-Unexpected<Error> expired(const std::string& why) {
-  return fail(Code::token_expired, "the token " + why);
+Unexpected<Error> expired(const std::string& reason) {
+  return fail(Code::token_expired, "the token " + reason);
 }
 
 std::string beside_clock(const char* claim, std::uint64_t time, std::uint64_t now_s) {
@@ -170,9 +170,9 @@ Result<Token> Token::parse(std::string_view compact) {
   Token token;
   QUORATE_TRY(static_cast<Compact&>(token), as_invalid(split(compact)));
   QUORATE_TRY(const json members, as_invalid(jose::parse_object(token.header, "its header")));
-  QUORATE_TRY(const json said, as_invalid(jose::parse_object(token.payload, "its claims")));
+  QUORATE_TRY(const json payload, as_invalid(jose::parse_object(token.payload, "its claims")));
   QUORATE_CHECK(read_header(members, token));
-  QUORATE_CHECK(read_claims(said, token));
+  QUORATE_CHECK(read_claims(payload, token));
   return token;
 }
 
@@ -209,26 +209,26 @@ std::string shown(const std::vector<std::string>& values) {
   return out.empty() ? "nothing" : out;
 }
 
-std::string slash_between(std::string_view said, std::string_view wanted) {
-  const bool differ_so = said.size() > wanted.size() ? said == std::string(wanted) + "/"
-                                                     : wanted == std::string(said) + "/";
+std::string slash_between(std::string_view claimed, std::string_view wanted) {
+  const bool differ_so = claimed.size() > wanted.size() ? claimed == std::string(wanted) + "/"
+                                                     : wanted == std::string(claimed) + "/";
   return differ_so ? "; the two differ by the slash at the end: write it here as the provider does"
                    : "";
 }
 
 Status check_audience(const Token& token, const std::string& audience) {
-  const std::vector<std::string>& said = audiences_of(token);
-  const bool is_listed = std::find(said.begin(), said.end(), audience) != said.end();
+  const std::vector<std::string>& claimed = audiences_of(token);
+  const bool is_listed = std::find(claimed.begin(), claimed.end(), audience) != claimed.end();
   const auto party = token.claims.find("azp");
   const bool is_party = party != token.claims.end() && party->second == std::vector{audience};
-  if (is_listed && (said.size() == 1 || is_party)) return Done{};
-  std::string why =
-      "the token is for others: its `aud` is " + shown(said) + ", and must be " + shown(audience);
+  if (is_listed && (claimed.size() == 1 || is_party)) return Done{};
+  std::string reason =
+      "the token is for others: its `aud` is " + shown(claimed) + ", and must be " + shown(audience);
   if (is_listed) {
-    why += " alone, or its `azp` must be that, which is " +
+    reason += " alone, or its `azp` must be that, which is " +
            (party == token.claims.end() ? "missing" : shown(party->second));
   }
-  return fail(Code::token_audience, std::move(why));
+  return fail(Code::token_audience, std::move(reason));
 }
 
 Status check_times(const Token& token, std::uint64_t now_s) {
@@ -255,13 +255,13 @@ Status check_nonce(const Token& token, std::string_view nonce) {
 }
 
 Status check_other_audiences(const Token& token, const std::string& audience) {
-  const std::vector<std::string>& said = audiences_of(token);
-  const bool holds = !said.empty() && std::ranges::all_of(said, [&](const std::string& one) {
-    return is_binding(one) || (!audience.empty() && one == audience);
+  const std::vector<std::string>& claimed = audiences_of(token);
+  const bool holds = !claimed.empty() && std::ranges::all_of(claimed, [&](const std::string& entry) {
+    return is_binding(entry) || (!audience.empty() && entry == audience);
   });
   if (holds) return Done{};
   return fail(Code::token_audience,
-              "the token is for others: its `aud` is " + shown(said) + ", and must be " +
+              "the token is for others: its `aud` is " + shown(claimed) + ", and must be " +
                   shown(std::string(statement::token_audience_label) + "...") +
                   (audience.empty() ? "" : ", beside it at most " + shown(audience)));
 }
@@ -269,11 +269,11 @@ Status check_other_audiences(const Token& token, const std::string& audience) {
 Status check_bound_audience(const Token& token, std::string_view nonce) {
   std::vector<std::string> bound = audiences_of(token);
   bound.erase(std::remove_if(bound.begin(), bound.end(),
-                             [](const std::string& one) { return !is_binding(one); }),
+                             [](const std::string& entry) { return !is_binding(entry); }),
               bound.end());
   const std::string wanted = statement::token_audience(nonce);
   const bool holds = !bound.empty() && std::all_of(bound.begin(), bound.end(),
-                                                   [&](const auto& one) { return one == wanted; });
+                                                   [&](const auto& entry) { return entry == wanted; });
   if (holds) return Done{};
   return fail(Code::token_nonce, "the token was not asked for with this request: its `aud` is " +
                                      shown(audiences_of(token)) + ", and must have " +

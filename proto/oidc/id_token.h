@@ -55,8 +55,8 @@ template <typename Range, typename Projection = std::identity>
 const Issuer* find_issuer(const Range& all, const Token& token, Projection issuer_in = {}) {
   const Binding binding = token.nonce ? Binding::nonce : Binding::audience;
   const Issuer* found = nullptr;
-  for (const auto& one : all) {
-    const Issuer& issuer = std::invoke(issuer_in, one);
+  for (const auto& entry : all) {
+    const Issuer& issuer = std::invoke(issuer_in, entry);
     if (issuer.identifier == token.issuer && (found == nullptr || issuer.binding == binding))
       found = &issuer;
   }
@@ -73,7 +73,7 @@ std::string shown(const std::vector<std::string>& values);
 
 // What two names of one provider often differ by, and nobody sees: the slash at the end. Empty
 // where it is something else.
-std::string slash_between(std::string_view said, std::string_view wanted);
+std::string slash_between(std::string_view claimed, std::string_view wanted);
 
 // OpenID Connect Core, 3.1.3.7: `aud` is the audience alone; or it is one of several, and `azp`
 // says that the token was made for it. `token_audience`.

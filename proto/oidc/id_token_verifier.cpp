@@ -52,11 +52,11 @@ Status check_for_what(const Token& token, const Issuer& issuer, std::string_view
 
 // Which issuers there are, and where it helps, what tells one from the token's.
 Unexpected<Error> unknown_issuer(const Token& token, const std::vector<const Issuer*>& issuers) {
-  const std::string said = token.issuer.value_or("");
+  const std::string claimed_issuer = token.issuer.value_or("");
   std::string hint;
   std::vector<std::string> known;
   for (const Issuer* issuer : issuers) {
-    const std::string slash = slash_between(said, issuer->identifier);
+    const std::string slash = slash_between(claimed_issuer, issuer->identifier);
     if (!slash.empty()) {
       known = {issuer->identifier};
       hint = slash;
@@ -98,7 +98,7 @@ Result<request::TokenFacts> Verifier::judge(std::string_view text, std::string_v
 Status Verifier::check_signature(const Token& token, const Issuer& issuer) const {
   if (!issuer.algorithms.contains(token.algorithm)) {
     std::vector<std::string> allowed;
-    for (const Algorithm one : issuer.algorithms) allowed.emplace_back(name(one));
+    for (const Algorithm algorithm : issuer.algorithms) allowed.emplace_back(name(algorithm));
     return fail(Code::token_invalid,
                 "the token's `alg` is " + shown(std::string(name(token.algorithm))) +
                     ", and the `algorithms` of issuer " + issuer.name + " are " + shown(allowed));

@@ -38,7 +38,7 @@ constexpr std::array<Curve, 3> curves = {
      {"P-384", 48, Algorithm::es384, ssh::KeyKind::ecdsa_p384},
      {"P-521", 66, Algorithm::es512, ssh::KeyKind::ecdsa_p521}}};
 
-Unexpected<Error> wrong(const std::string& why) { return fail(Code::malformed, "the key " + why); }
+Unexpected<Error> wrong(const std::string& reason) { return fail(Code::malformed, "the key " + reason); }
 
 Result<std::optional<std::string>> text_if_present(const json& jwk, const char* name) {
   const auto found = jwk.find(name);
@@ -187,8 +187,8 @@ Result<std::string> public_part_of_pem(std::string_view text) {
     EVP_PKEY_set_utf8_string_param(key.get(), OSSL_PKEY_PARAM_EC_POINT_CONVERSION_FORMAT,
                                    OSSL_PKEY_EC_POINT_CONVERSION_FORMAT_UNCOMPRESSED);
   }
-  QUORATE_TRY(const ssh::PublicKey ours, x509::key_of(x509::encoded<i2d_PUBKEY>(key.get())));
-  return jwk_of(ours);
+  QUORATE_TRY(const ssh::PublicKey public_key, x509::key_of(x509::encoded<i2d_PUBKEY>(key.get())));
+  return jwk_of(public_key);
 }
 
 }  // namespace
@@ -199,7 +199,7 @@ Result<std::optional<PublicKey>> PublicKey::parse(const json& jwk) {
   if (!type) return wrong("has no `kty`");
   QUORATE_TRY(const auto curve_name, text_if_present(jwk, "crv"));
   const auto curve = std::find_if(curves.begin(), curves.end(),
-                                  [&](const Curve& one) { return one.name == curve_name; });
+                                  [&](const Curve& candidate) { return candidate.name == curve_name; });
   const bool is_rsa = *type == "RSA";
   const bool is_ec = *type == "EC" && curve != curves.end();
   const bool is_ed25519 = *type == "OKP" && curve_name == "Ed25519";
@@ -233,7 +233,7 @@ Result<std::optional<PublicKey>> PublicKey::parse(const json& jwk) {
 }
 
 Status PublicKey::verify(const Compact& jws, Algorithm algorithm) const {
-  const auto invalid = [](const char* why) { return fail(Code::signature_invalid, why); };
+  const auto invalid = [](const char* reason) { return fail(Code::signature_invalid, reason); };
   if (!algorithms_.contains(algorithm)) {
     return invalid("`alg` is not its key's");
   }

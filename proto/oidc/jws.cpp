@@ -101,8 +101,8 @@ class Rules final : public json::json_sax_t {
   bool is_text(const std::string& text) {
     return text.find('\0') == std::string::npos || refuse("has a NUL in a text");
   }
-  bool refuse(const std::string& what) {
-    complaint_ = what;
+  bool refuse(const std::string& problem) {
+    complaint_ = problem;
     return false;
   }
 
@@ -111,8 +111,8 @@ class Rules final : public json::json_sax_t {
   std::string complaint_ = "is not JSON";
 };
 
-Unexpected<Error> wrong(std::string_view what, const std::string& complaint) {
-  return fail(Code::malformed, std::string(what) + " " + complaint);
+Unexpected<Error> wrong(std::string_view subject, const std::string& complaint) {
+  return fail(Code::malformed, std::string(subject) + " " + complaint);
 }
 
 }  // namespace
@@ -189,39 +189,39 @@ std::string_view name(Algorithm algorithm) {
 
 std::optional<Algorithm> algorithm_of(std::string_view name) {
   if (name == "Ed25519") return Algorithm::eddsa;  // RFC 9864: the one curve that we have for it
-  for (const Named& one : names) {
-    if (one.name == name) return one.algorithm;
+  for (const Named& entry : names) {
+    if (entry.name == name) return entry.algorithm;
   }
   return std::nullopt;
 }
 
-Result<json> parse_object(std::string_view text, std::string_view what) {
+Result<json> parse_object(std::string_view text, std::string_view subject) {
   // Here too ends what begins with a byte order mark, which the library would pass over.
   if (text.find_first_not_of(" \t\r\n") != text.find('{') || text.empty()) {
-    return wrong(what, "is not a JSON object");
+    return wrong(subject, "is not a JSON object");
   }
   // The library would stop reading there.
-  if (text.find('\0') != text.npos) return wrong(what, "has a NUL");
+  if (text.find('\0') != text.npos) return wrong(subject, "has a NUL");
   Rules rules;
-  if (!json::sax_parse(text.begin(), text.end(), &rules)) return wrong(what, rules.complaint());
+  if (!json::sax_parse(text.begin(), text.end(), &rules)) return wrong(subject, rules.complaint());
   json value = json::parse(text.begin(), text.end(), nullptr, false);
-  if (!value.is_object()) return wrong(what, "is not a JSON object");
+  if (!value.is_object()) return wrong(subject, "is not a JSON object");
   return value;
 }
 
-Result<Bytes> from_base64url(std::string_view text, std::string_view what) {
+Result<Bytes> from_base64url(std::string_view text, std::string_view subject) {
   Result<Bytes> bytes = quorate::from_base64url(text);
-  if (!bytes) return wrong(what, "is " + bytes.error().message);
+  if (!bytes) return wrong(subject, "is " + bytes.error().message);
   return bytes;
 }
 
-Result<Bytes> from_any_base64(std::string_view text, std::string_view what) {
+Result<Bytes> from_any_base64(std::string_view text, std::string_view subject) {
   std::string plain(text);
   std::erase_if(plain, [](char c) { return c == '\r' || c == '\n'; });
   for (int padding = 0; padding < 2 && plain.ends_with('='); ++padding) plain.pop_back();
   std::ranges::replace(plain, '+', '-');
   std::ranges::replace(plain, '/', '_');
-  return from_base64url(plain, what);
+  return from_base64url(plain, subject);
 }
 
 }  // namespace quorate::jose

@@ -63,14 +63,14 @@ std::optional<Algorithm> algorithm_of(std::string_view name);
 inline constexpr std::size_t json_depth_limit = 8;     // objects and arrays within each other
 inline constexpr std::size_t json_value_limit = 4096;  // members and elements, all together
 
-// `what` is what messages call it: "the token's header". `malformed`.
-Result<nlohmann::json> parse_object(std::string_view text, std::string_view what);
+// `subject` is what messages call it: "the token's header". `malformed`.
+Result<nlohmann::json> parse_object(std::string_view text, std::string_view subject);
 
 // RFC 7515, appendix C: no padding, no blanks, and unused bits are zero, so that bytes have one
 // form. `malformed`.
-Result<Bytes> from_base64url(std::string_view text, std::string_view what);
+Result<Bytes> from_base64url(std::string_view text, std::string_view subject);
 
 // For what a signature covers, and others write in many forms: either alphabet, padding, line ends.
-Result<Bytes> from_any_base64(std::string_view text, std::string_view what);
+Result<Bytes> from_any_base64(std::string_view text, std::string_view subject);
 
 }  // namespace quorate::jose

@@ -116,11 +116,11 @@ Result<Returned> parse_return(std::string_view query) {
   constexpr std::string_view described = "error_description=";
   std::string others;
   std::string description;
-  for (const std::string_view one : split(query, '&')) {
-    if (one.starts_with(described)) {
-      description = one.substr(described.size());
+  for (const std::string_view parameter : split(query, '&')) {
+    if (parameter.starts_with(described)) {
+      description = parameter.substr(described.size());
     } else {
-      others += (others.empty() ? "" : "&") + std::string(one);
+      others += (others.empty() ? "" : "&") + std::string(parameter);
     }
   }
   std::ranges::replace(description, '+', ' ');
@@ -133,7 +133,7 @@ Result<Returned> parse_return(std::string_view query) {
                http::percent_decode(description).value_or("")};
   if (fields.contains("iss")) out.issuer = field("iss");
   const bool is_short = std::ranges::all_of(
-      fields, [](const auto& one) { return one.second.size() <= longest_value; });
+      fields, [](const auto& entry) { return entry.second.size() <= longest_value; });
   if (!is_short || out.state.empty() || out.code.empty() == out.error.empty()) {
     return fail(Code::malformed, "this is not what an identity provider answers");
   }
@@ -161,9 +161,9 @@ std::string format_error(const std::string& error, const std::string& descriptio
   constexpr std::size_t longest_description = 400;
   const bool is_plain = std::all_of(error.begin(), error.end(),
                                     [](char c) { return (c >= 'a' && c <= 'z') || c == '_'; });
-  std::string shown = is_plain && error.size() <= 64 ? error : "an error with an invalid name";
-  if (description.empty()) return shown;
-  return shown + " (" +
+  std::string error_name = is_plain && error.size() <= 64 ? error : "an error with an invalid name";
+  if (description.empty()) return error_name;
+  return error_name + " (" +
          utf8::printable(
              description.substr(0, std::min(description.find('\r'), longest_description))) +
          ")";

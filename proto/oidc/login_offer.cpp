@@ -60,7 +60,7 @@ details::Login what_a_threshold_allows(const Alike& alike) {
   for (const Offered* offer : alike) {
     validities.push_back(offer->login.validity_s);
     const std::vector<std::string>& extensions = offer->login.extensions;
-    for (const std::string& one : std::set(extensions.begin(), extensions.end())) ++allowed[one];
+    for (const std::string& extension : std::set(extensions.begin(), extensions.end())) ++allowed[extension];
   }
   std::ranges::sort(validities, std::greater{});
   details::Login login = alike.front()->login;
@@ -114,9 +114,9 @@ Result<details::Login> agreed_offer(const std::vector<Offered>& offers, const st
 
 std::string agreed_person(const std::vector<std::string>& names, std::size_t threshold) {
   std::set<std::string> agreed;
-  for (const std::string& one : names) {
-    if (!one.empty() && static_cast<std::size_t>(std::ranges::count(names, one)) >= threshold)
-      agreed.insert(one);
+  for (const std::string& name : names) {
+    if (!name.empty() && static_cast<std::size_t>(std::ranges::count(names, name)) >= threshold)
+      agreed.insert(name);
   }
   return agreed.size() == 1 ? *agreed.begin() : "";
 }
@@ -149,8 +149,8 @@ Result<Names> names_for(const details::Login& offer, std::string_view token,
   return names;
 }
 
-bool are_allowed(const details::Login& offer, const Names& asked, const Names& due) {
-  return asked.principal == due.principal && (offer.key_id.empty() || asked.key_id == due.key_id);
+bool are_allowed(const details::Login& offer, const Names& requested, const Names& due) {
+  return requested.principal == due.principal && (offer.key_id.empty() || requested.key_id == due.key_id);
 }
 
 }  // namespace quorate::login

@@ -49,7 +49,7 @@ struct Names {
 Result<Names> names_for(const details::Login& offer, std::string_view token,
                         const std::string& person, const std::string& wanted = {});
 
-// Whether nodes would take `asked` from somebody for whom they work out `due`.
-bool are_allowed(const details::Login& offer, const Names& asked, const Names& due);
+// Whether nodes would take `requested` from somebody for whom they work out `due`.
+bool are_allowed(const details::Login& offer, const Names& requested, const Names& due);
 
 }  // namespace quorate::login

@@ -49,9 +49,9 @@ Status Providers::configure(std::vector<Issuer> issuers,
       QUORATE_TRY(provider.keys, pinned_keys(provider.issuer.name, pinned));
       provider.expires_ms = never;
     } else if (const Provider* old = same_place(provider.issuer)) {
-      Provider kept = *old;
-      kept.issuer = std::move(provider.issuer);
-      provider = std::move(kept);
+      Provider existing = *old;
+      existing.issuer = std::move(provider.issuer);
+      provider = std::move(existing);
     }
     next.push_back(std::move(provider));
   }
@@ -213,8 +213,8 @@ const jose::PublicKey* KeySet::find(const std::optional<std::string>& id,
 
 std::string KeySet::why_not(const std::optional<std::string>& id) const {
   if (!id) return "the token names no key, and there is not just one that fits";
-  for (const PassedOver& one : broken_) {
-    if (one.id == *id) return "the key " + shown(*id) + " can't be used: " + one.why;
+  for (const PassedOver& skipped : broken_) {
+    if (skipped.id == *id) return "the key " + shown(*id) + " can't be used: " + skipped.why;
   }
   std::vector<std::string> ids;
   for (const jose::PublicKey& key : keys_) {

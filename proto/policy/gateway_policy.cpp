@@ -99,9 +99,9 @@ class GatewayPolicyWriter {
     const auto client_taken =
         fail(Code::usage, "the " + title + " has the OAuth client " + request_.client_id +
                               " already; register a new one for this gateway alone");
-    const auto is_our_provider = [&](settings::Section& one) {
+    const auto is_our_provider = [&](settings::Section& candidate) {
       return !request_.issuer_url.empty() &&
-             one.text(one.has("url") ? "url" : "issuer").value_or("") == request_.issuer_url;
+             candidate.text(candidate.has("url") ? "url" : "issuer").value_or("") == request_.issuer_url;
     };
     if (text.type == "issuer") {
       if (!is_our_provider(section)) return Done{};
@@ -148,8 +148,8 @@ class GatewayPolicyWriter {
 
   // Whether an earlier card has got it. The operators may have added profiles for it since.
   bool has_audience(const std::string& audience) const {
-    return std::ranges::any_of(own_, [&](const auto& one) {
-      Result<settings::Section> section = one.second.parse();
+    return std::ranges::any_of(own_, [&](const auto& entry) {
+      Result<settings::Section> section = entry.second.parse();
       return section && std::ranges::count(audiences_of(*section), audience) > 0;
     });
   }

@@ -140,7 +140,7 @@ per_profile = "10000/1d"       # for all who log in together
 std::string format_login(const LoginSettings& login) {
   const bool is_by_address = principal_of(login) == "{oidc.email.local}";
   const std::string domains = printable(enumerated(login.email_domains, " or "));
-  std::string words =
+  std::string explanation =
       "With this, the node signs SSH certificates for people whom no operator has admitted.\n"
       "  who         anybody whose ID token from " +
       printable(login.issuer_url) + " has " + printable(enumerated(login.claims, " or ")) +
@@ -154,20 +154,20 @@ std::string format_login(const LoginSettings& login) {
       "guests\n"
       "Whoever controls that provider decides who logs in.";
   if (is_by_address) {
-    words +=
+    explanation +=
         " Nobody there may be able to take the address\nof a shared account, or of somebody who "
         "was admitted by card.";
   }
   for (const std::string& claim : {login.trusted_email_claim, login.account_claim}) {
     if (claim.empty()) continue;
-    words += "\nThe claim `" + printable(claim) +
+    explanation += "\nThe claim `" + printable(claim) +
              "` is believed as it stands, so people must not be able to change theirs.";
   }
-  words += "\nSystem accounts such as root are refused";
+  explanation += "\nSystem accounts such as root are refused";
   if (!login.system_accounts.empty())
-    words += ", EXCEPT " + printable(joined(login.system_accounts));
-  words += ", unless --principal names one.";
-  return words +
+    explanation += ", EXCEPT " + printable(joined(login.system_accounts));
+  explanation += ", unless --principal names one.";
+  return explanation +
          "\nAt the provider, register a public client (PKCE, no secret) with the redirect URI\n"
          "http://127.0.0.1:8357/callback.\n";
 }

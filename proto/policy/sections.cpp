@@ -72,7 +72,7 @@ std::vector<SectionText> agreed_sections(const changes::Head& head) {
     const std::vector<SectionText> own = split_sections(entry.attributes.begin()->value);
     if (!agreed) agreed = own;
     const std::set<std::string_view> texts = texts_of(own);
-    std::erase_if(*agreed, [&](const SectionText& one) { return !texts.contains(one.text); });
+    std::erase_if(*agreed, [&](const SectionText& candidate) { return !texts.contains(candidate.text); });
   }
   return agreed.value_or(std::vector<SectionText>());
 }
@@ -115,17 +115,17 @@ std::string format_difference(std::string_view before, std::string_view after) {
   const std::vector<SectionText> new_sections = split_sections(after);
   const std::set<std::string_view> old_texts = texts_of(old_sections);
   const std::set<std::string_view> new_texts = texts_of(new_sections);
-  std::multimap<std::string, std::string_view> gone;
+  std::multimap<std::string, std::string_view> removed;
   for (const SectionText& section : old_sections) {
-    if (!new_texts.contains(section.text)) gone.emplace(section.title(), section.text);
+    if (!new_texts.contains(section.text)) removed.emplace(section.title(), section.text);
   }
   std::string out;
   for (const SectionText& section : new_sections) {
     if (old_texts.contains(section.text)) continue;
-    const auto old = gone.extract(section.title());
+    const auto old = removed.extract(section.title());
     out += mark_lines(lines_of(old ? old.mapped() : ""), lines_of(section.text));
   }
-  for (const auto& [title, text] : gone) out += mark_lines(lines_of(text), {});
+  for (const auto& [title, text] : removed) out += mark_lines(lines_of(text), {});
   return out;
 }
 

@@ -44,15 +44,15 @@ std::optional<std::uint64_t> second_of_day(std::string_view text) {
 
 Result<std::uint64_t> read_date(const std::string& name, AptRelease& release) {
   namespace chrono = std::chrono;
-  const auto wrong =
+  const auto error =
       fail(Code::malformed,
            name + " must be a time like `Tue, 22 Dec 2026 12:53:27 UTC`, as `date -Ru` writes it");
   const std::string text = release.field(name).value_or("");
   const auto words = words_in(text);
-  if (words.size() != 6 || words[1].size() > 2 || words[3].size() != 4) return wrong;
+  if (words.size() != 6 || words[1].size() > 2 || words[3].size() != 4) return error;
   // apt takes no other zone.
   const bool is_usual_zone = words[5] == "UTC" || words[5] == "GMT" || words[5] == "+0000";
-  if (!is_usual_zone && words[5] != "-0000" && words[5] != "Z") return wrong;
+  if (!is_usual_zone && words[5] != "-0000" && words[5] != "Z") return error;
   const auto months = split("Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec", ' ');
   const auto month = std::find(months.begin(), months.end(), words[2]) - months.begin() + 1;
   const chrono::year_month_day day{
@@ -63,7 +63,7 @@ Result<std::uint64_t> read_date(const std::string& name, AptRelease& release) {
   const auto weekdays = split("Sun, Mon, Tue, Wed, Thu, Fri, Sat,", ' ');
   if (!second || !day.ok() || day.year() < chrono::year(1970) ||
       std::ranges::count(weekdays, words[0]) == 0)
-    return wrong;
+    return error;
   const chrono::sys_days days(day);
   release.is_narrow &= is_usual_zone && words[4].size() == 8 && split(text, ' ').size() == 6 &&
                        words[0] == weekdays[chrono::weekday(days).c_encoding()];
@@ -129,9 +129,9 @@ Result<AptRelease> read_fields(std::string_view text) {
       continue;
     }
     if (has_ended) return wrong_line(i, "follows an empty line, where apt stops reading");
-    const Status taken = line[0] == ' ' || line[0] == '\t' ? reader.take_continuation(line)
+    const Status parsed = line[0] == ' ' || line[0] == '\t' ? reader.take_continuation(line)
                                                            : reader.take_field(line);
-    if (!taken) return wrong_line(i, taken.error().message);
+    if (!parsed) return wrong_line(i, parsed.error().message);
   }
   if (!reader.has_strong_hash)
     return fail(Code::malformed, "a Release lists files under SHA256 or SHA512");

@@ -6,8 +6,8 @@
 
 namespace quorate::release {
 
-Unexpected<Error> wrong_line(std::size_t index, const std::string& what) {
-  return fail(Code::malformed, "line " + std::to_string(index + 1) + " " + what);
+Unexpected<Error> wrong_line(std::size_t index, const std::string& problem) {
+  return fail(Code::malformed, "line " + std::to_string(index + 1) + " " + problem);
 }
 
 Result<std::vector<std::string_view>> printable_lines(std::string_view text) {

@@ -22,7 +22,7 @@ Result<std::vector<std::string_view>> printable_lines(std::string_view text);
 // Printable ASCII, in lines that are not empty and end in LF.
 bool is_narrow_text(std::string_view text);
 // `malformed`, with the line's number; `index` counts from 0.
-Unexpected<Error> wrong_line(std::size_t index, const std::string& what);
+Unexpected<Error> wrong_line(std::size_t index, const std::string& problem);
 
 // Without blanks, tabs and line ends around it.
 std::string_view without_blanks(std::string_view text);

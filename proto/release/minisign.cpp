@@ -81,14 +81,14 @@ Result<PublicKey> parse_key(std::string_view text) {
 }
 
 Result<Signature> parse_signature(std::string_view text) {
-  const auto wrong = fail(Code::malformed, "this is no signature of minisign");
+  const auto error = fail(Code::malformed, "this is no signature of minisign");
   const auto lines = lines_in(text);
-  if (lines.size() < 3) return wrong;
+  if (lines.size() < 3) return error;
   const Bytes first = ssh::from_base64(lines[0]).value_or(Bytes());
   std::string_view comment = lines[1];
   const Bytes second = ssh::from_base64(lines[2]).value_or(Bytes());
   if (first.size() != 74 || second.size() != 64 || !release::skip(comment, "trusted comment: "))
-    return wrong;
+    return error;
   layout::Reader in(ByteView(first).subspan(2));
   return Signature{*in.array<8>("the id"), *in.array<64>("the signature"), std::string(comment),
                    *layout::Reader(second).array<64>("the signature")};

@@ -44,13 +44,13 @@ std::string to_nix32(const ByteArray<32>& hash) {
 
 // In any of the spellings that Nix reads.
 Result<ByteArray<32>> parse_nar_hash(std::string_view text) {
-  const auto wrong = fail(Code::malformed, "NarHash is no SHA-256");
-  if (!release::skip(text, "sha256:") && !release::skip(text, "sha256-")) return wrong;
+  const auto error = fail(Code::malformed, "NarHash is no SHA-256");
+  if (!release::skip(text, "sha256:") && !release::skip(text, "sha256-")) return error;
   if (text.size() == 64) return from_hex_exactly<32>(text);
   ByteArray<32> hash{};
   if (text.size() != sha256_digits) {
     const Bytes bytes = ssh::from_base64(text).value_or(Bytes());
-    if (bytes.size() != hash.size()) return wrong;
+    if (bytes.size() != hash.size()) return error;
     std::copy(bytes.begin(), bytes.end(), hash.begin());
     return hash;
   }
@@ -58,7 +58,7 @@ Result<ByteArray<32>> parse_nar_hash(std::string_view text) {
     const std::size_t digit = alphabet.find(text[sha256_digits - 1 - bit / 5]);
     hash[bit / 8] |= static_cast<std::uint8_t>((digit >> bit % 5 & 1) << bit % 8);
   }
-  if (to_nix32(hash) != text) return wrong;
+  if (to_nix32(hash) != text) return error;
   return hash;
 }
 

@@ -105,9 +105,9 @@ Result<std::vector<std::pair<std::uint8_t, ByteView>>> parse_subpackets(ByteView
   std::vector<std::pair<std::uint8_t, ByteView>> all;
   while (in.left() > 0) {
     QUORATE_TRY(const std::size_t size, new_length(in));
-    QUORATE_TRY(const ByteView one, in.raw(size, "a subpacket"));
-    if (one.empty()) return fail(Code::malformed, "a subpacket has no type");
-    all.emplace_back(one[0] & 0x7f, one.subspan(1));
+    QUORATE_TRY(const ByteView subpacket, in.raw(size, "a subpacket"));
+    if (subpacket.empty()) return fail(Code::malformed, "a subpacket has no type");
+    all.emplace_back(subpacket[0] & 0x7f, subpacket.subspan(1));
   }
   return all;
 }

@@ -20,12 +20,12 @@ Result<SelfSignature> self_signature_in(const ParsedSignature& parsed, const Key
 
 template <typename Iterator>
 Iterator find_tag(Iterator from, Iterator to, Tag tag) {
-  return std::find_if(from, to, [tag](const Packet& one) { return one.tag == tag; });
+  return std::find_if(from, to, [tag](const Packet& packet) { return packet.tag == tag; });
 }
 
 // 0 stands for never.
-std::uint64_t earlier_end(std::uint64_t one, std::uint64_t other) {
-  return one == 0 || (other != 0 && other < one) ? other : one;
+std::uint64_t earlier_end(std::uint64_t left, std::uint64_t right) {
+  return left == 0 || (right != 0 && right < left) ? right : left;
 }
 
 }  // namespace
@@ -118,7 +118,7 @@ Status Certificate::check_created(std::uint64_t created) const {
 Status Certificate::check_fits(const SelfSignature& self) const {
   QUORATE_CHECK(check_created(self.created));
   const std::string id = user_id();
-  const auto has_it = [&](const auto& one) { return one.first.user_id == self.user_id; };
+  const auto has_it = [&](const auto& entry) { return entry.first.user_id == self.user_id; };
   if (id.empty() || self.user_id.empty() || std::ranges::any_of(signatures, has_it)) return Done{};
   return fail(Code::field_not_allowed,
               "user id: the root keeps its first, " + printable(id.substr(0, plain_user_id_limit)));
@@ -166,9 +166,9 @@ Result<KeyringEntry> KeyringEntry::find(std::string_view file, const ssh::Public
     KeyringEntry entry(*key);
     entry.packets_.assign(primary, find_tag(at + 1, all.end(), Tag::key));
     // Nothing else is given out: a secret key may stand behind it in the same file.
-    std::erase_if(entry.packets_, [](const Packet& one) {
-      return one.tag != Tag::key && one.tag != Tag::subkey && one.tag != Tag::user_id &&
-             one.tag != Tag::signature && one.tag != Tag::photo;
+    std::erase_if(entry.packets_, [](const Packet& packet) {
+      return packet.tag != Tag::key && packet.tag != Tag::subkey && packet.tag != Tag::user_id &&
+             packet.tag != Tag::signature && packet.tag != Tag::photo;
     });
     return entry;
   }
@@ -188,13 +188,13 @@ std::vector<KeyringEntry::Part> KeyringEntry::parts() const {
       all.push_back({&packet});
       continue;
     }
-    const Result<ParsedSignature> one = parse_signature(packet);
-    if (!one || text_of(one->issuer) != text_of(ByteView(primary).last(8))) continue;
-    Part& part = one->type == Type::revocation ? all.front() : all.back();
-    if (one->type < Type::revocation) {
-      if (!part.newest || one->time >= part.newest->time) part.newest = *one;
-    } else if (one->type <= Type::user_id_revocation) {
-      part.revoked_at = std::max(part.revoked_at.value_or(0), one->time);
+    const Result<ParsedSignature> parsed = parse_signature(packet);
+    if (!parsed || text_of(parsed->issuer) != text_of(ByteView(primary).last(8))) continue;
+    Part& part = parsed->type == Type::revocation ? all.front() : all.back();
+    if (parsed->type < Type::revocation) {
+      if (!part.newest || parsed->time >= part.newest->time) part.newest = *parsed;
+    } else if (parsed->type <= Type::user_id_revocation) {
+      part.revoked_at = std::max(part.revoked_at.value_or(0), parsed->time);
     }
   }
   std::erase_if(all, [&](const Part& part) {
@@ -210,9 +210,9 @@ std::vector<std::string> KeyringEntry::live_user_ids() const {
   std::erase_if(all, [](const Part& part) {
     return part.packet->tag != Tag::user_id || part.packet->body.empty();
   });
-  std::stable_sort(all.begin(), all.end(), [](const Part& one, const Part& other) {
-    return std::tie(one.newest->is_primary, one.newest->time) >
-           std::tie(other.newest->is_primary, other.newest->time);
+  std::stable_sort(all.begin(), all.end(), [](const Part& left, const Part& right) {
+    return std::tie(left.newest->is_primary, left.newest->time) >
+           std::tie(right.newest->is_primary, right.newest->time);
   });
   std::vector<std::string> ids;
   for (const Part& part : all) {
@@ -270,7 +270,7 @@ void KeyringEntry::add(const Certificate& certificate) {
       at = packets_.insert(find_tag(packets_.begin(), packets_.end(), Tag::subkey), packet);
     } else {
       const auto behind = std::find_if(at + 1, packets_.end(),
-                                       [](const Packet& one) { return one.tag != Tag::signature; });
+                                       [](const Packet& candidate) { return candidate.tag != Tag::signature; });
       at = packets_.insert(behind, packet);
     }
   }

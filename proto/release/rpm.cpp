@@ -128,14 +128,14 @@ Result<RpmHeader> parse_rpm_header(ByteView header) {
   bool is_narrow = true;
   for (const auto tag :
        {rpm_tag::name, rpm_tag::version, rpm_tag::release, rpm_tag::architecture}) {
-    const std::string word = string_of(entries, tag);
+    const std::string value = string_of(entries, tag);
     // Four of these fit a name that a hand-over carries.
-    if (!is_word(word, 250, "._+~^%{}-")) {
+    if (!is_word(value, 250, "._+~^%{}-")) {
       return fail(Code::malformed,
                   "a package's name, version, release and architecture are 1 to 250 letters, "
                   "digits and ._+~^%{}-");
     }
-    is_narrow &= is_word(word.substr(0, 1), 1, "") && is_word(word, 128, "._+~^-");
+    is_narrow &= is_word(value.substr(0, 1), 1, "") && is_word(value, 128, "._+~^-");
   }
   if (!is_hex(string_of(entries, rpm_tag::payload_hash, rpm_type::strings), 64)) {
     return fail(

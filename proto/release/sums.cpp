@@ -54,26 +54,26 @@ std::optional<HashFunction> function_of(const SumsLine& line) {
 }  // namespace
 
 Result<std::string> listed_name(std::string_view written) {
-  const auto wrong = [&](const std::string& why) {
-    return fail(Code::malformed, "the name `" + printable(written.substr(0, 255)) + "` " + why);
+  const auto line_error = [&](const std::string& reason) {
+    return fail(Code::malformed, "the name `" + printable(written.substr(0, 255)) + "` " + reason);
   };
-  if (!utf8::is_printable(written)) return wrong("must be UTF-8 without hidden characters");
+  if (!utf8::is_printable(written)) return line_error("must be UTF-8 without hidden characters");
   if (written.find('\\') != std::string_view::npos)
-    return wrong("has a backslash, which only Windows takes for a slash");
+    return line_error("has a backslash, which only Windows takes for a slash");
   std::vector<std::string_view> parts = split(written, '/');
   if (parts.front().empty() || std::ranges::count(parts, "..") > 0)
-    return wrong("must be relative, without ../: make the list in the folder of its files");
-  if (parts.back().empty() || parts.back() == ".") return wrong("is that of a folder");
+    return line_error("must be relative, without ../: make the list in the folder of its files");
+  if (parts.back().empty() || parts.back() == ".") return line_error("is that of a folder");
   std::erase_if(parts, [](std::string_view part) { return part.empty() || part == "."; });
   for (const std::string_view part : parts) {
     const std::string plain = utf8::with_plain_blanks(part);
     if (plain.starts_with(' ') || plain.ends_with(' '))
-      return wrong("has a blank at its beginning or end");
+      return line_error("has a blank at its beginning or end");
   }
   std::string name = joined(parts, "/");
-  if (name == "-") return wrong("stands for standard input: give sha256sum the file's name");
-  if (name.starts_with('*')) return wrong("begins with the mark of binary mode");
-  if (name.size() > longest_listed_name) return wrong("has more than 1,000 bytes");
+  if (name == "-") return line_error("stands for standard input: give sha256sum the file's name");
+  if (name.starts_with('*')) return line_error("begins with the mark of binary mode");
+  if (name.size() > longest_listed_name) return line_error("has more than 1,000 bytes");
   return name;
 }
 

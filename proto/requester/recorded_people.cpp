@@ -26,8 +26,8 @@ std::vector<Value> as_list(const Value& value) {
 std::vector<std::string> credentials_in(const Value& person) {
   std::vector<std::string> all;
   for (const Value& key : as_list(person["keys"])) all.push_back(as_text(key));
-  for (const Value& one : as_list(person["oidc"]))
-    all.push_back(as_text(one["issuer"]) + ":" + as_text(one["subject"]));
+  for (const Value& entry : as_list(person["oidc"]))
+    all.push_back(as_text(entry["issuer"]) + ":" + as_text(entry["subject"]));
   for (const Value& thumb : as_list(person["acme"]))
     all.push_back(std::string(acme::requester_prefix) + as_text(thumb));
   std::ranges::sort(all);
@@ -85,16 +85,16 @@ void RecordedPeople::see_issuers(const auto& list) {
   const std::vector<oidc::Issuer> former = std::exchange(issuers_, {});
   std::set<std::string> urls;
   issuers_with_login_.clear();
-  for (const Value& one : list) {
+  for (const Value& entry : list) {
     oidc::Issuer& issuer = issuers_.emplace_back();
-    issuer.name = as_text(one["name"]);
-    issuer.identifier = *urls.insert(as_text(one["issuer"])).first;
-    if (as_text(one["binding"]) == "audience") issuer.binding = oidc::Binding::audience;
-    for (const Value& domain : as_list(one["email_domains"]))
+    issuer.name = as_text(entry["name"]);
+    issuer.identifier = *urls.insert(as_text(entry["issuer"])).first;
+    if (as_text(entry["binding"]) == "audience") issuer.binding = oidc::Binding::audience;
+    for (const Value& domain : as_list(entry["email_domains"]))
       issuer.email_domains.insert(as_text(domain));
-    issuer.trusted_email_claim = as_text(one["trusted_email_claim"]);
-    issuer.account_claim = as_text(one["account_claim"]);
-    if (!one["login"].error()) issuers_with_login_.insert(issuer.name);
+    issuer.trusted_email_claim = as_text(entry["trusted_email_claim"]);
+    issuer.account_claim = as_text(entry["account_claim"]);
+    if (!entry["login"].error()) issuers_with_login_.insert(issuer.name);
   }
   for (const oidc::Issuer& issuer : former) {
     if (!urls.contains(issuer.identifier)) issuers_.push_back(issuer);

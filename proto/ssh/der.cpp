@@ -8,8 +8,8 @@
 namespace quorate::der {
 namespace {
 
-Unexpected<Error> not_der(const std::string& what) {
-  return fail(Code::malformed, "the DER: " + what);
+Unexpected<Error> not_der(const std::string& problem) {
+  return fail(Code::malformed, "the DER: " + problem);
 }
 
 }  // namespace

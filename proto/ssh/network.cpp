@@ -13,9 +13,9 @@ namespace quorate::ssh {
 namespace {
 
 // The prefix length in decimal, without sign and leading zeros.
-std::optional<unsigned> prefix_length(std::string_view text, unsigned most) {
+std::optional<unsigned> prefix_length(std::string_view text, unsigned max_bits) {
   const auto value = whole_number<unsigned>(text);
-  if (!value || *value > most) return std::nullopt;
+  if (!value || *value > max_bits) return std::nullopt;
   if (text.size() > 1 && text.front() == '0') return std::nullopt;
   return value;
 }
@@ -38,8 +38,8 @@ std::optional<Written> read_written(std::string_view text) {
   if (inet_pton(is_v6 ? AF_INET6 : AF_INET, address.c_str(), out.address.data()) != 1) {
     return std::nullopt;
   }
-  const auto most = static_cast<unsigned>(8 * out.size);
-  const auto length = out.has_length ? prefix_length(text.substr(slash + 1), most) : most;
+  const auto max_bits = static_cast<unsigned>(8 * out.size);
+  const auto length = out.has_length ? prefix_length(text.substr(slash + 1), max_bits) : max_bits;
   if (!length) return std::nullopt;
   out.length = *length;
   return out;

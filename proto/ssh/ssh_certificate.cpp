@@ -212,28 +212,28 @@ Unexpected<Error> malformed(std::string message) {
   return fail(Code::malformed, std::move(message));
 }
 
-Status check_count(std::size_t count, std::size_t limit, std::string_view what) {
+Status check_count(std::size_t count, std::size_t limit, std::string_view subject) {
   if (count > limit) {
-    return fail(Code::too_large, std::to_string(count) + " " + std::string(what) + ", at most " +
+    return fail(Code::too_large, std::to_string(count) + " " + std::string(subject) + ", at most " +
                                      std::to_string(limit));
   }
   return Done{};
 }
 
-Status check_text(std::string_view text, std::size_t limit, std::string_view what) {
+Status check_text(std::string_view text, std::size_t limit, std::string_view subject) {
   if (text.size() > limit) {
-    return fail(Code::too_large, std::string(what) + " has " + std::to_string(text.size()) +
+    return fail(Code::too_large, std::string(subject) + " has " + std::to_string(text.size()) +
                                      " characters, at most " + std::to_string(limit));
   }
   if (!is_printable(text)) {
-    return malformed(std::string(what) + " must be printable ASCII");
+    return malformed(std::string(subject) + " must be printable ASCII");
   }
   return Done{};
 }
 
-Status check_name(std::string_view text, std::size_t limit, std::string_view what) {
-  if (text.empty()) return malformed(std::string(what) + " is empty");
-  return check_text(text, limit, what);
+Status check_name(std::string_view text, std::size_t limit, std::string_view subject) {
+  if (text.empty()) return malformed(std::string(subject) + " is empty");
+  return check_text(text, limit, subject);
 }
 
 // An empty list would mean "anybody" to one reader and "nobody" to another; a user's pattern or a

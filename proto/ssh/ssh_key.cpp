@@ -132,9 +132,9 @@ using Key = Owned<EVP_PKEY, EVP_PKEY_free>;
 
 // What OpenSSL can't allocate or does not know is our own trouble, not the signer's.
 template <auto release, typename T>
-Owned<T, release> owned(T* made) {
-  QUORATE_INVARIANT(made != nullptr);
-  return Owned<T, release>(made);
+Owned<T, release> owned(T* pointer) {
+  QUORATE_INVARIANT(pointer != nullptr);
+  return Owned<T, release>(pointer);
 }
 
 Number number(ByteView magnitude) {

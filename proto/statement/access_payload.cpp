@@ -57,8 +57,8 @@ Result<std::vector<std::string>> read_text_list(JsonFields& fields, const std::s
 Result<std::vector<std::string>> read_permissions(JsonFields& fields, const char* name,
                                                   std::uint64_t version) {
   if (version == 2) return read_text_list(fields, name, max_permissions);
-  QUORATE_TRY(std::string one, fields.text(name));
-  return std::vector{std::move(one)};
+  QUORATE_TRY(std::string value, fields.text(name));
+  return std::vector{std::move(value)};
 }
 
 Status read_seen(JsonFields& fields, AccessPayload& out) {

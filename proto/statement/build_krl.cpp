@@ -68,9 +68,9 @@ struct KrlFormat final : FormatOf<Krl> {
 const BodyFormat& krl_format() { return instance<KrlFormat>; }
 
 Result<Bytes> krl_of(const Statement& statement, ByteView list_payload, const RootKeys& roots) {
-  const Krl& asked = std::get<Krl>(statement.body);
+  const Krl& requested = std::get<Krl>(statement.body);
   QUORATE_TRY(const RevocationContents contents,
-              parse_named_list(list_payload, asked.number, asked.list_document));
+              parse_named_list(list_payload, requested.number, requested.list_document));
   return krl_of(contents, roots);
 }
 

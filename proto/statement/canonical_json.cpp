@@ -40,9 +40,9 @@ Status measure(const element& value, CanonicalForm& form) {
     }
     case element_type::ARRAY: {
       const simdjson::dom::array list = value.get_array().value();
-      for (const element one : list) {
+      for (const element item : list) {
         ++members;
-        QUORATE_CHECK(measure(one, form));
+        QUORATE_CHECK(measure(item, form));
       }
       form.size += brackets_and_commas(members);
       return Done{};
@@ -71,16 +71,16 @@ json tree_of(std::string_view text) { return json::parse(text, nullptr, false); 
 }  // namespace
 
 Result<element> parse_canonical(simdjson::dom::parser& parser, ByteView text) {
-  const std::string_view given = text_of(text);
-  QUORATE_TRY(const element whole, parse_json(parser, given));
+  const std::string_view input = text_of(text);
+  QUORATE_TRY(const element whole, parse_json(parser, input));
   if (!whole.is_object()) return fail(Code::malformed, "the JSON is not an object");
   CanonicalForm form;
   QUORATE_CHECK(measure(whole, form));
   // Without escapes, every other way to write the same members in the same order is longer. Writing the
   // value again costs a gateway more than reading it did.
-  const bool has_escapes = given.find('\\') != given.npos;
+  const bool has_escapes = input.find('\\') != input.npos;
   if (!form.has_same_order ||
-      (has_escapes ? canonical(tree_of(given)) != given : form.size != given.size())) {
+      (has_escapes ? canonical(tree_of(input)) != input : form.size != input.size())) {
     return fail(Code::malformed, "the JSON is not in its canonical form");
   }
   return whole;

@@ -184,8 +184,8 @@ bool has_known_form(const Entry& entry) {
   const auto has_exactly = [&](std::initializer_list<Field> fields) {
     return std::ranges::equal(attributes, fields, {}, &Attribute::field);
   };
-  const auto is_of_person = [](const Attribute& one) {
-    return one.field >= kind && one.field <= acme;
+  const auto is_of_person = [](const Attribute& attribute) {
+    return attribute.field >= kind && attribute.field <= acme;
   };
   switch (entry.type) {
     case EntryType::person:

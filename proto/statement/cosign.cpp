@@ -138,9 +138,9 @@ struct CosignFormat final : FormatOf<Cosign> {
     const auto add = [&](const std::string& label, std::string CosignSubject::* field) {
       for (std::size_t i = 0; i < count; ++i) {
         const std::string& value = contents.subjects[i].*field;
-        const std::string place = " " + std::to_string(i + 1) + " of " + std::to_string(count);
+        const std::string ordinal = " " + std::to_string(i + 1) + " of " + std::to_string(count);
         if (!value.empty())
-          out.emplace_back(count > 1 ? label + place : label, without_padding(value));
+          out.emplace_back(count > 1 ? label + ordinal : label, without_padding(value));
       }
     };
     add("annotations", &CosignSubject::annotations);

@@ -20,10 +20,10 @@ struct Signature {
   std::optional<Approval> approval;  // for type 2
 };
 
-// Whether an approval of `approved` is one of the request `asked`.
-bool is_bound(const statement::RequestId& approved, const statement::RequestId& asked) {
-  if (QUORATE_PLANTED(truncated_request_id)) return approved.front() == asked.front();
-  return approved == asked;
+// Whether an approval of `approved` is one of the request `requested`.
+bool is_bound(const statement::RequestId& approved, const statement::RequestId& requested) {
+  if (QUORATE_PLANTED(truncated_request_id)) return approved.front() == requested.front();
+  return approved == requested;
 }
 
 struct Token {
@@ -123,10 +123,10 @@ Status check_uses(const std::vector<Signature>& signatures,
 // 206. A token's person is known only once the provider's word has been judged, so tokens come here
 // a second time, after 21x.
 Status check_one_person(const std::vector<Requester>& requesters) {
-  for (const Requester& one : requesters) {
-    if (one.person != requesters.front().person) {
+  for (const Requester& requester : requesters) {
+    if (requester.person != requesters.front().person) {
       return fail(Code::requesters_differ, "the evidence names both " + requesters.front().person +
-                                               " and " + one.person + " as the requester");
+                                               " and " + requester.person + " as the requester");
     }
   }
   return Done{};
@@ -210,8 +210,8 @@ std::string claim(const TokenFacts& token, const std::string& name) {
 
 // Domains have no case.
 bool is_among(const std::string& domain, const std::set<std::string>& domains) {
-  return std::any_of(domains.begin(), domains.end(), [&](const std::string& one) {
-    return in_lower_case(one) == in_lower_case(domain);
+  return std::any_of(domains.begin(), domains.end(), [&](const std::string& allowed) {
+    return in_lower_case(allowed) == in_lower_case(domain);
   });
 }
 
@@ -264,7 +264,7 @@ Identity identity_of(const std::string& person, const TokenFacts* token, const N
 }
 
 Identity with_lower_case_address(Identity identity) {
-  for (auto* one : {&identity.email, &identity.email_local}) one->text = in_lower_case(one->text);
+  for (auto* value : {&identity.email, &identity.email_local}) value->text = in_lower_case(value->text);
   return identity;
 }
 

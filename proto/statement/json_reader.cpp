@@ -20,7 +20,7 @@ Unexpected<Error> too_deep() { return fail(Code::too_large, "the JSON is nested 
 Status check(const element& value, std::size_t levels_left) {
   if (simdjson::dom::array list; !value.get(list)) {
     if (levels_left == 0) return too_deep();
-    for (const element one : list) QUORATE_CHECK(check(one, levels_left - 1));
+    for (const element item : list) QUORATE_CHECK(check(item, levels_left - 1));
   }
   if (simdjson::dom::object object; !value.get(object)) {
     if (levels_left == 0) return too_deep();
@@ -56,13 +56,13 @@ Result<element> parse_json(simdjson::dom::parser& parser, std::string_view text,
   return value;
 }
 
-Result<JsonFields> JsonFields::of(element value, std::string_view what) {
-  if (!value.is_object()) return fail(Code::malformed, std::string(what) + " is not an object");
-  return JsonFields(value.get_object().value(), what);
+Result<JsonFields> JsonFields::of(element value, std::string_view subject) {
+  if (!value.is_object()) return fail(Code::malformed, std::string(subject) + " is not an object");
+  return JsonFields(value.get_object().value(), subject);
 }
 
-Unexpected<Error> JsonFields::wrong(std::string_view field, std::string_view why) const {
-  return fail(Code::malformed, what_ + "." + std::string(field) + " " + std::string(why));
+Unexpected<Error> JsonFields::wrong(std::string_view field, std::string_view reason) const {
+  return fail(Code::malformed, what_ + "." + std::string(field) + " " + std::string(reason));
 }
 
 Result<element> JsonFields::take(const char* field) {

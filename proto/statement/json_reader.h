@@ -37,8 +37,8 @@ Result<simdjson::dom::element> parse_canonical(simdjson::dom::parser& parser, By
 
 class JsonFields {
  public:
-  // `value` is from parse_json(), whose parser outlives this. `what` is what messages call it: "sub".
-  static Result<JsonFields> of(simdjson::dom::element value, std::string_view what);
+  // `value` is from parse_json(), whose parser outlives this. `subject` is what messages call it: "sub".
+  static Result<JsonFields> of(simdjson::dom::element value, std::string_view subject);
 
   Result<std::string> text(const char* field);
   Result<std::optional<std::string>> text_if_present(const char* field);
@@ -58,9 +58,9 @@ class JsonFields {
   Status finish() const;
 
  private:
-  JsonFields(simdjson::dom::object object, std::string_view what) : object_(object), what_(what) {}
+  JsonFields(simdjson::dom::object object, std::string_view subject) : object_(object), what_(subject) {}
 
-  Unexpected<Error> wrong(std::string_view field, std::string_view why) const;
+  Unexpected<Error> wrong(std::string_view field, std::string_view reason) const;
 
   simdjson::dom::object object_;
   std::string what_;

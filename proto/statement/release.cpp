@@ -107,9 +107,9 @@ constexpr std::uint8_t primary_bit = 0x80;
 struct SelfSignatureFormat final : FormatOf<openpgp::SelfSignature> {
   Result<Body> read(Reader& in, Kind /*kind*/) const override {
     openpgp::SelfSignature out;
-    QUORATE_TRY(const std::uint8_t what, in.u8("what is said of the key"));
-    out.revoked = static_cast<openpgp::Revoked>(what & (primary_bit - 1));
-    out.is_primary = (what & primary_bit) != 0;
+    QUORATE_TRY(const std::uint8_t action, in.u8("what is said of the key"));
+    out.revoked = static_cast<openpgp::Revoked>(action & (primary_bit - 1));
+    out.is_primary = (action & primary_bit) != 0;
     QUORATE_TRY(out.created, in.u64("created"));
     QUORATE_TRY(out.time, in.u64("the time"));
     QUORATE_TRY(out.expires, in.u64("expires"));

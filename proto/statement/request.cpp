@@ -100,15 +100,15 @@ Status add(Request& request, Evidence evidence) {
                                      std::to_string(data_limit(evidence.type)) + " bytes");
   }
   QUORATE_CHECK(check_times(evidence));
-  const auto place = std::lower_bound(request.evidence.begin(), request.evidence.end(), evidence);
-  if (place != request.evidence.end() && *place == evidence) return Done{};
+  const auto position = std::lower_bound(request.evidence.begin(), request.evidence.end(), evidence);
+  if (position != request.evidence.end() && *position == evidence) return Done{};
   if (request.evidence.size() == evidence_limit) {
     return fail(Code::too_large, "a request holds at most " + std::to_string(evidence_limit) +
                                      " pieces of evidence");
   }
   const std::size_t limit = size_limit(request.statement);
   if (encoded_size(request) + 1 + 4 + evidence.data.size() > limit) return too_large(limit);
-  request.evidence.insert(place, std::move(evidence));
+  request.evidence.insert(position, std::move(evidence));
   return Done{};
 }
 

@@ -29,8 +29,8 @@ Ends ends_in(const Map& map, const typename Map::key_type& key) {
 
 std::uint64_t Entries::add(const RevocationEntry& entry, const statement::Batches& batches,
                            Age age) {
-  if (const auto one = certificate_in(entry))
-    return extend(certificates_[one->root_id][*PackedSerial::of(one->serial)], entry.until, age);
+  if (const auto certificate = certificate_in(entry))
+    return extend(certificates_[certificate->root_id][*PackedSerial::of(certificate->serial)], entry.until, age);
   const auto name = batch_in(entry);
   const auto batch = name ? batches.find(name->hash) : batches.end();
   if (batch == batches.end()) return extend(named_[{entry.type, entry.value}], entry.until, age);
@@ -54,11 +54,11 @@ std::uint64_t Entries::add(std::span<const RevocationEntry> list, const statemen
 
 Ends Entries::find(RevocationType type, std::string_view value) const {
   const RevocationEntry entry{type, 0, std::string(value)};
-  const auto one = certificate_in(entry);
-  if (!one) return ends_in(named_, {type, entry.value});
-  const auto root = certificates_.find(one->root_id);
+  const auto certificate = certificate_in(entry);
+  if (!certificate) return ends_in(named_, {type, entry.value});
+  const auto root = certificates_.find(certificate->root_id);
   if (root == certificates_.end()) return {};
-  return ends_in(root->second, *PackedSerial::of(one->serial));
+  return ends_in(root->second, *PackedSerial::of(certificate->serial));
 }
 
 std::vector<RevocationEntry> Entries::select(const Entries& other, const Wanted& is_wanted) const {
@@ -69,14 +69,14 @@ std::vector<RevocationEntry> Entries::select(const Entries& other, const Wanted&
   }
   const Certificates none;
   for (const auto& [root_id, all] : certificates_) {
-    const auto theirs = other.certificates_.find(root_id);
-    const Certificates& others = theirs == other.certificates_.end() ? none : theirs->second;
+    const auto other_root = other.certificates_.find(root_id);
+    const Certificates& others = other_root == other.certificates_.end() ? none : other_root->second;
     // Side by side: a search for each of 200,000 would take ten times as long.
     auto next = others.begin();
     for (const auto& [serial, ends] : all) {
       while (next != others.end() && next->first != serial && next->first < serial) ++next;
-      const Ends there = next != others.end() && next->first == serial ? (next++)->second : Ends{};
-      if (!is_wanted(ends, there)) continue;
+      const Ends other_ends = next != others.end() && next->first == serial ? (next++)->second : Ends{};
+      if (!is_wanted(ends, other_ends)) continue;
       out.push_back({RevocationType::person, ends.until,
                      statement::entry_value({root_id, serial.unpacked()})});
     }
@@ -88,7 +88,7 @@ std::size_t Entries::count_certificates(const RootId& root_id, std::uint64_t aft
   const auto root = certificates_.find(root_id);
   if (root == certificates_.end()) return 0;
   return static_cast<std::size_t>(std::ranges::count_if(
-      root->second, [&](const auto& one) { return one.second.until > after_s; }));
+      root->second, [&](const auto& entry) { return entry.second.until > after_s; }));
 }
 
 std::uint64_t until_on_list(std::uint64_t until, std::uint64_t issued) {

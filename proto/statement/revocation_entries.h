@@ -41,7 +41,7 @@ class Entries {
   Ends find(RevocationType type, std::string_view value) const;
 
   // Those for which `is_wanted` says so, given their ends here and in `other`.
-  using Wanted = std::function<bool(Ends here, Ends there)>;
+  using Wanted = std::function<bool(Ends own_ends, Ends other_ends)>;
   std::vector<RevocationEntry> select(const Entries& other, const Wanted& is_wanted) const;
 
   // By their X.509 roots.

@@ -19,14 +19,14 @@ constexpr std::array<NamedPlaceholder, 6> places = {
      {"oidc.account", Template::Placeholder::account}}};
 
 std::optional<Template::Placeholder> place_of(std::string_view name) {
-  for (const NamedPlaceholder& one : places) {
-    if (one.name == name) return one.place;
+  for (const NamedPlaceholder& entry : places) {
+    if (entry.name == name) return entry.place;
   }
   return std::nullopt;
 }
 
-const Identity::Value& value_of(Template::Placeholder place, const Identity& identity) {
-  switch (place) {
+const Identity::Value& value_of(Template::Placeholder placeholder, const Identity& identity) {
+  switch (placeholder) {
     case Template::Placeholder::email: return identity.email;
     case Template::Placeholder::email_local: return identity.email_local;
     case Template::Placeholder::account: return identity.account;
@@ -65,8 +65,8 @@ std::string Template::literal() const {
   return out;
 }
 
-bool Template::has(Placeholder place) const {
-  return std::ranges::any_of(pieces_, [place](const Piece& piece) { return piece.place == place; });
+bool Template::has(Placeholder placeholder) const {
+  return std::ranges::any_of(pieces_, [placeholder](const Piece& piece) { return piece.place == placeholder; });
 }
 
 bool Template::needs_token() const {

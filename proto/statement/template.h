@@ -29,7 +29,7 @@ class Template {
 
   const std::string& text() const { return text_; }
   std::string literal() const;  // the text without its places
-  bool has(Placeholder place) const;
+  bool has(Placeholder placeholder) const;
   bool needs_token() const;
 
   // The error says which place can't be filled, and why.

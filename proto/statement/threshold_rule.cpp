@@ -105,11 +105,11 @@ class Rule::Parser {
     at_ = before;
     return false;
   }
-  static Unexpected<Error> wrong(std::size_t position, const std::string& what) {
-    return fail(Code::malformed, "the rule, byte " + std::to_string(position + 1) + ": " + what);
+  static Unexpected<Error> wrong(std::size_t position, const std::string& problem) {
+    return fail(Code::malformed, "the rule, byte " + std::to_string(position + 1) + ": " + problem);
   }
-  Unexpected<Error> expected(const std::string& what) const {
-    return wrong(at_, "expected " + what);
+  Unexpected<Error> expected(const std::string& expectation) const {
+    return wrong(at_, "expected " + expectation);
   }
 
   std::string_view text_;
@@ -133,17 +133,17 @@ bool Rule::is_met(const Term& term, const std::set<std::string>& vouched) {
 
 std::size_t Rule::fewest(const Term& term) {
   if (!term.name.empty()) return 1;
-  std::vector<std::size_t> each;
-  for (const Term& part : term.parts) each.push_back(fewest(part));
-  std::sort(each.begin(), each.end());
-  const auto end = each.begin() + static_cast<std::ptrdiff_t>(term.needed);
-  return std::accumulate(each.begin(), end, std::size_t{0});
+  std::vector<std::size_t> minimums;
+  for (const Term& part : term.parts) minimums.push_back(fewest(part));
+  std::sort(minimums.begin(), minimums.end());
+  const auto end = minimums.begin() + static_cast<std::ptrdiff_t>(term.needed);
+  return std::accumulate(minimums.begin(), end, std::size_t{0});
 }
 
 // Chooses for one term, and leaves the rest of the choice to `next`.
 class Rule::Walk {
  public:
-  explicit Walk(const Take& take) : take_(take) {}
+  explicit Walk(const Take& callback) : take_(callback) {}
 
   using Next = std::function<More()>;
 
@@ -171,8 +171,8 @@ class Rule::Walk {
   std::set<std::string> chosen_;
 };
 
-void Rule::each_smallest(const Take& take) const {
-  Walk walk(take);
+void Rule::each_smallest(const Take& callback) const {
+  Walk walk(callback);
   walk.choose(whole_, [&] { return walk.take(); });
 }
 

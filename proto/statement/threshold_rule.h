@@ -39,7 +39,7 @@ class Rule {
   // says that it wants no more. There may be more of them than anybody can count.
   enum class More { no, yes };
   using Take = std::function<More(const std::set<std::string>&)>;
-  void each_smallest(const Take& take) const;
+  void each_smallest(const Take& callback) const;
 
  private:
   // A name, or `needed` of the parts.

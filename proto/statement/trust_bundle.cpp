@@ -248,7 +248,7 @@ std::optional<RootId> TrustRoot::root_id() const {
 }
 
 Status TrustRoot::check_signature(ByteView message, ByteView signature) const {
-  const auto judged = [&](ByteView blob) -> Status {
+  const auto validate = [&](ByteView blob) -> Status {
     QUORATE_CHECK(ssh::verify(*key, blob, message));
     return Done{};
   };
@@ -258,10 +258,10 @@ Status TrustRoot::check_signature(ByteView message, ByteView signature) const {
       if (ed25519::verifies_for(*key->ed25519_point(), message, signature)) return Done{};
       break;
     }
-    case Type::rsa: return judged(ssh::rsa_signature_blob(signature));
+    case Type::rsa: return validate(ssh::rsa_signature_blob(signature));
     case Type::ecdsa: {
       QUORATE_TRY(const Bytes blob, ssh::ecdsa_signature_blob(signature));
-      return judged(blob);
+      return validate(blob);
     }
     case Type::ssh: {
       QUORATE_TRY(const ssh::Sshsig sshsig, ssh::Sshsig::parse_blob(signature));

@@ -187,11 +187,11 @@ struct ChainFormat final : FormatOf<x509::Chain> {
     if (body(statement).certificates.empty())
       out.emplace_back("chain", "NONE: the root's self-signed certificate counts");
     for (const Bytes& der : body(statement).certificates) {
-      const Result<x509::Certificate> one = x509::read_certificate(der);
-      if (!one) continue;
-      out.emplace_back("certificate of", x509::subject_text(one->subject));
-      out.emplace_back("issued by", x509::subject_text(one->issuer));
-      out.emplace_back("valid before", utc(one->validity.valid_before));
+      const Result<x509::Certificate> certificate = x509::read_certificate(der);
+      if (!certificate) continue;
+      out.emplace_back("certificate of", x509::subject_text(certificate->subject));
+      out.emplace_back("issued by", x509::subject_text(certificate->issuer));
+      out.emplace_back("valid before", utc(certificate->validity.valid_before));
       out.emplace_back("SHA-256", to_hex(layout::sha256({der})));
     }
   }
@@ -275,9 +275,9 @@ Result<Bytes> certificate_to_be_signed(const Statement& statement, const x509::I
 
 Result<Bytes> crl_to_be_signed(const Statement& statement, const x509::Issuer& issuer,
                                ByteView list_payload, const Batches& batches) {
-  const Crl& asked = std::get<Crl>(statement.body);
+  const Crl& requested = std::get<Crl>(statement.body);
   QUORATE_TRY(const RevocationContents list,
-              parse_named_list(list_payload, asked.number, asked.list_document));
+              parse_named_list(list_payload, requested.number, requested.list_document));
   QUORATE_CHECK(check_fresh(list, statement.not_before));
   if (statement.kind == Kind::crl && crl_kind(statement.root_id, list) != Kind::crl) {
     return fail(Code::field_not_allowed,

@@ -143,18 +143,18 @@ void add_lives(Families& families, const std::vector<Root>& roots) {
 }
 
 void add_issued(Families& families, const std::vector<Root>& roots) {
-  const auto each = [&](std::uint64_t Issued::* time) {
+  const auto add_gauges = [&](std::uint64_t Issued::* time) {
     for (const Root& root : roots) {
-      for (const Issued& one : root.issued)
-        families.gauge({{"root", root.name}, {"name", one.name}}, static_cast<double>(one.*time));
+      for (const Issued& issued : root.issued)
+        families.gauge({{"root", root.name}, {"name", issued.name}}, static_cast<double>(issued.*time));
     }
   };
   families.begin("quorate_certificate_start_timestamp_seconds", MetricType::Gauge,
                  "When the newest certificate begins that this node signed for the name");
-  each(&Issued::from_s);
+  add_gauges(&Issued::from_s);
   families.begin("quorate_certificate_expiry_timestamp_seconds", MetricType::Gauge,
                  "When that newest certificate ends; other nodes may have signed a newer one");
-  each(&Issued::until_s);
+  add_gauges(&Issued::until_s);
 }
 
 void add_nodes(Families& families, const std::vector<Node>& nodes) {
@@ -202,45 +202,45 @@ void add_replicas(Families& families, const std::vector<Node>& nodes) {
   families.begin("quorate_replica_info", MetricType::Gauge,
                  "1 for each replica of the node, with its state and its release");
   for (const Node& node : nodes) {
-    for (const health::Replica& one : node.replicas) {
+    for (const health::Replica& replica : node.replicas) {
       families.gauge({{"node", node.name},
-                      {"replica", one.name},
-                      {"state", one.state},
-                      {"release", one.release}},
+                      {"replica", replica.name},
+                      {"state", replica.state},
+                      {"release", replica.release}},
                      1);
     }
   }
   families.begin("quorate_replica_serving", MetricType::Gauge, "Whether the replica serves");
   for (const Node& node : nodes) {
-    for (const health::Replica& one : node.replicas)
-      families.gauge({{"node", node.name}, {"replica", one.name}}, truth(is_serving(one)));
+    for (const health::Replica& replica : node.replicas)
+      families.gauge({{"node", node.name}, {"replica", replica.name}}, truth(is_serving(replica)));
   }
   families.begin("quorate_replica_heard_timestamp_seconds", MetricType::Gauge,
                  "When the replica last had its turn, by the clock of the database's server");
   for (const Node& node : nodes) {
-    for (const health::Replica& one : node.replicas)
-      families.gauge({{"node", node.name}, {"replica", one.name}},
-                     static_cast<double>(one.heard_s));
+    for (const health::Replica& replica : node.replicas)
+      families.gauge({{"node", node.name}, {"replica", replica.name}},
+                     static_cast<double>(replica.heard_s));
   }
 }
 
 void add_own_health(Families& families, const std::string& node, const health::Health& own) {
   families.begin("quorate_own_replica_info", MetricType::Gauge,
                  "1, with the node that this process is a replica of, and its name there");
-  for (const health::Replica& one : own.replicas) {
-    if (one.is_self) families.gauge({{"node", node}, {"replica", one.name}}, 1);
+  for (const health::Replica& replica : own.replicas) {
+    if (replica.is_self) families.gauge({{"node", node}, {"replica", replica.name}}, 1);
   }
   families.begin("quorate_clock_timestamp_seconds", MetricType::Gauge, "The node's clock");
   if (own.time_s != 0) families.gauge({{"node", node}}, static_cast<double>(own.time_s));
-  const auto each = [&](std::uint64_t health::List::* value) {
+  const auto add_gauges = [&](std::uint64_t health::List::* value) {
     for (const health::List& list : own.lists)
       families.gauge({{"root", list.root}}, static_cast<double>(list.*value));
   };
   families.begin("quorate_list_next_update_timestamp_seconds", MetricType::Gauge,
                  "When the node's newest revocation list is overdue, and its CRLs end");
-  each(&health::List::next_update);
+  add_gauges(&health::List::next_update);
   families.begin("quorate_list_bytes", MetricType::Gauge, "The size of that list");
-  each(&health::List::bytes);
+  add_gauges(&health::List::bytes);
   families.begin("quorate_bundle_expiry_timestamp_seconds", MetricType::Gauge,
                  "When the node's newest trust bundle expires");
   if (own.bundle_version != 0) families.gauge({}, static_cast<double>(own.bundle_expires));

@@ -15,8 +15,8 @@ constexpr std::uint64_t minute_s = 60;
 constexpr std::uint64_t hour_s = 60 * minute_s;
 constexpr std::uint64_t soon_s = 12 * hour_s;  // time for a person to do something
 
-std::string counted(std::uint64_t number, const char* one, const char* many) {
-  return std::to_string(number) + " " + (number == 1 ? one : many);
+std::string counted(std::uint64_t number, const char* singular, const char* plural) {
+  return std::to_string(number) + " " + (number == 1 ? singular : plural);
 }
 
 bool is_out_of_service(const Node& node) { return !node.is_reachable || !node.has_custody(); }
@@ -74,34 +74,34 @@ Weight weight_of(const health::Fault& fault) {
 
 void judge(const std::vector<Root>& roots, const std::vector<Node>& nodes,
            std::vector<Problem>& found) {
-  std::vector<Problem> said;
+  std::vector<Problem> problems;
   std::vector<std::vector<std::string>> names;  // for each of `said`
-  const auto say = [&](const Root& root, Weight weight, const std::string& words) {
-    const auto place =
-        static_cast<std::size_t>(std::ranges::find(said, words, &Problem::words) - said.begin());
-    if (place == said.size()) {
-      said.push_back({weight, words});
+  const auto add_problem = [&](const Root& root, Weight weight, const std::string& message) {
+    const auto index =
+        static_cast<std::size_t>(std::ranges::find(problems, message, &Problem::words) - problems.begin());
+    if (index == problems.size()) {
+      problems.push_back({weight, message});
       names.emplace_back();
     }
-    names[place].push_back(root.name);
+    names[index].push_back(root.name);
   };
   for (const Root& root : roots) {
     for (const Notice& notice : root.life.notices) {
-      if (notice.weight != Weight::note) say(root, notice.weight, notice.words);
+      if (notice.weight != Weight::note) add_problem(root, notice.weight, notice.words);
     }
     if (!root.life.is_in_use() || root.usable) continue;
     for (const Missing& missing : root.missing) {
       if (std::ranges::count(root.life.notices, missing.why, &Notice::code) > 0) continue;
-      if (!is_said_of_node(missing, nodes)) say(root, Weight::broken, missing.why);
+      if (!is_said_of_node(missing, nodes)) add_problem(root, Weight::broken, missing.why);
     }
   }
-  for (std::size_t i = 0; i < said.size(); ++i)
-    found.push_back({said[i].weight, format_roots(names[i]) + ": " + said[i].words});
+  for (std::size_t i = 0; i < problems.size(); ++i)
+    found.push_back({problems[i].weight, format_roots(names[i]) + ": " + problems[i].words});
   const auto is_unexplained = [&](const Root& root) {
     return std::ranges::none_of(
         nodes, [&](const Node& node) { return is_out_of_service(node) && lacks(root, node); });
   };
-  for (Problem& one : shortages_of(roots, is_unexplained)) found.push_back(std::move(one));
+  for (Problem& problem : shortages_of(roots, is_unexplained)) found.push_back(std::move(problem));
 }
 
 void judge(const Node& node, std::vector<Problem>& found) {
@@ -132,10 +132,10 @@ constexpr std::uint64_t bundle_warning_s = std::uint64_t{14} * 86'400;
 constexpr std::uint64_t large_list_bytes = std::uint64_t{512} * 1024;
 
 void warn_of_list(const health::List& list, std::uint64_t now_s, std::vector<health::Fault>& out) {
-  const auto warn = [&](const char* code, const std::string& words) {
+  const auto warn = [&](const char* code, const std::string& message) {
     out.push_back(
         {code, list.root,
-         "revocation list " + std::to_string(list.number) + " of root " + list.root + " " + words});
+         "revocation list " + std::to_string(list.number) + " of root " + list.root + " " + message});
   };
   const std::string renew = ": run `quorate revoke --renew`, and check quorate-renew.timer";
   const std::string end = ceremony::format_minute(list.next_update);
@@ -169,8 +169,8 @@ void warn_of_bundle(const health::Health& reported, std::uint64_t now_s,
                      ": run `quorate trust renew`"});
 }
 
-std::uint64_t seconds_apart(std::uint64_t one, std::uint64_t other) {
-  return std::max(one, other) - std::min(one, other);
+std::uint64_t seconds_apart(std::uint64_t left, std::uint64_t right) {
+  return std::max(left, right) - std::min(left, right);
 }
 
 constexpr std::uint64_t minute_ms = 60'000;
@@ -193,14 +193,14 @@ std::string formatted(Life::State state) {
   return state == Life::State::removed ? "this node is no member any more" : name(state);
 }
 
-std::string format_shares(const Life& life, std::uint64_t now_s) {
-  std::string out = "epoch " + std::to_string(life.epoch);
-  if (life.shares_since_s != 0) {
-    out += ", shares " + format_span(now_s - std::min(now_s, life.shares_since_s)) + " old";
-    if (life.refresh_every_s != 0) out += ", due every " + format_span(life.refresh_every_s);
+std::string format_shares(const Life& lifecycle, std::uint64_t now_s) {
+  std::string out = "epoch " + std::to_string(lifecycle.epoch);
+  if (lifecycle.shares_since_s != 0) {
+    out += ", shares " + format_span(now_s - std::min(now_s, lifecycle.shares_since_s)) + " old";
+    if (lifecycle.refresh_every_s != 0) out += ", due every " + format_span(lifecycle.refresh_every_s);
   }
-  if (life.reshares_left.value_or(0) > 0)
-    out += ", at least " + counted(*life.reshares_left, "reshare", "reshares") + " left";
+  if (lifecycle.reshares_left.value_or(0) > 0)
+    out += ", at least " + counted(*lifecycle.reshares_left, "reshare", "reshares") + " left";
   return out;
 }
 
@@ -224,13 +224,13 @@ std::vector<Problem> problems_of(const std::vector<Node>& nodes) {
   std::vector<std::vector<std::string>> names;  // for each of `found`
   for (const Node& node : nodes) {
     for (const health::Fault& fault : node.faults) {
-      const auto place = static_cast<std::size_t>(
+      const auto index = static_cast<std::size_t>(
           std::ranges::find(found, fault.words, &Problem::words) - found.begin());
-      if (place == found.size()) {
+      if (index == found.size()) {
         found.push_back({weight_of(fault), fault.words});
         names.emplace_back();
       }
-      names[place].push_back(node.name);
+      names[index].push_back(node.name);
     }
   }
   for (std::size_t i = 0; i < found.size(); ++i) {
@@ -257,8 +257,8 @@ std::vector<Problem> problems_of(const Overview& overview) {
   }
   for (const Node& node : overview.nodes) {
     judge(node, found);
-    for (const Unaccepted& one : node.unaccepted)
-      found.push_back({Weight::worn, formatted(one, overview.now_ms / 1000)});
+    for (const Unaccepted& unaccepted : node.unaccepted)
+      found.push_back({Weight::worn, formatted(unaccepted, overview.now_ms / 1000)});
   }
   std::ranges::stable_sort(found, {}, &Problem::weight);
   return found;
@@ -288,7 +288,7 @@ std::string format_clock_error(std::uint64_t time_s, std::uint64_t agreed_s) {
 std::vector<health::Replica> replicas_of(const health::Health& reported) {
   std::vector<health::Replica> replicas = reported.replicas;
   if (std::ranges::count(reported.faults, health::database_unavailable, &health::Fault::code) > 0) {
-    for (health::Replica& one : replicas) one.state = "unknown";
+    for (health::Replica& replica : replicas) replica.state = "unknown";
   }
   return replicas;
 }
@@ -311,13 +311,13 @@ std::string format_replicas(const std::vector<health::Replica>& replicas) {
   // The one that answers has just had its turn, and no other clock is the server's.
   const std::uint64_t server_s = std::ranges::max(replicas, {}, &health::Replica::heard_s).heard_s;
   const bool are_alike = std::ranges::all_of(
-      replicas, [&](const health::Replica& one) { return one.release == replicas[0].release; });
+      replicas, [&](const health::Replica& replica) { return replica.release == replicas[0].release; });
   std::vector<std::string> parts;
   parts.reserve(replicas.size());
-  for (const health::Replica& one : replicas) {
-    parts.push_back(one.name +
-                    (are_alike || one.release.empty() ? " " : " (" + one.release + ") ") +
-                    format_state(one, server_s));
+  for (const health::Replica& replica : replicas) {
+    parts.push_back(replica.name +
+                    (are_alike || replica.release.empty() ? " " : " (" + replica.release + ") ") +
+                    format_state(replica, server_s));
   }
   return joined(parts);
 }
@@ -357,14 +357,14 @@ void Tally::count(Decision decision, std::optional<std::uint64_t> took_us) {
 }
 
 std::array<Tally::Minute, Tally::minutes_shown> Tally::minutes(std::uint64_t now_ms) const {
-  std::array<Minute, minutes_shown> shown{};
+  std::array<Minute, minutes_shown> recent{};
   const std::uint64_t last = now_ms / minute_ms;
   for (std::size_t i = 0; i < minutes_shown; ++i) {
     const std::uint64_t minute = last + 1 + i - minutes_shown;
     const Slot& slot = slots_[minute % minutes_shown];
-    if (slot.minute == minute) shown[i] = slot.count;
+    if (slot.minute == minute) recent[i] = slot.count;
   }
-  return shown;
+  return recent;
 }
 
 std::uint64_t Tally::total(Outcome outcome) const {

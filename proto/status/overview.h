@@ -122,7 +122,7 @@ struct Life {
 std::string name(Life::State state);
 std::string formatted(Life::State state);
 // `epoch 7, shares 3 days old, due every 7 days, at least 12 reshares left`
-std::string format_shares(const Life& life, std::uint64_t now_s);
+std::string format_shares(const Life& lifecycle, std::uint64_t now_s);
 
 // A ceremony or a retirement that lacks only the word of a node's operator.
 struct Unaccepted {

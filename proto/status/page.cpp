@@ -150,10 +150,10 @@ Html certificates_of(const Root& root, std::uint64_t now_s) {
   if (root.issued.empty()) return out;
   out.add("<p class=\"quiet\">next to end, unless other nodes renewed them:</p>");
   for (std::size_t i = 0; i < std::min(root.issued.size(), most_shown); ++i) {
-    const Issued& one = root.issued[i];
+    const Issued& issued = root.issued[i];
     out.add("<p>")
-        .say(one.name)
-        .say(one.until_s > now_s ? " in " + format_span(one.until_s - now_s) : " has ended")
+        .say(issued.name)
+        .say(issued.until_s > now_s ? " in " + format_span(issued.until_s - now_s) : " has ended")
         .add("</p>");
   }
   return out;
@@ -288,8 +288,8 @@ Html extras_of(const Extras& extras) {
   Html out;
   if (extras.facts.empty()) return out;
   out.add("<h2>").say(extras.title).add("</h2><dl class=\"panel facts\">");
-  for (const auto& [what, words] : extras.facts)
-    out.add("<dt>").say(what).add("</dt><dd>").say(words).add("</dd>");
+  for (const auto& [label, value] : extras.facts)
+    out.add("<dt>").say(label).add("</dt><dd>").say(value).add("</dd>");
   return out.add("</dl>");
 }
 
@@ -298,9 +298,9 @@ Html chart_of(const Overview& overview) {
   constexpr std::uint64_t height = 100;
   constexpr std::uint64_t step = 10;
   const auto minutes = overview.tally.minutes(overview.now_ms);
-  std::uint64_t most = 1;
+  std::uint64_t max_count = 1;
   for (const Tally::Minute& minute : minutes) {
-    most = std::max(most, minute.allowed + minute.refused);
+    max_count = std::max(max_count, minute.allowed + minute.refused);
   }
   Html out;
   out.add(
@@ -309,8 +309,8 @@ Html chart_of(const Overview& overview) {
       "<rect class=\"floor\" x=\"0\" y=\"100\" width=\"600\" height=\"1\"/>");
   const auto bar = [&](Markup kind, std::size_t index, std::uint64_t above, std::uint64_t count) {
     if (count == 0) return;
-    const std::uint64_t tall = std::max<std::uint64_t>(count * height / most, 2);
-    const std::uint64_t top = height - std::min(height, above * height / most + tall);
+    const std::uint64_t tall = std::max<std::uint64_t>(count * height / max_count, 2);
+    const std::uint64_t top = height - std::min(height, above * height / max_count + tall);
     out.add("<rect class=\"").add(kind).add("\" x=\"").say(index * step + 1).add("\" y=\"");
     out.say(top).add("\" width=\"8\" height=\"").say(tall).add("\"/>");
   };

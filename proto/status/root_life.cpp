@@ -22,14 +22,14 @@ std::uint64_t median(std::vector<std::uint64_t> values) {
   return values.empty() ? 0 : values[(values.size() - 1) / 2];
 }
 
-bool is_drill(const ceremony::TakenRetirement& taken) {
-  return taken.retirement.what == ceremony::Retirement::What::drill;
+bool is_drill(const ceremony::TakenRetirement& accepted) {
+  return accepted.retirement.what == ceremony::Retirement::What::drill;
 }
 
-std::string format_end(const ceremony::TakenRetirement& taken, const std::string& root) {
-  if (is_drill(taken)) return " until " + format_minute(taken.ends);
-  if (taken.ends != ceremony::ends_with_operators_word)
-    return ", shares destroyed " + format_minute(taken.ends);
+std::string format_end(const ceremony::TakenRetirement& accepted, const std::string& root) {
+  if (is_drill(accepted)) return " until " + format_minute(accepted.ends);
+  if (accepted.ends != ceremony::ends_with_operators_word)
+    return ", shares destroyed " + format_minute(accepted.ends);
   return ", as a hand-over said; those shares stay until their operators agree to `quorate root "
          "retire " +
          root + "`";
@@ -72,8 +72,8 @@ class LifeJudge {
  private:
   bool is_one_node() const { return holders_.size() == 1; }
 
-  void say(Weight weight, std::string code, std::string node, std::string words) {
-    life_.notices.push_back({weight, std::move(code), std::move(node), std::move(words)});
+  void say(Weight weight, std::string code, std::string node, std::string message) {
+    life_.notices.push_back({weight, std::move(code), std::move(node), std::move(message)});
   }
 
   // Turned off once the members that are left could not sign.
@@ -86,8 +86,8 @@ class LifeJudge {
     for (const Holder* member : members_) {
       const bool is_retired = member->state == "retired";
       if (!is_retired && member->state != "retiring") continue;
-      const auto is_final = [this](const ceremony::TakenRetirement& taken) {
-        return !is_drill(taken) && !taken.is_taken_back && taken.retirement.from <= now_s_;
+      const auto is_final = [this](const ceremony::TakenRetirement& accepted) {
+        return !is_drill(accepted) && !accepted.is_taken_back && accepted.retirement.from <= now_s_;
       };
       ++off;
       if (is_retired) ++retired;
@@ -100,41 +100,41 @@ class LifeJudge {
 
   void look_at(const Holder& holder) {
     if (!holder.record || holder.state == "retired") return;
-    const std::string& who = holder.name;
-    const std::string repair = "`quorate root repair " + record_.root + " --lost " + who + "`";
+    const std::string& node_name = holder.name;
+    const std::string repair = "`quorate root repair " + record_.root + " --lost " + node_name + "`";
     if (holder.life.forgotten_epoch != 0) {
-      say(Weight::alarm, "forgotten_epoch", who,
-          "AN EPOCH WAS CONFIRMED IN THE NAME OF " + who + ", WHICH DOES NOT REMEMBER IT (epoch " +
+      say(Weight::alarm, "forgotten_epoch", node_name,
+          "AN EPOCH WAS CONFIRMED IN THE NAME OF " + node_name + ", WHICH DOES NOT REMEMBER IT (epoch " +
               std::to_string(holder.life.forgotten_epoch) +
               "). If its database was put back from a copy: " + repair +
               ". If not, somebody else has its identity key: reshare without it");
     }
     // Who has left the epoch since, or is behind, holds no signature up by waiting.
     if (holder.state == "handover_pending" && holder.is_member && holder.record == record_) {
-      say(is_one_node() ? Weight::broken : Weight::worn, holder.state, who,
-          who +
+      say(is_one_node() ? Weight::broken : Weight::worn, holder.state, node_name,
+          node_name +
               " waits for the hand-over of a reshare, and signs nothing until then: `quorate "
               "root handover " +
               record_.root + "`");
     }
     if (has_lost_share(holder)) {
       if (!holder.is_member || life_.state == Life::State::retired) return;
-      say(is_one_node() ? Weight::broken : Weight::worn, holder.state, who,
-          who +
+      say(is_one_node() ? Weight::broken : Weight::worn, holder.state, node_name,
+          node_name +
               (holder.state == "rolled_back" ? " runs on an old copy of its database: "
                                              : " has lost its share: ") +
               repair);
     } else if (!holder.is_member && holder.state != "removed" &&
                is_newer(record_, *holder.record)) {
-      say(Weight::worn, "left_out_with_share", who,
-          who + " was left out, and still has its share of epoch " +
+      say(Weight::worn, "left_out_with_share", node_name,
+          node_name + " was left out, and still has its share of epoch " +
               std::to_string(holder.record->members.epoch) +
               (holder.is_older_release
                    ? ": upgrade it, and it gives the share up"
                    : ": it gives that up only for a reshare that its own administrators signed"));
     } else if (life_.state == Life::State::retired && holder.is_member &&
                holder.state == "active") {
-      say(Weight::note, "not_retired", who, who + " has not retired it, and still has its share");
+      say(Weight::note, "not_retired", node_name, node_name + " has not retired it, and still has its share");
     }
   }
 
@@ -144,17 +144,17 @@ class LifeJudge {
     bool has_begun = false;
     for (const Holder* member : members_) {
       turned_away.insert(member->life.turned_away.begin(), member->life.turned_away.end());
-      for (const ceremony::TakenRetirement& taken : member->life.retirements) {
-        has_begun = has_begun || taken.retirement.from <= now_s_;
-        if (taken.is_taken_back || taken.ends <= now_s_ || member->state == "retired") continue;
-        const std::string words =
-            " from " + format_minute(taken.retirement.from) + format_end(taken, record_.root);
-        nodes[{is_drill(taken) ? "drill" : "retiring", words}].insert(member->name);
+      for (const ceremony::TakenRetirement& accepted : member->life.retirements) {
+        has_begun = has_begun || accepted.retirement.from <= now_s_;
+        if (accepted.is_taken_back || accepted.ends <= now_s_ || member->state == "retired") continue;
+        const std::string message =
+            " from " + format_minute(accepted.retirement.from) + format_end(accepted, record_.root);
+        nodes[{is_drill(accepted) ? "drill" : "retiring", message}].insert(member->name);
       }
     }
-    for (const auto& [what, at] : nodes) {
-      say(Weight::worn, what.first, "",
-          what.first + " at " + joined(at) + what.second + "; `quorate root retire " +
+    for (const auto& [description, at] : nodes) {
+      say(Weight::worn, description.first, "",
+          description.first + " at " + joined(at) + description.second + "; `quorate root retire " +
               record_.root + " --take-back` ends it");
     }
     if (!has_begun && turned_away.empty()) return;
@@ -189,8 +189,8 @@ class LifeJudge {
       life_.refresh_every_s = std::max(every_s, ceremony::timed_refresh_window_s);
     }
     for (const Holder* member : members_) {
-      std::string why = why_missing(*member);
-      if (!why.empty()) life_.missing_from_refresh.push_back({member->name, std::move(why)});
+      std::string reason = why_missing(*member);
+      if (!reason.empty()) life_.missing_from_refresh.push_back({member->name, std::move(reason)});
     }
   }
 
@@ -210,10 +210,10 @@ class LifeJudge {
     const std::uint64_t age_s = now_s_ - life_.shares_since_s;
     const std::uint64_t beyond = (age_s - 1) / life_.refresh_every_s;
     NameSet missing;
-    for (const Missing& one : life_.missing_from_refresh)
-      missing.insert(one.node + " (" + one.why + ")");
-    const std::string who = "missing from the refresh: " + joined(missing);
-    if (beyond == 1 && !missing.empty()) say(Weight::note, "refresh_waits", "", who);
+    for (const Missing& absent : life_.missing_from_refresh)
+      missing.insert(absent.node + " (" + absent.why + ")");
+    const std::string missing_text = "missing from the refresh: " + joined(missing);
+    if (beyond == 1 && !missing.empty()) say(Weight::note, "refresh_waits", "", missing_text);
     if (beyond < 2) return;
     const std::string otherwise =
         is_one_node()
@@ -221,7 +221,7 @@ class LifeJudge {
             : "no member is missing: see to quorate-refresh.timer, or `quorate root refresh " +
                   record_.root + "`";
     say(Weight::worn, "shares_old", "",
-        "shares are " + format_span(age_s) + " old; " + (missing.empty() ? otherwise : who));
+        "shares are " + format_span(age_s) + " old; " + (missing.empty() ? otherwise : missing_text));
     if (beyond >= 3) propose_reshare();
   }
 
@@ -299,33 +299,33 @@ std::vector<Unaccepted> unaccepted_at(const std::string& node,
                                       const std::vector<ceremony::Waiting>& waiting,
                                       std::uint64_t now_s) {
   std::vector<Unaccepted> out;
-  for (const ceremony::Waiting& one : waiting) {
-    if (one.not_after <= now_s) continue;
-    out.push_back({ceremony::short_id(one.id), one.what, one.root, node, one.not_after});
+  for (const ceremony::Waiting& pending : waiting) {
+    if (pending.not_after <= now_s) continue;
+    out.push_back({ceremony::short_id(pending.id), pending.what, pending.root, node, pending.not_after});
   }
   return out;
 }
 
-void add_certificate_end(Life& life, const std::string& root, const x509::Ending& ending,
+void add_certificate_end(Life& lifecycle, const std::string& root, const x509::Ending& ending,
                          std::uint64_t now_s) {
   constexpr std::uint64_t year_s = std::uint64_t{365} * 86'400;
   const std::uint64_t until_s = ending.until_s;
-  life.certificate_until_s = until_s;
-  if (!life.is_in_use() || until_s > now_s + year_s) return;
+  lifecycle.certificate_until_s = until_s;
+  if (!lifecycle.is_in_use() || until_s > now_s + year_s) return;
   if (until_s == 0) {
-    life.notices.push_back(
+    lifecycle.notices.push_back(
         {Weight::worn, "uncertified", "",
          "its own certificate is missing: `quorate root certify " + root + "` makes it"});
   } else {
     const bool has_ended = until_s <= now_s;
     // Nobody has said whether clients still use a certificate that was not kept.
     const bool is_broken = has_ended && ending.of != x509::Ending::Of::not_kept;
-    life.notices.push_back({is_broken ? Weight::broken : Weight::worn, "certificate_ends", "",
+    lifecycle.notices.push_back({is_broken ? Weight::broken : Weight::worn, "certificate_ends", "",
                             "its " + std::string(x509::text(ending.of)) +
                                 (has_ended ? " ENDED on " : " ends on ") + format_minute(until_s) +
                                 ": " + x509::how_to_renew(ending.of, root)});
   }
-  std::ranges::stable_sort(life.notices, {}, &Notice::weight);
+  std::ranges::stable_sort(lifecycle.notices, {}, &Notice::weight);
 }
 
 }  // namespace quorate::status

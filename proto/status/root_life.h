@@ -47,7 +47,7 @@ std::optional<std::size_t> reshares_left(const ceremony::EpochRecord& record);
 std::string warning_of_reshares(const std::string& root, std::optional<std::size_t> left);
 
 // For a root with terms: when what it has signed stops verifying. Adds a notice from a year before.
-void add_certificate_end(Life& life, const std::string& root, const x509::Ending& ending,
+void add_certificate_end(Life& lifecycle, const std::string& root, const x509::Ending& ending,
                          std::uint64_t now_s);
 
 // Without those whose time is over.

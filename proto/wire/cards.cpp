@@ -30,15 +30,15 @@ namespace {
 constexpr std::size_t host_limit = 255;
 constexpr std::size_t signature_size = std::tuple_size_v<ed25519::Signature>;
 
-Status check_address(const settings::Address& address, const std::string& what) {
+Status check_address(const settings::Address& address, const std::string& subject) {
   // It must also survive roster.toml, where it is written as one text.
   const Result<settings::Address> again = settings::parse_address(address.text());
   if (address.host.size() > host_limit || !is_made_of(address.host, Letters::any_case, "._:%-") ||
       !again || *again != address) {
-    return fail(Code::malformed, "a node's " + what + " must be HOST:PORT");
+    return fail(Code::malformed, "a node's " + subject + " must be HOST:PORT");
   }
   if (address.is_every_address()) {
-    return fail(Code::malformed, "nobody reaches a node at " + address.text() + ": its " + what +
+    return fail(Code::malformed, "nobody reaches a node at " + address.text() + ": its " + subject +
                                      " must name the machine");
   }
   return Done{};
@@ -134,8 +134,8 @@ Result<PersonCard> read_person_body(ByteView body) {
     return fail(Code::malformed, "it has a version that this release does not know");
   QUORATE_TRY(const std::uint8_t size, in.u8("name"));
   QUORATE_TRY(const ByteView person, in.raw(size, "name"));
-  QUORATE_TRY(const std::string word, in.name("kind"));
-  const std::optional<Kind> kind = kind_of(word);
+  QUORATE_TRY(const std::string kind_name, in.name("kind"));
+  const std::optional<Kind> kind = kind_of(kind_name);
   if (!kind) return fail(Code::malformed, "it is not of a person, a server or a timer");
   QUORATE_TRY(const std::uint8_t administers, in.u8("administrator"));
   if (administers > 1) return fail(Code::malformed, "administrator: neither 0 nor 1");
@@ -165,8 +165,8 @@ std::string squeezed(std::string_view text) {
 }
 
 // With one hyphen on each side, so that a sentence about the line is not taken for it.
-std::string marker(const std::string& word, std::string_view label) {
-  return "-" + word + squeezed(label) + "-";
+std::string marker(const std::string& keyword, std::string_view label) {
+  return "-" + keyword + squeezed(label) + "-";
 }
 
 std::string base64_in(std::string_view inside) {
@@ -199,10 +199,10 @@ Result<Bytes> card_bytes(std::string_view label, std::string_view text, std::siz
     }
     if (at - inside > ssh::armour_limit(limit))
       return fail(Code::too_large, "it is longer than any card");
-    std::string one = base64_in(std::string_view(all).substr(inside, at - inside));
-    if (encoded && *encoded != one)
+    std::string block = base64_in(std::string_view(all).substr(inside, at - inside));
+    if (encoded && *encoded != block)
       return fail(Code::malformed, "it holds more than one card: keep each in a file of its own");
-    encoded = std::move(one);
+    encoded = std::move(block);
   }
   Result<Bytes> bytes = ssh::from_base64(encoded.value_or(""));
   if (!bytes || bytes->empty()) {
@@ -281,9 +281,9 @@ std::string_view name(Kind kind) {
   return {};
 }
 
-std::optional<Kind> kind_of(std::string_view word) {
+std::optional<Kind> kind_of(std::string_view kind_name) {
   for (const Kind kind : {Kind::person, Kind::server, Kind::timer}) {
-    if (name(kind) == word) return kind;
+    if (name(kind) == kind_name) return kind;
   }
   return std::nullopt;
 }

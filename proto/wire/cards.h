@@ -30,7 +30,7 @@ inline constexpr std::size_t file_limit = std::size_t{256} * 1024;
 enum class Kind { person, server, timer };
 // "person", "server", "timer".
 std::string_view name(Kind kind);
-std::optional<Kind> kind_of(std::string_view word);
+std::optional<Kind> kind_of(std::string_view kind_name);
 
 using layout::is_person_name;
 inline constexpr const char* person_name_rule =

@@ -29,9 +29,9 @@ Result<ceremony::Id> ceremony_id(const std::string& bytes) {
 void refuse_without_ledger(v1::Answer& answer) {
   const v1::Fault* const fault = fault_in_place_of_ledger(answer.description());
   if (fault == nullptr) return;
-  const std::string words = fault->words();  // the description ends with the next line
+  const std::string fault_text = fault->words();  // the description ends with the next line
   answer.mutable_refused()->set_code(number(Code::ledger_unavailable));
-  answer.mutable_refused()->set_reason(words);
+  answer.mutable_refused()->set_reason(fault_text);
 }
 
 void downgrade_to_second(v1::Answer& answer) {
@@ -60,8 +60,8 @@ void downgrade_to_second(v1::Answer& answer) {
   roots.erase(std::remove_if(roots.begin(), roots.end(), is_new_root), roots.end());
   for (v1::Root& root : roots) root.clear_handovers();
   auto& ceremonies = *description.mutable_ceremonies();
-  const auto is_new = [](const v1::Ceremony& one) {
-    return ceremony::is_of_third_version(view(one.proposal()));
+  const auto is_new = [](const v1::Ceremony& entry) {
+    return ceremony::is_of_third_version(view(entry.proposal()));
   };
   ceremonies.erase(std::remove_if(ceremonies.begin(), ceremonies.end(), is_new), ceremonies.end());
 }
@@ -86,8 +86,8 @@ void downgrade_to_first(v1::Answer& answer) {
     root = std::move(plain);
   }
   auto& ceremonies = *description.mutable_ceremonies();
-  const auto is_new = [](const v1::Ceremony& one) {
-    return !ceremony::is_of_first_protocol(view(one.proposal()));
+  const auto is_new = [](const v1::Ceremony& entry) {
+    return !ceremony::is_of_first_protocol(view(entry.proposal()));
   };
   ceremonies.erase(std::remove_if(ceremonies.begin(), ceremonies.end(), is_new), ceremonies.end());
 }
@@ -214,30 +214,30 @@ Result<ceremony::Certificate> decode(const v1::Activate& message) {
 
 Result<ceremony::RootLife> decode(const v1::Root& message) {
   if (message.kind() > UINT8_MAX) return fail(Code::malformed, "a ceremony's kind is one byte");
-  ceremony::RootLife life{{},
+  ceremony::RootLife lifecycle{{},
                           static_cast<std::uint8_t>(message.kind()),
                           message.not_before(),
                           message.refresh_due(),
                           message.forgotten_epoch(),
                           message.refuses_before()};
   if (!message.ceremony().empty()) {
-    QUORATE_TRY(life.ceremony, ceremony_id(message.ceremony()));
+    QUORATE_TRY(lifecycle.ceremony, ceremony_id(message.ceremony()));
   }
-  for (const v1::Retirement& taken : message.retirements()) {
-    const auto retirement = ceremony::decode_retirement(view(taken.body()));
+  for (const v1::Retirement& accepted : message.retirements()) {
+    const auto retirement = ceremony::decode_retirement(view(accepted.body()));
     if (!retirement) return fail(Code::malformed, retirement.error().message);
-    life.retirements.push_back({*retirement, taken.ends(), taken.taken_back() != 0});
+    lifecycle.retirements.push_back({*retirement, accepted.ends(), accepted.taken_back() != 0});
   }
   for (const v1::PendingHandOver& pending : message.handovers()) {
     QUORATE_TRY(const layout::Hash transcript, ceremony_id(pending.transcript()));
-    life.handovers.push_back({transcript, pending.since()});
+    lifecycle.handovers.push_back({transcript, pending.since()});
   }
   // They end up in a command line that people copy.
   for (const std::string& name : message.old_clients()) {
-    if (card::is_person_name(name)) life.old_clients.push_back(name);
+    if (card::is_person_name(name)) lifecycle.old_clients.push_back(name);
   }
-  for (const std::string& name : message.turned_away()) life.turned_away.push_back(printable(name));
-  return life;
+  for (const std::string& name : message.turned_away()) lifecycle.turned_away.push_back(printable(name));
+  return lifecycle;
 }
 
 Result<ceremony::Waiting> decode(const v1::Waiting& message) {
@@ -256,23 +256,23 @@ v1::Activate message_of(const ceremony::Certificate& certificate) {
   return message;
 }
 
-v1::Root message_of(const ceremony::RootLife& life) {
+v1::Root message_of(const ceremony::RootLife& lifecycle) {
   v1::Root message;
-  message.set_ceremony(field(life.ceremony));
-  message.set_kind(life.kind);
-  message.set_not_before(life.not_before);
-  message.set_refresh_due(life.refresh_due);
-  message.set_forgotten_epoch(life.forgotten_epoch);
-  message.set_refuses_before(life.refuses_before);
-  for (const ceremony::TakenRetirement& taken : life.retirements) {
+  message.set_ceremony(field(lifecycle.ceremony));
+  message.set_kind(lifecycle.kind);
+  message.set_not_before(lifecycle.not_before);
+  message.set_refresh_due(lifecycle.refresh_due);
+  message.set_forgotten_epoch(lifecycle.forgotten_epoch);
+  message.set_refuses_before(lifecycle.refuses_before);
+  for (const ceremony::TakenRetirement& accepted : lifecycle.retirements) {
     v1::Retirement& line = *message.add_retirements();
-    line.set_body(field(ceremony::encode(taken.retirement)));
-    line.set_ends(taken.ends);
-    line.set_taken_back(taken.is_taken_back ? 1 : 0);
+    line.set_body(field(ceremony::encode(accepted.retirement)));
+    line.set_ends(accepted.ends);
+    line.set_taken_back(accepted.is_taken_back ? 1 : 0);
   }
-  for (const std::string& name : life.old_clients) message.add_old_clients(name);
-  for (const std::string& name : life.turned_away) message.add_turned_away(name);
-  for (const ceremony::PendingHandOver& pending : life.handovers) {
+  for (const std::string& name : lifecycle.old_clients) message.add_old_clients(name);
+  for (const std::string& name : lifecycle.turned_away) message.add_turned_away(name);
+  for (const ceremony::PendingHandOver& pending : lifecycle.handovers) {
     v1::PendingHandOver& line = *message.add_handovers();
     line.set_transcript(field(pending.transcript));
     line.set_since(pending.since);

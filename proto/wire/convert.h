@@ -52,7 +52,7 @@ Result<std::vector<Bytes>> decode_administrators(
     const google::protobuf::RepeatedPtrField<std::string>& signatures);
 
 v1::Activate message_of(const ceremony::Certificate& certificate);
-v1::Root message_of(const ceremony::RootLife& life);  // without record and state
+v1::Root message_of(const ceremony::RootLife& lifecycle);  // without record and state
 v1::Waiting message_of(const ceremony::Waiting& waiting);
 
 // An answer as a client of an earlier release can read it.

@@ -41,9 +41,9 @@ void serialize(const google::protobuf::Message& message, Bytes& out) {
 }
 
 template <typename Message>
-Result<Message> decode_strictly(ByteView bytes, Message message, std::string_view what) {
+Result<Message> decode_strictly(ByteView bytes, Message message, std::string_view subject) {
   if (bytes.size() > longest_message) {
-    return fail(Code::too_large, std::string(what) + " is longer than a frame may be");
+    return fail(Code::too_large, std::string(subject) + " is longer than a frame may be");
   }
   QUORATE_CHECK(check_shape(bytes, *Message::descriptor()));
   static const bool is_quiet = (silence_protobuf(), true);
@@ -54,12 +54,12 @@ Result<Message> decode_strictly(ByteView bytes, Message message, std::string_vie
   google::protobuf::io::CodedInputStream input(bytes.data(), static_cast<int>(bytes.size()));
   if (message.MergeFromCodedStream(&input) && is_canonical()) return message;
   if (!message.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) {
-    return fail(Code::malformed, std::string(what) + " does not decode as protobuf");
+    return fail(Code::malformed, std::string(subject) + " does not decode as protobuf");
   }
   // Long varints, defaults that stand there, fields out of order or twice: all of them were read,
   // and none of them is written.
   if (!is_canonical()) {
-    return fail(Code::malformed, std::string(what) +
+    return fail(Code::malformed, std::string(subject) +
                                      " is not in its one form: fields ascending, "
                                      "each once, defaults left out, shortest "
                                      "integers");
@@ -172,13 +172,13 @@ std::size_t count_fields(const google::protobuf::Message& message) {  // NOLINT(
   std::vector<const FieldDescriptor*> present;
   mirror.ListFields(message, &present);
   std::size_t count = 0;
-  for (const FieldDescriptor* one : present) {
-    const int items = one->is_repeated() ? mirror.FieldSize(message, one) : 1;
+  for (const FieldDescriptor* field : present) {
+    const int items = field->is_repeated() ? mirror.FieldSize(message, field) : 1;
     count += static_cast<std::size_t>(items);
-    if (one->cpp_type() != FieldDescriptor::CPPTYPE_MESSAGE) continue;
+    if (field->cpp_type() != FieldDescriptor::CPPTYPE_MESSAGE) continue;
     for (int i = 0; i < items; ++i) {
-      count += count_fields(one->is_repeated() ? mirror.GetRepeatedMessage(message, one, i)
-                                               : mirror.GetMessage(message, one));
+      count += count_fields(field->is_repeated() ? mirror.GetRepeatedMessage(message, field, i)
+                                               : mirror.GetMessage(message, field));
     }
   }
   return count;
@@ -215,24 +215,24 @@ bool fits_frame(const google::protobuf::Message& message) {
          count_fields(message) + spare_fields <= most_fields;
 }
 
-Result<std::string> read_printable(const std::string& text, std::string_view what) {
+Result<std::string> read_printable(const std::string& text, std::string_view subject) {
   if (is_printable(text)) return text;
-  return fail(Code::malformed, std::string(what) + " is not printable ASCII");
+  return fail(Code::malformed, std::string(subject) + " is not printable ASCII");
 }
 
-Result<std::string> read_name(const std::string& text, std::string_view what) {
+Result<std::string> read_name(const std::string& text, std::string_view subject) {
   if (layout::is_name(text)) return text;
-  return fail(Code::malformed, std::string(what) + " is no name");
+  return fail(Code::malformed, std::string(subject) + " is no name");
 }
 
-Result<ByteArray<32>> read_hash(const std::string& bytes, std::string_view what) {
-  return read_array<32>(bytes, std::string(what) + " does not have 32 bytes");
+Result<ByteArray<32>> read_hash(const std::string& bytes, std::string_view subject) {
+  return read_array<32>(bytes, std::string(subject) + " does not have 32 bytes");
 }
 
-Status check_most(int count, std::size_t most, std::string_view what) {
-  if (static_cast<std::size_t>(count) <= most) return Done{};
+Status check_most(int count, std::size_t max_count, std::string_view subject) {
+  if (static_cast<std::size_t>(count) <= max_count) return Done{};
   return fail(Code::too_large,
-              "it lists more than " + std::to_string(most) + " " + std::string(what));
+              "it lists more than " + std::to_string(max_count) + " " + std::string(subject));
 }
 
 }  // namespace quorate::wire

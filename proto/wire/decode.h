@@ -68,11 +68,11 @@ Status check_shape(ByteView message, const google::protobuf::Descriptor& type);
 // Whether a peer would take an answer that holds this message, by its size and by its count of fields.
 bool fits_frame(const google::protobuf::Message& message);
 
-// `malformed` unless the text is printable ASCII, or a name. `what` is what the error calls it.
-Result<std::string> read_printable(const std::string& text, std::string_view what);
-Result<std::string> read_name(const std::string& text, std::string_view what);
-Result<ByteArray<32>> read_hash(const std::string& bytes, std::string_view what);
+// `malformed` unless the text is printable ASCII, or a name. `subject` is what the error calls it.
+Result<std::string> read_printable(const std::string& text, std::string_view subject);
+Result<std::string> read_name(const std::string& text, std::string_view subject);
+Result<ByteArray<32>> read_hash(const std::string& bytes, std::string_view subject);
 // `too_large` for a list with more items.
-Status check_most(int count, std::size_t most, std::string_view what);
+Status check_most(int count, std::size_t max_count, std::string_view subject);
 
 }  // namespace quorate::wire

@@ -16,22 +16,22 @@ using google::protobuf::RepeatedPtrField;
 using TextFields = RepeatedPtrField<std::string>;
 
 template <typename Item, typename Key>
-Status check_ascending(const std::vector<Item>& items, Key key, std::string_view what) {
+Status check_ascending(const std::vector<Item>& items, Key key, std::string_view subject) {
   if (std::ranges::adjacent_find(items, std::greater_equal{}, key) == items.end()) return Done{};
-  return fail(Code::malformed, "its " + std::string(what) + " do not ascend");
+  return fail(Code::malformed, "its " + std::string(subject) + " do not ascend");
 }
 
-Result<std::vector<std::string>> read_texts(const TextFields& texts, std::string_view what) {
+Result<std::vector<std::string>> read_texts(const TextFields& texts, std::string_view subject) {
   std::vector<std::string> out;
   for (const std::string& text : texts) {
-    QUORATE_TRY(out.emplace_back(), read_printable(text, "one of its " + std::string(what)));
+    QUORATE_TRY(out.emplace_back(), read_printable(text, "one of its " + std::string(subject)));
   }
   return out;
 }
 
-Result<std::vector<std::string>> read_text_set(const TextFields& texts, std::string_view what) {
-  QUORATE_TRY(std::vector<std::string> out, read_texts(texts, what));
-  QUORATE_CHECK(check_ascending(out, std::identity{}, what));
+Result<std::vector<std::string>> read_text_set(const TextFields& texts, std::string_view subject) {
+  QUORATE_TRY(std::vector<std::string> out, read_texts(texts, subject));
+  QUORATE_CHECK(check_ascending(out, std::identity{}, subject));
   return out;
 }
 
@@ -89,15 +89,15 @@ Result<details::Successor> read_detail(const v1::Successor& message) {
 }
 
 template <typename Item, typename Message>
-Result<std::vector<Item>> read_details(const RepeatedPtrField<Message>& messages, std::size_t most,
-                                       std::string Item::* key, std::string_view what) {
-  QUORATE_CHECK(check_most(messages.size(), most, what));
+Result<std::vector<Item>> read_details(const RepeatedPtrField<Message>& messages, std::size_t max_count,
+                                       std::string Item::* key, std::string_view subject) {
+  QUORATE_CHECK(check_most(messages.size(), max_count, subject));
   std::vector<Item> out;
   for (const Message& message : messages) {
     QUORATE_TRY(Item item, read_detail(message));
     out.push_back(std::move(item));
   }
-  QUORATE_CHECK(check_ascending(out, key, what));
+  QUORATE_CHECK(check_ascending(out, key, subject));
   return out;
 }
 
@@ -149,9 +149,9 @@ void write_detail(v1::Successor& out, const details::Successor& successor) {
 }
 
 template <typename Item, typename Message>
-void write_details(RepeatedPtrField<Message>& out, const std::vector<Item>& items, std::size_t most,
+void write_details(RepeatedPtrField<Message>& out, const std::vector<Item>& items, std::size_t max_count,
                    std::string Item::* key) {
-  if (items.size() > most) return;
+  if (items.size() > max_count) return;
   std::map<std::string, const Item*> sorted;
   for (const Item& item : items) sorted.emplace(printable(item.*key), &item);
   for (const auto& entry : sorted) write_detail(*out.Add(), *entry.second);
@@ -179,18 +179,18 @@ Result<details::Details> decode(const v1::Details& message) {
   return out;
 }
 
-v1::Details message_of(const details::Details& told) {
+v1::Details message_of(const details::Details& node_details) {
   using namespace details;  // NOLINT(google-build-using-namespace): within this function
   v1::Details out;
-  write_detail(*out.mutable_caller(), told.caller);
-  write_details(*out.mutable_profiles(), told.profiles, most_digests, &ProfileDigest::name);
-  write_details(*out.mutable_groups(), told.groups, most_digests, &GroupDigest::name);
-  write_details(*out.mutable_logins(), told.logins, most_logins, &Login::issuer);
-  write_details(*out.mutable_successors(), told.successors, most_successors, &Successor::root);
-  for (const std::string& person : told.other_people) out.add_other_people(printable(person));
-  if (told.follows) out.set_follows(field(*told.follows));
-  write_text_set(*out.mutable_operator_keys(), told.operator_keys);
-  out.set_offer(printable(told.offer));
+  write_detail(*out.mutable_caller(), node_details.caller);
+  write_details(*out.mutable_profiles(), node_details.profiles, most_digests, &ProfileDigest::name);
+  write_details(*out.mutable_groups(), node_details.groups, most_digests, &GroupDigest::name);
+  write_details(*out.mutable_logins(), node_details.logins, most_logins, &Login::issuer);
+  write_details(*out.mutable_successors(), node_details.successors, most_successors, &Successor::root);
+  for (const std::string& person : node_details.other_people) out.add_other_people(printable(person));
+  if (node_details.follows) out.set_follows(field(*node_details.follows));
+  write_text_set(*out.mutable_operator_keys(), node_details.operator_keys);
+  out.set_offer(printable(node_details.offer));
   return out;
 }
 
@@ -199,11 +199,11 @@ void fit_description(v1::Answer& answer) {
   v1::Description& description = *answer.mutable_description();
   if ((!description.has_details() && description.cards().empty()) || fits_frame(answer)) return;
   if (description.has_details()) {
-    v1::Details& told = *description.mutable_details();
-    for (v1::GroupDigest& group : *told.mutable_groups()) group.clear_members();
+    v1::Details& node_details = *description.mutable_details();
+    for (v1::GroupDigest& group : *node_details.mutable_groups()) group.clear_members();
     if (fits_frame(answer)) return;
-    told.clear_profiles();
-    told.clear_groups();
+    node_details.clear_profiles();
+    node_details.clear_groups();
     if (fits_frame(answer)) return;
   }
   description.clear_cards();

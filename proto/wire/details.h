@@ -104,7 +104,7 @@ Result<details::Details> decode(const v1::Details& message);
 // decode() accepts the result, if roots and profiles are names. Lists are sorted and texts made
 // printable. A list beyond its limit is left out whole, since a part of it would look like a
 // difference between nodes.
-v1::Details message_of(const details::Details& told);
+v1::Details message_of(const details::Details& node_details);
 
 // Leaves out of a description what keeps it from fitting a frame, in this order: the groups' members,
 // the digests, the cards, all details.

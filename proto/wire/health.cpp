@@ -103,17 +103,17 @@ constexpr std::size_t longest_name = 255;
 constexpr std::size_t longest_release = 64;
 
 Result<Replica> read_replica(layout::Reader& reader) {
-  Replica one;
-  QUORATE_TRY(one.name, reader.text(longest_name, "a replica's name"));
-  QUORATE_TRY(one.state, reader.text(longest_word, "a replica's state"));
-  QUORATE_TRY(one.release, reader.text(longest_release, "a replica's release"));
-  QUORATE_TRY(one.heard_s, reader.u64("when a replica was heard"));
+  Replica replica;
+  QUORATE_TRY(replica.name, reader.text(longest_name, "a replica's name"));
+  QUORATE_TRY(replica.state, reader.text(longest_word, "a replica's state"));
+  QUORATE_TRY(replica.release, reader.text(longest_release, "a replica's release"));
+  QUORATE_TRY(replica.heard_s, reader.u64("when a replica was heard"));
   QUORATE_TRY(const std::uint8_t is_self, reader.u8("whether a replica is the one that answers"));
-  if (one.name.empty()) return fail(Code::malformed, "a replica has no name");
-  if (!is_word(one.state)) return fail(Code::malformed, "a replica's state is no word");
+  if (replica.name.empty()) return fail(Code::malformed, "a replica has no name");
+  if (!is_word(replica.state)) return fail(Code::malformed, "a replica's state is no word");
   if (is_self > 1) return fail(Code::malformed, "whether a replica answers is 0 or 1");
-  one.is_self = is_self == 1;
-  return one;
+  replica.is_self = is_self == 1;
+  return replica;
 }
 
 }  // namespace
@@ -121,17 +121,17 @@ Result<Replica> read_replica(layout::Reader& reader) {
 Bytes encode_replicas(std::vector<Replica> replicas) {
   std::ranges::stable_sort(replicas, std::greater<>(), &Replica::is_self);
   std::map<std::string, const Replica*> by_name;
-  for (const Replica& one : replicas) {
-    if (one.name.empty() || by_name.size() == most_replicas) continue;
-    by_name.emplace(printable(one.name).substr(0, longest_name), &one);
+  for (const Replica& replica : replicas) {
+    if (replica.name.empty() || by_name.size() == most_replicas) continue;
+    by_name.emplace(printable(replica.name).substr(0, longest_name), &replica);
   }
   if (by_name.empty()) return {};
   layout::Writer writer;
   writer.count(by_name.size());
-  for (const auto& [name, one] : by_name) {
-    writer.text(name).text(is_word(one->state) ? one->state : "unknown");
-    writer.text(printable(one->release).substr(0, longest_release));
-    writer.u64(one->heard_s).u8(one->is_self ? 1 : 0);
+  for (const auto& [name, replica] : by_name) {
+    writer.text(name).text(is_word(replica->state) ? replica->state : "unknown");
+    writer.text(printable(replica->release).substr(0, longest_release));
+    writer.u64(replica->heard_s).u8(replica->is_self ? 1 : 0);
   }
   return std::move(writer).bytes();
 }
@@ -143,10 +143,10 @@ Result<std::vector<Replica>> decode_replicas(ByteView bytes) {
   QUORATE_TRY(const std::uint16_t count, reader.count(most_replicas, "replicas"));
   if (count == 0) return fail(Code::malformed, "an empty list of replicas is left out");
   while (replicas.size() < count) {
-    QUORATE_TRY(Replica one, read_replica(reader));
-    if (!replicas.empty() && replicas.back().name >= one.name)
+    QUORATE_TRY(Replica replica, read_replica(reader));
+    if (!replicas.empty() && replicas.back().name >= replica.name)
       return fail(Code::malformed, "the replicas' names do not ascend");
-    replicas.push_back(std::move(one));
+    replicas.push_back(std::move(replica));
   }
   QUORATE_CHECK(reader.finish("the list of replicas"));
   return replicas;

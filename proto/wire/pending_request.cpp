@@ -37,9 +37,9 @@ constexpr std::size_t longest_person = 320;
 constexpr std::size_t longest_what = 512;
 constexpr std::size_t longest_shown_reason = 4 * inbox::longest_reason;
 
-Result<std::string> read_short(const std::string& text, std::size_t most, std::string_view what) {
-  if (text.size() > most) return fail(Code::too_large, std::string(what) + " is too long");
-  return read_printable(text, what);
+Result<std::string> read_short(const std::string& text, std::size_t max_size, std::string_view subject) {
+  if (text.size() > max_size) return fail(Code::too_large, std::string(subject) + " is too long");
+  return read_printable(text, subject);
 }
 
 Result<std::vector<std::string>> read_people(
@@ -52,9 +52,9 @@ Result<std::vector<std::string>> read_people(
   return out;
 }
 
-Result<inbox::State> read_pending_state(const std::string& word) {
+Result<inbox::State> read_pending_state(const std::string& state_name) {
   for (const auto state : {inbox::State::waiting, inbox::State::ready, inbox::State::signed_}) {
-    if (word == inbox::name(state)) return state;
+    if (state_name == inbox::name(state)) return state;
   }
   return fail(Code::malformed, "a letter has an unknown state");
 }
@@ -77,21 +77,21 @@ Result<inbox::PendingRequest> read_pending(const v1::Letter& message) {
   QUORATE_TRY(out.approved_by, read_people(message.approved_by()));
   QUORATE_TRY(out.may_approve, read_people(message.may_approve()));
   QUORATE_CHECK(check_most(message.declined_size(), inbox::most_names, "declines in a letter"));
-  for (const v1::Declined& one : message.declined()) {
+  for (const v1::Declined& decline : message.declined()) {
     inbox::Declined& declined = out.declined.emplace_back();
-    QUORATE_TRY(declined.person, read_short(one.person(), longest_person, "a person's name"));
-    QUORATE_TRY(declined.reason, read_short(one.reason(), longest_shown_reason, "a reason"));
+    QUORATE_TRY(declined.person, read_short(decline.person(), longest_person, "a person's name"));
+    QUORATE_TRY(declined.reason, read_short(decline.reason(), longest_shown_reason, "a reason"));
   }
   return out;
 }
 
-std::string clipped(std::string_view text, std::size_t most) {
-  return printable(text).substr(0, most);
+std::string clipped(std::string_view text, std::size_t max_size) {
+  return printable(text).substr(0, max_size);
 }
 
 template <typename Item>
-std::span<const Item> first_of(const std::vector<Item>& items, std::size_t most) {
-  return std::span(items).first(std::min(items.size(), most));
+std::span<const Item> first_of(const std::vector<Item>& items, std::size_t max_count) {
+  return std::span(items).first(std::min(items.size(), max_count));
 }
 
 void write_pending(v1::Letter& out, const inbox::PendingRequest& pending, std::size_t names) {
@@ -108,10 +108,10 @@ void write_pending(v1::Letter& out, const inbox::PendingRequest& pending, std::s
     out.add_approved_by(clipped(person, longest_person));
   for (const std::string& person : first_of(pending.may_approve, names))
     out.add_may_approve(clipped(person, longest_person));
-  for (const inbox::Declined& one : first_of(pending.declined, names)) {
+  for (const inbox::Declined& decline : first_of(pending.declined, names)) {
     v1::Declined& declined = *out.add_declined();
-    declined.set_person(clipped(one.person, longest_person));
-    declined.set_reason(clipped(one.reason, longest_shown_reason));
+    declined.set_person(clipped(decline.person, longest_person));
+    declined.set_reason(clipped(decline.reason, longest_shown_reason));
   }
 }
 
@@ -121,8 +121,8 @@ Result<std::vector<inbox::PendingRequest>> decode(const v1::Letters& message) {
   QUORATE_CHECK(check_most(message.letters_size(), inbox::most_pending, "letters"));
   std::vector<inbox::PendingRequest> out;
   std::set<ByteArray<32>> ids;
-  for (const v1::Letter& one : message.letters()) {
-    QUORATE_TRY(inbox::PendingRequest pending, read_pending(one));
+  for (const v1::Letter& entry : message.letters()) {
+    QUORATE_TRY(inbox::PendingRequest pending, read_pending(entry));
     if (!ids.insert(pending.id).second) return fail(Code::malformed, "it lists a letter twice");
     out.push_back(std::move(pending));
   }

@@ -41,7 +41,7 @@ std::string link_name(const ChainLink& link) {
   return subject_text(encoded<i2d_X509_NAME>(X509_get_subject_name(link.get())));
 }
 
-Unexpected<Error> unfit(std::string why) { return fail(Code::field_not_allowed, std::move(why)); }
+Unexpected<Error> unfit(std::string reason) { return fail(Code::field_not_allowed, std::move(reason)); }
 
 // That it is what the root's certificates and CRLs name as their issuer.
 Status check_first_link(ByteView der, const ChainLink& link, const Issuer& issuer) {
@@ -75,9 +75,9 @@ Status check_first_link(ByteView der, const ChainLink& link, const Issuer& issue
 // `below`: how many CAs stand under the first.
 Status check_path_lengths(const std::vector<ChainLink>& links, long below) {
   for (const ChainLink& link : links) {
-    const long most = X509_get_pathlen(link.get());
-    if (most >= 0 && most < below)
-      return unfit(link_name(link) + " has the path length " + std::to_string(most) +
+    const long max_path_length = X509_get_pathlen(link.get());
+    if (max_path_length >= 0 && max_path_length < below)
+      return unfit(link_name(link) + " has the path length " + std::to_string(max_path_length) +
                    ", and would have " + std::to_string(below) +
                    " CAs below it: it needs a longer one, or the root another parent");
     ++below;
@@ -179,9 +179,9 @@ Validity common_validity(const Chain& chain) {
   Validity common{0, UINT64_MAX};
   for (const Bytes& certificate : chain.certificates) {
     const Result<Certificate> read = read_certificate(certificate);
-    const Validity one = read ? read->validity : Validity();
-    common = {std::max(common.valid_after, one.valid_after),
-              std::min(common.valid_before, one.valid_before)};
+    const Validity link_validity = read ? read->validity : Validity();
+    common = {std::max(common.valid_after, link_validity.valid_after),
+              std::min(common.valid_before, link_validity.valid_before)};
   }
   return common;
 }
@@ -223,31 +223,31 @@ Result<SignedChain> verify_chain(ByteView bytes, const ssh::PublicKey& root,
   return read;
 }
 
-bool replaces(const SignedChain& brought, const SignedChain& held) {
-  if (brought.issued != held.issued) return brought.issued > held.issued;
-  return text_of(to_be_signed(brought)) > text_of(to_be_signed(held));
+bool replaces(const SignedChain& incoming, const SignedChain& stored) {
+  if (incoming.issued != stored.issued) return incoming.issued > stored.issued;
+  return text_of(to_be_signed(incoming)) > text_of(to_be_signed(stored));
 }
 
 Ending ending_of(std::uint64_t own_until_s, const Terms& terms, bool is_imported,
-                 const std::optional<SignedChain>& held) {
-  if (held && !held->chain.certificates.empty()) {
-    return {common_validity(held->chain).valid_before,
-            intermediates(held->chain).empty() ? Ending::Of::imported : Ending::Of::chain};
+                 const std::optional<SignedChain>& stored) {
+  if (stored && !stored->chain.certificates.empty()) {
+    return {common_validity(stored->chain).valid_before,
+            intermediates(stored->chain).empty() ? Ending::Of::imported : Ending::Of::chain};
   }
-  if (held || !is_imported || own_until_s == 0) return {own_until_s, Ending::Of::own};
+  if (stored || !is_imported || own_until_s == 0) return {own_until_s, Ending::Of::own};
   // A renewal of the self-signed certificate has not moved the end of the one that clients have.
   return {std::min(own_until_s, terms.validity.valid_before), Ending::Of::not_kept};
 }
 
-std::string_view text(Ending::Of what) {
-  if (what == Ending::Of::own) return "own certificate";
-  return what == Ending::Of::chain ? "certificate chain" : "imported certificate";
+std::string_view text(Ending::Of kind) {
+  if (kind == Ending::Of::own) return "own certificate";
+  return kind == Ending::Of::chain ? "certificate chain" : "imported certificate";
 }
 
-std::string how_to_renew(Ending::Of what, const std::string& root) {
+std::string how_to_renew(Ending::Of kind, const std::string& root) {
   const std::string certify = "`quorate root certify " + root + " -V +10y`";
   const std::string chain = "`quorate root chain " + root;
-  switch (what) {
+  switch (kind) {
     case Ending::Of::own: return certify + " renews it, and every client needs the new one";
     case Ending::Of::not_kept:
       return chain + " FILE` takes the CA's present certificate and those above it; " + chain +

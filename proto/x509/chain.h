@@ -70,7 +70,7 @@ Result<SignedChain> decode_chain(ByteView bytes);
 Result<SignedChain> verify_chain(ByteView bytes, const ssh::PublicKey& root,
                                  std::uint64_t latest_s);
 // The later one counts, however long it lasts, so that a mistake can be corrected.
-bool replaces(const SignedChain& brought, const SignedChain& held);
+bool replaces(const SignedChain& incoming, const SignedChain& stored);
 
 // When what a root has signed stops verifying.
 struct Ending {
@@ -85,10 +85,10 @@ struct Ending {
 };
 // `own_until_s` is of the self-signed certificate that the nodes hold, or 0.
 Ending ending_of(std::uint64_t own_until_s, const Terms& terms, bool is_imported,
-                 const std::optional<SignedChain>& held);
+                 const std::optional<SignedChain>& stored);
 // `own certificate`, `certificate chain`, ...
-std::string_view text(Ending::Of what);
+std::string_view text(Ending::Of kind);
 // The commands that move this end, as a sentence.
-std::string how_to_renew(Ending::Of what, const std::string& root);
+std::string how_to_renew(Ending::Of kind, const std::string& root);
 
 }  // namespace quorate::x509

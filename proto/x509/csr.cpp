@@ -38,12 +38,12 @@ Result<Csr> decode_csr(ByteView der) {
   if (!is_signed_by_own_key(csr.get(), der, key))
     return fail(Code::signature_invalid,
                 "its own signature does not verify: it was changed on the way; have it made again");
-  QUORATE_TRY(SaidFields said, fields_of(csr.get()));
-  for (const Name& name : said.names) {
+  QUORATE_TRY(SaidFields fields, fields_of(csr.get()));
+  for (const Name& name : fields.names) {
     if (name.type == NameType::address && name.value.size() != 4 && name.value.size() != 16)
       return fail(Code::malformed, "an address in its subjectAltName is damaged");
   }
-  Csr out{key.blob(), std::move(said), {}};
+  Csr out{key.blob(), std::move(fields), {}};
   for (int i = 0; i < X509_REQ_get_attr_count(csr.get()); ++i) {
     const ASN1_OBJECT* const type = X509_ATTRIBUTE_get0_object(X509_REQ_get_attr(csr.get(), i));
     if (X509_REQ_extension_nid(OBJ_obj2nid(type)) != 1) out.attributes.push_back(object_name(type));

@@ -159,11 +159,11 @@ Status check_common_name_within(const Scope& scope, const Leaf& leaf) {
   const std::string common_name = leaf.holder.common_name();
   const std::optional<Name> name = name_in_common_name(leaf);
   const bool is_within = name && covers(scope, *name);
-  const std::string taken = "verifiers take the common name `" + common_name +
+  const std::string message = "verifiers take the common name `" + common_name +
                             "` for a host, which is outside the root's scope, " + text(scope);
   // Those that look there despite the names check no constraint on it.
   if (name && !is_within && has_server(leaf.usages))
-    return fail(Code::name_not_allowed, taken + ": choose one of the server's hosts");
+    return fail(Code::name_not_allowed, message + ": choose one of the server's hosts");
   // Where it finds no host among the names, OpenSSL holds whatever has a dot against the hosts of the
   // name constraints, even an IPv4 address.
   const bool is_refused = looks_like_host(common_name) && !has_name_of(leaf, NameType::host) &&
@@ -171,7 +171,7 @@ Status check_common_name_within(const Scope& scope, const Leaf& leaf) {
                           !(is_within && name->type == NameType::host);
   if (!is_refused) return Done{};
   return fail(Code::name_not_allowed,
-              taken +
+              message +
                   ", and OpenSSL would refuse the certificate: add a host within the scope to "
                   "its names, or choose a common name without a dot or a whole mail address");
 }

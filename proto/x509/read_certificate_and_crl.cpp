@@ -114,13 +114,13 @@ std::string type_of_name(const GENERAL_NAME& name) {
 Status take_said_names(const ExtensionStack* extensions, SaidFields& out) {
   QUORATE_TRY(const auto all, (only_extension<GENERAL_NAMES, GENERAL_NAMES_free>(
                                   extensions, NID_subject_alt_name)));
-  std::set<std::pair<NameType, std::string>> taken;  // a stranger's CSR may have thousands
+  std::set<std::pair<NameType, std::string>> seen;  // a stranger's CSR may have thousands
   for (int i = 0; i < sk_GENERAL_NAME_num(all.get()); ++i) {
-    const GENERAL_NAME& one = *sk_GENERAL_NAME_value(all.get(), i);
-    std::optional<Name> name = said_name(one);
+    const GENERAL_NAME& general_name = *sk_GENERAL_NAME_value(all.get(), i);
+    std::optional<Name> name = said_name(general_name);
     if (!name) {
-      out.lost.push_back("a name of the type " + type_of_name(one));
-    } else if (taken.emplace(name->type, std::string(text_of(name->value))).second) {
+      out.lost.push_back("a name of the type " + type_of_name(general_name));
+    } else if (seen.emplace(name->type, std::string(text_of(name->value))).second) {
       out.names.push_back(*std::move(name));
     }
   }
@@ -153,7 +153,7 @@ Result<SaidFields> said_in(const X509_NAME* subject, const ExtensionStack* exten
   QUORATE_TRY(const auto constraints, (only_extension<BASIC_CONSTRAINTS, BASIC_CONSTRAINTS_free>(
                                           extensions, NID_basic_constraints)));
   out.is_ca = constraints && constraints->ca != 0;
-  constexpr std::array ours = {NID_authority_key_identifier,
+  constexpr std::array known_extensions = {NID_authority_key_identifier,
                                NID_subject_key_identifier,
                                NID_basic_constraints,
                                NID_key_usage,
@@ -163,7 +163,7 @@ Result<SaidFields> said_in(const X509_NAME* subject, const ExtensionStack* exten
   for (int i = 0; i < sk_X509_EXTENSION_num(extensions); ++i) {
     const ASN1_OBJECT* const type =
         X509_EXTENSION_get_object(sk_X509_EXTENSION_value(extensions, i));
-    if (std::ranges::count(ours, OBJ_obj2nid(type)) == 0)
+    if (std::ranges::count(known_extensions, OBJ_obj2nid(type)) == 0)
       out.other_extensions.push_back(object_name(type));
   }
   return out;
@@ -244,7 +244,7 @@ Result<Certificate> read_certificate(ByteView der) {
   out.validity.valid_before = not_after + 1;
   if (auto key = key_of(encoded<i2d_X509_PUBKEY>(X509_get_X509_PUBKEY(read.get()))))
     out.key = *std::move(key);
-  if (Result<SaidFields> said = read_fields(der)) out.names = std::move(said->names);
+  if (Result<SaidFields> fields = read_fields(der)) out.names = std::move(fields->names);
   return out;
 }
 
