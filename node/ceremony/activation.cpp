@@ -47,7 +47,7 @@ struct Activation::Certified {
       if (dealer == nullptr || !dealers.insert(dealer->identity).second) break;
     }
     for (const Side& quorum : quorums) {
-      const auto has_dealt = [&](const Member& one) { return dealers.contains(one.identity); };
+      const auto has_dealt = [&](const Member& member) { return dealers.contains(member.identity); };
       if (std::ranges::count_if(quorum.members, has_dealt) >= quorum.threshold) return Done{};
     }
     return fail(Code::base_differs,
@@ -84,9 +84,9 @@ CeremonyReply Activation::on(const ceremony::ask::Activate& ask) {
     }));
   }
   if (is_retired) QUORATE_CHECK(own->check_share());
-  QUORATE_TRY(const std::optional<CeremonyRow> taken,
+  QUORATE_TRY(const std::optional<CeremonyRow> activated,
               store_.ceremonies().certified(first.transcript));
-  if (taken && taken->id == certified.id) return std::string(is_member ? "active" : "removed");
+  if (activated && activated->id == certified.id) return std::string(is_member ? "active" : "removed");
   QUORATE_CHECK(check_is_for_own_root(certified));
   if (own != nullptr && !is_newer(certified.claimed, own->record)) return supersede(certified);
   // What is written of the epoch that ends depends on whether the node still had its share.
@@ -123,9 +123,9 @@ CeremonyReply Activation::supersede(const Certified& certified) {
 Status Activation::check_is_for_own_root(const Certified& certified) {
   const Proposal& proposal = certified.proposal;
   const bool has_key = !proposal.makes_key();
-  const auto other = fail(Code::root_exists, "this node has another root called " + proposal.root);
+  const auto name_conflict = fail(Code::root_exists, "this node has another root called " + proposal.root);
   if (const HeldRoot* own = roots_.find(proposal.root)) {
-    if (!has_key || !is_same_root(certified.claimed, own->record)) return other;
+    if (!has_key || !is_same_root(certified.claimed, own->record)) return name_conflict;
     if (proposal.is_imported() == own->life.is_imported()) return Done{};
     return fail(Code::base_differs, "whether a root was imported never changes");
   }
@@ -159,7 +159,7 @@ CeremonyReply Activation::activate_member(const Certified& certified, CeremonyRo
   if (!has_share && (own != nullptr || awaits_certificate ||
                      (!certified.proposal.makes_key() && !custody_.has_key(key).value_or(false)))) {
     QUORATE_REACHED("ceremonies: a confirm that is not remembered");
-    const std::string what = "epoch " + std::to_string(epoch) + " of root " + record.root +
+    const std::string message = "epoch " + std::to_string(epoch) + " of root " + record.root +
                              " was confirmed in this node's name, and it does not remember: its "
                              "database is an old copy, or"
                              " somebody else has its identity key";
@@ -170,9 +170,9 @@ CeremonyReply Activation::activate_member(const Certified& certified, CeremonyRo
       roots_.mark_stale(record.root);
       QUORATE_CHECK(context_.durably(
           [&] { return store_.marks().put({Mark::forgotten, certified.id, record.root, epoch}); }));
-      roots_.alarm(what);
+      roots_.alarm(message);
     }
-    return refuse(Code::rolled_back, what);
+    return refuse(Code::rolled_back, message);
   }
   if (!has_share) {
     QUORATE_REACHED("ceremonies: active without a share");
@@ -215,11 +215,11 @@ Result<std::vector<Side>> Activation::who_may_evict(const Certified& certified) 
 
 CeremonyReply Activation::give_share_up(const Certified& certified, CeremonyRow row) {
   const ceremony::Certificate& certificate = certified.certificate;
-  const auto stranger =
+  const auto not_a_member =
       refuse(Code::not_a_member, "this node is not among the members of the proposal");
-  if (certified.proposal.makes_key()) return stranger;
+  if (certified.proposal.makes_key()) return not_a_member;
   QUORATE_TRY(const std::vector<Side> quorums, who_may_evict(certified));
-  if (quorums.empty()) return stranger;
+  if (quorums.empty()) return not_a_member;
   const Result<Consents> consents = consent_.administrators(
       ceremony::proposal_namespace, certificate.proposal, certificate.administrators);
   if (!QUORATE_PLANTED(unchecked_eviction)) {

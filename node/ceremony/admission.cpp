@@ -131,8 +131,8 @@ Status check_no_rival(store::Store& store, const Proposal& proposal, std::uint64
 
 Status check_timed_refresh(const config::NodeConfig& config, const HeldRoot& own,
                            const Proposal& proposal, std::uint64_t now_s) {
-  const auto needed = [](const std::string& why) {
-    return fail(Code::administrators_missing, "this refresh takes administrators: " + why);
+  const auto needed = [](const std::string& reason) {
+    return fail(Code::administrators_missing, "this refresh takes administrators: " + reason);
   };
   const std::uint64_t due = own.refresh_due(config.refresh_every_s, now_s);
   if (due == 0) return needed("node.toml has no `refresh_every`");
@@ -184,13 +184,13 @@ Result<std::vector<Consent>> ConsentCheck::administrators(
     std::string_view name_space, ByteView body, const std::vector<Bytes>& signatures) const {
   std::vector<Consent> consents;
   std::set<std::string> counted;
-  std::optional<Error> passed_over;
+  std::optional<Error> skip_reason;
   for (const Bytes& blob : signatures) {
     const Result<std::string> person = signer(name_space, body, blob);
     if (!person) {
       const Code code = person.error().code;
       if (code != Code::key_unknown && code != Code::revoked) return Unexpected(person.error());
-      passed_over = person.error();
+      skip_reason = person.error();
     } else if (config_.people.has_role(*person, PersonRole::administrator) ||
                person->ends_with(of_operators)) {
       counted.insert(*person);
@@ -198,7 +198,7 @@ Result<std::vector<Consent>> ConsentCheck::administrators(
     consents.push_back({Consent::Role::administrator, person.value_or(""), blob});
   }
   if (counted.size() >= config_.administrators_needed) return consents;
-  if (passed_over) return Unexpected(*passed_over);
+  if (skip_reason) return Unexpected(*skip_reason);
   return fail(Code::administrators_missing, "this node starts a ceremony only when " +
                                                 std::to_string(config_.administrators_needed) +
                                                 " of its administrators signed the proposal; " +

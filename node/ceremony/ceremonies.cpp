@@ -98,10 +98,10 @@ Status Ceremonies::finish_handover(const store::HandOverRow& row,
       if (std::ranges::count(known, body, &store::RetirementRow::body) > 0 ||
           QUORATE_PLANTED(retirement_not_handed_over))
         continue;
-      QUORATE_TRY(const ceremony::Retirement word, ceremony::decode_retirement(body));
-      const bool is_drill = word.what == ceremony::Retirement::What::drill;
+      QUORATE_TRY(const ceremony::Retirement retirement, ceremony::decode_retirement(body));
+      const bool is_drill = retirement.what == ceremony::Retirement::What::drill;
       QUORATE_CHECK(store_.retirements().put(
-          {row.root_id, body, is_drill ? word.until : ceremony::ends_with_operators_word}));
+          {row.root_id, body, is_drill ? retirement.until : ceremony::ends_with_operators_word}));
     }
     return store_.handovers().end_waiting(row.root_id, row.epoch, store::HandOverRow::State::done);
   });
@@ -139,8 +139,8 @@ CeremonyReply Ceremonies::on(const ceremony::ask::Reject& ask) {
   if (waiting) {
     QUORATE_CHECK(consent_.rejection(ask.ceremony, ask.signature));
     waiting->is_rejected = true;
-    if (const auto word = ceremony::decode_retirement(waiting->body))
-      waiting->not_after = word->until;
+    if (const auto retirement = ceremony::decode_retirement(waiting->body))
+      waiting->not_after = retirement->until;
     QUORATE_CHECK(context_.durably([&] { return store_.consents().put(*waiting); }));
     return std::string("rejected");
   }
@@ -152,13 +152,13 @@ CeremonyReply Ceremonies::on(const ceremony::ask::Reject& ask) {
 CeremonyReply Ceremonies::on(const ceremony::ask::Evidence& ask) {
   QUORATE_TRY(CeremonyRow row, context_.find(ask.ceremony));
   QUORATE_TRY(const Proposal proposal, stored_proposal(row.proposal));
-  layout::Writer heard;
-  for (const Signed& hello : row.hellos) heard.blob(hello.body).raw(hello.signature);
-  const auto judge = [proposal, hellos = row.hellos, messages = ask.messages] {
+  layout::Writer encoded_hellos;
+  for (const Signed& hello : row.hellos) encoded_hellos.blob(hello.body).raw(hello.signature);
+  const auto validate = [proposal, hellos = row.hellos, messages = ask.messages] {
     return ceremony::judge_evidence(proposal, hellos, messages);
   };
   QUORATE_TRY(const std::optional<AbortReason> reason,
-              arithmetic_.result_of(proposal, {"evidence", ask.messages, {heard.bytes()}}, judge));
+              arithmetic_.result_of(proposal, {"evidence", ask.messages, {encoded_hellos.bytes()}}, validate));
   if (!reason) return std::string(name(row.state));
   if (reason == AbortReason::complaint) {
     QUORATE_REACHED("ceremonies: complaint judged");

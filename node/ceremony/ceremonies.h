@@ -106,17 +106,17 @@ class Ceremonies {
 
   // opening.cpp
   CeremonyReply on(const ceremony::ask::Open& ask);
-  Result<store::Ceremonies::Open> count_open(const std::string& root, const ceremony::Id& but);
+  Result<store::Ceremonies::Open> count_open(const std::string& root, const ceremony::Id& excluded_id);
   Status check_capacity(const std::string& root, const ceremony::Id& id);
   Result<std::vector<store::WaitingRow>> waiting_from(const std::optional<std::string>& proposer);
   Status check_timed(const Proposal& proposal);
   // Adds the operator's to the administrators'; without it the body is kept for him.
-  Status add_operator(const store::WaitingRow& waiting, ByteView word, Consents& consents);
+  Status add_operator(const store::WaitingRow& waiting, ByteView signature, Consents& consents);
   CeremonyReply begin(const Proposal& proposal, const Consents& consents);
 
   // retiring.cpp
   CeremonyReply on(const ceremony::ask::Retire& ask);
-  Status retire(const HeldRoot& root, const ceremony::TakenRetirement& taken);
+  Status retire(const HeldRoot& root, const ceremony::TakenRetirement& accepted);
 
   const config::NodeConfig& config_;
   const ed25519::SigningKey& identity_;

@@ -78,10 +78,10 @@ Signed CeremonyContext::sign(std::string_view label, Bytes body) const {
 }
 
 Unexpected<Refusal> CeremonyContext::ended(const CeremonyRow& row) const {
-  Refusal over{{Code::ceremony_ended, "this ceremony ended here (" + std::string(name(row.state)) +
+  Refusal refusal{{Code::ceremony_ended, "this ceremony ended here (" + std::string(name(row.state)) +
                                           "); a new one needs a new proposal"}};
-  if (row.answer && ceremony::decode_abort(row.answer->body)) over.evidence = {*row.answer};
-  return Unexpected(std::move(over));
+  if (row.answer && ceremony::decode_abort(row.answer->body)) refusal.evidence = {*row.answer};
+  return Unexpected(std::move(refusal));
 }
 
 CeremonyReply CeremonyContext::abort(CeremonyRow row, AbortReason reason) {
@@ -162,19 +162,19 @@ Status CeremonyContext::write_share_given_up(CeremonyRow& row) {
   return store_.marks().put({Mark::share_key_to_destroy, row.id, row.root});
 }
 
-Status CeremonyContext::write_end_of_older(const std::string& root, const EpochRecord* kept) {
+Status CeremonyContext::write_end_of_older(const std::string& root, const EpochRecord* current) {
   roots_.mark_stale(root);
   if (const HeldRoot* own = roots_.find(root)) {
-    QUORATE_TRY(std::optional<CeremonyRow> before, store_.ceremonies().find(own->life.ceremony));
-    if (before) QUORATE_CHECK(write_share_given_up(*before));
+    QUORATE_TRY(std::optional<CeremonyRow> previous, store_.ceremonies().find(own->life.ceremony));
+    if (previous) QUORATE_CHECK(write_share_given_up(*previous));
   }
   // Who catches up epoch by epoch may already receive in a reshare of a later one.
-  const auto goes_on = [&](const EpochRecord& record) {
-    return kept != nullptr && is_same_root(record, *kept) &&
-           (record == *kept || is_newer(record, *kept));
+  const auto survives = [&](const EpochRecord& record) {
+    return current != nullptr && is_same_root(record, *current) &&
+           (record == *current || is_newer(record, *current));
   };
   const auto has_living_base = [&](const Proposal& proposal) {
-    return !proposal.makes_key() && goes_on(base_of(proposal));
+    return !proposal.makes_key() && survives(base_of(proposal));
   };
 
   QUORATE_TRY(std::vector<CeremonyRow> rows, store_.ceremonies().unfinished(root));
@@ -186,7 +186,7 @@ Status CeremonyContext::write_end_of_older(const std::string& root, const EpochR
       QUORATE_CHECK(write_abort(row, ceremony::AbortReason::superseded));
     } else if (row.candidate) {
       QUORATE_TRY(const EpochRecord confirmed, stored_record(row.record));
-      if (!goes_on(confirmed)) QUORATE_CHECK(write_share_given_up(row));
+      if (!survives(confirmed)) QUORATE_CHECK(write_share_given_up(row));
     }
   }
 
@@ -194,18 +194,18 @@ Status CeremonyContext::write_end_of_older(const std::string& root, const EpochR
   for (const store::WaitingRow& row : waiting) {
     if (row.root != root) continue;
     const Result<Proposal> proposal = stored_proposal(row.body);  // else it is a retirement
-    if (proposal ? has_living_base(*proposal) : kept != nullptr) continue;
+    if (proposal ? has_living_base(*proposal) : current != nullptr) continue;
     QUORATE_CHECK(store_.consents().forget_waiting(row.id));
   }
-  return write_end_of_forgotten(root, kept);
+  return write_end_of_forgotten(root, current);
 }
 
 // An old copy of a database does not name the share keys that the token made after it.
-Status CeremonyContext::write_end_of_forgotten(const std::string& root, const EpochRecord* kept) {
+Status CeremonyContext::write_end_of_forgotten(const std::string& root, const EpochRecord* current) {
   for (const Mark mark : {Mark::forgotten, Mark::share_key_unknown}) {
     QUORATE_TRY(const std::vector<store::MarkRow> marked, store_.marks().of_root(mark, root));
     for (const store::MarkRow& row : marked) {
-      if (kept != nullptr && row.number >= kept->members.epoch) continue;
+      if (current != nullptr && row.number >= current->members.epoch) continue;
       QUORATE_CHECK(store_.marks().remove(mark, row.ceremony));
       QUORATE_CHECK(store_.marks().put({Mark::share_key_to_destroy, row.ceremony, root}));
     }

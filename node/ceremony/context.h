@@ -59,14 +59,14 @@ class CeremonyContext {
   Status write_ended(CeremonyRow& row, const ceremony::Proposal& proposal);
   Status write_end_of_timed(const std::string& root);
   Status write_share_given_up(CeremonyRow& row);
-  // Gives up all shares of the root that are not newer than `kept`, and ends the ceremonies that do
+  // Gives up all shares of the root that are not newer than `current`, and ends the ceremonies that do
   // not begin from it. Null: nothing is kept.
-  Status write_end_of_older(const std::string& root, const ceremony::EpochRecord* kept);
+  Status write_end_of_older(const std::string& root, const ceremony::EpochRecord* current);
 
   std::map<ceremony::Id, store::SealedShare> unwritten;  // planted: unstored_share
 
  private:
-  Status write_end_of_forgotten(const std::string& root, const ceremony::EpochRecord* kept);
+  Status write_end_of_forgotten(const std::string& root, const ceremony::EpochRecord* current);
 
   const ed25519::SigningKey& identity_;
   store::Store& store_;

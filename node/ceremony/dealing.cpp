@@ -18,15 +18,15 @@ using store::CeremonyState;
 
 namespace {
 
-bool are_same_bodies(const std::vector<Signed>& one, const std::vector<Signed>& other) {
-  return std::equal(one.begin(), one.end(), other.begin(), other.end(),
+bool are_same_bodies(const std::vector<Signed>& left, const std::vector<Signed>& right) {
+  return std::equal(left.begin(), left.end(), right.begin(), right.end(),
                     [](const Signed& a, const Signed& b) { return a.body == b.body; });
 }
 
-Unexpected<Refusal> other_inputs(std::string_view what) {
+Unexpected<Refusal> other_inputs(std::string_view input_name) {
   QUORATE_REACHED("ceremonies: other inputs after an answer");
   return refuse(Code::message_differs,
-                "this node has answered other " + std::string(what) + " of this ceremony already");
+                "this node has answered other " + std::string(input_name) + " of this ceremony already");
 }
 
 // Whether it has confirmed, or ended the ceremony by a complaint.
@@ -42,9 +42,9 @@ CeremonyReply answer_again(const CeremonyRow& row, const std::vector<Signed>& me
 }
 
 Unexpected<Refusal> proven_by(const Signed& message, const ceremony::Fault& fault) {
-  Refusal guilt{fault.error};
-  guilt.evidence = {message};
-  return Unexpected(std::move(guilt));
+  Refusal refusal{fault.error};
+  refusal.evidence = {message};
+  return Unexpected(std::move(refusal));
 }
 
 const Signed& deal_of(const ceremony::Proposal& proposal, const std::vector<Signed>& deals,
@@ -60,9 +60,9 @@ const Signed& deal_of(const ceremony::Proposal& proposal, const std::vector<Sign
 
 Answered<ceremony::Hellos> Dealing::hear(const CeremonyRow& row, const Proposal& proposal,
                                          const std::vector<Signed>& hellos) {
-  auto heard = ceremony::check_hellos(proposal, hellos);
-  if (!heard) {
-    const ceremony::Fault& fault = heard.error();
+  auto verified = ceremony::check_hellos(proposal, hellos);
+  if (!verified) {
+    const ceremony::Fault& fault = verified.error();
     if (!fault.guilty) return refuse(fault.error);
     // What its own signature proves can't be taken back: this ceremony will never end well.
     QUORATE_CHECK(context_.abort(row, ceremony::AbortReason::guilty_message));
@@ -75,7 +75,7 @@ Answered<ceremony::Hellos> Dealing::hear(const CeremonyRow& row, const Proposal&
     return refuse(Code::message_differs,
                   "the hello under this node's name is not the one that it sent");
   }
-  return *std::move(heard);
+  return *std::move(verified);
 }
 
 CeremonyReply Dealing::on(const ceremony::ask::Hellos& ask) {
@@ -141,10 +141,10 @@ Answered<Received> Dealing::receive(const CeremonyRow& row, const std::vector<Si
   std::vector<Signed> deals(first_deal, messages.end());
   QUORATE_CHECK(context_.check_window(proposal));
   QUORATE_CHECK(context_.check_fits(proposal));
-  QUORATE_TRY(const ceremony::Hellos heard, hear(row, proposal, hellos));
+  QUORATE_TRY(const ceremony::Hellos verified, hear(row, proposal, hellos));
 
-  auto decoded = arithmetic_.result_of(proposal, {"each deal", deals, {heard.hash}},
-                                       [proposal, hash = heard.hash, deals] {
+  auto decoded = arithmetic_.result_of(proposal, {"each deal", deals, {verified.hash}},
+                                       [proposal, hash = verified.hash, deals] {
                                          return ceremony::check_each_deal(proposal, hash, deals);
                                        });
   if (!decoded) {
@@ -260,9 +260,9 @@ CeremonyReply Dealing::open_random(CeremonyRow row, const Proposal& proposal,
                                    const std::vector<Signed>& hellos) {
   QUORATE_CHECK(context_.check_window(proposal));
   QUORATE_CHECK(context_.check_fits(proposal));
-  QUORATE_TRY(const ceremony::Hellos heard, hear(row, proposal, hellos));
+  QUORATE_TRY(const ceremony::Hellos verified, hear(row, proposal, hellos));
   QUORATE_TRY(const ByteArray<32> random, custody_.rsa_random(row.id, row.receive_keys));
-  const ceremony::Opening opening{row.id, heard.hash,
+  const ceremony::Opening opening{row.id, verified.hash,
                                   proposal.target.find(identity_.public_key())->index, random};
   return answer_hellos(std::move(row), proposal.target.epoch, hellos,
                        context_.sign(ceremony::opening_label, encode(opening)));
@@ -275,9 +275,9 @@ CeremonyReply Dealing::receive_rsa(CeremonyRow row, const Proposal& proposal,
   if (row.state != store::CeremonyState::dealt) return context_.ended(row);
   QUORATE_CHECK(context_.check_window(proposal));
   QUORATE_CHECK(context_.check_fits(proposal));
-  QUORATE_TRY(const ceremony::Hellos heard, hear(row, proposal, row.hellos));
-  const auto dealt = arithmetic_.result_of(proposal, {"whole key", deals, {heard.hash}},
-                                           [proposal, hash = heard.hash, deals] {
+  QUORATE_TRY(const ceremony::Hellos verified, hear(row, proposal, row.hellos));
+  const auto dealt = arithmetic_.result_of(proposal, {"whole key", deals, {verified.hash}},
+                                           [proposal, hash = verified.hash, deals] {
                                              return ceremony::check_deals(proposal, hash, deals);
                                            });
   if (!dealt && !dealt.error().guilty) return refuse(dealt.error().error);
@@ -306,11 +306,11 @@ CeremonyReply Dealing::receive_rsa(CeremonyRow row, const Proposal& proposal,
 }
 
 // What the dealer has signed he can't take back. A token or disk that failed ends nothing.
-CeremonyReply Dealing::refuse_deal(CeremonyRow row, const Error& why) {
-  if (why.code != Code::deal_invalid) return refuse(why);
+CeremonyReply Dealing::refuse_deal(CeremonyRow row, const Error& error) {
+  if (error.code != Code::deal_invalid) return refuse(error);
   QUORATE_TRY(const CeremonyAnswer aborted,
               context_.abort(std::move(row), ceremony::AbortReason::complaint));
-  Refusal refusal{why};
+  Refusal refusal{error};
   refusal.evidence = {std::get<Signed>(aborted)};
   return Unexpected(std::move(refusal));
 }

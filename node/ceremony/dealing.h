@@ -45,7 +45,7 @@ class Dealing {
                             const std::vector<Signed>& hellos);
   CeremonyReply receive_rsa(CeremonyRow row, const Proposal& proposal,
                             const std::vector<Signed>& deals);
-  CeremonyReply refuse_deal(CeremonyRow row, const Error& why);
+  CeremonyReply refuse_deal(CeremonyRow row, const Error& error);
 
   const ed25519::SigningKey& identity_;
   store::Store& store_;

@@ -75,17 +75,17 @@ std::optional<Bytes> changes_in(ByteView part) {
 }
 
 Result<std::vector<Bytes>> HandOvers::own_parts(const ByteArray<32>& root_id,
-                                                const changes::ChangeSet* held) {
+                                                const changes::ChangeSet* change_set) {
   std::vector<Bytes> parts;
   // Packs travel as batches. Earlier releases pass over a batch that no list names, but they refuse
   // the whole note for a type that they don't know.
-  for (Bytes& pack : held != nullptr ? held->packs(held->ids()) : std::vector<Bytes>())
+  for (Bytes& pack : change_set != nullptr ? change_set->packs(change_set->ids()) : std::vector<Bytes>())
     parts.push_back(handover::encode(
         handover::Published{std::string(statement::batch_type), std::move(pack), {}}));
   QUORATE_TRY(std::vector<trust::Envelope> binding, held_trust_.all_that_binds());
-  for (trust::Envelope& one : binding) {
+  for (trust::Envelope& envelope : binding) {
     parts.push_back(handover::encode(handover::Published{
-        std::move(one.type), std::move(one.payload), std::move(one.signatures)}));
+        std::move(envelope.type), std::move(envelope.payload), std::move(envelope.signatures)}));
   }
   const HeldRoot* root = find_root(root_id);
   if (root == nullptr) return parts;
@@ -103,27 +103,27 @@ Result<std::vector<Bytes>> HandOvers::own_parts(const ByteArray<32>& root_id,
   }
   QUORATE_TRY(auto released, store_.releases().names(root_id));
   handover::Names names;
-  for (auto& [release, what] : released)
-    names.push_back({std::move(release), std::move(what.content), what.since_s});
+  for (auto& [release, entry] : released)
+    names.push_back({std::move(release), std::move(entry.content), entry.since_s});
   for (Bytes& part : handover::parts_of(names)) parts.push_back(std::move(part));
   return parts;
 }
 
 Result<handover::Note> HandOvers::own_note(const Give& ask, std::uint64_t now_s,
-                                           const changes::ChangeSet* held) {
+                                           const changes::ChangeSet* change_set) {
   handover::Note note{ask.root, ask.transcript, identity_.public_key().bytes()};
   QUORATE_TRY(const revocation::ListRoots trusted, held_trust_.trusted_list_roots());
   for (const auto& [root_id, key] : trusted) note.list_roots.insert(key);
   if (const HeldRoot* root = find_root(ask.root)) {
-    for (const ceremony::TakenRetirement& taken : root->life.retirements) {
+    for (const ceremony::TakenRetirement& accepted : root->life.retirements) {
       const bool is_over =
-          taken.retirement.what == ceremony::Retirement::What::drill && taken.ends <= now_s;
-      if (!is_over && !taken.is_taken_back) note.retirements.insert(encode(taken.retirement));
+          accepted.retirement.what == ceremony::Retirement::What::drill && accepted.ends <= now_s;
+      if (!is_over && !accepted.is_taken_back) note.retirements.insert(encode(accepted.retirement));
     }
   }
   QUORATE_TRY(const std::optional<layout::Hash> first, held_trust_.first_bundle());
   note.first_bundle = first.value_or(layout::Hash{});
-  QUORATE_TRY(std::vector<Bytes> parts, own_parts(ask.root, held));
+  QUORATE_TRY(std::vector<Bytes> parts, own_parts(ask.root, change_set));
   if (note.list_roots.size() > handover::most_list_roots ||
       note.retirements.size() > handover::most_retirements || parts.size() > handover::most_parts) {
     return fail(Code::too_large,
@@ -139,10 +139,10 @@ Result<handover::Note> HandOvers::own_note(const Give& ask, std::uint64_t now_s,
 }
 
 Answered<Given> HandOvers::give(const Give& ask, std::uint64_t now_s,
-                                const changes::ChangeSet* held) {
+                                const changes::ChangeSet* change_set) {
   if (is_costly(ask)) {
     QUORATE_TRY(const bool is_done, check_may_give(ask));
-    QUORATE_TRY(handover::Note note, own_note(ask, now_s, held));
+    QUORATE_TRY(handover::Note note, own_note(ask, now_s, change_set));
     note.is_done = is_done;
     if (!ask.part) return Given{handover::sign(identity_, note)};
   }
@@ -159,12 +159,12 @@ void HandOvers::read_again() {
 }
 
 void HandOvers::tidy(std::uint64_t now_s) {
-  constexpr std::uint64_t kept_s = 600;
+  constexpr std::uint64_t retention_s = 600;
   const auto is_old = [&](std::uint64_t then_s) {
-    return now_s < then_s || now_s > then_s + kept_s;
+    return now_s < then_s || now_s > then_s + retention_s;
   };
   if (is_old(offered_s_)) offered_.clear();
-  std::erase_if(collections_, [&](const auto& one) { return is_old(one.second.touched_s); });
+  std::erase_if(collections_, [&](const auto& entry) { return is_old(entry.second.touched_s); });
 }
 
 // A member that waits: which notes it believes, and what it does with their parts.
@@ -177,8 +177,8 @@ constexpr std::size_t most_collections = 4;
 constexpr std::size_t largest_collection = std::size_t{384} * 1024 * 1024;
 
 Unexpected<Refusal> invalid_note(const Note& note, const Signed& as_signed,
-                                 const std::string& why) {
-  Refusal refusal{{Code::note_invalid, "the note of " + to_hex(note.giver) + " " + why}};
+                                 const std::string& reason) {
+  Refusal refusal{{Code::note_invalid, "the note of " + to_hex(note.giver) + " " + reason}};
   refusal.evidence = {as_signed};
   return Unexpected(std::move(refusal));
 }
@@ -202,13 +202,13 @@ Result<handover::Known> HandOvers::known_here(const ByteArray<32>& root_id) {
   for (const auto& [id, key] : roots) known.list_roots.insert(key);
   QUORATE_TRY(const auto rows, store_.retirements().of_root(root_id));
   for (const store::RetirementRow& row : rows) {
-    QUORATE_TRY(ceremony::Retirement word, ceremony::decode_retirement(row.body));
+    QUORATE_TRY(ceremony::Retirement retirement, ceremony::decode_retirement(row.body));
     known.retirements.insert(row.body);
-    if (word.what != ceremony::Retirement::What::take_back) continue;
-    for (const auto what :
+    if (retirement.what != ceremony::Retirement::What::take_back) continue;
+    for (const auto action :
          {ceremony::Retirement::What::retire, ceremony::Retirement::What::drill}) {
-      word.what = what;
-      known.retirements.insert(encode(word));
+      retirement.what = action;
+      known.retirements.insert(encode(retirement));
     }
   }
   return known;
@@ -217,49 +217,49 @@ Result<handover::Known> HandOvers::known_here(const ByteArray<32>& root_id) {
 Answered<HandOvers::Collection> HandOvers::choose_notes(const Row& row,
                                                         const std::vector<Signed>& notes,
                                                         std::uint64_t now_s,
-                                                        const changes::ChangeSet* held) {
+                                                        const changes::ChangeSet* change_set) {
   QUORATE_TRY(const ceremony::Proposal proposal, stored_proposal(row.proposal));
   std::vector<Note> opened;
-  for (const Signed& one : notes) {
-    Result<Note> note = handover::open_note(one);
-    if (!note) return invalid_note({}, one, "can't be read: " + note.error().message);
+  for (const Signed& signed_note : notes) {
+    Result<Note> note = handover::open_note(signed_note);
+    if (!note) return invalid_note({}, signed_note, "can't be read: " + note.error().message);
     if (note->root_id != row.root_id || note->transcript != row.transcript)
-      return invalid_note(*note, one, "is for another reshare");
+      return invalid_note(*note, signed_note, "is for another reshare");
     if (std::ranges::count(opened, note->giver, &Note::giver) > 0)
-      return invalid_note(*note, one, "came twice");
+      return invalid_note(*note, signed_note, "came twice");
     opened.push_back(*std::move(note));
   }
   const auto signed_of = [&](const Note* note) -> const Signed& {
     return notes[static_cast<std::size_t>(note - opened.data())];
   };
   QUORATE_TRY(const handover::Known known, known_here(row.root_id));
-  Refusal why{{Code::note_invalid,
+  Refusal refusal{{Code::note_invalid,
                "this node needs the notes of " + std::to_string(proposal.base.threshold) +
                    " former members, or of " + std::to_string(proposal.target.threshold) +
                    " present ones whose hand-over is done"}};
-  for (const ceremony::Side* side : {&proposal.target, &proposal.base}) {
-    std::vector<const Note*> of_side;
+  for (const ceremony::Side* member_set : {&proposal.target, &proposal.base}) {
+    std::vector<const Note*> eligible;
     for (const Note& note : opened) {
-      const bool is_member = side->find(*ed25519::Point::parse(note.giver)) != nullptr;
-      if (is_member && (side == &proposal.base || note.is_done)) of_side.push_back(&note);
+      const bool is_member = member_set->find(*ed25519::Point::parse(note.giver)) != nullptr;
+      if (is_member && (member_set == &proposal.base || note.is_done)) eligible.push_back(&note);
     }
-    const handover::Choice choice = handover::choose(of_side, side->threshold, known);
-    if (choice.taken.size() == side->threshold) {
-      Collection collection{row.transcript, side->threshold, now_s};
+    const handover::Choice choice = handover::choose(eligible, member_set->threshold, known);
+    if (choice.taken.size() == member_set->threshold) {
+      Collection collection{row.transcript, member_set->threshold, now_s};
       for (const Note* note : choice.taken) {
         collection.notes.push_back({*note, signed_of(note)});
         collection.lacking.insert(note->parts.begin(), note->parts.end());
       }
-      QUORATE_TRY(const std::vector<Bytes> own, own_parts(row.root_id, held));
+      QUORATE_TRY(const std::vector<Bytes> own, own_parts(row.root_id, change_set));
       for (const Bytes& part : own) QUORATE_CHECK(use_own_part(collection, part));
       return collection;
     }
-    if (choice.passed_over != nullptr && of_side.size() >= side->threshold) {
+    if (choice.passed_over != nullptr && eligible.size() >= member_set->threshold) {
       const Note* note = choice.passed_over;
-      why = invalid_note(*note, signed_of(note), why_passed_over(choice)).value();
+      refusal = invalid_note(*note, signed_of(note), why_passed_over(choice)).value();
     }
   }
-  return Unexpected(std::move(why));
+  return Unexpected(std::move(refusal));
 }
 
 // Nobody needs to bring it. A batch is set aside all the same: the list of one note may make the node
@@ -277,27 +277,27 @@ Answered<Done> HandOvers::add_part(Collection& collection, const Bytes& bytes,
                                    const Changes& shared) {
   const layout::Hash hash = handover::part_hash(bytes);
   if (collection.lacking.erase(hash) == 0) return Done{};  // it came twice, or nobody asked for it
-  const auto giver = std::ranges::find_if(collection.notes, [&](const TakenNote& taken) {
-    return std::ranges::count(taken.note.parts, hash) > 0;
+  const auto giver = std::ranges::find_if(collection.notes, [&](const TakenNote& chosen) {
+    return std::ranges::count(chosen.note.parts, hash) > 0;
   });
   Result<handover::Part> part = handover::decode_part(bytes);
   if (!part)
     return invalid_note(giver->note, giver->as_signed, "has a wrong part: " + part.error().message);
   if (const std::optional<Bytes> pack = changes_in(bytes)) {
     if (QUORATE_PLANTED(changes_not_handed_over)) return Done{};
-    const Result<bool> taken = shared.take(*pack);
-    if (taken || taken.error().code == Code::unknown_root)
+    const Result<bool> imported = shared.take(*pack);
+    if (imported || imported.error().code == Code::unknown_root)
       return Done{};  // it follows another, or none
-    if (taken.error().code == Code::io) return refuse(taken.error());
+    if (imported.error().code == Code::io) return refuse(imported.error());
     return invalid_note(giver->note, giver->as_signed,
-                        "has a wrong part: " + taken.error().message);
+                        "has a wrong part: " + imported.error().message);
   }
   collection.bytes += bytes.size();
   if (const auto* names = std::get_if<handover::Names>(&*part))
     collection.bytes += names->size() * sizeof(handover::ReleasedName);
   if (collection.bytes > largest_collection) {
     const auto& largest = *std::ranges::max_element(
-        collection.notes, {}, [](const TakenNote& taken) { return taken.note.parts.size(); });
+        collection.notes, {}, [](const TakenNote& chosen) { return chosen.note.parts.size(); });
     return invalid_note(largest.note, largest.as_signed, "makes the hand-over larger than 384 MiB");
   }
   collection.parts.emplace(hash, *std::move(part));
@@ -307,16 +307,16 @@ Answered<Done> HandOvers::add_part(Collection& collection, const Bytes& bytes,
 Status HandOvers::write_trusted(const Collection& collection) {
   QUORATE_TRY(const revocation::ListRoots forgotten, held_trust_.forgotten_roots());
   std::map<layout::Hash, std::size_t> first_bundles;
-  for (const TakenNote& taken : collection.notes) {
-    ++first_bundles[taken.note.first_bundle];
-    for (const ssh::PublicKey& key : taken.note.list_roots) {
-      const auto is_it = [&](const auto& one) { return one.second == key; };
-      if (std::ranges::none_of(forgotten, is_it)) QUORATE_CHECK(held_trust_.trust_list_root(key));
+  for (const TakenNote& chosen : collection.notes) {
+    ++first_bundles[chosen.note.first_bundle];
+    for (const ssh::PublicKey& key : chosen.note.list_roots) {
+      const auto matches_key = [&](const auto& entry) { return entry.second == key; };
+      if (std::ranges::none_of(forgotten, matches_key)) QUORATE_CHECK(held_trust_.trust_list_root(key));
     }
   }
   QUORATE_TRY(const std::optional<layout::Hash> own, held_trust_.first_bundle());
-  const auto& [first, named] = *first_bundles.begin();
-  if (own || first == layout::Hash{} || named < collection.threshold) return Done{};
+  const auto& [first, votes] = *first_bundles.begin();
+  if (own || first == layout::Hash{} || votes < collection.threshold) return Done{};
   return held_trust_.trust_bundle(first);
 }
 
@@ -328,20 +328,20 @@ Status HandOvers::write_part(const Row& row, const handover::Part& part,
     if (!kind || !has_names(*kind))
       return fail(Code::malformed, "a root of this purpose releases no names");
     if (QUORATE_PLANTED(names_not_handed_over)) return Done{};
-    for (const handover::ReleasedName& one : *names)
+    for (const handover::ReleasedName& released : *names)
       QUORATE_CHECK(
-          store_.releases().merge_name(row.root_id, one.name, {one.content, one.since_s}));
+          store_.releases().merge_name(row.root_id, released.name, {released.content, released.since_s}));
     return Done{};
   }
   const auto& published = std::get<handover::Published>(part);
   const trust::Envelope envelope{published.type, published.payload, published.signatures};
   if (published.type == statement::batch_type) return Done{};  // it is stored with its list
   if (published.type == statement::bundle_type) {
-    const auto taken = held_trust_.take(envelope);
+    const auto imported = held_trust_.take(envelope);
     // A bundle that does not fit this node's chain is passed over.
-    if (taken || (taken.error().code != Code::io && taken.error().code != Code::malformed))
+    if (imported || (imported.error().code != Code::io && imported.error().code != Code::malformed))
       return Done{};
-    return Unexpected(taken.error());
+    return Unexpected(imported.error());
   }
   if (published.type != statement::revocation_type) return take_certificate(published);
   QUORATE_TRY(const revocation::ListRoots forgotten, held_trust_.forgotten_roots());
@@ -355,8 +355,8 @@ Status HandOvers::write_part(const Row& row, const handover::Part& part,
 Answered<Done> HandOvers::finish(const Row& row, const Collection& collection,
                                  const TakeCertificate& take_certificate) {
   std::set<Bytes> retirements;
-  for (const TakenNote& taken : collection.notes)
-    retirements.insert(taken.note.retirements.begin(), taken.note.retirements.end());
+  for (const TakenNote& chosen : collection.notes)
+    retirements.insert(chosen.note.retirements.begin(), chosen.note.retirements.end());
   trust::HeldTrust::HandedBatches batches;
   for (const auto& [hash, part] : collection.parts) {
     const auto* published = std::get_if<handover::Published>(&part);
@@ -366,10 +366,10 @@ Answered<Done> HandOvers::finish(const Row& row, const Collection& collection,
   const TakenNote* at_fault = nullptr;
   const Status written = ceremonies_.finish_handover(row, retirements, [&]() -> Status {
     QUORATE_CHECK(write_trusted(collection));
-    for (const TakenNote& taken : collection.notes) {
-      at_fault = &taken;
+    for (const TakenNote& chosen : collection.notes) {
+      at_fault = &chosen;
       // A part that two notes have is written twice: a bundle may fit the chain only the second time.
-      for (const layout::Hash& hash : taken.note.parts) {
+      for (const layout::Hash& hash : chosen.note.parts) {
         const auto part = collection.parts.find(hash);
         if (part != collection.parts.end())
           QUORATE_CHECK(write_part(row, part->second, batches, take_certificate));
@@ -395,7 +395,7 @@ Answered<Lacking> HandOvers::take(const ed25519::Point& client, const Take& ask,
     return refuse(Code::epoch_ahead, "this node has left that epoch");
 
   std::optional<Collection> collection;
-  if (auto begun = collections_.extract(client)) collection = std::move(begun.mapped());
+  if (auto existing = collections_.extract(client)) collection = std::move(existing.mapped());
   if (!ask.notes.empty()) {
     QUORATE_TRY(collection, choose_notes(*row, ask.notes, now_s, shared.held));
   } else if (!collection || collection->transcript != ask.transcript) {
@@ -412,7 +412,7 @@ Answered<Lacking> HandOvers::take(const ed25519::Point& client, const Take& ask,
   }
   if (collections_.size() >= most_collections) {
     collections_.erase(std::ranges::min_element(
-        collections_, {}, [](const auto& one) { return one.second.touched_s; }));
+        collections_, {}, [](const auto& entry) { return entry.second.touched_s; }));
   }
   collection->touched_s = now_s;
   collections_.emplace(client, *std::move(collection));

@@ -60,7 +60,7 @@ class HandOvers {
       : identity_(identity), store_(store), held_trust_(held_trust), ceremonies_(ceremonies) {}
 
   // `epoch_behind`: bring the reshare's certificate. `handover_pending`: this node may give no note.
-  Answered<Given> give(const Give& ask, std::uint64_t now_s, const changes::ChangeSet* held);
+  Answered<Given> give(const Give& ask, std::uint64_t now_s, const changes::ChangeSet* change_set);
   // Whether give() would read all that the node knows, and not only look a part up.
   bool is_costly(const Give& ask) const { return !ask.part || !offered_.contains(*ask.part); }
 
@@ -96,14 +96,14 @@ class HandOvers {
   // Whether its own hand-over of that reshare is done.
   Result<bool> check_may_give(const Give& ask);
   Result<std::vector<Bytes>> own_parts(const ByteArray<32>& root_id,
-                                       const changes::ChangeSet* held);
+                                       const changes::ChangeSet* change_set);
   Result<handover::Note> own_note(const Give& ask, std::uint64_t now_s,
-                                  const changes::ChangeSet* held);
+                                  const changes::ChangeSet* change_set);
 
   // handovers.cpp
   Result<handover::Known> known_here(const ByteArray<32>& root_id);
   Answered<Collection> choose_notes(const Row& row, const std::vector<Signed>& notes,
-                                    std::uint64_t now_s, const changes::ChangeSet* held);
+                                    std::uint64_t now_s, const changes::ChangeSet* change_set);
   static Status use_own_part(Collection& collection, const Bytes& bytes);
   Answered<Done> add_part(Collection& collection, const Bytes& bytes, const Changes& shared);
   Answered<Done> finish(const Row& row, const Collection& collection,

@@ -17,14 +17,14 @@ namespace {
 Status read_retirements(store::Store& store, HeldRoot& root) {
   QUORATE_TRY(const auto rows, store.retirements().of_root(root.record.root_id()));
   for (const store::RetirementRow& row : rows) {
-    const Result<Retirement> word = ceremony::decode_retirement(row.body);
-    if (!word) return fail(Code::io, "a stored retirement of " + root.record.root + " is damaged");
-    if (word->what == Retirement::What::take_back) continue;
-    const Bytes back =
-        encode(Retirement{Retirement::What::take_back, word->root_id, word->from, word->until});
+    const Result<Retirement> retirement = ceremony::decode_retirement(row.body);
+    if (!retirement) return fail(Code::io, "a stored retirement of " + root.record.root + " is damaged");
+    if (retirement->what == Retirement::What::take_back) continue;
+    const Bytes take_back_body =
+        encode(Retirement{Retirement::What::take_back, retirement->root_id, retirement->from, retirement->until});
     const bool is_taken_back = std::any_of(rows.begin(), rows.end(),
-                                           [&](const auto& other) { return other.body == back; });
-    root.life.retirements.push_back({*word, row.ends, is_taken_back});
+                                           [&](const auto& other) { return other.body == take_back_body; });
+    root.life.retirements.push_back({*retirement, row.ends, is_taken_back});
     if (row.is_done) root.state = HeldRoot::State::retired;
   }
   std::stable_sort(
@@ -71,9 +71,9 @@ Result<HeldRoot> read_held_root(store::Store& store, const store::RootRow& row,
   QUORATE_TRY(root.timed_until, greatest_marked(store, store::Mark::timed, row.name));
   QUORATE_CHECK(read_retirements(store, root));
   QUORATE_TRY(const auto handovers, store.handovers().of_root(row.root_id));
-  for (const store::HandOverRow& one : handovers) {
-    if (one.state == store::HandOverRow::State::waiting)
-      root.life.handovers.push_back({one.transcript, one.since_s});
+  for (const store::HandOverRow& handover : handovers) {
+    if (handover.state == store::HandOverRow::State::waiting)
+      root.life.handovers.push_back({handover.transcript, handover.since_s});
   }
   return root;
 }
@@ -132,29 +132,29 @@ custody::RsaShareRef HeldRoot::rsa_share() const {
 
 const TakenRetirement* HeldRoot::turned_off_by(std::uint64_t now_s) const {
   const TakenRetirement* last = nullptr;
-  for (const TakenRetirement& taken : life.retirements) {
-    if (taken.is_taken_back || now_s < taken.retirement.from) continue;
-    if (taken.retirement.what == Retirement::What::retire || now_s < taken.ends) last = &taken;
+  for (const TakenRetirement& accepted : life.retirements) {
+    if (accepted.is_taken_back || now_s < accepted.retirement.from) continue;
+    if (accepted.retirement.what == Retirement::What::retire || now_s < accepted.ends) last = &accepted;
   }
   return last;
 }
 
 const TakenRetirement* HeldRoot::retirement_due(std::uint64_t now_s) const {
   if (state == State::retired) return nullptr;
-  for (const TakenRetirement& taken : life.retirements) {
-    const bool is_for_good = taken.retirement.what == Retirement::What::retire;
-    if (is_for_good && !taken.is_taken_back && now_s >= taken.ends) return &taken;
+  for (const TakenRetirement& accepted : life.retirements) {
+    const bool is_permanent = accepted.retirement.what == Retirement::What::retire;
+    if (is_permanent && !accepted.is_taken_back && now_s >= accepted.ends) return &accepted;
   }
   return nullptr;
 }
 
 std::uint64_t HeldRoot::refresh_due(std::uint64_t every_s, std::uint64_t now_s) const {
-  const bool are_the_holders = life.kind == static_cast<std::uint8_t>(ceremony::Kind::import);
-  if (state != State::active || (every_s == 0 && !are_the_holders)) return 0;
+  const bool is_import_epoch = life.kind == static_cast<std::uint8_t>(ceremony::Kind::import);
+  if (state != State::active || (every_s == 0 && !is_import_epoch)) return 0;
   // Times far ahead come from a day on which the clocks were wrong, and hold nothing up.
   const std::uint64_t latest = now_s + statement::clock_skew_s;
   const std::uint64_t old_at =
-      are_the_holders || life.not_before > latest ? 1 : life.not_before + every_s;
+      is_import_epoch || life.not_before > latest ? 1 : life.not_before + every_s;
   return std::max(old_at,
                   timed_until > latest + ceremony::timed_refresh_window_s ? 0 : timed_until);
 }
@@ -212,20 +212,20 @@ void HeldRoots::look_for_keys(std::uint64_t now_ms) {
 }
 
 void HeldRoots::look_for_share_key(HeldRoot& root, std::uint64_t now_ms) {
-  const Result<bool> is_there = root.share ? custody_.has_key(root.share->key()) : true;
-  if (is_there.value_or(false)) {
+  const Result<bool> is_visible = root.share ? custody_.has_key(root.share->key()) : true;
+  if (is_visible.value_or(false)) {
     unverified_.erase(root.record.root);
   } else {
     unverified_.insert(root.record.root);
   }
-  if (!is_there || !root.share) return;
+  if (!is_visible || !root.share) return;
   if (is_replica()) {
-    note_key_at_replica(root, *is_there, now_ms);
+    note_key_at_replica(root, *is_visible, now_ms);
     return;
   }
-  if (*is_there == (root.state == HeldRoot::State::active)) return;
-  root.state = *is_there ? HeldRoot::State::active : HeldRoot::State::rolled_back;
-  root.life.refuses_before = *is_there ? 0 : started_s_;
+  if (*is_visible == (root.state == HeldRoot::State::active)) return;
+  root.state = *is_visible ? HeldRoot::State::active : HeldRoot::State::rolled_back;
+  root.life.refuses_before = *is_visible ? 0 : started_s_;
   has_changed_ = true;
   if (const Status share = root.check_share(); !share) {
     QUORATE_REACHED("ceremonies: rolled back");
@@ -254,9 +254,9 @@ void HeldRoots::follow_root(const std::string& root, HeldRoot* next, std::uint64
   }
 }
 
-void HeldRoots::note_key_at_replica(HeldRoot& root, bool is_there, std::uint64_t now_ms) {
+void HeldRoots::note_key_at_replica(HeldRoot& root, bool is_visible, std::uint64_t now_ms) {
   std::optional<std::uint64_t>& since_ms = root.key_unseen_since_ms;
-  if (is_there) {
+  if (is_visible) {
     if (!since_ms) return;
     since_ms.reset();
     root.state = HeldRoot::State::active;

@@ -93,7 +93,7 @@ class HeldRoots {
   void look_for_keys(std::uint64_t now_ms);
 
   // What an operator should hear of.
-  void alarm(std::string what) { alarms_.push_back(std::move(what)); }
+  void alarm(std::string message) { alarms_.push_back(std::move(message)); }
   std::vector<std::string> take_alarms() { return std::exchange(alarms_, {}); }
 
  private:
@@ -101,7 +101,7 @@ class HeldRoots {
   void look_for_share_key(HeldRoot& root, std::uint64_t now_ms);
   // `next` is what the store now holds in the place of the root of that name; null: nothing.
   void follow_root(const std::string& root, HeldRoot* next, std::uint64_t now_ms);
-  void note_key_at_replica(HeldRoot& root, bool is_there, std::uint64_t now_ms);
+  void note_key_at_replica(HeldRoot& root, bool is_visible, std::uint64_t now_ms);
 
   const ed25519::Point& self_;
   store::Store& store_;

@@ -79,11 +79,11 @@ Result<std::vector<store::WaitingRow>> Ceremonies::waiting_from(
 }
 
 Result<store::Ceremonies::Open> Ceremonies::count_open(const std::string& root,
-                                                       const ceremony::Id& but) {
+                                                       const ceremony::Id& excluded_id) {
   QUORATE_TRY(store::Ceremonies::Open open, store_.ceremonies().count_open(root));
   QUORATE_TRY(const std::vector<store::WaitingRow> waiting, waiting_from({}));
   for (const store::WaitingRow& row : waiting) {
-    if (row.id == but) continue;
+    if (row.id == excluded_id) continue;
     ++open.in_all;
     if (row.root == root) ++open.of_root;
   }
@@ -107,16 +107,16 @@ Status Ceremonies::check_timed(const Proposal& proposal) {
       "this refresh takes administrators: another ceremony of the root is open or waits here");
 }
 
-Status Ceremonies::add_operator(const store::WaitingRow& waiting, ByteView word,
+Status Ceremonies::add_operator(const store::WaitingRow& waiting, ByteView signature,
                                 Consents& consents) {
-  QUORATE_TRY(const auto kept, store_.consents().waiting(waiting.id));
-  if (kept && kept->is_rejected) return fail(Code::ceremony_ended, "this was rejected here");
-  Result<store::Consent> consent = consent_.own_operator(waiting.id, word);
+  QUORATE_TRY(const auto stored, store_.consents().waiting(waiting.id));
+  if (stored && stored->is_rejected) return fail(Code::ceremony_ended, "this was rejected here");
+  Result<store::Consent> consent = consent_.own_operator(waiting.id, signature);
   if (consent) {
     consents.push_back(*std::move(consent));
     return Done{};
   }
-  if (!kept && consent.error().code == Code::operator_missing) {
+  if (!stored && consent.error().code == Code::operator_missing) {
     QUORATE_REACHED("ceremonies: waits for the operator");
     QUORATE_CHECK(check_capacity(waiting.root, waiting.id));
     const std::optional<std::string> proposer = consent_.proposer(consents);
@@ -162,8 +162,8 @@ CeremonyReply Ceremonies::begin(const Proposal& proposal, const Consents& consen
   const auto write_timed = [&]() -> Status {
     roots_.mark_stale(row.root);
     QUORATE_TRY(const auto before, store_.marks().of_root(Mark::timed, row.root));
-    for (const store::MarkRow& over : before)
-      QUORATE_CHECK(store_.marks().remove(Mark::timed, over.ceremony));
+    for (const store::MarkRow& old_mark : before)
+      QUORATE_CHECK(store_.marks().remove(Mark::timed, old_mark.ceremony));
     return store_.marks().put({Mark::timed, row.id, row.root, row.not_after});
   };
   const std::uint64_t epoch = proposal.target.epoch;

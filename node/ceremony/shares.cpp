@@ -62,9 +62,9 @@ custody::RsaCombineOrder rsa_order(const Received& received) {
 }
 
 // The deals name their hellos by a hash.
-Arithmetic::Inputs rsa_inputs(std::string_view what, const Received& received,
+Arithmetic::Inputs rsa_inputs(std::string_view label, const Received& received,
                               const custody::RsaCombineOrder& order) {
-  Arithmetic::Inputs inputs{what, received.deals, {received.sealed_receive_keys}};
+  Arithmetic::Inputs inputs{label, received.deals, {received.sealed_receive_keys}};
   if (order.share) inputs.others.emplace_back(order.share->sealed);
   return inputs;
 }
@@ -118,9 +118,9 @@ Result<ceremony::Dealt> deal_shares(custody::Custody& custody, Arithmetic& arith
   switch (proposal.algorithm()) {
     case Algorithm::ed25519: {
       if (proposal.kind == ceremony::Kind::reshare) order.share = own->share_ref();
-      QUORATE_TRY(const custody::Deal made, custody.frost_deal(order));
-      ceremony::FrostDeal deal{made.commitments, made.proof};
-      for (const auto& [receiver, envelope] : made.envelopes) deal.envelopes.push_back(envelope);
+      QUORATE_TRY(const custody::Deal generated, custody.frost_deal(order));
+      ceremony::FrostDeal deal{generated.commitments, generated.proof};
+      for (const auto& [receiver, envelope] : generated.envelopes) deal.envelopes.push_back(envelope);
       return deal;
     }
     case Algorithm::rsa: {
@@ -161,12 +161,12 @@ void Arithmetic::end_step() {
 }
 
 BackgroundJobs::Key Arithmetic::key_of(const ceremony::Proposal& proposal, const Inputs& inputs) {
-  layout::Writer all;
-  all.str(inputs.what).raw(ceremony::id(proposal)).u64(inputs.messages.size());
+  layout::Writer writer;
+  writer.str(inputs.what).raw(ceremony::id(proposal)).u64(inputs.messages.size());
   for (const layout::Signed& message : inputs.messages)
-    all.blob(message.body).raw(message.signature);
-  for (const ByteView other : inputs.others) all.blob(other);
-  return layout::sha256({all.bytes()});
+    writer.blob(message.body).raw(message.signature);
+  for (const ByteView other : inputs.others) writer.blob(other);
+  return layout::sha256({writer.bytes()});
 }
 
 TokenKeys::TokenKeys(store::Store& store, custody::Custody& custody)
@@ -222,16 +222,16 @@ Status TokenKeys::destroy(const Key& key) {
 Status TokenKeys::destroy_marked_of(KeyKind kind) {
   QUORATE_TRY(const std::vector<Key> keys, marked(kind));
   if (!keys.empty()) QUORATE_CHECK(confirm_reads());
-  Status all = Done{};
+  Status overall = Done{};
   for (const Key& key : keys) {
-    Status one = destroy(key);
-    if (one) {
+    Status status = destroy(key);
+    if (status) {
       destroyed_.emplace(mark_to_destroy(kind), key.second);
     } else {
-      all = std::move(one);
+      overall = std::move(status);
     }
   }
-  return all;
+  return overall;
 }
 
 Status TokenKeys::destroy_made(std::uint64_t now_s) {
@@ -241,18 +241,18 @@ Status TokenKeys::destroy_made(std::uint64_t now_s) {
     if (is_over) keys.push_back(key);
   }
   if (!keys.empty()) QUORATE_CHECK(confirm_reads());
-  Status all = Done{};
+  Status overall = Done{};
   for (const Key& key : keys) {
-    if (Status one = destroy(key); !one) all = std::move(one);
+    if (Status status = destroy(key); !status) overall = std::move(status);
   }
-  return all;
+  return overall;
 }
 
 void TokenKeys::destroy_marked(std::uint64_t now_s) {
   const Status shares = destroy_marked_of(KeyKind::share);
-  const Status others = destroy_marked_of(KeyKind::ceremony);
-  const Status made = destroy_made(now_s);
-  are_keys_left_ = !shares || !others || !made;
+  const Status receive_keys = destroy_marked_of(KeyKind::ceremony);
+  const Status created = destroy_made(now_s);
+  are_keys_left_ = !shares || !receive_keys || !created;
 }
 
 Status TokenKeys::unmark_destroyed() {

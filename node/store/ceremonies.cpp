@@ -141,9 +141,9 @@ Result<bool> Ceremonies::has_namesake(const Hash& id) {
                            ByteView(id).first(16), id);
 }
 
-Result<std::vector<CeremonyRow>> Ceremonies::newest(std::size_t most) {
+Result<std::vector<CeremonyRow>> Ceremonies::newest(std::size_t max_rows) {
   static const std::string sql = std::string(columns) + "ORDER BY number DESC LIMIT ?1";
-  return database_.all(read, sql.c_str(), most);
+  return database_.all(read, sql.c_str(), max_rows);
 }
 
 Status Ceremonies::put(const CeremonyRow& row) {

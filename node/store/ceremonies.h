@@ -79,7 +79,7 @@ class Ceremonies {
     std::size_t in_all = 0;
   };
   Result<Open> count_open(const std::string& root);
-  Result<std::vector<CeremonyRow>> newest(std::size_t most);
+  Result<std::vector<CeremonyRow>> newest(std::size_t max_rows);
   // Inserts, or writes over the row of the same id. Inside a transaction of the caller's.
   Status put(const CeremonyRow& row);
 

@@ -83,8 +83,8 @@ Bytes encode_texts(std::span<const Text> texts) { return stored_form(texts).byte
 
 Result<std::vector<Text>> decode_texts(ByteView stored) {
   std::vector<Text> texts;
-  while (const auto one = record::PackedTexts::take_first(stored))
-    texts.push_back({one->salt, {one->text.begin(), one->text.end()}});
+  while (const auto entry = record::PackedTexts::take_first(stored))
+    texts.push_back({entry->salt, {entry->text.begin(), entry->text.end()}});
   if (stored.empty()) return texts;
   return damaged_texts();
 }
@@ -132,8 +132,8 @@ Result<std::uint64_t> Texts::erase(std::uint64_t from, std::uint64_t to) {
   std::uint64_t erased = 0;
   while (from < to) {
     const std::uint64_t end = from + std::min<std::uint64_t>(to - from, Pages::most_rows);
-    QUORATE_TRY(const std::uint64_t of_page, erase_texts_at_once(database_, from, end));
-    erased += of_page;
+    QUORATE_TRY(const std::uint64_t erased_in_page, erase_texts_at_once(database_, from, end));
+    erased += erased_in_page;
     from = end;
   }
   return erased;
@@ -254,7 +254,7 @@ Result<bool> Texts::has_idle_found() {
   return first < first_needed;
 }
 
-Status Texts::drop_idle_found(std::uint64_t most_rows) {
+Status Texts::drop_idle_found(std::uint64_t max_rows) {
   QUORATE_TRY(const std::uint64_t first_needed, first_run_of_texts(database_));
   using Key = std::array<std::int64_t, 3>;
   const auto read_key = row_of<Key, std::int64_t, std::int64_t, std::int64_t>;
@@ -265,7 +265,7 @@ Status Texts::drop_idle_found(std::uint64_t most_rows) {
           read_key,
           "SELECT run, id, leaf FROM (SELECT run, id, leaf FROM found WHERE run < ?1 ORDER BY run, "
           "id, leaf LIMIT ?2) AS slice ORDER BY run DESC, id DESC, leaf DESC LIMIT 1",
-          first_needed, most_rows));
+          first_needed, max_rows));
   if (!last) return Done{};
   return database_.run("DELETE FROM found WHERE (run, id, leaf) <= (?1, ?2, ?3)", last->at(0),
                        last->at(1), last->at(2));
@@ -291,11 +291,11 @@ Result<bool> Texts::erase_old_text(const Hash& salted_hash) {
 
 Result<bool> Texts::has_old_text() { return database_.has_row("SELECT 1 FROM veiled LIMIT 1"); }
 
-Status Texts::erase_any_old_text(std::uint64_t most_rows) {
+Status Texts::erase_any_old_text(std::uint64_t max_rows) {
   return database_.run(
       "DELETE FROM veiled WHERE veil <= (SELECT veil FROM (SELECT veil FROM veiled ORDER BY veil "
       "LIMIT ?1) AS slice ORDER BY veil DESC LIMIT 1)",
-      most_rows);
+      max_rows);
 }
 
 Status Texts::begin_at(std::uint64_t ledger_size) { return set_mark(Mark::old_texts, ledger_size); }

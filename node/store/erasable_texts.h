@@ -135,7 +135,7 @@ class Texts {
   Status put_found(std::span<const Found> rows);
   // The runs before the first row of `text` are of no use: whether there are some, and dropping them.
   Result<bool> has_idle_found();
-  Status drop_idle_found(std::uint64_t most_rows);
+  Status drop_idle_found(std::uint64_t max_rows);
 
   // --- how far things have come, each as the first leaf that it does not hold for
 
@@ -152,7 +152,7 @@ class Texts {
   // Whether there was such a text in `veiled`.
   Result<bool> erase_old_text(const Hash& salted_hash);
   Result<bool> has_old_text();
-  Status erase_any_old_text(std::uint64_t most_rows);
+  Status erase_any_old_text(std::uint64_t max_rows);
 
   // The migration: the leaves so far keep their texts in `veiled`.
   Status begin_at(std::uint64_t ledger_size);

@@ -44,8 +44,8 @@ void Buckets::hold_back() {
 
 Status Buckets::write_held_back() {
   if (!std::exchange(holds_in_, std::nullopt)) return Done{};
-  for (const auto& [name, taken] : std::exchange(held_back_.get(), {}))
-    QUORATE_CHECK(write(name, taken));
+  for (const auto& [name, update] : std::exchange(held_back_.get(), {}))
+    QUORATE_CHECK(write(name, update));
   return Done{};
 }
 
@@ -57,9 +57,9 @@ void Buckets::forget_turn() {
 Result<std::optional<Buckets::Stored>> Buckets::find(const std::string& name) {
   const bool is_shared = database_.server() != nullptr;
   if (is_shared) {
-    const auto& held = held_back_.get();
-    if (const auto taken = held.find(name); taken != held.end())
-      return std::optional<Stored>(taken->second.stored);
+    const auto& deferred = held_back_.get();
+    if (const auto update = deferred.find(name); update != deferred.end())
+      return std::optional<Stored>(update->second.stored);
     const auto& known = known_.get();
     if (const auto row = known.find(name); row != known.end()) return row->second;
   }
@@ -71,12 +71,12 @@ Result<std::optional<Buckets::Stored>> Buckets::find(const std::string& name) {
   return stored;
 }
 
-Status Buckets::write(const std::string& name, const Taken& taken) {
+Status Buckets::write(const std::string& name, const Taken& update) {
   QUORATE_CHECK(database_.run(
       "INSERT INTO bucket (name, owed, seconds, updated_ms, full_ms) VALUES (?1, ?2, ?3, ?4, ?5) "
       "ON CONFLICT (name) DO UPDATE SET owed = ?2, seconds = ?3, updated_ms = ?4, full_ms = ?5",
-      name, taken.stored.owed, taken.stored.seconds, taken.stored.updated_ms, taken.full_ms));
-  if (database_.server() != nullptr) known_.get().insert_or_assign(name, taken.stored);
+      name, update.stored.owed, update.stored.seconds, update.stored.updated_ms, update.full_ms));
+  if (database_.server() != nullptr) known_.get().insert_or_assign(name, update.stored);
   return Done{};
 }
 
@@ -103,20 +103,20 @@ Result<std::uint64_t> Buckets::wait_ms(const std::string& name, const Rate& rate
                                        std::uint64_t now_ms) {
   QUORATE_TRY(const Row row, read(name, rate, now_ms));
   const std::uint64_t after = row.owed + price(rate);
-  const std::uint64_t most = rate.count * price(rate);
-  if (after <= most) return std::uint64_t{0};
-  return (after - most + rate.count - 1) / rate.count + (row.updated_ms - now_ms);
+  const std::uint64_t capacity = rate.count * price(rate);
+  if (after <= capacity) return std::uint64_t{0};
+  return (after - capacity + rate.count - 1) / rate.count + (row.updated_ms - now_ms);
 }
 
 Status Buckets::take(const std::string& name, const Rate& rate, std::uint64_t now_ms) {
   QUORATE_TRY(const Row row, read(name, rate, now_ms));
   const std::uint64_t owed = std::min(row.owed + price(rate), rate.count * price(rate));
-  const Taken taken{{owed, rate.seconds, row.updated_ms},
+  const Taken update{{owed, rate.seconds, row.updated_ms},
                     row.updated_ms + (owed + rate.count - 1) / rate.count};
   if (holds_in_ == database_.begun() && database_.is_in_transaction()) {
-    held_back_.get().insert_or_assign(name, taken);
+    held_back_.get().insert_or_assign(name, update);
   } else {
-    QUORATE_CHECK(write(name, taken));
+    QUORATE_CHECK(write(name, update));
   }
   return forget_full(now_ms);
 }

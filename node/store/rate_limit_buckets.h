@@ -65,7 +65,7 @@ class Buckets {
   struct Row;
   Result<Row> read(const std::string& name, const Rate& rate, std::uint64_t now_ms);
   Result<std::optional<Stored>> find(const std::string& name);
-  Status write(const std::string& name, const Taken& taken);
+  Status write(const std::string& name, const Taken& update);
   Status forget_full(std::uint64_t now_ms);
 
   Database& database_;

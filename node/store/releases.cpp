@@ -51,22 +51,22 @@ Result<std::vector<std::pair<std::string, ReleasedName>>> Releases::names(const 
 
 Result<std::optional<KeptStatement>> Releases::find_statement(const Id& request) {
   QUORATE_TRY(
-      auto kept,
+      auto stored,
       database_.first(row_of<KeptStatement, Bytes, Bytes>,
                       "SELECT statement, first FROM kept_statement WHERE request_id = ?1 UNION ALL "
                       "SELECT text, NULL FROM veiled WHERE veil = ?1 AND salt = ?2",
                       request, ByteArray<16>{}));
-  if (kept) return kept;
+  if (stored) return stored;
   QUORATE_TRY(std::optional<Bytes> statement, Texts(database_).statement(request));
   if (!statement) return std::nullopt;
   return KeptStatement{*std::move(statement), {}};
 }
 
-Status Releases::put_statement(const Id& request, const KeptStatement& kept) {
+Status Releases::put_statement(const Id& request, const KeptStatement& stored) {
   return database_.run(
       "INSERT INTO kept_statement (request_id, first, statement) VALUES (?1, ?2, ?3) ON CONFLICT "
       "DO NOTHING",
-      request, kept.first, kept.statement);
+      request, stored.first, stored.statement);
 }
 
 Result<bool> Releases::erase_statement(const Id& request) {

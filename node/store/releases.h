@@ -37,7 +37,7 @@ class Releases {
 
   // Also those of certificates, which stand among the texts; but not those in the archive.
   Result<std::optional<KeptStatement>> find_statement(const Id& request);
-  Status put_statement(const Id& request, const KeptStatement& kept);
+  Status put_statement(const Id& request, const KeptStatement& stored);
   // Whether there was one.
   Result<bool> erase_statement(const Id& request);
 

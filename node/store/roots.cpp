@@ -109,9 +109,9 @@ Result<std::vector<layout::Signed>> node_cards(Database& database) {
 Status put_node_cards(Database& database, const std::vector<layout::Signed>& cards) {
   QUORATE_CHECK(database.run("DELETE FROM node_card"));
   std::int64_t index = 0;
-  for (const layout::Signed& one : cards) {
+  for (const layout::Signed& card : cards) {
     QUORATE_CHECK(database.run("INSERT INTO node_card (rowid, body, signature) VALUES (?1, ?2, ?3)",
-                               ++index, one.body, one.signature));
+                               ++index, card.body, card.signature));
   }
   return Done{};
 }

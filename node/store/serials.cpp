@@ -36,14 +36,14 @@ namespace {
 
 constexpr std::uint64_t leaves_between_packs = 4093;  // a prime, which no rhythm of records avoids
 
-std::size_t byte_of_serial(std::uint64_t serial, unsigned place) {
-  return (serial >> (56 - 8 * place)) & 0xff;
+std::size_t byte_of_serial(std::uint64_t serial, unsigned index) {
+  return (serial >> (56 - 8 * index)) & 0xff;
 }
 
 ByteArray<6> rest_of_serial(std::uint64_t serial) {
   ByteArray<6> rest{};
-  for (unsigned place = 0; place < rest.size(); ++place)
-    rest[place] = static_cast<std::uint8_t>(byte_of_serial(serial, place + 2));
+  for (unsigned index = 0; index < rest.size(); ++index)
+    rest[index] = static_cast<std::uint8_t>(byte_of_serial(serial, index + 2));
   return rest;
 }
 
@@ -64,18 +64,18 @@ bool Serials::is_live(const Id& root_id, std::uint64_t serial) const {
   return std::ranges::find(bucket, rest_of_serial(serial)) != bucket.end();
 }
 
-void Serials::set_live(const Row& row, bool is_there) {
+void Serials::set_live(const Row& row, bool is_present) {
   Bucket& bucket = bucket_of(row.root_id, row.serial);
   const Rest rest = rest_of_serial(row.serial);
-  const auto place = std::ranges::find(bucket, rest);
-  if ((place != bucket.end()) == is_there) return;
-  if (is_there) {
+  const auto found = std::ranges::find(bucket, rest);
+  if ((found != bucket.end()) == is_present) return;
+  if (is_present) {
     // A vector that doubles would waste up to half of the memory.
     if (bucket.size() == bucket.capacity()) bucket.reserve(bucket.size() + bucket.size() / 16 + 4);
     bucket.push_back(rest);
     ++size_;
   } else {
-    bucket.erase(place);
+    bucket.erase(found);
     if (bucket.size() < bucket.capacity() / 4) bucket.shrink_to_fit();
     --size_;
   }
@@ -121,11 +121,11 @@ std::optional<std::string> Serials::update_packs() {
   are_packs_due_ = false;
   if (packs_) packs_ = serial_packs::update(database_, size_);
   if (packs_) return std::nullopt;
-  const std::string why = std::exchange(packs_, Done{}).error().message;
-  Status made = serial_packs::remove(database_);
-  if (made) made = serial_packs::update(database_, size_);
-  if (made) return "the cache of SSH serials is made anew: " + why;
-  return "the node goes on without its cache of SSH serials: " + made.error().message;
+  const std::string reason = std::exchange(packs_, Done{}).error().message;
+  Status rebuilt = serial_packs::remove(database_);
+  if (rebuilt) rebuilt = serial_packs::update(database_, size_);
+  if (rebuilt) return "the cache of SSH serials is made anew: " + reason;
+  return "the node goes on without its cache of SSH serials: " + rebuilt.error().message;
 }
 
 Status Serials::settle() {
@@ -157,27 +157,27 @@ Serials::Taken* Serials::known(const Id& root_id, std::uint64_t serial) {
 }
 
 Result<Serials::Taken> Serials::look_up(const Id& root_id, std::uint64_t serial) {
-  if (const Taken* const taken = known(root_id, serial)) return *taken;
+  if (const Taken* const usage = known(root_id, serial)) return *usage;
   QUORATE_TRY(Query query,
               database_.select("SELECT request_id FROM serial WHERE root_id = ?1 AND serial = ?2 "
                                "UNION ALL SELECT NULL FROM live WHERE root_id = ?1 AND serial = ?2",
                                root_id, serial));
-  for (Taken taken;;) {
+  for (Taken usage;;) {
     QUORATE_TRY(const bool has_row, query.step());
-    if (!has_row) return taken;
+    if (!has_row) return usage;
     if (query.is_null(0)) {
-      taken.is_live = true;
+      usage.is_live = true;
     } else {
-      QUORATE_TRY(taken.for_ever_by, exactly<32>(query.view(0)));
+      QUORATE_TRY(usage.for_ever_by, exactly<32>(query.view(0)));
     }
   }
 }
 
 Result<std::optional<Serials::Holder>> Serials::holder(const Id& root_id, std::uint64_t serial) {
   if (database_.server() != nullptr) {
-    QUORATE_TRY(const Taken taken, look_up(root_id, serial));
-    if (!taken.for_ever_by && !taken.is_live) return std::optional<Holder>();
-    return std::optional<Holder>(Holder{taken.for_ever_by});
+    QUORATE_TRY(const Taken usage, look_up(root_id, serial));
+    if (!usage.for_ever_by && !usage.is_live) return std::optional<Holder>();
+    return std::optional<Holder>(Holder{usage.for_ever_by});
   }
   QUORATE_CHECK(settle());
   if (serial < first_derived || has_derived_for_ever_) {
@@ -205,7 +205,7 @@ Status Serials::take_shared(const Certificate& certificate, const Id& request_id
   if (before.is_live || before.for_ever_by) return Done{};
   QUORATE_CHECK(
       put_live({as_time(valid_before), static_cast<std::int64_t>(leaf), root_id, serial}));
-  if (Taken* const taken = known(root_id, serial)) taken->is_live = true;
+  if (Taken* const usage = known(root_id, serial)) usage->is_live = true;
   return Done{};
 }
 
@@ -230,12 +230,12 @@ Status Serials::take_for_ever(const Id& root_id, std::uint64_t serial, const Id&
       database_.run("INSERT INTO serial (root_id, serial, request_id) VALUES (?1, ?2, ?3) ON "
                     "CONFLICT (root_id, serial) DO NOTHING",
                     root_id, serial, request_id));
-  Taken* const taken = known(root_id, serial);
-  if (taken != nullptr && !taken->for_ever_by) taken->for_ever_by = request_id;
+  Taken* const usage = known(root_id, serial);
+  if (usage != nullptr && !usage->for_ever_by) usage->for_ever_by = request_id;
   return Done{};
 }
 
-Result<std::size_t> Serials::prune(std::uint64_t horizon_s, std::size_t most) {
+Result<std::size_t> Serials::prune(std::uint64_t horizon_s, std::size_t max_rows) {
   if (horizon_s <= kept_s) return std::size_t{0};
   const bool is_shared = database_.server() != nullptr;
   if (!is_shared) QUORATE_CHECK(settle());
@@ -244,7 +244,7 @@ Result<std::size_t> Serials::prune(std::uint64_t horizon_s, std::size_t most) {
               database_.all(read,
                             "SELECT valid_before, leaf, root_id, serial FROM live WHERE "
                             "valid_before < ?1 ORDER BY valid_before, leaf LIMIT ?2",
-                            as_time(horizon_s - kept_s), as_time(most)));
+                            as_time(horizon_s - kept_s), as_time(max_rows)));
   if (rows.empty()) return std::size_t{0};
   QUORATE_CHECK(database_.run("DELETE FROM live WHERE (valid_before, leaf) <= (?1, ?2)",
                               rows.back().valid_before, rows.back().leaf));
@@ -319,7 +319,7 @@ Result<State> state_of(Database& database) {
 
 // A row has a root, and then either a serial and its end, or the entries of a pack and NULL.
 template <typename Take>
-Status scan(Query& query, std::uint32_t first, Take take) {
+Status scan(Query& query, std::uint32_t first, Take on_entries) {
   for (std::vector<Entry> entries;; entries.clear()) {
     QUORATE_TRY(const bool has_row, query.step());
     if (!has_row) return Done{};
@@ -337,7 +337,7 @@ Status scan(Query& query, std::uint32_t first, Take take) {
                            std::uint64_t{be32toh(words[1])} << 32U | be32toh(words[2]));
     }
     std::erase_if(entries, [first](const Entry& entry) { return entry.first < first; });
-    QUORATE_CHECK(take(root_id, entries));
+    QUORATE_CHECK(on_entries(root_id, entries));
   }
 }
 

@@ -66,8 +66,8 @@ class Serials {
   Status take(const Certificate& certificate, const Id& request_id, std::uint64_t leaf);
   Status take_for_ever(const Id& root_id, std::uint64_t serial, const Id& request_id);
 
-  // Frees up to `most` of those that are over by the horizon, and says how many.
-  Result<std::size_t> prune(std::uint64_t horizon_s, std::size_t most);
+  // Frees up to `max_rows` of those that are over by the horizon, and says how many.
+  Result<std::size_t> prune(std::uint64_t horizon_s, std::size_t max_rows);
 
  private:
   friend class Verdicts;  // which reads ahead
@@ -97,7 +97,7 @@ class Serials {
   Status put_live(const Row& row);
   Bucket& bucket_of(const Id& root_id, std::uint64_t serial);
   bool is_live(const Id& root_id, std::uint64_t serial) const;
-  void set_live(const Row& row, bool is_there);
+  void set_live(const Row& row, bool is_present);
   // Before every use of the memory.
   Status settle();
 

@@ -217,8 +217,8 @@ Store::Store(std::unique_ptr<Database> database)
 Result<std::unique_ptr<Store>> Store::open(const std::filesystem::path& file, Files& files) {
   QUORATE_TRY(std::unique_ptr<Database> database, Sqlite::open(file, files));
   std::unique_ptr<Store> store(new Store(std::move(database)));
-  if (const Status made = store->create_tables(); !made) {
-    return fail(made.error().code, file.string() + ": " + made.error().message);
+  if (const Status created = store->create_tables(); !created) {
+    return fail(created.error().code, file.string() + ": " + created.error().message);
   }
   // What the disk failed on is of no more use, and would keep what is erased from now on.
   for (const std::filesystem::path& older : older_generations(file, files)) {
@@ -236,8 +236,8 @@ Result<std::unique_ptr<Store>> Store::open(std::unique_ptr<Database> database) {
 
 Status Store::check_shared() {
   const bool is_postgres = database_->dialect() == Dialect::postgres;
-  QUORATE_TRY(const std::set<std::string> there, tables_in(*database_));
-  if (!there.contains(is_postgres ? postgres_layout_table : "fact")) return has_no_tables();
+  QUORATE_TRY(const std::set<std::string> table_names, tables_in(*database_));
+  if (!table_names.contains(is_postgres ? postgres_layout_table : "fact")) return has_no_tables();
   QUORATE_TRY(const std::int64_t version, layout_number());
   if (version > newest_layout) {
     return fail(Code::configuration, "the database was written by a newer release (layout " +
@@ -331,11 +331,11 @@ Status Store::add_tables_of_epochs() {
 }
 
 Status Store::add_tables(std::string_view sql) {
-  QUORATE_TRY(const bool is_one_there,
+  QUORATE_TRY(const bool any_exists,
               database_->has_row("SELECT 1 FROM sqlite_master WHERE instr(?1, 'CREATE ' || "
                                  "upper(type) || ' ' || name || ' ')",
                                  sql));
-  return is_one_there ? check_tables(sql) : run_each(*database_, sql);
+  return any_exists ? check_tables(sql) : run_each(*database_, sql);
 }
 
 Result<std::int64_t> Store::layout_number() {
@@ -362,8 +362,8 @@ Result<std::optional<Bytes>> Store::moved_to(const std::filesystem::path& file, 
   QUORATE_TRY(const std::int64_t version, store.layout_number());
   if (version != layout_of_moved) return std::optional<Bytes>();
   // Our SQL must not meet a file without that table.
-  QUORATE_TRY(const std::set<std::string> there, tables_in(store.database()));
-  if (there.contains("fact")) {
+  QUORATE_TRY(const std::set<std::string> table_names, tables_in(store.database()));
+  if (table_names.contains("fact")) {
     QUORATE_TRY(std::optional<Bytes> copy_id, store.fact(moved_fact));
     if (copy_id) return copy_id;
   }
@@ -448,15 +448,15 @@ Status Horizon::put(std::uint64_t at_ms) {
 }
 
 // From the leaves, since stored answers are pruned. The newest of them are never in the archive.
-Result<std::vector<Bytes>> newest_verdicts(Store& store, std::size_t most) {
-  constexpr int most_leaves = 8192;
+Result<std::vector<Bytes>> newest_verdicts(Store& store, std::size_t max_records) {
+  constexpr int max_leaves = 8192;
   constexpr int leaves_of_page = 256;
   QUORATE_TRY(Query query, store.database().query("SELECT number, data FROM leaf WHERE number < ?1"
                                                   " ORDER BY number DESC LIMIT ?2"));
   query.bind(2, std::int64_t{leaves_of_page});
   std::vector<Bytes> records;
   std::int64_t below = INT64_MAX;
-  for (int read = 0; read < most_leaves && records.size() < most; ++read) {
+  for (int read = 0; read < max_leaves && records.size() < max_records; ++read) {
     if (read % leaves_of_page == 0) {
       query.reset();
       query.bind(1, below);

@@ -156,6 +156,6 @@ class Horizon {
 // The last things that a node decided, for its status page.
 
 // The records of the newest verdicts, the oldest of them first. `io`.
-Result<std::vector<Bytes>> newest_verdicts(Store& store, std::size_t most);
+Result<std::vector<Bytes>> newest_verdicts(Store& store, std::size_t max_records);
 
 }  // namespace quorate::store

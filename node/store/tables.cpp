@@ -366,17 +366,17 @@ Status check_right_to_make_tables(Database& database) {
 Status check_postgres_tables(Database& database) {
   QUORATE_TRY(const TablesOnServer found, read_catalog(database));
   for (const Table& table : all_tables()) {
-    const auto there = found.find(table.name);
-    if (there == found.end())
+    const auto actual = found.find(table.name);
+    if (actual == found.end())
       return changed_on_server(table, "is missing; bring back the whole database");
-    if (!there->second.is_logged) {
+    if (!actual->second.is_logged) {
       return changed_on_server(table, "is unlogged, so a crash would empty it; run ALTER TABLE " +
                                           std::string(table.name) + " SET LOGGED");
     }
     for (const Column& column : table.columns) {
       const std::string type = column.type == Column::Type::integer ? "bigint" : "bytea";
-      const auto has = there->second.types.find(column.name);
-      if (has != there->second.types.end() && has->second == type) continue;
+      const auto actual_type = actual->second.types.find(column.name);
+      if (actual_type != actual->second.types.end() && actual_type->second == type) continue;
       return changed_on_server(table, "was changed; it needs its column " +
                                           std::string(column.name) + " " + type + " back");
     }

@@ -13,10 +13,10 @@ namespace {
 // Deleting a row of the old table `verdict` changes a page of an index that lies anywhere.
 constexpr std::size_t weight_of_old_verdict = 8;
 
-Unexpected<Error> answer_rewritten(std::uint64_t leaf, const char* what) {
+Unexpected<Error> answer_rewritten(std::uint64_t leaf, const char* problem) {
   return fail(Code::ledger_rewritten,
               "this node's ledger was rewritten: the stored verdict of leaf " +
-                  std::to_string(leaf) + " " + what);
+                  std::to_string(leaf) + " " + problem);
 }
 
 Query& bind_answer(Query& query, std::uint64_t leaf, const AnswerRow& row) {
@@ -36,8 +36,8 @@ Status check_old_verdicts(Database& database, std::uint64_t size,
     if (!has_row) return Done{};
     const auto leaf = old.row().number(0);
     if (leaf >= size) return answer_rewritten(leaf, "names no leaf");
-    QUORATE_TRY(const Bytes stands, record_of(leaf));
-    if (stands != old.row().blob(1))
+    QUORATE_TRY(const Bytes ledger_record, record_of(leaf));
+    if (ledger_record != old.row().blob(1))
       return answer_rewritten(leaf, "is not the one that stands there");
   }
 }
@@ -205,12 +205,12 @@ Result<std::size_t> Verdicts::prune_answers_by_leaf(std::uint64_t before_s, std:
     }
     const auto [not_after, request, leaf] = to_prune_.back();
     to_prune_.pop_back();
-    QUORATE_TRY(const std::uint64_t asked,
+    QUORATE_TRY(const std::uint64_t deleted_keys,
                 database_.run_and_count(
                     "DELETE FROM asked WHERE not_after = ?1 AND request = ?2 AND leaf = ?3",
                     not_after, request, leaf));
     ++count;
-    if (asked == 0) continue;  // it was erased meanwhile
+    if (deleted_keys == 0) continue;  // it was erased meanwhile
     QUORATE_TRY(const std::uint64_t answers,
                 database_.run_and_count("DELETE FROM answer WHERE leaf = ?1", leaf));
     if (answers > 0) highest = std::max(highest, leaf);
@@ -220,9 +220,9 @@ Result<std::size_t> Verdicts::prune_answers_by_leaf(std::uint64_t before_s, std:
 }
 
 // On a server each statement is a round trip, so the rows go as one range.
-Result<std::size_t> Verdicts::prune_answers(std::uint64_t before_s, std::size_t most) {
-  if (database_.server() == nullptr) return prune_answers_by_leaf(before_s, most);
-  QUORATE_TRY(const std::vector<AskedRow> keys, oldest_asked(before_s, most));
+Result<std::size_t> Verdicts::prune_answers(std::uint64_t before_s, std::size_t max_rows) {
+  if (database_.server() == nullptr) return prune_answers_by_leaf(before_s, max_rows);
+  QUORATE_TRY(const std::vector<AskedRow> keys, oldest_asked(before_s, max_rows));
   if (keys.empty()) return std::size_t{0};
   known_.forget();
   const AskedRow& last = keys.back();
@@ -247,7 +247,7 @@ Result<std::size_t> Verdicts::prune_answers(std::uint64_t before_s, std::size_t 
   return keys.size();
 }
 
-Result<std::size_t> Verdicts::prune_nonces(std::uint64_t before_s, std::size_t most) {
+Result<std::size_t> Verdicts::prune_nonces(std::uint64_t before_s, std::size_t max_rows) {
   using Key = std::pair<std::int64_t, Bytes>;
   const auto read = row_of<Key, std::int64_t, Bytes>;
   QUORATE_TRY(const bool has_any,
@@ -258,24 +258,24 @@ Result<std::size_t> Verdicts::prune_nonces(std::uint64_t before_s, std::size_t m
               database_.first(read,
                               "SELECT made, hiding FROM spent_nonce WHERE made < ?1 ORDER BY made, "
                               "hiding LIMIT 1 OFFSET ?2",
-                              as_time(before_s), as_time(most)));
+                              as_time(before_s), as_time(max_rows)));
   known_.forget();
-  const auto [made, hiding] = first_kept.value_or(Key{as_time(before_s), {}});
+  const auto [made_s, hiding] = first_kept.value_or(Key{as_time(before_s), {}});
   QUORATE_TRY(const std::uint64_t count,
               database_.run_and_count("DELETE FROM spent_nonce WHERE (made, hiding) < (?1, ?2)",
-                                      made, hiding));
+                                      made_s, hiding));
   return static_cast<std::size_t>(count);
 }
 
 // The migration has copied what is needed. No pair outlives the process that made it.
-Result<bool> Verdicts::prune_old_tables(std::size_t most) {
+Result<bool> Verdicts::prune_old_tables(std::size_t max_rows) {
   QUORATE_TRY(const bool has_spent, database_.has_row("SELECT 1 FROM spent LIMIT 1"));
   if (has_spent) {
     QUORATE_CHECK(
         database_.run("DELETE FROM spent WHERE hiding <= (SELECT hiding FROM (SELECT hiding"
                       " FROM spent ORDER BY hiding LIMIT ?1) AS slice"
                       " ORDER BY hiding DESC LIMIT 1)",
-                      as_time(most)));
+                      as_time(max_rows)));
     return true;
   }
   QUORATE_TRY(const bool has_listed, database_.has_row("SELECT 1 FROM listed LIMIT 1"));
@@ -285,14 +285,14 @@ Result<bool> Verdicts::prune_old_tables(std::size_t most) {
                       " WHERE (request_id, evidence) <= (SELECT request_id, evidence"
                       " FROM (SELECT request_id, evidence FROM listed"
                       " ORDER BY 1, 2 LIMIT ?1) AS slice ORDER BY 1 DESC, 2 DESC LIMIT 1)",
-                      as_time(most)));
+                      as_time(max_rows)));
     return true;
   }
   QUORATE_TRY(
       const auto highest,
       database_.value<std::int64_t>(
           "SELECT max(leaf) FROM (SELECT leaf FROM verdict ORDER BY leaf LIMIT ?1) AS oldest",
-          as_time(most / weight_of_old_verdict + 1)));
+          as_time(max_rows / weight_of_old_verdict + 1)));
   if (!highest) return false;
   QUORATE_CHECK(database_.run("DELETE FROM verdict WHERE leaf <= ?1", *highest));
   QUORATE_CHECK(note_pruned(*highest));
@@ -300,14 +300,14 @@ Result<bool> Verdicts::prune_old_tables(std::size_t most) {
 }
 
 // Each table that grows has its part of every slice, so that none waits for another's backlog.
-Result<bool> Verdicts::prune(std::uint64_t horizon_s, std::size_t most_rows) {
-  const std::size_t most = std::max<std::size_t>(most_rows / 3, 1);
+Result<bool> Verdicts::prune(std::uint64_t horizon_s, std::size_t max_rows) {
+  const std::size_t max_per_table = std::max<std::size_t>(max_rows / 3, 1);
   const std::uint64_t before_s = horizon_s - std::min(horizon_s, kept_s);
-  QUORATE_TRY(const std::size_t answers, prune_answers(before_s, most));
-  QUORATE_TRY(const std::size_t nonces, prune_nonces(before_s, most));
-  QUORATE_TRY(const std::size_t freed, serials_.prune(horizon_s, most));
-  if (std::max({answers, nonces, freed}) == most) return true;
-  return prune_old_tables(std::max(most_rows, 3 * most) - answers - nonces - freed);
+  QUORATE_TRY(const std::size_t answers, prune_answers(before_s, max_per_table));
+  QUORATE_TRY(const std::size_t nonces, prune_nonces(before_s, max_per_table));
+  QUORATE_TRY(const std::size_t freed, serials_.prune(horizon_s, max_per_table));
+  if (std::max({answers, nonces, freed}) == max_per_table) return true;
+  return prune_old_tables(std::max(max_rows, 3 * max_per_table) - answers - nonces - freed);
 }
 
 Result<bool> Verdicts::is_unanswered(std::int64_t leaf) {
@@ -341,10 +341,10 @@ Result<std::size_t> Verdicts::erase_of_leaf(std::uint64_t leaf) {
   if (erased == 0) return std::size_t{old ? 1U : 0U};
 
   // A leaf that has gone to the archive is long over, and pruning takes its row of `asked`.
-  QUORATE_TRY(Query stands, database_.select("SELECT data FROM leaf WHERE number = ?1", number));
-  QUORATE_TRY(const bool has_leaf, stands.step());
+  QUORATE_TRY(Query leaf_query, database_.select("SELECT data FROM leaf WHERE number = ?1", number));
+  QUORATE_TRY(const bool has_leaf, leaf_query.step());
   if (!has_leaf) return erased;
-  const auto decoded = record::decode_leaf(stands.view(0));
+  const auto decoded = record::decode_leaf(leaf_query.view(0));
   const auto* verdict = decoded ? std::get_if<record::Verdict>(&decoded->record.body) : nullptr;
   if (verdict == nullptr) return erased;
   QUORATE_CHECK(
@@ -376,7 +376,7 @@ Status Verdicts::check_all(std::uint64_t size, const RecordOf& record_of) {
                                          "SELECT leaf FROM answer WHERE leaf >= ?1"
                                          " ORDER BY leaf LIMIT ?2",
                                          Pages::lowest));
-  const std::int64_t at_once = database_.server() == nullptr ? 1 : Pages::most_rows;
+  const std::int64_t batch_size = database_.server() == nullptr ? 1 : Pages::most_rows;
   Ahead requests;
   std::vector<std::uint64_t> leaves;
   const auto check_gathered = [&] {
@@ -391,13 +391,13 @@ Status Verdicts::check_all(std::uint64_t size, const RecordOf& record_of) {
     if (!has_row) return check_gathered();
     const auto leaf = answers.row().number(0);
     if (leaf >= size) return answer_rewritten(leaf, "names no leaf");
-    QUORATE_TRY(const Bytes stands, record_of(leaf));
-    const auto decoded = record::decode(stands);
+    QUORATE_TRY(const Bytes ledger_record, record_of(leaf));
+    const auto decoded = record::decode(ledger_record);
     const auto* verdict = decoded ? std::get_if<record::Verdict>(&decoded->body) : nullptr;
     if (verdict == nullptr) return answer_rewritten(leaf, "is not the one that stands there");
     requests.requests.emplace_back(verdict->not_after, verdict->request_id);
     leaves.push_back(leaf);
-    if (std::ssize(leaves) == at_once) QUORATE_CHECK(check_gathered());
+    if (std::ssize(leaves) == batch_size) QUORATE_CHECK(check_gathered());
   }
 }
 
@@ -441,7 +441,7 @@ Status Verdicts::read_at_once(Known& known, Serials::Known& serials) {
           row_of_keys(known.is_spent, second)));
 
   const ByIndex leaves_at(known.leaves);
-  const ByIndex taken_at(serials);
+  const ByIndex usage_at(serials);
   const ByIndex spent_at(known.is_spent);
   for (;;) {
     QUORATE_TRY(const bool has_row, query.step());
@@ -452,11 +452,11 @@ Status Verdicts::read_at_once(Known& known, Serials::Known& serials) {
       QUORATE_TRY(auto* const leaves, leaves_at.at(index));
       leaves->push_back(query.number(2));
     } else if (table == in_serial) {
-      QUORATE_TRY(auto* const taken, taken_at.at(index));
-      QUORATE_TRY(taken->for_ever_by, exactly<32>(query.view(3)));
+      QUORATE_TRY(auto* const usage, usage_at.at(index));
+      QUORATE_TRY(usage->for_ever_by, exactly<32>(query.view(3)));
     } else if (table == in_live) {
-      QUORATE_TRY(auto* const taken, taken_at.at(index));
-      taken->is_live = true;
+      QUORATE_TRY(auto* const usage, usage_at.at(index));
+      usage->is_live = true;
     } else if (table == in_spent_nonce) {
       QUORATE_TRY(bool* const is_spent, spent_at.at(index));
       *is_spent = true;
@@ -471,8 +471,8 @@ Status Verdicts::read_one_by_one(Known& known, Serials::Known& serials) {
   for (auto& [key, leaves] : known.leaves) {
     QUORATE_TRY(leaves, query_leaves(key));
   }
-  for (auto& [key, taken] : serials) {
-    QUORATE_TRY(taken, serials_.look_up(key.first, key.second));
+  for (auto& [key, usage] : serials) {
+    QUORATE_TRY(usage, serials_.look_up(key.first, key.second));
   }
   QUORATE_TRY(Query query,
               database_.query("SELECT 1 FROM spent_nonce WHERE made = ?1 AND hiding = ?2"));

@@ -96,10 +96,10 @@ class Verdicts {
   // written before: a machine resumed from an image of its memory, whose disk did not go back with it.
   Status spend(std::uint64_t made_s, const ByteArray<32>& hiding);
 
-  // Deletes about `most_rows` of what is over by the horizon, serials too, and of what stands in the
+  // Deletes about `max_rows` of what is over by the horizon, serials too, and of what stands in the
   // tables of older layouts. True: more may be left. Writes nothing where nothing is due. Only after
   // the migration.
-  Result<bool> prune(std::uint64_t horizon_s, std::size_t most_rows);
+  Result<bool> prune(std::uint64_t horizon_s, std::size_t max_rows);
   // Whether this leaf had a stored answer, in any layout: 1 or 0. A server is asked once for a run of
   // ascending leaves that have none, which is the rule where pruning came first.
   Result<std::size_t> erase_of_leaf(std::uint64_t leaf);
@@ -117,9 +117,9 @@ class Verdicts {
   Result<std::vector<AskedRow>> oldest_asked(std::uint64_t before_s, std::size_t count);
   // These three say how many rows they deleted.
   Result<std::size_t> prune_answers_by_leaf(std::uint64_t before_s, std::size_t max_rows);
-  Result<std::size_t> prune_answers(std::uint64_t before_s, std::size_t most);
-  Result<std::size_t> prune_nonces(std::uint64_t before_s, std::size_t most);
-  Result<bool> prune_old_tables(std::size_t most);  // as prune()
+  Result<std::size_t> prune_answers(std::uint64_t before_s, std::size_t max_rows);
+  Result<std::size_t> prune_nonces(std::uint64_t before_s, std::size_t max_rows);
+  Result<bool> prune_old_tables(std::size_t max_rows);  // as prune()
   Status note_pruned(std::int64_t leaf);
 
   using Asked = std::pair<std::int64_t, std::int64_t>;  // not_after and request, as in `asked`
