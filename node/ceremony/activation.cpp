@@ -16,14 +16,18 @@ using store::CeremonyState;
 using store::HandOverRow;
 using store::Mark;
 
-// A certificate as far as it is cheap to read. Its points come last: a second for 64 members.
+// A partly decoded signed transcript. Nothing in it is authenticated until `verify()` succeeds.
+// Checking its curve points takes about a second for 64 members, so the cheap checks run first.
 struct Activation::Certified {
   const ceremony::Certificate& certificate;
   Proposal proposal;
   ceremony::Id id;
-  EpochRecord claimed;  // with the transcript that the confirms name, and the base's commitments
+  // The unverified new record. It has the target's members and the transcript hash from the first
+  // confirm, but still the base's commitments.
+  EpochRecord claimed;
   Arithmetic& arithmetic;
 
+  // Verifies the confirms and then the whole transcript. Returns the new epoch's record.
   Result<EpochRecord> verify() const {
     if (const auto signed_by_all = check_confirms(claimed, certificate.confirms); !signed_by_all) {
       return Unexpected(signed_by_all.error().error);
@@ -40,6 +44,7 @@ struct Activation::Certified {
     return *std::move(record);
   }
 
+  // Checks that, for at least one of `quorums`, a threshold of its members signed deals.
   Status check_dealt_by_one_of(const std::vector<Side>& quorums) const {
     std::set<ed25519::Point> dealers;
     for (const Signed& deal : certificate.deals) {
@@ -72,8 +77,9 @@ CeremonyReply Activation::on(const ceremony::ask::Activate& ask) {
 
   const HeldRoot* own = roots_.find(proposal.root);
   const bool is_retired = own != nullptr && own->state == HeldRoot::State::retired;
-  // An old copy of the database may have gone past an epoch that it never heard of. The id, which names
-  // that share's key, is a hash over root and epoch: nothing needs verifying.
+  // A node that was restored from a backup may have moved past an epoch that its database never
+  // recorded, while the token still has that epoch's share key. Destroying the key needs no
+  // verification: it is named after the ceremony id, a hash that covers the root and the epoch.
   const bool is_over =
       is_retired || (own != nullptr && proposal.target.epoch < own->record.members.epoch);
   if (is_member && is_over && !store_.ceremonies().has_namesake(certified.id).value_or(true) &&
@@ -89,11 +95,13 @@ CeremonyReply Activation::on(const ceremony::ask::Activate& ask) {
   if (activated && activated->id == certified.id) return std::string(is_member ? "active" : "removed");
   QUORATE_CHECK(check_is_for_own_root(certified));
   if (own != nullptr && !is_newer(certified.claimed, own->record)) return supersede(certified);
-  // What is written of the epoch that ends depends on whether the node still had its share.
+  // `write_handover()` records whether the node still had its share when the old epoch ended. A
+  // replica that is still waiting to see the share's key can't tell, and must refuse.
   if (own != nullptr && own->state == HeldRoot::State::active) QUORATE_CHECK(own->check_share());
 
   QUORATE_TRY(std::optional<CeremonyRow> known, store_.ceremonies().find(certified.id));
-  // Keys in the token are named after it, and some will be destroyed.
+  // Token keys are named after a prefix of the id. A collision could destroy another ceremony's
+  // keys.
   QUORATE_TRY(const bool has_namesake, store_.ceremonies().has_namesake(certified.id));
   if (has_namesake) return refuse(Code::limits, "another ceremony has this name in the token");
   CeremonyRow row = known ? *std::move(known) : CeremonyRow();
@@ -101,11 +109,13 @@ CeremonyReply Activation::on(const ceremony::ask::Activate& ask) {
                    : give_share_up(certified, std::move(row));
 }
 
+// Handles a transcript that is no newer than the node's epoch. The root does not change, but a
+// skipped reshare is recorded, so that the node can give a hand-over note for it.
 CeremonyReply Activation::supersede(const Certified& certified) {
   const Proposal& proposal = certified.proposal;
   QUORATE_TRY(const bool has_skipped, has_skipped_handover(proposal, certified.claimed));
   if (has_skipped) {
-    // Else anybody could make certificates up, and fill the disk with them.
+    // Without these checks, anybody could fabricate transcripts and fill the disk with them.
     const ceremony::Certificate& certificate = certified.certificate;
     QUORATE_TRY(const Consents consents,
                 consent_.administrators(ceremony::proposal_namespace, certificate.proposal,
@@ -120,6 +130,7 @@ CeremonyReply Activation::supersede(const Certified& certified) {
   return std::string("superseded");
 }
 
+// Ensures that a root's name keeps its key, and that a key does not get a second name.
 Status Activation::check_is_for_own_root(const Certified& certified) {
   const Proposal& proposal = certified.proposal;
   const bool has_key = !proposal.makes_key();
@@ -140,7 +151,7 @@ CeremonyReply Activation::activate_member(const Certified& certified, CeremonyRo
   QUORATE_TRY(const EpochRecord record, certified.verify());
   if (QUORATE_PLANTED(unstored_share) && context_.unwritten.contains(row.id))
     row.candidate = context_.unwritten.at(row.id);
-  // The candidate was made for exactly this transcript, or it is not this epoch's share.
+  // The stored candidate is this epoch's share only if it was computed for exactly this record.
   const bool has_share = row.candidate && row.record == ceremony::encode(record);
   const HeldRoot* own = roots_.find(record.root);
   const std::uint64_t epoch = record.members.epoch;
@@ -149,12 +160,13 @@ CeremonyReply Activation::activate_member(const Certified& certified, CeremonyRo
     return refuse(Code::root_exists,
                   "this node has confirmed another root called " + record.root + " since");
   }
-  // A newcomer that has confirmed has a share to lose, though it has no root yet.
+  // A joining node that has confirmed a ceremony has a share to lose, although it has no root yet.
   QUORATE_TRY(const std::vector<CeremonyRow> others, store_.ceremonies().unfinished(record.root));
   const bool awaits_certificate = std::ranges::any_of(
       others, [](const CeremonyRow& other) { return other.candidate.has_value(); });
-  // Who has nothing to lose believes a later epoch only where its token shows that it took part: a
-  // made-up one would bar it from the true root.
+  // Without the new share, only a node that has nothing to lose may activate. Unless the ceremony
+  // creates the key, the token must also show that the node took part, because a fabricated epoch
+  // would lock the node out of the real root.
   const custody::KeyId key = custody::key_of_ceremony(custody::KeyKind::share, certified.id);
   if (!has_share && (own != nullptr || awaits_certificate ||
                      (!certified.proposal.makes_key() && !custody_.has_key(key).value_or(false)))) {
@@ -163,7 +175,7 @@ CeremonyReply Activation::activate_member(const Certified& certified, CeremonyRo
                              " was confirmed in this node's name, and it does not remember: its "
                              "database is an old copy, or"
                              " somebody else has its identity key";
-    // The mark is also all that names this epoch's share key.
+    // The mark is also the only reference to this epoch's share key, which must be destroyed later.
     QUORATE_TRY(const bool is_marked, store_.marks().has(Mark::forgotten, certified.id));
     const bool is_newest = own != nullptr && epoch > own->life.forgotten_epoch;
     if (!is_marked && (is_newest || custody_.has_key(key).value_or(true))) {
@@ -184,8 +196,11 @@ CeremonyReply Activation::activate_member(const Certified& certified, CeremonyRo
   return std::string("active");
 }
 
-// Its own quorum, and the one that this was reshared from: of two reshares of one base the newer
-// ends the older. To a newcomer the latter is the base of what it has not finished.
+// Returns the member sets of which a threshold may remove this node from the root.
+//
+// One is the member set of the node's current record. For a limited time, the base of its latest
+// reshare also qualifies, because two reshares can start from one base, and the newer one then
+// overrides the older. A joining node uses the base of its newest unfinished reshare instead.
 Result<std::vector<Side>> Activation::who_may_evict(const Certified& certified) {
   const std::string& root = certified.proposal.root;
   const HeldRoot* own = roots_.find(root);
@@ -205,7 +220,8 @@ Result<std::vector<Side>> Activation::who_may_evict(const Certified& certified) 
     }
     newest = reshare.target.epoch;
     quorums = {reshare.base};
-    // No rival is open any more, and identity keys of machines long gone are easy to come by.
+    // The former members lose this power once no competing reshare can still be open, because the
+    // identity keys of decommissioned machines may be easy to obtain.
     const std::uint64_t now_s = context_.judging_time_s().value_or(UINT64_MAX);
     if (is_member && now_s >= reshare.not_after + ceremony::longest_window_s) quorums.clear();
   }
@@ -213,6 +229,8 @@ Result<std::vector<Side>> Activation::who_may_evict(const Certified& certified) 
   return quorums;
 }
 
+// Handles a transcript whose epoch excludes this node. The node need not have taken part in the
+// ceremony, so it checks the administrators and the dealers here, before it destroys its share.
 CeremonyReply Activation::give_share_up(const Certified& certified, CeremonyRow row) {
   const ceremony::Certificate& certificate = certified.certificate;
   const auto not_a_member =
@@ -243,6 +261,7 @@ CeremonyReply Activation::give_share_up(const Certified& certified, CeremonyRow 
   return std::string("removed");
 }
 
+// Makes the verified `record` the root's current epoch, and marks older shares for destruction.
 Status Activation::write_epoch(const Certified& certified, const EpochRecord& record,
                                CeremonyRow row) {
   const ceremony::Certificate& certificate = certified.certificate;
@@ -275,7 +294,8 @@ Status Activation::write_handover(const Proposal& proposal, const EpochRecord& r
   const HeldRoot* own = roots_.find(record.root);
   const bool has_handover = handover::is_part_of(proposal);
   const bool had_share = own != nullptr && own->state == HeldRoot::State::active;
-  // Of every epoch: the certificate of a reshare from it may come after that of a refresh.
+  // The mark is written for every epoch, even one that a refresh ends, because the transcript of a
+  // reshare from the same base may still arrive.
   if (had_share) {
     QUORATE_CHECK(
         store_.marks().put({store::Mark::held_to_the_end, own->record.transcript, record.root}));

@@ -1,6 +1,15 @@
-// What a certificate may do. It proves who signed, not that anybody has a share; so a node takes an
-// epoch on only for the confirm that it has stored, and gives its share up only on the word of its
-// administrators and of its own quorum. Inside node/ceremony only.
+// The last step of a ceremony: acting on its signed transcript (`ceremony::Certificate`).
+//
+// Activating an epoch destroys the node's previous share, and the transcript comes from an
+// untrusted client. Valid signatures prove only who signed, not that anybody holds a new share. Two
+// rules keep a fabricated transcript from destroying a share:
+//
+// - A member of the new epoch replaces its share only if it has stored its own confirm, and the new
+//   share, for exactly this transcript.
+// - A node that the new epoch excludes gives up its share only if its administrators signed the
+//   proposal and a threshold of its own quorum dealt.
+//
+// This header is internal to node/ceremony.
 
 #pragma once
 
@@ -23,6 +32,9 @@ class Activation {
         arithmetic_(arithmetic),
         context_(context) {}
 
+  // Processes a signed transcript. Returns "active" if this node is a member of its epoch,
+  // "removed" if it is not, or "superseded" if the node has already moved past that epoch. The call
+  // may be repeated, and is accepted even after the proposal has expired.
   CeremonyReply on(const ceremony::ask::Activate& ask);
 
  private:
@@ -37,9 +49,10 @@ class Activation {
   CeremonyReply give_share_up(const Certified& certified, CeremonyRow row);
   Status write_epoch(const Certified& certified, const EpochRecord& record, CeremonyRow row);
 
-  // With each new epoch, while the roots still have the one before.
+  // Updates the hand-over state for a new epoch. Must run while `roots_` still has the old epoch.
   Status write_handover(const Proposal& proposal, const EpochRecord& record);
-  // Whether the node went past this reshare without its certificate, and could give a note for it.
+  // Returns true if the node moved past this reshare without seeing its signed transcript, but held
+  // a share of its base to the end, and so could give a hand-over note for it.
   Result<bool> has_skipped_handover(const Proposal& proposal, const EpochRecord& claimed);
   Status write_skipped_handover(const Proposal& proposal, const EpochRecord& record);
 

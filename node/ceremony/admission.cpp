@@ -18,7 +18,8 @@ using store::Consent;
 
 namespace {
 
-// Ends the name of a member of `operators`, which then has no role of node.toml.
+// This suffix marks a signer who is known only through `operators`. It keeps the signer from
+// gaining the roles of a person in node.toml who has the same name.
 constexpr const char* of_operators = " (operators)";
 
 Unexpected<Error> other_base(const HeldRoot& own) {
@@ -32,7 +33,8 @@ Status check_follows_own(const HeldRoot& own, const Proposal& proposal) {
   if (proposal.kind == Kind::import || proposal.root_id() != own.record.root_id()) {
     return fail(Code::root_exists, "this node has a root called " + proposal.root + " already");
   }
-  // A newer base is believed: a threshold of members must deal upon it, one of them honest.
+  // A base that is newer than the node's record is accepted without proof. The ceremony completes
+  // only if a threshold of members deal from it, and at least one of them is assumed honest.
   const EpochRecord base = base_of(proposal);
   if (!is_same_root(base, own.record) || proposal.follows_import != own.life.is_imported() ||
       (base != own.record && !is_newer(base, own.record))) {
@@ -41,8 +43,9 @@ Status check_follows_own(const HeldRoot& own, const Proposal& proposal) {
   return Done{};
 }
 
-// A confirm without its certificate bars the name and the key, but not a later epoch of the two:
-// else one member that withholds its own would shut newcomers out for ever.
+// A confirmed ceremony that awaits its signed transcript reserves the root's name and key. A later
+// epoch of the same root is still allowed. Otherwise one member could lock joining nodes out
+// permanently by withholding its confirm.
 Status check_not_barred(store::Store& store, const HeldRoot* own, const Proposal& proposal,
                         const store::CeremonyRow& confirmed) {
   QUORATE_TRY(const EpochRecord record, stored_record(confirmed.record));
@@ -98,7 +101,7 @@ Status check_has_base(const HeldRoot* own, const Proposal& proposal) {
   if (base_of(proposal) != own->record || proposal.follows_import != own->life.is_imported()) {
     return other_base(*own);
   }
-  // Its note could not say what the members before it knew.
+  // A node that still awaits a hand-over could not pass on what the earlier members knew.
   if (handover::is_part_of(proposal) && !QUORATE_PLANTED(waiting_gives_note))
     return own->check_handed_over();
   return Done{};
@@ -109,7 +112,8 @@ Status check_no_rival(store::Store& store, const Proposal& proposal, std::uint64
   QUORATE_TRY(const auto rows, is_refresh ? store.ceremonies().reshares(proposal.root)
                                           : store.ceremonies().unfinished(proposal.root));
   for (const store::CeremonyRow& row : rows) {
-    // A receiver's own abort rules the certificate out.
+    // If this node aborted as a receiver, the ceremony can't complete, since it needs every
+    // confirm.
     const bool can_be_used = (row.deal || row.candidate) && now_s < row.not_after &&
                              !(row.hello && row.state == store::CeremonyState::aborted);
     if (is_refresh ? !can_be_used : !row.candidate) continue;
@@ -158,17 +162,19 @@ Result<EpochRecord> stored_record(ByteView bytes) {
   return record;
 }
 
-// The person who signed, whoever it is.
+// Verifies an SSHSIG and returns the signer's name, without checking roles. Fails if the signature
+// is invalid, and with `key_unknown` or `revoked` if the signer is not acceptable.
 Result<std::string> ConsentCheck::signer(std::string_view name_space, ByteView message,
                                          ByteView blob) const {
   QUORATE_TRY(const ssh::Sshsig signature, ssh::Sshsig::parse_blob(blob));
-  // What a FIDO key says beyond the touch is not asked for here.
+  // For a FIDO key, no flag beyond user presence (the touch) is required here.
   QUORATE_CHECK(ssh::verify(signature, name_space, message));
   const std::string fingerprint = signature.key.fingerprint();
   const std::optional<std::string> local = config_.people.person_of(signature.key);
   const std::optional<std::string> shared =
       config_.follow ? find_operator_(signature.key) : std::nullopt;
-  // The other nodes protect an operator's shared name from lists, and don't know the local one.
+  // Revocation is checked under the shared name if there is one. The other nodes protect that name
+  // from being put on a revocation list, but can't protect a local name, which they don't know.
   const std::optional<std::string>& person = shared ? shared : local;
   if (!person)
     return fail(Code::key_unknown, "nobody whom this node knows has the key " + fingerprint);

@@ -1,6 +1,12 @@
-// Whether a proposal fits what this node has of its root. Asked before each message of a ceremony:
-// another one may have ended meanwhile, and a deal from another epoch's share would be proof of guilt.
-// `own` is the root of the proposal's name, or null.
+// Decides whether this node may take part in a ceremony. The free functions check that a proposal
+// is consistent with the node's state, and `ConsentCheck` that the right people authorized it.
+//
+// The state is checked again before each message, because another ceremony may have changed the
+// root in the meantime. A deal computed from another epoch's share would be signed proof that this
+// node is faulty.
+//
+// Throughout, `own` is this node's root with the name in the proposal, or null if it has none. A
+// proposal's "base" is the epoch that it starts from, and its "target" the epoch that it creates.
 
 #pragma once
 
@@ -16,65 +22,83 @@
 
 namespace quorate::node {
 
-// Of who receives a share. Fails with `root_exists`, `root_retired`, `base_differs`, `epoch_used`,
-// `io`.
+// Checks that this node may receive a share: the proposal must not conflict with an existing root
+// or with a ceremony that the node has confirmed. Fails with `root_exists`, `root_retired`,
+// `base_differs`, `epoch_used` or `io`.
 Status check_may_receive(store::Store& store, const HeldRoot* own,
                          const ceremony::Proposal& proposal);
 
-// A dealer may bring a key that he has dealt before. Fails with `deal_invalid`, `io`.
+// Checks that no root or confirmed ceremony on this node has the dealt key, since a dealer could
+// submit a key that it has dealt before. Fails with `deal_invalid` or `io`.
 Status check_key_is_new(store::Store& store, const ceremony::EpochRecord& dealt);
 
-// Of who deals, or adds to, the share that it has: the base is its record, byte for byte. Fails
-// with `base_differs`, `handover_pending`, and as HeldRoot::check_share() does.
+// Checks that this node may deal from its share or refresh it: the share must be usable, and the
+// proposal's base must equal the node's record exactly. Fails with `base_differs`,
+// `handover_pending`, or an error of `HeldRoot::check_share()`.
 Status check_has_base(const HeldRoot* own, const ceremony::Proposal& proposal);
 
-// A refresh takes no operator's word, and its certificate can be withheld: with a greater epoch than
-// a reshare of the same base it would bring back whom that has evicted. So a node does not deal in
-// a reshare below what it has confirmed, and joins no such refresh while its deal can still be used.
-// Fails with `epoch_used`, `io`.
+// Keeps a refresh from undoing a reshare of the same base.
+//
+// A refresh needs no operator's approval, and its signed transcript can be withheld and delivered
+// later. If it outranked the reshare, it would reinstate the members that the reshare removed. So a
+// node refuses a reshare if it has confirmed a refresh with an equal or greater epoch. It also
+// refuses such a refresh while its deal or confirm for a reshare can still be used.
+//
+// Fails with `epoch_used` or `io`.
 Status check_no_rival(store::Store& store, const ceremony::Proposal& proposal, std::uint64_t now_s);
 
-// Of a refresh that no administrator signed. A client that abuses it gets one for each
-// `refresh_every`: it can't repeat it by old dates, fill tokens and disks, or outrun a reshare.
-// Fails with `administrators_missing`, and says why they are needed.
+// Checks a timed refresh, which is one that no administrator signed. It must be due, advance the
+// epoch by exactly one, and be valid for a day, with at least half of that left. A malicious client
+// thus gets only one refresh per `refresh_every`. It can't get more by backdating, fill tokens and
+// disks, or jump past a reshare's epoch.
+//
+// Fails with `administrators_missing`, and a message that names the unmet condition.
 Status check_timed_refresh(const config::NodeConfig& config, const HeldRoot& own,
                            const ceremony::Proposal& proposal, std::uint64_t now_s);
 
-// Of what this node stored itself: `io` where it does not decode.
+// These decode values from the node's own database. Invalid data means damage, and fails with `io`.
 Result<ceremony::Proposal> stored_proposal(ByteView bytes);
 Result<ceremony::EpochRecord> stored_record(ByteView bytes);
 
-// Whose word starts a ceremony, and whose word ends one: persons of node.toml who are on no
-// revocation list that the node holds.
-
+// Verifies the SSH signatures with which people approve or reject a ceremony. A signer counts if
+// node.toml gives them the required role, and no revocation list on the node names them or their
+// key.
 //
-// At a node that follows a root, the members of `operators` also count as administrators. Whatever
-// rests on them must wait for the node's own operator.
+// On a node that follows a root, the members of the shared group `operators` also count as
+// administrators. An approval that depends on them must wait for the node's own operator as well.
+// Callers detect this case with `proposer()`.
 class ConsentCheck {
  public:
-  // The name under which a key is in `operators`.
+  // Returns the name of the member of `operators` who has this key, if any.
   using FindOperator = std::function<std::optional<std::string>(const ssh::PublicKey&)>;
 
-  // The first two outlive the object.
+  // `config` and `held_trust` must outlive this object.
   ConsentCheck(const config::NodeConfig& config, trust::HeldTrust& held_trust,
                FindOperator find_operator)
       : config_(config), held_trust_(held_trust), find_operator_(std::move(find_operator)) {}
 
-  // Did as many distinct administrators sign these bytes as the configuration says? Two keys of one
-  // person are one administrator. Each signature must hold; one by a stranger, who may be the
-  // administrator of another member, does not count. Fails with `administrators_missing`, or with
-  // why one did not count: `key_unknown`, `revoked`; `signature_invalid`, ...
+  // Checks that at least `administrators_needed` distinct administrators signed `body`. Two keys of
+  // one person count once. Every signature must be valid. An unknown or revoked signer is tolerated
+  // but not counted, since the signer may be another member's administrator.
+  //
+  // Returns a consent for every signature, counted or not. If too few count, it fails with
+  // `key_unknown` or `revoked` if such a signer was skipped, and otherwise with
+  // `administrators_missing`. A bad signature fails with its own error, such as
+  // `signature_invalid`.
   Result<std::vector<store::Consent>> administrators(std::string_view name_space, ByteView body,
                                                      const std::vector<Bytes>& signatures) const;
 
-  // The first member of `operators` among these consents, unless the node's own administrators suffice.
+  // Returns the first member of `operators` among the signers, or nothing if the node's own
+  // administrators suffice.
   std::optional<std::string> proposer(const std::vector<store::Consent>& consents) const;
 
-  // The word of this node's own operator, over the id. Fails with `operator_missing`, which says
-  // what is to be done; `io`.
+  // Verifies that this node's own operator signed `id`. Fails with `io`, or with `operator_missing`
+  // and a message that says how to approve.
   Result<store::Consent> own_operator(const ceremony::Id& id, ByteView signature) const;
 
-  // By an administrator, or by this node's own operator. Fails with `administrators_missing`.
+  // Verifies that an administrator in node.toml, or this node's own operator, signed a rejection of
+  // `id`. Fails with `administrators_missing` if the signer has neither role, or as `signer()`
+  // does.
   Status rejection(const ceremony::Id& id, ByteView signature) const;
 
  private:

@@ -26,7 +26,7 @@ Status Ceremonies::read_again(std::uint64_t now_ms) {
   context_.set_time(now_ms);
   QUORATE_CHECK(roots_.mark_all_stale());
   is_destroying_due_ = true;
-  // The background jobs of a failed turn were never run, and no step may wait for them.
+  // The background jobs of a failed locked transaction never ran, so no step may wait for them.
   arithmetic_.forget_jobs();
   return Done{};
 }
@@ -53,25 +53,27 @@ Status Ceremonies::update_roots(std::uint64_t now_ms) {
   QUORATE_CHECK(roots_.read(now_ms));
   if (is_replica()) {
     catch_up_with_token(now_ms);
-    // An idle replica gets here without watch_clock(), and the clock may have jumped since that.
+    // An idle replica gets here without `watch_clock()`. It must not retire a root based on a time
+    // that has not been checked for jumps.
     if (now_ms != watched_ms_) return Done{};
   }
   const Result<std::uint64_t> now_s = context_.judging_time_s();
   if (!now_s || !is_clock_steady_) return Done{};
   for (const auto& [root_name, root] : roots_.all()) {
-    // Where the disk refuses, the root signs nothing all the same, and the next call tries again.
+    // A failed write can be ignored: the root is already turned off, and the next call retries.
     if (const auto* due = root.retirement_due(*now_s)) (void)retire(root, *due);
   }
   return roots_.read(now_ms);
 }
 
 void Ceremonies::catch_up_with_token(std::uint64_t now_ms) {
-  // A token that fails slowly holds up all replicas meanwhile, and no signature waits for destroying.
+  // Polling is throttled, because a token that is slow to fail blocks all replicas. A missing key
+  // prevents signing and is polled often, whereas destroying old keys can wait.
   const std::uint64_t every_ms = awaits_key() ? 1000 : 15'000;
   if ((awaits_key() || are_keys_left()) &&
       (now_ms < keys_sought_ms_ || now_ms - keys_sought_ms_ >= every_ms)) {
     keys_sought_ms_ = now_ms;
-    is_destroying_due_ |= are_keys_left();  // a replica that gets no asks never tidies
+    is_destroying_due_ |= are_keys_left();  // An idle replica never runs `tidy()`.
     roots_.look_for_keys(now_ms);
   }
   // The replica that ended an epoch may have died before it destroyed the key.
@@ -107,6 +109,8 @@ Status Ceremonies::finish_handover(const store::HandOverRow& row,
   });
 }
 
+// Returns the public messages that this node has of a ceremony, so that a leader can resume it.
+// `ask.ceremony` is an id, or the transcript hash of an activated epoch.
 CeremonyReply Ceremonies::on(const ceremony::ask::Fetch& ask) {
   QUORATE_TRY(std::optional<store::WaitingRow> waiting, store_.consents().waiting(ask.ceremony));
   if (waiting) {
@@ -120,11 +124,12 @@ CeremonyReply Ceremonies::on(const ceremony::ask::Fetch& ask) {
   ceremony::Certificate known{std::move(row->proposal), std::move(row->hellos),
                               std::move(row->deals), std::move(row->confirms)};
   QUORATE_TRY(known.administrators, store_.consents().administrators(row->id));
-  // Before all hellos are known here, at least the own one is.
+  // Where the node does not have a step's full set of messages yet, it returns its own message.
   if (known.hellos.empty() && row->hello) known.hellos = {*row->hello};
   if (known.deals.empty() && row->deal) {
     QUORATE_TRY(const Proposal proposal, stored_proposal(known.proposal));
-    if (!proposal.has_rsa_dealer()) known.deals = {*row->deal};  // else it is the opening
+    // With an RSA dealer, `deal` holds this node's opening, which `Fetch` must not disclose.
+    if (!proposal.has_rsa_dealer()) known.deals = {*row->deal};
   }
   if (known.confirms.empty() && row->answer && row->state == CeremonyState::confirmed) {
     known.confirms = {*row->answer};
@@ -132,13 +137,14 @@ CeremonyReply Ceremonies::on(const ceremony::ask::Fetch& ask) {
   return known;
 }
 
-// --- how ceremonies end without a certificate: by a person, by evidence, by their time
+// --- Ending a ceremony without activation: by rejection, by evidence of a fault, or by expiry
 
 CeremonyReply Ceremonies::on(const ceremony::ask::Reject& ask) {
   QUORATE_TRY(std::optional<store::WaitingRow> waiting, store_.consents().waiting(ask.ceremony));
   if (waiting) {
     QUORATE_CHECK(consent_.rejection(ask.ceremony, ask.signature));
     waiting->is_rejected = true;
+    // The rejection must be remembered for as long as the retirement could be submitted again.
     if (const auto retirement = ceremony::decode_retirement(waiting->body))
       waiting->not_after = retirement->until;
     QUORATE_CHECK(context_.durably([&] { return store_.consents().put(*waiting); }));
@@ -165,7 +171,8 @@ CeremonyReply Ceremonies::on(const ceremony::ask::Evidence& ask) {
   } else if (ask.messages.size() == 2) {
     QUORATE_REACHED("ceremonies: two messages of one member");
   }
-  // The share stays: whoever is at fault may yet bring out a confirm, and with it the certificate.
+  // A node that has confirmed keeps its new share, because the faulty member may still produce a
+  // confirm and so complete the signed transcript. In that state, `abort()` refuses.
   if (row.state == CeremonyState::confirmed) {
     QUORATE_CHECK(
         context_.durably([&] { return store_.marks().put({Mark::spoiled, row.id, row.root}); }));
@@ -173,10 +180,12 @@ CeremonyReply Ceremonies::on(const ceremony::ask::Evidence& ask) {
   return context_.abort(std::move(row), *reason);
 }
 
+// Aborts unconfirmed ceremonies that have expired, or whose state may have been lost when the
+// database was restored. Also deletes expired proposals that awaited the operator.
 Status Ceremonies::expire() {
   roots_.look_for_keys(context_.now_ms());
   const Result<std::uint64_t> now_s = context_.judging_time_s();
-  if (!now_s) return Done{};  // a clock that is behind ends nothing
+  if (!now_s) return Done{};  // Nothing expires while the clock is behind.
   for (const CeremonyState state : {CeremonyState::hello_sent, CeremonyState::dealt}) {
     QUORATE_TRY(std::vector<CeremonyRow> rows, store_.ceremonies().of_state(state));
     for (CeremonyRow& row : rows) {
@@ -186,7 +195,8 @@ Status Ceremonies::expire() {
         QUORATE_CHECK(
             context_.durably([&] { return context_.write_abort(row, AbortReason::expired); }));
       } else if (own != nullptr && own->state == HeldRoot::State::rolled_back && !is_replica()) {
-        // A replica only refuses the steps: it may be the only one that does not see the key.
+        // Only a standalone node aborts. A replica just refuses further steps, because it may be
+        // the only one that can't see the share's key.
         QUORATE_TRY(const Proposal proposal, stored_proposal(row.proposal));
         if (proposal.not_before >= roots_.started_s()) continue;
         QUORATE_CHECK(

@@ -1,20 +1,30 @@
-// One node's part in the ceremonies of all its roots: docs/protocol/ceremonies.md.
+// A node's side of the ceremonies that create roots and replace their shares. The protocol is in
+// docs/protocol/ceremonies.md. An untrusted client, the leader, relays all messages:
 //
-//   open(proposal) -> hello     hellos -> deal     deals -> confirm, or a complaint
-//   certificate -> active, or removed
+//   the leader sends    the node responds with
+//   the proposal        a hello: the public keys to which dealers encrypt its sub-shares
+//   all hellos          a deal: commitments, and an encrypted sub-share for each receiver
+//   all deals           a confirm, once its new share is stored, or a complaint
+//   signed transcript   "active" or "removed"
+//
+// The node stores each ceremony's state:
 //
 //   (waiting) -> hello_sent -> dealt -> confirmed -> active
 //                     \____________\____ aborted
 //
-// Who only deals sends no hello and confirms nothing; who only receives skips `dealt`. Where an RSA
-// key is dealt or imported, a member's opening stands in the place of its deal.
+// A node that only deals sends no hello and no confirm. A node that only receives skips `dealt`.
+// When an outside dealer splits or imports an RSA key, each member sends an opening (the random
+// bytes that its hello committed to) instead of a deal.
 //
-// Every message is durable before it is first sent, and a repeat gets the same bytes; a repeat with
-// other inputs is refused. A node signs at most one hello, one deal, and one of confirm and abort in
-// a ceremony. Silence is never blame. A share is destroyed only on the certificate of a newer epoch,
-// or by a retirement.
+// Invariants:
+// - A hello, deal, confirm or abort is durable before it is first sent. A retry gets the same
+//   bytes, and a retry with different inputs is refused.
+// - In one ceremony, a node signs at most one hello, one deal, and either a confirm or an abort.
+// - No member is blamed for silence, because the leader may have dropped its messages.
+// - An active share is destroyed only by a newer epoch's signed transcript, or by a retirement.
 //
-// Inputs are decoded, time comes as an argument, disk and token are what the constructor was given.
+// Calls arrive decoded, and the time is an argument. The database and the token (the HSM) are
+// reached only through the objects passed to the constructor.
 
 #pragma once
 
@@ -31,12 +41,13 @@ namespace quorate::node {
 
 class Ceremonies {
  public:
-  // Those that wait for the operator count as open, unless another operator has proposed them.
+  // Limits on open ceremonies. A proposal that awaits this node's operator counts as open, unless a
+  // member of `operators` proposed it. Those have a separate limit for each proposer.
   static constexpr std::size_t most_open_of_a_root = 4;
   static constexpr std::size_t most_open = 32;
   static constexpr std::size_t max_waiting_of_an_operator = 8;
 
-  // Everything outlives the object. Only a node that follows a root needs `find_operator`.
+  // All references must outlive this object. Only a node that follows a root needs `find_operator`.
   Ceremonies(const config::NodeConfig& config, const ed25519::SigningKey& identity,
              store::Store& store, custody::Custody& custody, Journal& journal,
              trust::HeldTrust& held_trust, ConsentCheck::FindOperator find_operator = {})
@@ -48,46 +59,56 @@ class Ceremonies {
         consent_(config, held_trust, std::move(find_operator)),
         keys_(store, custody) {}
 
-  // Once, first: reads the roots. Fails with `io`.
+  // Loads the roots. Call it once, before use. Fails with `io`.
   Status start(std::uint64_t now_ms);
 
-  // Another replica has changed roots or ceremonies, or a turn has failed. The next update_roots()
-  // reads all roots, and drops the open shares and nonce pairs of epochs that have ended. Writes
-  // nothing, and may come before start(). Fails with `io`.
+  // Invalidates cached state after another replica has changed roots or ceremonies, or a locked
+  // transaction has failed. The next `update_roots()` reloads all roots, and drops the unsealed
+  // shares and nonce pairs of ended epochs. Writes nothing, and may be called before `start()`.
+  // Fails with `io`.
   Status read_again(std::uint64_t now_ms);
 
-  // One step: proto/ceremony/transcript.h says what each is answered with. With `job`, which is empty, a step
-  // may put one there. Its answer then means nothing: ask again after the background job.
+  // Performs one step of a ceremony. proto/ceremony/transcript.h lists the response to each call.
+  //
+  // If `job` is given, it must be empty, and the step may put a background job there. The caller
+  // must then discard the response, run the job, and repeat the call.
   CeremonyReply answer(const ceremony::Ask& ask, std::uint64_t now_ms,
                        std::optional<BackgroundJob>* job = nullptr);
 
-  // After the start, and now and then: ends what was not confirmed in its time, and does what a token
-  // that was away has left undone.
+  // Aborts ceremonies that expired before this node confirmed, and retries work that failed while
+  // the token was unavailable. Call it after `start()`, and then periodically.
   Status tidy(std::uint64_t now_ms);
 
-  // With each reading of the clocks. No root is retired within an hour after a start or a jump of the
-  // wall clock: a wrong one must not cut short the time in which that can be taken back.
+  // Watches for clock jumps, and must be called whenever the clocks are read. A wrong clock must
+  // not shorten the time in which a retirement can be taken back. So no root is retired for an hour
+  // (or `retire_wait_s`, if shorter) after a start, or after the wall clock jumps forward by more
+  // than five minutes.
   void watch_clock(std::uint64_t wall_ms, std::int64_t monotonic_ms);
 
-  // Before each use of roots(), which are what the store holds only if this succeeds: a commit that
-  // fails with the disk may stand. Retires the roots whose time has come. Cheap.
+  // Reloads stale roots, and carries out retirements that are due. It is cheap, and must succeed
+  // before each use of `roots()`. Otherwise they may differ from the database, since even a commit
+  // that reported a disk error may have taken effect.
   Status update_roots(std::uint64_t now_ms);
   const std::map<std::string, HeldRoot>& roots() const { return roots_.all(); }
-  // Whether update_roots() has a share's key to look for, though nothing has changed in the store.
+  // Returns true if some share's key has yet to be found in the token. A replica should then call
+  // `update_roots()` even if the database has not changed.
   bool awaits_key() const { return roots_.awaits_key(); }
-  // Whether roots() are others than at the last call.
+  // Returns true if `roots()` may have changed since the last call.
   bool take_change() { return roots_.take_change(); }
 
-  // Ends the wait for this hand-over and all earlier ones. The retirements that it brought, and
-  // whatever `writes` does, are part of the same transaction.
+  // Marks this hand-over and all earlier ones as done. The same transaction runs `writes` and
+  // stores the handed-over `retirements`. Those turn the root off, but don't destroy the share
+  // until this node's operator approves.
   Status finish_handover(const store::HandOverRow& row, const std::set<Bytes>& retirements,
                          const std::function<Status()>& writes);
 
-  // Its state's name; of one that is confirmed and leads nowhere `spoiled` or `superseded`.
+  // Returns the name of the ceremony's state. A confirmed ceremony that is not expected to complete
+  // is reported as `spoiled` or `superseded`.
   Result<std::string> state_of(const store::CeremonyRow& row);
-  // Of ended epochs and ceremonies, in a token that did not destroy them.
+  // Returns true if the last attempt to destroy the token keys of ended epochs and ceremonies
+  // failed.
   bool are_keys_left() const { return keys_.are_keys_left(); }
-  // What an operator should hear of, since the last call.
+  // Returns and clears the pending alarms for the operator.
   std::vector<std::string> take_alarms() { return roots_.take_alarms(); }
 
  private:
@@ -104,17 +125,18 @@ class Ceremonies {
   bool is_replica() const { return store_.database().server() != nullptr; }
   void catch_up_with_token(std::uint64_t now_ms);
 
-  // opening.cpp
+  // These are defined in opening.cpp.
   CeremonyReply on(const ceremony::ask::Open& ask);
   Result<store::Ceremonies::Open> count_open(const std::string& root, const ceremony::Id& excluded_id);
   Status check_capacity(const std::string& root, const ceremony::Id& id);
   Result<std::vector<store::WaitingRow>> waiting_from(const std::optional<std::string>& proposer);
   Status check_timed(const Proposal& proposal);
-  // Adds the operator's to the administrators'; without it the body is kept for him.
+  // Verifies the operator's `signature` and appends it to `consents`. Without a valid signature, it
+  // stores `waiting` for the operator to approve later, and fails with `operator_missing`.
   Status add_operator(const store::WaitingRow& waiting, ByteView signature, Consents& consents);
   CeremonyReply begin(const Proposal& proposal, const Consents& consents);
 
-  // retiring.cpp
+  // These are defined in retiring.cpp.
   CeremonyReply on(const ceremony::ask::Retire& ask);
   Status retire(const HeldRoot& root, const ceremony::TakenRetirement& accepted);
 
@@ -132,12 +154,12 @@ class Ceremonies {
   Activation activation_{identity_, store_, custody_,    journal_,
                          consent_,  roots_, arithmetic_, context_};
 
-  std::optional<std::int64_t> clock_offset_ms_;  // wall less monotonic, at the last reading
-  std::int64_t clock_set_at_ms_ = 0;             // monotonic
+  std::optional<std::int64_t> clock_offset_ms_;  // Wall minus monotonic time, as last read.
+  std::int64_t clock_set_at_ms_ = 0;  // Monotonic time of the start or last jump.
   bool is_clock_steady_ = false;
-  std::uint64_t watched_ms_ = 0;      // the wall clock, at the last reading
-  std::uint64_t keys_sought_ms_ = 0;  // when a replica last asked the token for unseen keys
-  bool is_destroying_due_ = false;    // another replica may have left marked keys
+  std::uint64_t watched_ms_ = 0;  // The wall time at the last `watch_clock()`.
+  std::uint64_t keys_sought_ms_ = 0;  // When this replica last polled the token for keys.
+  bool is_destroying_due_ = false;  // Another replica may have left keys to destroy.
 };
 
 }  // namespace quorate::node

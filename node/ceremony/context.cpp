@@ -57,7 +57,8 @@ Status CeremonyContext::check_fits(const Proposal& proposal) {
   if (own == nullptr) return Done{};
   QUORATE_TRY(const std::uint64_t now_s, judging_time_s());
   QUORATE_CHECK(check_no_rival(store_, proposal, now_s));
-  // A ceremony that it has forgotten would get a second hello.
+  // Until the token shows the share's key, the database may be a restored backup. The node could
+  // then sign a second hello for a ceremony that it has forgotten, which would prove it faulty.
   if (own->state == HeldRoot::State::active && roots_.is_unverified(proposal.root)) {
     return fail(Code::custody_unavailable,
                 "the token has not shown the key of this node's share yet");
@@ -135,8 +136,9 @@ Status CeremonyContext::write_ended(CeremonyRow& row, const Proposal& proposal) 
   QUORATE_CHECK(store_.ceremonies().put(row));
   if (row.hello) {
     QUORATE_CHECK(store_.marks().put({Mark::receive_key_to_destroy, row.id, row.root}));
-    // A share may have been sealed, and a crash have come before the confirm. But to an old copy of the
-    // database the living share looks just so, and the right copy may still be found.
+    // A share key may exist if the node crashed between sealing and confirming. But in a restored
+    // backup, the ceremony that produced the current share looks the same. If the database may be
+    // such a backup, the key is kept, because the up-to-date database may still be recovered.
     const Mark share =
         roots_.is_unverified(row.root) ? Mark::share_key_unknown : Mark::share_key_to_destroy;
     QUORATE_CHECK(store_.marks().put({share, row.id, row.root, proposal.target.epoch}));
@@ -144,7 +146,7 @@ Status CeremonyContext::write_ended(CeremonyRow& row, const Proposal& proposal) 
   return write_event(row.id, record::CeremonyEvent::abort, 0, row.answer->body);
 }
 
-// What people have signed goes before what a timer began.
+// Aborts the root's unconfirmed timed refreshes, since proposals that people signed take priority.
 Status CeremonyContext::write_end_of_timed(const std::string& root) {
   QUORATE_TRY(std::vector<CeremonyRow> rows, store_.ceremonies().unfinished(root));
   for (CeremonyRow& row : rows) {
@@ -168,7 +170,8 @@ Status CeremonyContext::write_end_of_older(const std::string& root, const EpochR
     QUORATE_TRY(std::optional<CeremonyRow> previous, store_.ceremonies().find(own->life.ceremony));
     if (previous) QUORATE_CHECK(write_share_given_up(*previous));
   }
-  // Who catches up epoch by epoch may already receive in a reshare of a later one.
+  // Later epochs survive too, because a node that catches up one epoch at a time may already be
+  // receiving a share in a reshare of a later one.
   const auto survives = [&](const EpochRecord& record) {
     return current != nullptr && is_same_root(record, *current) &&
            (record == *current || is_newer(record, *current));
@@ -193,14 +196,15 @@ Status CeremonyContext::write_end_of_older(const std::string& root, const EpochR
   QUORATE_TRY(const std::vector<store::WaitingRow> waiting, store_.consents().waiting());
   for (const store::WaitingRow& row : waiting) {
     if (row.root != root) continue;
-    const Result<Proposal> proposal = stored_proposal(row.body);  // else it is a retirement
+    const Result<Proposal> proposal = stored_proposal(row.body);  // Fails for a retirement.
     if (proposal ? has_living_base(*proposal) : current != nullptr) continue;
     QUORATE_CHECK(store_.consents().forget_waiting(row.id));
   }
   return write_end_of_forgotten(root, current);
 }
 
-// An old copy of a database does not name the share keys that the token made after it.
+// A restored backup lacks the shares that were created after it, so only marks refer to their token
+// keys. This schedules those keys for destruction once their epochs have ended.
 Status CeremonyContext::write_end_of_forgotten(const std::string& root, const EpochRecord* current) {
   for (const Mark mark : {Mark::forgotten, Mark::share_key_unknown}) {
     QUORATE_TRY(const std::vector<store::MarkRow> marked, store_.marks().of_root(mark, root));

@@ -1,5 +1,6 @@
-// What all steps of a ceremony share: the time, the checks before each message, the transaction, and
-// the writes by which ceremonies and epochs end. Inside node/ceremony only.
+// The state and helpers that all ceremony steps share: the current time, the checks that precede
+// each message, the transaction wrapper, and the writes that end ceremonies and epochs. This header
+// is internal to node/ceremony.
 
 #pragma once
 
@@ -18,7 +19,7 @@ using layout::Signed;
 using store::CeremonyRow;
 using Consents = std::vector<store::Consent>;
 
-// A message of this node, what it has of a ceremony, or a state.
+// A step returns a message signed by this node, the stored messages of a ceremony, or a state name.
 using CeremonyAnswer = std::variant<Signed, ceremony::Certificate, std::string>;
 using CeremonyReply = Answered<CeremonyAnswer>;
 
@@ -33,37 +34,46 @@ class CeremonyContext {
         keys_(keys),
         roots_(roots) {}
 
-  // The clock's, of the call under way.
+  // Sets the wall clock time of the call that is being processed.
   void set_time(std::uint64_t now_ms) { now_ms_ = now_ms; }
   std::uint64_t now_ms() const { return now_ms_; }
+  // Returns the time against which deadlines are checked. Fails with `clock_behind`.
   Result<std::uint64_t> judging_time_s() const;
 
   Answered<CeremonyRow> find(const ceremony::Id& id);
+  // Fails with `outside_window` unless the proposal is valid at the current time.
   Status check_window(const ceremony::Proposal& proposal) const;
-  // Whether the proposal fits what this node has of its root.
+  // Checks that this node takes part in the proposal, and that the proposal is consistent with the
+  // node's current state of the root (admission.h).
   Status check_fits(const ceremony::Proposal& proposal);
   Signed sign(std::string_view label, Bytes body) const;
 
-  // The refusal of any step after the end.
+  // Builds the `ceremony_ended` refusal, with this node's signed abort as evidence if there is one.
   Unexpected<Refusal> ended(const CeremonyRow& row) const;
+  // Durably aborts the ceremony, and returns the signed message that ended it. Refuses if this node
+  // has confirmed, since signing both a confirm and an abort would prove it faulty.
   CeremonyReply abort(CeremonyRow row, ceremony::AbortReason reason);
 
-  // One transaction; after it the keys that it has marked are destroyed. Whatever is called write_…
-  // in this module belongs into one.
+  // Runs `writes` in one transaction, signs the ledger's checkpoint, and commits. Only then does it
+  // destroy the token keys that are marked for destruction. Every `write_*` function in this module
+  // must run inside `durably()`.
   Status durably(const std::function<Status()>& writes);
-  // The record holds the SHA-256 of `body`.
+  // Appends a ceremony event to the ledger. The record contains only the SHA-256 of `body`.
   Status write_event(const ceremony::Id& id, record::CeremonyEvent event, std::uint64_t epoch,
                      ByteView body);
   Status write_consents(const ceremony::Id& id, std::uint64_t epoch, const Consents& consents);
   Status write_abort(CeremonyRow& row, ceremony::AbortReason reason);
+  // Stores the ceremony as aborted. `row.answer` must already hold the abort or complaint.
   Status write_ended(CeremonyRow& row, const ceremony::Proposal& proposal);
   Status write_end_of_timed(const std::string& root);
   Status write_share_given_up(CeremonyRow& row);
-  // Gives up all shares of the root that are not newer than `current`, and ends the ceremonies that do
-  // not begin from it. Null: nothing is kept.
+  // Cleans up after `current` has become the root's epoch. Gives up all older shares, and ends the
+  // unconfirmed ceremonies whose base is neither `current` nor a newer epoch. For a retirement,
+  // `current` is null, and nothing is kept.
   Status write_end_of_older(const std::string& root, const ceremony::EpochRecord* current);
 
-  std::map<ceremony::Id, store::SealedShare> unwritten;  // planted: unstored_share
+  // This is used only by `unstored_share`, a bug that the simulator plants on purpose.
+  std::map<ceremony::Id, store::SealedShare> unwritten;
 
  private:
   Status write_end_of_forgotten(const std::string& root, const ceremony::EpochRecord* current);

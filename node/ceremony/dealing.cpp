@@ -29,9 +29,11 @@ Unexpected<Refusal> other_inputs(std::string_view input_name) {
                 "this node has answered other " + std::string(input_name) + " of this ceremony already");
 }
 
-// Whether it has confirmed, or ended the ceremony by a complaint.
+// Returns true if this node has responded to the deals with a confirm, or with a complaint that
+// ended the ceremony.
 bool has_answered_deals(const CeremonyRow& row) { return row.answer && !row.deals.empty(); }
 
+// Returns the stored response if `messages` repeats the same deals, with or without the hellos.
 CeremonyReply answer_again(const CeremonyRow& row, const std::vector<Signed>& messages) {
   std::vector<Signed> both = row.hellos;
   both.insert(both.end(), row.deals.begin(), row.deals.end());
@@ -53,7 +55,7 @@ const Signed& deal_of(const ceremony::Proposal& proposal, const std::vector<Sign
     const Member* signer = ceremony::signer_of_deal(proposal, deal);
     if (signer != nullptr && signer->index == dealer) return deal;
   }
-  QUORATE_INVARIANT(false);  // the index came out of these deals
+  QUORATE_INVARIANT(false);  // `dealer` was taken from one of these deals.
 }
 
 }  // namespace
@@ -64,7 +66,7 @@ Answered<ceremony::Hellos> Dealing::hear(const CeremonyRow& row, const Proposal&
   if (!verified) {
     const ceremony::Fault& fault = verified.error();
     if (!fault.guilty) return refuse(fault.error);
-    // What its own signature proves can't be taken back: this ceremony will never end well.
+    // A member has signed an invalid hello and may not sign another, so the ceremony can't succeed.
     QUORATE_CHECK(context_.abort(row, ceremony::AbortReason::guilty_message));
     return proven_by(hellos[ceremony::position(proposal.target, *fault.guilty)], fault);
   }
@@ -210,13 +212,14 @@ CeremonyReply Dealing::confirm(CeremonyRow row, const EpochRecord& record,
   row.state = CeremonyState::confirmed;
   const bool has_dealt = row.deal.has_value();
   QUORATE_TRY(const Proposal proposal, stored_proposal(row.proposal));
-  if (proposal.has_rsa_dealer()) row.deal.reset();  // the opening: nobody is told it any more
+  // With an RSA dealer, `deal` holds the opening, which the node must no longer give to anybody.
+  if (proposal.has_rsa_dealer()) row.deal.reset();
   if (QUORATE_PLANTED(unstored_share))
     context_.unwritten[row.id] = *std::exchange(row.candidate, {});
   const std::uint64_t epoch = record.members.epoch;
   const auto writes = [&]() -> Status {
-    // A spoiled creation has freed the name, and must not come back over this: else honest nodes
-    // would have two roots of one name.
+    // A spoiled creation has released the root's name. Its share is given up now, so that a late
+    // transcript can't activate it and leave honest nodes with different roots of one name.
     QUORATE_TRY(std::vector<CeremonyRow> others, store_.ceremonies().unfinished(row.root));
     for (CeremonyRow& other : others) {
       if (!other.candidate || !ceremony::makes_key(other.proposal)) continue;
@@ -230,7 +233,7 @@ CeremonyReply Dealing::confirm(CeremonyRow row, const EpochRecord& record,
       QUORATE_CHECK(
           store_.marks().put({store::Mark::share_key_to_destroy, own->life.ceremony, row.root}));
     }
-    // Auditors want a deal before a confirm.
+    // Auditors expect a deal event before a confirm, so a node that did not deal logs an empty one.
     if (!has_dealt) QUORATE_CHECK(context_.write_event(row.id, CeremonyEvent::deal, epoch, {}));
     return journal_.ceremony({row.id, CeremonyEvent::confirm, epoch, record.transcript},
                              context_.now_ms());
@@ -247,7 +250,8 @@ CeremonyReply Dealing::complain(CeremonyRow row, const Received& received,
                                       ceremony::deal_body_hash(accused.body),
                                       accusation.receive_secret};
   row.answer = context_.sign(ceremony::complaint_label, ceremony::encode(complaint));
-  // Where the other dealers are enough nothing changes here: the deals come again without this one.
+  // A reshare can proceed without the accused dealer. In that case nothing is stored, and the
+  // leader sends the deals again without the bad one.
   if (is_needed(received.proposal, ceremony::Role::dealer)) {
     row.hellos = received.hellos;
     row.deals = received.deals;
@@ -305,7 +309,8 @@ CeremonyReply Dealing::receive_rsa(CeremonyRow row, const Proposal& proposal,
   return confirm(std::move(row), record, {share.key.id, share.sealed});
 }
 
-// What the dealer has signed he can't take back. A token or disk that failed ends nothing.
+// Aborts the ceremony if the signed deal is invalid, since the dealer can't retract it. Any other
+// error, such as a token or disk failure, leaves the ceremony open for a retry.
 CeremonyReply Dealing::refuse_deal(CeremonyRow row, const Error& error) {
   if (error.code != Code::deal_invalid) return refuse(error);
   QUORATE_TRY(const CeremonyAnswer aborted,

@@ -1,4 +1,6 @@
-// Dealing and receiving: the steps of a ceremony that make something secret. Inside node/ceremony only.
+// The ceremony steps that produce secrets: dealing sub-shares to the members, and combining the
+// received sub-shares into a new share. This class validates the messages and stores the progress,
+// while custody handles the shares themselves. This header is internal to node/ceremony.
 
 #pragma once
 
@@ -21,26 +23,36 @@ class Dealing {
         arithmetic_(arithmetic),
         context_(context) {}
 
+  // Validates all hellos, and returns this node's deal, or its opening if there is an RSA dealer.
   CeremonyReply on(const ceremony::ask::Hellos& ask);
+  // Validates the deals without creating a share. Returns "checked" or a complaint.
   CeremonyReply on(const ceremony::ask::Check& ask);
+  // Validates the deals, and seals and stores the new share. Returns a confirm or a complaint.
   CeremonyReply on(const ceremony::ask::Deals& ask);
 
  private:
   using Proposal = ceremony::Proposal;
 
+  // Verifies the hellos, including that this node's own is the one that it sent.
   Answered<ceremony::Hellos> hear(const CeremonyRow& row, const Proposal& proposal,
                                   const std::vector<Signed>& hellos);
+  // Runs the checks on the deals that need no secret. In a reshare, `messages` begins with the
+  // hellos, because a node that has not dealt has not seen them.
   Answered<Received> receive(const CeremonyRow& row, const std::vector<Signed>& messages);
-  // `message`: its deal, or its opening.
+  // Durably stores `message`, which is this node's deal or opening, and then returns it.
   CeremonyReply answer_hellos(CeremonyRow row, std::uint64_t epoch,
                               const std::vector<Signed>& hellos, Signed message);
-  // The row holds hellos and deals.
+  // Durably stores the share and a signed confirm, and then returns the confirm. `row` must already
+  // contain the hellos and deals.
   CeremonyReply confirm(CeremonyRow row, const ceremony::EpochRecord& record,
                         store::SealedShare share);
+  // Signs a complaint. It reveals the receive key for the accused dealer's envelope only, so that
+  // anybody can check the accusation.
   CeremonyReply complain(CeremonyRow row, const Received& received,
                          const custody::Accusation& accusation);
 
-  // Where a dealer brings a whole RSA key, a member gives him random bytes, and checks what it is dealt.
+  // These steps apply when an outside dealer splits a whole RSA key. A member reveals the random
+  // bytes that its hello committed to, and then verifies the share that it is dealt.
   CeremonyReply open_random(CeremonyRow row, const Proposal& proposal,
                             const std::vector<Signed>& hellos);
   CeremonyReply receive_rsa(CeremonyRow row, const Proposal& proposal,

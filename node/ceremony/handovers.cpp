@@ -14,7 +14,7 @@ namespace quorate::node {
 
 using handover::Note;
 
-// Who may give a note, and what stands in it.
+// --- Giving: who may sign a note, and what it contains
 
 Result<std::optional<HandOvers::Row>> HandOvers::find_row(const ByteArray<32>& root_id,
                                                           const layout::Hash& transcript) {
@@ -39,14 +39,15 @@ Result<bool> HandOvers::check_may_give(const Give& ask) {
   }
   if (root == nullptr) return fail(Code::unknown_root, "this node has never had that root");
   if (root->state == HeldRoot::State::retired) QUORATE_CHECK(root->check_share());
-  // The database is an old copy, and so is what it knows.
+  // A database that was restored from a backup may lack revocations and releases.
   if (root->state == HeldRoot::State::rolled_back) QUORATE_CHECK(root->check_share());
-  // It may be one.
+  // A replica that can't see the share's key may also be running on a restored database.
   if (root->key_unseen_since_ms) QUORATE_CHECK(root->check_share());
   QUORATE_TRY(const std::vector<Row> rows, store_.handovers().of_root(ask.root));
   const auto row = std::ranges::find(rows, ask.transcript, &Row::transcript);
   if (row == rows.end()) {
-    // Until it has activated the reshare it still signs, and takes lists that its note would lack.
+    // Until the node activates the reshare, it still signs and accepts revocation lists in the old
+    // epoch. A note given now could miss those.
     if (QUORATE_PLANTED(note_at_deal) && root->share && root->life.handovers.empty()) return false;
     return fail(Code::epoch_behind, "this node has not seen the certificate of that reshare");
   }
@@ -77,8 +78,8 @@ std::optional<Bytes> changes_in(ByteView part) {
 Result<std::vector<Bytes>> HandOvers::own_parts(const ByteArray<32>& root_id,
                                                 const changes::ChangeSet* change_set) {
   std::vector<Bytes> parts;
-  // Packs travel as batches. Earlier releases pass over a batch that no list names, but they refuse
-  // the whole note for a type that they don't know.
+  // Packs of changes are labelled as batches for compatibility. Earlier releases ignore a batch
+  // that no revocation list refers to, but reject the whole note if a part has an unknown type.
   for (Bytes& pack : change_set != nullptr ? change_set->packs(change_set->ids()) : std::vector<Bytes>())
     parts.push_back(handover::encode(
         handover::Published{std::string(statement::batch_type), std::move(pack), {}}));
@@ -167,12 +168,13 @@ void HandOvers::tidy(std::uint64_t now_s) {
   std::erase_if(collections_, [&](const auto& entry) { return is_old(entry.second.touched_s); });
 }
 
-// A member that waits: which notes it believes, and what it does with their parts.
+// --- Receiving: which notes a waiting member trusts, and how it applies their parts
 
 namespace {
 
-// Of clients that carry a hand-over at once, and of what one of them has brought. 200,000 revoked
-// certificates take 6 MB, a million released names 180.
+// These bound memory use: the number of clients that deliver a hand-over at once, and the bytes
+// that each may deliver. For scale, 200,000 revoked certificates take 6 MB, and a million released
+// names take 180 MB.
 constexpr std::size_t most_collections = 4;
 constexpr std::size_t largest_collection = std::size_t{384} * 1024 * 1024;
 
@@ -194,6 +196,8 @@ std::string why_passed_over(const handover::Choice& choice) {
 
 }  // namespace
 
+// Returns the revocation roots and retirements that this node already knows, even as forgotten or
+// taken back. A note may name these without the support of other notes.
 Result<handover::Known> HandOvers::known_here(const ByteArray<32>& root_id) {
   handover::Known known;
   QUORATE_TRY(revocation::ListRoots roots, held_trust_.trusted_list_roots());
@@ -214,6 +218,10 @@ Result<handover::Known> HandOvers::known_here(const ByteArray<32>& root_id) {
   return known;
 }
 
+// Verifies the notes, and selects a threshold of them from one member set: new members that have
+// finished the hand-over if possible, and otherwise former members. `handover::choose()` skips a
+// note that names an unknown revocation root or retirement with too little support, so that one
+// malicious giver can't introduce either.
 Answered<HandOvers::Collection> HandOvers::choose_notes(const Row& row,
                                                         const std::vector<Signed>& notes,
                                                         std::uint64_t now_s,
@@ -262,8 +270,9 @@ Answered<HandOvers::Collection> HandOvers::choose_notes(const Row& row,
   return Unexpected(std::move(refusal));
 }
 
-// Nobody needs to bring it. A batch is set aside all the same: the list of one note may make the node
-// drop it before the list of the next names it again.
+// Marks a part that this node already has as delivered. A batch is still copied into the
+// collection, because applying one note's revocation list may delete the stored batch before the
+// next note's list refers to it again.
 Status HandOvers::use_own_part(Collection& collection, const Bytes& bytes) {
   const layout::Hash hash = handover::part_hash(bytes);
   if (collection.lacking.erase(hash) == 0 || handover::is_part_of_names(bytes)) return Done{};
@@ -276,7 +285,8 @@ Status HandOvers::use_own_part(Collection& collection, const Bytes& bytes) {
 Answered<Done> HandOvers::add_part(Collection& collection, const Bytes& bytes,
                                    const Changes& shared) {
   const layout::Hash hash = handover::part_hash(bytes);
-  if (collection.lacking.erase(hash) == 0) return Done{};  // it came twice, or nobody asked for it
+  // Only a part whose hash is in a chosen note is accepted. Duplicates and other parts are ignored.
+  if (collection.lacking.erase(hash) == 0) return Done{};
   const auto giver = std::ranges::find_if(collection.notes, [&](const TakenNote& chosen) {
     return std::ranges::count(chosen.note.parts, hash) > 0;
   });
@@ -287,7 +297,7 @@ Answered<Done> HandOvers::add_part(Collection& collection, const Bytes& bytes,
     if (QUORATE_PLANTED(changes_not_handed_over)) return Done{};
     const Result<bool> imported = shared.take(*pack);
     if (imported || imported.error().code == Code::unknown_root)
-      return Done{};  // it follows another, or none
+      return Done{};  // `unknown_root`: this node follows a different root, or none.
     if (imported.error().code == Code::io) return refuse(imported.error());
     return invalid_note(giver->note, giver->as_signed,
                         "has a wrong part: " + imported.error().message);
@@ -304,6 +314,8 @@ Answered<Done> HandOvers::add_part(Collection& collection, const Bytes& bytes,
   return Done{};
 }
 
+// Trusts the notes' revocation roots, except those that the operator told this node to forget.
+// Adopts a first trust bundle only if the node has none and all chosen notes agree on it.
 Status HandOvers::write_trusted(const Collection& collection) {
   QUORATE_TRY(const revocation::ListRoots forgotten, held_trust_.forgotten_roots());
   std::map<layout::Hash, std::size_t> first_bundles;
@@ -335,10 +347,11 @@ Status HandOvers::write_part(const Row& row, const handover::Part& part,
   }
   const auto& published = std::get<handover::Published>(part);
   const trust::Envelope envelope{published.type, published.payload, published.signatures};
-  if (published.type == statement::batch_type) return Done{};  // it is stored with its list
+  // A batch is stored together with the revocation list that refers to it.
+  if (published.type == statement::batch_type) return Done{};
   if (published.type == statement::bundle_type) {
     const auto imported = held_trust_.take(envelope);
-    // A bundle that does not fit this node's chain is passed over.
+    // A bundle that does not fit this node's chain of bundles is ignored.
     if (imported || (imported.error().code != Code::io && imported.error().code != Code::malformed))
       return Done{};
     return Unexpected(imported.error());
@@ -352,6 +365,8 @@ Status HandOvers::write_part(const Row& row, const handover::Part& part,
   return Done{};
 }
 
+// Applies a complete collection in one transaction. An invalid part rolls everything back, and is
+// blamed on the note that listed it.
 Answered<Done> HandOvers::finish(const Row& row, const Collection& collection,
                                  const TakeCertificate& take_certificate) {
   std::set<Bytes> retirements;
@@ -368,7 +383,8 @@ Answered<Done> HandOvers::finish(const Row& row, const Collection& collection,
     QUORATE_CHECK(write_trusted(collection));
     for (const TakenNote& chosen : collection.notes) {
       at_fault = &chosen;
-      // A part that two notes have is written twice: a bundle may fit the chain only the second time.
+      // A part that two notes list is applied twice, because a bundle may fit the chain only on the
+      // second attempt.
       for (const layout::Hash& hash : chosen.note.parts) {
         const auto part = collection.parts.find(hash);
         if (part != collection.parts.end())

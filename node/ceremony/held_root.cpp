@@ -149,9 +149,11 @@ const TakenRetirement* HeldRoot::retirement_due(std::uint64_t now_s) const {
 }
 
 std::uint64_t HeldRoot::refresh_due(std::uint64_t every_s, std::uint64_t now_s) const {
+  // Whoever imported a key has seen all of its first shares, so a refresh is due immediately.
   const bool is_import_epoch = life.kind == static_cast<std::uint8_t>(ceremony::Kind::import);
   if (state != State::active || (every_s == 0 && !is_import_epoch)) return 0;
-  // Times far ahead come from a day on which the clocks were wrong, and hold nothing up.
+  // A stored time far in the future was written while the clocks were wrong. It is ignored, so that
+  // it can't postpone refreshes.
   const std::uint64_t latest = now_s + statement::clock_skew_s;
   const std::uint64_t old_at =
       is_import_epoch || life.not_before > latest ? 1 : life.not_before + every_s;
@@ -173,7 +175,8 @@ std::string_view name(HeldRoot::State state) {
 Status HeldRoots::mark_all_stale() {
   QUORATE_TRY(const std::vector<store::RootRow> rows, store_.roots().all());
   for (const store::RootRow& row : rows) stale_.insert(row.name);
-  // A failover may take back a root that was read in a turn that failed.
+  // Cached roots are included, because a database failover may have removed a root that was read
+  // during a failed locked transaction.
   for (const auto& [root_name, root] : roots_) stale_.insert(root_name);
   has_changed_ = true;
   return Done{};
@@ -218,6 +221,7 @@ void HeldRoots::look_for_share_key(HeldRoot& root, std::uint64_t now_ms) {
   } else {
     unverified_.insert(root.record.root);
   }
+  // An error from the token does not show that the key is gone, so it leaves the state unchanged.
   if (!is_visible || !root.share) return;
   if (is_replica()) {
     note_key_at_replica(root, *is_visible, now_ms);
@@ -237,7 +241,8 @@ void HeldRoots::follow_root(const std::string& root, HeldRoot* next, std::uint64
   const HeldRoot* const before = find(root);
   const bool had_share = before != nullptr && before->share;
   if (had_share && next != nullptr && next->share && next->share->key() == before->share->key()) {
-    // What the token has said of this key holds. All replicas would wait while it is asked again.
+    // The key is unchanged, so the token's last response still applies. Querying it again would
+    // block all replicas.
     next->state = before->state;
     next->life.refuses_before = before->life.refuses_before;
     next->key_unseen_since_ms = before->key_unseen_since_ms;

@@ -1,4 +1,10 @@
-// The roots as this node has them: the newest record of each, and whether it can sign with it.
+// The node's in-memory view of its roots: the newest epoch of each, and whether the node can sign
+// with it.
+//
+// The database alone can't tell, because it may have been restored from a backup. Each share is
+// sealed under a key in the token (the HSM), which is destroyed when the epoch ends. If the
+// database refers to a key that the token lacks, the node treats the database as outdated. This
+// detection needs a token that has a separate key for each share.
 
 #pragma once
 
@@ -16,59 +22,69 @@ namespace quorate::node {
 struct HeldRoot {
   enum class State {
     active,
-    share_missing,  // a member whose database never had the share
-    rolled_back,    // the token has destroyed the share's key: the database is an old copy
-    removed,        // no member of this record
+    share_missing,  // The node is a member, but its database never had the share.
+    rolled_back,  // The token lacks the share's key, so the database is presumed outdated.
+    removed,  // The node is not a member of this epoch.
     retired,
   };
 
   ceremony::EpochRecord record;
   State state;
-  ceremony::RootLife life{};      // with all retirements, by `from`; no clients, no `refresh_due`
-  std::uint64_t timed_until = 0;  // not_after of the last refresh without administrators
+  // The root's lifecycle, with all retirements sorted by `from`. Its clients and `refresh_due` are
+  // not filled in here.
+  ceremony::RootLife life{};
+  std::uint64_t timed_until = 0;  // The `not_after` of the last refresh without administrators.
 
-  // Of a member that has a share.
+  // This node's sealed share, and the public data needed to use it.
   struct Share {
     frost::Identifier holder;
-    std::optional<ed25519::Point> verification_share;  // of an Ed25519 root
+    std::optional<ed25519::Point> verification_share;  // Only for an Ed25519 root.
     store::SealedShare sealed;
 
     custody::KeyId key() const { return {custody::KeyKind::share, sealed.key_id}; }
   };
   std::optional<Share> share{};
-  // On a replica whose token does not show the share's key: since when, by the wall clock.
+  // The wall clock time since which the token has not shown the share's key. Only replicas set it.
   std::optional<std::uint64_t> key_unseen_since_ms{};
 
-  // Fails with `share_missing`, `rolled_back`, `not_a_member`, `root_retired`; and with
-  // `custody_unavailable` while the root is active and its key is unseen.
+  // Checks that the node has a usable share. Fails with `share_missing`, `rolled_back`,
+  // `not_a_member` or `root_retired`, or with `custody_unavailable` while a replica waits to see
+  // the key. Before signing, a caller must also consult `check_handed_over()` and
+  // `turned_off_by()`.
   Status check_share() const;
-  // Fails with `handover_pending`. While it does, the share may be refreshed, and signs nothing.
+  // Fails with `handover_pending` while the node awaits a hand-over. During that time the share may
+  // be refreshed, but must not sign.
   Status check_handed_over() const;
-  // After check_share(), of an Ed25519 root. It refers to this object.
+  // Describes an Ed25519 root's share for custody. `check_share()` must have succeeded. The result
+  // points into this object.
   custody::ShareRef share_ref() const;
-  custody::RsaShareRef rsa_share() const;  // of an RSA root
+  custody::RsaShareRef rsa_share() const;  // The equivalent for an RSA root.
 
-  // The retirement or drill by which it signs nothing at this time; the retirement by which its share
-  // is to be destroyed. Or none.
+  // Returns the retirement or drill that forbids signing at `now_s`, or null.
   const ceremony::TakenRetirement* turned_off_by(std::uint64_t now_s) const;
+  // Returns the retirement that requires the share to be destroyed by `now_s`, or null.
   const ceremony::TakenRetirement* retirement_due(std::uint64_t now_s) const;
 
-  // From when it takes part in a refresh that no administrator signed; 0: never.
+  // Returns the time from which the node accepts a refresh that no administrator signed, or 0 if it
+  // never does.
   std::uint64_t refresh_due(std::uint64_t every_s, std::uint64_t now_s) const;
 };
 
 std::string_view name(HeldRoot::State state);
 
-// Never `rolled_back`: that the token tells. Fails with `io`.
+// Loads a root from the database. The state is never `rolled_back`, since only the token can reveal
+// that. Fails with `io`.
 Result<HeldRoot> read_held_root(store::Store& store, const store::RootRow& row,
                                 const ed25519::Point& identity);
 
-// Follows the store, and the token. Where the node has replicas, the others change both, and a token
-// of several machines may show a new key on one of them before it does on the next.
+// Keeps the roots in sync with the database and the token. Other replicas may change both. Also, a
+// clustered HSM may show a new key to one replica before another, so a replica does not immediately
+// treat a missing key as a rollback.
 class HeldRoots {
  public:
-  // How long a replica waits for the token to show it a key that another may just have made. After
-  // that the root is `rolled_back` here until the key shows, or no repair could replace a lost one.
+  // How long a replica waits to see a key that another replica may just have created. After that,
+  // it treats the root as `rolled_back` until the key appears. Without the timeout, a repair could
+  // never replace a share whose key is really lost.
   static constexpr std::uint64_t key_timeout_ms = 600'000;
 
   HeldRoots(const ed25519::Point& self, store::Store& store, custody::Custody& custody)
@@ -77,29 +93,32 @@ class HeldRoots {
   void start(std::uint64_t now_ms) { started_s_ = now_ms / 1000; }
   std::uint64_t started_s() const { return started_s_; }
 
-  // The store may hold this root otherwise, or any. The next read() looks.
+  // These mark one root, or all, as possibly changed in the database. The next `read()` reloads
+  // them.
   void mark_stale(const std::string& root) { stale_.insert(root); }
   Status mark_all_stale();
   Status read(std::uint64_t now_ms);
 
   const std::map<std::string, HeldRoot>& all() const { return roots_; }
   const HeldRoot* find(const std::string& root) const;
-  // Whether all() are others than at the last call.
+  // Returns true if `all()` may have changed since the last call.
   bool take_change() { return std::exchange(has_changed_, false); }
 
-  // Whether the token has yet to show the key of this root's share, or of any.
+  // A root is unverified while the token lacks its share's key, or could not be queried.
+  // `awaits_key()` says whether any root is unverified, and `look_for_keys()` queries the token
+  // again.
   bool is_unverified(const std::string& root) const { return unverified_.contains(root); }
   bool awaits_key() const { return !unverified_.empty(); }
   void look_for_keys(std::uint64_t now_ms);
 
-  // What an operator should hear of.
+  // Queues an alarm for the operator.
   void alarm(std::string message) { alarms_.push_back(std::move(message)); }
   std::vector<std::string> take_alarms() { return std::exchange(alarms_, {}); }
 
  private:
   bool is_replica() const { return store_.database().server() != nullptr; }
   void look_for_share_key(HeldRoot& root, std::uint64_t now_ms);
-  // `next` is what the store now holds in the place of the root of that name; null: nothing.
+  // Handles a reloaded root on a replica. `next` is the root as now stored, or null if it is gone.
   void follow_root(const std::string& root, HeldRoot* next, std::uint64_t now_ms);
   void note_key_at_replica(HeldRoot& root, bool is_visible, std::uint64_t now_ms);
 

@@ -1,4 +1,5 @@
-// From a proposal to this node's hello: who must have agreed, and what waits until they have.
+// The first step of a ceremony, from the proposal to this node's hello. The node checks that the
+// required people have approved, and stores proposals that still await its operator.
 
 #include <algorithm>
 
@@ -16,7 +17,7 @@ using store::Mark;
 
 namespace {
 
-// No kind of statement has the purpose `jwt`, and yet a root may.
+// `jwt` is a valid purpose for a root, although no kind of statement has that purpose.
 bool is_purpose(std::string_view text) {
   return text == "jwt" ||
          std::ranges::any_of(statement::kinds, [&](const statement::KindInfo& info) {
@@ -24,6 +25,7 @@ bool is_purpose(std::string_view text) {
          });
 }
 
+// Returns this node's hello, or the ceremony's state if the node receives no share.
 CeremonyAnswer greeting(const store::CeremonyRow& row) {
   if (row.hello) return *row.hello;
   return std::string(name(row.state));
@@ -31,6 +33,9 @@ CeremonyAnswer greeting(const store::CeremonyRow& row) {
 
 }  // namespace
 
+// A new proposal needs the administrators' signatures, unless it is a timed refresh. A reshare, an
+// import, and a proposal that relies on `operators` also need this node's operator. A ceremony that
+// is already stored gets its earlier response without further checks.
 CeremonyReply Ceremonies::on(const ceremony::ask::Open& ask) {
   QUORATE_TRY(const Proposal proposal, ceremony::decode_proposal(ask.proposal));
   if (!ask.operator_word.empty() && !proposal.needs_operators() && !config_.follow) {
@@ -63,7 +68,8 @@ CeremonyReply Ceremonies::on(const ceremony::ask::Open& ask) {
   return begin(proposal, consents);
 }
 
-// Without a proposer: those that the node's own administrators have signed.
+// Returns the waiting proposals of `proposer` that have not been rejected. Without a proposer, it
+// returns those that the node's own administrators signed.
 Result<std::vector<store::WaitingRow>> Ceremonies::waiting_from(
     const std::optional<std::string>& proposer) {
   QUORATE_TRY(std::vector<store::WaitingRow> all, store_.consents().waiting());
@@ -134,13 +140,16 @@ Status Ceremonies::add_operator(const store::WaitingRow& waiting, ByteView signa
   return Unexpected(consent.error());
 }
 
+// Starts an authorized ceremony: creates the receive keys and the hello, and stores both before it
+// responds. Empty `consents` denote a timed refresh.
 CeremonyReply Ceremonies::begin(const Proposal& proposal, const Consents& consents) {
   CeremonyRow row;
   row.id = ceremony::id(proposal);
   row.proposal = ceremony::encode(proposal);
   row.root = proposal.root;
   row.not_after = proposal.not_after;
-  // Ending one of two ceremonies whose keys have one name would destroy the other's share.
+  // Token keys are named after a prefix of the id. If two ceremonies had the same prefix, ending
+  // one would destroy the other's share.
   QUORATE_TRY(const bool has_namesake, store_.ceremonies().has_namesake(row.id));
   if (has_namesake) return refuse(Code::limits, "another ceremony has this name in the token");
 
@@ -175,7 +184,7 @@ CeremonyReply Ceremonies::begin(const Proposal& proposal, const Consents& consen
     if (proposal.kind != Kind::create || config_.follow)
       QUORATE_CHECK(context_.write_consents(row.id, epoch, consents));
     if (!proposal.terms.empty()) QUORATE_CHECK(store_.bar_older_releases());
-    // Auditors want a hello before a deal: who sends none records the hash of nothing.
+    // Auditors expect a hello event before a deal, so a node that sends no hello logs an empty one.
     return context_.write_event(row.id, CeremonyEvent::hello, epoch,
                                 row.hello ? row.hello->body : Bytes());
   };

@@ -1,4 +1,9 @@
-// Turning a root off, for a drill or for good, and taking that back.
+// Turns a root off, either temporarily (a drill) or permanently (a retirement).
+//
+// Both need the signatures of the administrators and of this node's operator. A retirement destroys
+// the share no sooner than `retire_wait_s` after the node accepts it. Until then, the operator
+// alone can cancel it with a take-back. A take-back is final: replaying the cancelled retirement or
+// drill has no effect.
 
 #include <algorithm>
 
@@ -78,8 +83,9 @@ void Ceremonies::watch_clock(std::uint64_t wall_ms, std::int64_t monotonic_ms) {
                      static_cast<std::int64_t>(std::min(steady_after_s, config_.retire_wait_s));
 }
 
-// The record stays: nothing of that name or key is opened or activated here again, for a certificate
-// that somebody withheld would bring it back.
+// Carries out a retirement by giving up all of the root's shares. The root's row is kept, so that
+// no ceremony for its name or key is opened or activated here again. Otherwise a withheld signed
+// transcript could revive the root.
 Status Ceremonies::retire(const HeldRoot& root, const ceremony::TakenRetirement& accepted) {
   QUORATE_REACHED("ceremonies: retired");
   const ceremony::EpochRecord& record = root.record;

@@ -42,7 +42,8 @@ Combined combine_frost(custody::Custody& custody, const Received& received) {
   if (const auto* accusation = std::get_if<Accusation>(&combined)) return *accusation;
   const auto& candidate = std::get<custody::Candidate>(combined);
   QUORATE_TRY(ceremony::EpochRecord record, conclude(received.proposal, received.decoded));
-  // Said twice on purpose: custody summed what it opened, the transcript what everybody saw.
+  // The group key is computed twice as a cross-check: by custody from the deals that it opened, and
+  // by `conclude()` from the public transcript.
   QUORATE_INVARIANT(candidate.group_key == record.group_key());
   return NewShare{std::move(record), {candidate.key.id, candidate.sealed}};
 }
@@ -61,7 +62,7 @@ custody::RsaCombineOrder rsa_order(const Received& received) {
   return order;
 }
 
-// The deals name their hellos by a hash.
+// The cache key can omit the hellos, because each deal contains their hash.
 Arithmetic::Inputs rsa_inputs(std::string_view label, const Received& received,
                               const custody::RsaCombineOrder& order) {
   Arithmetic::Inputs inputs{label, received.deals, {received.sealed_receive_keys}};
@@ -151,7 +152,8 @@ Combined combine_shares(custody::Custody& custody, Arithmetic& arithmetic,
   QUORATE_INVARIANT(false);
 }
 
-// A result serves one answer: it may say that the token was away.
+// Once a step has finished without scheduling another job, the results that it used are discarded.
+// A result may be a transient token error, which a retry must not see again.
 void Arithmetic::end_step() {
   if (job_ != nullptr && !job_->has_value()) {
     for (const BackgroundJobs::Key& key : used_) jobs_.forget(key);
@@ -191,11 +193,13 @@ Result<std::vector<TokenKeys::Key>> TokenKeys::marked(KeyKind kind) {
   return keys;
 }
 
-// Whether the key is marked, or was before another replica removed the mark.
+// Returns true if the key is obsolete. This is decided from the ceremony's state, because another
+// replica may already have removed the key's mark.
 Result<bool> TokenKeys::is_useless(const Key& key, bool has_expired) {
   const auto& [kind, ceremony] = key;
   QUORATE_TRY(const std::optional<store::CeremonyRow> row, store_.ceremonies().find(ceremony));
-  // The turn of the hello has failed. Until the proposal expires, any replica may take it up again.
+  // Without a row, the transaction for the hello has failed. Any replica may retry it, and use the
+  // receive key, until the proposal expires.
   if (!row) return kind == KeyKind::ceremony && has_expired;
   if (row->state == CeremonyState::hello_sent || row->state == CeremonyState::dealt) return false;
   if (kind == KeyKind::ceremony) return true;
@@ -205,8 +209,10 @@ Result<bool> TokenKeys::is_useless(const Key& key, bool has_expired) {
   return !is_unknown && !is_forgotten;
 }
 
-// A server shows a commit that no standby has, also one that it has reported as failed, and a failover
-// takes that back. It can't take back what was read before a commit that succeeded.
+// Makes sure that the rows just read are durable, before a key is irreversibly destroyed because of
+// them. A server can expose a commit that no standby has, even one that it reported as failed, and
+// a failover would undo that commit. A failover can't undo what was read before a successful
+// commit, so this commits an empty transaction.
 Status TokenKeys::confirm_reads() {
   if (store_.database().server() == nullptr) return Done{};
   QUORATE_TRY(store::Transaction transaction, store_.begin());

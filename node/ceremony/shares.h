@@ -1,5 +1,9 @@
-// What a member asks of custody when members deal to each other: the one place where those steps
-// depend on the root's algorithm. A whole RSA key from a dealer is dealing.cpp's.
+// The link between ceremony steps and custody, which performs all operations on shares.
+//
+// - `Arithmetic` moves slow RSA computations off the core's thread.
+// - `deal_shares()`, `check_shares()` and `combine_shares()` hide the root's algorithm when members
+//   deal to each other. dealing.cpp handles a whole RSA key from an outside dealer.
+// - `TokenKeys` destroys obsolete keys in the token (the HSM).
 
 #pragma once
 
@@ -18,26 +22,29 @@
 
 namespace quorate::node {
 
-// The arithmetic of RSA ceremonies takes from milliseconds to seconds, so a step leaves it to a
+// The computations of an RSA ceremony take from milliseconds to seconds, so a step hands them to a
 // background job (platform/containers/background_jobs.h). The step then fails with `busy` before it
-// has changed anything, and is taken again from its start once the result is there.
-
+// has changed anything. Once the result is ready, the step runs again from the start, with all its
+// checks, and finds the result under a hash of the inputs.
 class Arithmetic {
  public:
-  // What a computation is, and all that it reads beside the proposal.
+  // The cache key of a computation: a label, and everything that it reads besides the proposal. If
+  // an input were left out, a result could be reused for different data.
   struct Inputs {
     std::string_view what;
     const std::vector<layout::Signed>& messages;
     std::vector<ByteView> others{};
   };
 
-  // Around each step. `job` null: the step computes by itself.
+  // These two must bracket each step. If `job` is null, the step computes synchronously.
   void begin_step(std::optional<BackgroundJob>* job) { job_ = job; }
   void end_step();
-  // Drops all results, and waits for no background job that was given out.
+  // Discards all results, and stops waiting for the jobs that were handed out.
   void forget_jobs() { jobs_ = BackgroundJobs(); }
 
-  // `work` returns a Result or a Checked, and may run on any thread.
+  // Returns the result of `work`, or schedules it and fails with `busy`. `work` runs synchronously
+  // for Ed25519, and when no job is available. It must return a `Result` or a `Checked`, and be
+  // safe to run later on any thread.
   template <typename Work, typename Out = std::invoke_result_t<const Work&>>
   Out result_of(const ceremony::Proposal& proposal, const Inputs& inputs, const Work& work) {
     if (job_ == nullptr || !proposal.is_rsa()) return work();
@@ -61,16 +68,17 @@ class Arithmetic {
 
   BackgroundJobs jobs_;
   std::optional<BackgroundJob>* job_ = nullptr;
-  std::vector<BackgroundJobs::Key> used_;  // by this step
+  std::vector<BackgroundJobs::Key> used_;  // The results that the current step has used.
 };
 
-// The deals for this node, with all checked that is public. It refers to the ceremony's row and to the root.
+// The deals for this node, after all public checks have passed. The encrypted sub-shares are not
+// yet verified. The struct points into the ceremony's row and the root, which must outlive it.
 struct Received {
   ceremony::Id ceremony;
   ceremony::Proposal proposal;
-  frost::Identifier holder;  // this node, in the target
+  frost::Identifier holder;  // This node's index among the target's members.
   ByteView sealed_receive_keys;
-  const HeldRoot* refreshed;  // the root whose share is added to, or null
+  const HeldRoot* refreshed;  // The root whose share is being refreshed, or null.
   std::vector<layout::Signed> hellos;
   std::vector<layout::Signed> deals;
   std::vector<ceremony::Deal> decoded;
@@ -81,13 +89,15 @@ struct NewShare {
   store::SealedShare sealed;
 };
 
-// `own` is the root that the proposal begins from; null where it creates one. `order` follows from the hellos.
+// Computes this node's deal. `own` is the root that the proposal starts from, or null if it creates
+// a root. `order` must be derived from the proposal and `hellos`, since it is not in the cache key.
 Result<ceremony::Dealt> deal_shares(custody::Custody& custody, Arithmetic& arithmetic,
                                     const ceremony::Proposal& proposal,
                                     const std::vector<layout::Signed>& hellos,
                                     custody::DealOrder order, const HeldRoot* own);
 
-// Both accuse the first dealer who gave this node no share that fits. Checking makes nothing.
+// Both functions decrypt and verify this node's sub-shares, and accuse the first dealer whose
+// sub-share is invalid. Only `combine_shares()` goes on to create and seal the new share.
 Result<std::optional<custody::Accusation>> check_shares(custody::Custody& custody,
                                                         Arithmetic& arithmetic,
                                                         const Received& received);
@@ -95,34 +105,40 @@ Result<std::variant<NewShare, custody::Accusation>> combine_shares(custody::Cust
                                                                    Arithmetic& arithmetic,
                                                                    const Received& received);
 
-// Destroys the token keys of ceremonies and epochs that are over. A key is marked in the transaction
-// that makes it useless and destroyed after it, so no crash leaves one behind or takes one too soon;
-// and a start asks the token only for those that are still marked, after years of refreshes too.
+// Destroys the token keys of ended ceremonies and epochs, which makes their sealed secrets useless,
+// even in backups.
 //
-// Replicas share one token, and the database's lock does not reach into it: a replica that was frozen
-// goes on with whatever it was about to do. So a key is destroyed only where a commit has confirmed
-// that its name is useless, which it then is for ever. Not even the replica that made a key in a turn
-// that failed may take it back: another may have found it there, and sealed a share under it.
-
+// The token can't take part in a database transaction. So a key is marked in the transaction that
+// makes it obsolete, and destroyed after the commit. A crash can then neither leave a key behind
+// nor destroy one too early. At startup only the keys that are still marked need attention, even
+// after years of refreshes.
+//
+// Replicas share one token, which the database lock does not protect: a replica that was paused may
+// resume a token operation after it has lost the lock. A key is therefore destroyed only after a
+// commit has confirmed that its name is obsolete, which is permanent. Even a replica that created a
+// key in a failed transaction may not simply remove it, because another replica may have found the
+// key and sealed a share under it.
 class TokenKeys {
  public:
-  // Both outlive the object.
+  // Both arguments must outlive this object.
   TokenKeys(store::Store& store, custody::Custody& custody);
 
-  // Before custody may make this key of the ceremony. A replica fails with `io` if it has lost the
-  // lock. Else it remembers the key, and destroys it itself when the time has come: the others may not
-  // see it yet, or may have destroyed all of that name before it was made.
+  // Must be called before custody may create a key for the ceremony. Does nothing on a standalone
+  // node. A replica fails with `io` if it has lost the lock. Otherwise it remembers the key, and
+  // destroys it itself once it is obsolete, because the other replicas may not see the key yet, or
+  // may have processed its mark before it was created.
   Status before_making(custody::KeyKind kind, const store::CeremonyRow& row);
 
-  // Outside of any transaction. A token that is away is no failure: the next call tries again.
+  // Destroys the obsolete keys. Must be called outside any transaction. If the token is
+  // unavailable, `are_keys_left()` becomes true and the next call retries.
   void destroy_marked(std::uint64_t now_s);
-  // Inside a transaction, which saves it a sync of its own.
+  // Removes the marks of destroyed keys. It runs in the caller's transaction to save a disk sync.
   Status unmark_destroyed();
 
   bool are_keys_left() const { return are_keys_left_; }
 
  private:
-  using Key = std::pair<custody::KeyKind, layout::Hash>;  // of this ceremony
+  using Key = std::pair<custody::KeyKind, layout::Hash>;  // The hash is the ceremony id.
 
   Result<std::vector<Key>> marked(custody::KeyKind kind);
   Result<bool> is_useless(const Key& key, bool has_expired);
@@ -133,8 +149,9 @@ class TokenKeys {
 
   store::Store& store_;
   custody::Custody& custody_;
-  std::set<std::pair<store::Mark, layout::Hash>> destroyed_;  // and still marked
-  std::map<Key, std::uint64_t> made_;  // by this replica; with the ceremony's not_after
+  std::set<std::pair<store::Mark, layout::Hash>> destroyed_;  // Destroyed but still marked.
+  // The keys that this replica may have created, each with its ceremony's `not_after`.
+  std::map<Key, std::uint64_t> made_;
   bool are_keys_left_ = false;
 };
 

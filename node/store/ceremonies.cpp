@@ -40,6 +40,8 @@ Result<std::optional<Signed>> decode_one(ByteView bytes) {
   return std::optional<Signed>(std::move(messages.front()));
 }
 
+// Decodes a row selected with `columns`. Callers dereference `deal` and `answer` depending on the
+// state, so a row that lacks the message for its state is rejected as damaged.
 Result<CeremonyRow> read(const Query& row) {
   CeremonyRow ceremony;
   QUORATE_TRY(ceremony.id, exactly<32>(row.view(0)));
@@ -97,7 +99,8 @@ Result<std::optional<CeremonyRow>> Ceremonies::find(const Hash& id) {
 }
 
 Result<std::optional<CeremonyRow>> Ceremonies::certified(const Hash& transcript) {
-  // A record ends in its transcript. Each is the expression that its schema has an index on.
+  // The transcript hash is the last 32 bytes of an epoch record. Each query spells this exactly as
+  // the index `ceremony_by_transcript` does in its dialect, so that the index is used.
   static const std::string on_sqlite =
       std::string(columns) + "WHERE substr(record, -32) = ?1 AND +state = 4";
   static const std::string on_postgres =
@@ -114,6 +117,7 @@ Result<std::vector<CeremonyRow>> Ceremonies::unfinished(const std::string& root)
 }
 
 Result<std::vector<CeremonyRow>> Ceremonies::reshares(const std::string& root) {
+  // A proposal's second byte is its kind: 3 for a reshare, plus 0x80 if the root was imported.
   static const std::string sql =
       std::string(columns) +
       "WHERE state IN (1, 2, 3, 4, 5) AND root = ?1 AND substr(proposal, 2, 1) IN (?2, ?3)"

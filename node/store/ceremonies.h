@@ -1,5 +1,12 @@
-// A node's memory of its ceremonies. Every message is written before it is first sent, and what was
-// written is what is sent again.
+// Durable state of a node's ceremonies, and of the related consents, hand-overs and retirements.
+//
+// Two different signed messages for one step of a ceremony prove that their sender is malicious, so
+// an honest node must remember what it sent, even across a crash. node/ceremony therefore stores
+// each message here before it first sends it, and responds to a retry with the stored bytes.
+// docs/protocol/ceremonies.md describes the messages.
+//
+// These classes only read and write rows, and verify no signatures. All writes must run inside the
+// caller's transaction.
 
 #pragma once
 
@@ -17,24 +24,24 @@ namespace quorate::store {
 using layout::Hash;
 using layout::Signed;
 
-// Numbers stand in the database.
+// The numeric values are stored in the database and must not change.
 enum class CeremonyState : std::uint8_t {
   hello_sent = 1,
   dealt = 2,
-  confirmed = 3,  // a certificate is the only way out
+  confirmed = 3,  // The node can no longer abort, and waits for the signed transcript.
   active = 4,
   aborted = 5,
 };
 
 std::string_view name(CeremonyState state);
 
-// A share that is sealed as an epoch's share already.
+// An epoch's share, encrypted by custody under a key in the token (the HSM).
 struct SealedShare {
-  ByteArray<16> key_id;  // of the token key that seals it
+  ByteArray<16> key_id;  // The id of the token key that seals the share.
   Bytes blob;
 };
 
-// Its two columns.
+// These return the values for the two columns that store a share. Both are NULL without a share.
 inline std::optional<ByteView> key_of(const std::optional<SealedShare>& share) {
   return share ? std::optional<ByteView>(share->key_id) : std::nullopt;
 }
@@ -46,17 +53,17 @@ struct CeremonyRow {
   Hash id{};
   Bytes proposal;
   std::string root;
-  std::uint64_t not_after = 0;  // unix seconds, the proposal's
+  std::uint64_t not_after = 0;  // The proposal's expiry, in Unix seconds.
   CeremonyState state = CeremonyState::hello_sent;
-  std::optional<Signed> hello;  // none: it receives nothing
-  Bytes receive_keys;           // sealed; empty once confirmed or ended
-  std::vector<Signed> hellos;   // those dealt or confirmed upon; empty before
+  std::optional<Signed> hello;  // This node's hello. Absent if it receives no share.
+  Bytes receive_keys;  // Sealed secret keys. Cleared on confirm or abort.
+  std::vector<Signed> hellos;  // The hellos on which this node based its deal or confirm.
   std::optional<Signed> deal;
-  std::vector<Signed> deals;             // those answered upon; empty before
-  std::optional<Signed> answer;          // the confirm; or, where aborted, the complaint or abort
-  Bytes record;                          // epoch record, from `confirmed` on
-  std::optional<SealedShare> candidate;  // until it is given up
-  std::vector<Signed> confirms;          // of all members: the certificate, from `active` on
+  std::vector<Signed> deals;  // The deals that this node has responded to, if any.
+  std::optional<Signed> answer;  // This node's confirm, complaint or abort.
+  Bytes record;  // The encoded epoch record, from `confirmed` on.
+  std::optional<SealedShare> candidate;  // The new share, until the node gives it up.
+  std::vector<Signed> confirms;  // All members' confirms, from `active` on.
 };
 
 class Ceremonies {
@@ -65,41 +72,51 @@ class Ceremonies {
 
   Result<std::optional<CeremonyRow>> find(const Hash& id);
   Result<std::vector<CeremonyRow>> of_state(CeremonyState state);
-  // The active one that has this transcript. The active ones of a root are the chain of its epochs.
+  // Returns the active ceremony with this transcript hash. A ceremony stays `active` after its
+  // epoch has ended, so a root's active ceremonies form the history of its epochs.
   Result<std::optional<CeremonyRow>> certified(const Hash& transcript);
-  // Of this root: those that are neither active nor aborted; all of kind `reshare`.
+  // Returns the root's ceremonies that are neither active nor aborted.
   Result<std::vector<CeremonyRow>> unfinished(const std::string& root);
+  // Returns all of the root's reshares, in any state.
   Result<std::vector<CeremonyRow>> reshares(const std::string& root);
-  // Whether another ceremony than this has an id with the same first 16 bytes, by which token keys
-  // are named.
+  // Returns true if a different ceremony's id has the same first 16 bytes. Token keys are named
+  // after those bytes, so ending one of the two ceremonies would destroy the other's keys.
   Result<bool> has_namesake(const Hash& id);
-  // Of this root and of all, in the states hello_sent and dealt.
+  // The number of ceremonies in state `hello_sent` or `dealt`, for one root and for all roots.
   struct Open {
     std::size_t of_root = 0;
     std::size_t in_all = 0;
   };
   Result<Open> count_open(const std::string& root);
   Result<std::vector<CeremonyRow>> newest(std::size_t max_rows);
-  // Inserts, or writes over the row of the same id. Inside a transaction of the caller's.
+  // Inserts the row, or updates the row with the same id. An update leaves `proposal`, `root`,
+  // `not_after` and `hello` unchanged.
   Status put(const CeremonyRow& row);
 
  private:
   Database& database_;
 };
 
-// What a node notes of a ceremony beside its state. A table of its own: that of ceremonies keeps the
-// text that older releases compare. What writes does so inside a transaction of the caller's.
-
-// Numbers stand in the database.
+// A mark is a durable flag on a ceremony, in addition to its state. Marks have their own table
+// because older releases refuse a database in which the definition of `ceremony` has changed. The
+// numeric values are stored in the database and must not change.
 enum class Mark : std::uint8_t {
+  // These two schedule one of the ceremony's token keys for destruction after the commit.
   receive_key_to_destroy = 1,
   share_key_to_destroy = 2,
-  // The token may hold a share key of it that this database knows nothing of. `number`: the epoch.
+  // The token may hold a share key for the ceremony that this database has no record of. `number`
+  // is the epoch.
   share_key_unknown = 3,
-  forgotten = 4,  // certified with a confirm that is not remembered. `number`: the epoch
-  spoiled = 5,    // confirmed here, and then shown why nobody honest completes it
-  timed = 6,      // a refresh without administrators. `number`: its not_after
-  // The node had its share of an epoch until it left that. `ceremony`: the epoch's transcript.
+  // The signed transcript contains a confirm from this node that the node does not remember
+  // sending. `number` is the epoch.
+  forgotten = 4,
+  // The node confirmed, and then saw evidence that keeps honest members from completing the
+  // ceremony.
+  spoiled = 5,
+  // The ceremony is a scheduled refresh that no administrator signed. `number` is its `not_after`.
+  timed = 6,
+  // The node still had its share when it left an epoch, which qualifies it to give a hand-over
+  // note. For this mark, `ceremony` holds the epoch's transcript hash.
   held_to_the_end = 7,
 };
 
@@ -124,21 +141,20 @@ class Marks {
   Database& database_;
 };
 
-// Who agreed to a proposal or a retirement, and what still waits for the node's operator. What
-// writes does so inside a transaction of the caller's.
-
+// One person's signature that approves a proposal or a retirement.
 struct Consent {
-  enum class Role : std::uint8_t { administrator = 1, operator_ = 2 };  // as in the database
+  enum class Role : std::uint8_t { administrator = 1, operator_ = 2 };  // Stored values.
   Role role;
-  std::string person;  // empty: an administrator of other nodes
+  std::string person;  // Empty if the signer was unknown to this node, or revoked.
   Bytes signature;     // SSHSIG blob
 };
 
+// A proposal or retirement that still needs the approval of this node's operator.
 struct WaitingRow {
   layout::Hash id{};
-  std::string what;  // reshare, import, retire, drill
+  std::string what;  // The kind of ceremony, or "retire" or "drill".
   std::string root;
-  Bytes body;  // the proposal, or the retirement
+  Bytes body;  // The encoded proposal or retirement.
   std::uint64_t not_after = 0;
   bool is_rejected = false;
 };
@@ -147,33 +163,36 @@ class Consents {
  public:
   explicit Consents(Database& database) : database_(database) {}
 
-  // In the place of those before.
+  // Replaces all consents that are stored under `id`.
   Status put(const layout::Hash& id, const std::vector<Consent>& consents);
+  // Returns the signatures that were stored under `id` with the role `administrator`.
   Result<std::vector<Bytes>> administrators(const layout::Hash& id);
   Result<std::vector<std::string>> persons(const layout::Hash& id);
 
-  Result<std::vector<WaitingRow>> waiting();  // the rejected ones too
+  Result<std::vector<WaitingRow>> waiting();  // Includes rejected rows.
   Result<std::optional<WaitingRow>> waiting(const layout::Hash& id);
   Status put(const WaitingRow& row);
-  // With its consents.
+  // Deletes the waiting row and all consents that are stored under `id`.
   Status forget_waiting(const layout::Hash& id);
 
  private:
   Database& database_;
 };
 
-// The reshares with a hand-over that this node has seen certified, and whether it waits for one.
-
+// A reshare with a hand-over whose signed transcript this node has verified. The node does not sign
+// with a root while any of the root's rows is `waiting` (docs/protocol/handover.md).
 struct HandOverRow {
-  // Numbers stand in the database.
+  // The numeric values are stored in the database and must not change.
   enum class State : std::uint8_t {
-    none = 0,  // the node is no member of that epoch, or a reshare without hand-over has followed
+    // The node has nothing to wait for: it is not a member of that epoch, it skipped the epoch, or
+    // a reshare without a hand-over has followed.
+    none = 0,
     waiting = 1,
     done = 2,
   };
   ByteArray<32> root_id{};
   ByteArray<32> transcript{};
-  std::uint64_t epoch = 0;  // that the reshare began
+  std::uint64_t epoch = 0;  // The epoch that the reshare created.
   Bytes proposal;
   std::uint64_t since_s = 0;
   State state = State::none;
@@ -183,25 +202,24 @@ class HandOvers {
  public:
   explicit HandOvers(Database& database) : database_(database) {}
 
-  // Newest first.
+  // Returns the root's hand-overs, newest first.
   Result<std::vector<HandOverRow>> of_root(const ByteArray<32>& root_id);
-  // These two inside a transaction of the caller's. A row that is there stays as it is.
+  // Inserts the row, unless one exists for the same root and transcript.
   Status put(const HandOverRow& row);
-  // Gives all that wait, up to this epoch, another state.
+  // Moves all of the root's waiting hand-overs, up to and including `epoch`, to `state`.
   Status end_waiting(const ByteArray<32>& root_id, std::uint64_t epoch, HandOverRow::State state);
 
  private:
   Database& database_;
 };
 
-// The retirements, drills and take-backs that a node has taken. None is ever forgotten: shown again,
-// it must end nothing.
-
+// A retirement, drill or take-back (a cancellation of either) that the node has accepted. Rows are
+// never deleted, so that replaying an old signed message can't turn the root off again.
 struct RetirementRow {
   ByteArray<32> root_id{};
   Bytes body;
-  std::uint64_t ends = 0;  // unix seconds
-  bool is_done = false;    // the root is retired by it
+  std::uint64_t ends = 0;  // When a drill ends or the share is destroyed, in Unix seconds.
+  bool is_done = false;  // Whether the retirement has been carried out.
 };
 
 class Retirements {
@@ -209,7 +227,7 @@ class Retirements {
   explicit Retirements(Database& database) : database_(database) {}
 
   Result<std::vector<RetirementRow>> of_root(const ByteArray<32>& root_id);
-  // Inserts, or writes over the row of the same body. Inside a transaction of the caller's.
+  // Inserts the row, or updates the row with the same root and body.
   Status put(const RetirementRow& row);
 
  private:

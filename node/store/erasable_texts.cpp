@@ -34,7 +34,7 @@ Result<std::optional<Bytes>> statement_among(ByteView stored) {
   return std::optional<Bytes>(std::move(statement->text));
 }
 
-// Of a query whose first column is `texts`, or NULL.
+// Returns the first statement in the query's rows. Column 0 must be packed texts or NULL.
 Result<std::optional<Bytes>> first_statement_in_rows(Query& query) {
   for (;;) {
     QUORATE_TRY(const bool has_row, query.step());
@@ -51,7 +51,7 @@ Result<ErasableText> read_without_text(const Query& row) {
   return text;
 }
 
-// Says how many texts there were.
+// Deletes the texts of the leaves [from, to) with one SQL statement, and returns their number.
 Result<std::uint64_t> erase_texts_at_once(Database& database, std::uint64_t from,
                                           std::uint64_t to) {
   QUORATE_TRY(
@@ -61,7 +61,7 @@ Result<std::uint64_t> erase_texts_at_once(Database& database, std::uint64_t from
   for (;;) {
     QUORATE_TRY(const bool has_row, query.step());
     if (!has_row) return erased;
-    // What is damaged goes all the same.
+    // Damage must not prevent erasure. A row that can't be decoded counts as one text.
     const auto texts = decode_texts(query.view(0));
     erased += texts ? texts->size() : 1;
   }
@@ -129,6 +129,7 @@ Result<ByteView> Texts::Range::of(std::uint64_t leaf) {
 
 Result<std::uint64_t> Texts::erase(std::uint64_t from, std::uint64_t to) {
   if (database_.server() == nullptr) return erase_texts_at_once(database_, from, to);
+  // A server returns all deleted rows at once, so the range is split to bound memory use.
   std::uint64_t erased = 0;
   while (from < to) {
     const std::uint64_t end = from + std::min<std::uint64_t>(to - from, Pages::most_rows);
@@ -211,7 +212,7 @@ Result<std::optional<Bytes>> Texts::statement(const Hash& request_id) {
   QUORATE_TRY(const std::uint64_t covered, mark(Mark::found));
   QUORATE_TRY(const std::uint64_t first_run, first_run_of_found(database_));
   if (const std::uint64_t runs = covered / leaves_of_run; runs > first_run) {
-    // One look-up for each run, the newest first.
+    // The index key begins with the run, so the query probes each run in turn, newest first.
     QUORATE_TRY(
         Query indexed,
         database_.select(
@@ -258,7 +259,8 @@ Status Texts::drop_idle_found(std::uint64_t max_rows) {
   QUORATE_TRY(const std::uint64_t first_needed, first_run_of_texts(database_));
   using Key = std::array<std::int64_t, 3>;
   const auto read_key = row_of<Key, std::int64_t, std::int64_t, std::int64_t>;
-  // In two statements: with this one as a subquery, SQLite would go through the whole run.
+  // The last key to delete is selected separately. If this query were a subquery of the DELETE,
+  // SQLite would scan the whole run.
   QUORATE_TRY(
       const std::optional<Key> last,
       database_.first(

@@ -1,15 +1,21 @@
-// What stands behind the salted hashes of a node's records. All of it can be erased: no row refers
-// to it.
+// Stores the personal data ("texts") that belongs to ledger records.
 //
-//   text          by leaf: a verdict's salts and texts, and the statement of an approved certificate
-//   shared_text   by hash: profiles and people, with the leaves under which each was in force
-//   found         by run of 65,536 leaves and the first bytes of a request id: where a statement is
-//   veiled        by salted hash: all texts of the leaves from before layout 4
+// The ledger is append-only, but personal data must be erasable. A record therefore contains only
+// hashes, and the texts and their salts are stored here. Any of them can be deleted without
+// invalidating the ledger. A "leaf" is a record's index in the ledger.
 //
-// A verdict writes one row at the end of `text`. `found` is written later and in order, a run at a
-// time (node/ledger/aging.h); leaves that it does not cover yet are scanned.
+//   table        key               contents
+//   text         leaf              a verdict's salts and texts, and the statement of an
+//                                  approved certificate
+//   shared_text  hash              profiles and people, with the leaves for which each applied
+//   found        run, `short_id`   the leaf that has a request's statement
+//   veiled       salted hash       all texts of the leaves from before layout 4
 //
-// Writes are inside a transaction of the caller's. Everything fails with `io`.
+// A verdict appends one row to `text`. The index `found` is built later, in sorted order, for one
+// run of 65,536 leaves at a time (node/ledger/aging.h). A lookup scans the leaves that the index
+// does not cover yet.
+//
+// All writes must run inside the caller's transaction. Failures have the code `io`, unless noted.
 
 #pragma once
 
@@ -28,7 +34,7 @@ namespace quorate::store {
 
 using layout::Hash;
 
-// For Store::create_tables. `segment` is node/ledger's.
+// The SQLite schema, for `Store::create_tables`. The table `segment` belongs to node/ledger.
 inline constexpr const char* tables_of_texts = R"(
 CREATE TABLE text (leaf INTEGER PRIMARY KEY, request_id BLOB NOT NULL, texts BLOB NOT NULL) STRICT;
 CREATE TABLE shared_text (
@@ -43,19 +49,21 @@ CREATE TABLE segment (
 
 using record::Text;
 
-// With what stands for it in the record: its salted hash, or its own hash.
+// A text, together with the hash that represents it in a record. An all-zero `salt` denotes an
+// unsalted text, for which `salted_hash` holds the text's own hash.
 struct ErasableText {
   Hash salted_hash{};
   ByteArray<16> salt{};
   Bytes text;
 };
 
-// The texts of one leaf as they are stored: packed.
+// These convert one leaf's texts to and from the packed encoding in which they are stored.
 Bytes encode_texts(std::span<const Text> texts);
 Result<std::vector<Text>> decode_texts(ByteView stored);
 Status add_stored_texts(ByteView stored, record::PackedTexts& texts);
 
-// What `found` keeps of a request id: its first 8 bytes.
+// Returns the first 8 bytes of a request id, as a compact index key. Two requests can have the same
+// short id, so a caller must also compare the full id.
 std::int64_t short_id(const Hash& request_id);
 
 class Texts {
@@ -64,100 +72,104 @@ class Texts {
 
   explicit Texts(Database& database) : database_(database) {}
 
-  // --- the texts of one verdict
+  // --- The texts of one verdict
 
-  // In the record's order. One without a salt is the statement, and its salted hash the request id.
+  // Stores a leaf's texts, which must be in the order in which the record refers to them. An
+  // unsalted text is treated as the statement, and its `salted_hash` as the request id.
   Status keep(std::uint64_t leaf, std::span<const ErasableText> texts);
 
-  // Reads the page to which keep() would write.
+  // Checks that the database page to which `keep()` would append is readable.
   Status check_end() { return database_.run("SELECT max(leaf) FROM text"); }
 
-  // Reads the rows of `text` in their order.
+  // A forward-only cursor over the table `text`.
   class Range {
    public:
-    // As they are stored, until the next call. Empty where the leaf has none. The leaves that are
-    // asked for ascend.
+    // Returns the leaf's packed texts, or an empty view if it has none. The view is valid until the
+    // next call. Leaves must be passed in ascending order.
     Result<ByteView> of(std::uint64_t leaf);
 
    private:
     friend class Texts;
     explicit Range(Pages rows) : rows_(std::move(rows)) {}
     Pages rows_;
-    std::optional<std::uint64_t> at_;  // the leaf of the current row; the largest number at the end
+    std::optional<std::uint64_t> at_;  // The current row's leaf, or INT64_MAX at the end.
   };
   Result<Range> range(std::uint64_t from);
 
-  // Of the leaves [from, to). Returns how many texts there were.
+  // Erases the texts of the leaves [from, to), and returns the number of texts erased.
   Result<std::uint64_t> erase(std::uint64_t from, std::uint64_t to);
 
-  // --- profiles and people
+  // --- Profiles and people, which many verdicts share
 
-  enum class Shared { profiles, people };  // people have a salt
-  // These take the place of the others of their kind, from leaf `from` on. The leaf before may
-  // name both.
+  enum class Shared { profiles, people };  // People are salted, and profiles are not.
+  // Makes `texts` the texts of this kind that are in force from leaf `from` on. The replaced texts
+  // stay stored. The record at `from - 1` may refer to both the old and the new texts, so both
+  // ranges include it.
   Status keep_shared(Shared kind, std::span<const ErasableText> texts, std::uint64_t from);
-  // The same for one text, beside those that are in force.
+  // Puts one more text in force from leaf `from` on, without replacing any other.
   Status add_shared(const ErasableText& text, std::uint64_t from);
   Result<std::vector<ErasableText>> people_in_force();
-  // How many of those there are, and the one that was stored last.
+  // The number of `people` texts in force, and the most recently stored of them.
   struct NewestPeople {
     std::uint64_t count;
     Bytes text;
   };
   Result<std::optional<NewestPeople>> newest_people();
-  // The newest of the others, the oldest of those first.
+  // Returns the most recently replaced `people` texts that fit in `max_bytes`, oldest first.
   Result<std::vector<ErasableText>> replaced_people(std::uint64_t max_bytes);
-  // A shared text, or any text of a leaf from before layout 4.
+  // Looks up a shared text, or a text of a leaf from before layout 4, by its hash.
   Result<std::optional<Text>> find(const Hash& salted_hash);
 
+  // The range of leaves, [since, until), that may refer to a shared text.
   struct InForce {
     Hash hash;
     std::uint64_t since;
-    std::optional<std::uint64_t> until;  // the leaves [since, until); nothing: still today
+    std::optional<std::uint64_t> until;  // Absent while the text is still in force.
   };
   Result<std::vector<InForce>> shared();
   Status erase_shared(const Hash& hash);
 
-  // --- statements by their request id
+  // --- Looking up statements by request id
 
-  // Of an approved certificate, unless it is erased or in the archive.
+  // Returns the statement of an approved certificate, unless it has been erased or archived.
   Result<std::optional<Bytes>> statement(const Hash& request_id);
 
   struct Found {
-    std::int64_t id;  // short_id()
+    std::int64_t id;  // The request's `short_id()`.
     std::uint64_t leaf;
 
     friend auto operator<=>(const Found&, const Found&) = default;
   };
-  // Those of the leaves [from, to).
+  // Computes the index entries for the statements in the leaves [from, to).
   Result<std::vector<Found>> statements_in(std::uint64_t from, std::uint64_t to);
-  // Rows that are there stay as they are.
+  // Adds entries to the index `found`, and ignores those that it already has.
   Status put_found(std::span<const Found> rows);
-  // The runs before the first row of `text` are of no use: whether there are some, and dropping them.
+  // Index entries for the runs before the first row of `text` are "idle": their texts are gone.
+  // These two functions test for such entries, and delete up to `max_rows` of them.
   Result<bool> has_idle_found();
   Status drop_idle_found(std::uint64_t max_rows);
 
-  // --- how far things have come, each as the first leaf that it does not hold for
+  // --- Progress marks. Each mark is a leaf index, and describes all leaves below it.
 
   enum class Mark {
-    old_texts = 1,  // their texts may be in `veiled`: all, until the migration
-    found = 2,      // `found` covers them
-    erased = 3,     // `keep_texts` has erased them
+    old_texts = 1,  // Texts may be in `veiled`. Before the migration, this covers all leaves.
+    found = 2,  // The leaves are indexed in `found`.
+    erased = 3,  // The texts have been erased under the setting `keep_texts`.
   };
   Result<std::uint64_t> mark(Mark mark);
   Status set_mark(Mark mark, std::uint64_t leaf);
 
-  // --- before layout 4
+  // --- Texts from before layout 4
 
-  // Whether there was such a text in `veiled`.
+  // Erases a text from `veiled`. Returns true if the text existed.
   Result<bool> erase_old_text(const Hash& salted_hash);
   Result<bool> has_old_text();
   Status erase_any_old_text(std::uint64_t max_rows);
 
-  // The migration: the leaves so far keep their texts in `veiled`.
+  // Records, during the migration to layout 4, that existing leaves keep their texts in `veiled`.
   Status begin_at(std::uint64_t ledger_size);
-  // The downgrade: moves all texts to `veiled`, and empties the tables above. Fails with `usage`
-  // once the archive has a segment.
+  // Prepares a downgrade: moves all texts to `veiled`, and empties the other text tables. Fails
+  // with `usage` if the archive has a segment, because older releases can't read the archive.
   Status write_back();
   static constexpr const char* why_archive_bars_way_back =
       "this node has moved records to its archive, which older releases can't read";

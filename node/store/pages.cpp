@@ -6,7 +6,7 @@ namespace quorate::store {
 namespace {
 
 constexpr std::int64_t highest_number = std::numeric_limits<std::int64_t>::max();
-// Many readers want a few rows only.
+// Many callers need only a few rows, so the first page is small and later pages grow.
 constexpr std::int64_t rows_of_first_page = 64;
 
 }  // namespace

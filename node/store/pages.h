@@ -1,5 +1,7 @@
-// Reads a table that grows, in the order of a number. A server sends all rows of a query at once, so
-// there it asks page by page. A file is read with one query.
+// Iterates over a large table in the order of an integer key, with bounded memory.
+//
+// A database server sends all rows of a query at once, so `Pages` fetches them from a server one
+// page at a time. SQLite produces rows on demand, so a local file is read with a single query.
 //
 //   QUORATE_TRY(Pages pages, Pages::from(database, "SELECT leaf, texts FROM text WHERE leaf >= ?1"
 //                                                  " ORDER BY leaf LIMIT ?2", first));
@@ -19,10 +21,11 @@ class Pages {
   static constexpr std::int64_t most_rows = 1024;
   static constexpr std::int64_t lowest = std::numeric_limits<std::int64_t>::min();
 
-  // The query is as above: its first column is the number, and no two rows have the same.
+  // Starts at the key `first`. `sql` must have the form shown above. Its first column must be the
+  // key, and must be unique, or rows could be skipped between pages.
   static Result<Pages> from(Database& database, const char* sql, std::int64_t first);
 
-  // As Query::step(). Not again after it has said false.
+  // Advances to the next row, like `Query::step()`. Must not be called after it has returned false.
   Result<bool> step();
   const Query& row() const { return query_; }
 
@@ -30,9 +33,9 @@ class Pages {
   Pages(Query query, std::int64_t limit) : query_(std::move(query)), limit_(limit) {}
 
   Query query_;
-  std::int64_t limit_;     // of this page
-  std::int64_t read_ = 0;  // of its rows
-  std::int64_t last_ = 0;  // the number of the last
+  std::int64_t limit_;  // The maximum number of rows in the current page.
+  std::int64_t read_ = 0;  // The number of rows read from the current page.
+  std::int64_t last_ = 0;  // The key of the last row read.
 };
 
 }  // namespace quorate::store

@@ -1,5 +1,6 @@
-// The rows of a node's inbox: requests that wait for approvals. What writes does so inside a
-// transaction of the caller's.
+// Stores the signing requests that wait for approvals, so that they survive a restart. They live in
+// the table `letter`. Each row has the request and `notes`, the metadata that node/core keeps about
+// it. Both are opaque here. All writes must run inside the caller's transaction.
 
 #pragma once
 
@@ -10,10 +11,10 @@
 
 namespace quorate::store {
 
-// What node/core has noted of each request, in the order of their coming.
+// Returns the `notes` of every pending request, in order of arrival.
 Result<std::vector<Bytes>> pending_notes(Database& database);
 Result<std::optional<Bytes>> pending_request_bytes(Database& database, const ByteArray<32>& id);
-// Inserts, or writes over the row of the same id.
+// Inserts a pending request, or replaces the one with the same id.
 Status put_pending(Database& database, const ByteArray<32>& id, std::uint64_t not_after,
                    ByteView notes, ByteView request);
 Status remove_pending(Database& database, const ByteArray<32>& id);

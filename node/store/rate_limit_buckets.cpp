@@ -10,11 +10,13 @@ namespace quorate::store {
 namespace {
 
 constexpr std::int64_t forgotten_at_once = 4;
-// Twice Replica::largest_clock_difference_ms, which this module can't see.
+// The most by which two replicas' clocks may differ. It must be twice
+// `Replica::largest_clock_difference_ms`, whose header this module can't include.
 constexpr std::int64_t replicas_apart_ms = 120'000;
 
-// A token costs as many units as the bucket's time has milliseconds, and every millisecond pays
-// back `count` of them: `count` tokens in that time, without a fraction.
+// Returns the cost of one token in internal units: one unit for each millisecond of the rate's
+// period. Every millisecond refunds `count` units, so exactly `count` tokens are refilled per
+// period, and no fractions arise.
 std::uint64_t price(const Rate& rate) { return rate.seconds * 1000; }
 
 std::uint64_t paid_back(std::uint64_t owed, const Rate& rate, std::uint64_t elapsed_ms) {
@@ -25,7 +27,7 @@ std::uint64_t paid_back(std::uint64_t owed, const Rate& rate, std::uint64_t elap
 }  // namespace
 
 struct Buckets::Row {
-  std::uint64_t owed;  // in units
+  std::uint64_t owed;  // In the units of `price()`.
   std::uint64_t updated_ms;
 };
 
@@ -49,7 +51,7 @@ Status Buckets::write_held_back() {
   return Done{};
 }
 
-// What is held back belongs to its transaction, and ends with that.
+// Drops only the read cache. Deferred writes end with their transaction's commit or rollback.
 void Buckets::forget_turn() {
   if (!QUORATE_PLANTED(bucket_cached)) known_.forget();
 }
@@ -90,7 +92,8 @@ Result<Buckets::Row> Buckets::read(const std::string& name, const Rate& rate,
   if (seconds == 0 || seconds > Rate::longest_s || owed > Rate::most_count * seconds * 1000) {
     return fail(Code::io, "the bucket " + name + " in the node's database is damaged");
   }
-  // In another time a token costs other units; how many tokens were taken stays.
+  // The row may have been written under another period, and hence another price. The debt is
+  // rescaled, rounding up, so that it represents the same number of tokens.
   const std::uint64_t tokens = owed / (seconds * 1000);
   const std::uint64_t rest = owed % (seconds * 1000);
   const std::uint64_t scaled = tokens * price(rate) + (rest * rate.seconds + seconds - 1) / seconds;
@@ -127,16 +130,18 @@ Status Buckets::forget_used(std::uint64_t from_ms, std::uint64_t to_ms) {
                        to_ms);
 }
 
-// Memory may keep a bucket that this deletes: a full one gives what a new one gives.
+// Deletes some buckets that are full again. They may stay in the read cache, which is harmless
+// because a full bucket behaves like a missing one.
 Status Buckets::forget_full(std::uint64_t now_ms) {
-  // Once in a transaction, and then for all that were taken since.
+  // The DELETE runs at most once per transaction. Each `take()` adds to the next one's budget.
   to_forget_ += forgotten_at_once;
   if (forgot_in_ == database_.begun()) return Done{};
   forgot_in_ = database_.begun();
-  // It must be full by the slowest replica's clock, too, or that one would find it refilled early.
+  // The bucket must also be full by the slowest replica's clock. Otherwise that replica would see
+  // it refill early.
   const std::int64_t full_by_ms =
       static_cast<std::int64_t>(now_ms) - (database_.server() != nullptr ? replicas_apart_ms : 0);
-  // Of an IN, PostgreSQL may make a join that reads the whole table.
+  // PostgreSQL may plan IN as a join that scans the whole table. ANY (ARRAY(...)) avoids that.
   return database_.run(database_.dialect() == Dialect::sqlite
                            ? "DELETE FROM bucket WHERE name IN (SELECT name FROM bucket WHERE "
                              "full_ms <= ?1 LIMIT ?2)"

@@ -34,7 +34,7 @@ Result<std::vector<std::pair<std::string, ReleasedName>>> Releases::names(const 
                               " WHERE root_id = ?1 AND name >= ?2 ORDER BY name LIMIT ?3"));
   query.bind(1, root).bind(3, Pages::most_rows);
   std::vector<std::pair<std::string, ReleasedName>> all;
-  // Each page but the first begins with the last name of the one before.
+  // The query's lower bound is inclusive, so each later page repeats one name, which is skipped.
   for (std::string last;; last = all.back().first) {
     query.bind(2, last);
     std::int64_t rows = 0;
@@ -87,7 +87,8 @@ Status Releases::put_certificate(const Id& root, ByteView certificate) {
       root, certificate);
 }
 
-// Among the certificates, under an id that no root has: so the tables stay as earlier releases know them.
+// A chain is stored in `root_certificate`, under a derived id that no root has. This keeps the
+// schema compatible with earlier releases.
 Result<Bytes> Releases::chain(const Id& root) {
   return certificate(layout::hash("x509-chain", root));
 }

@@ -1,5 +1,8 @@
-// What a node keeps of releases: which name has which content, the statements that it approved, and its
-// roots' own certificates, OpenPGP's or X.509's. Writes are inside a transaction of the caller's.
+// Stores what a node must remember about signed software releases: the content that it approved for
+// each release name, so that policy can refuse other content under that name, and the approved
+// statements. It also stores the roots' own OpenPGP or X.509 certificates.
+//
+// All writes must run inside the caller's transaction.
 
 #pragma once
 
@@ -12,13 +15,14 @@
 namespace quorate::store {
 
 struct ReleasedName {
-  std::string content;    // that was approved last
-  std::uint64_t since_s;  // the first approval, of whatever content
+  std::string content;  // Identifies the most recently approved content.
+  std::uint64_t since_s;  // When the name was first approved, with any content.
 };
 
 struct KeptStatement {
   Bytes statement;
-  Bytes first;  // minisign's, where the request id is that of the comment
+  // For a request to sign a minisign trusted comment, the first signature, which covers the file.
+  Bytes first;
 };
 
 class Releases {
@@ -27,24 +31,25 @@ class Releases {
   explicit Releases(Database& database) : database_(database) {}
 
   Result<std::optional<ReleasedName>> find_name(const Id& root, const std::string& name);
-  // A name that is there keeps its time.
+  // Sets the content of a name. An existing name keeps its original `since_s`.
   Status put_name(const Id& root, const std::string& name, const ReleasedName& released);
-  // What another member knows. The earlier time counts. If the contents differ, the name is left
-  // with one that no release has.
+  // Merges an entry from another member's hand-over. The earlier `since_s` wins. If the contents
+  // conflict, the content becomes "in doubt", which matches no release.
   Status merge_name(const Id& root, const std::string& name, const ReleasedName& released);
-  // Ascending.
+  // Returns all of the root's released names, in ascending order.
   Result<std::vector<std::pair<std::string, ReleasedName>>> names(const Id& root);
 
-  // Also those of certificates, which stand among the texts; but not those in the archive.
+  // Looks up an approved statement by request id. This also finds the statements of certificates,
+  // which `Texts` stores, but does not search the archive.
   Result<std::optional<KeptStatement>> find_statement(const Id& request);
   Status put_statement(const Id& request, const KeptStatement& stored);
-  // Whether there was one.
+  // Erases a statement that `put_statement()` stored. Returns true if it existed.
   Result<bool> erase_statement(const Id& request);
 
-  // Empty: there is none.
+  // Returns the root's own certificate, or empty bytes if none is stored.
   Result<Bytes> certificate(const Id& root);
   Status put_certificate(const Id& root, ByteView certificate);
-  // The signed chain of an X.509 root. Empty: there is none.
+  // Returns the signed chain of an X.509 root, or empty bytes if none is stored.
   Result<Bytes> chain(const Id& root);
   Status put_chain(const Id& root, ByteView chain);
 

@@ -1,4 +1,4 @@
-// What was read from a database or written to it, kept so that the server need not be asked again.
+// A cache of rows that were read or written, which saves round trips to a database server.
 
 #pragma once
 
@@ -8,7 +8,8 @@
 
 namespace quorate::store {
 
-// Empty again after any roll-back. Whoever has one forgets it when others may have written.
+// The cache empties itself after any rollback, since it may reflect writes that were undone. It
+// can't detect other replicas' writes: its owner must call `forget()` whenever those are possible.
 template <typename Rows>
 class Remembered {
  public:

@@ -7,7 +7,8 @@
 namespace quorate::store {
 namespace {
 
-// Names go into messages and into files of lines. No release has stored one with a control character.
+// Rejects control characters, because root names end up in messages and line-based files. No
+// release stores such a name, so it can only come from a modified database.
 Result<std::string> read_root_name(const Query& row) {
   std::string name = row.text(0);
   if (std::ranges::none_of(name, [](unsigned char c) { return c < 0x20 || c == 0x7f; }))
@@ -100,7 +101,7 @@ Status put_server_certificate(Database& database, const ByteArray<32>& root_id,
 
 Result<std::vector<layout::Signed>> node_cards(Database& database) {
   const auto read = +[](const Query& row) -> Result<layout::Signed> {
-    // A signature of another size verifies no better than zeros.
+    // A signature of the wrong size becomes all zeros, which the caller's verification rejects.
     return layout::Signed{row.blob(0), exactly<64>(row.blob(1)).value_or(ByteArray<64>{})};
   };
   return database.all(read, "SELECT body, signature FROM node_card ORDER BY rowid");

@@ -1,5 +1,8 @@
-// The roots that a node is or was a member of, each with its newest certified record and the node's sealed
-// share.
+// Stores the roots of which a node is or was a member, each with the record of its newest activated
+// epoch and the node's sealed share. This file also covers three small tables: clients that use a
+// root, server certificates, and other nodes' cards.
+//
+// All writes must run inside the caller's transaction.
 
 #pragma once
 
@@ -19,41 +22,41 @@ struct RootRow {
   std::string name;
   ByteArray<32> root_id{};
   Hash ceremony{};
-  Bytes record;                      // epoch record
-  std::optional<SealedShare> share;  // none: it was lost, given up or retired
+  Bytes record;  // The encoded epoch record.
+  std::optional<SealedShare> share;  // Absent if the share was lost, given up or retired.
 };
 
 class Roots {
  public:
   explicit Roots(Database& database) : database_(database) {}
 
-  Result<std::vector<RootRow>> all();  // by name
+  Result<std::vector<RootRow>> all();  // Sorted by name.
   Result<std::optional<RootRow>> find(const std::string& name);
   Result<std::optional<std::string>> name_of(const ByteArray<32>& root_id);
-  // Inserts, or writes over the root of the same name. Inside a transaction of the caller's.
+  // Inserts the root, or replaces the root with the same name.
   Status put(const RootRow& row);
 
  private:
   Database& database_;
 };
 
-// Which clients a change of a root would hurt. Refusals for a node's state stand in no ledger, nor
-// does a channel's version, so nothing else remembers them. One row for a client, root and reason.
-
+// A client that a change to a root would break: it runs an old release, or it was refused because
+// the root is turned off. The ledger records neither protocol versions nor refusals caused by the
+// node's state, so this is the only trace. There is one row per client, root and reason.
 struct SeenClient {
-  enum class Why : std::uint8_t { old_release = 1, turned_away = 2 };  // as in the database
+  enum class Why : std::uint8_t { old_release = 1, turned_away = 2 };  // Stored values.
   Why why;
   ByteArray<32> identity;
-  std::uint64_t period;  // old_release: the epoch; turned_away: `from` of the retirement
+  std::uint64_t period;  // The epoch for `old_release`; the retirement's `from` for `turned_away`.
   std::uint64_t time_s;
 };
 
 Result<std::vector<SeenClient>> seen_clients(Database& database, const ByteArray<32>& root_id);
-// Inside a transaction of the caller's.
+// Inserts the row, or updates its `period` and `time_s`.
 Status put_seen_client(Database& database, const ByteArray<32>& root_id, const SeenClient& client);
 
-// The newest X.509 certificate that this node approved for each server and issuing CA: what ends next.
-
+// The newest X.509 certificate that this node approved for a server or an issuing CA. These rows
+// let the node report which certificates expire next.
 struct ServerCertificate {
   std::string name;
   ByteArray<32> request_id;
@@ -61,19 +64,19 @@ struct ServerCertificate {
   std::uint64_t valid_before;
 };
 
-// The thousand that end first, in that order. One that has ended is among them for a week.
+// Returns up to 1,000 certificates, earliest expiry first. An expired one is listed for a week.
 Result<std::vector<ServerCertificate>> server_certificates(Database& database,
                                                            const ByteArray<32>& root_id,
                                                            std::uint64_t now_s);
 
-// Replaces that of its name, unless that began later. In a transaction of the caller's.
+// Replaces the certificate with the same name, unless the stored one has a later `valid_after`.
+// Also deletes the root's rows that expired at least a week ago.
 Status put_server_certificate(Database& database, const ByteArray<32>& root_id,
                               const ServerCertificate& certificate, std::uint64_t now_s);
 
-// Other nodes' cards, as they were signed. Whoever reads them verifies them.
-
+// Returns the other nodes' signed cards. The caller must verify the signatures.
 Result<std::vector<layout::Signed>> node_cards(Database& database);
-// In the place of all before, inside a transaction of the caller's.
+// Replaces all stored cards.
 Status put_node_cards(Database& database, const std::vector<layout::Signed>& cards);
 
 }  // namespace quorate::store

@@ -13,19 +13,22 @@
 
 namespace quorate::store::serial_packs {
 
-// Lets a node start without reading the table `live`, whose rows lie all over its file.
+// Packs are an on-disk cache that lets a node start without scanning the table `live`, whose rows
+// are scattered over the SQLite file.
 //
-// From 65,536 rows on, SQLite also keeps their serials in `live_pack`, thousands to a row. A trigger puts
-// each new one into `live_new` until it is packed, so an older release keeps the packs complete as well.
-// They are derived from `live`: a move leaves them out, and they are made anew if a part is missing or damaged.
+// Once `live` has 65,536 rows, its serials are also stored in `live_pack`, thousands to a row. A
+// trigger copies each new serial to `live_new`, where it stays until it is packed. The trigger is
+// part of the database, so the cache stays complete even while an older release runs.
+//
+// `live` remains authoritative. A move to PostgreSQL omits the cache, and the cache is rebuilt if
+// any part of it is missing or damaged.
 
-// By root and highest byte. One part fits the processor's cache, so it is quickly split into buckets.
+// Serials, grouped by root and by highest byte. One part fits in the processor's cache, which makes
+// it fast to split into buckets.
 using Parts = std::map<ByteArray<32>, std::array<std::deque<std::uint64_t>, 256>>;
 
-// Every serial of `live`, and perhaps pruned ones that end no earlier than one that is there.
 enum class From { packs, rows };
 Result<Parts> read(Database& database, From from);
-// Packs the new serials, and thins out a few packs of which half is pruned. Both have their own transactions.
 Status update(Database& database, std::size_t live_rows);
 Status remove(Database& database);
 
@@ -34,7 +37,10 @@ Status remove(Database& database);
 namespace quorate::store {
 namespace {
 
-constexpr std::uint64_t leaves_between_packs = 4093;  // a prime, which no rhythm of records avoids
+// The interval between updates of the packs. Only a leaf with an SSH certificate triggers an
+// update, so the interval is a prime, which a short repeating pattern of records can't keep
+// missing.
+constexpr std::uint64_t leaves_between_packs = 4093;
 
 std::size_t byte_of_serial(std::uint64_t serial, unsigned index) {
   return (serial >> (56 - 8 * index)) & 0xff;
@@ -70,7 +76,7 @@ void Serials::set_live(const Row& row, bool is_present) {
   const auto found = std::ranges::find(bucket, rest);
   if ((found != bucket.end()) == is_present) return;
   if (is_present) {
-    // A vector that doubles would waste up to half of the memory.
+    // The bucket grows in small steps, because doubling would waste up to half of the memory.
     if (bucket.size() == bucket.capacity()) bucket.reserve(bucket.size() + bucket.size() / 16 + 4);
     bucket.push_back(rest);
     ++size_;
@@ -96,7 +102,7 @@ Status Serials::load() {
     read = serial_packs::read(database_, serial_packs::From::rows);
   }
   QUORATE_TRY(serial_packs::Parts all, std::move(read));
-  std::array<std::vector<std::uint64_t>, 256> groups;  // of one part, each for a bucket
+  std::array<std::vector<std::uint64_t>, 256> groups;  // One part's serials, by bucket.
   for (auto& [root_id, parts] : all) {
     for (auto& part : parts) {
       size_ += part.size();
@@ -135,7 +141,8 @@ Status Serials::settle() {
     QUORATE_REACHED("serials: read again after a roll-back");
     QUORATE_TRY(Query query, database_.query("SELECT 1 FROM live WHERE valid_before = ?1 AND"
                                              " leaf = ?2 AND root_id = ?3 AND serial = ?4"));
-    // In two rounds, since one serial may have been freed and taken again.
+    // All affected serials are removed before any is restored, because one serial can appear in two
+    // rows if it was freed and then reserved again.
     for (const Row& row : unsure_) set_live(row, false);
     for (const Row& row : unsure_) {
       QUORATE_TRY(const bool is_there,
@@ -267,12 +274,14 @@ namespace {
 constexpr std::size_t least_rows = 65'536;
 constexpr std::size_t most_in_pack = 8192;
 
-// `entries` has a u32 end and a u64 serial for each certificate. `due` is the median of the ends.
-// The last entry is a checksum with the end 0, which earlier releases take for pruned.
+// The column `entries` has a u32 expiry and a u64 serial for each certificate, both big-endian.
+// `due` is the median expiry: once pruning has passed it, the pack is worth compacting. The last
+// entry is a checksum. Its expiry is 0, so earlier releases skip it as a pruned serial.
 constexpr std::size_t entry_size = 12;
 constexpr std::array drop_all = {"DROP TRIGGER IF EXISTS live_added",
                                  "DROP TABLE IF EXISTS live_new", "DROP TABLE IF EXISTS live_pack"};
-// SQLite can't drop a table that has a damaged page. This leaves its pages unused.
+// SQLite can't drop a table that has a damaged page. As a fallback, these statements remove the
+// tables from the schema directly, which leaks their pages.
 constexpr std::array forget_all = {
     "PRAGMA writable_schema=ON",
     "DELETE FROM sqlite_master WHERE tbl_name IN ('live_new', 'live_pack') OR name = 'live_added'"};
@@ -303,9 +312,9 @@ Status run_all(Database& database, std::span<const char* const> statements) {
 }
 
 struct State {
-  bool has_packs;           // both tables and the trigger
-  bool has_remains;         // any of the three
-  std::uint32_t first_end;  // in `live`; what ends earlier is pruned
+  bool has_packs;  // Both tables and the trigger exist.
+  bool has_remains;  // At least one of the three exists.
+  std::uint32_t first_end;  // The earliest expiry in `live`. Earlier entries were pruned.
 };
 
 Result<State> state_of(Database& database) {
@@ -317,7 +326,9 @@ Result<State> state_of(Database& database) {
                as_end(query.is_null(1) ? INT64_MAX : query.integer(1))};
 }
 
-// A row has a root, and then either a serial and its end, or the entries of a pack and NULL.
+// Passes each row's entries to `on_entries`, except those that expire before `first`. A row is
+// either (root id, serial, expiry) or (root id, packed entries, NULL). Fails with `io` if a pack's
+// checksum is wrong.
 template <typename Take>
 Status scan(Query& query, std::uint32_t first, Take on_entries) {
   for (std::vector<Entry> entries;; entries.clear()) {
@@ -361,8 +372,9 @@ Status write_packs(Database& database, const State& state) {
     QUORATE_CHECK(run_all(database, drop_all));
     QUORATE_CHECK(run_all(database, create_all));
   }
-  // More than the busy roots add. Those that are written meanwhile are not due, so both statements mean
-  // the same ones.
+  // This selects the packs to compact. The limit exceeds the number of roots with new serials, so
+  // compaction keeps up with the packs that they add. Packs written below are not yet due, so the
+  // SELECT and the DELETE match the same rows.
   const std::string due =
       " WHERE rowid IN (SELECT rowid FROM live_pack WHERE due < ?1 ORDER BY due"
       " LIMIT (SELECT 3 + count(DISTINCT root_id) FROM live_new))";
@@ -382,6 +394,8 @@ Status write_packs(Database& database, const State& state) {
 
 }  // namespace
 
+// Returns every serial in `live`. When read from the packs, the result may also contain pruned
+// serials that expire no earlier than some row of `live`.
 Result<Parts> read(Database& database, From from) {
   QUORATE_TRY(const State state, state_of(database));
   QUORATE_TRY(Query query,
@@ -395,16 +409,20 @@ Result<Parts> read(Database& database, From from) {
   return all;
 }
 
+// Packs the new serials, and compacts a few packs that are at least half pruned. Runs its own
+// transaction.
 Status update(Database& database, std::size_t live_rows) {
   QUORATE_TRY(const State state, state_of(database));
   if (!state.has_remains && live_rows < least_rows) return Done{};
-  // They are written to the log and to the file, and must leave room for verdicts.
+  // The first packs are written to both the write-ahead log and the database file, and must leave
+  // disk space for verdicts.
   if (!state.has_packs)
     QUORATE_CHECK(
         database.files().check_capacity(database.folder() / ".", 4 * entry_size * live_rows));
   return in_transaction(database, [&] { return write_packs(database, state); });
 }
 
+// Removes the cache, even if it is damaged. Runs its own transactions.
 Status remove(Database& database) {
   Status removed = in_transaction(database, [&] { return run_all(database, drop_all); });
   if (removed || !database.write_problem().empty()) return removed;

@@ -15,12 +15,14 @@ namespace {
 
 constexpr std::int64_t layout_version = 2;
 constexpr std::int64_t layout_with_epochs = 3;
-// In the newest layout: there, whatever it says, where the way back leads to layout 3.
+// If this fact exists, with any value, a downgrade from the newest layout leads to layout 3, not 2.
 constexpr std::string_view barred_fact = "needs-layout-3";
-// Of a file whose node has moved to a server. Below zero, where no later layout will be.
+// Marks a file whose node has moved to a server. It is negative so that no future layout uses it.
 constexpr std::int64_t layout_of_moved = -1;
 constexpr std::string_view moved_fact = "moved-to";
 
+// `check_tables()` compares the schemas in this file with the database byte for byte. Any edit to
+// them, even of whitespace, makes the node refuse existing databases.
 constexpr const char* tables = R"(
 CREATE TABLE fact (name TEXT PRIMARY KEY, value BLOB NOT NULL) STRICT;
 CREATE TABLE leaf (number INTEGER PRIMARY KEY, data BLOB NOT NULL) STRICT;
@@ -87,7 +89,7 @@ CREATE TABLE root (
   share BLOB) STRICT;
 )";
 
-// Beside those, in either layout.
+// `open()` also adds these tables to a database of layout 2, without changing its layout number.
 constexpr const char* tables_of_epochs = R"(
 CREATE TABLE consent (
   id BLOB, place INTEGER, role INTEGER NOT NULL, person TEXT NOT NULL, signature BLOB NOT NULL,
@@ -130,7 +132,7 @@ CREATE TABLE handover (
   since INTEGER NOT NULL, state INTEGER NOT NULL, PRIMARY KEY (root_id, transcript)) STRICT;
 )";
 
-// An older release leaves these as they are, so the node can go back to one.
+// Older releases ignore these tables, so they don't prevent a downgrade.
 constexpr const char* tables_of_inbox_and_cards = R"(
 CREATE TABLE letter (
   id BLOB NOT NULL UNIQUE, not_after INTEGER NOT NULL, notes BLOB NOT NULL,
@@ -138,12 +140,14 @@ CREATE TABLE letter (
 CREATE TABLE node_card (body BLOB NOT NULL, signature BLOB NOT NULL) STRICT;
 )";
 
-// A release without marks left the keys of ended ceremonies to its next start.
+// Releases without the table `mark` destroyed the token keys of ended ceremonies at their next
+// start. When the table is added, this marks any such keys that may be left: the receive keys of
+// confirmed, active and aborted ceremonies, and the share keys of aborted ones.
 constexpr const char* mark_keys_left =
     "INSERT INTO mark SELECT 1, id, root, 0 FROM ceremony WHERE state >= 3"
     " UNION ALL SELECT 2, id, root, 0 FROM ceremony WHERE state = 5 AND candidate IS NULL";
 
-// One by one, as SQLite remembers them.
+// Splits a schema into statements, each in the exact form that SQLite stores in `sqlite_master`.
 std::vector<std::string> statements(std::string_view rest) {
   std::vector<std::string> all;
   for (std::size_t end = rest.find(';'); end != std::string_view::npos; end = rest.find(';')) {
@@ -158,7 +162,8 @@ constexpr std::array later_tables = {
     tables_of_releases, tables_of_x509,    tables_of_handovers, tables_of_inbox_and_cards,
     tables_of_verdicts, tables_of_serials, tables_of_texts};
 
-// The usual case, in one pass over the schema: there is nothing to add, and nothing was changed.
+// Returns true if every expected table and index exists unaltered. This is the fast path of a
+// normal start, and takes one pass over the schema.
 Result<bool> has_all_tables(Database& database) {
   static const std::vector<std::string> expected = [] {
     std::string sql = std::string(tables) + tables_of_epochs;
@@ -220,7 +225,8 @@ Result<std::unique_ptr<Store>> Store::open(const std::filesystem::path& file, Fi
   if (const Status created = store->create_tables(); !created) {
     return fail(created.error().code, file.string() + ": " + created.error().message);
   }
-  // What the disk failed on is of no more use, and would keep what is erased from now on.
+  // Older generations are database files that were abandoned after a disk failure. They are no
+  // longer needed, and would retain personal data that is later erased from the current file.
   for (const std::filesystem::path& older : older_generations(file, files)) {
     files.remove(older);
   }
@@ -361,7 +367,7 @@ Result<std::optional<Bytes>> Store::moved_to(const std::filesystem::path& file, 
   Store store(std::move(database));
   QUORATE_TRY(const std::int64_t version, store.layout_number());
   if (version != layout_of_moved) return std::optional<Bytes>();
-  // Our SQL must not meet a file without that table.
+  // The file's schema has not been checked, so `fact` must be shown to exist before it is queried.
   QUORATE_TRY(const std::set<std::string> table_names, tables_in(store.database()));
   if (table_names.contains("fact")) {
     QUORATE_TRY(std::optional<Bytes> copy_id, store.fact(moved_fact));
@@ -390,7 +396,8 @@ Status Store::leave_newest_layout() {
   return database_->run(is_barred ? "PRAGMA user_version = 3" : "PRAGMA user_version = 2");
 }
 
-// SQLite keeps the text of each statement that made a table. Our own SQL must not meet others.
+// Checks that each statement of `sql` appears verbatim in `sqlite_master`, where SQLite keeps the
+// definition of every table and index. The store's queries rely on exactly these definitions.
 Status Store::check_tables(std::string_view sql) {
   QUORATE_TRY(Query query, database_->query("SELECT 1 FROM sqlite_master WHERE sql = ?1"));
   for (const std::string& statement : statements(sql)) {
@@ -435,7 +442,7 @@ Result<std::optional<std::uint64_t>> Horizon::time_ms() {
 
 Status Horizon::begin_at(std::uint64_t at_ms) {
   QUORATE_TRY(const std::optional<std::uint64_t> before, time_ms());
-  // An empty ledger has no last record, and its node has forgotten nothing.
+  // For an empty ledger `at_ms` is 0. Such a node has forgotten nothing, and needs no horizon yet.
   if (at_ms <= before.value_or(0)) return Done{};
   return put(at_ms);
 }
@@ -447,7 +454,8 @@ Status Horizon::put(std::uint64_t at_ms) {
       layout::Writer().u64(at_ms).bytes());
 }
 
-// From the leaves, since stored answers are pruned. The newest of them are never in the archive.
+// This reads the ledger's leaves, because rows of `answer` are pruned. The newest leaves are never
+// archived, so the table `leaf` suffices.
 Result<std::vector<Bytes>> newest_verdicts(Store& store, std::size_t max_records) {
   constexpr int max_leaves = 8192;
   constexpr int leaves_of_page = 256;

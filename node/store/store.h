@@ -1,11 +1,15 @@
-// A node's whole durable memory: one database, one writer, one transaction at a time. The database is
-// a file, or it is on a server, where the node's replicas take turns at being that writer.
+// The entry point to a node's durable state.
+//
+// A verdict, its ledger record, the spent commitment and the rate limit counters must be stored
+// together or not at all. They therefore share one database, with one writer and one transaction at
+// a time. The database is either a SQLite file, or a shared database on a server, where the node's
+// replicas take a lock to become the writer.
 //
 //   QUORATE_TRY(Transaction transaction, store.begin());
 //   QUORATE_CHECK(store.verdicts().put(...));
 //   QUORATE_CHECK(transaction.commit());        // durable from here on
 //
-// A Transaction that dies uncommitted leaves nothing behind.
+// A `Transaction` that is destroyed without a commit rolls back.
 
 #pragma once
 
@@ -38,6 +42,8 @@ class Transaction {
   Transaction& operator=(const Transaction&) = delete;
   ~Transaction();
 
+  // Flushes deferred rate limit writes and commits. May be called only once. After a failure, the
+  // caller must not assume that nothing was stored.
   Status commit();
 
  private:
@@ -49,30 +55,32 @@ class Transaction {
 
 class Store {
  public:
-  // Opens the node's database, or makes one. Fails with `io`, naming the file, and where another
-  // process has it open; with `configuration` where the node has moved to a server.
-  // `files` outlives the store.
+  // Opens the node's SQLite file, creating it if necessary. `files` must outlive the store. Fails
+  // with `io` and the file's name if the file is unusable or another process has it open, and with
+  // `configuration` if the node has moved to a server.
   static Result<std::unique_ptr<Store>> open(const std::filesystem::path& file,
                                              Files& files = real_files());
 
-  // A database that others share, in either dialect. Connects, and only reads. Fails as
-  // Server::connect() does, with `configuration` where it has no tables of a node or a newer layout, and
-  // with `io` where a table was changed.
+  // Connects to a shared database of either SQL dialect and checks its schema, without writing.
+  // Fails as `Server::connect()` does, with `configuration` if the database has no node tables or a
+  // newer layout, and with `io` if a table was altered.
   static Result<std::unique_ptr<Store>> open(std::unique_ptr<Database> database);
 
-  // Makes all tables in a database that has none of them, empty and in the newest layout. That is one
-  // transaction, and `also` runs in it first: it may drop_tables(), and make tables of its own. The
-  // caller has connected. Fails with `configuration` where the role may not make tables, and with `io`.
+  // Creates all tables, empty and in the newest layout, in a connected database that has none of
+  // them. This is one transaction. `also` runs first within it, and may call `drop_tables()` or
+  // create further tables. Fails with `configuration` if the database role may not create tables,
+  // and otherwise with `io`.
   using Also = std::function<Status(Database&)>;
   static Result<std::unique_ptr<Store>> create(std::unique_ptr<Database> database,
                                                const Also& also = {});
-  // Whichever are there of those that create() makes. In a transaction of the caller's.
+  // Drops those tables of `create()` that exist. Must run inside the caller's transaction.
   static Status drop_tables(Database& database);
 
   Result<Transaction> begin();
 
-  // On a shared database verdicts() and buckets() remember what they have read, which holds only as long
-  // as the server's lock is held. This drops it, and so does any roll-back.
+  // Drops the rows that `verdicts()` and `buckets()` have cached from a shared database. They are
+  // valid only while this replica holds the server's lock, so this must be called between one
+  // locked transaction and the next. A rollback drops them too.
   void forget_turn();
 
   Ceremonies& ceremonies() { return ceremonies_; }
@@ -86,33 +94,39 @@ class Store {
   Retirements retirements() { return Retirements(*database_); }
   Texts texts() { return Texts(*database_); }
 
-  // Which releases open the file: one that does not know the number refuses. open() makes the tables of
-  // all layouts and leaves the number as it is; node/ledger moves the rows.
-  //   2, 3   verdicts under random keys. The oldest releases know only 2
-  //   4      verdicts in order of time. PostgreSQL never had another
+  // The layout number is the version of the schema. A release refuses a database whose number it
+  // does not know. `open()` creates the tables of all layouts but leaves an existing number
+  // unchanged; node/ledger migrates the rows.
+  //   2, 3   Verdicts have random keys. The oldest releases know only layout 2.
+  //   4      Verdicts are ordered by time. This is the only layout on PostgreSQL.
   static constexpr std::int64_t newest_layout = 4;
   Result<std::int64_t> layout_number();
-  // For node/ledger, in its transactions. The way back leads to the lowest that the data allows.
+  // node/ledger calls these in its upgrade and downgrade transactions. A downgrade sets the lowest
+  // layout that the data allows: 3 after `bar_older_releases()`, and otherwise 2.
   Status enter_newest_layout();
   Status leave_newest_layout();
 
-  // In the transaction that first writes more than the creation of a root: a release that knows no
-  // more would misread it, and does not open the file from then on, not even after a downgrade.
+  // Locks out the releases that know only layout 2, even after a downgrade. They understand no
+  // ceremony beyond the creation of a root, so call this in any transaction that writes ceremony
+  // state that they would misread.
   Status bar_older_releases();
 
-  // Of a file whose rows were copied to a server, in a transaction of its own: from now on no release
-  // opens the file, and open() says that the node has moved. `copy_id` names the copy.
+  // Disables a SQLite file whose rows have been copied to a server, so that the node can't run on
+  // stale state. From then on no release opens the file, and `open()` reports that the node has
+  // moved. `copy_id` identifies the copy. Runs its own transaction.
   Status bar_all_releases(ByteView copy_id);
-  // The `copy_id` of a file that was barred so. None: it is not barred, or there is no such file. Makes
-  // none, and changes no row. Fails with `io`, also where another store has the file open.
+  // Returns the `copy_id` that `bar_all_releases()` stored, or nothing if the file is missing or
+  // was not disabled. Creates no file and changes no row. Fails with `io`, for example if another
+  // store has the file open.
   static Result<std::optional<Bytes>> moved_to(const std::filesystem::path& file,
                                                Files& files = real_files());
 
-  // What `init` writes once: the sealed identity, the canary, the name.
+  // Facts are named values. They include what `init` writes, such as the sealed identity key, as
+  // well as the signed changes and the horizon. `put_fact()` overwrites an existing value.
   Result<std::optional<Bytes>> fact(std::string_view name);
   Status put_fact(std::string_view name, ByteView value);
 
-  // For modules with tables of their own in the same database, and in the same transactions.
+  // Gives access to modules that keep their own tables in this database and share its transactions.
   Database& database() { return *database_; }
 
  private:
@@ -122,7 +136,7 @@ class Store {
   Status check_shared();
   Status add_tables_of_epochs();
   Status add_later_tables();
-  Status add_tables(std::string_view sql);  // or checks them, where one is there
+  Status add_tables(std::string_view sql);  // Only checks them if any already exists.
   Status check_tables(std::string_view sql);
 
   std::unique_ptr<Database> database_;
@@ -132,20 +146,21 @@ class Store {
   Buckets buckets_;
 };
 
-// The time by which the node prunes, erases and archives (node/ledger/maintenance.h says how it moves).
-// It is stored in the transaction that deletes by it, so a node always knows up to when it may have
-// forgotten requests.
+// The horizon is the time that the node uses, instead of its clock, to decide what to prune, erase
+// and archive. node/ledger/maintenance.h explains how it advances. It is stored in the same
+// transaction as the deletions, so the node always knows up to what time it may have forgotten
+// requests.
 //
-// It is a row of `fact`, which older releases ignore. A downgrade leaves it there: what was pruned
-// is still gone after the next upgrade. What writes does so inside a transaction of the caller's.
-
+// The horizon is a row of `fact`, which older releases ignore. A downgrade keeps the row, because
+// pruned data is still missing after the next upgrade. Writes must run inside the caller's
+// transaction.
 class Horizon {
  public:
   explicit Horizon(Database& database) : database_(database) {}
 
-  // Unix time. None before the first start.
+  // Returns the horizon in Unix milliseconds, or nothing before the node's first start.
   Result<std::optional<std::uint64_t>> time_ms();
-  // For the migration, with the time by which it left rows behind. Never lowers the horizon.
+  // Raises the horizon to the cutoff by which the migration discarded rows. Never lowers it.
   Status begin_at(std::uint64_t at_ms);
   Status put(std::uint64_t at_ms);
 
@@ -153,9 +168,8 @@ class Horizon {
   Database& database_;
 };
 
-// The last things that a node decided, for its status page.
-
-// The records of the newest verdicts, the oldest of them first. `io`.
+// Returns the records of up to `max_records` recent verdicts, oldest first, for the status page.
+// Searches only the newest 8,192 leaves. Fails with `io`.
 Result<std::vector<Bytes>> newest_verdicts(Store& store, std::size_t max_records);
 
 }  // namespace quorate::store

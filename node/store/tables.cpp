@@ -128,11 +128,12 @@ std::vector<Table> tables_of_the_roots() {
 }
 // clang-format on
 
-// The same tables as in a file. Texts are bytea, so that they sort by their bytes whatever the server's
-// locale, and may have any. There is no sequence: a row's number is one above the highest.
+// These tables mirror the SQLite schema. Strings are bytea, so that they can contain any byte and
+// sort bytewise regardless of the server's locale. There are no sequences: a new row is numbered
+// one above the current maximum.
 //
-// An entry of an index has at most 2,700 bytes. The longest keys are released names (about 1,000) and
-// the names of buckets (a profile's name, and a person's or a host's).
+// PostgreSQL limits an index entry to about 2,700 bytes. The longest keys are released names (about
+// 1,000 bytes) and bucket names (a profile's name plus a person's or host's name).
 constexpr const char* schema_on_postgres =
     R"(
 CREATE TABLE layout (number bigint PRIMARY KEY);
@@ -254,8 +255,9 @@ CREATE TABLE holding_bundle_split (
   signatures bytea NOT NULL);
 CREATE TABLE holding_bundle_trusted (one bigint PRIMARY KEY CHECK (one = 1), hash bytea NOT NULL);
 )"
-    // Hashes, signatures and sealed keys don't shrink, so the server need not try. And a verdict's texts
-    // stay in their row while that fits a page: a second table would double their writes.
+    // Hashes, signatures and sealed keys are incompressible, so compression is turned off. A
+    // verdict's texts stay inline while the row fits in a page, because moving them to the TOAST
+    // table would double the writes.
     R"(
 ALTER TABLE leaf ALTER data SET STORAGE EXTERNAL;
 ALTER TABLE answer ALTER listed SET STORAGE EXTERNAL, ALTER proof SET STORAGE EXTERNAL;
@@ -268,7 +270,8 @@ ALTER TABLE ceremony
   ALTER record SET STORAGE EXTERNAL, ALTER candidate SET STORAGE EXTERNAL,
   ALTER confirms SET STORAGE EXTERNAL;
 )"
-    // ANALYZE keeps samples of a column in pg_statistic, where they would outlast their erasure.
+    // Statistics are disabled for personal data and sealed secrets. ANALYZE would copy sample
+    // values to pg_statistic, where they would survive their erasure.
     R"(
 ALTER TABLE text ALTER texts SET STATISTICS 0;
 ALTER TABLE shared_text ALTER salt SET STATISTICS 0, ALTER text SET STATISTICS 0;
@@ -284,7 +287,7 @@ ALTER TABLE ceremony ALTER receive_keys SET STATISTICS 0, ALTER candidate SET ST
 
 struct TableOnServer {
   bool is_logged = false;
-  std::map<std::string, std::string, std::less<>> types;  // by column
+  std::map<std::string, std::string, std::less<>> types;  // SQL types, by column name.
 };
 using TablesOnServer = std::map<std::string, TableOnServer, std::less<>>;
 
@@ -329,7 +332,7 @@ Result<std::set<std::string>> tables_in(Database& database) {
             " AND substr(name, 1, 7) <> 'sqlite_'"
           : "SELECT convert_to(relname, 'UTF8') FROM pg_class WHERE relkind IN ('r', 'p')"
             " AND relnamespace <> CAST('pg_catalog' AS regnamespace) AND pg_table_is_visible(oid)"
-            // Hosted databases come with extensions, and those with tables.
+            // Hosted databases come with extensions, whose tables must not be counted.
             " AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = pg_class.tableoid"
             " AND objid = pg_class.oid AND deptype = 'e')";
   QUORATE_TRY(Query query, database.query(sql));

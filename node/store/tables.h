@@ -1,5 +1,6 @@
-// The tables of a node's database, for whoever copies or compares all of it. Those that replicas keep
-// about themselves are not among them, nor is the layout's number.
+// Describes a node's tables independently of the SQL dialect, for code that copies or compares a
+// whole database, and provides the PostgreSQL schema. The description omits the replicas' own
+// bookkeeping tables and the layout number.
 
 #pragma once
 
@@ -15,48 +16,53 @@
 namespace quorate::store {
 
 struct Column {
-  // SQLite takes a text only where it is bound as one. PostgreSQL has bytea for both texts and blobs.
+  // `text` and `blob` differ only on SQLite, whose TEXT columns reject a value that is bound as a
+  // blob. PostgreSQL stores both as bytea.
   enum class Type { integer, text, blob };
   std::string_view name;
   Type type;
   bool may_be_null = false;
 };
 
-// Two tables are read in the order of SQLite's `rowid`. There it is a column like any other, which
-// PostgreSQL's tables have too. So a copy of all columns is all there is to copy: no table has a
-// sequence.
+// Copying the listed columns copies all of a table's state, since no table uses a sequence.
+// `letter` and `node_card` are ordered by SQLite's implicit `rowid`, so it is listed as a column,
+// and is an ordinary column on PostgreSQL.
 struct Table {
   std::string_view name;
-  // So many of the first columns are its key: unique, never NULL, with an index, and in the same order
-  // in both dialects. The next page is `WHERE (a, b) > (?1, ?2) ORDER BY a, b LIMIT ?3`.
+  // The number of leading columns that form the key. The key is unique, never NULL, indexed, and
+  // sorts identically in both dialects. A reader can therefore page through the table with `WHERE
+  // (a, b) > (?1, ?2) ORDER BY a, b LIMIT ?3`.
   std::size_t key_columns;
-  std::vector<Column> columns;  // not in the schema's order: a statement names them
+  std::vector<Column> columns;  // Not in schema order, so SQL must name the columns.
 
   std::span<const Column> key() const { return std::span(columns).first(key_columns); }
 };
 
-// No name needs quotes in either dialect.
+// Returns all tables. No table or column name needs quoting in either dialect.
 std::span<const Table> all_tables();
 
-// The names of the tables that a statement would find, whoever made them; without the database's own.
+// Returns the names of all tables that are visible to a query, whoever created them. System tables
+// and those of PostgreSQL extensions are omitted.
 Result<std::set<std::string>> tables_in(Database& database);
 
-// Those of node/revocation, `holding_…`, which a file lacks until its node first runs. Does nothing where they
-// are there, as on PostgreSQL they always are.
+// Creates node/revocation's `holding_*` tables, which a SQLite file lacks until its node first
+// runs. Does nothing if they exist, as they always do on PostgreSQL.
 Status add_tables_of_trust(Database& database);
 
-// The node's tables on PostgreSQL. For store.cpp.
+// --- The PostgreSQL schema, for store.cpp
 
-// Its one row has what `user_version` is to a file.
+// This table's single row holds the layout number, which SQLite keeps in `user_version`.
 inline constexpr const char* postgres_layout_table = "layout";
 
-// Statements that end in semicolons. They leave the layout's table empty.
+// Returns the statements that create the schema, each ending in a semicolon. The caller must insert
+// the layout number.
 const char* postgres_schema();
 
-// Fails with `configuration` and the way out.
+// Fails with `configuration` if the role may not create tables. The message gives the GRANT to run.
 Status check_right_to_make_tables(Database& database);
-// That each of these tables is logged, and has its columns with their types. Further columns and
-// tables do no harm. Fails with `io`.
+// Checks that each of `all_tables()` has the expected columns and types, and is logged, since a
+// crash empties an unlogged table. Extra columns and tables are allowed. Keys and indexes are not
+// checked. Fails with `io`.
 Status check_postgres_tables(Database& database);
 
 }  // namespace quorate::store

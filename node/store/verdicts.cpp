@@ -10,7 +10,8 @@
 namespace quorate::store {
 namespace {
 
-// Deleting a row of the old table `verdict` changes a page of an index that lies anywhere.
+// A row of the old table `verdict` counts as this many rows of the pruning budget, because deleting
+// it also writes a random page of an index.
 constexpr std::size_t weight_of_old_verdict = 8;
 
 Unexpected<Error> answer_rewritten(std::uint64_t leaf, const char* problem) {
@@ -42,9 +43,10 @@ Status check_old_verdicts(Database& database, std::uint64_t size,
   }
 }
 
-// Numbers come as the text of an array, and ids of 32 bytes in a row. Each row that is found names its
-// table, and the place of its key, from 1. OFFSET 0 keeps a look-up one: the planner can't make a join
-// of it that reads the whole table.
+// Looks up all keys of a batch with one PostgreSQL query. Integers are passed as array literals,
+// and 32-byte ids are concatenated. Each result row gives its table (`FoundIn`) and the 1-based
+// index of its key. OFFSET 0 keeps the planner from turning the individual lookups into a join that
+// scans the whole table.
 constexpr const char* keys_of_batch =
     "SELECT 1, place, hit.leaf, NULL::bytea FROM unnest(convert_from(?1, 'UTF8')::bigint[],"
     " convert_from(?2, 'UTF8')::bigint[]) WITH ORDINALITY AS k (a, b, place),"
@@ -78,7 +80,7 @@ Bytes row_of_keys(const Map& map, IdOf id_of) {
   return ids;
 }
 
-// The values of a map by the places of their keys.
+// Accesses a map's values by the 1-based indexes that `keys_of_batch` returns, with a bounds check.
 template <typename Map>
 class ByIndex {
  public:
@@ -150,7 +152,7 @@ Status Verdicts::renew(std::uint64_t leaf, const AnswerRow& row) {
 }
 
 Status Verdicts::spend(std::uint64_t made_s, const ByteArray<32>& hiding) {
-  // Both bugs are in the pool of nonces, and this table would hide them.
+  // The simulator plants these two bugs in the nonce pool. This check would mask them.
   if (QUORATE_PLANTED(nonce_kept_after_use) || QUORATE_PLANTED(nonces_on_disk)) return Done{};
   const Nonce key{as_time(made_s), hiding};
   auto& known = known_.get().is_spent;
@@ -162,7 +164,8 @@ Status Verdicts::spend(std::uint64_t made_s, const ByteArray<32>& hiding) {
                     key.first, hiding));
     if (inserted == 1) return Done{};
   } else if (!std::exchange(found->second, true)) {
-    // Without ON CONFLICT: should the row be there after all, the commit fails.
+    // This deliberately has no ON CONFLICT: if the cache is wrong and the row exists, the
+    // transaction fails.
     return database_.run("INSERT INTO spent_nonce (made, hiding) VALUES (?1, ?2)", key.first,
                          hiding);
   }
@@ -170,6 +173,7 @@ Status Verdicts::spend(std::uint64_t made_s, const ByteArray<32>& hiding) {
               "this commitment was spent before: was this machine resumed from a snapshot?");
 }
 
+// Remembers the highest pruned leaf, so that `highest_leaf()` still accounts for it.
 Status Verdicts::note_pruned(std::int64_t leaf) {
   return database_.run(
       "INSERT INTO pruned (number, leaf) VALUES (1, ?1) ON CONFLICT (number) DO UPDATE SET leaf = "
@@ -185,18 +189,21 @@ Result<std::vector<Verdicts::AskedRow>> Verdicts::oldest_asked(std::uint64_t bef
                        as_time(before_s), as_time(count));
 }
 
-// Within a second, `asked` is in random order. Deleting in that order would write a page of `answer`
-// for nearly every row.
+// Prunes a local file. Within one second of `not_after`, `asked` is in random order, and deleting
+// in that order would write a page of `answer` for nearly every row. The rows are therefore read in
+// bulk, and each second's rows are deleted in leaf order.
 Result<std::size_t> Verdicts::prune_answers_by_leaf(std::uint64_t before_s, std::size_t max_rows) {
   constexpr std::size_t sorted_rows = 4096;
   std::size_t count = 0;
   std::int64_t highest = -1;
   while (count < max_rows) {
-    // The horizon may have been set back since they were read.
+    // The time is checked again, because the horizon may have been lowered since the queue was
+    // read.
     if (to_prune_.empty() || to_prune_.back()[0] >= as_time(before_s)) {
       QUORATE_TRY(to_prune_, oldest_asked(before_s, sorted_rows));
       if (to_prune_.empty()) break;
-      // The last second may be cut short, and its other rows share those pages.
+      // The limit may have cut off some rows of the last second. That second is left for the next
+      // refill, so that its pages are not written twice.
       if (const std::int64_t last_s = to_prune_.back()[0];
           to_prune_.size() == sorted_rows && to_prune_.front()[0] < last_s)
         std::erase_if(to_prune_, [&](const AskedRow& row) { return row[0] == last_s; });
@@ -210,7 +217,7 @@ Result<std::size_t> Verdicts::prune_answers_by_leaf(std::uint64_t before_s, std:
                     "DELETE FROM asked WHERE not_after = ?1 AND request = ?2 AND leaf = ?3",
                     not_after, request, leaf));
     ++count;
-    if (deleted_keys == 0) continue;  // it was erased meanwhile
+    if (deleted_keys == 0) continue;  // The row was erased after it was queued.
     QUORATE_TRY(const std::uint64_t answers,
                 database_.run_and_count("DELETE FROM answer WHERE leaf = ?1", leaf));
     if (answers > 0) highest = std::max(highest, leaf);
@@ -219,14 +226,14 @@ Result<std::size_t> Verdicts::prune_answers_by_leaf(std::uint64_t before_s, std:
   return count;
 }
 
-// On a server each statement is a round trip, so the rows go as one range.
+// On a server, each statement costs a round trip, so the rows are deleted as one range.
 Result<std::size_t> Verdicts::prune_answers(std::uint64_t before_s, std::size_t max_rows) {
   if (database_.server() == nullptr) return prune_answers_by_leaf(before_s, max_rows);
   QUORATE_TRY(const std::vector<AskedRow> keys, oldest_asked(before_s, max_rows));
   if (keys.empty()) return std::size_t{0};
   known_.forget();
   const AskedRow& last = keys.back();
-  // Of an IN, PostgreSQL may make a join that reads the whole table.
+  // PostgreSQL may plan IN as a join that scans the whole table. ANY (ARRAY(...)) avoids that.
   QUORATE_TRY(
       Query answers,
       database_.select(database_.dialect() == Dialect::sqlite
@@ -267,7 +274,9 @@ Result<std::size_t> Verdicts::prune_nonces(std::uint64_t before_s, std::size_t m
   return static_cast<std::size_t>(count);
 }
 
-// The migration has copied what is needed. No pair outlives the process that made it.
+// Empties the tables of layouts 2 and 3, regardless of the horizon. The migration has copied the
+// verdicts that are still needed. The old spent commitments are obsolete, because a nonce pair
+// never outlives the process that created it.
 Result<bool> Verdicts::prune_old_tables(std::size_t max_rows) {
   QUORATE_TRY(const bool has_spent, database_.has_row("SELECT 1 FROM spent LIMIT 1"));
   if (has_spent) {
@@ -299,7 +308,8 @@ Result<bool> Verdicts::prune_old_tables(std::size_t max_rows) {
   return true;
 }
 
-// Each table that grows has its part of every slice, so that none waits for another's backlog.
+// Each of the three growing tables gets a third of the budget, so that a backlog in one can't
+// starve the others. The old tables get what is left.
 Result<bool> Verdicts::prune(std::uint64_t horizon_s, std::size_t max_rows) {
   const std::size_t max_per_table = std::max<std::size_t>(max_rows / 3, 1);
   const std::uint64_t before_s = horizon_s - std::min(horizon_s, kept_s);
@@ -340,7 +350,8 @@ Result<std::size_t> Verdicts::erase_of_leaf(std::uint64_t leaf) {
   const auto erased = static_cast<std::size_t>(count);
   if (erased == 0) return std::size_t{old ? 1U : 0U};
 
-  // A leaf that has gone to the archive is long over, and pruning takes its row of `asked`.
+  // The key of the row in `asked` comes from the leaf's record. If the leaf has been archived, its
+  // request expired long ago, and pruning deletes that row.
   QUORATE_TRY(Query leaf_query, database_.select("SELECT data FROM leaf WHERE number = ?1", number));
   QUORATE_TRY(const bool has_leaf, leaf_query.step());
   if (!has_leaf) return erased;
@@ -380,7 +391,8 @@ Status Verdicts::check_all(std::uint64_t size, const RecordOf& record_of) {
   Ahead requests;
   std::vector<std::uint64_t> leaves;
   const auto check_gathered = [&] {
-    // With a memory of its own, since the caller may have no turn that would end.
+    // A temporary object keeps these keys out of this object's cache. The caller may not be in a
+    // locked transaction, in which case nothing would ever clear them.
     Status checked = Verdicts(database_).check_found(requests, leaves);
     requests.requests.clear();
     leaves.clear();
@@ -401,8 +413,6 @@ Status Verdicts::check_all(std::uint64_t size, const RecordOf& record_of) {
   }
 }
 
-// Reads the keys of a batch at once.
-
 Status Verdicts::read_ahead(const Ahead& ahead) {
   if (database_.server() == nullptr) return Done{};
   Known known;
@@ -414,7 +424,8 @@ Status Verdicts::read_ahead(const Ahead& ahead) {
     known.is_spent.try_emplace(Nonce{as_time(made_s), hiding}, false);
   if (known.leaves.empty() && serials.empty() && known.is_spent.empty()) return Done{};
 
-  // Nothing is remembered of a reading that failed halfway.
+  // The results enter the caches only on success. After a partial read, the remaining keys would
+  // wrongly appear unused.
   QUORATE_CHECK(database_.dialect() == Dialect::postgres ? read_at_once(known, serials)
                                                          : read_one_by_one(known, serials));
   known_.get().leaves.merge(known.leaves);
@@ -466,7 +477,7 @@ Status Verdicts::read_at_once(Known& known, Serials::Known& serials) {
   return Done{};
 }
 
-// A shared database in SQLite's dialect is the simulator's, where a statement costs no round trip.
+// Only the simulator has a shared database in SQLite's dialect. Its queries cost no round trips.
 Status Verdicts::read_one_by_one(Known& known, Serials::Known& serials) {
   for (auto& [key, leaves] : known.leaves) {
     QUORATE_TRY(leaves, query_leaves(key));
