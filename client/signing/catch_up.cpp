@@ -8,12 +8,14 @@
 namespace quorate::epochs {
 namespace {
 
-// Of one node. Liars could else keep each other behind for ever.
+// Per-node limits on descriptions and refused transcripts. Without them, malicious nodes could keep
+// the search running forever by taking turns to claim a newer epoch than the others.
 constexpr unsigned most_descriptions = 32;
 constexpr unsigned most_refusals = 4;
 
-// Verifying a certificate takes time by the square of its members. For claims that are not proven a
-// node may cause that of two of the largest, or of 128 small ones.
+// Limits the CPU time that one node can make the client spend on unproven claims. Verifying a
+// transcript is quadratic in its number of members. The budget covers two transcripts of the
+// maximum size, or 128 with up to eight members.
 constexpr std::size_t most_unproven_work =
     std::size_t{2} * ceremony::most_members * ceremony::most_members;
 std::size_t work_of(const EpochRecord& record) {
@@ -25,22 +27,27 @@ bool is_member(const Point& identity, const EpochRecord& record) {
   return record.members.find(identity) != nullptr;
 }
 
-// Two reshares of one base may have one number.
+// Returns the lowest epoch that can follow `record` on the way to `head`. That is at most the epoch
+// of `head`, because two reshares of the same base can have the same epoch number.
 std::uint64_t epoch_after(const EpochRecord& record, const EpochRecord& head) {
   return record.members.epoch < head.members.epoch ? record.members.epoch + 1 : head.members.epoch;
 }
 
-// A rival was proposed while the other reshare was open, and epochs are times.
+// Returns the oldest epoch to search for a reshare that may have a rival. A rival was proposed
+// while that reshare was still open, and a reshare's epoch is a Unix time, so the search goes back
+// by the longest lifetime of a proposal.
 std::uint64_t rivals_from(const EpochRecord& record) {
   return record.members.epoch - std::min(record.members.epoch, ceremony::longest_window_s);
 }
 
-// Such a node has a share but no root, and refuses to be left out until it has the first certificate.
+// Returns whether the node confirmed a creation or import but never received its transcript. Such a
+// node has a share but no root, and refuses to be removed until it has that first transcript.
 bool lacks_first(const Standing& root_state) {
   return !root_state.confirmed_first.empty() && !root_state.unfinished_base;
 }
 
-// A creation that failed may have had the same name.
+// Returns whether the node confirmed the member set of the chain's oldest transcript. The root's
+// name is not enough, because a failed creation may have used the same name.
 bool has_confirmed_first(const Standing& root_state, const Chain& chain) {
   return !chain.links.empty() &&
          std::ranges::count(root_state.confirmed_first, chain.links.back()->record.members) > 0;
@@ -71,7 +78,8 @@ std::vector<Question> CatchUp::handle(std::uint64_t now_ms, const News& event) {
     node.is_outdated = false;
     if (node.descriptions < most_descriptions) ask(node, Open::describe, {identity, Describe{}});
   }
-  // Oldest first: a quorum that has handed the root on vouches for nothing after that.
+  // Evaluate the oldest claim first. Once a newer record is proven, the members that it replaced
+  // can no longer vouch for later claims.
   for (const EpochRecord* claim : claims()) {
     if (is_proven(*claim)) newest_ = *claim;
   }
@@ -108,7 +116,7 @@ void CatchUp::on(const Reply& reply) {
     case Open::activate:
       node.brought.insert(node.about->transcript);
       if (!std::holds_alternative<Taken>(reply.what)) ++node.refusals;
-      node.is_outdated = true;  // also after a refusal: it may have noted a forgotten epoch
+      node.is_outdated = true;  // Even a refusal may have changed its `forgotten_epoch`.
       return;
   }
 }
@@ -116,7 +124,7 @@ void CatchUp::on(const Reply& reply) {
 void CatchUp::on(const Lost& lost) {
   const auto found = nodes_.find(lost.node);
   if (found == nodes_.end()) return;
-  // Else a connection that breaks again and again is asked without end.
+  // Count the interrupted call, or a node whose connection keeps breaking would be called forever.
   if (found->second.open == Open::describe) ++found->second.descriptions;
   found->second.is_lost = true;
   found->second.is_outdated = true;
@@ -142,6 +150,8 @@ bool CatchUp::has_introduced_member(const EpochRecord& record) const {
                              [&](const auto& entry) { return is_member(entry.first, record); });
 }
 
+// Starts contacting the introduced nodes that are members of `record`. They are not in the roster,
+// so they do not count towards its majority.
 void CatchUp::meet_members(const EpochRecord& record) {
   for (const ceremony::Member& member : record.members.members) {
     auto introduced = introduced_.extract(member.identity);
@@ -184,6 +194,8 @@ bool CatchUp::descends(const EpochRecord& head) const {
   return std::ranges::any_of(chain.links, dealt);
 }
 
+// Returns whether `head` and `newest_` lie on two branches from the same base. This can happen
+// because two concurrent reshares can both finish.
 bool CatchUp::is_rival(const EpochRecord& head) const {
   const Chain proven_chain = certificates_.chain(newest_, rivals_from(newest_));
   const Chain claimed_chain = certificates_.chain(head, epoch_after(newest_, head));
@@ -191,6 +203,7 @@ bool CatchUp::is_rival(const EpochRecord& head) const {
   return std::ranges::count(proven_chain.links, claimed_chain.links.back()->base, &Certified::base) > 0;
 }
 
+// Decides whether a claim may replace the trusted record, by the three rules in catch_up.h.
 bool CatchUp::is_proven(const EpochRecord& claim) const {
   if (certificates_.find(claim) == nullptr) return false;
   const std::set<Point> sources = witnesses(claim);
@@ -218,6 +231,9 @@ bool CatchUp::is_at(const Point& node, const EpochRecord& record) const {
          found.standing->record == record;
 }
 
+// Returns the oldest epoch whose transcript the node may need in order to reach `head`, or
+// `no_epoch` if nothing should be sent to it. A node that has reached `most_refusals` or
+// `most_descriptions` is offered only `head` itself, and only if it is a member.
 std::uint64_t CatchUp::lacks_from(const Point& identity, const Node& node, const EpochRecord& head) {
   if (node.is_lost || !node.standing || !node.standing->takes_certificates) return no_epoch;
   const Standing& root_state = *node.standing;
@@ -225,7 +241,8 @@ std::uint64_t CatchUp::lacks_from(const Point& identity, const Node& node, const
   if (node_record && !is_newer(head, *node_record)) return no_epoch;
   const bool is_head_member = is_member(identity, head);
   if (is_head_member && node.brought.contains(head.transcript)) return no_epoch;
-  if (is_head_member && root_state.forgotten_epoch == head.members.epoch) return no_epoch;  // it has seen it
+  // A node that reports this epoch as forgotten has already seen its transcript.
+  if (is_head_member && root_state.forgotten_epoch == head.members.epoch) return no_epoch;
   if (node.refusals >= most_refusals || node.descriptions >= most_descriptions) {
     return is_head_member ? head.members.epoch : no_epoch;
   }
@@ -239,6 +256,7 @@ std::uint64_t CatchUp::lacks_from(const Point& identity, const Node& node, const
   return first;
 }
 
+// Returns the oldest transcript in `chain` that the node needs and has not been sent, or nullptr.
 const Certified* CatchUp::next_for(const Point& identity, const Node& node, const Chain& chain) {
   if (chain.links.empty()) return nullptr;
   const std::uint64_t from = lacks_from(identity, node, chain.links.front()->record);
@@ -249,8 +267,9 @@ const Certified* CatchUp::next_for(const Point& identity, const Node& node, cons
     const EpochRecord& record = link->record;
     if (record.members.epoch < from) break;
     if (root_state.record && !is_newer(record, *root_state.record)) break;
-    // Nobody gives a share up without administrators. And who has forgotten one confirm need not
-    // refuse all that followed: the last tells it as much.
+    // A transcript that removes the node is useless without administrators' signatures, because no
+    // node gives up its share without them. A member that seems to have forgotten one confirmation
+    // would refuse the later ones too, so it gets only the newest, which tells it just as much.
     bool is_useful = !link->certificate.administrators.empty();
     if (is_member(identity, record)) {
       const bool forgets = node.refusals > 0 || root_state.forgotten_epoch > 0;
@@ -263,16 +282,19 @@ const Certified* CatchUp::next_for(const Point& identity, const Node& node, cons
   return oldest;
 }
 
+// Fetches the transcripts that lead to `head`, and sends each lagging node the next one that it
+// needs. `head` is either `newest_` itself, recognised by its address, or an unproven claim.
 void CatchUp::serve(const EpochRecord& head) {
   const bool is_newest = &head == &newest_;
   const std::set<Point> sources = witnesses(head);
   const bool can_sign = has_threshold(head, sources);
-  // The later of two reshares of one base ends the earlier: its members judge that for themselves.
+  // Nodes outside `head` are told to give up their shares only for the proven record or a rival.
+  // The newer of two reshares of one base ends the older, whose members validate that themselves.
   const bool evicts = is_newest || (can_sign && is_rival(head));
 
   std::uint64_t oldest = is_newest ? history_from_ : head.members.epoch;
   if (!is_newest && (can_sign || has_introduced_member(head))) oldest = epoch_after(newest_, head);
-  // For is_rival(): the reshare that the proven epoch came from.
+  // `is_rival()` needs the transcript of the reshare from which the proven epoch came.
   const auto may_be_rival = [this](const EpochRecord* claim) {
     return certificates_.find(*claim) != nullptr && has_threshold(*claim, witnesses(*claim));
   };
@@ -293,7 +315,8 @@ void CatchUp::serve(const EpochRecord& head) {
     awaited_epoch = chain.missing->members.epoch;
   for (const auto& [identity, from] : behind) {
     Node& node = nodes_.at(identity);
-    // Oldest first, unless the root can't sign until this member has the newest.
+    // Deliver the oldest transcript first, and so wait for one that is still being fetched, unless
+    // the root cannot sign until this member is up to date.
     const bool is_urgent = !can_sign && is_member(identity, head);
     if (node.open != Open::nothing || (awaited_epoch >= from && !is_urgent)) continue;
     if (!is_member(identity, head) &&
@@ -308,8 +331,12 @@ void CatchUp::serve(const EpochRecord& head) {
   }
 }
 
-// No transcript covers those signatures. Whoever answers first could strip them, and so keep the share
-// of an honest node alive that was away when it was left out.
+// Retries the removal of a node with administrators' signatures from other sources, if the stored
+// copy of the transcript has none or has been sent without effect. Returns whether a call to the
+// node or a fetch on its behalf is in progress, in which case the caller must send nothing else.
+//
+// The transcript hash does not cover those signatures. A malicious node that responds first could
+// strip them, and so keep alive the share of an honest node that was offline when it was removed.
 bool CatchUp::try_other_administrators(const Point& identity, const Chain& chain,
                                        const EpochRecord& head) {
   Node& node = nodes_.at(identity);
@@ -324,6 +351,7 @@ bool CatchUp::try_other_administrators(const Point& identity, const Chain& chain
   if (!certificate.administrators.empty() && !node.brought.contains(transcript)) return false;
   if (fetch(eviction->record, head)) return true;
 
+  // Rule out the empty list and the stored list, then pick the list that most sources supplied.
   node.tried.emplace();
   node.tried.insert(certificate.administrators);
   std::map<std::vector<Bytes>, std::size_t> sources;
@@ -340,6 +368,8 @@ bool CatchUp::try_other_administrators(const Point& identity, const Chain& chain
   return true;
 }
 
+// Requests the transcript of `record`, a link in the chain of `head`, from every idle node that may
+// have it and has not yet responded to such a call. Returns whether it may still arrive in time.
 bool CatchUp::fetch(const EpochRecord& record, const EpochRecord& head) {
   bool may_arrive = false;
   for (auto& [identity, node] : nodes_) {
@@ -347,7 +377,7 @@ bool CatchUp::fetch(const EpochRecord& record, const EpochRecord& head) {
     const std::optional<EpochRecord>& node_record = node.standing->record;
     if (!node_record || is_newer(record, *node_record) || node.fetched.contains(record.transcript)) continue;
     if (&head != &newest_) {
-      // A claim is for those to back who make it.
+      // Only the nodes that make an unproven claim are asked for its transcript.
       if (&record == &head && *node_record != head) continue;
       if (node.unproven_work >= most_unproven_work) continue;
     }
@@ -367,12 +397,15 @@ void CatchUp::ask(Node& node, Open open, Question question) {
   questions_.push_back(std::move(question));
 }
 
+// Returns whether the node's outstanding call keeps the search from being settled.
 bool CatchUp::is_awaited(const Node& node) const {
   const bool is_in_time = now_ < node.asked_at + slow_node_wait_ms;
   switch (node.open) {
     case Open::nothing: return false;
     case Open::describe: return is_in_time || !node.brought.empty();
-    case Open::fetch:  // for what is to be asked of it next: another may have had the certificate
+    case Open::fetch:
+      // Another node may have supplied the transcript already, and `is_fetching_` covers the case
+      // that none has. Wait here only if a further call to this node has to follow.
       return is_in_time && (node.is_outdated || is_newer(newest_, *node.standing->record));
     case Open::activate: break;
   }
@@ -426,7 +459,8 @@ const Certified* Certificates::find(const EpochRecord& record) const {
   return found != by_transcript_.end() && found->second.record == record ? &found->second : nullptr;
 }
 
-// It ends: a checked proposal's base has a smaller epoch than its target.
+// The loop terminates because `add()` accepts only valid proposals, whose base has a lower epoch
+// than their target.
 Chain Certificates::chain(const EpochRecord& head, std::uint64_t oldest) const {
   Chain out;
   for (const EpochRecord* next = &head; next != nullptr && next->members.epoch >= oldest;) {

@@ -1,22 +1,31 @@
-// Finds a root's newest epoch, and brings its certificates to the nodes that are behind.
+// Finds a root's newest epoch without trusting any single node, and updates nodes that are behind.
+//
+// A client or node that misses a refresh or reshare is left with an old epoch record. Every
+// ceremony produces a signed transcript (`ceremony::Certificate`). `CatchUp` asks nodes to describe
+// their current record, fetches the transcripts of newer records, and delivers them to the nodes
+// that lack them. It does no I/O itself:
 //
 //   CatchUp catch_up({pinned, identities});
 //   for (const Question& question : catch_up.begin(now_ms)) driver.ask(question);
-//   ... catch_up.handle(now_ms, news), and Tick at wake_at(), until is_settled()
-//   catch_up.newest()
+//   ...  // `handle()` each event, and a `Tick` at `wake_at()`, until `is_settled()`
+//   catch_up.newest();
 //
-// Anybody can make a certificate for any key, so a newer record of the same key, name and purpose is
-// **proven** only with its certificate and one of these:
+// Anybody can make a valid transcript for any root key by inventing members. So a newer record with
+// the same key, name and purpose is at first only a claim. It becomes proven when its transcript
+// verifies and one of these conditions holds:
+// - A threshold of the members of the previously proven record report it.
+// - A threshold of its own members report it, and so does more than half of the roster.
+// - A threshold of its own members report it, and it descends from the previously proven record: a
+//   threshold of that record's members dealt shares for it, or for an epoch on which it is based.
 //
-//   - a threshold of the members of the record that was proven before describe it;
-//   - a threshold of its own members describe it, and so does more than half of the roster;
-//   - a threshold of its own members describe it, and it **descends** from the record before: a
-//     threshold of that one's members dealt for it, or for an epoch that it rests on.
+// A member is sent the transcripts of ceremonies that it confirmed, proven or not. A node that an
+// epoch removes is sent the transcript only if that epoch is proven, or is a rival of the proven
+// one (see `is_rival()`) that a threshold of its members report. Nodes limit how many refused
+// transcripts a client may send, and a malicious node must not be able to exhaust that allowance.
 //
-// A member is brought every certificate that bears its confirm. Who is left out is brought one only
-// when the new members have it: nodes limit the refused certificates of a client, and a liar must
-// not use that up. Each node has one open question at most and is asked for its own claim, so a
-// liar or a silent node holds up nobody else's.
+// Each node has at most one outstanding call, and a claim's transcript is fetched from the nodes
+// that make the claim. A malicious or silent node therefore cannot delay another node's claim. See
+// docs/protocol/epochs.md for the protocol.
 
 #pragma once
 
@@ -34,58 +43,75 @@
 
 namespace quorate::epochs {
 
-// Verified certificates of one root, each linked to the one that made its base. That a certificate
-// is here proves nothing about the root: made-up identity keys are enough to make one for any key.
 
 using ceremony::EpochRecord;
 using ed25519::Point;
 
+// A signed transcript that has been verified, with the facts derived from it.
 struct Certified {
   ceremony::Certificate certificate;
   EpochRecord record;
-  std::optional<EpochRecord> base;  // none where the root was created or imported
+  std::optional<EpochRecord> base;  // the preceding epoch; none for a creation or import
+  // The identity keys of the nodes that dealt shares in a refresh or reshare.
   std::set<Point> dealers;
   bool is_imported;
 };
 
-// Whether `nodes` has a threshold of the record's members.
+// Returns whether `nodes` includes at least a threshold of the record's members.
 [[nodiscard]] bool has_threshold(const EpochRecord& record, const std::set<Point>& nodes);
 
+// A sequence of transcripts in which each is followed by the transcript of its base.
 struct Chain {
   std::vector<const Certified*> links;  // newest first
-  // The record whose certificate comes next, and is not at hand. nullptr: the chain is whole.
+  // The record at which the chain breaks off for lack of a transcript, or nullptr if the chain
+  // reaches as far back as requested.
   const EpochRecord* missing = nullptr;
 };
 
+// The verified transcripts of one root, linked by their bases. Being stored here does not make a
+// record trustworthy: invented identity keys are enough to make a transcript for any root key.
 class Certificates {
  public:
-  // Keeps it if it holds, and certifies exactly that record.
+  // Stores the transcript if it verifies and yields exactly `record`, and ignores it otherwise. The
+  // first valid copy is kept. The administrators' signatures are not verified.
   void add(const ceremony::Certificate& certificate, const EpochRecord& record);
+  // Returns the transcript for exactly this record, or nullptr.
   const Certified* find(const EpochRecord& record) const;
 
-  // From `head` back, as far as epochs are `oldest` or later. Points into `head` and into this.
+  // Follows the bases back from `head` while their epoch is at least `oldest`. The result may point
+  // to `head` and into this object.
   Chain chain(const EpochRecord& head, std::uint64_t oldest) const;
 
  private:
   std::map<layout::Hash, Certified> by_transcript_;
 };
 
-// How long a first description or a fetch is waited for. A later answer still counts.
+// How long to wait for a node's initial description or for a fetched transcript. A response that
+// arrives later is still used.
 inline constexpr std::uint64_t slow_node_wait_ms = 3000;
 inline constexpr std::uint64_t no_epoch = std::numeric_limits<std::uint64_t>::max();
 
-// What a node's description says of one root: driver::standing_of().
+// A node's unverified claims about one root, which `driver::standing_of()` extracts from its
+// description.
 struct Standing {
-  std::optional<EpochRecord> record{};           // of the same key, name and purpose
-  std::optional<EpochRecord> unfinished_base{};  // the oldest, of ceremonies that have not ended
+  // The node's current record, if it has one with the same key, name and purpose.
+  std::optional<EpochRecord> record{};
+  // The oldest base among the reshares that are still open at the node.
+  std::optional<EpochRecord> unfinished_base{};
+  // The epoch of a transcript that bears a confirmation by this node which the node does not
+  // remember, as after restoring an old database. It is 0 if there is none.
   std::uint64_t forgotten_epoch = 0;
-  bool gives_certificates = true;  // not on `quorate/1`
-  bool takes_certificates = true;  // nor where the root is retired, or its name is another's
-  // Of a node without the root: the members of each creation or import of that name that it confirmed.
+  bool gives_certificates = true;  // false on protocol `quorate/1`
+  // False on `quorate/1`, if the root is retired, or if the node uses the name for another root.
+  bool takes_certificates = true;
+  // For a node that lacks the root, the member set of each creation or import of that name which
+  // the node has confirmed.
   std::vector<ceremony::Side> confirmed_first{};
 };
 
-// Questions. Each takes the place of the one before it to that node.
+// The calls to nodes. `Describe` requests a node's state, `Fetch` requests a signed transcript by
+// its hash, and `Activate` delivers one. A new `Question` replaces any earlier one to the same
+// node.
 struct Describe {};
 struct Fetch {
   layout::Hash transcript;
@@ -98,9 +124,10 @@ struct Question {
   std::variant<Describe, Fetch, Activate> what;
 };
 
-// Their answers, in that order.
+// The responses: `Standing` to `Describe`, `ceremony::Certificate` to `Fetch`, and `Taken` to
+// `Activate`.
 struct Taken {};
-struct Declined {};  // to any of them: a refusal, or nonsense
+struct Declined {};  // a refusal of any call, or a malformed response
 struct Reply {
   Point node;
   std::variant<Declined, Standing, ceremony::Certificate, Taken> what;
@@ -109,14 +136,16 @@ struct Lost {
   Point node;
   std::string why{};
 };
-struct Reconnected {  // after Lost
+// A node is reachable again after `Lost`.
+struct Reconnected {
   Point node;
 };
-struct Outdated {  // there is reason to think that its description no longer holds
+// A node's description is probably stale and should be requested again.
+struct Outdated {
   Point node;
 };
-// The driver has a card of this node, which the roster lacks, and could connect to it. It is asked
-// only if it is a member of the proven record, or of one that descends from it.
+// The driver has the card of a node that is not in the roster, and could connect to it. The node is
+// contacted only if it is a member of the proven record or of one that descends from it.
 struct Introduced {
   Point node;
   std::string name;
@@ -124,56 +153,68 @@ struct Introduced {
 struct Tick {};
 using News = std::variant<Reply, Lost, Reconnected, Outdated, Introduced, Tick>;
 
+// The starting point and options of a `CatchUp`.
 struct Search {
-  EpochRecord known;  // what the caller trusts
+  EpochRecord known;  // the record that the caller trusts
   std::vector<Point> nodes;
-  std::map<Point, Standing> described{};  // the others are asked first
+  std::map<Point, Standing> described{};  // known descriptions; other nodes get `Describe` first
   std::set<Point> lost{};
-  std::size_t roster_size = 0;  // 0: not known, and no majority proves anything
-  // Certificates from this epoch on are fetched though no node lacks them.
+  std::size_t roster_size = 0;  // 0 if unknown, which disables proof by a majority of the roster
+  // Transcripts from this epoch onwards are fetched even if no node needs them.
   std::uint64_t history_from = no_epoch;
-  std::set<Point> uncounted{};  // of `nodes`: those that `roster_size` does not count
+  std::set<Point> uncounted{};  // nodes outside `roster_size`, which have no vote in its majority
 };
 
 class CatchUp {
  public:
   explicit CatchUp(Search search);
 
-  // Nothing, and settled, where all are described and nobody is ahead or behind.
+  // Returns the first calls to make. If every node is already described, none is ahead or behind
+  // and no history is requested, there are none and the search is settled.
   [[nodiscard]] std::vector<Question> begin(std::uint64_t now_ms) { return handle(now_ms, Tick{}); }
+  // Processes one event and returns the calls to make.
   [[nodiscard]] std::vector<Question> handle(std::uint64_t now_ms, const News& event);
+  // Returns when the next `Tick` is due, if one is needed.
   std::optional<std::uint64_t> wake_at() const;
 
-  // Nothing is worth waiting for. A node that is brought a certificate is waited for without end:
-  // the caller has a deadline.
+  // Returns whether no outstanding call is worth waiting for. There is no timeout for a node that
+  // has been sent a transcript, so the caller must have its own deadline.
   bool is_settled() const;
-  // The same, but of those who have not described themselves yet only `required` count.
+  // Works like `is_settled()`, but ignores nodes that have not yet described themselves unless they
+  // are in `required`.
   bool is_settled_for(const std::set<Point>& required) const;
 
-  const EpochRecord& newest() const { return newest_; }  // that is proven
-  // Certified and newer still, oldest first: those that descend from newest(), or that a threshold
-  // of their own members describe. A signature under the root's key would prove them.
+  // Returns the newest proven record.
+  const EpochRecord& newest() const { return newest_; }
+  // Returns the unproven records that are worth a signing attempt, oldest first. Each is newer than
+  // `newest()`, has a verified transcript, and either descends from `newest()` or is reported by a
+  // threshold of its own members. A signature under the root's key would prove it.
   std::vector<const Certified*> candidates() const;
+  // Returns whether a threshold of the members of `newest()` dealt shares for `head`, or for an
+  // intermediate epoch on which `head` is based.
   bool descends(const EpochRecord& head) const;
-  bool is_at(const Point& node, const EpochRecord& record) const;  // by its own, current word
+  // Returns whether the node's latest description reports `record` and is not due to be replaced.
+  bool is_at(const Point& node, const EpochRecord& record) const;
   const Certificates& certificates() const { return certificates_; }
-  // The introduced nodes that it has begun to ask, with their names.
+  // Returns the introduced nodes that have been accepted and contacted, with their names.
   const std::map<Point, std::string>& met() const { return met_; }
 
  private:
+  // The kind of call that is outstanding at a node.
   enum class Open { nothing, describe, fetch, activate };
   struct Node {
     std::optional<Standing> standing{};
     bool is_outdated = true;
     bool is_lost = false;
     Open open = Open::nothing;
-    std::optional<EpochRecord> about{};  // of the open fetch or activate
+    std::optional<EpochRecord> about{};  // the subject of the outstanding `Fetch` or `Activate`
     std::uint64_t asked_at = 0;
+    // The transcripts for which the node has responded to `Fetch` and to `Activate`, respectively.
     std::set<layout::Hash> fetched{};
     std::set<layout::Hash> brought{};
-    // Administrators' signatures: those that it gave with each certificate, and others than the first
-    // that it was brought.
+    // The administrators' signatures that this node supplied with each transcript.
     std::map<layout::Hash, std::vector<Bytes>> gave{};
+    // The lists of administrators' signatures that are not worth sending to this node again.
     std::set<std::vector<Bytes>> tried{};
     unsigned descriptions = 0;
     unsigned refusals = 0;
@@ -187,20 +228,20 @@ class CatchUp {
   void on(const Introduced& introduced);
   void on(const Tick& /*tick*/) {}
 
-  std::vector<const EpochRecord*> claims() const;  // newer than newest_, oldest first
+  // Returns the distinct reported records of this root that are newer than `newest_`, oldest first.
+  std::vector<const EpochRecord*> claims() const;
+  // Returns the nodes that report exactly this record as their current one.
   std::set<Point> witnesses(const EpochRecord& record) const;
   bool is_proven(const EpochRecord& claim) const;
   bool has_introduced_member(const EpochRecord& record) const;
   void meet_members(const EpochRecord& record);
-  bool is_rival(const EpochRecord& head) const;  // of newest_: both come from one base
+  bool is_rival(const EpochRecord& head) const;
   bool is_awaited(const Node& node) const;
-  // The oldest epoch of which the node may lack the certificate on the way to `head`, or no_epoch.
   static std::uint64_t lacks_from(const Point& identity, const Node& node, const EpochRecord& head);
   static const Certified* next_for(const Point& identity, const Node& node, const Chain& chain);
   void serve(const EpochRecord& head);
-  // Whether the node is asked, or will be.
   bool try_other_administrators(const Point& identity, const Chain& chain, const EpochRecord& head);
-  bool fetch(const EpochRecord& record, const EpochRecord& head);  // whether it may still come
+  bool fetch(const EpochRecord& record, const EpochRecord& head);
   void ask(Node& node, Open open, Question question);
 
   EpochRecord newest_;
@@ -208,12 +249,12 @@ class CatchUp {
   std::uint64_t history_from_;
   std::set<Point> uncounted_;
   std::map<Point, Node> nodes_;
-  std::map<Point, std::string> introduced_;  // and not met
+  std::map<Point, std::string> introduced_;  // introduced nodes that are not yet in `met_`
   std::map<Point, std::string> met_;
   Certificates certificates_;
-  bool is_fetching_ = false;  // a certificate that is wanted may still come
+  bool is_fetching_ = false;  // whether a needed transcript may still arrive in time
   std::uint64_t now_ = 0;
-  std::vector<Question> questions_;  // of the news at hand
+  std::vector<Question> questions_;  // the output for the current event
 };
 
 }  // namespace quorate::epochs

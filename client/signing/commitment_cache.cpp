@@ -14,8 +14,8 @@ void CommitmentCache::put(std::uint64_t now_ms, const RootId& root, std::uint64_
   drop_old(now_ms, *cached);
   for (const frost::EncodedCommitment& commitment : fresh.pairs) {
     if (!cached->remember(commitment, now_ms)) continue;
-    // A node keeps as many, and makes room by forgetting its oldest: so do we, or before long we
-    // hold none but those that it forgot.
+    // A node evicts a client's oldest nonce pairs when it runs out of capacity. Evict in the same
+    // order, or the cache would soon hold only commitments that the node has forgotten.
     if (cached->pairs.size() == signing::most_pairs) cached->pairs.pop_front();
     cached->pairs.push_back({commitment, fresh.boot, now_ms});
   }
@@ -30,7 +30,7 @@ std::map<frost::Identifier, Pair> CommitmentCache::take(std::uint64_t now_ms,
     drop_old(now_ms, found->second);
     std::deque<Pair>& pairs = found->second.pairs;
     if (QUORATE_SOMETIMES("cache: dropped")) pairs.clear();
-    // A pair that names another member than the node that sent it is of no use to anybody.
+    // Discard commitments that name a signer other than the node that sent them.
     while (!pairs.empty() && !commitments.contains(member.index)) {
       if (pairs.front().commitment.signer == member.index) {
         commitments.emplace(member.index, pairs.front());
@@ -72,7 +72,8 @@ CommitmentCache::NodeCommitments* CommitmentCache::shelf(const Key& key, std::ui
   NodeCommitments& cached = shelves_[key];
   if (epoch < cached.epoch) return nullptr;
   if (epoch > cached.epoch || boot != cached.boot) {
-    // An answer that was under way while the node started anew must not bring the old boot back.
+    // Boot ids have no order, so the time of receipt decides. Leftovers of a request that was in
+    // flight while the node restarted must not bring the old boot back.
     if (epoch == cached.epoch && received_ms < cached.newest_ms) return nullptr;
     cached = NodeCommitments{epoch, boot, received_ms, {}, {}};
   }
@@ -85,8 +86,9 @@ void CommitmentCache::drop_old(std::uint64_t now_ms, NodeCommitments& cached) {
          now_ms - cached.pairs.front().received_ms > signing::commitment_life_ms) {
     cached.pairs.pop_front();
   }
-  // The node itself has dropped them by then, so a repeat would be refused anyway.
-  constexpr std::size_t max_seen = 4096;  // four times what it holds for one client
+  // Bound the duplicate filter by age and size. The node has dropped such old nonce pairs itself,
+  // so it would refuse a repeated commitment anyway.
+  constexpr std::size_t max_seen = 4096;  // four times a node's maximum for one client
   for (auto& order = cached.seen_at; !order.empty(); order.pop_front()) {
     if (order.size() <= max_seen &&
         now_ms - order.front().first <= 2 * signing::commitment_life_ms)
@@ -102,8 +104,9 @@ bool CommitmentCache::NodeCommitments::remember(const frost::EncodedCommitment& 
   return true;
 }
 
-// By transcript, since two records of a root may have one epoch number. A record only claims its
-// transcript, so the whole of it is compared.
+// The cache is keyed by transcript hash, because two records of a root can have the same epoch
+// number. A forged record can claim any transcript, so a hit also requires the whole record to
+// match.
 Result<std::shared_ptr<const KnownEpoch>> known_epoch(const ceremony::EpochRecord& record) {
   constexpr std::size_t max_epochs = 64;
   thread_local std::map<layout::Hash, std::shared_ptr<const KnownEpoch>> known;

@@ -1,12 +1,15 @@
-// Commitments fetched ahead, so that a signature is one round trip. For clients that live longer
-// than one request; a command has none, and asks.
+// Caches nonce commitments so that an Ed25519 signature takes one round trip instead of two.
 //
-//   cache.put(now, root, epoch, node, fresh)       what an ask for commitments brought
-//   Start{cache.take(now, record)}                 one pair of each member, gone from the cache
-//   cache.give_back(record, coordinator.leftovers())   after the end: what no session used
+// FROST needs a commitment from each signer before signing can start. A long-lived client fetches
+// them in advance. A one-shot command has no cache, and its coordinator requests them.
 //
-// In memory only. A pair leaves with take() and comes back only if it was in no session, so none
-// serves twice; a node would refuse the second use, but a client should not have to be told.
+//   cache.put(now, root, epoch, node, fresh);          // store prefetched commitments
+//   Start{cache.take(now, record)};                    // remove one per member for a request
+//   cache.give_back(record, coordinator.leftovers());  // return those that no session used
+//
+// The cache lives in memory and holds only public values. A commitment leaves it with `take()` and
+// is returned only if no session used it. This avoids needless refusals, but the safety of the
+// shares does not depend on it: each node itself refuses to use a nonce pair twice.
 
 #pragma once
 
@@ -25,23 +28,25 @@
 
 namespace quorate::coordinator {
 
-// The public halves of nonce pairs as a client holds them. Each serves one session.
 
-using Boot = ByteArray<16>;  // one run of a node: with it go all its nonces
+// Identifies one run of a node's process. A node loses all its nonces when it restarts.
+using Boot = ByteArray<16>;
 
-// A node's `Commitments` of the wire, of the root and epoch that were asked for. Whether the halves are
-// points, the coordinator finds out, and only of those that it uses.
+// The contents of a node's `Commitments` message, for the requested root and epoch. The points are
+// not validated here. The coordinator decodes only those that it needs.
 struct Fresh {
   Boot boot{};
   std::vector<frost::EncodedCommitment> pairs;
 };
 
+// The public commitment to one of a node's secret nonce pairs. It may be used in one session.
 struct Pair {
   frost::EncodedCommitment commitment;
   Boot boot;
   std::uint64_t received_ms;
 };
 
+// A commitment that was still unused when a request ended.
 struct Leftover {
   frost::Identifier node;
   Pair pair;
@@ -51,34 +56,38 @@ class CommitmentCache {
  public:
   using RootId = ByteArray<32>;
 
-  // Pairs of the newest epoch and boot replace older ones; what came already is passed over.
+  // Stores a node's commitments. A newer epoch or a different boot id replaces all that is stored
+  // for this root and node. Commitments of an older epoch and recently seen ones are ignored.
   void put(std::uint64_t now_ms, const RootId& root, std::uint64_t epoch,
            const ed25519::Point& node, const Fresh& fresh);
 
-  // The oldest pair that is still good, of every member that has one.
+  // Removes and returns the oldest unexpired commitment of each member that has one for the
+  // record's epoch.
   std::map<frost::Identifier, Pair> take(std::uint64_t now_ms, const ceremony::EpochRecord& record);
 
+  // Stores unused commitments with their original age, unless their epoch or boot is outdated.
   void give_back(const ceremony::EpochRecord& record, const std::vector<Leftover>& leftovers);
 
-  // How many good pairs of this node are left: top up below half of what you keep.
+  // Returns how many unexpired commitments of the node are left. Callers should fetch more when
+  // this falls below half of their target.
   std::size_t count(std::uint64_t now_ms, const RootId& root, const ed25519::Point& node);
 
  private:
   struct NodeCommitments {
     std::uint64_t epoch = 0;
     Boot boot{};
-    std::uint64_t newest_ms = 0;                                    // when its last pair came
+    std::uint64_t newest_ms = 0;  // the latest time of receipt
     std::deque<Pair> pairs;                                         // oldest first
-    std::set<ByteArray<32>> seen{};                                 // hiding commitments
-    std::deque<std::pair<std::uint64_t, ByteArray<32>>> seen_at{};  // the same, as they came
+    std::set<ByteArray<32>> seen{};  // recent hiding commitments
+    std::deque<std::pair<std::uint64_t, ByteArray<32>>> seen_at{};  // `seen` with times, for expiry
 
-    // False where it was seen before.
+    // Adds the commitment to `seen`. Returns false if it was already there.
     bool remember(const frost::EncodedCommitment& commitment, std::uint64_t now_ms);
   };
   using Key = std::pair<RootId, ed25519::Point>;
 
-  // The node's shelf for pairs of this epoch and boot, emptied where they are newer than what it
-  // holds; nullptr where they are older.
+  // Returns the entry that stores commitments of this epoch and boot, first resetting it if it
+  // belongs to an earlier one. Returns nullptr if the given epoch or boot is the outdated one.
   NodeCommitments* shelf(const Key& key, std::uint64_t epoch, const Boot& boot,
                          std::uint64_t received_ms);
   static void drop_old(std::uint64_t now_ms, NodeCommitments& cached);
@@ -86,16 +95,17 @@ class CommitmentCache {
   std::map<Key, NodeCommitments> shelves_;
 };
 
-// What follows from the record of an Ed25519 root alone. It is computed once, and all requests in that
-// epoch share it: the verification shares cost as much as verifying a signature.
 
+// Values derived from the epoch record of an Ed25519 root. Requests in the same epoch share them,
+// because computing the verification shares costs as much as verifying a signature.
 struct KnownEpoch {
   ceremony::EpochRecord record;
   frost::Quorum quorum;
   frost::VerificationShares shares;
 };
 
-// Fails as EpochRecord::verification_shares() does. Each thread remembers the last few dozen.
+// Returns the derived values for `record`, from a per-thread cache of up to 64 epochs. Fails as
+// `EpochRecord::verification_shares()` does.
 Result<std::shared_ptr<const KnownEpoch>> known_epoch(const ceremony::EpochRecord& record);
 
 }  // namespace quorate::coordinator

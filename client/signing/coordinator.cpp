@@ -39,13 +39,14 @@ void Coordinator::on(const Start& event) {
   started_at_ = now_;
   for (auto& [node_id, node] : nodes_) {
     const auto cached = event.cached.find(node_id);
-    // A pair under another's number came from a node, and would be its word against itself.
+    // A cached commitment is untrusted input from a node. Ignore one that names another signer.
     if (cached == event.cached.end() || cached->second.commitment.signer != node_id) {
       ask_commitments(node_id, node);
     } else {
       node.pairs.push_back(cached->second);
       node.state = State::ready;
-      // One that was silent shows first that it is back. Nobody waits for that.
+      // A node that was silent must respond to a call before it joins a session again. The other
+      // nodes do not wait for it.
       if (latencies_->is_silent(node.identity)) ask_commitments(node_id, node);
     }
   }
@@ -54,7 +55,7 @@ void Coordinator::on(const Start& event) {
 
 void Coordinator::on(const CommitmentsArrived& event) {
   Node* node = find(event.node);
-  if (node == nullptr || node->state != State::asking) return;  // repeated, or late
+  if (node == nullptr || node->state != State::asking) return;  // duplicate or late response
   latencies_->record(node->identity, now_ - node->asked_at);
   const Status stored = keep(event.node, *node, event.fresh);
   if (!stored || node->pairs.empty()) {
@@ -67,14 +68,14 @@ void Coordinator::on(const CommitmentsArrived& event) {
 
 void Coordinator::on(const PartialArrived& event) {
   Node* node = find(event.node);
-  if (node == nullptr || node->state != State::pending) return;  // the second answer to one ask
+  if (node == nullptr || node->state != State::pending) return;  // no `sign` call is outstanding
   const Result<signing::PartialBody> body = signing::decode_partial(event.partial.body);
   if (!body) {
     exclude(event.node, Conduct::malformed, body.error().message);
     return;
   }
-  // Before anything else is looked at: judged against the wrong session an honest node looks
-  // guilty.
+  // Match the session before validating the partial. Checked against the wrong session, a late
+  // response from an honest node would look like misbehaviour.
   const Session& session = sessions_[node->session];
   if (body->session != session.id) {
     QUORATE_REACHED("coordinator: partial of another session");
@@ -93,11 +94,15 @@ void Coordinator::on(const PartialArrived& event) {
          {event.partial, body->partial, std::move(approval->verdict), event.brief});
 }
 
+// A refusal excludes the node from this request, with three exceptions: the node is temporarily
+// unavailable, it has forgotten its nonce pair (as after a restart), or it rightly refused a
+// session that contains another member's invalid commitment.
 void Coordinator::on(const Refused& event) {
   Node* node = find(event.node);
   if (node == nullptr) return;
   const bool is_asked = node->state == State::asking || node->state == State::pending;
-  // A hand-over usually follows its reshare within a moment.
+  // `handover_pending` is retried like `busy`, because a hand-over usually completes moments after
+  // its reshare.
   if (is_asked &&
       (is_code(event.code, Code::busy) || is_code(event.code, Code::handover_pending))) {
     come_again_later(event.node, *node, event);
@@ -105,7 +110,7 @@ void Coordinator::on(const Refused& event) {
   }
   if (node->state == State::pending && is_code(event.code, Code::nonce_unknown)) {
     leave_session(*node);
-    node->pairs.clear();  // what else it gave us is most likely gone as well
+    node->pairs.clear();  // The node has probably lost its other nonce pairs too.
     if (++node->stale_answers > stale_answers_limit) {
       QUORATE_REACHED("coordinator: node forgot too often");
       exclude(event.node, Conduct::unstable, "forgot its commitments again and again", event.code);
@@ -115,7 +120,9 @@ void Coordinator::on(const Refused& event) {
     }
     return;
   }
-  if (!is_asked) return;  // late
+  if (!is_asked) return;  // late response
+  // The commitments may have been forwarded undecoded. Check them before excluding the node, or a
+  // malicious member could get honest nodes excluded by supplying an invalid point.
   if (node->state == State::pending && !QUORATE_PLANTED(refuser_left_out)) {
     Session& session = sessions_[node->session];
     if (is_code(event.code, Code::commitments_malformed)) decode(session);
@@ -136,7 +143,7 @@ void Coordinator::on(const MalformedAnswer& event) {
 }
 
 void Coordinator::on(const Lost& event) {
-  // What it was asked stays open: after a broken connection nobody knows whether it answered.
+  // Any call stays outstanding, because the node may or may not have processed it.
   if (Node* node = find(event.node)) node->lost = fit_to_show(event.why);
 }
 
@@ -145,8 +152,8 @@ void Coordinator::on(const Reconnected& event) {
   if (node == nullptr || !node->lost) return;
   if (QUORATE_PLANTED(no_reconnect)) return;
   node->lost.reset();
-  // The same message again: it brings the partial if the first one never arrived, and otherwise
-  // `nonce_unknown`, since no node answers twice with one pair.
+  // Repeating the call is safe, because a node never signs twice with one nonce pair. It returns
+  // the partial if the first call never arrived, and `nonce_unknown` if the pair is spent.
   if (node->state == State::pending) {
     QUORATE_REACHED("coordinator: asked again over a new connection");
     ask_to_sign(event.node, sessions_[node->session]);
@@ -154,7 +161,7 @@ void Coordinator::on(const Reconnected& event) {
   if (node->state == State::asking) actions_.emplace_back(AskCommitments{event.node});
 }
 
-void Coordinator::on(const Tick& /*event*/) {}  // handle() looks at the time after every event
+void Coordinator::on(const Tick& /*event*/) {}  // `handle()` checks the time after every event.
 
 void Coordinator::on(const Deadline& /*event*/) {
   QUORATE_REACHED("coordinator: deadline");
@@ -177,6 +184,9 @@ void Coordinator::ask_those_who_were_busy() {
   }
 }
 
+// Stores the commitments that a node sent, up to `signing::most_pairs`, skipping duplicates and
+// those that a session has used. A different boot id discards the stored ones, because nonces do
+// not survive a restart. Fails if a commitment names another signer.
 Status Coordinator::keep(Identifier node_id, Node& node, const Fresh& fresh) {
   if (!node.pairs.empty() && node.pairs.front().boot != fresh.boot) node.pairs.clear();
   for (const frost::EncodedCommitment& commitment : fresh.pairs) {
@@ -193,7 +203,9 @@ Status Coordinator::keep(Identifier node_id, Node& node, const Fresh& fresh) {
   return quorate::Done{};
 }
 
-// What was said to `sign` counts as a nonce forgotten, or the sessions would have no bound.
+// Schedules a retry for a temporarily unavailable node. If the node refused a `sign` call, its
+// session is lost, so the refusal counts towards `stale_answers_limit`. Otherwise a node that is
+// always busy could cause an unbounded number of sessions.
 void Coordinator::come_again_later(Identifier node_id, Node& node, const Refused& event) {
   if (node.state == State::pending) {
     leave_session(node);
@@ -205,6 +217,7 @@ void Coordinator::come_again_later(Identifier node_id, Node& node, const Refused
   let_rest(node, event);
 }
 
+// Stores the commitments that came with a refusal, and releases the node for another session.
 void Coordinator::free_with(Identifier node_id, Node& node, const Fresh& fresh) {
   if (const Status stored = keep(node_id, node, fresh); !stored) {
     exclude(node_id, Conduct::malformed, stored.error().message);
@@ -213,6 +226,7 @@ void Coordinator::free_with(Identifier node_id, Node& node, const Fresh& fresh) 
   }
 }
 
+// Releases a node for another session, first requesting a commitment if none is left.
 void Coordinator::free(Identifier node_id, Node& node) {
   if (node.pairs.empty()) {
     ask_commitments(node_id, node);
@@ -221,12 +235,15 @@ void Coordinator::free(Identifier node_id, Node& node) {
   }
 }
 
+// Abandons the node's current session, if it has one. A session needs all of its members.
 void Coordinator::leave_session(const Node& node) {
   if (node.state == State::pending || node.state == State::answered) {
     sessions_[node.session].is_open = false;
   }
 }
 
+// Excludes a node for the rest of the request. This ends the request if fewer than t nodes remain,
+// so callers that continue must allow for `finished_`.
 void Coordinator::exclude(Identifier node_id, Conduct conduct, std::string reason, std::uint32_t code) {
   leave_session(nodes_.at(node_id));
   leave_out(node_id, conduct, std::move(reason), code);
@@ -243,6 +260,7 @@ std::vector<Leftover> Coordinator::leftovers() const {
   return unused;
 }
 
+// Requests a `Tick` for the next time at which a session could open or a busy node is due.
 void Coordinator::plan_wake() {
   if (finished_) return;
   std::vector<std::uint64_t> times_ms;
@@ -255,10 +273,12 @@ void Coordinator::plan_wake() {
   wake_at_soonest(std::move(times_ms));
 }
 
-// The sessions of one request, and what their answers lead to.
 
-// Opens a session where none is in hope of ending soon. Partials are verified one by one only when
-// their senders are needed again; before that a session that goes well verifies them all at once.
+// Opens a new session if every existing one has stalled or been abandoned, and t nodes are ready.
+//
+// A node that has responded may join another session only after its partial has been verified.
+// Partials are verified individually only when their senders are needed again, because a successful
+// session needs just one verification of the final signature.
 void Coordinator::advance() {
   while (!finished_ && !is_unstalled_session_open()) {
     while (ready_and_unblamed() < threshold()) {
@@ -279,7 +299,8 @@ std::size_t Coordinator::ready_and_unblamed() const {
   }));
 }
 
-// Some liar is ready before enough others are: give those a moment.
+// Returns whether to delay a session that would need a blamed node, because an unblamed node may
+// still deliver its commitments. The delay ends `HedgeBounds::least_ms` after `Start`.
 bool Coordinator::waits_for_the_unblamed() const {
   if (task_.blamed.empty() || now_ >= started_at_ + task_.hedge.least_ms) return false;
   const std::size_t unblamed = ready_and_unblamed();
@@ -289,7 +310,8 @@ bool Coordinator::waits_for_the_unblamed() const {
   });
 }
 
-// A member whose connection broke may never answer: nothing is gained by waiting for the hedge.
+// Returns whether the session is still expected to complete soon. It stalls at once if a member
+// that owes a partial is disconnected, because that member may never respond.
 bool Coordinator::is_unstalled(const Session& session) const {
   if (!session.is_open || now_ >= session.stalls_at) return false;
   const SessionIndex index = static_cast<SessionIndex>(&session - sessions_.data());
@@ -304,6 +326,7 @@ bool Coordinator::is_unstalled_session_open() const {
                      [this](const Session& session) { return is_unstalled(session); });
 }
 
+// Returns a node whose partial has arrived but is not yet verified, if there is one.
 std::optional<Identifier> Coordinator::any_answered() const {
   for (const auto& [node_id, node] : nodes_) {
     if (node.state == State::answered) return node_id;
@@ -311,6 +334,7 @@ std::optional<Identifier> Coordinator::any_answered() const {
   return std::nullopt;
 }
 
+// Returns whether any session of this request has used the signer's hiding commitment.
 bool Coordinator::was_used(const frost::EncodedCommitment& commitment) const {
   const auto matches = [&](const frost::EncodedCommitment& used) {
     return used.signer == commitment.signer && used.hiding == commitment.hiding;
@@ -325,12 +349,14 @@ bool Coordinator::may_be_brief(Identifier node_id) const {
          !latencies_->is_doubted(nodes_.at(node_id).identity);
 }
 
+// Decodes the commitments into a FROST signing package. If any is not a valid point, returns
+// nothing and excludes the nodes that supplied such commitments, which may end the request.
 std::optional<frost::Package> Coordinator::package_of(
     const std::vector<frost::EncodedCommitment>& commitments) {
   if (Result<std::vector<frost::Commitment>> points = frost::decoded(commitments)) {
     Result<frost::Package> package =
         frost::Package::make(epoch_->quorum, task_.to_be_signed, *std::move(points));
-    QUORATE_INVARIANT(package.has_value());  // t members, ascending
+    QUORATE_INVARIANT(package.has_value());  // `open_session()` chose t members in order.
     return *std::move(package);
   }
   for (const frost::EncodedCommitment& commitment : commitments) {
@@ -345,6 +371,8 @@ std::optional<frost::Package> Coordinator::package_of(
   return std::nullopt;
 }
 
+// Ensures that `session.package` is set. Returns false and abandons the session if one of its
+// commitments is invalid.
 bool Coordinator::decode(Session& session) {
   if (!session.package && !session.is_spoiled) {
     session.package = package_of(session.commitments);
@@ -354,7 +382,8 @@ bool Coordinator::decode(Session& session) {
   return !session.is_spoiled;
 }
 
-// Or leaves out a member whose commitment is bad.
+// Opens a session with the t best ready nodes, and asks each to sign. If a commitment is found to
+// be invalid beforehand, its owner is excluded and no session opens; `advance()` then tries again.
 void Coordinator::open_session() {
   std::vector<Identifier> members = ranked();
   QUORATE_INVARIANT(members.size() >= threshold());
@@ -367,7 +396,8 @@ void Coordinator::open_session() {
     QUORATE_INVARIANT(!pairs.empty() && !was_used(pairs.front().commitment));
     commitments.push_back(pairs.front().commitment);
   }
-  // A full answer names no R. So these points will be needed, and a bad one need cost no session.
+  // A full response does not include R, so the points will have to be decoded anyway. Decoding them
+  // now avoids wasting a session on an invalid one.
   std::optional<frost::Package> package;
   if (!std::ranges::all_of(members, [this](Identifier node_id) { return may_be_brief(node_id); })) {
     package = package_of(commitments);
@@ -380,8 +410,8 @@ void Coordinator::open_session() {
   sessions_.push_back(
       Session{std::move(commitments), std::move(package), id, {}, now_, hedge, now_ + hedge});
 
-  // Each earlier session still holds a member down that sits in no other (it has not answered), or
-  // cost a member for good, or ended by a tolerated `nonce_unknown`.
+  // This is ROAST's bound on sessions. Each earlier session still waits for a member that is in no
+  // other session, or got a member excluded, or ended with a response counted in `stale_answers`.
   std::size_t stale = 0;
   for (const auto& [node_id, node] : nodes_) stale += node.stale_answers;
   const std::size_t max_sessions = nodes_.size() - threshold() + 1 + stale;
@@ -394,7 +424,7 @@ void Coordinator::open_session() {
   }
   for (const Identifier node_id : members) {
     Node& node = nodes_.at(node_id);
-    node.pairs.erase(node.pairs.begin());  // used from here on, whatever comes back
+    node.pairs.erase(node.pairs.begin());  // The commitment is spent, whatever the outcome.
     node.state = State::pending;
     node.session = sessions_.size() - 1;
     node.asked_at = now_;
@@ -408,8 +438,9 @@ void Coordinator::ask_to_sign(Identifier node_id, const Session& session) {
       AskToSign{node_id, session.commitments, false, nodes_.at(node_id).is_asked_briefly});
 }
 
-// All that must hold of an answer but the partial's equation and its signature, which wait until they
-// are needed. None of it convinces anybody else, so whoever fails here is left out and not accused.
+// Validates a response's signer, form and verdict. The partial's equation and its identity
+// signature are verified later, if needed. A failure here proves nothing to a third party, so the
+// caller excludes the node without blaming it.
 Result<Coordinator::Approval> Coordinator::check(Identifier node_id, const Node& node,
                                                  const PartialArrived& event,
                                                  const frost::Partial& partial) const {
@@ -421,17 +452,20 @@ Result<Coordinator::Approval> Coordinator::check(Identifier node_id, const Node&
   return check_approval(node, event.verdict);
 }
 
+// Adds a validated response to the node's session, and concludes the session if it is complete.
 void Coordinator::accept(Identifier node_id, Node& node, Answer answer) {
   Session& session = sessions_[node.session];
   if (!session.is_open) QUORATE_REACHED("coordinator: partial for a dead session");
   node.state = State::answered;
   session.answers.emplace(node_id, std::move(answer));
-  // News, so wait a little longer; but not without end, or t - 1 liars answer one by one, each just
-  // in time.
+  // Progress extends the wait, but only to twice the hedge delay in total. Otherwise t - 1
+  // malicious members could drag the session out by responding one by one, each just in time.
   session.stalls_at = std::min(now_ + session.hedge_ms, session.opened_at + 2 * session.hedge_ms);
   if (session.is_open && session.answers.size() == threshold()) conclude(node.session, node_id);
 }
 
+// Verifies one node's partial against its verification share. The node is released for another
+// session if the partial is correct, and excluded otherwise.
 void Coordinator::verify_one(Identifier node_id) {
   Node& node = nodes_.at(node_id);
   QUORATE_INVARIANT(node.state == State::answered);
@@ -448,12 +482,14 @@ void Coordinator::verify_one(Identifier node_id) {
   }
 }
 
-// No honest node does that. Its partial can't be judged, so there is no evidence.
+// Excludes a node that signed in a session with an invalid commitment, which an honest node would
+// have refused. Its partial cannot be verified, so there is no evidence to keep.
 void Coordinator::leave_out_signer_of_spoiled(Identifier node_id) {
   if (find(node_id) != nullptr)
     exclude(node_id, Conduct::malformed, "signed in a session with a bad commitment");
 }
 
+// Returns the group commitment R if all responses are brief and agree on it, and nullptr otherwise.
 const ByteArray<32>* Coordinator::r_named_by_all(const Session& session) {
   const ByteArray<32>* common_r = nullptr;
   for (const auto& [node_id, answer] : session.answers) {
@@ -463,6 +499,8 @@ const ByteArray<32>* Coordinator::r_named_by_all(const Session& session) {
   return common_r;
 }
 
+// Computes R, and stops requesting brief responses from the nodes that reported another value. A
+// reported R is not signed, so it can never be grounds for blame.
 void Coordinator::doubt_who_named_another_r(const Session& session) {
   const frost::Package& package = *session.package;
   const Result<ed25519::Point> r =
@@ -485,6 +523,12 @@ void Coordinator::finish_with(const ed25519::Signature& signature, Session& sess
   finish(std::move(result));
 }
 
+// Aggregates the t partials of a session, and finishes the request if the signature verifies.
+// Otherwise it excludes the senders of wrong partials and releases the other members.
+//
+// The R that the nodes reported is tried first. That is safe because the result is verified under
+// the root's key. Individual partials are only ever checked against the R computed here. `last`,
+// the node that responded last, is used only by a bug planted for the simulator.
 void Coordinator::conclude(SessionIndex index, Identifier last) {
   Session& session = sessions_[index];
   std::vector<frost::Partial> partials;
@@ -500,7 +544,7 @@ void Coordinator::conclude(SessionIndex index, Identifier last) {
     return;
   }
   const auto signature = frost::aggregate(partials, *session.package, epoch_->shares);
-  // A signature begins with its R: who named that one costs no second computation.
+  // A signature begins with its R, so R need not be computed again if every reported value matches.
   const bool has_suspect_r = std::ranges::any_of(session.answers, [&](const auto& entry) {
     const std::optional<signing::Brief>& brief = entry.second.brief;
     return brief && !(signature &&
@@ -511,22 +555,25 @@ void Coordinator::conclude(SessionIndex index, Identifier last) {
   session.is_open = false;
   std::vector<Identifier> guilty = signature.error().guilty;
   if (QUORATE_PLANTED(blame_last)) guilty = {last};
-  if (QUORATE_PLANTED(blame_nobody)) guilty = {*Identifier::make(65535)};  // who is no member
+  if (QUORATE_PLANTED(blame_nobody)) guilty = {*Identifier::make(65535)};  // not a member
   for (const auto& [node_id, answer] : session.answers) {
     if (finished_) return;
     Node& node = nodes_.at(node_id);
     if (guilty.empty()) {
       QUORATE_REACHED("coordinator: commitments cancel each other");
-      // The commitments cancel. No honest node signs such a session.
+      // The commitments sum to the identity element. No honest node signs in such a session.
       exclude(node_id, Conduct::malformed, signature.error().error.message);
     } else if (std::binary_search(guilty.begin(), guilty.end(), node_id)) {
       convict(node_id, session);
     } else if (node.state == State::answered && node.session == index) {
-      free(node_id, node);  // one that was verified earlier may sit in another session, and stays there
+      // A node that was verified earlier may have joined another session, and must stay there.
+      free(node_id, node);
     }
   }
 }
 
+// Returns whether the node's identity key signed the partial, so that a third party can attribute
+// it. In a brief response the signature covers a Merkle root, so the path must verify too.
 bool Coordinator::is_evidence(Identifier node_id, const Answer& answer) const {
   const ed25519::Point& identity = nodes_.at(node_id).identity;
   if (QUORATE_PLANTED(convicts_unsigned)) return true;
@@ -536,6 +583,8 @@ bool Coordinator::is_evidence(Identifier node_id, const Answer& answer) const {
   return signing::is_signed_by(identity, answer.message, answer.brief->slice);
 }
 
+// Excludes a node whose partial is known to be wrong. The node is reported as `lied`, with
+// evidence, only if it signed the partial.
 void Coordinator::convict(Identifier node_id, const Session& session) {
   const Answer& answer = session.answers.at(node_id);
   if (!is_evidence(node_id, answer)) {

@@ -1,30 +1,39 @@
-// Gathers one signature from a threshold of nodes: ROAST over FROST, without a socket in sight.
-// Tell it what happened and when, then do what it says:
+// Collects one Ed25519 signature from t of a root's n members, some of which may be slow,
+// unreachable or malicious.
+//
+// FROST signs in a session: a fixed set of t members, each with a single-use nonce commitment. A
+// session fails if any one member withholds or corrupts its partial signature. `Coordinator`
+// therefore implements ROAST, which opens further sessions among the responsive members until one
+// succeeds. The caller reports events and performs the returned actions:
 //
 //   QUORATE_TRY(Coordinator coordinator, Coordinator::make(std::move(task), latencies));
 //   for (const Action& action : coordinator.handle(now_ms, Start{})) driver.perform(action);
-//   ...                                                     until an action is Finished or Failed
+//   ...  // until an action is `Finished` or `Failed`
 //
-// It reads no clock and draws no randomness: the same events give the same actions. It is trusted
-// for nothing, and trusts nobody: whatever nodes send, the worst that comes of it is Failed.
+// The coordinator does no I/O, reads no clock and draws no randomness, so the same events give the
+// same actions. Nodes do not trust it, and it trusts no node: the worst result of any response is
+// `Failed`.
 //
-// While t nodes are honest and answer, it finishes. A node is in at most one open question at a
-// time, so one that is silent holds up one session only, and after a while (the hedge) another
-// session opens with others beside it. At most n - t + 1 sessions are opened, and one more for each
-// nonce pair that a node had forgotten or was too busy to use (at most four per node).
+// Progress. The request succeeds as long as t nodes are honest and sign. A node has at most one
+// outstanding call, so a silent node blocks only one session. After the hedge delay (see
+// `HedgeBounds`), another session opens in parallel. At most n - t + 1 sessions are opened, plus
+// one each time a node has forgotten its nonce pair or is too busy to use it. A node may do that
+// four times (`stale_answers_limit`).
 //
-// Whom it asks first: whoever lied before comes last, then whoever was silent last time or forgot
-// its nonces in this request; the others by their latency. A session that needs somebody who is
-// blamed waits HedgeBounds::least_ms for others, and no longer.
+// Choice of signers. `SignerPool::ranked()` prefers fast nodes with no history of faults. A session
+// that would need a member of `Task::blamed` is delayed so that others can become ready, but only
+// until `HedgeBounds::least_ms` after the start of the request.
 //
-// A node that is busy is asked again after the time that it names, twice as long each time, up to a
-// minute, and up to half as long again by a hash of request and node: those that it turned away
-// together do not come back together. While it is let alone the others go on.
+// Busy nodes. A busy node is retried after the wait that it requests, which doubles each time up to
+// a minute. Up to 50% of jitter, derived from the request id and the node, keeps rejected clients
+// from returning together. Meanwhile the request proceeds with the other nodes.
 //
-// It checks what is needed when it is needed. A partial's identity signature matters only as evidence,
-// and is verified when the partial has turned out wrong. Where all members of a session are asked for
-// brief answers, their commitments stay undecoded and R is taken as they name it, unless that gives no
-// signature: docs/protocol/signing.md, "Brief answers".
+// Lazy verification. The final signature is always verified, but other checks wait until they
+// matter. A node's identity signature on its partial serves only as evidence, so it is verified
+// only once the partial has proved wrong. A brief response includes the group commitment R. If all
+// members of a session are asked for brief responses, the coordinator tries the R that they report,
+// and decodes their commitments only if something goes wrong. See "Brief answers" in
+// docs/protocol/signing.md.
 
 #pragma once
 
@@ -44,34 +53,39 @@ namespace quorate::coordinator {
 
 class Coordinator : public SignerPool {
  public:
-  // Fails with `identity_reached` where the record never came out of a ceremony. Not for RSA roots. `latencies` must
-  // outlive the coordinator, which adds what it measures.
+  // Creates a coordinator for a task whose root must be Ed25519. Fails with `identity_reached` for
+  // a degenerate record that no ceremony can have produced. `latencies` must outlive the
+  // coordinator, which adds its measurements to it.
   static Result<Coordinator> make(Task task, Latencies& latencies);
 
-  // The first event is Start. After Finished or Failed there are no more actions. `now_ms` never
-  // goes back.
+  // Processes one event and returns the actions to perform. The first event must be `Start`, and
+  // `now_ms` must never decrease. After `Finished` or `Failed`, no more actions are returned.
   [[nodiscard]] std::vector<Action> handle(std::uint64_t now_ms, const Event& event);
 
-  // After the end, for CommitmentCache::give_back(): pairs that were in no session.
+  // Returns the commitments that no session used, except those of excluded nodes. Pass them to
+  // `CommitmentCache::give_back()` after the request has ended.
   std::vector<Leftover> leftovers() const;
 
  private:
+  // A response that passed `check()`. Its partial signature may still be wrong.
   struct Answer {
     layout::Signed message;
     frost::Partial partial;
     record::SignedVerdict verdict;
     std::optional<signing::Brief> brief;
   };
+  // One FROST signing session with a fixed set of t members.
   struct Session {
     std::vector<frost::EncodedCommitment> commitments;
-    std::optional<frost::Package> package;  // once they are decoded
+    std::optional<frost::Package> package;  // set once the commitments are decoded
     layout::Hash id;
     std::map<Identifier, Answer> answers;
     std::uint64_t opened_at;
     std::uint64_t hedge_ms;
+    // The time from which another session may open in parallel.
     std::uint64_t stalls_at;
     bool is_open = true;
-    bool is_spoiled = false;  // one of the commitments is no point
+    bool is_spoiled = false;  // whether a commitment turned out not to be a valid point
   };
 
   Coordinator(Task task, Latencies& latencies, std::shared_ptr<const KnownEpoch> epoch);
@@ -86,18 +100,18 @@ class Coordinator : public SignerPool {
   void on(const Tick& event);
   void on(const Deadline& event);
 
-  // coordinator.cpp: nodes one by one
+  // These methods manage the state of individual nodes.
   void ask_commitments(Identifier node_id, Node& node);
   void ask_those_who_were_busy();
   Status keep(Identifier node_id, Node& node, const Fresh& fresh);
   void come_again_later(Identifier node_id, Node& node, const Refused& event);
   void free_with(Identifier node_id, Node& node, const Fresh& fresh);
-  void free(Identifier node_id, Node& node);  // ready with its next pair, or asked for one
+  void free(Identifier node_id, Node& node);
   void leave_session(const Node& node);
   void exclude(Identifier node_id, Conduct conduct, std::string reason, std::uint32_t code = 0);
   void plan_wake();
 
-  // coordinator.cpp: sessions
+  // These methods manage sessions.
   void advance();
   bool is_unstalled(const Session& session) const;
   bool is_unstalled_session_open() const;
@@ -106,10 +120,9 @@ class Coordinator : public SignerPool {
   std::optional<Identifier> any_answered() const;
   bool was_used(const frost::EncodedCommitment& commitment) const;
   bool may_be_brief(Identifier node_id) const;
-  // Nothing where a commitment is no point: its owner is left out, which may be the end.
   std::optional<frost::Package> package_of(
       const std::vector<frost::EncodedCommitment>& commitments);
-  bool decode(Session& session);  // whether it has its package now
+  bool decode(Session& session);
   void open_session();
   void ask_to_sign(Identifier node_id, const Session& session);
   Result<Approval> check(Identifier node_id, const Node& node, const PartialArrived& event,
@@ -120,7 +133,7 @@ class Coordinator : public SignerPool {
   static const ByteArray<32>* r_named_by_all(const Session& session);
   void doubt_who_named_another_r(const Session& session);
   void finish_with(const ed25519::Signature& signature, Session& session);
-  void conclude(SessionIndex index, Identifier last);  // `last` answered last
+  void conclude(SessionIndex index, Identifier last);
   bool is_evidence(Identifier node_id, const Answer& answer) const;
   void convict(Identifier node_id, const Session& session);
 

@@ -1,4 +1,9 @@
-// What goes into whoever gathers a signature, and what comes out: the same for both algorithms.
+// The interface between a signing coordinator and the driver that does its I/O.
+//
+// A coordinator collects one threshold signature, but has no sockets or clock, so that it can be
+// simulated and replayed. The driver creates it with a `Task`, feeds it `Event`s and performs the
+// `Action`s that it returns. `Coordinator` (Ed25519) and `RsaCoordinator` share these types.
+// Throughout this module, t is the root's threshold and n is its number of members.
 
 #pragma once
 
@@ -22,119 +27,147 @@ namespace quorate::coordinator {
 
 using frost::Identifier;
 
-// The time without news after which another session may open: twice the slowest median latency of
-// the session's members, within these bounds. Both 0 is plain ROAST. Without the upper bound one
-// silent node would hang the request.
+// Bounds on the hedge delay: how long a coordinator waits for a session that makes no progress
+// before it also tries other nodes. The delay is twice the highest median latency among the
+// session's members, clamped to these bounds. Setting both to 0 gives plain ROAST. Without the
+// upper bound, one silent node could hang the request.
 struct HedgeBounds {
   std::uint64_t least_ms = 50;
   std::uint64_t most_ms = 2000;
 };
 
-// `nonce_unknown` and, to `sign`, `busy`: per node and request.
+// How often one node may abort an Ed25519 session of one request by responding to `sign` with
+// `nonce_unknown`, `busy` or `handover_pending`. The next such response excludes the node.
 inline constexpr unsigned stale_answers_limit = 4;
 
-// One signature. `to_be_signed` is what statement::to_be_signed() made of the request's statement;
-// the request itself stays with the driver, which puts its bytes into every `sign`.
+// Describes one signature to be collected. `to_be_signed` is the result of
+// `statement::to_be_signed()` for the request's statement. The request itself stays with the
+// driver, which puts its bytes into every `sign` call.
 struct Task {
+  // The root's key and members in one epoch. The coordinator trusts this record.
   ceremony::EpochRecord record;
-  std::string quorum;                       // the roster's, for the origin of receipts
-  std::map<Identifier, std::string> names;  // whom to ask; members that are missing are left out
+  // The quorum's name in the roster, which is part of the origin that receipts must name.
+  std::string quorum;
+  // The roster names of the members to contact. A member without an entry is never contacted.
+  std::map<Identifier, std::string> names;
   statement::RequestId request_id;
   Bytes to_be_signed;
   HedgeBounds hedge = {};
-  std::set<Identifier> blamed = {};  // who lied before: asked last, until an operator forgives
-  Bytes first = {};  // for the driver: minisign's first signature, where this is the second
-  bool asks_everybody = false;  // RSA: not only t, so that every share is seen to sign
-  // `kept` only where no approval goes to anybody else, in no file and no JSON. Its receipt is then
-  // checked and its signature is not, and the end has no signature of an approval.
+  // Members that were caught sending a wrong partial signature in an earlier request. They are
+  // chosen last until an operator forgives them.
+  std::set<Identifier> blamed = {};
+  // The first of minisign's two signatures, if this task is for the second. Only the driver uses
+  // it.
+  Bytes first = {};
+  // For RSA roots, whether to call all members instead of t, to show that every share can sign.
+  bool asks_everybody = false;
+  // Whether approving verdicts are passed on to others. Use `kept` only if none will be, whether in
+  // a file or in JSON output. The coordinator then verifies an approval's receipt but not its
+  // signature, and strips the unverified signature from the result.
   record::Use verdicts = record::Use::handed_on;
-  // Set by the driver, which knows what else is in flight. Counts only with verdicts that are kept.
+  // Whether to request brief responses (see coordinator.h). The driver sets this, because it knows
+  // what else is in flight. It has no effect unless `verdicts` is `kept`.
   bool wants_brief = false;
-  // Set by the driver too. Nodes of similar speed take turns, so that the quickest don't get all requests.
+  // Whether to spread requests over nodes of similar speed, so that the fastest nodes do not
+  // receive them all. The driver sets this too.
   bool spreads_load = false;
 };
 
-// Events. The driver takes every Identifier from the pinned channel that a message came in on,
-// never from the message, and answers belong to the last ask on that channel. What does not decode
-// comes as MalformedAnswer.
+// Starts the request. This must be the first event.
 struct Start {
-  std::map<Identifier, Pair> cached = {};  // CommitmentCache::take(), else empty
+  std::map<Identifier, Pair> cached = {};  // from `CommitmentCache::take()`, or empty
 };
+// A node responded to `AskCommitments`.
 struct CommitmentsArrived {
   Identifier node;
   Fresh fresh;
 };
+// A node responded to `AskToSign` with a partial signature. Nothing in it has been verified yet.
 struct PartialArrived {
   Identifier node;
   layout::Signed partial;
-  Bytes verdict;                             // record::encode(SignedVerdict)
-  Fresh fresh;                               // without pairs where the node sent none
-  std::optional<layout::Signed> proof = {};  // RSA
+  Bytes verdict;  // an encoded `record::SignedVerdict`
+  Fresh fresh;  // replacement commitments, if any
+  std::optional<layout::Signed> proof = {};  // RSA only: the partial's correctness proof
   std::optional<signing::Brief> brief = {};
 };
-struct Refused {  // to either ask
+// A node refused either kind of call.
+struct Refused {
   Identifier node;
   std::uint32_t code;
   std::string reason;
   std::uint32_t wait_s = 0;
   Fresh fresh = {};
-  Bytes verdict = {};      // record::encode(SignedVerdict), where one was written
-  record::Salt salt = {};  // of its reason
+  Bytes verdict = {};  // an encoded `record::SignedVerdict`, if the node wrote one
+  record::Salt salt = {};  // the salt with which the verdict hashes `reason`
 };
+// A node sent a response that the driver could not decode.
 struct MalformedAnswer {
   Identifier node;
   std::string why;
 };
-struct Lost {  // the connection broke, or there is none; comes again for each attempt that fails
+// The connection to a node broke or could not be made. The event repeats for each failed attempt.
+struct Lost {
   Identifier node;
   std::string why;
 };
-struct Reconnected {  // after Lost. A first connection needs no event
+// A node is reachable again after `Lost`. The first connection to a node needs no event.
+struct Reconnected {
   Identifier node;
 };
-struct Tick {};      // the time of WakeAt has come
-struct Deadline {};  // the caller's time is over
+struct Tick {};  // The time requested by `WakeAt` has come.
+struct Deadline {};  // The caller's deadline has passed.
 
+// An input to a coordinator. The driver must take each `node` from the pinned connection on which
+// the message arrived, never from the message, so that one node cannot speak for another. A
+// response belongs to the latest call on that connection.
 using Event = std::variant<Start, CommitmentsArrived, PartialArrived, Refused, MalformedAnswer,
                            Lost, Reconnected, Tick, Deadline>;
 
-// Actions. An ask to a node that is not connected is dropped by the driver: Reconnected makes the
-// core ask again.
-struct AskCommitments {  // of the record's root and epoch; one pair is enough
+// Requests nonce commitments for the root and epoch of the task's record. One is enough.
+struct AskCommitments {
   Identifier node;
 };
+// Requests a partial signature.
 struct AskToSign {
   Identifier node;
-  std::vector<frost::EncodedCommitment> commitments;  // exactly t, ascending; RSA: none
-  bool wants_proof = false;                           // RSA
-  bool is_brief = false;  // the driver drops this for a node that has not named the feature
+  std::vector<frost::EncodedCommitment> commitments;  // exactly t, by ascending signer; RSA: none
+  bool wants_proof = false;  // RSA only
+  bool is_brief = false;  // ignored by the driver unless the node advertises the feature
 };
-struct WakeAt {  // in place of any earlier WakeAt
+// Requests a `Tick` at the given time, replacing any earlier `WakeAt`.
+struct WakeAt {
   std::uint64_t time_ms;
 };
+// The request succeeded. No action follows.
 struct Finished {
-  Bytes signature;  // as any verifier of the root's algorithm takes it, and verified so
-  std::map<Identifier, record::SignedVerdict> verdicts;  // of the t members that made it, checked
-  std::vector<NodeReport> nodes;  // what each did; a liar stands here with its evidence
-  bool is_brief = false;          // all t answers were
+  Bytes signature;  // in the standard form of the root's algorithm, and already verified
+  std::map<Identifier, record::SignedVerdict> verdicts;  // the t signers' validated approvals
+  std::vector<NodeReport> nodes;  // each member's status, with any evidence against it
+  bool is_brief = false;  // whether all t responses were brief
 };
+// The request ended without a signature. No action follows.
 struct Failed {
   Report report;
 };
+// An output of a coordinator. The driver drops a call to a node that is not connected, and the
+// coordinator repeats the call after `Reconnected`.
 using Action = std::variant<AskCommitments, AskToSign, WakeAt, Finished, Failed>;
 
-// How long a client leaves a busy node alone, whatever it asks of it (docs/protocol/signing.md).
+// The rest of this file defines how long a client backs off from a busy node, for any kind of call
+// (docs/protocol/signing.md).
 
 inline constexpr std::uint64_t shortest_wait_ms = 1000;
 
-// As long as the node named, in seconds.
+// Converts the wait that a node requested to milliseconds, with a minimum of `shortest_wait_ms`.
 constexpr std::uint64_t named_wait_ms(std::uint32_t wait_s) {
   return std::max(wait_s * std::uint64_t{1000}, shortest_wait_ms);
 }
 
-inline constexpr std::uint64_t longest_wait_ms = 60'000;  // unless the node names a longer one
+inline constexpr std::uint64_t longest_wait_ms = 60'000;  // a node may request a longer wait
 
-// Twice as long after each busy answer of the same node.
+// Returns the requested wait, doubled for each earlier busy response of the same node. Doubling
+// stops at `longest_wait_ms`, but the result is never less than the node requested.
 constexpr std::uint64_t growing_wait_ms(std::uint32_t wait_s, unsigned busy_answers) {
   const std::uint64_t named = named_wait_ms(wait_s);
   return std::max(named, std::min(named << std::min(busy_answers, 6U), longest_wait_ms));

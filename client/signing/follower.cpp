@@ -10,7 +10,8 @@ using coordinator::Conduct;
 
 namespace {
 
-// So many have refused the request itself that the epoch is not what is wrong.
+// Returns whether refusals unrelated to the epoch leave fewer than t members. In that case the
+// request itself is the problem, and looking for another epoch is pointless.
 bool is_refused_on_its_merits(const coordinator::Report& report) {
   const auto refusals = std::ranges::count_if(report.nodes, [](const auto& node) {
     return node.conduct == Conduct::refused && !hints_at_another_epoch(node.code);
@@ -85,6 +86,8 @@ void Follower::on(const Answered& answered) {
     } else {
       begin_catching_up();
     }
+    // The node may only lack this epoch's transcript. A refusal would exclude it for good, so defer
+    // the refusal, once, and report the node as disconnected until `release_held()` decides.
     if (refused->code != number(Code::epoch_ahead) && target.were_behind.insert(identity).second) {
       target.held.emplace(identity, *refused);
       tell(answered.attempt, coordinator::Lost{refused->node, refused->reason});
@@ -98,7 +101,8 @@ void Follower::on(const Lost& lost) {
   lost_.insert_or_assign(lost.node, lost.why);
   pass_on(lost);
   for (std::size_t i = 0; i < attempts_.size(); ++i) {
-    // It is asked again when it is back, and may still be behind then.
+    // Drop any deferred refusal. The node is called again when it reconnects, and may still be
+    // behind then, so its next refusal must be deferred too.
     if (attempts_[i].held.erase(lost.node) > 0) attempts_[i].were_behind.erase(lost.node);
     const ceremony::Member* const member = record_of(i).members.find(lost.node);
     if (member != nullptr) tell_of(i, lost.node, coordinator::Lost{member->index, lost.why});
@@ -114,7 +118,8 @@ void Follower::on(const Reconnected& reconnected) {
   }
 }
 
-// An attempt that began before a member was met knows nothing of it.
+// Forwards a connection event to an attempt, unless it concerns an introduced member that was met
+// only after the attempt began, and that the attempt therefore does not know.
 void Follower::tell_of(std::size_t index, const Point& identity, const coordinator::Event& event) {
   const bool is_met = catch_up_ && catch_up_->met().contains(identity);
   const auto& names = attempts_[index].task().names;
@@ -150,6 +155,8 @@ bool Follower::is_running(const Attempt& attempt) const {
          !is_newer(record_of(current_), attempt.task().record);
 }
 
+// Passes an event to a running attempt. Its calls become the follower's actions, and its wake time
+// and result are stored in the `Attempt`.
 void Follower::tell(std::size_t index, const coordinator::Event& event) {
   Attempt& target = attempts_[index];
   if (!is_running(target)) return;
@@ -173,6 +180,7 @@ void Follower::tell(std::size_t index, const coordinator::Event& event) {
   }
 }
 
+// Passes an event to `CatchUp`, if that has started, and queues the calls that it returns.
 void Follower::pass_on(const News& event) {
   if (!catch_up_) return;
   for (Question& question : catch_up_->handle(now_, event)) {
@@ -181,6 +189,8 @@ void Follower::pass_on(const News& event) {
   names_.insert(catch_up_->met().begin(), catch_up_->met().end());
 }
 
+// Starts the search for a newer epoch. `Search::roster_size` stays 0, so a majority of the roster
+// proves nothing here.
 void Follower::begin_catching_up() {
   Search search{record_of(0), {}};
   for (const auto& [identity, name] : names_) search.nodes.push_back(identity);
@@ -190,11 +200,14 @@ void Follower::begin_catching_up() {
   for (const auto& [identity, name] : std::exchange(introduced_, {})) pass_on(Introduced{identity, name});
 }
 
+// Returns whether there may be nodes to contact besides the members of the first attempt.
 bool Follower::has_others() const {
   return expects_introductions_ || names_.size() > attempts_.front().task().names.size();
 }
 
-// Members that were replaced and switched off tell nobody of the new epoch.
+// Returns whether the first attempt has failed for lack of nodes, cannot reach t members, or is
+// taking too long. This may be the only sign of a reshare, because members that were replaced and
+// switched off cannot report the new epoch.
 bool Follower::has_lost_its_quorum() const {
   const Attempt& first = attempts_.front();
   if (first.failed) return !is_refused_on_its_merits(first.failed->report);
@@ -205,7 +218,8 @@ bool Follower::has_lost_its_quorum() const {
   return !has_threshold(first.task().record, reachable) || now_ >= started_at_ + look_around_ms;
 }
 
-// Whether a member was met after it began, and it can't sign without.
+// Returns whether the attempt should be restarted: it cannot succeed with the members that it
+// knows, and another member has been met since it began.
 bool Follower::needs_more_members(const Attempt& attempt) const {
   std::set<Point> reachable;
   bool has_new_member = false;
@@ -221,6 +235,8 @@ bool Follower::needs_more_members(const Attempt& attempt) const {
   return !has_threshold(attempt.task().record, reachable);
 }
 
+// Starts an attempt for `record`, unless one exists that does not need restarting. A record for
+// which no coordinator can be created is ignored.
 void Follower::attempt(const EpochRecord& record) {
   const auto existing = std::ranges::find_if(attempts_, [&](const Attempt& candidate) {
     return !candidate.is_replaced && candidate.task().record == record;
@@ -240,9 +256,12 @@ void Follower::attempt(const EpochRecord& record) {
   }
 }
 
+// Resolves an attempt's deferred refusals. A member that has caught up is reported as reconnected,
+// which makes the coordinator repeat its call. If nothing more can be done for a member, its
+// refusal is delivered.
 void Follower::release_held(std::size_t index) {
   Attempt& waiting = attempts_[index];
-  // Whoever has the certificate may be out of reach just now.
+  // If the transcript is still missing, a member that is currently disconnected may yet supply it.
   const bool may_arrive = catch_up_->certificates().find(waiting.task().record) == nullptr &&
                         std::ranges::any_of(lost_, [&](const auto& entry) {
                           return waiting.task().record.members.find(entry.first) != nullptr;
@@ -258,19 +277,22 @@ void Follower::release_held(std::size_t index) {
   }
 }
 
-// Whose report explains why there is no signature; nothing while there may be one yet.
+// Returns the attempt whose report best explains the failure, or nothing while a signature is still
+// possible. That is normally the attempt for the newest proven record. A newer attempt is preferred
+// if its record descends from the proven one, or if it opened a session and the proven one did not.
 std::optional<std::size_t> Follower::failure() const {
   const std::optional<coordinator::Failed>& failed = attempts_[current_].failed;
   if (!failed) return std::nullopt;
   if (!catch_up_ || is_refused_on_its_merits(failed->report)) return current_;
   if (!is_late_ && !catch_up_->is_settled()) return std::nullopt;
-  // One that said it is ahead, and went away before it could show that.
+  // Wait for a node that claimed a newer epoch but disconnected before it could prove the claim.
   const bool may_arrive = std::ranges::any_of(failed->report.nodes, [this](const auto& node) {
     return node.code == number(Code::epoch_ahead) &&
            lost_.contains(record_of(current_).members.find(node.node)->identity);
   });
   if (!is_late_ && may_arrive) return std::nullopt;
-  // Or the witness that its word lacks is just connecting anew.
+  // A disconnected node may also be the missing source that would confirm another node's claim.
+  // Allow it until `slow_node_wait_ms` after the start to reconnect.
   const auto is_overtaken = [this](const Attempt& candidate) {
     return candidate.failed ? std::ranges::count(candidate.failed->report.nodes, number(Code::epoch_ahead),
                                            &coordinator::NodeReport::code) > 0
@@ -289,6 +311,8 @@ std::optional<std::size_t> Follower::failure() const {
   return best;
 }
 
+// Emits the final action once the result is decided. A signature is delayed by up to `linger_ms`
+// while lagging members are still being updated.
 void Follower::end_if_over() {
   if (!last_word_) last_word_ = failure();
   if (!last_word_) return;
@@ -300,7 +324,7 @@ void Follower::end_if_over() {
     }
     if (!catch_up_->is_settled_for(needed)) return;
   }
-  // The coordinator took those who were behind to be out of reach.
+  // The coordinator was told that the lagging members were disconnected. Report their real status.
   auto& reports = last.finished ? last.finished->nodes : last.failed->report.nodes;
   for (const auto& [identity, refused] : last.held) {
     auto& report = *std::ranges::find(reports, refused.node, &coordinator::NodeReport::node);

@@ -1,16 +1,24 @@
-// Gathers one signature in whichever epoch the root is by now. As long as nothing hints at another
-// epoch it is the coordinator of the task's record, and asks nothing else.
+// Collects one signature even if the client or some nodes have missed a change of the root's epoch.
+//
+// A coordinator works with a single epoch record, but a refresh or reshare replaces the shares and
+// possibly the members. `Follower` wraps the coordinator for the task's record, and makes no extra
+// calls until something suggests that the epoch has changed.
 //
 //   QUORATE_TRY(Follower follower, Follower::make(std::move(task), roster, latencies));
-//   for (const Action& action : follower.handle(now_ms, coordinator::Start{})) driver.perform(action);
-//   ...                                                     until an action is Finished or Failed
+//   for (const Action& action : follower.handle(now_ms, coordinator::Start{}))
+//     driver.perform(action);
+//   ...  // until an action is `Finished` or `Failed`
 //
-// Hints are the refusals `epoch_ahead`, `epoch_behind` and `unknown_root`, and members that stay away
-// while the roster has other nodes. Then a CatchUp runs beside the coordinator. A member that was
-// behind is asked again once it has the certificate. Each newer record that is proven or a candidate
-// gets an **attempt**, a coordinator of its own with the same request. RateLimiter run side by side
-// and only a proven record ends those before it, so a forged epoch takes no time from the true one.
-// A member that the roster lacks takes part once it is Introduced, and CatchUp has met it.
+// The hints are the refusals `epoch_ahead`, `epoch_behind` and `unknown_root`, and members that do
+// not respond while the roster has other nodes. The follower then runs a `CatchUp` alongside the
+// coordinator. A member that was behind is called again once it has received the epoch's signed
+// transcript.
+//
+// Each newer record that is proven or a candidate (see catch_up.h) gets an attempt: its own
+// coordinator for the same request. Attempts run in parallel, and only a proven record cancels
+// those for older records, so a forged epoch cannot delay the real one. The first valid signature
+// wins. A member that is missing from the roster takes part once the driver has reported it as
+// `Introduced` and it appears in `CatchUp::met()`.
 
 #pragma once
 
@@ -24,8 +32,9 @@
 
 namespace quorate::coordinator {
 
-// A Coordinator or an RsaCoordinator, by the algorithm of the task's root. Its calls are Coordinator's.
 
+// Holds a `Coordinator` or an `RsaCoordinator`, depending on the algorithm of the task's root. The
+// methods have the same contracts as those of `Coordinator`.
 class AnyCoordinator {
  public:
   static Result<AnyCoordinator> make(Task task, Latencies& latencies) {
@@ -64,27 +73,31 @@ class AnyCoordinator {
 
 namespace quorate::epochs {
 
-// Without an end for that long, the rest of the roster is asked whether the root has moved.
+// If a request takes this long, the rest of the roster is asked whether the root has a newer epoch.
 inline constexpr std::uint64_t look_around_ms = 1000;
-// How long a finished signature waits for a member that is being brought its certificate.
+// How long a completed signature is delayed so that a lagging member can receive its transcript.
 inline constexpr std::uint64_t linger_ms = 200;
 
-using Names = std::map<Point, std::string>;  // of the nodes that may be asked, by identity key
+using Names = std::map<Point, std::string>;  // the nodes that may be called, by identity key
 
+// Returns whether the refusal suggests that the client and the node are in different epochs.
 [[nodiscard]] bool hints_at_another_epoch(std::uint32_t refusal_code);
 
-// The same request to the members of another record.
+// Returns the same task for the members of another record. Names and blame are mapped by identity
+// key, because a node's identifier can differ between epochs.
 coordinator::Task in_epoch(coordinator::Task task, const EpochRecord& record, const Names& names);
 
-// A node has one open question for each attempt, and one Question beside them.
+// A call to a node on behalf of one attempt. A node can have one outstanding call per attempt, plus
+// one `Question` from `CatchUp`.
 struct Ask {
-  std::size_t attempt;  // Follower::record_of() has its record
+  std::size_t attempt;  // an index for `Follower::record_of()`
   Point node;
   std::variant<coordinator::AskCommitments, coordinator::AskToSign> what;
 };
+// The response to an `Ask`.
 struct Answered {
   std::size_t attempt;
-  coordinator::Event event;  // CommitmentsArrived, PartialArrived, Refused, MalformedAnswer
+  coordinator::Event event;  // `CommitmentsArrived`, `PartialArrived`, `Refused`, `MalformedAnswer`
 };
 
 using Event = std::variant<coordinator::Start, Answered, Reply, Lost, Reconnected, Introduced, Tick,
@@ -92,7 +105,8 @@ using Event = std::variant<coordinator::Start, Answered, Reply, Lost, Reconnecte
 using Action =
     std::variant<Ask, Question, coordinator::WakeAt, coordinator::Finished, coordinator::Failed>;
 
-// For recordings: what goes into the coordinator that began last, and what comes out.
+// Optional callbacks for recordings. They see the events and actions of only the most recently
+// started attempt.
 struct Observer {
   std::function<void(std::uint64_t now_ms, const coordinator::Task&)> began{};
   std::function<void(std::uint64_t now_ms, const coordinator::Event&,
@@ -102,40 +116,51 @@ struct Observer {
 
 class Follower {
  public:
-  // `names` has every node of the task. Fails as AnyCoordinator::make() does.
+  // Creates a follower. `names` must include every node of the task. Fails as
+  // `AnyCoordinator::make()` does.
   static Result<Follower> make(coordinator::Task task, Names names,
                                coordinator::Latencies& latencies, Observer observer = {});
 
-  // Before Start: the task lacks members that the other nodes' descriptions may introduce.
+  // Call this before `Start` if the task lacks members that other nodes' descriptions may
+  // introduce.
   void expect_introductions() { expects_introductions_ = true; }
 
-  // The first event is Start. After Finished or Failed there are no more actions.
+  // Processes one event and returns the actions to perform. The first event must be `Start`. After
+  // `Finished` or `Failed`, no more actions are returned.
   [[nodiscard]] std::vector<Action> handle(std::uint64_t now_ms, const Event& event);
 
-  // Until the next handle().
+  // Returns an attempt's epoch record. The reference is valid until the next `handle()`.
   const EpochRecord& record_of(std::size_t attempt) const {
     return attempts_[attempt].task().record;
   }
 
-  // After the end. The task whose members Finished or Failed speaks of, and its certificate: nullptr
-  // where it is the first.
+  // The next four methods may be called only after `Finished` or `Failed`.
+  //
+  // Returns the task of the attempt that produced the result.
   const coordinator::Task& task() const { return attempts_[*last_word_].task(); }
+  // Returns the signed transcript for `task()`, or nullptr if that is the first attempt. After a
+  // failure its record may be unproven.
   const Certified* certified() const;
-  // The record to pin, proven by catching up or by the signature; nullptr where it is the first.
+  // Returns the record that the client should pin, proven either by `CatchUp` or by the signature
+  // that its members made. Returns nullptr if that is still the record of the first attempt.
   const Certified* proven() const;
-  // Of task().record. None where that is not proven: a cache keeps the greatest epoch it has seen.
+  // Returns the unused commitments for `task().record`, or none if that record is unproven. A
+  // `CommitmentCache` keeps only the highest epoch that it has seen, so a forged epoch would
+  // displace the real one.
   std::vector<coordinator::Leftover> leftovers() const;
 
  private:
   struct Attempt {
     coordinator::AnyCoordinator coordinator;
     std::optional<std::uint64_t> wake_at{};
-    // Refusals of members that are behind. To the coordinator these are out of reach meanwhile.
+    // The deferred refusals of members that are behind. While these members catch up, the
+    // coordinator is told that they are disconnected, so that it does not exclude them.
     std::map<Point, coordinator::Refused> held{};
+    // Members that have had a refusal deferred. Their next refusal is delivered at once.
     std::set<Point> were_behind{};
     std::optional<coordinator::Finished> finished{};
     std::optional<coordinator::Failed> failed{};
-    bool is_replaced = false;  // by one for the same record that knows more of its members
+    bool is_replaced = false;  // superseded by an attempt for the same record with more members
 
     const coordinator::Task& task() const { return coordinator.task(); }
   };
@@ -169,19 +194,21 @@ class Follower {
   coordinator::Latencies* latencies_;
   Observer observer_;
   std::vector<Attempt> attempts_;
-  std::size_t current_ = 0;  // the attempt of the newest proven record
+  std::size_t current_ = 0;  // the attempt for the newest proven record
   std::optional<CatchUp> catch_up_;
   std::map<Point, std::string> lost_;
-  Names introduced_;  // before there was a CatchUp
+  Names introduced_;  // introductions that arrived before `catch_up_` existed
   bool expects_introductions_ = false;
+  // The attempt whose result is returned, once that is decided.
   std::optional<std::size_t> last_word_;
   std::uint64_t now_ = 0;
   std::uint64_t started_at_ = 0;
   std::uint64_t signed_at_ = 0;
   std::optional<std::uint64_t> wake_at_;
+  // Whether the deadline has passed.
   bool is_late_ = false;
   bool is_over_ = false;
-  std::vector<Action> actions_;  // of the event at hand
+  std::vector<Action> actions_;  // the output for the current event
 };
 
 }  // namespace quorate::epochs

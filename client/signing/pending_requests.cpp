@@ -14,7 +14,7 @@
 namespace quorate::inbox {
 namespace {
 
-// The value that most pending requests have, and how many have it. `held` is not empty.
+// Returns the most common result of `read` and its count. `entries` must not be empty.
 template <typename Read>
 auto most_said(std::span<const Held> entries, Read read) {
   using Value = decltype(read(entries.front().pending));
@@ -26,8 +26,8 @@ auto most_said(std::span<const Held> entries, Read read) {
   return std::pair<Value, std::size_t>(*most_common);
 }
 
-// The values that a threshold of pending requests list, ascending. A pending request counts once
-// for each.
+// Returns, in ascending order, the values that `read` lists for at least `threshold` entries. Each
+// entry counts once per value, so a node gains no votes by repeating one.
 template <typename Read>
 auto listed_by(std::span<const Held> entries, std::size_t threshold, Read read) {
   using Value = typename decltype(read(entries.front().pending))::value_type;
@@ -201,6 +201,7 @@ NewApprovals new_approvals(const request::Request& request, std::span<const Held
   for (const Held& entry : entries) {
     const std::optional<request::Request> node_request = request_in(entry.pending);
     if (!node_request) continue;
+    // `request::decode()` rejects duplicate evidence, so a node counts once for each approval.
     for (const request::Evidence& evidence : node_request->evidence) {
       if (!has_evidence(request, evidence)) holders[evidence].push_back(entry.node);
     }

@@ -1,8 +1,10 @@
-// Merges what the nodes list of a request that waits for approvals.
+// Merges the nodes' views of a request that is waiting for approvals. Each node lists such requests
+// independently, and any node may be out of date or malicious.
 //
-// A request's statement proves itself by its id. Everything else in a PendingRequest is one node's
-// word, and counts only when a threshold of the root's members say the same. That holds for approvals
-// too: one with a valid signature by a stranger's key would make every honest node refuse the request.
+// The statement can be checked against the request id, which is its hash. Everything else in a
+// `PendingRequest` is one node's claim, and is trusted only if a threshold of the root's members
+// agree. That includes approvals: a validly signed approval by an unknown key would make every
+// honest node refuse the request, so a single node must not be able to slip one in.
 
 #pragma once
 
@@ -19,72 +21,87 @@ namespace quorate::inbox {
 
 using Id = ByteArray<32>;
 
-// The beginning that messages show, and that names the request's file in the home.
+// Returns the first 16 hex digits of the id, as used in messages and in the name of the request's
+// file in the home.
 std::string short_id(const Id& id);
-// The 4 to 64 hex digits that a person typed, in lower case. None: it is no beginning of an id.
+// Converts an id prefix that a user typed to lower case. Returns nothing unless it consists of 4 to
+// 64 hex digits.
 std::optional<std::string> parse_id(std::string_view text);
 
-// The functions below take one entry from each member of the request's root, all with the same id.
+// One node's view of a pending request. The functions below count entries as votes. Unless stated
+// otherwise, the caller must pass only entries with the same id, from members of the request's
+// root, and at most one per member.
 struct Held {
   std::string node;
   inbox::PendingRequest pending;
 };
 
-// All texts are printable ASCII.
+// The merged view of one pending request. All text from nodes is reduced to printable ASCII.
 struct Summary {
   Id id{};
-  std::vector<std::string> nodes{};  // that list it
+  std::vector<std::string> nodes{};  // the nodes that list the request
 
-  // What most of them say. `is_confirmed`: a threshold say all of it alike.
+  // These fields have the most common values, which may come from a single node. `is_confirmed`
+  // says whether a threshold of nodes agree on `root`, `what` and `not_after` together.
   std::string root{};
   std::string what{};
   std::uint64_t not_after = 0;
   bool is_confirmed = false;
   std::string profile{};
-  std::uint64_t since = 0;  // the median
+  std::uint64_t since = 0;  // the median of the nodes' values
 
-  // What a threshold say.
+  // These fields contain only what a threshold of nodes agree on.
   inbox::State state = inbox::State::waiting;
   std::optional<std::string> requester{};
   std::vector<std::string> approved_by{};
   std::vector<std::string> may_approve{};
-  std::vector<inbox::Declined> declined{};  // without the reason where they differ on it
-  bool is_hopeless = false;                 // it still waits, and nobody is left who could approve
+  std::vector<inbox::Declined> declined{};  // with an empty reason if the nodes disagree on it
+  bool is_hopeless = false;  // still waiting, but nobody is left to approve
 };
+// Merges the entries for one request.
 Summary summarize(std::span<const Held> entries, std::size_t threshold);
-// The same for any ids, in the order of those. Of a node's entries with one id, the first counts.
+// Groups entries by request id, and returns a summary for each id in ascending order. If a node
+// lists an id more than once, only its first entry counts.
 std::vector<Summary> summarize_each(std::span<const Held> entries, std::size_t threshold);
 
 request::Request without_approvals(request::Request request);
 
-// None unless `pending` has the request's bytes, and those have its id.
+// Decodes the request in `pending`. Returns nothing if it is absent or malformed, or if its
+// statement does not hash to `pending.id`.
 std::optional<request::Request> request_in(const inbox::PendingRequest& pending);
 
-// Whether a request without approvals has evidence, and every signature in it verifies.
+// Returns whether the request has evidence, and all of it is either a valid requester signature or
+// an ID token. Approvals must have been removed. This does not authenticate the requester: ID
+// tokens are not verified, and a signature by any key is accepted.
 bool has_sound_requester(const request::Request& request);
 
-// The request without approvals, with the requester's evidence that most nodes have. Evidence with a
-// wrong signature, or none, comes last. None: no node has sent the request.
+// Reconstructs the request without its approvals. If the nodes' copies differ in their evidence,
+// those that pass `has_sound_requester()` are preferred, and then the most common one. Returns
+// nothing if no node sent a usable copy.
 std::optional<request::Request> request_of(std::span<const Held> entries);
 
-// Whether it is an approval of this request, is validly signed, and has not expired.
+// Returns whether `evidence` is a correctly signed approval of this request and root that is valid
+// at `now_s`. Only the nodes can tell whether the signer is allowed to approve.
 bool is_sound_approval(const request::Evidence& evidence, const request::Request& request,
                        std::uint64_t now_s);
 
-// The sound approvals that nodes have and `request` lacks.
+// The approvals that nodes have, that the client's request lacks, and that pass
+// `is_sound_approval()`.
 struct NewApprovals {
   struct Doubtful {
-    std::string node;  // the first that has it
+    std::string node;  // the first node that has the approval
     request::Evidence approval;
   };
-  std::vector<request::Evidence> agreed{};  // a threshold have them
-  std::vector<Doubtful> doubtful{};  // fewer have them: let the other nodes judge these first
+  std::vector<request::Evidence> agreed{};  // approvals that a threshold of nodes have
+  // Approvals that fewer nodes have. The other nodes should validate these before they are used.
+  std::vector<Doubtful> doubtful{};
 };
 NewApprovals new_approvals(const request::Request& request, std::span<const Held> entries,
                            std::size_t threshold, std::uint64_t now_s);
 
-// Adds the sound ones among `evidence` as far as there is room, in the place of approvals that have
-// expired. Returns whether it added any; if not, the request is unchanged.
+// Adds the new approvals in `evidence` that pass `is_sound_approval()`, up to the request's limit
+// on evidence, after removing expired or invalid ones. Returns whether any was added. If none was,
+// the request is unchanged.
 bool add_approvals(request::Request& request, std::span<const request::Evidence> evidence,
                    std::uint64_t now_s);
 

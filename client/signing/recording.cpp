@@ -6,7 +6,8 @@
 
 namespace quorate::recording {
 
-// The numbers of events and actions in a recording. A number is never used twice.
+// These tags identify events and actions in a recording. Other releases read recordings too, so a
+// number must never be reused.
 
 enum class EventTag : std::uint8_t {
   start = 1,
@@ -18,8 +19,8 @@ enum class EventTag : std::uint8_t {
   reconnected = 7,
   tick = 8,
   deadline = 9,
-  proof = 10,  // a partial with its proof
-  brief = 11,  // a partial of a brief answer
+  proof = 10,  // `PartialArrived` with an RSA proof
+  brief = 11,  // `PartialArrived` from a brief response
 };
 
 enum class ActionTag : std::uint8_t {
@@ -149,7 +150,8 @@ void put(layout::Writer& out, const coordinator::WakeAt& action) {
 }
 
 void put(layout::Writer& out, const coordinator::Finished& action) {
-  // The layout has a field of 64 bytes. A signature of another size leaves it zero, and comes last.
+  // The format has a fixed 64-byte field for the signature. A signature of another size (RSA)
+  // leaves that field zero and is appended at the end.
   constexpr ByteArray<64> zeros{};
   const bool fits = action.signature.size() == zeros.size();
   begin(out, ActionTag::finished)
@@ -171,7 +173,7 @@ void put(layout::Writer& out, const coordinator::Failed& action) {
 }
 
 constexpr std::size_t most_members = 64;
-constexpr std::size_t most_pairs = 1024;  // what a frame holds is less
+constexpr std::size_t most_pairs = 1024;  // more than one response may contain
 constexpr std::size_t longest_text = std::size_t{64} * 1024;
 constexpr std::size_t longest_bytes = std::size_t{2} * 1024 * 1024;
 
@@ -330,7 +332,8 @@ Status read_blamed(layout::Reader& in, coordinator::Task& task) {
   return Done{};
 }
 
-// Only the last one can have been a silence: an answer ends it.
+// Restores each member's latency samples. For a silent member, the last sample is replayed with
+// `record_silence()`, because any later response would have cleared that mark.
 Status read_latencies(layout::Reader& in, const coordinator::Task& task,
                       coordinator::Latencies& latencies) {
   const std::vector<ceremony::Member>& members = task.record.members.members;

@@ -1,13 +1,14 @@
-// One signature's coordinator, recorded: its task, each event with its time, and the actions it
-// answered with, so that another release can be asked what it would have done.
+// Records a coordinator's inputs and outputs, so that a signing request can be replayed, even by
+// another release. Coordinators are deterministic, so three kinds of timestamped entry suffice:
 //
-//   entry kind   task     first, and again where the request goes on in another epoch
-//                event    and behind it
-//                actions  what the core answered
+//   task     comes first, and again whenever a new coordinator takes up the request
+//   event    one input to the coordinator
+//   actions  the coordinator's output for the preceding event
 //
-// All of it is public or went over a channel: names, statements' bytes to be signed, commitments,
-// partial signatures, verdicts, reasons. Personal data is among it. A coordinator has no secrets.
-// A recording hands its verdicts on, so a task that is recorded does, and asks for no brief answer.
+// A coordinator has no secrets. Everything recorded is either public or was exchanged with nodes:
+// names, the bytes to be signed, commitments, partial signatures, verdicts and reasons. This does
+// include personal data. Because a recording passes verdicts on to its reader, a recorded task uses
+// `record::Use::handed_on` and requests no brief responses.
 
 #pragma once
 
@@ -22,32 +23,37 @@ namespace quorate::recording {
 
 enum class ClientEntry : std::uint8_t { task = 1, event = 2, actions = 3 };
 
-// The task, and what its coordinator knows of the members' speed before it begins.
+// These functions encode the bodies of the three kinds of entry. A task is stored with the members'
+// latencies at its start, because they influence the coordinator's decisions.
 Bytes encode(const coordinator::Task& task, const coordinator::Latencies& latencies);
 Bytes encode(const coordinator::Event& event);
 Bytes encode(const std::vector<coordinator::Action>& actions);
 
-// Strict: `malformed`, `too_large`, and what the formats inside say.
 struct RecordedTask {
   coordinator::Task task;
   coordinator::Latencies latencies;
 };
+// Both decoders are strict. They fail with `malformed`, `too_large` or the error of a nested
+// format.
 Result<RecordedTask> decode_task(ByteView bytes);
 Result<coordinator::Event> decode_event(ByteView bytes);
 
-// One line for a person: `2  refused: busy (too many asks wait here)`.
+// Formats an event or action as one line for a person, such as "bravo sent a partial signature".
 std::string formatted(const coordinator::Task& task, const coordinator::Event& event);
 std::string formatted(const coordinator::Task& task, const coordinator::Action& action);
 
-// To a file. What can't be written ends the recording and not the signature: complaint() says why.
+// Writes a recording to a file. A failed write ends the recording but does not affect signing, and
+// `complaint()` then returns the error message.
 class ClientRecorder {
  public:
-  // Fails with `io`; never writes over a file.
+  // Creates the file, and never overwrites an existing one. Fails with `io`.
   static Result<ClientRecorder> create(const std::filesystem::path& file,
                                        std::uint64_t limit_bytes);
 
+  // Records a task. Call this before its coordinator handles `Start`.
   void begin(std::uint64_t now_ms, const coordinator::Task& task,
              const coordinator::Latencies& latencies);
+  // Records an event and the actions that the coordinator returned for it.
   void event(std::uint64_t now_ms, const coordinator::Event& event,
              const std::vector<coordinator::Action>& actions);
   const std::string& complaint() const { return complaint_; }

@@ -138,9 +138,13 @@ std::string code_name(std::uint32_t code) {
 
 namespace {
 
+// Returns whether a refusal with this code must match its verdict's code. That applies to decisions
+// on the request's form (1xx), its evidence (2xx) and policy (3xx).
 bool is_recorded(std::uint32_t code) { return code >= 100 && code < 400; }
 
-// What a refusal says in clear must be what stands behind the salted hash of its verdict.
+// Describes how a refusal differs from its verdict, or returns an empty string if they agree. The
+// verdict holds only a salted hash of the reason. Comparing the two detects a node that tells the
+// client one thing and its auditors another.
 std::string difference(const record::Verdict& verdict, const SaidRefusal& refusal) {
   if (is_recorded(refusal.code) && verdict.code != refusal.code) {
     return "it said " + code_name(refusal.code) + " and wrote down " + code_name(verdict.code);

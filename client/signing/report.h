@@ -1,4 +1,9 @@
-// What came of a request, node by node, and the proof against a node that lied.
+// Describes the outcome of a signing request, node by node.
+//
+// A user needs to know which nodes refused or failed, and why. A report gives each member's status
+// and verdict, and separates misbehaviour that can be proved to a third party from faults that only
+// this client saw. Text from nodes is untrusted, and must pass through `fit_to_show()` before it is
+// displayed.
 
 #pragma once
 
@@ -17,56 +22,67 @@
 
 namespace quorate::coordinator {
 
-// The proof against a liar: proto/ceremony. Here without the certificate, which the coordinator does
-// not need: its caller trusts the record.
+// Evidence of a wrong partial signature, and its verifier (proto/ceremony/blame.h). The evidence
+// lacks the ceremony's signed transcript, which the coordinator does not need because its caller
+// trusts the epoch record.
 using blame::judge;
 using blame::WrongPartial;
 
+// A member's status at the end of a request.
 enum class Conduct {
-  answered,  // nothing to complain of; perhaps it was never needed
-  silent,    // connected, and it did not answer in time
+  answered,  // no fault observed; the node may not have been needed or waited for
+  silent,  // connected, but did not respond in time
   unreachable,
-  refused,    // with a code and a reason
-  unstable,   // it lost its nonces again and again, or did not prove an RSA partial; no guilt
-  malformed,  // an answer that no honest node sends, but that convinces nobody else
-  lied,       // a wrong partial signature, with evidence
-  not_asked,  // the caller left it out
+  refused,  // refused with a code and a reason
+  unstable,  // repeatedly lost its nonces, or did not prove an RSA partial; not blamed
+  malformed,  // sent a response that no honest node sends, but there is no evidence for others
+  lied,  // sent a wrong partial signature, and there is evidence
+  not_asked,  // omitted from `Task::names` by the caller
 };
 
-// `answered`, `silent`, `not asked`, ...
+// Returns the status as it is displayed, such as "answered" or "not asked".
 std::string_view name(Conduct conduct);
 
-// Where in a node's ledger a verdict stands, as its receipt says.
+// A verdict's index in the node's ledger and that ledger's size, according to the receipt.
 struct LedgerPosition {
   std::uint64_t index;
   std::uint64_t size;
 };
 
-// What a node wrote down about the request, as it sent it.
+// The verdict that a node sent for the request. The fields are filled in even if validation failed,
+// so they can be trusted only if `problem` is empty.
 struct ReportedVerdict {
-  // record::encode(SignedVerdict). Empty for an approval of a task that keeps its verdicts.
+  // The encoded `record::SignedVerdict`. It is empty for an approval that came with a partial if
+  // `Task::verdicts` is `kept`.
   Bytes signed_verdict;
-  std::optional<record::Record> record;  // whose body is a verdict; none where it does not decode
-  std::optional<LedgerPosition> in_ledger;  // where there is a receipt
-  std::string problem;  // what does not hold of signature, record, receipt or reason; else empty
+  // The ledger record, if it could be decoded. Its body need not be a verdict, so use `decided()`.
+  std::optional<record::Record> record;
+  std::optional<LedgerPosition> in_ledger;  // set if there is a receipt
+  std::string problem;  // why the signature, record, receipt or reason is invalid, or empty
 
+  // Returns the verdict, or nullptr if there is no record or its body is of another kind.
   const record::Verdict* decided() const {
     return record ? std::get_if<record::Verdict>(&record->body) : nullptr;
   }
 };
 
-// A refusal may have no receipt: then it was only counted.
+// Every approval must have a ledger receipt. A refusal may lack one, which means that the node only
+// counted it and did not record it individually.
 inline constexpr record::Receipts approval_receipts = record::Receipts::required;
 
+// Decodes a signed verdict, verifies its signature and receipt, and checks that it matches
+// `expected`. Any failure is described in `ReportedVerdict::problem`.
 ReportedVerdict read_verdict(ByteView signed_verdict, const record::Asked& expected,
                              record::Receipts receipts);
 
-// The same for one that came with a refusal, which must be what was written down.
+// The cleartext of a refusal, and the salt with which its verdict hashes the reason.
 struct SaidRefusal {
   std::uint32_t code;
   std::string_view reason;
   record::Salt salt;
 };
+// Reads a verdict that came with a refusal. In addition to the checks above, the code and reason
+// given to the client must agree with those that the node recorded.
 ReportedVerdict read_verdict(ByteView signed_verdict, const record::Asked& expected,
                              const SaidRefusal& refusal);
 
@@ -74,46 +90,48 @@ struct NodeReport {
   frost::Identifier node;
   std::string name;
   Conduct conduct;
-  std::uint32_t code;  // of a refusal, as it travelled (code_of_number()); else 0
-  std::string reason;  // printable ASCII: what the node said, or what broke; may be empty
-  std::optional<WrongPartial> evidence;         // where it lied
-  std::optional<ReportedVerdict> verdict = {};  // what it decided, where it said so
-  std::uint32_t wait_s = 0;                     // of a refusal: when it may be asked again
+  std::uint32_t code;  // a refusal's code as on the wire (see `code_of_number()`), or 0
+  std::string reason;  // the node's reason or a local error, in printable ASCII; may be empty
+  std::optional<WrongPartial> evidence;  // set if `conduct` is `lied`
+  std::optional<ReportedVerdict> verdict = {};  // set if the node sent a verdict
+  std::uint32_t wait_s = 0;  // the wait that a refusal requested
 };
 
-// `bravo refused: requester_not_allowed: …`
+// Formats the report as one line, such as "bravo refused: requester_not_allowed: ...".
 std::string text(const NodeReport& report);
 
-// The exit code of a command that ends so.
+// Why a request failed. The values are the exit codes of commands.
 enum class Outcome : int {
-  refused = 1,        // even with everybody reachable too few would have agreed
-  too_few_nodes = 3,  // with the missing ones it could still be done
+  refused = 1,  // Too few nodes would have agreed even if all had been reachable.
+  too_few_nodes = 3,  // The request could still succeed with the missing nodes.
 };
 
+// Explains a request that ended without a signature.
 struct Report {
   Outcome outcome;
   std::uint16_t threshold;
-  std::vector<NodeReport> nodes;  // every member of the root, ascending
-  std::size_t sessions;           // that were opened
+  std::vector<NodeReport> nodes;  // every member of the root, by ascending identifier
+  std::size_t sessions;  // the number of sessions opened
 
-  // In one line, without names: `too few nodes: 2 of 3 are needed, 1 refused, 1 unreachable`.
+  // Returns one line without node names, such as "too few nodes: 2 of 3 are needed, 1 refused, 1
+  // unreachable".
   std::string summary() const;
 };
 
-// As read_verdict(), of one that the caller has checked.
+// Builds a `ReportedVerdict` without verifying anything. Validation is up to the caller.
 ReportedVerdict report_of(const record::SignedVerdict& verdict);
 
-// What a node gave as its reason, fit for a terminal and a log: printable, and cut where a node
-// says more than the 500 bytes it may. A node could else write anything on its client's screen.
+// Makes text from a node safe for terminals and logs: printable, and truncated to the 500 bytes
+// allowed for a reason. Otherwise a node could write anything to its client's screen.
 std::string fit_to_show(std::string_view untrusted);
 
-// `nonce_unknown`, or the number where a newer node has codes that we don't know.
+// Returns a code's name, such as "nonce_unknown", or its number if this release does not know it.
 std::string code_name(std::uint32_t code);
 
-// Where two nodes call themselves alike, a roster tells them apart: `charlie-3f2a91c0`, with the
-// beginning of the identity. Verdicts and checkpoints have the name that the node gives itself.
 
-// For record::origin_of(): the roster's name without what home::told_apart() has added.
+// Returns the name that a node uses for itself in verdicts and checkpoints, as needed for
+// `record::origin_of()`. If two nodes have the same name, `home::told_apart()` appends the start of
+// the identity key in the roster, as in "charlie-3f2a91c0". This function removes that suffix.
 inline std::string_view own_name(std::string_view roster_name, const ed25519::Point& identity) {
   constexpr std::size_t min_digits = 8;
   const std::size_t dash = roster_name.rfind('-');

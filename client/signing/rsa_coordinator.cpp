@@ -13,8 +13,9 @@ namespace quorate::coordinator {
 
 namespace {
 
-// All that ten members have. Beyond it only those of the t + 1 most trusted are tried: enough for one
-// liar, and proofs put any others last.
+// Limits the search for t partials that combine. 252 is 10 choose 5, so the search is exhaustive
+// for up to ten members. Beyond the limit, only subsets of the t + 1 most trusted partials are
+// tried. That copes with one malicious node, and proofs move any others to the end of the order.
 constexpr std::size_t most_sets = 252;
 
 }  // namespace
@@ -38,7 +39,7 @@ void RsaCoordinator::on(const CommitmentsArrived& event) {
 
 void RsaCoordinator::on(const PartialArrived& event) {
   Node* node = find(event.node);
-  if (node == nullptr || node->state != State::pending) return;  // the second answer to one ask
+  if (node == nullptr || node->state != State::pending) return;  // no call is outstanding
   if (const Status accepted = take(*node, event); !accepted)
     leave_out(event.node, Conduct::malformed, accepted.error().message);
 }
@@ -49,7 +50,8 @@ void RsaCoordinator::on(const Refused& event) {
   if (event.code == number(Code::busy) || event.code == number(Code::handover_pending)) {
     let_rest(*node, event);
   } else if (const auto answer = answers_.find(event.node); answer != answers_.end()) {
-    answer->second.proof = Proof::withheld;  // its partial may be right all the same
+    // Only the proof was refused; the partial may be right.
+    answer->second.proof = Proof::withheld;
     node->state = State::answered;
   } else {
     keep_verdict(*node, event);
@@ -75,12 +77,14 @@ void RsaCoordinator::on(const Reconnected& event) {
 
 void RsaCoordinator::on(const Deadline& /*event*/) { conclude(); }
 
-// What fails here convinces nobody else.
+// Validates and stores a partial, or treats the response as a proof if the node has already sent
+// its partial. An error proves nothing to a third party, so the caller excludes the node without
+// blaming it.
 Status RsaCoordinator::take(Node& node, const PartialArrived& event) {
   QUORATE_TRY(const signing::RsaBody body, signing::decode_rsa_body(event.partial.body));
   const signing::RsaContext expected{task_.record.root_id(), task_.record.members.epoch,
                                   task_.request_id};
-  if (body.context != expected) return Done{};  // late, for another request
+  if (body.context != expected) return Done{};  // a late response to another request
   if (body.sender != event.node || body.document != document_ || body.proof)
     return fail(Code::malformed, "sent something else than its partial signature of this document");
   if (!layout::verifies(node.identity, body.label(), event.partial.body, event.partial.signature))
@@ -98,18 +102,22 @@ Status RsaCoordinator::take(Node& node, const PartialArrived& event) {
   return Done{};
 }
 
+// Handles the response to a call for a proof. The node is convicted if it has signed two
+// conflicting partials or a proof that does not verify.
 Status RsaCoordinator::take_proof(const PartialArrived& event) {
   Answer& answer = answers_.at(event.node);
   answer.proof = Proof::withheld;
   if (event.partial != answer.message && convict(event.node, event.partial)) return Done{};
   if (!event.proof) return Done{};
   Status convicted = convict(event.node, event.proof);
+  // From `judge()`, `partial_invalid` means that the accusation is invalid: the proof verified.
   if (convicted || convicted.error().code != Code::partial_invalid) return convicted;
   answer.proof = Proof::verified;
   return Done{};
 }
 
-// Only by what would convince a stranger. Fails as judge() does.
+// Excludes the node as `lied` if its partial and `proof` would convince a third party. Otherwise
+// returns the error of `judge()` and changes nothing.
 Status RsaCoordinator::convict(Identifier node_id, const std::optional<layout::Signed>& proof) {
   WrongPartial evidence{task_.record, task_.to_be_signed, {}, answers_.at(node_id).message, {}, proof};
   QUORATE_CHECK(judge(evidence));
@@ -133,12 +141,15 @@ rsa::Partials RsaCoordinator::partials_of(const Signers& signers) const {
   return partials;
 }
 
+// Returns whether the node's partial is consistent with those that produced the signature.
+// `combined_` must be set.
 bool RsaCoordinator::fits(Identifier node_id) const {
   return combined_->signers.contains(node_id) ||
          rsa::follows_from(task_.record.rsa_key().sharing, partials_of(combined_->signers),
                            node_id.number(), answers_.at(node_id).partial);
 }
 
+// Tries sets of t partials that have not been tried before, until one gives a valid signature.
 void RsaCoordinator::combine() {
   std::vector<Identifier> order = answered();
   if (order.size() < threshold()) return;
@@ -153,7 +164,7 @@ void RsaCoordinator::combine() {
            std::count(is_chosen.begin() + static_cast<std::ptrdiff_t>(threshold()) + 1,
                       is_chosen.end(), 1) == 0;
   };
-  // All sets of the first t + 1, then those of the first t + 2, and so on.
+  // Enumerate all subsets of the first t + 1 partials, then of the first t + 2, and so on.
   do {
     Signers signers;
     for (std::size_t i = 0; i < order.size(); ++i) {
@@ -188,17 +199,21 @@ void RsaCoordinator::advance() {
   wake_at_soonest(std::move(times_ms));
 }
 
-// For its proof, where it has sent a partial.
+// Requests the node's partial, or its proof if the partial has already arrived.
 void RsaCoordinator::ask(Identifier node_id) {
   Node& node = nodes_.at(node_id);
   node.state = State::pending;
   node.asked_at = now_;
-  // Not anew at each ask, or a node that is busy just in time would keep the others out for ever.
+  // Only the first call starts the hedge delay. If each retry restarted it, a node could keep the
+  // others from ever being called by responding `busy` just in time.
   late_at_.try_emplace(node_id, now_ + hedge_for({node_id}));
   opened_ = 1;
   actions_.emplace_back(AskToSign{node_id, {}, answers_.contains(node_id)});
 }
 
+// Sends the retries and calls for proofs that are due. While there is no signature, it also calls
+// further nodes until t partials have arrived or are expected in time. It calls all nodes if the
+// partials are inconsistent or the task says so.
 void RsaCoordinator::ask_whom_it_takes() {
   std::size_t expected_partials = answered().size();
   for (const auto& [node_id, node] : nodes_) {
@@ -216,11 +231,13 @@ void RsaCoordinator::ask_whom_it_takes() {
   }
 }
 
+// Returns whether the node owes a response, is connected and is still within its hedge delay.
 bool RsaCoordinator::is_in_time(Identifier node_id) const {
   const Node& node = nodes_.at(node_id);
   return node.state == State::pending && !node.lost && now_ < late_at_.at(node_id);
 }
 
+// Returns whether the node may still supply a partial or proof that is worth waiting for.
 bool RsaCoordinator::is_awaited(Identifier node_id) const {
   const Node& node = nodes_.at(node_id);
   if (node.state == State::excluded || node.state == State::answered) return false;
@@ -228,7 +245,9 @@ bool RsaCoordinator::is_awaited(Identifier node_id) const {
   return !node.lost && (answers_.contains(node_id) ? is_in_doubt_ : task_.asks_everybody);
 }
 
-// A suspicion: the errors of two liars can cancel, and then it is an honest partial that does not fit.
+// Reports nodes with a suspect, unproven partial as `unstable`, and lowers their rank for later
+// requests. They are not blamed: the errors of two malicious nodes can cancel out, and then it is
+// an honest node's partial that appears inconsistent.
 void RsaCoordinator::name_the_unproven() {
   if (!combined_ && answered().size() < threshold()) return;
   for (const Identifier node_id : answered()) {

@@ -1,10 +1,16 @@
-// Gathers one signature of an RSA root, with the events and actions of coordinator.h and without
-// commitments (docs/protocol/rsa.md).
+// Collects one signature of an RSA root from t of its members, some of which may be slow,
+// unreachable or malicious (docs/protocol/rsa.md).
 //
-// The t best members are asked, and one more for each that refuses, is lost or is slower than the
-// hedge. Any t right partials give the signature. Where a set does not, everybody is asked, other sets
-// are tried, and whoever sent a partial is asked to prove it. A signature in hand waits for those
-// proofs, but no longer than proof_timeout_ms. Who gives none is asked last, and not blamed.
+// Threshold RSA needs no commitments or sessions: any t correct partial signatures combine into the
+// signature. The coordinator calls the t best members, plus one more for each that refuses,
+// disconnects or exceeds the hedge delay. It is driven like `Coordinator`, with the types of
+// events.h.
+//
+// A single partial can be verified only with a proof from its sender, and proofs are requested only
+// when partials are inconsistent. If a set fails to combine, the coordinator calls all members,
+// tries other sets, and requests a proof for each partial. Once it has a signature, it waits at
+// most `proof_timeout_ms` for the proofs, to identify the faulty node. A node that leaves a suspect
+// partial unproven ranks lower in later requests, but is not blamed.
 
 #pragma once
 
@@ -12,18 +18,22 @@
 
 namespace quorate::coordinator {
 
+// How long a completed signature is delayed for outstanding proofs or, with `Task::asks_everybody`,
+// for the remaining partials.
 inline constexpr std::uint64_t proof_timeout_ms = 2000;
 
 class RsaCoordinator : public SignerPool {
  public:
-  // The record is an RSA root's. `latencies` must outlive it.
+  // The task's root must be an RSA root. `latencies` must outlive the coordinator.
   RsaCoordinator(Task task, Latencies& latencies) : SignerPool(std::move(task), latencies) {}
 
-  // As Coordinator::handle().
+  // Processes one event, under the same contract as `Coordinator::handle()`.
   [[nodiscard]] std::vector<Action> handle(std::uint64_t now_ms, const Event& event);
 
  private:
-  enum class Proof { verified, open, withheld };  // in the order in which partials are tried
+  // The state of a partial's proof; `open` means not requested or not yet received. `combine()`
+  // prefers partials in the order of these values.
+  enum class Proof { verified, open, withheld };
   struct Answer {
     layout::Signed message;
     Bytes partial;
@@ -31,6 +41,7 @@ class RsaCoordinator : public SignerPool {
     Proof proof = Proof::open;
   };
   using Signers = std::set<Identifier>;
+  // A verified signature and the members whose partials produced it.
   struct Combined {
     Bytes signature;
     Signers signers;
@@ -44,15 +55,15 @@ class RsaCoordinator : public SignerPool {
   void on(const MalformedAnswer& event);
   void on(const Lost& event);
   void on(const Reconnected& event);
-  void on(const Tick& /*event*/) {}  // advance() looks at the time
+  void on(const Tick& /*event*/) {}  // `advance()` checks the time after every event.
   void on(const Deadline& event);
 
   Status take(Node& node, const PartialArrived& event);
   Status take_proof(const PartialArrived& event);
   Status convict(Identifier node_id, const std::optional<layout::Signed>& proof);
-  std::vector<Identifier> answered() const;  // and not excluded
+  std::vector<Identifier> answered() const;  // the senders of partials, except excluded nodes
   std::map<std::uint16_t, Bytes> partials_of(const Signers& signers) const;
-  bool fits(Identifier node_id) const;  // the partials that gave the signature
+  bool fits(Identifier node_id) const;
   void combine();
 
   void advance();
@@ -64,10 +75,10 @@ class RsaCoordinator : public SignerPool {
   void conclude();
 
   std::map<Identifier, Answer> answers_;
-  std::map<Identifier, std::uint64_t> late_at_;  // of those who were asked
+  std::map<Identifier, std::uint64_t> late_at_;  // when each called node's hedge delay ends
   std::set<Signers> tried_;
   std::optional<Combined> combined_;
-  bool is_in_doubt_ = false;  // some partial is wrong
+  bool is_in_doubt_ = false;  // whether the partials are known to be inconsistent
 };
 
 }  // namespace quorate::coordinator

@@ -45,8 +45,12 @@ std::vector<Identifier> SignerPool::ready() const {
   return found;
 }
 
-// The quickest first, and behind them those who forgot their commitments before, were silent last
-// time, or lied once. Ties go by a hash, so that not always the same nodes do the work.
+// Nodes are ordered by these criteria, the most significant first:
+// - not blamed for a wrong partial signature;
+// - not marked as silent;
+// - fewer aborted sessions in this request (`stale_answers`);
+// - lower median latency;
+// - a value derived from the request id, so that ties do not always favour the same nodes.
 std::vector<Identifier> SignerPool::ranked() const {
   using Rank = std::tuple<bool, bool, unsigned, std::uint64_t, ByteArray<32>, Identifier>;
   std::vector<Rank> ranks;
@@ -54,12 +58,13 @@ std::vector<Identifier> SignerPool::ranked() const {
   const bool is_other_order = QUORATE_SOMETIMES("coordinator: other order of equals");
   for (const Identifier node_id : ready()) {
     const Node& node = nodes_.at(node_id);
-    // Whom nobody knows yet is tried first: it may be quick, and behind a slow node that is known
-    // it would stay unknown.
+    // A node without samples counts as the fastest. If it ranked behind known nodes, however slow,
+    // it would never be measured.
     const std::uint64_t latency = latencies_->median_ms(node.identity).value_or(0);
     ByteArray<32> distance = task_.request_id;
     for (std::size_t i = 0; i < 32; ++i) distance[i] ^= node.identity.bytes()[i];
-    // By the distance alone, one of three nodes would be the last twice as often as the others.
+    // XOR distance alone is biased: one of three nodes would come last twice as often as each of
+    // the others. Hashing removes the bias.
     if (task_.spreads_load) distance = layout::sha256({distance});
     if (is_other_order) std::reverse(distance.begin(), distance.end());
     if (QUORATE_PLANTED(order_by_address)) distance[0] = std::hash<const Node*>()(&node) >> 6 & 255;
@@ -68,7 +73,8 @@ std::vector<Identifier> SignerPool::ranked() const {
   }
   std::sort(ranks.begin(), ranks.end());
   if (task_.spreads_load && ranks.size() > threshold()) {
-    // Up to twice the latency that the best choice would have, all count as equal.
+    // Treat all latencies up to twice that of the t-th best node as equal, so that the tie-breaker
+    // spreads the load among those nodes.
     const std::uint64_t similar_ms = 2 * std::get<std::uint64_t>(ranks[threshold() - 1U]);
     for (Rank& rank : ranks)
       std::get<std::uint64_t>(rank) = std::max(std::get<std::uint64_t>(rank), similar_ms);
@@ -89,7 +95,8 @@ std::uint64_t SignerPool::hedge_for(const std::vector<Identifier>& members) cons
     slowest = std::max(slowest, median.value_or(0));
     is_any_unknown = is_any_unknown || !median;
   }
-  // Of an unknown node too much patience costs a person's time, too little a message or two.
+  // Without measurements, assume a fairly short latency. Waiting too long costs the user's time,
+  // whereas hedging too early costs only a message or two.
   if (is_any_unknown && slowest == 0) slowest = unknown_latency_ms;
   return std::clamp(2 * slowest, task_.hedge.least_ms, task_.hedge.most_ms);
 }
@@ -109,7 +116,7 @@ Result<SignerPool::Approval> SignerPool::check_approval(const Node& node, ByteVi
   Approval approval{std::move(opened.as_sent), {{}, std::move(opened.record), {}, {}}};
   if (opened.receipt)
     approval.reported.in_ledger = LedgerPosition{opened.receipt->index, opened.receipt->size};
-  // A signature that nobody has looked at goes no further.
+  // With `Use::kept` the verdict's signature was not verified, so it must not reach the caller.
   if (task_.verdicts == record::Use::handed_on) {
     approval.reported.signed_verdict.assign(bytes.begin(), bytes.end());
   } else {
@@ -137,7 +144,8 @@ void SignerPool::let_rest(Node& node, const Refused& busy) const {
 std::uint64_t SignerPool::pause_ms(const Node& node, std::uint32_t wait_s) const {
   if (QUORATE_PLANTED(no_backoff)) return 0;
   const std::uint64_t pause = growing_wait_ms(wait_s, node.busy_answers);
-  // The id is a hash that nobody steers without a cost, and differs from request to request.
+  // Add up to 50% of jitter. The request id stands in for randomness: it is a hash, so it differs
+  // between requests and takes work to influence.
   std::uint64_t mixed = node.busy_answers;
   for (std::size_t i = 0; i < 8; ++i) {
     mixed = mixed << 8 ^ mixed >> 56 ^ task_.request_id[i] ^ node.identity.bytes()[i];
@@ -170,11 +178,10 @@ void SignerPool::finish(Action result) {
     }
   }
   finished_ = true;
-  actions_.clear();  // nothing is asked any more
+  actions_.clear();  // Calls queued during this event are no longer needed.
   actions_.push_back(std::move(result));
 }
 
-// `unanswered_status`: what to call those who were asked and had not answered.
 std::vector<NodeReport> SignerPool::node_reports(Conduct unanswered_status) {
   std::vector<NodeReport> reports;
   reports.reserve(task_.record.members.members.size());
@@ -208,7 +215,7 @@ std::vector<NodeReport> SignerPool::node_reports(Conduct unanswered_status) {
       report.conduct = Conduct::unreachable;
       report.reason = *node.lost;
     } else if (node.state == State::idle && unanswered_status == Conduct::silent) {
-      report.conduct = Conduct::refused;  // it was busy to the end
+      report.conduct = Conduct::refused;  // The node was still busy at the deadline.
       report.code = node.code;
       report.reason = node.reason;
     } else if (node.state == State::asking || node.state == State::pending) {
@@ -219,6 +226,8 @@ std::vector<NodeReport> SignerPool::node_reports(Conduct unanswered_status) {
   return reports;
 }
 
+// Classifies a failure. It is `refused` only if refusals and proven wrong partials by themselves
+// leave fewer than t nodes.
 Outcome SignerPool::outcome() const {
   const auto unwilling = std::count_if(nodes_.begin(), nodes_.end(), [](const auto& entry) {
     const Node& node = entry.second;
@@ -248,7 +257,8 @@ void Latencies::record(const ed25519::Point& node, std::uint64_t latency_ms) {
   remember(node, latency_ms);
 }
 
-// From answers alone a node that was quick once and is silent now would be chosen for ever.
+// The time waited counts as a sample too. If only responses counted, a node that was once fast and
+// is now silent would be chosen forever.
 void Latencies::record_silence(const ed25519::Point& node, std::uint64_t waited_ms) {
   silent_.insert(node);
   remember(node, waited_ms);
