@@ -1,15 +1,5 @@
-// Any number of values, in the order of their keys, and with equal keys in the order of adding.
-//
-//   Sorted<Song> songs(room);
-//   songs.add(song, song.year, song.id);                     the key: none, or several parts
-//   QUORATE_CHECK(songs.each([](Song one) { ... }));
-//
-// A key's parts are unsigned numbers, enums and byte arrays, the same for all values. A value consists
-// of those, bools, strings, vectors, sets, optionals, and structs that have beside them
-//
-//   inline auto spilled_fields(Song& one) { return std::tie(one.year, one.id, one.title); }
-//
-// The bytes are for this process alone, and are no format.
+// Sorts more data than fits in memory. `Sorted` is the interface for typed values. It packs them
+// into rows of bytes for `Sorter`, which spills sorted runs to a `ScratchFile`.
 
 #pragma once
 
@@ -30,8 +20,6 @@
 
 namespace quorate::spill {
 
-// Bytes that are written once and read at any place: in memory while they are few, then in a file.
-// The file has no name, so the system frees it however the process ends.
 
 // Where things go that don't fit in memory.
 struct Capacity {
@@ -44,6 +32,9 @@ struct Capacity {
   Capacity quarter() const { return {folder, memory / 4}; }
 };
 
+// An append-only sequence of bytes that can be read at any offset. The bytes stay in memory while
+// they are few, and then move to a file. The file has no name, so the system frees it however the
+// process ends.
 class ScratchFile {
  public:
   explicit ScratchFile(Capacity capacity = {}) : room_(std::move(capacity)) {}
@@ -64,9 +55,9 @@ class ScratchFile {
   Bytes newest_;  // what follows the file's bytes
 };
 
-// Sorts rows of bytes as memcmp() orders them. What exceeds the room's memory goes to a scratch file
-// in sorted runs, which are merged whenever the rows are read. Sorted is the same for values.
 
+// Sorts rows of bytes in `memcmp()` order. Rows that exceed `Capacity::memory` go to a scratch file
+// in sorted runs, which are merged whenever the rows are read.
 class Sorter {
  public:
   explicit Sorter(Capacity capacity = {});
@@ -76,8 +67,8 @@ class Sorter {
   Status status() const;
   std::uint64_t size() const { return size_; }
 
-  // Calls `callback` with every row in order, until it fails. It may be called again. A row is valid
-  // during its call, in which nothing may be added to this sorter. Fails with `io`.
+  // Calls `callback` with every row in order, until it fails. The rows may be read more than once.
+  // A row is valid only during its callback, which must not add to this sorter. Fails with `io`.
   Status each(const std::function<Status(ByteView row)>& callback) const;
 
  private:
@@ -183,6 +174,20 @@ void unpack(ByteView& in, T& value) {
 
 }  // namespace packing
 
+// Stores any number of values and returns them in the order of their keys. Values with equal keys
+// keep the order in which they were added.
+//
+//   Sorted<Song> songs(capacity);
+//   songs.add(song, song.year, song.id);  // the key has zero or more parts
+//   QUORATE_CHECK(songs.each([](Song song) { ... }));
+//
+// The parts of a key are unsigned numbers, enums and byte arrays, and must have the same types for
+// all values. A value may consist of those types, bools, strings, vectors, sets, optionals, and
+// structs for which a function like this is declared:
+//
+//   inline auto spilled_fields(Song& song) { return std::tie(song.year, song.id, song.title); }
+//
+// The packed bytes are private to this process. They are not a stable format.
 template <typename Value>
 class Sorted {
  public:
@@ -196,8 +201,8 @@ class Sorted {
     sorter_.add(row_);
   }
 
-  // In place of add(), for all values, where the key's parts are also the first of spilled_fields(),
-  // in the same order. They are stored only once. Any other key breaks an invariant.
+  // Replaces `add()`, for all values, if the key's parts are also the first of `spilled_fields()`,
+  // in the same order. They are then stored only once. Any other key breaks an invariant.
   template <typename... Parts>
   void add_by_first(const Value& value, const Parts&... key) {
     pack_row(value, key...);

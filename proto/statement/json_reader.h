@@ -29,15 +29,18 @@ inline constexpr std::size_t json_depth_limit = 16;
 Result<simdjson::dom::element> parse_json(simdjson::dom::parser& parser, std::string_view text,
                                           std::size_t max_depth = json_depth_limit);
 
-// Takes the fields of a JSON object one by one, each of its type, and then demands that there were
-// no others. Errors are `malformed` and name the field.
 
-// As that of canonical_json.h, without a copy: the result lies in `parser`.
+// Parses a JSON object that must be in canonical form, like `parse_canonical()` in
+// canonical_json.h, but without copying it. The result points into `parser`.
 Result<simdjson::dom::element> parse_canonical(simdjson::dom::parser& parser, ByteView text);
 
+// Reads a JSON object strictly. The caller takes each field once, with the method for its type, and
+// then calls `finish()`, which fails if the object has any other field. Errors have the code
+// `malformed`, and those about a requested field name it.
 class JsonFields {
  public:
-  // `value` is from parse_json(), whose parser outlives this. `subject` is what messages call it: "sub".
+  // `value` must come from `parse_json()`, whose parser must outlive this object. `subject` is the
+  // object's name in error messages, such as "sub".
   static Result<JsonFields> of(simdjson::dom::element value, std::string_view subject);
 
   Result<std::string> text(const char* field);
