@@ -109,9 +109,9 @@ Result<ReceiveKeys> Custody::receive_keys(const CeremonyId& ceremony,
     rest = rest.subspan(receive_key_size);
     QUORATE_INVARIANT(result.public_keys.emplace(dealer, key.public_key).second);
   }
-  const BlobContext place = receive_keys_context(ceremony);
-  QUORATE_CHECK(backend_.create_key(place.key, entropy_));
-  QUORATE_TRY(result.sealed, seal_blob(backend_, place, secrets.expose(), entropy_));
+  const BlobContext blob_context = receive_keys_context(ceremony);
+  QUORATE_CHECK(backend_.create_key(blob_context.key, entropy_));
+  QUORATE_TRY(result.sealed, seal_blob(backend_, blob_context, secrets.expose(), entropy_));
   return result;
 }
 
@@ -129,8 +129,8 @@ Result<Deal> Custody::frost_deal(const DealOrder& order) {
       return Polynomial::draw(dkg::commitments_of_a_deal(order.sharing, order.threshold), entropy_);
     }
     QUORATE_INVARIANT(order.share.has_value());
-    QUORATE_TRY(frost::Share own, try_share(backend_, *order.share));
-    return Polynomial::draw(std::move(own.secret), order.threshold, entropy_);
+    QUORATE_TRY(frost::Share own_share, try_share(backend_, *order.share));
+    return Polynomial::draw(std::move(own_share.secret), order.threshold, entropy_);
   };
   QUORATE_TRY(const Polynomial polynomial, draw());
   Deal deal{polynomial.commitments(), {}, {}};
@@ -159,8 +159,8 @@ Result<std::variant<Candidate, Accusation>> Custody::frost_combine(const Combine
   SecretScalar sum = dkg::combine_shares(order.sharing, dealt.shares);
   if (order.sharing == dkg::Sharing::refresh) {
     QUORATE_INVARIANT(order.share.has_value());
-    QUORATE_TRY(const frost::Share before, try_share(backend_, *order.share));
-    sum = sum + before.secret;
+    QUORATE_TRY(const frost::Share old_share, try_share(backend_, *order.share));
+    sum = sum + old_share.secret;
   }
 
   Candidate candidate{key_of_ceremony(KeyKind::share, order.ceremony),

@@ -46,17 +46,17 @@ Result<Share> try_share(Backend& backend, const ShareRef& share) {
   if (!opened) {
     return fail(opened.error().code, title(share) + ": " + opened.error().message);
   }
-  const auto rotten = [&] {
+  const auto corrupt = [&] {
     QUORATE_REACHED("custody: share rotten");
     return fail(Code::blob_damaged, title(share) +
                                         " is not the one that the root's record names; " +
                                         "the way out is `quorate root repair`");
   };
   Result<ed25519::SecretScalar> secret = ed25519::SecretScalar::parse(opened->writable());
-  if (!secret || secret->is_zero()) return rotten();
+  if (!secret || secret->is_zero()) return corrupt();
   Share result{share.holder, share.epoch, *std::move(secret)};
   // Signed with, a rotten share would make this node look guilty.
-  if (!frost::fits(result, share.verification_share)) return rotten();
+  if (!frost::fits(result, share.verification_share)) return corrupt();
   return result;
 }
 
@@ -64,7 +64,7 @@ Result<Share> Custody::open_share(const ShareRef& share, const Clocks& clocks) {
   const OpenShares::Name name{share.verification_share, share.holder, share.epoch, share.key};
   if (open_shares_.is_on()) {
     close_shares(clocks);
-    if (auto kept = open_shares_.find(name, clocks.monotonic_ms)) return *std::move(kept);
+    if (auto cached = open_shares_.find(name, clocks.monotonic_ms)) return *std::move(cached);
   }
   Result<Share> opened = try_share(backend_, share);
   if (opened) open_shares_.keep(name, *opened, clocks.monotonic_ms);
@@ -124,31 +124,31 @@ std::string Custody::share_problem(const KeyId& key) const {
 
 Result<std::vector<Commitment>> Custody::frost_nonces(const ShareRef& share, const PeerKey& peer,
                                                       std::size_t count, const Clocks& clocks,
-                                                      GivesWay which) {
+                                                      GivesWay eviction) {
   const NonceOrder order{peer, count};
-  return std::move(frost_nonces(share, {&order, 1}, clocks, which).front());
+  return std::move(frost_nonces(share, {&order, 1}, clocks, eviction).front());
 }
 
 std::vector<Result<std::vector<Commitment>>> Custody::frost_nonces(
     const ShareRef& share, std::span<const NonceOrder> orders, const Clocks& clocks,
-    GivesWay which) {
+    GivesWay eviction) {
   std::optional<Result<Share>> opened;
   const auto serve = [&](const NonceOrder& order) -> Result<std::vector<Commitment>> {
     const NonceOwner owner{share.root, share.epoch, order.peer};
     {
       const std::lock_guard lock(pool_mutex_);
-      QUORATE_CHECK(pool_.room(owner, order.count, which, clocks));
+      QUORATE_CHECK(pool_.room(owner, order.count, eviction, clocks));
     }
     if (!opened) opened.emplace(open_share(share, clocks));
     if (!*opened) return Unexpected(opened->error());
     const std::lock_guard lock(pool_mutex_);
-    return pool_.fill(owner, order.count, which, clocks,
+    return pool_.fill(owner, order.count, eviction, clocks,
                       [&] { return frost::NoncePair::generate(**opened, entropy_); });
   };
-  std::vector<Result<std::vector<Commitment>>> made;
-  made.reserve(orders.size());
-  for (const NonceOrder& order : orders) made.push_back(serve(order));
-  return made;
+  std::vector<Result<std::vector<Commitment>>> results;
+  results.reserve(orders.size());
+  for (const NonceOrder& order : orders) results.push_back(serve(order));
+  return results;
 }
 
 Result<std::uint64_t> Custody::check_nonce(const RootId& root, frost::Epoch epoch,

@@ -245,11 +245,11 @@ class Custody {
   // Fails with `busy` (before the share is opened).
   Result<std::vector<frost::Commitment>> frost_nonces(const ShareRef& share, const PeerKey& peer,
                                                       std::size_t count, const Clocks& clocks,
-                                                      GivesWay which = GivesWay::oldest);
+                                                      GivesWay eviction = GivesWay::oldest);
   // The same for several, in their order, and with one unsealing too.
   [[nodiscard]] std::vector<Result<std::vector<frost::Commitment>>> frost_nonces(
       const ShareRef& share, std::span<const NonceOrder> orders, const Clocks& clocks,
-      GivesWay which = GivesWay::oldest);
+      GivesWay eviction = GivesWay::oldest);
 
   // Whether this peer's unused pairs hold exactly these halves: asked before costly work, and
   // answered again by frost_partials(). Gives the `time_s` at which the pair was made. Fails with

@@ -184,11 +184,11 @@ class FileBackend final : public Backend {
     QUORATE_TRY(const bool exists, has_key(key));
     // Another replica may have died before it synced the key that it made.
     if (exists) return is_shared_ ? sync_folder(keys_path(directory_)) : Done{};
-    SecretBytes<32> fresh;
-    entropy.fill(fresh.writable());
+    SecretBytes<32> new_key;
+    entropy.fill(new_key.writable());
     Bytes content(4);
     std::copy_n("QFK1", 4, content.begin());
-    append(content, box(passphrase_key_, fresh, key_file_aad(key), entropy));
+    append(content, box(passphrase_key_, new_key, key_file_aad(key), entropy));
     if (!is_shared_) return write_replacing(key_path(directory_, key), content, 0600);
     const ByteView nonce = ByteView(content).subspan(4, nonce_size);
     return write_file_once(key_path(directory_, key), content, to_hex(nonce));
@@ -301,13 +301,13 @@ Result<std::unique_ptr<Backend>> open(const path& directory, ByteView passphrase
 }
 
 Status write_file_once(const path& target, ByteView content, const std::string& unique) {
-  const path beside = target.string() + "." + unique;
-  Status written = write_new(beside, content, 0600);
+  const path temp_path = target.string() + "." + unique;
+  Status written = write_new(temp_path, content, 0600);
   // Unlike rename(), link() replaces nothing, on a network's file system too.
-  if (written && ::link(beside.c_str(), target.c_str()) != 0 && errno != EEXIST) {
+  if (written && ::link(temp_path.c_str(), target.c_str()) != 0 && errno != EEXIST) {
     written = cannot("create", target);
   }
-  const Status removed = remove_file(beside);  // which syncs the folder
+  const Status removed = remove_file(temp_path);  // which syncs the folder
   return written ? removed : written;
 }
 
@@ -333,10 +333,10 @@ Result<Bytes> read_file(const path& source, std::size_t limit) {
   Bytes content(limit + 1);
   std::size_t size = 0;
   while (size < content.size()) {
-    const ssize_t got = ::read(file.number(), content.data() + size, content.size() - size);
-    if (got < 0) return cannot("read", source);
-    if (got == 0) break;
-    size += static_cast<std::size_t>(got);
+    const ssize_t bytes_read = ::read(file.number(), content.data() + size, content.size() - size);
+    if (bytes_read < 0) return cannot("read", source);
+    if (bytes_read == 0) break;
+    size += static_cast<std::size_t>(bytes_read);
   }
   if (size > limit) return fail(Code::io, source.string() + " is larger than it may be");
   content.resize(size);

@@ -14,9 +14,9 @@
 namespace quorate::custody {
 namespace {
 
-Unexpected<Error> refused(const std::string& what) {
+Unexpected<Error> refused(const std::string& operation) {
   return fail(Code::internal,
-              "the kernel refuses " + what + " (errno " + std::to_string(errno) + ")");
+              "the kernel refuses " + operation + " (errno " + std::to_string(errno) + ")");
 }
 
 // Locked memory of this process in KiB, from /proc/self/status; -1 where that can't be read.

@@ -51,17 +51,17 @@ std::size_t NoncePool::held(const NonceOwner& owner) const {
 }
 
 std::size_t NoncePool::most_for(const NonceOwner& owner) const {
-  const std::size_t share = std::max(limits_.assured, free_slots_.size() / 4);
-  return std::max(held(owner), std::min(share, limits_.per_peer));
+  const std::size_t quota = std::max(limits_.assured, free_slots_.size() / 4);
+  return std::max(held(owner), std::min(quota, limits_.per_peer));
 }
 
-std::size_t NoncePool::yielding(const NonceOwner& owner, std::size_t most, GivesWay which,
+std::size_t NoncePool::yielding(const NonceOwner& owner, std::size_t max_count, GivesWay eviction,
                                 const Clocks& clocks) const {
   const auto own = by_owner_.find(owner);
-  if (own == by_owner_.end() || which == GivesWay::oldest) return held(owner);
+  if (own == by_owner_.end() || eviction == GivesWay::oldest) return held(owner);
   std::size_t old = 0;
   for (const Iterator& entry : own->second) {
-    if (old == most || clocks.monotonic_ms - entry->made_ms < limits_.youth_ms) break;
+    if (old == max_count || clocks.monotonic_ms - entry->made_ms < limits_.youth_ms) break;
     ++old;
   }
   return old;
@@ -74,41 +74,41 @@ bool NoncePool::has_plenty(const NonceOwner& owner, const Clocks& clocks) const 
   return clocks.monotonic_ms - oldest_of_them->made_ms < limits_.youth_ms;
 }
 
-Result<std::size_t> NoncePool::room(const NonceOwner& owner, std::size_t wanted, GivesWay which,
+Result<std::size_t> NoncePool::room(const NonceOwner& owner, std::size_t wanted, GivesWay eviction,
                                     const Clocks& clocks) {
   watch(clocks);
-  const std::size_t yield = yielding(owner, wanted, which, clocks);
-  const std::size_t most =
-      std::min({wanted, most_for(owner) - held(owner) + yield, free_slots_.size() + yield});
-  if (most == 0) {
+  const std::size_t evictable = yielding(owner, wanted, eviction, clocks);
+  const std::size_t count =
+      std::min({wanted, most_for(owner) - held(owner) + evictable, free_slots_.size() + evictable});
+  if (count == 0) {
     QUORATE_REACHED("pool: full");
     return fail(Code::busy, held(owner) == 0 ? "this node holds as many unused nonces as it may"
                                              : "this peer holds enough fresh nonces");
   }
-  return most;
+  return count;
 }
 
 Result<std::vector<Commitment>> NoncePool::fill(const NonceOwner& owner, std::size_t wanted,
-                                                GivesWay which, const Clocks& clocks,
+                                                GivesWay eviction, const Clocks& clocks,
                                                 const Make& make) {
-  QUORATE_TRY(const std::size_t most, room(owner, wanted, which, clocks));
+  QUORATE_TRY(const std::size_t count, room(owner, wanted, eviction, clocks));
   const std::size_t limit = most_for(owner);
   if (yielding(owner, 1, GivesWay::old, clocks) > 0 && QUORATE_SOMETIMES("pool: evicts early")) {
     erase(by_owner_.at(owner).front());
   }
-  while (limit < held(owner) + most || free_slots_.size() < most) {
+  while (limit < held(owner) + count || free_slots_.size() < count) {
     QUORATE_REACHED("pool: pair evicted");
     erase(by_owner_.at(owner).front());
   }
 
-  std::vector<Commitment> made;
-  made.reserve(most);
-  while (made.size() < most) {
+  std::vector<Commitment> commitments;
+  commitments.reserve(count);
+  while (commitments.size() < count) {
     const NoncePair* pair = new (place_of(free_slots_.back())) NoncePair(make());
     enter(owner, clocks.monotonic_ms, clocks.time_s);
-    made.push_back(pair->commitment());
+    commitments.push_back(pair->commitment());
   }
-  return made;
+  return commitments;
 }
 
 Result<NoncePool::Iterator> NoncePool::find(const NonceOwner& owner, const Commitment& commitment,
@@ -181,9 +181,9 @@ void NoncePool::enter(const NonceOwner& owner, std::int64_t made_ms, std::uint64
 }
 
 NoncePool::Iterator NoncePool::after_all_until(std::int64_t made_ms) {
-  Iterator place = by_age_.end();
-  while (place != by_age_.begin() && std::prev(place)->made_ms > made_ms) --place;
-  return place;
+  Iterator position = by_age_.end();
+  while (position != by_age_.begin() && std::prev(position)->made_ms > made_ms) --position;
+  return position;
 }
 
 void NoncePool::erase(Iterator entry) {

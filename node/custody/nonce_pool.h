@@ -82,14 +82,14 @@ class NoncePool {
 
   // How many of `wanted` (at least one) pairs fill() would make now. None at all is `busy`: for
   // what is asked for only where others hold the whole pool, and this peer nothing.
-  Result<std::size_t> room(const NonceOwner& owner, std::size_t wanted, GivesWay which,
+  Result<std::size_t> room(const NonceOwner& owner, std::size_t wanted, GivesWay eviction,
                            const Clocks& clocks);
   // Whether this owner has as many young pairs as a client can use: a whole stock, and one for each ask
   // that it may have under way. It would drop any more.
   bool has_plenty(const NonceOwner& owner, const Clocks& clocks) const;
   // Makes up to `wanted` pairs and returns their public halves, oldest first. Fails with `busy`.
   Result<std::vector<frost::Commitment>> fill(const NonceOwner& owner, std::size_t wanted,
-                                              GivesWay which, const Clocks& clocks,
+                                              GivesWay eviction, const Clocks& clocks,
                                               const Make& make);
 
   // Whether this owner has an unused pair with exactly these halves; and if so, the `time_s` at which
@@ -131,7 +131,7 @@ class NoncePool {
 
   std::size_t held(const NonceOwner& owner) const;
   std::size_t most_for(const NonceOwner& owner) const;
-  std::size_t yielding(const NonceOwner& owner, std::size_t most, GivesWay which,
+  std::size_t yielding(const NonceOwner& owner, std::size_t max_count, GivesWay eviction,
                        const Clocks& clocks) const;
   std::uint8_t* place_of(std::size_t slot);
   frost::NoncePair& pair_in(std::size_t slot);

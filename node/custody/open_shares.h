@@ -51,7 +51,7 @@ class OpenShares {
     std::int64_t opened_ms;
     std::int64_t used_ms;
   };
-  bool is_over(const Kept& kept, std::int64_t now_ms) const;
+  bool is_over(const Kept& cached, std::int64_t now_ms) const;
 
   const std::uint64_t idle_ms_;
   std::mutex mutex_;

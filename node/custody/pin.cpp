@@ -20,31 +20,31 @@ constexpr std::size_t longest_pin = 255;
 // With a byte-order mark, CR and LF; and one byte that tells that it is too long.
 constexpr std::size_t longest_text = 3 + longest_pin + 2 + 1;
 
-Unexpected<Error> missing(const std::string& origin, const std::string& what) {
-  return fail(Code::pin_missing, origin + " " + what);
+Unexpected<Error> missing(const std::string& origin, const std::string& reason) {
+  return fail(Code::pin_missing, origin + " " + reason);
 }
 
 Result<Pin> finished(Pin pin, std::size_t size, PinText text) {
-  std::string_view found = text_of(pin.bytes.expose().first(size));
-  if (found.ends_with('\n')) found.remove_suffix(1);
-  const Status encoding = saved::check_encoding(found);
+  std::string_view content = text_of(pin.bytes.expose().first(size));
+  if (content.ends_with('\n')) content.remove_suffix(1);
+  const Status encoding = saved::check_encoding(content);
   if (!encoding && text == PinText::plain) {
     return missing(pin.origin, "holds no PIN: " + encoding.error().message);
   }
-  const std::string_view unmarked = saved::without_mark(found);
+  const std::string_view unmarked = saved::without_mark(content);
   if (!encoding) pin.marks = "the marks of UTF-16";
-  if (unmarked.size() != found.size()) pin.marks = "a byte-order mark";
-  if (found.ends_with('\r')) {
+  if (unmarked.size() != content.size()) pin.marks = "a byte-order mark";
+  if (content.ends_with('\r')) {
     pin.marks += (pin.marks.empty() ? "" : " and ") + std::string("a carriage return");
   }
   if (text == PinText::plain) {
-    found = unmarked;
-    if (found.ends_with('\r')) found.remove_suffix(1);
+    content = unmarked;
+    if (content.ends_with('\r')) content.remove_suffix(1);
   }
-  if (found.empty()) return missing(pin.origin, "is empty");
-  if (found.size() > longest_pin) return missing(pin.origin, "is longer than 255 bytes");
-  std::memmove(pin.bytes.writable().data(), found.data(), found.size());
-  pin.bytes.shrink(found.size());
+  if (content.empty()) return missing(pin.origin, "is empty");
+  if (content.size() > longest_pin) return missing(pin.origin, "is longer than 255 bytes");
+  std::memmove(pin.bytes.writable().data(), content.data(), content.size());
+  pin.bytes.shrink(content.size());
   return pin;
 }
 
@@ -59,8 +59,8 @@ bool is_handed_over_by_root(const OpenFile& file, const struct stat& status) {
           (mount.f_flags & ST_RDONLY) != 0);
 }
 
-// `others` are the permission bits that mean too many readers.
-Result<Pin> read_file(const std::filesystem::path& path, mode_t others, PinText text) {
+// `forbidden_bits` are the permission bits that mean too many readers.
+Result<Pin> read_file(const std::filesystem::path& path, mode_t forbidden_bits, PinText text) {
   const std::string origin = "the PIN file " + path.string();
   const OpenFile file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
   if (file.number() < 0) return missing(origin, "can't be opened: does it exist, and is it ours?");
@@ -69,12 +69,12 @@ Result<Pin> read_file(const std::filesystem::path& path, mode_t others, PinText 
     return missing(origin, "is not a regular file");
   }
   const bool is_handed_over = is_handed_over_by_root(file, status);
-  if (is_handed_over && (status.st_mode & others & ~mode_t{S_IRGRP}) != 0) {
+  if (is_handed_over && (status.st_mode & forbidden_bits & ~mode_t{S_IRGRP}) != 0) {
     return missing(origin,
                    "is root's, so only its group may also read it: chmod 440 it, or give its "
                    "Kubernetes volume `defaultMode: 0440`");
   }
-  if (!is_handed_over && (status.st_mode & others) != 0) {
+  if (!is_handed_over && (status.st_mode & forbidden_bits) != 0) {
     if (status.st_uid != ::geteuid() && ::geteuid() != 0) {  // chmod alone would lock the node out
       return missing(
           origin, "may be read by others than its owner, who is not the node's user: chown it to " +
@@ -90,11 +90,11 @@ Result<Pin> read_file(const std::filesystem::path& path, mode_t others, PinText 
           status.st_mtim.tv_sec * std::int64_t{1'000'000'000} + status.st_mtim.tv_nsec, origin};
   std::size_t size = 0;
   while (size < pin.bytes.size()) {
-    const ssize_t got =
+    const ssize_t bytes_read =
         ::read(file.number(), pin.bytes.writable().data() + size, pin.bytes.size() - size);
-    if (got < 0) return missing(origin, "can't be read");
-    if (got == 0) break;
-    size += static_cast<std::size_t>(got);
+    if (bytes_read < 0) return missing(origin, "can't be read");
+    if (bytes_read == 0) break;
+    size += static_cast<std::size_t>(bytes_read);
   }
   return finished(std::move(pin), size, text);
 }

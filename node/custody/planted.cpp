@@ -22,10 +22,10 @@ NoncePair NoncePool::Planted::take_a_copy(NoncePool& pool, const frost::Commitme
     pool.by_age_.splice(pool.after_all_until(made_ms), pool.by_age_, found);
     entry.made_ms = made_ms;
   }
-  std::uint8_t* place = pool.place_of(entry.slot);
-  Bytes bytes(place, place + sizeof(NoncePair));
+  std::uint8_t* address = pool.place_of(entry.slot);
+  Bytes bytes(address, address + sizeof(NoncePair));
   NoncePair pair(std::move(pool.pair_in(entry.slot)));
-  std::copy(bytes.begin(), bytes.end(), place);
+  std::copy(bytes.begin(), bytes.end(), address);
   sodium_memzero(bytes.data(), bytes.size());
   return pair;
 }

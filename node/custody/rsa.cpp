@@ -35,13 +35,13 @@ rsa::Share read_share(const RsaShareRef& share, const GuardedMemory& opened) {
 }
 
 BlobContext place_of_draft(const RsaDraft& draft) {
-  BlobContext place = rsa_share_context(draft.share);
-  place.key = key_of_ceremony(KeyKind::ceremony, draft.ceremony);
-  return place;
+  BlobContext blob_context = rsa_share_context(draft.share);
+  blob_context.key = key_of_ceremony(KeyKind::ceremony, draft.ceremony);
+  return blob_context;
 }
 
-Unexpected<Error> rsa_problem(const RsaShareRef& share, Code code, const std::string& what) {
-  return fail(code, "the RSA share of root " + to_hex(share.root) + ": " + what);
+Unexpected<Error> rsa_problem(const RsaShareRef& share, Code code, const std::string& reason) {
+  return fail(code, "the RSA share of root " + to_hex(share.root) + ": " + reason);
 }
 
 Unexpected<Error> miscomputed(const RsaShareRef& share) {
@@ -54,12 +54,12 @@ Unexpected<Error> miscomputed(const RsaShareRef& share) {
 // CKR_OK does not say that a number is right. The known answer is v^j to v_i^j, for a j with which
 // the result begins with a zero byte: some libraries cut those off.
 Status check_known_answer(ResidentShares& token, const RsaShareRef& share) {
-  constexpr std::int64_t most_tries = 8192;  // one in 256 fits, unless the dealer saw to it
+  constexpr std::int64_t max_tries = 8192;  // one in 256 fits, unless the dealer saw to it
   const rsa::Modulus modulus{rsa::Integer(share.sharing.modulus)};
   const rsa::Integer key(verification_key(share));
   rsa::Integer expected = key;
   std::int64_t exponent = 1;
-  for (; expected.bits() + 8 > modulus.value().bits() && exponent < most_tries; ++exponent)
+  for (; expected.bits() + 8 > modulus.value().bits() && exponent < max_tries; ++exponent)
     expected = modulus.product(expected, key);
   const rsa::Integer base = modulus.power(rsa::Integer(share.sharing.base), rsa::Integer(exponent));
   QUORATE_TRY(const Bytes answer, token.raise(resident_name(share), base.bytes(modulus.size())));
@@ -101,9 +101,9 @@ Result<RsaDraft> seal_draft(Backend& backend, Entropy& entropy, RsaDraft draft,
                             const rsa::Share& share) {
   GuardedMemory secret((draft.share.sharing.share_bits + 7) / 8);
   share.secret.write(secret.writable());
-  const BlobContext place = place_of_draft(draft);
-  QUORATE_TRY(draft.share.sealed, seal_blob(backend, place, secret.expose(), entropy));
-  QUORATE_TRY(const GuardedMemory opened, open_blob(backend, place, draft.share.sealed));
+  const BlobContext blob_context = place_of_draft(draft);
+  QUORATE_TRY(draft.share.sealed, seal_blob(backend, blob_context, secret.expose(), entropy));
+  QUORATE_TRY(const GuardedMemory opened, open_blob(backend, blob_context, draft.share.sealed));
   if (!rsa::check_kept_share(draft.share.sharing, read_share(draft.share, opened)))
     return miscomputed(draft.share);
   return draft;
@@ -174,11 +174,11 @@ Result<std::optional<Accusation>> Custody::rsa_check_deals(const RsaCombineOrder
 Result<RsaDraft> Custody::rsa_combine(const RsaCombineOrder& order, const rsa::Sharing& next) {
   QUORATE_TRY(const SubShares opened, open_sub_shares(backend_, order));
   if (opened.accusation) return fail(Code::deal_invalid, "a dealer gave this node a wrong share");
-  rsa::Share before{};
+  rsa::Share old_share{};
   if (order.share) {
-    QUORATE_TRY(before, open_for_dealing(*order.share));
+    QUORATE_TRY(old_share, open_for_dealing(*order.share));
   }
-  const rsa::Share share = rsa::next_share(order.change, opened.by_dealer, before.secret);
+  const rsa::Share share = rsa::next_share(order.change, opened.by_dealer, old_share.secret);
   QUORATE_CHECK(rsa::check_kept_share(next, share));
   const KeyId share_key = key_of_ceremony(KeyKind::share, order.ceremony);
   // A timer must not move a share to where it can never be refreshed again.
@@ -194,26 +194,26 @@ Result<RsaCandidate> Custody::rsa_keep(const RsaDraft& draft) {
     return open_blob(backend_, place_of_draft(draft), draft.share.sealed);
   };
   QUORATE_TRY(const GuardedMemory secret, open_draft());
-  RsaShareRef kept = draft.share;
-  QUORATE_CHECK(backend_.create_key(kept.key, entropy_));
+  RsaShareRef new_share = draft.share;
+  QUORATE_CHECK(backend_.create_key(new_share.key, entropy_));
   ByteView to_seal = secret.expose();
   ResidentShares* token = draft.may_be_resident ? backend_.resident_shares() : nullptr;
   if (token != nullptr && token->is_chosen()) {
-    const std::size_t size = (read_share(kept, secret).secret.bits() + 7) / 8;
-    QUORATE_CHECK(token->store(resident_name(kept), kept.sharing.modulus, to_seal.last(size)));
+    const std::size_t size = (read_share(new_share, secret).secret.bits() + 7) / 8;
+    QUORATE_CHECK(token->store(resident_name(new_share), new_share.sharing.modulus, to_seal.last(size)));
     to_seal = resident_mark;
   }
-  QUORATE_TRY(kept.sealed, seal_blob(backend_, rsa_share_context(kept), to_seal, entropy_));
+  QUORATE_TRY(new_share.sealed, seal_blob(backend_, rsa_share_context(new_share), to_seal, entropy_));
   // A resident share gives its known answer here.
-  QUORATE_TRY(const GuardedMemory stored, open_rsa_share(kept));
+  QUORATE_TRY(const GuardedMemory stored, open_rsa_share(new_share));
   if (!is_resident_mark(stored)) {
     // Opened anew, so that a bit that has flipped in `secret` shows.
     QUORATE_TRY(const GuardedMemory checked, open_draft());
     if (stored.size() != checked.size() ||
         sodium_memcmp(stored.expose().data(), checked.expose().data(), checked.size()) != 0)
-      return miscomputed(kept);
+      return miscomputed(new_share);
   }
-  return RsaCandidate{kept.key, std::move(kept.sealed)};
+  return RsaCandidate{new_share.key, std::move(new_share.sealed)};
 }
 
 // The blob's tag binds the share to its verification key. Raising v to it at each use would cost as
@@ -254,8 +254,8 @@ Result<Bytes> Custody::raise_in_token(const RsaShareRef& share, ByteView base) {
     note_problem(share.key, &power.error());
     return power;
   }
-  QUORATE_TRY(const Bytes again, token.raise(name, base));
-  if (again != *power || !rsa::can_be_partial(share.sharing, again)) return miscomputed(share);
+  QUORATE_TRY(const Bytes repeated, token.raise(name, base));
+  if (repeated != *power || !rsa::can_be_partial(share.sharing, repeated)) return miscomputed(share);
   return power;
 }
 
@@ -263,8 +263,8 @@ Result<std::vector<Bytes>> Custody::rsa_partials(const RsaShareRef& share,
                                                  std::span<const ByteView> to_be_signed) {
   std::vector<rsa::Padded> messages;
   messages.reserve(to_be_signed.size());
-  for (const ByteView one : to_be_signed)
-    messages.push_back(rsa::Padded::pkcs1(share.sharing, one));
+  for (const ByteView document : to_be_signed)
+    messages.push_back(rsa::Padded::pkcs1(share.sharing, document));
   QUORATE_TRY(const GuardedMemory opened, open_rsa_share(share));
   if (is_resident_mark(opened)) {
     std::vector<Bytes> raised;
@@ -296,16 +296,16 @@ bool Custody::is_known_resident(const KeyId& key) const {
 Result<ProvenPartial> Custody::rsa_prove(const RsaShareRef& share, ByteView to_be_signed,
                                          ByteView context) {
   QUORATE_TRY(std::vector<Bytes> partials, rsa_partials(share, std::span(&to_be_signed, 1)));
-  ProvenPartial made{std::move(partials.front()), std::nullopt};
+  ProvenPartial proven{std::move(partials.front()), std::nullopt};
   QUORATE_TRY(const GuardedMemory opened, open_rsa_share(share));
-  if (is_resident_mark(opened)) return made;
+  if (is_resident_mark(opened)) return proven;
   const rsa::Padded message = rsa::Padded::pkcs1(share.sharing, to_be_signed);
-  const rsa::Claim claim{share.sharing, message, share.holder.number(), made.partial, context};
-  made.proof = rsa::prove(claim, read_share(share, opened), entropy_);
+  const rsa::Claim claim{share.sharing, message, share.holder.number(), proven.partial, context};
+  proven.proof = rsa::prove(claim, read_share(share, opened), entropy_);
   // A proof that fails is evidence against this node.
-  if (!QUORATE_PLANTED(unchecked_partial) && !rsa::verifies(claim, *made.proof))
+  if (!QUORATE_PLANTED(unchecked_partial) && !rsa::verifies(claim, *proven.proof))
     return miscomputed(share);
-  return made;
+  return proven;
 }
 
 }  // namespace quorate::custody

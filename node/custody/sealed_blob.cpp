@@ -32,51 +32,51 @@ Bytes key_part(WrapMode mode, const KeyId& key) {
       .bytes();
 }
 
-Bytes associated_data(ByteView header, const BlobContext& place) {
-  QUORATE_INVARIANT(place.context.size() <= 1024);
-  const std::string_view purpose = name(place.purpose);
+Bytes associated_data(ByteView header, const BlobContext& binding) {
+  QUORATE_INVARIANT(binding.context.size() <= 1024);
+  const std::string_view purpose = name(binding.purpose);
   Writer data;
   data.raw(bytes_of("quorate/seal/v1")).u8(0).raw(header);
   data.u16(static_cast<std::uint16_t>(purpose.size())).raw(bytes_of(purpose));
-  data.u16(static_cast<std::uint16_t>(place.context.size())).raw(place.context);
+  data.u16(static_cast<std::uint16_t>(binding.context.size())).raw(binding.context);
   return std::move(data).bytes();
 }
 
-Unexpected<Error> damaged(const BlobContext& place, const std::string& what) {
+Unexpected<Error> damaged(const BlobContext& binding, const std::string& reason) {
   return fail(Code::blob_damaged,
-              "the sealed " + std::string(name(place.purpose)) + " blob " + what);
+              "the sealed " + std::string(name(binding.purpose)) + " blob " + reason);
 }
 
 // `make` gives the memory for a secret of a size, or an error.
 template <typename Secret, typename Make>
-Result<Secret> open_blob_as(DataKeyWrapper& wrapper, const BlobContext& place, ByteView blob,
+Result<Secret> open_blob_as(DataKeyWrapper& wrapper, const BlobContext& binding, ByteView blob,
                             Make make) {
-  const Bytes expected = key_part(wrapper.wrap_mode(), place.key);
+  const Bytes expected = key_part(wrapper.wrap_mode(), binding.key);
   if (blob.size() < key_part_size + 2 || blob.size() > largest_blob ||
       !std::equal(expected.begin(), expected.end(), blob.begin())) {
-    return damaged(place, "was made for another key or in another wrap mode, or has changed");
+    return damaged(binding, "was made for another key or in another wrap mode, or has changed");
   }
   const std::size_t wrapped_size = blob[key_part_size] * 256u + blob[key_part_size + 1];
   const std::size_t header_size = key_part_size + 2 + wrapped_size;
   const std::size_t start = header_size + nonce_size;
   if (wrapped_size > largest_wrapped || blob.size() <= start + tag_size) {
-    return damaged(place, "is cut short");
+    return damaged(binding, "is cut short");
   }
   const ByteView nonce = blob.subspan(header_size, nonce_size);
   if (!std::equal(zero_nonce.begin(), zero_nonce.end(), nonce.begin())) {
-    return damaged(place, "has changed");
+    return damaged(binding, "has changed");
   }
 
   const ByteView wrapped = blob.subspan(key_part_size + 2, wrapped_size);
-  const Bytes aad = associated_data(blob.first(header_size), place);
+  const Bytes aad = associated_data(blob.first(header_size), binding);
   const ByteView sealed = blob.subspan(start);
   QUORATE_TRY(const DataKey data_key,
-              wrapper.unwrap_for(place.key, wrapped, expected, {sealed, aad}));
+              wrapper.unwrap_for(binding.key, wrapped, expected, {sealed, aad}));
   QUORATE_TRY(Secret secret, make(sealed.size() - tag_size));
   if (crypto_aead_xchacha20poly1305_ietf_decrypt(
           secret.writable().data(), nullptr, nullptr, sealed.data(), sealed.size(), aad.data(),
           aad.size(), zero_nonce.data(), data_key.expose().data()) != 0) {
-    return damaged(place, "has changed, or belongs to another place");
+    return damaged(binding, "has changed, or belongs to another place");
   }
   return secret;
 }
@@ -95,17 +95,17 @@ std::string_view name(Purpose purpose) {
   QUORATE_INVARIANT(false);
 }
 
-Result<Bytes> seal_blob(DataKeyWrapper& wrapper, const BlobContext& place, ByteView secret,
+Result<Bytes> seal_blob(DataKeyWrapper& wrapper, const BlobContext& binding, ByteView secret,
                         Entropy& entropy) {
   QUORATE_INVARIANT(!secret.empty() && secret.size() <= largest_secret);
   DataKey data_key;
   entropy.fill(data_key.writable());
 
-  Bytes blob = key_part(wrapper.wrap_mode(), place.key);
-  QUORATE_TRY(const Bytes wrapped, wrapper.wrap(place.key, data_key, blob, entropy));
+  Bytes blob = key_part(wrapper.wrap_mode(), binding.key);
+  QUORATE_TRY(const Bytes wrapped, wrapper.wrap(binding.key, data_key, blob, entropy));
   QUORATE_INVARIANT(wrapped.size() <= largest_wrapped);
   append(blob, Writer().u16(static_cast<std::uint16_t>(wrapped.size())).raw(wrapped).bytes());
-  const Bytes aad = associated_data(blob, place);
+  const Bytes aad = associated_data(blob, binding);
 
   append(blob, zero_nonce);
   const std::size_t start = blob.size();
@@ -116,17 +116,17 @@ Result<Bytes> seal_blob(DataKeyWrapper& wrapper, const BlobContext& place, ByteV
   return blob;
 }
 
-Result<GuardedMemory> open_blob(DataKeyWrapper& wrapper, const BlobContext& place, ByteView blob) {
+Result<GuardedMemory> open_blob(DataKeyWrapper& wrapper, const BlobContext& binding, ByteView blob) {
   return open_blob_as<GuardedMemory>(
-      wrapper, place, blob,
+      wrapper, binding, blob,
       [](std::size_t size) -> Result<GuardedMemory> { return GuardedMemory(size); });
 }
 
-Result<SecretBytes<32>> open_key_blob(DataKeyWrapper& wrapper, const BlobContext& place,
+Result<SecretBytes<32>> open_key_blob(DataKeyWrapper& wrapper, const BlobContext& binding,
                                       ByteView blob) {
   return open_blob_as<SecretBytes<32>>(
-      wrapper, place, blob, [&](std::size_t size) -> Result<SecretBytes<32>> {
-        if (size != 32) return damaged(place, "has changed, or holds no key of 32 bytes");
+      wrapper, binding, blob, [&](std::size_t size) -> Result<SecretBytes<32>> {
+        if (size != 32) return damaged(binding, "has changed, or holds no key of 32 bytes");
         return SecretBytes<32>();
       });
 }
@@ -146,9 +146,9 @@ Result<Bytes> seal_canary(DataKeyWrapper& wrapper, const KeyId& seal_key, Entrop
 }
 
 Status open_canary(DataKeyWrapper& wrapper, const KeyId& seal_key, ByteView canary) {
-  const BlobContext place{seal_key, Purpose::canary, {}};
-  QUORATE_TRY(const GuardedMemory opened, open_blob(wrapper, place, canary));
-  if (text_of(opened.expose()) != canary_text) return damaged(place, "says something else");
+  const BlobContext binding{seal_key, Purpose::canary, {}};
+  QUORATE_TRY(const GuardedMemory opened, open_blob(wrapper, binding, canary));
+  if (text_of(opened.expose()) != canary_text) return damaged(binding, "says something else");
   return Done{};
 }
 

@@ -34,17 +34,17 @@ inline constexpr std::size_t largest_secret = 65536;
 inline constexpr std::size_t largest_blob = largest_secret + 1024;
 
 // `secret` has 1 to 65,536 bytes, by the caller's own making. Fails with the backend's codes.
-Result<Bytes> seal_blob(DataKeyWrapper& wrapper, const BlobContext& place, ByteView secret,
+Result<Bytes> seal_blob(DataKeyWrapper& wrapper, const BlobContext& binding, ByteView secret,
                         Entropy& entropy);
 
 // Fails with
 //   blob_damaged   not a blob, made for another key, purpose or context, or changed since
 //   others         the backend's codes: the token can't say at the moment
-Result<GuardedMemory> open_blob(DataKeyWrapper& wrapper, const BlobContext& place, ByteView blob);
+Result<GuardedMemory> open_blob(DataKeyWrapper& wrapper, const BlobContext& binding, ByteView blob);
 
 // The same for a secret of 32 bytes, without the system calls of guarded memory: a share is opened for
 // each batch. A blob with another size is `blob_damaged`.
-Result<SecretBytes<32>> open_key_blob(DataKeyWrapper& wrapper, const BlobContext& place,
+Result<SecretBytes<32>> open_key_blob(DataKeyWrapper& wrapper, const BlobContext& binding,
                                       ByteView blob);
 
 // A blob with known content, made at `init`. It opens and another does not: that other one is

@@ -48,9 +48,9 @@ Result<frost::Commitment> replenish(NoncePool& pool, std::mutex& mutex, Entropy&
   lock.unlock();  // the other slices need it
   frost::NoncePair pair = frost::NoncePair::generate(share, entropy);
   lock.lock();
-  QUORATE_TRY(const auto made,
+  QUORATE_TRY(const auto commitments,
               pool.fill(owner, 1, GivesWay::old, clocks, [&] { return std::move(pair); }));
-  return made.front();
+  return commitments.front();
 }
 
 std::vector<std::size_t> pairs_to_make(NoncePool& pool, std::mutex& mutex, const ShareRef& share,
@@ -122,25 +122,25 @@ std::vector<Result<MadePartial>> Custody::frost_partials(const ShareRef& share,
                                                          const Clocks& clocks,
                                                          const Spread& spread) {
   std::vector<Result<MadePartial>> out(orders.size(), fail(Code::internal, ""));
-  std::vector<std::size_t> sound;
+  std::vector<std::size_t> valid;
   for (std::size_t i = 0; i < orders.size(); ++i) {
     if (const Status checked = check_order(*this, share, orders[i], clocks)) {
-      sound.push_back(i);
+      valid.push_back(i);
     } else {
       out[i].error() = checked.error();
     }
   }
-  if (sound.empty()) return out;
+  if (valid.empty()) return out;
   const Result<frost::Share> opened = open_share(share, clocks);
   if (!opened) {
-    for (const std::size_t i : sound) out[i].error() = opened.error();
+    for (const std::size_t i : valid) out[i].error() = opened.error();
     return out;
   }
   const auto owner_of = [&](std::size_t i) {
     return NonceOwner{share.root, share.epoch, orders[i].peer};
   };
-  spread(sound.size(), [&](std::size_t begin, std::size_t end) {
-    const auto slice = std::span(sound).subspan(begin, end - begin);
+  spread(valid.size(), [&](std::size_t begin, std::size_t end) {
+    const auto slice = std::span(valid).subspan(begin, end - begin);
     std::vector<frost::Response> responses;
     responses.reserve(slice.size());
     for (const std::size_t i : slice) {
@@ -171,8 +171,8 @@ std::vector<Result<MadePartial>> Custody::frost_partials(const ShareRef& share,
     spread(orders.size(), [&](std::size_t begin, std::size_t end) {
       for (std::size_t i = begin; i < end; ++i) {
         if (!out[i] || round >= fresh[i]) continue;
-        if (const auto pair = replenish(pool_, pool_mutex_, entropy_, *opened, owner_of(i), clocks))
-          out[i]->fresh.push_back(*pair);
+        if (const auto commitment = replenish(pool_, pool_mutex_, entropy_, *opened, owner_of(i), clocks))
+          out[i]->fresh.push_back(*commitment);
       }
     });
   }
@@ -183,16 +183,16 @@ std::optional<frost::Share> OpenShares::find(const Name& name, std::int64_t now_
   const std::lock_guard lock(mutex_);
   const auto found = kept_.find({name.key, name.verification_share});
   if (found == kept_.end()) return std::nullopt;
-  Kept& kept = found->second;
-  if (is_over(kept, now_ms)) {
+  Kept& cached = found->second;
+  if (is_over(cached, now_ms)) {
     kept_.erase(found);
     return std::nullopt;
   }
-  kept.used_ms = now_ms;
+  cached.used_ms = now_ms;
   SecretBytes<32> copy;
-  kept.secret.reveal();
-  std::ranges::copy(kept.secret.expose(), copy.writable().begin());
-  kept.secret.hide();
+  cached.secret.reveal();
+  std::ranges::copy(cached.secret.expose(), copy.writable().begin());
+  cached.secret.hide();
   Result<ed25519::SecretScalar> secret = ed25519::SecretScalar::parse(copy.writable());
   QUORATE_INVARIANT(secret.has_value());  // it was a scalar
   return frost::Share{name.holder, name.epoch, *std::move(secret)};
@@ -208,12 +208,12 @@ void OpenShares::keep(const Name& name, const frost::Share& share, std::int64_t 
                          Kept{std::move(secret), now_ms, now_ms});
 }
 
-bool OpenShares::is_over(const Kept& kept, std::int64_t now_ms) const {
+bool OpenShares::is_over(const Kept& cached, std::int64_t now_ms) const {
   // A clock that went back ends it too.
   const auto since = [&](std::int64_t then_ms) {
     return static_cast<std::uint64_t>(now_ms - then_ms);
   };
-  return since(kept.opened_ms) >= longest_ms || since(kept.used_ms) >= idle_ms_;
+  return since(cached.opened_ms) >= longest_ms || since(cached.used_ms) >= idle_ms_;
 }
 
 void OpenShares::forget_over(std::int64_t now_ms) {

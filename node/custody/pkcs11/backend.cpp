@@ -49,21 +49,21 @@ struct Unwrapping {
   // Where none does, the answer is that of the first.
   Answer<DataKey> in(Connection& connection, Session& session) const {
     QUORATE_TRY(const ObjectHandle first, connection.handle(session, key));
-    Answer<DataKey> of_first = session.unwrap(first, wrapped, aad);
-    if (fits(of_first)) return of_first;
+    Answer<DataKey> first_result = session.unwrap(first, wrapped, aad);
+    if (fits(first_result)) return first_result;
     renew(session);
     const Answer<std::vector<ObjectHandle>> all = session.find_usable(key);
-    if (!all) return of_first;
+    if (!all) return first_result;
     for (const ObjectHandle other : *all) {
       if (other == first) continue;
-      Answer<DataKey> of_other = session.unwrap(other, wrapped, aad);
-      if (fits(of_other)) {
+      Answer<DataKey> other_result = session.unwrap(other, wrapped, aad);
+      if (fits(other_result)) {
         connection.remember_handle(key, other);
-        return of_other;
+        return other_result;
       }
       renew(session);
     }
-    return of_first;
+    return first_result;
   }
 
   bool fits(const Answer<DataKey>& data_key) const {
@@ -181,11 +181,11 @@ class TokenBackend final : public Backend, private ResidentShares {
   bool is_chosen() const override { return engine_->connection().config().keeps_rsa_shares; }
 
   Status check_size(std::size_t modulus_bits) override {
-    QUORATE_TRY(const std::size_t most,
+    QUORATE_TRY(const std::size_t max_bits,
                 run<std::size_t>([](Session& session) { return session.largest_resident_bits(); }));
-    if (most > modulus_bits) return Done{};
+    if (max_bits > modulus_bits) return Done{};
     return fail(Code::key_not_allowed,
-                "this node's token takes Diffie-Hellman keys of at most " + std::to_string(most) +
+                "this node's token takes Diffie-Hellman keys of at most " + std::to_string(max_bits) +
                     " bits, and a share has more than " + std::to_string(modulus_bits) +
                     "; it needs rsa_shares = \"sealed\" in node.toml");
   }
@@ -201,8 +201,8 @@ class TokenBackend final : public Backend, private ResidentShares {
         QUORATE_CHECK(remove_resident(session, name.key));
         return session.create_resident(name.key, {}, modulus, secret->expose());
       }
-      QUORATE_TRY(const auto same, session.find_resident(name.key, name.fingerprint));
-      if (!same.empty()) return Done{};
+      QUORATE_TRY(const auto existing, session.find_resident(name.key, name.fingerprint));
+      if (!existing.empty()) return Done{};
       return session.create_resident(name.key, name.fingerprint, modulus, secret->expose());
     });
     if (!stored)
@@ -235,8 +235,8 @@ class TokenBackend final : public Backend, private ResidentShares {
   static Answer<bool> remove_resident(Session& session, const KeyId& key) {
     QUORATE_TRY(const auto found, session.find_resident(key, {}));
     for (const ObjectHandle handle : found) QUORATE_CHECK(session.destroy(handle));
-    QUORATE_TRY(const auto left, session.find_resident(key, {}));
-    if (!left.empty())
+    QUORATE_TRY(const auto remaining, session.find_resident(key, {}));
+    if (!remaining.empty())
       return problem(Remedy::report, "a destroyed RSA share is still in the token");
     return !found.empty();
   }
@@ -246,8 +246,8 @@ class TokenBackend final : public Backend, private ResidentShares {
       QUORATE_TRY(const auto found, find_surely(*this_engine, session, key));
       for (const ObjectHandle handle : found) QUORATE_CHECK(session.destroy(handle));
       this_engine->connection().forget_handles();
-      QUORATE_TRY(const auto left, session.find_all(key));
-      if (!left.empty()) return problem(Remedy::report, "a destroyed key is still in the token");
+      QUORATE_TRY(const auto remaining, session.find_all(key));
+      if (!remaining.empty()) return problem(Remedy::report, "a destroyed key is still in the token");
       return Done{};
     };
     QUORATE_CHECK(run<Done>(destroy));
@@ -268,16 +268,16 @@ class TokenBackend final : public Backend, private ResidentShares {
 
   // What is left to ask where all is sealed under one key, which is there.
   Status is_well() {
-    const Health now = health();
-    if (now.state != State::ready) return fail(code_of(now.state), now.advice);
+    const Health current = health();
+    if (current.state != State::ready) return fail(code_of(current.state), current.advice);
     return Done{};
   }
 
   // That a token finds nothing may also mean that it is away: SoftHSM without its folder says so,
   // and so does a process without file descriptors. Only a token that opens the canary is believed.
   static Answer<Done> check_presence(Engine& engine, Session& session) {
-    const auto well = engine.connection().check_canary(session);
-    if (!well) return problem(Remedy::suspect, well.error().text);
+    const auto canary_check = engine.connection().check_canary(session);
+    if (!canary_check) return problem(Remedy::suspect, canary_check.error().text);
     return Done{};
   }
 

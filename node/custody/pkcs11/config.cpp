@@ -18,9 +18,9 @@ using layout::Reader;
 
 using Uri = Owned<P11KitUri, p11_kit_uri_free>;
 
-Unexpected<Error> wrong(const std::string& what) {
+Unexpected<Error> wrong(const std::string& reason) {
   return fail(Code::configuration,
-              "the token's URI " + what +
+              "the token's URI " + reason +
                   "; expected pkcs11:token=NAME;serial=HEX?module-path=/path/to/module.so");
 }
 

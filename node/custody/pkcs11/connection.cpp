@@ -74,15 +74,15 @@ Connection::Connection(const Config& config, std::shared_ptr<Module> module, voi
       functions_(functions),
       refused_pin_(config.refusal_marker) {}
 
-void Connection::log(const std::string& sentence) const {
-  if (config_.log) config_.log(sentence);
+void Connection::log(const std::string& message) const {
+  if (config_.log) config_.log(message);
 }
 
 Health Connection::connect() {
   // The PIN first: without one there is no reason to disturb the module.
   const Result<Pin> pin = read_pin(config_.pin, config_.pin_text);
   if (!pin) return {State::pin_missing, pin.error().message};
-  std::uint64_t seen = 0;
+  std::uint64_t seen_generation = 0;
   {
     const std::lock_guard lock(link_mutex_);
     if (refused_pin_.is(*pin)) {
@@ -91,9 +91,9 @@ Health Connection::connect() {
                                   "it again if you fixed the token instead" +
                                   advice_on_marks(*pin, config_.pin_text)};
     }
-    seen = generation_;
+    seen_generation = generation_;
   }
-  if (const Status started = module_->restart(seen, config_.deadline); !started) {
+  if (const Status started = module_->restart(seen_generation, config_.deadline); !started) {
     return {state_of(started.error().code), started.error().message};
   }
   const Result<Module::Use> use = module_->use(config_.deadline);
@@ -112,7 +112,7 @@ Health Connection::link(const Module::Use& use) {
 
   Answer<Session> session = Session::open(functions_, slot->id, generation_, sealing_);
   if (!session) return suspect(session.error());
-  if (const auto unwell = log_in(*session, slot->pin)) return *unwell;
+  if (const auto failure = log_in(*session, slot->pin)) return *failure;
   const Answer<ObjectHandle> key = session->find_one(seal_key());
   if (!key && key.error().remedy == Remedy::missing) {
     return {State::key_missing,
@@ -122,9 +122,9 @@ Health Connection::link(const Module::Use& use) {
   if (!key) return suspect(key.error());
   const auto began = std::chrono::steady_clock::now();
   if (const Answer<Done> opened = check_canary(*session); !opened) return suspect(opened.error());
-  const auto took = std::chrono::steady_clock::now() - began;
-  if (took > config_.deadline) {
-    return {State::suspect, "the token takes " + format_seconds(took) +
+  const auto elapsed = std::chrono::steady_clock::now() - began;
+  if (elapsed > config_.deadline) {
+    return {State::suspect, "the token takes " + format_seconds(elapsed) +
                                 " for an operation, which is longer than the node waits"};
   }
   // The work is done in other sessions than this one.
@@ -144,9 +144,9 @@ Health Connection::look() const {
 
 // Nothing when logged in, else why not.
 std::optional<Health> Connection::log_in(const Session& session, PinState pin_state) {
-  const Answer<bool> already = session.is_logged_in();
-  if (!already) return suspect(already.error());
-  if (*already) return std::nullopt;
+  const Answer<bool> logged_in = session.is_logged_in();
+  if (!logged_in) return suspect(logged_in.error());
+  if (*logged_in) return std::nullopt;
   if (pin_state == PinState::locked) {
     return Health{State::pin_locked, pin_is_locked};
   }
@@ -158,16 +158,16 @@ std::optional<Health> Connection::log_in(const Session& session, PinState pin_st
   const Result<Pin> pin = read_pin(config_.pin, config_.pin_text);
   if (!pin) return Health{State::pin_missing, pin.error().message};
   if (refused_pin_.is(*pin)) return Health{refused_state_, "the PIN was refused before"};
-  const Answer<Done> done = session.log_in(pin->bytes.expose());
-  if (done) {
+  const Answer<Done> login = session.log_in(pin->bytes.expose());
+  if (login) {
     refused_pin_.forget();
     return std::nullopt;
   }
-  if (done.error().code == CKR_USER_PIN_NOT_INITIALIZED) {
+  if (login.error().code == CKR_USER_PIN_NOT_INITIALIZED) {
     return Health{State::pin_missing, no_user_pin(config_.token)};
   }
-  if (done.error().remedy != Remedy::stop_login) return suspect(done.error());
-  return refused(*pin, done.error());
+  if (login.error().remedy != Remedy::stop_login) return suspect(login.error());
+  return refused(*pin, login.error());
 }
 
 Health Connection::refused(const Pin& pin, const Problem& problem) {
@@ -198,8 +198,8 @@ Answer<Session> Connection::open_session(const Module::Use& use) {
     forget_handles();  // they died with the login
     const Result<Slot> slot = find_token(functions_, config_.token);
     if (!slot) return problem(Remedy::suspect, slot.error().message);
-    if (const auto unwell = log_in(*session, slot->pin)) {
-      return problem(Remedy::suspect, unwell->advice);
+    if (const auto failure = log_in(*session, slot->pin)) {
+      return problem(Remedy::suspect, failure->advice);
     }
   }
   return session;

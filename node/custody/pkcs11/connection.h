@@ -111,7 +111,7 @@ class Connection {
   std::optional<Health> log_in(const Session& session, PinState pin_state);
   Health refused(const Pin& pin, const Problem& problem);
   void drop_anchor(const Module::Use& use);
-  void log(const std::string& sentence) const;
+  void log(const std::string& message) const;
 
   const Config config_;
   const std::shared_ptr<const Sealing> sealing_;  // for the sessions, too

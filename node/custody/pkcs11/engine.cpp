@@ -68,16 +68,16 @@ bool Engine::has_late_call() const {
 
 Health Engine::health() const {
   const std::lock_guard lock(mutex_);
-  Health now = health_;
-  if (now.state != State::ready) return now;
+  Health current = health_;
+  if (current.state != State::ready) return current;
   const Pulse::Span silence = pulse_.silence(Clock::now());
   if (silence > connection_.config().longest_silence) {
     return {State::suspect,
             "the token has not answered for " + format_seconds(silence) + "; look at the device"};
   }
   const std::string slow = pulse_.note();
-  if (!slow.empty()) now.note += (now.note.empty() ? "" : "; ") + slow;
-  return now;
+  if (!slow.empty()) current.note += (current.note.empty() ? "" : "; ") + slow;
+  return current;
 }
 
 void Engine::retry_now() {
@@ -231,19 +231,19 @@ Engine::Outcome Engine::judge(Job& job, const Problem& problem, const Module::Us
     case Remedy::suspect: break;
   }
   Answer<Session> fresh = connection_.open_session(use);
-  bool well = fresh && connection_.check_canary(*fresh);
-  if (well && problem.remedy == Remedy::suspect && !job.is_long()) {
+  bool is_healthy = fresh && connection_.check_canary(*fresh);
+  if (is_healthy && problem.remedy == Remedy::suspect && !job.is_long()) {
     // One device error may pass: damaged is only what a token that is well refuses again.
-    const std::optional<Problem> again = job.attempt(*fresh);
-    if (!again) return {Done{}};
-    well = again->remedy == Remedy::suspect;
+    const std::optional<Problem> retry_problem = job.attempt(*fresh);
+    if (!retry_problem) return {Done{}};
+    is_healthy = retry_problem->remedy == Remedy::suspect;
   }
-  if (well && problem.remedy == Remedy::missing) return {fail(Code::key_missing, problem.text)};
-  if (well && problem.remedy == Remedy::report) {
+  if (is_healthy && problem.remedy == Remedy::missing) return {fail(Code::key_missing, problem.text)};
+  if (is_healthy && problem.remedy == Remedy::report) {
     complain(problem.text + ": this is a bug in quorate-node, or `quorate-node init` went wrong");
     return {fail(Code::internal, problem.text)};
   }
-  if (well) {
+  if (is_healthy) {
     complain(problem.text + ", while the token opens its canary");
     return {fail(job.declined(), problem.text + ", while the token opens its canary")};
   }
@@ -258,25 +258,25 @@ void Engine::discard(std::optional<Session>& session) {
   session.reset();
 }
 
-void Engine::reconnect(const std::string& why) {
+void Engine::reconnect(const std::string& reason) {
   const std::lock_guard lock(mutex_);
-  request_reconnect(why);
+  request_reconnect(reason);
 }
 
-void Engine::complain(const std::string& what) {
+void Engine::complain(const std::string& message) {
   const auto& log = connection_.config().log;
   if (!log) return;
   const std::lock_guard lock(mutex_);
   const auto now = Clock::now();
-  if (what == complaint_ && now - complained_ < complain_every) return;
-  complaint_ = what;
+  if (message == complaint_ && now - complained_ < complain_every) return;
+  complaint_ = message;
   complained_ = now;
-  log("custody: " + what);
+  log("custody: " + message);
 }
 
-void Engine::request_reconnect(const std::string& why) {
+void Engine::request_reconnect(const std::string& reason) {
   if (health_.state != State::ready) return;  // under way already
-  set_health({State::suspect, why + "; the node is reconnecting"});
+  set_health({State::suspect, reason + "; the node is reconnecting"});
   reconnect_ = Reconnect::reconnect;
   keeper_.notify_all();
 }
@@ -299,20 +299,20 @@ void Engine::set_health(Health health) {
 
 // Nobody may ask for hours, and a device that is pulled meanwhile is to be seen.
 void Engine::watch(std::unique_lock<std::mutex>& lock) {
-  const milliseconds every = connection_.config().look_every;
+  const milliseconds interval = connection_.config().look_every;
   const auto is_over = [&] { return life_ == Life::stopping || reconnect_ != Reconnect::none; };
-  while (!keeper_.wait_for(lock, every, is_over)) {
+  while (!keeper_.wait_for(lock, interval, is_over)) {
     const auto began = Clock::now();
-    if (long_jobs_ > 0 || began - pulse_.heard() < every) continue;
+    if (long_jobs_ > 0 || began - pulse_.heard() < interval) continue;
     pulse_.begin(began);
     lock.unlock();
-    Health seen = connection_.look();
+    Health polled = connection_.look();
     lock.lock();
     pulse_.give_up(began);  // a look is no work: it says nothing of how long that takes
-    if (seen.state != State::ready) {
-      request_reconnect(seen.advice);
+    if (polled.state != State::ready) {
+      request_reconnect(polled.advice);
     } else if (health_.state == State::ready) {
-      set_health(std::move(seen));
+      set_health(std::move(polled));
     }
   }
 }
@@ -331,14 +331,14 @@ void Engine::keep() {
     resting_ = 0;
     work_.notify_all();
     progress_.notify_all();
-    const auto tried = Clock::now();
+    const auto attempted_at = Clock::now();
     if (health_.state == State::ready) {
       watch(lock);
       // A token that connects and fails in turns: not more often than the first waiting time.
-      if (Clock::now() - tried > config.first_wait) wait = config.first_wait;
+      if (Clock::now() - attempted_at > config.first_wait) wait = config.first_wait;
     }
-    if (health_.state != State::ready && Clock::now() - tried < wait) {
-      keeper_.wait_until(lock, tried + jittered(wait), [&] {
+    if (health_.state != State::ready && Clock::now() - attempted_at < wait) {
+      keeper_.wait_until(lock, attempted_at + jittered(wait), [&] {
         return life_ == Life::stopping || reconnect_ == Reconnect::at_once;
       });
       wait = std::min(2 * wait, config.longest_wait);

@@ -118,15 +118,15 @@ class Engine : public std::enable_shared_from_this<Engine> {
   void discard(std::optional<Session>& session);
   void settle(const std::shared_ptr<Job>& job, Outcome outcome, std::uint64_t& rests_during);
   void give_up(const std::shared_ptr<Job>& job);
-  void reconnect(const std::string& why);
+  void reconnect(const std::string& reason);
   // Once a minute, where it is the same each time.
-  void complain(const std::string& what);
+  void complain(const std::string& message);
   // As long as the token is ready and nobody wishes to reconnect.
   void watch(std::unique_lock<std::mutex>& lock);
 
   // With mutex_ held.
   void set_health(Health health);
-  void request_reconnect(const std::string& why);
+  void request_reconnect(const std::string& reason);
   std::size_t active_workers() const { return workers_ - lost_ - resting_; }
 
   Connection connection_;

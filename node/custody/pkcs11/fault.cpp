@@ -99,9 +99,9 @@ std::string name(ReturnValue code) {
   const int size = std::snprintf(hex, sizeof(hex), "0x%lx", code);
   const std::string number(hex, static_cast<std::size_t>(size));
   if ((code >> 31) != 0) return "the vendor's error " + number;
-  const std::string_view words = p11_kit_strerror(code);
-  const bool has_decisions = !words.empty() && words != p11_kit_strerror(no_code);
-  return "error " + number + (has_decisions ? " (" + std::string(words) + ")" : "");
+  const std::string_view description = p11_kit_strerror(code);
+  const bool has_description = !description.empty() && description != p11_kit_strerror(no_code);
+  return "error " + number + (has_description ? " (" + std::string(description) + ")" : "");
 }
 
 }  // namespace quorate::custody::pkcs11

@@ -117,27 +117,27 @@ Attempt<Chosen> try_mode(const Site& site, const std::vector<Way>& ways, const P
   if (!session) return Unexpected(session.error().text);
   Session::Generated key{};
   if (params.existing_key.empty()) {
-    Answer<Session::Generated> made = session->generate(seal_key);
-    if (!made) return Unexpected(made.error().text);
-    key = *std::move(made);
+    Answer<Session::Generated> generated = session->generate(seal_key);
+    if (!generated) return Unexpected(generated.error().text);
+    key = *std::move(generated);
   } else {
     const Answer<ObjectHandle> found = session->find_one(seal_key);
     if (!found) return Unexpected(found.error().text);
     key.handle = *found;
   }
-  std::string why;
+  std::string reason;
   for (const Way way : ways) {
     sealing.way = way;
-    Attempt<Sealing> works = try_way(site, key.handle, sealing);
-    if (works) return Chosen{*std::move(works), key.refused_attributes};
-    why = works.error();
+    Attempt<Sealing> trial = try_way(site, key.handle, sealing);
+    if (trial) return Chosen{*std::move(trial), key.refused_attributes};
+    reason = trial.error();
   }
   if (params.existing_key.empty()) {
-    if (const auto gone = session->destroy(key.handle); !gone) {
-      why += ", and the key of this trial stays in the token (" + gone.error().text + ")";
+    if (const auto destroyed = session->destroy(key.handle); !destroyed) {
+      reason += ", and the key of this trial stays in the token (" + destroyed.error().text + ")";
     }
   }
-  return Unexpected(why);
+  return Unexpected(reason);
 }
 
 // Its module keeps the keys in files, sealed by the TPM: one that is destroyed comes back with an
@@ -158,9 +158,9 @@ std::optional<std::string> why_no_share_keys(const Site& site, const Sealing& se
   site.entropy->fill(key.id);
   const Answer<Session> session = site.session(sealing);
   if (!session) return session.error().text;
-  const Answer<Session::Generated> made = session->generate(key);
-  if (!made) return made.error().text;
-  if (const auto gone = session->destroy(made->handle); !gone) return gone.error().text;
+  const Answer<Session::Generated> generated = session->generate(key);
+  if (!generated) return generated.error().text;
+  if (const auto destroyed = session->destroy(generated->handle); !destroyed) return destroyed.error().text;
   return std::nullopt;
 }
 
@@ -181,26 +181,26 @@ Result<TokenKeys> choose(const Site& site, const Params& params) {
   constexpr WrapMode modes[] = {WrapMode::gcm, WrapMode::gcm_device_iv, WrapMode::cbc,
                                 WrapMode::rsa_oaep};
   const auto mechanisms = mechanisms_of(site);
-  const auto is_named = [&](Way way) {
+  const auto is_advertised = [&](Way way) {
     return !mechanisms || std::count(mechanisms->begin(), mechanisms->end(), mechanism_of(way)) > 0;
   };
   TokenKeys keys;
   for (const WrapMode mode : modes) {
     if (params.mode && mode != *params.mode) continue;
     const std::vector<Way> ways = ways_of(mode);
-    Attempt<Chosen> works = Unexpected<std::string>("the token does not offer it");
-    if (params.mode || std::any_of(ways.begin(), ways.end(), is_named)) {
-      works = try_mode(site, ways, params);
+    Attempt<Chosen> trial = Unexpected<std::string>("the token does not offer it");
+    if (params.mode || std::any_of(ways.begin(), ways.end(), is_advertised)) {
+      trial = try_mode(site, ways, params);
     }
-    if (works) {
-      keys.sealing = std::move(works->sealing);
-      if (!works->refused_attributes.empty()) {
-        keys.note = "the token did not take " + works->refused_attributes + " for the seal key";
+    if (trial) {
+      keys.sealing = std::move(trial->sealing);
+      if (!trial->refused_attributes.empty()) {
+        keys.note = "the token did not take " + trial->refused_attributes + " for the seal key";
       }
       return keys;
     }
     keys.passed_over += keys.passed_over.empty() ? "" : "; ";
-    keys.passed_over += std::string(name(mode)) + ": " + works.error();
+    keys.passed_over += std::string(name(mode)) + ": " + trial.error();
   }
   return fail(Code::configuration,
               (params.existing_key.empty()
@@ -212,17 +212,17 @@ Result<TokenKeys> choose(const Site& site, const Params& params) {
 // The key and the canary, in a module that has begun anew.
 Status look_again(const Site& site, const Sealing& sealing) {
   const KeyId seal_key{KeyKind::seal, sealing.seal_key};
-  const auto unwell = [](const std::string& why) {
+  const auto unusable = [](const std::string& reason) {
     return fail(Code::configuration,
-                "the token's new key is unusable when it is read back: " + why);
+                "the token's new key is unusable when it is read back: " + reason);
   };
   const Answer<Session> session = site.session(sealing);
-  if (!session) return unwell(session.error().text);
+  if (!session) return unusable(session.error().text);
   const Answer<ObjectHandle> found = session->find_one(seal_key);
-  if (!found) return unwell(found.error().text);
+  if (!found) return unusable(found.error().text);
   SessionWrapper wrapper(*session, *found, sealing.way);
   if (const Status opened = open_canary(wrapper, seal_key, sealing.canary); !opened) {
-    return unwell(opened.error().message);
+    return unusable(opened.error().message);
   }
   return Done{};
 }
@@ -236,7 +236,7 @@ Status remove_key(const Site& site, const Sealing& sealing) {
   const auto keys = session->find_all({KeyKind::seal, sealing.seal_key});
   if (!keys) return failed(keys.error());
   for (const ObjectHandle key : *keys) {
-    if (const auto gone = session->destroy(key); !gone) return failed(gone.error());
+    if (const auto destroyed = session->destroy(key); !destroyed) return failed(destroyed.error());
   }
   return Done{};
 }
@@ -258,27 +258,27 @@ Result<TokenKeys> init_token_keys(const TokenUri& token, const PinSource& pin_so
     generation = use.generation();
     QUORATE_TRY(const Site site, log_in(functions, token, pin, use, &entropy));
     QUORATE_TRY(keys, choose(site, params));
-    if (const auto why = why_no_share_keys(site, keys.sealing)) {
+    if (const auto reason = why_no_share_keys(site, keys.sealing)) {
       keys.sealing.shares = Sealing::Shares::seal_key;
-      keys.note = "all shares are sealed under one key (" + *why +
+      keys.note = "all shares are sealed under one key (" + *reason +
                   "): an old copy of node.db stays readable with this token";
-    } else if (const auto how = how_keys_come_back(site, token, keys.sealing.way)) {
-      keys.note += (keys.note.empty() ? "" : "; ") + *how +
+    } else if (const auto warning = how_keys_come_back(site, token, keys.sealing.way)) {
+      keys.note += (keys.note.empty() ? "" : "; ") + *warning +
                    ": until then the account's owner can open old shares in a copy of node.db";
     }
   }
   // As the next start of the node will find it: a key that is only in the module's memory would be
   // gone with this process.
-  const auto look_afresh = [&]() -> Status {
+  const auto verify_after_restart = [&]() -> Status {
     QUORATE_CHECK(module->restart(generation, module_timeout));
     QUORATE_TRY(const Module::Use use, module->use(module_timeout));
     QUORATE_TRY(const Site site, log_in(functions, token, pin, use, &entropy));
     return look_again(site, keys.sealing);
   };
-  if (const Status well = look_afresh(); !well) {
+  if (const Status verified = verify_after_restart(); !verified) {
     const Status removed = remove_token_keys(token, pin_source, keys.sealing, shim);
-    return fail(well.error().code,
-                well.error().message + (removed ? "" : "; " + removed.error().message));
+    return fail(verified.error().code,
+                verified.error().message + (removed ? "" : "; " + removed.error().message));
   }
   return keys;
 }

@@ -127,9 +127,9 @@ PublicKey public_key(const RsaPublicKey& key) {
   const Owned<OSSL_PARAM, OSSL_PARAM_free> parameters(OSSL_PARAM_BLD_to_param(builder.get()));
   const Context context(EVP_PKEY_CTX_new_from_name(nullptr, "RSA", nullptr));
   QUORATE_INVARIANT(parameters && context && EVP_PKEY_fromdata_init(context.get()) == 1);
-  EVP_PKEY* made = nullptr;
-  (void)EVP_PKEY_fromdata(context.get(), &made, EVP_PKEY_PUBLIC_KEY, parameters.get());
-  return PublicKey(made);
+  EVP_PKEY* pkey = nullptr;
+  (void)EVP_PKEY_fromdata(context.get(), &pkey, EVP_PKEY_PUBLIC_KEY, parameters.get());
+  return PublicKey(pkey);
 }
 
 // As long as the modulus; nothing where OpenSSL does not take the key.
@@ -261,8 +261,8 @@ Answer<Bytes> Session::encrypt(ObjectHandle key, ByteView iv, const DataKey& dat
   }
   const ByteView ciphertext = ByteView(out).first(ciphertext_size(way));
   if (appended > 0) {
-    const ByteView behind = ByteView(out).subspan(ciphertext.size(), appended);
-    used_iv.assign(behind.begin(), behind.end());
+    const ByteView appended_iv = ByteView(out).subspan(ciphertext.size(), appended);
+    used_iv.assign(appended_iv.begin(), appended_iv.end());
   }
   // With one IV for all, GCM is worth nothing.
   if (mode_of(way) == WrapMode::gcm_device_iv && sodium_is_zero(used_iv.data(), used_iv.size())) {

@@ -66,12 +66,12 @@ Answer<std::vector<ObjectHandle>> find_objects(CK_FUNCTION_LIST& token, CK_SESSI
 Answer<Bytes> value_of(CK_FUNCTION_LIST& token, CK_SESSION_HANDLE session, ObjectHandle object,
                        CK_ATTRIBUTE_TYPE type) {
   Bytes value(longest_value);
-  CK_ATTRIBUTE asked{type, value.data(), static_cast<CK_ULONG>(value.size())};
-  const CK_RV code = token.C_GetAttributeValue(session, object, &asked, 1);
+  CK_ATTRIBUTE query{type, value.data(), static_cast<CK_ULONG>(value.size())};
+  const CK_RV code = token.C_GetAttributeValue(session, object, &query, 1);
   if (code == CKR_ATTRIBUTE_TYPE_INVALID || code == CKR_ATTRIBUTE_SENSITIVE) return Bytes{};
   if (code != CKR_OK) return problem("C_GetAttributeValue", code);
   // "Not available" is the largest number.
-  value.resize(asked.ulValueLen > value.size() ? 0 : asked.ulValueLen);
+  value.resize(query.ulValueLen > value.size() ? 0 : query.ulValueLen);
   return value;
 }
 
@@ -159,8 +159,8 @@ bool Session::is_existing(const KeyId& key) const {
   return key.kind == KeyKind::seal && !sealing_->existing_key.empty();
 }
 
-Answer<std::vector<ObjectHandle>> Session::find_all(const KeyId& asked) const {
-  const KeyId key = meant_by(asked);
+Answer<std::vector<ObjectHandle>> Session::find_all(const KeyId& requested) const {
+  const KeyId key = meant_by(requested);
   CK_FUNCTION_LIST& token = table(functions_);
   CK_OBJECT_CLASS object_class =
       wrap_mode() == WrapMode::rsa_oaep ? CKO_PRIVATE_KEY : CKO_SECRET_KEY;
@@ -175,8 +175,8 @@ Answer<std::vector<ObjectHandle>> Session::find_all(const KeyId& asked) const {
   return find_objects(token, handle_, named(label_with_id(key)));
 }
 
-Answer<ObjectHandle> Session::find_one(const KeyId& asked) const {
-  const KeyId key = meant_by(asked);
+Answer<ObjectHandle> Session::find_one(const KeyId& requested) const {
+  const KeyId key = meant_by(requested);
   const Answer<std::vector<ObjectHandle>> found = find_all(key);
   if (!found) return Unexpected(found.error());
   const std::string title =
@@ -218,9 +218,9 @@ Answer<Done> Session::check_attributes(ObjectHandle key) const {
       {CKA_LOCAL, CK_TRUE, "was not made in the token"},
   };
   for (const Demand& demand : demands) {
-    const Answer<Bytes> told = value_of(table(functions_), handle_, key, demand.type);
-    if (!told) return Unexpected(told.error());
-    if (told->size() == sizeof(CK_BBOOL) && told->front() != demand.value) {
+    const Answer<Bytes> reported = value_of(table(functions_), handle_, key, demand.type);
+    if (!reported) return Unexpected(reported.error());
+    if (reported->size() == sizeof(CK_BBOOL) && reported->front() != demand.value) {
       return problem(Remedy::report,
                      std::string("the key is not as `init` creates it: it ") + demand.otherwise);
     }
@@ -233,41 +233,41 @@ Answer<Session::Generated> Session::generate(const KeyId& key) const {
   const bool is_pair = wrap_mode() == WrapMode::rsa_oaep;
   CK_MECHANISM generator{is_pair ? CKM_RSA_PKCS_KEY_PAIR_GEN : CKM_AES_KEY_GEN, nullptr, 0};
   NewKey wanted(key, sealing_->way);
-  Generated made{};
-  const auto make = [&](std::vector<CK_ATTRIBUTE> of_key) {
-    ObjectHandle other_half = 0;
+  Generated generated{};
+  const auto make = [&](std::vector<CK_ATTRIBUTE> key_template) {
+    ObjectHandle public_handle = 0;
     return is_pair ? token.C_GenerateKeyPair(handle_, &generator, wanted.public_half.data(),
-                                             wanted.public_half.size(), of_key.data(),
-                                             of_key.size(), &other_half, &made.handle)
-                   : token.C_GenerateKey(handle_, &generator, of_key.data(), of_key.size(),
-                                         &made.handle);
+                                             wanted.public_half.size(), key_template.data(),
+                                             key_template.size(), &public_handle, &generated.handle)
+                   : token.C_GenerateKey(handle_, &generator, key_template.data(), key_template.size(),
+                                         &generated.handle);
   };
 
   // What a token may refuse is left out one after the other, the last first.
   CK_RV code = CKR_OK;
   for (;; wanted.more.pop_back()) {
-    std::vector<CK_ATTRIBUTE> of_key = wanted.needed;
-    for (const MayBeRefused& each : wanted.more) of_key.push_back(each.attribute);
-    code = make(std::move(of_key));
+    std::vector<CK_ATTRIBUTE> key_template = wanted.needed;
+    for (const MayBeRefused& extra : wanted.more) key_template.push_back(extra.attribute);
+    code = make(std::move(key_template));
     if (!is_about_template(code) || wanted.more.empty()) break;
-    made.refused_attributes += made.refused_attributes.empty() ? "" : ", ";
-    made.refused_attributes += wanted.more.back().name;
+    generated.refused_attributes += generated.refused_attributes.empty() ? "" : ", ";
+    generated.refused_attributes += wanted.more.back().name;
   }
   if (is_about_template(code) && is_of_google(functions_, slot_)) {
     const std::string label = label_with_id(key);
     CK_ULONG algorithm = is_pair ? kms_rsa_decrypt_oaep_2048_sha256 : kms_aes_256_cbc;
     wanted.public_half.clear();
-    made.refused_attributes.clear();
+    generated.refused_attributes.clear();
     code = make({attribute(CKA_LABEL, bytes_of(label)), attribute(cka_kms_algorithm, algorithm)});
   }
   if (code != CKR_OK) return problem(is_pair ? "C_GenerateKeyPair" : "C_GenerateKey", code);
-  if (auto checked = check_attributes(made.handle); !checked) {
-    if (const auto gone = destroy(made.handle); !gone) {
-      checked.error().text += ", and it stays in the token (" + gone.error().text + ")";
+  if (auto checked = check_attributes(generated.handle); !checked) {
+    if (const auto destroyed = destroy(generated.handle); !destroyed) {
+      checked.error().text += ", and it stays in the token (" + destroyed.error().text + ")";
     }
     return Unexpected(std::move(checked).error());
   }
-  return made;
+  return generated;
 }
 
 Answer<Done> Session::destroy(ObjectHandle key) const {
@@ -298,11 +298,11 @@ Answer<std::vector<ObjectHandle>> Session::public_halves_of(ObjectHandle key) co
 
 Answer<RsaPublicKey> Session::public_key_of(ObjectHandle key) const {
   // The private object first, which nobody changes without the PIN.
-  std::vector<ObjectHandle> tellers = {key};
-  for (std::size_t i = 0; i < tellers.size(); ++i) {
-    Answer<Bytes> modulus = value_of(table(functions_), handle_, tellers[i], CKA_MODULUS);
+  std::vector<ObjectHandle> sources = {key};
+  for (std::size_t i = 0; i < sources.size(); ++i) {
+    Answer<Bytes> modulus = value_of(table(functions_), handle_, sources[i], CKA_MODULUS);
     if (!modulus) return Unexpected(std::move(modulus).error());
-    Answer<Bytes> exponent = value_of(table(functions_), handle_, tellers[i], CKA_PUBLIC_EXPONENT);
+    Answer<Bytes> exponent = value_of(table(functions_), handle_, sources[i], CKA_PUBLIC_EXPONENT);
     if (!exponent) return Unexpected(std::move(exponent).error());
     if (!modulus->empty() && !exponent->empty()) {
       return RsaPublicKey{*std::move(modulus), *std::move(exponent)};
@@ -310,7 +310,7 @@ Answer<RsaPublicKey> Session::public_key_of(ObjectHandle key) const {
     if (i > 0) continue;
     const auto halves = public_halves_of(key);
     if (!halves) return Unexpected(halves.error());
-    for (const ObjectHandle half : *halves) tellers.push_back(half);
+    for (const ObjectHandle half : *halves) sources.push_back(half);
   }
   return problem(Remedy::report, "the token does not tell the public half of the key pair");
 }
@@ -345,8 +345,8 @@ Answer<Done> Session::create_resident(const KeyId& key, ByteView fingerprint, By
                         attribute(CKA_BASE, generator),
                         attribute(CKA_VALUE, share)};
   if (!fingerprint.empty()) wanted.push_back(attribute(CKA_ID, ByteView(fingerprint)));
-  ObjectHandle made = 0;
-  const CK_RV code = table(functions_).C_CreateObject(handle_, wanted.data(), wanted.size(), &made);
+  ObjectHandle created = 0;
+  const CK_RV code = table(functions_).C_CreateObject(handle_, wanted.data(), wanted.size(), &created);
   if (code != CKR_OK) return problem("C_CreateObject", code);
   return Done{};
 }

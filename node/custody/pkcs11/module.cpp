@@ -13,9 +13,9 @@ Result<void*> load_functions(const std::filesystem::path& path) {
   void* library = ::dlopen(path.c_str(), RTLD_NOW | RTLD_LOCAL);
   if (library == nullptr) {
     // NOLINTNEXTLINE(concurrency-mt-unsafe): glibc's dlerror is of this thread
-    const char* why = ::dlerror();
+    const char* reason = ::dlerror();
     return fail(Code::configuration, "can't load the PKCS#11 module " + path.string() + ": " +
-                                         (why == nullptr ? "unknown error" : why));
+                                         (reason == nullptr ? "unknown error" : reason));
   }
   auto get_list = reinterpret_cast<CK_C_GetFunctionList>(::dlsym(library, "C_GetFunctionList"));
   CK_FUNCTION_LIST* list = nullptr;
@@ -66,16 +66,16 @@ std::uint64_t Module::generation() {
   return generation_;
 }
 
-Status Module::restart(std::uint64_t seen, Wait wait) {
+Status Module::restart(std::uint64_t seen_generation, Wait wait) {
   std::unique_lock lock(mutex_);
   if (!changed_.wait_for(lock, wait, [&] { return gate_ == Gate::open; })) {
     return fail(Code::token_suspect, "the PKCS#11 module is being restarted");
   }
-  if (generation_ != seen && state_ != State::down) return Done{};
+  if (generation_ != seen_generation && state_ != State::down) return Done{};
   gate_ = Gate::closing;  // nobody new comes in; those inside have their time
-  const bool out = changed_.wait_for(lock, wait, [&] { return users_ == 0; });
+  const bool is_idle = changed_.wait_for(lock, wait, [&] { return users_ == 0; });
   Status started = fail(Code::token_suspect, "a call to the token has not returned");
-  if (out) {
+  if (is_idle) {
     if (state_ == State::ours) table(functions_).C_Finalize(nullptr);
     started = initialize();
     if (started) ++generation_;

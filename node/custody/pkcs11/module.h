@@ -51,9 +51,9 @@ class Module {
   std::uint64_t generation();
 
   // C_Finalize if needed, and C_Initialize, with all calls out; does nothing where the generation
-  // has moved on from `seen` already. Fails with token_suspect when a call does not return within
+  // has moved on from `seen_generation` already. Fails with token_suspect when a call does not return within
   // `wait`, token_absent when the module does not start.
-  Status restart(std::uint64_t seen, Wait wait);
+  Status restart(std::uint64_t seen_generation, Wait wait);
 
  private:
   explicit Module(void* functions) : functions_(functions) {}

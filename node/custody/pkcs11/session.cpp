@@ -17,9 +17,9 @@ PinState pin_state_of(CK_FLAGS flags) {
 }  // namespace
 
 Result<Slot> find_token(void* functions, const TokenUri& token) {
-  const auto absent = [&](const std::string& why) {
+  const auto absent = [&](const std::string& reason) {
     return fail(Code::token_absent,
-                "no token \"" + token.label + "\" with serial " + token.serial + ": " + why);
+                "no token \"" + token.label + "\" with serial " + token.serial + ": " + reason);
   };
   CK_ULONG count = 0;
   CK_RV code = table(functions).C_GetSlotList(CK_TRUE, nullptr, &count);

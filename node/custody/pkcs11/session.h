@@ -67,10 +67,10 @@ class Session {
 
   // The keys with this label and id; more than one is trouble for the caller. Of a pair the private
   // half counts.
-  Answer<std::vector<ObjectHandle>> find_all(const KeyId& key) const;
+  Answer<std::vector<ObjectHandle>> find_all(const KeyId& requested) const;
   // Exactly one, with the attributes we demand as far as the token tells them: sensitive from
   // birth, never extractable, made here.
-  Answer<ObjectHandle> find_one(const KeyId& key) const;
+  Answer<ObjectHandle> find_one(const KeyId& requested) const;
   // All that have those attributes. A key that another process is still making may lack them.
   Answer<std::vector<ObjectHandle>> find_usable(const KeyId& key) const;
 

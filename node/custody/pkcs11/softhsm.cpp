@@ -28,12 +28,12 @@ constexpr std::size_t pin_length = 24;
 
 // Where Debian and Arch, Fedora, and SoftHSM's own `make install` put the module.
 std::string softhsm_module() {
-  constexpr std::array places = {"/usr/lib/softhsm/libsofthsm2.so",
+  constexpr std::array candidates = {"/usr/lib/softhsm/libsofthsm2.so",
                                  "/usr/lib64/pkcs11/libsofthsm2.so",
                                  "/usr/local/lib/softhsm/libsofthsm2.so"};
   const auto* found =
-      std::ranges::find_if(places, [](const char* place) { return ::access(place, R_OK) == 0; });
-  return found == places.end() ? places.front() : *found;
+      std::ranges::find_if(candidates, [](const char* candidate) { return ::access(candidate, R_OK) == 0; });
+  return found == candidates.end() ? candidates.front() : *found;
 }
 
 Status write_private(const path& file, ByteView content) {
@@ -116,9 +116,9 @@ Status sync_all_in(const path& folder) {
   std::error_code error;
   for (std::filesystem::recursive_directory_iterator entry(folder, error), end;
        !error && entry != end; entry.increment(error)) {
-    std::error_code gone;
-    if (entry->is_regular_file(gone)) QUORATE_CHECK(sync(entry->path(), 0));
-    if (entry->is_directory(gone)) QUORATE_CHECK(sync(entry->path(), O_DIRECTORY));
+    std::error_code ignored;
+    if (entry->is_regular_file(ignored)) QUORATE_CHECK(sync(entry->path(), 0));
+    if (entry->is_directory(ignored)) QUORATE_CHECK(sync(entry->path(), O_DIRECTORY));
   }
   if (error) return fail(Code::io, folder.string() + ": " + error.message());
   return sync(folder, O_DIRECTORY);
