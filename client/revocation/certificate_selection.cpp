@@ -1,4 +1,5 @@
-// Deciding: which of the certificates that were read are entered, left, or in doubt.
+// The deciding half of `Certificates`. Each certificate that ledger_certificates.cpp collected is
+// either revoked, left valid, or left valid and reported as in doubt.
 
 #include <algorithm>
 
@@ -11,6 +12,9 @@ namespace quorate::trust {
 
 using statement::RevocationType;
 
+// The state of one call of `add_entries()`. `run()` first finds out which keys and serials the
+// candidates share with other certificates. It then decides each candidate, limits the influence of
+// single ledgers, writes the entries and reports the gaps.
 class Certificates::Selection {
  public:
   Selection(const Certificates& read, const Coverage& coverage, const Witnesses& witnesses,
@@ -39,7 +43,8 @@ class Certificates::Selection {
     bound_single_ledgers();
     write_entries();
     for (const auto& [document, end_s] : read_.accesses_) {
-      // Not by the present time, or an approver's search would find that the entry is too short.
+      // The entry's end is based on the statement's expiry, and the current time only caps it.
+      // Otherwise an approver who repeats the search later would find the entry too short.
       const std::uint64_t until = std::min(end_s, read_.now_s_ + 2 * statement::longest_life_s) +
                                   statement::longest_access_s + clock_tolerance_s;
       out_.found.certificates.push_back({RevocationType::request, until, to_hex(document)});
@@ -58,19 +63,26 @@ class Certificates::Selection {
     const Id* id;
     const Certificate* one;
     std::vector<const Claim*> claims;
+    // A certificate that is `left` gets no entry. Both `entered` and `certain` get one, but only
+    // `certain` goes into `Entries::certain`.
     enum class Fate { left, entered, certain } fate = Fate::left;
     bool is_proven_theirs = false;
-    const Witness* rests_on = nullptr;  // if one ledger alone says so, without proof
+    const Witness* rests_on = nullptr;  // set if the only basis is this ledger's unproven claim
   };
   using Fate = Candidate::Fate;
+  // An SSH user key that might be listed instead of its certificates.
   struct Key {
     std::size_t certificates = 0;
     std::uint64_t until = 0;
     bool is_shared = false;
-    bool is_held = false;  // by the person. Anybody can have the public key of a root certified
+    // True if the key signed one of the person's requests, which proves possession. A certificate
+    // alone proves nothing: anybody can have any public key certified, even a root's.
+    bool is_held = false;
   };
 
-  // An honest node approves only in an epoch of which it is a member.
+  // Returns the certificate's claims, without those of nodes that were not members of the epoch
+  // that they cite. An honest node never approves in such an epoch. Claims that cite an unknown
+  // epoch are included.
   std::vector<const Claim*> claims_of_members(const Id& id, const Certificate& certificate) const {
     std::vector<const Claim*> claims;
     for (const Claim& claim : certificate.claims) {
@@ -81,6 +93,7 @@ class Certificates::Selection {
     return claims;
   }
 
+  // Returns ROOT:SERIAL with the root's name. The candidate's `entry` must not be empty.
   std::string as_typed(const Candidate& candidate) const {
     return read_.root_names_.at(candidate.id->root_id) +
            candidate.one->entry.substr(candidate.one->entry.rfind(':'));
@@ -99,7 +112,8 @@ class Certificates::Selection {
 
   bool is_living(const Candidate& candidate) const { return candidate.one->until > read_.now_s_; }
 
-  // The ledgers that approved it, with that sort of name if one is given.
+  // Returns the ledgers that approved the certificate. If `names` is given, only claims of that
+  // type count.
   static std::set<const Witness*> ledgers_of(const Candidate& candidate,
                                              std::optional<Claim::Names> names = {}) {
     std::set<const Witness*> ledgers;
@@ -113,7 +127,10 @@ class Certificates::Selection {
     return std::ranges::count(candidate.claims, names, &Claim::names) > 0;
   }
 
+  // What to assume about members whose ledgers were not read completely.
   enum class Unread { approved, refused };
+  // Returns true if enough nodes approved the certificate for it to have been signed. If no epoch
+  // of the root is known, two ledgers are enough.
   bool has_threshold(const Candidate& candidate, Unread unread) const {
     const std::size_t ledgers = ledgers_of(candidate).size();
     return std::ranges::any_of(candidate.claims, [&](const Claim* claim) {
@@ -123,7 +140,8 @@ class Certificates::Selection {
     });
   }
 
-  // Whatever shares a key or a serial with one of these is counted by note_sharing().
+  // Registers a candidate's key and serial, so that `note_sharing()` and `note_same_key()` can
+  // recognise other certificates that have them.
   void index(const Certificate& certificate) {
     if (!is_x509(certificate.kind)) uses_of_serials_.try_emplace(certificate.entry);
     if (certificate.key.empty()) return;
@@ -131,6 +149,8 @@ class Certificates::Selection {
     if (is_x509(certificate.kind) && read_.serials_.contains(certificate.entry)) named_keys_.insert(certificate.key);
   }
 
+  // Updates the root's latest expiry. For SSH, it also counts the use of a registered serial, and
+  // marks a registered key as shared if this certificate may be somebody else's.
   void note_sharing(const Candidate& candidate) {
     const Certificate& certificate = *candidate.one;
     if (is_living(candidate) && !certificate.is_roots_own) {
@@ -155,12 +175,14 @@ class Certificates::Selection {
   }
 
   void note_hidden(const Candidate& candidate) {
-    // What can't have been signed is no gap, or one node could cause one at will.
+    // A certificate with too few approvals to have been signed is not a gap. Otherwise one
+    // malicious node could cause a gap at will.
     if (!is_hidden(candidate) || !has_threshold(candidate, Unread::approved)) return;
     auto& count_and_epoch = hidden_[read_.root_names_.at(candidate.id->root_id)];
     count_and_epoch = {count_and_epoch.first + 1, std::max(count_and_epoch.second, candidate.claims.front()->epoch)};
   }
 
+  // Leaves the certificate valid and, if its serial is known, reports it as in doubt.
   void doubt(Candidate& candidate) {
     candidate.fate = Fate::left;
     if (candidate.one->entry.empty()) return;
@@ -181,6 +203,7 @@ class Certificates::Selection {
     if (ledgers.size() == 1) candidate.rests_on = *ledgers.begin();
   }
 
+  // Decides about a certificate that at least one ledger attributes to a revoked person.
   void decide_by_owner(Candidate& candidate) {
     const Certificate& certificate = *candidate.one;
     const std::set<const Witness*> accusers = ledgers_of(candidate, Claim::Names::revoked);
@@ -205,7 +228,8 @@ class Certificates::Selection {
   void decide(Candidate& candidate) {
     const Certificate& certificate = *candidate.one;
     const bool is_for_revoked_key = read_.keys_.contains(certificate.key);
-    if (is_x509(certificate.kind) && read_.serials_.contains(certificate.entry)) return;  // it has an entry
+    // listed by the caller
+    if (is_x509(certificate.kind) && read_.serials_.contains(certificate.entry)) return;
     if (read_.requests_.contains(candidate.id->request_id)) {
       candidate.fate = Fate::certain;
     } else if (is_x509(certificate.kind) && is_for_revoked_key) {
@@ -214,8 +238,10 @@ class Certificates::Selection {
     } else if (has_claim(candidate, Claim::Names::revoked)) {
       decide_by_owner(candidate);
     }
-    // Honest nodes give no serial twice, so a request that too few approved may be made up, to hit
-    // the other certificate.
+    // A malicious node could invent a request whose chosen serial is that of somebody else's
+    // certificate, to get that certificate revoked. So without a threshold of approvals the entry
+    // is never certain. If the serial also appears twice, which honest nodes never allow, it is in
+    // doubt.
     if (candidate.fate != Fate::left && certificate.is_serial_chosen && !certificate.is_erased &&
         !has_threshold(candidate, Unread::refused)) {
       candidate.fate = Fate::entered;
@@ -224,7 +250,8 @@ class Certificates::Selection {
     if (candidate.fate == Fate::left && certificate.is_issued && !is_for_revoked_key) ++out_.remarks.issued;
   }
 
-  // Those that end last are entered.
+  // Enforces `entries_of_one_ledger`. Of the certificates that rest on one ledger's claim, those
+  // that expire last keep their entries, and the rest are reported as in doubt.
   void bound_single_ledgers() {
     std::map<ed25519::Point, std::vector<Candidate*>> by_sole_source;
     for (Candidate& candidate : all_) {
@@ -239,7 +266,8 @@ class Certificates::Selection {
     }
   }
 
-  // Whether the policies are known, and none ever gave the key to somebody else.
+  // Returns true if at least one complete policy is known, and no policy ever assigned `key` to a
+  // person who is not being revoked.
   bool is_only_theirs(const std::string& key) const {
     bool is_known = false;
     for (const auto& [identity, witness] : witnesses_) {
@@ -251,7 +279,9 @@ class Certificates::Selection {
     return is_known;
   }
 
-  // Of an SSH certificate that is entered: its key, if that stands for many of a person's. Else null.
+  // Returns the key to list instead of this SSH certificate, or null to list the serial. A key
+  // entry revokes every certificate for the key, so the key must provably be the person's and
+  // nobody else's.
   const Key* key_in_place_of(const Candidate& candidate) const {
     const auto key = keys_.find(candidate.one->key);
     if (is_x509(candidate.one->kind) || !candidate.is_proven_theirs || key == keys_.end())
@@ -301,7 +331,7 @@ class Certificates::Selection {
     }
   }
 
-  // The serials and requests that were named themselves.
+  // Adds remarks about the serials and requests that the user named directly.
   void describe_named() {
     Remarks& remarks = out_.remarks;
     for (const auto& [id, person] : read_.requesters_)
@@ -322,7 +352,8 @@ class Certificates::Selection {
     for (const auto& [id, typed] : of_same_keys_) remarks.of_same_keys.push_back(typed);
   }
 
-  // Whether erased texts keep it from being judged, or from being entered.
+  // Returns true if erased texts make it impossible to tell whether this unexpired certificate
+  // matches the query, or impossible to list it because its serial is lost.
   bool is_hidden(const Candidate& candidate) const {
     const Certificate& certificate = *candidate.one;
     if (!is_living(candidate) || certificate.is_roots_own || read_.serials_.contains(certificate.entry))
@@ -345,13 +376,14 @@ class Certificates::Selection {
     }
     const bool needs_all_roots =
         !read_.people_.empty() || found_requests.size() < read_.requests_.size();
-    // A KRL can name a key; a CRL only its certificates.
+    // If only keys remain to be found, only the gaps of X.509 roots are reported. A KRL can revoke
+    // the key itself, whereas a CRL must name each of the key's certificates.
     for (const revocation::Gap& gap : coverage_.gaps) {
       if (needs_all_roots || (!read_.keys_.empty() && read_.x509_roots_.contains(gap.root_id)))
         out_.found.gaps.push_back(gap);
     }
     for (const auto& [id, ledgers] : read_.of_unknown_roots_) {
-      if (ledgers.size() < 2) continue;  // one node could make a root up
+      if (ledgers.size() < 2) continue;  // a single malicious node could invent a root
       out_.found.gaps.push_back(revocation::unknown_root_gap(id.root_id));
       break;
     }
@@ -370,11 +402,12 @@ class Certificates::Selection {
   const Coverage& coverage_;
   const Witnesses& witnesses_;
   std::vector<Candidate> all_;
-  std::map<std::string, Key> keys_;  // of SSH users' certificates
+  std::map<std::string, Key> keys_;  // the keys of candidate SSH user certificates
   std::map<std::string, std::size_t> uses_of_serials_;
-  std::set<std::string> named_keys_;  // of X.509 certificates that are revoked by file or serial
+  std::set<std::string> named_keys_;  // the keys of X.509 certificates named by file or serial
   std::map<Id, std::string> of_same_keys_;
-  std::map<std::string, std::pair<std::size_t, std::uint64_t>> hidden_;  // with the last epoch
+  // By root name: the number of certificates that `note_hidden()` counted, and their latest epoch.
+  std::map<std::string, std::pair<std::size_t, std::uint64_t>> hidden_;
   Entries& out_;
 };
 

@@ -14,7 +14,7 @@
 namespace quorate::certs {
 namespace {
 
-using settings::in_quotes;  // for printable text, Prometheus has the same escapes
+using settings::in_quotes;  // escapes printable text as Prometheus labels require
 using statement::RevocationType;
 
 std::string requester_in(const record::Verdict& verdict, const trust::FindText& text) {
@@ -68,6 +68,8 @@ void Inventory::see(const trust::Ledger& ledger, const record::Record& record) {
       {verdict->root_id, verdict->request_id}, is_approval, {index, verdict->epoch, ""}};
   const Kind root_kind = root->second.kind;
   auto approved = is_approval ? trust::read_approval(record, ledger.text, root_kind) : std::nullopt;
+  // Without a statement, the expiry is estimated from the record's time. A time in the future
+  // counts as now.
   if (approved && approved->is_erased) approved->ends_s -= approved->issued_s - std::min(approved->issued_s, now_s_);
   if (approved && (is_x509(approved->kind) ? Kind::x509 : approved->kind) == root_kind &&
       (approved->is_erased || (approved->ends_s >= since_s_ && approved->kind != Kind::x509))) {
@@ -96,7 +98,7 @@ void Inventory::merge(Request& request, Decision decision) {
   }
 }
 
-// By the epoch that speaks most for it, of those that the approvals name.
+// Evaluates the approvals under each epoch that they cite, and returns the strongest result.
 Inventory::Support Inventory::support_of(const Id& id, const Request& request,
                                          const trust::Coverage& coverage) const {
   Support best = Support::none;
@@ -104,7 +106,7 @@ Inventory::Support Inventory::support_of(const Id& id, const Request& request,
     const trust::Coverage::Epoch* const named_epoch = coverage.find(id.first, approval.epoch);
     // An honest node approves only in an epoch of which it is a member.
     if (named_epoch != nullptr && named_epoch->side.find(ledgers_[approval.ledger].identity) == nullptr) continue;
-    // Members of long ago can't vouch for a certificate that is still valid.
+    // The members of an epoch that ended long ago may vouch only for an expired certificate.
     const bool has_ended = named_epoch != nullptr && request.certificate->ends_s <= now_s_;
     const trust::Coverage::Epoch* const epoch =
         has_ended ? named_epoch : coverage.deciding(id.first, approval.epoch);
@@ -122,7 +124,8 @@ Inventory::Support Inventory::support_of(const Id& id, const Request& request,
   return best;
 }
 
-// Revoked means that the KRL or CRL has it. An entry for its requester alone reaches no server.
+// A certificate counts as revoked only if it has an entry that goes into the KRL or CRL. An entry
+// for its requester is not enough, because servers never see that entry.
 State Inventory::state_of(const Id& id, const Certificate& certificate, const IsRevoked& is_revoked) const {
   const bool is_listed =
       !is_x509(certificate.kind)
@@ -154,7 +157,8 @@ void Inventory::list(const Id& id, Request request, const trust::Coverage& cover
   }
   certificate.is_confirmed = support == Support::threshold;
   certificate.state = state_of(id, certificate, is_revoked);
-  // What too few approved is no gap, or one node could cause one at will.
+  // A certificate with too few approvals to have been signed is not a gap. Otherwise one malicious
+  // node could cause a gap at will.
   if (certificate.is_erased && certificate.state == State::valid && support >= Support::possible)
     ++erased_[certificate.root];
   listing.certificates.add(certificate);
@@ -199,7 +203,7 @@ Result<std::string> metrics(const Listing& listing, std::uint64_t now_s) {
           certificate.kind == Kind::x509_ca ? cas[{name, certificate.key}] : newest[{certificate.kind, name}];
       if (best.ends_s != 0 && rank(best) >= rank(certificate)) continue;
       best = certificate;
-      best.names = std::vector<std::string>();  // there may be a hundred
+      best.names = std::vector<std::string>();  // saves memory, as there may be a hundred names
     }
   }));
   for (const auto& [name_and_key, ca] : cas) {

@@ -1,15 +1,18 @@
-// Collects the certificates that stand in the nodes' ledgers, each once. The caller brings the records,
-// as for client/revocation/ledger_search.h. What does not fit in memory goes to the room's temporary files.
+// Lists the certificates that the quorum has issued. A node records only the requests that it was
+// sent, so the ledgers must be merged into one item per certificate. The caller supplies the
+// records, as for client/revocation/ledger_search.h. Data that does not fit in memory goes to
+// temporary files, as `capacity` allows.
 //
-//   Inventory inventory(roots, now_s, since_s, room);
+//   Inventory inventory(roots, now_s, since_s, capacity);
 //   for (each copy of a ledger)
 //     for (each record, in order) inventory.see(ledger, record);
 //   QUORATE_TRY(const Listing listing, inventory.finish(is_revoked));
 //
-// Names and dates come from the statement, whose hash is the request's id, so no node can change them.
-// A node can add an approval to its ledger, or leave one out. Either way fewer than a threshold of
-// ledgers have that certificate, and it is listed as not confirmed. That holds even if the others
-// recorded refusals, since a node can sign and record a refusal.
+// Certified names and dates come from the statement, whose hash is the request id, so no node can
+// alter them. A malicious node can, however, invent an approval or omit a real one. The two cases
+// look alike, so a certificate with fewer than a threshold of approvals is listed as unconfirmed.
+// It is listed even if the other nodes recorded refusals, because a malicious node can sign and
+// still record a refusal.
 
 #pragma once
 
@@ -26,55 +29,60 @@ namespace quorate::certs {
 
 struct Listing {
   Issued certificates;
-  std::vector<revocation::Gap> gaps = {};  // where certificates, or their names, may be missing
+  std::vector<revocation::Gap> gaps = {};  // reasons why certificates or their names may be missing
 };
 
-// Whether the newest revocation lists have this entry.
+// Returns true if the newest revocation lists have this entry.
 using IsRevoked = std::function<bool(statement::RevocationType type, const std::string& value)>;
 
 class Inventory {
  public:
-  // Of `roots` it takes `pasts` and `node_names`. Certificates that ended before `since_s` are left
-  // out.
+  // Uses only `pasts` and `node_names` of `roots`. Certificates that expired before `since_s` are
+  // omitted.
   Inventory(const trust::SearchedRoots& roots, std::uint64_t now_s, std::uint64_t since_s,
             const spill::Capacity& capacity = {});
 
-  // All records of one ledger come before those of the next.
+  // Processes one record. Pass all records of one ledger before those of the next.
   void see(const trust::Ledger& ledger, const record::Record& record);
 
-  // Call it once, after the last record. Fails with `io`.
+  // Returns the merged listing. Call it once, after the last record. Fails with `io`.
   Result<Listing> finish(const IsRevoked& is_revoked);
 
  private:
   struct Root {
     std::string name;
-    Kind kind;                // of a certificate whose statement was erased
-    std::string fingerprint;  // of its key: a KRL with it refuses all its certificates
+    Kind kind;  // the kind to assume if a statement was erased
+    std::string fingerprint;  // a KRL that lists this key revokes all of the root's certificates
   };
   struct Approval {
-    std::size_t ledger;  // its place in `ledgers_`
+    std::size_t ledger;  // index into `ledgers_`
     std::uint64_t epoch;
     std::string person;
   };
   struct Request {
     std::optional<Certificate> certificate = {};  // none until a ledger approves it
     std::vector<Approval> approvals = {};         // one for each ledger
-    std::set<std::size_t> refusals = {};          // ledgers
-    bool is_left_out = false;  // or a ledger that erased the statement would bring it back
+    std::set<std::size_t> refusals = {};  // indexes into `ledgers_`
+    // True if some approval shows that the request does not belong in the listing. Without this
+    // flag, a ledger that has erased the statement would bring the request back.
+    bool is_left_out = false;
   };
   using Id = std::pair<statement::RootId, statement::RequestId>;
-  // What one verdict says.
+  // One verdict of one ledger.
   struct Decision {
     Id id;
     bool is_approval;
-    Approval approval;                            // of a refusal, only the ledger
-    std::optional<Certificate> certificate = {};  // none if it is no certificate that is wanted
+    Approval approval;  // for a refusal, only `ledger` is used
+    std::optional<Certificate> certificate = {};  // empty for a refusal or an omitted certificate
 
     friend auto spilled_fields(Decision& decision) {
       return std::tie(decision.id.first, decision.id.second, decision.is_approval, decision.approval.ledger,
                       decision.approval.epoch, decision.approval.person, decision.certificate);
     }
   };
+  // How well the ledgers show that a certificate was signed, from weakest to strongest: only
+  // non-members approved it; too few members did; enough did if the unread ledgers also have it; a
+  // threshold did.
   enum class Support { none, too_few, possible, threshold };
 
   static void merge(Request& request, Decision decision);
@@ -89,16 +97,18 @@ class Inventory {
   std::map<statement::RootId, Root> roots_;
   std::vector<trust::Ledger> ledgers_;
   spill::Capacity room_;
-  spill::Sorted<Decision> decisions_;          // by request
-  std::map<std::string, std::size_t> erased_;  // by root: those that may still be valid
-  std::map<statement::RootId, std::set<std::size_t>> unknown_roots_;  // with who approved for them
+  spill::Sorted<Decision> decisions_;  // sorted by root and request id
+  // By root name: the number of certificates that may be valid but whose statements were erased.
+  std::map<std::string, std::size_t> erased_;
+  // For each root that is not in `roots_`, the ledgers that approved a certificate that may be
+  // valid.
+  std::map<statement::RootId, std::set<std::size_t>> unknown_roots_;
 };
 
-// When the servers' certificates end, in the text format of Prometheus: docs/reference/metrics.md.
-// Each name of a server or issuing CA has its newest certificate that has not ended and is not revoked.
-// One that is not confirmed, or has not begun, counts only where there is no other. Of several CAs
-// with one name, the one that ends first counts.
-// Fails with `io`.
+// Returns the validity periods of server and CA certificates in the Prometheus text format
+// (docs/reference/metrics.md). Each name is represented by its newest certificate that is neither
+// expired nor revoked. A certificate that is unconfirmed or not yet valid is used only if there is
+// no other. If several CAs share a name, the one that expires first is used. Fails with `io`.
 Result<std::string> metrics(const Listing& listing, std::uint64_t now_s);
 
 }  // namespace quorate::certs

@@ -20,11 +20,12 @@ bool has_name(const Certificate& certificate, const std::string& wanted) {
     const std::string name = in_lower_case(certified);
     if (name == host) return true;
     if (!name.starts_with("*.") || !host.ends_with(name.substr(1))) return false;
-    // In X.509 a star stands for one label, in SSH for any number.
+    // A wildcard matches exactly one label in X.509, and any number of labels in SSH.
     return certificate.kind == Kind::ssh_host || host.find('.') == host.size() - (name.size() - 1);
   });
 }
 
+// Applies the filter's `ending_s` and `takes_all`.
 bool is_in_time(const Certificate& certificate, const Filter& filter, std::uint64_t now_s) {
   if (!filter.ending_s) return filter.takes_all || certificate.ends_s > now_s;
   const std::uint64_t apart_s = std::max(certificate.ends_s, now_s) - std::min(certificate.ends_s, now_s);
@@ -32,7 +33,8 @@ bool is_in_time(const Certificate& certificate, const Filter& filter, std::uint6
   return filter.takes_all || (certificate.state == State::valid && !is_login(certificate));
 }
 
-// Is given the newest certificates first.
+// Detects replaced certificates, by the rule described at `Issued`. `mark()` must receive the
+// certificates newest first, and each must have at least one name.
 class Renewals {
  public:
   explicit Renewals(std::uint64_t now_s) : now_s_(now_s) {}
@@ -48,7 +50,8 @@ class Renewals {
       certificate.replaced_by = longest_.at({certificate.kind, holder, certificate.names.front()}).id;
       if (certificate.state == State::valid) certificate.state = State::replaced;
     }
-    // One node could make up a renewal, so that nobody renews the real certificate.
+    // An unconfirmed certificate never counts as a renewal. Otherwise one malicious node could
+    // invent a renewal, and the real certificate would expire unnoticed.
     const bool has_begun = certificate.begins_s <= now_s_ + statement::clock_skew_s;
     if (!certificate.is_confirmed || certificate.state == State::revoked || !has_begun) return;
     for (const std::string& name : certificate.names) {
@@ -62,10 +65,10 @@ class Renewals {
     std::uint64_t ends_s;
     std::string id;
   };
-  using Use = std::tuple<Kind, std::string, std::string>;  // with the holder, and the name
+  using Use = std::tuple<Kind, std::string, std::string>;  // kind, holder and certified name
 
   std::uint64_t now_s_;
-  std::map<Use, Renewal> longest_;  // of those that were passed
+  std::map<Use, Renewal> longest_;  // for each use, the last to expire of the renewals so far
 };
 
 }  // namespace
@@ -97,6 +100,7 @@ std::string Certificate::id() const {
 }
 
 void Issued::add(const Certificate& certificate) {
+  // The keys are complemented so that the newest certificate sorts first.
   all_.add(certificate, ~certificate.issued_s, ~certificate.issued_ms, ~certificate.ends_s);
 }
 

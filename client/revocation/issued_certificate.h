@@ -1,4 +1,8 @@
-// A certificate that the quorum has issued, and which of them a question is about.
+// Types that describe what was found in the nodes' ledgers.
+//
+// The first half serves `quorate certs`. It describes an issued certificate, detects renewals and
+// filters a listing; inventory.h supplies the certificates. The second half holds the input and the
+// result of the ledger search that `quorate revoke` runs (ledger_search.h).
 
 #pragma once
 
@@ -21,7 +25,8 @@
 namespace quorate::certs {
 
 enum class Kind { ssh_user, ssh_host, x509_server, x509_client, x509_ca, x509 };
-// `ssh-user`, `x509-server`, ... Plain `x509` is one whose statement was erased.
+// Returns the name that users see, such as `ssh-user` or `x509-server`. A listing shows plain
+// `x509` if the statement was erased, so that the certificate's usage is unknown.
 std::string_view name(Kind kind);
 constexpr bool is_x509(Kind kind) { return kind != Kind::ssh_user && kind != Kind::ssh_host; }
 constexpr bool is_personal(Kind kind) {
@@ -29,49 +34,63 @@ constexpr bool is_personal(Kind kind) {
 }
 constexpr bool is_server(Kind kind) { return kind == Kind::ssh_host || kind == Kind::x509_server; }
 
-// The first that applies, in this order. A replaced certificate still works until it ends.
+// A certificate has the first of these states that applies. `replaced` only means that a renewal
+// exists: the certificate still works until it expires.
 enum class State { revoked, ended, replaced, valid };
 std::string_view name(State state);
 
-// Its texts are printable ASCII.
+// One certificate, as the ledgers describe it. All of its strings are printable ASCII.
 struct Certificate {
   std::string root;
   statement::RequestId request_id;
   Kind kind;
   std::string serial = {};  // decimal for SSH, hex for X.509; empty if it was erased
-  // The requester, by each name that a ledger gives; the most common one first. Empty if erased.
+  // Every name that some ledger gives the requester, the most frequent first. The vector is empty
+  // if the names were erased.
   std::vector<std::string> who = {};
-  std::vector<std::string> names = {};  // principals; or subject alternative names, or the subject
+  // For SSH, the principals. For X.509, the subject's common name, if there is one, followed by the
+  // subject alternative names. The common name of a server certificate is omitted.
+  std::vector<std::string> names = {};
   std::string key = {};                 // the fingerprint of the certified key
   std::uint64_t issued_s = 0;
-  std::uint64_t issued_ms = 0;  // by the first node's clock; orders those of one second
+  // The time of the approval in the first ledger that was read. It orders certificates that have
+  // the same `issued_s`.
+  std::uint64_t issued_ms = 0;
   std::uint64_t begins_s = 0;
   std::uint64_t ends_s = 0;  // the first second in which it is not valid
-  bool is_erased = false;    // no ledger kept its statement: `ends_s` is only the latest possible
+  // True if no ledger still has the statement. `ends_s` is then only an upper bound.
+  bool is_erased = false;
 
-  std::vector<std::string> ledgers = {};     // that have its approval
-  std::vector<std::string> refused_by = {};  // ledgers that have only a refusal of it
-  // `ledgers` are a threshold. If not, either it was never signed, or a signer's record is missing.
+  std::vector<std::string> ledgers = {};  // the nodes that recorded an approval
+  std::vector<std::string> refused_by = {};  // the nodes that recorded only a refusal
+  // True if a threshold of members recorded an approval. If false, either the certificate was never
+  // signed, or the record of one of its signers is missing.
   bool is_confirmed = false;
   State state = State::valid;
-  std::string replaced_by = {};  // id() of the renewal that has its first name; also once it ended
+  // The `id()` of the renewal that covers this certificate's first name, or empty if the
+  // certificate was not replaced. It is also set for expired and revoked certificates.
+  std::string replaced_by = {};
 
-  // ROOT:SERIAL, as `quorate revoke` takes it; the request's id if the serial was erased.
+  // Returns ROOT:SERIAL, which `quorate revoke` accepts, or the request id if the serial was
+  // erased.
   std::string id() const;
 };
 
+// Lists the fields that `spill::Sorted` writes to its temporary files.
 inline auto spilled_fields(Certificate& certificate) {
   return std::tie(certificate.root, certificate.request_id, certificate.kind, certificate.serial, certificate.who, certificate.names, certificate.key,
                   certificate.issued_s, certificate.issued_ms, certificate.begins_s, certificate.ends_s, certificate.is_erased, certificate.ledgers,
                   certificate.refused_by, certificate.is_confirmed, certificate.state, certificate.replaced_by);
 }
 
-// Any number of certificates, as far as the room goes. Memory grows only with their distinct names.
+// A collection of certificates that may be larger than memory. It spills to temporary files as
+// `capacity` allows, and memory then grows only with the number of distinct names.
 //
-// Reading sets `replaced_by`, and the state `replaced`. A certificate is replaced if each of its names is in a
-// newer one of the same kind that has begun, lasts at least as long, is confirmed and is not revoked.
-// The root does not matter. For people's certificates the requester must be the same too, and for
-// issuing CAs the key, since a profile gives all of its CAs one name.
+// `each()` detects renewals, and sets `replaced_by` and `State::replaced`. A certificate is
+// replaced if each of its names appears in a newer certificate of the same kind that has become
+// valid, expires no earlier, is confirmed and is not revoked. The roots may differ. Personal
+// certificates must also have the same requester. Issuing CAs must also have the same key, because
+// a profile gives all of its CAs the same name.
 class Issued {
  public:
   Issued(const spill::Capacity& capacity, std::uint64_t now_s)
@@ -80,7 +99,8 @@ class Issued {
   void add(const Certificate& certificate);
   std::uint64_t size() const { return all_.size(); }
   const spill::Capacity& room() const { return room_; }
-  // The newest first. Fails with `io`, also where add() had no room.
+  // Calls `visit` for each certificate, the most recently issued first. Fails with `io`, which is
+  // also how a failed write in an earlier `add()` is reported.
   Status each(const std::function<void(const Certificate&)>& visit) const;
 
  private:
@@ -89,50 +109,58 @@ class Issued {
   std::uint64_t now_s_;
 };
 
-// A person's certificate that lasts no longer than this is a login, which nobody renews ahead of time.
+// A personal certificate with at most this lifetime counts as a login. Nobody renews a login ahead
+// of time, so it is not reported as due for renewal.
 inline constexpr std::uint64_t longest_login_s = std::uint64_t{7} * 24 * 60 * 60 + 300;
 
+// Says which certificates to list. An empty string matches every certificate.
 struct Filter {
   std::string who = {};
-  std::string name = {};  // a host matches in any case, and matches a wildcard that covers it
+  // A name in the certificate. Host names are compared without regard to case, and also match a
+  // wildcard that covers them.
+  std::string name = {};
   std::string root = {};
-  // Only what must be renewed within this time: valid, and no login.
+  // If set, selects only the certificates that need renewal within this many seconds: those that
+  // expire by then, are in `State::valid` and are not logins.
   std::optional<std::uint64_t> ending_s = {};
-  // Also those that have ended. With `ending_s`: all that end within that time before or after now.
+  // Includes expired certificates. Together with `ending_s`, it selects every certificate whose
+  // expiry lies within that many seconds before or after now.
   bool takes_all = false;
-  std::set<std::string> other_names = {};  // of `who`
+  std::set<std::string> other_names = {};  // other names of the requester `who`
 };
 
-// No certificate that ended before this time matters to select().
+// Returns the earliest expiry that can matter to `select()`, so that the caller can skip older
+// certificates.
 std::uint64_t earliest_end_s(const Filter& filter, std::uint64_t now_s);
 
 struct Selected {
-  spill::Sorted<Certificate> shown;  // those that end first stand first
-  std::size_t unconfirmed = 0;       // of them
-  // The servers' certificates of the filter that ended within its last `ending_s` without a renewal.
+  spill::Sorted<Certificate> shown;  // the matches, earliest expiry first
+  std::size_t unconfirmed = 0;  // how many matches are not confirmed
+  // The number of confirmed server and CA certificates that match the filter's root and names, and
+  // that expired within the last `ending_s` seconds without a renewal.
   std::size_t lapsed = 0;
 };
-// Fails with `io`.
+// Returns the certificates that match `filter`. Fails with `io` if the temporary files do.
 Result<Selected> select(const Issued& all, const Filter& filter, std::uint64_t now_s);
 
 }  // namespace quorate::certs
 
 namespace quorate::revocation {
 
-// What the nodes' ledgers say about the certificates of those who are revoked.
 
-// By root: the members that hold the list. They sign nothing more for those on it, so a copy of
-// their ledgers that is pulled from now on is complete.
+// For each root, the members that were seen to store the revocation list. If honest, they sign
+// nothing more for anybody on the list. A copy of such a member's ledger that is pulled afterwards
+// therefore has all of its approvals for those people.
 using Counted = std::map<statement::RootId, std::set<ed25519::Point>>;
 
-// Certificates may exist that were not found.
+// A reason why a search may have missed certificates.
 struct Gap {
   std::string root = {};
   std::uint64_t epoch = 0;
   std::vector<std::string> missing = {};  // members whose ledgers were not read
-  std::string why = {};                   // one line, for people
-  statement::RootId root_id = {};         // where ledgers are missing
-  bool lacks_people = false;              // what is missing is their policies
+  std::string why = {};  // a one-line explanation for the user
+  statement::RootId root_id = {};  // set only if ledgers or epochs are missing
+  bool lacks_people = false;  // `missing` refers to the members' policies
 };
 
 inline Gap unknown_root_gap(const statement::RootId& id) {
@@ -140,25 +168,33 @@ inline Gap unknown_root_gap(const statement::RootId& id) {
                  ", which this client does not know"};
 }
 
-// A certificate or a name that may belong to somebody who is revoked. It is not entered.
+// A certificate or name that may belong to a revoked person, but for which the evidence is too
+// weak. It is reported to the user and is not added to the revocation list.
 struct Doubt {
-  std::string certificate;                     // ROOT:SERIAL, or ISSUER:SUBJECT
-  std::map<std::string, std::string> ledgers;  // from a node to the person that it names
-  statement::RevocationEntry entry = {};       // that would revoke it to its end
-  bool is_refused = false;  // nodes refuse this subject, since it logs in under a revoked name
+  std::string certificate;  // ROOT:SERIAL, ISSUER:SUBJECT or person:NAME
+  // By node name: the requester that the node recorded or, if the doubt is about a name, a
+  // description of how the node links that name to a revoked one.
+  std::map<std::string, std::string> ledgers;
+  statement::RevocationEntry entry = {};  // the list entry that would settle the doubt
+  // True if nodes refuse this subject anyway, because it logs in under a revoked name.
+  bool is_refused = false;
 };
 
+// The result of searching the ledgers for what must be revoked along with the user's targets.
 struct Found {
   std::vector<statement::RevocationEntry> certificates = {};
   std::vector<Gap> gaps = {};
   std::vector<Doubt> in_doubt = {};
-  // The other names and the keys of the people who were sought.
+  // Entries for the revoked people's other names and for their keys.
   std::vector<statement::RevocationEntry> names = {};
+  // The revoked people's login accounts and email addresses that are not also names in a policy.
   std::set<std::string> accounts =
-      {};  // their accounts and addresses, which no policy has as names
-  // Certificates can be asked for under some of those names until they are on the list.
+      {};
+  // True if the search found new names. Certificates can be requested under those names until they
+  // are on the list, so the caller must list them and then search again.
   bool needs_another_search = false;
-  // Somebody may yet log in for the first time, and only her address would show who she is.
+  // True if a revoked person has no known subject at some login provider. If that person logs in
+  // there for the first time, nodes can recognise them only by their address.
   bool rests_on_addresses = false;
 };
 

@@ -8,11 +8,12 @@ namespace quorate::trust {
 namespace {
 
 struct Filled {
-  std::string_view place;  // `{person}`
-  std::string_view text;   // what stands there in its stead
+  std::string_view place;  // the placeholder, such as `{person}`
+  std::string_view text;  // the part of the name that fills the placeholder
 };
 
-// Of a pattern with one place, as they have it. Nothing where what stands around it is not there.
+// Matches `name` against a pattern with one placeholder. Returns nullopt if the pattern has no
+// placeholder, the text around it does not match, or nothing is left to fill it.
 std::optional<Filled> filled_in(std::string_view pattern, std::string_view name) {
   const std::size_t opens = pattern.find('{');
   const std::size_t closes = pattern.find('}');
@@ -67,7 +68,8 @@ bool KnownPeople::is_among(const std::string& name, const Names& names) const {
   });
 }
 
-// A subject or account needs no policy.
+// Names with a colon (OIDC subjects and ACME accounts) are excluded, because they can be in use
+// without appearing in any policy.
 bool KnownPeople::is_of_the_past(const std::string& name) const {
   return name.find(':') == name.npos && !present_.empty() && knows(name) &&
          !is_among(name, present_);

@@ -1,4 +1,9 @@
-// Whether the nodes know a name. An entry for a mistyped one revokes nobody, and nobody notices.
+// Detects mistyped names before they are revoked. A list entry for a mistyped name revokes nobody,
+// while the user believes that the person is locked out.
+//
+// `KnownPeople` collects the names in the nodes' policies and ledgers. Call the `see` methods
+// first, then query it. A single node is enough to make a name known, so this guards against
+// mistakes and not against malicious nodes.
 
 #pragma once
 
@@ -8,21 +13,28 @@ namespace quorate::trust {
 
 class KnownPeople {
  public:
+  // Adds the names and credentials in one node's recorded policies and verdicts.
   void see(const Witness& witness);
-  void see_present(const std::string& name);  // whom a node knows now, though no policy does
-  // How gateways know people: `{person}`, `{oidc.email}`.
+  // Adds a name that a node reports as current, even if no recorded policy has it. Call this after
+  // `see()`.
+  void see_present(const std::string& name);
+  // Adds a pattern by which attestations name people to gateways, such as `{person}` or
+  // `{oidc.email}`.
   void see_subject(std::string_view pattern) { patterns_.emplace(pattern); }
 
-  // Whether a whole policy was seen: without one, nobody is unknown.
+  // Returns true if at least one complete policy was seen. Without one, the caller must not
+  // conclude that a name is unknown.
   bool can_tell() const { return can_tell_; }
   bool knows(const std::string& name) const { return is_among(name, names_); }
-  // Of a name that it knows: whether only former policies and records have it.
+  // Returns true if `name` is known, but only from former policies and past records.
   bool is_of_the_past(const std::string& name) const;
-  // Whether it is ISSUER:SUBJECT of an issuer whose tokens name jobs.
+  // Returns true if `name` is ISSUER:SUBJECT for an issuer whose tokens identify automated jobs.
   bool is_job(const std::string& name) const {
     return job_prefixes_.contains(name.substr(0, name.find(':') + 1));
   }
-  // Where people are known by what a provider says of them, nobody has a list of all.
+  // Returns true if `name` fits a pattern that is filled from an ID token's address or account.
+  // Such a name may be right although it is unknown, because the nodes have no list of a provider's
+  // users.
   bool could_be(std::string_view name) const;
   const Names& names() const { return names_; }
 
@@ -33,7 +45,7 @@ class KnownPeople {
   bool can_tell_ = false;
   Names names_;
   Names present_;
-  Names subjects_;  // without their issuers
+  Names subjects_;  // OIDC subjects, without the `ISSUER:` prefix
   Names job_prefixes_;
   Names patterns_;
 };

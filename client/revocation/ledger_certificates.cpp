@@ -1,4 +1,5 @@
-// Reading: what the ledgers say of each certificate. certificate_selection.cpp decides.
+// The reading half of `Certificates`, which collects what each ledger says about each certificate.
+// certificate_selection.cpp then decides which of them to revoke.
 
 #include "client/revocation/ledger_certificates.h"
 
@@ -22,7 +23,8 @@ using statement::RevocationType;
 
 namespace {
 
-// How long a profile lets a certificate last, by its text in a ledger.
+// Returns the `max_validity`, in seconds, of a profile that a ledger stores as JSON. Returns
+// `UINT64_MAX` if the text is missing or has no such limit.
 std::uint64_t max_validity_in(const Bytes* text) {
   if (text == nullptr) return UINT64_MAX;
   const auto profile = nlohmann::json::parse(unless_too_deep(text_of(*text)), nullptr, false);
@@ -33,6 +35,7 @@ std::uint64_t max_validity_in(const Bytes* text) {
   return has_limit ? profile.at(path).get<std::uint64_t>() : UINT64_MAX;
 }
 
+// Sets the kind, key and names of `approved` from the statement, and for SSH also the serial.
 void read_subject(const statement::Statement& parsed, Approved& approved) {
   using certs::Kind;
   approved.kind = Kind::x509;
@@ -76,7 +79,9 @@ std::optional<Approved> read_approval(const record::Record& record, const FindTe
   const record::Hash& id = verdict.request_id;
   Approved approved{{"", id, erased_kind}, statement::Kind{verdict.kind}};
   approved.issued_ms = record.time_ms;
-  // A node could pass a salted hash off as a request id, with any statement behind it.
+  // `text` also resolves salted hashes, so a malicious node could present a salted hash as a
+  // request id and attach any statement to it. The text is used only if it hashes to the request
+  // id.
   if (const Bytes* const stored = text(id); stored != nullptr && statement::request_id(*stored) == id)
     approved.statement = *stored;
   if (const Result<statement::Statement> parsed = statement::parse(approved.statement)) {
@@ -88,7 +93,9 @@ std::optional<Approved> read_approval(const record::Record& record, const FindTe
     approved.ends_s = validity->valid_before;
     read_subject(*parsed, approved);
   } else {
-    // Nothing proves that kind, and one ledger must not hide what others say.
+    // Without the statement, nothing proves that this is the root's own certificate, which is never
+    // revoked. Believing the claim would let one ledger override the others and shield a
+    // certificate.
     if (approved.asked_kind == statement::Kind::x509_root) return std::nullopt;
     approved.is_erased = true;
     approved.issued_s = approved.begins_s = record.time_ms / 1000;
@@ -138,6 +145,9 @@ Certificates::Certificates(const Sought& query, const SearchedRoots& roots, std:
   }
 }
 
+// Returns what a verdict says about its requester; approvers are ignored. The claim is `revoked` if
+// a recorded name or credential is in `people_`. It is `other` only if every name and credential of
+// the requester is still readable. No signature is verified here.
 Claim Certificates::claim_of(const record::Record& record, const Witness& source,
                              const FindText& text) const {
   Claim claim{&source, std::get<record::Verdict>(record.body).epoch, Claim::Names::erased};
@@ -166,11 +176,13 @@ bool Certificates::is_signed_by(const std::set<std::string>& keys, const Claim& 
   });
 }
 
+// Converts one approval into a `Certificate` with a single claim.
 Certificates::Certificate Certificates::certificate_of(const Id& id, Approved approved,
                                                        Claim claim) const {
   Certificate certificate{
       .kind = approved.kind, .is_erased = approved.is_erased, .names = std::move(approved.summary)};
-  // No policy allows a later end, and a list takes no entry that is too long, whatever a clock says.
+  // The expiry comes from an untrusted ledger, so it is capped. No policy allows a later one, and a
+  // list accepts no entry that lasts too long, whatever a node's clock said.
   const std::uint64_t lifetime_s = longest_life_of(approved.asked_kind);
   certificate.until = std::min(approved.ends_s, now_s_ + std::max(lifetime_s, 2 * longest_certificate_s));
   if (is_x509(certificate.kind)) {
@@ -191,7 +203,9 @@ Certificates::Certificate Certificates::certificate_of(const Id& id, Approved ap
   return certificate;
 }
 
-// `incoming` has one claim. What a statement has said stays.
+// Merges `incoming`, which has exactly one claim, into `merged`. Facts that came from the statement
+// are never overwritten. While no ledger has supplied the statement, the latest expiry wins, so
+// that one node cannot shorten the entry.
 void Certificates::merge(Certificate& merged, Certificate incoming) {
   std::vector<Claim> claims = std::exchange(merged.claims, {});
   const bool is_repeated = std::ranges::any_of(claims, [&](const Claim& other) {
@@ -208,7 +222,8 @@ void Certificates::merge(Certificate& merged, Certificate incoming) {
   merged.claims = std::move(claims);
 }
 
-// Whether it could be entered, or be described because it was named.
+// Returns true if the certificate matches the query: it may need a list entry, or the user named it
+// and it must be described.
 bool Certificates::is_of_concern(const Id& id, const Certificate& certificate) const {
   if (requests_.contains(id.request_id) || serials_.contains(certificate.entry)) return true;
   if (is_x509(certificate.kind) && !x509_serials_.empty() &&
@@ -240,6 +255,7 @@ Result<bool> Certificates::needs_another_pass() {
     is_second_pass_ = true;
   }));
   if (!is_second_pass_) return false;
+  // Only the ids are carried over. The second pass rebuilds each certificate from its full records.
   for (auto& [id, certificate] : certificates_) certificate = {};
   return true;
 }

@@ -1,21 +1,24 @@
-// The certificates that stand in the nodes' ledgers, and what has to be on a revocation list so that
-// sshd refuses those of people and requests that are revoked: it knows neither. The same for
-// X.509, whose CRLs know no keys either. ledger_search.h feeds it.
+// Finds the certificates that must be revoked along with a person, key or request. Listing a person
+// stops the nodes from signing, but existing certificates keep working: sshd's KRL cannot name
+// people or requests, and an X.509 CRL cannot name keys either. Those certificates have to be found
+// in the ledgers and listed individually. ledger_search.h supplies the records.
 //
-// A list has room for some 5,000 certificates, and people get one every day or hour. So only those
-// are entered that are still good, and where many are for one key, the key.
+// A malicious node can write anything into its own ledger. That must not enable it to:
+// - hide what the other ledgers say,
+// - get another person's certificate revoked,
+// - fill the revocation list, or
+// - add an entry that prevents nodes from building a KRL from the list.
 //
-// A node can write into its ledger what it likes. It must neither hide what others say, nor have
-// another person's certificate entered, nor fill the list, nor enter what keeps nodes from making a
-// KRL of it.
+// A list has capacity for about 5,000 certificates, and people get a new one every day or hour. So
+// only unexpired certificates are listed. An SSH certificate stays listed until an hour after its
+// expiry. If every node has erased the expiry, the longest validity that the profile allows is
+// assumed, or a year if that is unknown too. If more than 16 of a person's SSH certificates are for
+// one key, nobody else uses that key, and the key signed the request for one of them, the key is
+// listed instead.
 //
-// Memory holds only the certificates that concern what is sought. Of all others a few facts are
-// sorted in temporary files, since they can still share a key or a serial, or hide behind erased names.
-//
-// An SSH certificate stays on the list until an hour after it expires. If no node kept its expiry,
-// the command assumes the longest validity that its profile allows, or else a year. If more than 16
-// of a person's SSH certificates are for one key that nobody else uses, and that has asked for one
-// of them, the key is listed in their place.
+// Only the certificates that match the query stay in memory. A summary of every other certificate
+// is sorted in temporary files, because it may share a key or serial with a match, or may belong to
+// a revoked person whose name was erased.
 
 #pragma once
 
@@ -33,124 +36,167 @@
 
 namespace quorate::trust {
 
-// Of certificates for one key: more than these, and the key is entered in their place, if it has asked for one itself.
+// If a revoked person has more SSH certificates than this for one key, the key may be listed
+// instead. `key_in_place_of()` has the other conditions.
 inline constexpr std::size_t certificates_of_a_key = 16;
-// A threshold of nodes, two at least, approved whatever was signed. What one ledger alone says without
-// proof is true where the others could not be read, or invented: of that, so many entries are taken.
+// The maximum number of certificates that are listed on the unproven claim of one ledger. Whatever
+// was signed was approved by a threshold of nodes, which is at least two. So a lone claim is either
+// invented, or true while the other ledgers could not be read. The limit allows for the second case
+// without letting the first fill the list.
 inline constexpr std::size_t entries_of_one_ledger = 100;
-inline constexpr std::size_t max_accesses = 500;  // valid access statements; more are a gap
+// The maximum number of unexpired access statements that a search collects. Reaching it is reported
+// as a gap.
+inline constexpr std::size_t max_accesses = 500;
 
-// Whether it approves an SSH or X.509 certificate.
+// Returns true if `record` is a verdict that approves an SSH or X.509 certificate.
 bool is_certificate(const record::Record& record);
-// If it approves an access statement: when no gateway takes that any more. Otherwise 0.
+// Returns the time after which no gateway accepts the access statement that `verdict` approves, or
+// 0 if the verdict approves no access statement.
 std::uint64_t access_end_s(const record::Verdict& verdict);
 
-// What one such approval says of its certificate. The statement has the last word, since its hash is
-// the request's id. A root's own certificate has the plain kind `x509`.
+// A certificate as one approving verdict describes it. Where verdict and statement differ, the
+// statement is used: its hash is the request id, so the node cannot have altered it. A root's own
+// certificate has the plain kind `x509`.
 struct Approved : certs::Certificate {
   statement::Kind asked_kind = {};
   ByteView statement = {};   // empty if it was erased
-  std::string summary = {};  // its names, for messages
+  std::string summary = {};  // the certified names, formatted for messages
 };
-// None if the statement asks for no certificate of the verdict's root. `erased_kind` is the kind
-// to assume without a statement.
+// Reads the certificate that `record` approves. `record` must be a verdict, and the result's
+// `statement` points into the bytes that `text` returned.
+//
+// If the statement is missing or unusable, the result has `is_erased` set, the kind `erased_kind`
+// and the latest possible expiry. Returns nullopt if the statement does not request a certificate
+// of the verdict's root, or if a verdict without a statement claims to be for the root's own
+// certificate.
 std::optional<Approved> read_approval(const record::Record& record, const FindText& text,
                                       certs::Kind erased_kind = certs::Kind::x509);
 
+// The roots that a search covers.
 struct SearchedRoots {
-  std::vector<RootPast> pasts;  // those that sign no certificates are passed over
-  RootIds ssh = {};             // that sign SSH certificates
+  // The known epochs of each root. `LedgerCoverage` ignores roots that sign no certificates.
+  std::vector<RootPast> pasts;
+  RootIds ssh = {};  // the roots that sign SSH certificates
   X509Roots x509 = {};
-  NodeNames node_names = {};  // for members of whose ledgers there is no copy
+  NodeNames node_names = {};  // display names for members without a ledger copy
 };
 
+// The query of a ledger search: what the user revokes, and with which options.
 struct Sought {
   std::vector<Revocable> revoked;
-  bool takes_issued = false;   // also the certificates that were requested with a revoked key
-  bool keeps_servers = false;  // not a person's SSH host and X.509 server certificates
-  // For Remarks::x509_serials, beside those that are revoked: what a typed serial may mean.
+  bool takes_issued = false;  // also revoke certificates requested with a revoked key
+  bool keeps_servers = false;  // leave a person's SSH host and X.509 server certificates valid
+  // Alternative readings of serials that the user typed. They are looked up for
+  // `Remarks::x509_serials`, but are not revoked.
   std::set<x509::Serial> other_serials = {};
-  std::set<std::string> spared = {};  // who are other people, whatever the ledgers suggest
-  // The people's other names and keys, once a search has found them.
+  // Names that the user has declared to be other people, whatever the ledgers suggest.
+  std::set<std::string> spared = {};
+  // The revoked people's names and keys that searches have found so far.
   Names other_names = {};
-  // Where not all records are shown: the requests of which all are. Nothing is decided about others,
-  // since one ledger's word would then go uncontested.
+  // Set if an index selects the records. It holds the requests for which the records of all ledgers
+  // are selected. Certificates of other requests are ignored, because one ledger's claim would
+  // appear uncontested merely because the other records were not read.
   std::optional<std::set<record::Hash>> wholly_shown = {};
 
-  Names people() const;  // those among `revoked`, and `other_names`
+  Names people() const;  // Returns the people in `revoked` together with `other_names`.
 };
 
+// Collects certificates from ledger records and chooses their list entries. Call `see()` for every
+// record, then `needs_another_pass()` once, then `see()` for every record again if it returned
+// true, and finally `add_entries()`.
 class Certificates {
  public:
   Certificates(const Sought& query, const SearchedRoots& roots, std::uint64_t now_s,
                const spill::Capacity& capacity);
 
-  // What was approved need not have been signed. `source` must outlive this object.
+  // Processes one record of the ledger `source`, which must outlive this object. An approval counts
+  // as a certificate, although the signature may never have been completed.
   void see(const record::Record& record, const Witness& source, const FindText& text);
-  // After the last record. True if one ledger made a certificate of concern that another did not:
-  // then see() all records a second time. Fails with `io`.
+  // Returns true if the caller must pass all records to `see()` a second time. That happens if a
+  // certificate matches the query although one of its approvals did not, and was stored only as a
+  // summary. Fails with `io`.
   Result<bool> needs_another_pass();
 
-  // Texts from ledgers are printable in here, and certificates are written as `ROOT:SERIAL`.
+  // Findings for the user, beyond the entries themselves. Strings from ledgers have been made
+  // printable, and certificates are written as `ROOT:SERIAL`.
   struct Remarks {
-    // By an entry's value: who asked for it, and for which names. It has each serial and request that
-    // was named and stands in a ledger, also if it has expired.
+    // Maps an entry's value to a description, such as who requested the certificate and for which
+    // names. It has every serial and request that the user named and a ledger contains, even if
+    // expired.
     std::map<std::string, std::string> about = {};
-    // The X.509 certificates, of any root, with a serial that is sought: what a mistyped one means.
+    // The X.509 certificates that match the query, by serial and regardless of root. They show what
+    // the user meant by a serial with the wrong root or number base.
     std::map<x509::Serial, std::string> x509_serials = {};
-    std::set<statement::RootId> with_erased_serials = {};  // chosen with `ssh-keygen -z`
+    // Roots with a certificate whose serial is lost: the requester chose it (`ssh-keygen -z`) and
+    // the statement was erased.
+    std::set<statement::RootId> with_erased_serials = {};
 
-    std::map<std::string, std::size_t> refuted = {};  // by node: how many it gives to them falsely
-    std::size_t of_unknown_roots = 0;                 // of those who are revoked; in no entry
-    std::size_t issued = 0;                           // requested with a revoked key, and left
-    std::vector<std::string> former_keys = {};        // that the people once had, and that are left
-    std::set<std::string> servers = {};               // names in entered X.509 certificates
-    std::vector<std::string> kept_servers = {};       // each with its names
-    // Of X.509 certificates that are revoked by file or serial: whether one is a root's own; and the
-    // others for their keys, such as renewals, which stay good.
+    // By node name: how many certificates the node falsely attributes to the revoked people.
+    std::map<std::string, std::size_t> refuted = {};
+    // The number of matching certificates that get no entry because their root is unknown.
+    std::size_t of_unknown_roots = 0;
+    // The number of certificates that were requested with a revoked key and stay valid.
+    std::size_t issued = 0;
+    // Keys that the revoked people once had, and that are not revoked.
+    std::vector<std::string> former_keys = {};
+    // The names in the X.509 server and CA certificates that get an entry.
+    std::set<std::string> servers = {};
+    // The certificates that stay valid because of `keeps_servers`, each with its names.
+    std::vector<std::string> kept_servers = {};
+    // True if an X.509 certificate that the user named by file or serial is a root's own.
     bool names_roots_own = false;
+    // Other X.509 certificates, such as renewals, for the key of one that the user named by file or
+    // serial. They stay valid.
     std::vector<std::string> of_same_keys = {};
+    // For each root, the latest expiry among its unexpired certificates.
     std::map<statement::RootId, std::uint64_t> last_ends =
-        {};  // of each root's living certificates
+        {};
   };
   struct Entries {
-    // In the order of a list. A key is never entered that is somebody else's, too.
+    // The entries, gaps and doubts. Entries for certificates are in list order, followed by those
+    // for access statements. A key that somebody else also uses never replaces its certificates.
     revocation::Found found = {};
-    // Of those certificates, the ones that no further ledger could show to be somebody else's.
+    // The subset of `found.certificates` that no further ledger could show to be somebody else's.
     std::vector<statement::RevocationEntry> certain = {};
     Remarks remarks = {};
   };
-  // The gaps are those of `coverage` in which something that is
-  // sought could hide, and living certificates whose texts were erased. Fails with `io`.
+  // Decides which certificates to revoke, and adds the result to `out`. The reported gaps include
+  // those of `coverage` that could conceal a match, and unexpired certificates that cannot be
+  // attributed or listed because their texts were erased. Fails with `io`.
   Status add_entries(const Coverage& coverage, const Witnesses& witnesses, Entries& out) const;
 
  private:
   class Selection;
 
-  // One request id under two roots: one of the ledgers lies.
+  // Identifies a certificate. The root is part of the key because a malicious node could record a
+  // real request id under another root, and that record must not merge with the honest ones.
   struct Id {
     statement::RootId root_id;
     record::Hash request_id;
     friend auto operator<=>(const Id&, const Id&) = default;
   };
+  // What the ledgers together say about one certificate.
   struct Certificate {
-    std::vector<Claim> claims = {};  // of each ledger, one of each sort at most
-    std::string entry = {};          // as a list has it; empty if its serial was erased
-    std::uint64_t until = 0;         // when it has expired everywhere
-    statement::RevocationType type = statement::RevocationType::serial;  // of that entry
+    std::vector<Claim> claims = {};  // at most one per ledger and value of `Claim::Names`
+    std::string entry = {};  // the list entry's value; empty if the serial was erased
+    std::uint64_t until = 0;  // the expiry plus `clock_tolerance_s`
+    statement::RevocationType type = statement::RevocationType::serial;  // the list entry's type
     certs::Kind kind = {};
-    bool is_serial_chosen = false;  // as any ledger says, until the statement is known
-    bool is_roots_own = false;      // never entered: servers would refuse everybody
+    // True if the requester chose the serial. While the statement is unknown, one ledger's claim is
+    // enough to set this.
+    bool is_serial_chosen = false;
+    bool is_roots_own = false;  // never listed, as servers would then refuse everybody
     bool is_issued = false;         // a revoked key signed its request
-    bool is_erased = true;          // no ledger has shown its statement, and so what follows
-    Bytes statement = {};           // only where people are sought
-    std::string key = {};           // its subject's fingerprint; none of SSH hosts
+    bool is_erased = true;  // no ledger supplied the statement; the fields below are empty
+    Bytes statement = {};  // stored only if `people_` is not empty
+    std::string key = {};  // the certified key's fingerprint; empty for SSH hosts
     std::string names = {};
   };
-  // What one approval says, without the long parts.
+  // The summary of an approval that did not match the query. The statement, names and signatures
+  // are not written to the temporary files.
   struct Brief {
     Id id;
-    std::uint32_t witness;  // its place in `witnesses_`
+    std::uint32_t witness;  // index into `witnesses_`
     std::uint64_t epoch;
     Claim::Names names;
     Certificate one;
@@ -167,30 +213,34 @@ class Certificates {
   Certificate certificate_of(const Id& id, Approved approved, Claim claim) const;
   static void merge(Certificate& merged, Certificate incoming);
   bool is_of_concern(const Id& id, const Certificate& certificate) const;
-  // By their ids, each with all approvals that were kept briefly.
+  // Merges the summaries in `briefs_` by certificate, and calls `visit` for each in order of id.
   Status each_brief(const TakeCertificate& visit) const;
   Claim claim_of(const record::Record& record, const Witness& source, const FindText& text) const;
   static bool is_signed_by(const std::set<std::string>& keys, const Claim& claim,
                            ByteView statement);
 
-  std::set<std::string> people_;  // with the keys whose certificates are sought
+  // The revoked people's names and keys. With `takes_issued_`, it also has the keys in `keys_`.
+  std::set<std::string> people_;
+  // The revoked people's unexpired access statements: the expiry by document hash.
   std::map<record::Hash, std::uint64_t>
-      accesses_;  // valid statements of the revoked, and their ends
+      accesses_;
   std::set<std::string> keys_;
   std::set<record::Hash> requests_;
-  std::set<std::string> serials_;  // SSH's and X.509's, as a list has them
+  std::set<std::string> serials_;  // the named SSH and X.509 serials, as list entry values
   std::optional<std::set<record::Hash>> wholly_shown_;
   bool takes_issued_;
   bool keeps_servers_;
   std::uint64_t now_s_;
   std::map<statement::RootId, std::string> root_names_;
-  std::map<statement::RootId, x509::Serial> x509_roots_;  // with their own serials
+  // with the serial of the root's certificate
+  std::map<statement::RootId, x509::Serial> x509_roots_;
   std::set<x509::Serial> x509_serials_;
-  std::map<Id, Certificate> certificates_;  // of concern
-  spill::Sorted<Brief> briefs_;             // the other approvals
+  std::map<Id, Certificate> certificates_;  // the certificates that match the query
+  spill::Sorted<Brief> briefs_;  // summaries of all other approvals
   std::vector<const Witness*> witnesses_;
   bool is_second_pass_ = false;
-  std::map<record::Hash, std::string> requesters_;  // of `requests_`, whatever they are for
+  // The requester of each request in `requests_`, whether or not it is for a certificate.
+  std::map<record::Hash, std::string> requesters_;
   std::map<Id, std::set<const Witness*>> of_unknown_roots_;
 };
 

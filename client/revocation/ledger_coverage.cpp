@@ -43,7 +43,7 @@ LedgerCoverage::LedgerCoverage(std::vector<RootPast> pasts, NodeNames names, std
     : names_(std::move(names)), now_s_(now_s) {
   for (RootPast& past : pasts) {
     std::vector<ceremony::EpochRecord>& epochs = past.epochs;
-    // Epoch 0 is the key before its import, which kept no ledger.
+    // Epoch 0 represents an imported key before its import, when there was no ledger.
     std::erase_if(epochs, [](const auto& epoch) { return epoch.members.epoch == 0; });
     if (epochs.empty() || !signs_certificates(epochs.front())) continue;
     std::sort(epochs.begin(), epochs.end(),
@@ -81,14 +81,17 @@ void LedgerCoverage::see(const Ledger& ledger, const record::Record& record) {
     root.activated[index][ledger.identity] = record.time_ms / 1000;
 }
 
+// Returns true if a certificate that the root issued at `time_s` could still be valid.
 bool LedgerCoverage::is_recent_time(const Root& root, std::uint64_t time_s) const {
   const bool is_long = with_long_certificates_.contains(root.past.epochs.front().root_id());
   return time_s >= now_s_ ||
          now_s_ - time_s < (is_long ? x509::longest_leaf_validity_s : longest_certificate_s);
 }
 
-// The number of a reshare's epoch is the time of its proposal. Its leader may have put the activation
-// off, which a threshold of the new members must say, so that none of them can cause a gap alone.
+// Returns true if the epoch began so recently that certificates of its predecessor may still be
+// valid. A reshare's epoch number is the time of its proposal, but the leader may have delayed the
+// activation. A later time is believed only if a threshold of the new members recorded one, so that
+// no member can cause a gap alone.
 bool LedgerCoverage::began_recently(const Root& root, std::size_t index) const {
   const ceremony::Side& member_set = root.past.epochs[index].members;
   if (is_recent_time(root, member_set.epoch)) return true;
@@ -99,6 +102,8 @@ bool LedgerCoverage::began_recently(const Root& root, std::size_t index) const {
          }) >= member_set.threshold;
 }
 
+// Returns the names of the epoch's members that have no complete ledger copy, as the header defines
+// it. A copy must also cover the directly preceding epochs with the same members and threshold.
 std::vector<std::string> LedgerCoverage::unread(const Root& root, std::size_t index,
                                                 const revocation::Counted& counted) const {
   const ceremony::EpochRecord& epoch = root.past.epochs[index];
@@ -121,8 +126,11 @@ std::vector<std::string> LedgerCoverage::unread(const Root& root, std::size_t in
   return missing;
 }
 
-// A refresh keeps the members, and its epoch tells no time. So the epochs between two reshares are
-// judged together, by the last of them: who has left that has left the others.
+// Adds the root's epochs to `out`, with a gap wherever the unread members could have signed alone.
+//
+// A refresh keeps the members, and its epoch number does not tell when it happened. So consecutive
+// epochs with the same members and threshold are evaluated together, by the last of them: a node
+// that has left the last has left them all.
 void LedgerCoverage::cover(const Root& root, const revocation::Counted& counted,
                            Coverage& out) const {
   const std::vector<ceremony::EpochRecord>& epochs = root.past.epochs;
@@ -150,7 +158,9 @@ void LedgerCoverage::cover(const Root& root, const revocation::Counted& counted,
   }
 }
 
-// Every reshare before an epoch was proposed before the time that its number gives.
+// Adds a gap if unknown earlier epochs may have issued certificates that are still valid. Every
+// reshare before an epoch was proposed before the time that the epoch's number gives, so it is
+// enough to check when the oldest traced epoch began.
 void LedgerCoverage::find_untraced(const Root& root, Coverage& out) const {
   const RootPast& past = root.past;
   if (past.is_whole) return;

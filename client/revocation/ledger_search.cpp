@@ -18,6 +18,8 @@ Witness& witness_of(Witnesses& witnesses, const Ledger& ledger) {
   return known->second;
 }
 
+// Returns the epochs whose members may vote on who is who: the recent epochs of the roots that sign
+// certificates, and the last epoch of every root.
 std::vector<Coverage::Epoch> believed_epochs(const Coverage& coverage, const SearchedRoots& roots) {
   std::vector<Coverage::Epoch> believed;
   for (const auto& [root, epochs] : coverage.epochs) {
@@ -31,10 +33,13 @@ std::vector<Coverage::Epoch> believed_epochs(const Coverage& coverage, const Sea
   return believed;
 }
 
+// Resolves `target` to a person, and adds that person's names, addresses and keys to the query.
+// Each one that is new gets an entry in the report that lasts as long as the target's.
 void add_other_names(const Revocable& target, Sought& query, SearchReport& report) {
   const std::string& text = target.value;
   std::vector<Person> matches = report.persons.called(text);
-  // Of several, only the one whom a policy calls so. The caller says who the others are.
+  // If the text could mean several people, only the one who has exactly that name is expanded. If
+  // there is none, the text is taken literally. The caller tells the user about the others.
   if (matches.empty() || (matches.size() > 1 && !matches.front().requesters.contains(text)))
     matches = {Person{text}};
   Person& person = matches.front();
@@ -62,7 +67,9 @@ void add_other_names(const Revocable& target, Sought& query, SearchReport& repor
   }
 }
 
-// If t members of a root give a person another name, then one of any n - t + 1 policies has it.
+// Reports a gap if too few current policies are known to have found all of a person's names. If t
+// members of a root give the person another name, any n - t + 1 policies include one that has it.
+// The gap is omitted if the report already has one.
 void find_unknown_policies(const SearchedRoots& roots, const revocation::Counted& counted,
                            SearchReport& report) {
   const Witnesses& witnesses = report.persons.witnesses();
@@ -90,7 +97,8 @@ Result<Witnesses> read_witnesses(const OpenLedgers& open, const Names& names,
   query.terms.insert({{Field::background, "people"}, {Field::use}});
   const ReadLedgers read = open([&](const Select& select) { return select(query, {}); });
   Witnesses witnesses;
-  std::map<Witness*, std::uint64_t> first_issuers;  // their version at a ledger's first token
+  // For each ledger, the version of its issuer settings when its first ID token was seen.
+  std::map<Witness*, std::uint64_t> first_issuers;
   const auto see_authors = [&](const Ledger& ledger, const record::Record& record) {
     Witness& witness = witness_of(witnesses, ledger);
     for (const Author& author : authors_of(record, ledger.text)) {
@@ -108,7 +116,10 @@ Result<Witnesses> read_witnesses(const OpenLedgers& open, const Names& names,
       witness_of(witnesses, ledger).policy.see(hash, text != nullptr ? *text : ByteView());
     }
   }));
-  // Nodes refuse by today's settings. What a token meant under earlier ones is only a guess.
+  // Nodes refuse logins by their current issuer settings, so names that were derived from a token
+  // under earlier settings are only guesses. If a ledger's settings changed after its first token,
+  // its logins are marked as guesses (time 0), and the tokens are read again under the final
+  // settings.
   std::erase_if(first_issuers,
                 [](auto& entry) { return entry.first->policy.issuers_version() == entry.second; });
   for (const auto& [witness, version] : first_issuers) {
@@ -136,6 +147,7 @@ Result<SearchReport> search_ledgers(Sought& query, const SearchedRoots& roots, s
     if (target.type == RevocationType::person && !names_one_certificate(target))
       add_other_names(target, query, report);
   }
+  // The search also covers every credential that any policy ever assigned to the revoked names.
   Names related = revoked;
   for (const std::string& name : revoked) related.merge(persons.credentials_ever(name));
   for (const std::string& key : related) {

@@ -1,8 +1,14 @@
-// Searches the nodes' ledgers for the names and certificates of those who are revoked, and says
-// whether enough was read to have found them all. The caller brings the records.
+// Revoking a person takes more than listing the name that the user typed: the person may have other
+// names, keys and valid certificates. This search finds them in the nodes' ledgers, and reports
+// whether enough was read to have found them all. The caller supplies the records through
+// callbacks.
 //
-// ledger_coverage.h says how many ledgers it takes, persons.h who is who, ownership.h whose a
-// certificate is, and ledger_certificates.h what is entered for it.
+// The search first resolves names to people, and then collects their certificates. Its rules are
+// in:
+// - ledger_coverage.h: how many ledgers must be read,
+// - persons.h: which names and keys belong to one person,
+// - ownership.h: who requested a certificate,
+// - ledger_certificates.h: which list entry revokes a certificate.
 
 #pragma once
 
@@ -11,46 +17,54 @@
 
 namespace quorate::trust {
 
-// What `ledger.text` returns must live until this returns.
+// Receives one record. Pointers from `ledger.text` must stay valid until this callback returns.
 using SeeRecord = std::function<void(const Ledger& ledger, const record::Record& record)>;
-// Shows all records of one ledger before those of the next, and the same ones whenever it is called.
+// Passes records to `visit`, finishing one ledger before it starts the next. Every call must
+// deliver the same records, because a search may make several passes.
 using ReadLedgers = std::function<Status(const SeeRecord& visit)>;
 
-// Says which records are needed. If it fails, or is not called, all are.
+// Tells an index, through `select`, which records the search needs. If this callback fails or is
+// never called, all records must be delivered.
 using ChooseRecords = std::function<Status(const Select& select)>;
+// Returns a reader that delivers at least the records that `choose` selects.
 using OpenLedgers = std::function<ReadLedgers(const ChooseRecords& choose)>;
 
-// Enough to say whom these names mean. It shows the records to `coverage` too, unless that is null.
+// Reads the policies and logins that are needed to resolve `names` to people. The records are also
+// passed to `coverage`, unless it is null.
 Result<Witnesses> read_witnesses(const OpenLedgers& open, const Names& names,
                                  LedgerCoverage* coverage = nullptr);
 
 struct SearchReport : Certificates::Entries {
-  std::vector<revocation::Gap> all_gaps = {};  // also of roots in which nothing is sought
+  std::vector<revocation::Gap> all_gaps = {};  // all coverage gaps, even if irrelevant to the query
   KnownPeople people = {};
   Persons persons = {};
 };
-// Adds the names that it finds to `sought.other_names`. Repeat it while `needs_another_search` is set:
-// only the next search reads all past logins under those names, so only the last has every doubt.
-// Without a room it does no I/O, and memory grows with the ledgers. Fails as reading does, or with `io`.
+// Runs one search, and adds the names that it finds to `query.other_names`. Repeat it while
+// `found.needs_another_search` is set. Only the next search reads all past logins under the new
+// names, so only the last report has every doubt.
+//
+// With the default `capacity` it uses no temporary files, and memory grows with the ledgers. Fails
+// with the reader's error, or with `io`.
 Result<SearchReport> search_ledgers(Sought& query, const SearchedRoots& roots, std::uint64_t now_s,
                                     const OpenLedgers& open, const revocation::Counted& counted,
                                     const spill::Capacity& capacity = {});
 
-// Serials and request ids that a person typed. With one wrong digit an entry revokes nothing, and
-// nobody would notice.
+// The result of checking a typed serial or request id against the ledgers. Without the check, one
+// wrong digit would silently produce an entry that revokes nothing.
 struct TypedId {
   enum class Verdict {
-    known,      // or it was not typed
-    unchecked,  // no ledger has it, and it is entered: insisted on, or the ledgers can't tell
-    unknown,    // refused
-    mistyped,   // refused: it is another form of a known X.509 serial
+    known,  // accepted: a ledger has the id, or it was not typed by hand
+    unchecked,  // accepted though not found: the user insisted, or the ledgers may lack it
+    unknown,  // refused: no ledger has the id
+    mistyped,  // refused: it is a known X.509 serial with the wrong root or number base
   };
   Verdict verdict;
-  std::string meant = {};  // of `mistyped`: `ROOT:SERIAL`
+  std::string meant = {};  // for `mistyped`, the known certificate as `ROOT:SERIAL`
 };
-// `open_roots`: those that may have certificates which are in none of these ledgers, because their
-// keys were imported, or other quorums hold them. `report` must come from a search that sought the
-// reading, with its `as_decimal` among the other serials.
+// Checks `reading` against `report`, which must come from a search that had the reading in
+// `revoked` and its `as_decimal` in `other_serials`. `open_roots` are the roots that may have
+// certificates in none of these ledgers, because their keys were imported or other quorums hold
+// them.
 TypedId check_typed_id(const Reading& reading, const SearchReport& report,
                        const std::set<statement::RootId>& open_roots);
 

@@ -12,7 +12,8 @@ using nodes::Node;
 
 namespace {
 
-// As much as a node holds of one number, or of older lists. One that claims more is not asked for ever.
+// The maximum number of newest lists, or of older lists, that is fetched from one node. An honest
+// node stores no more, and a malicious one must not keep the client fetching forever.
 constexpr std::uint32_t most_places = 320;
 
 Envelope envelope_of_batch(ByteView batch) {
@@ -182,7 +183,8 @@ void ListExchange::bring_batches(const SignedList& list, const std::vector<Node>
     std::erase_if(unsure, [&](const Node& node) {
       return stored_batches_.contains({node.identity, name.hash});
     });
-    // Nothing is at the place 1, so the answer says only whether the node has it.
+    // A batch exists only at index 0. Requesting index 1 returns the count without transferring the
+    // batch.
     const auto answers = nodes_.held(unsure, wanted_batch(name.hash, 1));
     std::vector<Node> lacking;
     for (std::size_t i = 0; i < unsure.size(); ++i) {
@@ -241,7 +243,8 @@ std::vector<Node> ListExchange::bring_root(const RootId& root_id) {
         lacking.push_back(node);
       }
     }
-    bring_batches(*list, holding);  // which may have taken the list under an older release
+    // A node that accepted the list while it ran an older release may lack the batches.
+    bring_batches(*list, holding);
     for (Node& node : bring(*list, lacking)) {
       if (std::ranges::count(changed, node.identity, &Node::identity) == 0)
         changed.push_back(std::move(node));
@@ -265,7 +268,7 @@ Result<bool> ListExchange::gather() {
 Status ListExchange::offer_batch(ByteView batch) {
   QUORATE_TRY(const Hash hash, lists_.add_batch(batch));
   QUORATE_CHECK(unless_deferred(home_.store_batch(hash, batch)));
-  // A node that has not got it says so when it is asked to sign.
+  // Errors can be ignored: a node that lacks the batch reports that when it is asked to sign.
   (void)nodes_.publish(nodes_.all(), envelope_of_batch(batch));
   return Done{};
 }
@@ -339,7 +342,8 @@ const KnownLists::Sum& KnownLists::sum(const RootId& root_id) const {
   for (const SignedList& list : lists_) {
     if (list.root_id == root_id) all.push_back(&list);
   }
-  // In the order of the nodes, so that both keep the same of two lists with the same lost entries.
+  // The order is the one that nodes use: number descending, then document hash. If two older lists
+  // have the same entries that newer lists lost, client and nodes thus retain the same one.
   std::ranges::sort(all, [](const SignedList* a, const SignedList* b) {
     return std::tie(b->contents.number, a->document) < std::tie(a->contents.number, b->document);
   });

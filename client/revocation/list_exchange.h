@@ -1,10 +1,15 @@
-// Brings the revocation lists of a client's home and of all nodes together: afterwards each has
-// what any of them had.
+// Synchronises the revocation lists of a client's home and the nodes. A node may have missed a
+// list, and two clients may have had different lists signed under the same number. So the client
+// fetches the lists from everywhere, verifies their signatures, and sends each node those that it
+// lacks. next_list.h then merges them into one.
 //
 //   ListExchange exchange(nodes, home, roots);
 //   QUORATE_CHECK(exchange.gather());
-//   exchange.lists()                         what there is
-//   exchange.shown(node, root)               what that node held at the end
+//   exchange.lists()                         all verified lists
+//   exchange.shown(node, root)               the lists that this node reported last
+//
+// A node that is unreachable or sends an invalid list does not fail the exchange. Its error is
+// recorded in `Shown::problem`.
 
 #pragma once
 
@@ -20,49 +25,56 @@
 
 namespace quorate::revocation {
 
-// The signed revocation lists that a client has seen in one run, of all revocation roots, with their
-// batches. A list counts only once all its batches are here.
 
 using statement::Hash;
 
+// A list that has passed `KnownLists::verify()`.
 struct SignedList {
   RootId root_id;
   Hash document;
-  attestation::Envelope envelope;  // with the root's signature alone
+  attestation::Envelope envelope;  // stripped of all signatures but the root's
   statement::RevocationContents contents;
 };
 
+// The signed lists of all revocation roots that the client has seen in this run, with their
+// batches. A list is added only once all of its batches are present.
 class KnownLists {
  public:
   explicit KnownLists(ListRoots roots) : roots_(std::move(roots)) {}
 
   const ListRoots& roots() const { return roots_; }
 
-  // `signature_invalid` unless one of the roots has signed it; `malformed`, `too_large`,
-  // `field_not_allowed`.
+  // Verifies and parses a list, without adding it. Fails with `signature_invalid` unless one of
+  // `roots()` signed it, and with `malformed`, `too_large` or `field_not_allowed` if its contents
+  // are invalid.
   Result<SignedList> verify(const attestation::Envelope& envelope) const;
   bool has(const RootId& root_id, const Hash& document) const;
-  // Its batches are here.
+  // Adds a verified list, unless it is already known. The caller must have added its batches.
   void add(SignedList list);
-  // Returns its hash. `malformed`, `too_large`.
+  // Adds an encoded batch and returns its hash. Fails with `malformed` or `too_large`.
   Result<Hash> add_batch(ByteView bytes);
   const statement::Batches& batches() const { return batches_; }
 
-  // Those of the highest number. The pointers hold as long as this object.
+  // Returns the root's lists with the highest number; there are several after concurrent signing.
+  // The pointers are valid for the lifetime of this object.
   std::vector<const SignedList*> newest(const RootId& root_id) const;
-  // The older ones with an entry that has not ended, and that no newer list has for as long.
+  // Returns the older lists that still matter, because they have an unexpired entry that the newer
+  // lists omit or end earlier.
   std::vector<const SignedList*> binding_older(const RootId& root_id, std::uint64_t now_s) const;
-  // Of all the root's lists. It holds until the next add().
+  // Returns the merged entries of all of the root's lists. The reference is valid until the next
+  // `add()`.
   const Entries& entries(const RootId& root_id) const;
-  // The latest time at which any list was issued.
+  // Returns the latest issue time among the lists of all roots.
   std::uint64_t last_issued() const;
   std::size_t count() const { return lists_.size(); }
 
  private:
+  // The merged lists of one root, cached until another of its lists is added.
   struct Sum {
     Entries entries;
+    // Each older list, with the latest end among its entries that newer lists omit or end earlier.
     std::vector<std::pair<const SignedList*, std::uint64_t>>
-        older;  // with when its lost entries end
+        older;
   };
   const Sum& sum(const RootId& root_id) const;
 
@@ -72,62 +84,73 @@ class KnownLists {
   mutable std::map<RootId, Sum> sums_;
 };
 
-// The client's side: its clock, what it keeps between runs, and whom it warns.
+// What the exchange needs from the client: a clock, storage between runs, and a way to warn the
+// user.
 class ListHome {  // NOLINT(cppcoreguidelines-special-member-functions): it has no state
  public:
   virtual ~ListHome() = default;
   virtual std::uint64_t now_s() const = 0;
   virtual void warn(const std::string& line) const = 0;
 
-  // Nobody has verified them.
+  // These return unverified data. The caller checks the signatures and hashes.
   virtual Result<std::vector<attestation::Envelope>> stored_lists() const = 0;
   virtual std::optional<Bytes> stored_batch(const Hash& hash) const = 0;
-  // Durably. A list is stored after its batches, and only if its number is the highest known.
+  // These must write durably before they return. A list is stored after its batches, and only if no
+  // known list of its root has a higher number.
   virtual Status store_batch(const Hash& hash, ByteView batch) = 0;
   virtual Status store_list(const SignedList& list) = 0;
 };
 
-// What one node holds of one root.
+// The lists of one revocation root that one node reported, by document hash.
 struct Shown {
-  std::set<Hash> newest = {};  // documents
+  std::set<Hash> newest = {};
   std::set<Hash> older = {};
-  bool keeps_older = false;           // older releases keep none, and know no batches
-  std::optional<Error> problem = {};  // why it showed nothing, or did not take a list
+  // False for nodes of older releases, which store neither older lists nor batches.
+  bool keeps_older = false;
+  std::optional<Error> problem = {};  // why fetching from or publishing to the node failed
 };
 
 class ListExchange {
  public:
-  // `nodes` and `home` outlive it.
+  // `nodes` and `home` must outlive this object.
   ListExchange(nodes::Nodes& nodes, ListHome& home, ListRoots roots)
       : nodes_(nodes), home_(home), lists_(std::move(roots)) {}
 
-  // Only takes what the home and the nodes have. Fails only where the home does.
+  // Reads the lists of the home and of all nodes, and stores the newest in the home. It publishes
+  // nothing, and fails only if the home cannot be read or written.
   Status fetch();
-  // The same, and brings each node what it lacks. Returns whether anybody has learned anything.
+  // Calls `fetch()`, and then sends each node the lists that it lacks. Returns true if the client
+  // or any node obtained a new list.
   Result<bool> gather();
 
   // Stores a batch that the next list will name, and offers it to all nodes.
   Status offer_batch(ByteView batch);
-  // Stores a list that was just signed, before any node sees it, and brings it to all.
+  // Verifies a newly signed list, stores it in the home before any node sees it, and sends it to
+  // the nodes. Success does not mean that any node accepted it: call `gather()` and check
+  // `shown()`.
   Status publish(const attestation::Envelope& envelope);
 
-  // From now on, what the home can't store still goes to the nodes: a full disk must keep nobody in.
+  // After this call, a failure to write to the home no longer keeps a list from the nodes, because
+  // a full disk must not prevent a revocation. The caller must check `stored()` at the end.
   void defer_store_failures() { defers_store_failures_ = true; }
-  const Status& stored() const { return stored_; }  // the last of those failures
+  const Status& stored() const { return stored_; }  // the last deferred failure, if any
 
-  // After a hand-over: nodes that took no list of a root may trust it now.
+  // Forgets which nodes refused a root's lists. Call it after a hand-over, since they may trust the
+  // root now.
   void try_all_again() { refusals_.clear(); }
 
   const KnownLists& lists() const { return lists_; }
-  // As of the last fetch() or gather().
+  // Returns what `node` reported in the last `fetch()` or `gather()`.
   const Shown& shown(const nodes::Node& node, const RootId& root_id) const;
-  // Of all validly signed lists, also those that were passed over for want of a batch.
+  // Returns the highest number among the root's validly signed lists, including lists that were
+  // skipped because a batch was missing.
   std::uint64_t highest_number(const RootId& root_id) const;
-  // The revocation roots whose lists bind a threshold of this root's members. To those a copy adds
-  // nothing, and a root that the operators have forgotten, or never trusted, gets nobody revoked.
+  // Returns the revocation roots whose lists are stored by a threshold of the members of `root`.
+  // Their entries are safe to copy, because those members enforce them already. A root that the
+  // operators have forgotten or never trusted is excluded, so that it cannot get anybody revoked.
   std::set<RootId> roots_in_force(const ceremony::EpochRecord& root) const;
-  // What has not ended on any list of this root, or of roots_in_force(). The newest list
-  // can lack some of it until the next renewal.
+  // Returns the unexpired entries of all lists of `root` and of `roots_in_force(root)`. The root's
+  // newest list may lack some of them until its next renewal.
   std::vector<RevocationEntry> entries_in_force(const ceremony::EpochRecord& root) const;
 
  private:
@@ -135,11 +158,17 @@ class ListExchange {
 
   Status read_home();
   Status fetch_root(const RootId& root_id, const std::vector<nodes::Node>& sources);
+  // Fetches lists from each node, one index at a time. `number` is 0 for the node's newest lists,
+  // and 1 for its older ones.
   Status fetch_places(const RootId& root_id, std::vector<nodes::Node> sources, std::uint64_t number);
-  // Whether the list counts now. `from`: asked first for its batches; null for the home.
+  // Obtains a verified list's batches and adds the list. Returns false if a batch cannot be found.
+  // `from` is the node that supplied the list, if any, and is the first node that is tried for
+  // batches.
   Result<bool> take(SignedList list, const nodes::Node* from);
+  // Looks for a batch in memory, in the home and at the nodes. The source need not be trusted,
+  // because the bytes are checked against `hash`.
   bool find_batch(const Hash& hash, const nodes::Node* first);
-  // Those that have taken something.
+  // These two send lists to nodes, and return the nodes that accepted at least one.
   std::vector<nodes::Node> bring_root(const RootId& root_id);
   std::vector<nodes::Node> bring(const SignedList& list, const std::vector<nodes::Node>& to);
   void bring_batches(const SignedList& list, const std::vector<nodes::Node>& to);
@@ -153,9 +182,12 @@ class ListExchange {
   bool defers_store_failures_ = false;
   Status stored_ = Done{};
   std::map<NodeAndRoot, Shown> shown_;
-  // A node that does not trust a root is not offered its lists again: refusals count against a limit.
+  // The nodes that do not trust a root. They are not offered its lists again, because a node counts
+  // refusals against a limit.
   std::map<NodeAndRoot, Error> refusals_;
-  std::set<std::pair<ed25519::Point, Hash>> stored_batches_;  // at the nodes
+  // batches that a node has confirmed it stores
+  std::set<std::pair<ed25519::Point, Hash>> stored_batches_;
+  // By root: the highest number of a list that was skipped because a batch was missing.
   std::map<RootId, std::uint64_t> passed_over_;
   std::set<std::string> warnings_;
 };

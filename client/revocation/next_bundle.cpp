@@ -41,7 +41,7 @@ Status take_provider(Section& section, const ReadFile& read, json& root) {
   if (!jwks.starts_with('{')) {
     QUORATE_TRY(jwks, read(jwks));
   }
-  // Else the bundle would be signed, and the gateways could not use it.
+  // Without this check, a bundle could be signed with keys that gateways cannot parse.
   if (const auto keys = oidc::KeySet::parse(jwks); !keys)
     return section.expected("jwks", "a JWK set (" + keys.error().message + ")");
   root["issuer"] = issuer;
@@ -78,7 +78,7 @@ Result<json> read_root(Section& section, const BundleInputs& inputs) {
       if (!line) {
         return section.expected("key", "an OpenSSH public key (" + line.error().message + ")");
       }
-      key = ssh::to_line(line->blob, line->comment);  // a bundle has one form for it
+      key = ssh::to_line(line->blob, line->comment);  // a bundle requires the canonical form
     }
     root["key"] = key;
   }
@@ -108,7 +108,8 @@ constexpr std::string_view head =
     "# What the next trust bundle says: `quorate trust propose` makes it from this file.\n"
     "life = \"90d\"\n";
 
-// Texts and lists of texts of JSON are written as TOML writes them.
+// Formats a TOML assignment. JSON's syntax for strings, integers and arrays of strings is also
+// TOML's.
 std::string line(const std::string& key, const json& value) {
   return key + " = " + value.dump() + "\n";
 }
@@ -118,7 +119,8 @@ std::string head_of(const json& update, const json& root, const json& list) {
          line("list", list);
 }
 
-// The first of that purpose; what is not there yet has to be made.
+// Returns the name of the first known root with this purpose, or a placeholder for a root that the
+// user has yet to create.
 std::string root_for(const std::vector<ceremony::EpochRecord>& known, std::string_view purpose) {
   const auto found = std::ranges::find(known, purpose, &ceremony::EpochRecord::purpose);
   return found == known.end() ? std::string(purpose) + "-root" : found->root;
@@ -135,7 +137,8 @@ std::string first_draft(const std::vector<ceremony::EpochRecord>& known,
   return out;
 }
 
-// After a reshare. Whether anything changed.
+// Updates a bundle root's threshold and members, which a reshare may have changed. Returns true if
+// they differed.
 bool update_members(json& root, const std::vector<ceremony::EpochRecord>& known) {
   if (!root.contains("t")) return false;
   const json before = root;
@@ -177,7 +180,7 @@ Result<Bytes> next_bundle(std::string_view text, const std::string& file,
                        {"version", before == nullptr ? 1 : before->contents.version + 1}};
   const std::string payload = statement::canonical(bundle);
   const ByteView bytes = bytes_of(payload);
-  // The one reader of bundles says whether it is one.
+  // The result is validated by the same parser that every reader of bundles uses.
   const auto contents = statement::parse_bundle(bytes);
   if (!contents) return fail(Code::configuration, file + ": " + contents.error().message);
   return Bytes(bytes.begin(), bytes.end());
@@ -188,7 +191,8 @@ std::string draft(const attestation::TrustChain::Link* before,
                   const std::string& operator_name) {
   if (before == nullptr) return first_draft(known, operator_name);
   const auto bundle = statement::parse_canonical(before->envelope.payload);
-  if (!bundle) return first_draft(known, operator_name);  // never: the chain has read it
+  // This cannot fail, because `TrustChain` has already parsed the payload.
+  if (!bundle) return first_draft(known, operator_name);
   std::string out = head_of((*bundle)["rules"]["update"], (*bundle)["revocation"]["root"],
                             (*bundle)["revocation"]["list"]);
   for (json root : (*bundle)["roots"]) {

@@ -1,19 +1,21 @@
-// The trust bundle that may follow the one before, from a file that people write:
+// Builds the next trust bundle. A bundle is canonical JSON that is chained to its predecessor by a
+// hash, so operators do not write it directly. They edit a TOML file:
 //
-//   life = "90d"                        how long it holds; 90 days if left out
-//   update = "2 of (trust, trust-us)"   who must sign the next one
+//   life = "90d"                        the bundle's lifetime; 90 days by default
+//   update = "2 of (trust, trust-us)"   the roots that must sign the bundle after this one
 //
 //   [revocation]
-//   root = "revocations"                whose revocation list counts
-//   list = "revoked"                    and what it is called
+//   root = "revocations"                the root that signs the revocation list
+//   list = "revoked"                    the name of that list
 //
 //   [[root]]                            up to 64
 //   name = "trust"
 //   operator = "ops-eu"
 //   type, key, t, members               may be left out for a root that this client knows
-//   issuer, audience, jwks              of `oidc`, instead of `key`; `jwks` is a file, or its text
+//   issuer, audience, jwks              replace `key` for type `oidc`; `jwks` is a path or JSON
 //
-// Version, `prev` and the times are filled in. draft() writes such a file to begin with.
+// `draft()` generates such a file as a starting point. `next_bundle()` converts it, and adds the
+// version, `prev` and the times.
 
 #pragma once
 
@@ -32,33 +34,36 @@ namespace quorate::trust {
 
 using ReadFile = std::function<Result<std::string>(const std::string& path)>;
 
-// An imported root as a bundle has it: 1 of 1, with its own key as the member. Whoever held that can
-// sign alone, so nodes sign no bundle that promises more.
+// Returns an imported root as a bundle must describe it: 1 of 1, with the root's own key as the
+// only member. Whoever had the key before its import can still sign alone, so nodes refuse a bundle
+// that claims a higher threshold.
 ceremony::EpochRecord quorum_of_one(ceremony::EpochRecord imported);
 
 struct BundleInputs {
-  const attestation::TrustChain::Link* before;  // null: this is version 1
+  const attestation::TrustChain::Link* before;  // the previous bundle; null for version 1
   const std::vector<ceremony::EpochRecord>& known;
   ReadFile read;
   std::uint64_t now_s;
 };
 
-// `configuration`, with file and line, where the text is not as above or makes no bundle.
+// Returns the unsigned payload of the bundle that the TOML in `text` describes. If the text is
+// invalid or yields an invalid bundle, it fails with `configuration` and a message that names
+// `file` and, where possible, the line.
 Result<Bytes> next_bundle(std::string_view text, const std::string& file,
                           const BundleInputs& inputs);
 
-// The file that next_bundle() reads, to begin with: what the newest bundle says, or, where there is
-// none, the roots that this client knows.
 
-// `operator_name` is written where nobody has said who runs a root. Known roots that the bundle
-// does not have stand there as comments; those that it has, with threshold and members as `known`
-// has them now.
+// Returns a TOML file for `next_bundle()` that repeats the bundle `before`, with thresholds and
+// members updated from `known`. Eligible roots of `known` that the bundle lacks are appended as
+// comments. If `before` is null, the file lists all eligible roots of `known`. New roots get
+// `operator_name` as their operator.
 std::string draft(const attestation::TrustChain::Link* before,
                   const std::vector<ceremony::EpochRecord>& known,
                   const std::string& operator_name);
 
-// The same of a bundle that somebody else wrote, to be read before it is signed: printable ASCII in
-// lines, so that nothing in it moves the cursor or looks like something else.
+// Renders a bundle that somebody else proposed as TOML, for review before signing. Everything but
+// printable ASCII and newlines is replaced, so that the author cannot mislead the reader with
+// terminal escapes or Unicode look-alikes.
 std::string on_screen(const attestation::TrustChain::Link& proposed);
 
 }  // namespace quorate::trust

@@ -14,12 +14,14 @@ namespace {
 
 using statement::PackedSerial;
 
-// Beyond it the batches of a root are packed anew, so that a list never comes near its limit.
+// If a list would name more batches than this, a root's batches are repacked, so that the list
+// stays well below the maximum number of batches.
 constexpr std::size_t batches_before_repacking = 64;
 constexpr std::size_t bytes_around_the_entries = 192;
 constexpr std::size_t bytes_around_the_payload = 1024;
 
-// The entries of the payload, ascending as a list is, and their bytes.
+// The entries of the list being built, in the ascending order that a list requires, with a running
+// total of the payload's size.
 class Draft {
  public:
   using Key = std::pair<RevocationType, std::string>;
@@ -32,7 +34,7 @@ class Draft {
     stored->second = std::max(stored->second, entry.until);
     if (is_new) bytes_ += size_on_list(entry);
   }
-  // Takes out those that `is_meant`, and returns them.
+  // Removes and returns the entries for which `matches` is true.
   template <typename Test>
   std::vector<RevocationEntry> extract(Test matches) {
     std::vector<RevocationEntry> out;
@@ -66,7 +68,8 @@ class ListWriter {
         newest_(lists.newest(options.root_id)),
         held_(lists.entries(options.root_id)) {
     out_.issued = options.now_s;
-    // No list is issued before the last one, unless that was by a wrong clock.
+    // The issue time never goes backwards, unless the previous list is dated so far ahead that its
+    // clock must have been wrong.
     for (const SignedList* list : newest_) {
       if (list->contents.issued <= options.now_s + ahead_s)
         out_.issued = std::max(out_.issued, list->contents.issued);
@@ -76,6 +79,8 @@ class ListWriter {
 
   Result<NextList> write(std::span<const RevocationEntry> wanted) && {
     carry_on();
+    // After a list that was dated in the future, the `clock_mark` entry keeps CRL numbers
+    // increasing.
     if (lists_.last_issued() > terms_.now_s + ahead_s)
       want({RevocationType::person, lists_.last_issued() + 1, std::string(statement::clock_mark)},
            false);
@@ -94,13 +99,16 @@ class ListWriter {
  private:
   std::uint64_t end_of(std::uint64_t until) const { return until_on_list(until, out_.issued); }
 
-  // An end beyond ten years, from a wrong clock, is approached with each list. That must not be a
-  // reason for the next one at once.
+  // Returns true if an entry that is listed until `listed_until` must be extended towards `until`.
+  // A wrong clock can produce an end beyond the ten years that a list allows, and every new list
+  // could then extend the entry a little. Such an entry gets 30 days of slack, so that it does not
+  // call for one list after another.
   bool falls_short(std::uint64_t listed_until, std::uint64_t until) const {
     return until == end_of(until) ? listed_until < until : listed_until + 30 * x509::day_s < end_of(until);
   }
 
-  // All that the root's lists have and that has not ended: in the newest lists' batches, or loose.
+  // Carries every unexpired entry of the root's lists into the draft. The batches of the newest
+  // lists are reused where possible, and entries that they do not cover become loose entries.
   void carry_on() {
     for (const SignedList* list : newest_) {
       for (const RevocationEntry& entry : list->contents.entries) {
@@ -123,11 +131,15 @@ class ListWriter {
       draft_.put(entry);
     }
     out_.is_needed = out_.is_needed || has_lost_entry;
-    // What comes back from a batch would need room on the list itself.
+    // Entries that are recovered from an older list's batch go into batches again, because they
+    // might not fit on the list itself.
     for (const SignedList* list : lists_.binding_older(terms_.root_id, out_.issued))
       must_batch_ = must_batch_ || !batches_named(list->contents).empty();
   }
 
+  // Queues `entry` for addition, unless it has expired or is already listed for long enough. An
+  // extension of a loose entry, or the clock mark, goes into the draft at once without a capacity
+  // check.
   void want(RevocationEntry entry, bool is_copy) {
     entry.until = end_of(entry.until);
     if (entry.until <= std::max(out_.issued, held_.find(entry.type, entry.value).until)) return;
@@ -167,7 +179,7 @@ class ListWriter {
     std::map<RootId, std::size_t> counts;
     std::erase_if(additions_, [&](const Addition& addition) {
       const auto certificate = certificate_in(addition.entry);
-      if (!certificate || addition.is_copy) return false;  // a copy is in force already
+      if (!certificate || addition.is_copy) return false;  // a copied entry is already in force
       const auto [count, is_first] = counts.try_emplace(certificate->root_id);
       if (is_first) count->second = held_.count_certificates(certificate->root_id, out_.issued);
       if (++count->second <= terms_.limits.certificates_of_a_root) return false;
@@ -234,7 +246,8 @@ class ListWriter {
             certificates[serial] = std::max(certificates[serial], ends.until);
         }
       }
-      // Nodes keep no more for one client. This root's turn comes with the next list.
+      // Nodes store at most `most_offered_batches` for one client, so this root waits for the next
+      // list.
       if (!moved.empty() && out_.batches.size() + batches_for(certificates) > most_offered_batches)
         continue;
       moved.insert(root_id);
@@ -248,7 +261,7 @@ class ListWriter {
     std::erase_if(additions_, [&](const Addition& addition) {
       const auto certificate = certificate_in(addition.entry);
       if (certificate && moved.contains(certificate->root_id)) note_added(addition);
-      out_.is_needed = out_.is_needed || certificate;  // also if its root was put off
+      out_.is_needed = out_.is_needed || certificate;  // even if its root was postponed
       return certificate.has_value();
     });
   }
@@ -266,15 +279,18 @@ class ListWriter {
     }
   }
 
+  // Adds either the queued certificates and requests, or the other queued entries. An entry that
+  // would take the list beyond `max_bytes` is left out. One that only exceeds the limit on
+  // additions waits for the next list.
   void add_what_fits(bool of_certificates, std::size_t max_bytes) {
-    // Older nodes may count a few entries as new that are not.
+    // The margin allows for nodes of older releases, which may count a few existing entries as new.
     const std::size_t max_added = terms_.limits.added_bytes - terms_.limits.added_bytes / 16;
     for (const Addition& addition : additions_) {
       if (is_certificate_entry(addition.entry) != of_certificates) continue;
       const std::size_t size = draft_.has(addition.entry) ? 0 : size_on_list(addition.entry);
       if (size > 0 && draft_.bytes() + size > max_bytes) {
         leave_out(addition);
-      } else if (added_bytes_ + size <= max_added) {  // else it waits for the next list
+      } else if (added_bytes_ + size <= max_added) {
         added_bytes_ += size;
         draft_.put(addition.entry);
         note_added(addition);
@@ -300,7 +316,7 @@ class ListWriter {
           "revocation lists were signed side by side, and their entries don't fit into one");
     }
     const ByteView bytes = bytes_of(text);
-    // What a person typed stands there now: the one reader says whether it is right.
+    // The payload contains user input, so it is validated by the same parser that the nodes use.
     QUORATE_TRY(const statement::RevocationContents contents, statement::parse_revocation(bytes));
     QUORATE_CHECK(statement::check_times(contents));
     return Bytes(bytes.begin(), bytes.end());
@@ -311,7 +327,7 @@ class ListWriter {
   std::vector<const SignedList*> newest_;
   const Entries& held_;
   Draft draft_;
-  Entries in_batches_;  // that the draft took over
+  Entries in_batches_;  // the contents of the batches that the draft reuses
   bool has_batches_ = false;
   bool must_batch_ = false;
   std::vector<Addition> additions_;

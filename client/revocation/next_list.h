@@ -1,21 +1,22 @@
-// The revocation list that may follow those that are known, as nodes demand it: nothing that still
-// counts is left out, not too much is new at once, and room stays for people
-// (docs/protocol/lists-and-bundles.md).
+// Builds the next revocation list so that the nodes will sign it. They require that it retains
+// every unexpired entry, adds only a limited amount at once, and leaves capacity for revoking
+// people (docs/protocol/lists-and-bundles.md). A large revocation can therefore take several lists:
 //
 //   for (;;) {
-//     QUORATE_TRY(const NextList next, next_list(lists, wanted, terms));
+//     QUORATE_TRY(const NextList next, next_list(lists, wanted, options));
 //     if (!next.is_needed) break;
 //     … offer its batches, have it signed, add it to `lists`
 //   }
 //
-// A renewal adds nothing of its own, and copies from other roots' lists only what fits. So it does
-// not fail for lack of room, unless lists that were signed side by side are too large together.
-// `list free` resolves that.
+// A renewal has no entries of its own, and copies from other roots' lists only what fits. So it
+// cannot fail for lack of capacity, unless concurrently signed lists are too large to merge. `list
+// free` resolves that case.
 //
-// `quorate revoke --batch` moves all X.509 entries into batches. Once a list names a batch, every
-// run does so when those entries would exceed 256 KiB or have no room. A run also begins batches by
-// itself if the certificates that it must copy from other roots' lists would not fit. Above 64
-// batches it packs a root's batches anew.
+// X.509 entries are either loose, meaning on the list itself, or in batches that the list names by
+// hash. `quorate revoke --batch` moves all of them into batches. Once a list names a batch, every
+// run does the same when the loose entries would exceed 256 KiB or would not fit. A run also starts
+// using batches by itself if the certificates that it must copy from other roots' lists would not
+// fit. If the list would name more than 64 batches, a root's batches are repacked.
 
 #pragma once
 
@@ -29,39 +30,45 @@
 
 namespace quorate::revocation {
 
-// Once a list names a batch, later ones use batches whenever they need to, whatever this says.
+// When to move X.509 entries into batches. Once a list names a batch, later lists use batches as
+// needed, even with `never`.
 enum class Batching {
-  never,       // a member runs an older release
+  never,  // some member is not known to support batches
   for_copies,  // if the certificates of other roots' lists would not fit otherwise
   always,      // all X.509 entries move into batches
 };
 
 struct ListTerms {
   RootId root_id;
-  std::string name;  // of the list, where there is none yet
+  std::string name;  // the list's name, used only for the root's first list
   std::uint64_t now_s;
-  std::uint64_t valid_s;  // until the next is due
-  // Their certificates are copied from the lists of other revocation roots, or no CRL is signed.
+  std::uint64_t valid_s;  // the time from `issued` to `next_update`
+  // The X.509 roots whose revoked certificates are copied from the lists of other revocation roots.
+  // Nodes sign no CRL without those entries.
   std::set<RootId> x509_roots = {};
   Batching batching = Batching::never;
   Limits limits = {};
-  std::set<RootId> copied_roots = {};  // revocation roots whose people, keys and serials are copied
+  // The revocation roots from whose lists all other entries, such as people, keys and SSH serials,
+  // are copied.
+  std::set<RootId> copied_roots = {};
 };
 
 struct NextList {
   Bytes payload;
-  std::uint64_t issued = 0;         // the statement's not_before
-  std::vector<Bytes> batches = {};  // that it names for the first time
-  // Whether it has anything that the one newest list lacks. If not, it only renews that.
+  std::uint64_t issued = 0;  // also the statement's `not_before`
+  std::vector<Bytes> batches = {};  // the encoded batches that are new in this list
+  // True if the list adds or extends an entry, merges concurrent lists, or moves entries into
+  // batches on request. If false, signing it would only renew the newest list.
   bool is_needed = false;
-  std::size_t copied = 0;                          // from other roots' lists
-  std::vector<RevocationEntry> without_room = {};  // of `wanted`
+  std::size_t copied = 0;  // entries added from other roots' lists
+  std::vector<RevocationEntry> without_room = {};  // the entries of `wanted` that do not fit
 };
 
-// Of `wanted` it takes people and keys first, and otherwise the first ones. Fails with
-//   list_full          the known lists don't fit into one
-//   field_not_allowed  times that no list may have
-//   malformed          an entry that no list may have
+// Returns the unsigned successor of the newest lists of `options.root_id`. If not all of `wanted`
+// can be added, people and keys take priority, and after that the earlier entries. Fails with:
+//   list_full          the entries of the known lists do not fit into one list
+//   field_not_allowed  the list's times are not allowed
+//   malformed          an entry is not allowed on a list
 Result<NextList> next_list(const KnownLists& lists, std::span<const RevocationEntry> wanted,
                            const ListTerms& options);
 

@@ -17,7 +17,7 @@ class OwnershipJudge {
 
   Ownership run() {
     const std::vector<const Claim*>& claims = certificate_.claims;
-    // A signature costs far more to check than a name.
+    // Names are compared first, because verifying a signature costs far more.
     if (std::ranges::any_of(claims, [&](const Claim* claim) { return is_named_by_enough(*claim); }) ||
         std::ranges::any_of(claims, [&](const Claim* claim) { return has_proof(*claim); })) {
       return Ownership::proven;
@@ -32,7 +32,8 @@ class OwnershipJudge {
   }
 
  private:
-  // Whether this holds for a threshold of the ledgers that decide about the claim.
+  // Returns true if `agrees` holds for a threshold of the members of the claim's deciding epoch. A
+  // member without a ledger copy counts as disagreeing.
   template <typename Says>
   bool do_enough_say(const Claim& claim, const Says& agrees) const {
     const Coverage::Epoch* epoch = coverage_.deciding(certificate_.root_id, claim.epoch);
@@ -51,13 +52,16 @@ class OwnershipJudge {
     });
   }
 
+  // Returns true if the claim has a valid signature of the statement by a revoked person's
+  // credential.
   bool has_proof(const Claim& claim) const {
     const auto is_revoked = [&](const std::string& name) { return revoked_.contains(name); };
     return std::ranges::any_of(claim.signatures, [&](const Signature& signature) {
       const auto has_given = [&](const Witness& witness) {
         return std::ranges::any_of(witness.policy.holders(signature.signer), is_revoked);
       };
-      // Anybody can sign somebody else's statement afterwards.
+      // Anybody can sign somebody else's statement after the fact. So a signature proves nothing if
+      // another claim names a different requester and lacks this signer.
       const bool has_rival = std::ranges::any_of(certificate_.claims, [&](const Claim* other) {
         return other->names == Claim::Names::other &&
                std::ranges::count(other->signatures, signature.signer, &Signature::signer) == 0;
@@ -67,8 +71,9 @@ class OwnershipJudge {
     });
   }
 
-  // A token can't be checked here, and what was erased refutes nothing. Nor does an order that fails
-  // to verify, since earlier releases accepted more forms.
+  // Returns true if the claim's own evidence shows that no revoked person made the request. Three
+  // things never refute a claim: an ID token, which cannot be verified here; erased evidence; and
+  // the failure of an ACME order to verify, because earlier releases accepted more forms of order.
   bool is_false(const Claim& claim) const {
     if (certificate_.statement.empty() || claim.signatures.empty() || claim.has_token) return false;
     return std::ranges::all_of(claim.signatures, [&](const Signature& signature) {

@@ -1,15 +1,20 @@
-// Whether a certificate belongs to a person who is revoked, given that some ledger says so. A node
-// can write what it likes, and its operator can give any key any name. So it takes a threshold of
-// ledgers, or the requester's own signature and a threshold of policies.
+// Decides whether a certificate really belongs to a revoked person, given that some ledger says so.
+// One ledger is no proof: a malicious node can record anything, and its operator can assign any key
+// to any name. Proof takes a threshold of ledgers, or the requester's own signature.
 //
-// The first case that fits decides. t is the threshold of the certificate's epoch.
+// The first case that applies decides. t is the threshold of the epoch that `Coverage::deciding()`
+// returns, normally the certificate's own.
 //
-// - t ledgers name the person. Or a signature verifies, no ledger has somebody else's instead, and its
-//   key or ACME account is revoked, or t policies give or gave it to the person. It is revoked.
-// - Wherever the person is named, the signature is false, or t policies give its key to somebody
-//   else. It stays valid, and a warning names the node.
-// - No ledger names anybody else. It is revoked, but at most 100 on the word of a single ledger.
-// - Anything else, and those beyond the 100, is in doubt: it is shown, and stays valid.
+// - Proven: t ledgers name the person. Alternatively, a requester's signature verifies, no ledger
+//   names somebody else without having the same signer, and the signing key or ACME account is
+//   itself revoked or was at some time assigned to the person by t policies. The certificate is
+//   revoked.
+// - Refuted: in every ledger that names the person, the signature is invalid or is somebody else's,
+//   as when t policies assign its key to another person. The certificate stays valid, and a warning
+//   names the node.
+// - Uncontested: no ledger names anybody else. The certificate is revoked, but the caller accepts
+//   at most 100 on the claim of a single ledger, and reports the rest as in doubt.
+// - Contested: any other case. The certificate stays valid and is reported as in doubt.
 
 #pragma once
 
@@ -17,38 +22,44 @@
 
 namespace quorate::trust {
 
-// A requester's SSHSIG, or the evidence of an ACME order.
+// A requester's SSHSIG, or the evidence of an ACME order, as read from a ledger and not yet
+// verified.
 struct Signature {
-  std::string signer;  // requester::Credential::id
+  std::string signer;  // the `requester::Credential::id` of `evidence`
   Bytes evidence;
 
+  // Returns true if `evidence` is valid for `statement`. This says nothing about who owns the key.
   bool verifies(ByteView statement) const;
 };
 
-// What one approval in one ledger says about who asked.
+// What one approval in one ledger says about the requester.
 struct Claim {
+  // Whom the approval names: a revoked person, somebody else, or nobody who can still be
+  // identified.
   enum class Names { revoked, other, erased };
   const Witness* by;
   std::uint64_t epoch;
   Names names;
   std::string person = {};
-  std::vector<Signature> signatures = {};  // as far as they were kept
+  std::vector<Signature> signatures = {};  // those that have not been erased
   bool has_token = false;
 };
 
 struct ClaimedCertificate {
   statement::RootId root_id;
   std::vector<const Claim*> claims;
-  ByteView statement;  // empty if no ledger kept it
+  ByteView statement;  // empty if every ledger has erased it
 };
 
 enum class Ownership {
   proven,
-  refuted,      // each ledger that names the person has false evidence, or another person's
+  refuted,  // every ledger that names the person has invalid or somebody else's evidence
   uncontested,  // no proof, and no ledger names anybody else
   contested,
 };
 
+// Applies the rules at the top of this file. `revoked` holds the revoked people's names and
+// credentials. At least one claim must be `Claim::Names::revoked`.
 Ownership judge_ownership(const ClaimedCertificate& certificate,
                           const std::set<std::string>& revoked, const Coverage& coverage,
                           const Witnesses& witnesses);

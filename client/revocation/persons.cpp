@@ -20,6 +20,7 @@ const Value& value_at(const std::map<std::string, Value>& all, const std::string
   return found == all.end() ? empty : found->second;
 }
 
+// Returns true if `name` was removed from the node's policy while it had `credential`.
 bool has_left_with(const Witness& witness, const std::string& name, const std::string& credential) {
   const auto* person = witness.policy.find(name);
   return person != nullptr && !person->part &&
@@ -57,11 +58,12 @@ void Witness::see(const Author& author, std::uint64_t time_ms) {
       if (!name.empty()) subjects[in_lower_case(name)].insert(names.credential);
     }
   };
-  // Any other text could pass for somebody else's name, subject or address.
+  // An address is relied on only if it has exactly one `@` and no colon. Any other text could pass
+  // for somebody else's name, subject or address.
   add({names.address, names.local_part},
       std::ranges::count(names.address, '@') == 1 && std::ranges::count(names.address, ':') == 0);
   add({"", names.account}, true);
-  // The issuer has been renamed since.
+  // If the node recorded a different subject, the issuer has been renamed since.
   if (is_subject(author.name) && author.name != names.credential) add({"", author.name}, false);
 }
 
@@ -69,7 +71,8 @@ Persons::Persons(Witnesses witnesses, const std::vector<Coverage::Epoch>& epochs
     : witnesses_(std::move(witnesses)),
       epochs_(epochs.rbegin(), epochs.rend()),
       spared_(std::move(spared)) {
-  // The policies of nodes that have left are out of date.
+  // Epochs with a threshold of fresh ledger copies take precedence, newest first, because the
+  // policies of nodes that have left are out of date.
   std::stable_partition(epochs_.begin(), epochs_.end(), [&](const Coverage::Epoch& epoch) {
     return std::ranges::count_if(voters_of(epoch), &Witness::is_fresh) >= epoch.side.threshold;
   });
@@ -89,7 +92,8 @@ bool Persons::do_enough_say(Unread unread, const std::function<bool(const Witnes
     std::size_t unheard = unread == Unread::agree ? epoch.side.members.size() : 0;
     for (const Witness* voter : voters_of(epoch)) {
       votes += agrees(*voter) ? 1U : 0U;
-      if (unheard > 0 && (voter->is_fresh || agrees(*voter))) --unheard;  // nobody counts twice
+      // A member that has voted in favour must not also count as unread.
+      if (unheard > 0 && (voter->is_fresh || agrees(*voter))) --unheard;
     }
     return votes > 0 && votes + std::min(unheard, epoch.unread) >= epoch.side.threshold;
   });
@@ -117,7 +121,8 @@ std::string Persons::owner_of(const std::string& credential) const {
       if (voter->policy.holders(credential).empty() || !voter->policy.is_complete()) continue;
       const std::string owner = voter->policy.last_owner(credential);
       if (++votes[owner] < epoch.side.threshold) continue;
-      // A subject that has logged in, but never under the name that has left, may be a typo.
+      // If the subject has logged in, but never under the name that was removed, the policy may
+      // have assigned it to that name by a typing mistake.
       const bool is_guess = is_subject(credential) && !users.empty() && !users.contains(owner) &&
                             has_left_with(*voter, owner, credential);
       const bool is_spared = spared_.contains(credential) || spared_.contains(owner);
@@ -203,7 +208,8 @@ Names Persons::former_names(const std::string& name) const {
 }
 
 bool Persons::are_one(const Names& owners) const {
-  std::map<std::string, Names> distinct;  // by issuer; under "" the names, under "@" the addresses
+  // The owners under each issuer's name, the policy names under "", and the addresses under "@".
+  std::map<std::string, Names> distinct;
   for (const std::string& owner : owners) {
     if (spared_.contains(owner)) return false;
     if (!is_subject(owner)) distinct[""].insert(owner);
@@ -236,13 +242,16 @@ Person Persons::person_of(const std::string& owner) const {
       if (!is_key(credential)) person.requesters.insert(credential);
       if (is_key(credential) && do_enough_say(Unread::disagree, has_used)) person.keys.insert(credential);
       for (const auto& [address, account] : last_logins(credential)) {
-        // One provider must not have somebody revoked for whose domain another one speaks.
+        // An address in a trusted domain is followed only if the login also yielded an account.
+        // Otherwise one provider could get a person revoked whose domain another provider is
+        // responsible for.
         if (!account.empty() || !is_in_trusted_domain(address)) take_bearers(address);
         take_bearers(account);
       }
     }
   }
-  // An entry that no list may have would keep all others off it.
+  // Names that a list cannot hold are dropped, because one invalid entry would block the whole
+  // list.
   const auto is_unfit = [](const std::string& name) {
     return !is_printable(name) || name.size() > max_name_size;
   };
@@ -255,13 +264,15 @@ Person Persons::person_of(const std::string& owner) const {
 
 std::vector<Person> Persons::called(const std::string& text) const {
   Names owners = bearers_of(text);
-  // She has never logged in, and would get this account.
+  // An address in a trusted domain that has never logged in is resolved by the account that it
+  // would get, unless some subject already logs in under that account.
   const std::string account = in_lower_case(text.substr(0, text.find('@')));
   const auto has_account = [&](const std::string& subject) { return logs_in_as(subject, account); };
   if (owners.empty() && is_in_trusted_domain(text) &&
       std::ranges::none_of(subjects_ever(account), has_account))
     owners = bearers_of(account);
-  // One ledger can add a meaning here, and can't take one away.
+  // The text may also be a credential, or a subject without its issuer. A single ledger can add a
+  // candidate here, but cannot remove one.
   const bool may_be_bare_subject = owners.empty();
   for (const auto& [identity, witness] : witnesses_) {
     const auto add_if_known = [&, &from = witness](const std::string& credential) {
@@ -306,6 +317,8 @@ void Persons::check_requester(const Author& author, const Names& revoked) {
   }
 }
 
+// Records doubts for the links that this node's policy suggests: a credential whose owner the
+// policies do not establish, or one that passed from a removed name to another name.
 void Persons::guess_by_policy(const Witness& witness, const std::string& name) {
   Names credentials = value_at(witness.policy.persons(), name).ever;
   credentials.insert(name);
@@ -327,7 +340,8 @@ void Persons::guess_by_policy(const Witness& witness, const std::string& name) {
   }
 }
 
-// About a subject's last login, are_one() has decided.
+// Records doubts for the links that this node's logins suggest. A subject is skipped if `name` is
+// its last login and the policies give it an owner, because `are_one()` has decided that case.
 void Persons::guess_by_logins(const Witness& witness, const std::string& name) {
   for (const std::string& subject : value_at(witness.subjects, in_lower_case(name))) {
     const bool is_last = logs_in_as(subject, name);

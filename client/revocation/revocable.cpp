@@ -55,7 +55,9 @@ Unexpected<Error> misread(std::string_view text, std::string_view problem) {
 
 bool is_sha256(std::string_view word) { return in_lower_case(word).starts_with("sha256:"); }
 
-// `SHA256:` as ssh-keygen writes it; other tools write it in small letters, or with a `=` behind.
+// Normalises a fingerprint to the form that ssh-keygen prints. Other tools write the `SHA256:`
+// prefix in lower case or append `=`. Base64 without any capital letter is refused, because it was
+// almost certainly converted to lower case and would no longer match the key.
 Result<Reading> read_fingerprint(std::string_view word) {
   std::string_view digits = word.substr(word.find(':') + 1);
   if (digits.ends_with('=')) digits.remove_suffix(1);
@@ -74,8 +76,8 @@ Result<Reading> read_fingerprint(std::string_view word) {
 
 bool is_md5(std::string_view word) { return in_lower_case(word).starts_with("md5:"); }
 
-// Alone, or in a line of `ssh-keygen -l`: `256 SHA256:… alice@pc (ED25519)`. Nothing where there is
-// none.
+// Reads a fingerprint that is alone in `text`, or is part of a line of `ssh-keygen -l` such as `256
+// SHA256:… alice@pc (ED25519)`. Returns nullopt if `text` has no fingerprint.
 Result<std::optional<Reading>> find_fingerprint(std::string_view text) {
   const std::vector<std::string_view> words = words_of(text);
   if (std::ranges::any_of(words, is_md5)) {
@@ -104,13 +106,14 @@ std::string names_of(const RootIds& roots) {
   return joined_or(names, "none");
 }
 
-// Nodes make no KRL of a list that names a root they don't know: one such entry, and sshd learns of
-// no revocation any more.
+// Serials of unknown roots must be refused. Nodes build no KRL from a list that names a root that
+// they do not know, so one such entry would keep all further revocations from sshd.
 bool is_known(const RootIds& roots, const statement::RootId& id) {
   return std::ranges::any_of(roots, [&](const auto& root) { return root.second == id; });
 }
 
-// ssh-keygen and sshd show decimal; hex must say that it is, or 1234 would be two numbers.
+// Returns an SSH serial in decimal, as ssh-keygen and sshd print it, or nullopt if `digits` is not
+// a number. Hex needs the prefix 0x, because 1234 would otherwise be ambiguous.
 std::optional<std::string> decimal(std::string_view digits) {
   if (!digits.starts_with("0x") && !digits.starts_with("0X")) {
     return is_number(digits) ? std::optional(std::string(digits)) : std::nullopt;
@@ -153,7 +156,8 @@ Result<Reading> read_serial(std::string_view text, const RootIds& roots, Reading
   return typed_id(RevocationType::serial, value, source);
 }
 
-// A certificate's root and serial: what stands before the colon could be a provider's name else.
+// Returns true if `text` has the form ROOT:SERIAL. ROOT must be a known name or look like a root
+// id, because the text could otherwise be an ISSUER:SUBJECT with a numeric subject.
 bool looks_like_serial(std::string_view text, const RootIds& roots) {
   const std::size_t colon = text.find(':');
   if (colon == std::string_view::npos) return false;
@@ -186,7 +190,7 @@ bool is_address(std::string_view text) {
          text.substr(0, at).find_first_of("/: ") == std::string_view::npos;
 }
 
-// Of hex that is written in pairs, as in `42:A5:CA`, how many there are. Else 0.
+// Returns the number of bytes in separated hex such as `42:A5:CA`, or 0 for any other text.
 std::size_t pairs_in(std::string_view text) {
   if (text.size() % 3 != 2) return 0;
   for (std::size_t at = 0; at < text.size(); at += 3) {
@@ -196,7 +200,9 @@ std::size_t pairs_in(std::string_view text) {
   return text.size() / 3 + 1;
 }
 
-// Such a number must not pass for a name, or for ISSUER:SUBJECT. Empty if the text is none.
+// Returns an error message if `text` looks like a certificate's fingerprint or a serial without a
+// root, and otherwise an empty string. Such a number must not be taken for a name or an
+// ISSUER:SUBJECT.
 std::string what_number_is(std::string_view text) {
   constexpr std::size_t fewest_pairs = 8;
   constexpr std::size_t md5_size = 16;
@@ -216,9 +222,10 @@ std::string what_number_is(std::string_view text) {
   return message;
 }
 
-// What somebody may rather have meant; empty where it could well be a name.
+// Returns the reason why `text` is probably not a person's name, or an empty string if it is
+// plausible.
 std::string doubt_of(std::string_view text, const RootIds& roots) {
-  constexpr std::size_t shown_digits = 12;  // of an id that was shortened
+  constexpr std::size_t shown_digits = 12;  // the length of an abbreviated id
   if (text.find_first_of(blanks) != std::string_view::npos) return "has blanks in it";
   const std::size_t colon = text.find(':');
   if (colon != std::string_view::npos) {
@@ -231,7 +238,7 @@ std::string doubt_of(std::string_view text, const RootIds& roots) {
       return "looks like ROOT:SERIAL, and no root that signs certificates is called " +
              std::string(before) + ". Those that do: " + names_of(roots);
     }
-    // ISSUER:SUBJECT, as nodes call whom they know by a token alone.
+    // Nodes use ISSUER:SUBJECT for a person whom they know only from an ID token.
     if (layout::is_name(before) && colon + 1 < text.size()) return {};
   }
   if (text.find('/') != std::string_view::npos || text.starts_with('~')) {
@@ -288,7 +295,8 @@ Result<Reading> read_revocable(std::string_view typed, const RootIds& roots) {
   const bool is_serial = text.starts_with("serial:");
   const bool is_key = text.starts_with("key:");
   const std::string_view rest = is_serial || is_key ? text.substr(text.find(':') + 1) : text;
-  // A comment can hold anything, so the key comes first.
+  // The text is tried as a public key first, because a key's comment can contain anything,
+  // including another key's fingerprint.
   std::optional<Reading> line;
   if (const Result<Reading> read = read_public_text(rest, roots)) {
     line = *read;

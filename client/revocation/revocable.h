@@ -1,15 +1,18 @@
-// What people type to say whom or what to revoke:
+// Parses the arguments by which a user says whom or what to revoke. An entry on a list cannot be
+// withdrawn, and a misread argument leaves the real target valid, so ambiguous input is refused or
+// marked as doubtful. These forms are accepted (revocable_x509.h has those for X.509):
 //
-//   alice, alice@example.com       a person, by the nodes' name and by `sub.id` of attestations
-//   ACME:THUMB                     an ACME account, which lists have as a person
-//   SHA256:…                       a key, by its fingerprint; or the line of `ssh-keygen -l`
-//   ssh-ed25519 AAAA… alice@pc     a key or certificate, as its .pub file has it
+//   alice, alice@example.com       a person, by the nodes' name or an attestation's `sub.id`
+//   ACME:THUMB                     an ACME account, which a list stores as a person
+//   SHA256:…                       a key, by its fingerprint or a line of `ssh-keygen -l`
+//   ssh-ed25519 AAAA… alice@pc     a key or certificate, as in its .pub file
 //   64 hex digits                  a request
-//   ssh-users:8135301253120001311  a certificate, by its root (name or id) and serial; 0x… in hex
-//   person:… key:… request:… serial:…      the same, where it would be read as another one
+//   ssh-users:8135301253120001311  a certificate, by root (name or id) and serial (0x… for hex)
 //
-// Anything could be somebody's name. So a name is never more than a guess, and whoever asks has to
-// look it up (known_people.h): an entry on a list can't be taken back.
+// The prefixes `person:`, `key:`, `request:` and `serial:` force a type.
+//
+// Almost any text could be somebody's name. A result that is a name is therefore only a guess,
+// which the caller must check with known_people.h.
 
 #pragma once
 
@@ -26,56 +29,64 @@
 
 namespace quorate::trust {
 
-inline constexpr std::size_t max_name_size = 320;  // of a person on a list
+// the maximum length of a person's name on a list
+inline constexpr std::size_t max_name_size = 320;
 
+// A person, key, request or certificate to revoke.
 struct Revocable {
   statement::RevocationType type;
-  std::string value;        // as a list has it
-  std::uint64_t until = 0;  // of its entry, once that is known: a person's other names get the same
+  std::string value;  // in the form that a list entry has
+  // When the entry ends, or 0 while that is unknown. Entries for a person's other names end at the
+  // same time.
+  std::uint64_t until = 0;
 };
 
 using RootIds = std::map<std::string, statement::RootId, std::less<>>;  // by name
 
-// When a certificate of those roots has expired everywhere: sshd's clocks differ.
+// How long after its expiry a certificate is still treated as valid, because the clock of an SSH
+// server may be behind.
 inline constexpr std::uint64_t clock_tolerance_s = std::uint64_t{60} * 60;
 
+// The interpretation of one argument, and how reliable that interpretation is.
 struct Reading {
   Revocable what;
-  // Of a certificate that was shown whole: when it ends. Unix seconds.
+  // The expiry in Unix seconds, if the user supplied a whole certificate. See also `is_x509`.
   std::optional<std::uint64_t> valid_before = {};
 
   enum class Form {
-    certain,   // nothing else looks like this, or a word before it says so
-    name,      // somebody could be called so
-    doubtful,  // rather something else than a name: `doubt` says what
+    certain,  // the syntax is unambiguous, or a prefix gave the type
+    name,  // a plausible name, which the caller must look up
+    doubtful,  // read as a name, but probably something else; `doubt` explains
   };
   Form form = Form::certain;
   std::string doubt = {};
 
-  std::string key = {};  // of a certificate that was shown whole: its subject's fingerprint
-  bool is_x509 = false;  // then `valid_before` is there, if only as the latest that it can be
+  std::string key = {};  // the certified key's fingerprint, if a whole certificate was supplied
+  bool is_x509 = false;  // if true, `valid_before` is set, though perhaps only to an upper bound
 
-  // Of a serial or request id.
+  // Where a serial or request id came from. `check_typed_id()` looks up the typed ones.
   enum class Source {
-    other,     // it is none, or was read from the certificate or request itself
-    typed,     // so it may be mistyped
-    insisted,  // typed, with `serial:` or `request:` before it
+    other,  // not an id, or read from the certificate or request itself
+    typed,  // typed by the user, and so possibly mistyped
+    insisted,  // typed with a prefix such as `serial:` or `request:`
   };
   Source source = Source::other;
-  // Of an X.509 serial without letters: the one that its digits mean as a decimal number. If that
-  // is what they probably mean, `doubt` says why, and it must not be entered.
+  // For an X.509 serial without letters, the value of its digits in decimal; `what` has them as
+  // hex. If the user probably meant decimal, `doubt` says why, and the caller must not list `what`
+  // unless a ledger has that serial.
   Bytes as_decimal = {};
 };
 
-// `roots`: those that sign certificates. `usage` says what is wrong, and what to write instead.
+// Parses one argument. `roots` are the roots that sign certificates. Fails with `usage` and a
+// message that says what to write instead.
 Result<Reading> read_revocable(std::string_view text, const RootIds& roots);
 
-// What stands in a .pub file: a key by its fingerprint, a certificate by its serial. `usage` where it
-// is a certificate of none of these roots, or its signature is wrong; else fails as ssh::read_key()
-// does.
+// Parses the contents of a .pub file. A key yields its fingerprint, and a certificate its serial.
+// Fails with `usage` if a certificate has an invalid signature or the serial 0, or is from none of
+// `roots`. Other failures are those of `ssh::read_key()`.
 Result<Reading> read_public_text(std::string_view text, const RootIds& roots);
 
-// `<root id in hex>:<serial>`
+// Returns the list entry value for an SSH certificate: `<root id in hex>:<decimal serial>`.
 std::string serial_value(const statement::RootId& root_id, std::uint64_t serial);
 
 }  // namespace quorate::trust

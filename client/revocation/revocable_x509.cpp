@@ -23,8 +23,10 @@ Reading x509_reading(const X509Root& root, const x509::Serial& serial, std::uint
           .is_x509 = true};
 }
 
+// The size in bytes of the serials that nodes assign.
 constexpr std::size_t derived_size = 16;
-// A serial in hex of more bytes than this has a letter, but for one in 3,000.
+// A random serial of more bytes than this has a letter in its hex form, except in about one case in
+// 3,000. If it has none, it is probably decimal.
 constexpr std::size_t longest_without_letters = 8;
 
 X509Roots::const_iterator skip_root(std::string_view& text, const X509Roots& roots) {
@@ -33,7 +35,8 @@ X509Roots::const_iterator skip_root(std::string_view& text, const X509Roots& roo
   });
 }
 
-// Empty if a character is no digit of that base, or the number is too large.
+// Converts lower-case digits to a big-endian serial without leading zeros. Returns an empty serial
+// if a character is not a digit of `base`, or the number is too large.
 x509::Serial serial_in_base(std::string_view digits, unsigned base) {
   if (digits.empty()) return {};
   x509::Serial serial(x509::serial_limit, 0);
@@ -51,10 +54,10 @@ x509::Serial serial_in_base(std::string_view digits, unsigned base) {
   return {std::find_if(serial.begin(), serial.end() - 1, is_set), serial.end()};
 }
 
-// In lower case, and without what copying brings along.
+// Returns `text` in lower case and on one line, without the stray characters that pasting can add.
 std::string as_copied(std::string_view text) {
   std::string plain = in_lower_case(saved::tidied(text).value_or(""));
-  // The certificate dialog of Windows puts it in front of each value.
+  // The Windows certificate dialog puts this invisible character in front of each value.
   constexpr std::string_view left_to_right_mark = "\xe2\x80\x8e";
   if (const std::size_t at = plain.find(left_to_right_mark); at != std::string::npos)
     plain.erase(at, left_to_right_mark.size());
@@ -85,7 +88,7 @@ Unexpected<Error> refuse_roots_own() {
 Result<Reading> read_x509_file(const std::vector<Bytes>& certificates, const X509Roots& roots) {
   std::optional<Reading> found;
   const std::set<Bytes> distinct(certificates.begin(), certificates.end());
-  std::set<Bytes> issuers;  // of other certificates than their own
+  std::set<Bytes> issuers;  // the issuer names of the certificates that are not self-issued
   for (const Bytes& der : distinct) {
     QUORATE_TRY(const x509::Certificate read, x509::read_certificate(der));
     if (read.issuer != read.subject) issuers.insert(read.issuer);
@@ -95,7 +98,9 @@ Result<Reading> read_x509_file(const std::vector<Bytes>& certificates, const X50
     if (read.key && std::ranges::count(roots, *read.key, &X509Root::key) > 0) continue;
     const auto root = std::ranges::find_if(
         roots, [&](const X509Root& candidate) { return x509::is_signed_by(der, candidate.key); });
-    // A parent is passed over. What a root has issued under its own name is none.
+    // The issuer of another certificate in the file is part of the chain, and is skipped. The
+    // exception is a certificate that a root issued with the root's own subject, which only looks
+    // like an issuer.
     if (issuers.contains(read.subject) && (root == roots.end() || read.subject != read.issuer))
       continue;
     if (root == roots.end()) {
@@ -133,7 +138,7 @@ Result<std::optional<Reading>> read_x509_serial(std::string_view text, const X50
   }
   const x509::Serial& serial = parsed->as_hex.empty() ? parsed->as_decimal : parsed->as_hex;
   if (serial == root->own_serial) return refuse_roots_own();
-  // A serial does not say when its certificate ends.
+  // A serial does not reveal the certificate's expiry, so the maximum lifetime is assumed.
   Reading read = x509_reading(*root, serial, now_s + x509::longest_leaf_validity_s);
   read.source = has_serial_prefix || is_person ? Reading::Source::insisted : Reading::Source::typed;
   if (is_entry || (!root->is_imported && serial.size() == derived_size)) return read;
@@ -165,7 +170,7 @@ std::optional<ShownSerial> read_shown_serial(std::string_view text) {
   const std::string plain = as_copied(text);
   std::string_view rest = std::string_view(plain).substr(0, plain.find_last_not_of(' ') + 1);
   drop_label(rest, "");
-  // Programs write this label before both hex and decimal.
+  // This label does not imply a base: programs print it before both hex and decimal serials.
   drop_label(rest, "serial number:");
   bool is_hex = drop_label(rest, "serial=");
   std::string_view decimal_part;

@@ -10,9 +10,12 @@
 namespace quorate::revocation {
 namespace {
 
-// How often a run begins again because of other keepers' lists.
+// The maximum number of times that signing is repeated because other clients published lists
+// meanwhile.
 constexpr int most_merges = 5;
 
+// Succeeds if `list` is the node's only newest list. A second list with the same number is a fork,
+// which must be merged before the node counts as a holder.
 Status check_holds(const Shown& node_state, const SignedList& list) {
   if (node_state.newest == std::set{list.document}) return Done{};
   if (QUORATE_PLANTED(fork_unmerged) && !node_state.newest.empty() && !node_state.problem) return Done{};
@@ -33,6 +36,7 @@ Status check_is_in_epoch(const nodes::Surveyed& response, const ceremony::EpochR
   return Done{};
 }
 
+// Returns true if a threshold of the revocation root's own members report it as `unknown_root`.
 bool is_forgotten(const ListExchange& exchange, const RootId& root_id,
                   const std::vector<ceremony::EpochRecord>& roots) {
   const auto root = std::ranges::find(roots, root_id, &ceremony::EpochRecord::root_id);
@@ -44,6 +48,7 @@ bool is_forgotten(const ListExchange& exchange, const RootId& root_id,
          std::ranges::count_if(root->members.members, refuses) >= root->members.threshold;
 }
 
+// The state of one run. Step numbers refer to the list at the top of revoking.h.
 class Revoking {
  public:
   Revoking(nodes::Nodes& nodes, ListHome& home, ListExchange& exchange, const Keeper& keeper,
@@ -93,6 +98,7 @@ class Revoking {
     return Done{};
   }
 
+  // Stops counting the nodes that would not recognise a revoked person by address at a first login.
   void discount_older_nodes() {
     for (Holders& holders : out_.holders) {
       if (!fits_purpose(statement::Kind::ssh_user, holders.root.purpose)) continue;
@@ -128,7 +134,8 @@ class Revoking {
     return Done{};
   }
 
-  // A member that waits neither signs nor counts.
+  // Takes a snapshot of the nodes and tries to finish pending hand-overs, because a member that
+  // waits for one neither signs nor counts as a holder.
   Status survey_and_hand_over() {
     QUORATE_CHECK(take_survey());
     bool has_changed = false;
@@ -140,7 +147,8 @@ class Revoking {
     return take_survey();
   }
 
-  // The members of the list's root and of the X.509 roots that are not known to have the feature.
+  // Returns the members of the revocation root and of the X.509 roots that are not known to support
+  // batches.
   std::vector<std::string> members_without_batches() const {
     std::set<std::string> names;
     for (const ceremony::EpochRecord& root : survey_.roots) {
@@ -172,8 +180,9 @@ class Revoking {
             lacking.front() + " does not");
   }
 
-  // A new root must not begin without what another root has revoked. Once it has a list this only
-  // warns, or a root that its members don't trust could stop its renewals.
+  // Checks that this root can copy what other revocation roots have revoked. A new root must not
+  // start without those entries, so its first list is refused. Later lists only cause a warning.
+  // Otherwise a root that the members do not trust could block this root's renewals.
   Status check_can_copy() const {
     const auto own =
         std::ranges::find(survey_.roots, goal_.root_id, &ceremony::EpochRecord::root_id);
@@ -226,7 +235,8 @@ class Revoking {
     return next_list(exchange_.lists(), wanted_, options);
   }
 
-  // Step 2: as many lists as it takes. Returns whether it signed one.
+  // Step 2: signs and publishes lists until nothing more can be added. One list may add only a
+  // limited amount, so it can take several. Returns true if it signed any.
   Result<bool> sign_what_lacks() {
     for (bool has_signed = false;; has_signed = true) {
       QUORATE_TRY(const NextList next, plan());
@@ -245,7 +255,8 @@ class Revoking {
     }
   }
 
-  // Whether another try could end otherwise.
+  // Gathers the lists again if the signing failure may come from the client or a node being out of
+  // date. Returns true if that changed anything, so that a retry could succeed.
   Result<bool> recover_from(const Error& reason) {
     const bool is_about_the_list = reason.code == Code::field_not_allowed ||
                                    reason.code == Code::list_full || reason.code == Code::batch_missing ||
@@ -254,7 +265,8 @@ class Revoking {
     return exchange_.gather();
   }
 
-  // Steps 2 and 3. Fails only where nothing can be counted.
+  // Steps 2 and 3. A failure to sign is recorded in `out_` and is not returned, so that the holders
+  // of an earlier list can still be counted. Fails only if gathering or taking the snapshot does.
   Status enter_and_count() {
     for (int merges = 0;; ++merges) {
       const Result<bool> has_signed = sign_what_lacks();
@@ -293,10 +305,11 @@ class Revoking {
         }));
   }
 
+  // Step 4: searches the ledgers, and appends to `wanted_` the entries that are new or last longer.
   Status look_up(const Counted& counted) {
     if (!keeper_.find_certificates) return Done{};
     QUORATE_TRY(out_.found, keeper_.find_certificates(counted));
-    // Somebody has settled these, by naming them.
+    // A doubt is settled if somebody has already put the certificate or name on the list.
     const Entries& listed = exchange_.lists().entries(goal_.root_id);
     std::erase_if(out_.found.in_doubt, [&](const Doubt& doubt) {
       return listed.find(doubt.entry.type, doubt.entry.value).until >=
@@ -312,6 +325,8 @@ class Revoking {
     return Done{};
   }
 
+  // Fills `out_.entered`. As a final check, it records a failure if a wanted entry is missing from
+  // the newest list or ends too early there, unless a full list explains that.
   void report_entries() {
     const Entries& listed = exchange_.lists().entries(goal_.root_id);
     const std::uint64_t now_s = home_.now_s();
@@ -322,7 +337,8 @@ class Revoking {
       const bool is_first = reported.find(entry.type, entry.value).until == 0;
       if (is_listed && is_first) out_.entered.push_back(entry);
       reported.add(entry, {}, Entries::Age::newest);
-      // Only so far ahead, because a list shortens an end that is beyond its reach.
+      // A list shortens entries that exceed its maximum lifetime, so at most half of that is
+      // required.
       const std::uint64_t needed =
           std::min(entry.until, now_s + statement::longest_entry_life_s / 2);
       if (out_.without_room.empty() && entry.until > now_s + ahead_s &&

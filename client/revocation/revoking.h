@@ -1,19 +1,24 @@
-// One run of `quorate revoke`, from the first list to the last count. Promise 10 of SECURITY.md
-// rests on its order:
+// Runs `quorate revoke`. The difficulty is a race: a person can obtain new certificates until
+// enough nodes store the list that revokes them, so an earlier search of the ledgers could miss
+// some. Promise 10 of SECURITY.md therefore depends on this order:
 //
-//   1. gather the lists of the home and of all nodes            the caller, before it asks the person
-//   2. have the next list signed, and publish it
-//   3. count who holds it; if another list turned up, merge and go back to 2
-//   4. pull the ledgers again, and look for certificates        nothing more is signed by now
-//   5. enter those, and the person's other names, by 2 and 3; go back to 4 if she asked under those
-//   6. make the CRLs                                            the caller, also after a shortfall
+//   1. The caller gathers the lists of the home and all nodes, before it prompts the user.
+//   2. Have the next list signed, and publish it.
+//   3. Count the members that store it. If a concurrent list has appeared, merge it and go
+//      back to step 2, at most five times.
+//   4. Pull the ledgers again and search them for certificates. By now the counted members
+//      sign nothing more for the listed names.
+//   5. List those certificates and the person's other names, by steps 2 and 3. If new names
+//      were found, go back to step 4.
+//   6. The caller makes the CRLs, even after a shortfall.
 //
-// Once a list is signed it does all that it can, and reports at the end.
+// Once a list is signed, the run does as much as it can and reports problems at the end, in
+// `Outcome`.
 //
-// Step 3 goes back five times at most. If no ledger has more than 5,000 records, the caller also
-// reads them in step 1, to show what it finds. It reads longer ones then only if nothing else can
-// say what is meant: a serial, a request id, or a name that is in no group. `--renew` reads no
-// ledgers, and only warns of too few holders.
+// If no ledger has more than 5,000 records, the caller also searches them in step 1, as a preview.
+// It reads longer ledgers at that point only if it needs them to identify a target: a serial, a
+// request id, or a name that is in no group. `--renew` reads no ledgers, and treats too few holders
+// as a warning.
 
 #pragma once
 
@@ -31,87 +36,100 @@
 
 namespace quorate::revocation {
 
-// Whether enough members of each root hold a revocation list. With n - t + 1 of them, every t that
-// could sign include one that refuses, and so does every hand-over.
-//
-// A home can't count the holders of a root that it has not pinned, as when the home is new and the
-// members are down. If the trust bundle names that root and it may still sign, or if t of its
-// members describe it, the command fails with `too_few_holders`. If fewer nodes describe it, the
-// command warns, and `complete` is false.
-//
-// A node without the feature `addresses` looks up only the name that its policy gives. If it offers
-// logins, and the person has no known subject, it does not count as a holder.
-//
-// `quorate` creates, imports or deals a root only if fewer than t of its members lack the lists.
-// For a revocation root, none may.
 
+// A member that does not count as a holder of the list, with the reason.
 struct Absent {
-  std::string member;  // its name, or the beginning of its key if the client did not ask it
+  std::string member;  // its name, or a prefix of its key if the client did not contact it
   Error why;
 };
 
+// The members of one root that store a revocation list. n - t + 1 holders are enough: every set of
+// t members that could sign, or perform a hand-over, then includes one that has the list.
+//
+// A node without the feature `addresses` checks the list only for the name that its policy gives a
+// requester. If such a node offers logins and the revoked person has no known subject, `revoke()`
+// does not count it as a holder for roots that sign SSH user certificates.
 struct Holders {
   ceremony::EpochRecord root;
   std::set<ed25519::Point> counted = {};
   std::vector<Absent> absent = {};
-  std::vector<std::string> of_older_release = {};  // they count, and can't keep the promise
+  // Counted members that lack the feature `revocation`, and so cannot uphold promise 10.
+  std::vector<std::string> of_older_release = {};
 
   std::size_t needed() const { return root.members.members.size() - root.members.threshold + 1; }
   bool are_enough() const { return counted.size() >= needed(); }
-  // How many members may be corrupt.
+  // Returns how many corrupt members the revocation tolerates: t - 1, less the absent members and
+  // those of an older release, but at least 0.
   std::size_t survives() const;
 };
 
-// One for each root that is not retired. A member counts if it `holds` the list or change, and
-// afterwards described the root in the survey's epoch and did not wait. So the survey must be younger
-// than the responses behind `holds`: else the member may have left before it took the document.
+// Counts the holders of a list or signed change, for each root that is not retired. A member counts
+// if `holds` succeeds for it, and `survey` shows it in the root's current epoch and not waiting for
+// a hand-over.
+//
+// `survey` must have been taken after the responses on which `holds` relies. Otherwise a member
+// might have left the epoch before it stored the document.
 std::vector<Holders> count_holders(const nodes::Survey& survey,
                                    const std::function<Status(const nodes::Node&)>& holds);
 
-// A revocation root of whose lists the node should hold the newest, and does not; none if the node
-// knows all that is revoked. The lists of one root will do if they have the others' entries. A root
-// that a threshold of its own members have forgotten does not count. `exchange` has gathered.
+// Returns a revocation root whose newest list `node` should store but does not, or nullopt if the
+// node knows everything that is revoked. A missing list is ignored if the node stores the list of
+// another root that has all of its entries, or if a threshold of the root's own members have
+// forgotten the root. Call `exchange.gather()` first.
+//
+// `quorate` creates, imports or deals a root only if fewer than t of its members lack the lists.
+// For a revocation root, no member may lack them.
 std::optional<RootId> lacking_list(const ListExchange& exchange, const nodes::Node& node,
                                    const std::vector<ceremony::EpochRecord>& roots,
                                    std::uint64_t now_s);
 
-// A root that may be able to sign, and is not among the survey's: too few nodes vouched for it.
+// A root that may be able to sign, but that the home has not pinned because too few nodes vouched
+// for it, as when the home is new and the members are down. Its holders cannot be counted. If
+// `is_certain` is set, the command fails with `too_few_holders`. Otherwise it warns, and reports
+// `complete` as false.
 struct UnpinnedRoot {
   std::string name;
-  bool is_certain;  // by the bundle or a threshold of its members; one node could make a root up
+  // True if the trust bundle or a threshold of the root's members confirm that the root exists. A
+  // single node could invent one.
+  bool is_certain;
 };
-// Those that a member describes, and those of the bundle that have members in the roster.
+// Returns the roots that may sign but are missing from `survey.roots`. These are the unretired
+// roots that one of their members describes, and the bundle's roots that have a member in `roster`
+// and at least a threshold of members that did not respond.
 std::vector<UnpinnedRoot> unpinned_roots(const nodes::Survey& survey,
                                          const std::set<ed25519::Point>& roster,
                                          const std::vector<statement::TrustRoot>& bundle_roots);
 
-// What the run needs of the program around it.
+// The callbacks through which `revoke()` takes snapshots, signs lists and searches the ledgers.
 struct Keeper {
   nodes::TakeSurvey survey;
-  // Has the root sign it. A refusal fails with the nodes' code, from 100 on.
+  // Has the revocation root sign the list. If the nodes refuse, it fails with their code (100 or
+  // above).
   std::function<Result<attestation::Envelope>(const NextList&)> sign_list;
-  // Pulls the ledgers, and reads all copies. Empty: nothing is looked up. Each call also seeks the
-  // names that the earlier ones have found.
+  // Pulls the ledgers and searches all copies. Each call must also search for the names that
+  // earlier calls found. If this is empty, steps 4 and 5 are skipped.
   std::function<Result<Found>(const Counted&)> find_certificates = {};
 };
 
+// What a run should put on the list of the revocation root `root_id`, and when it signs a new list.
 struct Goal {
   enum class Signing {
-    always,    // a revocation
-    when_due,  // a renewal: once half of the newest list's time has passed, or it lacks something
-    when_needed,  // only if the newest list lacks something
+    always,  // for a revocation: even if the newest list has every entry
+    when_due,  // for a renewal: if the newest list is past half its lifetime or lacks an entry
+    when_needed,  // only if the newest list lacks an entry
   };
   RootId root_id;
   std::vector<RevocationEntry> entries = {};
   Signing signing = Signing::always;
   std::uint64_t valid_s = statement::longest_list_life_s;
-  std::string list_name = "revoked";  // where there is no list yet
+  std::string list_name = "revoked";  // used only for the root's first list
   bool wants_batches = false;
   Limits limits = {};
 };
 
-// Any new list voids one that waits for approvals. So a timer then signs none, unless `newest` would
-// end within two days.
+// Returns true if a timer must not sign a list now, because any new list would invalidate
+// `waiting`, which is still collecting approvals. Once `newest` is within two days of being
+// overdue, the renewal takes priority.
 inline bool must_leave_waiting(const statement::RevocationContents& newest,
                                const statement::RevocationContents& waiting, std::uint64_t now_s) {
   return waiting.number > newest.number &&
@@ -119,34 +137,41 @@ inline bool must_leave_waiting(const statement::RevocationContents& newest,
 }
 
 struct Outcome {
-  // What ended the signing or the look-up early; `io` where the home could not store a list.
+  // The first error of the run, such as one that ended the signing or the search early. It is `io`
+  // if the home could not store a list.
   std::optional<Error> failure = {};
   std::size_t lists_signed = 0;
+  // The entries from the goal and from the search that are on the newest list.
   std::vector<RevocationEntry> entered =
-      {};  // of the goal's and the ledgers', as far as they are on the list
+      {};
   std::vector<RevocationEntry> without_room = {};
-  std::size_t copied = 0;  // entries of other roots' lists
+  std::size_t copied = 0;  // the number of entries copied from other roots' lists
   bool has_begun_batches = false;
   std::size_t holding_nodes = 0;
-  std::vector<Holders> holders = {};  // empty if there is no list, or it was not counted
+  std::vector<Holders> holders = {};  // empty if there is no list, or the run ended before counting
   Found found = {};
-  std::vector<ceremony::EpochRecord> x509_roots = {};  // that are not retired: each needs a CRL
+  std::vector<ceremony::EpochRecord> x509_roots = {};  // the unretired ones, which each need a CRL
 
-  // In the order in which they count.
+  // The ways in which a revocation can be incomplete, in order of precedence.
   enum class Shortfall { none, list_full, too_few_holders, too_few_ledgers, in_doubt };
-  // Promise 10 holds if there is neither a failure nor this.
+  // Returns the first shortfall that applies. Promise 10 holds if this is `none` and `failure` is
+  // empty.
   Shortfall shortfall() const;
 };
 
-// `exchange` has gathered. `home` is the one that it was made with.
+// Performs steps 2 to 5. Call `exchange.gather()` first, and pass the `home` with which `exchange`
+// was constructed. The caller must check both `failure` and `shortfall()` of the result.
 Outcome revoke(nodes::Nodes& nodes, ListHome& home, ListExchange& exchange, const Keeper& keeper,
                const Goal& goal);
 
-// What revoke() would have signed first, and who holds the present list. It signs and sends nothing.
+// The result of a dry run: the first list that `revoke()` would sign, and who stores the current
+// list.
 struct Plan {
   NextList next;
-  Outcome outcome;  // only `holders` and `x509_roots`
+  Outcome outcome;  // only `holders`, `holding_nodes` and `x509_roots` are set
 };
+// Performs a dry run of `revoke()`. It takes a snapshot of the nodes, but signs and publishes
+// nothing.
 Result<Plan> plan_revocation(nodes::Nodes& nodes, ListHome& home, ListExchange& exchange,
                              const nodes::TakeSurvey& survey, const Goal& goal);
 

@@ -10,15 +10,17 @@
 namespace quorate::trust {
 namespace {
 
-constexpr std::size_t most_requests = 500'000;  // a search holds their ids in memory
+// bounds the request ids that a search has in memory
+constexpr std::size_t most_requests = 500'000;
 
 std::string as_term(ByteView bytes) { return std::string(text_of(bytes)); }
 
-// Returns when it ends at the latest.
+// Adds the terms of an approved certificate. Returns its latest possible expiry, or 0 if
+// `read_approval()` rejects the record.
 std::uint64_t add_certificate_terms(const record::Record& record, const FindText& text,
                                     RecordTerms& terms) {
   const auto& verdict = std::get<record::Verdict>(record.body);
-  // Which roots sign which kinds.
+  // This fact tells `LedgerCoverage` which kinds of certificate the root signs.
   terms.all.push_back({Field::fact, as_term(verdict.root_id) + static_cast<char>(verdict.kind)});
   terms.kind = is_x509(statement::Kind{verdict.kind}) ? certs::Kind::x509 : certs::Kind::ssh_host;
   const std::optional<Approved> approved = read_approval(record, text, terms.kind);
@@ -44,7 +46,8 @@ void add_author_terms(const Author& author, RecordTerms& terms) {
   if (author.credential && author.credential->token) {
     for (const std::string& key : search_keys(*author.credential))
       terms.all.push_back({Field::claim, key});
-    // Many claims differ in every token. Addresses and truth values seldom do.
+    // Many claims differ in every token, and would make each login a separate fact. So a claim's
+    // value is included only if it is `true` or looks like an address, as those seldom change.
     use.append("\n").append(author.credential->token->issuer.value_or(""));
     for (const auto& [claim, values] : author.credential->token->claims) {
       const std::string value = values.size() == 1 ? values.front() : "";
@@ -61,8 +64,8 @@ class RequestSelector {
  public:
   explicit RequestSelector(const Select& select) : select_(select) {}
 
-  // Selects what the query finds, and what all ledgers say of the same requests. `visit` gets the
-  // approvals of certificates among those.
+  // Selects the records that match `query`, and then every ledger's records of the same requests,
+  // so that conflicting claims are seen too. `visit` receives the certificate approvals among them.
   Status add(const Query& query, const SeeSelected& visit = {}) {
     Query requests;
     QUORATE_CHECK(select_(query, [&](const record::Record& record, const FindText&) {
@@ -190,7 +193,8 @@ Status select_for(const certs::Filter& filter, std::uint64_t now_s, const Select
     return fail(Code::too_large, "all certificates are wanted");
   }
   if (is_unfiltered) first.terms.insert({Field::root, "", since_s});
-  Query renewals;  // a person's are hers, and a server's have its names
+  // Possible renewals are found by requester for personal certificates, and by name for all others.
+  Query renewals;
   const auto add_renewal_terms = [&](const record::Record& record, const FindText& text) {
     const RecordTerms terms = terms_of(record, text);
     for (const Term& term : terms.all) {

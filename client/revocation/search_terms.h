@@ -1,10 +1,12 @@
-// What an index keeps of a ledger's records, and which records each search must then read.
+// Lets a search use an index instead of reading whole ledgers. `terms_of()` defines the terms under
+// which a record is indexed, and `select_for()` defines the terms that each search looks up.
 //
-// A search decides as it does without an index, from fewer records. Reading more is always harmless, so
-// an index may give more than was asked for. It must never give less.
+// The index only chooses records. The same code decides with or without it, and must reach the same
+// result. An index may therefore return extra records, but must never omit one that matches.
 //
-// Terms depend on no policy: a search turns the people into names, and those into terms.
-// A change to the terms needs a new version in client/index/index.cpp.
+// Terms do not depend on any policy, so a policy change leaves the index valid. A search resolves
+// people to names first, and then looks up the terms for those names. Any change to the terms
+// requires a new version in client/index/index.cpp.
 
 #pragma once
 
@@ -13,31 +15,33 @@
 namespace quorate::trust {
 
 enum class Field : std::uint8_t {
-  background,  // ceremonies. With the value `people`: changes of people
-  fact,        // such as that a root signs a kind. A lookup finds the last record of every fact
-  use,         // the same for facts about people, such as that a name has used a key
-  time,        // every record. It has no value
-  root,        // every approval of a certificate also has it without a value
-  request,     // the first `request_prefix` bytes of its id
+  background,  // ceremony records or, with the value `people`, changes to a policy's people
+  fact,  // e.g. that a root signs a kind; a lookup returns the last record of every fact
+  use,  // like `fact`, but about people, e.g. that a name has used a key
+  time,  // on every record, with an empty value
+  root,  // the root id; certificate approvals also have this field with an empty value
+  request,  // the first `request_prefix` bytes of the request id
   document,
   code,
-  person,  // person_term() of whoever asked or approved, or an ACME account
-  key,     // the fingerprint of a certified key, or of one that asked for a certificate
-  claim,   // requester::search_keys() of a token
-  serial,  // as certs::Certificate has it
-  name,    // in a certificate, in lower case
-  erased,  // certificates without their statement or requester
+  person,  // `person_term()` of a requester, an approver or an ACME account
+  key,  // the fingerprint of a certified key or of a requester's key
+  claim,  // each of the `requester::search_keys()` of an ID token
+  serial,  // in the format of `certs::Certificate::serial`
+  name,  // a name in a certificate, in lower case
+  erased,  // verdicts with a missing or unreadable author, or a certificate without a statement
 };
 inline constexpr std::size_t request_prefix = 8;
 
+// Returns `name` cut to `max_name_size`, with `?` for each unprintable character.
 std::string person_term(std::string_view name);
 std::string request_term(ByteView id);
 
 struct Term {
   Field field;
   std::string value = {};
-  // Of a record's terms: when its certificate ends at the latest, or 0; for `time`, when it was written.
-  // A lookup passes over those with an earlier time than its own.
+  // In a record's term, this is the latest expiry of the approved certificate or access statement,
+  // or 0 if there is none. For `Field::time`, it is when the record was written. In a query's term,
+  // it is a lower bound: records with an earlier time are skipped.
   std::uint64_t time_s = 0;
 
   friend auto operator<=>(const Term&, const Term&) = default;
@@ -45,7 +49,7 @@ struct Term {
 
 struct RecordTerms {
   std::vector<Term> all = {};
-  certs::Kind kind = {};  // of a certificate
+  certs::Kind kind = {};  // meaningful only if the record approves a certificate
   bool is_serial_chosen = false;
 };
 
@@ -55,19 +59,24 @@ struct Query {
   std::set<Term> terms;
 };
 
-// Selects the records of all ledgers that have one of the terms, and shows them to `see`, if there is one.
 using SeeSelected = std::function<void(const record::Record& record, const FindText& text)>;
+// Adds to the selection the records, from all ledgers, that match any term of `query`. It also
+// passes them to `visit`, unless that is empty.
 using Select = std::function<Status(const Query& query, const SeeSelected& visit)>;
 
-// All that LedgerCoverage learns from, and the logins that may have one of these names.
+// Returns a query for all records that `LedgerCoverage` needs, and for the logins that may have one
+// of `names`.
 Query background_query(const Names& names = {});
 
-// Both fail as `select` does, and with `too_large` where it is better to read everything.
-// For Certificates, whose `last_ends` are then right only if nothing is sought. `people` are all names
-// and credentials that may be of concern. Returns Sought::wholly_shown.
+// Selects the records that `Certificates` needs, and returns the value for `Sought::wholly_shown`.
+// `people` are all names and credentials that may be relevant. With this selection,
+// `Remarks::last_ends` is accurate only if `targets.revoked` is empty.
+//
+// Fails as `select` does, or with `too_large` if the caller should read all records instead.
 Result<std::set<record::Hash>> select_for(const Sought& targets, const Names& people,
                                           std::uint64_t now_s, const Select& select);
-// For an Inventory, from which certs::select() then takes the same with this filter.
+// Selects the records that an `Inventory` needs for `certs::select()` to give the same result with
+// `filter` as it would from all records. Fails like the overload above.
 Status select_for(const certs::Filter& filter, std::uint64_t now_s, const Select& select);
 
 }  // namespace quorate::trust

@@ -15,7 +15,7 @@
 namespace quorate::trust {
 namespace {
 
-// What the subscribers may still take.
+// Tracks how much of the list's capacity subscribers may still use.
 class SubscribersCapacity {
  public:
   SubscribersCapacity(const revocation::KnownLists& lists, const AdmissionTerms& options)
@@ -34,7 +34,7 @@ class SubscribersCapacity {
     }
   }
 
-  // Whether there was room for it.
+  // Reserves capacity for an entry of `size` bytes. Returns false if there is not enough.
   bool take(const statement::RootId& root_id, std::size_t size) {
     const auto [count, is_first] = certificates_.try_emplace(root_id);
     if (is_first) count->second = listed_.count_certificates(root_id, terms_.now_s);
@@ -45,7 +45,7 @@ class SubscribersCapacity {
     return true;
   }
 
-  // Then the certificates must move into batches, so that the other half stays free.
+  // Returns true if the certificates must move into batches to keep half of the list free.
   bool is_beyond_half() const { return bytes_ > half_of_the_list(); }
 
  private:
@@ -58,7 +58,8 @@ class SubscribersCapacity {
   std::map<statement::RootId, std::size_t> certificates_;
 };
 
-// A time that is still to come was written by a wrong clock.
+// Returns true if it is too soon for another list. A `last_list_s` in the future came from a wrong
+// clock and is ignored.
 bool is_within_gap(const AdmissionTerms& options) {
   return options.last_list_s <= options.now_s && options.now_s - options.last_list_s < options.gap_s;
 }
@@ -103,14 +104,14 @@ Admitted admit_subscribers(const revocation::KnownLists& lists,
   if (requested.empty()) return out;
   const revocation::Entries& listed = lists.entries(options.list_root);
   SubscribersCapacity capacity(lists, options);
-  // Well within what one list may add, so that they never cause a second one.
+  // The limit is well below what one list may add, so that subscribers never cause a second list.
   const std::size_t max_added = is_within_gap(options) ? 0 : options.limits.added_bytes * 7 / 8;
   std::size_t added = 0;
   std::set<std::string_view> seen;
   for (const statement::RevocationEntry& entry : requested) {
     const auto certificate = certificate_in(entry);
-    // An entry that ends sooner is extended. Only so far ahead, because a list shortens an end that
-    // is beyond its reach.
+    // An existing entry that ends too early is extended. A list shortens entries that exceed its
+    // maximum lifetime, so at most half of that is required.
     const std::uint64_t needed =
         std::min(entry.until, options.now_s + statement::longest_entry_life_s / 2);
     if (!certificate || listed.find(entry.type, entry.value).until >= needed ||

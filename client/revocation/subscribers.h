@@ -1,11 +1,12 @@
-// Which of the certificates that ACME subscribers ask to revoke go on the next list. The front end that
-// hands the requests over is not trusted, and subscribers are strangers. So each request is checked again,
-// and they get half of the room at most, and a list only now and then.
+// Chooses which revocation requests from ACME subscribers go on the next list. The front end that
+// relays the requests is untrusted, so each request is verified again here. The subscribers are
+// untrusted too, and must not be able to crowd out other revocations. They get at most half of the
+// capacity, and at most one new list every `gap_s` seconds.
 //
 //   QUORATE_TRY(requests, decode_waiting(answer));
-//   … entry_for_subscriber() of each that holds
-//   const Admitted admitted = admit_subscribers(lists, entries, terms);
-//   … revocation::revoke() with `admitted.entries` and Goal::Signing::when_due
+//   … call entry_for_subscriber() for each request, and collect the entries of the valid ones
+//   const Admitted admitted = admit_subscribers(lists, entries, options);
+//   … call revocation::revoke() with `admitted.entries` and Goal::Signing::when_due
 
 #pragma once
 
@@ -24,12 +25,13 @@ inline constexpr std::size_t most_waiting_requests = 200;
 inline constexpr std::size_t waiting_answer_limit = std::size_t{1024} * 1024;
 inline constexpr std::uint64_t usual_gap_s = std::uint64_t{20} * 60;
 
-// What a front end answers at /revocations/ROOT: a JSON list of texts in base64url. `malformed`,
-// `too_large`.
+// Decodes a front end's response at /revocations/ROOT, which is a JSON array of base64url strings.
+// It does not verify the requests. Fails with `malformed` or `too_large`.
 Result<std::vector<Bytes>> decode_waiting(std::string_view answer);
 
-// The entry of the certificate, and never one of its key. Fails as acme::decode_revocation() and
-// acme::check_revocation() do.
+// Verifies a subscriber's request, and returns the entry that revokes the certificate. It never
+// returns an entry for the certificate's key. Fails as `acme::decode_revocation()` and
+// `acme::check_revocation()` do, or with `unknown_root` if the issuer's key cannot be a root's.
 Result<statement::RevocationEntry> entry_for_subscriber(ByteView request, const std::string& root,
                                                         const x509::Issuer& issuer,
                                                         std::uint64_t now_s);
@@ -37,21 +39,22 @@ Result<statement::RevocationEntry> entry_for_subscriber(ByteView request, const 
 struct AdmissionTerms {
   statement::RootId list_root;
   std::uint64_t now_s;
-  std::uint64_t gap_s = usual_gap_s;  // between two lists for subscribers
-  std::uint64_t last_list_s = 0;      // when the last of those was signed
+  std::uint64_t gap_s = usual_gap_s;  // the minimum time between lists for subscribers
+  std::uint64_t last_list_s = 0;  // when the last list for subscribers was signed
   revocation::Limits limits = {};
 };
 
 struct Admitted {
-  std::vector<statement::RevocationEntry> entries = {};  // no more than one list takes
-  bool wants_batches = false;                            // for the Goal
-  std::size_t postponed = 0;                             // until a later list
+  std::vector<statement::RevocationEntry> entries = {};  // no more than one list may add
+  bool wants_batches = false;  // the value for `Goal::wants_batches`
+  std::size_t postponed = 0;  // how many must wait for a later list
   std::size_t without_room = 0;
 };
 
-// Takes the first ones of `requested`, and passes over those that are revoked for as long already. Without
-// batches it fills the list to half, whoever else's entries are on it. With batches it fills each X.509
-// root's own room to half.
+// Admits entries of `requested` in order, skipping duplicates and those that are already listed for
+// long enough. It stops admitting for an X.509 root once half of that root's limit of revoked
+// certificates is used. If the list has no batches, it also stops once the list is half full,
+// counting everybody's entries.
 Admitted admit_subscribers(const revocation::KnownLists& lists,
                            std::span<const statement::RevocationEntry> requested,
                            const AdmissionTerms& options);
