@@ -1,9 +1,11 @@
-// What custody asks of the thing that holds the keys: a PKCS#11 token, a passphrase, or the
-// simulator's token. A backend wraps data keys; it never sees what those keys protect.
+// The keys that protect a node's secrets may live in a PKCS#11 token, in files under a passphrase,
+// or in the simulator's token. `Backend` hides the difference from `Custody`. A backend wraps
+// (encrypts) the data keys of sealed blobs, and does not see the secrets inside the blobs. The
+// exception is `ResidentShares`, which imports RSA shares into a token.
 //
-// Every call may block for as long as the backend's deadline, and may be made from any thread.
-// A backend repairs itself: after an error it tries again on its own, and health() says how far it
-// has come. It never falls back to another token and never makes a key that it was not asked for.
+// Every method may be called from any thread, and may block until the backend times out. After an
+// error the backend reconnects by itself, and `health()` reports its progress. It never falls back
+// to another token, and never creates a key unless it is told to.
 
 #pragma once
 
@@ -17,12 +19,15 @@
 
 namespace quorate::custody {
 
-// What a key is for. There is one seal key in a node's life, one share key for each root and epoch
-// (destroyed with the epoch, which makes old copies of the database noise), and one ceremony key
-// for each open ceremony.
+// The role of a backend key.
+// - `seal`: the single key that lasts for the node's lifetime.
+// - `share`: one key per root and epoch. It is destroyed when the epoch ends, which makes the share
+//   undecryptable in old copies of the database.
+// - `ceremony`: one key per open ceremony.
 enum class KeyKind : std::uint8_t { seal, share, ceremony };
 
-// A share key and a ceremony key carry the first 16 bytes of their ceremony's id.
+// Names a backend key. For share keys and ceremony keys, `id` is the first 16 bytes of the ceremony
+// id.
 struct KeyId {
   KeyKind kind;
   ByteArray<16> id;
@@ -30,59 +35,60 @@ struct KeyId {
   friend auto operator<=>(const KeyId&, const KeyId&) = default;
 };
 
-// The key of a ceremony, from the ceremony's 32-byte id: `share` for the share that it makes,
-// `ceremony` for what lives only as long as it is open.
+// Derives a key's name from a ceremony id. `kind` is `share` for the key of the resulting share, or
+// `ceremony` for the key of the secrets that are needed only while the ceremony is open.
 KeyId key_of_ceremony(KeyKind kind, const ByteArray<32>& ceremony);
 
 enum class State : std::uint8_t {
   ready,
-  absent,       // no module, slot or token; for the file backend: no header file
-  wrong_token,  // the label is right and the serial is not
+  absent,  // no module, slot or token; for the file backend, no `keys` directory
+  wrong_token,  // a token with the configured label but a different serial
   pin_missing,
-  pin_refused,  // never tried again until the PIN's source changes
+  pin_refused,  // a rejected PIN, which is not retried until its source changes
   pin_locked,
-  key_missing,  // the token is there and logged in, and the seal key is not
-  suspect,      // errors or missed deadlines; being reconnected
+  key_missing,  // a token that accepts the login but lacks the seal key
+  suspect,  // errors or missed deadlines, after which the backend reconnects
 };
 
 std::string_view name(State state);
-// The error code with which a backend in this state refuses. Not of `ready`.
+// Returns the error code with which a backend in `state` fails. `state` must not be `ready`.
 Code code_of(State state);
 
 struct Health {
   State state;
-  std::string advice;     // one sentence: what is the matter, and what a person does about it
-  std::string note = {};  // of `ready`: what is not well all the same; empty: nothing
+  std::string advice;  // one sentence with the problem and what the operator should do
+  std::string note = {};  // a warning about a backend that is still `ready`, or empty
 };
 
-// `ready`, or the state and the advice: as a node describes itself.
+// Formats `health` for the node's status: "ready", or the state followed by the advice.
 std::string formatted(const Health& health);
 
-// How a blob's data key is wrapped; the number stands in the blob. Chosen at `init` and never
-// negotiated later.
+// The algorithm that wraps a blob's data key. The numeric value is stored in the blob. The mode is
+// fixed at `init` and never renegotiated, and blobs that name another mode are rejected.
 enum class WrapMode : std::uint8_t {
   passphrase = 0,     // the file backend: XChaCha20-Poly1305 under a key file
   gcm = 1,            // AES-GCM in the token: IV (12) ‖ ciphertext (32) ‖ tag (16)
-  gcm_device_iv = 2,  // the same with an IV that the token drew, of 12 or 16 bytes
+  gcm_device_iv = 2,  // like `gcm`, but with a token-generated IV of 12 or 16 bytes
   cbc = 3,            // AES-CBC in the token without padding: IV (16) ‖ ciphertext (32)
-  // For a key pair in the token: RSA-OAEP by its public half ‖ tag (16). Anybody could encrypt to a
-  // public key, so the tag is a MAC under a key that only the token opens.
+  // RSA-OAEP to the public key of a key pair in the token: ciphertext ‖ tag (16). Anyone can
+  // encrypt to a public key, so the tag is a MAC whose key is stored encrypted to the seal key.
   rsa_oaep = 4,
 };
 
-// As `quorate-node init --mode` has it: gcm, gcm-device-iv, cbc, rsa-oaep.
+// Returns the name that `quorate-node init --mode` uses: gcm, gcm-device-iv, cbc or rsa-oaep.
 std::string_view name(WrapMode mode);
 
-// A fresh key that protects one blob.
+// A random key that encrypts exactly one blob.
 using DataKey = SecretBytes<32>;
 
-// What a data key has encrypted, with its tag, and the associated data of that.
+// A blob's encrypted secret, including its tag, and the associated data that the tag covers.
 struct Payload {
   ByteView ciphertext;
   ByteView aad;
 };
 
-// Wraps data keys under one of its own keys. `aad` is bound to the result where the mode can.
+// Encrypts and decrypts data keys under a backend key. Every mode except `cbc` authenticates `aad`
+// together with the wrapped key.
 class DataKeyWrapper {
  public:
   virtual ~DataKeyWrapper() = default;
@@ -90,66 +96,78 @@ class DataKeyWrapper {
   virtual WrapMode wrap_mode() const = 0;
   virtual Result<Bytes> wrap(const KeyId& key, const DataKey& data_key, ByteView aad,
                              Entropy& entropy) = 0;
-  // Fails with the code of a state (token_absent, key_missing, token_busy, ...) when the token is
-  // to blame, and with blob_damaged when the token is well and refuses these bytes.
+  // Fails with `blob_damaged` if a healthy token rejects these bytes. If the token is at fault, the
+  // code describes its state (`token_absent`, `key_missing`, `token_busy`, ...).
   virtual Result<DataKey> unwrap(const KeyId& key, ByteView wrapped, ByteView aad) = 0;
-  // The same for a wrapper that may have several keys of one name: the right one gives the data key
-  // that opens `payload`. Not every mode can tell that by itself.
+  // Works like `unwrap()`, but allows for several keys with the same name, which replicas can
+  // create. Not every mode detects a wrong key, so the right key is identified by whether the
+  // resulting data key authenticates `payload`.
   virtual Result<DataKey> unwrap_for(const KeyId& key, ByteView wrapped, ByteView aad,
                                      const Payload& /*payload*/) {
     return unwrap(key, wrapped, aad);
   }
 };
 
-// A token that holds RSA shares and raises numbers to them itself: resident custody. A share goes by
-// the id of its share key, and Backend::destroy_key() destroys it with that key.
+// Resident custody: a token stores RSA shares and exponentiates with them itself, so that a share
+// never leaves the token after import. A resident share is named by the id of its share key, and
+// `Backend::destroy_key()` destroys the two together.
 class ResidentShares {
  public:
   virtual ~ResidentShares() = default;
 
-  // Whether the operator wants new shares there. Those that are there stay, either way.
+  // Returns whether the operator wants new shares to be resident. The setting does not move
+  // existing shares.
   virtual bool is_chosen() const = 0;
-  // By what the device says of itself. Some crash on a larger key, and take the node with them.
+  // Checks `modulus_bits` against the maximum key size that the device advertises. Some devices
+  // crash on a larger key, and take the node's process down with them.
   virtual Status check_size(std::size_t modulus_bits) = 0;
 
   struct Name {
     KeyId key;
-    // A hash of its verification key. Two attempts at one ceremony may give different shares.
+    // A hash of the share's verification key. `key` alone is ambiguous, because two attempts at one
+    // ceremony may yield different shares.
     ByteArray<16> fingerprint;
   };
-  // In the place of what is there under this key; in a token that replicas share, beside it.
+  // Imports `share`, replacing any share stored under `name.key`. In a token that replicas share,
+  // existing shares are left in place.
   virtual Status store(const Name& name, ByteView modulus, ByteView share) = 0;
-  // `base` and the result are as long as the modulus.
+  // Returns `base` raised to the share, modulo the RSA modulus. `base` and the result have the
+  // length of the modulus.
   virtual Result<Bytes> raise(const Name& name, ByteView base) = 0;
 };
 
 class Backend : public DataKeyWrapper {
  public:
-  // Does nothing when the key is there already: a ceremony that is taken up again after a crash
-  // calls this a second time.
+  // Creates `key` unless it already exists. A ceremony that resumes after a crash calls this a
+  // second time.
   virtual Status create_key(const KeyId& key, Entropy& entropy) = 0;
-  // Does nothing when there is no such key. When it returns well, the key is gone for good.
+  // Destroys `key` durably, and also succeeds if the key does not exist. If the token seals
+  // everything under the seal key (as a TPM does), there is no separate key to destroy, and old
+  // blobs remain decryptable. Some cloud HSMs can restore a destroyed key for a while; `init` warns
+  // about both cases.
   virtual Status destroy_key(const KeyId& key) = 0;
-  // Where one key seals everything, every key is there.
+  // Returns whether `key` exists. A token that seals everything under one key reports every key as
+  // present.
   virtual Result<bool> has_key(const KeyId& key) = 0;
 
-  // From now on other processes make and destroy keys here too, and no lock keeps them from doing so
-  // at the same moment: one that was frozen goes on where it stopped. So making a key never replaces
-  // or destroys one, since any that is there may be in use. Where that leaves two of one name, what
-  // was sealed under either opens, and destroy_key() destroys both.
+  // Declares that other processes also create and destroy keys in this backend. No lock can exclude
+  // them, because a replica that was suspended resumes wherever it stopped. From now on, creating a
+  // key never replaces or destroys an existing key, which may be in use. If a race leaves two keys
+  // with the same name, blobs sealed under either can be opened, and `destroy_key()` destroys both.
   virtual void share_with_replicas() {}
 
-  // The node's own key, made at `init`: for the identity key, the cosigner key and the canary.
+  // Returns the id of the seal key, which is set up at `init` and protects the identity key, the
+  // cosigner key and the canary (sealed_blob.h).
   virtual KeyId seal_key() const = 0;
 
-  // Null for all but PKCS#11 tokens.
+  // Returns null unless the backend is a PKCS#11 token.
   virtual ResidentShares* resident_shares() { return nullptr; }
 
   virtual Health health() const = 0;
-  // "pkcs11" or "file (not an HSM)".
+  // Returns "pkcs11" or "file (not an HSM)".
   virtual std::string description() const = 0;
-  // Reconnect now instead of after the waiting time (SIGHUP). Does not forgive a refused PIN:
-  // that takes a changed source.
+  // Skips the backoff and reconnects immediately. The node calls this on SIGHUP. A rejected PIN is
+  // still not retried until its source changes.
   virtual void retry_now() = 0;
 };
 

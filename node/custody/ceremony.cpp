@@ -1,4 +1,5 @@
-// Custody's part of a ceremony: the steps of docs/protocol/ceremonies.md, that use secrets.
+// Implements the steps of a FROST ceremony that use secrets (docs/protocol/ceremonies.md), and the
+// receive keys that RSA ceremonies use too.
 
 #include <algorithm>
 
@@ -16,10 +17,11 @@ using frost::Identifier;
 
 namespace {
 
-// The sealed receive keys, one after the other: dealer u16, secret (32).
+// The blob of receive keys is a sequence of records: dealer (big-endian u16) ‖ secret key (32).
 constexpr std::size_t receive_key_size = 2 + 32;
 
-// What is sealed is written by receive_keys() below, so anything else in it is our own mistake.
+// Parses the unsealed receive keys. The blob is authenticated and only `receive_keys()` writes it,
+// so a wrong length is a bug rather than bad input.
 Result<std::map<Identifier, dkg::ReceiveKey>> read_receive_keys(GuardedMemory secrets) {
   QUORATE_INVARIANT(secrets.size() % receive_key_size == 0);
   std::map<Identifier, dkg::ReceiveKey> keys;
@@ -30,6 +32,8 @@ Result<std::map<Identifier, dkg::ReceiveKey>> read_receive_keys(GuardedMemory se
   return keys;
 }
 
+// Checks that every deal has a receive key, and that all deals commit to the same threshold of at
+// least 2. Only a reshare may proceed with a subset of the dealers.
 Status check_same_dealers(const CombineOrder& order,
                           const std::map<Identifier, dkg::ReceiveKey>& keys) {
   const auto has_key = [&](const auto& deal) { return keys.contains(deal.first); };
@@ -50,9 +54,10 @@ Status check_same_dealers(const CombineOrder& order,
 
 struct DealtShares {
   std::map<Identifier, SecretScalar> shares;
-  std::optional<Accusation> accusation;  // against the first dealer who gave none that fits
+  std::optional<Accusation> accusation;  // against the first dealer whose share is invalid
 };
 
+// Decrypts each dealer's envelope and verifies the share against that dealer's commitments.
 Result<DealtShares> open_deals(Backend& backend, const CombineOrder& order) {
   QUORATE_TRY(GuardedMemory secrets,
               open_blob(backend, receive_keys_context(order.ceremony), order.sealed_receive_keys));
@@ -63,8 +68,9 @@ Result<DealtShares> open_deals(Backend& backend, const CombineOrder& order) {
     const dkg::ReceiveKey& key = keys.at(dealer);
     Result<SecretScalar> share = dkg::open(deal.envelope, key);
     if (!share || !dkg::check_dealt_share(order.sharing, order.holder, *share, deal.commitments)) {
-      // The only key that is ever revealed: with an honest dealer's a corrupt minority would learn a
-      // point too many.
+      // Only the faulty dealer's receive key is revealed. The key for an honest dealer would give a
+      // corrupt minority one more point of that dealer's polynomial, which could be enough to
+      // reconstruct it.
       dealt.accusation = Accusation{dealer, key.secret.expose()};
       break;
     }
@@ -177,7 +183,8 @@ Result<std::variant<Candidate, Accusation>> Custody::frost_combine(const Combine
   QUORATE_CHECK(backend_.create_key(candidate.key, entropy_));
   QUORATE_TRY(candidate.sealed,
               seal_blob(backend_, share_context(reference), sum.expose(), entropy_));
-  // Whoever confirms says "I have my share": so look, and from what will be stored.
+  // By confirming, the node asserts that it has a usable share. Verify that from the exact bytes
+  // that will be stored.
   reference.sealed = candidate.sealed;
   QUORATE_CHECK(try_share(backend_, reference));
   return candidate;

@@ -17,7 +17,8 @@ std::string title(const ShareRef& share) {
          std::to_string(static_cast<std::uint64_t>(share.epoch));
 }
 
-// Whether the fault is this share's. That of a token shows in its health.
+// Returns whether `code` indicates a persistent problem with one share. Problems with the token as
+// a whole are reported by `health()` instead.
 bool will_last(Code code) {
   return code == Code::blob_damaged || code == Code::key_missing || code == Code::internal;
 }
@@ -55,7 +56,7 @@ Result<Share> try_share(Backend& backend, const ShareRef& share) {
   Result<ed25519::SecretScalar> secret = ed25519::SecretScalar::parse(opened->writable());
   if (!secret || secret->is_zero()) return corrupt();
   Share result{share.holder, share.epoch, *std::move(secret)};
-  // Signed with, a rotten share would make this node look guilty.
+  // A corrupt share would yield invalid partial signatures, for which this node would be blamed.
   if (!frost::fits(result, share.verification_share)) return corrupt();
   return result;
 }
@@ -139,6 +140,8 @@ std::vector<Result<std::vector<Commitment>>> Custody::frost_nonces(
       const std::lock_guard lock(pool_mutex_);
       QUORATE_CHECK(pool_.room(owner, order.count, eviction, clocks));
     }
+    // Unsealing can block on the token, so it runs without the pool lock. `fill()` checks the
+    // capacity again.
     if (!opened) opened.emplace(open_share(share, clocks));
     if (!*opened) return Unexpected(opened->error());
     const std::lock_guard lock(pool_mutex_);

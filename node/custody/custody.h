@@ -1,26 +1,29 @@
-// Operations on a node's secrets: the rest of the node asks for these and never holds a share. What
-// it stores for custody are sealed blobs (sealed_blob.h) and the ids of the keys under which they were
-// sealed; a key destroyed makes every copy of its blobs noise.
+// A node must compute with its key shares without exposing them to the rest of the program or to
+// the disk. `Custody` therefore offers operations on shares, and no method returns a share. Callers
+// store only sealed (encrypted) blobs, described in sealed_blob.h, and the ids of the backend keys
+// that sealed them. Destroying such a key makes every copy of its blobs undecryptable, including
+// copies in backups. Shares are decrypted in this process for use, except for resident RSA shares,
+// which stay inside the token (the HSM).
 //
-// A ceremony, in this order (docs/protocol/ceremonies.md):
+// A FROST ceremony makes these calls, in order (docs/protocol/ceremonies.md):
 //
-//   receive_keys(...)        store `sealed` with the ceremony, send the public keys
-//   frost_deal(...)          send commitments, proof, envelopes; nothing secret remains
-//   frost_combine(...)       store the candidate durably and confirm, or accuse a dealer
-//   destroy(ceremony key)    when the ceremony is confirmed or ended
-//   destroy(share key)       with the epoch
+//   receive_keys()          The caller stores `sealed` and sends the public keys.
+//   frost_deal()            The caller sends the deal. No secret of the deal remains here.
+//   frost_combine()         The caller stores the candidate durably and then confirms it, or
+//                           accuses a dealer.
+//   destroy(ceremony key)   The caller does this once the ceremony is confirmed or has ended.
+//   destroy(share key)      The caller does this when the share's epoch ends.
 //
-// A signature:
+// An RSA root (docs/protocol/rsa.md) is created with `receive_keys()` for a single dealer, followed
+// by `rsa_random()`, `rsa_accept()` and `rsa_keep()`.
 //
-//   frost_nonces(...)        ahead of time
-//   frost_partials(...)      after the verdict is durable
+// A FROST signature needs `frost_nonces()` ahead of time and then `frost_partials()`. An RSA
+// signature needs only `rsa_partials()`. Custody applies no policy, so the caller must not request
+// a partial signature until its approving verdict is durable.
 //
-// An RSA root (docs/protocol/rsa.md): receive_keys() for one dealer, rsa_random(), rsa_accept(),
-// rsa_keep(); and rsa_partials() after the verdict is durable.
-//
-// All calls may be made from several threads; each may block as long as the backend's deadline.
-// Outside `ready` a backend refuses at once with the code of its state (token_absent, pin_refused,
-// ...); blob_damaged means that one blob will not open again.
+// All methods are thread-safe, and may block until the backend times out. A backend that is not
+// `ready` fails immediately with the code for its state (`token_absent`, `pin_refused`, ...). In
+// contrast, `blob_damaged` concerns a single blob, and retrying will not help.
 
 #pragma once
 
@@ -50,12 +53,15 @@
 
 namespace quorate::custody {
 
-// How a core has a batch computed on several processors without knowing of threads.
+// `Slice` and `Spread` let a core, which has no threads of its own, compute a batch in parallel. A
+// `Slice` processes the items with indexes in [begin, end).
 
 using Slice = std::function<void(std::size_t begin, std::size_t end)>;
-// Has the slices of [0, count) done, maybe at the same time, and returns when all are.
+// Divides [0, count) into slices and runs `work` on each, possibly concurrently. Returns when all
+// slices are done.
 using Spread = std::function<void(std::size_t count, const Slice& work)>;
 
+// The trivial `Spread`, which runs all the work on the calling thread.
 inline void in_one_piece(std::size_t count, const Slice& work) { work(0, count); }
 
 }  // namespace quorate::custody
@@ -70,8 +76,8 @@ namespace quorate::custody {
 
 using CeremonyId = ByteArray<32>;
 
-// A stored share, with everything that it is bound to. From the node's own store, never from a
-// request.
+// A sealed FROST share and the public values that identify it. Every field must come from the
+// node's own store, never from a request.
 struct ShareRef {
   RootId root;
   frost::Epoch epoch;
@@ -82,45 +88,53 @@ struct ShareRef {
   ByteView sealed;
 };
 
+// The X25519 keys to which the dealers of a ceremony encrypt this node's shares.
 struct ReceiveKeys {
   std::map<frost::Identifier, dkg::ReceivePublicKey> public_keys;  // by dealer
-  Bytes sealed;                                                    // the secret halves
+  Bytes sealed;  // the secret keys, as one blob
 };
 
+// The input of `frost_deal()` and `rsa_deal()`.
 struct DealOrder {
   CeremonyId ceremony;
   frost::Identifier dealer;  // this node
   std::uint16_t threshold;
-  std::map<frost::Identifier, dkg::ReceivePublicKey> receivers;  // each one's key for this dealer
+  // The public key that each receiver generated for this dealer.
+  std::map<frost::Identifier, dkg::ReceivePublicKey> receivers;
   dkg::Sharing sharing = dkg::Sharing::new_key;
-  std::optional<ShareRef> share{};  // a reshare deals it
+  std::optional<ShareRef> share{};  // the existing share, which a FROST reshare deals out
 };
 
+// A dealer's public output: the commitments to its polynomial, and for each receiver an envelope
+// that holds the receiver's encrypted share.
 struct Deal {
   dkg::Commitments commitments;
-  std::optional<dkg::Proof> proof;  // of a new key; its context is the ceremony's id
+  // The proof of knowledge, present only for a new key. Its context is the ceremony id.
+  std::optional<dkg::Proof> proof;
   std::map<frost::Identifier, dkg::Envelope> envelopes;
 };
 
-// What one dealer's signed deal holds for this node. Its proof was checked by the caller.
+// The parts of one dealer's signed deal that concern this node. The caller must already have
+// verified the deal's proof.
 struct ReceivedDeal {
   dkg::Commitments commitments;
   dkg::Envelope envelope;
 };
 
+// The input of `frost_combine()` and `frost_check()`.
 struct CombineOrder {
   CeremonyId ceremony;
-  frost::Epoch epoch;        // the target's
+  frost::Epoch epoch;  // the epoch that the ceremony creates
   frost::Identifier holder;  // this node
   ByteView sealed_receive_keys;
-  std::map<frost::Identifier, ReceivedDeal> deals;  // by dealer; all of one length
+  std::map<frost::Identifier, ReceivedDeal> deals;  // by dealer; each with equally many commitments
   dkg::Sharing sharing = dkg::Sharing::new_key;
-  dkg::Commitments base{};          // of the shares before
-  std::optional<ShareRef> share{};  // a refresh adds to it
+  dkg::Commitments base{};  // the commitments of the previous epoch
+  std::optional<ShareRef> share{};  // the existing share, to which a refresh adds
 };
 
-// The share of an epoch that is not active yet, and is sealed as the share of that epoch already.
-// `key` stays the share's key when it becomes active.
+// A new share whose epoch is not active yet. It is already sealed for that epoch, so neither `key`
+// nor `sealed` changes on activation.
 struct Candidate {
   KeyId key;
   Bytes sealed;
@@ -128,36 +142,44 @@ struct Candidate {
   ed25519::Point verification_share;
 };
 
-// A dealer whose envelope does not open, or holds no share that fits the commitments: for a
-// complaint (docs/protocol/ceremonies.md, "Blame"). Reveals the key of this one envelope and of no other.
+// Evidence for a complaint against a dealer whose envelope cannot be decrypted, or holds a share
+// that does not match the commitments (docs/protocol/ceremonies.md, "Blame"). `receive_secret` lets
+// others decrypt that envelope. It opens no other envelope, because each dealer has a separate
+// receive key.
 struct Accusation {
   frost::Identifier dealer;
   ByteArray<32> receive_secret;
 };
 
+// The commitments of one signing session, as the client sent them.
 struct EncodedSession {
   NonceOwner owner;
   std::span<const frost::EncodedCommitment> commitments;
 };
 
+// An order for up to `count` new nonce pairs, which only `peer` may use.
 struct NonceOrder {
   PeerKey peer;
   std::size_t count;
 };
 
+// An order for one FROST partial signature, using a nonce pair that was issued to `peer`.
 struct PartialOrder {
   PeerKey peer;
   frost::Package package;
-  // Pairs to go with the answer, as far as GivesWay::old leaves room. A peer that has plenty gets one.
+  // The number of new commitments to return with the partial signature, as far as the pool has
+  // capacity under `GivesWay::old`. A peer that is well stocked (`NoncePool::has_plenty()`) gets at
+  // most one.
   std::size_t fresh = 0;
 };
 struct MadePartial {
   frost::Partial partial;
   std::vector<frost::Commitment> fresh;
-  ByteArray<32> group_commitment{};  // R
+  ByteArray<32> group_commitment{};  // the R component of the signature
 };
 
-// As ShareRef. It owns its bytes, since partials are computed on other threads than the store's.
+// The RSA counterpart of `ShareRef`. It owns its bytes, because RSA partial signatures are not
+// computed on the store's thread.
 struct RsaShareRef {
   RootId root;
   frost::Epoch epoch;
@@ -167,38 +189,44 @@ struct RsaShareRef {
   Bytes sealed;
 };
 
+// The input of `rsa_accept()`: this node's part of a newly dealt RSA key.
 struct RsaDeal {
   CeremonyId ceremony;
   RootId root;
   frost::Epoch epoch;
   frost::Identifier holder;  // this node
   const rsa::Sharing& sharing;
-  ByteView envelope;  // this node's
+  ByteView envelope;  // this node's encrypted share
   ByteView sealed_receive_keys;
 };
 
-// A new share that was checked against its verification key. It is sealed under the key of its
-// ceremony, so making one leaves nothing in the token, and it is noise once the ceremony is over.
+// A new RSA share that has been checked against its verification key, but not yet passed to
+// `rsa_keep()`. It is sealed under the ceremony key. Creating a draft therefore adds nothing to the
+// token, and an abandoned draft becomes undecryptable when that key is destroyed.
 struct RsaDraft {
   CeremonyId ceremony;
   RsaShareRef share;
   bool may_be_resident;
 };
 
+// The RSA counterpart of `Candidate`.
 struct RsaCandidate {
   KeyId key;
   Bytes sealed;
 };
 
-// rsa.h
+// These types are defined in rsa.h.
 struct ProvenPartial;
 struct RsaCombineOrder;
 
 class Custody {
  public:
-  // Both outlive custody. While custody is in use, `entropy` is drawn from by its callers' threads,
-  // one at a time. A share stays open for `share_idle_ms` after each use, as long as the backend is
-  // ready, and for a minute at most: 0, not at all, unless the operator wants it otherwise.
+  // `backend` and `entropy` must outlive this object. `entropy` is used from the callers' threads,
+  // under a lock.
+  //
+  // `share_idle_ms` is how long a decrypted FROST share stays cached after each use
+  // (open_shares.h). A cached share is used only while the backend is ready, and for at most a
+  // minute after it was unsealed. The default of 0 disables the cache.
   Custody(Backend& backend, Entropy& entropy, const NonceLimits& limits = {},
           std::uint64_t share_idle_ms = 0);
   Custody(const Custody&) = delete;
@@ -206,127 +234,161 @@ class Custody {
   ~Custody() = default;
 
   Health health() const { return backend_.health(); }
-  // `pkcs11`, or `pkcs11 (slow: …)` where it signs and is not well.
+  // Describes the backend for operators: for example `pkcs11`, or `pkcs11 (slow: …)` if the token
+  // works but is degraded.
   std::string description() const;
   void retry_now() { backend_.retry_now(); }
-  // Why the share under this key did not open the last time, where that will not pass by itself:
-  // damaged, its key missing, or refused by a token that is well otherwise. Else empty.
+  // Returns the recorded reason why the share under `key` is unusable, or an empty string. Only
+  // persistent failures are recorded: a damaged blob, a missing key, or an operation that an
+  // otherwise healthy token rejects.
   std::string share_problem(const KeyId& key) const;
 
-  // For one who knows that without trying. It holds until the share opens, or forget().
+  // Records a problem that the caller detected without unsealing the share. A successful unsealing
+  // or `forget()` clears the record.
   void note_share_problem(const KeyId& key, const Error& error);
 
-  // Once, before the first key is made or used: see Backend::share_with_replicas().
+  // A replica must call this once, before it creates or uses any key. See
+  // `Backend::share_with_replicas()`.
   void share_with_replicas() { backend_.share_with_replicas(); }
 
-  // The node's own Ed25519 keys, under its seal key. Purpose is `identity` or `cosigner`.
+  // These seal and open the seeds of the node's own Ed25519 keys, under the seal key. `purpose`
+  // must be `identity` or `cosigner`.
   Result<Bytes> seal_seed(Purpose purpose, const SecretBytes<32>& seed);
   Result<SecretBytes<32>> open_seed(Purpose purpose, ByteView sealed);
 
-  // A fresh X25519 pair for each dealer, the secret halves sealed under a new key of the ceremony.
+  // Creates the ceremony key in the backend, generates an X25519 key pair for each dealer, and
+  // seals the secret keys under the ceremony key. `dealers` must be non-empty and free of
+  // duplicates.
   Result<ReceiveKeys> receive_keys(const CeremonyId& ceremony,
                                    const std::vector<frost::Identifier>& dealers);
 
-  // Draws a polynomial, and forgets it. Every call gives another deal: the caller stores the one it
-  // sends before it sends it. Fails with `malformed` for a receive key of low order (its owner is
-  // guilty of it: look with dkg::is_usable() before), and threshold_invalid.
+  // Deals shares of a random polynomial, and then discards the polynomial. Every call yields a
+  // different deal, so the caller must store a deal before sending it.
+  //
+  // Fails with `threshold_invalid`, or with `malformed` if a receive key has low order. Such a key
+  // is its owner's fault, so the caller should check each key with `dkg::is_usable()` first.
   Result<Deal> frost_deal(const DealOrder& order);
 
-  // Opens the own envelopes, checks every dealt share against its dealer's commitments, adds up,
-  // seals under a new share key, opens again and compares. Fails with identity_reached when the sum
-  // of honest-looking commitments is no valid key, wrong_participants when the deals are not those
-  // of the receive keys' dealers, blob_damaged.
+  // Computes this node's new share. Decrypts its envelopes, checks each dealt share against the
+  // dealer's commitments, combines the shares, and seals the result under a new share key. The blob
+  // is then reopened and checked against the verification share. Returns an `Accusation` instead if
+  // a dealer sent a bad share.
+  //
+  // Besides the backend's codes, the errors are:
+  // - `identity_reached`: the commitments look valid individually but do not sum to a valid key.
+  // - `wrong_participants`: the dealers do not match the receive keys, or their thresholds differ.
+  // - `blob_damaged`: the receive keys or a share cannot be opened.
   Result<std::variant<Candidate, Accusation>> frost_combine(const CombineOrder& order);
 
-  // Opens and checks as frost_combine() does, and makes nothing.
+  // Checks the dealt shares as `frost_combine()` does, but creates neither a key nor a share.
   Result<std::optional<Accusation>> frost_check(const CombineOrder& order);
 
-  // Public halves of up to `count` fresh pairs for this peer. One unsealing serves them all.
-  // Fails with `busy` (before the share is opened).
+  // Generates up to `count` nonce pairs for `peer` and returns their commitments. The share is an
+  // input to nonce generation, and is unsealed once for all pairs. If the pool has no capacity, the
+  // call fails with `busy` before unsealing the share.
   Result<std::vector<frost::Commitment>> frost_nonces(const ShareRef& share, const PeerKey& peer,
                                                       std::size_t count, const Clocks& clocks,
                                                       GivesWay eviction = GivesWay::oldest);
-  // The same for several, in their order, and with one unsealing too.
+  // Serves several orders with at most one unsealing. Returns one result for each order, in
+  // sequence.
   [[nodiscard]] std::vector<Result<std::vector<frost::Commitment>>> frost_nonces(
       const ShareRef& share, std::span<const NonceOrder> orders, const Clocks& clocks,
       GivesWay eviction = GivesWay::oldest);
 
-  // Whether this peer's unused pairs hold exactly these halves: asked before costly work, and
-  // answered again by frost_partials(). Gives the `time_s` at which the pair was made. Fails with
-  // nonce_spent, commitment_mismatch.
+  // Checks that `commitment` exactly matches an unused nonce pair of `peer`, without consuming the
+  // pair. This lets the caller reject a request before doing expensive work; `frost_partials()`
+  // repeats the check. Returns the `time_s` at which the pair was generated. Fails with
+  // `nonce_spent` or `commitment_mismatch`.
   Result<std::uint64_t> check_nonce(const RootId& root, frost::Epoch epoch, const PeerKey& peer,
                                     const frost::Commitment& commitment, const Clocks& clocks);
 
-  // The commitments of each session as points, or why one of them is none. Those of this node's own
-  // pairs come from the pool. All others are decoded together, each with its own test of order.
+  // Decodes each session's commitments into points. A session that contains an invalid point gets
+  // an error, which does not affect the other sessions. This node's own commitments are looked up
+  // in the pool. All others are decoded in one batch, in which each point still gets its own
+  // subgroup check.
   [[nodiscard]] std::vector<Result<std::vector<frost::Commitment>>> decode_sessions(
       std::span<const EncodedSession> sessions);
 
-  // For each order a partial signature, with the pair that its package carries for this holder.
-  // The share is opened first, and only then is the pair taken: when the token is away, the nonce
-  // is not spent. Fails with nonce_spent, commitment_mismatch, wrong_epoch, unknown_participant
-  // (the package does not carry this holder), identity_reached; and with `token_suspect` where what
-  // was computed does not fit what everybody knows: no such partial leaves.
-  // One unsealing serves all, and one equation checks a slice.
+  // Computes a partial signature for each order, consuming the nonce pair whose commitment the
+  // package lists for this holder. The share is unsealed once, before any pair is consumed, so an
+  // unavailable token wastes no nonce. Each slice of results is verified with one equation against
+  // public values, and a result found to be wrong is never returned.
+  //
+  // An order can fail with `nonce_spent`, `commitment_mismatch`, `wrong_epoch`,
+  // `unknown_participant` (the package does not list this holder), `identity_reached`,
+  // `token_suspect` (the result failed verification), or an error from unsealing the share.
   [[nodiscard]] std::vector<Result<MadePartial>> frost_partials(
       const ShareRef& share, std::span<const PartialOrder> orders, const Clocks& clocks,
       const Spread& spread = in_one_piece);
 
-  // This member's part of the dealer's seed: the same each time, and it tells nothing of the receive
-  // key from which it is derived.
+  // Returns this member's contribution to the dealer's random seed. The value is a hash keyed with
+  // the secret receive key, so it is the same on every call and does not reveal that key.
   Result<ByteArray<32>> rsa_random(const CeremonyId& ceremony, ByteView sealed_receive_keys);
 
-  // Opens the envelope and checks the share against its verification key. rsa::check_sharing() is the
-  // caller's. Fails with `deal_invalid`.
+  // Decrypts this node's envelope and checks the share against its verification key. The caller is
+  // responsible for `rsa::check_sharing()`. Fails with `deal_invalid` if the deal is bad.
   Result<RsaDraft> rsa_accept(const RsaDeal& deal);
 
-  // Keeps the share under a new share key, and compares what was kept with what was checked. It is the
-  // one step of an RSA ceremony that changes the token, and the only one without long arithmetic.
+  // Stores the draft's share under a new share key, either sealed or resident in the token, and
+  // verifies the stored share. Accepting and combining do the long arithmetic without modifying the
+  // token. This step modifies the token, and does no long arithmetic.
   Result<RsaCandidate> rsa_keep(const RsaDraft& draft);
 
-  // A refresh or reshare, as frost_deal(), frost_check() and frost_combine(). A share that lies inside
-  // the token takes no part: `key_not_allowed`.
+  // These are the counterparts of `frost_deal()`, `frost_check()` and `frost_combine()` for an RSA
+  // refresh or reshare. A resident share cannot be read, so dealing or refreshing it fails with
+  // `key_not_allowed`.
   Result<rsa::SubDeal> rsa_deal(const DealOrder& order, const RsaShareRef& share);
   Result<std::optional<Accusation>> rsa_check_deals(const RsaCombineOrder& order);
   Result<RsaDraft> rsa_combine(const RsaCombineOrder& order, const rsa::Sharing& next);
 
-  // That the share opens and gives its verification key. What is wrong shows in share_problem().
+  // Checks that the share can be opened and matches its verification key. A persistent failure to
+  // open it is also recorded for `share_problem()`. If a non-resident share opens but does not
+  // match, only the return value (`token_suspect`) reports that.
   Status rsa_check(const RsaShareRef& share);
 
-  // The partial signature of each of these, by PKCS#1 v1.5 with SHA-256. Takes milliseconds for each.
-  // One unsealing and one check serve all, and all fail with `token_suspect` where that check does.
+  // Computes a partial signature of each message, using PKCS#1 v1.5 with SHA-256. Each one takes
+  // milliseconds. The share is unsealed once for the batch.
+  //
+  // Every result is checked for faults (rsa.h). For a non-resident share, three or more messages
+  // share one check, while one or two are checked individually. For a resident share, the token
+  // computes each result twice. If any check fails, the whole call fails with `token_suspect`.
   Result<std::vector<Bytes>> rsa_partials(const RsaShareRef& share,
                                           std::span<const ByteView> to_be_signed);
-  // Before a ceremony that brings a new share: whether it could be kept as the operator wants.
+  // If the operator has chosen resident shares, checks that the token supports keys of this size.
+  // Call this before joining a ceremony that gives the node a new share.
   Status rsa_check_size(std::size_t modulus_bits);
-  // Whether this share was found to lie inside the token, where its partials share no work.
+  // Returns whether an earlier use found this share to be resident in the token. The partial
+  // signatures of such a share have no common fault check to gain from batching.
   bool is_known_resident(const KeyId& key) const;
 
-  // One partial with its proof, which was verified here. A resident share gives none.
+  // Computes one partial signature with a proof of correctness, and verifies the proof before
+  // returning it. A resident share yields a partial signature without a proof.
   Result<ProvenPartial> rsa_prove(const RsaShareRef& share, ByteView to_be_signed,
                                   ByteView context);
 
-  // After this no copy of what was sealed under the key opens again. Idempotent.
+  // Calls `forget()` and destroys `key` in the backend, so that no copy of a blob sealed under it
+  // can be opened again. `Backend::destroy_key()` lists the exceptions. The call is idempotent.
   Status destroy(const KeyId& key);
-  // Closes the share under this key, and forgets its problem. The token is not asked.
+  // Discards the cached share, the recorded problem and the residency flag for `key`. Does not
+  // contact the token.
   void forget(const KeyId& key);
   Result<bool> has_key(const KeyId& key) { return backend_.has_key(key); }
 
-  // Closes the shares whose time is over, or all where the backend is not ready: now and then, since
-  // nobody may ask for one again.
+  // Wipes the cached shares that have expired, or all of them if the backend is not ready. Call
+  // this periodically, because an idle node would otherwise keep its shares in memory.
   void close_shares(const Clocks& clocks);
-  // The next use of each needs the token again.
+  // Wipes all cached shares, so that the next use of each requires the token.
   void close_all_shares() { open_shares_.forget_all(); }
 
-  // An epoch that became active, a root that ended: its pairs go.
+  // Wipes all nonce pairs of `root`. Call this when a new epoch becomes active or the root ends.
   void drop_nonces(const RootId& root);
-  void drop_nonces_of_peer(const PeerKey& peer);  // a client that is gone
+  void drop_nonces_of_peer(const PeerKey& peer);  // for a client that has been removed
   ByteArray<16> nonce_boot_id() const;
 
-  struct Planted;  // planted.h
+  struct Planted;  // simulator-only access; see planted.h
 
  private:
-  // The node's entropy, one caller at a time.
+  // Serializes access to the node's entropy source.
   class LockedEntropy final : public Entropy {
    public:
     explicit LockedEntropy(Entropy& source) : source_(source) {}
@@ -337,10 +399,11 @@ class Custody {
     Entropy& source_;
   };
 
+  // Returns the share from the cache, or unseals it and records the outcome.
   Result<frost::Share> open_share(const ShareRef& share, const Clocks& clocks);
-  // Null: it went well.
+  // Records `error` for `share_problem()` if it is persistent. A null `error` clears the record.
   void note_problem(const KeyId& key, const Error* error);
-  // rsa.cpp
+  // These methods are defined in rsa.cpp.
   Result<rsa::Share> open_for_dealing(const RsaShareRef& share);
   Result<GuardedMemory> open_rsa_share(const RsaShareRef& share);
   Result<Bytes> raise_in_token(const RsaShareRef& share, ByteView base);
@@ -351,22 +414,28 @@ class Custody {
   NoncePool pool_;
   OpenShares open_shares_;
   mutable std::mutex problems_mutex_;
-  // By key, and not by root: RSA work of an epoch that has ended may still be under way.
-  std::map<KeyId, std::string> problems_;  // of shares that did not open
-  std::set<KeyId> resident_;  // shares that gave their known answer; under the same mutex
+  // Problems are indexed by key rather than by root, because RSA work for an ended epoch may still
+  // be running, and its failure must not be attributed to the current share.
+  std::map<KeyId, std::string> problems_;  // why each share failed to open
+  // The resident shares that have passed the known-answer test. `problems_mutex_` guards this set
+  // too.
+  std::set<KeyId> resident_;
 };
 
-// --- inside node/custody only: where each kind of blob belongs (key, purpose and context)
+// The remaining functions are internal to node/custody. The `*_context()` functions define the key,
+// purpose and context to which each kind of blob is bound.
 
-// `purpose` is identity or cosigner.
+// Binds a seed to the seal key and to `purpose`, which must be `identity` or `cosigner`.
 BlobContext seed_context(const Backend& backend, Purpose purpose);
-// Root, epoch, holder and verification share: a share copied between rows, roots or epochs does not
-// open.
+// Binds a share to its root, epoch, holder and verification share, so that a blob copied to another
+// database row, root or epoch fails to open.
 BlobContext share_context(const ShareRef& share);
 BlobContext receive_keys_context(const CeremonyId& ceremony);
 
-// Opens a share and compares it with its verification share. Nothing is kept or noted.
+// Unseals a share and checks it against its verification share. Unlike `Custody::open_share()`,
+// this bypasses the cache and records no problem.
 Result<frost::Share> try_share(Backend& backend, const ShareRef& share);
+// Unseals the secret keys that `Custody::receive_keys()` generated, indexed by dealer.
 Result<std::map<frost::Identifier, dkg::ReceiveKey>> open_receive_keys(Backend& backend,
                                                                        const CeremonyId& ceremony,
                                                                        ByteView sealed);

@@ -21,23 +21,25 @@
 
 namespace quorate::custody::file {
 
-// The file backend's files. What passes through is never secret in the clear.
+// The following helpers do the backend's file I/O. They never handle plaintext secrets.
 
-// For a file that several processes may make at once: the first one's stays. `unique` is part of the
-// name under which it is written, and no other process has the same. Fails with `io`.
+// Creates a file that several processes may try to create at once. The first writer wins, and the
+// others succeed without changing the file. `unique` is the suffix of the temporary file, and must
+// differ between processes. Fails with `io`.
 Status write_file_once(const std::filesystem::path& path, ByteView content,
                        const std::string& unique);
-// Removes what an interrupted write has left of this file. Not synced. Fails with `io`.
+// Removes the temporary files that interrupted writes of `path` have left. Does not sync the
+// folder. Fails with `io`.
 Status remove_unfinished(const std::filesystem::path& path);
 
-// Fails with `key_missing` when there is no such file, `io` when it can't be read or is larger than
-// `limit`.
+// Reads a whole file. Fails with `key_missing` if it does not exist, and with `io` if it is
+// unreadable or larger than `limit`.
 Result<Bytes> read_file(const std::filesystem::path& path, std::size_t limit);
 
-// Does nothing when there is no such file. Fails with `io`.
+// Removes the file if it exists, and syncs its folder. Fails with `io`.
 Status remove_file(const std::filesystem::path& path);
 
-// A folder for us alone (0700); it may be there. Fails with `io`.
+// Creates a folder with mode 0700, unless it already exists. Fails with `io`.
 Status make_folder(const std::filesystem::path& path);
 
 namespace {
@@ -75,6 +77,7 @@ path key_path(const path& directory, const KeyId& key) {
   return keys_path(directory) / (std::string(name(key.kind)) + "-" + to_hex(key.id));
 }
 
+// Bounds the Argon2 parameters, which are read from the header before anything is authenticated.
 bool is_affordable(const Argon2Cost& cost) {
   return cost.memory_kib >= 8 && cost.memory_kib <= 4 * 1024 * 1024 && cost.passes >= 1 &&
          cost.passes <= 64;
@@ -109,7 +112,8 @@ Result<Header> decode(ByteView bytes) {
   return header;
 }
 
-// XChaCha20-Poly1305 of 32 secret bytes: nonce ‖ ciphertext ‖ tag.
+// Encrypts a 32-byte secret with XChaCha20-Poly1305 and a random nonce. Returns nonce ‖ ciphertext
+// ‖ tag.
 Bytes box(const SecretBytes<32>& key, const SecretBytes<32>& secret, ByteView aad,
           Entropy& entropy) {
   Bytes boxed(boxed_size);
@@ -132,7 +136,8 @@ std::optional<SecretBytes<32>> unbox(const SecretBytes<32>& key, ByteView boxed,
   return secret;
 }
 
-// What a key file's tag covers: a file renamed to another key does not open.
+// Returns a key file's associated data. It names the key, so a file that is renamed to stand in for
+// another key fails to open.
 Bytes key_file_aad(const KeyId& key) {
   return Writer()
       .raw(bytes_of("quorate/file-key/v1"))
@@ -164,7 +169,7 @@ class FileBackend final : public Backend {
   WrapMode wrap_mode() const override { return WrapMode::passphrase; }
   KeyId seal_key() const override { return seal_key_; }
   std::string description() const override { return "file (not an HSM)"; }
-  void retry_now() override {}  // every call looks at the disk anew
+  void retry_now() override {}  // There is no connection: every operation reads the disk.
 
   Result<Bytes> wrap(const KeyId& key, const DataKey& data_key, ByteView aad,
                      Entropy& entropy) override {
@@ -182,7 +187,7 @@ class FileBackend final : public Backend {
   Status create_key(const KeyId& key, Entropy& entropy) override {
     const std::lock_guard lock(writing_);
     QUORATE_TRY(const bool exists, has_key(key));
-    // Another replica may have died before it synced the key that it made.
+    // Another replica may have created the key and crashed before syncing the folder.
     if (exists) return is_shared_ ? sync_folder(keys_path(directory_)) : Done{};
     SecretBytes<32> new_key;
     entropy.fill(new_key.writable());
@@ -197,7 +202,7 @@ class FileBackend final : public Backend {
   Status destroy_key(const KeyId& key) override {
     const std::lock_guard lock(writing_);
     QUORATE_CHECK(check_present());
-    // An unfinished file may be a second name of the key.
+    // A leftover temporary file may be a hard link to the key, and would preserve it.
     if (is_shared_) QUORATE_CHECK(remove_unfinished(key_path(directory_, key)));
     return remove_file(key_path(directory_, key));
   }
@@ -223,7 +228,7 @@ class FileBackend final : public Backend {
 
  private:
   Status check_present() const {
-    std::error_code ignored;  // a folder that can't be looked at is as good as none
+    std::error_code ignored;  // An inaccessible folder counts as missing.
     if (std::filesystem::is_directory(keys_path(directory_), ignored)) return Done{};
     return fail(Code::token_absent,
                 "the folder " + keys_path(directory_).string() + " is gone: put it back");
@@ -249,7 +254,7 @@ class FileBackend final : public Backend {
   KeyId seal_key_;
   SecretBytes<32> passphrase_key_;
   std::mutex writing_;
-  bool is_shared_ = false;  // under that mutex
+  bool is_shared_ = false;  // guarded by `writing_`
 };
 
 }  // namespace
@@ -271,8 +276,9 @@ Status initialize(const path& directory, ByteView passphrase, const Argon2Cost& 
   FileBackend backend(directory, header.seal_key, std::move(passphrase_key));
   QUORATE_CHECK(backend.create_key(header.seal_key, entropy));
   QUORATE_TRY(header.canary, seal_canary(backend, header.seal_key, entropy));
+  // The header is written last, so that `open()` rejects a partly initialized directory.
   return write_replacing(header_path(directory), encode(header),
-                         0600);  // last: without it nothing is there
+                         0600);
 }
 
 Result<std::unique_ptr<Backend>> open(const path& directory, ByteView passphrase) {
@@ -303,11 +309,11 @@ Result<std::unique_ptr<Backend>> open(const path& directory, ByteView passphrase
 Status write_file_once(const path& target, ByteView content, const std::string& unique) {
   const path temp_path = target.string() + "." + unique;
   Status written = write_new(temp_path, content, 0600);
-  // Unlike rename(), link() replaces nothing, on a network's file system too.
+  // Unlike `rename()`, `link()` never replaces an existing file, even on a network file system.
   if (written && ::link(temp_path.c_str(), target.c_str()) != 0 && errno != EEXIST) {
     written = cannot("create", target);
   }
-  const Status removed = remove_file(temp_path);  // which syncs the folder
+  const Status removed = remove_file(temp_path);  // This also syncs the folder.
   return written ? removed : written;
 }
 

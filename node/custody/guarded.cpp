@@ -12,8 +12,8 @@
 namespace quorate::custody {
 namespace {
 
-// A child of fork() finds zeroes here. Where the kernel does not know the advice (before 4.14)
-// nothing is lost: we never fork.
+// Tells the kernel to zero these pages in a child of `fork()`. Kernels before 4.14 reject the
+// advice, which is harmless because the node never forks.
 void forget_in_children(std::uint8_t* data, std::size_t size) {
   const auto page = static_cast<std::uintptr_t>(::sysconf(_SC_PAGESIZE));
   const auto first = reinterpret_cast<std::uintptr_t>(data) / page * page;
@@ -42,7 +42,8 @@ GuardedMemory& GuardedMemory::operator=(GuardedMemory&& other) noexcept {
   return *this;
 }
 
-GuardedMemory::~GuardedMemory() { sodium_free(data_); }  // wipes, and takes a null pointer
+// `sodium_free()` wipes the memory, and accepts a null pointer.
+GuardedMemory::~GuardedMemory() { sodium_free(data_); }
 
 void GuardedMemory::hide() { QUORATE_INVARIANT(sodium_mprotect_noaccess(data_) == 0); }
 

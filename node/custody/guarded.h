@@ -1,5 +1,7 @@
-// Secret bytes of any length in memory of their own: locked, between guard pages, left out of core
-// dumps and of forked children, wiped when they die.
+// Secrets on the ordinary heap can leak through swap, core dumps, forked children and overruns of
+// neighbouring buffers. `GuardedMemory` gives a secret its own pages, which are locked into RAM,
+// surrounded by guard pages, excluded from core dumps and forked children, and wiped on
+// destruction.
 
 #pragma once
 
@@ -10,12 +12,13 @@
 
 namespace quorate::custody {
 
-// A fixed area of guarded memory. Each costs four pages of address space and some 30 µs, so there
-// are few and large ones: never one for every nonce.
+// A fixed-size buffer of guarded memory. Each buffer costs at least four pages of address space and
+// about 30 µs, so use a few large buffers rather than, say, one per nonce.
 class GuardedMemory {
  public:
-  // Zeroed. Ends the process when the system gives no memory at all; that it could not be *locked*
-  // is not noticed here but by check_memory_lock() at the start (memory.h).
+  // Allocates `size` zeroed bytes, and aborts the process if the allocation fails. A failure to
+  // lock the pages is not detected here; `check_memory_lock()` (memory.h) tests for that at
+  // startup.
   explicit GuardedMemory(std::size_t size);
   GuardedMemory(GuardedMemory&& other) noexcept;
   GuardedMemory& operator=(GuardedMemory&& other) noexcept;
@@ -26,11 +29,11 @@ class GuardedMemory {
   std::span<std::uint8_t> writable() { return {data_, size_}; }
   ByteView expose() const { return {data_, size_}; }
   std::size_t size() const { return size_; }
-  // Nothing of this process, nor a dump of it, reads or writes what is hidden. reveal() before the
-  // next use; as new it is visible.
+  // `hide()` makes the pages inaccessible, so that any read or write by this process faults until
+  // `reveal()` is called. A new buffer is accessible.
   void hide();
   void reveal();
-  // Shortens what is visible; the rest stays until the end and is wiped with it.
+  // Reduces the reported size. The bytes beyond it stay in memory until the destructor wipes them.
   void shrink(std::size_t size);
 
  private:

@@ -19,7 +19,7 @@ Unexpected<Error> refused(const std::string& operation) {
               "the kernel refuses " + operation + " (errno " + std::to_string(errno) + ")");
 }
 
-// Locked memory of this process in KiB, from /proc/self/status; -1 where that can't be read.
+// Returns this process's locked memory in KiB, or -1 if /proc/self/status cannot be read.
 long locked_kib() {
   std::istringstream status(read_path("/proc/self/status", 1 << 20, Pipes::refused).value_or(""));
   std::string word;

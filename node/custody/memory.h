@@ -1,5 +1,6 @@
-// What a process that will hold secrets does first (CUSTODY section 7). It protects against other
-// processes of the same user, core files and set-user-id programs; not against root.
+// A process must harden itself before it loads secrets. These measures protect against other
+// processes of the same user, core files and set-user-id programs. They do not protect against
+// root.
 
 #pragma once
 
@@ -7,13 +8,13 @@
 
 namespace quorate::custody {
 
-// The first lines of main: no core files, no ptrace and no /proc/PID/mem for others, no new
-// privileges. To be called again after a change of user id, which undoes the first. Fails with
-// `internal` where the kernel refuses.
+// Disables core files, denies other processes `ptrace` and /proc/PID/mem, and forbids gaining
+// privileges. Call this at the start of `main()`, and again after changing the user id, which
+// resets the dumpable flag. Fails with `internal` if the kernel refuses.
 Status lock_down_process();
 
-// Whether pages can really be locked: sodium_malloc() does not tell when locking failed. Fails with
-// `configuration` and a sentence for the operator (raise LimitMEMLOCK).
+// Tests whether a page can be locked into RAM, because `sodium_malloc()` does not report a failure
+// to lock. Fails with `configuration` and a message that tells the operator to raise LimitMEMLOCK.
 Status check_memory_lock();
 
 }  // namespace quorate::custody

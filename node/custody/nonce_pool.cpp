@@ -16,8 +16,8 @@ namespace quorate::custody {
 using frost::Commitment;
 using frost::NoncePair;
 
-// The slab's end is the end of a page, so that an overrun meets the guard page; with slots of one
-// size all the way, the slots are then aligned as well.
+// The slab ends at a page boundary so that an overrun hits the guard page. Its start, and every
+// slot, is therefore aligned provided that the slot size is a multiple of the alignment.
 static_assert(sizeof(NoncePair) % alignof(NoncePair) == 0);
 
 NoncePool::NoncePool(const NonceLimits& limits, Entropy& entropy)
@@ -115,7 +115,8 @@ Result<NoncePool::Iterator> NoncePool::find(const NonceOwner& owner, const Commi
                                             const Clocks& clocks) {
   watch(clocks);
   const Iterator* const found = by_hiding_.find(commitment.hiding.bytes());
-  // Another peer's pair is treated like one that never was: it is none of this peer's business.
+  // Another owner's pair is reported as nonexistent, so that a peer can neither use it nor learn
+  // whether it has been used.
   if (found == nullptr || (*found)->owner != owner) {
     return fail(Code::nonce_spent, "this nonce was used, has expired, or was never given out");
   }
@@ -175,7 +176,8 @@ void NoncePool::enter(const NonceOwner& owner, std::int64_t made_ms, std::uint64
   free_slots_.pop_back();
   const Iterator entry =
       by_age_.insert(after_all_until(made_ms), Entry{slot, owner, made_ms, made_s});
-  // Two equal ones mean a generator that repeats itself, and that would cost the key.
+  // A duplicate commitment means that the random generator is repeating itself. Signing would then
+  // leak the share, so the process aborts.
   QUORATE_INVARIANT(by_hiding_.add(pair_in(slot).commitment().hiding.bytes(), entry) != nullptr);
   by_owner_[owner].push_back(entry);
 }
@@ -188,7 +190,8 @@ NoncePool::Iterator NoncePool::after_all_until(std::int64_t made_ms) {
 
 void NoncePool::erase(Iterator entry) {
   const std::size_t slot = entry->slot;
-  by_hiding_.erase(pair_in(slot).commitment().hiding.bytes());  // a move takes only the secrets
+  // The commitment is still readable after `take()`, because a move takes only the secrets.
+  by_hiding_.erase(pair_in(slot).commitment().hiding.bytes());
   pair_in(slot).~NoncePair();
   sodium_memzero(place_of(slot), sizeof(NoncePair));
   free_slots_.push_back(slot);

@@ -1,13 +1,12 @@
-// The unused nonce pairs of one process: the only place where they live, and for ten minutes at
-// most. Nothing here can be stored, and a restart empties it: a nonce used twice gives the share
-// away.
+// Reusing a FROST nonce reveals the share. `NoncePool` prevents reuse by holding the only copy of
+// each unused nonce pair, and by removing a pair before it is used. Pairs cannot be serialized, so
+// a restart empties the pool, and an unused pair expires after ten minutes.
 //
-//   pool.watch(clocks);                                   // on every entry, see below
-//   auto made = pool.fill(owner, 8, GivesWay::oldest, clocks, [&] { return generate(...); });
-//   auto pair = pool.take(owner, commitment, clocks);     // moved out and wiped, also if unused
+//   auto commitments = pool.fill(owner, 8, GivesWay::oldest, clocks, [&] { return generate(); });
+//   auto pair = pool.take(owner, commitment, clocks);  // The pool's copy is wiped.
 //
-// Pairs lie in one slab of guarded memory that no child process inherits. Not safe for several
-// threads: Custody holds a lock around it.
+// All pairs are stored in one slab of guarded memory, which child processes do not inherit. The
+// class is not thread-safe; `Custody` guards it with a mutex.
 
 #pragma once
 
@@ -31,16 +30,16 @@
 namespace quorate::custody {
 
 using RootId = ByteArray<32>;
-using PeerKey = ByteArray<32>;  // the identity key of the channel's other end
+using PeerKey = ByteArray<32>;  // the identity key of the connected client
 
-// Readings that were taken together.
+// Clock readings that were taken at the same moment.
 struct Clocks {
-  std::int64_t monotonic_ms;        // never goes back
+  std::int64_t monotonic_ms;  // a clock that never goes backwards
   std::int64_t wall_minus_boot_ms;  // CLOCK_REALTIME - CLOCK_BOOTTIME
-  std::uint64_t time_s = 0;         // only noted with the pairs that are made; the core sets it
+  std::uint64_t time_s = 0;  // the core's time, which the pool only records with new pairs
 };
 
-// A pair is good for one root, one epoch and one peer.
+// The root, epoch and peer for which a nonce pair was generated. No other combination can use it.
 struct NonceOwner {
   RootId root;
   frost::Epoch epoch;
@@ -51,19 +50,26 @@ struct NonceOwner {
 
 struct NonceLimits {
   std::size_t whole_pool = 10'000;
-  std::size_t per_peer = 64;  // of one root; a busy gateway may have up to 1024
-  std::size_t assured = 64;   // above it, at most a quarter of what is free
-  std::int64_t lifetime_ms = signing::pair_life_ms;  // then a pair is wiped unused
-  std::int64_t youth_ms = 30'000;                    // see GivesWay
-  std::int64_t clock_jump_ms = 2000;                 // what looks like a resumed machine
+  std::size_t per_peer = 64;  // the maximum per owner; the server raises it to 1024
+  // An owner's quota is this number or a quarter of the free slots, whichever is larger, but no
+  // more than `per_peer`.
+  std::size_t assured = 64;
+  std::int64_t lifetime_ms = signing::pair_life_ms;  // the age at which an unused pair expires
+  std::int64_t youth_ms = 30'000;  // see `GivesWay::old`
+  std::int64_t clock_jump_ms = 2000;  // the tolerance of `NoncePool::watch()`
 };
 
-// Which of a peer's own pairs make room for its new ones, oldest first. Those of another peer never
-// do: nobody makes somebody else's stale.
+// Selects which of an owner's nonce pairs may be evicted, oldest first, to make space for its new
+// pairs. Another owner's pairs are never evicted, so a client cannot invalidate the commitments of
+// other clients.
 enum class GivesWay {
-  old,    // none younger than half a minute: for what comes with an answer, and nobody asked for
-  oldest  // whatever their age: for what the peer asks for. Commands that live for one signature
-          // leave pairs behind, and the next command must not be turned away for that.
+  // Evicts only pairs that are at least `youth_ms` (30 s) old. This applies to the commitments that
+  // are piggybacked on a response.
+  old,
+  // Evicts pairs of any age. This applies when the peer explicitly calls for commitments. A command
+  // that exits after one signature leaves unused pairs behind, and they must not block the next
+  // command.
+  oldest
 };
 
 class NoncePool {
@@ -75,49 +81,55 @@ class NoncePool {
 
   using Make = std::function<frost::NoncePair()>;
 
-  // Drops everything when the wall clock has jumped against the time since boot (a machine resumed
-  // from a snapshot of its memory would otherwise use a nonce a second time), and what is too old.
-  // fill() and take() do this first by themselves.
+  // Drops expired pairs. Also drops all pairs if the wall clock has jumped relative to the time
+  // since boot, because a machine resumed from a memory snapshot could otherwise reuse a nonce.
+  // `room()`, `fill()`, `check()` and `take()` call this first.
   void watch(const Clocks& clocks);
 
-  // How many of `wanted` (at least one) pairs fill() would make now. None at all is `busy`: for
-  // what is asked for only where others hold the whole pool, and this peer nothing.
+  // Returns how many of the `wanted` pairs `fill()` would generate now, or fails with `busy` if it
+  // would generate none. `wanted` must be at least 1. With `GivesWay::oldest`, the call fails only
+  // if other owners occupy the entire pool.
   Result<std::size_t> room(const NonceOwner& owner, std::size_t wanted, GivesWay eviction,
                            const Clocks& clocks);
-  // Whether this owner has as many young pairs as a client can use: a whole stock, and one for each ask
-  // that it may have under way. It would drop any more.
+  // Returns whether `owner` has as many recent pairs as a client can use: a full stock, plus one
+  // for each call that it may have in flight. The client would discard further commitments.
   bool has_plenty(const NonceOwner& owner, const Clocks& clocks) const;
-  // Makes up to `wanted` pairs and returns their public halves, oldest first. Fails with `busy`.
+  // Generates up to `wanted` pairs with `make`, and returns their commitments in order of creation.
+  // Fails with `busy` as `room()` does.
   Result<std::vector<frost::Commitment>> fill(const NonceOwner& owner, std::size_t wanted,
                                               GivesWay eviction, const Clocks& clocks,
                                               const Make& make);
 
-  // Whether this owner has an unused pair with exactly these halves; and if so, the `time_s` at which
-  // it was made. Fails with
-  //   nonce_spent          no pair begins with this hiding commitment: used, dropped, or never ours
-  //   commitment_mismatch  one does, and its binding commitment or signer is another
+  // Checks that `owner` has an unused pair that matches `commitment` exactly, and returns the
+  // `time_s` at which the pair was generated. The errors are:
+  // - `nonce_spent`: `owner` has no pair with this hiding commitment. The pair was used, dropped,
+  //   or never issued to this owner.
+  // - `commitment_mismatch`: such a pair exists, but its binding commitment or signer differs.
   Result<std::uint64_t> check(const NonceOwner& owner, const frost::Commitment& commitment,
                               const Clocks& clocks);
-  // The points of this owner's pair with exactly these bytes, which need no test of their order. That
-  // does not say that the pair may still be used.
+  // If `commitment` is the exact encoding of one of the owner's commitments, returns its points.
+  // The node generated them, so they need no subgroup check. This does not check for expiry, so a
+  // match does not mean that the pair is still usable.
   std::optional<frost::Commitment> recognise(const NonceOwner& owner,
                                              const frost::EncodedCommitment& commitment);
-  // The pair leaves the pool for good, whatever becomes of it. Fails as check() does.
+  // Removes the pair from the pool and returns it. The removal is final, even if signing then
+  // fails. The errors are those of `check()`.
   Result<frost::NoncePair> take(const NonceOwner& owner, const frost::Commitment& commitment,
                                 const Clocks& clocks);
 
-  void drop_all();                // and draws a new boot id
-  void drop(const RootId& root);  // all epochs and peers of one root
+  void drop_all();  // Also generates a new boot id.
+  void drop(const RootId& root);  // Covers all epochs and peers of the root.
   void drop_of_peer(const PeerKey& peer);
 
-  // Given out with every commitment, so that a client sees at once that its stock is stale.
+  // Returns a random id that changes on restart and on `drop_all()`. It is sent with commitments,
+  // so that a client notices immediately when its stock has become stale.
   const ByteArray<16>& boot_id() const { return boot_id_; }
   std::size_t size() const { return by_hiding_.size(); }
 
-  struct Planted;  // planted.h
+  struct Planted;  // simulator-only access; see planted.h
 
  private:
-  friend class NoncePoolProbe;  // the tests look at the slab after a wipe
+  friend class NoncePoolProbe;  // Tests inspect the slab to verify that it is wiped.
 
   struct Entry;
   using Iterator = std::list<Entry>::iterator;
@@ -129,15 +141,19 @@ class NoncePool {
   };
   using Hiding = ByteArray<32>;
 
+  // Returns the number of pairs that `owner` has.
   std::size_t held(const NonceOwner& owner) const;
+  // Returns the owner's current quota, which is never less than it already has.
   std::size_t most_for(const NonceOwner& owner) const;
+  // Counts the owner's evictable pairs. With `GivesWay::old`, counting stops at `max_count`.
   std::size_t yielding(const NonceOwner& owner, std::size_t max_count, GivesWay eviction,
                        const Clocks& clocks) const;
   std::uint8_t* place_of(std::size_t slot);
   frost::NoncePair& pair_in(std::size_t slot);
-  // The pair in the last free slot.
+  // Indexes the pair that the caller has just constructed in `free_slots_.back()`.
   void enter(const NonceOwner& owner, std::int64_t made_ms, std::uint64_t made_s);
-  Iterator after_all_until(std::int64_t made_ms);  // in `by_age_`
+  // Returns the position in `by_age_` after all entries created at or before `made_ms`.
+  Iterator after_all_until(std::int64_t made_ms);
   void erase(Iterator entry);
   void drop_where(const std::function<bool(const Entry&)>& condition);
   Result<Iterator> find(const NonceOwner& owner, const frost::Commitment& commitment,
@@ -149,9 +165,9 @@ class NoncePool {
   std::optional<std::int64_t> wall_minus_boot_ms_;
   GuardedMemory slab_;
   std::vector<std::size_t> free_slots_;
-  std::list<Entry> by_age_;  // the oldest first
+  std::list<Entry> by_age_;  // oldest first
   HashTable<Hiding, Iterator> by_hiding_;
-  std::map<NonceOwner, std::vector<Iterator>> by_owner_;  // in the order of their making
+  std::map<NonceOwner, std::vector<Iterator>> by_owner_;  // in order of creation
 };
 
 }  // namespace quorate::custody

@@ -1,6 +1,7 @@
-// Shares that stay open between signatures, where a token takes long for each use: `share_exposure`
-// in node.toml. What is kept is a copy in guarded memory that nothing can read or write between two
-// uses. From any thread.
+// A slow token limits the signing rate if every batch has to unseal the share. With
+// `share_exposure` in node.toml, the operator can trade exposure for speed and keep decrypted FROST
+// shares in this cache. Each share is stored in guarded memory whose pages are inaccessible between
+// uses. All methods are thread-safe.
 
 #pragma once
 
@@ -19,15 +20,16 @@ namespace quorate::custody {
 
 class OpenShares {
  public:
+  // An idle timeout that never expires. `longest_ms` still applies.
   static constexpr std::uint64_t always = UINT64_MAX;
-  // After which a share is opened by the token again, however much it is used: a token that is there
-  // and refuses its keys shows in nothing else.
+  // The maximum lifetime of a cache entry, however often it is used. Unsealing again is the only
+  // way to notice a token that is still present but no longer allows the use of its keys.
   static constexpr std::uint64_t longest_ms = 60'000;
 
-  // How long a share stays open after it was used. 0: it does not stay open at all.
+  // `idle_ms` is how long a share stays cached after its last use. Zero disables the cache.
   explicit OpenShares(std::uint64_t idle_ms) : idle_ms_(idle_ms) {}
 
-  // Which share it is, and the key under which it is sealed.
+  // Identifies a share and the key under which it is sealed.
   struct Name {
     ed25519::Point verification_share;
     frost::Identifier holder;
@@ -36,11 +38,13 @@ class OpenShares {
   };
 
   bool is_on() const { return idle_ms_ > 0; }
-  // For one use.
+  // Returns a copy of the share for a single use, and restarts its idle timeout. Returns nothing if
+  // the share is not cached or has expired.
   std::optional<frost::Share> find(const Name& name, std::int64_t now_ms);
+  // Caches a copy of `share`, unless the cache is disabled.
   void keep(const Name& name, const frost::Share& share, std::int64_t now_ms);
 
-  // Those whose time is over.
+  // Wipes the entries that have expired.
   void forget_over(std::int64_t now_ms);
   void forget(const KeyId& key);
   void forget_all();

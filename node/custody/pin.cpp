@@ -17,13 +17,14 @@ namespace quorate::custody {
 namespace {
 
 constexpr std::size_t longest_pin = 255;
-// With a byte-order mark, CR and LF; and one byte that tells that it is too long.
+// The buffer holds a byte-order mark, the PIN, CR and LF, and one more byte to detect excess input.
 constexpr std::size_t longest_text = 3 + longest_pin + 2 + 1;
 
 Unexpected<Error> missing(const std::string& origin, const std::string& reason) {
   return fail(Code::pin_missing, origin + " " + reason);
 }
 
+// Trims the `size` raw bytes in `pin.bytes` to the PIN, in place, and validates the result.
 Result<Pin> finished(Pin pin, std::size_t size, PinText text) {
   std::string_view content = text_of(pin.bytes.expose().first(size));
   if (content.ends_with('\n')) content.remove_suffix(1);
@@ -48,9 +49,10 @@ Result<Pin> finished(Pin pin, std::size_t size, PinText text) {
   return pin;
 }
 
-// Root can hand a file to another user only through a group. That must be the node's own group, and not
-// one that all users of an HSM are in. Kubernetes may use any group, but keeps a Secret on a read-only
-// tmpfs that only the pod sees.
+// Returns whether the file belongs to root and may safely be readable by its group. Root can share
+// a file that it owns only through a group. That group must be the node's own, and not, for
+// example, one that all users of an HSM belong to. Kubernetes may assign any group, but mounts a
+// Secret on a read-only tmpfs that only the pod can see.
 bool is_handed_over_by_root(const OpenFile& file, const struct stat& status) {
   if (status.st_uid != 0 || ::geteuid() == 0) return false;
   struct statfs mount{};
@@ -59,7 +61,8 @@ bool is_handed_over_by_root(const OpenFile& file, const struct stat& status) {
           (mount.f_flags & ST_RDONLY) != 0);
 }
 
-// `forbidden_bits` are the permission bits that mean too many readers.
+// Reads a PIN file, and rejects it if its mode has any of `forbidden_bits`. The checks use the open
+// descriptor, so the file cannot be swapped between checking and reading.
 Result<Pin> read_file(const std::filesystem::path& path, mode_t forbidden_bits, PinText text) {
   const std::string origin = "the PIN file " + path.string();
   const OpenFile file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
@@ -75,7 +78,8 @@ Result<Pin> read_file(const std::filesystem::path& path, mode_t forbidden_bits, 
                    "Kubernetes volume `defaultMode: 0440`");
   }
   if (!is_handed_over && (status.st_mode & forbidden_bits) != 0) {
-    if (status.st_uid != ::geteuid() && ::geteuid() != 0) {  // chmod alone would lock the node out
+    if (status.st_uid != ::geteuid() && ::geteuid() != 0) {
+      // Advising only chmod would lock the node out of a file that it does not own.
       return missing(
           origin, "may be read by others than its owner, who is not the node's user: chown it to " +
                       std::to_string(::geteuid()) +
@@ -125,7 +129,8 @@ Result<Pin> read_pin(const PinSource& source, PinText text) {
   // NOLINTEND(concurrency-mt-unsafe)
   if (credentials != nullptr) {
     const auto path = std::filesystem::path(credentials) / "pin";
-    // systemd lets the service's user in by an access list, whose mask shows as the group's bits.
+    // systemd grants the service's user access through an ACL, whose mask appears as the group
+    // bits. Those bits must therefore be allowed.
     if (::access(path.c_str(), F_OK) == 0) return read_file(path, S_IRWXO, text);
   }
   if (in_environment == nullptr) {

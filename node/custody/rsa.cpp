@@ -13,7 +13,7 @@
 namespace quorate::custody {
 namespace {
 
-// What is sealed in the place of a share that the token holds.
+// The blob of a resident share contains this one-byte placeholder instead of the share.
 constexpr ByteArray<1> resident_mark{};
 
 bool is_resident_mark(const GuardedMemory& opened) { return opened.size() == resident_mark.size(); }
@@ -34,6 +34,7 @@ rsa::Share read_share(const RsaShareRef& share, const GuardedMemory& opened) {
   return {share.holder.number(), rsa::SecretInteger(opened.expose())};
 }
 
+// A draft has the context of the final share, but is sealed under the ceremony key.
 BlobContext place_of_draft(const RsaDraft& draft) {
   BlobContext blob_context = rsa_share_context(draft.share);
   blob_context.key = key_of_ceremony(KeyKind::ceremony, draft.ceremony);
@@ -51,10 +52,14 @@ Unexpected<Error> miscomputed(const RsaShareRef& share) {
       "a wrong result was thrown away; are this machine's memory and its token sound?");
 }
 
-// CKR_OK does not say that a number is right. The known answer is v^j to v_i^j, for a j with which
-// the result begins with a zero byte: some libraries cut those off.
+// Runs a known-answer test on a resident share, because `CKR_OK` does not guarantee a correct
+// result. The token must map v^j to v_i^j, where v is the sharing's base and v_i the verification
+// key. The exponent j is chosen so that the result begins with a zero byte, since some libraries
+// strip leading zeros.
 Status check_known_answer(ResidentShares& token, const RsaShareRef& share) {
-  constexpr std::int64_t max_tries = 8192;  // one in 256 fits, unless the dealer saw to it
+  // About one exponent in 256 qualifies. The limit guards against a dealer who chose values for
+  // which none does.
+  constexpr std::int64_t max_tries = 8192;
   const rsa::Modulus modulus{rsa::Integer(share.sharing.modulus)};
   const rsa::Integer key(verification_key(share));
   rsa::Integer expected = key;
@@ -78,9 +83,10 @@ Result<dkg::ReceiveKey> only_receive_key(Backend& backend, const CeremonyId& cer
 
 struct SubShares {
   std::map<std::uint16_t, rsa::Share> by_dealer;
-  std::optional<Accusation> accusation;  // against the first who gave none that fits
+  std::optional<Accusation> accusation;  // against the first dealer whose sub-share is invalid
 };
 
+// Decrypts and verifies the sub-shares that this node received in a refresh or reshare.
 Result<SubShares> open_sub_shares(Backend& backend, const RsaCombineOrder& order) {
   QUORATE_TRY(const auto keys,
               open_receive_keys(backend, order.ceremony, order.sealed_receive_keys));
@@ -96,7 +102,8 @@ Result<SubShares> open_sub_shares(Backend& backend, const RsaCombineOrder& order
   return opened;
 }
 
-// Whoever confirms says "I have my share": so look, and from the bytes that rsa_keep() will store.
+// Seals `share` into `draft`. By confirming, the node asserts that it has a usable share, so this
+// function reopens the blob and verifies the exact bytes that `rsa_keep()` will store.
 Result<RsaDraft> seal_draft(Backend& backend, Entropy& entropy, RsaDraft draft,
                             const rsa::Share& share) {
   GuardedMemory secret((draft.share.sharing.share_bits + 7) / 8);
@@ -181,7 +188,8 @@ Result<RsaDraft> Custody::rsa_combine(const RsaCombineOrder& order, const rsa::S
   const rsa::Share share = rsa::next_share(order.change, opened.by_dealer, old_share.secret);
   QUORATE_CHECK(rsa::check_kept_share(next, share));
   const KeyId share_key = key_of_ceremony(KeyKind::share, order.ceremony);
-  // A timer must not move a share to where it can never be refreshed again.
+  // A refresh never makes a share resident. A timer may start it unattended, and a resident share
+  // can never be refreshed again.
   return seal_draft(backend_, entropy_,
                     {.ceremony = order.ceremony,
                      .share = {order.root, order.epoch, order.holder, next, share_key, {}},
@@ -204,10 +212,10 @@ Result<RsaCandidate> Custody::rsa_keep(const RsaDraft& draft) {
     to_seal = resident_mark;
   }
   QUORATE_TRY(new_share.sealed, seal_blob(backend_, rsa_share_context(new_share), to_seal, entropy_));
-  // A resident share gives its known answer here.
+  // For a resident share, the first opening runs the known-answer test.
   QUORATE_TRY(const GuardedMemory stored, open_rsa_share(new_share));
   if (!is_resident_mark(stored)) {
-    // Opened anew, so that a bit that has flipped in `secret` shows.
+    // Compare with a fresh decryption of the draft, so that a bit flip in `secret` is detected.
     QUORATE_TRY(const GuardedMemory checked, open_draft());
     if (stored.size() != checked.size() ||
         sodium_memcmp(stored.expose().data(), checked.expose().data(), checked.size()) != 0)
@@ -216,15 +224,16 @@ Result<RsaCandidate> Custody::rsa_keep(const RsaDraft& draft) {
   return RsaCandidate{new_share.key, std::move(new_share.sealed)};
 }
 
-// The blob's tag binds the share to its verification key. Raising v to it at each use would cost as
-// much as the partial.
+// Returns the decrypted share or `resident_mark`. A resident share must pass the known-answer test
+// on first use. A sealed share is not checked against its verification key here, because that would
+// cost as much as a partial signature. The blob's tag already binds the share to that key.
 Result<GuardedMemory> Custody::open_rsa_share(const RsaShareRef& share) {
   const auto open = [&]() -> Result<GuardedMemory> {
     Result<GuardedMemory> opened = open_blob(backend_, rsa_share_context(share), share.sealed);
     if (!opened) return rsa_problem(share, opened.error().code, opened.error().message);
     if (!is_resident_mark(*opened)) return opened;
     ResidentShares* token = backend_.resident_shares();
-    QUORATE_INVARIANT(token != nullptr);  // it sealed the mark
+    QUORATE_INVARIANT(token != nullptr);  // Only a backend with resident shares seals the mark.
     std::unique_lock lock(problems_mutex_);
     if (resident_.contains(share.key)) return opened;
     lock.unlock();
@@ -245,7 +254,9 @@ Status Custody::rsa_check(const RsaShareRef& share) {
   return miscomputed(share);
 }
 
-// Twice: a token's result can't be checked otherwise, and two partials for one document convict.
+// Has the token compute the partial twice, and compares the results. The node has no other way to
+// check the token's result, and two different partials for one document would prove the node
+// faulty.
 Result<Bytes> Custody::raise_in_token(const RsaShareRef& share, ByteView base) {
   ResidentShares& token = *backend_.resident_shares();
   const ResidentShares::Name name = resident_name(share);
@@ -302,7 +313,7 @@ Result<ProvenPartial> Custody::rsa_prove(const RsaShareRef& share, ByteView to_b
   const rsa::Padded message = rsa::Padded::pkcs1(share.sharing, to_be_signed);
   const rsa::Claim claim{share.sharing, message, share.holder.number(), proven.partial, context};
   proven.proof = rsa::prove(claim, read_share(share, opened), entropy_);
-  // A proof that fails is evidence against this node.
+  // An invalid proof would be evidence against this node, so it is verified before it is sent.
   if (!QUORATE_PLANTED(unchecked_partial) && !rsa::verifies(claim, *proven.proof))
     return miscomputed(share);
   return proven;

@@ -1,60 +1,69 @@
-// For the callers of Custody::rsa_prove(), and for where an RSA share is sealed.
+// A miscomputed RSA partial signature may leak bits of the share, and is evidence against the node
+// that sent it. Custody therefore checks every partial before returning it (crypto/rsa/partial.h).
+// This header explains the checks and their limits, and defines the RSA types that custody.h only
+// declares.
 //
-// No partial leaves unchecked (crypto/rsa/partial.h). The check depends on which partials there
-// are:
+// The check depends on the batch:
 //
-// - one or two, and each with a proof: The node computes modulo N·r^8 for a random 64-bit prime r,
-//   and compares the result modulo r with one computed beforehand.
-// - 3 to 32 of one share: One equation for all of them, at the price of one more exponentiation.
-// - of a share inside the HSM: The HSM computes each one twice.
+// - One or two partials, or a partial with a proof, get the individual check. The node computes
+//   modulo N·r^8 for a random 64-bit prime r, and compares the result modulo r with a value
+//   computed beforehand.
+// - 3 to 32 partials of one share are checked with one equation, which costs one additional
+//   exponentiation.
+// - If the share is resident in the HSM, the HSM computes each partial twice, whatever the batch
+//   size.
 //
-// For messages m_j (padded) with partials y_j, and odd random weights r_j of 32 bits, the equation
-// is:
+// Let s_i be the share and v_i = v^s_i its verification key; docs/protocol/rsa.md defines D. For
+// padded messages m_j with partials y_j, and random odd 32-bit weights r_j, the batch equation is:
 //
 //   (v · (Π m_j^r_j)^(2·D))^s_i = v_i · Π y_j^r_j   mod N,   and neither side is 0
 //
 // The left side is computed before the partials. The right side is computed from the bytes that
 // will be sent.
 //
-// Why a fault shows:
+// The equation detects these faults:
 //
-// - In one result, or in any value on the way from m_j to it: It multiplies y_j by some f ≠ 1, and
-//   the right side by f^r_j. The exponent 2·D is computed once for each side.
-// - In several results: Related errors, such as two results in each other's place, cancel for one
-//   choice of weights in 2^31. Unrelated ones cancel about as often as two random numbers modulo N
-//   are equal.
-// - In a message while it waits for its turn: The left side holds the message as it was before.
-// - In the share, the modulus or its Montgomery constants, for the whole batch: Both sides would be
-//   wrong alike, but for v and v_i: v_i was made with the right ones. The check of a lone partial
-//   misses a bit of the share or the modulus that flips before that check begins.
-// - A value becomes 0: One side is then 0.
+// - A fault in one result, or in any intermediate value between m_j and that result, multiplies y_j
+//   by some f ≠ 1, and hence the right side by f^r_j. The exponent 2·D is computed separately for
+//   each side.
+// - Related faults in several results, such as two swapped results, cancel for one choice of
+//   weights in 2^31. Unrelated faults cancel about as often as two random numbers modulo N are
+//   equal.
+// - A message that is corrupted while earlier partials are computed no longer matches the left
+//   side, which used the original message.
+// - A fault in the share, the modulus or its Montgomery constants that lasts for the whole batch
+//   would affect both sides equally, were it not for v and v_i: v_i was computed from the correct
+//   values. The individual check, in contrast, misses a bit of the share or modulus that flips
+//   before the check begins.
+// - A value that becomes 0 makes one side 0.
 //
-// Not covered: a fault while the message is hashed or padded. The node then makes a correct partial
-// of another number, which the client rejects.
+// The checks do not cover a fault during hashing or padding. The node then produces a correct
+// partial of a different number, which the client rejects.
 //
-// Elements of small order. An error f passes if f^r_j = 1. The weights are odd, so f = -1 does not.
-// Two such errors cancel, which does no harm, because only the square of a partial counts. No way
-// is known to find any other element of small order without the factors of N, and a fault does not
-// know them. With safe primes, every such element reveals the factors.
+// Elements of small order. An error f goes undetected if f^r_j = 1. The weights are odd, so f = -1
+// is detected. Two such errors cancel, which is harmless because only the square of a partial is
+// used. There is no known way to find another element of small order without the factors of N, so a
+// fault is not expected to produce one. With safe primes, every such element reveals the factors.
 //
-// If the equation fails, every ask of the batch gets `custody_unavailable`, and clients turn to
-// other members. The node does not look for the wrong partial, and does not compute the others
-// again: the check of a lone partial could miss a damaged share. The next batch unseals the share
-// anew. All verdicts stand.
+// Failure. If the equation does not hold, every call in the batch fails with `custody_unavailable`,
+// and clients turn to other members. The node neither searches for the wrong partial nor recomputes
+// the others, because the individual check could miss a corrupted share. The next batch unseals the
+// share again. All verdicts remain valid.
 //
-// Time. The share is used only as the exponent of OpenSSL's constant-time code. The weights decide
-// which multiplications are done. They tell nothing of the share, and they serve one batch. The
-// left side never leaves the node.
+// Side channels. The share is used only as the exponent in OpenSSL's constant-time code. The
+// weights determine which multiplications are performed, but they are independent of the share and
+// serve only one batch. The left side never leaves the node.
 //
-// Waiting. No partial waits for others to arrive. A free thread takes the oldest one and those of
-// the same share that wait, but leaves an equal part to each other free thread. So batches form
-// only while processors are short. All answers of a batch leave together, after at most 33
-// exponentiations. With its 32 asks, one client can fill two threads with batches of 16.
+// Latency (node/server/rsa_queue.h). A partial is never delayed to fill a batch. An idle thread
+// takes the oldest queued partial and others of the same share, but leaves an equal portion for
+// each other idle thread. Batches therefore form only when processors are scarce. All responses of
+// a batch are sent together, after at most 33 exponentiations. One client with 32 calls in flight
+// can occupy two threads with batches of 16.
 //
-// A lone partial costs more. OpenSSL's fast code needs a modulus of a multiple of 512 bits, so a
-// smaller multiple of N is slower. The chain of squarings could be checked by a product of its
-// values, but OpenSSL does not expose them, and an exponentiation of our own would be slower and
-// would need our own constant-time code.
+// Cost. The individual check is more expensive per partial. OpenSSL's fast code needs a modulus
+// whose length is a multiple of 512 bits, so a smaller multiple of N would be slower. The chain of
+// squarings could be checked through a product of its values, but OpenSSL does not expose them, and
+// a custom exponentiation would be slower and would need its own constant-time code.
 
 #pragma once
 
@@ -66,23 +75,25 @@
 
 namespace quorate::custody {
 
+// The result of `Custody::rsa_prove()`. `proof` is absent if the share is resident.
 struct ProvenPartial {
   Bytes partial;
   std::optional<rsa::Proof> proof;
 };
 
-// Root, epoch, holder and verification key.
+// Binds an RSA share's blob to its root, epoch, holder and verification key.
 BlobContext rsa_share_context(const RsaShareRef& share);
 
+// The input of `Custody::rsa_check_deals()` and `Custody::rsa_combine()`.
 struct RsaCombineOrder {
   CeremonyId ceremony;
   RootId root;
-  frost::Epoch epoch;        // the target's
-  frost::Identifier holder;  // this node, in the target
+  frost::Epoch epoch;  // the epoch that the ceremony creates
+  frost::Identifier holder;  // this node's identifier in that epoch
   Bytes sealed_receive_keys;
   rsa::Change change;
   rsa::SubDeals deals;
-  std::optional<RsaShareRef> share{};  // a refresh adds to it
+  std::optional<RsaShareRef> share{};  // the existing share, to which a refresh adds
 };
 
 }  // namespace quorate::custody

@@ -14,11 +14,11 @@ using layout::Writer;
 
 constexpr std::size_t tag_size = crypto_aead_xchacha20poly1305_ietf_ABYTES;
 constexpr std::size_t nonce_size = crypto_aead_xchacha20poly1305_ietf_NPUBBYTES;
-constexpr std::size_t key_part_size = 4 + 1 + 3 + 16;  // the header up to and with the key id
-constexpr std::size_t largest_wrapped = 544;           // for an RSA key of 4096 bits
+constexpr std::size_t key_part_size = 4 + 1 + 3 + 16;  // the header through the key id
+constexpr std::size_t largest_wrapped = 544;  // enough for a 4096-bit RSA key
 static_assert(crypto_aead_xchacha20poly1305_ietf_KEYBYTES == 32 && nonce_size == 24);
 
-// The data key is used for one encryption, so its nonce need not vary.
+// A constant nonce is safe, because each data key is used for only one encryption.
 constexpr ByteArray<nonce_size> zero_nonce{};
 
 constexpr std::string_view canary_text = "quorate/canary/v1: the token opens what it sealed";
@@ -47,7 +47,9 @@ Unexpected<Error> damaged(const BlobContext& binding, const std::string& reason)
               "the sealed " + std::string(name(binding.purpose)) + " blob " + reason);
 }
 
-// `make` gives the memory for a secret of a size, or an error.
+// Parses, authenticates and decrypts `blob`. `make` receives the size of the plaintext and returns
+// a buffer for it, or an error. The wrap mode and key come from the caller; the blob's header is
+// only compared with them.
 template <typename Secret, typename Make>
 Result<Secret> open_blob_as(DataKeyWrapper& wrapper, const BlobContext& binding, ByteView blob,
                             Make make) {
@@ -134,7 +136,7 @@ Result<SecretBytes<32>> open_key_blob(DataKeyWrapper& wrapper, const BlobContext
 bool is_opened_by(const Payload& payload, const DataKey& data_key) {
   QUORATE_INVARIANT(payload.ciphertext.size() > tag_size);
   const std::size_t size = payload.ciphertext.size() - tag_size;
-  // Without a place for the plain text, libsodium only checks the tag.
+  // Given a null output buffer, libsodium only verifies the tag.
   return crypto_aead_xchacha20poly1305_ietf_decrypt_detached(
              nullptr, nullptr, payload.ciphertext.data(), size,
              payload.ciphertext.subspan(size).data(), payload.aad.data(), payload.aad.size(),

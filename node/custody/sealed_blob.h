@@ -1,13 +1,18 @@
-// The sealed blob, the only form in which a secret reaches a disk: an envelope in two steps. A
-// fresh data key encrypts the secret here, and the backend wraps the data key. So a failure says
-// who is at fault: the blob's own tag (it is damaged, or belongs elsewhere) or the token.
+// Shares and the node's private keys must not reach the disk in plaintext, so they are stored as
+// sealed blobs. A blob uses envelope encryption: this process encrypts the secret under a random
+// data key, and the backend wraps the data key. The two steps also help to tell a damaged or
+// misplaced blob, whose own tag fails, from a failing token.
 //
 //   "QSB1" ‖ mode u8 ‖ 0 0 0 ‖ key id (16) ‖ wrapped length u16 ‖ wrapped data key
-//          ‖ XChaCha20-Poly1305 nonce (24, zero: the key is used once) ‖ ciphertext ‖ tag (16)
+//          ‖ XChaCha20-Poly1305 nonce (24) ‖ ciphertext ‖ tag (16)
 //
-// Integers are big-endian. The tag covers "quorate/seal/v1" ‖ 0, all bytes before the nonce, then
-// purpose and context each behind its u16 length: a blob moved to another row, root, epoch or use
-// does not open. The wrapping covers the header up to and including the key id, where the mode can.
+// Integers are big-endian. The nonce is all zeros, which is safe because each data key encrypts
+// only once.
+//
+// The associated data is "quorate/seal/v1" ‖ 0, then all bytes before the nonce, then the purpose
+// and the context, each prefixed with a u16 length. A blob that is moved to another row, root,
+// epoch or purpose therefore fails to open. In modes that support associated data, the wrapping
+// also authenticates the header up to and including the key id.
 
 #pragma once
 
@@ -21,9 +26,11 @@ namespace quorate::custody {
 
 enum class Purpose : std::uint8_t { frost_share, ceremony, identity, cosigner, canary, rsa_share };
 
-std::string_view name(Purpose purpose);  // as it stands in the blob: "frost-share", ...
+// Returns the string that the associated data contains, such as "frost-share".
+std::string_view name(Purpose purpose);
 
-// Where a blob belongs and under which key. Both sides of seal and open say the same.
+// The key, purpose and context to which a blob is bound. Opening a blob requires the same values as
+// were used to seal it.
 struct BlobContext {
   KeyId key;
   Purpose purpose;
@@ -33,26 +40,30 @@ struct BlobContext {
 inline constexpr std::size_t largest_secret = 65536;
 inline constexpr std::size_t largest_blob = largest_secret + 1024;
 
-// `secret` has 1 to 65,536 bytes, by the caller's own making. Fails with the backend's codes.
+// Encrypts `secret` into a new blob. The caller must ensure that `secret` has 1 to 65,536 bytes;
+// any other size aborts the process. Fails with the backend's error codes.
 Result<Bytes> seal_blob(DataKeyWrapper& wrapper, const BlobContext& binding, ByteView secret,
                         Entropy& entropy);
 
-// Fails with
-//   blob_damaged   not a blob, made for another key, purpose or context, or changed since
-//   others         the backend's codes: the token can't say at the moment
+// Authenticates `blob` and decrypts it into guarded memory. Fails with `blob_damaged` if the blob
+// is malformed, was modified, or was sealed for another key, purpose or context. Any other code
+// comes from the backend and says nothing about the blob.
 Result<GuardedMemory> open_blob(DataKeyWrapper& wrapper, const BlobContext& binding, ByteView blob);
 
-// The same for a secret of 32 bytes, without the system calls of guarded memory: a share is opened for
-// each batch. A blob with another size is `blob_damaged`.
+// Works like `open_blob()` for a 32-byte secret, but returns it in ordinary memory that is wiped on
+// destruction. This avoids the system calls of guarded memory, since a share is opened for every
+// batch. A secret of any other size yields `blob_damaged`.
 Result<SecretBytes<32>> open_key_blob(DataKeyWrapper& wrapper, const BlobContext& binding,
                                       ByteView blob);
 
-// A blob with known content, made at `init`. It opens and another does not: that other one is
-// damaged. It does not open: it is the token.
+// The canary is a blob with known content, sealed at `init`. It shows where a failure lies. If the
+// canary opens and another blob does not, that blob is damaged. If the canary fails too, the token
+// is at fault.
 Result<Bytes> seal_canary(DataKeyWrapper& wrapper, const KeyId& seal_key, Entropy& entropy);
 Status open_canary(DataKeyWrapper& wrapper, const KeyId& seal_key, ByteView canary);
 
-// For DataKeyWrapper::unwrap_for(). Decrypts nothing.
+// Returns whether the payload's tag is valid under `data_key`, without decrypting anything.
+// `DataKeyWrapper::unwrap_for()` uses this to choose among keys.
 bool is_opened_by(const Payload& payload, const DataKey& data_key);
 
 }  // namespace quorate::custody

@@ -1,4 +1,5 @@
-// Partial signatures, a batch at a time.
+// Computes batches of FROST partial signatures, and implements the cache of decrypted shares
+// (open_shares.h).
 
 #include <algorithm>
 
@@ -13,10 +14,12 @@
 namespace quorate::custody {
 namespace {
 
+// Runs the checks that need no secret, so that an invalid order causes no token operation.
 Status check_order(Custody& custody, const ShareRef& share, const PartialOrder& order,
                    const Clocks& clocks) {
+  // Both keys come from the node's own store, so a client cannot cause a mismatch.
   QUORATE_INVARIANT(order.package.group_key() ==
-                    share.group_key);  // both from the node's own store
+                    share.group_key);
   if (order.package.epoch() != share.epoch)
     return fail(Code::wrong_epoch, "the package is for another epoch of this root");
   const frost::Commitment* own = order.package.find(share.holder);
@@ -26,11 +29,13 @@ Status check_order(Custody& custody, const ShareRef& share, const PartialOrder& 
   return Done{};
 }
 
+// Consumes the nonce pair and computes one partial signature. The pair is removed under the lock
+// before it is used, so two orders can never sign with the same nonce.
 Result<frost::Response> respond(NoncePool& pool, std::mutex& mutex, const frost::Share& share,
                                 const NonceOwner& owner, const frost::Package& package,
                                 const Clocks& clocks) {
   std::unique_lock lock(mutex);
-  // It may be gone by now: another order, or thread, was quicker.
+  // This can fail despite `check_order()`, if another order or thread has taken the pair since.
   QUORATE_TRY(frost::NoncePair pair, pool.take(owner, *package.find(share.holder), clocks));
   lock.unlock();
   QUORATE_TRY(frost::Response response, frost::respond(share, std::move(pair), package));
@@ -40,12 +45,13 @@ Result<frost::Response> respond(NoncePool& pool, std::mutex& mutex, const frost:
   return response;
 }
 
+// Adds one nonce pair for `owner` to the pool and returns its commitment.
 Result<frost::Commitment> replenish(NoncePool& pool, std::mutex& mutex, Entropy& entropy,
                                     const frost::Share& share, const NonceOwner& owner,
                                     const Clocks& clocks) {
   std::unique_lock lock(mutex);
   QUORATE_CHECK(pool.room(owner, 1, GivesWay::old, clocks));
-  lock.unlock();  // the other slices need it
+  lock.unlock();  // Other slices need the pool while this one generates a pair.
   frost::NoncePair pair = frost::NoncePair::generate(share, entropy);
   lock.lock();
   QUORATE_TRY(const auto commitments,
@@ -53,6 +59,8 @@ Result<frost::Commitment> replenish(NoncePool& pool, std::mutex& mutex, Entropy&
   return commitments.front();
 }
 
+// Returns the number of nonce pairs to generate for each order. A well-stocked peer gets at most a
+// replacement for the pair that it has just used.
 std::vector<std::size_t> pairs_to_make(NoncePool& pool, std::mutex& mutex, const ShareRef& share,
                                        std::span<const PartialOrder> orders, const Clocks& clocks) {
   std::map<PeerKey, bool> has_plenty;
@@ -71,7 +79,7 @@ std::vector<std::size_t> pairs_to_make(NoncePool& pool, std::mutex& mutex, const
 
 std::vector<Result<std::vector<frost::Commitment>>> Custody::decode_sessions(
     std::span<const EncodedSession> sessions) {
-  std::vector<bool> is_own;  // of all commitments, in their order
+  std::vector<bool> is_own;  // one flag per commitment, across all sessions
   std::vector<ed25519::Point> own;
   std::vector<frost::EncodedCommitment> foreign;
   {
@@ -92,7 +100,8 @@ std::vector<Result<std::vector<frost::Commitment>>> Custody::decode_sessions(
   std::vector<Result<std::vector<frost::Commitment>>> out;
   out.reserve(sessions.size());
   const Result<std::vector<frost::Commitment>> others = frost::decoded(foreign);
-  if (!others) {  // one by one, so that a bad point spoils only its own session
+  if (!others) {
+    // Decode the sessions separately, so that an invalid point fails only its own session.
     for (const EncodedSession& session : sessions)
       out.push_back(frost::decoded(session.commitments));
     return out;
@@ -152,7 +161,8 @@ std::vector<Result<MadePartial>> Custody::frost_partials(const ShareRef& share,
         out[i].error() = response.error();
       }
     }
-    // Whoever gets a wrong partial holds proof against this node, whatever its memory suffered from.
+    // A wrong partial is evidence against this node, even if a memory fault caused it. Verify the
+    // slice as a whole, and check individual partials only if that fails.
     if (QUORATE_PLANTED(unchecked_partial) || are_faultless(responses, share.verification_share))
       return;
     auto response = responses.begin();
@@ -164,8 +174,8 @@ std::vector<Result<MadePartial>> Custody::frost_partials(const ShareRef& share,
                                              "away; is this machine's memory sound?");
     }
   });
-  // Only now: a new pair may take the place of an old one that this batch needs.
-  // In rounds, so that where room is short each answer has one.
+  // New nonce pairs are generated last, because they may evict old pairs that this batch needs.
+  // Each round adds one pair per order, so that scarce capacity is divided among the responses.
   const std::vector<std::size_t> fresh = pairs_to_make(pool_, pool_mutex_, share, orders, clocks);
   for (std::size_t round = 0; round < std::ranges::max(fresh); ++round) {
     spread(orders.size(), [&](std::size_t begin, std::size_t end) {
@@ -194,7 +204,7 @@ std::optional<frost::Share> OpenShares::find(const Name& name, std::int64_t now_
   std::ranges::copy(cached.secret.expose(), copy.writable().begin());
   cached.secret.hide();
   Result<ed25519::SecretScalar> secret = ed25519::SecretScalar::parse(copy.writable());
-  QUORATE_INVARIANT(secret.has_value());  // it was a scalar
+  QUORATE_INVARIANT(secret.has_value());  // `keep()` stored a valid scalar.
   return frost::Share{name.holder, name.epoch, *std::move(secret)};
 }
 
@@ -209,7 +219,7 @@ void OpenShares::keep(const Name& name, const frost::Share& share, std::int64_t 
 }
 
 bool OpenShares::is_over(const Kept& cached, std::int64_t now_ms) const {
-  // A clock that went back ends it too.
+  // If the clock has gone backwards, the difference wraps to a huge value and expires the entry.
   const auto since = [&](std::int64_t then_ms) {
     return static_cast<std::uint64_t>(now_ms - then_ms);
   };

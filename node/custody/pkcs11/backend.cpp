@@ -11,9 +11,10 @@
 namespace quorate::custody::pkcs11 {
 namespace {
 
-// Smart cards and TPMs look for primes as long as it takes.
+// The timeout for generating an RSA key pair. Smart cards and TPMs can take long to find primes.
 constexpr std::chrono::milliseconds pair_timeout{60'000};
 
+// Adapts a function that returns a `T` to the `Job` interface.
 template <typename T>
 class JobFor final : public Job {
  public:
@@ -38,7 +39,8 @@ class JobFor final : public Job {
   std::optional<T> result_;
 };
 
-// Unwraps with whichever key of that name gives the payload's data key. It owns its bytes, as a job must.
+// Unwraps a data key when several token keys may have the same name. It owns copies of its inputs,
+// because a job may outlive its caller.
 struct Unwrapping {
   KeyId key;
   Bytes wrapped;
@@ -46,7 +48,8 @@ struct Unwrapping {
   Bytes payload;
   Bytes payload_aad;
 
-  // Where none does, the answer is that of the first.
+  // Tries each key until one yields a data key that authenticates the payload, and caches that
+  // key's handle. If none does, returns the result from the first key.
   Answer<DataKey> in(Connection& connection, Session& session) const {
     QUORATE_TRY(const ObjectHandle first, connection.handle(session, key));
     Answer<DataKey> first_result = session.unwrap(first, wrapped, aad);
@@ -70,7 +73,7 @@ struct Unwrapping {
     return data_key && is_opened_by({payload, payload_aad}, *data_key);
   }
 
-  // A wrong key may leave the session stuck in the middle of an operation.
+  // Replaces the session, because a wrong key may leave it stuck in the middle of an operation.
   static void renew(Session& session) {
     if (Answer<Session> another = session.open_another()) session = *std::move(another);
   }
@@ -95,7 +98,8 @@ class TokenBackend final : public Backend, private ResidentShares {
                      Entropy& entropy) override {
     Bytes iv(iv_size(sealing().way));
     entropy.fill(iv);
-    // A copy of its own, wiped with the job: the caller may be gone before a slow token returns.
+    // The job gets its own copy of the key, which is wiped with the job, because the caller may
+    // time out before a slow token returns.
     auto secret = std::make_shared<DataKey>();
     std::copy(data_key.expose().begin(), data_key.expose().end(), secret->writable().begin());
     return run<Bytes>([this_engine = engine_.get(), key, iv = std::move(iv), secret,
@@ -141,7 +145,8 @@ class TokenBackend final : public Backend, private ResidentShares {
                          one_at_a_time = creating_](Session& session) -> Answer<Done> {
       const std::lock_guard lock(*one_at_a_time);
       auto existing = find_surely(*this_engine, session, key);
-      // A replica that is frozen while it makes a key must not hold up the others.
+      // Ignore incomplete keys, so that a replica that is suspended while creating a key does not
+      // block the others.
       if (existing && !existing->empty() && this_engine->connection().is_shared())
         existing = session.find_usable(key);
       if (!existing) return Unexpected(existing.error());
@@ -150,13 +155,14 @@ class TokenBackend final : public Backend, private ResidentShares {
     };
     const auto timeout = is_pair ? pair_timeout : std::chrono::milliseconds{};
     QUORATE_CHECK(run<Done>(create, Code::token_suspect, timeout));
-    // What the node promises next rests on this key: it must outlast a power cut.
+    // The node is about to rely on this key in a ceremony, so the key must survive a power failure.
     return sync_token(engine_->connection().config().token_folder);
   }
 
   Status destroy_key(const KeyId& key) override {
     QUORATE_INVARIANT(key.kind != KeyKind::seal);
-    // A call that has missed its deadline goes on, and may still make this very key.
+    // A call that missed its deadline keeps running, and might create this key after it has been
+    // destroyed. Success is therefore not reported if such a call was outstanding.
     const bool was_call_late = engine_->has_late_call();
     if (key.kind == KeyKind::share) QUORATE_CHECK(destroy_resident(key));
     QUORATE_CHECK(sealing().shares == Sealing::Shares::seal_key ? is_well() : destroy_own(key));
@@ -191,7 +197,8 @@ class TokenBackend final : public Backend, private ResidentShares {
   }
 
   Status store(const Name& name, ByteView modulus, ByteView share) override {
-    const auto secret = std::make_shared<GuardedMemory>(share.size());  // as in wrap()
+    // As in `wrap()`, the job needs its own copy of the secret.
+    const auto secret = std::make_shared<GuardedMemory>(share.size());
     std::ranges::copy(share, secret->writable().begin());
     const Status stored = run<Done>([name, modulus = Bytes(modulus.begin(), modulus.end()), secret,
                                      is_shared = engine_->connection().is_shared(),
@@ -221,7 +228,7 @@ class TokenBackend final : public Backend, private ResidentShares {
           if (is_shared) {
             QUORATE_TRY(found, session.find_resident(name.key, name.fingerprint));
           }
-          // One that was stored before the node had replicas has no fingerprint.
+          // A share that was stored before the node had replicas has no fingerprint.
           if (found.empty()) {
             QUORATE_TRY(found, session.find_resident(name.key, {}));
           }
@@ -231,7 +238,8 @@ class TokenBackend final : public Backend, private ResidentShares {
         });
   }
 
-  // Whether there was one.
+  // Destroys the resident shares under `key` and verifies that they are gone. Returns whether there
+  // were any.
   static Answer<bool> remove_resident(Session& session, const KeyId& key) {
     QUORATE_TRY(const auto found, session.find_resident(key, {}));
     for (const ObjectHandle handle : found) QUORATE_CHECK(session.destroy(handle));
@@ -241,6 +249,7 @@ class TokenBackend final : public Backend, private ResidentShares {
     return !found.empty();
   }
 
+  // Destroys the token keys named `key` and verifies that they are gone.
   Status destroy_own(const KeyId& key) {
     const auto destroy = [this_engine = engine_.get(), key](Session& session) -> Answer<Done> {
       QUORATE_TRY(const auto found, find_surely(*this_engine, session, key));
@@ -251,11 +260,12 @@ class TokenBackend final : public Backend, private ResidentShares {
       return Done{};
     };
     QUORATE_CHECK(run<Done>(destroy));
-    // Nobody asks for it again: a power cut must not bring it back.
+    // The caller will not repeat a successful destruction, so a power failure must not undo it.
     return sync_token(engine_->connection().config().token_folder);
   }
 
-  // Whatever the operator chooses today: the choice may have been another at the deal.
+  // Destroys any resident share under `key`. This ignores `is_chosen()`, because the setting may
+  // have been different when the share was dealt.
   Status destroy_resident(const KeyId& key) {
     const auto remove = [this_engine = engine_.get(), key](Session& session) -> Answer<bool> {
       QUORATE_TRY(const bool is_removed, remove_resident(session, key));
@@ -266,15 +276,17 @@ class TokenBackend final : public Backend, private ResidentShares {
     return was_there ? sync_token(engine_->connection().config().token_folder) : Done{};
   }
 
-  // What is left to ask where all is sealed under one key, which is there.
+  // Fails unless the token is ready. This replaces creating, finding and destroying keys when
+  // everything is sealed under the seal key, whose presence was checked on connecting.
   Status is_well() {
     const Health current = health();
     if (current.state != State::ready) return fail(code_of(current.state), current.advice);
     return Done{};
   }
 
-  // That a token finds nothing may also mean that it is away: SoftHSM without its folder says so,
-  // and so does a process without file descriptors. Only a token that opens the canary is believed.
+  // Confirms an empty search result by opening the canary. A search also finds nothing when the
+  // token is unavailable, for example if SoftHSM's folder is missing or the process is out of file
+  // descriptors. Without this check, a key could be reported as destroyed while it still exists.
   static Answer<Done> check_presence(Engine& engine, Session& session) {
     const auto canary_check = engine.connection().check_canary(session);
     if (!canary_check) return problem(Remedy::suspect, canary_check.error().text);
@@ -288,7 +300,8 @@ class TokenBackend final : public Backend, private ResidentShares {
     return found;
   }
 
-  // The engine outlives every job: the thread that works on one holds it.
+  // Runs `step` on a worker and returns its result. `step` may capture a raw pointer to the engine,
+  // because the worker thread keeps the engine alive.
   template <typename T>
   Result<T> run(typename JobFor<T>::Step step, Code declined = Code::token_suspect,
                 std::chrono::milliseconds timeout = {}) {

@@ -1,12 +1,15 @@
-// A PKCS#11 token as backend. It keeps itself connected: a thread of its own finds the token, logs
-// in, finds the seal key, checks it and opens the canary; and does so again after the token has
-// failed, waiting 1 s, then 2 s, up to 60 s. Token calls block and cannot be cancelled, so they run
-// on worker threads with one session each, and a caller waits no longer than the deadline.
+// This backend keeps a node's keys in a PKCS#11 token. A token can be unplugged, fail or hang at
+// any time, and the node must survive that.
 //
-// A PIN that the token refused is not tried again until its source changes, not even after a
-// restart of the process (see `refusal_marker`): real tokens lock for good after a few tries.
+// A background thread finds the token, logs in, checks the seal key and opens the canary
+// (sealed_blob.h). After a failure it repeats these steps, with a backoff that doubles from 1 s up
+// to 60 s. Token calls block and cannot be cancelled, so they run on worker threads with one
+// session each, while the caller waits with a timeout (engine.h).
 //
-// Never fork after open(): start other programs with posix_spawn.
+// Real tokens lock permanently after a few wrong PINs. A rejected PIN is therefore not retried
+// until its source changes, even across restarts of the process (see `Config::refusal_marker`).
+//
+// Never fork after `open()`. Start other programs with `posix_spawn()`.
 
 #pragma once
 
@@ -17,8 +20,9 @@
 
 namespace quorate::custody::pkcs11 {
 
-// Fails with `configuration` only: no such module, not a PKCS#11 library.
-// A token that is away is no failure but a state. Returns after the first attempt to connect.
+// Loads the module, starts the threads, and waits up to twice the deadline for the first connection
+// attempt. The only error is `configuration`: the module is missing or is not a PKCS#11 library, or
+// the session count is out of range. An unavailable token is reported through `health()` instead.
 Result<std::unique_ptr<Backend>> open(const Config& config);
 
 }  // namespace quorate::custody::pkcs11

@@ -30,7 +30,9 @@ bool names_more_than_a_token(P11KitUri* uri) {
   return attributes != 0 || p11_kit_uri_get_slot_id(uri) != static_cast<CK_SLOT_ID>(-1);
 }
 
-// In front of what has more to say than a way, the seal key's id and the canary; no way's number.
+// An encoded `Sealing` has a short form, which holds only the `Way`, the seal key id and the
+// canary, and a long form with all fields. This byte introduces the long form. No `Way` has this
+// value.
 constexpr std::uint8_t longer_form = 0;
 constexpr std::size_t longest_mac_key = 512;
 
@@ -72,14 +74,15 @@ Result<Sealing> read_sealing(Reader reader) {
 Result<TokenUri> parse_uri(const std::string& text) {
   const Uri uri(p11_kit_uri_new());
   const int parsed = p11_kit_uri_parse(text.c_str(), P11_KIT_URI_FOR_ANY, uri.get());
-  // First of all, and without repeating the URI: it has a PIN in it.
+  // Report an embedded PIN before any other problem. The message must not quote the URI, which
+  // would disclose the PIN.
   if (parsed == P11_KIT_URI_OK && p11_kit_uri_get_pin_value(uri.get()) != nullptr) {
     return fail(Code::configuration,
                 "the token's URI has a pin-value: a PIN does not belong into a configuration file; "
                 "use pin-source=file:/path, and change the PIN");
   }
   if (parsed != P11_KIT_URI_OK) return wrong("can't be read");
-  // p11-kit passes over what it does not know.
+  // The p11-kit parser accepts unknown attributes, so they have to be rejected explicitly.
   if (p11_kit_uri_any_unrecognized(uri.get()) != 0) return wrong("has an unknown attribute");
   if (names_more_than_a_token(uri.get())) return wrong("names a slot or an object");
 

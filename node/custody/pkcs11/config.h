@@ -1,4 +1,5 @@
-// Which token a node uses, how to log in, and how long its calls may take.
+// This header defines the settings of the PKCS#11 backend: which token to use, how it seals
+// secrets, how to log in, and how long its calls may take.
 
 #pragma once
 
@@ -17,10 +18,12 @@
 
 namespace quorate::custody::pkcs11 {
 
-// Which token, by RFC 7512: pkcs11:token=node-a;serial=68fd...?module-path=/usr/lib/...
-
-// Label *and* serial: labels are not unique and survive re-initialisation, serials do not. Slot
-// numbers change on reboot and name nothing.
+// Identifies a token by an RFC 7512 URI:
+//
+//   pkcs11:token=node-a;serial=68fd...?module-path=/usr/lib/...
+//
+// Both the label and the serial must match, because labels are not unique and, unlike serials,
+// survive re-initialisation. Slot numbers are not used, because they change on reboot.
 struct TokenUri {
   std::string label;
   std::string serial;
@@ -28,27 +31,25 @@ struct TokenUri {
   std::optional<std::filesystem::path> pin_file;  // pin-source=file:...
 };
 
-// Fails with `configuration`: not such a URI; no token, serial or module-path; an attribute we do
-// not know or that names no token; a pin-value (a PIN does not belong into a configuration file).
+// Parses a token URI. Fails with `configuration` if the URI is malformed, lacks `token`, `serial`
+// or an absolute `module-path`, has an unknown attribute, or names a slot id or an object. A
+// `pin-value` is rejected too, because a PIN must not be stored in a configuration file.
 Result<TokenUri> parse_uri(const std::string& uri);
 
 std::string to_string(const TokenUri& uri);
 
-// What `quorate-node init` found out about a token and made in it, for the node's whole life: how
-// its keys wrap data keys, which is the seal key, and the canary. node.db holds it.
-
-// A wrap mode as this maker's devices speak it. The lower digit is the mode's number.
+// A vendor-specific variant of a wrap mode. The low four bits are the `WrapMode`.
 enum class Way : std::uint8_t {
   gcm = 0x01,
-  gcm_iv_in_buffer = 0x02,  // AWS CloudHSM writes its IV over the zeros that it is given
-  gcm_iv_appended = 0x12,   // Thales Luna in FIPS mode wants no IV, and puts its own behind the tag
+  gcm_iv_in_buffer = 0x02,  // AWS CloudHSM writes its own IV into a zeroed IV buffer.
+  gcm_iv_appended = 0x12,  // Thales Luna in FIPS mode takes no IV, and appends one to the tag.
   cbc = 0x03,
   oaep_sha256 = 0x04,
-  oaep_sha1 = 0x14,  // SoftHSM knows no other hash
-  oaep_here = 0x24,  // many cards do plain RSA only: the padding is taken off in this process
+  oaep_sha1 = 0x14,  // SoftHSM supports no other OAEP hash.
+  oaep_here = 0x24,  // Many smart cards offer only raw RSA, so this process removes the padding.
 };
 
-// In the order in which `init` tries them.
+// All variants, in the order in which `init` tries them.
 inline constexpr std::array every_way = {
     Way::gcm,         Way::gcm_iv_in_buffer, Way::gcm_iv_appended, Way::cbc,
     Way::oaep_sha256, Way::oaep_sha1,        Way::oaep_here,
@@ -58,25 +59,30 @@ constexpr WrapMode mode_of(Way way) {
   return static_cast<WrapMode>(static_cast<std::uint8_t>(way) & 0x0f);
 }
 
+// Records what `quorate-node init` discovered about the token and created in it: how data keys are
+// wrapped, which key is the seal key, and the canary. It is stored in node.db and is fixed for the
+// node's lifetime.
 struct Sealing {
   Way way = Way::gcm;
   ByteArray<16> seal_key{};
   Bytes canary;
-  // The label of a seal key that was in the token before `init`; else empty.
+  // The label of the seal key if that key existed before `init`, and empty otherwise.
   std::string existing_key;
-  // Under which keys shares are sealed: each under its own, or all under the seal key. Then
-  // destroying one is no more than forgetting its blob.
+  // Selects whether each share is sealed under its own key, or all shares under the seal key. In
+  // the second case, destroying a share only deletes its blob, and old copies remain decryptable.
   enum class Shares : std::uint8_t { own_keys = 0, seal_key = 1 } shares = Shares::own_keys;
-  // rsa_oaep: the key of the wrapped data keys' MACs, encrypted to the seal key.
+  // In `rsa_oaep` mode, the key that authenticates wrapped data keys. It is encrypted to the seal
+  // key.
   Bytes mac_key;
 };
 
 Bytes encode(const Sealing& sealing);
-// Fails with `io`.
+// Parses the output of `encode()`. Fails with `io` if the bytes are malformed or use an unknown
+// variant.
 Result<Sealing> decode_sealing(ByteView bytes);
 
-// Is given the module's CK_FUNCTION_LIST* and returns the one to call: for tests and simulators,
-// which replace entries to see what no software token shows.
+// Receives the module's `CK_FUNCTION_LIST*` and returns the list to call instead. Tests and
+// simulators replace entries to produce behaviour that no software token shows.
 using Shim = std::function<void*(void* function_list)>;
 
 enum class LastTry : std::uint8_t { refuse, allow };
@@ -86,31 +92,35 @@ inline constexpr std::size_t usual_sessions = 4;
 struct Config {
   TokenUri token;
   PinSource pin;
-  // As `init` read it: another reading would be a wrong PIN, and cost one of the token's few tries.
+  // This must match how `init` read the PIN. A different interpretation could yield a wrong PIN and
+  // use up one of the token's few attempts.
   PinText pin_text = PinText::plain;
   Sealing sealing;
-  // Where a refused PIN is remembered across restarts: a file in the node's directory. It holds a
-  // slow hash of the refused PIN.
+  // A file in the node's directory that stores a slow hash of a rejected PIN, so that the PIN is
+  // not retried after a restart.
   std::optional<std::filesystem::path> refusal_marker;
   // Whether to log in when the token says that one more wrong PIN will lock it.
   LastTry last_try = LastTry::refuse;
 
-  // Where a software token keeps its objects, to be synced after each new key. None: it is not
-  // known, and every disk is.
+  // The folder in which a software token stores its objects. It is synced after a key is created or
+  // destroyed. If it is unknown, all file systems are synced.
   std::optional<std::filesystem::path> token_folder;
 
-  bool keeps_rsa_shares = false;  // resident custody, of those that are dealt from now on
+  bool keeps_rsa_shares = false;  // whether newly dealt RSA shares become resident in the token
 
   std::size_t sessions = usual_sessions;
   std::chrono::milliseconds deadline{5000};
-  // After which a token that has not answered is not called ready. Shorter than the deadline: who
-  // asks for the state need not wait for it.
+  // `health()` reports `suspect` once calls have been outstanding this long without any response.
+  // The value is shorter than `deadline`, so that a hung token shows before its calls time out.
   std::chrono::milliseconds longest_silence{2000};
-  // How often a token that nobody uses is looked at, without an operation on it: some count those.
+  // The interval at which an idle token is polled. A poll performs no cryptographic operation,
+  // because some tokens count those.
   std::chrono::milliseconds look_every{2000};
+  // The initial and maximum backoff between connection attempts.
   std::chrono::milliseconds first_wait{1000};
   std::chrono::milliseconds longest_wait{60'000};
-  std::function<void(const std::string&)> log;  // sentences for the operator; from any thread
+  // Receives messages for the operator. It may be called from any thread.
+  std::function<void(const std::string&)> log;
   Shim shim;
 };
 

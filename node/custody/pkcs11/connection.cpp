@@ -23,7 +23,7 @@ Health suspect(const Problem& problem) {
           "the token answers " + problem.text + "; the node keeps trying, look at the device"};
 }
 
-// Of a token that we are logged in to.
+// Returns the health of a logged-in token, with a warning if its PIN is locked or nearly so.
 Health ready(PinState pin) {
   Health health{State::ready, "ready"};
   switch (pin) {
@@ -79,7 +79,7 @@ void Connection::log(const std::string& message) const {
 }
 
 Health Connection::connect() {
-  // The PIN first: without one there is no reason to disturb the module.
+  // Check the PIN first, because restarting the module is pointless without a usable one.
   const Result<Pin> pin = read_pin(config_.pin, config_.pin_text);
   if (!pin) return {State::pin_missing, pin.error().message};
   std::uint64_t seen_generation = 0;
@@ -127,7 +127,7 @@ Health Connection::link(const Module::Use& use) {
     return {State::suspect, "the token takes " + format_seconds(elapsed) +
                                 " for an operation, which is longer than the node waits"};
   }
-  // The work is done in other sessions than this one.
+  // Jobs do not run in the anchor session, so the token must grant at least one more.
   const Answer<Session> another = Session::open(functions_, slot->id, generation_, sealing_);
   if (!another) return suspect(another.error());
   anchor_ = *std::move(session);
@@ -142,7 +142,9 @@ Health Connection::look() const {
   return ready(slot->pin);
 }
 
-// Nothing when logged in, else why not.
+// Logs in if necessary. Returns nothing on success, and otherwise the resulting health. To avoid a
+// lockout, this never submits the PIN that was last rejected, and uses the token's final attempt
+// only if the operator allows it.
 std::optional<Health> Connection::log_in(const Session& session, PinState pin_state) {
   const Answer<bool> logged_in = session.is_logged_in();
   if (!logged_in) return suspect(logged_in.error());
@@ -191,11 +193,12 @@ Answer<Session> Connection::open_session(const Module::Use& use) {
   }
   Answer<Session> session = Session::open(functions_, *slot_, generation_, sealing_);
   if (!session) return session;
-  // Somebody's C_Logout, or the token's own idea: log in again, by the rules.
+  // The login may have been ended by a `C_Logout` elsewhere, or by the token itself. Logging in
+  // again goes through `log_in()`, so that the lockout precautions apply.
   const Answer<bool> logged_in = session->is_logged_in();
   if (!logged_in) return Unexpected(logged_in.error());
   if (!*logged_in) {
-    forget_handles();  // they died with the login
+    forget_handles();  // The handles became invalid when the login ended.
     const Result<Slot> slot = find_token(functions_, config_.token);
     if (!slot) return problem(Remedy::suspect, slot.error().message);
     if (const auto failure = log_in(*session, slot->pin)) {
@@ -214,7 +217,7 @@ Answer<ObjectHandle> Connection::handle(const Session& session, const KeyId& key
   if (may_have_namesakes(key)) {
     QUORATE_TRY(usable, session.find_usable(key));
   }
-  // Where none is usable, find_one() says why.
+  // If no key is usable, `find_one()` supplies the specific error.
   Answer<ObjectHandle> found = usable.empty() ? session.find_one(key) : usable.front();
   if (found) remember_handle(key, *found);
   return found;
@@ -289,7 +292,8 @@ bool RefusedPin::is(const Pin& pin) const {
 
 Status RefusedPin::remember(const Pin& pin) {
   char hash[crypto_pwhash_STRBYTES];
-  // It fails only for want of 64 MiB; then a restart would try the PIN again, so better stop.
+  // Hashing fails only if 64 MiB cannot be allocated. The rejection cannot be recorded in that
+  // case, and the process aborts.
   QUORATE_INVARIANT(crypto_pwhash_str(hash, chars(pin), pin.bytes.size(),
                                       crypto_pwhash_OPSLIMIT_INTERACTIVE,
                                       crypto_pwhash_MEMLIMIT_INTERACTIVE) == 0);
@@ -310,7 +314,7 @@ Status RefusedPin::remember(const Pin& pin) {
 
 void RefusedPin::forget() {
   refused_.reset();
-  std::error_code ignored;  // mostly there is none
+  std::error_code ignored;  // The marker usually does not exist.
   if (marker_) std::filesystem::remove(*marker_, ignored);
 }
 

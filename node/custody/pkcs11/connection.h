@@ -1,5 +1,6 @@
-// The way from nothing to a logged-in token whose seal key opens the canary, and everything that is
-// true only as long as that login lasts.
+// Before a token can be used, the node must find it, log in without risking a PIN lockout, and
+// confirm that its seal key opens the canary. `Connection` performs these steps, and owns the state
+// that is valid only while the login lasts: the slot, an anchor session and the cached key handles.
 
 #pragma once
 
@@ -22,18 +23,20 @@
 
 namespace quorate::custody::pkcs11 {
 
-// Remembers a PIN that the token refused, so that nothing, not even a restart loop of the service,
-// tries it again: real tokens lock for good after three to ten tries. What people
-// are told of it is in connection.cpp, and at `init` in init.cpp.
-
-// The marker file holds the PIN file's time and a slow hash (Argon2id) of the refused PIN.
+// Remembers a PIN that the token rejected, so that not even a service in a restart loop tries it
+// again. Real tokens lock permanently after three to ten wrong attempts. The marker file stores the
+// PIN file's modification time and a slow hash (Argon2id) of the rejected PIN.
+//
+// The related messages for operators are in connection.cpp and, for `init`, in init.cpp.
 class RefusedPin {
  public:
   explicit RefusedPin(std::optional<std::filesystem::path> marker);
 
-  // Whether this is the refused PIN from an unchanged source.
+  // Returns whether `pin` has both the value and the modification time of the rejected PIN.
+  // Rewriting the PIN file therefore permits another attempt.
   bool is(const Pin& pin) const;
-  // Fails with `io` when it can't be written down; it is remembered in this process all the same.
+  // Records `pin` as rejected. Fails with `io` if the marker cannot be written, in which case the
+  // PIN is still remembered until the process exits.
   Status remember(const Pin& pin);
   void forget();
 
@@ -41,13 +44,14 @@ class RefusedPin {
   std::optional<std::filesystem::path> marker_;
   struct Refused {
     std::int64_t changed_ns;
-    std::string hash;  // crypto_pwhash_str's own form
+    std::string hash;  // in the format of `crypto_pwhash_str()`
   };
   ByteArray<32> quick_hash(const Pin& pin) const;
 
   std::optional<Refused> refused_;
-  // The last PIN that was compared at the slow hash's price, and what came out: this is asked at
-  // every attempt to connect. Under a key of this process.
+  // Every connection attempt calls `is()`, so `compared_` caches the result of the latest Argon2id
+  // comparison. It identifies the PIN by a fast hash under `quick_key_`, a random key that never
+  // leaves the process.
   SecretBytes<32> quick_key_;
   struct Compared {
     ByteArray<32> pin;
@@ -56,7 +60,8 @@ class RefusedPin {
   mutable std::optional<Compared> compared_;
 };
 
-// Wraps data keys in one session, for the canary: no retries, no threads.
+// Wraps data keys directly in one session, without the engine's retries and threads. It is used to
+// seal and open the canary.
 class SessionWrapper final : public DataKeyWrapper {
  public:
   SessionWrapper(const Session& session, ObjectHandle key, Way way)
@@ -76,37 +81,42 @@ class Connection {
  public:
   Connection(const Config& config, std::shared_ptr<Module> module, void* functions);
 
-  // Restarts the module, with all calls out, and links to the token. By one thread at a time.
+  // Restarts the module once no call is in progress, then logs in to the token and verifies it.
+  // Only one thread may call this at a time.
   Health connect();
 
-  // Whether the token is still there, and what it says of its PIN: without an operation in it.
+  // Polls whether the token is present and reads its PIN flags, without a cryptographic operation.
   Health look() const;
 
-  // A session that is logged in. Links first where the module was restarted for another token.
+  // Opens a logged-in session. Re-establishes the login first if necessary, for example because the
+  // module was restarted on behalf of another token.
   Answer<Session> open_session(const Module::Use& use);
 
-  // From memory, or found in the token and checked.
+  // Returns the cached handle of `key`, or finds the key in the token and checks its attributes.
   Answer<ObjectHandle> handle(const Session& session, const KeyId& key);
   void remember_handle(const KeyId& key, ObjectHandle handle);
   void forget_handles();
 
-  // Backend::share_with_replicas().
+  // Implements `Backend::share_with_replicas()`.
   void share() { is_shared_ = true; }
   bool is_shared() const { return is_shared_; }
-  // Whether several keys of this name are no fault. Replicas never make a seal key.
+  // Returns whether several token keys may legitimately have this name, because replicas can race
+  // to create it. Replicas never create a seal key.
   bool may_have_namesakes(const KeyId& key) const;
 
-  // Whether the token is well: finds the seal key anew and opens the canary with it.
+  // Tests the token by finding the seal key, bypassing the handle cache, and opening the canary.
   Answer<Done> check_canary(const Session& session) const;
 
   const Config& config() const { return config_; }
   const Sealing& sealing() const { return *sealing_; }
   KeyId seal_key() const { return {KeyKind::seal, sealing_->seal_key}; }
   Module& module() { return *module_; }
-  // Gives up the anchor session, and with it the login. Before the end.
+  // Closes the anchor session, which ends the login. Call this at shutdown.
   void disconnect();
 
  private:
+  // Finds the token, logs in, checks the seal key and the canary, and sets the anchor session. The
+  // caller must hold `link_mutex_`.
   Health link(const Module::Use& use);
   std::optional<Health> log_in(const Session& session, PinState pin_state);
   Health refused(const Pin& pin, const Problem& problem);
@@ -114,15 +124,16 @@ class Connection {
   void log(const std::string& message) const;
 
   const Config config_;
-  const std::shared_ptr<const Sealing> sealing_;  // for the sessions, too
+  const std::shared_ptr<const Sealing> sealing_;  // shared with the sessions
   const std::shared_ptr<Module> module_;
   void* const functions_;
   std::atomic<bool> is_shared_ = false;
 
-  std::mutex link_mutex_;  // held while linking; what follows belongs to it
+  std::mutex link_mutex_;  // guards the fields from here to `refused_state_`
   std::uint64_t generation_ = 0;
   std::optional<SlotId> slot_;
-  // Opened first and never used: when the last session closes, the token logs everybody out.
+  // The session that logged in. It stays open and runs no jobs, because a token ends the login when
+  // the last session closes.
   std::optional<Session> anchor_;
   RefusedPin refused_pin_;
   State refused_state_ = State::pin_refused;

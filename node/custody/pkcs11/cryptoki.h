@@ -1,5 +1,6 @@
-// The PKCS#11 header, tamed. It leaks macros that would rename other people's fields, so it is
-// included last, by this module's sources only, and never by a header that others see.
+// The PKCS#11 header defines macros with common names, which would rename unrelated fields and
+// variables. This wrapper undefines them and adds a few helpers. Include it last, only from this
+// module's source files, and never from a header that other modules use.
 
 #pragma once
 
@@ -33,15 +34,15 @@
 
 namespace quorate::custody::pkcs11 {
 
-// Of PKCS#11 2.40; the header has no name for it.
+// `CKA_COPYABLE` from PKCS#11 2.40, which the header does not define.
 inline constexpr CK_ATTRIBUTE_TYPE cka_copyable = 0x171;
 
-// What Module::functions() and Config::shim pass on.
+// Restores the type of the opaque pointer from `Module::functions()` or `Config::shim`.
 inline CK_FUNCTION_LIST& table(void* functions) {
   return *static_cast<CK_FUNCTION_LIST*>(functions);
 }
 
-// Blank-padded fields of the token's description.
+// Converts a fixed-width PKCS#11 text field to a string, without trailing blanks and NULs.
 template <std::size_t n>
 std::string padded_text(const unsigned char (&field)[n]) {
   const std::string_view text(reinterpret_cast<const char*>(field), n);
@@ -49,7 +50,7 @@ std::string padded_text(const unsigned char (&field)[n]) {
   return std::string(text.substr(0, last == std::string_view::npos ? 0 : last + 1));
 }
 
-// The standard takes pointers to bytes that it only reads without saying const.
+// Casts away `const`, because PKCS#11 declares even its read-only buffers as mutable.
 inline CK_BYTE* unconst(const std::uint8_t* bytes) { return const_cast<CK_BYTE*>(bytes); }
 
 }  // namespace quorate::custody::pkcs11

@@ -13,7 +13,8 @@ using std::chrono::milliseconds;
 
 constexpr std::chrono::minutes complain_every{1};
 
-// So that the nodes of a quorum with one network token do not all come back in one moment.
+// Randomizes `wait` by up to an eighth in either direction, so that nodes that share a network HSM
+// do not all reconnect at the same moment.
 milliseconds jittered(milliseconds wait) {
   const auto span = static_cast<std::uint32_t>(std::max<milliseconds::rep>(wait.count() / 4, 1));
   return wait - milliseconds(span / 2) + milliseconds(randombytes_uniform(span));
@@ -23,7 +24,8 @@ Unexpected<Error> refusal(const Health& health) {
   return fail(code_of(health.state), health.advice);
 }
 
-// Devices take 1 to 100 ms, and a login more.
+// The average latency above which a token is reported as slow. Devices typically take 1 to 100 ms
+// per operation, and longer for a login.
 constexpr std::chrono::milliseconds slow{500};
 
 }  // namespace
@@ -35,7 +37,7 @@ Engine::Engine(const Config& config, std::shared_ptr<Module> module, void* funct
 
 void Engine::start() {
   std::unique_lock lock(mutex_);
-  // Each thread holds the engine: a token that never returns must not find it gone.
+  // Each thread shares ownership of the engine, because a hung token call may outlast the backend.
   threads_.emplace_back([self = shared_from_this()] { self->keep(); });
   for (std::size_t i = 0; i < workers_; ++i) {
     threads_.emplace_back([self = shared_from_this()] { self->work(); });
@@ -110,7 +112,7 @@ Status Engine::run(const std::shared_ptr<Job>& job) {
               "the token has not answered within " + std::to_string(deadline.count()) + " ms");
 }
 
-// With mutex_ held.
+// Abandons a running job that has timed out. The caller must hold `mutex_`.
 void Engine::give_up(const std::shared_ptr<Job>& job) {
   job->phase_ = Job::Phase::abandoned;
   ++lost_;
@@ -121,7 +123,9 @@ void Engine::give_up(const std::shared_ptr<Job>& job) {
 
 void Engine::work() {
   std::optional<Session> session;
-  std::uint64_t rests_during = 0;  // the connection during which the token had no session for us
+  // The value of `connects_` when the token last refused this worker a session. The worker takes no
+  // jobs until that counter changes.
+  std::uint64_t rests_during = 0;
   std::unique_lock lock(mutex_);
   for (;;) {
     work_.wait(lock, [&] {
@@ -152,10 +156,11 @@ void Engine::work() {
   progress_.notify_all();
 }
 
-// With mutex_ held.
+// Delivers a job's outcome to the waiting thread, or requeues the job if this worker got no
+// session. The caller must hold `mutex_`.
 void Engine::settle(const std::shared_ptr<Job>& job, Outcome outcome, std::uint64_t& rests_during) {
   if (job->phase_ == Job::Phase::abandoned) {
-    --lost_;  // the caller is gone, but the worker is back
+    --lost_;  // The job's caller has timed out, but the worker is available again.
     pulse_.hear(Clock::now());
     if (health_.state != State::ready) {
       reconnect_ = Reconnect::at_once;
@@ -169,7 +174,7 @@ void Engine::settle(const std::shared_ptr<Job>& job, Outcome outcome, std::uint6
     pulse_.end(job->began_, Clock::now());
   }
   if (outcome.crowded && health_.state == State::ready) {
-    // The token gives no more sessions: those that have one go on without us.
+    // The token is out of sessions. Leave the job to the other workers, if there are any.
     if (active_workers() > 1) {
       ++resting_;
       rests_during = connects_;
@@ -185,6 +190,7 @@ void Engine::settle(const std::shared_ptr<Job>& job, Outcome outcome, std::uint6
   progress_.notify_all();
 }
 
+// Runs `job`. If a session or handle may be stale, retries once with new ones.
 Engine::Outcome Engine::perform(Job& job, std::optional<Session>& session) {
   const Result<Module::Use> use = connection_.module().use(connection_.config().deadline);
   if (!use) {
@@ -212,10 +218,13 @@ std::optional<Problem> Engine::attempt(Job& job, std::optional<Session>& session
     session = *std::move(opened);
   }
   std::optional<Problem> problem = job.attempt(*session);
-  if (problem) session.reset();  // some tokens leave it stuck in the middle of an operation
+  // Some tokens leave a session stuck in the middle of an operation after an error.
+  if (problem) session.reset();
   return problem;
 }
 
+// Turns a job's failure into an error code, and requests a reconnect if the token is at fault. In
+// ambiguous cases the canary decides: if it opens, the failure is specific to this job.
 Engine::Outcome Engine::judge(Job& job, const Problem& problem, const Module::Use& use) {
   switch (problem.remedy) {
     case Remedy::wait:
@@ -233,7 +242,8 @@ Engine::Outcome Engine::judge(Job& job, const Problem& problem, const Module::Us
   Answer<Session> fresh = connection_.open_session(use);
   bool is_healthy = fresh && connection_.check_canary(*fresh);
   if (is_healthy && problem.remedy == Remedy::suspect && !job.is_long()) {
-    // One device error may pass: damaged is only what a token that is well refuses again.
+    // A device error may be transient, so a blob counts as damaged only if a healthy token rejects
+    // it a second time.
     const std::optional<Problem> retry_problem = job.attempt(*fresh);
     if (!retry_problem) return {Done{}};
     is_healthy = retry_problem->remedy == Remedy::suspect;
@@ -275,7 +285,7 @@ void Engine::complain(const std::string& message) {
 }
 
 void Engine::request_reconnect(const std::string& reason) {
-  if (health_.state != State::ready) return;  // under way already
+  if (health_.state != State::ready) return;  // The keeper is already reconnecting.
   set_health({State::suspect, reason + "; the node is reconnecting"});
   reconnect_ = Reconnect::reconnect;
   keeper_.notify_all();
@@ -289,7 +299,8 @@ void Engine::set_health(Health health) {
   }
   health_ = std::move(health);
   if (health_.state == State::ready) return;
-  for (const std::shared_ptr<Job>& job : queue_) {  // nobody waits for a token that is away
+  // Fail the queued jobs now, so that their callers do not wait for an unavailable token.
+  for (const std::shared_ptr<Job>& job : queue_) {
     job->status_ = refusal(health_);
     job->phase_ = Job::Phase::done;
   }
@@ -297,7 +308,8 @@ void Engine::set_health(Health health) {
   progress_.notify_all();
 }
 
-// Nobody may ask for hours, and a device that is pulled meanwhile is to be seen.
+// A node may receive no request for hours. Polling lets it report an unplugged device during that
+// time.
 void Engine::watch(std::unique_lock<std::mutex>& lock) {
   const milliseconds interval = connection_.config().look_every;
   const auto is_over = [&] { return life_ == Life::stopping || reconnect_ != Reconnect::none; };
@@ -308,7 +320,7 @@ void Engine::watch(std::unique_lock<std::mutex>& lock) {
     lock.unlock();
     Health polled = connection_.look();
     lock.lock();
-    pulse_.give_up(began);  // a look is no work: it says nothing of how long that takes
+    pulse_.give_up(began);  // A poll is not real work, so its latency is not recorded.
     if (polled.state != State::ready) {
       request_reconnect(polled.advice);
     } else if (health_.state == State::ready) {
@@ -334,7 +346,8 @@ void Engine::keep() {
     const auto attempted_at = Clock::now();
     if (health_.state == State::ready) {
       watch(lock);
-      // A token that connects and fails in turns: not more often than the first waiting time.
+      // Reset the backoff only if the connection lasted, so that a token that fails right after
+      // each connection does not cause a tight loop.
       if (Clock::now() - attempted_at > config.first_wait) wait = config.first_wait;
     }
     if (health_.state != State::ready && Clock::now() - attempted_at < wait) {

@@ -1,14 +1,16 @@
-// The threads of a token: workers with one session each, because token calls block and cannot be
-// cancelled, and a keeper that connects and reconnects.
+// PKCS#11 calls block and cannot be cancelled, so a hung token could hang the node. `Engine` runs
+// the calls on worker threads, each with its own session. A further thread, the keeper, connects to
+// the token and reconnects after failures.
 //
-// A caller waits for its job no longer than the deadline. A job that was not begun by then is
-// withdrawn (token_busy); one that was begun is left behind, and the pool is one smaller until the
-// call returns. When nobody is left, or no call came back meanwhile, the state is `suspect`, and
-// callers are refused at once.
+// A caller waits up to one deadline for a worker to start its job, and up to another for the job to
+// finish. A job that does not start in time is withdrawn (`token_busy`). A job that does not finish
+// in time is abandoned (`token_suspect`), and its worker is lost until the call returns. If no
+// worker remains, or no other call has returned in the meantime, the state becomes `suspect` and
+// further jobs fail immediately.
 //
-// The state is what the token answers to real work. One that refuses everything is not `ready`, and
-// neither is one that gives nobody a session; one that refuses some work, and opens its canary, is,
-// and the log says what it refused.
+// The state reflects how the token handles real work. A token that rejects every operation, or
+// grants no session at all, is not `ready`. A token that rejects some operations but still opens
+// the canary stays `ready`, and the rejections are logged.
 
 #pragma once
 
@@ -27,39 +29,40 @@
 
 namespace quorate::custody::pkcs11 {
 
-// How a token takes the work that it is given: whether it answers at all, and how long that takes.
-// Reads no clock, and is used under the engine's lock.
-
+// Tracks whether the token responds and how long its calls take. The caller supplies the time and
+// must hold the engine's mutex.
 class Pulse {
  public:
   using Time = std::chrono::steady_clock::time_point;
   using Span = std::chrono::steady_clock::duration;
 
-  // A call goes out at `now`. It comes back, whatever the token said; or nobody waits for it any
-  // more.
+  // `begin()` records the start of a call. It is followed by `end()` when the call returns,
+  // successfully or not, or by `give_up()` when the caller stops waiting.
   void begin(Time now) { out_.insert(now); }
   void end(Time began, Time now);
   void give_up(Time began);
-  // One that was given up comes back after all.
+  // Records a response without measuring its latency, as for an abandoned call that finally
+  // returns.
   void hear(Time now) { heard_ = now; }
 
-  Time heard() const { return heard_; }  // when one came back last
-  // For how long calls have been out, and none has come back.
+  Time heard() const { return heard_; }  // the time of the latest response
+  // Returns how long calls have been outstanding without any response, or zero if none is
+  // outstanding.
   Span silence(Time now) const;
-  // That its last calls took long; empty: they did not.
+  // Returns a warning if recent calls were slow, and an empty string otherwise.
   std::string note() const;
 
  private:
-  std::multiset<Time> out_;  // when the calls began that are waited for
+  std::multiset<Time> out_;  // the start times of the outstanding calls
   Time heard_{};
-  Span pace_{};  // what a call takes, the last ones above all
+  Span pace_{};  // the exponential moving average of the latency
 };
 
-// `0.5 s`, `12 s`.
+// Formats a duration as, for example, "0.5 s" or "12 s".
 std::string format_seconds(Pulse::Span span);
 
-// What is to be done in one session. It owns all that it touches: a caller that gave up is gone
-// when a slow token returns.
+// An operation that runs in one session. A job must own all the data that it accesses, because it
+// keeps running after its caller has timed out and returned.
 class Job {
  public:
   Job() = default;
@@ -67,13 +70,15 @@ class Job {
   Job& operator=(const Job&) = delete;
   virtual ~Job() = default;
 
-  // On a worker's thread, three times at most. Nothing when it went well.
+  // Runs the operation on a worker thread, and returns nothing on success. A worker makes up to
+  // three attempts, so the operation must be safe to repeat.
   virtual std::optional<Problem> attempt(Session& session) = 0;
-  // What it means when the token is well (the canary opens) and still fails this job.
+  // Returns the error code to report if the token opens the canary but still rejects this job.
   virtual Code declined() const { return Code::token_suspect; }
-  // How long it may run where that is longer than the deadline.
+  // Returns the job's time limit if it needs more than the configured deadline, and zero otherwise.
   virtual std::chrono::milliseconds timeout() const { return {}; }
-  // Then it says nothing of how the token is, and some tokens do nothing else meanwhile.
+  // A long job is excluded from the latency and silence measurements. Polling pauses while it runs,
+  // because some tokens do nothing else in the meantime.
   bool is_long() const { return timeout() > std::chrono::milliseconds{}; }
 
  private:
@@ -91,25 +96,29 @@ class Engine : public std::enable_shared_from_this<Engine> {
   Engine& operator=(const Engine&) = delete;
   ~Engine() = default;
 
-  void start();  // and waits for the first attempt to connect
-  // Ends the threads. One that hangs in the token keeps this object alive until it returns.
+  // Starts the threads, and waits up to twice the deadline for the first connection attempt.
+  void start();
+  // Stops the threads. A thread that is stuck in the token is detached, and keeps this object alive
+  // until its call returns.
   void stop();
 
+  // Queues `job` and blocks until it finishes or times out.
   Status run(const std::shared_ptr<Job>& job);
   Health health() const;
-  bool has_late_call() const;  // one that was left behind, and has not returned
+  bool has_late_call() const;  // Returns whether an abandoned job is still running in the token.
   void retry_now();
   Connection& connection() { return connection_; }
 
  private:
   using Clock = std::chrono::steady_clock;
 
-  // A worker's last outcome: `crowded` says that the token gives it no session.
+  // The result of a job. `crowded` means that the token refused the worker a session.
   struct Outcome {
     Status status;
     bool crowded = false;
   };
 
+  // These are the main loops of a worker and of the keeper.
   void work();
   void keep();
   Outcome perform(Job& job, std::optional<Session>& session);
@@ -119,12 +128,12 @@ class Engine : public std::enable_shared_from_this<Engine> {
   void settle(const std::shared_ptr<Job>& job, Outcome outcome, std::uint64_t& rests_during);
   void give_up(const std::shared_ptr<Job>& job);
   void reconnect(const std::string& reason);
-  // Once a minute, where it is the same each time.
+  // Logs `message`. Consecutive identical messages are logged at most once a minute.
   void complain(const std::string& message);
-  // As long as the token is ready and nobody wishes to reconnect.
+  // Polls an idle token, and returns when a reconnect is requested or the engine stops.
   void watch(std::unique_lock<std::mutex>& lock);
 
-  // With mutex_ held.
+  // The caller of these three methods must hold `mutex_`.
   void set_health(Health health);
   void request_reconnect(const std::string& reason);
   std::size_t active_workers() const { return workers_ - lost_ - resting_; }
@@ -133,19 +142,19 @@ class Engine : public std::enable_shared_from_this<Engine> {
   const std::size_t workers_;
 
   mutable std::mutex mutex_;
-  std::condition_variable work_;      // jobs, or the end
-  std::condition_variable progress_;  // of a job, of the first connection, of the end
+  std::condition_variable work_;  // wakes workers for a job or for shutdown
+  std::condition_variable progress_;  // signals job progress, connection attempts, thread exits
   std::condition_variable keeper_;
   std::deque<std::shared_ptr<Job>> queue_;
   Health health_{State::absent, "not connected yet"};
   Pulse pulse_;
-  std::string complaint_;  // the last, and when
+  std::string complaint_;  // the message that `complain()` logged last
   Clock::time_point complained_{};
-  std::uint64_t connects_ = 0;  // attempts so far
-  std::size_t long_jobs_ = 0;   // under way
-  std::size_t lost_ = 0;        // workers in a call that was given up
-  std::size_t resting_ = 0;     // workers without a session until the next connection
-  std::size_t ended_ = 0;       // threads
+  std::uint64_t connects_ = 0;  // completed connection attempts
+  std::size_t long_jobs_ = 0;  // long jobs that are running
+  std::size_t lost_ = 0;  // workers that are stuck in an abandoned job
+  std::size_t resting_ = 0;  // workers that have no session until the next connection
+  std::size_t ended_ = 0;  // threads that have exited
   enum class Reconnect : unsigned char { none, reconnect, at_once } reconnect_ = Reconnect::none;
   enum class Life : unsigned char { running, stopping } life_ = Life::running;
   std::vector<std::thread> threads_;

@@ -37,7 +37,8 @@ constexpr Known known[] = {
     KNOWN(CKR_CRYPTOKI_NOT_INITIALIZED, suspect),
     KNOWN(CKR_HOST_MEMORY, suspect),
     KNOWN(CKR_SLOT_ID_INVALID, suspect),
-    // What tokens answer to a wrong tag: the canary tells damage from a sick token.
+    // Tokens return these codes for a wrong tag. The canary then distinguishes a damaged blob from
+    // a failing token.
     KNOWN(CKR_ENCRYPTED_DATA_INVALID, suspect),
     KNOWN(CKR_ENCRYPTED_DATA_LEN_RANGE, suspect),
     KNOWN(CKR_SIGNATURE_INVALID, suspect),
@@ -64,7 +65,8 @@ constexpr Known known[] = {
 };
 #undef KNOWN
 
-constexpr ReturnValue no_code = ~ReturnValue{0};  // for what p11-kit says of what it does not know
+// An unassigned code, used to obtain p11-kit's generic message for unknown errors.
+constexpr ReturnValue no_code = ~ReturnValue{0};
 
 const Known* find(ReturnValue code) {
   for (const Known& entry : known) {
@@ -75,8 +77,9 @@ const Known* find(ReturnValue code) {
 
 Remedy remedy_of(ReturnValue code) {
   const Known* entry = find(code);
+  // An unknown code is specific to a vendor, or comes from a later version of the standard.
   return entry == nullptr ? Remedy::suspect
-                          : entry->remedy;  // a vendor's own, or a later version's
+                          : entry->remedy;
 }
 
 }  // namespace
@@ -88,7 +91,7 @@ Problem problem_of(std::string_view call, ReturnValue code) {
   if (writes && (code == CKR_GENERAL_ERROR || code == CKR_FUNCTION_FAILED))
     text += " (if its module writes files, the node's unit needs their folder in ReadWritePaths=)";
   if (code != CKR_DEVICE_MEMORY) return {remedy_of(code), code, std::move(text)};
-  // Some say so of sessions, too.
+  // Some tokens also return `CKR_DEVICE_MEMORY` when they run out of sessions.
   if (call == "C_OpenSession") return {Remedy::wait, code, std::move(text)};
   return {Remedy::suspect, code, text + " (is its store, or its audit log, full?)"};
 }

@@ -1,4 +1,5 @@
-// What a token answered, and what we make of it (CUSTODY section 6).
+// Tokens return many different error codes, but the node has only a few ways to react. This header
+// classifies each failure by its `Remedy`, on which `Engine` acts.
 
 #pragma once
 
@@ -9,34 +10,35 @@ namespace quorate::custody::pkcs11 {
 
 using ReturnValue = unsigned long;  // CK_RV
 
-// Sorted by what to do about it.
+// The appropriate reaction to a failure.
 enum class Remedy : unsigned char {
-  renew,       // the session or handle is stale: a new session, and once more
-  suspect,     // the device may be gone: ask the canary, then reconnect
-  wait,        // too many sessions: go on with fewer, as long as there is one
-  stop_login,  // the PIN: for a person
-  missing,     // no such key: perhaps, the canary knows
-  report,      // our mistake or a wrong `init`: say it, never retry
+  renew,  // The session or handle is stale. Retry once in a new session.
+  suspect,  // The device may be gone. Test the canary, and reconnect if that fails.
+  wait,  // The token is out of sessions. Continue with fewer, as long as one remains.
+  stop_login,  // The PIN was rejected. An operator must intervene.
+  missing,  // The key was not found. Believe that only if the canary opens.
+  report,  // The cause is a bug or a faulty `init`. Log it and do not retry.
 };
 
 struct Problem {
   Remedy remedy;
-  ReturnValue code;  // CKR_OK where the trouble is not a return value's
-  std::string text;  // "C_Decrypt: CKR_DEVICE_ERROR"
+  ReturnValue code;  // `CKR_OK` if the problem did not come from a return value
+  std::string text;  // for example "C_Decrypt: CKR_DEVICE_ERROR"
 };
 
 template <typename T>
 using Answer = Expected<T, Problem>;
 
 std::string name(ReturnValue code);
-// What a call answered, `C_Decrypt`: some codes mean another thing there than elsewhere.
+// Classifies the `code` that the PKCS#11 function named `call`, such as "C_Decrypt", returned. The
+// meaning of some codes depends on the function.
 Problem problem_of(std::string_view call, ReturnValue code);
 
 inline Unexpected<Problem> problem(const char* call, ReturnValue code) {
   return Unexpected<Problem>(problem_of(call, code));
 }
 
-// For a condition that is no return value.
+// Builds a problem that has no PKCS#11 return value.
 inline Unexpected<Problem> problem(Remedy remedy, std::string text) {
   return Unexpected<Problem>(Problem{remedy, 0, std::move(text)});
 }

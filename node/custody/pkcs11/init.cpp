@@ -13,12 +13,12 @@ namespace {
 
 constexpr std::chrono::milliseconds module_timeout{5000};
 
-// A token, logged in, and what is to be done there.
+// A logged-in token, with everything needed to open further sessions for trials.
 struct Site {
   void* functions;
   SlotId slot;
   std::uint64_t generation;
-  Session login;  // which lasts as long as this session
+  Session login;  // keeps the login alive
   Entropy* entropy;
 
   Answer<Session> session(const Sealing& sealing) const {
@@ -58,11 +58,12 @@ Result<Site> log_in(void* functions, const TokenUri& token, const Pin& pin, cons
   return Site{functions, slot.id, use.generation(), *std::move(session), entropy};
 }
 
-// Why something does not work, in half a sentence.
+// The result of a trial. The error is a clause for inclusion in a longer message.
 template <typename T>
 using Attempt = Expected<T, std::string>;
 
-// Seals a canary under the key and opens it again.
+// Tests `sealing.way` by sealing a canary under `key` and opening it again. Returns `sealing`
+// completed with the canary and, for `rsa_oaep`, the MAC key.
 Attempt<Sealing> try_way(const Site& site, ObjectHandle key, Sealing sealing) {
   if (mode_of(sealing.way) == WrapMode::rsa_oaep) {
     const Answer<Session> session = site.session(sealing);
@@ -84,7 +85,7 @@ Attempt<Sealing> try_way(const Site& site, ObjectHandle key, Sealing sealing) {
   return sealing;
 }
 
-// The mechanisms that the token names, or nothing where it can't say.
+// Returns the mechanisms that the token advertises, or nothing if the query fails.
 std::optional<std::vector<CK_MECHANISM_TYPE>> mechanisms_of(const Site& site) {
   CK_ULONG count = 0;
   CK_FUNCTION_LIST& token = table(site.functions);
@@ -107,6 +108,8 @@ struct Chosen {
   std::string refused_attributes;
 };
 
+// Generates or finds a seal key, and tries each variant of one mode with it. A generated key is
+// destroyed if no variant works.
 Attempt<Chosen> try_mode(const Site& site, const std::vector<Way>& ways, const Params& params) {
   Sealing sealing;
   sealing.way = ways.front();
@@ -140,8 +143,9 @@ Attempt<Chosen> try_mode(const Site& site, const std::vector<Way>& ways, const P
   return Unexpected(reason);
 }
 
-// Its module keeps the keys in files, sealed by the TPM: one that is destroyed comes back with an
-// old copy of its file. And the kernel lets a process have three of them loaded at a time.
+// Detects the tpm2-pkcs11 module, which is unsuitable for per-share keys. It stores keys in files
+// sealed by the TPM, so an old copy of a file restores a destroyed key. The kernel also lets a
+// process have only three keys loaded at a time.
 bool is_tpm(const Site& site) {
   CK_INFO info{};
   constexpr std::string_view maker = "tpm2-software";
@@ -150,10 +154,12 @@ bool is_tpm(const Site& site) {
              maker;
 }
 
-// Why shares can't have keys of their own, or nothing. Makes one and destroys it again.
+// Returns the reason why shares cannot have their own keys, or nothing if they can. If the operator
+// supplied the seal key, this finds out by creating and destroying a trial key.
 std::optional<std::string> why_no_share_keys(const Site& site, const Sealing& sealing) {
   if (is_tpm(site)) return "a TPM's keys are files, so none would be destroyed for good";
-  if (sealing.existing_key.empty()) return std::nullopt;  // it has made one already
+  // If the token generated the seal key, it has already shown that it can create keys.
+  if (sealing.existing_key.empty()) return std::nullopt;
   KeyId key{KeyKind::share, {}};
   site.entropy->fill(key.id);
   const Answer<Session> session = site.session(sealing);
@@ -164,12 +170,12 @@ std::optional<std::string> why_no_share_keys(const Site& site, const Sealing& se
   return std::nullopt;
 }
 
-// How a key that C_DestroyObject has removed comes back, for the services that are known to keep it.
+// Returns a warning if the service is known to be able to restore a key after `C_DestroyObject`.
 std::optional<std::string> how_keys_come_back(const Site& site, const TokenUri& token, Way way) {
   if (is_of_google(site.functions, site.slot)) {
     return "Google Cloud KMS can restore a destroyed key, by default for 30 days";
   }
-  // AWS's module is known by its file, or by its way with IVs.
+  // AWS CloudHSM is recognised by its handling of IVs or by the module's path.
   if (way == Way::gcm_iv_in_buffer ||
       token.module_path.string().find("libcloudhsm") != std::string::npos) {
     return "AWS CloudHSM keeps a destroyed key in the cluster's backups, for 7 to 379 days";
@@ -177,6 +183,7 @@ std::optional<std::string> how_keys_come_back(const Site& site, const TokenUri& 
   return std::nullopt;
 }
 
+// Selects the first wrap mode that works. If the operator named a mode, only that mode is tried.
 Result<TokenKeys> choose(const Site& site, const Params& params) {
   constexpr WrapMode modes[] = {WrapMode::gcm, WrapMode::gcm_device_iv, WrapMode::cbc,
                                 WrapMode::rsa_oaep};
@@ -209,7 +216,7 @@ Result<TokenKeys> choose(const Site& site, const Params& params) {
                   keys.passed_over + ")");
 }
 
-// The key and the canary, in a module that has begun anew.
+// Checks, after a restart of the module, that the seal key still exists and opens the canary.
 Status look_again(const Site& site, const Sealing& sealing) {
   const KeyId seal_key{KeyKind::seal, sealing.seal_key};
   const auto unusable = [](const std::string& reason) {
@@ -249,7 +256,8 @@ Result<TokenKeys> init_token_keys(const TokenUri& token, const PinSource& pin_so
   QUORATE_TRY(const std::shared_ptr<Module> module, Module::load(token.module_path));
   void* functions = shim ? shim(module->functions()) : module->functions();
 
-  // Begun anew if it runs already: a token made since then shows only after that.
+  // Restart the module even if it is running, because it does not see tokens that were created
+  // after its initialization.
   QUORATE_CHECK(module->restart(module->generation(), module_timeout));
   TokenKeys keys;
   std::uint64_t generation = 0;
@@ -267,8 +275,8 @@ Result<TokenKeys> init_token_keys(const TokenUri& token, const PinSource& pin_so
                    ": until then the account's owner can open old shares in a copy of node.db";
     }
   }
-  // As the next start of the node will find it: a key that is only in the module's memory would be
-  // gone with this process.
+  // Check the token as the node will find it at its next start. A key that existed only in the
+  // module's memory would be lost when this process exits.
   const auto verify_after_restart = [&]() -> Status {
     QUORATE_CHECK(module->restart(generation, module_timeout));
     QUORATE_TRY(const Module::Use use, module->use(module_timeout));

@@ -1,4 +1,6 @@
-// What `quorate-node init` does to a token, once: the seal key and the canary.
+// Tokens differ in the mechanisms and key attributes that they support. `quorate-node init` uses
+// these functions, once per node, to find a wrap mode that works and to create the seal key and the
+// canary.
 
 #pragma once
 
@@ -10,31 +12,36 @@
 
 namespace quorate::custody::pkcs11 {
 
-// What an operator may settle; else it is found out.
+// The operator's optional choices. By default, the mode is found by trial and a new seal key is
+// generated.
 struct Params {
   std::optional<WrapMode> mode;
-  // The label of an AES or RSA key that the maker's tool made, to be the seal key.
+  // The label of an existing AES or RSA key, created with the vendor's tool, to use as the seal
+  // key.
   std::string existing_key;
 };
 
-// The sealing is to be stored, and given to open() at every start.
+// The result of initialization. The caller must store `sealing` and pass it to `open()` at every
+// start.
 struct TokenKeys {
   Sealing sealing;
-  std::string passed_over;  // the modes tried before it, each with the reason; or empty
-  std::string note;         // what an operator should know of these keys, or empty
+  std::string passed_over;  // the modes that failed, each with its reason, or empty
+  std::string note;  // a warning for the operator about these keys, or empty
 };
 
-// Logs in and tries one wrap mode after the other: makes a seal key, seals and opens a canary. With
-// the first that works it ends and starts the module again, finds the key, and opens the canary
-// once more. A token's own list of mechanisms only saves trials. When it fails, what it made is
-// removed again.
+// Logs in and tries each wrap mode in turn, by creating a seal key and then sealing and opening a
+// canary. The token's list of mechanisms is used only to skip trials. Once a mode works, the
+// function restarts the module and opens the canary again, to confirm that the key is persistent.
+// On failure it tries to remove the keys that it created.
 //
-// Fails with `configuration` (module; no mode works; a key weaker than asked for), token_absent,
-// token_wrong, pin_missing, pin_refused, pin_locked, token_suspect. A wrong PIN is tried once.
+// Fails with `configuration` (the module is unusable, no mode works, or a key has weaker attributes
+// than required), `token_absent`, `token_wrong`, `pin_missing`, `pin_refused`, `pin_locked` or
+// `token_suspect`. A wrong PIN is submitted only once.
 Result<TokenKeys> init_token_keys(const TokenUri& token, const PinSource& pin, Entropy& entropy,
                                   const Shim& shim = {}, const Params& params = {});
 
-// Takes it back, for an `init` that fails later. A key that was there before stays.
+// Removes the seal key that `init_token_keys()` created, for use when a later step of `init` fails.
+// A key that existed beforehand is left in place.
 Status remove_token_keys(const TokenUri& token, const PinSource& pin, const Sealing& sealing,
                          const Shim& shim = {});
 

@@ -1,4 +1,4 @@
-// How the keys of a session wrap data keys, each way with its parameters.
+// Implements the wrapping and unwrapping of data keys for each `Way`.
 
 #include "node/custody/pkcs11/key_wrapping.h"
 
@@ -27,7 +27,7 @@ constexpr std::size_t appended_iv_size = 16;
 constexpr std::size_t mac_size = 16;
 constexpr std::size_t shortest_modulus = 256;
 
-// In front of the wrapped data key; none where the way has no IV.
+// Returns the size of the IV at the start of a wrapped data key, or 0 if `way` uses no IV.
 std::size_t stored_iv_size(Way way) {
   switch (way) {
     case Way::gcm:
@@ -45,9 +45,9 @@ std::size_t ciphertext_size(Way way) {
   return data_key_size + (way == Way::cbc ? 0 : gcm_tag_size);
 }
 
-// The mechanism with its parameters, which must live as long as the call, as must `iv`: a token may
-// write there. Never a caller's own parameters: SoftHSM takes an empty IV and a tag of 0 bits
-// without complaint.
+// Owns a `CK_MECHANISM` and its parameters. This object, `iv` and `aad` must outlive the operation,
+// and the token may write to `iv`. Callers cannot supply their own parameter structures, because
+// SoftHSM silently accepts unsafe ones, such as an empty IV or a 0-bit tag.
 class Mechanism {
  public:
   Mechanism(Way way, std::span<std::uint8_t> iv, ByteView aad) {
@@ -67,7 +67,7 @@ class Mechanism {
       case Way::cbc: set(iv.data(), iv.size()); break;
       case Way::oaep_sha256: set_oaep(CKM_SHA256, CKG_MGF1_SHA256); break;
       case Way::oaep_sha1: set_oaep(CKM_SHA_1, CKG_MGF1_SHA1); break;
-      case Way::oaep_here: break;  // plain RSA has none
+      case Way::oaep_here: break;  // Raw RSA has no parameters.
     }
   }
   Mechanism(const Mechanism&) = delete;
@@ -84,7 +84,7 @@ class Mechanism {
   void set_oaep(CK_MECHANISM_TYPE hash, CK_RSA_PKCS_MGF_TYPE generator) {
     oaep_.hashAlg = hash;
     oaep_.mgf = generator;
-    oaep_.source = CKZ_DATA_SPECIFIED;  // an empty label: SoftHSM takes no other
+    oaep_.source = CKZ_DATA_SPECIFIED;  // The label is empty, because SoftHSM accepts no other.
     set(&oaep_, sizeof(oaep_));
   }
 
@@ -93,6 +93,8 @@ class Mechanism {
   CK_MECHANISM mechanism_{};
 };
 
+// Computes the tag for `rsa_oaep` mode: keyed BLAKE2b over the u16 length of `aad`, `aad` and
+// `ciphertext`.
 ByteArray<mac_size> mac(const DataKey& key, ByteView aad, ByteView ciphertext) {
   ByteArray<mac_size> out;
   crypto_generichash_state state;
@@ -132,7 +134,7 @@ PublicKey public_key(const RsaPublicKey& key) {
   return PublicKey(pkey);
 }
 
-// As long as the modulus; nothing where OpenSSL does not take the key.
+// Returns a ciphertext with the length of the modulus, or nothing if OpenSSL rejects the key.
 std::optional<Bytes> oaep_encrypt(const RsaPublicKey& key, OaepHash hash, const DataKey& data_key) {
   const EVP_MD* digest = hash == OaepHash::sha1 ? EVP_sha1() : EVP_sha256();
   const PublicKey openssl = public_key(key);
@@ -164,10 +166,11 @@ Answer<Bytes> encrypt_to(const RsaPublicKey& key, Way way, const DataKey& data_k
   return *std::move(encrypted);
 }
 
-// The data key in what a token decrypted, padding (SHA-256) and all; nothing where there is none.
+// Removes OAEP padding (SHA-256) from the result of a raw RSA decryption. Returns nothing if the
+// padding is invalid or the content does not have the size of a data key.
 std::optional<DataKey> oaep_remove(ByteView block, std::size_t modulus_size) {
   DataKey data_key;
-// OpenSSL 3 has no other function for a block that somebody else decrypted.
+// Only this deprecated function of OpenSSL 3 can unpad a block that was decrypted elsewhere.
 #pragma GCC diagnostic push
 #pragma GCC diagnostic ignored "-Wdeprecated-declarations"
   const int size = RSA_padding_check_PKCS1_OAEP_mgf1(
@@ -228,12 +231,14 @@ Answer<DataKey> Session::unwrap(ObjectHandle key, ByteView wrapped, ByteView aad
   const Answer<const DataKey*> secret = mac_key();
   if (!secret) return Unexpected(secret.error());
   const ByteView ciphertext = wrapped.first(wrapped.size() - mac_size);
+  // The MAC is verified first, so that the token does not decrypt a modified ciphertext.
   if (sodium_memcmp(mac(**secret, aad, ciphertext).data(), wrapped.last(mac_size).data(),
                     mac_size) != 0) {
     return problem(Remedy::suspect, "the wrapped data key was not made by this node");
   }
   Answer<DataKey> data_key = decrypt_oaep(key, ciphertext);
-  // Nobody else made this, so whatever is wrong, it is the token.
+  // The valid MAC shows that the ciphertext is intact, so a failure is the token's fault. `renew`
+  // prevents the engine from reporting the blob as damaged.
   if (!data_key && data_key.error().remedy == Remedy::suspect) {
     data_key.error().remedy = Remedy::renew;
   }
@@ -243,7 +248,8 @@ Answer<DataKey> Session::unwrap(ObjectHandle key, ByteView wrapped, ByteView aad
 Answer<Bytes> Session::encrypt(ObjectHandle key, ByteView iv, const DataKey& data_key,
                                ByteView aad) const {
   const Way way = sealing_->way;
-  // What the token used is stored: it may write its own over ours, or behind the ciphertext.
+  // The blob must store the IV that the token actually used. The token may overwrite the supplied
+  // IV, or append its own to the ciphertext.
   Bytes used_iv(iv.begin(), iv.end());
   if (way == Way::gcm_iv_in_buffer) used_iv.resize(gcm_iv_size);
   Mechanism mechanism(way, used_iv, aad);
@@ -264,7 +270,7 @@ Answer<Bytes> Session::encrypt(ObjectHandle key, ByteView iv, const DataKey& dat
     const ByteView appended_iv = ByteView(out).subspan(ciphertext.size(), appended);
     used_iv.assign(appended_iv.begin(), appended_iv.end());
   }
-  // With one IV for all, GCM is worth nothing.
+  // An all-zero IV means that the token did not generate one. Reusing an IV breaks GCM.
   if (mode_of(way) == WrapMode::gcm_device_iv && sodium_is_zero(used_iv.data(), used_iv.size())) {
     return problem(Remedy::report, "the token did not generate an IV");
   }
@@ -278,7 +284,8 @@ Answer<DataKey> Session::decrypt(ObjectHandle key, ByteView iv, ByteView ciphert
   Mechanism mechanism(sealing_->way, own_iv, aad);
   CK_RV code = table(functions_).C_DecryptInit(handle_, mechanism.pointer(), key);
   if (code != CKR_OK) return problem("C_DecryptInit", code);
-  // Room for what some tokens write before they look at the tag.
+  // The buffer has space for the whole input, because some tokens write that much before they check
+  // the tag.
   SecretBytes<data_key_size + gcm_tag_size> opened;
   CK_ULONG size = data_key_size + gcm_tag_size;
   code = table(functions_)

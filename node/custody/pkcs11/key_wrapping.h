@@ -1,6 +1,7 @@
-// How the token encrypts and decrypts the data key of a sealed blob. This header has the half of
-// RSA-OAEP (RFC 8017) that needs no token: encrypting to a public key, and taking the padding off
-// where a token does not.
+// A token without a usable AES mode wraps data keys with RSA-OAEP (RFC 8017). This process then
+// performs the steps that need no private key: it encrypts to the public key, and removes the
+// padding if the token cannot. This header defines the types for those steps, which
+// key_wrapping.cpp implements along with the AES modes.
 
 #pragma once
 
@@ -12,7 +13,7 @@
 
 namespace quorate::custody::pkcs11 {
 
-// Big-endian, as tokens tell them.
+// Both numbers are big-endian, as tokens report them.
 struct RsaPublicKey {
   Bytes modulus;
   Bytes exponent;
@@ -20,6 +21,7 @@ struct RsaPublicKey {
 
 inline constexpr std::size_t longest_modulus = 512;  // 4096 bits
 
-enum class OaepHash : std::uint8_t { sha1, sha256 };  // of the label, which is empty, and of MGF1
+// The hash function for both MGF1 and the OAEP label, which is always empty.
+enum class OaepHash : std::uint8_t { sha1, sha256 };
 
 }  // namespace quorate::custody::pkcs11

@@ -1,4 +1,5 @@
-// The keys of a session: found, made, looked at and destroyed.
+// Implements the `Session` methods that find, generate, inspect and destroy keys, and those for
+// resident RSA shares.
 
 #include <iterator>
 #include <string_view>
@@ -12,11 +13,11 @@
 namespace quorate::custody::pkcs11 {
 namespace {
 
-constexpr CK_ULONG modulus_bits = 2048;  // all that most TPMs have
+constexpr CK_ULONG modulus_bits = 2048;  // the only size that most TPMs support
 constexpr std::size_t longest_value = 1024;
 
-// Google Cloud KMS takes a key's name and its own word for the algorithm, and nothing else (its
-// kmsp11.h).
+// Google Cloud KMS accepts only a label and this vendor-defined algorithm attribute in a key
+// template. The values come from its kmsp11.h.
 constexpr CK_ATTRIBUTE_TYPE cka_kms_algorithm = 0x8001e101;
 constexpr CK_ULONG kms_aes_256_cbc = 43;
 constexpr CK_ULONG kms_rsa_decrypt_oaep_2048_sha256 = 8;
@@ -30,7 +31,7 @@ std::string_view label_of(KeyKind kind) {
   QUORATE_INVARIANT(false);
 }
 
-// Where a key can't have an id beside its name.
+// Returns a label that includes the key id, for tokens that do not let the caller set `CKA_ID`.
 std::string label_with_id(const KeyId& key) {
   return std::string(label_of(key.kind)) + "-" + to_hex(key.id);
 }
@@ -46,13 +47,15 @@ CK_ATTRIBUTE attribute(CK_ATTRIBUTE_TYPE type, ByteView value) {
   return {type, unconst(value.data()), static_cast<CK_ULONG>(value.size())};
 }
 
+// Returns up to eight objects that match the `wanted` attributes.
 Answer<std::vector<ObjectHandle>> find_objects(CK_FUNCTION_LIST& token, CK_SESSION_HANDLE session,
                                                std::vector<CK_ATTRIBUTE> wanted) {
   CK_RV code = token.C_FindObjectsInit(session, wanted.data(), wanted.size());
   if (code != CKR_OK) return problem("C_FindObjectsInit", code);
   std::vector<ObjectHandle> found(8);
   CK_ULONG count = 0;
-  // A token may return fewer than it has. The search has ended only when it returns none.
+  // A token may return its matches in several parts. Only an empty part marks the end of the
+  // search.
   for (CK_ULONG more = 1; code == CKR_OK && more > 0 && count < found.size(); count += more)
     code = token.C_FindObjects(session, &found[count], found.size() - count, &more);
   const CK_RV end = token.C_FindObjectsFinal(session);
@@ -62,7 +65,7 @@ Answer<std::vector<ObjectHandle>> find_objects(CK_FUNCTION_LIST& token, CK_SESSI
   return found;
 }
 
-// Empty where the token does not tell it.
+// Reads one attribute. Returns an empty value if the token lacks the attribute or withholds it.
 Answer<Bytes> value_of(CK_FUNCTION_LIST& token, CK_SESSION_HANDLE session, ObjectHandle object,
                        CK_ATTRIBUTE_TYPE type) {
   Bytes value(longest_value);
@@ -70,12 +73,13 @@ Answer<Bytes> value_of(CK_FUNCTION_LIST& token, CK_SESSION_HANDLE session, Objec
   const CK_RV code = token.C_GetAttributeValue(session, object, &query, 1);
   if (code == CKR_ATTRIBUTE_TYPE_INVALID || code == CKR_ATTRIBUTE_SENSITIVE) return Bytes{};
   if (code != CKR_OK) return problem("C_GetAttributeValue", code);
-  // "Not available" is the largest number.
+  // `CK_UNAVAILABLE_INFORMATION` is the largest possible length, so it yields an empty value.
   value.resize(query.ulValueLen > value.size() ? 0 : query.ulValueLen);
   return value;
 }
 
-// That a token did not like a template: with less in it, it may make the key.
+// Returns whether `code` indicates a rejected template, so that a retry with fewer attributes may
+// succeed.
 bool is_about_template(CK_RV code) {
   for (const CK_RV known :
        {CKR_ATTRIBUTE_TYPE_INVALID, CKR_ATTRIBUTE_VALUE_INVALID, CKR_ATTRIBUTE_READ_ONLY,
@@ -85,17 +89,20 @@ bool is_about_template(CK_RV code) {
   return false;
 }
 
+// An optional hardening attribute, which `generate()` may leave out if the token rejects the
+// template.
 struct MayBeRefused {
   CK_ATTRIBUTE attribute;
   std::string_view name;
 };
 
-// The templates of a new key, which point into this object.
+// The attribute templates for a new key. They point into this object, so it cannot be copied.
 class NewKey {
  public:
   NewKey(const KeyId& key, Way way) : id_(key.id), only_(mechanism_of(way)) {
     const ByteView label = bytes_of(label_of(key.kind));
-    // SoftHSM's own defaults make a key that is not even sensitive: everything is set.
+    // Every attribute is set explicitly, because by default SoftHSM does not even mark a key as
+    // sensitive.
     needed = {attribute(CKA_LABEL, label),    attribute(CKA_ID, ByteView(id_)),
               attribute(CKA_TOKEN, yes_),     attribute(CKA_PRIVATE, yes_),
               attribute(CKA_SENSITIVE, yes_), attribute(CKA_EXTRACTABLE, no_),
@@ -105,7 +112,7 @@ class NewKey {
             {attribute(CKA_MODIFIABLE, no_), "CKA_MODIFIABLE"},
             {attribute(cka_copyable, no_), "CKA_COPYABLE"}};
     if (mode_of(way) == WrapMode::rsa_oaep) {
-      // Nothing forbids it to sign: tpm2-pkcs11 makes no such pair.
+      // `CKA_SIGN` is not set to false, because tpm2-pkcs11 cannot create such a key pair.
       public_half = {attribute(CKA_LABEL, label),        attribute(CKA_ID, ByteView(id_)),
                      attribute(CKA_TOKEN, yes_),         attribute(CKA_ENCRYPT, yes_),
                      attribute(CKA_MODULUS_BITS, bits_), attribute(CKA_PUBLIC_EXPONENT, exponent_)};
@@ -124,7 +131,7 @@ class NewKey {
 
   std::vector<CK_ATTRIBUTE> needed;
   std::vector<MayBeRefused> more;
-  std::vector<CK_ATTRIBUTE> public_half;  // of a pair
+  std::vector<CK_ATTRIBUTE> public_half;  // the public key's template, for RSA only
 
  private:
   ByteArray<16> id_;
@@ -148,13 +155,15 @@ bool is_of_google(void* functions, SlotId slot) {
              .starts_with("Google ");
 }
 
-// The key that is meant, where all is sealed under one.
+// Returns the token key that serves for `key`: the seal key if everything is sealed under it, and
+// otherwise `key` itself.
 KeyId Session::meant_by(const KeyId& key) const {
   const bool is_one_for_all = sealing_->shares == Sealing::Shares::seal_key;
   return is_one_for_all ? KeyId{KeyKind::seal, sealing_->seal_key} : key;
 }
 
-// Whether it goes by the label that it had before `init`.
+// Returns whether `key` is a seal key that existed before `init`, and is found by its original
+// label.
 bool Session::is_existing(const KeyId& key) const {
   return key.kind == KeyKind::seal && !sealing_->existing_key.empty();
 }
@@ -204,6 +213,8 @@ Answer<std::vector<ObjectHandle>> Session::find_usable(const KeyId& key) const {
   return usable;
 }
 
+// Rejects a key whose value could be known outside the token. An attribute that the token does not
+// report passes the check.
 Answer<Done> Session::check_attributes(ObjectHandle key) const {
   struct Demand {
     CK_ATTRIBUTE_TYPE type;
@@ -243,7 +254,8 @@ Answer<Session::Generated> Session::generate(const KeyId& key) const {
                                          &generated.handle);
   };
 
-  // What a token may refuse is left out one after the other, the last first.
+  // Drop the optional attributes one at a time, starting with the last, until the token accepts the
+  // template.
   CK_RV code = CKR_OK;
   for (;; wanted.more.pop_back()) {
     std::vector<CK_ATTRIBUTE> key_template = wanted.needed;
@@ -280,12 +292,13 @@ Answer<Done> Session::destroy(ObjectHandle key) const {
   }
   const CK_RV code = token.C_DestroyObject(handle_, key);
   if (code != CKR_OK) return problem("C_DestroyObject", code);
-  // Some tokens took them along.
+  // Errors are ignored, because some tokens destroy the public key together with the private key.
   for (const ObjectHandle half : public_halves) (void)token.C_DestroyObject(handle_, half);
   return Done{};
 }
 
-// The objects that have the same id: smart cards name them as they like.
+// Returns the public keys that have the same `CKA_ID` as `key`. Labels are not compared, because
+// smart cards assign their own.
 Answer<std::vector<ObjectHandle>> Session::public_halves_of(ObjectHandle key) const {
   CK_FUNCTION_LIST& token = table(functions_);
   const Answer<Bytes> id = value_of(token, handle_, key, CKA_ID);
@@ -297,7 +310,8 @@ Answer<std::vector<ObjectHandle>> Session::public_halves_of(ObjectHandle key) co
 }
 
 Answer<RsaPublicKey> Session::public_key_of(ObjectHandle key) const {
-  // The private object first, which nobody changes without the PIN.
+  // Prefer the attributes of the private key object, which cannot be modified without the PIN. The
+  // public key objects are only a fallback.
   std::vector<ObjectHandle> sources = {key};
   for (std::size_t i = 0; i < sources.size(); ++i) {
     Answer<Bytes> modulus = value_of(table(functions_), handle_, sources[i], CKA_MODULUS);
@@ -330,9 +344,10 @@ Answer<Done> Session::create_resident(const KeyId& key, ByteView fingerprint, By
   CK_KEY_TYPE type = CKK_DH;
   CK_BBOOL yes = CK_TRUE;
   CK_BBOOL no = CK_FALSE;
-  CK_BYTE generator = 4;  // never used
+  CK_BYTE generator = 4;  // a placeholder, which derivation does not use
   const std::string label = resident_label(key);
-  // Not the share key's CKA_ID: destroy() would take that key's public half for this key's.
+  // The object must not have the share key's `CKA_ID`. Otherwise `destroy()` would mistake the
+  // share key's public key for this object's, and delete it.
   std::vector wanted = {attribute(CKA_CLASS, object_class),
                         attribute(CKA_KEY_TYPE, type),
                         attribute(CKA_LABEL, bytes_of(label)),
@@ -365,6 +380,8 @@ Answer<Bytes> Session::raise(ObjectHandle share, ByteView base) const {
   CK_BBOOL yes = CK_TRUE;
   CK_BBOOL no = CK_FALSE;
   CK_ULONG size = base.size();
+  // The derived "key" is the result of the exponentiation and not the share. It is created as a
+  // readable session object, so that its value can be fetched.
   std::vector wanted = {attribute(CKA_CLASS, object_class), attribute(CKA_KEY_TYPE, type),
                         attribute(CKA_TOKEN, no),           attribute(CKA_PRIVATE, yes),
                         attribute(CKA_SENSITIVE, no),       attribute(CKA_EXTRACTABLE, yes),

@@ -28,10 +28,11 @@ Result<void*> load_functions(const std::filesystem::path& path) {
 }  // namespace
 
 Result<std::shared_ptr<Module>> Module::load(const std::filesystem::path& path) {
-  // One for each file and process, as the standard has it. Never destroyed: see the header.
+  // PKCS#11 state is global to a library within a process, so modules are shared by canonical path.
+  // The map is leaked deliberately, because a module is never unloaded.
   static std::mutex mutex;
   static auto& loaded = *new std::map<std::filesystem::path, std::shared_ptr<Module>>();
-  std::error_code ignored;  // a path that can't be resolved fails in dlopen, with a better message
+  std::error_code ignored;  // An unresolvable path fails in `dlopen()`, with a better message.
   const std::filesystem::path real = std::filesystem::weakly_canonical(path, ignored);
   const std::lock_guard lock(mutex);
   std::shared_ptr<Module>& module = loaded[real];
@@ -72,7 +73,7 @@ Status Module::restart(std::uint64_t seen_generation, Wait wait) {
     return fail(Code::token_suspect, "the PKCS#11 module is being restarted");
   }
   if (generation_ != seen_generation && state_ != State::down) return Done{};
-  gate_ = Gate::closing;  // nobody new comes in; those inside have their time
+  gate_ = Gate::closing;  // Block new users while the current ones finish.
   const bool is_idle = changed_.wait_for(lock, wait, [&] { return users_ == 0; });
   Status started = fail(Code::token_suspect, "a call to the token has not returned");
   if (is_idle) {
@@ -96,7 +97,7 @@ Status Module::initialize() {
                     "): is its configuration, and the token's "
                     "folder or device, in place?");
   }
-  // Initialized by somebody else in this process: then it is not ours to finalize.
+  // If other code in this process initialized the library, this class must not finalize it.
   state_ = code == CKR_OK ? State::ours : State::of_others;
   return Done{};
 }

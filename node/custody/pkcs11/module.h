@@ -1,6 +1,7 @@
-// A loaded PKCS#11 library. There is one in the process for each file, whatever the number of
-// tokens used through it, because C_Initialize and C_Finalize concern all of them: to finalize, all
-// calls of all tokens must be out.
+// `C_Initialize` and `C_Finalize` affect every token that a PKCS#11 library serves, and a library
+// must not be finalized while any call is in progress. The process therefore has one `Module` per
+// library file, which counts the calls in progress and restarts the library only when there are
+// none. Each restart begins a new generation.
 
 #pragma once
 
@@ -18,14 +19,15 @@ namespace quorate::custody::pkcs11 {
 
 class Module {
  public:
-  // Loads it, or finds it loaded. It is never unloaded: modules leave threads and exit handlers
-  // behind. Fails with `configuration`. Does not call C_Initialize yet.
+  // Returns the module for `path`, loading the library on first use. A library is never unloaded,
+  // because it may leave threads and exit handlers behind. Does not call `C_Initialize`;
+  // `restart()` does that. Fails with `configuration`.
   static Result<std::shared_ptr<Module>> load(const std::filesystem::path& path);
 
   void* functions() const { return functions_; }  // CK_FUNCTION_LIST*
 
-  // Held while the token is called. While any is held the module stays initialized, and
-  // generation() says the same.
+  // A guard that must be held during every token call. While any `Use` exists, the module stays
+  // initialized and its generation does not change.
   class Use {
    public:
     explicit Use(Module& module) : module_(&module) {}
@@ -35,7 +37,7 @@ class Module {
     Use& operator=(const Use&) = delete;
     ~Use();
 
-    // Every handle and every login is of one generation, and void in the next.
+    // Handles and logins are valid only in the generation that created them.
     std::uint64_t generation() const { return module_->generation_; }
 
    private:
@@ -44,15 +46,16 @@ class Module {
 
   using Wait = std::chrono::milliseconds;
 
-  // Fails with token_absent where the module is not initialized (see restart), token_suspect when
-  // it is being restarted for longer than `wait`.
+  // Acquires a guard. Fails with `token_absent` if the module is not initialized (see `restart()`),
+  // and with `token_suspect` if a pending restart does not finish within `wait`.
   Result<Use> use(Wait wait);
 
   std::uint64_t generation();
 
-  // C_Finalize if needed, and C_Initialize, with all calls out; does nothing where the generation
-  // has moved on from `seen_generation` already. Fails with token_suspect when a call does not return within
-  // `wait`, token_absent when the module does not start.
+  // Waits until every `Use` is released, calls `C_Finalize` if necessary, and calls `C_Initialize`.
+  // Does nothing if the module is running and has already been restarted since `seen_generation`.
+  // Fails with `token_suspect` if a call does not return within `wait`, and with `token_absent` if
+  // initialization fails.
   Status restart(std::uint64_t seen_generation, Wait wait);
 
  private:
@@ -64,7 +67,7 @@ class Module {
   std::condition_variable changed_;
   std::size_t users_ = 0;
   enum class Gate : unsigned char { open, closing } gate_ = Gate::open;
-  std::uint64_t generation_ = 0;  // 0: not initialized yet; written with the gate closed
+  std::uint64_t generation_ = 0;  // 0 until initialized; written only while the gate is closed
   enum class State : unsigned char { down, ours, of_others } state_ = State::down;
 };
 

@@ -88,7 +88,7 @@ Session& Session::operator=(Session&& other) noexcept {
 }
 
 Session::~Session() {
-  if (open_) table(functions_).C_CloseSession(handle_);  // of no use to know that it failed
+  if (open_) table(functions_).C_CloseSession(handle_);  // Nothing can be done about a failure.
 }
 
 Answer<bool> Session::is_logged_in() const {

@@ -1,6 +1,8 @@
-// One PKCS#11 session, used by one thread at a time: two threads in one session crash some tokens.
-// Every method is one or a few C_ calls; after any trouble the session is to be thrown away, since
-// some tokens leave it stuck in the middle of an operation.
+// `Session` wraps a PKCS#11 session in the operations that custody needs. Each method makes one or
+// a few blocking `C_` calls.
+//
+// Only one thread may use a session at a time, because concurrent use crashes some tokens. Discard
+// a session after any error, because some tokens leave it stuck in the middle of an operation.
 
 #pragma once
 
@@ -20,7 +22,7 @@
 namespace quorate::custody::pkcs11 {
 
 using SlotId = unsigned long;        // CK_SLOT_ID
-using ObjectHandle = unsigned long;  // CK_OBJECT_HANDLE, good in all sessions of a login
+using ObjectHandle = unsigned long;  // CK_OBJECT_HANDLE, valid in all sessions of one login
 
 enum class PinState : unsigned char { good, count_low, final_try, locked };
 
@@ -29,75 +31,86 @@ struct Slot {
   PinState pin;
 };
 
-// The slot of the token with this label and serial. Fails with token_absent, or token_wrong when
-// the label is there under another serial.
+// Finds the slot whose token has the given label and serial. Fails with `token_wrong` if the label
+// exists only with a different serial, and otherwise with `token_absent`.
 Result<Slot> find_token(void* functions, const TokenUri& token);
 
-// Whether the token is a key ring of Google Cloud KMS.
+// Returns whether the token is a Google Cloud KMS key ring.
 bool is_of_google(void* functions, SlotId slot);
 
-// What an operator does about a token that nobody has given a user PIN.
+// Returns instructions for the operator of a token whose user PIN has not been set.
 std::string no_user_pin(const TokenUri& token);
 inline constexpr const char* pin_is_locked =
     "the token has locked its PIN: unlock it with the security officer's PIN";
 
 class Session {
  public:
-  // Read-write: some tokens refuse others. All its keys are used as `sealing` says.
+  // Opens a read-write session, since some tokens refuse read-only ones. `sealing` determines how
+  // the session finds and uses keys.
   static Answer<Session> open(void* functions, SlotId slot, std::uint64_t generation,
                               std::shared_ptr<const Sealing> sealing);
   Session(Session&& other) noexcept;
   Session& operator=(Session&& other) noexcept;
   Session(const Session&) = delete;
   Session& operator=(const Session&) = delete;
-  // Closes it. Only while its generation lasts: its number may be another session's in the next.
+  // Closes the session. If the module has been restarted, call `abandon()` first, because the
+  // handle may now refer to a different session.
   ~Session();
 
   std::uint64_t generation() const { return generation_; }
   WrapMode wrap_mode() const { return mode_of(sealing_->way); }
-  // Forgets the session without closing it: its generation is over.
+  // Prevents the destructor from closing a session whose module generation has ended.
   void abandon() { open_ = false; }
 
-  // Another one, in the same login.
+  // Opens another session under the same login.
   Answer<Session> open_another() const { return open(functions_, slot_, generation_, sealing_); }
 
   Answer<bool> is_logged_in() const;
-  // Being logged in already is success.
+  // Logs in as the user. Also succeeds if the user is already logged in.
   Answer<Done> log_in(ByteView pin) const;
 
-  // The keys with this label and id; more than one is trouble for the caller. Of a pair the private
-  // half counts.
+  // Returns up to eight keys with the requested label and id, without checking their attributes.
+  // The caller must handle duplicates. For a key pair, the private key is returned.
   Answer<std::vector<ObjectHandle>> find_all(const KeyId& requested) const;
-  // Exactly one, with the attributes we demand as far as the token tells them: sensitive from
-  // birth, never extractable, made here.
+  // Returns the requested key, and fails unless exactly one exists. The key must have been
+  // generated in the token, and must always have been sensitive and non-extractable. An attribute
+  // that the token does not report is not enforced.
   Answer<ObjectHandle> find_one(const KeyId& requested) const;
-  // All that have those attributes. A key that another process is still making may lack them.
+  // Returns the matching keys that pass the attribute check of `find_one()`. A key that another
+  // process is still creating may not pass yet.
   Answer<std::vector<ObjectHandle>> find_usable(const KeyId& key) const;
 
   struct Generated {
     ObjectHandle handle;
-    std::string refused_attributes;  // those that the token did not take, of the ones it may refuse
+    std::string refused_attributes;  // the optional attributes that were left out of the template
   };
-  // An AES key, or for rsa_oaep a pair. Checked like find_one; a key that fails is destroyed again.
+  // Generates an AES-256 key, or an RSA key pair in `rsa_oaep` mode. The new key's attributes are
+  // checked as in `find_one()`, and a key that fails the check is destroyed.
   Answer<Generated> generate(const KeyId& key) const;
+  // Destroys `key`. In `rsa_oaep` mode, also destroys the public keys that have the same `CKA_ID`.
   Answer<Done> destroy(ObjectHandle key) const;
 
-  // For Sealing::mac_key: a new one, encrypted to the seal key.
+  // Generates a random MAC key and returns it encrypted to the seal key, for `Sealing::mac_key`.
   Answer<Bytes> draw_mac_key(ObjectHandle seal_key, Entropy& entropy) const;
 
-  // The data key is wrapped in one call; `iv` has iv_size() bytes.
+  // Wraps `data_key` in a single-part operation. `iv` must have `iv_size()` bytes.
   Answer<Bytes> wrap(ObjectHandle key, ByteView iv, const DataKey& data_key, ByteView aad) const;
+  // Reverses `wrap()`. The caller must first check the length with `is_wrapped_size()`.
   Answer<DataKey> unwrap(ObjectHandle key, ByteView wrapped, ByteView aad) const;
 
-  // A resident RSA share is a Diffie-Hellman private key whose "prime" is the modulus. As an RSA key it
-  // would give wrong numbers: tokens blind, which needs the public exponent that fits.
-  // `fingerprint` tells several of one key apart. Empty: any is found, and a new one gets none.
+  // A resident RSA share is stored as a Diffie-Hellman private key whose "prime" is the RSA
+  // modulus, so that key derivation computes base^share mod N. An RSA key object would give wrong
+  // results, because tokens apply blinding, which requires a matching public exponent.
+  //
+  // `fingerprint` distinguishes several shares under one `key`. If it is empty, a search matches
+  // all of them, and a new share is stored without a fingerprint.
   Answer<std::vector<ObjectHandle>> find_resident(const KeyId& key, ByteView fingerprint) const;
   Answer<Done> create_resident(const KeyId& key, ByteView fingerprint, ByteView modulus,
                                ByteView share) const;
-  // 0 without Diffie-Hellman.
+  // Returns the token's maximum Diffie-Hellman key size, or 0 if it lacks that mechanism.
   Answer<std::size_t> largest_resident_bits() const;
-  // As long as `base`.
+  // Raises `base` to the resident share. The result is left-padded with zeros to the length of
+  // `base`.
   Answer<Bytes> raise(ObjectHandle share, ByteView base) const;
 
  private:
@@ -109,14 +122,14 @@ class Session {
         generation_(generation),
         sealing_(std::move(sealing)) {}
 
-  // keys.cpp
+  // These methods are defined in keys.cpp.
   KeyId meant_by(const KeyId& key) const;
   bool is_existing(const KeyId& key) const;
   Answer<Done> check_attributes(ObjectHandle key) const;
   Answer<std::vector<ObjectHandle>> public_halves_of(ObjectHandle key) const;
   Answer<RsaPublicKey> public_key_of(ObjectHandle key) const;
 
-  // key_wrapping.cpp
+  // These methods are defined in key_wrapping.cpp.
   Answer<Bytes> encrypt(ObjectHandle key, ByteView iv, const DataKey& data_key, ByteView aad) const;
   Answer<DataKey> decrypt(ObjectHandle key, ByteView iv, ByteView ciphertext, ByteView aad) const;
   Answer<DataKey> decrypt_oaep(ObjectHandle key, ByteView ciphertext) const;
@@ -127,12 +140,13 @@ class Session {
   unsigned long handle_;  // CK_SESSION_HANDLE
   std::uint64_t generation_;
   std::shared_ptr<const Sealing> sealing_;
-  mutable std::unique_ptr<const DataKey> mac_key_;  // opened when first needed
+  mutable std::unique_ptr<const DataKey> mac_key_;  // decrypted on first use
   bool open_ = true;
 };
 
-std::size_t iv_size(Way way);  // of the IV that the caller draws
-// Whether wrap() makes something of this size.
+// Returns the size of the random IV that the caller of `wrap()` must supply, which may be 0.
+std::size_t iv_size(Way way);
+// Returns whether `size` is an acceptable length for a wrapped data key.
 bool is_wrapped_size(Way way, std::size_t size);
 unsigned long mechanism_of(Way way);  // CK_MECHANISM_TYPE
 

@@ -26,7 +26,8 @@ using std::filesystem::path;
 
 constexpr std::size_t pin_length = 24;
 
-// Where Debian and Arch, Fedora, and SoftHSM's own `make install` put the module.
+// Looks for the module where Debian and Arch, Fedora, and SoftHSM's `make install` put it. Falls
+// back to the first of these paths.
 std::string softhsm_module() {
   constexpr std::array candidates = {"/usr/lib/softhsm/libsofthsm2.so",
                                  "/usr/lib64/pkcs11/libsofthsm2.so",
@@ -45,17 +46,18 @@ Status write_private(const path& file, ByteView content) {
 
 Status sync(const path& file, int flags) {
   const OpenFile opened(::open(file.c_str(), O_RDONLY | O_CLOEXEC | flags));
-  // The module removes files of its own at any time.
+  // A missing file is not an error, because the module may delete its own files at any time.
   if (opened.number() < 0) return errno == ENOENT ? Status(Done{}) : cannot("open", file);
   if (::fsync(opened.number()) != 0) return cannot("sync", file);
   return Done{};
 }
 
-// Letters and digits, one from each byte with nothing to choose: 5 bits each.
+// Generates a random PIN of letters and digits. The alphabet has 32 characters, so each character
+// carries 5 bits without bias.
 GuardedMemory draw_pin(Entropy& entropy) {
   constexpr std::string_view alphabet = "abcdefghijkmnpqrstuvwxyz23456789";
   static_assert(alphabet.size() == 32);
-  GuardedMemory pin(pin_length + 1);  // and a zero, for the program's argument
+  GuardedMemory pin(pin_length + 1);  // NUL-terminated, for use as a program argument
   entropy.fill(pin.writable().first(pin_length));
   for (std::uint8_t& c : pin.writable().first(pin_length)) {
     c = static_cast<std::uint8_t>(alphabet[c & 31]);
@@ -63,8 +65,9 @@ GuardedMemory draw_pin(Entropy& entropy) {
   return pin;
 }
 
-// Runs a program to its end; its output joins ours. Fails with tool_failed. Not by
-// process::Spawning, which would copy the PINs into plain memory.
+// Runs a program with `variable` in place of any inherited SOFTHSM2_CONF, and waits for it. Its
+// standard output is discarded, and its standard error is inherited. Fails with `tool_failed`. This
+// avoids `process::Spawning`, which would copy the PINs into unguarded memory.
 Status run(const std::vector<const char*>& arguments, const std::string& variable) {
   std::vector<char*> argv;
   argv.reserve(arguments.size() + 1);
@@ -147,11 +150,12 @@ Result<TokenUri> make_softhsm_token(const path& directory, const std::string& la
       "\nobjectstore.backend = file\nlog.level = ERROR\n";
   QUORATE_CHECK(write_private(configuration, bytes_of(settings)));
   const GuardedMemory pin = draw_pin(entropy);
-  // Nobody needs the officer's PIN again: a SoftHSM token is made anew rather than unlocked.
+  // The security officer's PIN is not saved, because a SoftHSM token is recreated rather than
+  // unlocked.
   const GuardedMemory officer_pin = draw_pin(entropy);
   QUORATE_CHECK(write_private(pin_file, pin.expose().first(pin_length)));
-  // The PINs stand in the program's arguments for the moment that it runs: it takes them no other
-  // way without a terminal.
+  // Both PINs are visible in the program's arguments while it runs. Without a terminal,
+  // softhsm2-util accepts them in no other way.
   QUORATE_CHECK(run({"softhsm2-util", "--init-token", "--free", "--label", label.c_str(),
                      "--so-pin", reinterpret_cast<const char*>(officer_pin.expose().data()),
                      "--pin", reinterpret_cast<const char*>(pin.expose().data())},
@@ -162,7 +166,7 @@ Result<TokenUri> make_softhsm_token(const path& directory, const std::string& la
 
 void use_softhsm_configuration(const path& directory) {
   const path configuration = std::filesystem::absolute(directory / "softhsm2.conf");
-  std::error_code ignored;  // no such file: not a node with a SoftHSM of its own
+  std::error_code ignored;  // A node without this file has no private SoftHSM token.
   if (!std::filesystem::exists(configuration, ignored)) return;
   // NOLINTNEXTLINE(concurrency-mt-unsafe): called while there is one thread; keeps a set variable
   ::setenv("SOFTHSM2_CONF", configuration.c_str(), 0);

@@ -1,4 +1,5 @@
-// A SoftHSM token of a node's own, for trying out and for tests.
+// Trials and tests need a PKCS#11 token without hardware. These functions give a node a private
+// SoftHSM token, and make the files of a software token durable.
 
 #pragma once
 
@@ -12,21 +13,23 @@
 
 namespace quorate::custody::pkcs11 {
 
-// Makes, in `directory` (which exists): token/ (0700), softhsm2.conf, and pin (0600) with a random
-// PIN, and in token/ a token named `label` by running softhsm2-util. Refuses with `configuration`
-// when one of them exists; fails with tool_failed (softhsm2-util missing or failing), io.
-// The process that will use it calls use_softhsm_configuration() before it loads the module.
+// Creates token/ (0700), softhsm2.conf, and pin (0600, with a random PIN) in `directory`, which
+// must exist. Then runs softhsm2-util to create a token named `label` in token/. A process that
+// uses the token must call `use_softhsm_configuration()` before it loads the module.
+//
+// Fails with `configuration` if one of these paths exists, with `tool_failed` if softhsm2-util is
+// missing or fails, or with `io`.
 Result<TokenUri> make_softhsm_token(const std::filesystem::path& directory,
                                     const std::string& label, Entropy& entropy);
 
-// SoftHSM writes its objects in place and never syncs them, so a key that it made a second ago may
-// be gone after a power cut. Syncs every file and folder below `folder`, and it itself. Without a
-// folder the token is somebody else's, and may be software too: then every disk is synced. Fails
-// with `io`.
+// Syncs `folder` and everything below it. SoftHSM writes its objects in place and never syncs them,
+// so a power failure could otherwise lose a new key. If `folder` is absent, the token is managed
+// externally and might also be file-based, so all file systems are synced. Fails with `io`.
 Status sync_token(const std::optional<std::filesystem::path>& folder);
 
-// Sets SOFTHSM2_CONF for this process when `directory` has a softhsm2.conf and the variable is not
-// set. The module reads it once, when it is first loaded. Call while there is one thread.
+// Sets SOFTHSM2_CONF for this process if `directory` contains a softhsm2.conf and the variable is
+// unset. The module reads the variable once, when it is first loaded. Call this before starting any
+// thread.
 void use_softhsm_configuration(const std::filesystem::path& directory);
 
 }  // namespace quorate::custody::pkcs11
