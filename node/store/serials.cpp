@@ -28,9 +28,168 @@ namespace quorate::store::serial_packs {
 using Parts = std::map<ByteArray<32>, std::array<std::deque<std::uint64_t>, 256>>;
 
 enum class From { packs, rows };
-Result<Parts> read(Database& database, From from);
-Status update(Database& database, std::size_t live_rows);
-Status remove(Database& database);
+
+namespace {
+
+constexpr std::size_t least_rows = 65'536;
+constexpr std::size_t most_in_pack = 8192;
+
+// The column `entries` has a u32 expiry and a u64 serial for each certificate, both big-endian.
+// `due` is the median expiry: once pruning has passed it, the pack is worth compacting. The last
+// entry is a checksum. Its expiry is 0, so earlier releases skip it as a pruned serial.
+constexpr std::size_t entry_size = 12;
+constexpr std::array drop_all = {"DROP TRIGGER IF EXISTS live_added",
+                                 "DROP TABLE IF EXISTS live_new", "DROP TABLE IF EXISTS live_pack"};
+// SQLite can't drop a table that has a damaged page. As a fallback, these statements remove the
+// tables from the schema directly, which leaks their pages.
+constexpr std::array forget_all = {
+    "PRAGMA writable_schema=ON",
+    "DELETE FROM sqlite_master WHERE tbl_name IN ('live_new', 'live_pack') OR name = 'live_added'"};
+constexpr std::array create_all = {
+    "CREATE TABLE live_new (root_id BLOB, serial INTEGER, valid_before INTEGER) STRICT",
+    "CREATE TABLE live_pack (due INTEGER NOT NULL, root_id BLOB, entries BLOB NOT NULL) STRICT",
+    "CREATE INDEX live_pack_by_due ON live_pack (due)",
+    ("CREATE TRIGGER live_added AFTER INSERT ON live BEGIN"
+     " INSERT INTO live_new VALUES (new.root_id, new.serial, new.valid_before); END")};
+
+using RootId = ByteArray<32>;
+using Entry = std::pair<std::uint32_t, std::uint64_t>;
+
+std::uint32_t as_end(std::int64_t time_s) {
+  return static_cast<std::uint32_t>(std::min<std::int64_t>(time_s, UINT32_MAX));
+}
+
+ByteArray<entry_size> checksum_entry(const RootId& root_id, ByteView entries) {
+  ByteArray<entry_size> entry{};
+  std::copy_n(layout::sha256({root_id, entries}).begin(), sizeof(std::uint64_t),
+              entry.begin() + sizeof(std::uint32_t));
+  return entry;
+}
+
+Status run_all(Database& database, std::span<const char* const> statements) {
+  for (const char* sql : statements) QUORATE_CHECK(database.run(sql));
+  return Done{};
+}
+
+struct State {
+  bool has_packs;  // Both tables and the trigger exist.
+  bool has_remains;  // At least one of the three exists.
+  std::uint32_t first_end;  // The earliest expiry in `live`. Earlier entries were pruned.
+};
+
+Result<State> state_of(Database& database) {
+  QUORATE_TRY(Query query, database.query("SELECT count(*), (SELECT min(valid_before) FROM live)"
+                                          " FROM sqlite_master WHERE name IN"
+                                          " ('live_new', 'live_pack', 'live_added')"));
+  QUORATE_CHECK(query.step());
+  return State{query.integer(0) == 3, query.integer(0) > 0,
+               as_end(query.is_null(1) ? INT64_MAX : query.integer(1))};
+}
+
+// Passes each row's entries to `on_entries`, except those that expire before `first`. A row is
+// either (root id, serial, expiry) or (root id, packed entries, NULL). Fails with `io` if a pack's
+// checksum is wrong.
+template <typename Take>
+Status scan(Query& query, std::uint32_t first, Take on_entries) {
+  for (std::vector<Entry> entries;; entries.clear()) {
+    QUORATE_TRY(const bool has_row, query.step());
+    if (!has_row) return Done{};
+    QUORATE_TRY(const RootId root_id, exactly<32>(query.view(0)));
+    if (!query.is_null(2)) entries.emplace_back(as_end(query.integer(2)), query.integer(1));
+    const ByteView pack = entries.empty() ? query.view(1) : ByteView();
+    ByteView rest = pack.first(pack.size() - std::min(pack.size(), entry_size));
+    if (entries.empty() &&
+        !std::ranges::equal(pack.subspan(rest.size()), checksum_entry(root_id, rest)))
+      return fail(Code::io, "it is damaged, or was written by an earlier release");
+    for (; rest.size() >= entry_size; rest = rest.subspan(entry_size)) {
+      std::array<std::uint32_t, 3> words{};
+      std::memcpy(words.data(), rest.data(), sizeof words);
+      entries.emplace_back(be32toh(words[0]),
+                           std::uint64_t{be32toh(words[1])} << 32U | be32toh(words[2]));
+    }
+    std::erase_if(entries, [first](const Entry& entry) { return entry.first < first; });
+    QUORATE_CHECK(on_entries(root_id, entries));
+  }
+}
+
+Status put(Database& database, const RootId& root_id, std::vector<Entry> entries) {
+  if (entries.empty()) return Done{};
+  std::ranges::nth_element(entries, entries.begin() + std::ssize(entries) / 2);
+  layout::Writer out;
+  for (const auto& [end, serial] : entries) out.u32(end).u64(serial);
+  out.raw(checksum_entry(root_id, out.bytes()));
+  return database.run("INSERT INTO live_pack VALUES (?1, ?2, ?3)",
+                      entries[entries.size() / 2].first, root_id, out.bytes());
+}
+
+constexpr const char* all_rows = "SELECT root_id, serial, valid_before FROM live";
+constexpr const char* all_packs =
+    "SELECT * FROM live_new UNION ALL SELECT root_id, entries, NULL FROM live_pack";
+
+Status write_packs(Database& database, const State& state) {
+  const auto [has_packs, has_remains, first] = state;
+  if (!has_packs) {
+    QUORATE_CHECK(run_all(database, drop_all));
+    QUORATE_CHECK(run_all(database, create_all));
+  }
+  // This selects the packs to compact. The limit exceeds the number of roots with new serials, so
+  // compaction keeps up with the packs that they add. Packs written below are not yet due, so the
+  // SELECT and the DELETE match the same rows.
+  const std::string due =
+      " WHERE rowid IN (SELECT rowid FROM live_pack WHERE due < ?1 ORDER BY due"
+      " LIMIT (SELECT 3 + count(DISTINCT root_id) FROM live_new))";
+  QUORATE_TRY(Query query, database.query(has_packs ? (all_packs + due).c_str() : all_rows));
+  if (has_packs) query.bind(1, std::int64_t{first});
+  std::map<RootId, std::vector<Entry>> packs;
+  QUORATE_CHECK(scan(query, first, [&](const RootId& root_id, const std::vector<Entry>& entries) {
+    std::vector<Entry>& pack = packs[root_id];
+    pack.insert(pack.end(), entries.begin(), entries.end());
+    return pack.size() < most_in_pack ? Status(Done{})
+                                      : put(database, root_id, std::exchange(pack, {}));
+  }));
+  for (auto& [root_id, pack] : packs) QUORATE_CHECK(put(database, root_id, std::move(pack)));
+  QUORATE_CHECK(database.run(("DELETE FROM live_pack" + due).c_str(), first));
+  return database.run("DELETE FROM live_new");
+}
+
+}  // namespace
+
+// Returns every serial in `live`. When read from the packs, the result may also contain pruned
+// serials that expire no earlier than some row of `live`.
+Result<Parts> read(Database& database, From from) {
+  QUORATE_TRY(const State state, state_of(database));
+  QUORATE_TRY(Query query,
+              database.query(state.has_packs && from == From::packs ? all_packs : all_rows));
+  Parts all;
+  QUORATE_CHECK(scan(query, state.first_end, [&](const RootId& root_id, const auto& entries) {
+    auto& parts = all[root_id];
+    for (const auto& [end, serial] : entries) parts[serial >> 56U].push_back(serial);
+    return Status(Done{});
+  }));
+  return all;
+}
+
+// Packs the new serials, and compacts a few packs that are at least half pruned. Runs its own
+// transaction.
+Status update(Database& database, std::size_t live_rows) {
+  QUORATE_TRY(const State state, state_of(database));
+  if (!state.has_remains && live_rows < least_rows) return Done{};
+  // The first packs are written to both the write-ahead log and the database file, and must leave
+  // disk space for verdicts.
+  if (!state.has_packs)
+    QUORATE_CHECK(
+        database.files().check_capacity(database.folder() / ".", 4 * entry_size * live_rows));
+  return in_transaction(database, [&] { return write_packs(database, state); });
+}
+
+// Removes the cache, even if it is damaged. Runs its own transactions.
+Status remove(Database& database) {
+  Status removed = in_transaction(database, [&] { return run_all(database, drop_all); });
+  if (removed || !database.write_problem().empty()) return removed;
+  removed = in_transaction(database, [&] { return run_all(database, forget_all); });
+  QUORATE_CHECK(database.run("PRAGMA writable_schema=RESET"));
+  return removed;
+}
 
 }  // namespace quorate::store::serial_packs
 
@@ -267,168 +426,3 @@ Result<std::size_t> Serials::prune(std::uint64_t horizon_s, std::size_t max_rows
 }
 
 }  // namespace quorate::store
-
-namespace quorate::store::serial_packs {
-namespace {
-
-constexpr std::size_t least_rows = 65'536;
-constexpr std::size_t most_in_pack = 8192;
-
-// The column `entries` has a u32 expiry and a u64 serial for each certificate, both big-endian.
-// `due` is the median expiry: once pruning has passed it, the pack is worth compacting. The last
-// entry is a checksum. Its expiry is 0, so earlier releases skip it as a pruned serial.
-constexpr std::size_t entry_size = 12;
-constexpr std::array drop_all = {"DROP TRIGGER IF EXISTS live_added",
-                                 "DROP TABLE IF EXISTS live_new", "DROP TABLE IF EXISTS live_pack"};
-// SQLite can't drop a table that has a damaged page. As a fallback, these statements remove the
-// tables from the schema directly, which leaks their pages.
-constexpr std::array forget_all = {
-    "PRAGMA writable_schema=ON",
-    "DELETE FROM sqlite_master WHERE tbl_name IN ('live_new', 'live_pack') OR name = 'live_added'"};
-constexpr std::array create_all = {
-    "CREATE TABLE live_new (root_id BLOB, serial INTEGER, valid_before INTEGER) STRICT",
-    "CREATE TABLE live_pack (due INTEGER NOT NULL, root_id BLOB, entries BLOB NOT NULL) STRICT",
-    "CREATE INDEX live_pack_by_due ON live_pack (due)",
-    ("CREATE TRIGGER live_added AFTER INSERT ON live BEGIN"
-     " INSERT INTO live_new VALUES (new.root_id, new.serial, new.valid_before); END")};
-
-using RootId = ByteArray<32>;
-using Entry = std::pair<std::uint32_t, std::uint64_t>;
-
-std::uint32_t as_end(std::int64_t time_s) {
-  return static_cast<std::uint32_t>(std::min<std::int64_t>(time_s, UINT32_MAX));
-}
-
-ByteArray<entry_size> checksum_entry(const RootId& root_id, ByteView entries) {
-  ByteArray<entry_size> entry{};
-  std::copy_n(layout::sha256({root_id, entries}).begin(), sizeof(std::uint64_t),
-              entry.begin() + sizeof(std::uint32_t));
-  return entry;
-}
-
-Status run_all(Database& database, std::span<const char* const> statements) {
-  for (const char* sql : statements) QUORATE_CHECK(database.run(sql));
-  return Done{};
-}
-
-struct State {
-  bool has_packs;  // Both tables and the trigger exist.
-  bool has_remains;  // At least one of the three exists.
-  std::uint32_t first_end;  // The earliest expiry in `live`. Earlier entries were pruned.
-};
-
-Result<State> state_of(Database& database) {
-  QUORATE_TRY(Query query, database.query("SELECT count(*), (SELECT min(valid_before) FROM live)"
-                                          " FROM sqlite_master WHERE name IN"
-                                          " ('live_new', 'live_pack', 'live_added')"));
-  QUORATE_CHECK(query.step());
-  return State{query.integer(0) == 3, query.integer(0) > 0,
-               as_end(query.is_null(1) ? INT64_MAX : query.integer(1))};
-}
-
-// Passes each row's entries to `on_entries`, except those that expire before `first`. A row is
-// either (root id, serial, expiry) or (root id, packed entries, NULL). Fails with `io` if a pack's
-// checksum is wrong.
-template <typename Take>
-Status scan(Query& query, std::uint32_t first, Take on_entries) {
-  for (std::vector<Entry> entries;; entries.clear()) {
-    QUORATE_TRY(const bool has_row, query.step());
-    if (!has_row) return Done{};
-    QUORATE_TRY(const RootId root_id, exactly<32>(query.view(0)));
-    if (!query.is_null(2)) entries.emplace_back(as_end(query.integer(2)), query.integer(1));
-    const ByteView pack = entries.empty() ? query.view(1) : ByteView();
-    ByteView rest = pack.first(pack.size() - std::min(pack.size(), entry_size));
-    if (entries.empty() &&
-        !std::ranges::equal(pack.subspan(rest.size()), checksum_entry(root_id, rest)))
-      return fail(Code::io, "it is damaged, or was written by an earlier release");
-    for (; rest.size() >= entry_size; rest = rest.subspan(entry_size)) {
-      std::array<std::uint32_t, 3> words{};
-      std::memcpy(words.data(), rest.data(), sizeof words);
-      entries.emplace_back(be32toh(words[0]),
-                           std::uint64_t{be32toh(words[1])} << 32U | be32toh(words[2]));
-    }
-    std::erase_if(entries, [first](const Entry& entry) { return entry.first < first; });
-    QUORATE_CHECK(on_entries(root_id, entries));
-  }
-}
-
-Status put(Database& database, const RootId& root_id, std::vector<Entry> entries) {
-  if (entries.empty()) return Done{};
-  std::ranges::nth_element(entries, entries.begin() + std::ssize(entries) / 2);
-  layout::Writer out;
-  for (const auto& [end, serial] : entries) out.u32(end).u64(serial);
-  out.raw(checksum_entry(root_id, out.bytes()));
-  return database.run("INSERT INTO live_pack VALUES (?1, ?2, ?3)",
-                      entries[entries.size() / 2].first, root_id, out.bytes());
-}
-
-constexpr const char* all_rows = "SELECT root_id, serial, valid_before FROM live";
-constexpr const char* all_packs =
-    "SELECT * FROM live_new UNION ALL SELECT root_id, entries, NULL FROM live_pack";
-
-Status write_packs(Database& database, const State& state) {
-  const auto [has_packs, has_remains, first] = state;
-  if (!has_packs) {
-    QUORATE_CHECK(run_all(database, drop_all));
-    QUORATE_CHECK(run_all(database, create_all));
-  }
-  // This selects the packs to compact. The limit exceeds the number of roots with new serials, so
-  // compaction keeps up with the packs that they add. Packs written below are not yet due, so the
-  // SELECT and the DELETE match the same rows.
-  const std::string due =
-      " WHERE rowid IN (SELECT rowid FROM live_pack WHERE due < ?1 ORDER BY due"
-      " LIMIT (SELECT 3 + count(DISTINCT root_id) FROM live_new))";
-  QUORATE_TRY(Query query, database.query(has_packs ? (all_packs + due).c_str() : all_rows));
-  if (has_packs) query.bind(1, std::int64_t{first});
-  std::map<RootId, std::vector<Entry>> packs;
-  QUORATE_CHECK(scan(query, first, [&](const RootId& root_id, const std::vector<Entry>& entries) {
-    std::vector<Entry>& pack = packs[root_id];
-    pack.insert(pack.end(), entries.begin(), entries.end());
-    return pack.size() < most_in_pack ? Status(Done{})
-                                      : put(database, root_id, std::exchange(pack, {}));
-  }));
-  for (auto& [root_id, pack] : packs) QUORATE_CHECK(put(database, root_id, std::move(pack)));
-  QUORATE_CHECK(database.run(("DELETE FROM live_pack" + due).c_str(), first));
-  return database.run("DELETE FROM live_new");
-}
-
-}  // namespace
-
-// Returns every serial in `live`. When read from the packs, the result may also contain pruned
-// serials that expire no earlier than some row of `live`.
-Result<Parts> read(Database& database, From from) {
-  QUORATE_TRY(const State state, state_of(database));
-  QUORATE_TRY(Query query,
-              database.query(state.has_packs && from == From::packs ? all_packs : all_rows));
-  Parts all;
-  QUORATE_CHECK(scan(query, state.first_end, [&](const RootId& root_id, const auto& entries) {
-    auto& parts = all[root_id];
-    for (const auto& [end, serial] : entries) parts[serial >> 56U].push_back(serial);
-    return Status(Done{});
-  }));
-  return all;
-}
-
-// Packs the new serials, and compacts a few packs that are at least half pruned. Runs its own
-// transaction.
-Status update(Database& database, std::size_t live_rows) {
-  QUORATE_TRY(const State state, state_of(database));
-  if (!state.has_remains && live_rows < least_rows) return Done{};
-  // The first packs are written to both the write-ahead log and the database file, and must leave
-  // disk space for verdicts.
-  if (!state.has_packs)
-    QUORATE_CHECK(
-        database.files().check_capacity(database.folder() / ".", 4 * entry_size * live_rows));
-  return in_transaction(database, [&] { return write_packs(database, state); });
-}
-
-// Removes the cache, even if it is damaged. Runs its own transactions.
-Status remove(Database& database) {
-  Status removed = in_transaction(database, [&] { return run_all(database, drop_all); });
-  if (removed || !database.write_problem().empty()) return removed;
-  removed = in_transaction(database, [&] { return run_all(database, forget_all); });
-  QUORATE_CHECK(database.run("PRAGMA writable_schema=RESET"));
-  return removed;
-}
-
-}  // namespace quorate::store::serial_packs
