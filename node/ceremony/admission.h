@@ -77,9 +77,9 @@ class ConsentCheck {
                FindOperator find_operator)
       : config_(config), held_trust_(held_trust), find_operator_(std::move(find_operator)) {}
 
-  // Checks that at least `administrators_needed` distinct administrators signed `body`. Two keys of
-  // one person count once. Every signature must be valid. An unknown or revoked signer is tolerated
-  // but not counted, since the signer may be another member's administrator.
+  // Checks that at least `administrators_needed` distinct administrators signed `body`. Keys that
+  // `signer()` maps to one name count once. Every signature must be valid. An unknown or revoked
+  // signer is tolerated but not counted, since the signer may be another member's administrator.
   //
   // Returns a consent for every signature, counted or not. If too few count, it fails with
   // `key_unknown` or `revoked` if such a signer was skipped, and otherwise with
