@@ -21,12 +21,12 @@ Result<acme::Method> allowed_method(const Validate& ask, const acme::Terms& term
   const std::optional<acme::Method> method = acme::method_of_number(ask.method);
   if (!method)
     return fail(Code::field_not_allowed, "this node knows no method " + std::to_string(ask.method));
-  const std::string called(acme::name(*method));
+  const std::string method_name(acme::name(*method));
   if (!acme::has(rules.method_bits(), *method))
-    return fail(Code::field_not_allowed, "profile " + terms.profile + " does not allow " + called);
+    return fail(Code::field_not_allowed, "profile " + terms.profile + " does not allow " + method_name);
   const x509::Name& name = terms.names[ask.place];
   if (!acme::has(acme::methods_for(name), *method))
-    return fail(Code::field_not_allowed, called + " can't prove control of " + x509::text(name));
+    return fail(Code::field_not_allowed, method_name + " can't prove control of " + x509::text(name));
   return *method;
 }
 
@@ -42,18 +42,18 @@ Answer answer_of(const EndedValidation& ended) {
   return Validated{*ended.result};
 }
 
-std::optional<Answer> AcmeOrders::answer(const Asked& asked, const Now& now) {
-  if (!clients_.has_role(asked.client, config::ClientRole::acme)) {
+std::optional<Answer> AcmeOrders::answer(const Asked& incoming, const Now& now) {
+  if (!clients_.has_role(incoming.client, config::ClientRole::acme)) {
     return Refused{Refusal{{Code::requester_not_allowed,
                             "this node stamps and looks only for clients with the role \"acme\""}}};
   }
-  if (const auto* const ask = std::get_if<Stamp>(&asked.ask)) {
-    Answered<Stamped> stamped = stamp(asked.client, *ask, now);
+  if (const auto* const ask = std::get_if<Stamp>(&incoming.ask)) {
+    Answered<Stamped> stamped = stamp(incoming.client, *ask, now);
     if (!stamped) return as_answer(std::move(stamped).error());
     return *stamped;
   }
-  Answered<Done> begun = begin_validation(asked, now);
-  if (!begun) return as_answer(std::move(begun).error());
+  Answered<Done> started = begin_validation(incoming, now);
+  if (!started) return as_answer(std::move(started).error());
   return std::nullopt;
 }
 
@@ -70,9 +70,9 @@ Answered<Stamped> AcmeOrders::stamp(const ed25519::Point& client, const Stamp& a
   return Stamped{acme::make_stamp(identity_, terms).signature, demand.methods, demand.views};
 }
 
-Answered<Done> AcmeOrders::begin_validation(const Asked& asked, const Now& now) {
-  const Validate& ask = std::get<Validate>(asked.ask);
-  if (!asked_validations_.count(asked.client.bytes(), config_.limits.validations_a_minute,
+Answered<Done> AcmeOrders::begin_validation(const Asked& incoming, const Now& now) {
+  const Validate& ask = std::get<Validate>(incoming.ask);
+  if (!asked_validations_.count(incoming.client.bytes(), config_.limits.validations_a_minute,
                                 ticks(now)))
     return refuse({Code::busy, "this client asks for looks too often"});
   QUORATE_TRY(const acme::Order order, acme::decode_order(ask.order));
@@ -86,22 +86,22 @@ Answered<Done> AcmeOrders::begin_validation(const Asked& asked, const Now& now) 
   QUORATE_TRY(const Root* const root, root_for_order(trial, now));
   QUORATE_TRY(const policy::AcmeRules* const rules, judge_.judge_order(terms, trial, now));
   QUORATE_TRY(const acme::Method method, allowed_method(ask, terms, *rules));
-  QUORATE_TRY(x509::Terms of_root, x509::decode_terms(root->record.terms));
+  QUORATE_TRY(x509::Terms root_terms, x509::decode_terms(root->record.terms));
   const acme::OrderId id = acme::order_id(order);
   validation::Task task{
       terms.names[ask.place],
       method,
       acme::token(id, ask.place),
       acme::thumb(terms.account),
-      std::move(of_root.scope),
+      std::move(root_terms.scope),
       rules->identity,
       rules->caa_must_pin_account() ? validation::Pinning::caa : validation::Pinning::none,
       now_s};
-  const config::Limits& most = config_.limits;
+  const config::Limits& node_limits = config_.limits;
   QUORATE_CHECK(validations_.begin(
-      {asked.tag, asked.client.bytes(), id, ask.place, std::move(task)}, *config_.validation,
+      {incoming.tag, incoming.client.bytes(), id, ask.place, std::move(task)}, *config_.validation,
       {now_s, ticks(now)},
-      {most.validations, most.validations_of_a_client, most.probes_of_an_address_a_minute}));
+      {node_limits.validations, node_limits.validations_of_a_client, node_limits.probes_of_an_address_a_minute}));
   return Done{};
 }
 

@@ -28,7 +28,7 @@ class AcmeOrders {
         judge_(judge) {}
 
   // For a Stamp or a Validate. None: the validation is under way, and ends in take_actions().
-  std::optional<Answer> answer(const Asked& asked, const Now& now);
+  std::optional<Answer> answer(const Asked& incoming, const Now& now);
 
   // As the core's calls of these names.
   ValidationActions take_actions() { return validations_.take_actions(); }
@@ -39,7 +39,7 @@ class AcmeOrders {
 
  private:
   Answered<Stamped> stamp(const ed25519::Point& client, const Stamp& ask, const Now& now);
-  Answered<Done> begin_validation(const Asked& asked, const Now& now);
+  Answered<Done> begin_validation(const Asked& incoming, const Now& now);
   // `trial` is the statement that would follow from the order.
   Answered<const Root*> root_for_order(const statement::Statement& trial, const Now& now);
 

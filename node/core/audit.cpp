@@ -17,14 +17,14 @@ Result<Holding> Audit::held_statement(const Point& client, const WantedHolding& 
   layout::Reader in(ask.root);
   QUORATE_TRY(const layout::Hash id, in.array<32>("the request id"));
   QUORATE_CHECK(in.finish("the request id"));
-  QUORATE_TRY(auto kept, store_.releases().find_statement(id));
-  if (!kept) {
+  QUORATE_TRY(auto stored, store_.releases().find_statement(id));
+  if (!stored) {
     QUORATE_TRY(std::optional<Bytes> archived, ledger_.archived_statement(id));
     if (!archived) return Holding{};
-    kept = store::KeptStatement{*std::move(archived), {}};
+    stored = store::KeptStatement{*std::move(archived), {}};
   }
-  Publish envelope{ask.type, std::move(kept->statement), {}};
-  if (!kept->first.empty()) envelope.signatures.push_back(std::move(kept->first));
+  Publish envelope{ask.type, std::move(stored->statement), {}};
+  if (!stored->first.empty()) envelope.signatures.push_back(std::move(stored->first));
   return Holding{1, 1, std::move(envelope)};
 }
 

@@ -13,15 +13,15 @@ Result<CardsByIdentity> stored_cards(store::Store& store) {
   QUORATE_TRY(const std::vector<layout::Signed> rows, store::node_cards(store.database()));
   CardsByIdentity out;
   for (const layout::Signed& row : rows) {
-    const Result<card::NodeCard> said = card::verify(row);
-    if (said) out.emplace(said->identity, card::SignedNodeCard{*said, row});
+    const Result<card::NodeCard> verified = card::verify(row);
+    if (verified) out.emplace(verified->identity, card::SignedNodeCard{*verified, row});
   }
   return out;
 }
 
 std::vector<card::NodeCard> contents_of(const CardsByIdentity& cards) {
   std::vector<card::NodeCard> out;
-  for (const auto& [identity, one] : cards) out.push_back(one.card);
+  for (const auto& [identity, entry] : cards) out.push_back(entry.card);
   return out;
 }
 
@@ -58,42 +58,42 @@ void Cards::continue_after(const card::NodeCard& earlier, std::uint64_t now_s) {
 
 void Cards::describe_self(const config::NodeConfig& config, std::uint64_t now_s) {
   const std::uint64_t last_s = last_signed_ ? last_signed_->issued_s : 0;
-  std::optional<card::NodeCard> due =
+  std::optional<card::NodeCard> next =
       implied_card(config, identity_.public_key(), cosigner_, last_s);
-  if (own_ && due == last_signed_) return;
+  if (own_ && next == last_signed_) return;
   own_.reset();
-  if (!due) return;
-  due->issued_s = std::max(now_s, due == last_signed_ ? last_s : last_s + 1);
-  Result<layout::Signed> made = card::sign(*due, identity_);
-  if (!made) return;  // node.toml may have names and hosts that no card can have
-  own_ = *std::move(made);
-  last_signed_ = std::move(due);
+  if (!next) return;
+  next->issued_s = std::max(now_s, next == last_signed_ ? last_s : last_s + 1);
+  Result<layout::Signed> signed_card = card::sign(*next, identity_);
+  if (!signed_card) return;  // node.toml may have names and hosts that no card can have
+  own_ = *std::move(signed_card);
+  last_signed_ = std::move(next);
 }
 
-Status Cards::take(std::span<const layout::Signed> brought,
+Status Cards::take(std::span<const layout::Signed> received,
                    std::span<const ed25519::Point> partners, const std::string& quorum,
                    std::uint64_t now_s) {
   CardsByIdentity newest = others_;
-  for (const layout::Signed& one : brought) {
-    QUORATE_TRY(const card::NodeCard said, card::verify(one));
-    if (said.quorum != quorum || said.issued_s > now_s + card_ahead_s) continue;
-    const auto held = newest.find(said.identity);
-    if (held == newest.end() || held->second.card.issued_s < said.issued_s)
-      newest.insert_or_assign(said.identity, card::SignedNodeCard{said, one});
+  for (const layout::Signed& signed_card : received) {
+    QUORATE_TRY(const card::NodeCard verified, card::verify(signed_card));
+    if (verified.quorum != quorum || verified.issued_s > now_s + card_ahead_s) continue;
+    const auto stored = newest.find(verified.identity);
+    if (stored == newest.end() || stored->second.card.issued_s < verified.issued_s)
+      newest.insert_or_assign(verified.identity, card::SignedNodeCard{verified, signed_card});
   }
-  CardsByIdentity kept;
+  CardsByIdentity retained;
   for (const ed25519::Point& partner : partners) {
     const auto found = newest.find(partner);
-    if (found != newest.end() && partner != identity_.public_key() && kept.size() + 1 < most_cards)
-      kept.insert(*found);
+    if (found != newest.end() && partner != identity_.public_key() && retained.size() + 1 < most_cards)
+      retained.insert(*found);
   }
-  if (kept == others_) return Done{};
+  if (retained == others_) return Done{};
   std::vector<layout::Signed> rows;
-  for (const auto& [identity, one] : kept) rows.push_back(one.signed_card);
+  for (const auto& [identity, entry] : retained) rows.push_back(entry.signed_card);
   QUORATE_TRY(store::Transaction transaction, store_.begin());
   QUORATE_CHECK(store::put_node_cards(store_.database(), rows));
   QUORATE_CHECK(transaction.commit());
-  others_ = std::move(kept);
+  others_ = std::move(retained);
   return Done{};
 }
 
@@ -102,8 +102,8 @@ std::vector<card::NodeCard> Cards::of_others() const { return contents_of(others
 std::vector<layout::Signed> Cards::own_and(const std::set<ed25519::Point>& nodes) const {
   std::vector<layout::Signed> out;
   if (own_) out.push_back(*own_);
-  for (const auto& [identity, one] : others_) {
-    if (nodes.contains(identity)) out.push_back(one.signed_card);
+  for (const auto& [identity, entry] : others_) {
+    if (nodes.contains(identity)) out.push_back(entry.signed_card);
   }
   return out;
 }
@@ -111,7 +111,7 @@ std::vector<layout::Signed> Cards::own_and(const std::set<ed25519::Point>& nodes
 std::vector<layout::Signed> Cards::all() const {
   std::vector<layout::Signed> out;
   if (own_) out.push_back(*own_);
-  for (const auto& [identity, one] : others_) out.push_back(one.signed_card);
+  for (const auto& [identity, entry] : others_) out.push_back(entry.signed_card);
   return out;
 }
 

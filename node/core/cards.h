@@ -49,7 +49,7 @@ class Cards {
   // Keeps the newest card of each of `partners`, the earlier ones first if they are too many, and
   // forgets all others. Cards of strangers, of another quorum or from the future are passed over.
   // Fails as card::verify() and with `io`; then nothing has changed.
-  Status take(std::span<const layout::Signed> brought, std::span<const ed25519::Point> partners,
+  Status take(std::span<const layout::Signed> received, std::span<const ed25519::Point> partners,
               const std::string& quorum, std::uint64_t now_s);
 
   const std::optional<layout::Signed>& own() const { return own_; }

@@ -10,7 +10,7 @@ Answered<CeremonyAnswer> CeremonyAsks::answer(const Point& client, const Ceremon
       clients_.is_self(client) || clients_.has_role(client, config::ClientRole::operator_);
   const bool fetches = std::holds_alternative<ceremony::ask::Fetch>(ask);
   const bool activates = std::holds_alternative<ceremony::ask::Activate>(ask);
-  constexpr std::size_t most_refused = limits::refused_certificates_a_minute;
+  constexpr std::size_t max_refused = limits::refused_certificates_a_minute;
   if (!may_lead) {
     if (!fetches && !activates) {
       return refuse(
@@ -18,17 +18,17 @@ Answered<CeremonyAnswer> CeremonyAsks::answer(const Point& client, const Ceremon
           "this node takes the steps of a ceremony only from clients with the role \"operator\"");
     }
     if (fetches ? !fetches_.count(client.bytes(), limits::fetches_a_minute, ticks(now))
-                : refused_certificates_.is_full(client.bytes(), most_refused, ticks(now)))
+                : refused_certificates_.is_full(client.bytes(), max_refused, ticks(now)))
       return limits::too_often("carries certificates");
   }
 
-  Answered<CeremonyAnswer> said = ceremonies_.answer(ask, now.wall_ms, job);
+  Answered<CeremonyAnswer> response = ceremonies_.answer(ask, now.wall_ms, job);
   const Status loaded = roots_.load(now);
   const bool is_postponed = job != nullptr && job->has_value();
-  if (!said && activates && !is_postponed)
-    (void)refused_certificates_.count(client.bytes(), most_refused, ticks(now));
-  if (said) QUORATE_CHECK(loaded);
-  return said;
+  if (!response && activates && !is_postponed)
+    (void)refused_certificates_.count(client.bytes(), max_refused, ticks(now));
+  if (response) QUORATE_CHECK(loaded);
+  return response;
 }
 
 Answered<Given> CeremonyAsks::answer(const Point& client, const Give& ask, const Now& now) {
@@ -36,15 +36,15 @@ Answered<Given> CeremonyAsks::answer(const Point& client, const Give& ask, const
   if (handovers_.is_costly(ask) &&
       !notes_.count(client.bytes(), limits::notes_a_minute, ticks(now)))
     return limits::too_often("carries hand-overs");
-  QUORATE_TRY(Given given, handovers_.give(ask, time_s(journal_, now), in_force_.changes()));
-  if (changes_in(given.part)) QUORATE_CHECK(clients_.check_may_read_changes(client));
+  QUORATE_TRY(Given response, handovers_.give(ask, time_s(journal_, now), in_force_.changes()));
+  if (changes_in(response.part)) QUORATE_CHECK(clients_.check_may_read_changes(client));
   // What was released may be nobody else's business before it is published.
-  if (handover::is_part_of_names(given.part) && !clients_.is_operator_or_auditor(client)) {
+  if (handover::is_part_of_names(response.part) && !clients_.is_operator_or_auditor(client)) {
     return refuse(
         Code::requester_not_allowed,
         "this node shows released names only to clients with the role \"operator\" or \"auditor\"");
   }
-  return given;
+  return response;
 }
 
 Answered<Lacking> CeremonyAsks::answer(const Point& client, const Take& ask, const Now& now) {
@@ -52,9 +52,9 @@ Answered<Lacking> CeremonyAsks::answer(const Point& client, const Take& ask, con
   if (!ask.notes.empty() && !notes_.count(client.bytes(), limits::notes_a_minute, ticks(now)))
     return limits::too_often("carries hand-overs");
   const auto take_part = [&](const handover::Published& part) -> Status {
-    const auto taken = publishing_.take(client, {part.type, part.payload, part.signatures}, now);
+    const auto accepted = publishing_.take(client, {part.type, part.payload, part.signatures}, now);
     // A chain that a wrong clock let in at the giver is no reason to distrust its note.
-    if (taken || taken.error().code != Code::not_yet) QUORATE_CHECK(taken);
+    if (accepted || accepted.error().code != Code::not_yet) QUORATE_CHECK(accepted);
     return Done{};
   };
   const HandOvers::Changes shared{in_force_.changes(),

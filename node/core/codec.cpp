@@ -17,10 +17,10 @@ namespace v1 = wire::v1;
 
 namespace {
 
-Result<ByteArray<32>> id(const std::string& field, std::string_view what) {
+Result<ByteArray<32>> id(const std::string& field, std::string_view label) {
   if (field.size() != 32) {
     return fail(Code::malformed,
-                std::string(what) + " has 32 bytes, not " + std::to_string(field.size()));
+                std::string(label) + " has 32 bytes, not " + std::to_string(field.size()));
   }
   ByteArray<32> out;
   std::copy(field.begin(), field.end(), out.begin());
@@ -36,10 +36,10 @@ constexpr int most_hashes = 64;
 constexpr int most_features = 64;
 constexpr int most_brought_cards = 256;
 
-Status check_count(int count, int most, std::string_view what) {
-  if (count <= most) return Done{};
-  return fail(Code::too_large, std::to_string(count) + " " + std::string(what) + ", at most " +
-                                   std::to_string(most));
+Status check_count(int count, int max_count, std::string_view label) {
+  if (count <= max_count) return Done{};
+  return fail(Code::too_large, std::to_string(count) + " " + std::string(label) + ", at most " +
+                                   std::to_string(max_count));
 }
 
 std::vector<Bytes> list(const google::protobuf::RepeatedPtrField<std::string>& fields) {
@@ -118,17 +118,17 @@ Result<Ask> decode_take(const v1::Take& message) {
 
 Result<Ask> decode_describe(const v1::Describe& message) {
   QUORATE_CHECK(check_count(message.features_size(), most_features, "features"));
-  const auto names = [&](std::string_view feature) {
+  const auto has_feature = [&](std::string_view feature) {
     return std::count(message.features().begin(), message.features().end(), feature) > 0;
   };
-  return Ask(Describe{.with_details = names(layout::details_feature),
-                      .with_cards = names(layout::cards_feature),
-                      .with_replicas = names(layout::replicas_feature),
-                      .with_accounts = names(layout::accounts_feature),
-                      .with_changes = names(layout::changes_feature),
-                      .with_access_v2 = names(layout::access_v2_feature),
-                      .is_brief = names(layout::brief_feature),
-                      .with_all_roots = names(layout::integrations_feature)});
+  return Ask(Describe{.with_details = has_feature(layout::details_feature),
+                      .with_cards = has_feature(layout::cards_feature),
+                      .with_replicas = has_feature(layout::replicas_feature),
+                      .with_accounts = has_feature(layout::accounts_feature),
+                      .with_changes = has_feature(layout::changes_feature),
+                      .with_access_v2 = has_feature(layout::access_v2_feature),
+                      .is_brief = has_feature(layout::brief_feature),
+                      .with_all_roots = has_feature(layout::integrations_feature)});
 }
 
 Result<Ask> decode_inbox(const v1::Inbox& message) {
@@ -158,11 +158,11 @@ void put(v1::Commitments& message, const Commitments& commitments) {
 }
 
 void put(v1::AccessTerms& message, const AccessTerms& terms) {
-  const trust::References& held = terms.references;
-  message.set_list(held.list);
-  message.set_list_number(held.list_number);
-  message.set_bundle_version(held.bundle_version);
-  if (held.bundle_version > 0) message.set_bundle(wire::field(held.bundle));
+  const trust::References& references = terms.references;
+  message.set_list(references.list);
+  message.set_list_number(references.list_number);
+  message.set_bundle_version(references.bundle_version);
+  if (references.bundle_version > 0) message.set_bundle(wire::field(references.bundle));
   for (const policy::AccessProfile& profile : terms.profiles) {
     v1::AccessProfile& line =
         profile.is_version_2 ? *message.add_profiles_v2() : *message.add_profiles();
@@ -216,8 +216,8 @@ void put(v1::Answer& answer, const Description& description) {
   wire::fit_description(answer);
 }
 
-void put(v1::Answer& answer, const InboxAnswer& shown) {
-  *answer.mutable_letters() = wire::message_of(shown.pending_requests);
+void put(v1::Answer& answer, const InboxAnswer& listing) {
+  *answer.mutable_letters() = wire::message_of(listing.pending_requests);
 }
 
 void put(v1::Answer& answer, const KnownCards& known) {
@@ -244,8 +244,8 @@ void put(v1::Answer& answer, const PartialAnswer& partial) {
 
 void put(v1::Answer& answer, const CeremonyAnswer& result) {
   v1::CeremonyAnswer& message = *answer.mutable_ceremony();
-  if (const auto* said = std::get_if<Signed>(&result)) {
-    *message.mutable_message() = wire::message_of(*said);
+  if (const auto* signed_message = std::get_if<Signed>(&result)) {
+    *message.mutable_message() = wire::message_of(*signed_message);
   } else if (const auto* known = std::get_if<ceremony::Certificate>(&result)) {
     *message.mutable_known() = wire::message_of(*known);
   } else {
@@ -317,8 +317,8 @@ void put(v1::Answer& answer, const Stamped& stamped) {
   message.set_views(stamped.views);
 }
 
-void put(v1::Answer& answer, const Validated& passed) {
-  *answer.mutable_sighting() = wire::message_of(passed.result);
+void put(v1::Answer& answer, const Validated& validated) {
+  *answer.mutable_sighting() = wire::message_of(validated.result);
 }
 
 void put(v1::Answer& answer, const Refused& refused) {

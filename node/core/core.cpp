@@ -60,7 +60,7 @@ Core::Core(const Parts& parts, std::unique_ptr<ledger::Ledger> ledger, trust::He
 Core::~Core() = default;
 
 Result<std::unique_ptr<Core>> Core::start(const Parts& parts, PolicyFiles policy, const Now& now,
-                                          ClockWord word) {
+                                          ClockWord clock_confirmation) {
   store::Database& database = parts.store.database();
   QUORATE_INVARIANT(parts.replica.has_value() == (database.server() != nullptr));
   std::unique_ptr<Core> core;
@@ -73,7 +73,7 @@ Result<std::unique_ptr<Core>> Core::start(const Parts& parts, PolicyFiles policy
     QUORATE_TRY(const std::uint64_t latest, ledger->last_record_ms());
     QUORATE_TRY(trust::HeldTrust held_trust, trust::HeldTrust::open(database, parts.list_limits));
     core.reset(new Core(parts, std::move(ledger), std::move(held_trust),
-                        word == ClockWord::given ? 0 : latest));
+                        clock_confirmation == ClockWord::given ? 0 : latest));
     policy.follow = parts.config.follow;
     QUORATE_CHECK(core->policy_.take_unrecorded(std::move(policy)));
     QUORATE_CHECK(core->policy_.refresh());
@@ -81,16 +81,16 @@ Result<std::unique_ptr<Core>> Core::start(const Parts& parts, PolicyFiles policy
   if (parts.earlier_card) core->cards_.continue_after(*parts.earlier_card, now.wall_ms / 1000);
   core->cards_.describe_self(core->config_, now.wall_ms / 1000);
   if (parts.replica) {
-    QUORATE_TRY(core->sharing_, Sharing::open(*core, word));
+    QUORATE_TRY(core->sharing_, Sharing::open(*core, clock_confirmation));
     QUORATE_CHECK(core->sharing_->try_to_start(now));
   } else {
-    QUORATE_CHECK(core->begin_serving(now, word));
+    QUORATE_CHECK(core->begin_serving(now, clock_confirmation));
   }
   return core;
 }
 
-Status Core::begin_serving(const Now& now, ClockWord word) {
-  const bool is_vouched = word == ClockWord::given;
+Status Core::begin_serving(const Now& now, ClockWord clock_confirmation) {
+  const bool is_vouched = clock_confirmation == ClockWord::given;
   const Maintenance::Time moment = time_for_maintenance(now);
   QUORATE_TRY(const ledger::Tree found, ledger_->tree());
   QUORATE_TRY(const std::uint64_t latest, ledger_->last_record_ms());
@@ -144,17 +144,17 @@ Status Core::record_start(const Now& now) {
 }
 
 Status Core::reload(Result<PolicyFiles> files, const config::NodeConfig& config, const Now& now) {
-  Status taken = Done{};
+  Status status = Done{};
   if (files) files->follow = config.follow;
   if (!files) {
-    taken = Unexpected(files.error());
+    status = Unexpected(files.error());
   } else if (sharing_) {
-    taken = sharing_->take_policy(*std::move(files), config, now);
+    status = sharing_->take_policy(*std::move(files), config, now);
   } else {
-    taken = policy_.take(*std::move(files), [] { return Status(Done{}); }, now);
+    status = policy_.take(*std::move(files), [] { return Status(Done{}); }, now);
   }
-  policy_.note_reload(taken);
-  return taken;
+  policy_.note_reload(status);
+  return status;
 }
 
 // Only the policy can fail to be taken, so it goes first.
@@ -219,12 +219,12 @@ bool Core::work_on_maintenance(const Now& now) {
   return is_more_due;
 }
 
-std::optional<Answer> Core::handle_acme(const Asked& asked, const Now& now) {
-  if (sharing_) return sharing_->handle_acme(asked, now);
+std::optional<Answer> Core::handle_acme(const Asked& incoming, const Now& now) {
+  if (sharing_) return sharing_->handle_acme(incoming, now);
   held_trust_.set_time(time_s(journal_, now));
   (void)store_.database().recover();  // as in handle()
   if (const Status read = policy_.refresh(); !read) return Refused{refusal(read.error())};
-  return acme_.answer(asked, now);
+  return acme_.answer(incoming, now);
 }
 
 std::vector<std::optional<Answer>> Core::handle(std::span<const Asked> asks, const Now& now,
@@ -267,24 +267,24 @@ Slots Core::answer_all(std::span<const Asked> asks, const Now& now, std::vector<
   const std::uint64_t revision = policy_.revision();
   std::vector<std::size_t> commits;
   for (std::size_t index = 0; index < asks.size(); ++index) {
-    const Asked& asked = asks[index];
+    const Asked& incoming = asks[index];
     // For each ask, because storing the changes of the one before may have failed.
     const Status ready = disk ? policy_.refresh() : disk;
-    if (const Answered<Done> admitted = guests_.admit(asked, now); !admitted) {
+    if (const Answered<Done> admitted = guests_.admit(incoming, now); !admitted) {
       slots[index] = Refused{admitted.error()};
-    } else if (!ready && !std::holds_alternative<Describe>(asked.ask)) {
+    } else if (!ready && !std::holds_alternative<Describe>(incoming.ask)) {
       slots[index] = Refused{refusal(ready.error())};
-    } else if (std::holds_alternative<Commit>(asked.ask)) {
+    } else if (std::holds_alternative<Commit>(incoming.ask)) {
       commits.push_back(index);  // last: a new pair may displace one that this batch needs
-    } else if (const auto* const ask = std::get_if<SignAsk>(&asked.ask)) {
-      signing_.begin(batch, index, asked.client, *ask, now, slots);
+    } else if (const auto* const ask = std::get_if<SignAsk>(&incoming.ask)) {
+      signing_.begin(batch, index, incoming.client, *ask, now, slots);
       if (QUORATE_SOMETIMES("core: batch of one")) signing_.commit_batch(batch, now, slots);
     } else {
       // After an ask that writes nothing, the batch goes on.
-      if (!is_for_acme(asked.ask) && !std::holds_alternative<Visit>(asked.ask))
+      if (!is_for_acme(incoming.ask) && !std::holds_alternative<Visit>(incoming.ask))
         signing_.commit_batch(batch, now, slots);
       std::optional<BackgroundJob> job;
-      slots[index] = answer(asked, now, postponed != nullptr ? &job : nullptr);
+      slots[index] = answer(incoming, now, postponed != nullptr ? &job : nullptr);
       if (postponed != nullptr && job) {
         slots[index].reset();
         postponed->push_back({index, *std::move(job)});
@@ -297,15 +297,15 @@ Slots Core::answer_all(std::span<const Asked> asks, const Now& now, std::vector<
   // If this fails, they stay in the inbox until the next change, or until they expire.
   if (policy_.revision() != revision && !policy_.is_stale())
     (void)pending_.close_changes(*policy_.changes(), now);
-  for (const Asked& asked : asks) {
-    if (!clients_.is_guest(asked.client)) roots_.note_client(asked, now);
+  for (const Asked& incoming : asks) {
+    if (!clients_.is_guest(incoming.client)) roots_.note_client(incoming, now);
   }
   return slots;
 }
 
-std::optional<Answer> Core::answer(const Asked& asked, const Now& now,
+std::optional<Answer> Core::answer(const Asked& incoming, const Now& now,
                                    std::optional<BackgroundJob>* job) {
-  const Point& client = asked.client;
+  const Point& client = incoming.client;
   const auto route = [&]<typename What>(const What& ask) -> std::optional<Answer> {
     if constexpr (std::is_same_v<What, Describe>) {
       Result<Description> described = describer_.answer(client, ask, now);
@@ -313,7 +313,7 @@ std::optional<Answer> Core::answer(const Asked& asked, const Now& now,
         sharing_->add_health(described->health, ask);
       return as_answer(std::move(described));
     } else if constexpr (std::is_same_v<What, Stamp> || std::is_same_v<What, Validate>) {
-      return acme_.answer(asked, now);
+      return acme_.answer(incoming, now);
     } else if constexpr (std::is_same_v<What, Visit>) {
       return unless_parked(guests_.answer(client, ask, now));
     } else if constexpr (std::is_same_v<What, InboxAsk>) {
@@ -339,7 +339,7 @@ std::optional<Answer> Core::answer(const Asked& asked, const Now& now,
       QUORATE_INVARIANT(false);  // those belong to a batch
     }
   };
-  return std::visit(route, asked.ask);
+  return std::visit(route, incoming.ask);
 }
 
 // Whoever led a ceremony may never come back: its key must not stay in the token for that. A disk

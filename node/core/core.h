@@ -48,7 +48,7 @@ class Core {
   // A replica fails as Server::lock() does, too. One that may not serve yet starts all the same, says
   // why to whoever asks, and records its start as soon as it may.
   static Result<std::unique_ptr<Core>> start(const Parts& parts, PolicyFiles policy, const Now& now,
-                                             ClockWord word);
+                                             ClockWord clock_confirmation);
   ~Core();
   Core(const Core&) = delete;
   Core& operator=(const Core&) = delete;
@@ -83,7 +83,7 @@ class Core {
   std::size_t recent_batch() const { return maintenance_.recent_batch(); }
 
   // As handle(), for one Stamp or Validate. It leaves out what time alone brings, which may write.
-  std::optional<Answer> handle_acme(const Asked& asked, const Now& now);
+  std::optional<Answer> handle_acme(const Asked& incoming, const Now& now);
   // What validations need done, after any Validate and after each probed(): node/acme/challenge_validation.h.
   ValidationActions take_validation_actions() { return acme_.take_actions(); }
   void probed(std::uint64_t ticket, const Result<Bytes>& answer, const Now& now) {
@@ -120,8 +120,8 @@ class Core {
   std::uint64_t changes_revision() const { return policy_.revision(); }
   // Refuses what a guest has no pass for, as handle() would, and changes nothing. So the program can
   // keep such asks out of its counters and its recording.
-  Answered<Done> may_ask(const Asked& asked, const Now& now) const {
-    return guests_.may_ask(asked, now);
+  Answered<Done> may_ask(const Asked& incoming, const Now& now) const {
+    return guests_.may_ask(incoming, now);
   }
 
   // The requests that have begun to wait for approvals since the last call, without their bytes.
@@ -157,7 +157,7 @@ class Core {
        std::uint64_t latest_ms);
 
   // A start, and its records, which belong into a transaction.
-  Status begin_serving(const Now& now, ClockWord word);
+  Status begin_serving(const Now& now, ClockWord clock_confirmation);
   Status record_start(const Now& now);
   void update_packs();
   // The public calls, where no other process writes meanwhile.
@@ -169,7 +169,7 @@ class Core {
   Status reload(Result<PolicyFiles> files, const config::NodeConfig& config, const Now& now);
 
   // For an ask that is no part of a batch of signatures. `job` as for Ceremonies::answer().
-  std::optional<Answer> answer(const Asked& asked, const Now& now,
+  std::optional<Answer> answer(const Asked& incoming, const Now& now,
                                std::optional<BackgroundJob>* job);
   void expire(const Now& now);
 

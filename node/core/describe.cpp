@@ -35,48 +35,48 @@ details::Details Describe::readable(details::Details all) const {
 
 std::vector<details::Successor> Describer::successors() const {
   std::vector<details::Successor> all = policy_.successors();
-  for (details::Successor& one : all) {
+  for (details::Successor& successor : all) {
     for (const auto& [id, root] : roots_.all()) {
-      if (root.record.root == one.by && root.state == Root::State::active) one.id = id;
+      if (root.record.root == successor.by && root.state == Root::State::active) successor.id = id;
     }
   }
   return all;
 }
 
 details::Details Describer::details_for(const ed25519::Point& client, const Describe& ask) const {
-  details::Details told{
+  details::Details out{
       {parts_.config.name}, policy_.profile_digests(), {}, policy_.logins(), successors()};
   bool sees_members = true;  // the node itself
   const config::Client* known = clients_.find(client);
   if (known != nullptr && client != parts_.identity.public_key()) {
-    told.caller.client = known->name;
-    for (const config::ClientRole role : known->roles) told.caller.roles.emplace_back(name(role));
-    std::ranges::sort(told.caller.roles);
+    out.caller.client = known->name;
+    for (const config::ClientRole role : known->roles) out.caller.roles.emplace_back(name(role));
+    std::ranges::sort(out.caller.roles);
     if (policy_.has_person(known->person)) {
-      told.caller.person = known->person;
-      told.caller.groups = policy_.groups_of(known->person);
-      told.caller.keys = policy_.keys_of(known->person);
+      out.caller.person = known->person;
+      out.caller.groups = policy_.groups_of(known->person);
+      out.caller.keys = policy_.keys_of(known->person);
     }
     sees_members = clients_.is_operator_or_auditor(client);
   }
   if (ask.is_brief) {
     for (const policy::Group& group : policy_.contents().groups)
-      told.groups.push_back({group.name, {}});
+      out.groups.push_back({group.name, {}});
   } else {
     for (const details::GroupDigest& group : policy_.group_digests())
-      told.groups.push_back(sees_members ? group : details::GroupDigest{group.name, group.hash});
+      out.groups.push_back(sees_members ? group : details::GroupDigest{group.name, group.hash});
   }
   const config::NodeConfig& config = parts_.config;
-  told.follows = config.follow;
-  told.offer = config.offer;
+  out.follows = config.follow;
+  out.offer = config.offer;
   for (const auto& [key, person] : config.people.keys()) {
     if (sees_members && config.people.has_role(person, config::PersonRole::operator_))
-      told.operator_keys.push_back(key.fingerprint());
+      out.operator_keys.push_back(key.fingerprint());
   }
   for (const std::string& person : parts_.config.people.names()) {
-    if (sees_members && !policy_.has_person(person)) told.other_people.push_back(person);
+    if (sees_members && !policy_.has_person(person)) out.other_people.push_back(person);
   }
-  return told;
+  return out;
 }
 
 Description Describer::describe_from_memory(const ed25519::Point& client, const Describe& ask,
@@ -121,12 +121,12 @@ Description Describer::describe_to_guest(const Describe& ask, const Now& now) co
     line.life.turned_away.clear();
     out.roots.push_back(std::move(line));
   }
-  details::Details told{.caller = {}, .logins = policy_.logins(), .successors = successors()};
-  std::erase_if(told.successors, [this](const details::Successor& one) {
-    return !is_for_logins(policy_, one.root);
+  details::Details guest_details{.caller = {}, .logins = policy_.logins(), .successors = successors()};
+  std::erase_if(guest_details.successors, [this](const details::Successor& successor) {
+    return !is_for_logins(policy_, successor.root);
   });
-  told.offer = parts_.config.offer;
-  out.details = ask.readable(std::move(told));
+  guest_details.offer = parts_.config.offer;
+  out.details = ask.readable(std::move(guest_details));
   if (ask.with_cards) out.cards = cards_.own_and(members);
   return out;
 }
@@ -179,7 +179,7 @@ Result<Description> Describer::answer(const ed25519::Point& client, const Descri
   }
   std::vector<policy::AccessProfile> profiles = policy_.access_profiles();
   if (!ask.with_access_v2)
-    std::erase_if(profiles, [](const policy::AccessProfile& one) { return one.is_version_2; });
+    std::erase_if(profiles, [](const policy::AccessProfile& profile) { return profile.is_version_2; });
   if (profiles.empty()) return answer;
   QUORATE_TRY(trust::References references, held_trust_.references());
   answer.access = AccessTerms{std::move(references), std::move(profiles)};

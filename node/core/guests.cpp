@@ -11,12 +11,12 @@ using ed25519::Point;
 namespace {
 
 // Older clients know these refusals by their code and the word "guest".
-Unexpected<Refusal> refuse_guest(const std::string& why) {
-  return refuse(Code::requester_not_allowed, reasons::unknown_client + (", and " + why));
+Unexpected<Refusal> refuse_guest(const std::string& reason) {
+  return refuse(Code::requester_not_allowed, reasons::unknown_client + (", and " + reason));
 }
 
-Unexpected<Refusal> guest_is_hasty(const std::string& what) {
-  return Unexpected(Refusal{{Code::busy, "guests " + what + " too often"}, limits::minute_wait_s});
+Unexpected<Refusal> guest_is_hasty(const std::string& action) {
+  return Unexpected(Refusal{{Code::busy, "guests " + action + " too often"}, limits::minute_wait_s});
 }
 
 constexpr std::uint64_t guest_minute_ms = 60'000;
@@ -27,9 +27,9 @@ bool lasts(const GuestPass& pass, std::uint64_t now_ms) {
 }
 
 bool is_own_claim(const policy::TokenClient& token, const SignAsk& ask) {
-  const auto asked =
+  const auto stmt =
       statement::parse(request::decode(ask.request).value_or(request::Request()).statement);
-  const auto* const change = asked ? std::get_if<statement::Change>(&asked->body) : nullptr;
+  const auto* const change = stmt ? std::get_if<statement::Change>(&stmt->body) : nullptr;
   if (change == nullptr) return false;
   const Result<changes::Entries> entries = changes::decode(change->payload);
   return entries && entries->front().type == changes::EntryType::claim &&
@@ -43,12 +43,12 @@ Answered<Done> check_token_may_ask(const policy::TokenClient& token, const Ask& 
     return refuse(Code::expired, "the invitations of this token have ended");
   const auto* const sign = std::get_if<SignAsk>(&ask);
   const auto* const publish = std::get_if<Publish>(&ask);
-  const auto* const held = std::get_if<WantedHolding>(&ask);
+  const auto* const query = std::get_if<WantedHolding>(&ask);
   const auto* const step = std::get_if<CeremonyAsk>(&ask);
   if (std::holds_alternative<Describe>(ask) || std::holds_alternative<Commit>(ask) ||
       (sign != nullptr && is_own_claim(token, *sign)) ||
       (publish != nullptr && publish->type == changes::pack_type) ||
-      (held != nullptr && held->type == changes::pack_type) ||
+      (query != nullptr && query->type == changes::pack_type) ||
       (step != nullptr && std::holds_alternative<ceremony::ask::Fetch>(*step)))
     return Done{};
   return refuse(Code::requester_not_allowed,
@@ -57,22 +57,22 @@ Answered<Done> check_token_may_ask(const policy::TokenClient& token, const Ask& 
 
 }  // namespace
 
-Answered<Done> Guests::may_ask(const Asked& asked, const Now& now) const {
-  if (const policy::TokenClient* const token = clients_.token(asked.client))
-    return check_token_may_ask(*token, asked.ask, now.wall_ms / 1000);
-  if (!clients_.is_guest(asked.client)) return Done{};
+Answered<Done> Guests::may_ask(const Asked& incoming, const Now& now) const {
+  if (const policy::TokenClient* const token = clients_.token(incoming.client))
+    return check_token_may_ask(*token, incoming.ask, now.wall_ms / 1000);
+  if (!clients_.is_guest(incoming.client)) return Done{};
   if (!clients_.admits_guests()) return refuse_guest("takes no guests");
   // A client that can't read details would not learn that it is a guest.
-  const auto* describe = std::get_if<Describe>(&asked.ask);
-  if ((describe != nullptr && describe->with_details) || std::holds_alternative<Visit>(asked.ask))
+  const auto* describe = std::get_if<Describe>(&incoming.ask);
+  if ((describe != nullptr && describe->with_details) || std::holds_alternative<Visit>(incoming.ask))
     return Done{};
-  const GuestPass* pass = passes_.find(asked.client, ticks(now));
+  const GuestPass* pass = passes_.find(incoming.client, ticks(now));
   if (pass == nullptr || !policy_.admits_guests_of(pass->issuer))
     return refuse_guest("lets a guest only log in: run `quorate login`");
 
-  const auto* commit = std::get_if<Commit>(&asked.ask);
-  const auto* sign = std::get_if<SignAsk>(&asked.ask);
-  const auto* step = std::get_if<CeremonyAsk>(&asked.ask);
+  const auto* commit = std::get_if<Commit>(&incoming.ask);
+  const auto* sign = std::get_if<SignAsk>(&incoming.ask);
+  const auto* step = std::get_if<CeremonyAsk>(&incoming.ask);
   if ((commit != nullptr && commit->root == pass->root) ||
       (sign != nullptr && sign->root == pass->root &&
        layout::sha256({sign->request}) == pass->request) ||
@@ -81,16 +81,16 @@ Answered<Done> Guests::may_ask(const Asked& asked, const Now& now) const {
   return refuse_guest("a guest's pass is good only for the request that it came with");
 }
 
-Answered<Done> Guests::admit(const Asked& asked, const Now& now) {
-  QUORATE_CHECK(may_ask(asked, now));
-  if (!clients_.is_guest(asked.client)) return Done{};
-  const GuestPass* pass = passes_.find(asked.client, ticks(now));
+Answered<Done> Guests::admit(const Asked& incoming, const Now& now) {
+  QUORATE_CHECK(may_ask(incoming, now));
+  if (!clients_.is_guest(incoming.client)) return Done{};
+  const GuestPass* pass = passes_.find(incoming.client, ticks(now));
   if (pass == nullptr) return Done{};  // the ask needs none
-  if (std::holds_alternative<Commit>(asked.ask) && !passes_.count_pairs(*pass, ticks(now)))
+  if (std::holds_alternative<Commit>(incoming.ask) && !passes_.count_pairs(*pass, ticks(now)))
     return guest_is_hasty("ask for commitments");
-  if (std::holds_alternative<SignAsk>(asked.ask) && !passes_.count_signing(*pass, ticks(now)))
+  if (std::holds_alternative<SignAsk>(incoming.ask) && !passes_.count_signing(*pass, ticks(now)))
     return guest_is_hasty("ask for signatures");
-  if (std::holds_alternative<CeremonyAsk>(asked.ask) && !passes_.count_fetch(*pass, ticks(now)))
+  if (std::holds_alternative<CeremonyAsk>(incoming.ask) && !passes_.count_fetch(*pass, ticks(now)))
     return guest_is_hasty("ask for certificates");
   return Done{};
 }
@@ -107,45 +107,45 @@ Answered<Pass> Guests::answer(const Point& client, const Visit& ask, const Now& 
 }
 
 Answered<GuestPass> Guests::judge_visit(const Point& client, const Visit& ask, const Now& now) {
-  QUORATE_TRY(const request::Request shown, request::decode(ask.request));
+  QUORATE_TRY(const request::Request decoded, request::decode(ask.request));
   // So a stranger's visit costs one verification at most.
-  if (shown.evidence.size() != 1 || shown.evidence.front().type != request::oidc)
+  if (decoded.evidence.size() != 1 || decoded.evidence.front().type != request::oidc)
     return refuse_guest("a guest's request must have an ID token, and no other evidence");
   // By its second byte, so that strangers reach the reader of no other kind.
-  if (shown.statement.size() < 2 ||
-      plain_kind(statement::Kind{shown.statement[1]}) != statement::Kind::ssh_user)
+  if (decoded.statement.size() < 2 ||
+      plain_kind(statement::Kind{decoded.statement[1]}) != statement::Kind::ssh_user)
     return refuse_guest("a guest may ask only for an SSH user certificate");
-  QUORATE_TRY(const statement::Statement asked, statement::parse(shown.statement));
+  QUORATE_TRY(const statement::Statement stmt, statement::parse(decoded.statement));
   // The refusal of a taken serial comes before the token is verified, and would tell what was issued.
-  if (asked.chosen) return refuse_guest("a guest may not choose a serial");
-  if (statement::guest_nonce(asked.nonce, client) != asked.nonce)
+  if (stmt.chosen) return refuse_guest("a guest may not choose a serial");
+  if (statement::guest_nonce(stmt.nonce, client) != stmt.nonce)
     return refuse_guest("a guest's request must be made for the key that brings it");
-  const Root* const root = roots_.find(asked.root_id);
+  const Root* const root = roots_.find(stmt.root_id);
   if (root == nullptr || !is_for_logins(policy_, root->record.root))
     return refuse(Code::unknown_root, "this node offers no login with that root");
-  QUORATE_TRY(const Judged judged, judge_.judge_unsigned(client, ask.request, asked.root_id, now));
+  QUORATE_TRY(const Judged evaluation, judge_.judge_unsigned(client, ask.request, stmt.root_id, now));
 
   const std::string issuer =
-      judged.requester ? judged.requester->requesters.front().token->issuer : "";
+      evaluation.requester ? evaluation.requester->requesters.front().token->issuer : "";
   // Before the policy's reasons, which are not for everybody who has some provider's token.
-  if (judged.requester && !policy_.admits_guests_of(issuer))
+  if (evaluation.requester && !policy_.admits_guests_of(issuer))
     return refuse_guest("takes no guests with tokens of that issuer");
-  if (!judged.status) return Unexpected(judged.refused().refusal);
+  if (!evaluation.status) return Unexpected(evaluation.refused().refusal);
   // By its hash, which is all that an approval from before has.
   const std::string offered = policy_.login_profile(issuer);
   const auto& profiles = policy_.profile_digests();
   const auto profile = std::ranges::find(profiles, offered, &details::ProfileDigest::name);
-  if (profile == profiles.end() || profile->hash != judged.decision.profile)
+  if (profile == profiles.end() || profile->hash != evaluation.decision.profile)
     return refuse_guest("a guest may ask only under the profile " + offered);
-  return GuestPass{client,        judged.requester->person,      issuer,
-                   asked.root_id, layout::sha256({ask.request}), ticks(now)};
+  return GuestPass{client,        evaluation.requester->person,      issuer,
+                   stmt.root_id, layout::sha256({ask.request}), ticks(now)};
 }
 
 bool is_for_logins(const policy::Policy& policy, const std::string& root) {
   const auto& steps = policy.successors();
   for (const details::Login& login : policy.logins()) {
     std::string step = login.root;
-    for (std::size_t taken = 0; step != root && taken < steps.size(); ++taken) {
+    for (std::size_t hops = 0; step != root && hops < steps.size(); ++hops) {
       const auto next = std::ranges::find(steps, step, &details::Successor::root);
       if (next == steps.end()) break;
       step = next->by;
@@ -166,9 +166,9 @@ Passes::Passes(std::uint64_t pair_life_ms)
 bool Passes::give(GuestPass pass) {
   if (!given_.count(bytes_of(pass.person), given_a_minute, pass.given_ms)) return false;
   passes_.remove_if(
-      [&](const GuestPass& one) { return one.key == pass.key || !lasts(one, pass.given_ms); });
-  const auto held = std::ranges::count(passes_, pass.person, &GuestPass::person);
-  if (static_cast<std::size_t>(held) >= most_of_a_person)
+      [&](const GuestPass& other) { return other.key == pass.key || !lasts(other, pass.given_ms); });
+  const auto pass_count = std::ranges::count(passes_, pass.person, &GuestPass::person);
+  if (static_cast<std::size_t>(pass_count) >= most_of_a_person)
     passes_.erase(std::ranges::find(passes_, pass.person, &GuestPass::person));
   if (passes_.size() >= most) passes_.pop_front();
   passes_.push_back(std::move(pass));

@@ -78,9 +78,9 @@ class Guests {
       : clients_(clients), policy_(policy), roots_(roots), judge_(judge) {}
 
   // Refuses what a guest has no pass for, and changes nothing.
-  Answered<Done> may_ask(const Asked& asked, const Now& now) const;
+  Answered<Done> may_ask(const Asked& incoming, const Now& now) const;
   // The same, and counts the ask against the limits of its pass. Every ask passes here first.
-  Answered<Done> admit(const Asked& asked, const Now& now);
+  Answered<Done> admit(const Asked& incoming, const Now& now);
   // Fails with `provider_pending` while a provider's keys are being fetched.
   Answered<Pass> answer(const ed25519::Point& client, const Visit& ask, const Now& now);
 

@@ -12,17 +12,17 @@ namespace {
 // Other nodes may have signed the CRL since. While they have not, the timer asks again and again.
 constexpr std::uint64_t refused_crl_shown_ms = 10 * limits::minute_ms;
 
-health::Fault fault_of_disk(const std::string& why) {
+health::Fault fault_of_disk(const std::string& reason) {
   return {std::string(health::disk_unwritable), "",
-          why +
+          reason +
               ", so it signs nothing: free some space or mend the disk (`df` on its machine); "
               "it goes on by itself",
           true};
 }
 
-health::Fault fault_of_database(const std::string& why, bool stops_signing = true) {
+health::Fault fault_of_database(const std::string& reason, bool stops_signing = true) {
   return {std::string(name(Code::ledger_unavailable)), "",
-          why + (stops_signing ? ", so it signs nothing" : "") +
+          reason + (stops_signing ? ", so it signs nothing" : "") +
               ": stop it, and run `quorate-node ledger verify DIR`",
           stops_signing};
 }
@@ -63,7 +63,7 @@ health::Health HealthCheck::report(const Now& now) {
   if (read && database_.server() == nullptr) read = store::Texts(database_).check_end();
   if (!read && disk.empty()) out.faults.push_back(fault_of_database(read.error().message));
   if (read && !failed_asks_.empty()) {
-    const auto refuses = [](const auto& one) { return one.second.refuses; };
+    const auto refuses = [](const auto& entry) { return entry.second.refuses; };
     out.faults.push_back(std::ranges::max_element(failed_asks_, {}, refuses)->second);
   }
   for (const std::string& failure : in_force_.failed_fetches(now)) {
@@ -90,9 +90,9 @@ bool HealthCheck::note_answers(std::span<const Asked> asks,
     return false;
   bool has_failed = false;
   for (std::size_t i = 0; i < asks.size(); ++i) {
-    const std::optional<Answer>& given = answers[i];
-    if (!given) continue;
-    const auto* const refused = std::get_if<Refused>(&*given);
+    const std::optional<Answer>& response = answers[i];
+    if (!response) continue;
+    const auto* const refused = std::get_if<Refused>(&*response);
     if (refused == nullptr && !has_failed) failed_asks_.erase(asks[i].ask.index());
     if (refused == nullptr || refused->refusal.error.code != Code::ledger_unavailable) continue;
     has_failed = true;
@@ -193,7 +193,7 @@ Status HealthCheck::add_lists(health::Health& out, std::uint64_t now_s) {
   QUORATE_TRY(const auto lists, held_trust_.newest_lists());
   QUORATE_TRY(const auto counting, held_trust_.counting_list());
   for (const trust::NewestList& list : lists) {
-    std::string called = to_hex(list.root_id).substr(0, 16);
+    std::string root_name = to_hex(list.root_id).substr(0, 16);
     if (const Root* const own = roots_.find(list.root_id)) {
       // The last list of a retired or replaced root runs out, and matters only while no other has
       // taken over.
@@ -201,14 +201,14 @@ Status HealthCheck::add_lists(health::Health& out, std::uint64_t now_s) {
           std::ranges::count(policy_.successors(), own->record.root, &details::Successor::root) > 0;
       const bool counts = counting && counting->root_id == list.root_id;
       if ((is_replaced || own->turned_off_by(now_s) != nullptr) && !counts) continue;
-      called = own->record.root;
+      root_name = own->record.root;
     } else {
       QUORATE_TRY(const auto named, held_trust_.bundle_roots());
       for (const statement::TrustRoot& root : named) {
-        if (root.root_id() == list.root_id && layout::is_name(root.name)) called = root.name;
+        if (root.root_id() == list.root_id && layout::is_name(root.name)) root_name = root.name;
       }
     }
-    out.lists.push_back({called, list.number, list.issued, list.next_update, list.bytes});
+    out.lists.push_back({root_name, list.number, list.issued, list.next_update, list.bytes});
   }
   return Done{};
 }
@@ -222,9 +222,9 @@ Answered<Pass> HealthCheck::answer(const ed25519::Point& client, const Trial& as
   if (root == nullptr) return refuse(Code::unknown_root, "this node has no share of that root");
   if (ask.kind > UINT8_MAX || (ask.key.empty() && !ask.request.empty()))
     return refuse(Code::malformed, "a trial has a kind below 256, and a key if it has a request");
-  Status tried = Done{};
+  Status status = Done{};
   if (ask.key.empty()) {
-    tried = try_for_anybody(*root, ask.kind == 0
+    status = try_for_anybody(*root, ask.kind == 0
                                        ? std::nullopt
                                        : std::optional(static_cast<statement::Kind>(ask.kind)));
   } else {
@@ -234,21 +234,21 @@ Answered<Pass> HealthCheck::answer(const ed25519::Point& client, const Trial& as
     const config::Client* const known = clients_.find(client);
     if (known != nullptr && !known->person.empty() && known->person != policy_.person_of(key))
       return refuse(Code::key_unknown, "that key is not of this client's person");
-    tried = try_for_key(*root, ask, key, now);
+    status = try_for_key(*root, ask, key, now);
   }
-  if (tried) return Pass{0};
-  return refuse({tried.error().code, as_reason(tried.error().message)});
+  if (status) return Pass{0};
+  return refuse({status.error().code, as_reason(status.error().message)});
 }
 
 Status HealthCheck::try_for_anybody(const Root& root, std::optional<statement::Kind> kind) {
   QUORATE_CHECK(held_trust_.trusted());
-  const auto is_out = [this](const std::string& person, const std::optional<ssh::PublicKey>& key) {
+  const auto is_excluded = [this](const std::string& person, const std::optional<ssh::PublicKey>& key) {
     return judge_.is_revoked(person, key).value_or(true);
   };
-  if (kind) return policy_.check_somebody_can(root.record.root, kind, is_out);
+  if (kind) return policy_.check_somebody_can(root.record.root, kind, is_excluded);
   std::set<std::string> administrators;
   for (const auto& [key, person] : config_.people.keys()) {
-    if (config_.people.has_role(person, config::PersonRole::administrator) && !is_out(person, key))
+    if (config_.people.has_role(person, config::PersonRole::administrator) && !is_excluded(person, key))
       administrators.insert(person);
   }
   if (administrators.size() < config_.administrators_needed)
@@ -260,7 +260,7 @@ Status HealthCheck::try_for_anybody(const Root& root, std::optional<statement::K
       });
   if (const auto fault = acme_.fault_of_prober(); fault && takes_orders)
     return fail(Code::prober_unavailable, fault->words);
-  return policy_.check_somebody_can(root.record.root, kind, is_out);
+  return policy_.check_somebody_can(root.record.root, kind, is_excluded);
 }
 
 Status HealthCheck::try_for_key(const Root& root, const Trial& ask, const ssh::PublicKey& key,
@@ -273,11 +273,11 @@ Status HealthCheck::try_for_key(const Root& root, const Trial& ask, const ssh::P
       return Done{};
     return fail(Code::requester_not_allowed, "no profile of this node lets that key ask for this");
   }
-  QUORATE_TRY(const request::Request shown, request::decode(ask.request));
-  QUORATE_TRY(const statement::Statement asked, statement::parse(shown.statement));
+  QUORATE_TRY(const request::Request decoded, request::decode(ask.request));
+  QUORATE_TRY(const statement::Statement stmt, statement::parse(decoded.statement));
   // Other kinds would tell what was issued or released, and what a profile allows in detail.
-  if (!shown.evidence.empty() || (asked.kind != statement::Kind::revocation &&
-                                  asked.kind != statement::Kind::krl && !is_crl(asked.kind)))
+  if (!decoded.evidence.empty() || (stmt.kind != statement::Kind::revocation &&
+                                  stmt.kind != statement::Kind::krl && !is_crl(stmt.kind)))
     return fail(Code::unknown_kind, "only a list, a KRL or a CRL can be tried, without evidence");
   return judge_.judge_trial(*person, key, ask.request, root, now);
 }

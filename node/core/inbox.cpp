@@ -35,22 +35,22 @@ Result<Bytes> Inbox::request_of(const ByteArray<32>& id) const {
 Result<const StoredRequest*> Inbox::giving_way_to(const std::string& requester,
                                                   std::uint64_t now_s) const {
   std::map<std::string, std::size_t> counts;
-  for (const StoredRequest& one : pending_) ++counts[one.requester];
-  const std::size_t own = counts[requester];
-  const bool has_share = own >= most_of_a_requester;
-  if (!has_share && pending_.size() < inbox::most_pending) return nullptr;
-  for (const StoredRequest& one : pending_) {
-    const bool is_over = one.state == inbox::State::signed_ || one.not_after <= now_s;
-    if (is_over && (!has_share || one.requester == requester)) return &one;
+  for (const StoredRequest& stored : pending_) ++counts[stored.requester];
+  const std::size_t own_count = counts[requester];
+  const bool is_at_quota = own_count >= most_of_a_requester;
+  if (!is_at_quota && pending_.size() < inbox::most_pending) return nullptr;
+  for (const StoredRequest& stored : pending_) {
+    const bool is_over = stored.state == inbox::State::signed_ || stored.not_after <= now_s;
+    if (is_over && (!is_at_quota || stored.requester == requester)) return &stored;
   }
   // The first of the greatest, which is that requester's oldest.
-  const auto rank = [&](const StoredRequest& one) {
-    return std::pair(!is_operator_(one.requester), counts[one.requester]);
+  const auto rank = [&](const StoredRequest& stored) {
+    return std::pair(!is_operator_(stored.requester), counts[stored.requester]);
   };
-  const auto most = std::ranges::max_element(pending_, {}, rank);
-  if (!has_share && rank(*most) > std::pair(!is_operator_(requester), own + 1)) return &*most;
+  const auto victim = std::ranges::max_element(pending_, {}, rank);
+  if (!is_at_quota && rank(*victim) > std::pair(!is_operator_(requester), own_count + 1)) return &*victim;
   return fail(Code::rate_limited, "this node keeps no more requests of " + requester +
-                                      " for approvers: " + std::to_string(own) + " wait already");
+                                      " for approvers: " + std::to_string(own_count) + " wait already");
 }
 
 Status Inbox::put(StoredRequest pending, ByteView request, std::uint64_t now_s) {
@@ -59,8 +59,8 @@ Status Inbox::put(StoredRequest pending, ByteView request, std::uint64_t now_s) 
   if (before == pending_.end()) {
     QUORATE_TRY(dropped, giving_way_to(pending.requester, now_s));
   } else if (*before == pending) {
-    QUORATE_TRY(const Bytes kept, request_of(pending.id));
-    if (std::ranges::equal(kept, request)) return Done{};
+    QUORATE_TRY(const Bytes stored, request_of(pending.id));
+    if (std::ranges::equal(stored, request)) return Done{};
   }
   QUORATE_TRY(store::Transaction transaction, store_.begin());
   store::Database& database = store_.database();
@@ -78,7 +78,7 @@ Status Inbox::put(StoredRequest pending, ByteView request, std::uint64_t now_s) 
 }
 
 Status Inbox::tidy(std::uint64_t now_s) {
-  const auto has_expired = [now_s](const StoredRequest& one) { return one.not_after <= now_s; };
+  const auto has_expired = [now_s](const StoredRequest& stored) { return stored.not_after <= now_s; };
   if (std::ranges::none_of(pending_, has_expired)) return Done{};
   QUORATE_TRY(store::Transaction transaction, store_.begin());
   QUORATE_CHECK(store::remove_expired_pending(store_.database(), now_s));
@@ -122,14 +122,14 @@ Status read_lists(layout::Reader& in, StoredRequest& out) {
   }
   QUORATE_TRY(const std::uint16_t declines, in.count(inbox::most_names, "declines"));
   out.declined.resize(declines);
-  for (inbox::Declined& one : out.declined) {
-    QUORATE_TRY(one.person, read_note(in));
-    QUORATE_TRY(one.reason, read_note(in));
+  for (inbox::Declined& decline : out.declined) {
+    QUORATE_TRY(decline.person, read_note(in));
+    QUORATE_TRY(decline.reason, read_note(in));
   }
   QUORATE_TRY(const std::uint16_t senders, in.count(StoredRequest::most_senders, "senders"));
   out.senders.resize(senders);
-  for (ByteArray<32>& one : out.senders) {
-    QUORATE_TRY(one, in.array<32>("a sender"));
+  for (ByteArray<32>& sender : out.senders) {
+    QUORATE_TRY(sender, in.array<32>("a sender"));
   }
   return Done{};
 }
@@ -147,13 +147,13 @@ Bytes encode_notes(const StoredRequest& pending) {
   out.blob(bytes_of(pending.requester)).str(pending.profile).str(pending.root);
   out.blob(bytes_of(pending.what)).u64(pending.since).u64(pending.not_after);
   out.count(pending.approvals.size());
-  for (const KeptApproval& one : pending.approvals)
-    out.blob(bytes_of(one.person)).blob(one.key.blob()).u64(one.expires).blob(one.evidence);
+  for (const KeptApproval& approval : pending.approvals)
+    out.blob(bytes_of(approval.person)).blob(approval.key.blob()).u64(approval.expires).blob(approval.evidence);
   out.count(pending.declined.size());
-  for (const inbox::Declined& one : pending.declined)
-    out.blob(bytes_of(one.person)).blob(bytes_of(one.reason));
+  for (const inbox::Declined& decline : pending.declined)
+    out.blob(bytes_of(decline.person)).blob(bytes_of(decline.reason));
   out.count(pending.senders.size());
-  for (const ByteArray<32>& one : pending.senders) out.raw(one);
+  for (const ByteArray<32>& sender : pending.senders) out.raw(sender);
   return std::move(out).bytes();
 }
 
@@ -177,14 +177,14 @@ Result<StoredRequest> decode_notes(ByteView notes) {
   return out;
 }
 
-std::string in_one_line(const statement::Statement& asked) {
-  std::string line(statement::title(asked.kind));
-  if (const auto* cosign = std::get_if<statement::Cosign>(&asked.body)) {
+std::string in_one_line(const statement::Statement& stmt) {
+  std::string line(statement::title(stmt.kind));
+  if (const auto* cosign = std::get_if<statement::Cosign>(&stmt.body)) {
     const statement::CosignContents contents = *parse_cosign(*cosign);
     const char* const more = contents.subjects.size() > 1 ? " and others: " : ": ";
     line += " for " + contents.subjects.front().sha256 + more + contents.type;
   }
-  for (const auto& [field, value] : statement::describe(asked)) {
+  for (const auto& [field, value] : statement::describe(stmt)) {
     if (value.empty() || std::ranges::count(telling_fields, field) == 0) continue;
     line += " for " + value;
     break;

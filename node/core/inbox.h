@@ -58,7 +58,7 @@ Result<StoredRequest> decode_notes(ByteView notes);
 
 // `SSH user certificate for alice, root`: printable ASCII, 200 characters at most. For statements that
 // check_fields() accepted.
-std::string in_one_line(const statement::Statement& asked);
+std::string in_one_line(const statement::Statement& stmt);
 
 class Inbox {
  public:

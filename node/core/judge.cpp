@@ -27,8 +27,8 @@ request::Judgement subscriber_called(const std::string& person) {
 bool is_certificate(Kind kind) { return kind == Kind::ssh_user || kind == Kind::ssh_host; }
 
 bool has_approval_for(const std::vector<StoredVerdict>& verdicts, const std::string& person) {
-  return std::ranges::any_of(verdicts, [&](const StoredVerdict& one) {
-    return one.is_approval() && one.person == person;
+  return std::ranges::any_of(verdicts, [&](const StoredVerdict& stored) {
+    return stored.is_approval() && stored.person == person;
   });
 }
 
@@ -81,14 +81,14 @@ class Buckets final : public policy::Limits {
 };
 
 // Without this check the second signature would be one over 64 bytes of anybody's choice and a comment.
-Status judge_first_signature(Judged& judged, const Root& root, ByteView first) {
-  const auto* file = std::get_if<minisign::File>(&judged.statement->body);
+Status judge_first_signature(Judged& evaluation, const Root& root, ByteView first) {
+  const auto* file = std::get_if<minisign::File>(&evaluation.statement->body);
   if (file == nullptr || first.size() != sizeof(ed25519::Signature))
     return fail(Code::malformed, "`first` has 64 bytes, and is for minisign alone");
   if (!ed25519::verifies(root.record.group_key(), file->blake2b, first))
     return fail(Code::signature_invalid, "`first` is not this root's signature of the file");
-  append(judged.first, first);
-  judged.request_id = statement::comment_request_id(judged.statement_id, first);
+  append(evaluation.first, first);
+  evaluation.request_id = statement::comment_request_id(evaluation.statement_id, first);
   return Done{};
 }
 
@@ -100,14 +100,14 @@ std::string as_reason(std::string message) {
   return message;
 }
 
-Status check_fits_root(const Statement& asked, const ceremony::EpochRecord& root) {
-  if (!fits_purpose(asked.kind, root.purpose)) {
+Status check_fits_root(const Statement& stmt, const ceremony::EpochRecord& root) {
+  if (!fits_purpose(stmt.kind, root.purpose)) {
     return fail(Code::unknown_kind, "root " + root.root + " has the purpose " + root.purpose +
                                         ", which signs no " +
-                                        std::string(statement::title(asked.kind)));
+                                        std::string(statement::title(stmt.kind)));
   }
-  if (asked.root == root.root) return Done{};
-  return fail(Code::unknown_root, "this root is called " + root.root + " here, not " + asked.root);
+  if (stmt.root == root.root) return Done{};
+  return fail(Code::unknown_root, "this root is called " + root.root + " here, not " + stmt.root);
 }
 
 Demand demand_of(const policy::AcmeRules& rules, const ceremony::Side& members) {
@@ -131,20 +131,20 @@ Refused Judged::refused() const {
 
 Judged Judge::judge(const Root& root, const ed25519::Point& client, const SignAsk& ask,
                     const Time& time) {
-  Judged judged{};
-  judged.client = client.bytes();
-  judged.status = judge_into(judged, root, ask, time);
-  note_crl(judged, root, time.monotonic_ms);
-  in_force_.note_pinned_keys(judged.request, judged.status, judged.requester.has_value(),
+  Judged evaluation{};
+  evaluation.client = client.bytes();
+  evaluation.status = judge_into(evaluation, root, ask, time);
+  note_crl(evaluation, root, time.monotonic_ms);
+  in_force_.note_pinned_keys(evaluation.request, evaluation.status, evaluation.requester.has_value(),
                              time.monotonic_ms);
-  return judged;
+  return evaluation;
 }
 
-void Judge::note_crl(const Judged& judged, const Root& root, std::uint64_t now_ms) {
+void Judge::note_crl(const Judged& evaluation, const Root& root, std::uint64_t now_ms) {
   // What a stranger is refused says nothing about the CRL.
-  if (!judged.requester || !is_crl(judged.statement->kind)) return;
-  if (judged.outcome() == record::Decision::refuse) {
-    refused_crls_[root.record.root_id()] = {judged.status.error().code, now_ms};
+  if (!evaluation.requester || !is_crl(evaluation.statement->kind)) return;
+  if (evaluation.outcome() == record::Decision::refuse) {
+    refused_crls_[root.record.root_id()] = {evaluation.status.error().code, now_ms};
   } else {
     refused_crls_.erase(root.record.root_id());
   }
@@ -155,15 +155,15 @@ Answered<Judged> Judge::judge_unsigned(const ed25519::Point& client, const Bytes
   QUORATE_TRY(const Root* const root, roots_.current_signer(root_id, request, now));
   const std::uint64_t epoch = root->record.members.epoch;
   QUORATE_TRY(const std::uint64_t time_ms, journal_.judging_time_ms(now.wall_ms));
-  Judged judged{};
-  judged.client = client.bytes();
-  judged.status = judge_into(judged, *root, {request, root_id, epoch, {}}, {time_ms, ticks(now)});
-  if (judged.waits_for_provider()) return Unexpected(Refusal{judged.status.error()});
-  if (!judged.status) {
-    const Error error = refusal(judged.status.error()).error;
-    judged.status = fail(error.code, as_reason(error.message));
+  Judged evaluation{};
+  evaluation.client = client.bytes();
+  evaluation.status = judge_into(evaluation, *root, {request, root_id, epoch, {}}, {time_ms, ticks(now)});
+  if (evaluation.waits_for_provider()) return Unexpected(Refusal{evaluation.status.error()});
+  if (!evaluation.status) {
+    const Error error = refusal(evaluation.status.error()).error;
+    evaluation.status = fail(error.code, as_reason(error.message));
   }
-  return judged;
+  return evaluation;
 }
 
 Status Judge::judge_trial(const std::string& person, const ssh::PublicKey& key,
@@ -172,98 +172,98 @@ Status Judge::judge_trial(const std::string& person, const ssh::PublicKey& key,
   if (const auto signs = roots_.current_signer(id, request, now); !signs)
     return Unexpected(signs.error().error);
   QUORATE_TRY(const std::uint64_t time_ms, journal_.judging_time_ms(now.wall_ms));
-  Judged judged{};
-  judged.is_trial = true;
-  judged.requester = {person, {{0, person, key, std::nullopt}}, {}};
-  return judge_into(judged, root, {request, id, root.record.members.epoch, {}},
+  Judged evaluation{};
+  evaluation.is_trial = true;
+  evaluation.requester = {person, {{0, person, key, std::nullopt}}, {}};
+  return judge_into(evaluation, root, {request, id, root.record.members.epoch, {}},
                     {time_ms, ticks(now)});
 }
 
 Answered<const policy::AcmeRules*> Judge::judge_order(const acme::Terms& terms,
                                                       const statement::Statement& trial,
                                                       const Now& now) {
-  Judged judged{};
-  judged.statement = trial;
-  judged.way = policy::Way::order;
-  judged.requester = subscriber_called(policy_.person_of_account(acme::thumb(terms.account)));
+  Judged evaluation{};
+  evaluation.statement = trial;
+  evaluation.way = policy::Way::order;
+  evaluation.requester = subscriber_called(policy_.person_of_account(acme::thumb(terms.account)));
   QUORATE_CHECK(check_names({acme::requester_name(terms.account)}));
-  QUORATE_CHECK(to_be_signed(judged));  // what the root's terms forbid
+  QUORATE_CHECK(to_be_signed(evaluation));  // what the root's terms forbid
   QUORATE_TRY(const std::uint64_t time_ms, journal_.judging_time_ms(now.wall_ms));
-  QUORATE_CHECK(judge_policy(judged, time_ms, policy::ListAdds::nothing));
-  if (!judged.decision.status)
-    return Unexpected(Refusal{refusal(judged.decision.status.error()).error, judged.wait_s});
+  QUORATE_CHECK(judge_policy(evaluation, time_ms, policy::ListAdds::nothing));
+  if (!evaluation.decision.status)
+    return Unexpected(Refusal{refusal(evaluation.decision.status.error()).error, evaluation.wait_s});
   const policy::AcmeRules* const rules = policy_.acme_rules(terms.root, terms.profile);
   QUORATE_INVARIANT(rules != nullptr);  // no other profile agrees to an order
   return rules;
 }
 
-Status Judge::judge_form(Judged& judged, const Root& root, const SignAsk& ask,
+Status Judge::judge_form(Judged& evaluation, const Root& root, const SignAsk& ask,
                          std::uint64_t time_ms) {
-  QUORATE_TRY(judged.request, request::decode(ask.request));
-  if (request::has_acme(judged.request)) judged.way = policy::Way::finalize;
-  QUORATE_TRY(Statement parsed, statement::parse(judged.request.statement));
-  judged.statement_id = statement::request_id(judged.request.statement);
-  judged.request_id = judged.statement_id;
-  judged.statement = std::move(parsed);
-  const Statement& asked = *judged.statement;
-  if (asked.root_id != ask.root) {
+  QUORATE_TRY(evaluation.request, request::decode(ask.request));
+  if (request::has_acme(evaluation.request)) evaluation.way = policy::Way::finalize;
+  QUORATE_TRY(Statement parsed, statement::parse(evaluation.request.statement));
+  evaluation.statement_id = statement::request_id(evaluation.request.statement);
+  evaluation.request_id = evaluation.statement_id;
+  evaluation.statement = std::move(parsed);
+  const Statement& stmt = *evaluation.statement;
+  if (stmt.root_id != ask.root) {
     return fail(Code::malformed, "the statement is for another root than the ask");
   }
-  QUORATE_CHECK(check_fits_root(asked, root.record));
-  if (asked.kind == Kind::change) QUORATE_CHECK(in_force_.check_follows(asked.root_id));
-  QUORATE_CHECK(statement::check_time(asked, time_ms / 1000));
-  QUORATE_CHECK(statement::check_life(asked));
+  QUORATE_CHECK(check_fits_root(stmt, root.record));
+  if (stmt.kind == Kind::change) QUORATE_CHECK(in_force_.check_follows(stmt.root_id));
+  QUORATE_CHECK(statement::check_time(stmt, time_ms / 1000));
+  QUORATE_CHECK(statement::check_life(stmt));
   if (!ask.first.empty()) {
-    QUORATE_CHECK(judge_first_signature(judged, root, ask.first));
-    QUORATE_TRY(judged.earlier_of_first,
-                verdicts_.of_request(asked.not_after, judged.statement_id));
+    QUORATE_CHECK(judge_first_signature(evaluation, root, ask.first));
+    QUORATE_TRY(evaluation.earlier_of_first,
+                verdicts_.of_request(stmt.not_after, evaluation.statement_id));
   }
-  QUORATE_TRY(judged.earlier, verdicts_.of_request(asked.not_after, judged.request_id));
-  if (!is_certificate(plain_kind(asked.kind))) return Done{};
-  judged.serial = serial_of(asked, judged.request_id);
-  if (std::ranges::any_of(judged.earlier, &StoredVerdict::is_approval)) return Done{};
-  QUORATE_TRY(const auto holder, store_.verdicts().serials().holder(asked.root_id, *judged.serial));
-  if (holder && holder->request_id != judged.request_id) {
+  QUORATE_TRY(evaluation.earlier, verdicts_.of_request(stmt.not_after, evaluation.request_id));
+  if (!is_certificate(plain_kind(stmt.kind))) return Done{};
+  evaluation.serial = serial_of(stmt, evaluation.request_id);
+  if (std::ranges::any_of(evaluation.earlier, &StoredVerdict::is_approval)) return Done{};
+  QUORATE_TRY(const auto holder, store_.verdicts().serials().holder(stmt.root_id, *evaluation.serial));
+  if (holder && holder->request_id != evaluation.request_id) {
     return fail(Code::serial_taken, std::string("another request has this serial already; ") +
-                                        (asked.chosen ? "choose another" : "ask anew"));
+                                        (stmt.chosen ? "choose another" : "ask anew"));
   }
   return Done{};
 }
 
 // 2xx, with the tokens that an earlier verdict of this request lists: those are not judged for
 // their own expiry any more.
-Status Judge::identify_requester(Judged& judged, const Time& time) {
-  const Statement& asked = *judged.statement;
+Status Judge::identify_requester(Judged& evaluation, const Time& time) {
+  const Statement& stmt = *evaluation.statement;
   const oidc::Verifier tokens(
       in_force_.providers(), {time.wall_ms / 1000, time.monotonic_ms},
       [this](const std::string& issuer, const std::string& subject) {
         return policy_.person_of_token(issuer, subject);
       },
       [&](std::string_view token) {
-        const ListedEvidence wanted{evidence_id(judged.statement_id, bytes_of(token)), true};
+        const ListedEvidence wanted{evidence_id(evaluation.statement_id, bytes_of(token)), true};
         return std::ranges::any_of(
-            judged.first.empty() ? judged.earlier : judged.earlier_of_first,
-            [&](const StoredVerdict& one) { return std::ranges::count(one.listed, wanted) > 0; });
+            evaluation.first.empty() ? evaluation.earlier : evaluation.earlier_of_first,
+            [&](const StoredVerdict& stored) { return std::ranges::count(stored.listed, wanted) > 0; });
       });
-  if (is_for_operators(asked.kind))
-    return identify_among_operators(judged, tokens, time.wall_ms / 1000);
+  if (is_for_operators(stmt.kind))
+    return identify_among_operators(evaluation, tokens, time.wall_ms / 1000);
   const PeopleOfLists of_lists(policy_, config_.people);
   const request::People& people =
-      asked.kind == Kind::revocation ? static_cast<const request::People&>(of_lists) : policy_;
+      stmt.kind == Kind::revocation ? static_cast<const request::People&>(of_lists) : policy_;
   QUORATE_TRY(
-      judged.requester,
-      is_root_certificate(asked.kind)
-          ? request::judge_evidence(judged.request, asked, config_.people, request::NoTokens())
-          : request::judge_evidence(judged.request, asked, people, tokens));
+      evaluation.requester,
+      is_root_certificate(stmt.kind)
+          ? request::judge_evidence(evaluation.request, stmt, config_.people, request::NoTokens())
+          : request::judge_evidence(evaluation.request, stmt, people, tokens));
   return Done{};
 }
 
-Status Judge::identify_subscriber(Judged& judged, const Root& root, const Time& time) {
-  QUORATE_TRY(const acme::Evidence evidence, acme::evidence_in(judged.request));
+Status Judge::identify_subscriber(Judged& evaluation, const Root& root, const Time& time) {
+  QUORATE_TRY(const acme::Evidence evidence, acme::evidence_in(evaluation.request));
   const acme::Terms& terms = evidence.order.terms;
-  if (!validation_results_.count(judged.client, config_.limits.results_a_minute, time.monotonic_ms,
+  if (!validation_results_.count(evaluation.client, config_.limits.results_a_minute, time.monotonic_ms,
                                  std::max(acme::count_results(evidence), limits::least_results))) {
-    judged.wait_s = busy_wait_s;
+    evaluation.wait_s = busy_wait_s;
     return fail(Code::busy, "this client brings too many sightings to verify");
   }
   QUORATE_CHECK(check_own_stamp(evidence.order, self_));
@@ -275,123 +275,123 @@ Status Judge::identify_subscriber(Judged& judged, const Root& root, const Time& 
   QUORATE_CHECK(check_witnesses(evidence, self_, members,
                                 rules != nullptr ? demand_of(*rules, members)
                                                  : Demand{~acme::Methods{0}, members.threshold}));
-  QUORATE_CHECK(acme::check_request(evidence, judged.request.statement));
-  judged.requester = subscriber_called(policy_.person_of_account(acme::thumb(terms.account)));
+  QUORATE_CHECK(acme::check_request(evidence, evaluation.request.statement));
+  evaluation.requester = subscriber_called(policy_.person_of_account(acme::thumb(terms.account)));
   return Done{};
 }
 
-Status Judge::judge_requester(Judged& judged, const Root& root, const Time& time) {
-  if (!judged.is_trial) {
-    QUORATE_CHECK(judged.way == policy::Way::finalize ? identify_subscriber(judged, root, time)
-                                                      : identify_requester(judged, time));
+Status Judge::judge_requester(Judged& evaluation, const Root& root, const Time& time) {
+  if (!evaluation.is_trial) {
+    QUORATE_CHECK(evaluation.way == policy::Way::finalize ? identify_subscriber(evaluation, root, time)
+                                                      : identify_requester(evaluation, time));
   }
-  const Statement& asked = *judged.statement;
-  QUORATE_CHECK(statement::check_fields(asked, root.record.public_key()));
+  const Statement& stmt = *evaluation.statement;
+  QUORATE_CHECK(statement::check_fields(stmt, root.record.public_key()));
   // The root's terms, too, are nothing that a policy could change.
-  if (holder_of(asked) != nullptr) QUORATE_CHECK(to_be_signed(judged));
-  QUORATE_CHECK(check_requester_not_revoked(judged));
-  return held_trust_.check_revoked(asked, judged.statement_id);
+  if (holder_of(stmt) != nullptr) QUORATE_CHECK(to_be_signed(evaluation));
+  QUORATE_CHECK(check_requester_not_revoked(evaluation));
+  return held_trust_.check_revoked(stmt, evaluation.statement_id);
 }
 
-Status Judge::judge_into(Judged& judged, const Root& root, const SignAsk& ask, const Time& time) {
-  QUORATE_CHECK(judge_form(judged, root, ask, time.wall_ms));
-  QUORATE_CHECK(judge_requester(judged, root, time));
-  const Statement& asked = *judged.statement;
-  if (is_root_certificate(asked.kind)) return judge_self_signature(judged, root, time.wall_ms);
-  if (asked.kind == Kind::change) return judge_change(judged, time.wall_ms / 1000);
-  QUORATE_CHECK(find_stored_approval(judged, time.wall_ms));
-  if (judged.stored_approval) {
-    judged.decision.profile = judged.stored_approval->verdict.profile;
-    QUORATE_CHECK(held_trust_.may_sign(asked, policy_.is_foreign(asked)));
-    QUORATE_TRY(judged.to_be_signed, to_be_signed(judged));
-    if (QUORATE_PLANTED(extra_byte)) judged.to_be_signed.push_back(0);
+Status Judge::judge_into(Judged& evaluation, const Root& root, const SignAsk& ask, const Time& time) {
+  QUORATE_CHECK(judge_form(evaluation, root, ask, time.wall_ms));
+  QUORATE_CHECK(judge_requester(evaluation, root, time));
+  const Statement& stmt = *evaluation.statement;
+  if (is_root_certificate(stmt.kind)) return judge_self_signature(evaluation, root, time.wall_ms);
+  if (stmt.kind == Kind::change) return judge_change(evaluation, time.wall_ms / 1000);
+  QUORATE_CHECK(find_stored_approval(evaluation, time.wall_ms));
+  if (evaluation.stored_approval) {
+    evaluation.decision.profile = evaluation.stored_approval->verdict.profile;
+    QUORATE_CHECK(held_trust_.may_sign(stmt, policy_.is_foreign(stmt)));
+    QUORATE_TRY(evaluation.to_be_signed, to_be_signed(evaluation));
+    if (QUORATE_PLANTED(extra_byte)) evaluation.to_be_signed.push_back(0);
     QUORATE_REACHED("core: standing verdict used again");
     return Done{};
   }
   // minisign's two signatures count as one.
-  judged.was_approved = has_approval_for(judged.earlier, judged.requester->person) ||
-                        has_approval_for(judged.earlier_of_first, judged.requester->person);
-  if (asked.kind == Kind::revocation) return judge_list(judged, time.wall_ms);
-  QUORATE_CHECK(judge_policy(judged, time.wall_ms, policy::ListAdds::nothing));
-  if (judged.decision.status || is_about_approvals(judged.decision.status)) {
-    QUORATE_CHECK(held_trust_.may_sign(asked, policy_.is_foreign(asked)));
-    QUORATE_TRY(judged.to_be_signed, to_be_signed(judged));
+  evaluation.was_approved = has_approval_for(evaluation.earlier, evaluation.requester->person) ||
+                        has_approval_for(evaluation.earlier_of_first, evaluation.requester->person);
+  if (stmt.kind == Kind::revocation) return judge_list(evaluation, time.wall_ms);
+  QUORATE_CHECK(judge_policy(evaluation, time.wall_ms, policy::ListAdds::nothing));
+  if (evaluation.decision.status || is_about_approvals(evaluation.decision.status)) {
+    QUORATE_CHECK(held_trust_.may_sign(stmt, policy_.is_foreign(stmt)));
+    QUORATE_TRY(evaluation.to_be_signed, to_be_signed(evaluation));
   }
-  if (is_about_approvals(judged.decision.status)) QUORATE_REACHED("core: approval pending");
-  if (judged.decision.status && is_for_operators(asked.kind) &&
+  if (is_about_approvals(evaluation.decision.status)) QUORATE_REACHED("core: approval pending");
+  if (evaluation.decision.status && is_for_operators(stmt.kind) &&
       !QUORATE_PLANTED(bundle_without_operator))
-    return check_own_operator(judged, "a trust bundle", time.wall_ms / 1000);
-  return judged.decision.status;
+    return check_own_operator(evaluation, "a trust bundle", time.wall_ms / 1000);
+  return evaluation.decision.status;
 }
 
 // The policy needs to know what the list adds, and its refusals still come first. An administrator
 // comes last, so that he can be one of the approvers of a request that waits.
-Status Judge::judge_list(Judged& judged, std::uint64_t time_ms) {
-  const auto added = held_trust_.check_list(*judged.statement);
+Status Judge::judge_list(Judged& evaluation, std::uint64_t time_ms) {
+  const auto added = held_trust_.check_list(*evaluation.statement);
   QUORATE_CHECK(
-      judge_policy(judged, time_ms, added ? what_is_added(*added) : policy::ListAdds::nothing));
-  const Status& decided = judged.decision.status;
+      judge_policy(evaluation, time_ms, added ? what_is_added(*added) : policy::ListAdds::nothing));
+  const Status& decided = evaluation.decision.status;
   if (!decided && !is_about_approvals(decided)) return decided;
   QUORATE_CHECK(added);
-  QUORATE_TRY(judged.to_be_signed, to_be_signed(judged));
+  QUORATE_TRY(evaluation.to_be_signed, to_be_signed(evaluation));
   QUORATE_CHECK(decided);
-  QUORATE_CHECK(check_protected(judged, *added, time_ms / 1000));
+  QUORATE_CHECK(check_protected(evaluation, *added, time_ms / 1000));
   if (!config_.follow) return Done{};
   // Each operator has a timer, and one of them must not let the list expire.
   constexpr std::uint64_t min_validity_s = std::uint64_t{6} * 24 * 3600;
   QUORATE_TRY(const statement::RevocationContents list,
               statement::parse_revocation(
-                  std::get<statement::RevocationList>(judged.statement->body).payload));
+                  std::get<statement::RevocationList>(evaluation.statement->body).payload));
   if (list.next_update >= time_ms / 1000 + min_validity_s) return Done{};
-  return check_own_operator(judged, "a list that is valid for less than six days", time_ms / 1000);
+  return check_own_operator(evaluation, "a list that is valid for less than six days", time_ms / 1000);
 }
 
 // An approval that was written before stands under the very policy file and revocation lists that
 // it was made under, as long as the approvals that it rests on.
-Status Judge::find_stored_approval(Judged& judged, std::uint64_t time_ms) {
-  QUORATE_TRY(judged.lists, held_trust_.trusted());
+Status Judge::find_stored_approval(Judged& evaluation, std::uint64_t time_ms) {
+  QUORATE_TRY(evaluation.lists, held_trust_.trusted());
   // A name may have got other content since, and have become final: such a request is judged anew.
-  if (has_names(judged.statement->kind)) return Done{};
+  if (has_names(evaluation.statement->kind)) return Done{};
   // The operator may have another key in node.toml by now.
-  if (is_for_operators(judged.statement->kind)) return Done{};
+  if (is_for_operators(evaluation.statement->kind)) return Done{};
   const auto newest =
-      std::find_if(judged.earlier.rbegin(), judged.earlier.rend(), [&](const StoredVerdict& one) {
-        return one.is_approval() && one.person == judged.requester->person &&
-               one.policy_file == policy_.file_hash() && one.lists == judged.lists &&
-               policy_.takes_clients(one.verdict.profile, *judged.requester);
+      std::find_if(evaluation.earlier.rbegin(), evaluation.earlier.rend(), [&](const StoredVerdict& stored) {
+        return stored.is_approval() && stored.person == evaluation.requester->person &&
+               stored.policy_file == policy_.file_hash() && stored.lists == evaluation.lists &&
+               policy_.takes_clients(stored.verdict.profile, *evaluation.requester);
       });
-  if (newest != judged.earlier.rend() && newest->stands_until > time_ms / 1000)
-    judged.stored_approval = *newest;
+  if (newest != evaluation.earlier.rend() && newest->stands_until > time_ms / 1000)
+    evaluation.stored_approval = *newest;
   return Done{};
 }
 
 // 3xx, and approvals. Fails with `io` only: what the policy says stands in judged.decision.
-Status Judge::judge_policy(Judged& judged, std::uint64_t time_ms, policy::ListAdds adds) {
+Status Judge::judge_policy(Judged& evaluation, std::uint64_t time_ms, policy::ListAdds adds) {
   QUORATE_TRY(const bool is_stale, held_trust_.list_is_stale(time_ms / 1000));
-  std::optional<Error> unread;
-  const policy::Facts facts{*judged.statement,
-                            *judged.requester,
+  std::optional<Error> read_error;
+  const policy::Facts facts{*evaluation.statement,
+                            *evaluation.requester,
                             time_ms / 1000,
                             is_stale ? policy::ListState::stale : policy::ListState::fresh,
                             [&](const std::string& person, const ssh::PublicKey& key) {
                               QUORATE_IF_PLANTED(revoked_approver_counts, return false);
                               const Result<bool> revoked = is_revoked(person, key);
-                              if (!revoked) unread = revoked.error();
+                              if (!revoked) read_error = revoked.error();
                               return revoked.value_or(true);
                             },
                             [&](const std::string& name) {
-                              return store_.releases().find_name(judged.statement->root_id, name);
+                              return store_.releases().find_name(evaluation.statement->root_id, name);
                             },
                             adds,
-                            judged.way};
+                            evaluation.way};
   const Buckets buckets(store_.buckets(), time_ms);
   const policy::NoLimits no_limits;
-  const policy::Limits& limits = judged.was_approved ? static_cast<const policy::Limits&>(no_limits)
+  const policy::Limits& limits = evaluation.was_approved ? static_cast<const policy::Limits&>(no_limits)
                                                      : static_cast<const policy::Limits&>(buckets);
-  judged.decision = policy_.judge(facts, limits);
-  if (unread) return Unexpected(*unread);
-  if (!judged.decision.status && judged.decision.status.error().code == Code::rate_limited) {
-    judged.wait_s = buckets.wait_s();
+  evaluation.decision = policy_.judge(facts, limits);
+  if (read_error) return Unexpected(*read_error);
+  if (!evaluation.decision.status && evaluation.decision.status.error().code == Code::rate_limited) {
+    evaluation.wait_s = buckets.wait_s();
   }
   return Done{};
 }
@@ -414,14 +414,14 @@ Status Judge::check_not_revoked(const std::string& person,
   return fail(Code::revoked, person + " is on the revocation list, by name or by key");
 }
 
-Status Judge::check_requester_not_revoked(const Judged& judged) {
+Status Judge::check_requester_not_revoked(const Judged& evaluation) {
   QUORATE_TRY(const layout::Hash lists, held_trust_.trusted());
   if (lists == layout::Hash{}) return Done{};
   // The name in the verdict, which may be one of node.toml.
-  QUORATE_CHECK(check_not_revoked(judged.requester->person));
-  for (const request::Requester& item : judged.requester->requesters) {
-    if (judged.is_trial) return check_names({item.key->fingerprint()});
-    const auto& [type, data] = judged.request.evidence[item.evidence];
+  QUORATE_CHECK(check_not_revoked(evaluation.requester->person));
+  for (const request::Requester& item : evaluation.requester->requesters) {
+    if (evaluation.is_trial) return check_names({item.key->fingerprint()});
+    const auto& [type, data] = evaluation.request.evidence[item.evidence];
     QUORATE_TRY(const requester::Credential credential, requester::read_credential(type, data));
     QUORATE_CHECK(check_names(credential));
   }
@@ -439,20 +439,20 @@ Status Judge::check_names(const requester::Credential& credential) {
   return Done{};
 }
 
-Result<Bytes> Judge::to_be_signed(const Judged& judged) {
-  const Statement& asked = *judged.statement;
-  if (!judged.first.empty())
-    return minisign::commented(judged.first, std::get<minisign::File>(asked.body).comment);
-  if (asked.kind == Kind::krl) {
-    QUORATE_TRY(const Bytes krl, held_trust_.krl(asked));
+Result<Bytes> Judge::to_be_signed(const Judged& evaluation) {
+  const Statement& stmt = *evaluation.statement;
+  if (!evaluation.first.empty())
+    return minisign::commented(evaluation.first, std::get<minisign::File>(stmt.body).comment);
+  if (stmt.kind == Kind::krl) {
+    QUORATE_TRY(const Bytes krl, held_trust_.krl(stmt));
     return statement::krl_to_be_signed(krl);
   }
-  const ceremony::EpochRecord& root = roots_.all().at(asked.root_id).record;
-  if (is_crl(asked.kind)) {
+  const ceremony::EpochRecord& root = roots_.all().at(stmt.root_id).record;
+  if (is_crl(stmt.kind)) {
     QUORATE_TRY(const x509::Issuer issuer, x509::Issuer::of(root.public_key(), root.terms));
-    return held_trust_.crl_to_be_signed(asked, issuer);
+    return held_trust_.crl_to_be_signed(stmt, issuer);
   }
-  return statement::to_be_signed(asked, root.public_key(), root.terms);
+  return statement::to_be_signed(stmt, root.public_key(), root.terms);
 }
 
 std::optional<BackgroundJob> Judge::job_before(const Ask& ask) {
@@ -468,13 +468,13 @@ std::optional<BackgroundJob> Judge::job_before(const Ask& ask) {
   const Result<request::Request> decoded =
       request::decode(sign != nullptr ? sign->request : trial->request);
   if (!decoded) return std::nullopt;
-  const Result<statement::Statement> asked = statement::parse(decoded->statement);
-  if (!asked || asked->root_id != root.root_id()) return std::nullopt;
-  if (signs_krls && asked->kind == statement::Kind::krl) return held_trust_.job_for_krl(*asked);
-  if (!signs_crls || !is_crl(asked->kind)) return std::nullopt;
+  const Result<statement::Statement> stmt = statement::parse(decoded->statement);
+  if (!stmt || stmt->root_id != root.root_id()) return std::nullopt;
+  if (signs_krls && stmt->kind == statement::Kind::krl) return held_trust_.job_for_krl(*stmt);
+  if (!signs_crls || !is_crl(stmt->kind)) return std::nullopt;
   const Result<x509::Issuer> issuer = x509::Issuer::of(root.public_key(), root.terms);
   if (!issuer) return std::nullopt;
-  return held_trust_.job_for_crl(*asked, *issuer);
+  return held_trust_.job_for_crl(*stmt, *issuer);
 }
 
 }  // namespace quorate::node

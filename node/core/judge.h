@@ -21,7 +21,7 @@ namespace quorate::node {
 std::string as_reason(std::string message);
 
 // `unknown_kind` unless the root's purpose has the statement's kind; `unknown_root` for another name.
-Status check_fits_root(const statement::Statement& asked, const ceremony::EpochRecord& root);
+Status check_fits_root(const statement::Statement& stmt, const ceremony::EpochRecord& root);
 
 // What the witnesses of an ACME order must have seen.
 Demand demand_of(const policy::AcmeRules& rules, const ceremony::Side& members);
@@ -138,34 +138,34 @@ class Judge {
   // To each entry, what it is.
   using ProtectedEntries = std::map<std::pair<statement::RevocationType, std::string>, std::string>;
 
-  Status judge_into(Judged& judged, const Root& root, const SignAsk& ask, const Time& time);
-  Status judge_form(Judged& judged, const Root& root, const SignAsk& ask, std::uint64_t time_ms);
-  Status identify_requester(Judged& judged, const Time& time);
-  Status identify_subscriber(Judged& judged, const Root& root, const Time& time);
-  Status judge_requester(Judged& judged, const Root& root, const Time& time);
-  Status check_requester_not_revoked(const Judged& judged);
+  Status judge_into(Judged& evaluation, const Root& root, const SignAsk& ask, const Time& time);
+  Status judge_form(Judged& evaluation, const Root& root, const SignAsk& ask, std::uint64_t time_ms);
+  Status identify_requester(Judged& evaluation, const Time& time);
+  Status identify_subscriber(Judged& evaluation, const Root& root, const Time& time);
+  Status judge_requester(Judged& evaluation, const Root& root, const Time& time);
+  Status check_requester_not_revoked(const Judged& evaluation);
   Status check_names(const requester::Credential& credential);
-  Status find_stored_approval(Judged& judged, std::uint64_t time_ms);
-  Status judge_policy(Judged& judged, std::uint64_t time_ms, policy::ListAdds adds);
-  Status judge_list(Judged& judged, std::uint64_t time_ms);
-  Result<Bytes> to_be_signed(const Judged& judged);
-  void note_crl(const Judged& judged, const Root& root, std::uint64_t now_ms);
+  Status find_stored_approval(Judged& evaluation, std::uint64_t time_ms);
+  Status judge_policy(Judged& evaluation, std::uint64_t time_ms, policy::ListAdds adds);
+  Status judge_list(Judged& evaluation, std::uint64_t time_ms);
+  Result<Bytes> to_be_signed(const Judged& evaluation);
+  void note_crl(const Judged& evaluation, const Root& root, std::uint64_t now_ms);
 
   // judge_administrators.cpp
-  Status judge_self_signature(Judged& judged, const Root& root, std::uint64_t time_ms);
+  Status judge_self_signature(Judged& evaluation, const Root& root, std::uint64_t time_ms);
   // The persons of node.toml with this role who ask or approve, and are not revoked.
   Result<std::size_t> count_agreeing(const request::Judgement& judgement, config::PersonRole role,
                                      std::uint64_t now_s);
   Result<ProtectedEntries> protected_entries();
-  Status check_protected(const Judged& judged, const std::vector<statement::RevocationEntry>& added,
+  Status check_protected(const Judged& evaluation, const std::vector<statement::RevocationEntry>& added,
                          std::uint64_t now_s);
 
   // judge_operators.cpp
-  Status identify_among_operators(Judged& judged, const request::Tokens& tokens,
+  Status identify_among_operators(Judged& evaluation, const request::Tokens& tokens,
                                   std::uint64_t now_s);
-  Status check_own_operator(const Judged& judged, const std::string& what, std::uint64_t now_s);
-  Status judge_change(Judged& judged, std::uint64_t now_s);
-  Status check_claim(const Judged& judged, const changes::Entry& entry);
+  Status check_own_operator(const Judged& evaluation, const std::string& action, std::uint64_t now_s);
+  Status judge_change(Judged& evaluation, std::uint64_t now_s);
+  Status check_claim(const Judged& evaluation, const changes::Entry& entry);
 
   const config::NodeConfig& config_;
   const ed25519::Point& self_;

@@ -16,48 +16,48 @@ using statement::RevocationType;
 
 namespace {
 
-Status check_self_signature(const openpgp::Certificate& held, const openpgp::SelfSignature& self,
+Status check_self_signature(const openpgp::Certificate& stored, const openpgp::SelfSignature& self,
                             bool is_imported) {
   // Whatever the former holder of a key brought here, it does not keep the key from being revoked.
   if (self.revoked != openpgp::Revoked::no) return Done{};
   // Which user ids an imported key has, and in which encoding, only its users' keyrings say.
-  if (is_imported) return held.check_created(self.created);
+  if (is_imported) return stored.check_created(self.created);
   if (!utf8::is_printable(self.user_id))
     return fail(Code::field_not_allowed, "user id: it must be printable UTF-8");
-  return held.check_fits(self);
+  return stored.check_fits(self);
 }
 
 }  // namespace
 
-Status Judge::judge_self_signature(Judged& judged, const Root& root, std::uint64_t time_ms) {
-  const std::string& person = judged.requester->person;
+Status Judge::judge_self_signature(Judged& evaluation, const Root& root, std::uint64_t time_ms) {
+  const std::string& person = evaluation.requester->person;
   if (!config_.follow && !config_.people.has_role(person, PersonRole::administrator))
     return fail(Code::requester_not_allowed, person + " is no administrator of this node");
-  if (!judged.statement->profile.empty())
+  if (!evaluation.statement->profile.empty())
     return fail(Code::profile_unknown, "a root's own certificate is signed under no profile");
-  QUORATE_TRY(judged.to_be_signed, to_be_signed(judged));
+  QUORATE_TRY(evaluation.to_be_signed, to_be_signed(evaluation));
   std::size_t needed = config_.administrators_needed;
-  if (const auto* self = std::get_if<openpgp::SelfSignature>(&judged.statement->body)) {
-    QUORATE_TRY(const openpgp::Certificate held, certificates_.openpgp_of(root, self->created));
-    QUORATE_CHECK(check_self_signature(held, *self, root.life.is_imported()));
-  } else if (const auto* chain = std::get_if<x509::Chain>(&judged.statement->body)) {
+  if (const auto* self = std::get_if<openpgp::SelfSignature>(&evaluation.statement->body)) {
+    QUORATE_TRY(const openpgp::Certificate stored, certificates_.openpgp_of(root, self->created));
+    QUORATE_CHECK(check_self_signature(stored, *self, root.life.is_imported()));
+  } else if (const auto* chain = std::get_if<x509::Chain>(&evaluation.statement->body)) {
     QUORATE_TRY(const bool is_known, certificates_.is_known_from_terms(*chain, root));
     if (is_known) needed = 1;
   } else {
     QUORATE_TRY(const x509::Terms terms, x509::decode_terms(root.record.terms));
     // Enough of them signed these times with the proposal.
-    if (validity_of(*judged.statement) == terms.validity) needed = 1;
+    if (validity_of(*evaluation.statement) == terms.validity) needed = 1;
     // So has this node's operator, who need not be asked again for the root's first certificate.
-    QUORATE_TRY(const Bytes held, store_.releases().certificate(root.record.root_id()));
-    if (judged.statement->kind == statement::Kind::x509_root &&
-        validity_of(*judged.statement) == terms.validity && held.empty() &&
+    QUORATE_TRY(const Bytes stored, store_.releases().certificate(root.record.root_id()));
+    if (evaluation.statement->kind == statement::Kind::x509_root &&
+        validity_of(*evaluation.statement) == terms.validity && stored.empty() &&
         !root.life.is_imported() && is_operator(person))
       return Done{};
   }
   if (config_.follow)
-    QUORATE_CHECK(check_own_operator(judged, "a root's own certificate", time_ms / 1000));
+    QUORATE_CHECK(check_own_operator(evaluation, "a root's own certificate", time_ms / 1000));
   QUORATE_TRY(const std::size_t count,
-              count_agreeing(*judged.requester, PersonRole::administrator, time_ms / 1000));
+              count_agreeing(*evaluation.requester, PersonRole::administrator, time_ms / 1000));
   if (count >= needed) return Done{};
   return fail(Code::approval_missing, "this node needs the approval of " +
                                           std::to_string(needed - count) +
@@ -67,11 +67,11 @@ Status Judge::judge_self_signature(Judged& judged, const Root& root, std::uint64
 Result<std::size_t> Judge::count_agreeing(const request::Judgement& judgement, PersonRole role,
                                           std::uint64_t now_s) {
   std::vector<ssh::PublicKey> keys;
-  for (const request::Requester& one : judgement.requesters) {
-    if (one.key) keys.push_back(*one.key);
+  for (const request::Requester& signer : judgement.requesters) {
+    if (signer.key) keys.push_back(*signer.key);
   }
-  for (const request::Approver& one : judgement.approvers) {
-    if (request::check_time(one.approval, now_s)) keys.push_back(one.key);
+  for (const request::Approver& approver : judgement.approvers) {
+    if (request::check_time(approver.approval, now_s)) keys.push_back(approver.key);
   }
   std::set<std::string> counted;
   for (const ssh::PublicKey& key : keys) {
@@ -93,10 +93,10 @@ Result<Judge::ProtectedEntries> Judge::protected_entries() {
   for (const auto& [key, person] : people.keys()) {
     const bool is_administrator = people.has_role(person, PersonRole::administrator);
     if (!is_administrator && !people.has_role(person, PersonRole::operator_)) continue;
-    const std::string who = is_administrator ? "an administrator" : "an operator";
-    all[{RevocationType::person, person}] = who + " in this node's node.toml";
+    const std::string role_name = is_administrator ? "an administrator" : "an operator";
+    all[{RevocationType::person, person}] = role_name + " in this node's node.toml";
     all[{RevocationType::key, key.fingerprint()}] =
-        "the key of " + who + " in this node's node.toml";
+        "the key of " + role_name + " in this node's node.toml";
   }
   for (const std::string group : {changes::operators_group, changes::timers_group}) {
     if (!config_.follow) break;
@@ -121,18 +121,18 @@ Result<Judge::ProtectedEntries> Judge::protected_entries() {
       all[{RevocationType::person, statement::entry_value({id, own->serial})}] =
           "the own certificate of the root " + root_name;
     }
-    QUORATE_TRY(const auto held, certificates_.stored_chain(id));
+    QUORATE_TRY(const auto signed_chain, certificates_.stored_chain(id));
     // The serial that a parent gave is on the parent's CRL, and means nothing on this root's.
-    if (!held || held->chain.certificates.size() != 1 || !intermediates(held->chain).empty())
+    if (!signed_chain || signed_chain->chain.certificates.size() != 1 || !intermediates(signed_chain->chain).empty())
       continue;
-    QUORATE_TRY(const auto imported, x509::read_certificate(held->chain.certificates.front()));
+    QUORATE_TRY(const auto imported, x509::read_certificate(signed_chain->chain.certificates.front()));
     all[{RevocationType::person, statement::entry_value({id, imported.serial})}] =
         "the imported certificate of the root " + root_name;
   }
   return all;
 }
 
-Status Judge::check_protected(const Judged& judged,
+Status Judge::check_protected(const Judged& evaluation,
                               const std::vector<statement::RevocationEntry>& added,
                               std::uint64_t now_s) {
   if (added.empty() || QUORATE_PLANTED(keeper_ends_root)) return Done{};
@@ -145,10 +145,10 @@ Status Judge::check_protected(const Judged& judged,
         entry.type == RevocationType::request || entry.value.ends_with(of_node_toml) ||
         (entry.type == RevocationType::person && requester::is_key(entry.value));
     if (config_.follow && (found != all.end() || could_stop_changes))
-      return check_own_operator(judged, "revoking " + entry.value, now_s);
+      return check_own_operator(evaluation, "revoking " + entry.value, now_s);
     if (found == all.end()) continue;
     QUORATE_TRY(const std::size_t count,
-                count_agreeing(*judged.requester, PersonRole::administrator, now_s));
+                count_agreeing(*evaluation.requester, PersonRole::administrator, now_s));
     if (count > 0) return Done{};
     return fail(Code::administrator_needed,
                 entry.value + " is " + found->second +

@@ -43,17 +43,17 @@ bool Judge::is_operator(const std::string& person) const {
   return config_.people.has_role(person.substr(0, person.find(' ')), config::PersonRole::operator_);
 }
 
-Status Judge::identify_among_operators(Judged& judged, const request::Tokens& tokens,
+Status Judge::identify_among_operators(Judged& evaluation, const request::Tokens& tokens,
                                        std::uint64_t now_s) {
   QUORATE_TRY(request::Judgement judgement,
-              request::judge_evidence(judged.request, *judged.statement,
+              request::judge_evidence(evaluation.request, *evaluation.statement,
                                       AnyKey(policy_, config_.people), tokens));
   std::vector<std::string> token_keys;
   Status is_claimable = Done{};
-  const auto* const change = std::get_if<statement::Change>(&judged.statement->body);
+  const auto* const change = std::get_if<statement::Change>(&evaluation.statement->body);
   if (change != nullptr) {
-    for (const request::Requester& one : judgement.requesters) {
-      if ((!one.key || one.key->blob() != change->proposer) && !QUORATE_PLANTED(proposer_unchecked))
+    for (const request::Requester& signer : judgement.requesters) {
+      if ((!signer.key || signer.key->blob() != change->proposer) && !QUORATE_PLANTED(proposer_unchecked))
         return fail(Code::requesters_differ, "only the key that a change names can propose it");
     }
     QUORATE_TRY(const changes::Entries entries, changes::decode(change->payload));
@@ -61,64 +61,64 @@ Status Judge::identify_among_operators(Judged& judged, const request::Tokens& to
       token_keys =
           values_of(in_force_.changes()->heads().of(first.name).agreed, changes::Field::token_key);
       is_claimable = in_force_.changes()->heads().check_next(entries, now_s);
-      judged.claim = {claims_id(*config_.follow), first.name + " " + std::to_string(first.number),
+      evaluation.claim = {claims_id(*config_.follow), first.name + " " + std::to_string(first.number),
                       to_hex(changes::change_id(change->payload))};
     }
   }
   // A claim keeps the token's approval alone.
-  std::erase_if(judgement.approvers, [&](const request::Approver& one) {
-    if (!judged.claim) return requester::is_key(one.person);
-    return std::ranges::count(token_keys, text_of(one.key.blob())) == 0 ||
-           !request::check_time(one.approval, now_s);
+  std::erase_if(judgement.approvers, [&](const request::Approver& approver) {
+    if (!evaluation.claim) return requester::is_key(approver.person);
+    return std::ranges::count(token_keys, text_of(approver.key.blob())) == 0 ||
+           !request::check_time(approver.approval, now_s);
   });
   // Without a requester nothing is recorded, so strangers can't fill the ledger.
-  if (judged.claim && judgement.approvers.empty())
+  if (evaluation.claim && judgement.approvers.empty())
     return fail(Code::key_unknown, "this node has no open invitation of that name for that token");
   QUORATE_CHECK(is_claimable);
-  if (!judged.claim && requester::is_key(judgement.person)) {
+  if (!evaluation.claim && requester::is_key(judgement.person)) {
     QUORATE_TRY(const std::size_t agreeing,
                 count_agreeing(judgement, config::PersonRole::operator_, now_s));
     // Only a change names its proposer. Any other statement could be sent again with ever new keys.
     if (agreeing == 0 || change == nullptr)
       return fail(Code::key_unknown, "the key " + judgement.person + " is nobody's here");
   }
-  judged.requester = std::move(judgement);
+  evaluation.requester = std::move(judgement);
   return Done{};
 }
 
-Status Judge::check_own_operator(const Judged& judged, const std::string& what,
+Status Judge::check_own_operator(const Judged& evaluation, const std::string& action,
                                  std::uint64_t now_s) {
-  const std::string& person = judged.requester->person;
+  const std::string& person = evaluation.requester->person;
   QUORATE_TRY(const std::size_t agreeing,
-              count_agreeing(*judged.requester, config::PersonRole::operator_, now_s));
+              count_agreeing(*evaluation.requester, config::PersonRole::operator_, now_s));
   if (agreeing > 0) return Done{};
   // Where a profile has judged, it has said who may ask.
-  if (judged.decision.profile_name.empty() && !is_operator(person))
+  if (evaluation.decision.profile_name.empty() && !is_operator(person))
     return fail(Code::requester_not_allowed, person + " is not in the group operators");
   return fail(Code::approval_missing,
-              "this node needs the approval of its own operator for " + what);
+              "this node needs the approval of its own operator for " + action);
 }
 
-Status Judge::judge_change(Judged& judged, std::uint64_t now_s) {
-  const auto& change = std::get<statement::Change>(judged.statement->body);
-  Status agreed = judged.claim ? Status(Done{}) : check_own_operator(judged, "a change", now_s);
+Status Judge::judge_change(Judged& evaluation, std::uint64_t now_s) {
+  const auto& change = std::get<statement::Change>(evaluation.statement->body);
+  Status agreed = evaluation.claim ? Status(Done{}) : check_own_operator(evaluation, "a change", now_s);
   // The refusals below would tell anybody who is admitted.
   if (!agreed && agreed.error().code != Code::approval_missing) return agreed;
   QUORATE_TRY(const changes::Entries entries, changes::decode(change.payload));
   QUORATE_CHECK(in_force_.changes()->heads().check_next(entries, now_s));
   // This may parse a whole policy, which another operator alone must not be able to cause.
   if (agreed) QUORATE_CHECK(policy::check_applies(entries));
-  if (judged.claim) QUORATE_CHECK(check_claim(judged, entries.front()));
-  QUORATE_TRY(judged.to_be_signed, to_be_signed(judged));
+  if (evaluation.claim) QUORATE_CHECK(check_claim(evaluation, entries.front()));
+  QUORATE_TRY(evaluation.to_be_signed, to_be_signed(evaluation));
   if (QUORATE_PLANTED(any_operator_agrees)) return Done{};
   return agreed;
 }
 
-Status Judge::check_claim(const Judged& judged, const changes::Entry& entry) {
-  if (!entry.attributes.contains(changes::key_attribute(*judged.requester->requesters.front().key)))
+Status Judge::check_claim(const Judged& evaluation, const changes::Entry& entry) {
+  if (!entry.attributes.contains(changes::key_attribute(*evaluation.requester->requesters.front().key)))
     return fail(Code::requester_not_allowed, "a claim must be signed by the key that it brings");
-  QUORATE_CHECK(check_not_revoked(entry.name, judged.requester->approvers.front().key));
-  const Judged::Claim& claim = *judged.claim;
+  QUORATE_CHECK(check_not_revoked(entry.name, evaluation.requester->approvers.front().key));
+  const Judged::Claim& claim = *evaluation.claim;
   QUORATE_TRY(const auto earlier,
               store_.releases().find_name(claim.stored_under, claim.invitation));
   if (!earlier || earlier->content == claim.change_id || QUORATE_PLANTED(claim_forgotten))

@@ -18,13 +18,13 @@ bool is_approval(const request::Evidence& evidence) { return evidence.type == re
 
 // Without approvals, and with one signature for each of the requester's keys. Anybody can encode a
 // signature in other ways, and the copies would use up the room for approvals.
-Bytes bare_request(const Judged& judged) {
-  request::Request request = judged.request;
+Bytes bare_request(const Judged& evaluation) {
+  request::Request request = evaluation.request;
   std::erase_if(request.evidence, is_approval);
   std::set<ssh::PublicKey> keys;
-  for (const request::Requester& one : judged.requester->requesters) {
-    const request::Evidence& evidence = judged.request.evidence[one.evidence];
-    if (evidence.type == request::requester && !keys.insert(*one.key).second)
+  for (const request::Requester& signer : evaluation.requester->requesters) {
+    const request::Evidence& evidence = evaluation.request.evidence[signer.evidence];
+    if (evidence.type == request::requester && !keys.insert(*signer.key).second)
       std::erase(request.evidence, evidence);
   }
   return request::encode(request);
@@ -33,8 +33,8 @@ Bytes bare_request(const Judged& judged) {
 // As far as there is room. Whether the request then has all of them.
 bool add_approvals(request::Request& request, const std::vector<KeptApproval>& approvals) {
   bool has_all = true;
-  for (const KeptApproval& one : approvals) {
-    const request::Evidence evidence{request::approval, one.evidence};
+  for (const KeptApproval& approval : approvals) {
+    const request::Evidence evidence{request::approval, approval.evidence};
     if (std::ranges::count(request.evidence, evidence) == 0 && !request::add(request, evidence))
       has_all = false;
   }
@@ -47,8 +47,8 @@ bool has_approved(const std::vector<KeptApproval>& approvals, const std::string&
 
 // The policy counts the first of a person's approvals, and a pending request needs the newest.
 bool renews(const request::Approver& later, const request::Approver& counted) {
-  const auto is_verified = [](const request::Approver& one) {
-    return one.fido && one.fido->person_verified();
+  const auto is_verified = [](const request::Approver& approver) {
+    return approver.fido && approver.fido->person_verified();
   };
   return later.key == counted.key &&
          std::pair(later.approval.time, later.approval.expires) >
@@ -71,80 +71,80 @@ bool PendingRequests::is_operator(const ssh::PublicKey& key) const {
 }
 
 // Only those that count, here or at another operator's node, so that nobody else can use up a request's room for evidence.
-std::vector<KeptApproval> PendingRequests::approvals_to_keep(const Judged& judged,
+std::vector<KeptApproval> PendingRequests::approvals_to_keep(const Judged& evaluation,
                                                              std::uint64_t now_s) const {
-  const statement::Kind kind = judged.statement->kind;
+  const statement::Kind kind = evaluation.statement->kind;
   const bool takes_administrators =
       is_root_certificate(kind) || kind == statement::Kind::revocation;
-  const std::vector<request::Approver>& approvers = judged.requester->approvers;
-  std::vector<KeptApproval> kept;
+  const std::vector<request::Approver>& approvers = evaluation.requester->approvers;
+  std::vector<KeptApproval> retained;
   for (std::size_t index = 0; index < approvers.size(); ++index) {
     const request::Approver* best = &approvers[index];
     const bool has_role = (takes_administrators && is_administrator(best->key)) ||
                           (judge_.is_for_operators(kind) && is_operator(best->key));
-    const bool counts = std::ranges::count(judged.decision.approvals, index) > 0 ||
-                        (has_role && best->person != judged.requester->person &&
+    const bool counts = std::ranges::count(evaluation.decision.approvals, index) > 0 ||
+                        (has_role && best->person != evaluation.requester->person &&
                          request::check_time(best->approval, now_s));
-    if (!counts || has_approved(kept, best->person)) continue;
+    if (!counts || has_approved(retained, best->person)) continue;
     for (const request::Approver& other : approvers) {
       if (renews(other, *best) && request::check_time(other.approval, now_s)) best = &other;
     }
-    kept.push_back({best->person, best->key, best->approval.expires,
-                    judged.request.evidence[best->evidence].data});
+    retained.push_back({best->person, best->key, best->approval.expires,
+                    evaluation.request.evidence[best->evidence].data});
   }
-  return kept;
+  return retained;
 }
 
 // One by a key that is nobody's any more would have the whole request refused.
 Result<std::vector<KeptApproval>> PendingRequests::standing_approvals(const StoredRequest& pending,
                                                                       std::uint64_t now_s) {
-  std::vector<KeptApproval> standing;
-  for (const KeptApproval& one : pending.approvals) {
+  std::vector<KeptApproval> still_valid;
+  for (const KeptApproval& approval : pending.approvals) {
     // Only an administrator's can stand under a name that the policy never had.
-    const bool is_as_administrator = pending.profile.empty() || one.person.ends_with(of_node_toml);
-    const bool is_known = is_as_administrator ? is_administrator(one.key) || is_operator(one.key)
-                                              : policy_.person_of(one.key) == one.person;
-    QUORATE_TRY(const bool revoked, judge_.is_revoked(one.person, one.key));
-    if (is_known && !revoked && now_s < one.expires) standing.push_back(one);
+    const bool is_as_administrator = pending.profile.empty() || approval.person.ends_with(of_node_toml);
+    const bool is_known = is_as_administrator ? is_administrator(approval.key) || is_operator(approval.key)
+                                              : policy_.person_of(approval.key) == approval.person;
+    QUORATE_TRY(const bool revoked, judge_.is_revoked(approval.person, approval.key));
+    if (is_known && !revoked && now_s < approval.expires) still_valid.push_back(approval);
   }
-  return standing;
+  return still_valid;
 }
 
-void PendingRequests::note_verdict(const Point& client, const Judged& judged, const Now& now) {
-  if (judged.lacks_only_approvals() && judged.way == policy::Way::direct &&
+void PendingRequests::note_verdict(const Point& client, const Judged& evaluation, const Now& now) {
+  if (evaluation.lacks_only_approvals() && evaluation.way == policy::Way::direct &&
       !clients_.is_guest(client)) {
-    (void)take_pending(client, judged.request, now);
+    (void)take_pending(client, evaluation.request, now);
     return;
   }
   // A change is over only when it is published: whoever asked for this partial may withhold it.
-  if (!judged.status || judged.statement->kind == statement::Kind::change) return;
-  const StoredRequest* kept = inbox_.find(judged.statement_id);
-  if (kept == nullptr || kept->state == State::signed_ ||
-      kept->requester != judged.requester->person) {
+  if (!evaluation.status || evaluation.statement->kind == statement::Kind::change) return;
+  const StoredRequest* stored = inbox_.find(evaluation.statement_id);
+  if (stored == nullptr || stored->state == State::signed_ ||
+      stored->requester != evaluation.requester->person) {
     return;
   }
-  StoredRequest pending = *kept;
+  StoredRequest pending = *stored;
   pending.state = State::signed_;
   // The other operators' nodes may still need the approvals that this request left out.
-  if (!judged.stored_approval && !judge_.is_for_operators(judged.statement->kind))
-    pending.approvals = approvals_to_keep(judged, time_s(journal_, now));
-  (void)inbox_.put(std::move(pending), bare_request(judged), time_s(journal_, now));
+  if (!evaluation.stored_approval && !judge_.is_for_operators(evaluation.statement->kind))
+    pending.approvals = approvals_to_keep(evaluation, time_s(journal_, now));
+  (void)inbox_.put(std::move(pending), bare_request(evaluation), time_s(journal_, now));
 }
 
-Status PendingRequests::close_changes(const changes::ChangeSet& held, const Now& now) {
+Status PendingRequests::close_changes(const changes::ChangeSet& published, const Now& now) {
   const std::uint64_t now_s = time_s(journal_, now);
   for (StoredRequest pending : std::vector(inbox_.pending_requests())) {
     if (!pending.profile.empty() || pending.state == State::signed_ || pending.not_after <= now_s)
       continue;
     QUORATE_TRY(const Bytes bare, inbox_.request_of(pending.id));
-    const auto asked =
+    const auto stmt =
         statement::parse(request::decode(bare).value_or(request::Request()).statement);
-    const auto* const change = asked ? std::get_if<statement::Change>(&asked->body) : nullptr;
+    const auto* const change = stmt ? std::get_if<statement::Change>(&stmt->body) : nullptr;
     if (change == nullptr) continue;
     QUORATE_TRY(const changes::Entries entries, changes::decode(change->payload));
-    if (held.find(changes::change_id(change->payload)) != nullptr) {
+    if (published.find(changes::change_id(change->payload)) != nullptr) {
       pending.state = State::signed_;
-    } else if (held.heads().next(entries) != entries) {
+    } else if (published.heads().next(entries) != entries) {
       pending.not_after = now_s;
     }
     QUORATE_CHECK(inbox_.put(std::move(pending), bare, now_s));
@@ -153,102 +153,102 @@ Status PendingRequests::close_changes(const changes::ChangeSet& held, const Now&
 }
 
 // Judges the request together with the approvals that are here, as a signature would.
-Answered<Done> PendingRequests::take_pending(const Point& client, request::Request brought,
+Answered<Done> PendingRequests::take_pending(const Point& client, request::Request submitted,
                                              const Now& now) {
   if (!brought_requests_.count(client.bytes(), limits::requests_brought_a_minute, ticks(now)))
     return limits::too_often("brings requests");
-  if (request::has_acme(brought))
+  if (request::has_acme(submitted))
     return refuse(Code::evidence_malformed, "an ACME order waits for no approvals");
-  QUORATE_TRY(const statement::Statement asked, statement::parse(brought.statement));
-  const std::vector<request::Evidence> own_evidence = brought.evidence;
-  const StoredRequest* before = inbox_.find(statement::request_id(brought.statement));
-  std::vector<KeptApproval> standing;
+  QUORATE_TRY(const statement::Statement stmt, statement::parse(submitted.statement));
+  const std::vector<request::Evidence> own_evidence = submitted.evidence;
+  const StoredRequest* before = inbox_.find(statement::request_id(submitted.statement));
+  std::vector<KeptApproval> still_valid;
   if (before != nullptr) {
-    QUORATE_TRY(standing, standing_approvals(*before, time_s(journal_, now)));
+    QUORATE_TRY(still_valid, standing_approvals(*before, time_s(journal_, now)));
     // Otherwise anybody could crowd out the approvals of others.
-    if (!add_approvals(brought, standing))
+    if (!add_approvals(submitted, still_valid))
       return refuse(Code::too_large, "that request has no room for the approvals that wait here");
   }
-  QUORATE_TRY(Judged judged,
-              judge_.judge_unsigned(client, request::encode(brought), asked.root_id, now));
+  QUORATE_TRY(Judged evaluation,
+              judge_.judge_unsigned(client, request::encode(submitted), stmt.root_id, now));
   // An administrator comes last of all, and may be the next to approve.
-  const bool lacks_administrator = before != nullptr && !judged.status &&
-                                   judged.status.error().code == Code::administrator_needed;
-  if (!judged.status && !judged.lacks_only_approvals() && !lacks_administrator)
-    return Unexpected(judged.refused().refusal);
-  if (judged.claim) return refuse(Code::evidence_malformed, "a claim waits for no approvals");
+  const bool lacks_administrator = before != nullptr && !evaluation.status &&
+                                   evaluation.status.error().code == Code::administrator_needed;
+  if (!evaluation.status && !evaluation.lacks_only_approvals() && !lacks_administrator)
+    return Unexpected(evaluation.refused().refusal);
+  if (evaluation.claim) return refuse(Code::evidence_malformed, "a claim waits for no approvals");
   // A change names its proposer's key, whatever this node calls it by now.
-  if (before != nullptr && before->requester != judged.requester->person &&
-      asked.kind != statement::Kind::change)
+  if (before != nullptr && before->requester != evaluation.requester->person &&
+      stmt.kind != statement::Kind::change)
     return refuse(Code::requesters_differ, "that statement waits here for another requester");
 
-  std::vector<KeptApproval> approvals = approvals_to_keep(judged, time_s(journal_, now));
-  const auto& key = judged.requester->requesters.front().key;
-  const bool may_wait_elsewhere = judge_.is_for_operators(asked.kind) && key && is_operator(*key);
-  if (before == nullptr && judged.status && approvals.empty() && !may_wait_elsewhere)
+  std::vector<KeptApproval> approvals = approvals_to_keep(evaluation, time_s(journal_, now));
+  const auto& key = evaluation.requester->requesters.front().key;
+  const bool may_wait_elsewhere = judge_.is_for_operators(stmt.kind) && key && is_operator(*key);
+  if (before == nullptr && evaluation.status && approvals.empty() && !may_wait_elsewhere)
     return Done{};  // it needs none
   // A rule counts only as many as it needs. One that ends in a second must not displace one that lasts.
-  QUORATE_TRY(const auto able, approvers_under(judged.decision.profile_name));
-  for (KeptApproval& one : standing) {
-    if (!has_approved(approvals, one.person) && std::ranges::count(able, one.person) > 0)
-      approvals.push_back(std::move(one));
+  QUORATE_TRY(const auto eligible, approvers_under(evaluation.decision.profile_name));
+  for (KeptApproval& approval : still_valid) {
+    if (!has_approved(approvals, approval.person) && std::ranges::count(eligible, approval.person) > 0)
+      approvals.push_back(std::move(approval));
   }
-  const auto is_in_vain = [&](const request::Approver& one) {
-    return !has_approved(approvals, one.person) &&
-           std::ranges::count(own_evidence, judged.request.evidence[one.evidence]) > 0;
+  const auto is_discarded = [&](const request::Approver& approver) {
+    return !has_approved(approvals, approver.person) &&
+           std::ranges::count(own_evidence, evaluation.request.evidence[approver.evidence]) > 0;
   };
   // The pending request is kept all the same, but an approver must hear why their approval does not
   // count.
   Answered<Done> outcome = Done{};
-  if (!judged.status && std::ranges::any_of(judged.requester->approvers, is_in_vain))
-    outcome = Unexpected(judged.refused().refusal);
-  QUORATE_CHECK(store_pending(client, judged, std::move(approvals), now));
-  QUORATE_CHECK(record_token(std::move(judged), now));
+  if (!evaluation.status && std::ranges::any_of(evaluation.requester->approvers, is_discarded))
+    outcome = Unexpected(evaluation.refused().refusal);
+  QUORATE_CHECK(store_pending(client, evaluation, std::move(approvals), now));
+  QUORATE_CHECK(record_token(std::move(evaluation), now));
   return outcome;
 }
 
-Status PendingRequests::store_pending(const Point& client, const Judged& judged,
+Status PendingRequests::store_pending(const Point& client, const Judged& evaluation,
                                       std::vector<KeptApproval> approvals, const Now& now) {
-  const statement::Statement& asked = *judged.statement;
-  const StoredRequest* before = inbox_.find(judged.statement_id);
+  const statement::Statement& stmt = *evaluation.statement;
+  const StoredRequest* before = inbox_.find(evaluation.statement_id);
   const bool is_new = before == nullptr;
-  StoredRequest pending = is_new ? StoredRequest{.id = judged.statement_id,
-                                                 .requester = judged.requester->person,
-                                                 .root = asked.root,
-                                                 .what = in_one_line(asked),
+  StoredRequest pending = is_new ? StoredRequest{.id = evaluation.statement_id,
+                                                 .requester = evaluation.requester->person,
+                                                 .root = stmt.root,
+                                                 .what = in_one_line(stmt),
                                                  .since = time_s(journal_, now),
-                                                 .not_after = asked.not_after}
+                                                 .not_after = stmt.not_after}
                                  : *before;
   pending.add_sender(client.bytes());
-  if (judged.stored_approval) {
+  if (evaluation.stored_approval) {
     pending.state = State::signed_;
   } else {
     // It is signed only as long as it could be signed again.
-    if (!judged.status || pending.state != State::signed_)
-      pending.state = judged.status ? State::ready : State::waiting;
-    pending.profile = judged.decision.profile_name;
+    if (!evaluation.status || pending.state != State::signed_)
+      pending.state = evaluation.status ? State::ready : State::waiting;
+    pending.profile = evaluation.decision.profile_name;
     pending.approvals = std::move(approvals);
-    std::erase_if(pending.declined, [&](const inbox::Declined& one) {
-      return has_approved(pending.approvals, one.person);
+    std::erase_if(pending.declined, [&](const inbox::Declined& decline) {
+      return has_approved(pending.approvals, decline.person);
     });
   }
-  const bool is_news = is_new && pending.state == State::waiting;
-  QUORATE_CHECK(inbox_.put(std::move(pending), bare_request(judged), time_s(journal_, now)));
-  if (is_news && newly_pending_.size() < inbox::most_pending)
-    newly_pending_.push_back(judged.statement_id);
+  const bool should_notify = is_new && pending.state == State::waiting;
+  QUORATE_CHECK(inbox_.put(std::move(pending), bare_request(evaluation), time_s(journal_, now)));
+  if (should_notify && newly_pending_.size() < inbox::most_pending)
+    newly_pending_.push_back(evaluation.statement_id);
   return Done{};
 }
 
 // An ID token lasts minutes, and longer only where a pending verdict lists it. Without one, a node
 // that was not asked to sign would refuse all approvals that come later.
-Status PendingRequests::record_token(Judged judged, const Now& now) {
-  const auto has_token = [](const request::Requester& one) { return one.token.has_value(); };
-  if (!judged.is_pending() || std::ranges::none_of(judged.requester->requesters, has_token))
+Status PendingRequests::record_token(Judged evaluation, const Now& now) {
+  const auto has_token = [](const request::Requester& signer) { return signer.token.has_value(); };
+  if (!evaluation.is_pending() || std::ranges::none_of(evaluation.requester->requesters, has_token))
     return Done{};
   QUORATE_TRY(const std::uint64_t time_ms, journal_.judging_time_ms(now.wall_ms));
-  const Root& root = roots_.all().at(judged.statement->root_id);
+  const Root& root = roots_.all().at(evaluation.statement->root_id);
   std::optional<store::Transaction> transaction;
-  QUORATE_CHECK(verdict_writer_.write(judged, root, std::nullopt, transaction, time_ms, now));
+  QUORATE_CHECK(verdict_writer_.write(evaluation, root, std::nullopt, transaction, time_ms, now));
   if (!transaction) return Done{};
   QUORATE_CHECK(journal_.seal());
   return transaction->commit();
@@ -263,9 +263,9 @@ Answered<Done> PendingRequests::take_decline(const Point& client, const ByteArra
   QUORATE_TRY(const ssh::Sshsig signature, ssh::Sshsig::parse_blob(decline.signature));
   QUORATE_CHECK(
       ssh::verify(signature, inbox::decline_namespace, inbox::decline_message(id, decline.reason)));
-  const StoredRequest* kept = inbox_.find(id);
-  if (kept == nullptr) return Done{};
-  StoredRequest pending = *kept;
+  const StoredRequest* stored = inbox_.find(id);
+  if (stored == nullptr) return Done{};
+  StoredRequest pending = *stored;
   std::optional<std::string> person = policy_.person_of(signature.key);
   if (pending.profile.empty() && !judge_.is_operator(person.value_or("")))
     person = config_.people.person_of(signature.key);
@@ -278,16 +278,16 @@ Answered<Done> PendingRequests::take_decline(const Point& client, const ByteArra
     return refuse(Code::requester_not_allowed,
                   *person + " is no approver of that request" +
                       (*person == pending.requester ? ", and nobody can withdraw their own" : ""));
-  QUORATE_TRY(const auto standing, standing_approvals(pending, time_s(journal_, now)));
+  QUORATE_TRY(const auto still_valid, standing_approvals(pending, time_s(journal_, now)));
   if (pending.state == State::signed_)
     return refuse(Code::requester_not_allowed, "that request is signed already");
-  if (has_approved(standing, *person)) {
+  if (has_approved(still_valid, *person)) {
     return refuse(Code::requester_not_allowed,
                   *person + " has approved that request, and an approval can't be taken back");
   }
-  const auto said = std::ranges::find(pending.declined, *person, &inbox::Declined::person);
-  if (said != pending.declined.end()) {
-    said->reason = printable(decline.reason);
+  const auto earlier = std::ranges::find(pending.declined, *person, &inbox::Declined::person);
+  if (earlier != pending.declined.end()) {
+    earlier->reason = printable(decline.reason);
   } else if (pending.declined.size() < inbox::most_names) {
     pending.declined.push_back({*person, printable(decline.reason)});
   }
@@ -315,33 +315,33 @@ Result<std::vector<std::string>> PendingRequests::approvers_under(const std::str
     all.insert(named.begin(), named.end());
     named.assign(all.begin(), all.end());
   }
-  std::vector<std::string> able;
+  std::vector<std::string> eligible;
   for (std::string& person : named) {
     QUORATE_TRY(const bool revoked, judge_.is_revoked(person, std::nullopt));
-    if (!revoked) able.push_back(std::move(person));
+    if (!revoked) eligible.push_back(std::move(person));
   }
-  return able;
+  return eligible;
 }
 
 // Under the policy, the lists and the time of now, which may not be those under which it came.
-Result<inbox::PendingRequest> PendingRequests::pending_of(const StoredRequest& kept,
+Result<inbox::PendingRequest> PendingRequests::pending_of(const StoredRequest& stored,
                                                           const std::vector<std::string>& approvers,
                                                           std::uint64_t now_s) {
-  inbox::PendingRequest out{kept.id,       {},        kept.state, printable(kept.requester),
-                            kept.profile,  kept.root, kept.what,  kept.since,
-                            kept.not_after};
+  inbox::PendingRequest out{stored.id,       {},        stored.state, printable(stored.requester),
+                            stored.profile,  stored.root, stored.what,  stored.since,
+                            stored.not_after};
   out.what = printable(out.what);
-  out.declined = kept.declined;
-  if (kept.state == State::signed_) {
-    for (const KeptApproval& one : kept.approvals) out.approved_by.push_back(one.person);
+  out.declined = stored.declined;
+  if (stored.state == State::signed_) {
+    for (const KeptApproval& approval : stored.approvals) out.approved_by.push_back(approval.person);
     return out;
   }
-  QUORATE_TRY(const auto standing, standing_approvals(kept, now_s));
-  if (standing.size() < kept.approvals.size()) out.state = State::waiting;
-  for (const KeptApproval& one : standing) out.approved_by.push_back(one.person);
+  QUORATE_TRY(const auto still_valid, standing_approvals(stored, now_s));
+  if (still_valid.size() < stored.approvals.size()) out.state = State::waiting;
+  for (const KeptApproval& approval : still_valid) out.approved_by.push_back(approval.person);
   for (const std::string& person : approvers) {
-    if (person != kept.requester && !has_approved(standing, person) &&
-        std::ranges::count(kept.declined, person, &inbox::Declined::person) == 0 &&
+    if (person != stored.requester && !has_approved(still_valid, person) &&
+        std::ranges::count(stored.declined, person, &inbox::Declined::person) == 0 &&
         out.may_approve.size() < inbox::most_names) {
       out.may_approve.push_back(person);
     }
@@ -358,42 +358,42 @@ Result<std::vector<inbox::PendingRequest>> PendingRequests::pending_for(const Po
   const std::uint64_t now_s = time_s(journal_, now);
   std::map<std::string, std::vector<std::string>> approvers;  // by profile
   std::vector<inbox::PendingRequest> out;
-  for (const StoredRequest& kept : inbox_.pending_requests()) {
-    if (kept.not_after <= now_s || !text_of(kept.id).starts_with(text_of(id))) continue;
-    if (!approvers.contains(kept.profile)) {
-      QUORATE_TRY(approvers[kept.profile], approvers_under(kept.profile));
+  for (const StoredRequest& stored : inbox_.pending_requests()) {
+    if (stored.not_after <= now_s || !text_of(stored.id).starts_with(text_of(id))) continue;
+    if (!approvers.contains(stored.profile)) {
+      QUORATE_TRY(approvers[stored.profile], approvers_under(stored.profile));
     }
-    const std::vector<std::string>& able = approvers[kept.profile];
+    const std::vector<std::string>& eligible = approvers[stored.profile];
     // A timer must not void a list that waits.
-    const policy::Profile* const profile = policy_.contents().profile(kept.root, kept.profile);
+    const policy::Profile* const profile = policy_.contents().profile(stored.root, stored.profile);
     const bool concerns_timer = config_.follow && profile != nullptr &&
                                 profile->kind == statement::Kind::revocation &&
                                 policy_.is_in_group(person, changes::timers_group);
-    if (!sees_all && !concerns_timer && person != kept.requester &&
-        std::ranges::count(able, person) == 0 &&
-        std::ranges::count(kept.senders, client.bytes()) == 0) {
+    if (!sees_all && !concerns_timer && person != stored.requester &&
+        std::ranges::count(eligible, person) == 0 &&
+        std::ranges::count(stored.senders, client.bytes()) == 0) {
       continue;
     }
     // Nobody is asked to approve for somebody who has left. A token alone names ISSUER:SUBJECT.
-    const bool is_here = kept.requester.find(':') != std::string::npos ||
-                         policy_.has_person(kept.requester) || config_.people.has(kept.requester) ||
-                         judge_.is_operator(kept.requester);
-    QUORATE_TRY(const bool revoked, judge_.is_revoked(kept.requester, std::nullopt));
-    if (!is_here || revoked) continue;
-    QUORATE_TRY(inbox::PendingRequest pending, pending_of(kept, able, now_s));
+    const bool is_known = stored.requester.find(':') != std::string::npos ||
+                         policy_.has_person(stored.requester) || config_.people.has(stored.requester) ||
+                         judge_.is_operator(stored.requester);
+    QUORATE_TRY(const bool revoked, judge_.is_revoked(stored.requester, std::nullopt));
+    if (!is_known || revoked) continue;
+    QUORATE_TRY(inbox::PendingRequest pending, pending_of(stored, eligible, now_s));
     out.push_back(std::move(pending));
   }
   return out;
 }
 
 // Empty where the row is gone or damaged.
-Result<Bytes> PendingRequests::request_with_approvals(const StoredRequest& kept,
+Result<Bytes> PendingRequests::request_with_approvals(const StoredRequest& stored,
                                                       std::uint64_t now_s) {
-  QUORATE_TRY(const Bytes bare, inbox_.request_of(kept.id));
+  QUORATE_TRY(const Bytes bare, inbox_.request_of(stored.id));
   Result<request::Request> whole = request::decode(bare);
   if (!whole) return Bytes();
-  QUORATE_TRY(const auto standing, standing_approvals(kept, now_s));
-  add_approvals(*whole, standing);
+  QUORATE_TRY(const auto still_valid, standing_approvals(stored, now_s));
+  add_approvals(*whole, still_valid);
   return request::encode(*whole);
 }
 
@@ -402,15 +402,15 @@ Answered<InboxAnswer> PendingRequests::answer(const Point& client, const InboxAs
   if (!inbox_asks_.count(client.bytes(), limits::inbox_asks_a_minute, ticks(now)))
     return limits::too_often("asks for the inbox");
   ByteArray<32> id{};
-  const bool brings = !ask.approved.empty() || ask.decline;
-  if (ask.id.size() > id.size() || (brings && ask.id.size() < id.size()))
+  const bool has_submission = !ask.approved.empty() || ask.decline;
+  if (ask.id.size() > id.size() || (has_submission && ask.id.size() < id.size()))
     return refuse(Code::malformed, "a request id has 32 bytes");
   std::ranges::copy(ask.id, id.begin());
   if (!ask.approved.empty()) {
-    QUORATE_TRY(request::Request brought, request::decode(ask.approved));
-    if (statement::request_id(brought.statement) != id)
+    QUORATE_TRY(request::Request submitted, request::decode(ask.approved));
+    if (statement::request_id(submitted.statement) != id)
       return refuse(Code::malformed, "the request that is brought has another id");
-    QUORATE_CHECK(take_pending(client, std::move(brought), now));
+    QUORATE_CHECK(take_pending(client, std::move(submitted), now));
   }
   if (ask.decline) QUORATE_CHECK(take_decline(client, id, *ask.decline, now));
   QUORATE_TRY(std::vector<inbox::PendingRequest> pending_requests,
@@ -425,12 +425,12 @@ Answered<InboxAnswer> PendingRequests::answer(const Point& client, const InboxAs
 std::vector<inbox::PendingRequest> PendingRequests::take_new() {
   std::vector<inbox::PendingRequest> out;
   for (const ByteArray<32>& id : std::exchange(newly_pending_, {})) {
-    const StoredRequest* kept = inbox_.find(id);
-    if (kept == nullptr || kept->state != State::waiting) continue;
+    const StoredRequest* stored = inbox_.find(id);
+    if (stored == nullptr || stored->state != State::waiting) continue;
     // Where the lists can't be read, nothing can be approved either.
-    const Result<std::vector<std::string>> approvers = approvers_under(kept->profile);
+    const Result<std::vector<std::string>> approvers = approvers_under(stored->profile);
     if (!approvers) continue;
-    Result<inbox::PendingRequest> pending = pending_of(*kept, *approvers, kept->since);
+    Result<inbox::PendingRequest> pending = pending_of(*stored, *approvers, stored->since);
     if (pending) out.push_back(*std::move(pending));
   }
   return out;

@@ -33,9 +33,9 @@ class PendingRequests {
   Answered<InboxAnswer> answer(const ed25519::Point& client, const InboxAsk& ask, const Now& now);
   // After the verdict is durable. No answer rests on it, and a client that misses its request here
   // brings it.
-  void note_verdict(const ed25519::Point& client, const Judged& judged, const Now& now);
+  void note_verdict(const ed25519::Point& client, const Judged& evaluation, const Now& now);
   // Marks the changes that the node holds as signed, and drops those that other changes have made void.
-  Status close_changes(const changes::ChangeSet& held, const Now& now);
+  Status close_changes(const changes::ChangeSet& published, const Now& now);
   // Those that the client may see and whose id begins with `id`, without their bytes.
   Result<std::vector<inbox::PendingRequest>> pending_for(const ed25519::Point& client, ByteView id,
                                                          const Now& now);
@@ -43,24 +43,24 @@ class PendingRequests {
   std::vector<inbox::PendingRequest> take_new();
 
  private:
-  Answered<Done> take_pending(const ed25519::Point& client, request::Request brought,
+  Answered<Done> take_pending(const ed25519::Point& client, request::Request submitted,
                               const Now& now);
-  Status store_pending(const ed25519::Point& client, const Judged& judged,
+  Status store_pending(const ed25519::Point& client, const Judged& evaluation,
                        std::vector<KeptApproval> approvals, const Now& now);
-  Status record_token(Judged judged, const Now& now);
+  Status record_token(Judged evaluation, const Now& now);
   Answered<Done> take_decline(const ed25519::Point& client, const ByteArray<32>& id,
                               const Decline& decline, const Now& now);
   bool is_administrator(const ssh::PublicKey& key) const;
   // Of this node or of another. False at a node that follows no root.
   bool is_operator(const ssh::PublicKey& key) const;
-  std::vector<KeptApproval> approvals_to_keep(const Judged& judged, std::uint64_t now_s) const;
+  std::vector<KeptApproval> approvals_to_keep(const Judged& evaluation, std::uint64_t now_s) const;
   Result<std::vector<KeptApproval>> standing_approvals(const StoredRequest& pending,
                                                        std::uint64_t now_s);
   Result<std::vector<std::string>> approvers_under(const std::string& profile);
-  Result<inbox::PendingRequest> pending_of(const StoredRequest& kept,
+  Result<inbox::PendingRequest> pending_of(const StoredRequest& stored,
                                            const std::vector<std::string>& approvers,
                                            std::uint64_t now_s);
-  Result<Bytes> request_with_approvals(const StoredRequest& kept, std::uint64_t now_s);
+  Result<Bytes> request_with_approvals(const StoredRequest& stored, std::uint64_t now_s);
 
   const config::NodeConfig& config_;
   const Clients& clients_;

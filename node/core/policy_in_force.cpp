@@ -18,7 +18,7 @@ std::string people_of(const PolicyFiles& files, const policy::Policy& in_force) 
 std::vector<std::string> texts_in(const std::vector<store::ErasableText>& stored) {
   std::vector<std::string> texts;
   texts.reserve(stored.size());
-  for (const store::ErasableText& one : stored) texts.emplace_back(text_of(one.text));
+  for (const store::ErasableText& row : stored) texts.emplace_back(text_of(row.text));
   return texts;
 }
 
@@ -28,8 +28,8 @@ std::vector<std::string> texts_in(const std::vector<store::ErasableText>& stored
 Status PolicyInForce::record_people(const std::string& people_json, const Now& now) {
   store::Texts texts(store_.database());
   QUORATE_TRY(std::vector<store::ErasableText> before, texts.people_in_force());
-  std::erase_if(before, [](const store::ErasableText& one) {
-    return record::salted_hash(one.salt, one.text) != one.salted_hash;
+  std::erase_if(before, [](const store::ErasableText& row) {
+    return record::salted_hash(row.salt, row.text) != row.salted_hash;
   });
   QUORATE_TRY(const auto replaced, texts.replaced_people(max_replaced_bytes));
   const std::size_t part_size =
@@ -38,7 +38,7 @@ Status PolicyInForce::record_people(const std::string& people_json, const Now& n
       requester::plan_change(people_json, texts_in(before), texts_in(replaced), part_size);
 
   std::map<std::string_view, const store::ErasableText*> stored;
-  for (const store::ErasableText& one : before) stored.emplace(text_of(one.text), &one);
+  for (const store::ErasableText& row : before) stored.emplace(text_of(row.text), &row);
   TextSalter salter(journal_.salts());
   std::vector<store::ErasableText> parts;
   for (const std::string& text : change.parts) {
@@ -108,7 +108,7 @@ Status PolicyInForce::configure_providers(const PolicyFiles& files, const policy
   return providers_.configure(std::move(issuers), files.pinned_keys);
 }
 
-Status PolicyInForce::take(PolicyFiles files, const std::function<Status()>& beside,
+Status PolicyInForce::take(PolicyFiles files, const std::function<Status()>& write_extra,
                            const Now& now) {
   QUORATE_TRY(store::Transaction transaction, store_.begin());
   QUORATE_CHECK(refresh());
@@ -124,7 +124,7 @@ Status PolicyInForce::take(PolicyFiles files, const std::function<Status()>& bes
     QUORATE_CHECK(record_people(people, now));
   QUORATE_TRY(const ledger::Tree recorded, ledger_.tree());
   QUORATE_CHECK(keep_profiles(next, recorded.size));
-  QUORATE_CHECK(beside());
+  QUORATE_CHECK(write_extra());
   QUORATE_CHECK(journal_.seal());
   // Keys that are pinned and broken refuse the whole policy, before anything of it is written.
   QUORATE_CHECK(configure_providers(loaded.files, next));
@@ -235,11 +235,11 @@ Result<bool> PolicyInForce::take_changes(ByteView pack, const Now& now) {
   return true;
 }
 
-void PolicyInForce::note_reload(const Status& taken) {
-  trouble_ = taken ? std::string() : taken.error().message;
+void PolicyInForce::note_reload(const Status& status) {
+  trouble_ = status ? std::string() : status.error().message;
   // It may quote the file, and must fit into every description of this node.
-  constexpr std::size_t longest = 4096;
-  if (trouble_.size() > longest) trouble_ = printable(trouble_.substr(0, longest));
+  constexpr std::size_t max_size = 4096;
+  if (trouble_.size() > max_size) trouble_ = printable(trouble_.substr(0, max_size));
 }
 
 std::vector<oidc::Fetch> PolicyInForce::take_fetches() {
@@ -250,11 +250,11 @@ std::vector<oidc::Fetch> PolicyInForce::take_fetches() {
 
 Status PolicyInForce::fetched(std::uint64_t ticket, const Result<oidc::Documents>& answer,
                               const Now& now) {
-  Status taken = providers_.fetched(ticket, answer, ticks(now));
+  Status status = providers_.fetched(ticket, answer, ticks(now));
   for (auto& [issuer, fetch] : provider_fetches_) {
-    if (fetch.ticket == ticket) fetch = {ticket, taken ? "" : taken.error().message, ticks(now)};
+    if (fetch.ticket == ticket) fetch = {ticket, status ? "" : status.error().message, ticks(now)};
   }
-  return taken;
+  return status;
 }
 
 std::vector<std::string> PolicyInForce::failed_fetches(const Now& now) const {
@@ -270,9 +270,9 @@ std::vector<std::string> PolicyInForce::failed_fetches(const Now& now) const {
 
 // A token under an unknown key can't be verified, and may be made up. So it is only a warning, which
 // the issuer's next good token ends.
-void PolicyInForce::note_pinned_keys(const request::Request& request, const Status& judged,
+void PolicyInForce::note_pinned_keys(const request::Request& request, const Status& status,
                                      bool is_known, std::uint64_t now_ms) {
-  const bool is_unknown = !judged && judged.error().code == Code::token_key_unknown;
+  const bool is_unknown = !status && status.error().code == Code::token_key_unknown;
   if (!is_unknown && (!is_known || stale_issuers_.empty())) return;
   for (const request::Evidence& evidence : request.evidence) {
     if (evidence.type != request::oidc) continue;

@@ -25,8 +25,8 @@ class PolicyInForce {
   const policy::Policy& policy() const { return policy_; }
   oidc::Providers& providers() { return providers_; }
 
-  // Records what changes. `beside` is written in the same transaction.
-  Status take(PolicyFiles files, const std::function<Status()>& beside, const Now& now);
+  // Records what changes. `write_extra` is written in the same transaction.
+  Status take(PolicyFiles files, const std::function<Status()>& write_extra, const Now& now);
   // Where a start's record will name it, or another replica has recorded it.
   Status take_unrecorded(PolicyFiles files);
   // In the transaction of a start, whose record is the leaf `from`.
@@ -52,7 +52,7 @@ class PolicyInForce {
   // The names that are no longer fully applied, with the reasons, since the last call.
   std::vector<std::string> take_alarms() { return std::exchange(alarms_, {}); }
 
-  void note_reload(const Status& taken);
+  void note_reload(const Status& status);
   // Why a newer policy is not in force; empty: none was brought.
   const std::string& trouble() const { return trouble_; }
 
@@ -63,7 +63,7 @@ class PolicyInForce {
   std::vector<std::string> failed_fetches(const Now& now) const;
 
   // After a request was judged. `is_known`: its evidence has held.
-  void note_pinned_keys(const request::Request& request, const Status& judged, bool is_known,
+  void note_pinned_keys(const request::Request& request, const Status& status, bool is_known,
                         std::uint64_t now_ms);
   // The issuers whose pinned keys lacked that of a token.
   const std::set<std::string>& stale_issuers() const { return stale_issuers_; }

@@ -45,31 +45,31 @@ Result<trust::Taken> Publishing::take_durably(const Point& client, const Publish
     return trust::Taken{in_force_.changes()->size(), {}, is_new};
   }
   QUORATE_TRY(store::Transaction transaction, store_.begin());
-  QUORATE_TRY(trust::Taken taken, take(client, ask, now));
+  QUORATE_TRY(trust::Taken accepted, take(client, ask, now));
   QUORATE_CHECK(transaction.commit());
-  return taken;
+  return accepted;
 }
 
 Answered<Published> Publishing::answer(const Point& client, const Publish& ask, const Now& now) {
-  const ByteArray<32>& who = client.bytes();
-  if (refused_publishes_.is_full(who, limits::refused_publishes_a_minute, ticks(now)) ||
-      idle_publishes_.is_full(who, limits::idle_publishes_a_minute, ticks(now)))
+  const ByteArray<32>& client_key = client.bytes();
+  if (refused_publishes_.is_full(client_key, limits::refused_publishes_a_minute, ticks(now)) ||
+      idle_publishes_.is_full(client_key, limits::idle_publishes_a_minute, ticks(now)))
     return limits::too_often("publishes");
-  const Result<trust::Taken> taken = take_durably(client, ask, now);
-  if (!taken && taken.error().code == Code::io) return refuse(taken.error());  // no client's fault
+  const Result<trust::Taken> accepted = take_durably(client, ask, now);
+  if (!accepted && accepted.error().code == Code::io) return refuse(accepted.error());  // no client's fault
   // A new node is offered the bundle with each root that it gets, until it has the bundle's.
   const bool is_early =
-      !taken && ask.type == statement::bundle_type && taken.error().code == Code::unknown_root;
+      !accepted && ask.type == statement::bundle_type && accepted.error().code == Code::unknown_root;
   // A root has signed these lists, and an honest client can't know that this node won't take them.
-  if (!taken && !is_early && taken.error().code != Code::batch_missing &&
-      taken.error().code != Code::list_full) {
-    (void)refused_publishes_.count(who, limits::refused_publishes_a_minute, ticks(now));
-  } else if (!taken || !taken->is_new) {
-    (void)idle_publishes_.count(who, limits::idle_publishes_a_minute, ticks(now));
+  if (!accepted && !is_early && accepted.error().code != Code::batch_missing &&
+      accepted.error().code != Code::list_full) {
+    (void)refused_publishes_.count(client_key, limits::refused_publishes_a_minute, ticks(now));
+  } else if (!accepted || !accepted->is_new) {
+    (void)idle_publishes_.count(client_key, limits::idle_publishes_a_minute, ticks(now));
   }
-  QUORATE_CHECK(taken);
-  if (!taken->alarm.empty()) alarms_.push_back(taken->alarm);
-  return Published{taken->number};
+  QUORATE_CHECK(accepted);
+  if (!accepted->alarm.empty()) alarms_.push_back(accepted->alarm);
+  return Published{accepted->number};
 }
 
 Status Publishing::check_in_force(const changes::Query& query) const {
@@ -139,9 +139,9 @@ Result<Holding> Publishing::answer(const Point& client, const WantedHolding& ask
   if (ask.type == openpgp::certificate_type || ask.type == x509::certificate_type ||
       ask.type == x509::chain_type)
     return certificates_.held(ask);
-  QUORATE_TRY(auto held, held_trust_.held({ask.type, ask.root, ask.number, ask.place}));
-  Holding answer{held.newest, static_cast<std::uint32_t>(held.count), {}};
-  if (auto& envelope = held.envelope) {
+  QUORATE_TRY(auto stored, held_trust_.held({ask.type, ask.root, ask.number, ask.place}));
+  Holding answer{stored.newest, static_cast<std::uint32_t>(stored.count), {}};
+  if (auto& envelope = stored.envelope) {
     answer.envelope = Publish{std::move(envelope->type), std::move(envelope->payload),
                               std::move(envelope->signatures)};
   }
@@ -152,16 +152,16 @@ Result<Holding> Publishing::answer(const Point& client, const WantedHolding& ask
 Result<std::vector<Point>> Publishing::partners(std::uint64_t now_s) {
   QUORATE_CHECK(roots_.check_read());
   std::vector<Point> all;
-  const auto add_side = [&](const ceremony::Side& side) {
-    for (const ceremony::Member& member : side.members) all.push_back(member.identity);
+  const auto add_members = [&](const ceremony::Side& member_set) {
+    for (const ceremony::Member& member : member_set.members) all.push_back(member.identity);
   };
   const auto add_proposal = [&](ByteView bytes) {
     const Result<ceremony::Proposal> proposal = ceremony::decode_proposal(bytes);
     if (!proposal) return;  // a retirement
-    add_side(proposal->base);
-    add_side(proposal->target);
+    add_members(proposal->base);
+    add_members(proposal->target);
   };
-  for (const auto& [id, root] : roots_.all()) add_side(root.record.members);
+  for (const auto& [id, root] : roots_.all()) add_members(root.record.members);
   using enum store::CeremonyState;
   for (const store::CeremonyState state : {confirmed, dealt, hello_sent}) {
     QUORATE_TRY(const auto rows, store_.ceremonies().of_state(state));

@@ -49,8 +49,8 @@ inline constexpr std::size_t unapproved_of_request_and_requester = 64;
 inline RateLimiter per_second() { return {second_ms, remembered}; }
 inline RateLimiter per_minute() { return {minute_ms, remembered}; }
 
-inline Unexpected<Refusal> too_often(const std::string& what) {
-  return Unexpected(Refusal{{Code::busy, "this client " + what + " too often"}, minute_wait_s});
+inline Unexpected<Refusal> too_often(const std::string& action) {
+  return Unexpected(Refusal{{Code::busy, "this client " + action + " too often"}, minute_wait_s});
 }
 
 }  // namespace quorate::node::limits

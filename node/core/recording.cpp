@@ -64,14 +64,14 @@ void put_texts(Writer& out, const NamedTexts& texts) {
   for (const auto& [key, text] : texts) out.blob(bytes_of(key)).blob(bytes_of(text));
 }
 
-Result<NamedTexts> read_texts(Reader& in, std::size_t most, const char* what) {
+Result<NamedTexts> read_texts(Reader& in, std::size_t max_count, const char* label) {
   NamedTexts texts;
-  QUORATE_TRY(const std::uint16_t count, in.count(most, what));
+  QUORATE_TRY(const std::uint16_t count, in.count(max_count, label));
   for (std::uint16_t i = 0; i < count; ++i) {
-    QUORATE_TRY(std::string key, read_text(in, what));
-    QUORATE_TRY(std::string text, read_text(in, what));
+    QUORATE_TRY(std::string key, read_text(in, label));
+    QUORATE_TRY(std::string text, read_text(in, label));
     if (!texts.empty() && texts.rbegin()->first >= key)
-      return fail(Code::malformed, std::string(what) + " that are not ascending");
+      return fail(Code::malformed, std::string(label) + " that are not ascending");
     texts.emplace(std::move(key), std::move(text));
   }
   return texts;
@@ -167,11 +167,11 @@ Result<std::vector<frost::Commitment>> read_pairs(layout::Reader& in) {
   std::vector<frost::Commitment> pairs;
   for (std::uint16_t i = 0; i < count; ++i) {
     QUORATE_TRY(const std::uint16_t signer, in.u16("signer"));
-    const auto who = frost::Identifier::make(signer);
-    if (!who) return fail(Code::malformed, "a commitment of the participant 0");
+    const auto identifier = frost::Identifier::make(signer);
+    if (!identifier) return fail(Code::malformed, "a commitment of the participant 0");
     QUORATE_TRY(const ed25519::Point hiding, in.point("hiding commitment"));
     QUORATE_TRY(const ed25519::Point binding, in.point("binding commitment"));
-    pairs.push_back({*who, hiding, binding});
+    pairs.push_back({*identifier, hiding, binding});
   }
   return pairs;
 }
@@ -241,7 +241,7 @@ Bytes encode(const Asks& asks) {
   Writer out;
   put(out, asks.now);
   out.count(asks.asks.size());
-  for (const AskedBytes& asked : asks.asks) out.raw(asked.client.bytes()).blob(asked.ask);
+  for (const AskedBytes& incoming : asks.asks) out.raw(incoming.client.bytes()).blob(incoming.ask);
   return std::move(out).bytes();
 }
 
@@ -313,7 +313,7 @@ Result<std::vector<Bytes>> decode_roots(ByteView bytes) {
 
 AnswerLine line_of(const std::optional<node::Answer>& answer) {
   if (!answer) return {};
-  return std::visit([](const auto& what) { return line_of(what); }, *answer);
+  return std::visit([](const auto& response) { return line_of(response); }, *answer);
 }
 
 std::string_view name(AnswerLine::Kind kind) {

@@ -11,8 +11,8 @@
 namespace quorate::node {
 
 Result<openpgp::Certificate> RootCertificates::openpgp_of(const Root& root, std::uint64_t created) {
-  QUORATE_TRY(const Bytes held, store_.releases().certificate(root.record.root_id()));
-  if (!held.empty()) return openpgp::verify_certificate(held, root.record.public_key());
+  QUORATE_TRY(const Bytes stored, store_.releases().certificate(root.record.root_id()));
+  if (!stored.empty()) return openpgp::verify_certificate(stored, root.record.public_key());
   return openpgp::Certificate{{root.record.public_key(), root.life.is_imported()
                                                              ? static_cast<std::uint32_t>(created)
                                                              : openpgp::usual_creation}};
@@ -32,28 +32,28 @@ Result<trust::Taken> RootCertificates::take_openpgp(const Publish& ask) {
       !fits_purpose(statement::Kind::openpgp_certificate, root->record.purpose)) {
     return fail(Code::unknown_root, "this node has no root for OpenPGP with that key");
   }
-  QUORATE_TRY(const auto brought,
+  QUORATE_TRY(const auto received,
               openpgp::verify_certificate(ask.payload, root->record.public_key()));
-  QUORATE_TRY(openpgp::Certificate held, openpgp_of(*root, key->created));
-  QUORATE_CHECK(held.merge(brought));
-  const Bytes all = encode(held.packets());
+  QUORATE_TRY(openpgp::Certificate merged, openpgp_of(*root, key->created));
+  QUORATE_CHECK(merged.merge(received));
+  const Bytes all = encode(merged.packets());
   if (all.size() > openpgp::certificate_limit)
     return fail(Code::too_large, "with what this node holds, the certificate has more than 64 KiB");
   QUORATE_TRY(const Bytes before, store_.releases().certificate(id));
   if (all != before) QUORATE_CHECK(store_.releases().put_certificate(id, all));
-  return trust::Taken{held.signatures.size(), {}, all != before};
+  return trust::Taken{merged.signatures.size(), {}, all != before};
 }
 
 Result<trust::Taken> RootCertificates::take_x509(const Publish& ask, std::uint64_t now_s) {
   if (!ask.signatures.empty())
     return fail(Code::malformed, "a certificate has no signatures beside it");
-  QUORATE_TRY(const x509::Certificate brought, x509::read_certificate(ask.payload));
-  const auto root = std::ranges::find_if(roots_.all(), [&](const auto& one) {
-    return !one.second.record.terms.empty() && one.second.record.public_key() == brought.key;
+  QUORATE_TRY(const x509::Certificate received, x509::read_certificate(ask.payload));
+  const auto root = std::ranges::find_if(roots_.all(), [&](const auto& entry) {
+    return !entry.second.record.terms.empty() && entry.second.record.public_key() == received.key;
   });
   if (root == roots_.all().end())
     return fail(Code::unknown_root, "this node has no root for X.509 with that key");
-  QUORATE_TRY(const x509::Issuer issuer, x509::Issuer::of(*brought.key, root->second.record.terms));
+  QUORATE_TRY(const x509::Issuer issuer, x509::Issuer::of(*received.key, root->second.record.terms));
   QUORATE_CHECK(verify_root_certificate(ask.payload, issuer));
   QUORATE_TRY(const Bytes stored, store_.releases().certificate(root->first));
   // The one that lasts longest; but one whose time is still to come pushes aside none that is in use.
@@ -62,40 +62,40 @@ Result<trust::Taken> RootCertificates::take_x509(const Publish& ask, std::uint64
         validity.valid_after <= now_s + statement::clock_skew_s && now_s < validity.valid_before;
     return std::pair(is_valid, validity.valid_before);
   };
-  const Result<x509::Certificate> held = verify_root_certificate(stored, issuer);
-  if (held && rank(held->validity) >= rank(brought.validity)) return trust::Taken{1, {}};
+  const Result<x509::Certificate> current = verify_root_certificate(stored, issuer);
+  if (current && rank(current->validity) >= rank(received.validity)) return trust::Taken{1, {}};
   QUORATE_CHECK(store_.releases().put_certificate(root->first, ask.payload));
   return trust::Taken{1, {}, true};
 }
 
 Result<std::optional<x509::SignedChain>> RootCertificates::stored_chain(const RootId& id) {
   QUORATE_TRY(const Bytes stored, store_.releases().chain(id));
-  Result<x509::SignedChain> held = x509::decode_chain(stored);
-  if (!held) return std::nullopt;
-  return *std::move(held);
+  Result<x509::SignedChain> decoded = x509::decode_chain(stored);
+  if (!decoded) return std::nullopt;
+  return *std::move(decoded);
 }
 
 // The root's signature is enough: a threshold has checked the chain, and another release of OpenSSL
 // might judge it otherwise.
 Result<trust::Taken> RootCertificates::take_chain(const Publish& ask, std::uint64_t now_s) {
   if (!ask.signatures.empty()) return fail(Code::malformed, "a chain has no signatures beside it");
-  QUORATE_TRY(const x509::SignedChain brought, x509::decode_chain(ask.payload));
-  const Root* const root = roots_.find(brought.root_id);
+  QUORATE_TRY(const x509::SignedChain received, x509::decode_chain(ask.payload));
+  const Root* const root = roots_.find(received.root_id);
   if (root == nullptr || root->record.terms.empty())
     return fail(Code::unknown_root, "this node has no root for X.509 with that id");
   const std::uint64_t latest_s = now_s + statement::clock_skew_s;
   QUORATE_CHECK(x509::verify_chain(ask.payload, root->record.public_key(), latest_s));
-  QUORATE_TRY(const auto held, stored_chain(brought.root_id));
+  QUORATE_TRY(const auto stored, stored_chain(received.root_id));
   // One that came while the clock was wrong does not stand in the way.
-  if (held && held->issued <= latest_s && !replaces(brought, *held)) return trust::Taken{1, {}};
-  QUORATE_CHECK(store_.releases().put_chain(brought.root_id, ask.payload));
+  if (stored && stored->issued <= latest_s && !replaces(received, *stored)) return trust::Taken{1, {}};
+  QUORATE_CHECK(store_.releases().put_chain(received.root_id, ask.payload));
   return trust::Taken{1, {}, true};
 }
 
 Result<bool> RootCertificates::is_known_from_terms(const x509::Chain& chain, const Root& root) {
   QUORATE_TRY(const x509::Terms terms, x509::decode_terms(root.record.terms));
-  QUORATE_TRY(const auto held, stored_chain(root.record.root_id()));
-  return !held && root.life.is_imported() && chain.certificates.size() == 1 &&
+  QUORATE_TRY(const auto stored, stored_chain(root.record.root_id()));
+  return !stored && root.life.is_imported() && chain.certificates.size() == 1 &&
          x509::is_self_signed(chain.certificates.front()) &&
          x509::common_validity(chain) == terms.validity;
 }
@@ -108,11 +108,11 @@ Result<Holding> RootCertificates::held(const WantedHolding& ask) {
     QUORATE_TRY(Bytes chain, store_.releases().chain(id));
     return chain.empty() ? Holding{} : Holding{1, 1, Publish{ask.type, std::move(chain), {}}};
   }
-  QUORATE_TRY(Bytes held, store_.releases().certificate(id));
+  QUORATE_TRY(Bytes stored, store_.releases().certificate(id));
   // One table has both types; no OpenPGP packet begins as DER does.
-  const bool is_x509 = der::Reader(held).is_at(der::Tag::sequence);
-  if (held.empty() || is_x509 != (ask.type == x509::certificate_type)) return Holding{};
-  return Holding{1, 1, Publish{ask.type, std::move(held), {}}};
+  const bool is_x509 = der::Reader(stored).is_at(der::Tag::sequence);
+  if (stored.empty() || is_x509 != (ask.type == x509::certificate_type)) return Holding{};
+  return Holding{1, 1, Publish{ask.type, std::move(stored), {}}};
 }
 
 }  // namespace quorate::node

@@ -15,13 +15,13 @@ constexpr std::uint64_t day_s = std::uint64_t{24} * 3600;
 constexpr std::uint64_t old_clients_remembered_s = 30 * day_s;
 constexpr std::uint64_t client_noted_every_s = 3600;
 
-std::string why_turned_off(const std::string& root, const ceremony::TakenRetirement& taken) {
-  const std::string ends = ceremony::format_minute(taken.ends);
-  if (taken.retirement.what == ceremony::Retirement::What::drill) {
+std::string why_turned_off(const std::string& root, const ceremony::TakenRetirement& shutdown) {
+  const std::string ends = ceremony::format_minute(shutdown.ends);
+  if (shutdown.retirement.what == ceremony::Retirement::What::drill) {
     return "root " + root + " is turned off for a drill until " + ends +
            ": tell its operators that you rely on it";
   }
-  if (taken.ends == ceremony::ends_with_operators_word)
+  if (shutdown.ends == ceremony::ends_with_operators_word)
     return "root " + root + " is being retired: if you rely on it, tell its operators now";
   return "root " + root + " is being retired: if you rely on it, tell its operators before " + ends;
 }
@@ -33,8 +33,8 @@ bool signs_while_turned_off(const ceremony::EpochRecord& record, const Bytes* re
   if (request == nullptr) return true;
   const Result<request::Request> decoded = request::decode(*request);
   if (!decoded) return false;
-  const Result<statement::Statement> asked = statement::parse(decoded->statement);
-  return asked && is_crl(asked->kind);
+  const Result<statement::Statement> stmt = statement::parse(decoded->statement);
+  return stmt && is_crl(stmt->kind);
 }
 
 // A forged certificate may have the number of a true one that is still to come.
@@ -54,15 +54,15 @@ Status Roots::load(const Now& now) {
   if (ceremonies_.take_change() || were_old) {
     std::map<RootId, Root> roots;
     trust::KnownRoots known;
-    for (const auto& [root_name, held] : ceremonies_.roots()) {
-      const RootId& id = held.record.root_id();
-      Root root{held, held.record.signs_in_sessions() ? std::optional(held.record.quorum())
+    for (const auto& [root_name, stored] : ceremonies_.roots()) {
+      const RootId& id = stored.record.root_id();
+      Root root{stored, stored.record.signs_in_sessions() ? std::optional(stored.record.quorum())
                                                       : std::nullopt};
       QUORATE_TRY(const auto seen, store::seen_clients(store_.database(), id));
       for (const SeenClient& client : seen)
         root.seen.emplace(std::pair(client.why, client.identity), client);
       roots.emplace(id, std::move(root));
-      known.emplace(id, trust::KnownRoot{root_name, held.record.purpose, held.life.is_imported()});
+      known.emplace(id, trust::KnownRoot{root_name, stored.record.purpose, stored.life.is_imported()});
     }
     roots_ = std::move(roots);
     held_trust_.know_roots(std::move(known));
@@ -90,9 +90,9 @@ Answered<const Root*> Roots::signer(const RootId& id, std::uint64_t epoch, const
   const Root& root = found->second;
   if (root.state == Root::State::retired) QUORATE_CHECK(root.check_share());
   const bool is_removed = root.state == Root::State::removed;
-  const auto* taken = root.turned_off_by(time_s(journal_, now));
-  if (taken != nullptr && !is_removed && !signs_while_turned_off(root.record, request)) {
-    return refuse(Code::root_retired, why_turned_off(root.record.root, *taken));
+  const auto* shutdown = root.turned_off_by(time_s(journal_, now));
+  if (shutdown != nullptr && !is_removed && !signs_while_turned_off(root.record, request)) {
+    return refuse(Code::root_retired, why_turned_off(root.record.root, *shutdown));
   }
   const std::uint64_t active = root.record.members.epoch;
   if (epoch > active && epoch == root.life.forgotten_epoch &&
@@ -119,30 +119,30 @@ Answered<const Root*> Roots::current_signer(const RootId& id, const Bytes& reque
   return signer(id, root != nullptr ? root->record.members.epoch : 0, &request, now);
 }
 
-void Roots::note_client(const Asked& asked, const Now& now) {
-  const auto* commit = std::get_if<Commit>(&asked.ask);
-  const auto* sign = std::get_if<SignAsk>(&asked.ask);
+void Roots::note_client(const Asked& incoming, const Now& now) {
+  const auto* commit = std::get_if<Commit>(&incoming.ask);
+  const auto* sign = std::get_if<SignAsk>(&incoming.ask);
   if (commit == nullptr && sign == nullptr) return;
   const auto found = roots_.find(commit != nullptr ? commit->root : sign->root);
   if (found == roots_.end()) return;
   Root& root = found->second;
   const std::uint64_t now_s = time_s(journal_, now);
-  const auto* taken = root.turned_off_by(now_s);
-  if (taken != nullptr &&
+  const auto* shutdown = root.turned_off_by(now_s);
+  if (shutdown != nullptr &&
       signs_while_turned_off(root.record, sign != nullptr ? &sign->request : nullptr))
     return;
-  SeenClient seen{taken != nullptr ? SeenClient::Why::turned_away : SeenClient::Why::old_release,
-                  asked.client.bytes(),
-                  taken != nullptr ? taken->retirement.from : root.record.members.epoch, now_s};
+  SeenClient seen{shutdown != nullptr ? SeenClient::Why::turned_away : SeenClient::Why::old_release,
+                  incoming.client.bytes(),
+                  shutdown != nullptr ? shutdown->retirement.from : root.record.members.epoch, now_s};
   const auto before = root.seen.find({seen.why, seen.identity});
   const bool is_noted = before != root.seen.end() && before->second.period == seen.period;
-  if (taken == nullptr && asked.protocol != layout::Protocol::v1) {
+  if (shutdown == nullptr && incoming.protocol != layout::Protocol::v1) {
     // Upgraded; but several machines may share one identity, so not before the old one is quiet.
     if (!is_noted || now_s < before->second.time_s + day_s) return;
     seen.period = 0;
   } else {
     const bool is_left_behind =
-        taken == nullptr && (commit != nullptr ? commit->epoch : sign->epoch) != seen.period;
+        shutdown == nullptr && (commit != nullptr ? commit->epoch : sign->epoch) != seen.period;
     if (is_left_behind || (is_noted && now_s < before->second.time_s + client_noted_every_s))
       return;
   }
@@ -166,14 +166,14 @@ RootLine Roots::line_of(const Root& root, std::uint64_t now_s) const {
   line.life.refresh_due = root.refresh_due(config_.refresh_every_s, now_s);
 
   std::uint64_t last_began = 0;
-  for (const ceremony::TakenRetirement& taken : root.life.retirements) {
-    if (taken.retirement.from <= now_s) last_began = taken.retirement.from;
+  for (const ceremony::TakenRetirement& shutdown : root.life.retirements) {
+    if (shutdown.retirement.from <= now_s) last_began = shutdown.retirement.from;
   }
   if (in_force != nullptr) last_began = in_force->retirement.from;
-  std::erase_if(line.life.retirements, [&](const ceremony::TakenRetirement& taken) {
+  std::erase_if(line.life.retirements, [&](const ceremony::TakenRetirement& shutdown) {
     const bool is_over =
-        taken.retirement.what == ceremony::Retirement::What::drill && taken.ends <= now_s;
-    return taken.retirement.from != last_began && (taken.is_taken_back || is_over);
+        shutdown.retirement.what == ceremony::Retirement::What::drill && shutdown.ends <= now_s;
+    return shutdown.retirement.from != last_began && (shutdown.is_taken_back || is_over);
   });
 
   if (root.seen.empty()) return line;

@@ -48,7 +48,7 @@ class Roots {
                                        const Now& now) const;
 
   // After a client's ask has been answered. Not for guests.
-  void note_client(const Asked& asked, const Now& now);
+  void note_client(const Asked& incoming, const Now& now);
   RootLine line_of(const Root& root, std::uint64_t now_s) const;
   // As the core's calls of these names.
   std::vector<custody::RsaShareRef> rsa_shares() const;

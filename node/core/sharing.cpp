@@ -47,8 +47,8 @@ layout::Hash hash_of_settings(const policy::Policy& policy,
 }
 
 // A step may wait long for the token. Fetching a certificate does not.
-bool is_long_step(const Asked& asked) {
-  const auto* const step = std::get_if<CeremonyAsk>(&asked.ask);
+bool is_long_step(const Asked& incoming) {
+  const auto* const step = std::get_if<CeremonyAsk>(&incoming.ask);
   return step != nullptr && !std::holds_alternative<ceremony::ask::Fetch>(*step);
 }
 
@@ -65,19 +65,19 @@ LockForStart::~LockForStart() {
   if (server_ != nullptr) server_->unlock();
 }
 
-Core::Sharing::Sharing(Core& core, std::unique_ptr<replicas::Replica> replica, ClockWord word)
+Core::Sharing::Sharing(Core& core, std::unique_ptr<replicas::Replica> replica, ClockWord clock_confirmation)
     : core_(core),
       replica_(std::move(replica)),
-      word_(word),
+      word_(clock_confirmation),
       settings_(hash_of_settings(core.policy_.files().policy, core.policy_.files().pinned_keys,
                                  core.config_)) {}
 
-Result<std::unique_ptr<Core::Sharing>> Core::Sharing::open(Core& core, ClockWord word) {
+Result<std::unique_ptr<Core::Sharing>> Core::Sharing::open(Core& core, ClockWord clock_confirmation) {
   const Parts& parts = core.parts_;
   QUORATE_INVARIANT(parts.replica.has_value());
   QUORATE_TRY(auto replica, replicas::Replica::open(parts.store.database(), *core.ledger_,
                                                     parts.entropy, *parts.replica));
-  return std::unique_ptr<Sharing>(new Sharing(core, std::move(replica), word));
+  return std::unique_ptr<Sharing>(new Sharing(core, std::move(replica), clock_confirmation));
 }
 
 Status Core::Sharing::try_to_start(const Now& now) {
@@ -189,19 +189,19 @@ Status Core::Sharing::write_start(const Now& now) {
 
 Slots Core::Sharing::handle(std::span<const Asked> asks, const Now& now,
                             std::vector<RsaWork>* deferred, std::vector<PostponedStep>* postponed) {
-  const bool is_long = std::ranges::any_of(asks, [&](const Asked& asked) {
-    return is_long_step(asked) && !core_.clients_.is_guest(asked.client);
+  const bool is_long = std::ranges::any_of(asks, [&](const Asked& incoming) {
+    return is_long_step(incoming) && !core_.clients_.is_guest(incoming.client);
   });
   Slots slots;
-  std::vector<RsaWork> owed;
+  std::vector<RsaWork> rsa_work;
   std::vector<PostponedStep> waiting;
   const Status served = serve(is_long ? Length::ceremony : Length::usual, now, [&](const Turn&) {
-    slots = core_.answer_all(asks, now, deferred != nullptr ? &owed : nullptr,
+    slots = core_.answer_all(asks, now, deferred != nullptr ? &rsa_work : nullptr,
                              postponed != nullptr ? &waiting : nullptr);
     return Status(Done{});
   });
   if (served) {
-    if (deferred != nullptr) std::ranges::move(owed, std::back_inserter(*deferred));
+    if (deferred != nullptr) std::ranges::move(rsa_work, std::back_inserter(*deferred));
     if (postponed != nullptr) std::ranges::move(waiting, std::back_inserter(*postponed));
     return slots;
   }
@@ -215,32 +215,32 @@ Slots Core::Sharing::handle(std::span<const Asked> asks, const Now& now,
   return refusals;
 }
 
-std::optional<Answer> Core::Sharing::handle_acme(const Asked& asked, const Now& now) {
-  return std::move(handle({&asked, 1}, now, nullptr, nullptr).front());
+std::optional<Answer> Core::Sharing::handle_acme(const Asked& incoming, const Now& now) {
+  return std::move(handle({&incoming, 1}, now, nullptr, nullptr).front());
 }
 
 // Whoever asks how the node is hears why it refuses, and nothing that a failover could take back.
-Answer Core::Sharing::answer_unserved(const Asked& asked, const Error& why, const Now& now) const {
-  if (core_.clients_.is_guest(asked.client)) {
+Answer Core::Sharing::answer_unserved(const Asked& incoming, const Error& reason, const Now& now) const {
+  if (core_.clients_.is_guest(incoming.client)) {
     // The reason names servers and replicas.
-    return Refused{refusal({why.code, "this node can't serve now; its operator sees why"})};
+    return Refused{refusal({reason.code, "this node can't serve now; its operator sees why"})};
   }
   // A leader gives a ceremony up at `rolled_back`, but this one goes on when the database is back.
-  if (why.code == Code::rolled_back && std::holds_alternative<CeremonyAsk>(asked.ask))
-    return Refused{refusal({Code::ledger_unavailable, why.message})};
-  const auto* const ask = std::get_if<Describe>(&asked.ask);
+  if (reason.code == Code::rolled_back && std::holds_alternative<CeremonyAsk>(incoming.ask))
+    return Refused{refusal({Code::ledger_unavailable, reason.message})};
+  const auto* const ask = std::get_if<Describe>(&incoming.ask);
   // An older client would take a description without roots for a node that has none.
-  if (ask == nullptr || !ask->with_replicas) return Refused{refusal(why)};
-  Description description = core_.describer_.describe_from_memory(asked.client, *ask, now);
+  if (ask == nullptr || !ask->with_replicas) return Refused{refusal(reason)};
+  Description description = core_.describer_.describe_from_memory(incoming.client, *ask, now);
   if (!is_memory_durable_) description.roots.clear();
-  description.health = health_unserved(why, now);
+  description.health = health_unserved(reason, now);
   return description;
 }
 
-health::Health Core::Sharing::health_unserved(const Error& why, const Now& now) const {
+health::Health Core::Sharing::health_unserved(const Error& reason, const Now& now) const {
   health::Health out{now.wall_ms / 1000, replica_->faults()};
   if (health::refusing(out.faults, "") == nullptr) {
-    const Error cause = refusal(why).error;
+    const Error cause = refusal(reason).error;
     out.faults.insert(out.faults.begin(), {std::string(name(cause.code)), "", cause.message, true});
   }
   out.replicas = replica_->all();
@@ -306,7 +306,7 @@ Status Core::Sharing::take_policy(PolicyFiles files, const config::NodeConfig& c
   }
   PolicyFiles before = core_.policy_.files();
   const layout::Hash hash_before = settings_;
-  Status taken = in_turn(Length::usual, now, [&](const Turn& turn) -> Status {
+  Status status = in_turn(Length::usual, now, [&](const Turn& turn) -> Status {
     if (turn.settings == settings_) {
       QUORATE_CHECK(prepare_to_serve(turn, now));
       settings_ = next;
@@ -318,11 +318,11 @@ Status Core::Sharing::take_policy(PolicyFiles files, const config::NodeConfig& c
     // This replica does not know the policy that is in force, so it can't record a change from that.
     return turn.settings == next ? Status(Done{}) : write_start(now);
   });
-  if (taken) return taken;
+  if (status) return status;
   // If the commit stands all the same, this replica now has other settings than the node, and says so.
   settings_ = hash_before;
   QUORATE_CHECK(core_.policy_.take_unrecorded(std::move(before)));
-  return taken;
+  return status;
 }
 
 }  // namespace quorate::node

@@ -33,7 +33,7 @@ class LockForStart {
 class Core::Sharing {
  public:
   // The core has its policy. Fails as Replica::open() does.
-  static Result<std::unique_ptr<Sharing>> open(Core& core, ClockWord word);
+  static Result<std::unique_ptr<Sharing>> open(Core& core, ClockWord clock_confirmation);
 
   // Fails only where a node on its own would not start: a clock that is behind, a damaged ledger.
   Status try_to_start(const Now& now);
@@ -41,7 +41,7 @@ class Core::Sharing {
   // As the core's calls of these names.
   Slots handle(std::span<const Asked> asks, const Now& now, std::vector<RsaWork>* deferred,
                std::vector<PostponedStep>* postponed);
-  std::optional<Answer> handle_acme(const Asked& asked, const Now& now);
+  std::optional<Answer> handle_acme(const Asked& incoming, const Now& now);
   bool maintain(const Now& now);
   health::Health report_health(const Now& now);
   Status stop(const Now& now);
@@ -57,7 +57,7 @@ class Core::Sharing {
   using Turn = replicas::Replica::Turn;
   using Work = std::function<Status(const Turn& turn)>;
 
-  Sharing(Core& core, std::unique_ptr<replicas::Replica> replica, ClockWord word);
+  Sharing(Core& core, std::unique_ptr<replicas::Replica> replica, ClockWord clock_confirmation);
 
   Status in_turn(replicas::Length length, const Now& now, const Work& work);
   // The same, for work that needs a replica which has started and has the node's settings.
@@ -67,8 +67,8 @@ class Core::Sharing {
   Status follow_ledger();
   Status write_start(const Now& now);
 
-  Answer answer_unserved(const Asked& asked, const Error& why, const Now& now) const;
-  health::Health health_unserved(const Error& why, const Now& now) const;
+  Answer answer_unserved(const Asked& incoming, const Error& reason, const Now& now) const;
+  health::Health health_unserved(const Error& reason, const Now& now) const;
 
   Core& core_;
   std::unique_ptr<replicas::Replica> replica_;

@@ -39,13 +39,13 @@ Error as_recorded(const Error& cause) {
 void add_keys_of_request(const SignAsk& ask, store::Verdicts::Ahead& ahead) {
   const Result<request::Request> decoded = request::decode(ask.request);
   if (!decoded) return;
-  const Result<statement::Statement> asked = statement::parse(decoded->statement);
-  if (!asked) return;
+  const Result<statement::Statement> stmt = statement::parse(decoded->statement);
+  if (!stmt) return;
   const layout::Hash id = statement::request_id(decoded->statement);
-  ahead.requests.emplace_back(asked->not_after, id);
-  const statement::Kind kind = plain_kind(asked->kind);
+  ahead.requests.emplace_back(stmt->not_after, id);
+  const statement::Kind kind = plain_kind(stmt->kind);
   if (kind == statement::Kind::ssh_user || kind == statement::Kind::ssh_host)
-    ahead.serials.emplace_back(asked->root_id, serial_of(*asked, id));
+    ahead.serials.emplace_back(stmt->root_id, serial_of(*stmt, id));
 }
 
 void refuse_batch(Signing::Batch& batch, const Refused& answer, Slots& slots) {
@@ -60,28 +60,28 @@ signing::RsaContext context_of(const RsaWork& work) {
 Result<std::vector<custody::ProvenPartial>> make_partials(
     std::span<const RsaWork* const> together) {
   const RsaWork& first = *together.front();
-  std::vector<custody::ProvenPartial> made;
+  std::vector<custody::ProvenPartial> results;
   if (first.wants_proof) {
     QUORATE_TRY(custody::ProvenPartial proven,
                 first.custody->rsa_prove(first.share, first.to_be_signed,
                                          signing::proof_context(context_of(first))));
-    made.push_back(std::move(proven));
-    return made;
+    results.push_back(std::move(proven));
+    return results;
   }
   std::vector<ByteView> messages;
   messages.reserve(together.size());
   for (const RsaWork* work : together) messages.emplace_back(work->to_be_signed);
   QUORATE_TRY(std::vector<Bytes> partials, first.custody->rsa_partials(first.share, messages));
-  made.reserve(partials.size());
-  for (Bytes& partial : partials) made.push_back({std::move(partial), std::nullopt});
-  return made;
+  results.reserve(partials.size());
+  for (Bytes& partial : partials) results.push_back({std::move(partial), std::nullopt});
+  return results;
 }
 
-PartialAnswer signed_partial(const RsaWork& work, custody::ProvenPartial made) {
+PartialAnswer signed_partial(const RsaWork& work, custody::ProvenPartial proven) {
   signing::RsaBody body{context_of(work), layout::document(work.to_be_signed), work.share.holder,
-                        std::move(made.partial)};
+                        std::move(proven.partial)};
   PartialAnswer answer{signing::sign(*work.identity, body), work.verdict, {}};
-  body.proof = std::move(made.proof);
+  body.proof = std::move(proven.proof);
   if (body.proof) answer.proof = signing::sign(*work.identity, body);
   return answer;
 }
@@ -101,25 +101,25 @@ custody::Clocks Signing::clocks_for_pairs(const Now& now) const {
 // Points are decoded twice as fast where many are, so this is done before any ask has its turn.
 void Signing::decode_commitments(Batch& batch, std::span<const Asked> asks) {
   std::vector<custody::EncodedSession> sessions;
-  std::vector<std::size_t> places;
+  std::vector<std::size_t> indices;
   batch.commitments.resize(asks.size());
   batch.entries.reserve(asks.size());
-  for (std::size_t place = 0; place < asks.size(); ++place) {
-    const auto* const ask = std::get_if<SignAsk>(&asks[place].ask);
+  for (std::size_t index = 0; index < asks.size(); ++index) {
+    const auto* const ask = std::get_if<SignAsk>(&asks[index].ask);
     if (ask == nullptr) continue;
     if (!ask->commitments) {
-      batch.commitments[place] = Unexpected(ask->commitments.error());
+      batch.commitments[index] = Unexpected(ask->commitments.error());
     } else if (!ask->commitments->empty()) {
       sessions.push_back(
-          {{ask->root, frost::Epoch{ask->epoch}, asks[place].client.bytes()}, *ask->commitments});
-      places.push_back(place);
+          {{ask->root, frost::Epoch{ask->epoch}, asks[index].client.bytes()}, *ask->commitments});
+      indices.push_back(index);
     }
   }
   if (sessions.empty()) return;
   spread_(sessions.size(), [&](std::size_t begin, std::size_t end) {
     auto decoded = custody_.decode_sessions(std::span(sessions).subspan(begin, end - begin));
     for (std::size_t i = begin; i < end; ++i)
-      batch.commitments[places[i]] = std::move(decoded[i - begin]);
+      batch.commitments[indices[i]] = std::move(decoded[i - begin]);
   });
 }
 
@@ -170,24 +170,24 @@ Result<Signing::Session> Signing::check_session(const Root& root, const Point& c
   return Session{*std::move(package), *made_s};
 }
 
-void Signing::begin(Batch& batch, std::size_t place, const Point& client, const SignAsk& ask,
+void Signing::begin(Batch& batch, std::size_t index, const Point& client, const SignAsk& ask,
                     const Now& now, Slots& slots) {
   const Answered<const Root*> found = roots_.signer(ask.root, ask.epoch, &ask.request, now);
   if (!found) {
-    slots[place] = Refused{found.error()};
+    slots[index] = Refused{found.error()};
     return;
   }
   const Root& root = **found;
-  Result<Session> session = check_session(root, client, std::move(batch.commitments[place]), now);
+  Result<Session> session = check_session(root, client, std::move(batch.commitments[index]), now);
   if (!session) {
     Refused answer = Refused{refusal(session.error())};
     answer.fresh = fresh_commitments(root, client, now);
-    slots[place] = std::move(answer);
+    slots[index] = std::move(answer);
     return;
   }
   const Result<std::uint64_t> time_ms = journal_.judging_time_ms(now.wall_ms);
   if (!time_ms) {
-    slots[place] = Refused{refusal(time_ms.error())};
+    slots[index] = Refused{refusal(time_ms.error())};
     return;
   }
   // Verifying what nobody signed costs this node's time, and the client nothing.
@@ -195,21 +195,21 @@ void Signing::begin(Batch& batch, std::size_t place, const Point& client, const 
     QUORATE_REACHED("core: too much evidence of strangers");
     Refusal busy{{Code::busy, "this client brought too much evidence that is nobody's"}};
     busy.wait_s = limits::minute_wait_s;
-    slots[place] = Refused{std::move(busy)};
+    slots[index] = Refused{std::move(busy)};
     return;
   }
-  Entry entry{place, client, ask, root, judge_.judge(root, client, ask, {*time_ms, ticks(now)})};
+  Entry entry{index, client, ask, root, judge_.judge(root, client, ask, {*time_ms, ticks(now)})};
   entry.made_s = session->made_s;
   entry.package = std::move(session->package);
-  Judged& judged = entry.judged;
-  judged.is_of_guest = clients_.is_guest(client);
-  if (judged.waits_for_provider()) {
+  Judged& evaluation = entry.judged;
+  evaluation.is_of_guest = clients_.is_guest(client);
+  if (evaluation.waits_for_provider()) {
     QUORATE_REACHED("core: parked until a provider's keys are there");
     return;  // the place stays empty: it is asked again
   }
-  if (judged.status) {
-    if (const Answered<Done> open = check_limits(entry, now); !open) {
-      slots[place] = Refused{open.error()};
+  if (evaluation.status) {
+    if (const Answered<Done> allowed = check_limits(entry, now); !allowed) {
+      slots[index] = Refused{allowed.error()};
       return;
     }
     // A token that is away costs no nonce: nothing is spent, in the pool or on disk.
@@ -217,23 +217,23 @@ void Signing::begin(Batch& batch, std::size_t place, const Point& client, const 
         root.record.signs_in_sessions() && custody_.health().state == custody::State::ready;
   } else {
     count_stranger(entry, now);
-    judged.status = Unexpected(as_recorded(judged.status.error()));
+    evaluation.status = Unexpected(as_recorded(evaluation.status.error()));
   }
   if (!write_verdict(batch, entry, *time_ms, now, slots)) return;
   // Else a batch of asks for one request would hold as many copies of its verdicts.
-  judged.earlier = std::vector<StoredVerdict>();
-  judged.earlier_of_first = std::vector<StoredVerdict>();
+  evaluation.earlier = std::vector<StoredVerdict>();
+  evaluation.earlier_of_first = std::vector<StoredVerdict>();
   batch.entries.push_back(std::move(entry));
 }
 
 // False where the ask has its answer already, and gets none from the batch's commit.
 bool Signing::write_verdict(Batch& batch, Entry& entry, std::uint64_t time_ms, const Now& now,
                             Slots& slots) {
-  Judged& judged = entry.judged;
+  Judged& evaluation = entry.judged;
   std::optional<VerdictWriter::Spent> spent;
   if (entry.spends) spent = {entry.made_s, entry.own().hiding.bytes()};
   if (const Status written =
-          verdict_writer_.write(judged, entry.root, spent, batch.transaction, time_ms, now);
+          verdict_writer_.write(evaluation, entry.root, spent, batch.transaction, time_ms, now);
       !written) {
     const Refused answer = Refused{refusal(written.error())};
     if (written.error().code == Code::nonce_spent) {
@@ -244,10 +244,10 @@ bool Signing::write_verdict(Batch& batch, Entry& entry, std::uint64_t time_ms, c
     slots[entry.place] = answer;
     return false;
   }
-  if (!judged.verdict) {
+  if (!evaluation.verdict) {
     QUORATE_REACHED("core: refusal only counted");
     verdict_writer_.count_refusal(now);
-    slots[entry.place] = judged.refused();
+    slots[entry.place] = evaluation.refused();
     return false;
   }
   return true;
@@ -255,14 +255,14 @@ bool Signing::write_verdict(Batch& batch, Entry& entry, std::uint64_t time_ms, c
 
 // Of a request that was not approved.
 void Signing::count_stranger(const Entry& entry, const Now& now) {
-  const Judged& judged = entry.judged;
-  const bool is_stranger = !judged.requester && number(judged.status.error().code) >= 200 &&
-                           number(judged.status.error().code) < 300;
+  const Judged& evaluation = entry.judged;
+  const bool is_unauthenticated = !evaluation.requester && number(evaluation.status.error().code) >= 200 &&
+                           number(evaluation.status.error().code) < 300;
   // A front end speaks for many, of whom none may shut the others out. Its validation results have
   // a limit.
-  const bool is_subscriber = judged.way == policy::Way::finalize &&
+  const bool is_subscriber = evaluation.way == policy::Way::finalize &&
                              clients_.has_role(entry.client, config::ClientRole::acme);
-  if (is_stranger && !is_subscriber) {
+  if (is_unauthenticated && !is_subscriber) {
     (void)strangers_.count(entry.client.bytes(), limits::strangers_a_minute, ticks(now));
   }
 }
@@ -272,11 +272,11 @@ Answered<Done> Signing::check_limits(const Entry& entry, const Now& now) {
   std::ranges::copy(entry.judged.request_id, session_key.begin());
   std::ranges::copy(entry.client.bytes(), session_key.begin() + 32);
   const ceremony::Side& quorum = entry.root.record.members;
-  const std::size_t most_sessions = 5 * quorum.members.size() - quorum.threshold + 1;
-  if (!sessions_.count(session_key, most_sessions, ticks(now))) {
+  const std::size_t max_sessions = 5 * quorum.members.size() - quorum.threshold + 1;
+  if (!sessions_.count(session_key, max_sessions, ticks(now))) {
     QUORATE_REACHED("core: too many sessions");
     return refuse(Code::too_many_sessions,
-                  "this client opened " + std::to_string(most_sessions) +
+                  "this client opened " + std::to_string(max_sessions) +
                       " sessions for this request within ten minutes; wait, or ask anew");
   }
   const std::string& person = entry.judged.requester->person;
@@ -308,19 +308,19 @@ void Signing::commit_batch(Batch& batch, const Now& now, Slots& slots) {
 
 void Signing::answer_durable(Batch& batch, const Now& now, Slots& slots) {
   std::map<RootId, std::vector<Entry*>> approved;
-  std::vector<Entry*> of_rsa;
+  std::vector<Entry*> rsa_entries;
   ledger::Ledger::RangeRoots read;
   for (Entry& entry : batch.entries) {
-    Judged& judged = entry.judged;
-    auto receipt = journal_.receipt(judged.leaf, &read);
+    Judged& evaluation = entry.judged;
+    auto receipt = journal_.receipt(evaluation.leaf, &read);
     if (!receipt) {
       slots[entry.place] = Refused{refusal(receipt.error())};
       continue;
     }
-    judged.verdict->receipt = *std::move(receipt);
-    if (!judged.status) {
-      journal_.sign(*judged.verdict);
-      slots[entry.place] = judged.refused();
+    evaluation.verdict->receipt = *std::move(receipt);
+    if (!evaluation.status) {
+      journal_.sign(*evaluation.verdict);
+      slots[entry.place] = evaluation.refused();
     } else if (entry.root.record.signs_in_sessions() && !entry.spends) {
       QUORATE_REACHED("core: token away when the verdict was written");
       slots[entry.place] =
@@ -328,12 +328,12 @@ void Signing::answer_durable(Batch& batch, const Now& now, Slots& slots) {
     } else {
       switch (entry.root.record.algorithm()) {
         case ceremony::Algorithm::ed25519: approved[entry.ask.root].push_back(&entry); break;
-        case ceremony::Algorithm::rsa: journal_.sign(*judged.verdict); of_rsa.push_back(&entry);
+        case ceremony::Algorithm::rsa: journal_.sign(*evaluation.verdict); rsa_entries.push_back(&entry);
       }
     }
   }
   for (const auto& [root, entries] : approved) sign_partials(entries, now, slots);
-  sign_rsa(batch, of_rsa, slots);
+  sign_rsa(batch, rsa_entries, slots);
 }
 
 Refused Signing::refused_after_approval(Entry& entry, const Error& error, const Now& now) {
@@ -357,19 +357,19 @@ void Signing::sign_partials(std::span<Entry* const> entries, const Now& now, Slo
                           ? 0
                           : fresh_pairs});
   }
-  auto made = custody_.frost_partials(root.share_ref(), orders, clocks_for_pairs(now), spread_);
+  auto partials = custody_.frost_partials(root.share_ref(), orders, clocks_for_pairs(now), spread_);
   const ByteArray<16> boot = custody_.nonce_boot_id();
   const RootId root_id = root.record.root_id();
   spread_(entries.size(), [&](std::size_t begin, std::size_t end) {
     std::vector<PartialAnswer*> brief;
     for (std::size_t i = begin; i < end; ++i) {
-      if (!made[i]) continue;
+      if (!partials[i]) continue;
       Entry& entry = *entries[i];
       auto& answer = std::get<PartialAnswer>(slots[entry.place].emplace(PartialAnswer{}));
       answer.partial.body =
-          signing::encode({signing::session(root_id, orders[i].package), made[i]->partial});
+          signing::encode({signing::session(root_id, orders[i].package), partials[i]->partial});
       if (entry.ask.is_brief) {
-        answer.brief = signing::Brief{{}, made[i]->group_commitment};
+        answer.brief = signing::Brief{{}, partials[i]->group_commitment};
         brief.push_back(&answer);
       } else {
         answer.partial.signature =
@@ -377,14 +377,14 @@ void Signing::sign_partials(std::span<Entry* const> entries, const Now& now, Slo
         journal_.sign(*entry.judged.verdict);
       }
       answer.verdict = record::encode(*entry.judged.verdict);
-      if (!made[i]->fresh.empty())
-        answer.fresh = {root_id, root.record.members.epoch, boot, std::move(made[i]->fresh)};
+      if (!partials[i]->fresh.empty())
+        answer.fresh = {root_id, root.record.members.epoch, boot, std::move(partials[i]->fresh)};
     }
     sign_as_one_slice(identity_, brief);
   });
   for (std::size_t i = 0; i < entries.size(); ++i) {
-    if (!made[i])
-      slots[entries[i]->place] = refused_after_approval(*entries[i], made[i].error(), now);
+    if (!partials[i])
+      slots[entries[i]->place] = refused_after_approval(*entries[i], partials[i].error(), now);
   }
 }
 
@@ -445,7 +445,7 @@ Answered<const Root*> Signing::admit_commit(const Point& client, const Commit& a
 
 // A client sends such an ask with each request to a node that was slow. If each cost a sync and an
 // unsealing, that node would stay slow.
-void Signing::answer_commits(std::span<const Asked> asks, std::span<const std::size_t> places,
+void Signing::answer_commits(std::span<const Asked> asks, std::span<const std::size_t> indices,
                              const Now& now, Slots& slots) {
   struct OfRoot {
     const Root* root = nullptr;
@@ -453,7 +453,7 @@ void Signing::answer_commits(std::span<const Asked> asks, std::span<const std::s
     std::vector<custody::NonceOrder> orders;
   };
   std::map<RootId, OfRoot> admitted;
-  for (const std::size_t index : places) {
+  for (const std::size_t index : indices) {
     const Point& client = asks[index].client;
     const auto& ask = std::get<Commit>(asks[index].ask);
     const Answered<const Root*> root = admit_commit(client, ask, now);
@@ -469,14 +469,14 @@ void Signing::answer_commits(std::span<const Asked> asks, std::span<const std::s
                                                   : ask.count});
   }
   for (const auto& [id, of_root] : admitted) {
-    auto made =
+    auto commitments =
         custody_.frost_nonces(of_root.root->share_ref(), of_root.orders, clocks_for_pairs(now));
     QUORATE_IF_PLANTED(nonces_on_disk, PlantedInCore::save_nonces(store_, custody_));
-    for (std::size_t i = 0; i < made.size(); ++i) {
+    for (std::size_t i = 0; i < commitments.size(); ++i) {
       slots[of_root.places[i]] =
-          made[i] ? Answer(Commitments{id, of_root.root->record.members.epoch,
-                                       custody_.nonce_boot_id(), *std::move(made[i])})
-                  : Answer(Refused{refusal(made[i].error())});
+          commitments[i] ? Answer(Commitments{id, of_root.root->record.members.epoch,
+                                       custody_.nonce_boot_id(), *std::move(commitments[i])})
+                  : Answer(Refused{refusal(commitments[i].error())});
     }
   }
 }
@@ -490,14 +490,14 @@ bool RsaWork::goes_with(const RsaWork& other) const {
 std::vector<Answer> compute_partials(std::span<const RsaWork* const> together) {
   for (const RsaWork* work : together.subspan(1))
     QUORATE_INVARIANT(together.front()->goes_with(*work));
-  Result<std::vector<custody::ProvenPartial>> made = make_partials(together);
+  Result<std::vector<custody::ProvenPartial>> partials = make_partials(together);
   std::vector<Answer> answers;
   answers.reserve(together.size());
   for (std::size_t i = 0; i < together.size(); ++i) {
-    if (made) {
-      answers.emplace_back(signed_partial(*together[i], std::move((*made)[i])));
+    if (partials) {
+      answers.emplace_back(signed_partial(*together[i], std::move((*partials)[i])));
     } else {
-      answers.emplace_back(Refused{refusal(made.error()), {}, together[i]->verdict});
+      answers.emplace_back(Refused{refusal(partials.error()), {}, together[i]->verdict});
     }
   }
   return answers;

@@ -103,13 +103,13 @@ class Signing {
   // judged: a request that is passed over costs a query of its own later.
   void read_ahead(const Batch& batch, std::span<const Asked> asks, const Guests& guests,
                   const Now& now);
-  void begin(Batch& batch, std::size_t place, const ed25519::Point& client, const SignAsk& ask,
+  void begin(Batch& batch, std::size_t index, const ed25519::Point& client, const SignAsk& ask,
              const Now& now, Slots& slots);
   bool write_verdict(Batch& batch, Entry& entry, std::uint64_t time_ms, const Now& now,
                      Slots& slots);
   void commit_batch(Batch& batch, const Now& now, Slots& slots);
   // The asks at these places are for commitments.
-  void answer_commits(std::span<const Asked> asks, std::span<const std::size_t> places,
+  void answer_commits(std::span<const Asked> asks, std::span<const std::size_t> indices,
                       const Now& now, Slots& slots);
 
  private:

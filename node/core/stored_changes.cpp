@@ -11,8 +11,8 @@ namespace {
 constexpr std::uint64_t chain_row = 0;
 constexpr std::uint64_t changes_per_page = 256;
 
-Unexpected<Error> damaged_changes(const std::string& why) {
-  return fail(Code::io, "the stored changes of people and policy are damaged: " + why);
+Unexpected<Error> damaged_changes(const std::string& reason) {
+  return fail(Code::io, "the stored changes of people and policy are damaged: " + reason);
 }
 
 }  // namespace
@@ -38,7 +38,7 @@ Status StoredChanges::read_later_rows() {
       const Result<changes::Pack> pack = changes::decode_pack(row);
       auto verified = pack ? set_.verify(*pack) : Unexpected(pack.error());
       if (!verified) return damaged_changes(verified.error().message);
-      for (changes::VerifiedChange& one : *verified) remember(std::move(one));
+      for (changes::VerifiedChange& change : *verified) remember(std::move(change));
     }
     if (rows.size() < changes_per_page) return Done{};
   }
@@ -62,9 +62,9 @@ Status StoredChanges::read() {
 }
 
 Status StoredChanges::add(std::vector<changes::VerifiedChange> verified) {
-  for (changes::VerifiedChange& one : verified) {
-    const layout::Hash id = one.id;
-    remember(std::move(one));
+  for (changes::VerifiedChange& change : verified) {
+    const layout::Hash id = change.id;
+    remember(std::move(change));
     QUORATE_CHECK(store_.put_fact(row_name(set_.size()), set_.packs({id}).front()));
   }
   return store_.put_fact(row_name(chain_row), chain_);

@@ -25,7 +25,7 @@ class VerdictWriter {
 
   // Sets `judged.verdict`, unless it is a refusal that gets no record. It begins `transaction` where
   // that is needed and empty. The caller seals the journal and commits.
-  Status write(Judged& judged, const Root& root, const std::optional<Spent>& spent,
+  Status write(Judged& evaluation, const Root& root, const std::optional<Spent>& spent,
                std::optional<store::Transaction>& transaction, std::uint64_t time_ms,
                const Now& now);
 
@@ -35,13 +35,13 @@ class VerdictWriter {
   Status record_count(const Now& now);
 
  private:
-  [[nodiscard]] bool may_record(const Judged& judged, const Now& now);
-  Status write_new_verdict(Judged& judged, const Root& root, std::uint64_t revocation,
+  [[nodiscard]] bool may_record(const Judged& evaluation, const Now& now);
+  Status write_new_verdict(Judged& evaluation, const Root& root, std::uint64_t revocation,
                            const Now& now);
-  Status renew_approval(StoredVerdict before, const Judged& judged);
-  Status apply_approval(const Judged& judged, std::uint64_t time_ms);
-  Status remember_release(const Judged& judged, std::uint64_t time_ms);
-  Status remember_server(const Judged& judged, std::uint64_t now_s);
+  Status renew_approval(StoredVerdict before, const Judged& evaluation);
+  Status apply_approval(const Judged& evaluation, std::uint64_t time_ms);
+  Status remember_release(const Judged& evaluation, std::uint64_t time_ms);
+  Status remember_server(const Judged& evaluation, std::uint64_t now_s);
 
   store::Store& store_;
   Journal& journal_;
