@@ -105,8 +105,8 @@ Answered<Done> AcmeOrders::begin_validation(const Asked& incoming, const Now& no
   return Done{};
 }
 
-// An order stays with the nodes that stamped it. So a node that would not sign must not stamp, or
-// the front end would not turn to another root.
+// An order is tied to the nodes that stamped it. A node that could not sign must therefore refuse
+// to stamp, while the front end can still fall back to another root.
 Answered<const Root*> AcmeOrders::root_for_order(const statement::Statement& trial,
                                                  const Now& now) {
   const Bytes no_crl;

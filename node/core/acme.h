@@ -1,5 +1,11 @@
-// What a front end asks before a certificate: stamps on its orders, and validations of their names
-// (docs/protocol/acme.md). Neither writes anything.
+// The node does not trust an ACME front end to check control of a name. `AcmeOrders` handles the
+// two calls that a front end must make before it requests a certificate (docs/protocol/acme.md):
+// - `Stamp` checks a new order against the policy, and signs it with the node's identity key.
+// - `Validate` checks the challenge for one name through the node's own prober, and signs the
+//   result.
+//
+// Both require the client role `acme`. Neither writes to the database: the front end presents the
+// signed stamps and results as evidence in its signing request.
 
 #pragma once
 
@@ -27,10 +33,11 @@ class AcmeOrders {
         roots_(roots),
         judge_(judge) {}
 
-  // For a Stamp or a Validate. None: the validation is under way, and ends in take_actions().
+  // Handles a `Stamp` or `Validate`. Returns nothing if a validation has started, in which case its
+  // result will come from `take_actions()`.
   std::optional<Answer> answer(const Asked& incoming, const Now& now);
 
-  // As the core's calls of these names.
+  // See `Core::take_validation_actions()`, `Core::probed()` and `Core::prober_checked()`.
   ValidationActions take_actions() { return validations_.take_actions(); }
   void probed(std::uint64_t ticket, const Result<Bytes>& answer, const Now& now);
   void prober_checked(Status reached) { prober_ = std::move(reached); }
@@ -40,7 +47,8 @@ class AcmeOrders {
  private:
   Answered<Stamped> stamp(const ed25519::Point& client, const Stamp& ask, const Now& now);
   Answered<Done> begin_validation(const Asked& incoming, const Now& now);
-  // `trial` is the statement that would follow from the order.
+  // Returns the order's root if this node could validate and sign now. `trial` is the statement
+  // that the order would lead to.
   Answered<const Root*> root_for_order(const statement::Statement& trial, const Now& now);
 
   const config::NodeConfig& config_;
@@ -54,7 +62,7 @@ class AcmeOrders {
   Judge& judge_;
   Validations validations_{identity_};
   Status prober_ = Done{};
-  RateLimiter stamps_ = limits::per_minute();  // per client, as the next
+  RateLimiter stamps_ = limits::per_minute();  // both limiters are per client
   RateLimiter asked_validations_ = limits::per_minute();
 };
 

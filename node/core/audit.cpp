@@ -36,7 +36,7 @@ Result<HistoryAnswer> Audit::answer(const Point& client, const History& ask) {
 }
 
 Result<Cosigned> Audit::answer(const Cosign& ask, const Now& now) {
-  std::set<Point> members;  // of all roots that are this node's too
+  std::set<Point> members;  // the other members of all of this node's roots
   for (const auto& [id, root] : roots_.all()) {
     for (const ceremony::Member& member : root.record.members.members) {
       if (!clients_.is_self(member.identity)) members.insert(member.identity);

@@ -1,4 +1,6 @@
-// What auditors and other nodes get to see of the ledger.
+// The calls that let others check a ledger. Reading this node's records and stored statements
+// requires the client role `auditor`. Cosigning needs no role, but the node cosigns only the
+// checkpoints of nodes with which it shares a root.
 
 #pragma once
 
@@ -20,7 +22,7 @@ class Audit {
 
   Result<HistoryAnswer> answer(const ed25519::Point& client, const History& ask);
   Result<Cosigned> answer(const Cosign& ask, const Now& now);
-  // The statement of a release, by its request id.
+  // Returns the stored or archived statement of a release. `ask.root` holds its request id.
   Result<Holding> held_statement(const ed25519::Point& client, const WantedHolding& ask);
 
  private:

@@ -65,7 +65,7 @@ void Cards::describe_self(const config::NodeConfig& config, std::uint64_t now_s)
   if (!next) return;
   next->issued_s = std::max(now_s, next == last_signed_ ? last_s : last_s + 1);
   Result<layout::Signed> signed_card = card::sign(*next, identity_);
-  if (!signed_card) return;  // node.toml may have names and hosts that no card can have
+  if (!signed_card) return;  // node.toml allows names and hosts that a card does not
   own_ = *std::move(signed_card);
   last_signed_ = std::move(next);
 }

@@ -1,5 +1,6 @@
-// The cards that a node passes on, so that clients' rosters can follow a change of members: its own,
-// and those of its partners that clients brought. A card grants nothing, since channels are pinned.
+// When the members of a root change, clients need the new nodes' addresses for their rosters. Each
+// node therefore serves self-signed cards: its own, and those of its partner nodes that clients
+// have delivered. A card grants no authority, because connections are pinned to identity keys.
 
 #pragma once
 
@@ -15,46 +16,50 @@
 
 namespace quorate::node {
 
-inline constexpr std::size_t most_cards = 256;  // with the node's own
-// A card from further in the future would keep out all that its node signs until then.
+inline constexpr std::size_t most_cards = 256;  // including the node's own card
+// How far in the future a card may be dated. The newest card wins, so a future-dated card blocks
+// its node's updates until that time.
 inline constexpr std::uint64_t card_ahead_s = 86'400;
 
-// The card that node.toml implies. None: the node listens on every address, and `address` is not set.
-// It has a web address only if the status page is public.
+// Builds this node's card from node.toml. Returns nothing if the node listens on a wildcard address
+// and `address` is not set. The card has a web address only if the status page is public.
 std::optional<card::NodeCard> implied_card(const config::NodeConfig& config,
                                            const ed25519::Point& identity,
                                            const ed25519::Point& cosigner, std::uint64_t issued_s);
 
-// The stored cards of other nodes. One that does not verify is passed over. Fails with `io`.
+// Returns the stored cards of other nodes, skipping any that do not verify. Fails with `io`.
 Result<std::vector<card::NodeCard>> read_cards(store::Store& store);
 
 class Cards {
  public:
-  // All three outlive the object.
+  // All three arguments must outlive this object.
   Cards(store::Store& store, const ed25519::SigningKey& identity, const ed25519::Point& cosigner)
       : store_(store), identity_(identity), cosigner_(cosigner) {}
 
-  // First, and again where another replica may have written, or a failed commit may stand. The own
-  // card stays. Fails with `io`.
+  // Reads the other nodes' cards from the database. Call it at startup, and again if another
+  // replica may have written or a failed commit may have taken effect. This node's own card is
+  // unaffected. Fails with `io`.
   Status load();
 
-  // Before describe_self(): a new address gets a later time than this card has, even within the same
-  // second. A card that is too far ahead for anybody to take is passed over.
+  // Supplies the last card that this node signed, so that a changed card gets a later timestamp
+  // even within the same second. Call it before `describe_self()`. A card dated too far ahead for
+  // anybody to accept is ignored.
   void continue_after(const card::NodeCard& earlier, std::uint64_t now_s);
 
-  // Signs a card, unless the last one says the same. The own card is not in the database, so a
-  // restored one leaves no old address in force.
+  // Signs a new card for this node, unless the current one has the same contents. The card is not
+  // stored in the database, so restoring a backup cannot bring back an old address.
   void describe_self(const config::NodeConfig& config, std::uint64_t now_s);
 
-  // Keeps the newest card of each of `partners`, the earlier ones first if they are too many, and
-  // forgets all others. Cards of strangers, of another quorum or from the future are passed over.
-  // Fails as card::verify() and with `io`; then nothing has changed.
+  // Stores the newest card of each node in `partners`, and drops all other cards. If there are too
+  // many, earlier entries of `partners` have priority. Cards of another quorum, or dated more than
+  // `card_ahead_s` ahead, are ignored. Fails with `io` or an error of `card::verify()`, and then
+  // leaves the cards unchanged.
   Status take(std::span<const layout::Signed> received, std::span<const ed25519::Point> partners,
               const std::string& quorum, std::uint64_t now_s);
 
   const std::optional<layout::Signed>& own() const { return own_; }
   std::vector<card::NodeCard> of_others() const;
-  std::vector<layout::Signed> all() const;  // the own first
+  std::vector<layout::Signed> all() const;  // this node's card comes first
   std::vector<layout::Signed> own_and(const std::set<ed25519::Point>& nodes) const;
 
  private:

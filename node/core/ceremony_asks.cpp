@@ -38,7 +38,7 @@ Answered<Given> CeremonyAsks::answer(const Point& client, const Give& ask, const
     return limits::too_often("carries hand-overs");
   QUORATE_TRY(Given response, handovers_.give(ask, time_s(journal_, now), in_force_.changes()));
   if (changes_in(response.part)) QUORATE_CHECK(clients_.check_may_read_changes(client));
-  // What was released may be nobody else's business before it is published.
+  // The names of signed releases may be confidential until the releases are published.
   if (handover::is_part_of_names(response.part) && !clients_.is_operator_or_auditor(client)) {
     return refuse(
         Code::requester_not_allowed,
@@ -53,7 +53,8 @@ Answered<Lacking> CeremonyAsks::answer(const Point& client, const Take& ask, con
     return limits::too_often("carries hand-overs");
   const auto take_part = [&](const handover::Published& part) -> Status {
     const auto accepted = publishing_.take(client, {part.type, part.payload, part.signatures}, now);
-    // A chain that a wrong clock let in at the giver is no reason to distrust its note.
+    // Tolerate `not_yet`. The giving node may have accepted a future-dated chain under a wrong
+    // clock, which is no reason to reject its hand-over note.
     if (accepted || accepted.error().code != Code::not_yet) QUORATE_CHECK(accepted);
     return Done{};
   };

@@ -1,5 +1,9 @@
-// Who may ask which step of a ceremony or a hand-over, and how often. A certificate is for everybody
-// to fetch and to bring: when a leader dies, the next client that wants a signature finishes its round.
+// Access control and rate limits for ceremony and hand-over calls. node/ceremony validates and
+// performs the steps themselves.
+//
+// Only the node itself and clients with the role `operator` may lead a ceremony. Other clients may
+// still fetch and deliver its signed transcript, so that if the leader dies, the next client that
+// wants a signature can finish the last round.
 
 #pragma once
 
@@ -20,7 +24,7 @@ class CeremonyAsks {
         roots_(roots),
         publishing_(publishing) {}
 
-  // `job` as for Ceremonies::answer().
+  // See `Ceremonies::answer()` for `job`.
   Answered<CeremonyAnswer> answer(const ed25519::Point& client, const CeremonyAsk& ask,
                                   const Now& now, std::optional<BackgroundJob>* job);
   Answered<Given> answer(const ed25519::Point& client, const Give& ask, const Now& now);
@@ -34,7 +38,7 @@ class CeremonyAsks {
   HandOvers& handovers_;
   Roots& roots_;
   Publishing& publishing_;
-  RateLimiter fetches_ = limits::per_minute();  // per client, as the next two
+  RateLimiter fetches_ = limits::per_minute();  // all three limiters are per client
   RateLimiter refused_certificates_ = limits::per_minute();
   RateLimiter notes_ = limits::per_minute();
 };

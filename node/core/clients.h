@@ -1,5 +1,8 @@
-// Who a key is to this node, and which keys may connect. The core checks each ask by the same rule, so
-// a connection that is still open after a reload gains nothing by it.
+// Maps the identity key of a connection to a client and its roles. `Admission` decides who may
+// connect, and the core checks every call again through `Clients`. A client that a reload has
+// removed therefore gains nothing by keeping its connection open.
+//
+// A client is distinct from a requester, who is authenticated by the evidence in a signing request.
 
 #pragma once
 
@@ -10,14 +13,15 @@
 
 namespace quorate::node {
 
-// By the configuration and the changes in force.
+// A live view of the clients in the local configuration and in the signed changes.
 class Clients {
  public:
   Clients(const config::NodeConfig& config, const PolicyInForce& in_force,
           const ed25519::Point& self)
       : config_(config), in_force_(in_force), self_(self) {}
 
-  // Null if neither has the key. A local client hides a shared one.
+  // Returns the client with this key, or null. Local clients take precedence over shared clients,
+  // and shared clients over invitation tokens.
   const config::Client* find(const ed25519::Point& key) const {
     const config::Client* const local = config_.find_client(key);
     if (local != nullptr || in_force_.merged() == nullptr) return local;
@@ -27,7 +31,8 @@ class Clients {
     const auto token = in_force_.merged()->tokens().find(key);
     return token == in_force_.merged()->tokens().end() ? nullptr : &token->second.client;
   }
-  // Null unless the key is only a token's.
+  // Returns the invitation token with this key. Returns null if there is none, or if the key also
+  // belongs to a regular client or to this node.
   const policy::TokenClient* token(const ed25519::Point& key) const {
     if (in_force_.merged() == nullptr || is_self(key)) return nullptr;
     const auto& tokens = in_force_.merged()->tokens();
@@ -37,7 +42,8 @@ class Clients {
   bool admits_guests() const {
     return in_force_.policy().admits_guests() || !config_.offer.empty();
   }
-  // Under its own key the program asks for its status page, and hands in its operator's word.
+  // The node program calls the core under its own key to build the status page and to submit its
+  // operator's confirmations.
   bool is_self(const ed25519::Point& key) const { return key == self_; }
   bool is_guest(const ed25519::Point& key) const { return find(key) == nullptr && !is_self(key); }
   bool has_role(const ed25519::Point& key, config::ClientRole role) const {
@@ -48,7 +54,7 @@ class Clients {
     return has_role(key, config::ClientRole::operator_) ||
            has_role(key, config::ClientRole::auditor);
   }
-  // Changes name everybody, with their keys and groups.
+  // Reading changes is restricted because they list every person with their keys and groups.
   Status check_may_read_changes(const ed25519::Point& key) const {
     const config::Client* const known = find(key);
     const auto is_in = [&](const char* group) {
@@ -69,10 +75,11 @@ class Clients {
 
 enum class Admitted {
   no,
-  guest,  // may describe and visit, and with a pass have one request signed
-  known   // a client of the configuration
+  guest,  // may call `Describe` and `Visit`, and with a pass have one request signed
+  known  // a local or shared client, or an invitation token
 };
 
+// A snapshot of who may connect, for use outside the core's thread.
 struct Admission {
   std::set<ed25519::Point> clients;
   bool admits_guests = false;

@@ -27,8 +27,9 @@ Result<ByteArray<32>> id(const std::string& field, std::string_view label) {
   return out;
 }
 
-// Nobody honest needs more, and each costs work before anything is judged: a quorum has at most 64
-// members, a member sends at most one message of a step, and evidence is a handful of them.
+// Limits on repeated fields, whose elements cost work before the call is authorized. Honest clients
+// stay within them: a quorum has at most 64 members, each sends at most one message per ceremony
+// step, and ceremony evidence consists of a few such messages.
 constexpr int most_commitments = 64;
 constexpr int most_messages = 128;
 constexpr int most_published = 16;

@@ -1,4 +1,5 @@
-// Between the wire's messages (proto/wire/quorate.proto) and the core's (node/core/message.h).
+// Converts between the Protobuf messages on the wire (proto/wire/quorate.proto) and the core's own
+// types (node/core/message.h), so that the rest of the core does not handle Protobuf.
 
 #pragma once
 
@@ -8,9 +9,9 @@
 
 namespace quorate::node {
 
-// The message was decoded strictly (proto/wire/decode.h); here its bytes become keys, points and
-// ids. Fails with the code that the client is answered with: `malformed`, or `unknown_kind` for
-// what this release does not answer.
+// Converts an untrusted message that has passed strict parsing (proto/wire/decode.h), checking the
+// lengths of ids and the sizes of lists. Fails with the code to send to the client, such as
+// `malformed` or `too_large`.
 Result<Ask> decode(const wire::v1::Ask& message);
 
 wire::v1::Answer encode(const Answer& answer);

@@ -17,7 +17,8 @@ using ed25519::Point;
 
 namespace {
 
-// Less than a day is usual: the node was stopped for the operator to vouch.
+// Returns a warning if --accept-clock has advanced the pruning horizon by more than a day. A
+// smaller step is normal, because the operator has to stop the node to pass that flag.
 std::optional<std::string> warning_of_raising(std::uint64_t from_ms, std::uint64_t to_ms) {
   constexpr std::uint64_t day_ms = std::uint64_t{24} * 60 * limits::minute_ms;
   if (to_ms <= from_ms + day_ms) return std::nullopt;
@@ -38,7 +39,7 @@ Answer as_answer(Result<T> result) {
   return *std::move(result);
 }
 
-// None while a provider's keys are being fetched.
+// Like `as_answer()`, but returns nothing if the call must wait for an OIDC provider's keys.
 template <typename T>
 std::optional<Answer> unless_parked(Answered<T> answered) {
   if (answered) return Answer(*std::move(answered));
@@ -111,11 +112,13 @@ Status Core::begin_serving(const Now& now, ClockWord clock_confirmation) {
   QUORATE_TRY(store::Transaction transaction, store_.begin());
   QUORATE_CHECK(migration::upgrade(store_, found.size, std::min(latest, now.wall_ms)));
   QUORATE_CHECK(maintenance_.begin(moment));
-  // They would not refill until the clock is where it wrongly was.
+  // Rate-limit buckets with a timestamp in the future were used while the clock was wrong. Reset
+  // them, because they would not refill until the corrected clock reached that time.
   if (is_vouched) QUORATE_CHECK(store_.buckets().forget_used(now.wall_ms + 1));
   QUORATE_CHECK(record_start(now));
   QUORATE_CHECK(transaction.commit());
-  // Afterwards, because SQLite writes nothing more in a transaction that has met a damaged page.
+  // Serials are loaded after the commit, because SQLite refuses further writes in a transaction
+  // that has read a damaged page.
   QUORATE_CHECK(store_.verdicts().serials().load());
   update_packs();
   if (auto warning = maintenance_.warning_of_lowering()) alarms_.push_back(*std::move(warning));
@@ -123,8 +126,8 @@ Status Core::begin_serving(const Now& now, ClockWord clock_confirmation) {
     if (auto warning = warning_of_raising(horizon_ms.value_or(latest), now.wall_ms))
       alarms_.push_back(*std::move(warning));
   }
-  // What expired meanwhile ends after the start: nothing stands between a stop and what the start
-  // found.
+  // Ceremonies that expired during the downtime are ended only now, so that no ledger record falls
+  // between the previous stop record and this start record.
   QUORATE_CHECK(ceremonies_.tidy(now.wall_ms));
   QUORATE_CHECK(roots_.load(now));
   QUORATE_IF_PLANTED(nonces_on_disk, PlantedInCore::restore_nonces(store_, parts_.custody));
@@ -157,7 +160,7 @@ Status Core::reload(Result<PolicyFiles> files, const config::NodeConfig& config,
   return status;
 }
 
-// Only the policy can fail to be taken, so it goes first.
+// Applying the policy is the only step that can fail. It comes first to keep the reload atomic.
 Result<std::vector<std::string>> Core::reload_all(Result<NodeFiles> files, const Now& now) {
   if (!files) return Unexpected(reload(Unexpected(files.error()), now).error());
   config::Applied applied = config::apply_changes(config_, std::move(files->config));
@@ -183,7 +186,7 @@ Admission Core::admission() const {
 
 health::Health Core::report_health(const Now& now) {
   if (sharing_) return sharing_->report_health(now);
-  (void)policy_.refresh();  // a failure is a fault of the report
+  (void)policy_.refresh();  // a failure appears as a fault in the report
   return health_.report(now);
 }
 
@@ -222,7 +225,7 @@ bool Core::work_on_maintenance(const Now& now) {
 std::optional<Answer> Core::handle_acme(const Asked& incoming, const Now& now) {
   if (sharing_) return sharing_->handle_acme(incoming, now);
   held_trust_.set_time(time_s(journal_, now));
-  (void)store_.database().recover();  // as in handle()
+  (void)store_.database().recover();  // see `answer_all()`
   if (const Status read = policy_.refresh(); !read) return Refused{refusal(read.error())};
   return acme_.answer(incoming, now);
 }
@@ -242,6 +245,9 @@ void Core::update_packs() {
     alarms_.push_back(*std::move(warning));
 }
 
+// Processes the calls in order. Signing requests accumulate in one open transaction, which is
+// committed before any other call that may write, and at the end. `Commit` calls are served last,
+// because a new nonce pair could evict one that a request in this batch still needs.
 Slots Core::answer_all(std::span<const Asked> asks, const Now& now, std::vector<RsaWork>* deferred,
                        std::vector<PostponedStep>* postponed) {
   Slots slots(asks.size());
@@ -249,18 +255,18 @@ Slots Core::answer_all(std::span<const Asked> asks, const Now& now, std::vector<
   ceremonies_.watch_clock(now.wall_ms, now.clocks.monotonic_ms);
   held_trust_.set_time(time_s(journal_, now));
   handovers_.tidy(time_s(journal_, now));
-  // A file that failed once refuses to be read, too: without this the first ask after the disk is
-  // well again would be refused. Where it is not well, whoever needs the disk says so.
+  // After a failure the database refuses reads too. Recover first, so that the first call after the
+  // disk is fixed succeeds. If recovery fails, the next access reports the error.
   (void)store_.database().recover();
 
-  // A disk that fails here would fail at the next verdict too. The node must still say so.
+  // If this write fails, so would a verdict. Only `Describe` is then served, to report the fault.
   const Status disk =
       verdict_writer_.is_count_due(now) ? verdict_writer_.record_count(now) : Done{};
   Signing::Batch batch;
   batch.deferred = deferred;
   if (disk) {
     expire(now);
-    (void)roots_.load(now);  // no root signs while it fails
+    (void)roots_.load(now);  // on failure, `Roots::signer()` refuses every root
     signing_.decode_commitments(batch, asks);
     if (sharing_) signing_.read_ahead(batch, asks, guests_, now);
   }
@@ -268,19 +274,19 @@ Slots Core::answer_all(std::span<const Asked> asks, const Now& now, std::vector<
   std::vector<std::size_t> commits;
   for (std::size_t index = 0; index < asks.size(); ++index) {
     const Asked& incoming = asks[index];
-    // For each ask, because storing the changes of the one before may have failed.
+    // Refresh for every call, because the previous call may have failed to store its changes.
     const Status ready = disk ? policy_.refresh() : disk;
     if (const Answered<Done> admitted = guests_.admit(incoming, now); !admitted) {
       slots[index] = Refused{admitted.error()};
     } else if (!ready && !std::holds_alternative<Describe>(incoming.ask)) {
       slots[index] = Refused{refusal(ready.error())};
     } else if (std::holds_alternative<Commit>(incoming.ask)) {
-      commits.push_back(index);  // last: a new pair may displace one that this batch needs
+      commits.push_back(index);
     } else if (const auto* const ask = std::get_if<SignAsk>(&incoming.ask)) {
       signing_.begin(batch, index, incoming.client, *ask, now, slots);
       if (QUORATE_SOMETIMES("core: batch of one")) signing_.commit_batch(batch, now, slots);
     } else {
-      // After an ask that writes nothing, the batch goes on.
+      // ACME calls and visits write nothing, so the batch's transaction can stay open.
       if (!is_for_acme(incoming.ask) && !std::holds_alternative<Visit>(incoming.ask))
         signing_.commit_batch(batch, now, slots);
       std::optional<BackgroundJob> job;
@@ -294,7 +300,7 @@ Slots Core::answer_all(std::span<const Asked> asks, const Now& now, std::vector<
   if (!disk) return slots;
   signing_.commit_batch(batch, now, slots);
   signing_.answer_commits(asks, commits, now, slots);
-  // If this fails, they stay in the inbox until the next change, or until they expire.
+  // On failure, obsolete change requests stay in the inbox until the next change or their expiry.
   if (policy_.revision() != revision && !policy_.is_stale())
     (void)pending_.close_changes(*policy_.changes(), now);
   for (const Asked& incoming : asks) {
@@ -336,17 +342,18 @@ std::optional<Answer> Core::answer(const Asked& incoming, const Now& now,
       return as_answer(health_.answer(client, ask, now));
     } else {
       static_assert(std::is_same_v<What, Commit> || std::is_same_v<What, SignAsk>);
-      QUORATE_INVARIANT(false);  // those belong to a batch
+      QUORATE_INVARIANT(false);  // `answer_all()` handles these two itself
     }
   };
   return std::visit(route, incoming.ask);
 }
 
-// Whoever led a ceremony may never come back: its key must not stay in the token for that. A disk
-// that fails here fails at the next step too, where it is answered for.
+// Removes expired pending requests and ceremonies, at most once a minute while that succeeds. A
+// ceremony's leader may never return, and the ceremony's key must not stay in the HSM for that
+// reason. Disk errors are ignored here, because the next step that needs the disk reports them.
 void Core::expire(const Now& now) {
   if (now.wall_ms >= expired_ms_ && now.wall_ms - expired_ms_ < limits::minute_ms) return;
-  (void)pending_.tidy(time_s(journal_, now));  // what has expired is not shown meanwhile
+  (void)pending_.tidy(time_s(journal_, now));  // expired requests are hidden even if this fails
   if (ceremonies_.tidy(now.wall_ms)) expired_ms_ = now.wall_ms;
 }
 

@@ -1,21 +1,24 @@
-// One signer node, without a socket: a decoded message, the asking client's key and the time go in,
-// an answer comes out. What it needs of the world (token, database, randomness) was injected, so
-// the same class runs in production, in one thread of a test, and in the simulator.
+// `Core` holds all the decision logic of one signer node. It takes decoded calls, each with the
+// calling client's key, and the time, and returns responses. It opens no socket and reads no clock,
+// and its HSM, database and entropy are injected through `Parts`. The same class therefore runs in
+// production, in a single-threaded test and in the simulator.
 //
-//   QUORATE_TRY(auto core, Core::start(parts, now, word));
+//   QUORATE_TRY(auto core, Core::start(parts, policy, now, clock_confirmation));
 //   std::vector<std::optional<Answer>> answers = core->handle(asks, now);
-//   for (const oidc::Fetch& fetch : core->take_fetches()) ...   // get providers' keys
-//   ValidationActions actions = core->take_validation_actions();            // probe, and answer
+//   for (const oidc::Fetch& fetch : core->take_fetches()) ...     // fetch OIDC provider keys
+//   ValidationActions actions = core->take_validation_actions();  // run ACME probes
 //
-// One call at a time. What is handed over together shares one sync of the disk. When handle()
-// returns a partial signature, its verdict is durable, and stands in the ledger that its receipt
-// shows.
+// The central invariant is that when `handle()` returns a partial signature, the approving verdict
+// is already durable, and appears in the ledger that its receipt refers to. Signing requests that
+// are passed in together are batched to share one disk sync. An audit of that path should start at
+// signing.h, and continue with judge.h and verdict_writer.h.
 //
-// The core routes each ask to a part, and owns what the parts share. The end of the class lists the
-// parts, and what each is given.
+// The core routes each call to a component, and owns the state that the components share. The
+// member list at the end of the class shows what each component can access. The class is not
+// thread-safe.
 //
-// Where several processes share the database, each has a core, and each call that needs the database
-// is one turn at its lock (sharing.h).
+// If several processes (replicas) share one database, each has its own core, and every method that
+// needs the database runs under the database server's lock. See sharing.h.
 
 #pragma once
 
@@ -32,49 +35,55 @@
 
 namespace quorate::node {
 
-// A step of an RSA ceremony that waits for its arithmetic.
+// A step of an RSA ceremony that cannot complete until `job` has done its slow arithmetic.
 struct PostponedStep {
-  std::size_t place;  // among the asks
+  std::size_t place;  // index of the call in the batch
   BackgroundJob job;
 };
 
 class Core {
  public:
-  // Reads what the store holds, takes it to the newest layout (node/ledger/migration.h), ends what
-  // expired, and records the start. Fails with `io`, with
-  // `ledger_rewritten`, with `configuration` for pinned keys that are broken, and with
-  // `clock_behind` unless the operator accepted the clock.
+  // Loads the stored state, migrates it to the newest layout (node/ledger/migration.h), ends
+  // expired ceremonies, and records the start in the ledger. Fails with:
+  // - `io` if the database fails;
+  // - `ledger_rewritten` if the ledger fails its integrity check;
+  // - `configuration` if an issuer's pinned keys are invalid;
+  // - `clock_behind` if the clock is behind the stored state, unless the operator has confirmed it.
   //
-  // A replica fails as Server::lock() does, too. One that may not serve yet starts all the same, says
-  // why to whoever asks, and records its start as soon as it may.
+  // A replica can also fail with the errors of `Server::lock()`. A replica that may not serve yet
+  // still starts. It refuses calls with the reason, and records its start as soon as it may serve.
   static Result<std::unique_ptr<Core>> start(const Parts& parts, PolicyFiles policy, const Now& now,
                                              ClockWord clock_confirmation);
   ~Core();
   Core(const Core&) = delete;
   Core& operator=(const Core&) = delete;
 
-  // For the program and for tests; one call at a time, as with handle().
+  // Exposes the ledger to the program and to tests. It must not be used concurrently with the core.
   ledger::Ledger& ledger() { return *ledger_; }
 
-  // One answer for each ask, in their order. Nothing in an answer's place: a provider's keys are
-  // being fetched; ask again once fetched() was told what came of it. Without any ask it does what
-  // time alone brings: ceremonies expire, roots retire.
+  // Processes a batch of calls, and returns one slot for each, in order. Even an empty batch
+  // triggers time-driven work, such as expiring ceremonies and retiring roots.
   //
-  // Nothing in the place of a Validate: it is under way, and ends in take_validation_actions(). Do not
-  // ask again.
+  // A slot is left empty in three cases:
+  // - The call needs an OIDC provider's keys. Submit it again after passing the result of the fetch
+  //   to `fetched()`.
+  // - The call is a `Validate` that has started. Do not submit it again: its result will come from
+  //   `take_validation_actions()`.
+  // - `postponed` is not null, and the call is a ceremony step that needs slow arithmetic. Run the
+  //   job that was appended to `postponed` (platform/containers/background_jobs.h), then submit the
+  //   call again.
   //
-  // With `deferred`, RSA partials are left to the caller, and a PartialAnswer with the verdict alone
-  // stands in the place of each. With `postponed`, long arithmetic of ceremonies is, too: nothing
-  // stands in the place of such a step; ask again after its background job
-  // (platform/containers/background_jobs.h).
+  // If `deferred` is not null, RSA partial signatures are not computed here. The work is appended
+  // to `deferred`, and the slot holds a placeholder `PartialAnswer` with only the verdict.
   std::vector<std::optional<Answer>> handle(std::span<const Asked> asks, const Now& now,
                                             std::vector<RsaWork>* deferred = nullptr,
                                             std::vector<PostponedStep>* postponed = nullptr);
-  // For a long CRL or KRL, which handle() would otherwise build itself. It changes no answer.
+  // Returns a job that builds the long CRL or KRL that `ask` needs, if any. Running it first saves
+  // `handle()` that work, and does not affect the response.
   std::optional<BackgroundJob> job_before(const Ask& ask) { return judge_.job_before(ask); }
 
-  // One slice of pruning, erasing or archiving, if any is due. True: more is due. Call it after
-  // batches, and at least once a minute.
+  // Does one short slice of pruning, erasing or archiving, if any is due. Returns true if more is
+  // due. Call it after each batch, and at least once a minute.
   bool maintain(const Now& now);
   Result<std::map<std::string, std::uint64_t>> revoked_names() {
     return held_trust_.revoked_names();
@@ -82,100 +91,110 @@ class Core {
   Maintenance::Figures storage() { return maintenance_.figures(); }
   std::size_t recent_batch() const { return maintenance_.recent_batch(); }
 
-  // As handle(), for one Stamp or Validate. It leaves out what time alone brings, which may write.
+  // Handles a single `Stamp` or `Validate`. Unless the node has replicas, this skips the
+  // time-driven work of `handle()`, which may write to disk.
   std::optional<Answer> handle_acme(const Asked& incoming, const Now& now);
-  // What validations need done, after any Validate and after each probed(): node/acme/challenge_validation.h.
+  // Returns the ACME probes to send and the validations that have ended. Call it after each
+  // `Validate` and each `probed()`. See node/acme/challenge_validation.h.
   ValidationActions take_validation_actions() { return acme_.take_actions(); }
   void probed(std::uint64_t ticket, const Result<Bytes>& answer, const Now& now) {
     acme_.probed(ticket, answer, now);
   }
-  // Whether the prober's socket takes connections. Until it is told otherwise, the core assumes so.
+  // Reports whether the prober's socket accepts connections. The core initially assumes that it
+  // does.
   void prober_checked(Status reached) { acme_.prober_checked(std::move(reached)); }
 
-  // Of the roots that are active here, for Custody::rsa_check().
+  // Returns the shares of this node's active RSA roots, for `Custody::rsa_check()`.
   std::vector<custody::RsaShareRef> rsa_shares() const { return roots_.rsa_shares(); }
 
-  // Which providers' keys are to be fetched, over the node's own connections; and what came of it.
-  // The error says what is wrong with a provider, for the log.
+  // `take_fetches()` returns the OIDC provider keys that the driver must fetch, over the node's own
+  // connections. The driver passes each result to `fetched()`, whose error describes the provider's
+  // problem for the log.
   std::vector<oidc::Fetch> take_fetches() { return policy_.take_fetches(); }
   Status fetched(std::uint64_t ticket, const Result<oidc::Documents>& answer, const Now& now) {
     return policy_.fetched(ticket, answer, now);
   }
 
-  // All or nothing: where it fails, the policy before stays in force, and Description says why.
-  // What changes is recorded.
+  // Replaces the policy atomically, and records any change in the ledger. On failure, the previous
+  // policy stays in force and `Description::policy_trouble` gives the reason.
   Status reload(Result<PolicyFiles> files, const Now& now) {
     return reload(std::move(files), config_, now);
   }
-  // The same for the policy and the configuration together. Keys that need a restart keep their
-  // values (config::apply_changes()), and the result names them. A client that is gone is refused
-  // from the next ask on, and its nonces are dropped.
+  // Like `reload()`, but replaces the policy and the configuration together. Settings that need a
+  // restart keep their old values (`config::apply_changes()`), and their names are returned. A
+  // removed client loses its access from the next call on, and its nonces are dropped.
   Result<std::vector<std::string>> reload_all(Result<NodeFiles> files, const Now& now);
 
   // The configuration in force. A reload changes it, so only the core's thread may read it.
   const config::NodeConfig& config() const { return config_; }
-  // Who may connect, as a copy for other threads. Take a new one after each reload, and whenever
-  // changes_revision() has grown.
+  // Returns a snapshot of who may connect, for use on other threads. Take a new snapshot after each
+  // reload, and whenever `changes_revision()` has increased.
   Admission admission() const;
   std::uint64_t changes_revision() const { return policy_.revision(); }
-  // Refuses what a guest has no pass for, as handle() would, and changes nothing. So the program can
-  // keep such asks out of its counters and its recording.
+  // Applies the restrictions on guests and invitation tokens as `handle()` would, but without side
+  // effects. This lets the program keep such refused calls out of its counters and its recording.
   Answered<Done> may_ask(const Asked& incoming, const Now& now) const {
     return guests_.may_ask(incoming, now);
   }
 
-  // The requests that have begun to wait for approvals since the last call, without their bytes.
-  // Each is returned once, after it is durable. All texts are printable ASCII.
+  // Returns summaries of the requests that began to wait for approvals since this method was last
+  // called. Each is returned once, after it is durable. All strings are printable ASCII.
   std::vector<inbox::PendingRequest> take_newly_pending() { return pending_.take_new(); }
 
-  // None: the node does not know where it is reached. A reload may change it.
+  // Returns this node's signed card, or nothing if it cannot make one, for example because it does
+  // not know its own address. A reload may change the card.
   const std::optional<layout::Signed>& own_card() const { return cards_.own(); }
-  // Those of other nodes that clients brought. Each node signed its own, so a name in one is that
-  // node's own claim: show the key beside it.
+  // Returns the cards of other nodes that clients have delivered. Cards are self-signed, so the
+  // name in a card is only that node's claim. Always display the key next to it.
   std::vector<card::NodeCard> known_cards() const { return cards_.of_others(); }
 
-  // What an operator should hear of, since the last call: lists and bundles that split, a disk that
-  // failed.
+  // Returns and clears the warnings for the operator, such as conflicting revocation lists or trust
+  // bundles, or a disk failure.
   std::vector<std::string> take_alarms();
 
-  // What a Description says of the node's health. Alone on its database, a node writes nothing for
-  // this and asks no token. A replica takes a turn: call it each second, or the others hear nothing.
+  // Returns the health report that a `Description` contains. A node without replicas neither writes
+  // nor contacts the HSM for this. On a replica, the method takes the database lock and doubles as
+  // the heartbeat that the other replicas see, so call it every second.
   health::Health report_health(const Now& now);
-  // Whether another replica has changed roots, ceremonies, cards or revocation lists since the last call.
+  // Returns whether another replica has changed roots, ceremonies, cards or revocation lists since
+  // this method was last called.
   bool take_replica_changes();
-  // What a Description has in the states of its roots: shares that are lost, damaged, or wait for a
-  // hand-over. For the log.
+  // Returns, for the log, the shares that are lost, damaged or waiting for a hand-over. A
+  // `Description` reports the same problems in `RootLine::state`.
   std::vector<health::Fault> faults_of_shares() const { return roots_.faults_of_shares(); }
 
-  // Records the stop. Nothing may be handled afterwards.
+  // Records the shutdown in the ledger. No call may be handled afterwards.
   Status stop(const Now& now);
 
  private:
-  class Sharing;  // sharing.h
+  class Sharing;  // replica sync, defined in sharing.h
 
   Core(const Parts& parts, std::unique_ptr<ledger::Ledger> ledger, trust::HeldTrust held_trust,
        std::uint64_t latest_ms);
 
-  // A start, and its records, which belong into a transaction.
+  // `begin_serving()` runs the startup sequence. `record_start()` writes the ledger records of a
+  // start, and must be called inside a transaction.
   Status begin_serving(const Now& now, ClockWord clock_confirmation);
   Status record_start(const Now& now);
   void update_packs();
-  // The public calls, where no other process writes meanwhile.
+  // These three implement `handle()`, `maintain()` and `stop()`. They require that no other process
+  // writes to the database meanwhile.
   Slots answer_all(std::span<const Asked> asks, const Now& now, std::vector<RsaWork>* deferred,
                    std::vector<PostponedStep>* postponed);
   bool work_on_maintenance(const Now& now);
   Status record_stop(const Now& now);
-  // `config` will be in force together with the policy.
+  // `config` is the configuration that will be in force together with the new policy.
   Status reload(Result<PolicyFiles> files, const config::NodeConfig& config, const Now& now);
 
-  // For an ask that is no part of a batch of signatures. `job` as for Ceremonies::answer().
+  // Routes any call other than `SignAsk` and `Commit`, which are batched, to its component. See
+  // `Ceremonies::answer()` for `job`.
   std::optional<Answer> answer(const Asked& incoming, const Now& now,
                                std::optional<BackgroundJob>* job);
   void expire(const Now& now);
 
-  // What the parts share.
+  // State that the components share.
   config::NodeConfig config_;
-  Parts parts_;  // with `config_`
+  Parts parts_;  // its `config` refers to `config_`
   store::Store& store_ = parts_.store;
   std::unique_ptr<ledger::Ledger> ledger_;
   Journal journal_;
@@ -197,7 +216,7 @@ class Core {
   Clients clients_{config_, policy_, parts_.identity.public_key()};
   Roots roots_{config_, store_, parts_.custody, journal_, ceremonies_, held_trust_};
 
-  // The parts. Each uses only those before it.
+  // The components. Each depends only on members declared before it.
   Judge judge_{
       config_, parts_.identity.public_key(), store_, journal_, verdicts_, held_trust_, policy_,
       roots_};
@@ -222,8 +241,8 @@ class Core {
   Describer describer_{parts_,  clients_, *ledger_, journal_, held_trust_, ceremonies_,
                        policy_, roots_,   cards_,   pending_, health_};
 
-  std::uint64_t expired_ms_ = 0;      // when expire() last went through
-  std::unique_ptr<Sharing> sharing_;  // null where the database is this process's alone
+  std::uint64_t expired_ms_ = 0;  // when `expire()` last succeeded
+  std::unique_ptr<Sharing> sharing_;  // null unless this process is a replica
 };
 
 }  // namespace quorate::node

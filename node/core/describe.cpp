@@ -46,7 +46,7 @@ std::vector<details::Successor> Describer::successors() const {
 details::Details Describer::details_for(const ed25519::Point& client, const Describe& ask) const {
   details::Details out{
       {parts_.config.name}, policy_.profile_digests(), {}, policy_.logins(), successors()};
-  bool sees_members = true;  // the node itself
+  bool sees_members = true;  // the default is for the node's own key
   const config::Client* known = clients_.find(client);
   if (known != nullptr && client != parts_.identity.public_key()) {
     out.caller.client = known->name;
@@ -102,7 +102,8 @@ Description Describer::describe_from_memory(const ed25519::Point& client, const 
   return answer;
 }
 
-// What a login needs. It reads no database, and names no person, client, profile or fault.
+// Returns only what a guest needs to log in. Guests are unauthenticated, so this does not read the
+// database, and omits persons, clients, profile digests and health faults.
 Description Describer::describe_to_guest(const Describe& ask, const Now& now) const {
   Description out{};
   out.identity = parts_.identity.public_key().bytes();

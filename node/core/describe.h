@@ -1,4 +1,6 @@
-// What a node tells about itself.
+// `Describer` builds the response to `Describe`: the node's keys, roots, policy digests and health.
+// How much it discloses depends on the caller. Guests get only what a login needs. Group members
+// and operator keys are shown only to operators, auditors and the node itself.
 
 #pragma once
 
@@ -27,7 +29,9 @@ class Describer {
         health_(health) {}
 
   Result<Description> answer(const ed25519::Point& client, const Describe& ask, const Now& now);
-  // The part that needs no database. Not for guests.
+  // Returns the part of the description that needs no database. The caller must ensure that
+  // `client` is not a guest, because this method gives an unknown key the same view as the node
+  // itself.
   Description describe_from_memory(const ed25519::Point& client, const Describe& ask,
                                    const Now& now) const;
 

@@ -10,7 +10,7 @@ using ed25519::Point;
 
 namespace {
 
-// Older clients know these refusals by their code and the word "guest".
+// Older clients recognize these refusals by their code and the word "guest", so keep both.
 Unexpected<Refusal> refuse_guest(const std::string& reason) {
   return refuse(Code::requester_not_allowed, reasons::unknown_client + (", and " + reason));
 }
@@ -36,7 +36,8 @@ bool is_own_claim(const policy::TokenClient& token, const SignAsk& ask) {
          token.ends.contains(entries->front().name);
 }
 
-// A token lies on many machines, so it may only learn the roots, and claim its names.
+// An invitation token is copied to many machines, so it may make only the calls needed to discover
+// the roots and to claim the names that it was issued for.
 Answered<Done> check_token_may_ask(const policy::TokenClient& token, const Ask& ask,
                                    std::uint64_t now_s) {
   if (std::ranges::none_of(token.ends, [&](const auto& end) { return now_s < end.second; }))
@@ -62,7 +63,7 @@ Answered<Done> Guests::may_ask(const Asked& incoming, const Now& now) const {
     return check_token_may_ask(*token, incoming.ask, now.wall_ms / 1000);
   if (!clients_.is_guest(incoming.client)) return Done{};
   if (!clients_.admits_guests()) return refuse_guest("takes no guests");
-  // A client that can't read details would not learn that it is a guest.
+  // `Describe` requires `with_details`, because only the details tell a client that it is a guest.
   const auto* describe = std::get_if<Describe>(&incoming.ask);
   if ((describe != nullptr && describe->with_details) || std::holds_alternative<Visit>(incoming.ask))
     return Done{};
@@ -85,7 +86,7 @@ Answered<Done> Guests::admit(const Asked& incoming, const Now& now) {
   QUORATE_CHECK(may_ask(incoming, now));
   if (!clients_.is_guest(incoming.client)) return Done{};
   const GuestPass* pass = passes_.find(incoming.client, ticks(now));
-  if (pass == nullptr) return Done{};  // the ask needs none
+  if (pass == nullptr) return Done{};  // `Describe` and `Visit` need no pass
   if (std::holds_alternative<Commit>(incoming.ask) && !passes_.count_pairs(*pass, ticks(now)))
     return guest_is_hasty("ask for commitments");
   if (std::holds_alternative<SignAsk>(incoming.ask) && !passes_.count_signing(*pass, ticks(now)))
@@ -96,7 +97,7 @@ Answered<Done> Guests::admit(const Asked& incoming, const Now& now) {
 }
 
 Answered<Pass> Guests::answer(const Point& client, const Visit& ask, const Now& now) {
-  if (!clients_.is_guest(client)) return Pass{Passes::life_s};  // it needs none
+  if (!clients_.is_guest(client)) return Pass{Passes::life_s};  // known clients need no pass
   if (!passes_.may_visit(client, ticks(now))) return guest_is_hasty("visit");
   Answered<GuestPass> pass = judge_visit(client, ask, now);
   if (pass && !passes_.give(*pass)) pass = guest_is_hasty("of one person log in");
@@ -108,16 +109,20 @@ Answered<Pass> Guests::answer(const Point& client, const Visit& ask, const Now& 
 
 Answered<GuestPass> Guests::judge_visit(const Point& client, const Visit& ask, const Now& now) {
   QUORATE_TRY(const request::Request decoded, request::decode(ask.request));
-  // So a stranger's visit costs one verification at most.
+  // Allowing a single ID token limits an unauthenticated visit to one signature verification.
   if (decoded.evidence.size() != 1 || decoded.evidence.front().type != request::oidc)
     return refuse_guest("a guest's request must have an ID token, and no other evidence");
-  // By its second byte, so that strangers reach the reader of no other kind.
+  // Check the kind byte before parsing, so that unauthenticated input cannot reach the parsers of
+  // other statement kinds.
   if (decoded.statement.size() < 2 ||
       plain_kind(statement::Kind{decoded.statement[1]}) != statement::Kind::ssh_user)
     return refuse_guest("a guest may ask only for an SSH user certificate");
   QUORATE_TRY(const statement::Statement stmt, statement::parse(decoded.statement));
-  // The refusal of a taken serial comes before the token is verified, and would tell what was issued.
+  // `serial_taken` is reported before the ID token is verified. A chosen serial would therefore let
+  // anybody probe which serials have been issued.
   if (stmt.chosen) return refuse_guest("a guest may not choose a serial");
+  // The ID token covers the statement's nonce, and the nonce is bound to the guest's key. Another
+  // guest therefore cannot replay the request.
   if (statement::guest_nonce(stmt.nonce, client) != stmt.nonce)
     return refuse_guest("a guest's request must be made for the key that brings it");
   const Root* const root = roots_.find(stmt.root_id);
@@ -127,11 +132,12 @@ Answered<GuestPass> Guests::judge_visit(const Point& client, const Visit& ask, c
 
   const std::string issuer =
       evaluation.requester ? evaluation.requester->requesters.front().token->issuer : "";
-  // Before the policy's reasons, which are not for everybody who has some provider's token.
+  // Check the issuer first, so that the policy's refusal reasons are not disclosed to holders of
+  // tokens from other issuers.
   if (evaluation.requester && !policy_.admits_guests_of(issuer))
     return refuse_guest("takes no guests with tokens of that issuer");
   if (!evaluation.status) return Unexpected(evaluation.refused().refusal);
-  // By its hash, which is all that an approval from before has.
+  // Profiles are compared by hash, because a reused approval does not carry the profile's name.
   const std::string offered = policy_.login_profile(issuer);
   const auto& profiles = policy_.profile_digests();
   const auto profile = std::ranges::find(profiles, offered, &details::ProfileDigest::name);
@@ -188,7 +194,8 @@ void Passes::count_refused_visit(const ed25519::Point& key, std::uint64_t now_ms
   (void)refused_.count(key.bytes(), refused_visits_a_minute, now_ms);
 }
 
-// The person's own limit comes first, so that nobody uses up more than that of everybody's.
+// The per-person limit is checked first, so that one person's refused calls cannot drain the limit
+// that all guests share.
 bool Passes::count_pairs(const GuestPass& pass, std::uint64_t now_ms) {
   return pairs_.count(bytes_of(pass.person), pairs_of_a_person, now_ms, pairs_at_once) &&
          all_pairs_.count({}, pairs_of_all, now_ms, pairs_at_once);

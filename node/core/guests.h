@@ -1,5 +1,12 @@
-// What a key may ask that the configuration does not have. Until it has shown a valid ID token, nothing
-// is written for it, it gets no nonce, and it counts against no limit that others share.
+// Access control for guests: clients whose key the node does not know, and who connect to log in
+// with an OIDC ID token. Anybody who can reach a node that admits guests can reach this code.
+//
+// At first a guest may call only `Describe` and `Visit`. A `Visit` presents a request for an SSH
+// user certificate with an ID token. If the policy allows that request, the guest gets a
+// short-lived pass to have exactly that request signed. Until then, the guest causes no write, gets
+// no nonce, and counts against no limit that others share.
+//
+// `Guests` also restricts the clients that connect with an invitation token.
 
 #pragma once
 
@@ -16,32 +23,32 @@
 
 namespace quorate::node {
 
-// The passes of guests: keys that the node does not know, and that showed a request which its policy
-// allows. Anybody can make keys, so what a pass may use is counted for the person whom the request's ID
-// token names. All of it is in memory, and apart from the limits of clients.
-//
-// Times are milliseconds of a clock that never goes back.
-
+// Permission for one guest key to have one specific request signed.
 struct GuestPass {
   ed25519::Point key;
   std::string person;
-  std::string issuer;  // its name in the policy
+  std::string issuer;  // the OIDC issuer's name in the policy
   ByteArray<32> root;
-  ByteArray<32> request;  // SHA-256 of its bytes, with the evidence
+  ByteArray<32> request;  // SHA-256 of the encoded request, including its evidence
   std::uint64_t given_ms;
 };
 
+// The issued passes and their rate limits. Anybody can generate keys, so the use of a pass is
+// charged to the person whom the ID token names. All state is in memory, and separate from the
+// limits of known clients. Times are monotonic milliseconds.
 class Passes {
  public:
   static constexpr std::uint32_t life_s = 120;
-  // Beyond either, the oldest pass ends: that person's, or anybody's.
+  // The maximum number of passes per person and in total. At either limit, a new pass evicts the
+  // person's oldest pass or the oldest overall, respectively.
   static constexpr std::size_t most_of_a_person = 4;
   static constexpr std::size_t most = 1'024;
-  static constexpr std::size_t given_a_minute = 20;           // to a person
-  static constexpr std::size_t refused_visits_a_minute = 20;  // of a key
-  static constexpr std::size_t fetches_a_minute = 240;        // by a person
-  static constexpr std::size_t signings_a_minute = 120;       // asks, by a person
-  // Within the life of a pair, so that guests never hold more than a fifth of the pool.
+  static constexpr std::size_t given_a_minute = 20;  // per person
+  static constexpr std::size_t refused_visits_a_minute = 20;  // per key
+  static constexpr std::size_t fetches_a_minute = 240;  // per person
+  static constexpr std::size_t signings_a_minute = 120;  // `SignAsk` calls per person
+  // Limits on nonce pairs per call, per person and in total. The last two apply over the lifetime
+  // of a nonce pair, so that guests never occupy more than a fifth of the pool.
   static constexpr std::uint32_t pairs_at_once = 2;
   static constexpr std::size_t pairs_of_a_person = 128;
   static constexpr std::size_t pairs_of_all = 2'000;
@@ -49,16 +56,18 @@ class Passes {
   // `pair_life_ms` is how long the node keeps a pair of nonces.
   explicit Passes(std::uint64_t pair_life_ms);
 
-  // In the place of the key's last one. False: this person was given too many.
+  // Stores the pass, replacing any earlier pass of the same key. Returns false if the person has
+  // reached `given_a_minute`.
   [[nodiscard]] bool give(GuestPass pass);
-  // Null if the key has none that lasts. Valid until the next give().
+  // Returns the key's unexpired pass, or null. The pointer is valid until the next `give()`.
   const GuestPass* find(const ed25519::Point& key, std::uint64_t now_ms) const;
 
   bool may_visit(const ed25519::Point& key, std::uint64_t now_ms) const;
   void count_refused_visit(const ed25519::Point& key, std::uint64_t now_ms);
 
-  // Each counts the use, unless it is beyond the limit: then false.
-  [[nodiscard]] bool count_pairs(const GuestPass& pass, std::uint64_t now_ms);  // pairs_at_once
+  // Each method charges one use, or returns false if that would exceed the limit. `count_pairs()`
+  // charges `pairs_at_once` nonce pairs.
+  [[nodiscard]] bool count_pairs(const GuestPass& pass, std::uint64_t now_ms);
   [[nodiscard]] bool count_fetch(const GuestPass& pass, std::uint64_t now_ms);
   [[nodiscard]] bool count_signing(const GuestPass& pass, std::uint64_t now_ms);
 
@@ -77,11 +86,14 @@ class Guests {
   Guests(const Clients& clients, const policy::Policy& policy, const Roots& roots, Judge& judge)
       : clients_(clients), policy_(policy), roots_(roots), judge_(judge) {}
 
-  // Refuses what a guest has no pass for, and changes nothing.
+  // Refuses a call that a guest or an invitation token may not make, without side effects. Calls
+  // from other clients always pass.
   Answered<Done> may_ask(const Asked& incoming, const Now& now) const;
-  // The same, and counts the ask against the limits of its pass. Every ask passes here first.
+  // Like `may_ask()`, but also charges the call to the limits of the guest's pass. `Core::handle()`
+  // runs this check on every call before routing it.
   Answered<Done> admit(const Asked& incoming, const Now& now);
-  // Fails with `provider_pending` while a provider's keys are being fetched.
+  // Validates a `Visit` and issues a pass. Fails with `provider_pending` while an OIDC provider's
+  // keys are being fetched.
   Answered<Pass> answer(const ed25519::Point& client, const Visit& ask, const Now& now);
 
  private:
@@ -94,7 +106,8 @@ class Guests {
   Passes passes_{signing::pair_life_ms};
 };
 
-// Whether a login of the policy names the root, or one that it replaces.
+// Returns whether a login in the policy names `root`, or a root that `root` directly or indirectly
+// succeeds.
 bool is_for_logins(const policy::Policy& policy, const std::string& root);
 
 }  // namespace quorate::node

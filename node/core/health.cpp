@@ -9,7 +9,8 @@
 namespace quorate::node {
 namespace {
 
-// Other nodes may have signed the CRL since. While they have not, the timer asks again and again.
+// How long a refused CRL is reported. The fault expires because other nodes may have signed the CRL
+// since. If they have not, the timer's retries renew the fault.
 constexpr std::uint64_t refused_crl_shown_ms = 10 * limits::minute_ms;
 
 health::Fault fault_of_disk(const std::string& reason) {
@@ -27,7 +28,7 @@ health::Fault fault_of_database(const std::string& reason, bool stops_signing = 
           stops_signing};
 }
 
-// Without the names: the page is open to whoever reaches it.
+// The message omits the entries' names, because the status page requires no authentication.
 health::Fault fault_of_changes(std::size_t count) {
   return {"changes_not_applied", "",
           "it does not fully apply " + std::to_string(count) +
@@ -84,7 +85,8 @@ health::Health HealthCheck::report(const Now& now) {
 
 bool HealthCheck::note_answers(std::span<const Asked> asks,
                                std::span<const std::optional<Answer>> answers) {
-  // A full disk and a failed sync have faults of their own, and end without a further ask.
+  // Skip a full disk or a failed sync. Those are reported separately, and clear without another
+  // call.
   if (std::exchange(disk_problem_, database_.problem()) != database_.problem() ||
       !database_.write_problem().empty())
     return false;
@@ -114,12 +116,12 @@ Status HealthCheck::add_health_of_roots(health::Health& out, const Now& now) {
     if (auto fault = fault_of_root(root.record, is_list_stale, bundle.split))
       out.faults.push_back(*std::move(fault));
   }
-  if (!is_in_use) return Done{};  // nobody brings it lists any more
+  if (!is_in_use) return Done{};  // a node without roots in use no longer receives lists
   out.bundle_version = bundle.version;
   out.bundle_expires = bundle.expires;
   QUORATE_CHECK(add_lists(out, now_s));
-  if (out.lists.empty()) return Done{};  // a CRL is made of a list: this quorum has none yet
-  // A root that is turned off signs CRLs, too.
+  if (out.lists.empty()) return Done{};  // without a revocation list there can be no CRL yet
+  // This loop includes roots that are turned off, because they still sign CRLs.
   for (const auto& [id, root] : roots_.all()) {
     if (root.is_given_up()) continue;
     if (health::refusing(out.faults, root.record.root) != nullptr) continue;
@@ -147,7 +149,8 @@ std::optional<health::Fault> HealthCheck::fault_of_crl(const ceremony::EpochReco
   const auto last = judge_.refused_crls().find(record.root_id());
   if (last == judge_.refused_crls().end() || now_ms - last->second.at_ms > refused_crl_shown_ms)
     return std::nullopt;
-  // Not the reason, which may name a person: the page is open to whoever reaches it.
+  // Report only the code. The reason may name a person, and the status page requires no
+  // authentication.
   return health::Fault{"crl_refused", root,
                        "it refused the last CRL of root " + root + " (" +
                            std::string(name(last->second.code)) +
@@ -195,8 +198,8 @@ Status HealthCheck::add_lists(health::Health& out, std::uint64_t now_s) {
   for (const trust::NewestList& list : lists) {
     std::string root_name = to_hex(list.root_id).substr(0, 16);
     if (const Root* const own = roots_.find(list.root_id)) {
-      // The last list of a retired or replaced root runs out, and matters only while no other has
-      // taken over.
+      // The last list of a retired or replaced root is bound to expire. It is reported only until
+      // another root's list takes over.
       const bool is_replaced =
           std::ranges::count(policy_.successors(), own->record.root, &details::Successor::root) > 0;
       const bool counts = counting && counting->root_id == list.root_id;
@@ -213,7 +216,7 @@ Status HealthCheck::add_lists(health::Health& out, std::uint64_t now_s) {
   return Done{};
 }
 
-// --- trials
+// --- Trials (dry runs)
 
 Answered<Pass> HealthCheck::answer(const ed25519::Point& client, const Trial& ask, const Now& now) {
   if (!trials_.count(client.bytes(), limits::trials_a_minute, ticks(now)))
@@ -229,8 +232,9 @@ Answered<Pass> HealthCheck::answer(const ed25519::Point& client, const Trial& as
                                        : std::optional(static_cast<statement::Kind>(ask.kind)));
   } else {
     QUORATE_TRY(const ssh::PublicKey key, ssh::PublicKey::parse(ask.key));
-    // Nobody has signed with the key, and the answer tells what its owner may do. A client of node.toml
-    // belongs to no person, so nothing says which key is its own.
+    // The caller has not proved possession of the key, and the response reveals its owner's
+    // permissions. A client that belongs to a person may therefore try only that person's keys. A
+    // client without a person, as in node.toml, may try any key.
     const config::Client* const known = clients_.find(client);
     if (known != nullptr && !known->person.empty() && known->person != policy_.person_of(key))
       return refuse(Code::key_unknown, "that key is not of this client's person");
@@ -275,7 +279,7 @@ Status HealthCheck::try_for_key(const Root& root, const Trial& ask, const ssh::P
   }
   QUORATE_TRY(const request::Request decoded, request::decode(ask.request));
   QUORATE_TRY(const statement::Statement stmt, statement::parse(decoded.statement));
-  // Other kinds would tell what was issued or released, and what a profile allows in detail.
+  // Trials of other kinds would reveal what was issued or released, and the details of profiles.
   if (!decoded.evidence.empty() || (stmt.kind != statement::Kind::revocation &&
                                   stmt.kind != statement::Kind::krl && !is_crl(stmt.kind)))
     return fail(Code::unknown_kind, "only a list, a KRL or a CRL can be tried, without evidence");

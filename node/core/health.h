@@ -1,5 +1,6 @@
-// Whether this node would sign now: every lasting reason for which it refuses, and the trials of
-// `quorate status` and `quorate doctor`. Nothing is written, and no token is asked.
+// `HealthCheck` lets operators learn that a node would refuse to sign before a real request fails.
+// It reports persistent faults, and serves the dry runs (`Trial`) of `quorate status` and `quorate
+// doctor`. It writes nothing and does not contact the HSM.
 
 #pragma once
 
@@ -28,8 +29,8 @@ class HealthCheck {
   health::Health report(const Now& now);
   Answered<Pass> answer(const ed25519::Point& client, const Trial& ask, const Now& now);
 
-  // An ask that the database has failed is a fault, until one of its type succeeds. Returns whether
-  // there is one among these.
+  // Tracks calls that failed with a database error. Each is reported as a fault until a call of the
+  // same type succeeds. Returns whether this batch had such a failure.
   bool note_answers(std::span<const Asked> asks, std::span<const std::optional<Answer>> answers);
 
  private:
@@ -54,8 +55,8 @@ class HealthCheck {
   const AcmeOrders& acme_;
   const policy::Policy& policy_ = in_force_.policy();
   RateLimiter trials_ = limits::per_minute();         // per client
-  std::map<std::size_t, health::Fault> failed_asks_;  // by Ask::index()
-  std::string disk_problem_;                          // as note_answers() last saw it
+  std::map<std::size_t, health::Fault> failed_asks_;  // keyed by `Ask::index()`
+  std::string disk_problem_;  // as last seen by `note_answers()`
 };
 
 }  // namespace quorate::node

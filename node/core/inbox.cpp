@@ -28,7 +28,7 @@ const StoredRequest* Inbox::find(const ByteArray<32>& id) const {
 
 Result<Bytes> Inbox::request_of(const ByteArray<32>& id) const {
   QUORATE_TRY(std::optional<Bytes> request, store::pending_request_bytes(store_.database(), id));
-  // A commit that failed may have dropped the row all the same.
+  // The row can be missing if a commit that deleted it reported failure but took effect.
   return std::move(request).value_or(Bytes());
 }
 
@@ -43,7 +43,7 @@ Result<const StoredRequest*> Inbox::giving_way_to(const std::string& requester,
     const bool is_over = stored.state == inbox::State::signed_ || stored.not_after <= now_s;
     if (is_over && (!is_at_quota || stored.requester == requester)) return &stored;
   }
-  // The first of the greatest, which is that requester's oldest.
+  // `max_element` returns the first of equal maxima, which is that requester's oldest entry.
   const auto rank = [&](const StoredRequest& stored) {
     return std::pair(!is_operator_(stored.requester), counts[stored.requester]);
   };
@@ -93,7 +93,7 @@ constexpr std::uint8_t notes_version = 1;
 constexpr std::size_t longest_note = std::size_t{64} * 1024;
 constexpr std::size_t longest_line = 200;
 
-// The fields of statement::describe() that tell one request from the next.
+// The fields of `statement::describe()` that best identify a request in a summary.
 constexpr std::array<std::string_view, 9> telling_fields = {
     "principals", "claimed name",    "names",      "issues ALONE for", "tag",
     "package",    "trusted comment", "store path", "primary user id"};

@@ -1,8 +1,8 @@
-// The requests that wait at a node for approvals. It keeps what it is given: the core judges first,
-// and decides who may see what. Nothing that is signed rests on it.
+// Bounded, durable storage for requests that wait for approvals. `Inbox` validates nothing:
+// `PendingRequests` validates requests before storing them, and decides who may see them. No
+// signing decision depends on the contents of the inbox.
 //
-// Each call that writes has a transaction of its own. Where one fails, pending_requests() is as
-// before.
+// Each method that writes uses its own transaction. If it fails, `pending_requests()` is unchanged.
 
 #pragma once
 
@@ -18,23 +18,22 @@
 
 namespace quorate::node {
 
-// What a node notes of a request that waits for approvals. The layout never leaves the node's database.
-
-// One that counted when it came.
+// An approval that counted when it arrived. It may have expired or been revoked since.
 struct KeptApproval {
   std::string person;
   ssh::PublicKey key;
   std::uint64_t expires;
-  Bytes evidence;  // the data of evidence 2
+  Bytes evidence;  // data of the `request::approval` evidence (type 2)
 
   friend bool operator==(const KeptApproval&, const KeptApproval&) = default;
 };
 
+// The metadata of a pending request. Its encoding is private to the node's database.
 struct StoredRequest {
   static constexpr std::size_t most_senders = 8;
 
   ByteArray<32> id{};
-  inbox::State state = inbox::State::waiting;  // when it was last judged
+  inbox::State state = inbox::State::waiting;  // as of the last validation
   std::string requester{};
   std::string profile{};  // empty for a change or a root's own certificate
   std::string root{};
@@ -43,11 +42,11 @@ struct StoredRequest {
   std::uint64_t not_after = 0;
   std::vector<KeptApproval> approvals{};
   std::vector<inbox::Declined> declined{};
-  // The keys of clients that sent the whole request or a valid decline. They may see the pending
-  // request, since node.toml need not say whose they are.
+  // The keys of the clients that sent the whole request or a valid decline. These clients may see
+  // the request. They are tracked by key because node.toml need not link a client to a person.
   std::vector<ByteArray<32>> senders{};
 
-  // Does nothing if it is one already, or there is no room.
+  // Adds `client` to `senders`, unless it is already listed or the list is full.
   void add_sender(const ByteArray<32>& client);
   friend bool operator==(const StoredRequest&, const StoredRequest&) = default;
 };
@@ -56,41 +55,47 @@ Bytes encode_notes(const StoredRequest& pending);
 // Fails with `malformed` or `too_large`.
 Result<StoredRequest> decode_notes(ByteView notes);
 
-// `SSH user certificate for alice, root`: printable ASCII, 200 characters at most. For statements that
-// check_fields() accepted.
+// Summarizes a statement in at most 200 printable ASCII characters, for example "SSH user
+// certificate for alice, root". The statement must have passed `check_fields()`.
 std::string in_one_line(const statement::Statement& stmt);
 
 class Inbox {
  public:
-  static constexpr std::size_t most_of_a_requester = 32;  // and inbox::most_pending in all
+  // The quota per requester. The total limit is `inbox::most_pending`.
+  static constexpr std::size_t most_of_a_requester = 32;
 
-  // Those for whom `is_operator` holds get their share before anybody else.
+  // Identifies the requesters who have priority when the inbox is full.
   using IsOperator = std::function<bool(const std::string& requester)>;
   explicit Inbox(
       store::Store& store, IsOperator is_operator = [](const std::string&) { return false; })
       : store_(store), is_operator_(std::move(is_operator)) {}
 
-  // First, and again where another replica may have written, or a failed commit may stand. A damaged
-  // row is passed over. Fails with `io`.
+  // Reads the inbox from the database, skipping damaged rows. Call it before any other method, and
+  // again if another replica may have written or a failed commit may have taken effect. Fails with
+  // `io`.
   Status load();
 
-  // The oldest first; some may have expired. Both are valid until the next call that writes.
+  // The list is ordered oldest first, and may include expired requests. The results of both methods
+  // are valid until the next write or `load()`.
   const std::vector<StoredRequest>& pending_requests() const { return pending_; }
   const StoredRequest* find(const ByteArray<32>& id) const;
-  // The request of one of them, without approvals. Fails with `io`.
+  // Returns the encoded request without approvals, or no bytes if its row is gone. Fails with `io`.
   Result<Bytes> request_of(const ByteArray<32>& id) const;
 
-  // Adds the pending request, or writes over the one with its id; writes nothing if that is the
-  // same. Room is made by dropping a pending request that is signed or has expired. If the whole
-  // inbox is full of others, the requester with the most loses their oldest. Fails with `io`, and
-  // with `rate_limited` where this requester has their share.
+  // Inserts the request, or replaces the entry with the same id. Nothing is written if the entry is
+  // unchanged.
+  //
+  // To make space, a signed or expired request is evicted first. If the inbox is full and has none,
+  // the requester with the most entries loses their oldest, with operators chosen last. Fails with
+  // `io`, or with `rate_limited` if this requester already has their quota or fair part of the
+  // inbox.
   Status put(StoredRequest pending, ByteView request, std::uint64_t now_s);
 
-  // Drops what has expired. Writes only if there is any.
+  // Deletes expired requests. Nothing is written if there are none.
   Status tidy(std::uint64_t now_s);
 
  private:
-  // Null: there is room.
+  // Returns the entry to evict for a new request from `requester`, or null if there is space.
   Result<const StoredRequest*> giving_way_to(const std::string& requester,
                                              std::uint64_t now_s) const;
 

@@ -19,7 +19,8 @@ using statement::Statement;
 
 namespace {
 
-// Evidence 5 stands alone in its request.
+// Returns the requester of an ACME request. ACME evidence (type 5) is always the only evidence in
+// its request, so its index is 0 and there are no approvers.
 request::Judgement subscriber_called(const std::string& person) {
   return {person, {request::Requester{0, person, std::nullopt, std::nullopt}}, {}};
 }
@@ -32,7 +33,8 @@ bool has_approval_for(const std::vector<StoredVerdict>& verdicts, const std::str
   });
 }
 
-// Nobody is asked to approve what would be refused anyway: these come last of all.
+// Returns whether a policy decision failed over approvals. These errors are reported last, so that
+// nobody is asked to approve a request that would be refused anyway.
 bool is_about_approvals(const Status& status) {
   if (status) return false;
   const Code code = status.error().code;
@@ -40,8 +42,9 @@ bool is_about_approvals(const Status& status) {
          code == Code::approval_by_requester || code == Code::revoked;
 }
 
-// For revocation lists, which an administrator may have to approve whom the policy does not know.
-// Under the name that he gets here he is in no group: he can neither ask, nor approve for the policy.
+// Maps keys to persons for revocation lists, which may need the approval of an administrator whom
+// the policy does not know. Such an administrator's name gets the suffix `of_node_toml`. It is in
+// no group, so it satisfies none of the policy's rules for requesters or approvers.
 class PeopleOfLists final : public request::People {
  public:
   PeopleOfLists(const policy::Policy& policy, const config::People& own)
@@ -64,7 +67,8 @@ policy::ListAdds what_is_added(const std::vector<statement::RevocationEntry>& ad
   return std::ranges::all_of(added, is_x509_entry) ? policy::ListAdds::x509 : policy::ListAdds::all;
 }
 
-// The node's buckets, and how long the emptiest of them has one wait.
+// Gives the policy read access to the stored rate-limit buckets, and tracks the longest wait among
+// them as the client's retry delay.
 class Buckets final : public policy::Limits {
  public:
   Buckets(store::Buckets& buckets, std::uint64_t now_ms) : stored_(buckets, now_ms) {}
@@ -80,7 +84,9 @@ class Buckets final : public policy::Limits {
   mutable std::uint64_t longest_ms_ = 0;
 };
 
-// Without this check the second signature would be one over 64 bytes of anybody's choice and a comment.
+// minisign's second signature covers the first signature and a comment. This function verifies that
+// `first` is the root's signature of the file. Without it, a client could have the root sign 64
+// arbitrary bytes followed by a comment.
 Status judge_first_signature(Judged& evaluation, const Root& root, ByteView first) {
   const auto* file = std::get_if<minisign::File>(&evaluation.statement->body);
   if (file == nullptr || first.size() != sizeof(ed25519::Signature))
@@ -141,7 +147,7 @@ Judged Judge::judge(const Root& root, const ed25519::Point& client, const SignAs
 }
 
 void Judge::note_crl(const Judged& evaluation, const Root& root, std::uint64_t now_ms) {
-  // What a stranger is refused says nothing about the CRL.
+  // Unauthenticated requests are ignored, because their refusal says nothing about the CRL.
   if (!evaluation.requester || !is_crl(evaluation.statement->kind)) return;
   if (evaluation.outcome() == record::Decision::refuse) {
     refused_crls_[root.record.root_id()] = {evaluation.status.error().code, now_ms};
@@ -187,16 +193,17 @@ Answered<const policy::AcmeRules*> Judge::judge_order(const acme::Terms& terms,
   evaluation.way = policy::Way::order;
   evaluation.requester = subscriber_called(policy_.person_of_account(acme::thumb(terms.account)));
   QUORATE_CHECK(check_names({acme::requester_name(terms.account)}));
-  QUORATE_CHECK(to_be_signed(evaluation));  // what the root's terms forbid
+  QUORATE_CHECK(to_be_signed(evaluation));  // enforces the root's constraints
   QUORATE_TRY(const std::uint64_t time_ms, journal_.judging_time_ms(now.wall_ms));
   QUORATE_CHECK(judge_policy(evaluation, time_ms, policy::ListAdds::nothing));
   if (!evaluation.decision.status)
     return Unexpected(Refusal{refusal(evaluation.decision.status.error()).error, evaluation.wait_s});
   const policy::AcmeRules* const rules = policy_.acme_rules(terms.root, terms.profile);
-  QUORATE_INVARIANT(rules != nullptr);  // no other profile agrees to an order
+  QUORATE_INVARIANT(rules != nullptr);  // only an ACME profile can accept an order
   return rules;
 }
 
+// Parses the request, loads its earlier verdicts, and runs the checks that precede authentication.
 Status Judge::judge_form(Judged& evaluation, const Root& root, const SignAsk& ask,
                          std::uint64_t time_ms) {
   QUORATE_TRY(evaluation.request, request::decode(ask.request));
@@ -230,8 +237,9 @@ Status Judge::judge_form(Judged& evaluation, const Root& root, const SignAsk& as
   return Done{};
 }
 
-// 2xx, with the tokens that an earlier verdict of this request lists: those are not judged for
-// their own expiry any more.
+// Authenticates the requester and the approvers. Invalid evidence fails with a 2xx code. An ID
+// token that an earlier verdict on this request lists is accepted even if it has expired since, so
+// that the request can wait for approvals.
 Status Judge::identify_requester(Judged& evaluation, const Time& time) {
   const Statement& stmt = *evaluation.statement;
   const oidc::Verifier tokens(
@@ -258,6 +266,8 @@ Status Judge::identify_requester(Judged& evaluation, const Time& time) {
   return Done{};
 }
 
+// Authenticates an ACME request. The order must carry this node's own stamp, enough members must
+// have validated each name, and the statement must match the order.
 Status Judge::identify_subscriber(Judged& evaluation, const Root& root, const Time& time) {
   QUORATE_TRY(const acme::Evidence evidence, acme::evidence_in(evaluation.request));
   const acme::Terms& terms = evidence.order.terms;
@@ -267,9 +277,11 @@ Status Judge::identify_subscriber(Judged& evaluation, const Root& root, const Ti
     return fail(Code::busy, "this client brings too many sightings to verify");
   }
   QUORATE_CHECK(check_own_stamp(evidence.order, self_));
-  // The statement's time was checked, but whether it is this order's statement comes out last.
+  // The order's expiry needs its own check. The statement's time has been checked, but the
+  // statement is matched to the order only at the end.
   if (time.wall_ms / 1000 >= acme::end_of(terms)) return fail(Code::expired, "the order has ended");
-  // Where the profile has gone since the stamp, the policy refuses afterwards, and says why.
+  // If the profile was removed after the order was stamped, default requirements apply here. The
+  // policy then refuses the request with a more useful reason.
   const ceremony::Side& members = root.record.members;
   const policy::AcmeRules* const rules = policy_.acme_rules(terms.root, terms.profile);
   QUORATE_CHECK(check_witnesses(evidence, self_, members,
@@ -287,12 +299,14 @@ Status Judge::judge_requester(Judged& evaluation, const Root& root, const Time& 
   }
   const Statement& stmt = *evaluation.statement;
   QUORATE_CHECK(statement::check_fields(stmt, root.record.public_key()));
-  // The root's terms, too, are nothing that a policy could change.
+  // Building an X.509 certificate enforces the root's constraints, which no policy can override.
   if (holder_of(stmt) != nullptr) QUORATE_CHECK(to_be_signed(evaluation));
   QUORATE_CHECK(check_requester_not_revoked(evaluation));
   return held_trust_.check_revoked(stmt, evaluation.statement_id);
 }
 
+// Runs all checks in the order given in judge.h. A reusable earlier approval skips the policy, but
+// never authentication or the requester's revocation check.
 Status Judge::judge_into(Judged& evaluation, const Root& root, const SignAsk& ask, const Time& time) {
   QUORATE_CHECK(judge_form(evaluation, root, ask, time.wall_ms));
   QUORATE_CHECK(judge_requester(evaluation, root, time));
@@ -308,7 +322,7 @@ Status Judge::judge_into(Judged& evaluation, const Root& root, const SignAsk& as
     QUORATE_REACHED("core: standing verdict used again");
     return Done{};
   }
-  // minisign's two signatures count as one.
+  // minisign's two signatures are charged against rate limits only once.
   evaluation.was_approved = has_approval_for(evaluation.earlier, evaluation.requester->person) ||
                         has_approval_for(evaluation.earlier_of_first, evaluation.requester->person);
   if (stmt.kind == Kind::revocation) return judge_list(evaluation, time.wall_ms);
@@ -324,8 +338,10 @@ Status Judge::judge_into(Judged& evaluation, const Root& root, const SignAsk& as
   return evaluation.decision.status;
 }
 
-// The policy needs to know what the list adds, and its refusals still come first. An administrator
-// comes last, so that he can be one of the approvers of a request that waits.
+// Authorizes a revocation list. The list is checked first because the policy needs to know what it
+// adds, but the policy's refusals take precedence over errors in the list. The need for an
+// administrator is checked after the policy's approvals, so that the request can become pending and
+// the administrator can be one of its approvers.
 Status Judge::judge_list(Judged& evaluation, std::uint64_t time_ms) {
   const auto added = held_trust_.check_list(*evaluation.statement);
   QUORATE_CHECK(
@@ -337,7 +353,8 @@ Status Judge::judge_list(Judged& evaluation, std::uint64_t time_ms) {
   QUORATE_CHECK(decided);
   QUORATE_CHECK(check_protected(evaluation, *added, time_ms / 1000));
   if (!config_.follow) return Done{};
-  // Each operator has a timer, and one of them must not let the list expire.
+  // Every operator runs a renewal timer. No single timer may make the list expire early, so a
+  // short-lived list needs the agreement of this node's own operator.
   constexpr std::uint64_t min_validity_s = std::uint64_t{6} * 24 * 3600;
   QUORATE_TRY(const statement::RevocationContents list,
               statement::parse_revocation(
@@ -346,13 +363,15 @@ Status Judge::judge_list(Judged& evaluation, std::uint64_t time_ms) {
   return check_own_operator(evaluation, "a list that is valid for less than six days", time_ms / 1000);
 }
 
-// An approval that was written before stands under the very policy file and revocation lists that
-// it was made under, as long as the approvals that it rests on.
+// Looks for an earlier approving verdict for the same requester that can be reused. It must have
+// been made under the same policy file and revocation lists, and the approvals that it relied on
+// must not have expired.
 Status Judge::find_stored_approval(Judged& evaluation, std::uint64_t time_ms) {
   QUORATE_TRY(evaluation.lists, held_trust_.trusted());
-  // A name may have got other content since, and have become final: such a request is judged anew.
+  // Requests that release names are always validated again, because a name may since have been
+  // given other content and become final.
   if (has_names(evaluation.statement->kind)) return Done{};
-  // The operator may have another key in node.toml by now.
+  // So are requests that may need the operator, whose key in node.toml may have changed.
   if (is_for_operators(evaluation.statement->kind)) return Done{};
   const auto newest =
       std::find_if(evaluation.earlier.rbegin(), evaluation.earlier.rend(), [&](const StoredVerdict& stored) {
@@ -365,7 +384,8 @@ Status Judge::find_stored_approval(Judged& evaluation, std::uint64_t time_ms) {
   return Done{};
 }
 
-// 3xx, and approvals. Fails with `io` only: what the policy says stands in judged.decision.
+// Evaluates the policy (3xx codes) and the approvals. Success does not mean that the request is
+// allowed: the outcome is in `evaluation.decision`. The method itself fails only with `io`.
 Status Judge::judge_policy(Judged& evaluation, std::uint64_t time_ms, policy::ListAdds adds) {
   QUORATE_TRY(const bool is_stale, held_trust_.list_is_stale(time_ms / 1000));
   std::optional<Error> read_error;
@@ -417,7 +437,7 @@ Status Judge::check_not_revoked(const std::string& person,
 Status Judge::check_requester_not_revoked(const Judged& evaluation) {
   QUORATE_TRY(const layout::Hash lists, held_trust_.trusted());
   if (lists == layout::Hash{}) return Done{};
-  // The name in the verdict, which may be one of node.toml.
+  // Check the name that the verdict will record, which may come from node.toml.
   QUORATE_CHECK(check_not_revoked(evaluation.requester->person));
   for (const request::Requester& item : evaluation.requester->requesters) {
     if (evaluation.is_trial) return check_names({item.key->fingerprint()});
@@ -428,6 +448,7 @@ Status Judge::check_requester_not_revoked(const Judged& evaluation) {
   return Done{};
 }
 
+// Fails with `revoked` if any name or key by which the credential can be revoked is on a list.
 Status Judge::check_names(const requester::Credential& credential) {
   if (QUORATE_PLANTED(revoked_account_orders) && credential.id.starts_with("ACME:")) return Done{};
   for (const auto& [type, name] : names_of(credential, policy_.people()).revocable()) {

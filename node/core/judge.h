@@ -1,5 +1,18 @@
-// What this node thinks of a request: who asks, whether they are revoked, what the policy says, and
-// which bytes would be signed. Judging writes nothing.
+// `Judge` decides whether this node agrees to sign a request. It trusts neither the client nor the
+// other nodes to have checked anything, and it builds the bytes to be signed from the statement
+// itself. The checks run in this order, and the first failure decides the refusal:
+// - Form: the request parses, suits the root, is current, and reuses no SSH serial.
+// - Authentication: the evidence (SSH signatures, ID tokens or ACME results) identifies a
+//   requester.
+// - The statement's fields are valid, and within the constraints of an X.509 root.
+// - Neither the requester nor the request is revoked.
+// - Authorization: a profile of the policy allows the request, and the required approvals are
+//   present.
+//
+// Two kinds of statement are authorized without a profile: a root's own certificate
+// (judge_administrators.cpp) and a signed change (judge_operators.cpp).
+//
+// Validation writes nothing to the database. `VerdictWriter` persists the result.
 
 #pragma once
 
@@ -16,37 +29,44 @@
 
 namespace quorate::node {
 
-// A reason is text for a person and stands under a salted hash: printable, and not longer than its
-// limit.
+// Sanitizes a refusal reason, which is shown to people and hashed into the verdict. The message is
+// cut to `record::reason_limit`, and each byte that is not printable ASCII becomes '?'.
 std::string as_reason(std::string message);
 
-// `unknown_kind` unless the root's purpose has the statement's kind; `unknown_root` for another name.
+// Fails with `unknown_kind` if the root's purpose does not cover the statement's kind, and with
+// `unknown_root` if the statement calls the root by another name.
 Status check_fits_root(const statement::Statement& stmt, const ceremony::EpochRecord& root);
 
-// What the witnesses of an ACME order must have seen.
+// Returns the challenge methods that an ACME profile allows, and how many members must validate
+// each name.
 Demand demand_of(const policy::AcmeRules& rules, const ceremony::Side& members);
 
-// Ends the name of somebody whom only node.toml knows, so that they are in no group of the policy.
+// The suffix for the name of a person whose key is in node.toml but not in the policy. It keeps
+// that person from matching a member of any policy group.
 inline constexpr std::string_view of_node_toml = " (node.toml)";
 
-// One request on its way through the judgement.
+// The working state and result of validating one request. The fields are filled in as the checks
+// proceed, so later ones are unset after an early failure.
 struct Judged {
   ByteArray<32> client{};
   bool is_of_guest = false;
-  bool is_trial = false;  // `requester` is only assumed, so nothing may follow from it
+  bool is_trial = false;  // `requester` is unauthenticated, so never sign or record this
   policy::Way way = policy::Way::direct;
   request::Request request;
-  layout::Hash statement_id{};  // what evidence is bound to
-  layout::Hash request_id{};    // of the verdict: the same, but for minisign's second signature
-  Bytes first;                  // of that
+  layout::Hash statement_id{};  // the id to which evidence is bound
+  // The verdict's id. It equals `statement_id`, except for minisign's second signature.
+  layout::Hash request_id{};
+  Bytes first;  // minisign's first signature, if the second is requested
   std::optional<statement::Statement> statement;
-  // What this node has decided before, for whomever, the oldest first: of the request, and where that is
-  // minisign's second signature, of the first.
+  // This node's earlier verdicts on the request, for any requester, oldest first. For minisign's
+  // second signature, `earlier_of_first` has the verdicts on the first.
   std::vector<StoredVerdict> earlier;
   std::vector<StoredVerdict> earlier_of_first;
-  std::optional<std::uint64_t> serial;          // of SSH certificates
-  std::optional<request::Judgement> requester;  // once evidence of type 1, 3 or 5 has held
-  // What a node remembers when it signs a claim, as it does of a released name.
+  std::optional<std::uint64_t> serial;  // SSH certificates only
+  // Set once an SSH signature, ID token or ACME evidence (type 1, 3 or 5) has been verified.
+  std::optional<request::Judgement> requester;
+  // A claim is a change that redeems an invitation. The node remembers each claim that it signs, in
+  // the table of released names, so that it signs only one per invitation.
   struct Claim {
     RootId stored_under;
     std::string invitation;
@@ -54,14 +74,15 @@ struct Judged {
   };
   std::optional<Claim> claim{};
   policy::Decision decision{};
-  bool was_approved = false;  // before, under whatever policy: it was charged then
-  // The approval that was written for this request before, and stands.
+  bool was_approved = false;  // approved before under any policy, so already charged
+  // An earlier approving verdict on this request that is still valid and is being reused.
   std::optional<StoredVerdict> stored_approval{};
-  Bytes to_be_signed;  // once nothing but approvals could be missing
-  Status status;       // Done: approved
+  Bytes to_be_signed;  // the message to sign; may be set even if `status` is an error
+  Status status;  // success means that the request is approved
 
   bool is_pending() const { return !status && status.error().code == Code::approval_missing; }
-  // Pending, or refused only because an approval that it has does not count.
+  // Returns true if the request is pending, or was refused only because one of its approvals does
+  // not count.
   bool lacks_only_approvals() const;
   record::Decision outcome() const {
     if (status) return record::Decision::approve;
@@ -72,13 +93,14 @@ struct Judged {
   bool waits_for_provider() const {
     return !status && status.error().code == Code::provider_pending;
   }
-  // Of one that is not approved. It has the verdict, if one was written.
+  // Builds the response for an unapproved request, including the verdict if one was written.
   Refused refused() const;
-  std::uint32_t wait_s = 0;  // of `rate_limited` and `busy`
+  std::uint32_t wait_s = 0;  // retry delay for `rate_limited` and `busy`
 
-  layout::Hash lists{};  // the revocation lists that it was judged by
+  layout::Hash lists{};  // hash of the revocation lists in force during validation
 
-  // Once a verdict is written, or was found written. Its signature is zeros until Journal::sign().
+  // Set by `VerdictWriter` when it writes or reuses a verdict. The signature is all zeros until
+  // `Journal::sign()` is called.
   std::optional<record::SignedVerdict> verdict{};
   std::uint64_t leaf = 0;
   ByteArray<16> reason_salt{};
@@ -87,8 +109,8 @@ struct Judged {
 class Judge {
  public:
   struct Time {
-    std::uint64_t wall_ms;       // to judge by: never behind what was recorded
-    std::uint64_t monotonic_ms;  // of the providers' keys
+    std::uint64_t wall_ms;  // never earlier than the newest ledger record
+    std::uint64_t monotonic_ms;  // for cached provider keys and rate limits
   };
   struct RefusedCrl {
     Code code;
@@ -107,35 +129,45 @@ class Judge {
         in_force_(in_force),
         roots_(roots) {}
 
-  // For a signature. It notes the faults that show only when somebody asks.
+  // Validates a request for signing. It also notes the health faults that only a request can
+  // reveal: a refused CRL, and outdated pinned keys.
   [[nodiscard]] Judged judge(const Root& root, const ed25519::Point& client, const SignAsk& ask,
                              const Time& time);
-  // As a signature in the active epoch would be judged. Nothing is charged or noted.
+  // Validates a request as if it were to be signed in the current epoch, without charging the
+  // policy's limits or noting faults. The decision is in `Judged::status`. The method itself fails
+  // if the root cannot sign, if the clock is behind, or with `provider_pending`.
   Answered<Judged> judge_unsigned(const ed25519::Point& client, const Bytes& request,
                                   const RootId& root_id, const Now& now);
-  // The same for a request without evidence, as if this person had signed it with this key.
+  // Does a dry run of a request without evidence, as if `person` had signed it with `key`.
   Status judge_trial(const std::string& person, const ssh::PublicKey& key, const Bytes& request,
                      const Root& root, const Now& now);
-  // `trial` is the statement that would follow from the ACME order.
+  // Checks an ACME order against revocations, the root's constraints and the policy, and returns
+  // its profile's rules. `trial` is the statement that the order would lead to. Control of the
+  // names is not checked here.
   Answered<const policy::AcmeRules*> judge_order(const acme::Terms& terms,
                                                  const statement::Statement& trial, const Now& now);
 
+  // Both methods check the person's name and, if given, the key against the trusted revocation
+  // lists.
   Result<bool> is_revoked(const std::string& person, const std::optional<ssh::PublicKey>& key);
   Status check_not_revoked(const std::string& person,
                            const std::optional<ssh::PublicKey>& key = std::nullopt);
 
-  // Both are false at a node that follows no root. Whether the kind may need this node's own operator:
+  // Returns whether statements of this kind may need the agreement of this node's own operator.
+  // Always false on a node that follows no root.
   bool is_for_operators(statement::Kind kind) const;
-  // Whether the person is in `operators`, or is an operator whom only node.toml names.
+  // Returns whether the person is in the group `operators`, or is an operator whom only node.toml
+  // names. Always false on a node that follows no root.
   bool is_operator(const std::string& person) const;
 
-  // For an ask that would have a long CRL or KRL built. Nothing is judged.
+  // Returns a job that builds the long CRL or KRL that the call needs, if any. The request is
+  // neither authenticated nor authorized at this point.
   std::optional<BackgroundJob> job_before(const Ask& ask);
   // The roots whose last CRL was refused.
   const std::map<RootId, RefusedCrl>& refused_crls() const { return refused_crls_; }
 
  private:
-  // To each entry, what it is.
+  // Maps each protected revocation entry to a description for error messages.
   using ProtectedEntries = std::map<std::pair<statement::RevocationType, std::string>, std::string>;
 
   Status judge_into(Judged& evaluation, const Root& root, const SignAsk& ask, const Time& time);
@@ -151,16 +183,17 @@ class Judge {
   Result<Bytes> to_be_signed(const Judged& evaluation);
   void note_crl(const Judged& evaluation, const Root& root, std::uint64_t now_ms);
 
-  // judge_administrators.cpp
+  // The following are defined in judge_administrators.cpp.
   Status judge_self_signature(Judged& evaluation, const Root& root, std::uint64_t time_ms);
-  // The persons of node.toml with this role who ask or approve, and are not revoked.
+  // Counts the distinct, unrevoked persons who have `role` in node.toml, and who signed the request
+  // or a currently valid approval of it.
   Result<std::size_t> count_agreeing(const request::Judgement& judgement, config::PersonRole role,
                                      std::uint64_t now_s);
   Result<ProtectedEntries> protected_entries();
   Status check_protected(const Judged& evaluation, const std::vector<statement::RevocationEntry>& added,
                          std::uint64_t now_s);
 
-  // judge_operators.cpp
+  // The following are defined in judge_operators.cpp.
   Status identify_among_operators(Judged& evaluation, const request::Tokens& tokens,
                                   std::uint64_t now_s);
   Status check_own_operator(const Judged& evaluation, const std::string& action, std::uint64_t now_s);
@@ -178,7 +211,7 @@ class Judge {
   const policy::Policy& policy_ = in_force_.policy();
   RootCertificates certificates_{store_, roots_};
   std::map<RootId, RefusedCrl> refused_crls_;
-  RateLimiter validation_results_ = limits::per_minute();  // to verify, per client
+  RateLimiter validation_results_ = limits::per_minute();  // ACME results verified, per client
 };
 
 }  // namespace quorate::node

@@ -1,5 +1,6 @@
-// The part of judge.h that is about what only administrators may have signed: a root's own
-// certificate, and some entries of revocation lists.
+// The methods of `Judge` for statements that the policy alone cannot authorize: a root's own
+// certificate, and revocation lists that add a protected entry. These are decided by the
+// administrators or operators in node.toml.
 
 #include <algorithm>
 
@@ -18,9 +19,11 @@ namespace {
 
 Status check_self_signature(const openpgp::Certificate& stored, const openpgp::SelfSignature& self,
                             bool is_imported) {
-  // Whatever the former holder of a key brought here, it does not keep the key from being revoked.
+  // A revocation is always allowed, so that nothing that the key's former holder has published to
+  // this node can block it.
   if (self.revoked != openpgp::Revoked::no) return Done{};
-  // Which user ids an imported key has, and in which encoding, only its users' keyrings say.
+  // The user ids of an imported key cannot be checked, because only its users' keyrings show which
+  // ones exist and how they are encoded.
   if (is_imported) return stored.check_created(self.created);
   if (!utf8::is_printable(self.user_id))
     return fail(Code::field_not_allowed, "user id: it must be printable UTF-8");
@@ -29,6 +32,9 @@ Status check_self_signature(const openpgp::Certificate& stored, const openpgp::S
 
 }  // namespace
 
+// Authorizes a root's own certificate. This normally takes `administrators_needed` administrators,
+// and on a node that follows a root also its own operator. Less is required if the certificate only
+// repeats what was agreed when the root was created.
 Status Judge::judge_self_signature(Judged& evaluation, const Root& root, std::uint64_t time_ms) {
   const std::string& person = evaluation.requester->person;
   if (!config_.follow && !config_.people.has_role(person, PersonRole::administrator))
@@ -45,9 +51,11 @@ Status Judge::judge_self_signature(Judged& evaluation, const Root& root, std::ui
     if (is_known) needed = 1;
   } else {
     QUORATE_TRY(const x509::Terms terms, x509::decode_terms(root.record.terms));
-    // Enough of them signed these times with the proposal.
+    // One administrator suffices, because enough of them signed this validity period in the root's
+    // proposal.
     if (validity_of(*evaluation.statement) == terms.validity) needed = 1;
-    // So has this node's operator, who need not be asked again for the root's first certificate.
+    // This node's operator agreed to the proposal too. Any operator may therefore request the first
+    // certificate of a root that was not imported, without further approval.
     QUORATE_TRY(const Bytes stored, store_.releases().certificate(root.record.root_id()));
     if (evaluation.statement->kind == statement::Kind::x509_root &&
         validity_of(*evaluation.statement) == terms.validity && stored.empty() &&
@@ -77,7 +85,8 @@ Result<std::size_t> Judge::count_agreeing(const request::Judgement& judgement, P
   for (const ssh::PublicKey& key : keys) {
     const std::optional<std::string> person = config_.people.person_of(key);
     if (!person || !config_.people.has_role(*person, role)) continue;
-    // The other nodes protect an operator's shared name, and don't know the one in this node.toml.
+    // Check an operator under their shared name. The other nodes protect that name from revocation,
+    // but cannot protect the name in this node.toml, which they do not know.
     const std::string shared_name = policy_.person_of(key).value_or("");
     QUORATE_TRY(const bool revoked,
                 is_revoked(is_operator(shared_name) ? shared_name : *person, key));
@@ -86,7 +95,8 @@ Result<std::size_t> Judge::count_agreeing(const request::Judgement& judgement, P
   return counted.size();
 }
 
-// Whatever would end a root, or lock out those who could repair it.
+// Returns the revocation entries that would disable a root, or lock out the people who could repair
+// it.
 Result<Judge::ProtectedEntries> Judge::protected_entries() {
   ProtectedEntries all;
   const config::People& people = config_.people;
@@ -122,7 +132,8 @@ Result<Judge::ProtectedEntries> Judge::protected_entries() {
           "the own certificate of the root " + root_name;
     }
     QUORATE_TRY(const auto signed_chain, certificates_.stored_chain(id));
-    // The serial that a parent gave is on the parent's CRL, and means nothing on this root's.
+    // Only a self-signed certificate needs protection. A serial that a parent CA assigned is
+    // revoked on the parent's CRL, and has no effect on this root's.
     if (!signed_chain || signed_chain->chain.certificates.size() != 1 || !intermediates(signed_chain->chain).empty())
       continue;
     QUORATE_TRY(const auto imported, x509::read_certificate(signed_chain->chain.certificates.front()));
@@ -132,6 +143,9 @@ Result<Judge::ProtectedEntries> Judge::protected_entries() {
   return all;
 }
 
+// If the list adds a protected entry, requires the agreement of an administrator or, on a node that
+// follows a root, of its own operator. One agreement covers the whole list, so the first protected
+// entry decides.
 Status Judge::check_protected(const Judged& evaluation,
                               const std::vector<statement::RevocationEntry>& added,
                               std::uint64_t now_s) {
@@ -139,8 +153,8 @@ Status Judge::check_protected(const Judged& evaluation,
   QUORATE_TRY(const ProtectedEntries all, protected_entries());
   for (const statement::RevocationEntry& entry : added) {
     const auto found = all.find({entry.type, entry.value});
-    // Whoever could revoke request ids, or the names that verdicts give an operator who is not in the
-    // policy, could stop every change.
+    // Request ids are protected too, as are the names that verdicts give to an operator who is not
+    // in the policy. Anybody who could revoke those could block every change.
     const bool could_stop_changes =
         entry.type == RevocationType::request || entry.value.ends_with(of_node_toml) ||
         (entry.type == RevocationType::person && requester::is_key(entry.value));

@@ -1,5 +1,6 @@
-// The part of judge.h that is about a node which follows a root: changes, and what else needs the
-// agreement of this node's own operator. docs/protocol/changes.md.
+// The methods of `Judge` for a node that follows a root, that is, one that takes people and policy
+// from changes signed by that root. Changes and some other quorum-wide statements need the
+// agreement of this node's own operator, as named in its node.toml. See docs/protocol/changes.md.
 
 #include <algorithm>
 
@@ -11,8 +12,9 @@
 namespace quorate::node {
 namespace {
 
-// This node may lack the change that admitted another operator, so a stranger's key must not refuse a
-// request. It is named by its fingerprint, which is in no group.
+// Maps every key to a name. This node may not yet have the change that admitted another operator,
+// so an unknown key must not invalidate the whole request. Such a key is named by its fingerprint,
+// which is in no group.
 class AnyKey final : public request::People {
  public:
   AnyKey(const policy::Policy& policy, const config::People& own) : policy_(policy), own_(own) {}
@@ -28,7 +30,8 @@ class AnyKey final : public request::People {
   const config::People& own_;
 };
 
-// The id under which Releases keeps the claims that this node has signed. No root has it.
+// Returns the id under which `Releases` stores the claims that this node has signed. It is a
+// labelled hash, so it does not collide with the id of a real root.
 RootId claims_id(const RootId& root) { return layout::hash("claims", root); }
 
 }  // namespace
@@ -43,6 +46,9 @@ bool Judge::is_operator(const std::string& person) const {
   return config_.people.has_role(person.substr(0, person.find(' ')), config::PersonRole::operator_);
 }
 
+// Authenticates a request that operators decide. Because `AnyKey` accepts every key, unknown keys
+// are filtered here. An unknown requester is accepted only for a claim that the invitation's token
+// has approved, or for a change that this node's operator has approved.
 Status Judge::identify_among_operators(Judged& evaluation, const request::Tokens& tokens,
                                        std::uint64_t now_s) {
   QUORATE_TRY(request::Judgement judgement,
@@ -65,20 +71,23 @@ Status Judge::identify_among_operators(Judged& evaluation, const request::Tokens
                       to_hex(changes::change_id(change->payload))};
     }
   }
-  // A claim keeps the token's approval alone.
+  // For a claim, keep only current approvals by the invitation's token. For any other request, drop
+  // the approvals of unknown keys.
   std::erase_if(judgement.approvers, [&](const request::Approver& approver) {
     if (!evaluation.claim) return requester::is_key(approver.person);
     return std::ranges::count(token_keys, text_of(approver.key.blob())) == 0 ||
            !request::check_time(approver.approval, now_s);
   });
-  // Without a requester nothing is recorded, so strangers can't fill the ledger.
+  // These checks fail before `evaluation.requester` is set. No verdict is then recorded, so unknown
+  // parties cannot fill the ledger.
   if (evaluation.claim && judgement.approvers.empty())
     return fail(Code::key_unknown, "this node has no open invitation of that name for that token");
   QUORATE_CHECK(is_claimable);
   if (!evaluation.claim && requester::is_key(judgement.person)) {
     QUORATE_TRY(const std::size_t agreeing,
                 count_agreeing(judgement, config::PersonRole::operator_, now_s));
-    // Only a change names its proposer. Any other statement could be sent again with ever new keys.
+    // Only a change is bound to its proposer's key. Any other approved statement could be replayed
+    // under an unlimited number of new keys.
     if (agreeing == 0 || change == nullptr)
       return fail(Code::key_unknown, "the key " + judgement.person + " is nobody's here");
   }
@@ -86,13 +95,16 @@ Status Judge::identify_among_operators(Judged& evaluation, const request::Tokens
   return Done{};
 }
 
+// Succeeds if an operator in this node's node.toml has signed or approved the request. `action`
+// describes the request in the error message.
 Status Judge::check_own_operator(const Judged& evaluation, const std::string& action,
                                  std::uint64_t now_s) {
   const std::string& person = evaluation.requester->person;
   QUORATE_TRY(const std::size_t agreeing,
               count_agreeing(*evaluation.requester, config::PersonRole::operator_, now_s));
   if (agreeing > 0) return Done{};
-  // Where a profile has judged, it has said who may ask.
+  // If a profile applied, it has already authorized the requester. Without a profile, only an
+  // operator may leave a request pending.
   if (evaluation.decision.profile_name.empty() && !is_operator(person))
     return fail(Code::requester_not_allowed, person + " is not in the group operators");
   return fail(Code::approval_missing,
@@ -102,11 +114,13 @@ Status Judge::check_own_operator(const Judged& evaluation, const std::string& ac
 Status Judge::judge_change(Judged& evaluation, std::uint64_t now_s) {
   const auto& change = std::get<statement::Change>(evaluation.statement->body);
   Status agreed = evaluation.claim ? Status(Done{}) : check_own_operator(evaluation, "a change", now_s);
-  // The refusals below would tell anybody who is admitted.
+  // Refuse unauthorized requesters now, because the errors below would reveal shared entries to any
+  // admitted person.
   if (!agreed && agreed.error().code != Code::approval_missing) return agreed;
   QUORATE_TRY(const changes::Entries entries, changes::decode(change.payload));
   QUORATE_CHECK(in_force_.changes()->heads().check_next(entries, now_s));
-  // This may parse a whole policy, which another operator alone must not be able to cause.
+  // This check may parse a whole policy. It runs only after agreement, so that another node's
+  // operator cannot trigger that work alone.
   if (agreed) QUORATE_CHECK(policy::check_applies(entries));
   if (evaluation.claim) QUORATE_CHECK(check_claim(evaluation, entries.front()));
   QUORATE_TRY(evaluation.to_be_signed, to_be_signed(evaluation));
@@ -114,6 +128,8 @@ Status Judge::judge_change(Judged& evaluation, std::uint64_t now_s) {
   return agreed;
 }
 
+// Checks that the claimant holds the key being registered, that neither the name nor the token is
+// revoked, and that this node has signed no different claim for the invitation.
 Status Judge::check_claim(const Judged& evaluation, const changes::Entry& entry) {
   if (!entry.attributes.contains(changes::key_attribute(*evaluation.requester->requesters.front().key)))
     return fail(Code::requester_not_allowed, "a claim must be signed by the key that it brings");

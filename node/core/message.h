@@ -1,5 +1,8 @@
-// What a node is asked and what it answers, decoded: types that can't be wrong. The wire's form of
-// the same is proto/wire/quorate.proto; node/core goes between.
+// The calls that a node accepts and the responses that it returns, as plain C++ types. They keep
+// Protobuf out of the core's logic: codec.h converts to and from proto/wire/quorate.proto.
+//
+// The contents of a call are untrusted. Decoding checks only their shape, and the component that
+// handles the call checks ranges, signatures and authorization.
 
 #pragma once
 
@@ -39,11 +42,13 @@ using wire::InboxAsk;
 using wire::Trial;
 using wire::WantedHolding;
 
-// --- asks
+// --- Calls
 
+// Asks the node to describe itself. Most flags reflect features that the client has announced, so
+// that an older client is not sent fields that it cannot read.
 struct Describe {
-  bool with_certificates = false;  // for the node's own status page: no message has it
-  bool with_pending = false;       // the same
+  bool with_certificates = false;  // for the node's status page; not on the wire
+  bool with_pending = false;  // for the node's status page; not on the wire
   bool with_details = false;       // the client named the feature `details`
   bool with_cards = false;         // the client named the feature `cards`
   bool with_replicas = false;      // the client named the feature `replicas`
@@ -53,64 +58,71 @@ struct Describe {
   bool is_brief = false;       // the client named the feature `brief`
   bool with_all_roots = true;  // false unless the client named the feature `integrations`
 
-  // Without the fields that the client can't read.
+  // Returns `all` without the fields that this client cannot read.
   details::Details readable(details::Details all) const;
 };
 
+// Asks for nonce commitments (round one of FROST).
 struct Commit {
   RootId root;
   std::uint64_t epoch;
   std::uint32_t count;  // 1 to 64
 };
 
+// Asks for a partial signature. `request` is the encoded statement with its evidence.
 struct SignAsk {
   Bytes request;
   RootId root;
   std::uint64_t epoch;
-  // What does not decode is answered in its turn, after the epoch: docs/protocol/signing.md.
-  // Whether they are points, the core finds out for a whole batch at once.
+  // The commitments of the session's signers. A decoding error is carried here because it must be
+  // reported after the epoch check (docs/protocol/signing.md). The points are not yet validated:
+  // the core does that for a whole batch at once.
   Result<std::vector<frost::EncodedCommitment>> commitments;
-  Bytes first{};             // minisign's first signature, where the second is asked for
-  bool wants_proof = false;  // of an RSA partial
-  bool is_brief = false;     // a brief answer will do
+  Bytes first{};  // minisign's first signature, when requesting the second
+  bool wants_proof = false;  // whether to prove an RSA partial signature correct
+  bool is_brief = false;  // whether the client accepts `PartialAnswer::brief`
 };
 
 // The steps of a ceremony.
 using CeremonyAsk = ceremony::Ask;
 
-// Leaves [from, from + count) of the ledger, for clients with the role `auditor`.
+// Asks for the ledger leaves [from, from + count). Requires the client role `auditor`.
 struct History {
   std::uint64_t from;
-  std::uint64_t count;            // 1 to 1000; the answer holds as many as fit
-  std::uint64_t consistent_with;  // 0: no proof is asked for
-  bool is_packed = false;         // the answer may travel so
+  std::uint64_t count;  // 1 to 1000; the response holds as many as fit
+  std::uint64_t consistent_with;  // tree size for a consistency proof, or 0 for none
+  bool is_packed = false;  // whether the client accepts the packed encoding
 };
 
-// A signed revocation list or bundle: the DSSE envelope without its base64.
+// Delivers a document to the node (see publishing.h). For a revocation list or trust bundle, the
+// fields are those of its DSSE envelope, without the base64 encoding.
 struct Publish {
-  std::string type;  // of the payload: application/vnd.quorate.revocation.v1+json, ...bundle...
+  std::string type;  // payload type, e.g. application/vnd.quorate.revocation.v1+json
   Bytes payload;
   std::vector<Bytes> signatures;
 };
 
-// The terms of a new ACME order, for this node's signature. For clients with the role `acme`.
+// Asks the node to accept a new ACME order by signing it. Requires the client role `acme`.
 struct Stamp {
   Bytes terms;
 };
 
-// Has the node fetch the proof for one name of an order. For clients with the role `acme`.
+// Asks the node to validate the challenge for one name of an ACME order. Requires the client role
+// `acme`.
 struct Validate {
   Bytes order;
-  std::uint32_t place;   // of the name in the terms, from 0
-  std::uint32_t method;  // as it came: the core refuses one that it does not know
+  std::uint32_t place;  // zero-based index of the name in the order
+  std::uint32_t method;  // unchecked wire value; the core refuses unknown methods
 };
 
-// Nodes' cards, for this node to pass on. None: the client only asks for those that it has.
+// Delivers node cards for this node to pass on, and asks for those that it has. `cards` may be
+// empty.
 struct CardsAsk {
   std::vector<layout::Signed> cards{};
 };
 
-// A guest shows the request that it came for, with its ID token.
+// Asks for a guest pass (see guests.h). `request` is the signing request, with its ID token, that
+// the pass is to cover.
 struct Visit {
   Bytes request;
 };
@@ -123,34 +135,39 @@ inline bool is_for_acme(const Ask& ask) {
   return std::holds_alternative<Stamp>(ask) || std::holds_alternative<Validate>(ask);
 }
 
+// A call together with the identity key that authenticated its connection.
 struct Asked {
   ed25519::Point client;
   Ask ask;
-  layout::Protocol protocol = layout::Protocol::v3;  // of its channel
-  std::uint64_t tag = 0;  // of a Validate: the caller's own number, which its EndedValidation has
+  layout::Protocol protocol = layout::Protocol::v3;  // the connection's protocol version
+  std::uint64_t tag = 0;  // for `Validate`: the driver's id, echoed in `EndedValidation`
 };
 
-// --- answers
+// --- Responses
 
 struct CertificateLine {
-  std::string name;  // a server's first name, an issuing CA's common name
+  std::string name;  // a server's first host name or address, or a CA's common name
   x509::Validity validity;
 };
 struct RootLine {
   Bytes record;
+  // `state` is the name of a `HeldRoot::State`, "retiring", "handover_pending", or the reason why
+  // the share cannot be unsealed.
   std::string
-      state;  // a HeldRoot::State; or retiring, handover_pending, or why the share does not open
+      state;
   ceremony::RootLife life{};
-  // Of an X.509 root, with Describe::with_certificates.
+  // `ending` and `certificates` are set only for X.509 roots, with `Describe::with_certificates`.
   x509::Ending ending{};
-  // For each name the newest that this node approved, unless it is revoked. What ends first comes first.
+  // The newest certificate that this node approved for each name, unless it is revoked. The list is
+  // sorted by expiry, earliest first.
   std::vector<CertificateLine> certificates{};
 };
 struct CeremonyLine {
   Bytes proposal;
   std::string state;
 };
-// What an access statement must say of this node's holdings and policy.
+// The revocation list, trust bundle and profiles that an access statement must refer to for this
+// node to sign it.
 struct AccessTerms {
   trust::References references;
   std::vector<policy::AccessProfile> profiles;
@@ -165,19 +182,21 @@ struct Description {
   std::string custody;
   std::string custody_state;
   ByteArray<32> policies;
-  std::string policy_trouble;  // why a newer policy.toml is not in force; empty: it is
-  std::string checkpoint;      // the ledger's newest, a signed note
+  std::string policy_trouble;  // why the last reload failed; empty if it succeeded
+  std::string checkpoint;  // the newest ledger checkpoint, as a signed note
   std::vector<CeremonyLine> ceremonies;
-  std::optional<AccessTerms> access{};  // none: no profile is for access statements
+  std::optional<AccessTerms> access{};  // absent if no profile covers access statements
   std::uint64_t refresh_every_s = 0;
   std::vector<ceremony::Waiting> waiting{};
   health::Health health{};
-  // Each only where Describe asks for it. Details differ from one caller to the next.
+  // `details` and `cards` are set only if `Describe` asks for them. The details depend on the
+  // caller.
   std::optional<details::Details> details{};
   std::vector<layout::Signed> cards{};
-  // Without their requests, the oldest first. Only the node's own key gets them.
+  // Summaries of the pending requests, oldest first. Only a call made under the node's own key
+  // receives them.
   std::vector<inbox::PendingRequest> pending_requests{};
-  bool uses_softhsm = false;  // set by the process, which knows the token's URI
+  bool uses_softhsm = false;  // set by the program, which knows the HSM's URI
 };
 
 struct Commitments {
@@ -191,55 +210,59 @@ struct PartialAnswer {
   layout::Signed partial;
   Bytes verdict;  // signed verdict
   std::optional<Commitments> fresh;
-  std::optional<layout::Signed> proof{};  // of an RSA partial
-  // With this, `partial` has the signature of its slice, and the verdict has none.
+  std::optional<layout::Signed> proof{};  // proof that an RSA partial signature is correct
+  // Present in a brief response, which saves identity signatures. `partial` then carries one
+  // signature that covers a whole slice of the batch, and the verdict is not signed separately.
   std::optional<signing::Brief> brief{};
 };
 
 struct Refused {
   Refusal refusal;
-  ByteArray<16> salt{};  // of salted_hash(reason), where a verdict was written
+  ByteArray<16> salt{};  // salt of the reason's hash in the verdict, if any
   Bytes verdict{};       // signed verdict, where one was written
   std::optional<Commitments> fresh{};
 };
 
 struct HistoryAnswer {
   record::PackedLeaves leaves;
-  std::string checkpoint;                  // the newest
-  std::vector<ByteArray<32>> consistency;  // from `consistent_with` to it
-  record::PackedTexts texts;  // behind the salted hashes of these leaves, where not erased
-  bool is_packed = false;     // on the wire too; else each leaf and text gets a field
+  std::string checkpoint;  // the newest checkpoint
+  std::vector<ByteArray<32>> consistency;  // proof from `consistent_with` to `checkpoint`
+  record::PackedTexts texts;  // preimages of the leaves' salted hashes, unless erased
+  bool is_packed = false;  // if false, each leaf and text gets its own wire field
 };
 
 struct Published {
-  std::uint64_t number;  // the newest the node holds now
+  std::uint64_t number;  // number of the newest version that the node now stores
 };
 
+// A stored document, in response to `WantedHolding`. For signed changes, `newest` is the number of
+// stored changes and `count` is the number of pages.
 struct Holding {
-  std::uint64_t newest;             // its number; 0: there is none
-  std::uint32_t count;              // of the number that was asked for
-  std::optional<Publish> envelope;  // as somebody published it
+  std::uint64_t newest;  // newest version number, or 0 if none is stored
+  std::uint32_t count;  // how many documents have the requested number
+  std::optional<Publish> envelope;  // the document as it was published
 };
 
 struct Stamped {
   ByteArray<64> stamp;
-  std::uint32_t methods;  // that the profile allows: 1 << m for method m
-  std::uint32_t views;    // how many members must have seen each name
+  std::uint32_t methods;  // challenge methods that the profile allows: bit m for method m
+  std::uint32_t views;  // how many members must validate each name
 };
 
-// The answer to a Validate that found the proof.
+// The response to a successful `Validate`.
 struct Validated {
   layout::Signed result;  // its body is order id ‖ place ‖ seen
 };
 
 struct InboxAnswer {
-  std::vector<inbox::PendingRequest> pending_requests;  // that the client may see, the oldest first
+  std::vector<inbox::PendingRequest> pending_requests;  // those visible to the client, oldest first
 };
 
 struct KnownCards {
   std::vector<layout::Signed> cards;  // the node's own first, if it has one
 };
 
+// The response to a successful `Visit`, or, with a lifetime of 0, to a successful `Trial`.
 struct Pass {
   std::uint32_t lasts_s;
 };
@@ -248,7 +271,7 @@ using Answer = std::variant<Description, Commitments, PartialAnswer, CeremonyAns
                             HistoryAnswer, Published, Cosigned, Holding, Given, Lacking, Stamped,
                             Validated, InboxAnswer, KnownCards, Pass>;
 
-// One for each ask of a batch. An empty one has no answer yet.
+// One response slot for each call of a batch. An empty slot means that there is no response yet.
 using Slots = std::vector<std::optional<Answer>>;
 
 }  // namespace quorate::node

@@ -1,4 +1,5 @@
-// What a core is given: the time, what it needs of the world, and the operator's files.
+// The inputs of a `Core`: the current time, its injected dependencies and the operator's files. The
+// core obtains none of these by itself, so tests and the simulator can control them all.
 
 #pragma once
 
@@ -23,31 +24,35 @@
 
 namespace quorate::node {
 
-// Readings of one moment, taken by the driver.
+// The readings of all clocks at one instant, taken by the driver.
 struct Now {
   std::uint64_t wall_ms = 0;  // unix time
   custody::Clocks clocks{};
 };
 
-// For limits: a wall clock that is set back would stop them from ever forgetting.
+// Returns monotonic milliseconds, for rate limits. With the wall clock, setting the time back would
+// keep counted events from expiring.
 inline std::uint64_t ticks(const Now& now) {
   if (QUORATE_PLANTED(limits_by_wall_clock)) return now.wall_ms;
   return static_cast<std::uint64_t>(now.clocks.monotonic_ms);
 }
 
-// Unix seconds, never behind what was recorded.
+// Returns the time in Unix seconds, advanced to that of the newest ledger record if the clock is
+// slightly behind. If the clock is too far behind, this returns the wall clock unchanged. Callers
+// that must fail in that case use `Journal::judging_time_ms()`.
 inline std::uint64_t time_s(const Journal& journal, const Now& now) {
   return journal.judging_time_ms(now.wall_ms).value_or(now.wall_ms) / 1000;
 }
 
-// By the clock since boot, which counts the time that a machine sleeps. Nobody can set it either.
+// Pairs the wall clock with the time since boot, which keeps counting while the machine is
+// suspended and, like the monotonic clock, cannot be set.
 inline Maintenance::Time time_for_maintenance(const Now& now) {
   return {now.wall_ms, static_cast<std::int64_t>(now.wall_ms) - now.clocks.wall_minus_boot_ms};
 }
 
-// What lives as long as the core does, and longer.
+// The dependencies of a core. The referenced objects must outlive it.
 struct Parts {
-  const config::NodeConfig& config;  // as at the start: the core copies it, see Core::config()
+  const config::NodeConfig& config;  // initial value; the core keeps a copy in `Core::config()`
   const ed25519::SigningKey& identity;
   const ed25519::SigningKey& cosigner;
   store::Store& store;
@@ -56,26 +61,28 @@ struct Parts {
   custody::Spread spread = custody::in_one_piece;
   revocation::Limits list_limits{};
   ledger::SegmentShape segments{};
-  std::optional<replicas::Own> replica{};  // exactly where the store's database has a server()
-  std::optional<card::NodeCard> earlier_card{};  // the last that it signed, if known
+  std::optional<replicas::Own> replica{};  // set if and only if the database has a `server()`
+  std::optional<card::NodeCard> earlier_card{};  // the last card that this node signed, if known
 };
 
-// The node's policy; its issuers, with paths that do not depend on where the process runs; and the
-// texts of the key sets that they pin, by the issuers' names.
+// The node's local policy as loaded from its files. The paths in `issuers` do not depend on the
+// working directory. `pinned_keys` maps an issuer's name to the text of its pinned key set.
 struct PolicyFiles {
   policy::Policy policy = policy::Policy::none();
   std::vector<oidc::Issuer> issuers{};
   std::map<std::string, std::string> pinned_keys{};
-  std::optional<ByteArray<32>> follow{};  // the core copies it from the configuration
+  // The root whose signed changes apply. The core copies it from the configuration.
+  std::optional<ByteArray<32>> follow{};
 };
 
-// All that a reload reads.
+// The configuration and policy that a reload reads from disk.
 struct NodeFiles {
   config::NodeConfig config;
   PolicyFiles policy;
 };
 
-// Whether the operator vouches for a clock that is behind the last record, or the horizon.
+// Whether the operator has confirmed, with --accept-clock, that the clock is right even if it is
+// behind the last ledger record or the pruning horizon.
 enum class ClockWord { none, given };
 
 }  // namespace quorate::node

@@ -16,8 +16,8 @@ namespace {
 
 bool is_approval(const request::Evidence& evidence) { return evidence.type == request::approval; }
 
-// Without approvals, and with one signature for each of the requester's keys. Anybody can encode a
-// signature in other ways, and the copies would use up the room for approvals.
+// Encodes the request without approvals, and with only one signature per requester key. Anybody can
+// re-encode a signature, and such duplicates would use up the evidence slots that approvals need.
 Bytes bare_request(const Judged& evaluation) {
   request::Request request = evaluation.request;
   std::erase_if(request.evidence, is_approval);
@@ -30,7 +30,7 @@ Bytes bare_request(const Judged& evaluation) {
   return request::encode(request);
 }
 
-// As far as there is room. Whether the request then has all of them.
+// Adds as many of the approvals as fit. Returns whether the request now contains all of them.
 bool add_approvals(request::Request& request, const std::vector<KeptApproval>& approvals) {
   bool has_all = true;
   for (const KeptApproval& approval : approvals) {
@@ -45,7 +45,9 @@ bool has_approved(const std::vector<KeptApproval>& approvals, const std::string&
   return std::ranges::count(approvals, person, &KeptApproval::person) > 0;
 }
 
-// The policy counts the first of a person's approvals, and a pending request needs the newest.
+// Returns whether `later` should replace `counted`: it is newer, has the same key, and does not
+// lose FIDO user verification. The policy counts a person's first approval, but a pending request
+// needs the newest.
 bool renews(const request::Approver& later, const request::Approver& counted) {
   const auto is_verified = [](const request::Approver& approver) {
     return approver.fido && approver.fido->person_verified();
@@ -58,7 +60,7 @@ bool renews(const request::Approver& later, const request::Approver& counted) {
 
 }  // namespace
 
-// --- what is kept
+// --- Storing requests, approvals and declines
 
 bool PendingRequests::is_administrator(const ssh::PublicKey& key) const {
   const std::optional<std::string> person = config_.people.person_of(key);
@@ -70,7 +72,8 @@ bool PendingRequests::is_operator(const ssh::PublicKey& key) const {
          judge_.is_operator(config_.people.person_of(key).value_or("") + std::string(of_node_toml));
 }
 
-// Only those that count, here or at another operator's node, so that nobody else can use up a request's room for evidence.
+// Selects the approvals that count here or at another operator's node, one per person. Storing any
+// others would let unauthorized people use up the request's evidence slots.
 std::vector<KeptApproval> PendingRequests::approvals_to_keep(const Judged& evaluation,
                                                              std::uint64_t now_s) const {
   const statement::Kind kind = evaluation.statement->kind;
@@ -95,12 +98,13 @@ std::vector<KeptApproval> PendingRequests::approvals_to_keep(const Judged& evalu
   return retained;
 }
 
-// One by a key that is nobody's any more would have the whole request refused.
+// Returns the stored approvals that are unexpired, unrevoked and signed by a key that is still
+// known. An approval by a key that has been removed would get the whole request refused.
 Result<std::vector<KeptApproval>> PendingRequests::standing_approvals(const StoredRequest& pending,
                                                                       std::uint64_t now_s) {
   std::vector<KeptApproval> still_valid;
   for (const KeptApproval& approval : pending.approvals) {
-    // Only an administrator's can stand under a name that the policy never had.
+    // Only administrators and operators can approve under a name that is not in the policy.
     const bool is_as_administrator = pending.profile.empty() || approval.person.ends_with(of_node_toml);
     const bool is_known = is_as_administrator ? is_administrator(approval.key) || is_operator(approval.key)
                                               : policy_.person_of(approval.key) == approval.person;
@@ -116,7 +120,8 @@ void PendingRequests::note_verdict(const Point& client, const Judged& evaluation
     (void)take_pending(client, evaluation.request, now);
     return;
   }
-  // A change is over only when it is published: whoever asked for this partial may withhold it.
+  // A change stays pending until it is published, because the client that obtained this partial
+  // signature may withhold it.
   if (!evaluation.status || evaluation.statement->kind == statement::Kind::change) return;
   const StoredRequest* stored = inbox_.find(evaluation.statement_id);
   if (stored == nullptr || stored->state == State::signed_ ||
@@ -125,7 +130,8 @@ void PendingRequests::note_verdict(const Point& client, const Judged& evaluation
   }
   StoredRequest pending = *stored;
   pending.state = State::signed_;
-  // The other operators' nodes may still need the approvals that this request left out.
+  // Requests that operators decide keep their stored approvals, because other nodes may still need
+  // those that this call left out.
   if (!evaluation.stored_approval && !judge_.is_for_operators(evaluation.statement->kind))
     pending.approvals = approvals_to_keep(evaluation, time_s(journal_, now));
   (void)inbox_.put(std::move(pending), bare_request(evaluation), time_s(journal_, now));
@@ -152,7 +158,8 @@ Status PendingRequests::close_changes(const changes::ChangeSet& published, const
   return Done{};
 }
 
-// Judges the request together with the approvals that are here, as a signature would.
+// Merges the submitted request with the approvals already stored for it, validates the result as
+// for signing, and updates the inbox.
 Answered<Done> PendingRequests::take_pending(const Point& client, request::Request submitted,
                                              const Now& now) {
   if (!brought_requests_.count(client.bytes(), limits::requests_brought_a_minute, ticks(now)))
@@ -165,19 +172,19 @@ Answered<Done> PendingRequests::take_pending(const Point& client, request::Reque
   std::vector<KeptApproval> still_valid;
   if (before != nullptr) {
     QUORATE_TRY(still_valid, standing_approvals(*before, time_s(journal_, now)));
-    // Otherwise anybody could crowd out the approvals of others.
+    // All stored approvals must fit, or a sender could displace them by padding the request.
     if (!add_approvals(submitted, still_valid))
       return refuse(Code::too_large, "that request has no room for the approvals that wait here");
   }
   QUORATE_TRY(Judged evaluation,
               judge_.judge_unsigned(client, request::encode(submitted), stmt.root_id, now));
-  // An administrator comes last of all, and may be the next to approve.
+  // The need for an administrator is checked last, and one may still approve, so keep waiting.
   const bool lacks_administrator = before != nullptr && !evaluation.status &&
                                    evaluation.status.error().code == Code::administrator_needed;
   if (!evaluation.status && !evaluation.lacks_only_approvals() && !lacks_administrator)
     return Unexpected(evaluation.refused().refusal);
   if (evaluation.claim) return refuse(Code::evidence_malformed, "a claim waits for no approvals");
-  // A change names its proposer's key, whatever this node calls it by now.
+  // A change is exempt: it is bound to its proposer's key, whose name here may have changed.
   if (before != nullptr && before->requester != evaluation.requester->person &&
       stmt.kind != statement::Kind::change)
     return refuse(Code::requesters_differ, "that statement waits here for another requester");
@@ -186,8 +193,9 @@ Answered<Done> PendingRequests::take_pending(const Point& client, request::Reque
   const auto& key = evaluation.requester->requesters.front().key;
   const bool may_wait_elsewhere = judge_.is_for_operators(stmt.kind) && key && is_operator(*key);
   if (before == nullptr && evaluation.status && approvals.empty() && !may_wait_elsewhere)
-    return Done{};  // it needs none
-  // A rule counts only as many as it needs. One that ends in a second must not displace one that lasts.
+    return Done{};  // the request needs no approvals
+  // Keep valid approvals that were not counted this time. A rule counts only as many as it needs,
+  // and a short-lived approval must not displace a long-lived one.
   QUORATE_TRY(const auto eligible, approvers_under(evaluation.decision.profile_name));
   for (KeptApproval& approval : still_valid) {
     if (!has_approved(approvals, approval.person) && std::ranges::count(eligible, approval.person) > 0)
@@ -197,8 +205,7 @@ Answered<Done> PendingRequests::take_pending(const Point& client, request::Reque
     return !has_approved(approvals, approver.person) &&
            std::ranges::count(own_evidence, evaluation.request.evidence[approver.evidence]) > 0;
   };
-  // The pending request is kept all the same, but an approver must hear why their approval does not
-  // count.
+  // If a submitted approval does not count, store the request but tell the sender why.
   Answered<Done> outcome = Done{};
   if (!evaluation.status && std::ranges::any_of(evaluation.requester->approvers, is_discarded))
     outcome = Unexpected(evaluation.refused().refusal);
@@ -223,7 +230,7 @@ Status PendingRequests::store_pending(const Point& client, const Judged& evaluat
   if (evaluation.stored_approval) {
     pending.state = State::signed_;
   } else {
-    // It is signed only as long as it could be signed again.
+    // A request stays in the signed state only while it would still be approved.
     if (!evaluation.status || pending.state != State::signed_)
       pending.state = evaluation.status ? State::ready : State::waiting;
     pending.profile = evaluation.decision.profile_name;
@@ -239,8 +246,9 @@ Status PendingRequests::store_pending(const Point& client, const Judged& evaluat
   return Done{};
 }
 
-// An ID token lasts minutes, and longer only where a pending verdict lists it. Without one, a node
-// that was not asked to sign would refuse all approvals that come later.
+// Writes a pending verdict for a request that an ID token authenticates. The token expires within
+// minutes, and is accepted after that only if a verdict lists it. Without this verdict, a node that
+// was not asked to sign would refuse all later approvals.
 Status PendingRequests::record_token(Judged evaluation, const Now& now) {
   const auto has_token = [](const request::Requester& signer) { return signer.token.has_value(); };
   if (!evaluation.is_pending() || std::ranges::none_of(evaluation.requester->requesters, has_token))
@@ -254,6 +262,7 @@ Status PendingRequests::record_token(Judged evaluation, const Now& now) {
   return transaction->commit();
 }
 
+// Verifies and stores an approver's signed decline. A decline of an unknown request is ignored.
 Answered<Done> PendingRequests::take_decline(const Point& client, const ByteArray<32>& id,
                                              const Decline& decline, const Now& now) {
   if (!brought_requests_.count(client.bytes(), limits::requests_brought_a_minute, ticks(now)))
@@ -297,9 +306,10 @@ Answered<Done> PendingRequests::take_decline(const Point& client, const ByteArra
   return Done{};
 }
 
-// --- what is shown
+// --- Listing requests
 
-// Without those who are revoked by name.
+// Returns the persons who may approve under `profile`, except those revoked by name. An empty
+// profile stands for a change or a root's own certificate.
 Result<std::vector<std::string>> PendingRequests::approvers_under(const std::string& profile) {
   std::vector<std::string> named = policy_.approvers_of(profile, "");
   if (profile.empty()) {
@@ -323,7 +333,8 @@ Result<std::vector<std::string>> PendingRequests::approvers_under(const std::str
   return eligible;
 }
 
-// Under the policy, the lists and the time of now, which may not be those under which it came.
+// Summarizes a stored request under the current policy, revocation lists and time, which may differ
+// from those under which it arrived.
 Result<inbox::PendingRequest> PendingRequests::pending_of(const StoredRequest& stored,
                                                           const std::vector<std::string>& approvers,
                                                           std::uint64_t now_s) {
@@ -364,7 +375,7 @@ Result<std::vector<inbox::PendingRequest>> PendingRequests::pending_for(const Po
       QUORATE_TRY(approvers[stored.profile], approvers_under(stored.profile));
     }
     const std::vector<std::string>& eligible = approvers[stored.profile];
-    // A timer must not void a list that waits.
+    // Timers see pending revocation lists, so that they can avoid superseding one with a renewal.
     const policy::Profile* const profile = policy_.contents().profile(stored.root, stored.profile);
     const bool concerns_timer = config_.follow && profile != nullptr &&
                                 profile->kind == statement::Kind::revocation &&
@@ -374,7 +385,8 @@ Result<std::vector<inbox::PendingRequest>> PendingRequests::pending_for(const Po
         std::ranges::count(stored.senders, client.bytes()) == 0) {
       continue;
     }
-    // Nobody is asked to approve for somebody who has left. A token alone names ISSUER:SUBJECT.
+    // Hide requests whose requester has been removed or revoked. A requester known only by an ID
+    // token is named ISSUER:SUBJECT, and has no entry to look up.
     const bool is_known = stored.requester.find(':') != std::string::npos ||
                          policy_.has_person(stored.requester) || config_.people.has(stored.requester) ||
                          judge_.is_operator(stored.requester);
@@ -386,7 +398,7 @@ Result<std::vector<inbox::PendingRequest>> PendingRequests::pending_for(const Po
   return out;
 }
 
-// Empty where the row is gone or damaged.
+// Returns the encoded request with its valid approvals, or no bytes if its row is gone or damaged.
 Result<Bytes> PendingRequests::request_with_approvals(const StoredRequest& stored,
                                                       std::uint64_t now_s) {
   QUORATE_TRY(const Bytes bare, inbox_.request_of(stored.id));
@@ -427,7 +439,8 @@ std::vector<inbox::PendingRequest> PendingRequests::take_new() {
   for (const ByteArray<32>& id : std::exchange(newly_pending_, {})) {
     const StoredRequest* stored = inbox_.find(id);
     if (stored == nullptr || stored->state != State::waiting) continue;
-    // Where the lists can't be read, nothing can be approved either.
+    // Skip the request if the revocation lists cannot be read, since it could not be approved
+    // anyway.
     const Result<std::vector<std::string>> approvers = approvers_under(stored->profile);
     if (!approvers) continue;
     Result<inbox::PendingRequest> pending = pending_of(*stored, *approvers, stored->since);

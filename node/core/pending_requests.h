@@ -1,7 +1,11 @@
-// Which requests this node keeps for approvers, what it adds to them, and whom it shows them. No
-// signature rests on them: the client collects the approvals, and they are judged again.
+// A request that needs approvals has to reach its approvers, and their approvals have to get back
+// to the requester. `PendingRequests` lets the node act as the mailbox. It decides which requests,
+// approvals and declines enter the `Inbox`, and which clients may see them.
 //
-// No call belongs into a transaction.
+// The inbox grants no authority. The client collects the approvals and submits them with its
+// signing request, where they are validated again. Likewise, a decline does not prevent signing.
+//
+// The methods open their own transactions, so none may be called inside one.
 
 #pragma once
 
@@ -25,21 +29,25 @@ class PendingRequests {
         judge_(judge),
         verdict_writer_(verdict_writer) {}
 
-  // As Inbox's calls of these names.
+  // See `Inbox::load()` and `Inbox::tidy()`.
   Status load() { return inbox_.load(); }
   Status tidy(std::uint64_t now_s) { return inbox_.tidy(now_s); }
 
-  // Fails with `provider_pending` while a provider's keys are being fetched.
+  // Stores the request or decline that `ask` carries, if any, and lists the matching requests.
+  // Fails with `provider_pending` while an OIDC provider's keys are being fetched.
   Answered<InboxAnswer> answer(const ed25519::Point& client, const InboxAsk& ask, const Now& now);
-  // After the verdict is durable. No answer rests on it, and a client that misses its request here
-  // brings it.
+  // Updates the inbox after a verdict has become durable. Errors are ignored: the response does not
+  // depend on the inbox, and a client that finds its request missing submits it again.
   void note_verdict(const ed25519::Point& client, const Judged& evaluation, const Now& now);
-  // Marks the changes that the node holds as signed, and drops those that other changes have made void.
+  // Marks pending changes that are in `published` as signed, and expires those that other changes
+  // have superseded.
   Status close_changes(const changes::ChangeSet& published, const Now& now);
-  // Those that the client may see and whose id begins with `id`, without their bytes.
+  // Returns summaries of the requests that the client may see and whose id starts with `id`. The
+  // node itself, operators and auditors see all. Other clients see those that they sent, or that
+  // their person requested or may approve. Timers also see revocation lists.
   Result<std::vector<inbox::PendingRequest>> pending_for(const ed25519::Point& client, ByteView id,
                                                          const Now& now);
-  // As Core::take_newly_pending().
+  // See `Core::take_newly_pending()`.
   std::vector<inbox::PendingRequest> take_new();
 
  private:
@@ -51,7 +59,8 @@ class PendingRequests {
   Answered<Done> take_decline(const ed25519::Point& client, const ByteArray<32>& id,
                               const Decline& decline, const Now& now);
   bool is_administrator(const ssh::PublicKey& key) const;
-  // Of this node or of another. False at a node that follows no root.
+  // Returns whether the key belongs to an operator of this or another node. Always false on a node
+  // that follows no root.
   bool is_operator(const ssh::PublicKey& key) const;
   std::vector<KeptApproval> approvals_to_keep(const Judged& evaluation, std::uint64_t now_s) const;
   Result<std::vector<KeptApproval>> standing_approvals(const StoredRequest& pending,
@@ -71,8 +80,8 @@ class PendingRequests {
   Judge& judge_;
   VerdictWriter& verdict_writer_;
   Inbox inbox_{store_, [this](const std::string& person) { return judge_.is_operator(person); }};
-  std::vector<ByteArray<32>> newly_pending_;             // their ids
-  RateLimiter brought_requests_ = limits::per_minute();  // per client, as the next
+  std::vector<ByteArray<32>> newly_pending_;  // request ids for `take_new()`
+  RateLimiter brought_requests_ = limits::per_minute();  // per client, as is `inbox_asks_`
   RateLimiter inbox_asks_ = limits::per_minute();
 };
 

@@ -1,4 +1,5 @@
-// The bodies of this module's planted bugs (crypto/base/plant.h). Empty in a release.
+// Deliberate bugs that test builds can switch on, to show that the tests detect them
+// (crypto/base/plant.h). None of this code is compiled into a release.
 
 #pragma once
 
@@ -9,16 +10,16 @@
 namespace quorate::node {
 
 struct PlantedInCore {
-  // receipt_before_commit: receipts are made while their batch may still be lost, and given out
-  // whatever becomes of it.
+  // `receipt_before_commit`: creates receipts before the batch is durable, and hands them out even
+  // if the commit fails.
   static void commit_batch(Signing& signing, Signing::Batch& batch, const Now& now, Slots& slots);
 
-  // nonces_on_disk: the pairs are kept like everything else.
+  // `nonces_on_disk`: saves secret nonce pairs in the database, and restores them at startup.
   static void save_nonces(store::Store& store, custody::Custody& custody);
   static void restore_nonces(store::Store& store, custody::Custody& custody);
 
-  // old_epoch_with_new_share: a start takes the newest share that it finds, certified or not, and
-  // checks its partials against that share.
+  // `old_epoch_with_new_share`: at startup, adopts the newest share even if its ceremony has no
+  // signed transcript, and checks partial signatures against that share.
   static Status take_confirmed_shares(Roots& roots, const Parts& parts);
 };
 

@@ -24,7 +24,8 @@ std::vector<std::string> texts_in(const std::vector<store::ErasableText>& stored
 
 }  // namespace
 
-// A text in force keeps its salted hash, so that neither a start nor a change stores it once more.
+// Records the people in force, split into parts that the ledger refers to by salted hash. An
+// unchanged part keeps its hash, so that it is not stored again at every start or change.
 Status PolicyInForce::record_people(const std::string& people_json, const Now& now) {
   store::Texts texts(store_.database());
   QUORATE_TRY(std::vector<store::ErasableText> before, texts.people_in_force());
@@ -47,7 +48,7 @@ Status PolicyInForce::record_people(const std::string& people_json, const Now& n
     parts.push_back(found == stored.end() ? salter.texts().back() : *found->second);
   }
   QUORATE_TRY(const ledger::Tree tree, ledger_.tree());
-  // The first record of the change is the last that needs the people before it.
+  // The previous people are needed up to and including the first record of this change.
   QUORATE_CHECK(texts.keep_shared(store::Texts::Shared::people, parts, tree.size + 1));
   const bool are_whole =
       before.size() == 1 && parts.size() == 1 && before.front().text.size() <= requester::part_size;
@@ -59,6 +60,8 @@ Status PolicyInForce::record_people(const std::string& people_json, const Now& n
   return Done{};
 }
 
+// Records only the persons from index `first_person` on. Falls back to `record_people()` if they
+// cannot be appended to the stored parts.
 Status PolicyInForce::record_newcomers(std::size_t first_person, const Now& now) {
   const policy::Contents& contents = policy_.contents();
   if (first_person == contents.persons.size()) return Done{};
@@ -80,7 +83,7 @@ Status PolicyInForce::record_newcomers(std::size_t first_person, const Now& now)
   return Done{};
 }
 
-// Verdicts have a profile's hash.
+// Stores the text of each certificate profile, because a verdict contains only the profile's hash.
 Status PolicyInForce::keep_profiles(const policy::Policy& policy, std::uint64_t from) {
   std::vector<store::ErasableText> texts;
   for (const std::string& json : policy.certificate_profiles()) {
@@ -126,10 +129,11 @@ Status PolicyInForce::take(PolicyFiles files, const std::function<Status()>& wri
   QUORATE_CHECK(keep_profiles(next, recorded.size));
   QUORATE_CHECK(write_extra());
   QUORATE_CHECK(journal_.seal());
-  // Keys that are pinned and broken refuse the whole policy, before anything of it is written.
+  // Invalid pinned keys reject the whole policy, so they are checked before the commit.
   QUORATE_CHECK(configure_providers(loaded.files, next));
-  // A commit that fails with the disk may stand, and with it the record of the change: then the new
-  // policy is in force, and nothing is judged by it before the database has recovered.
+  // A commit that reports a disk error may still have taken effect, including the record of this
+  // change. Unless it was rolled back, the new policy is therefore put in force. No request is
+  // decided under it until the database has recovered.
   const store::Database& database = store_.database();
   const std::uint64_t rolled_back = database.rolled_back();
   if (Status durable = transaction.commit(); !durable && database.rolled_back() != rolled_back) {
@@ -140,7 +144,7 @@ Status PolicyInForce::take(PolicyFiles files, const std::function<Status()>& wri
   return Done{};
 }
 
-// It reads nothing, since a replica may be outside of a turn.
+// This method must not read the database, because a replica may call it without holding the lock.
 Status PolicyInForce::take_unrecorded(PolicyFiles files) {
   std::shared_ptr<StoredChanges> stored = changes_for(files);
   Next next(std::move(files), std::move(stored));
@@ -214,8 +218,8 @@ Result<bool> PolicyInForce::take_changes(ByteView pack, const Now& now) {
   const record::Hash policies_before = policy_.policies();
   const std::size_t persons_before = policy_.contents().persons.size();
   QUORATE_TRY(store::Transaction transaction, store_.begin());
-  // A start compares the clock with the last record. So while the clock is behind, a client's pack must
-  // not put an earlier time there.
+  // At startup, the clock is checked against the last record. While the clock is behind, a client
+  // must not be able to weaken that check by causing a record with an earlier time.
   QUORATE_TRY(const std::uint64_t last_record_ms, ledger_.last_record_ms());
   const Now recorded_at{std::max(now.wall_ms, last_record_ms), now.clocks};
   is_stale_ = true;  // memory is ahead of the database until the commit
@@ -237,7 +241,7 @@ Result<bool> PolicyInForce::take_changes(ByteView pack, const Now& now) {
 
 void PolicyInForce::note_reload(const Status& status) {
   trouble_ = status ? std::string() : status.error().message;
-  // It may quote the file, and must fit into every description of this node.
+  // The message may quote the file, and is truncated because it must fit into every `Description`.
   constexpr std::size_t max_size = 4096;
   if (trouble_.size() > max_size) trouble_ = printable(trouble_.substr(0, max_size));
 }
@@ -258,7 +262,8 @@ Status PolicyInForce::fetched(std::uint64_t ticket, const Result<oidc::Documents
 }
 
 std::vector<std::string> PolicyInForce::failed_fetches(const Now& now) const {
-  // A provider is asked only when a token needs it, so nothing else would end the warning.
+  // The warning has to time out. Keys are fetched only when an ID token needs them, so there may be
+  // no later fetch to clear it.
   constexpr std::uint64_t shown_ms = 10 * limits::minute_ms;
   std::vector<std::string> failures;
   for (const auto& [issuer, fetch] : provider_fetches_) {
@@ -268,8 +273,8 @@ std::vector<std::string> PolicyInForce::failed_fetches(const Now& now) const {
   return failures;
 }
 
-// A token under an unknown key can't be verified, and may be made up. So it is only a warning, which
-// the issuer's next good token ends.
+// An ID token with an unknown key cannot be verified, and may be forged. It therefore raises only a
+// warning, which the issuer's next valid token clears.
 void PolicyInForce::note_pinned_keys(const request::Request& request, const Status& status,
                                      bool is_known, std::uint64_t now_ms) {
   const bool is_unknown = !status && status.error().code == Code::token_key_unknown;

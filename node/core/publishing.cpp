@@ -7,7 +7,7 @@
 namespace quorate::node {
 namespace {
 
-// Whether node.toml or people.d still grants a key, client or role that a change has taken away.
+// Returns whether node.toml or people.d still grants a key, client or role that a change removed.
 bool is_granted_locally(const config::NodeConfig& config, const changes::Head& head,
                         const changes::Attribute& removed) {
   using changes::Field;
@@ -18,7 +18,8 @@ bool is_granted_locally(const config::NodeConfig& config, const changes::Head& h
   const auto parts = client_and_role(removed);
   const config::Client* const client = parts ? config.find_client(parts->client) : nullptr;
   if (client == nullptr) return false;
-  // A claim can name anybody's client, and its dismissal could then never be confirmed.
+  // Ignore the client of an invited name. A claim can list anybody's client key, and a local entry
+  // for that key would then keep the claimant's dismissal from ever being confirmed.
   if (removed.field == Field::client) return values_of(head.ever, Field::token_key).empty();
   const auto role = config::client_role_of(parts->role);
   return role && client->roles.contains(*role);
@@ -30,7 +31,8 @@ using ed25519::Point;
 
 Result<trust::Taken> Publishing::take(const Point& client, const Publish& ask, const Now& now) {
   if (ask.type == openpgp::certificate_type) return certificates_.take_openpgp(ask);
-  // By a clock that is behind, an older certificate or chain would push aside the one that is held.
+  // Refuse while the clock is behind, when an older certificate or chain could replace the stored
+  // one.
   QUORATE_CHECK(journal_.judging_time_ms(now.wall_ms));
   if (ask.type == x509::certificate_type)
     return certificates_.take_x509(ask, time_s(journal_, now));
@@ -56,11 +58,14 @@ Answered<Published> Publishing::answer(const Point& client, const Publish& ask, 
       idle_publishes_.is_full(client_key, limits::idle_publishes_a_minute, ticks(now)))
     return limits::too_often("publishes");
   const Result<trust::Taken> accepted = take_durably(client, ask, now);
-  if (!accepted && accepted.error().code == Code::io) return refuse(accepted.error());  // no client's fault
-  // A new node is offered the bundle with each root that it gets, until it has the bundle's.
+  // A disk error is not the client's fault, so it counts against no limit.
+  if (!accepted && accepted.error().code == Code::io) return refuse(accepted.error());
+  // A new node is offered the trust bundle with every root that it receives, and has to refuse it
+  // until it has the root that signed the bundle. That is not the client's fault.
   const bool is_early =
       !accepted && ask.type == statement::bundle_type && accepted.error().code == Code::unknown_root;
-  // A root has signed these lists, and an honest client can't know that this node won't take them.
+  // Neither are `batch_missing` and `list_full`: a root has signed the list, and an honest client
+  // cannot foresee the refusal. All three cases count against the more generous limit.
   if (!accepted && !is_early && accepted.error().code != Code::batch_missing &&
       accepted.error().code != Code::list_full) {
     (void)refused_publishes_.count(client_key, limits::refused_publishes_a_minute, ticks(now));
@@ -72,6 +77,8 @@ Answered<Published> Publishing::answer(const Point& client, const Publish& ask, 
   return Published{accepted->number};
 }
 
+// Succeeds if the queried change is fully effective here: it is stored, has not been superseded,
+// and is not overridden by local files.
 Status Publishing::check_in_force(const changes::Query& query) const {
   const changes::SignedChange* const change = in_force_.changes()->find(query.id);
   if (change == nullptr) return fail(Code::field_not_allowed, "it does not hold that change");
@@ -95,10 +102,13 @@ Status Publishing::check_in_force(const changes::Query& query) const {
   return Done{};
 }
 
+// Serves a query for signed changes. An invitation token may read only the current entries of the
+// names that it was issued for.
 Result<Holding> Publishing::held_changes(const Point& client, const WantedHolding& ask) const {
   QUORATE_TRY(const changes::Query query, changes::decode_query(ask));
   QUORATE_CHECK(in_force_.check_follows(query.root));
-  // Not Clients::token(): a claim can name another token's key as its client, which would hide that token.
+  // `Clients::token()` is avoided here. A claim can list another token's key as its client, and
+  // that method would then no longer find the token.
   const auto& tokens = in_force_.merged()->tokens();
   const auto token = tokens.find(client);
   const Status may_read = clients_.check_may_read_changes(client);
@@ -148,7 +158,8 @@ Result<Holding> Publishing::answer(const Point& client, const WantedHolding& ask
   return answer;
 }
 
-// The members of its roots come first. Administrators have signed each proposal that names others.
+// The members of this node's roots come first, and so have priority. The remaining nodes come from
+// open proposals, each of which administrators have signed.
 Result<std::vector<Point>> Publishing::partners(std::uint64_t now_s) {
   QUORATE_CHECK(roots_.check_read());
   std::vector<Point> all;
@@ -157,7 +168,7 @@ Result<std::vector<Point>> Publishing::partners(std::uint64_t now_s) {
   };
   const auto add_proposal = [&](ByteView bytes) {
     const Result<ceremony::Proposal> proposal = ceremony::decode_proposal(bytes);
-    if (!proposal) return;  // a retirement
+    if (!proposal) return;  // the row is a retirement, which names no nodes
     add_members(proposal->base);
     add_members(proposal->target);
   };

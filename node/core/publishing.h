@@ -1,5 +1,9 @@
-// What clients bring and fetch beside signatures: revocation lists, batches, trust bundles, changes, the
-// certificates of roots, and the cards of nodes.
+// Nodes rely on clients to carry shared documents between them: revocation lists and their batches,
+// trust bundles, signed changes, root certificates and node cards. `Publishing` handles the calls
+// that deliver and fetch these.
+//
+// Delivering needs no client role, because the component that stores a document verifies the
+// document itself. Rate limits bound the work that invalid or redundant deliveries can cause.
 
 #pragma once
 
@@ -29,7 +33,8 @@ class Publishing {
   Result<Holding> answer(const ed25519::Point& client, const WantedHolding& ask);
   Answered<KnownCards> answer(const ed25519::Point& client, const CardsAsk& ask, const Now& now);
 
-  // In a transaction of the caller's, and against no limit.
+  // Verifies and stores a document in the caller's transaction, without rate limiting. It does not
+  // handle signed changes.
   Result<trust::Taken> take(const ed25519::Point& client, const Publish& ask, const Now& now);
 
  private:
@@ -37,7 +42,7 @@ class Publishing {
                                     const Now& now);
   Result<Holding> held_changes(const ed25519::Point& client, const WantedHolding& ask) const;
   Status check_in_force(const changes::Query& query) const;
-  // The nodes whose cards this one passes on.
+  // Returns the nodes whose cards this node stores and passes on.
   Result<std::vector<ed25519::Point>> partners(std::uint64_t now_s);
 
   const config::NodeConfig& config_;
@@ -50,7 +55,7 @@ class Publishing {
   Cards& cards_;
   std::vector<std::string>& alarms_;
   RootCertificates certificates_{store_, roots_};
-  RateLimiter refused_publishes_ = limits::per_minute();  // per client, as the next two
+  RateLimiter refused_publishes_ = limits::per_minute();  // all three limiters are per client
   RateLimiter idle_publishes_ = limits::per_minute();
   RateLimiter brought_cards_ = limits::per_minute();
 };

@@ -4,7 +4,7 @@
 
 namespace quorate::recording {
 
-// Fields that several entries have.
+// --- Fields that several entry types share
 
 inline constexpr std::size_t longest_text = std::size_t{4} * 1024 * 1024;
 
@@ -34,7 +34,7 @@ inline Result<Bytes> read_bytes(layout::Reader& in, std::string_view field) {
   return Bytes(bytes.begin(), bytes.end());
 }
 
-// A truth value: 0 or 1.
+// Reads a boolean, which must be encoded as 0 or 1.
 inline Result<bool> read_truth(layout::Reader& in, std::string_view field) {
   QUORATE_TRY(const std::uint8_t value, in.u8(field));
   if (value > 1) return fail(Code::malformed, std::string(field) + " is neither 0 nor 1");
@@ -47,7 +47,7 @@ using layout::Reader;
 using layout::Writer;
 
 constexpr std::size_t most_roots = 4096;
-constexpr std::size_t most_asks = 4096;  // a batch has 256
+constexpr std::size_t most_asks = 4096;  // a real batch has at most 256 calls
 constexpr std::size_t most_issuers = 1024;
 constexpr std::size_t most_files = 32'768;
 
@@ -55,7 +55,7 @@ std::uint8_t truth(bool value) { return value ? 1 : 0; }
 
 using NamedTexts = std::map<std::string, std::string>;
 
-// The bits of the first byte of PolicyTexts.
+// The flags in the first byte of an encoded `PolicyTexts`.
 constexpr unsigned has_policy_bit = 1;
 constexpr unsigned has_others_bit = 2;
 
@@ -147,7 +147,7 @@ AnswerLine line_of(const node::Commitments& answer) {
   return line;
 }
 
-// Not the partial itself: nothing that a replay could compare, for its share is another.
+// The partial signature is omitted. A replay uses a different share, so it could not compare it.
 AnswerLine line_of(const node::PartialAnswer& answer) {
   AnswerLine line{Kind::partial};
   line.verdict = answer.verdict;
@@ -309,7 +309,7 @@ Result<std::vector<Bytes>> decode_roots(ByteView bytes) {
   return roots;
 }
 
-// What is kept of a node's answers: what anybody may know of them.
+// --- Summaries of responses
 
 AnswerLine line_of(const std::optional<node::Answer>& answer) {
   if (!answer) return {};

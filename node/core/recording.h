@@ -1,9 +1,11 @@
-// A node's core, recorded: what it was started with, each batch of asks with the time, what
-// providers answered; and of its own answers what the world may know.
+// The format in which a core's activity is recorded for later replay. A recording holds the startup
+// inputs, each batch of calls with its time, the responses of OIDC providers, and the non-secret
+// parts of the node's own responses.
 //
-// Never in it: entropy, nonces, shares, sealed blobs, PINs, keys, or anything that custody or the
-// prober answered. In it, and personal data: requests with their evidence, also ID tokens, which are
-// bound to one statement and expire; policies with their people.
+// It never contains entropy, secret nonces, shares, sealed blobs, PINs, private keys, partial
+// signatures or the prober's raw responses. It does contain personal data: policies with their
+// people, and requests with their evidence. That includes ID tokens, which expire and are each
+// bound to one statement.
 
 #pragma once
 
@@ -18,19 +20,20 @@ namespace quorate::recording {
 
 enum class NodeEntry : std::uint8_t {
   begin = 1,
-  policy = 2,   // read again
-  roots = 3,    // the node is a member of others than before
-  asks = 4,     // and behind it
-  answers = 5,  // in the order of the asks
+  policy = 2,  // the policy was reloaded
+  roots = 3,  // the node's set of roots changed
+  asks = 4,  // a batch of calls, followed by an `answers` entry
+  answers = 5,  // the responses, in the order of the calls
   fetched = 6,
-  looked = 7,  // as `answers`: of a validation that was under way
+  looked = 7,  // the result of an ACME validation, encoded like `answers`
 };
 
-// policy.toml as it was read, and the files of keys that it pins, by the issuers' names.
+// The text of policy.toml, and of the key files that it pins, keyed by issuer name.
 struct PolicyTexts {
-  std::optional<std::string> policy;  // none: there is no such file
+  std::optional<std::string> policy;  // absent if the file does not exist
   std::map<std::string, std::string> pinned_keys;
-  // node.toml and the drop-ins, as folder::Texts. Empty: a release that read only policy.toml.
+  // node.toml and the drop-in files, as in `folder::Texts`. This is empty in recordings from
+  // releases that read only policy.toml.
   std::map<std::string, std::string> others{};
 
   friend bool operator==(const PolicyTexts&, const PolicyTexts&) = default;
@@ -53,7 +56,7 @@ struct Reload {
 
 struct AskedBytes {
   ed25519::Point client;
-  Bytes ask;  // wire::v1::Ask
+  Bytes ask;  // a serialized `wire::v1::Ask`
 };
 struct Asks {
   node::Now now;
@@ -66,7 +69,7 @@ struct FetchedDocuments {
   Result<oidc::Documents> answer;
 };
 
-// What anybody may know of an answer.
+// The non-secret summary of a response.
 struct AnswerLine {
   enum class Kind : std::uint8_t {
     parked = 0,
@@ -87,8 +90,8 @@ struct AnswerLine {
     pass = 15,
   };
   Kind kind = Kind::parked;
-  std::uint32_t code = 0;                  // of a refusal
-  std::string reason{};                    // likewise
+  std::uint32_t code = 0;  // refusals only
+  std::string reason{};  // refusals only
   std::vector<frost::Commitment> fresh{};  // public points
   Bytes verdict{};                         // signed verdict, where there is one
 };
@@ -102,7 +105,7 @@ Bytes encode(const FetchedDocuments& fetched);
 Bytes encode(const std::vector<AnswerLine>& answers);
 Bytes encode_roots(const std::vector<Bytes>& roots);
 
-// Strict: `malformed`, `too_large`.
+// The decoders are strict, and fail with `malformed` or `too_large`.
 Result<Begin> decode_begin(ByteView bytes);
 Result<Reload> decode_reload(ByteView bytes);
 Result<Asks> decode_asks(ByteView bytes);

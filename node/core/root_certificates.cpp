@@ -56,7 +56,8 @@ Result<trust::Taken> RootCertificates::take_x509(const Publish& ask, std::uint64
   QUORATE_TRY(const x509::Issuer issuer, x509::Issuer::of(*received.key, root->second.record.terms));
   QUORATE_CHECK(verify_root_certificate(ask.payload, issuer));
   QUORATE_TRY(const Bytes stored, store_.releases().certificate(root->first));
-  // The one that lasts longest; but one whose time is still to come pushes aside none that is in use.
+  // Prefer a certificate that is valid now, and then the one that expires last. A certificate that
+  // is not yet valid thus never replaces one that is in use.
   const auto rank = [&](const x509::Validity& validity) {
     const bool is_valid =
         validity.valid_after <= now_s + statement::clock_skew_s && now_s < validity.valid_before;
@@ -75,8 +76,9 @@ Result<std::optional<x509::SignedChain>> RootCertificates::stored_chain(const Ro
   return *std::move(decoded);
 }
 
-// The root's signature is enough: a threshold has checked the chain, and another release of OpenSSL
-// might judge it otherwise.
+// The root's signature over the chain is sufficient, and the path is not validated again. A
+// threshold of nodes has already done that, and another OpenSSL version might reach a different
+// result.
 Result<trust::Taken> RootCertificates::take_chain(const Publish& ask, std::uint64_t now_s) {
   if (!ask.signatures.empty()) return fail(Code::malformed, "a chain has no signatures beside it");
   QUORATE_TRY(const x509::SignedChain received, x509::decode_chain(ask.payload));
@@ -86,7 +88,7 @@ Result<trust::Taken> RootCertificates::take_chain(const Publish& ask, std::uint6
   const std::uint64_t latest_s = now_s + statement::clock_skew_s;
   QUORATE_CHECK(x509::verify_chain(ask.payload, root->record.public_key(), latest_s));
   QUORATE_TRY(const auto stored, stored_chain(received.root_id));
-  // One that came while the clock was wrong does not stand in the way.
+  // A stored chain with a future date was accepted under a wrong clock, and may always be replaced.
   if (stored && stored->issued <= latest_s && !replaces(received, *stored)) return trust::Taken{1, {}};
   QUORATE_CHECK(store_.releases().put_chain(received.root_id, ask.payload));
   return trust::Taken{1, {}, true};
@@ -109,7 +111,8 @@ Result<Holding> RootCertificates::held(const WantedHolding& ask) {
     return chain.empty() ? Holding{} : Holding{1, 1, Publish{ask.type, std::move(chain), {}}};
   }
   QUORATE_TRY(Bytes stored, store_.releases().certificate(id));
-  // One table has both types; no OpenPGP packet begins as DER does.
+  // X.509 and OpenPGP certificates share one table. No OpenPGP packet starts with a DER SEQUENCE
+  // tag, so the first byte tells them apart.
   const bool is_x509 = der::Reader(stored).is_at(der::Tag::sequence);
   if (stored.empty() || is_x509 != (ask.type == x509::certificate_type)) return Holding{};
   return Holding{1, 1, Publish{ask.type, std::move(stored), {}}};

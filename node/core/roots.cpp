@@ -26,8 +26,9 @@ std::string why_turned_off(const std::string& root, const ceremony::TakenRetirem
   return "root " + root + " is being retired: if you rely on it, tell its operators before " + ends;
 }
 
-// Its certificates live on, and servers refuse them all once the CRL has run out. Commitments
-// (null) may be for a CRL.
+// An X.509 root that is turned off still signs CRLs. Its certificates remain valid, and servers
+// would reject them all once the CRL expired. A `Commit` (null `request`) is allowed too, because
+// the commitments may be for a CRL.
 bool signs_while_turned_off(const ceremony::EpochRecord& record, const Bytes* request) {
   if (record.terms.empty() || QUORATE_PLANTED(retiring_stops_crl)) return false;
   if (request == nullptr) return true;
@@ -37,7 +38,9 @@ bool signs_while_turned_off(const ceremony::EpochRecord& record, const Bytes* re
   return stmt && is_crl(stmt->kind);
 }
 
-// A forged certificate may have the number of a true one that is still to come.
+// Returns whether this node has confirmed an unfinished ceremony for `epoch`. A forged signed
+// transcript may have marked that epoch as forgotten, although the real transcript is still to
+// come.
 bool has_confirmed(store::Store& store, const std::string& root, std::uint64_t epoch) {
   const auto rows = store.ceremonies().unfinished(root);
   return rows && std::ranges::any_of(*rows, [&](const store::CeremonyRow& row) {
@@ -96,7 +99,7 @@ Answered<const Root*> Roots::signer(const RootId& id, std::uint64_t epoch, const
   }
   const std::uint64_t active = root.record.members.epoch;
   if (epoch > active && epoch == root.life.forgotten_epoch &&
-      !has_confirmed(store_, root.record.root, epoch)) {  // no certificate would help
+      !has_confirmed(store_, root.record.root, epoch)) {  // no signed transcript would help
     return refuse(Code::rolled_back,
                   "this node does not remember that epoch: `quorate status` says what to do");
   }
@@ -137,7 +140,8 @@ void Roots::note_client(const Asked& incoming, const Now& now) {
   const auto before = root.seen.find({seen.why, seen.identity});
   const bool is_noted = before != root.seen.end() && before->second.period == seen.period;
   if (shutdown == nullptr && incoming.protocol != layout::Protocol::v1) {
-    // Upgraded; but several machines may share one identity, so not before the old one is quiet.
+    // The client has been upgraded. Several machines may share its identity, so the entry is
+    // cleared only after a day without a recorded version 1 call.
     if (!is_noted || now_s < before->second.time_s + day_s) return;
     seen.period = 0;
   } else {
@@ -146,7 +150,7 @@ void Roots::note_client(const Asked& incoming, const Now& now) {
     if (is_left_behind || (is_noted && now_s < before->second.time_s + client_noted_every_s))
       return;
   }
-  // No answer rests on it: where the disk fails, the next ask tries again.
+  // Errors are ignored. No response depends on this write, and the client's next call retries it.
   auto transaction = store_.begin();
   if (transaction && store::put_seen_client(store_.database(), found->first, seen) &&
       transaction->commit()) {

@@ -1,4 +1,8 @@
-// Which roots sign here, in which epoch, and which clients a change of that would hurt.
+// `Roots` is the in-memory view of this node's roots, and decides whether a root may sign in a
+// given epoch. It fails closed: while the view may be out of date, no root signs.
+//
+// It also tracks the clients that still use protocol version 1 or a root that is turned off, so
+// that operators can see whom a new epoch or a retirement would affect.
 
 #pragma once
 
@@ -12,7 +16,7 @@
 namespace quorate::node {
 
 struct Root : HeldRoot {
-  std::optional<frost::Quorum> quorum;  // of a root that signs in sessions
+  std::optional<frost::Quorum> quorum;  // set for FROST roots, not for RSA roots
   std::map<std::pair<store::SeenClient::Why, ByteArray<32>>, store::SeenClient> seen{};
 
   bool is_given_up() const { return state == State::removed || state == State::retired; }
@@ -29,28 +33,32 @@ class Roots {
         ceremonies_(ceremonies),
         held_trust_(held_trust) {}
 
-  // Before each batch, and after whatever may have changed a root. While it fails, are_old().
+  // Brings the view up to date. Call it before each batch, and after anything that may have changed
+  // a root. After a failure, `are_old()` is true until a later call succeeds.
   Status load(const Now& now);
-  // The store may hold others.
+  // Returns whether the view may differ from the database.
   bool are_old() const { return are_old_; }
   void mark_old() { are_old_ = true; }
-  // Fails with `io` while are_old().
+  // Fails with `io` if `are_old()` is true.
   Status check_read() const;
 
-  // All are valid until the next load(). Null: there is none.
+  // The references and pointers returned below are valid until the next `load()`. `find()` returns
+  // null for an unknown root.
   const std::map<RootId, Root>& all() const { return roots_; }
   const Root* find(const RootId& id) const;
-  // The root if it signs in this epoch, or why not. `request` is null for commitments.
+  // Returns the root if this node may sign with it in `epoch`, or otherwise the refusal. `request`
+  // is needed because a root that is turned off still signs CRLs. It is null for a `Commit`.
   Answered<const Root*> signer(const RootId& id, std::uint64_t epoch, const Bytes* request,
                                const Now& now) const;
-  // The same for the epoch in which the root is here.
+  // Like `signer()`, for the root's current epoch on this node.
   Answered<const Root*> current_signer(const RootId& id, const Bytes& request,
                                        const Now& now) const;
 
-  // After a client's ask has been answered. Not for guests.
+  // Records that the client uses protocol version 1 or a root that is turned off, if it does. Call
+  // it after the call has been handled, outside any transaction, and never for guests.
   void note_client(const Asked& incoming, const Now& now);
   RootLine line_of(const Root& root, std::uint64_t now_s) const;
-  // As the core's calls of these names.
+  // See the `Core` methods of the same names.
   std::vector<custody::RsaShareRef> rsa_shares() const;
   std::vector<health::Fault> faults_of_shares() const;
 

@@ -11,13 +11,15 @@ namespace quorate::node {
 
 using replicas::Length;
 
-// Or a replica that counts as serving would refuse what follows the records of another.
+// The journal must tolerate the clock skew between any two serving replicas. Otherwise a record
+// written by one could make the other refuse requests with `clock_behind`.
 static_assert(2 * replicas::Replica::largest_clock_difference_ms <= Journal::largest_lag_ms);
 
 namespace {
 
-// All in which two replicas must agree, or the answer would depend on which of them a client meets.
-// Replicas of two releases compare it during an upgrade, so these bytes never change.
+// Hashes the settings on which replicas must agree, so that a response does not depend on which
+// replica a client reaches. Different releases compare this hash during an upgrade, so the encoding
+// must never change.
 layout::Hash hash_of_settings(const policy::Policy& policy,
                               const std::map<std::string, std::string>& pinned_keys,
                               const config::NodeConfig& config) {
@@ -39,14 +41,15 @@ layout::Hash hash_of_settings(const policy::Policy& policy,
   }
   out.u64(config.administrators_needed).u64(config.refresh_every_s).u64(config.retire_wait_s);
   out.u64(config.keep_texts_s).u64(config.archive_after_s);
-  // Each replica signs the node's card, and clients follow the newest.
+  // The address is included because each replica signs the node's card, and clients use the newest.
   const settings::Address listened{config.listen_host, config.listen_port};
   out.blob(bytes_of(config.address.value_or(listened).text()));
   if (config.follow) out.raw(*config.follow);
   return layout::hash("replica-settings", out.bytes());
 }
 
-// A step may wait long for the token. Fetching a certificate does not.
+// Returns whether the call may wait a long time for the HSM. Any ceremony step may, except fetching
+// a signed transcript.
 bool is_long_step(const Asked& incoming) {
   const auto* const step = std::get_if<CeremonyAsk>(&incoming.ask);
   return step != nullptr && !std::holds_alternative<ceremony::ask::Fetch>(*step);
@@ -56,7 +59,7 @@ bool is_long_step(const Asked& incoming) {
 
 Result<LockForStart> LockForStart::take(store::Database& database) {
   store::Server* const server = database.server();
-  // Reading long revocation lists takes seconds.
+  // The idle timeout is generous because reading long revocation lists takes seconds.
   if (server != nullptr) QUORATE_CHECK(server->lock({.wait_ms = 2000, .idle_ms = 120'000}));
   return LockForStart(server);
 }
@@ -110,7 +113,8 @@ Status Core::Sharing::serve(Length length, const Now& now, const Work& work) {
   if (served) {
     served_at_ms_ = ticks(now);
   } else if (ticks(now) - served_at_ms_ >= replicas::Replica::silent_ms) {
-    // The others may have ended the epoch of those shares.
+    // This replica has been out of sync for so long that the others may have ended the epoch of its
+    // open shares.
     core_.parts_.custody.close_all_shares();
   }
   return served;
@@ -129,23 +133,28 @@ Status Core::Sharing::prepare_to_serve(const Turn& turn, const Now& now) {
     has_started_ = true;
     ends_with_stop_ = false;
   }
-  // Auditors take any other record after a stop for a forgery.
+  // Another replica may have recorded its stop. A start record must come next, because auditors
+  // treat any other record after a stop as a forgery.
   if (ends_with_stop_) QUORATE_CHECK(write_start(now));
-  // Last, since it may write. An idle replica drops the shares of ended epochs here.
+  // Loading the roots comes last because it may write. This is also where an idle replica drops the
+  // shares of ended epochs.
   if (core_.roots_.are_old() || core_.ceremonies_.awaits_key() || core_.ceremonies_.are_keys_left())
     return core_.roots_.load(now);
   return Done{};
 }
 
-// What fails stays stale. Writes nothing.
+// Reloads the state that other replicas have changed, without writing. Anything that fails to load
+// stays marked as stale.
 Status Core::Sharing::read_again(const Now& now) {
   if (stale_.ledger) QUORATE_CHECK(follow_ledger());
-  // Changes are stored together with a record.
+  // Signed changes are always stored with a ledger record, so a changed ledger may mean new
+  // changes.
   if (std::exchange(stale_.ledger, false)) core_.policy_.mark_stale();
   QUORATE_CHECK(core_.policy_.refresh());
   if (std::exchange(stale_.trust, false)) {
     core_.held_trust_.read_again();
-    // Verifies the lists now, since a later turn may have less time. Their next use reports a failure.
+    // Verify the lists now, because a later locked transaction may have less time. A failure is
+    // reported when the lists are next used.
     (void)core_.held_trust_.trusted();
     has_replica_changes_ = true;
   }
@@ -160,14 +169,16 @@ Status Core::Sharing::read_again(const Now& now) {
   stale_.inbox = false;
   if (stale_.cards) {
     QUORATE_CHECK(core_.cards_.load());
-    has_replica_changes_ = true;  // a newcomer's card gives what waits its name
+    has_replica_changes_ = true;  // a new node's card supplies its name for waiting proposals
   }
   stale_.cards = false;
   return Done{};
 }
 
+// Adopts the newest record time and the pruning horizon, and notes whether the ledger ends with a
+// stop record.
 Status Core::Sharing::follow_ledger() {
-  if (!has_started_) return Done{};  // the start reads the times, and writes after any stop
+  if (!has_started_) return Done{};  // `begin_serving()` reads the times and records a start
   QUORATE_TRY(const ledger::Tree tree, core_.ledger_->tree());
   if (tree.size > 0) {
     QUORATE_TRY(const record::Leaf last, core_.ledger_->leaf(tree.size - 1));
@@ -207,7 +218,7 @@ Slots Core::Sharing::handle(std::span<const Asked> asks, const Now& now,
   }
   Slots refusals(asks.size());
   for (std::size_t index = 0; index < asks.size(); ++index) {
-    // A validation that has begun gets its one answer when it ends.
+    // A validation that has started responds when it ends, and must not get a second response here.
     const bool has_begun =
         !slots.empty() && !slots[index] && std::holds_alternative<Validate>(asks[index].ask);
     if (!has_begun) refusals[index] = answer_unserved(asks[index], served.error(), now);
@@ -219,17 +230,20 @@ std::optional<Answer> Core::Sharing::handle_acme(const Asked& incoming, const No
   return std::move(handle({&incoming, 1}, now, nullptr, nullptr).front());
 }
 
-// Whoever asks how the node is hears why it refuses, and nothing that a failover could take back.
+// Builds the response to a call that this replica could not serve. A `Describe` learns the reason,
+// but no state that a database failover could still undo.
 Answer Core::Sharing::answer_unserved(const Asked& incoming, const Error& reason, const Now& now) const {
   if (core_.clients_.is_guest(incoming.client)) {
-    // The reason names servers and replicas.
+    // Guests do not get the real message, because it names database servers and replicas.
     return Refused{refusal({reason.code, "this node can't serve now; its operator sees why"})};
   }
-  // A leader gives a ceremony up at `rolled_back`, but this one goes on when the database is back.
+  // Avoid `rolled_back`, which makes a leader abandon the ceremony. This ceremony can continue once
+  // the database is back.
   if (reason.code == Code::rolled_back && std::holds_alternative<CeremonyAsk>(incoming.ask))
     return Refused{refusal({Code::ledger_unavailable, reason.message})};
   const auto* const ask = std::get_if<Describe>(&incoming.ask);
-  // An older client would take a description without roots for a node that has none.
+  // Older clients get a refusal, because they would read an empty root list as a node without
+  // roots.
   if (ask == nullptr || !ask->with_replicas) return Refused{refusal(reason)};
   Description description = core_.describer_.describe_from_memory(incoming.client, *ask, now);
   if (!is_memory_durable_) description.roots.clear();
@@ -282,7 +296,7 @@ bool Core::Sharing::maintain(const Now& now) {
   return false;
 }
 
-// A replica that may not serve writes nothing, not even its stop.
+// A replica that may not serve must not write, so it raises an alarm instead of recording its stop.
 Status Core::Sharing::stop(const Now& now) {
   if (!has_started_) return Done{};
   bool may_write = false;
@@ -315,11 +329,13 @@ Status Core::Sharing::take_policy(PolicyFiles files, const config::NodeConfig& c
     QUORATE_CHECK(read_again(now));
     QUORATE_CHECK(core_.policy_.take_unrecorded(std::move(files)));
     settings_ = next;
-    // This replica does not know the policy that is in force, so it can't record a change from that.
+    // This replica's old policy was not the one in force, so it cannot record a policy change. If
+    // the new settings differ from the node's, it records a start, which names the whole policy.
     return turn.settings == next ? Status(Done{}) : write_start(now);
   });
   if (status) return status;
-  // If the commit stands all the same, this replica now has other settings than the node, and says so.
+  // Restore the old settings. If the commit took effect despite the error, this replica now differs
+  // from the node, and refuses calls with that reason.
   settings_ = hash_before;
   QUORATE_CHECK(core_.policy_.take_unrecorded(std::move(before)));
   return status;

@@ -1,6 +1,11 @@
-// A core that shares its database with other replicas. Each of its calls is one turn
-// (node/replication/replica.h): it reads again what the others have changed, does what a core on its own
-// would do, and lets the result leave only if the turn has ended well. Inside node/core only.
+// Replica sync. Several processes can run one node on a shared database, and each caches state that
+// the others may change. `Core::Sharing` therefore wraps each operation of the core in a locked
+// transaction (`Turn` in node/replication/replica.h). It takes the database server's lock, reloads
+// what other replicas have changed, and runs the same code as a standalone node. The result is
+// released only if the locked transaction ends successfully.
+//
+// A replica serves only while its settings match those in force for the node. This header is
+// internal to node/core.
 
 #pragma once
 
@@ -14,8 +19,8 @@
 
 namespace quorate::node {
 
-// Keeps the other replicas from writing while a start checks the ledger. Does nothing where the
-// database has no server.
+// Holds the database lock, so that no other replica writes while a starting core checks the ledger.
+// It does nothing if the database has no server.
 class LockForStart {
  public:
   static Result<LockForStart> take(store::Database& database);
@@ -32,13 +37,14 @@ class LockForStart {
 
 class Core::Sharing {
  public:
-  // The core has its policy. Fails as Replica::open() does.
+  // The core must already have its policy. Fails with the errors of `Replica::open()`.
   static Result<std::unique_ptr<Sharing>> open(Core& core, ClockWord clock_confirmation);
 
-  // Fails only where a node on its own would not start: a clock that is behind, a damaged ledger.
+  // Tries to begin serving. Fails only with `clock_behind` or `ledger_rewritten`, which would also
+  // stop a standalone node. After any other error, later operations retry the start.
   Status try_to_start(const Now& now);
 
-  // As the core's calls of these names.
+  // See the `Core` methods of the same names.
   Slots handle(std::span<const Asked> asks, const Now& now, std::vector<RsaWork>* deferred,
                std::vector<PostponedStep>* postponed);
   std::optional<Answer> handle_acme(const Asked& incoming, const Now& now);
@@ -46,10 +52,12 @@ class Core::Sharing {
   health::Health report_health(const Now& now);
   Status stop(const Now& now);
   bool take_replica_changes() { return std::exchange(has_replica_changes_, false); }
-  // Makes these the settings of the node, and so of all replicas that may serve.
+  // Makes this policy and configuration the node's settings. Other replicas stop serving until they
+  // have the same settings.
   Status take_policy(PolicyFiles files, const config::NodeConfig& config, const Now& now);
 
-  // For the core, within a turn. The first belongs into a transaction.
+  // The core calls these two while the lock is held. `set_settings()` also needs an open
+  // transaction.
   Status set_settings() { return replica_->set_settings(settings_); }
   void add_health(health::Health& health, const Describe& ask) const;
 
@@ -59,8 +67,10 @@ class Core::Sharing {
 
   Sharing(Core& core, std::unique_ptr<replicas::Replica> replica, ClockWord clock_confirmation);
 
+  // Runs `work` under the database lock. If this fails, the results of `work` must not be released.
   Status in_turn(replicas::Length length, const Now& now, const Work& work);
-  // The same, for work that needs a replica which has started and has the node's settings.
+  // Like `in_turn()`, but first ensures that this replica has the node's settings, is up to date,
+  // and has recorded its start.
   Status serve(replicas::Length length, const Now& now, const Work& work);
   Status prepare_to_serve(const Turn& turn, const Now& now);
   Status read_again(const Now& now);
@@ -74,13 +84,16 @@ class Core::Sharing {
   std::unique_ptr<replicas::Replica> replica_;
   ClockWord word_;
   layout::Hash settings_;
-  replicas::Stale stale_;  // and not read yet
+  replicas::Stale stale_;  // cached state that still has to be reloaded
   bool has_started_ = false;
-  bool was_reloaded_ = false;  // before it could start: then it sets the settings, alone or not
+  // Whether a reload came before the start. The replica then imposes its settings even if other
+  // replicas are running.
+  bool was_reloaded_ = false;
   bool ends_with_stop_ = false;
-  bool is_memory_durable_ = true;  // no turn has failed since the last that ended well
+  // False after a locked transaction has ended in failure, until a later one succeeds.
+  bool is_memory_durable_ = true;
   bool has_replica_changes_ = false;
-  std::uint64_t served_at_ms_ = 0;  // ticks()
+  std::uint64_t served_at_ms_ = 0;  // `ticks()` at the last successful `serve()`
 };
 
 }  // namespace quorate::node

@@ -16,7 +16,8 @@ using ed25519::Point;
 
 namespace {
 
-// One signature for all, and each gets its place under it.
+// Authenticates all `answers` with a single identity signature. Each response gets that signature
+// and its own position in the signed slice.
 void sign_as_one_slice(const ed25519::SigningKey& identity,
                        std::span<PartialAnswer* const> answers) {
   if (answers.empty()) return;
@@ -30,12 +31,14 @@ void sign_as_one_slice(const ed25519::SigningKey& identity,
   }
 }
 
+// Converts an error to the form that is both sent to the client and hashed into the verdict.
 Error as_recorded(const Error& cause) {
   Error error = refusal(cause).error;
   error.message = as_reason(std::move(error.message));
   return error;
 }
 
+// Adds the database keys that validating this request will look up. Malformed requests are skipped.
 void add_keys_of_request(const SignAsk& ask, store::Verdicts::Ahead& ahead) {
   const Result<request::Request> decoded = request::decode(ask.request);
   if (!decoded) return;
@@ -50,7 +53,7 @@ void add_keys_of_request(const SignAsk& ask, store::Verdicts::Ahead& ahead) {
 
 void refuse_batch(Signing::Batch& batch, const Refused& answer, Slots& slots) {
   for (const Signing::Entry& entry : batch.entries) slots[entry.place] = answer;
-  batch.end();  // what is not durable is not said
+  batch.end();  // verdicts that are not durable must not reach a client
 }
 
 signing::RsaContext context_of(const RsaWork& work) {
@@ -98,7 +101,7 @@ custody::Clocks Signing::clocks_for_pairs(const Now& now) const {
   return {now.clocks.monotonic_ms, now.clocks.wall_minus_boot_ms, time_s(journal_, now)};
 }
 
-// Points are decoded twice as fast where many are, so this is done before any ask has its turn.
+// Decoding points in bulk is twice as fast, so it is done for all calls before any is processed.
 void Signing::decode_commitments(Batch& batch, std::span<const Asked> asks) {
   std::vector<custody::EncodedSession> sessions;
   std::vector<std::size_t> indices;
@@ -141,7 +144,7 @@ void Signing::read_ahead(const Batch& batch, std::span<const Asked> asks, const 
         ask->root, root.quorum->epoch, asks[index].client.bytes(), *own, now.clocks);
     if (made_s) ahead.nonces.emplace_back(*made_s, own->hiding.bytes());
   }
-  // Where it fails, so will the queries in its place, and each ask is refused with the reason.
+  // An error can be ignored: the individual queries will then fail too, and refuse each call.
   if (!ahead.requests.empty()) (void)store_.verdicts().read_ahead(ahead);
 }
 
@@ -153,7 +156,8 @@ Result<Signing::Session> Signing::check_session(const Root& root, const Point& c
     if (commitments->empty()) return Session{};
     return fail(Code::commitments_malformed, "an RSA root signs without commitments");
   }
-  // Exactly t, ascending, members only: before anything is judged or spent.
+  // Require exactly t commitments, from members only and in ascending order, before the request is
+  // validated or a nonce is spent.
   auto package = frost::Package::make(*root.quorum, {}, *std::move(commitments));
   if (!package) return fail(Code::commitments_malformed, package.error().message);
   const frost::Commitment* own = package->find(root.share->holder);
@@ -190,7 +194,7 @@ void Signing::begin(Batch& batch, std::size_t index, const Point& client, const 
     slots[index] = Refused{refusal(time_ms.error())};
     return;
   }
-  // Verifying what nobody signed costs this node's time, and the client nothing.
+  // Invalid evidence is free to make but costly to verify, so this limit is checked first.
   if (strangers_.is_full(client.bytes(), limits::strangers_a_minute, ticks(now))) {
     QUORATE_REACHED("core: too much evidence of strangers");
     Refusal busy{{Code::busy, "this client brought too much evidence that is nobody's"}};
@@ -205,14 +209,14 @@ void Signing::begin(Batch& batch, std::size_t index, const Point& client, const 
   evaluation.is_of_guest = clients_.is_guest(client);
   if (evaluation.waits_for_provider()) {
     QUORATE_REACHED("core: parked until a provider's keys are there");
-    return;  // the place stays empty: it is asked again
+    return;  // the empty slot tells the driver to submit the call again
   }
   if (evaluation.status) {
     if (const Answered<Done> allowed = check_limits(entry, now); !allowed) {
       slots[index] = Refused{allowed.error()};
       return;
     }
-    // A token that is away costs no nonce: nothing is spent, in the pool or on disk.
+    // While the HSM is unavailable, the nonce pair is not spent, either in memory or on disk.
     entry.spends =
         root.record.signs_in_sessions() && custody_.health().state == custody::State::ready;
   } else {
@@ -220,13 +224,14 @@ void Signing::begin(Batch& batch, std::size_t index, const Point& client, const 
     evaluation.status = Unexpected(as_recorded(evaluation.status.error()));
   }
   if (!write_verdict(batch, entry, *time_ms, now, slots)) return;
-  // Else a batch of asks for one request would hold as many copies of its verdicts.
+  // Free the earlier verdicts, or a batch that repeats one request would hold many copies.
   evaluation.earlier = std::vector<StoredVerdict>();
   evaluation.earlier_of_first = std::vector<StoredVerdict>();
   batch.entries.push_back(std::move(entry));
 }
 
-// False where the ask has its answer already, and gets none from the batch's commit.
+// `nonce_spent` is detected before anything is written, so it affects only this call. Any other
+// error may leave partial writes in the transaction, so the whole batch is rolled back and refused.
 bool Signing::write_verdict(Batch& batch, Entry& entry, std::uint64_t time_ms, const Now& now,
                             Slots& slots) {
   Judged& evaluation = entry.judged;
@@ -253,13 +258,14 @@ bool Signing::write_verdict(Batch& batch, Entry& entry, std::uint64_t time_ms, c
   return true;
 }
 
-// Of a request that was not approved.
+// Counts the request against its client if it failed authentication (codes 200 to 299). The entry
+// must not be an approved one.
 void Signing::count_stranger(const Entry& entry, const Now& now) {
   const Judged& evaluation = entry.judged;
   const bool is_unauthenticated = !evaluation.requester && number(evaluation.status.error().code) >= 200 &&
                            number(evaluation.status.error().code) < 300;
-  // A front end speaks for many, of whom none may shut the others out. Its validation results have
-  // a limit.
+  // An ACME front end is exempt, because it acts for many subscribers and one of them must not lock
+  // out the rest. `Judge` limits the validation results that it may submit instead.
   const bool is_subscriber = evaluation.way == policy::Way::finalize &&
                              clients_.has_role(entry.client, config::ClientRole::acme);
   if (is_unauthenticated && !is_subscriber) {
@@ -267,6 +273,8 @@ void Signing::count_stranger(const Entry& entry, const Now& now) {
   }
 }
 
+// Charges an otherwise approved request against two limits: 5n - t + 1 sessions per request and
+// client in ten minutes, and the requester's signatures per minute.
 Answered<Done> Signing::check_limits(const Entry& entry, const Now& now) {
   ByteArray<64> session_key;
   std::ranges::copy(entry.judged.request_id, session_key.begin());
@@ -306,6 +314,8 @@ void Signing::commit_batch(Batch& batch, const Now& now, Slots& slots) {
   batch.end();
 }
 
+// Attaches a ledger receipt to each verdict, and signs the approved requests. The batch's
+// transaction must have been committed.
 void Signing::answer_durable(Batch& batch, const Now& now, Slots& slots) {
   std::map<RootId, std::vector<Entry*>> approved;
   std::vector<Entry*> rsa_entries;
@@ -336,6 +346,8 @@ void Signing::answer_durable(Batch& batch, const Now& now, Slots& slots) {
   sign_rsa(batch, rsa_entries, slots);
 }
 
+// Builds the refusal for a request that was approved but could not be signed. It includes the
+// approving verdict, which is already in the ledger.
 Refused Signing::refused_after_approval(Entry& entry, const Error& error, const Now& now) {
   journal_.sign(*entry.judged.verdict);
   Refused answer = Refused{refusal(error)};
@@ -345,7 +357,8 @@ Refused Signing::refused_after_approval(Entry& entry, const Error& error, const 
   return answer;
 }
 
-// All of one root.
+// Computes the FROST partial signatures for `entries`, which must all be for the same root. Guests
+// get no fresh commitments here, because their nonce quota is charged only on `Commit`.
 void Signing::sign_partials(std::span<Entry* const> entries, const Now& now, Slots& slots) {
   const Root& root = entries.front()->root;
   std::vector<custody::PartialOrder> orders;
@@ -388,7 +401,8 @@ void Signing::sign_partials(std::span<Entry* const> entries, const Now& now, Slo
   }
 }
 
-// Nothing is spent: the same request gets the same partial again.
+// Computes the RSA partial signatures, or defers them to the caller. RSA signing spends no nonce,
+// and a repeated request yields the same partial signature.
 void Signing::sign_rsa(const Batch& batch, std::span<Entry* const> entries, Slots& slots) const {
   std::vector<RsaWork> own;
   std::vector<RsaWork>& all = batch.deferred != nullptr ? *batch.deferred : own;
@@ -410,7 +424,7 @@ void Signing::sign_rsa(const Batch& batch, std::span<Entry* const> entries, Slot
   }
 }
 
-// --- commitments: those that are asked for, and those that come with a refusal
+// --- Commitments, either requested by `Commit` or attached to a refusal
 
 std::optional<Commitments> Signing::fresh_commitments(const Root& root, const Point& client,
                                                       const Now& now) {
@@ -419,7 +433,8 @@ std::optional<Commitments> Signing::fresh_commitments(const Root& root, const Po
     return std::nullopt;
   auto pairs = custody_.frost_nonces(root.share_ref(), client.bytes(), fresh_pairs,
                                      clocks_for_pairs(now), custody::GivesWay::old);
-  // Without them the client asks again; an answer that is ready must not be lost for their sake.
+  // Fresh commitments are optional, since the client can ask for more. A failure here must not
+  // replace the response that is already prepared.
   if (!pairs) return std::nullopt;
   return Commitments{root.record.root_id(), root.record.members.epoch, custody_.nonce_boot_id(),
                      std::move(*pairs)};
@@ -443,8 +458,9 @@ Answered<const Root*> Signing::admit_commit(const Point& client, const Commit& a
   return root;
 }
 
-// A client sends such an ask with each request to a node that was slow. If each cost a sync and an
-// unsealing, that node would stay slow.
+// The calls are grouped so that custody is invoked once per root. A client sends a `Commit` with
+// every request to a node that has been slow. If each cost a disk sync and an unsealing of the
+// share, that node would never catch up.
 void Signing::answer_commits(std::span<const Asked> asks, std::span<const std::size_t> indices,
                              const Now& now, Slots& slots) {
   struct OfRoot {
@@ -481,7 +497,8 @@ void Signing::answer_commits(std::span<const Asked> asks, std::span<const std::s
   }
 }
 
-// A token takes as long for each partial in company as alone, and the first would wait for the last.
+// Shares that reside in the HSM are not grouped. The HSM is no faster on a group, so grouping would
+// only make the first response wait for the last.
 bool RsaWork::goes_with(const RsaWork& other) const {
   return !wants_proof && !other.wants_proof && !is_resident && share.root == other.share.root &&
          share.epoch == other.share.epoch && share.key == other.share.key;

@@ -1,10 +1,20 @@
-// The order of one signature (docs/protocol/signing.md): epoch and commitments, then the judgement,
-// then the verdict on disk, then and only then the nonce. What comes together shares the disk's sync.
+// `Signing` issues nonce commitments and partial signatures. A node must never contribute to a
+// signature that its ledger does not show, and must never use a nonce pair twice, because that
+// would expose its share. Each request therefore takes these steps in order
+// (docs/protocol/signing.md):
+// - The root, the epoch and the session's commitments are checked.
+// - `Judge` validates the request.
+// - The verdict is written, and the commitment marked as spent, in one transaction.
+// - The transaction is committed and synced to disk.
+// - Only then does custody use the nonce pair and the share.
+//
+// The requests of a batch share the transaction and the sync. If the commit fails, all of them are
+// refused and nothing is signed. The methods are called in this order:
 //
 //   signing.decode_commitments(batch, asks);
-//   signing.begin(batch, place, client, ask, now, slots);   // for each request
-//   signing.commit_batch(batch, now, slots);                // also before any other transaction
-//   signing.answer_commits(asks, places, now, slots);
+//   signing.begin(batch, index, client, ask, now, slots);  // for each request
+//   signing.commit_batch(batch, now, slots);               // also before any other transaction
+//   signing.answer_commits(asks, indices, now, slots);
 
 #pragma once
 
@@ -19,61 +29,67 @@
 
 namespace quorate::node {
 
-// RSA partials whose verdicts are durable. They take milliseconds each, and less in company, so the core
-// leaves them to its caller.
-
+// An RSA partial signature that remains to be computed, and whose verdict is already durable. Each
+// takes milliseconds, and less when computed in a group, so the core can leave the work to its
+// caller.
 struct RsaWork {
-  // That share one check. More would save little, and each waits for the last.
+  // The maximum size of a group that shares one fault check. A larger group would save little, and
+  // every response has to wait for the whole group.
   static constexpr std::size_t most_together = 32;
 
-  std::size_t place;  // among the asks
+  std::size_t place;  // index of the call in the batch
   custody::RsaShareRef share;
   ByteArray<32> request_id;
   Bytes to_be_signed;
   Bytes verdict;
   bool wants_proof;
+  // Whether the share is known to reside in the HSM, which then does the computation.
   bool is_resident;
-  custody::Custody* custody;  // of the core's Parts, as is the next
+  custody::Custody* custody;  // borrowed from the core's `Parts`, as is `identity`
   const ed25519::SigningKey* identity;
 
-  // Whether the two may be computed together.
+  // Returns whether this item and `other` may be computed in one group.
   bool goes_with(const RsaWork& other) const;
 };
 
-// One answer for each. All go with the first. On any thread.
+// Computes a group of RSA partial signatures, and returns one response for each. The group must not
+// be empty, and its first item must satisfy `goes_with()` for every other. This function may run on
+// any thread.
 std::vector<Answer> compute_partials(std::span<const RsaWork* const> together);
 
 class Signing {
  public:
-  static constexpr std::size_t fresh_pairs = 2;  // that come with each answer
+  static constexpr std::size_t fresh_pairs = 2;  // new commitments attached to a response
 
-  // Commitments that fit the root, and hold an unused pair of this node. An RSA root has none.
+  // A set of commitments that is valid for the root and includes an unused commitment of this node.
+  // It is empty for an RSA root, which signs without nonces.
   struct Session {
-    std::optional<frost::Package> package{};  // still without its message
+    std::optional<frost::Package> package{};  // the message is not set yet
     std::uint64_t made_s = 0;
   };
 
-  // One that has a verdict, on its way to its answer.
+  // The state of one request between its validation and its response.
   struct Entry {
-    std::size_t place;  // among the asks
+    std::size_t place;  // index of the call in the batch
     const ed25519::Point& client;
     const SignAsk& ask;
     const Root& root;
     Judged judged;
-    bool spends = false;                      // its commitment, in the verdict's transaction
-    std::uint64_t made_s = 0;                 // when the pool made that pair
-    std::optional<frost::Package> package{};  // of an Ed25519 root, until its partial is ordered
+    bool spends = false;  // whether the transaction spends the commitment
+    std::uint64_t made_s = 0;  // when the nonce pair was generated
+    std::optional<frost::Package> package{};  // Ed25519 only; moved out by `sign_partials()`
 
-    const frost::Commitment& own() const;  // check_session() saw that it is there
+    // This node's commitment, whose presence `check_session()` has verified.
+    const frost::Commitment& own() const;
   };
 
-  // Requests that are answered together: their verdicts stand in one transaction, one checkpoint and
-  // one sync make them durable, and only then does any answer leave.
+  // Requests whose verdicts share one transaction, one checkpoint and one disk sync. No entry gets
+  // its verdict or partial signature before that sync.
   struct Batch {
     std::optional<store::Transaction> transaction;
     std::vector<Entry> entries;
     std::vector<RsaWork>* deferred = nullptr;
-    // Of each request for a signature, at its place among the asks.
+    // The decoded commitments of each `SignAsk`, indexed like the calls.
     std::vector<Result<std::vector<frost::Commitment>>> commitments;
 
     void end() {
@@ -98,17 +114,25 @@ class Signing {
         verdict_writer_(verdict_writer),
         pending_(pending) {}
 
+  // Decodes and validates the curve points of every `SignAsk` into `batch.commitments`.
   void decode_commitments(Batch& batch, std::span<const Asked> asks);
-  // Has a database on a server asked once for all that judging the batch will look up. Nothing is
-  // judged: a request that is passed over costs a query of its own later.
+  // Prefetches the rows that validating the batch will read, to save round trips to a database
+  // server. This is only an optimization: a request that is skipped here makes its own query later.
   void read_ahead(const Batch& batch, std::span<const Asked> asks, const Guests& guests,
                   const Now& now);
+  // Validates one request, and adds it to the batch if it gets a verdict. Otherwise `slots[index]`
+  // receives a refusal at once, or stays empty if the request must wait for an OIDC provider's
+  // keys.
   void begin(Batch& batch, std::size_t index, const ed25519::Point& client, const SignAsk& ask,
              const Now& now, Slots& slots);
+  // Writes the entry's verdict to the batch's transaction. Returns false if the call has been
+  // refused instead, in which case the entry must not join the batch.
   bool write_verdict(Batch& batch, Entry& entry, std::uint64_t time_ms, const Now& now,
                      Slots& slots);
+  // Makes the batch's verdicts durable, then signs and fills the slots of its entries. The batch
+  // has no entries afterwards, and can be used again.
   void commit_batch(Batch& batch, const Now& now, Slots& slots);
-  // The asks at these places are for commitments.
+  // Responds to the `Commit` calls at `indices` with new nonce commitments.
   void answer_commits(std::span<const Asked> asks, std::span<const std::size_t> indices,
                       const Now& now, Slots& slots);
 
@@ -142,12 +166,14 @@ class Signing {
   PendingRequests& pending_;
   RateLimiter sessions_{limits::session_window_ms,
                         limits::remembered};    // per request id and client
-  RateLimiter commits_ = limits::per_second();  // per client
-  RateLimiter pairs_ = limits::per_second();    // that it asked for, per client
+  RateLimiter commits_ = limits::per_second();  // `Commit` calls, per client
+  RateLimiter pairs_ = limits::per_second();  // commitments requested, per client
+  // Counts, per client, the requests whose evidence authenticated nobody.
   RateLimiter strangers_ =
-      limits::per_minute();  // requests that showed nobody's evidence, per client
+      limits::per_minute();
+  // Counts approved requests per person, to bound how fast one person can fill the disk.
   RateLimiter approvals_ =
-      limits::per_minute();  // per person: what would grow the disk without end
+      limits::per_minute();
 };
 
 }  // namespace quorate::node

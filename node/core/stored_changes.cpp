@@ -52,7 +52,7 @@ Status StoredChanges::read() {
   if (stored && is_current()) return Done{};
   QUORATE_CHECK(read_later_rows());
   if (is_current()) return Done{};
-  // Memory has a change whose transaction was rolled back.
+  // Memory may hold a change whose transaction was rolled back, so reload everything.
   set_ = changes::ChangeSet(set_.root());
   chain_ = {};
   changed_names_ = {changes::policy_name};

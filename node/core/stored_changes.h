@@ -1,8 +1,9 @@
-// The signed changes of one root in a node's database, and their copy in memory.
+// Persists the signed changes of one root, and keeps a verified copy in memory.
 //
-// They are rows of the table `fact`, so that no database needs a migration, and earlier releases keep
-// and move them. Row N has the N-th change that came. One more row has a hash chain over all their ids,
-// which shows whether memory is up to date, and whether a row is lost.
+// The changes are rows of the generic table `fact`, so no schema migration is needed and older
+// releases preserve them, even when moving a database. Row N holds the N-th change received. Row 0
+// holds a hash chain over all change ids, which shows whether memory is up to date and whether a
+// row has been lost.
 
 #pragma once
 
@@ -13,16 +14,19 @@ namespace quorate::node {
 
 class StoredChanges {
  public:
-  // Empty until read().
+  // The set is empty until `read()` is called.
   StoredChanges(store::Store& store, const changes::RootId& root) : store_(store), set_(root) {}
 
   const changes::ChangeSet& set() const { return set_; }
 
-  // Makes memory equal to the database, and verifies what it reads. Fails with `io`.
+  // Synchronizes memory with the database, verifying every change that it reads. Fails with `io`,
+  // also if a row is damaged or missing.
   Status read();
-  // In the caller's transaction. Unless that commits, read() must come before any other call.
+  // Adds the changes to memory and to the caller's transaction. If that transaction does not
+  // commit, `read()` must be called before any other method.
   Status add(std::vector<changes::VerifiedChange> verified);
-  // The names whose heads may have changed since the last call. If any may, the policy's is among them.
+  // Returns and clears the names whose current entries (heads) may have changed. After a full
+  // reload, when any name may have changed, the result includes `changes::policy_name`.
   std::set<std::string> take_changed_names() { return std::exchange(changed_names_, {}); }
 
  private:

@@ -15,11 +15,11 @@ using record::Decision;
 namespace {
 
 struct HeldEvidence {
-  std::size_t place;  // in the request
+  std::size_t place;  // index into the request's evidence
   const std::string* person;
 };
 
-// Who stands behind each piece of evidence that held, in the request's order.
+// Returns each verified piece of evidence with the person it identifies, in request order.
 std::vector<HeldEvidence> evidence_that_held(const request::Judgement& judgement) {
   std::vector<HeldEvidence> verified;
   verified.reserve(judgement.requesters.size() + judgement.approvers.size());
@@ -39,7 +39,8 @@ bool is_listed(const std::vector<StoredVerdict>& verdicts, const layout::Hash& i
   });
 }
 
-// As long as every approval that counted, and not longer than the statement.
+// Returns the time until which an approving verdict may be reused: the earliest expiry among the
+// statement and the approvals that counted.
 std::uint64_t stands_until(const statement::Statement& stmt, const request::Judgement& judgement,
                            const policy::Decision& decision) {
   std::uint64_t until = stmt.not_after;
@@ -49,19 +50,22 @@ std::uint64_t stands_until(const statement::Statement& stmt, const request::Judg
   return until;
 }
 
-// The newest verdict of this very outcome. Each is written once, but for pending ones, which are written
-// again when they list evidence that none before them listed.
+// Returns the newest stored verdict with the same requester, outcome, profile and revocation list
+// number, or null if a new verdict is needed. A pending request also needs a new verdict if it has
+// evidence that no earlier verdict lists.
 const StoredVerdict* written_before(const Judged& evaluation, std::uint64_t revocation) {
   if (evaluation.stored_approval) return &*evaluation.stored_approval;
   if (!evaluation.requester || evaluation.earlier.empty()) return nullptr;
   if (evaluation.is_pending()) {
-    // Another approval has come since: that is written, so that it need not be brought again fresh.
+    // New evidence, such as a further approval, has to be recorded. An ID token that a verdict
+    // lists remains acceptable for this request after the token expires.
     for (const HeldEvidence& verified : evidence_that_held(*evaluation.requester)) {
       const Bytes& data = evaluation.request.evidence[verified.place].data;
       if (!is_listed(evaluation.earlier, evidence_id(evaluation.request_id, data))) return nullptr;
     }
   }
-  // A front end can cause new lists, and would have all its evidence stored again after each one.
+  // ACME approvals ignore the list number. A front end can cause new revocation lists, and could
+  // otherwise have all its evidence stored again after each one.
   const bool is_under_any_list = evaluation.status && evaluation.way == policy::Way::finalize;
   const auto newest =
       std::find_if(evaluation.earlier.rbegin(), evaluation.earlier.rend(), [&](const StoredVerdict& stored) {
@@ -73,8 +77,9 @@ const StoredVerdict* written_before(const Judged& evaluation, std::uint64_t revo
   return newest == evaluation.earlier.rend() ? nullptr : &*newest;
 }
 
-// What a list replaces must not stay signable by its hash of the other function. No hash equals the
-// mark.
+// A released file is remembered separately under SHA-256 and SHA-512. When a checksum list replaces
+// a file's content under one function, the old content must not stay signable under the other. The
+// other entry is therefore set to the marker "in doubt", which equals no hash.
 Status withdraw_other_hashes(store::Releases& releases, const statement::Statement& stmt) {
   using enum release::HashFunction;
   QUORATE_TRY(const release::Sums sums, release::parse_sums(release_text(stmt)));
@@ -84,7 +89,8 @@ Status withdraw_other_hashes(store::Releases& releases, const statement::Stateme
     QUORATE_TRY(const auto before,
                 releases.find_name(stmt.root_id, remembered_name(file.name, file.function)));
     if (!before || before->content == file.hash || listed.contains(other)) continue;
-    // This list catches up with a replacement by the other function, or settles a doubt.
+    // This list only resolves an entry that was already in doubt, for example after a replacement
+    // under the other function. The other entry stays valid.
     if (before->content == "in doubt") continue;
     QUORATE_TRY(const auto twin, releases.find_name(stmt.root_id, other));
     if (twin) QUORATE_CHECK(releases.put_name(stmt.root_id, other, {"in doubt", twin->since_s}));
@@ -94,12 +100,14 @@ Status withdraw_other_hashes(store::Releases& releases, const statement::Stateme
 
 }  // namespace
 
+// Decides whether the outcome gets its own ledger record, and charges the limits on such records.
 bool VerdictWriter::may_record(const Judged& evaluation, const Now& now) {
   if (evaluation.outcome() == Decision::approve) return true;
-  // Anybody can have an ACME account, and would use up the records of everybody else's refusals.
-  // So would guests.
+  // Anybody can create an ACME account or connect as a guest. Recording their refusals would let
+  // them exhaust the quota of refusal records that all requesters share.
   if (evaluation.way != policy::Way::direct || evaluation.is_of_guest) return false;
-  // Before a requester is known, whoever reaches the node could fill its disk.
+  // Unauthenticated requests are not recorded, or anybody who reaches the node could fill its disk.
+  // Neither are refusals with a code of 400 or above.
   if (!evaluation.requester || number(evaluation.status.error().code) >= 400) return false;
   const auto written = std::ranges::count_if(evaluation.earlier, [&](const StoredVerdict& stored) {
     return !stored.is_approval() && stored.person == evaluation.requester->person;
@@ -124,7 +132,7 @@ Status VerdictWriter::write(Judged& evaluation, const Root& root, const std::opt
     QUORATE_TRY(store::Transaction opened, store_.begin());
     transaction.emplace(std::move(opened));
   }
-  // First of all, so that a commitment that was spent before leaves nothing half-written behind.
+  // Spend the commitment first, so that a `nonce_spent` failure leaves no partial writes.
   if (spent) QUORATE_CHECK(store_.verdicts().spend(spent->made_s, spent->hiding));
   if (evaluation.status) QUORATE_CHECK(apply_approval(evaluation, time_ms));
   if (before == nullptr) return write_new_verdict(evaluation, root, revocation, now);
@@ -135,6 +143,8 @@ Status VerdictWriter::write(Judged& evaluation, const Root& root, const std::opt
   return Done{};
 }
 
+// Appends a new verdict. The evidence, the persons and the refusal reason enter the ledger only as
+// salted hashes. Their plain texts are stored separately, so that they can be erased.
 Status VerdictWriter::write_new_verdict(Judged& evaluation, const Root& root, std::uint64_t revocation,
                                         const Now& now) {
   const statement::Statement& stmt = *evaluation.statement;
@@ -175,7 +185,8 @@ Status VerdictWriter::write_new_verdict(Judged& evaluation, const Root& root, st
 
   std::optional<store::Serials::Certificate> certificate;
   if (const auto validity = validity_of(stmt); validity && evaluation.status) {
-    // Whoever revokes its holder has to know how long it lasts, and for which key it is.
+    // Store the statement, because revoking the holder later requires the certificate's lifetime
+    // and key.
     texts.push_back({evaluation.request_id, {}, evaluation.request.statement});
     if (evaluation.serial)
       certificate =
@@ -188,7 +199,8 @@ Status VerdictWriter::write_new_verdict(Judged& evaluation, const Root& root, st
   return Done{};
 }
 
-// The same approval came out under another policy file or other lists.
+// Updates a stored approval after a full validation has approved the request again, for example
+// under another policy file or other revocation lists. No new ledger record is written.
 Status VerdictWriter::renew_approval(StoredVerdict before, const Judged& evaluation) {
   QUORATE_REACHED("core: approval came out again under another policy or lists");
   before.policy_file = policy_.file_hash();
@@ -197,8 +209,8 @@ Status VerdictWriter::renew_approval(StoredVerdict before, const Judged& evaluat
   return verdicts_.renew(before);
 }
 
-// What an approval changes beside its verdict: a list, bundle, release or claim is remembered, and the limits
-// are charged.
+// Applies the side effects of an approval. It remembers the list, bundle, release or claim that is
+// being signed. On a request's first approval, it also charges the policy's rate limits.
 Status VerdictWriter::apply_approval(const Judged& evaluation, std::uint64_t time_ms) {
   QUORATE_CHECK(held_trust_.remember(*evaluation.statement));
   QUORATE_CHECK(remember_release(evaluation, time_ms));
@@ -219,7 +231,8 @@ Status VerdictWriter::remember_release(const Judged& evaluation, std::uint64_t t
   const bool is_cosign = stmt.kind == statement::Kind::cosign;
   if (!(is_release(stmt.kind) || is_cosign) || evaluation.stored_approval) return Done{};
   store::Releases releases = store_.releases();
-  // Packages, store paths and images come by the thousand, and have what was signed with them.
+  // Packages, store paths and images are signed by the thousand, and carry the signed data
+  // themselves. So RPM statements are never stored, and Nix and cosign statements only if small.
   constexpr std::size_t max_kept_size = std::size_t{8} * 1024;
   const bool is_bulky =
       stmt.kind == statement::Kind::rpm || ((stmt.kind == statement::Kind::nix || is_cosign) &&
@@ -228,7 +241,7 @@ Status VerdictWriter::remember_release(const Judged& evaluation, std::uint64_t t
     QUORATE_CHECK(
         releases.put_statement(evaluation.request_id, {evaluation.request.statement, evaluation.first}));
   }
-  // An old request that is sent again does not bring back what was replaced since.
+  // Replaying an old request must not restore content that has been replaced since.
   if (evaluation.was_approved) return Done{};
   if (stmt.kind == statement::Kind::sums) QUORATE_CHECK(withdraw_other_hashes(releases, stmt));
   for (const auto& [name, content] : released_names(stmt))
@@ -236,16 +249,19 @@ Status VerdictWriter::remember_release(const Judged& evaluation, std::uint64_t t
   return Done{};
 }
 
+// Remembers a server or CA certificate, so that the status page can show when it expires.
 Status VerdictWriter::remember_server(const Judged& evaluation, std::uint64_t now_s) {
   const statement::Statement& stmt = *evaluation.statement;
   const x509::Holder* holder = holder_of(stmt);
-  // The front end watches what ACME has issued: subscribers could fill this table.
+  // ACME certificates are left out, because subscribers could fill the table. The front end
+  // monitors those itself.
   if (holder == nullptr || evaluation.way != policy::Way::direct) return Done{};
   std::string display_name = printable(holder->common_name());
   if (const auto* leaf = std::get_if<x509::Leaf>(&stmt.body)) {
     if (!has_server(leaf->usages)) return Done{};
-    // No mailbox or UPN: people's names belong behind salted hashes, where they can be erased. Nor
-    // a URI's path, which may be one; and by its host alone one workload would hide the others.
+    // Only a host name or IP address is stored. A mailbox, a UPN or a URI's path may name a person,
+    // and personal data belongs behind salted hashes, where it can be erased. A URI's host alone
+    // would not do either, because workloads on one host would overwrite each other's entries.
     const auto first = std::ranges::find_if(leaf->names, [](const x509::Name& name) {
       return name.type == x509::NameType::host || name.type == x509::NameType::address;
     });

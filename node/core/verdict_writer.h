@@ -1,5 +1,10 @@
-// Writes down what this node thinks of a request, and what an approval changes beside its verdict.
-// Refusals beyond their limits are only counted.
+// `VerdictWriter` persists the decisions of `Judge`. It writes the verdict to the ledger, and in
+// the same transaction applies the side effects of an approval, such as spending the commitment and
+// charging the policy's rate limits.
+//
+// Every approval has a ledger record. Refusals must not let a client fill the disk, so they are
+// recorded only for authenticated requesters and within limits, and are otherwise just counted. A
+// repeated request with the same outcome reuses its earlier record.
 
 #pragma once
 
@@ -9,7 +14,8 @@ namespace quorate::node {
 
 class VerdictWriter {
  public:
-  // The commitment that an approval spends, and when the pool made it.
+  // The commitment that an approval spends: when its nonce pair was generated, and its hiding
+  // point.
   struct Spent {
     std::uint64_t made_s;
     ByteArray<32> hiding;
@@ -23,13 +29,18 @@ class VerdictWriter {
         held_trust_(held_trust),
         policy_(policy) {}
 
-  // Sets `judged.verdict`, unless it is a refusal that gets no record. It begins `transaction` where
-  // that is needed and empty. The caller seals the journal and commits.
+  // Writes or reuses a verdict, and sets `evaluation.verdict`. That field stays empty for an
+  // unapproved request that gets no record. The method begins `transaction` if necessary, and the
+  // caller must seal the journal and commit.
+  //
+  // Fails with `nonce_spent`, before writing anything, if the commitment was already spent. After
+  // any other error the caller must roll back.
   Status write(Judged& evaluation, const Root& root, const std::optional<Spent>& spent,
                std::optional<store::Transaction>& transaction, std::uint64_t time_ms,
                const Now& now);
 
-  // Of a refusal without a record of its own. The count is recorded after a minute, and at a stop.
+  // Counts a refusal that has no record of its own. The core writes the total to the ledger with
+  // `record_count()` after a minute, and at shutdown.
   void count_refusal(const Now& now);
   bool is_count_due(const Now& now) const;
   Status record_count(const Now& now);
@@ -48,7 +59,7 @@ class VerdictWriter {
   StoredVerdicts& verdicts_;
   trust::HeldTrust& held_trust_;
   const policy::Policy& policy_;
-  RateLimiter unapproved_ = limits::per_minute();  // refusals and pendings, per person
+  RateLimiter unapproved_ = limits::per_minute();  // refused and pending verdicts, per person
   RateLimiter all_refusals_{limits::minute_ms, 1};
   std::uint64_t uncounted_refusals_ = 0;
   std::uint64_t uncounted_since_ms_ = 0;
