@@ -112,21 +112,21 @@ class Formula {
 
   Analytic result() const {
     const std::size_t none = rates_.size();
-    Analytic made{able(none, 1), 0, 0, true};
+    Analytic result{able(none, 1), 0, 0, true};
     for (std::size_t i = 0; i < rates_.size(); ++i) {
       const OutageKind kind = quorum_->causes[i].kind;
-      made.is_exact = made.is_exact && kind != OutageKind::maintenance &&
+      result.is_exact = result.is_exact && kind != OutageKind::maintenance &&
                       kind != OutageKind::upgrade && kind != OutageKind::loss;
       if (kind != OutageKind::slow) {
-        made.outages_per_hour += rates_[i].per_hour * (able(i, 1) - able(i, 0));
+        result.outages_per_hour += rates_[i].per_hour * (able(i, 1) - able(i, 0));
       }
     }
-    made.is_exact = made.is_exact && std::none_of(quorum_->nodes.begin(), quorum_->nodes.end(),
+    result.is_exact = result.is_exact && std::none_of(quorum_->nodes.begin(), quorum_->nodes.end(),
                                                   [](const Node& node) { return node.slow; });
-    if (made.outages_per_hour > 0) {
-      made.mean_outage_hours = (1 - made.availability) / made.outages_per_hour;
+    if (result.outages_per_hour > 0) {
+      result.mean_outage_hours = (1 - result.availability) / result.outages_per_hour;
     }
-    return made;
+    return result;
   }
 
  private:
@@ -149,7 +149,7 @@ double harmonic(unsigned n) {
 
 constexpr std::size_t most_cuts = 2000;
 
-std::uint32_t bit(std::size_t place) { return std::uint32_t{1} << place; }
+std::uint32_t bit(std::size_t index) { return std::uint32_t{1} << index; }
 
 }  // namespace
 
@@ -192,20 +192,20 @@ AnalyticLosses analytic_losses(const Quorum& quorum) {
     per_year[cause.nodes.front()] = rate.per_hour * hours_per_year;
     lost[cause.nodes.front()] = 1 - rate.away;
   }
-  AnalyticLosses made;
+  AnalyticLosses losses;
   for (std::size_t node = 0; node < lost.size(); ++node) {
     std::vector<double> others = lost;
     others[node] = 0;
-    made.per_year += per_year[node];
-    made.mean_hours += lost[node] * hours_per_year;
-    made.roots_per_year += per_year[node] * how_many(others)[lost.size() - quorum.threshold];
+    losses.per_year += per_year[node];
+    losses.mean_hours += lost[node] * hours_per_year;
+    losses.roots_per_year += per_year[node] * how_many(others)[lost.size() - quorum.threshold];
   }
-  made.mean_hours /= made.per_year;
+  losses.mean_hours /= losses.per_year;
   Quorum spared = quorum;
   std::erase_if(spared.causes, [](const Cause& cause) { return cause.kind == OutageKind::loss; });
   const double cost = analytic(spared).availability - analytic(quorum).availability;
-  made.minutes_down_per_year = std::max(0.0, cost) * hours_per_year * 60;
-  return made;
+  losses.minutes_down_per_year = std::max(0.0, cost) * hours_per_year * 60;
+  return losses;
 }
 
 double all_asked(const Threshold& choice) {
@@ -221,9 +221,9 @@ Cuts::Cuts(const Quorum& quorum) : quorum_(&quorum) {
     const std::string& name = quorum.nodes[node].name;
     Part part{name, name, bit(node), {}};
     for (std::size_t cause = 0; cause < quorum.causes.size(); ++cause) {
-      const Cause& one = quorum.causes[cause];
-      const bool is_own = one.kind != OutageKind::shared && one.kind != OutageKind::slow;
-      if (is_own && one.nodes.front() == node) part.causes.push_back(cause);
+      const Cause& definition = quorum.causes[cause];
+      const bool is_own = definition.kind != OutageKind::shared && definition.kind != OutageKind::slow;
+      if (is_own && definition.nodes.front() == node) part.causes.push_back(cause);
     }
     if (!part.causes.empty()) parts_.push_back(std::move(part));
   }
@@ -311,9 +311,9 @@ std::vector<Cut> Cuts::ranked(double years) const {
     cut.minutes_per_year = found.time / static_cast<double>(minute) / years;
     cuts.push_back(std::move(cut));
   }
-  std::stable_sort(cuts.begin(), cuts.end(), [](const Cut& one, const Cut& other) {
-    if (one.names.size() != other.names.size()) return one.names.size() < other.names.size();
-    return one.minutes_per_year > other.minutes_per_year;
+  std::stable_sort(cuts.begin(), cuts.end(), [](const Cut& left, const Cut& other) {
+    if (left.names.size() != other.names.size()) return left.names.size() < other.names.size();
+    return left.minutes_per_year > other.minutes_per_year;
   });
   return cuts;
 }

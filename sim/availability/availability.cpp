@@ -16,8 +16,8 @@ namespace {
 std::vector<Threshold> choices_of(const Scenario& scenario, const AvailabilityOptions& options) {
   std::vector<Threshold> choices = {
       {scenario.threshold, static_cast<std::uint16_t>(scenario.nodes.size())}};
-  for (const Threshold& one : options.compare.value_or(scenario.compare)) {
-    if (std::find(choices.begin(), choices.end(), one) == choices.end()) choices.push_back(one);
+  for (const Threshold& choice : options.compare.value_or(scenario.compare)) {
+    if (std::find(choices.begin(), choices.end(), choice) == choices.end()) choices.push_back(choice);
   }
   return choices;
 }
@@ -147,11 +147,11 @@ class Story {
   Result<std::string> try_now(const Conditions& before, const Conditions& now) {
     Plan run{before, {{0, now}}, {settled}};
     QUORATE_TRY(const std::vector<Answered> answered, requests_.run(run));
-    const Answered& one = answered.front();
-    is_signed_ = one.is_signed;
-    if (!one.is_signed) return "fails: " + one.why;
-    return "is signed in " + said_hours(in_hours(one.took)) +
-           (one.sessions > 1 ? ", in " + std::to_string(one.sessions) + " sessions" : "");
+    const Answered& outcome = answered.front();
+    is_signed_ = outcome.is_signed;
+    if (!outcome.is_signed) return "fails: " + outcome.why;
+    return "is signed in " + said_hours(in_hours(outcome.took)) +
+           (outcome.sessions > 1 ? ", in " + std::to_string(outcome.sessions) + " sessions" : "");
   }
 
   std::string able(const Conditions& conditions) const {
@@ -164,22 +164,22 @@ class Story {
   std::string away(const Conditions& conditions) const {
     std::string names;
     for (std::size_t node = 0; node < conditions.size(); ++node) {
-      const Node& one = quorum_.nodes[node];
+      const Node& member = quorum_.nodes[node];
       std::string how;
       switch (conditions[node].reach) {
-        case Reach::up: how = one.lies ? "lies" : ""; break;
+        case Reach::up: how = member.lies ? "lies" : ""; break;
         case Reach::silent: how = "is gone"; break;
         case Reach::closed: how = "is stopped"; break;
         case Reach::no_token: how = "has no HSM"; break;
       }
-      if (!how.empty()) names += (names.empty() ? "" : ", ") + one.name + " " + how;
+      if (!how.empty()) names += (names.empty() ? "" : ", ") + member.name + " " + how;
     }
     return names;
   }
 
-  void line(Time time, const std::string& what) {
+  void line(Time time, const std::string& message) {
     ++lines_;
-    text_ += when(time) + "  " + what + "\n";
+    text_ += when(time) + "  " + message + "\n";
   }
 
   const Quorum& quorum_;
@@ -226,12 +226,12 @@ Result<AvailabilityReport> availability(const Scenario& scenario,
     }
     if (options.every_request) extent.every_request_days = options.every_request_days;
     Study study(quorum, extent, std::move(requests));
-    QUORATE_TRY(ChoiceReport made, study.run());
-    made.shares = share_figures(quorum, {report.years, report.seeds, options.first_seed});
+    QUORATE_TRY(ChoiceReport choice_report, study.run());
+    choice_report.shares = share_figures(quorum, {report.years, report.seeds, options.first_seed});
     for (const std::string& surprise : study.surprises()) {
       report.notes.push_back(said(choice) + ": " + surprise + ".");
     }
-    report.choices.push_back(std::move(made));
+    report.choices.push_back(std::move(choice_report));
   }
   report.lessons = lessons(scenario, report.choices);
   report.answer = answer(scenario, report.choices.front());

@@ -32,7 +32,7 @@ double minutes_without(const Quorum& quorum, OutageKind kind) {
   return minutes_of(better);
 }
 
-void tell_single_failures(const ChoiceReport& own, std::vector<std::string>& told) {
+void tell_single_failures(const ChoiceReport& own, std::vector<std::string>& lessons) {
   std::string single;
   std::size_t pairs = 0;
   std::size_t smallest = own.cuts.empty() ? 0 : own.cuts.front().names.size();
@@ -41,17 +41,17 @@ void tell_single_failures(const ChoiceReport& own, std::vector<std::string>& tol
     if (cut.names.size() == smallest) ++pairs;
   }
   if (!single.empty()) {
-    told.push_back("One failure alone stops signing: " + single + ".");
+    lessons.push_back("One failure alone stops signing: " + single + ".");
   } else if (smallest > 1) {
-    told.push_back("No single failure stops signing; it takes " + std::to_string(smallest) +
+    lessons.push_back("No single failure stops signing; it takes " + std::to_string(smallest) +
                    " at once, in one of " + std::to_string(pairs) +
                    (pairs == 1 ? " way." : " ways."));
   } else if (own.cuts.empty()) {
-    told.push_back("Nothing in this file stops signing.");
+    lessons.push_back("Nothing in this file stops signing.");
   }
 }
 
-void tell_shared(const Quorum& quorum, std::vector<std::string>& told) {
+void tell_shared(const Quorum& quorum, std::vector<std::string>& lessons) {
   std::string names;
   for (const Cause& cause : quorum.causes) {
     if (cause.kind == OutageKind::shared) names += (names.empty() ? "" : ", ") + cause.name;
@@ -60,16 +60,16 @@ void tell_shared(const Quorum& quorum, std::vector<std::string>& told) {
   const double all = minutes_of(quorum);
   const double own = (1 - without_shared(quorum).availability) * hours_per_year * 60;
   if (all - own > own) {
-    told.push_back("What the nodes share costs more than all their own failures: without " + names +
+    lessons.push_back("What the nodes share costs more than all their own failures: without " + names +
                    " it would be " + minutes(own) + " and not " + said_figure(all) +
                    ". Another node beside the others doesn't mend that; another site does.");
   } else {
-    told.push_back("What the nodes share (" + names + ") costs " + said_figure(all - own) + " of " +
+    lessons.push_back("What the nodes share (" + names + ") costs " + said_figure(all - own) + " of " +
                    minutes(all) + ".");
   }
 }
 
-void tell_costs(const Quorum& quorum, std::vector<std::string>& told) {
+void tell_costs(const Quorum& quorum, std::vector<std::string>& lessons) {
   const double all = minutes_of(quorum);
   constexpr std::array<std::pair<OutageKind, const char*>, 3> kinds = {
       {{OutageKind::maintenance, "Maintenance"},
@@ -81,13 +81,13 @@ void tell_costs(const Quorum& quorum, std::vector<std::string>& told) {
         quorum.causes, [wanted](const Cause& cause) { return cause.kind == wanted; });
     if (!is_there) continue;
     const double without = minutes_without(quorum, kind);
-    told.push_back(std::string(name) + " cost " + said_figure(all - without) + " of " +
+    lessons.push_back(std::string(name) + " cost " + said_figure(all - without) + " of " +
                    minutes(all) + " by the formula, which lets them come at random.");
   }
 }
 
 void tell_careful(const Scenario& scenario, const ChoiceReport& own,
-                  std::vector<std::string>& told) {
+                  std::vector<std::string>& lessons) {
   bool is_kept = false;
   bool is_careful = false;
   for (const Node& node : scenario.nodes) {
@@ -96,11 +96,11 @@ void tell_careful(const Scenario& scenario, const ChoiceReport& own,
   }
   if (!is_kept) return;
   if (!is_careful) {
-    told.push_back(
+    lessons.push_back(
         "Maintenance here doesn't look whether another node is away. `careful = true` puts it off "
         "to its next turn when one is.");
   } else if (own.minutes_down_per_year < own.analytic_minutes) {
-    told.push_back(
+    lessons.push_back(
         "Maintenance is put off while another node is away: " + minutes(own.minutes_down_per_year) +
         ", where the formula, which knows no "
         "such care, says " +
@@ -109,15 +109,15 @@ void tell_careful(const Scenario& scenario, const ChoiceReport& own,
 }
 
 void tell_unusual_nodes(const Scenario& scenario, const ChoiceReport& own,
-                        std::vector<std::string>& told) {
+                        std::vector<std::string>& lessons) {
   for (const Node& node : scenario.nodes) {
     if (node.lies) {
-      told.push_back(node.name +
+      lessons.push_back(node.name +
                      " sends wrong partial signatures. It is named with evidence, and "
                      "no signature is wrong for it; but it counts as a node that is always away.");
     }
     if (node.slow) {
-      told.push_back(node.name + " is " + std::to_string(node.slow->factor) + " times slower" +
+      lessons.push_back(node.name + " is " + std::to_string(node.slow->factor) + " times slower" +
                      (node.slow->phases ? " at times" : "") +
                      ". The others are asked instead: half of the requests take less than " +
                      printed(own.latency_ms.p50, 0) + " ms, 99 of 100 less than " +
@@ -126,8 +126,8 @@ void tell_unusual_nodes(const Scenario& scenario, const ChoiceReport& own,
   }
 }
 
-void tell_refreshes(const RefreshFigures& refresh, std::vector<std::string>& told) {
-  told.push_back("A node may be away for " + said_hours(refresh.may_be_away_hours) +
+void tell_refreshes(const RefreshFigures& refresh, std::vector<std::string>& lessons) {
+  lessons.push_back("A node may be away for " + said_hours(refresh.may_be_away_hours) +
                  " and raise no alert by itself. After " +
                  said_hours(alert_age * refresh.every_hours) +
                  " at the latest the shares are reported as old, and after " +
@@ -135,26 +135,26 @@ void tell_refreshes(const RefreshFigures& refresh, std::vector<std::string>& tol
                  " a reshare without it is advised. Signing never waits for a refresh.");
 }
 
-void tell_losses(const LossFigures& loss, std::vector<std::string>& told) {
-  told.push_back("By the formula a lost HSM leaves its node without a share for " +
+void tell_losses(const LossFigures& loss, std::vector<std::string>& lessons) {
+  lessons.push_back("By the formula a lost HSM leaves its node without a share for " +
                  said_hours(loss.mean_hours_without_share.analytic) + ", and such losses cost " +
                  minutes(loss.minutes_down_per_year.analytic) + ".");
   const double rate = loss.roots_lost_per_year.analytic;
   if (rate == 0) return;
-  told.push_back(
+  lessons.push_back(
       "Too few shares are left, and the root is lost for good, " +
       (rate < 1e-6 ? "less than once in a million" : "once in " + said_figure(1 / rate)) +
       " years by the formula; more often if HSMs can die together. No minute above counts "
       "the time until verifiers trust a new key.");
 }
 
-void tell_one_more(const Scenario& scenario, const Quorum& quorum, std::vector<std::string>& told) {
+void tell_one_more(const Scenario& scenario, const Quorum& quorum, std::vector<std::string>& lessons) {
   const Threshold own = quorum.choice();
   if (own.members >= nodes_limit) return;
   const Threshold more{own.threshold, static_cast<std::uint16_t>(own.members + 1)};
   const double before = minutes_of(quorum);
   const double after = minutes_of(quorum_of(scenario, more));
-  told.push_back("One more node, at a site of its own (" + said(more) + "): " + said_figure(after) +
+  lessons.push_back("One more node, at a site of its own (" + said(more) + "): " + said_figure(after) +
                  " minutes a year by the formula, and not " + said_figure(before) + ".");
 }
 
@@ -173,9 +173,9 @@ std::string said_figure(double value) {
   if (size >= 10 && size < 100) decimals = 1;
   std::string text = printed(value, std::clamp(decimals, 0, 6));
   if (size < 1000) return text;
-  for (std::size_t place = text.size(); place > 3;) {
-    place -= 3;
-    if (place > (value < 0 ? 1U : 0U)) text.insert(place, ",");
+  for (std::size_t index = text.size(); index > 3;) {
+    index -= 3;
+    if (index > (value < 0 ? 1U : 0U)) text.insert(index, ",");
   }
   return text;
 }
@@ -192,38 +192,38 @@ std::string said_hours(double hours) {
 
 std::string answer(const Scenario& scenario, const ChoiceReport& own) {
   const std::size_t fewest = own.cuts.empty() ? 0 : own.cuts.front().names.size();
-  std::string told = scenario.is_guessed ? "With guessed failure rates, this" : "This";
-  told += " quorum of " + said(own.choice);
+  std::string text = scenario.is_guessed ? "With guessed failure rates, this" : "This";
+  text += " quorum of " + said(own.choice);
   const std::vector<std::string> unrated = unrated_single_failures(scenario);
   if (!unrated.empty())
-    told +=
+    text +=
         " stops if " + unrated.front() + " fails, which the file gives no rate. Without that, it";
-  if (fewest == 1) told += " stops at a single failure, such as " + own.cuts.front().text + ", and";
-  if (unrated.empty() && fewest == 2) told += " survives any single failure, and";
+  if (fewest == 1) text += " stops at a single failure, such as " + own.cuts.front().text + ", and";
+  if (unrated.empty() && fewest == 2) text += " survives any single failure, and";
   if (unrated.empty() && fewest > 2)
-    told += " survives any " + std::to_string(fewest - 1) + " failures at once, and";
-  told += own.minutes_down_per_year == 0
+    text += " survives any " + std::to_string(fewest - 1) + " failures at once, and";
+  text += own.minutes_down_per_year == 0
               ? " had no outage in the simulated years"
               : " can't sign for about " + minutes(own.minutes_down_per_year);
   // Outages are rare, so the mean alone would seem more exact than it is.
-  return told + " (with 95 % confidence, at most " +
+  return text + " (with 95 % confidence, at most " +
          minutes((1 - own.ci95_low) * hours_per_year * 60) + ").";
 }
 
 std::vector<std::string> lessons(const Scenario& scenario,
                                  const std::vector<ChoiceReport>& choices) {
-  std::vector<std::string> told;
+  std::vector<std::string> lessons;
   const ChoiceReport& own = choices.front();
   const Quorum quorum = quorum_of(scenario, own.choice);
-  tell_single_failures(own, told);
-  tell_shared(quorum, told);
-  tell_costs(quorum, told);
-  tell_careful(scenario, own, told);
-  tell_unusual_nodes(scenario, own, told);
-  if (own.shares.refresh) tell_refreshes(*own.shares.refresh, told);
-  if (own.shares.loss) tell_losses(*own.shares.loss, told);
-  tell_one_more(scenario, quorum, told);
-  return told;
+  tell_single_failures(own, lessons);
+  tell_shared(quorum, lessons);
+  tell_costs(quorum, lessons);
+  tell_careful(scenario, own, lessons);
+  tell_unusual_nodes(scenario, own, lessons);
+  if (own.shares.refresh) tell_refreshes(*own.shares.refresh, lessons);
+  if (own.shares.loss) tell_losses(*own.shares.loss, lessons);
+  tell_one_more(scenario, quorum, lessons);
+  return lessons;
 }
 
 }  // namespace quorate::sim::availability

@@ -75,17 +75,17 @@ svg .line { fill: none; stroke-width: 2.2; stroke-linejoin: round; }
 
 // Text for HTML and SVG.
 std::string escaped(const std::string& text) {
-  std::string made;
-  for (const char letter : text) {
-    switch (letter) {
-      case '&': made += "&amp;"; break;
-      case '<': made += "&lt;"; break;
-      case '>': made += "&gt;"; break;
-      case '"': made += "&quot;"; break;
-      default: made += letter;
+  std::string html;
+  for (const char character : text) {
+    switch (character) {
+      case '&': html += "&amp;"; break;
+      case '<': html += "&lt;"; break;
+      case '>': html += "&gt;"; break;
+      case '"': html += "&quot;"; break;
+      default: html += character;
     }
   }
-  return made;
+  return html;
 }
 
 std::string cell(const std::string& label, const std::string& value, const char* kind = "") {
@@ -100,7 +100,7 @@ class Grid {
       : columns_(std::move(columns)) {
     text_ = "<div class=\"scroll\"><table class=\"stack\"><caption>" + escaped(caption) +
             "</caption>\n<thead><tr>";
-    for (const std::string& one : columns_) text_ += "<th scope=\"col\">" + escaped(one) + "</th>";
+    for (const std::string& column : columns_) text_ += "<th scope=\"col\">" + escaped(column) + "</th>";
     text_ += "</tr></thead>\n<tbody>\n";
   }
   void add(const std::vector<std::string>& row, const char* last_kind = "") {
@@ -118,22 +118,22 @@ class Grid {
 };
 
 std::string headline(const ChoiceReport& own) {
-  const auto one = [](const std::string& figure, const std::string& what) {
-    return "<li><b>" + escaped(figure) + "</b><span>" + escaped(what) + "</span></li>\n";
+  const auto tile = [](const std::string& figure, const std::string& caption) {
+    return "<li><b>" + escaped(figure) + "</b><span>" + escaped(caption) + "</span></li>\n";
   };
   return "<ul class=\"headline\">\n" +
-         one(percent(own.availability), "of the time " + said(own.choice) + " can sign") +
-         one(said_figure(own.minutes_down_per_year) + " min", "a year without signing") +
-         one(said_hours(own.longest_outage_hours), "the longest outage of all") +
-         one(milliseconds(own.latency_ms.p50) + " ms",
+         tile(percent(own.availability), "of the time " + said(own.choice) + " can sign") +
+         tile(said_figure(own.minutes_down_per_year) + " min", "a year without signing") +
+         tile(said_hours(own.longest_outage_hours), "the longest outage of all") +
+         tile(milliseconds(own.latency_ms.p50) + " ms",
              "half of the requests; 99 in 100: " + milliseconds(own.latency_ms.p99) + " ms") +
          "</ul>\n";
 }
 
 std::string lessons(const AvailabilityReport& report) {
-  std::string made = "<h2>What one learns</h2>\n<ul>\n";
-  for (const std::string& one : report.lessons) made += "<li>" + escaped(one) + "</li>\n";
-  return made + "</ul>\n";
+  std::string html = "<h2>What one learns</h2>\n<ul>\n";
+  for (const std::string& lesson : report.lessons) html += "<li>" + escaped(lesson) + "</li>\n";
+  return html + "</ul>\n";
 }
 
 std::string survives(const AvailabilityReport& report) {
@@ -141,11 +141,11 @@ std::string survives(const AvailabilityReport& report) {
                 std::to_string(report.seeds) + " times over, for each choice.",
             {"t of n", "Availability", "95 % interval", "Minutes a year", "Outages a year",
              "Mean outage", "Longest"});
-  for (const ChoiceReport& one : report.choices) {
-    grid.add({said(one.choice), percent(one.availability),
-              percent(one.ci95_low) + " – " + percent(one.ci95_high),
-              said_figure(one.minutes_down_per_year), said_figure(one.outages_per_year),
-              said_hours(one.mean_outage_hours), said_hours(one.longest_outage_hours)});
+  for (const ChoiceReport& choice : report.choices) {
+    grid.add({said(choice.choice), percent(choice.availability),
+              percent(choice.ci95_low) + " – " + percent(choice.ci95_high),
+              said_figure(choice.minutes_down_per_year), said_figure(choice.outages_per_year),
+              said_hours(choice.mean_outage_hours), said_hours(choice.longest_outage_hours)});
   }
   return "<h2>What it survives</h2>\n" + grid.text();
 }
@@ -154,11 +154,11 @@ std::string formula(const AvailabilityReport& report) {
   Grid grid("By formula, beside which the simulation must stand within four standard errors.",
             {"t of n", "Q", "Minutes a year", "Outages a year", "Mean outage", "Asking all n",
              "Asking t", "Simulation"});
-  for (const ChoiceReport& one : report.choices) {
-    const std::string mark = !one.agrees ? "differs" : one.is_exact ? "agrees" : "";
-    grid.add({said(one.choice), fixed(one.analytic, 9), said_figure(one.analytic_minutes),
-              said_figure(one.analytic_outages), said_hours(one.analytic_mean_outage_hours),
-              fixed(one.all_asked, 4), fixed(one.exactly_asked, 4),
+  for (const ChoiceReport& choice : report.choices) {
+    const std::string mark = !choice.agrees ? "differs" : choice.is_exact ? "agrees" : "";
+    grid.add({said(choice.choice), fixed(choice.analytic, 9), said_figure(choice.analytic_minutes),
+              said_figure(choice.analytic_outages), said_hours(choice.analytic_mean_outage_hours),
+              fixed(choice.all_asked, 4), fixed(choice.exactly_asked, 4),
               mark.empty() ? "is more exact" : mark},
              mark.c_str());
   }
@@ -204,45 +204,45 @@ std::string latencies(const std::vector<ChoiceReport>& choices) {
   constexpr double height = 300;
   constexpr double bottom = 44;
   constexpr double rarest = 4;  // one of 10^4
-  double least = 1e9;
-  double most = 1;
+  double min_value = 1e9;
+  double max_value = 1;
   for (const ChoiceReport& choice : choices) {
     for (const Share& share : choice.latencies) {
-      least = std::min(least, std::max(share.at, 0.1));
-      if (share.below < 1 - std::pow(10, -rarest)) most = std::max(most, share.at);
+      min_value = std::min(min_value, std::max(share.at, 0.1));
+      if (share.below < 1 - std::pow(10, -rarest)) max_value = std::max(max_value, share.at);
     }
   }
-  const double from = std::floor(std::log10(least) * 2) / 2;
-  const double to = std::max(from + 0.5, std::ceil(std::log10(most * 1.05) * 2) / 2);
+  const double from = std::floor(std::log10(min_value) * 2) / 2;
+  const double to = std::max(from + 0.5, std::ceil(std::log10(max_value * 1.05) * 2) / 2);
   const auto x = [&](double ms) {
-    const double place = (std::log10(std::max(ms, 0.1)) - from) / (to - from);
-    return left + std::clamp(place, 0.0, 1.0) * (width - left - right);
+    const double position = (std::log10(std::max(ms, 0.1)) - from) / (to - from);
+    return left + std::clamp(position, 0.0, 1.0) * (width - left - right);
   };
   const auto y = [&](double above) {
-    const double place = above <= 0 ? rarest : std::min(rarest, -std::log10(above));
-    return top + place / rarest * (height - top - bottom);
+    const double position = above <= 0 ? rarest : std::min(rarest, -std::log10(above));
+    return top + position / rarest * (height - top - bottom);
   };
-  std::string made = opened(height, "How long requests took",
+  std::string html = opened(height, "How long requests took",
                             "For each choice, the share of requests that took longer than the time "
                             "on the horizontal axis.");
   const char* const names[] = {"all", "1 in 10", "1 in 100", "1 in 10³", "1 in 10⁴"};
   for (int i = 0; i <= 4; ++i) {
     const double above = std::pow(10, -i);
-    made += line(left, y(above), width - right, y(above), "grid");
-    made += label(left - 6, y(above) + 5, Anchor::end, names[i]);
+    html += line(left, y(above), width - right, y(above), "grid");
+    html += label(left - 6, y(above) + 5, Anchor::end, names[i]);
   }
   for (int decade = static_cast<int>(std::floor(from)); decade <= static_cast<int>(to); ++decade) {
     for (const int digit : {1, 2, 5}) {
       const double ms = digit * std::pow(10, decade);
       if (std::log10(ms) < from - 0.001 || std::log10(ms) > to + 0.001) continue;
-      made += line(x(ms), top, x(ms), height - bottom, "grid");
+      html += line(x(ms), top, x(ms), height - bottom, "grid");
       if (digit == 1 || to - from < 2.1) {
-        made += label(x(ms), height - bottom + 18, Anchor::middle,
+        html += label(x(ms), height - bottom + 18, Anchor::middle,
                       ms < 1 ? fixed(ms, 1) : fixed(ms, 0), digit == 1 ? "label" : "label minor");
       }
     }
   }
-  made += label((left + width - right) / 2, height - 6, Anchor::middle, "milliseconds");
+  html += label((left + width - right) / 2, height - 6, Anchor::middle, "milliseconds");
   for (std::size_t i = 0; i < choices.size(); ++i) {
     if (choices[i].latencies.empty()) continue;
     std::string path = "M" + at(x(choices[i].latencies.front().at)) + " " + at(y(1));
@@ -252,43 +252,43 @@ std::string latencies(const std::vector<ChoiceReport>& choices) {
       before = 1 - share.below;
       path += "L" + at(x(share.at)) + " " + at(y(before));
     }
-    made += "<path class=\"line line-" + std::to_string(i % 6) + "\" d=\"" + path + "\"/>\n";
+    html += "<path class=\"line line-" + std::to_string(i % 6) + "\" d=\"" + path + "\"/>\n";
   }
-  return made + "</svg>\n";
+  return html + "</svg>\n";
 }
 
 std::string speed(const AvailabilityReport& report) {
   Grid grid("Milliseconds from asking to a verified signature, of requests that were signed.",
             {"t of n", "p50", "p95", "p99", "p99.9", "A second session", "Failed though able",
              "Requests tried"});
-  for (const ChoiceReport& one : report.choices) {
-    grid.add({said(one.choice), milliseconds(one.latency_ms.p50), milliseconds(one.latency_ms.p95),
-              milliseconds(one.latency_ms.p99), milliseconds(one.latency_ms.p999),
-              percent(one.second_session), percent(one.failed_while_able),
-              std::to_string(one.requests)});
+  for (const ChoiceReport& choice : report.choices) {
+    grid.add({said(choice.choice), milliseconds(choice.latency_ms.p50), milliseconds(choice.latency_ms.p95),
+              milliseconds(choice.latency_ms.p99), milliseconds(choice.latency_ms.p999),
+              percent(choice.second_session), percent(choice.failed_while_able),
+              std::to_string(choice.requests)});
   }
-  std::string made = "<h2>How fast it is</h2>\n" + grid.text() +
+  std::string html = "<h2>How fast it is</h2>\n" + grid.text() +
                      "<figure>\n<figcaption>Share of requests that took longer. A line that falls "
                      "early and steeply is good.</figcaption>\n" +
                      latencies(report.choices) + "<ul class=\"key\">\n";
   for (std::size_t i = 0; i < report.choices.size(); ++i) {
-    made += "<li><svg viewBox=\"0 0 38 10\" aria-hidden=\"true\"><path class=\"line line-" +
+    html += "<li><svg viewBox=\"0 0 38 10\" aria-hidden=\"true\"><path class=\"line line-" +
             std::to_string(i % 6) + "\" d=\"M0 5H38\"/></svg>" + said(report.choices[i].choice) +
             "</li>\n";
   }
-  made += "</ul>\n</figure>\n";
-  if (report.choices.front().burst_ms.p50 <= 0) return made;
+  html += "</ul>\n</figure>\n";
+  if (report.choices.front().burst_ms.p50 <= 0) return html;
   Grid burst("Of a burst of requests at once, milliseconds.", {"t of n", "p50", "p95", "p99"});
-  for (const ChoiceReport& one : report.choices) {
-    burst.add({said(one.choice), milliseconds(one.burst_ms.p50), milliseconds(one.burst_ms.p95),
-               milliseconds(one.burst_ms.p99)});
+  for (const ChoiceReport& choice : report.choices) {
+    burst.add({said(choice.choice), milliseconds(choice.burst_ms.p50), milliseconds(choice.burst_ms.p95),
+               milliseconds(choice.burst_ms.p99)});
   }
-  return made + burst.text();
+  return html + burst.text();
 }
 
 std::string stops(const ChoiceReport& own) {
-  std::string made = "<h2>What stops signing (" + said(own.choice) + ")</h2>\n";
-  if (own.cuts.empty()) return made + "<p>Nothing in this file.</p>\n";
+  std::string html = "<h2>What stops signing (" + said(own.choice) + ")</h2>\n";
+  if (own.cuts.empty()) return html + "<p>Nothing in this file.</p>\n";
   Grid grid(
       "The smallest sets of failures that together stop it; fewest failures first, then by "
       "minutes.",
@@ -297,21 +297,21 @@ std::string stops(const ChoiceReport& own) {
     const Cut& cut = own.cuts[i];
     grid.add({cut.text, std::to_string(cut.names.size()), said_figure(cut.minutes_per_year)});
   }
-  made += grid.text();
+  html += grid.text();
   if (own.cuts.size() > most_cuts) {
-    made += "<p class=\"soft\">And " + std::to_string(own.cuts.size() - most_cuts) + " more.</p>\n";
+    html += "<p class=\"soft\">And " + std::to_string(own.cuts.size() - most_cuts) + " more.</p>\n";
   }
-  return made;
+  return html;
 }
 
 std::string shares(const AvailabilityReport& report) {
-  std::string made;
+  std::string html;
   for (const ShareTable& table : share_tables(report)) {
     Grid grid(table.caption, table.columns);
     for (const auto& row : table.rows) grid.add(row);
-    made += "<h2>" + escaped(table.title) + "</h2>\n" + grid.text();
+    html += "<h2>" + escaped(table.title) + "</h2>\n" + grid.text();
   }
-  return made;
+  return html;
 }
 
 constexpr double days_a_year = 365.25;
@@ -326,19 +326,19 @@ std::string timeline(const ChoiceReport& choice) {
   const auto x = [&](double day) { return left + day / days_a_year * (width - left - right); };
   const auto y = [&](double able) { return top + (members - able) * step; };
 
-  std::string made = opened(
+  std::string html = opened(
       height, "Nodes that could sign, " + said(choice.choice),
       "A year of the simulation, the one with the longest time without signing. Signing needs " +
           std::to_string(choice.choice.threshold) + " nodes.");
   for (unsigned able = 0; able <= choice.choice.members; ++able) {
-    made += line(left, y(able), width - right, y(able), "grid");
+    html += line(left, y(able), width - right, y(able), "grid");
     if (step > 18 || able % 2 == 0) {
-      made += label(left - 8, y(able) + 5, Anchor::end, std::to_string(able));
+      html += label(left - 8, y(able) + 5, Anchor::end, std::to_string(able));
     }
   }
   for (unsigned month = 0; month <= 12; month += 3) {
     const double day = days_a_year * month / 12;
-    made += label(x(day), height - 8,
+    html += label(x(day), height - 8,
                   month == 0    ? Anchor::start
                   : month == 12 ? Anchor::end
                                 : Anchor::middle,
@@ -347,38 +347,38 @@ std::string timeline(const ChoiceReport& choice) {
   std::string path;
   std::string outages;
   for (std::size_t i = 0; i < choice.worst_year.size(); ++i) {
-    const Step& one = choice.worst_year[i];
+    const Step& current = choice.worst_year[i];
     const double end =
         i + 1 < choice.worst_year.size() ? choice.worst_year[i + 1].day : days_a_year;
-    path += (i == 0 ? "M" : "L") + at(x(one.day)) + " " + at(y(one.able)) + "L" + at(x(end)) + " " +
-            at(y(one.able));
-    if (one.able >= choice.choice.threshold) continue;
+    path += (i == 0 ? "M" : "L") + at(x(current.day)) + " " + at(y(current.able)) + "L" + at(x(end)) + " " +
+            at(y(current.able));
+    if (current.able >= choice.choice.threshold) continue;
     // At least wide enough to be seen.
-    outages += "<rect class=\"bad\" x=\"" + at(x(one.day)) + "\" y=\"" + at(top) + "\" width=\"" +
-               at(std::max(2.0, x(end) - x(one.day))) + "\" height=\"" + at(step * members) +
+    outages += "<rect class=\"bad\" x=\"" + at(x(current.day)) + "\" y=\"" + at(top) + "\" width=\"" +
+               at(std::max(2.0, x(end) - x(current.day))) + "\" height=\"" + at(step * members) +
                "\"/>\n";
   }
-  made += outages + "<path class=\"level\" d=\"" + path + "\"/>\n";
+  html += outages + "<path class=\"level\" d=\"" + path + "\"/>\n";
   const double needed = y(choice.choice.threshold - 0.5);
-  made += line(left, needed, width - right, needed, "limit");
-  return made + "</svg>\n";
+  html += line(left, needed, width - right, needed, "limit");
+  return html + "</svg>\n";
 }
 
 std::string years(const AvailabilityReport& report) {
-  std::string made = "<h2>The worst year</h2>\n";
-  for (const ChoiceReport& one : report.choices) {
-    made += "<figure>\n<figcaption>" + said(one.choice) +
+  std::string html = "<h2>The worst year</h2>\n";
+  for (const ChoiceReport& choice : report.choices) {
+    html += "<figure>\n<figcaption>" + said(choice.choice) +
             ": nodes that could sign, in the simulated year with the most time without signing. "
             "Below the dashed line nothing is signed; such times are red.</figcaption>\n" +
-            timeline(one) + "</figure>\n";
+            timeline(choice) + "</figure>\n";
   }
-  return made;
+  return html;
 }
 
 }  // namespace
 
 std::string html(const AvailabilityReport& report) {
-  std::string made =
+  std::string html =
       "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
       "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n<title>" +
       escaped(report.title) + ": what the quorum survives</title>\n" + style +
@@ -386,20 +386,20 @@ std::string html(const AvailabilityReport& report) {
       escaped(report.answer) + "</strong></p>\n<p class=\"soft\">" + escaped(report.file) +
       ", by quorate-sim availability</p>\n";
   if (!report.holds()) {
-    made +=
+    html +=
         "<p class=\"warn\" role=\"alert\">Simulation and formula differ by more than four standard "
         "errors, or the protocol did otherwise than the count of nodes: one of the two is "
         "wrong.</p>\n";
   }
-  made += headline(report.choices.front()) + lessons(report) + survives(report) +
+  html += headline(report.choices.front()) + lessons(report) + survives(report) +
           stops(report.choices.front()) + shares(report) + speed(report) + years(report) +
           formula(report);
   if (!report.notes.empty()) {
-    made += "<h2>Notes</h2>\n<ul>\n";
-    for (const std::string& one : report.notes) made += "<li>" + escaped(one) + "</li>\n";
-    made += "</ul>\n";
+    html += "<h2>Notes</h2>\n<ul>\n";
+    for (const std::string& note : report.notes) html += "<li>" + escaped(note) + "</li>\n";
+    html += "</ul>\n";
   }
-  return made + "</main>\n</body>\n</html>\n";
+  return html + "</main>\n</body>\n</html>\n";
 }
 
 }  // namespace quorate::sim::availability::report

@@ -24,52 +24,52 @@ Json compared(const Compared& figure) {
   return {{"simulated", figure.simulated}, {"analytic", figure.analytic}};
 }
 
-Json refresh_json(const RefreshFigures& one) {
-  return {{"every_hours", one.every_hours},
-          {"may_be_away_hours", one.may_be_away_hours},
-          {"refreshes_per_year", one.refreshes_per_year},
-          {"mean_age_hours", one.mean_age_hours},
-          {"oldest_hours", one.oldest_hours},
-          {"all_there", compared(one.all_there)},
-          {"alerts_per_year", compared(one.alerts_per_year)},
-          {"reshares_advised_per_year", compared(one.reshares_advised_per_year)}};
+Json refresh_json(const RefreshFigures& figures) {
+  return {{"every_hours", figures.every_hours},
+          {"may_be_away_hours", figures.may_be_away_hours},
+          {"refreshes_per_year", figures.refreshes_per_year},
+          {"mean_age_hours", figures.mean_age_hours},
+          {"oldest_hours", figures.oldest_hours},
+          {"all_there", compared(figures.all_there)},
+          {"alerts_per_year", compared(figures.alerts_per_year)},
+          {"reshares_advised_per_year", compared(figures.reshares_advised_per_year)}};
 }
 
-Json loss_json(const LossFigures& one) {
-  return {{"losses_per_year", compared(one.losses_per_year)},
-          {"mean_hours_without_share", compared(one.mean_hours_without_share)},
-          {"longest_hours_without_share", one.longest_hours_without_share},
-          {"minutes_down_per_year", compared(one.minutes_down_per_year)},
-          {"roots_lost", one.roots_lost},
-          {"roots_lost_per_year", compared(one.roots_lost_per_year)}};
+Json loss_json(const LossFigures& figures) {
+  return {{"losses_per_year", compared(figures.losses_per_year)},
+          {"mean_hours_without_share", compared(figures.mean_hours_without_share)},
+          {"longest_hours_without_share", figures.longest_hours_without_share},
+          {"minutes_down_per_year", compared(figures.minutes_down_per_year)},
+          {"roots_lost", figures.roots_lost},
+          {"roots_lost_per_year", compared(figures.roots_lost_per_year)}};
 }
 
-Json choice_json(const ChoiceReport& one) {
+Json choice_json(const ChoiceReport& choice) {
   Json cut_minutes = Json::array();
-  for (const Cut& cut : one.cuts) cut_minutes.push_back(cut.minutes_per_year);
-  return {{"t", one.choice.threshold},
-          {"n", one.choice.members},
-          {"availability", one.availability},
-          {"ci95", {one.ci95_low, one.ci95_high}},
-          {"analytic", one.analytic},
-          {"minutes_down_per_year", one.minutes_down_per_year},
-          {"outages_per_year", one.outages_per_year},
-          {"latency_ms", latency(one.latency_ms)},
-          {"nodes", one.nodes},
-          {"standard_error", one.standard_error},
-          {"analytic_is_exact", one.is_exact},
-          {"agrees", one.agrees},
-          {"analytic_minutes_down_per_year", one.analytic_minutes},
-          {"analytic_outages_per_year", one.analytic_outages},
-          {"mean_outage_hours", one.mean_outage_hours},
-          {"longest_outage_hours", one.longest_outage_hours},
-          {"second_session_share", one.second_session},
-          {"failed_while_able_share", one.failed_while_able},
-          {"burst_latency_ms", latency(one.burst_ms)},
-          {"exponential_answers", {{"all_n", one.all_asked}, {"exactly_t", one.exactly_asked}}},
-          {"requests", one.requests},
-          {"states", one.states},
-          {"cuts", cuts_of(one)},
+  for (const Cut& cut : choice.cuts) cut_minutes.push_back(cut.minutes_per_year);
+  return {{"t", choice.choice.threshold},
+          {"n", choice.choice.members},
+          {"availability", choice.availability},
+          {"ci95", {choice.ci95_low, choice.ci95_high}},
+          {"analytic", choice.analytic},
+          {"minutes_down_per_year", choice.minutes_down_per_year},
+          {"outages_per_year", choice.outages_per_year},
+          {"latency_ms", latency(choice.latency_ms)},
+          {"nodes", choice.nodes},
+          {"standard_error", choice.standard_error},
+          {"analytic_is_exact", choice.is_exact},
+          {"agrees", choice.agrees},
+          {"analytic_minutes_down_per_year", choice.analytic_minutes},
+          {"analytic_outages_per_year", choice.analytic_outages},
+          {"mean_outage_hours", choice.mean_outage_hours},
+          {"longest_outage_hours", choice.longest_outage_hours},
+          {"second_session_share", choice.second_session},
+          {"failed_while_able_share", choice.failed_while_able},
+          {"burst_latency_ms", latency(choice.burst_ms)},
+          {"exponential_answers", {{"all_n", choice.all_asked}, {"exactly_t", choice.exactly_asked}}},
+          {"requests", choice.requests},
+          {"states", choice.states},
+          {"cuts", cuts_of(choice)},
           {"cut_minutes_per_year", cut_minutes}};
 }
 
@@ -81,20 +81,20 @@ std::string beside(const Compared& figure, std::string (*words)(double)) {
 
 std::string json(const AvailabilityReport& report) {
   Json choices = Json::array();
-  for (const ChoiceReport& one : report.choices) {
-    Json made = choice_json(one);
-    if (report.every_request) made["every_request_signed"] = one.every_request_signed;
-    if (one.shares.refresh) made["refresh"] = refresh_json(*one.shares.refresh);
-    if (one.shares.loss) made["hsm_loss"] = loss_json(*one.shares.loss);
-    choices.push_back(std::move(made));
+  for (const ChoiceReport& choice : report.choices) {
+    Json object = choice_json(choice);
+    if (report.every_request) object["every_request_signed"] = choice.every_request_signed;
+    if (choice.shares.refresh) object["refresh"] = refresh_json(*choice.shares.refresh);
+    if (choice.shares.loss) object["hsm_loss"] = loss_json(*choice.shares.loss);
+    choices.push_back(std::move(object));
   }
-  const Json made = {{"choices", std::move(choices)}, {"cuts", cuts_of(report.choices.front())},
+  const Json object = {{"choices", std::move(choices)}, {"cuts", cuts_of(report.choices.front())},
                      {"title", report.title},         {"years", report.years},
                      {"seeds", report.seeds},         {"holds", report.holds()},
                      {"answer", report.answer},       {"lessons", report.lessons},
                      {"notes", report.notes}};
   // Names are an operator's: what is no UTF-8 is replaced.
-  return made.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
+  return object.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
 }
 
 std::string Table::text() const {
@@ -104,7 +104,7 @@ std::string Table::text() const {
       widths[column] = std::max(widths[column], row[column].size());
     }
   }
-  std::string made;
+  std::string output;
   for (std::size_t i = 0; i < rows_.size(); ++i) {
     std::string line = " ";
     for (std::size_t column = 0; column < rows_[i].size(); ++column) {
@@ -113,13 +113,13 @@ std::string Table::text() const {
       line += " " + (column == 0 ? cell + space : " " + space + cell);
     }
     line.erase(line.find_last_not_of(' ') + 1);
-    made += line + "\n";
+    output += line + "\n";
     if (i > 0) continue;
     std::size_t length = 0;
     for (const std::size_t width : widths) length += width + 2;
-    made += "  " + std::string(length - 2, '-') + "\n";
+    output += "  " + std::string(length - 2, '-') + "\n";
   }
-  return made;
+  return output;
 }
 
 std::vector<ShareTable> share_tables(const AvailabilityReport& report) {
@@ -137,15 +137,15 @@ std::vector<ShareTable> share_tables(const AvailabilityReport& report) {
           said_figure(years) +
           " years. In brackets the formulas, in which no repair waits for a node.",
       {"t of n", "losses/y", "until repaired", "longest", "min/year", "roots lost"}};
-  for (const ChoiceReport& one : report.choices) {
-    if (const auto& refresh = one.shares.refresh) {
-      ages.rows.push_back({said(one.choice), beside(refresh->all_there, percent),
+  for (const ChoiceReport& choice : report.choices) {
+    if (const auto& refresh = choice.shares.refresh) {
+      ages.rows.push_back({said(choice.choice), beside(refresh->all_there, percent),
                            said_hours(refresh->mean_age_hours), said_hours(refresh->oldest_hours),
                            beside(refresh->alerts_per_year, said_figure),
                            beside(refresh->reshares_advised_per_year, said_figure)});
     }
-    if (const auto& loss = one.shares.loss) {
-      losses.rows.push_back({said(one.choice), beside(loss->losses_per_year, said_figure),
+    if (const auto& loss = choice.shares.loss) {
+      losses.rows.push_back({said(choice.choice), beside(loss->losses_per_year, said_figure),
                              beside(loss->mean_hours_without_share, said_hours),
                              said_hours(loss->longest_hours_without_share),
                              beside(loss->minutes_down_per_year, said_figure),

@@ -78,8 +78,8 @@ class Host {
     QUORATE_TRY(config_, config::parse(setting.node_toml(name), "node.toml"));
     return process_.start(setting.policy(), now);
   }
-  node::Answer ask(const ed25519::Point& client, node::Ask what, const node::Now& now) {
-    std::optional<node::Answer> answer = process_.ask(client, std::move(what), now);
+  node::Answer ask(const ed25519::Point& client, node::Ask rpc, const node::Now& now) {
+    std::optional<node::Answer> answer = process_.ask(client, std::move(rpc), now);
     QUORATE_INVARIANT(answer.has_value());  // nobody here comes with an identity provider's token
     return *std::move(answer);
   }
@@ -170,10 +170,10 @@ class RealCores final : public Cores {
   }
 
   Status lead(ceremony_leader::Plan plan, std::uint64_t now_ms) {
-    std::map<frost::Identifier, std::size_t> places;
+    std::map<frost::Identifier, std::size_t> indexes;
     for (const auto& [member, name] : plan.names) {
       for (std::size_t i = 0; i < hosts_.size(); ++i) {
-        if (setting_.nodes()[i] == name) places.emplace(member, i);
+        if (setting_.nodes()[i] == name) indexes.emplace(member, i);
       }
     }
     QUORATE_TRY(ceremony_leader::Leader leader, ceremony_leader::Leader::make(std::move(plan)));
@@ -185,9 +185,9 @@ class RealCores final : public Cores {
       todo.pop_front();
       if (const auto* finished = std::get_if<ceremony_leader::Finished>(&action)) {
         record_ = finished->record;
-        places_ = std::move(places);
-        for (const auto& [member, place] : places_) members_.push_back(member);
-        for (const auto& [member, place] : places_) members_[place] = member;
+        places_ = std::move(indexes);
+        for (const auto& [member, index] : places_) members_.push_back(member);
+        for (const auto& [member, index] : places_) members_[index] = member;
         return Done{};
       }
       if (const auto* failed = std::get_if<ceremony_leader::Failed>(&action)) {
@@ -197,7 +197,7 @@ class RealCores final : public Cores {
       const auto* send = std::get_if<ceremony_leader::Send>(&action);
       if (send == nullptr) continue;  // progress, and waking up: nobody waits here
       const node::Answer answer =
-          hosts_[places.at(send->member)]->ask(client_.public_key(), send->ask, now_at(now_ms));
+          hosts_[indexes.at(send->member)]->ask(client_.public_key(), send->ask, now_at(now_ms));
       const ceremony_leader::Event event = ceremony_event(send->member, answer);
       for (ceremony_leader::Action& next : leader.handle(now_ms, event)) {
         todo.push_back(std::move(next));
@@ -206,9 +206,9 @@ class RealCores final : public Cores {
     return fail(Code::internal, "the ceremony ended with nothing");
   }
 
-  coordinator::Event ask(std::size_t node, node::Ask what, std::uint64_t now_ms) {
+  coordinator::Event ask(std::size_t node, node::Ask rpc, std::uint64_t now_ms) {
     const node::Answer answer =
-        hosts_[node]->ask(client_.public_key(), std::move(what), now_at(now_ms));
+        hosts_[node]->ask(client_.public_key(), std::move(rpc), now_at(now_ms));
     return signing_event(*record_, members_[node], answer);
   }
 
@@ -280,7 +280,7 @@ class Requests::Stage {
   void lose(std::size_t node);
   void regain(std::size_t node);
   void top_up(std::size_t node);
-  void begin(std::size_t place);
+  void begin(std::size_t index);
   void tell(const JobRef& job, const coordinator::Event& event);
   void perform(const JobRef& job, const coordinator::Action& action);
   void send(const JobRef& job, std::size_t node, std::vector<frost::EncodedCommitment> session);
@@ -310,11 +310,11 @@ Result<std::vector<Answered>> Requests::Stage::run(const Plan& plan) {
   answered_.assign(plan.arrivals.size(), {});
   open_.clear();
   queue_.at(start, [this, &plan] { settle(plan.before); });
-  for (const Turn& one : plan.turns) {
-    queue_.at(start + one.at, [this, &one] { turn(one.conditions); });
+  for (const Turn& planned : plan.turns) {
+    queue_.at(start + planned.at, [this, &planned] { turn(planned.conditions); });
   }
-  for (std::size_t place = 0; place < plan.arrivals.size(); ++place) {
-    queue_.at(start + plan.arrivals[place], [this, place] { begin(place); });
+  for (std::size_t index = 0; index < plan.arrivals.size(); ++index) {
+    queue_.at(start + plan.arrivals[index], [this, index] { begin(index); });
   }
   while (!queue_.is_empty()) queue_.run_next(start + longest_run);
   QUORATE_INVARIANT(open_.empty());  // the deadlines saw to that
@@ -380,25 +380,25 @@ void Requests::Stage::top_up(std::size_t node) {
   }
   const ceremony::EpochRecord& record = cores_->record();
   const ed25519::Point& identity = record.members.find(cores_->member(node))->identity;
-  const std::size_t kept = cache_.count(now_ms(), record.root_id(), identity);
-  if (kept >= pairs_kept / 2) return;
-  const coordinator::Event said = cores_->commitments(node, pairs_kept, now_ms());
-  if (const auto* fresh = std::get_if<coordinator::CommitmentsArrived>(&said)) {
+  const std::size_t cached = cache_.count(now_ms(), record.root_id(), identity);
+  if (cached >= pairs_kept / 2) return;
+  const coordinator::Event response = cores_->commitments(node, pairs_kept, now_ms());
+  if (const auto* fresh = std::get_if<coordinator::CommitmentsArrived>(&response)) {
     cache_.put(now_ms(), record.root_id(), record.members.epoch, identity, fresh->fresh);
   }
 }
 
-void Requests::Stage::begin(std::size_t place) {
+void Requests::Stage::begin(std::size_t index) {
   ++requests_;
   Request request = cores_->request(now_ms());
   auto own = std::make_unique<coordinator::Latencies>();
   coordinator::Task task = cores_->task(request);
   if (keeps_connections()) task.blamed = blamed_;
-  Result<Coordinator> made =
+  Result<Coordinator> result =
       Coordinator::make(std::move(task), keeps_connections() ? latencies_ : *own);
-  QUORATE_INVARIANT(made.has_value());  // the record came out of a ceremony
+  QUORATE_INVARIANT(result.has_value());  // the record came out of a ceremony
   const JobRef job = std::make_shared<Job>(
-      Job{*std::move(made), std::move(own), std::move(request), queue_.now(), place, 0, false, {}});
+      Job{*std::move(result), std::move(own), std::move(request), queue_.now(), index, 0, false, {}});
   job->is_connected.assign(peers_.size(), keeps_connections());
   open_.push_back(job);
   queue_.in(quorum_.load.deadline, [this, job] { tell(job, coordinator::Deadline{}); });
@@ -467,12 +467,12 @@ void Requests::Stage::send(const JobRef& job, std::size_t node,
   }
   queue_.in(delay, [this, job, node, session = std::move(session),
                     generation = peer.generation]() mutable {
-    Peer& there = peers_[node];
-    if (there.generation != generation || !answers(there.condition.reach)) return;
+    Peer& remote = peers_[node];
+    if (remote.generation != generation || !answers(remote.condition.reach)) return;
     if (session.empty()) {
       reply(job, node, cores_->commitments(node, 1, now_ms()));
     } else {
-      there.waiting.push_back({job, std::move(session)});
+      remote.waiting.push_back({job, std::move(session)});
       serve(node);
     }
   });
@@ -486,17 +486,17 @@ void Requests::Stage::serve(std::size_t node) {
   const std::vector<Waiting> batch = std::exchange(peer.waiting, {});
   std::vector<std::pair<JobRef, coordinator::Event>> done;
   Time time = 0;
-  for (const Waiting& one : batch) {
-    done.emplace_back(one.job, cores_->partial(node, one.job->request, one.session, now_ms()));
+  for (const Waiting& waiting : batch) {
+    done.emplace_back(waiting.job, cores_->partial(node, waiting.job->request, waiting.session, now_ms()));
     if (std::holds_alternative<coordinator::PartialArrived>(done.back().second)) {
       time += quorum_.nodes[node].sign;
     }
   }
   if (time > 0) time += quorum_.nodes[node].fsync;
   queue_.in(slowed(node, time), [this, node, done = std::move(done), generation = peer.generation] {
-    Peer& there = peers_[node];
-    if (there.generation != generation) return;
-    there.is_busy = false;
+    Peer& remote = peers_[node];
+    if (remote.generation != generation) return;
+    remote.is_busy = false;
     for (const auto& [job, event] : done) reply(job, node, event);
     serve(node);
   });
@@ -526,9 +526,9 @@ std::uint64_t Requests::count() const { return stage_->count(); }
 
 Result<std::unique_ptr<Cores>> Cores::make(const Quorum& quorum, Seed seed) {
   begin_run(seed);
-  auto made = std::make_unique<RealCores>(quorum, seed);
-  QUORATE_CHECK(made->begin());
-  return std::unique_ptr<Cores>(std::move(made));
+  auto cores = std::make_unique<RealCores>(quorum, seed);
+  QUORATE_CHECK(cores->begin());
+  return std::unique_ptr<Cores>(std::move(cores));
 }
 
 }  // namespace quorate::sim::availability

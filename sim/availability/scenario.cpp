@@ -57,12 +57,12 @@ Result<Spread::Shape> shape(Section& section, std::string_view key) {
 
 // mtbf and mttr, with how they are spread.
 Result<Breaking> breaking(Section& section) {
-  Breaking made;
-  QUORATE_TRY(made.up.mean, positive(section, "mtbf"));
-  QUORATE_TRY(made.down.mean, positive(section, "mttr"));
-  QUORATE_TRY(made.up.shape, shape(section, "up"));
-  QUORATE_TRY(made.down.shape, shape(section, "down"));
-  return made;
+  Breaking breaking;
+  QUORATE_TRY(breaking.up.mean, positive(section, "mtbf"));
+  QUORATE_TRY(breaking.down.mean, positive(section, "mttr"));
+  QUORATE_TRY(breaking.up.shape, shape(section, "up"));
+  QUORATE_TRY(breaking.down.shape, shape(section, "down"));
+  return breaking;
 }
 
 // "Sun 03:00", "03:00": since Monday 00:00.
@@ -77,42 +77,42 @@ std::optional<Time> clock_of(std::string_view text, Time every) {
     text.remove_prefix(4);
   }
   if (text.size() != 5 || text[2] != ':' || every % day != 0) return std::nullopt;
-  for (const std::size_t place : {0U, 1U, 3U, 4U}) {
-    if (text[place] < '0' || text[place] > '9') return std::nullopt;
+  for (const std::size_t index : {0U, 1U, 3U, 4U}) {
+    if (text[index] < '0' || text[index] > '9') return std::nullopt;
   }
-  const auto number = [&](std::size_t place) {
-    return static_cast<Time>(text[place] - '0') * 10 + static_cast<Time>(text[place + 1] - '0');
+  const auto number = [&](std::size_t index) {
+    return static_cast<Time>(text[index] - '0') * 10 + static_cast<Time>(text[index + 1] - '0');
   };
   if (number(0) > 23 || number(3) > 59) return std::nullopt;
   return offset + number(0) * hour + number(3) * minute;
 }
 
 Result<Maintenance> maintenance(Section section) {
-  Maintenance made{};
-  QUORATE_TRY(made.every, positive(section, "every"));
-  QUORATE_TRY(made.lasts, positive(section, "lasts"));
-  if (made.lasts >= made.every) return section.expected("lasts", "less than `every`");
+  Maintenance maintenance{};
+  QUORATE_TRY(maintenance.every, positive(section, "every"));
+  QUORATE_TRY(maintenance.lasts, positive(section, "lasts"));
+  if (maintenance.lasts >= maintenance.every) return section.expected("lasts", "less than `every`");
   QUORATE_TRY(const std::optional<std::string> at, section.text_if_present("at"));
   if (at) {
-    made.at = clock_of(*at, made.every);
-    if (!made.at) {
+    maintenance.at = clock_of(*at, maintenance.every);
+    if (!maintenance.at) {
       return section.expected(
           "at", "\"Sun 03:00\" where `every` is whole weeks, or \"03:00\" where it is whole days");
     }
   }
-  QUORATE_TRY(made.careful, section.truth_or("careful", false));
+  QUORATE_TRY(maintenance.careful, section.truth_or("careful", false));
   QUORATE_CHECK(section.finish());
-  return made;
+  return maintenance;
 }
 
 Result<Slowness> slowness(Section section) {
-  Slowness made{};
-  QUORATE_TRY(made.factor, section.integer<std::uint64_t>("factor", 2, 100'000));
+  Slowness slowness{};
+  QUORATE_TRY(slowness.factor, section.integer<std::uint64_t>("factor", 2, 100'000));
   if (section.has("mtbf") || section.has("mttr")) {
-    QUORATE_TRY(made.phases, breaking(section));
+    QUORATE_TRY(slowness.phases, breaking(section));
   }
   QUORATE_CHECK(section.finish());
-  return made;
+  return slowness;
 }
 
 std::optional<std::int64_t> number(std::string_view text) {
@@ -169,14 +169,14 @@ struct Row {
 
 // At least three incidents, in order and apart; at most 10,000. `configuration` says in which line.
 Result<Breaking> incidents_of(std::string_view text, const std::string& file) {
-  const auto wrong = [&](std::size_t line, const std::string& what) {
-    return fail(Code::configuration, file + ":" + std::to_string(line) + ": expected " + what);
+  const auto wrong = [&](std::size_t line, const std::string& message) {
+    return fail(Code::configuration, file + ":" + std::to_string(line) + ": expected " + message);
   };
   const Result<std::string> tidied = saved::tidied(text);
   if (!tidied) return fail(Code::configuration, file + ": " + tidied.error().message);
   text = *tidied;
-  Breaking made;
-  made.up.shape = made.down.shape = Spread::Shape::incidents;
+  Breaking breaking;
+  breaking.up.shape = breaking.down.shape = Spread::Shape::incidents;
   std::optional<std::int64_t> last;
   std::size_t line_number = 0;
   while (!text.empty()) {
@@ -192,15 +192,15 @@ Result<Breaking> incidents_of(std::string_view text, const std::string& file) {
     if (*ended <= *began || (last && *began <= *last)) {
       return wrong(line_number, "an incident that ends after it began, and begins after the last");
     }
-    if (last) made.up.seen.push_back(static_cast<Time>(*began - *last) * minute);
-    made.down.seen.push_back(static_cast<Time>(*ended - *began) * minute);
-    if (made.down.seen.size() > 10'000) return wrong(line_number, "at most 10,000 incidents");
+    if (last) breaking.up.seen.push_back(static_cast<Time>(*began - *last) * minute);
+    breaking.down.seen.push_back(static_cast<Time>(*ended - *began) * minute);
+    if (breaking.down.seen.size() > 10'000) return wrong(line_number, "at most 10,000 incidents");
     last = ended;
   }
-  if (made.down.seen.size() < 3) return wrong(line_number, "at least three incidents");
-  made.up.mean = mean(made.up.seen);
-  made.down.mean = mean(made.down.seen);
-  return made;
+  if (breaking.down.seen.size() < 3) return wrong(line_number, "at least three incidents");
+  breaking.up.mean = mean(breaking.up.seen);
+  breaking.down.mean = mean(breaking.down.seen);
+  return breaking;
 }
 
 Status read_host(Section& section, const Files& files, Node& node) {
@@ -317,12 +317,12 @@ Status read_nodes(Section& file, const Files& files, Scenario& scenario) {
 
 // Whom a shared cause takes down: `site`, `operator` or `nodes`; where none is given, the nodes
 // whose site (or operator, by its kind) has its name.
-Status find_nodes(Section& section, const Scenario& scenario, Shared& made) {
+Status find_nodes(Section& section, const Scenario& scenario, Shared& shared) {
   QUORATE_TRY(std::optional<std::string> site, section.text_if_present("site"));
   QUORATE_TRY(std::optional<std::string> operator_name, section.text_if_present("operator"));
   QUORATE_TRY(const std::vector<settings::Item> names, section.items("nodes"));
   if (!site && !operator_name && names.empty()) {
-    (made.kind == "operator" ? operator_name : site) = made.name;
+    (shared.kind == "operator" ? operator_name : site) = shared.name;
   }
   std::set<std::size_t> found;
   for (std::size_t i = 0; i < scenario.nodes.size(); ++i) {
@@ -333,7 +333,7 @@ Status find_nodes(Section& section, const Scenario& scenario, Shared& made) {
   }
   for (const settings::Item& name : names) {
     const auto node = std::find_if(scenario.nodes.begin(), scenario.nodes.end(),
-                                   [&](const Node& one) { return one.name == name.text; });
+                                   [&](const Node& member) { return member.name == name.text; });
     if (node == scenario.nodes.end()) {
       return section.expected("nodes", name, "names of nodes; there is no " + name.text);
     }
@@ -344,7 +344,7 @@ Status find_nodes(Section& section, const Scenario& scenario, Shared& made) {
         "no node has that site or operator: expected `site`, `operator` or `nodes` of nodes "
         "above");
   }
-  made.nodes.assign(found.begin(), found.end());
+  shared.nodes.assign(found.begin(), found.end());
   return Done{};
 }
 
@@ -355,16 +355,16 @@ Status read_shared(Section& file, Scenario& scenario) {
   }
   std::set<std::string> names;
   for (Section& section : sections) {
-    Shared made;
-    QUORATE_TRY(made.name, section.text("name"));
-    if (!names.insert(made.name).second) {
+    Shared shared;
+    QUORATE_TRY(shared.name, section.text("name"));
+    if (!names.insert(shared.name).second) {
       return section.expected("name", "a name that no other shared cause has");
     }
-    QUORATE_TRY(made.kind, section.text_or("kind", "site"));
-    QUORATE_CHECK(find_nodes(section, scenario, made));
-    QUORATE_TRY(made.breaking, breaking(section));
+    QUORATE_TRY(shared.kind, section.text_or("kind", "site"));
+    QUORATE_CHECK(find_nodes(section, scenario, shared));
+    QUORATE_TRY(shared.breaking, breaking(section));
     QUORATE_CHECK(section.finish());
-    scenario.shared.push_back(std::move(made));
+    scenario.shared.push_back(std::move(shared));
   }
   return Done{};
 }
@@ -372,18 +372,18 @@ Status read_shared(Section& file, Scenario& scenario) {
 Status read_upgrade(Section& file, Scenario& scenario) {
   if (!file.has("upgrade")) return Done{};
   QUORATE_TRY(Section section, file.section("upgrade"));
-  Upgrade made{};
-  QUORATE_TRY(made.every, positive(section, "every"));
-  QUORATE_TRY(made.step, duration(section, "step"));
-  QUORATE_TRY(made.lasts, positive(section, "lasts"));
-  QUORATE_TRY(made.noticed, positive(section, "noticed"));
-  QUORATE_TRY(made.botched_percent, section.integer<std::uint64_t>("botched_percent", 0, 100));
-  const Time longest = made.step * scenario.nodes.size() + std::max(made.lasts, made.noticed);
-  if (made.every < longest) {
+  Upgrade upgrade{};
+  QUORATE_TRY(upgrade.every, positive(section, "every"));
+  QUORATE_TRY(upgrade.step, duration(section, "step"));
+  QUORATE_TRY(upgrade.lasts, positive(section, "lasts"));
+  QUORATE_TRY(upgrade.noticed, positive(section, "noticed"));
+  QUORATE_TRY(upgrade.botched_percent, section.integer<std::uint64_t>("botched_percent", 0, 100));
+  const Time longest = upgrade.step * scenario.nodes.size() + std::max(upgrade.lasts, upgrade.noticed);
+  if (upgrade.every < longest) {
     return section.expected("every", "longer than all nodes' steps together, and `noticed`");
   }
   QUORATE_CHECK(section.finish());
-  scenario.upgrade = made;
+  scenario.upgrade = upgrade;
   return Done{};
 }
 
@@ -438,8 +438,8 @@ Status read_run(Section& file, Scenario& scenario) {
 }
 
 std::optional<std::uint64_t> digits(std::string_view text) {
-  constexpr std::size_t most = 9;
-  if (text.empty() || text.size() > most) return std::nullopt;
+  constexpr std::size_t max_count = 9;
+  if (text.empty() || text.size() > max_count) return std::nullopt;
   return whole_number(text);
 }
 
@@ -456,9 +456,9 @@ Result<Scenario> load(std::string_view text, const std::string& file_name, const
   QUORATE_TRY(scenario.is_guessed, file.truth_or("guessed", false));
   QUORATE_TRY(Section root, file.section("root"));
   QUORATE_CHECK(read_nodes(file, files, scenario));
-  const auto most = static_cast<std::int64_t>(scenario.nodes.size());
-  if (most < 2) return file.expected("node", "at least two nodes");
-  QUORATE_TRY(scenario.threshold, root.integer<std::uint16_t>("threshold", 2, most));
+  const auto max_count = static_cast<std::int64_t>(scenario.nodes.size());
+  if (max_count < 2) return file.expected("node", "at least two nodes");
+  QUORATE_TRY(scenario.threshold, root.integer<std::uint16_t>("threshold", 2, max_count));
   QUORATE_TRY(const std::string algorithm, root.text_or("algorithm", "ed25519"));
   if (algorithm != "ed25519") {
     return root.expected("algorithm", "\"ed25519\", the only one there is");
@@ -543,8 +543,8 @@ load = { rate = "1/s" }
 )";
   bool is_first = true;
   for (const DraftMember& member : members) {
-    const auto note = [&](const char* words) {
-      return is_first ? std::string("  # ") + words + "\n" : "\n";
+    const auto note = [&](const char* text) {
+      return is_first ? std::string("  # ") + text + "\n" : "\n";
     };
     toml += "\n[[node]]\nname     = " + in_quotes(member.name) + "\n";
     if (!member.operator_name.empty())

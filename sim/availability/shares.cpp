@@ -154,16 +154,16 @@ LossFigures loss_figures(const Quorum& quorum, const Tally& tally, double years)
 ShareFigures share_figures(const Quorum& quorum, const Years& years) {
   const bool loses = std::any_of(quorum.nodes.begin(), quorum.nodes.end(),
                                  [](const Node& node) { return node.hsm_loss.has_value(); });
-  ShareFigures made;
-  if (!loses && !quorum.shares.refresh_every) return made;
+  ShareFigures figures;
+  if (!loses && !quorum.shares.refresh_every) return figures;
   Tally tally;
   for (std::uint64_t i = 0; i < years.seeds; ++i) {
     ShareWatch(quorum, years.first_seed + i, tally).watch(years.each * year);
   }
   const auto all = static_cast<double>(years.each * years.seeds);
-  if (quorum.shares.refresh_every) made.refresh = refresh_figures(quorum, tally, all);
-  if (loses) made.loss = loss_figures(quorum, tally, all);
-  return made;
+  if (quorum.shares.refresh_every) figures.refresh = refresh_figures(quorum, tally, all);
+  if (loses) figures.loss = loss_figures(quorum, tally, all);
+  return figures;
 }
 
 }  // namespace quorate::sim::availability

@@ -14,8 +14,8 @@ constexpr std::size_t bursts = 5;
 
 std::uint64_t key_of(const Conditions& conditions) {
   std::uint64_t key = 0;
-  for (const Condition& one : conditions) {
-    key = key << 3 | static_cast<std::uint64_t>(one.reach) << 1 | (one.is_slow ? 1 : 0);
+  for (const Condition& condition : conditions) {
+    key = key << 3 | static_cast<std::uint64_t>(condition.reach) << 1 | (condition.is_slow ? 1 : 0);
   }
   return key;
 }
@@ -92,17 +92,17 @@ Result<Study::State*> Study::state_of(const Conditions& conditions) {
   if (known != states_.end()) return &known->second;
   QUORATE_TRY(std::vector<Answered> tried, quiet(conditions, tries));
   const auto count =
-      std::count_if(tried.begin(), tried.end(), [](const Answered& one) { return one.is_signed; });
+      std::count_if(tried.begin(), tried.end(), [](const Answered& outcome) { return outcome.is_signed; });
   const bool is_able = 2 * static_cast<std::size_t>(count) >= tries;
   const bool expected = able_nodes(conditions) >= quorum_.threshold;
   const bool is_slow = std::any_of(conditions.begin(), conditions.end(),
-                                   [](const Condition& one) { return one.is_slow; });
+                                   [](const Condition& condition) { return condition.is_slow; });
   if (is_able != expected && !(expected && is_slow)) {
     surprises_.push_back(std::to_string(able_nodes(conditions)) + " nodes can sign, and the " +
                          (is_able ? "protocol signs" : "protocol does not: " + tried.back().why));
   }
-  State made{conditions, is_able, 0, std::move(tried)};
-  return &states_.emplace(key, std::move(made)).first->second;
+  State new_state{conditions, is_able, 0, std::move(tried)};
+  return &states_.emplace(key, std::move(new_state)).first->second;
 }
 
 void Study::take(const Answered& answered, double weight, bool could_sign) {
@@ -204,7 +204,7 @@ Status Study::look_at_states() {
       state.tried.insert(state.tried.end(), more.begin(), more.end());
     }
     const double weight = state.seconds / static_cast<double>(state.tried.size());
-    for (const Answered& one : state.tried) take(one, weight, state.is_able);
+    for (const Answered& outcome : state.tried) take(outcome, weight, state.is_able);
   }
   return Done{};
 }
@@ -227,7 +227,7 @@ Status Study::look_at_all() {
     }
     QUORATE_TRY(const std::vector<Answered> answered, requests_.run(plan));
     QUORATE_TRY(State* const state, state_of(timeline.conditions()));
-    for (const Answered& one : answered) take(one, 1, state->is_able);
+    for (const Answered& outcome : answered) take(outcome, 1, state->is_able);
     before = timeline.conditions();
     if (to == timeline.next()) timeline.advance();
     from = to;
@@ -245,8 +245,8 @@ Status Study::look_at_bursts(ChoiceReport& report) {
   for (std::size_t i = 0; i < bursts; ++i) {
     QUORATE_TRY(const std::vector<Answered> answered,
                 requests_.run({well, {}, std::vector<Time>(quorum_.load.burst, 0)}));
-    for (const Answered& one : answered) {
-      if (one.is_signed) latency.add(one.took, 1);
+    for (const Answered& outcome : answered) {
+      if (outcome.is_signed) latency.add(outcome.took, 1);
     }
   }
   report.burst_ms = latency.figures();
@@ -364,27 +364,27 @@ LatencyFigures Latency::figures() const {
 std::vector<Share> Latency::shares(std::size_t points) const {
   const auto samples = sorted();
   const double all = total(samples);
-  std::vector<Share> made;
+  std::vector<Share> shares;
   double sum = 0;
   double next = 0;
   for (const auto& [time, weight] : samples) {
     sum += weight;
     if (sum / all < next) continue;
-    made.push_back({milliseconds(time), sum / all});
+    shares.push_back({milliseconds(time), sum / all});
     // Half of the points for the fast 90 %, half for the rest.
     next = sum / all + (sum < 0.9 * all ? 1.8 : 0.2) / static_cast<double>(points);
   }
-  if (!samples.empty()) made.push_back({milliseconds(samples.back().first), 1});
-  return made;
+  if (!samples.empty()) shares.push_back({milliseconds(samples.back().first), 1});
+  return shares;
 }
 
 Mean mean_of(const std::vector<double>& stretches) {
   Mean mean;
   const auto count = static_cast<double>(stretches.size());
-  for (const double one : stretches) mean.value += one / count;
+  for (const double stretch : stretches) mean.value += stretch / count;
   if (stretches.size() < 2) return mean;
   double squares = 0;
-  for (const double one : stretches) squares += (one - mean.value) * (one - mean.value);
+  for (const double stretch : stretches) squares += (stretch - mean.value) * (stretch - mean.value);
   mean.standard_error = std::sqrt(squares / (count - 1) / count);
   return mean;
 }

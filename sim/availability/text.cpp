@@ -14,42 +14,42 @@ constexpr std::size_t width = 96;
 constexpr std::size_t most_cuts = 12;
 
 std::string wrapped(const std::string& text, const std::string& first, const std::string& others) {
-  std::string made;
+  std::string output;
   std::string line = first;
   bool is_fresh = true;
   for (std::string_view rest = text; !rest.empty();) {
     const std::string word(take_until(rest, ' '));
     if (!is_fresh && line.size() + 1 + word.size() > width) {
-      made += line + "\n";
+      output += line + "\n";
       line = others;
       is_fresh = true;
     }
     line += (is_fresh ? "" : " ") + word;
     is_fresh = false;
   }
-  return made + line + "\n";
+  return output + line + "\n";
 }
 
 std::string survives(const AvailabilityReport& report) {
   Table table({"t of n", "availability", "95 % interval", "formula", "min/year", "outages/y",
                "mean", "longest"});
-  for (const ChoiceReport& one : report.choices) {
-    table.add({said(one.choice), percent(one.availability),
-               percent(one.ci95_low) + " .. " + percent(one.ci95_high), percent(one.analytic),
-               said_figure(one.minutes_down_per_year), said_figure(one.outages_per_year),
-               said_hours(one.mean_outage_hours), said_hours(one.longest_outage_hours)});
+  for (const ChoiceReport& choice : report.choices) {
+    table.add({said(choice.choice), percent(choice.availability),
+               percent(choice.ci95_low) + " .. " + percent(choice.ci95_high), percent(choice.analytic),
+               said_figure(choice.minutes_down_per_year), said_figure(choice.outages_per_year),
+               said_hours(choice.mean_outage_hours), said_hours(choice.longest_outage_hours)});
   }
   return table.text();
 }
 
 std::string formula(const AvailabilityReport& report) {
   Table table({"t of n", "Q", "min/year", "outages/y", "mean", "ask n", "ask t", "check"});
-  for (const ChoiceReport& one : report.choices) {
-    table.add({said(one.choice), fixed(one.analytic, 9), said_figure(one.analytic_minutes),
-               said_figure(one.analytic_outages), said_hours(one.analytic_mean_outage_hours),
-               fixed(one.all_asked, 4), fixed(one.exactly_asked, 4),
-               !one.agrees    ? "DIFFERS"
-               : one.is_exact ? "agrees"
+  for (const ChoiceReport& choice : report.choices) {
+    table.add({said(choice.choice), fixed(choice.analytic, 9), said_figure(choice.analytic_minutes),
+               said_figure(choice.analytic_outages), said_hours(choice.analytic_mean_outage_hours),
+               fixed(choice.all_asked, 4), fixed(choice.exactly_asked, 4),
+               !choice.agrees    ? "DIFFERS"
+               : choice.is_exact ? "agrees"
                               : "approximate"});
   }
   return table.text();
@@ -58,18 +58,18 @@ std::string formula(const AvailabilityReport& report) {
 std::string speed(const AvailabilityReport& report) {
   Table table(
       {"t of n", "p50 ms", "p95", "p99", "p99.9", "2nd session", "failed though able", "requests"});
-  for (const ChoiceReport& one : report.choices) {
-    table.add({said(one.choice), milliseconds(one.latency_ms.p50), milliseconds(one.latency_ms.p95),
-               milliseconds(one.latency_ms.p99), milliseconds(one.latency_ms.p999),
-               percent(one.second_session), percent(one.failed_while_able),
-               std::to_string(one.requests)});
+  for (const ChoiceReport& choice : report.choices) {
+    table.add({said(choice.choice), milliseconds(choice.latency_ms.p50), milliseconds(choice.latency_ms.p95),
+               milliseconds(choice.latency_ms.p99), milliseconds(choice.latency_ms.p999),
+               percent(choice.second_session), percent(choice.failed_while_able),
+               std::to_string(choice.requests)});
   }
   std::string text = table.text();
   if (report.choices.front().burst_ms.p50 > 0) {
     Table burst({"a burst", "p50 ms", "p95", "p99"});
-    for (const ChoiceReport& one : report.choices) {
-      burst.add({said(one.choice), milliseconds(one.burst_ms.p50), milliseconds(one.burst_ms.p95),
-                 milliseconds(one.burst_ms.p99)});
+    for (const ChoiceReport& choice : report.choices) {
+      burst.add({said(choice.choice), milliseconds(choice.burst_ms.p50), milliseconds(choice.burst_ms.p95),
+                 milliseconds(choice.burst_ms.p99)});
     }
     text += "\n" + burst.text();
   }
@@ -115,41 +115,41 @@ std::string milliseconds(double value) {
 }
 
 std::string text(const AvailabilityReport& report) {
-  std::string made = wrapped(report.answer, "", "") + "\n" + report.title + "\n";
-  made += wrapped(std::to_string(report.years) + " years, " + std::to_string(report.seeds) +
+  std::string output = wrapped(report.answer, "", "") + "\n" + report.title + "\n";
+  output += wrapped(std::to_string(report.years) + " years, " + std::to_string(report.seeds) +
                       " times over, for each choice; the file's own choice first.",
                   "", "");
-  made += "\nWhat it survives\n\n" + survives(report);
-  made += "\nHow fast it is\n\n" + speed(report);
-  made += "\nWhat stops signing (" + said(report.choices.front().choice) + ")\n\n" +
+  output += "\nWhat it survives\n\n" + survives(report);
+  output += "\nHow fast it is\n\n" + speed(report);
+  output += "\nWhat stops signing (" + said(report.choices.front().choice) + ")\n\n" +
           stops(report.choices.front());
   for (const ShareTable& shares : share_tables(report)) {
     Table table(shares.columns);
     for (const auto& row : shares.rows) table.add(row);
-    made += "\n" + shares.title + "\n\n" + table.text() + wrapped(shares.caption, "  ", "  ");
+    output += "\n" + shares.title + "\n\n" + table.text() + wrapped(shares.caption, "  ", "  ");
   }
-  made += "\nWhat the formulas say, beside the simulation\n\n" + formula(report);
-  made += wrapped(
+  output += "\nWhat the formulas say, beside the simulation\n\n" + formula(report);
+  output += wrapped(
       "ask n, ask t: the time of the t-th of n answers, and of the last of t, were all "
       "exponential with mean 1.",
       "  ", "  ");
   if (report.every_request) {
-    made += "\n";
-    for (const ChoiceReport& one : report.choices) {
-      made += "  " + said(one.choice) + ", every request: " + percent(one.every_request_signed) +
+    output += "\n";
+    for (const ChoiceReport& choice : report.choices) {
+      output += "  " + said(choice.choice) + ", every request: " + percent(choice.every_request_signed) +
               " signed\n";
     }
   }
-  made += "\nWhat one learns\n\n";
-  for (const std::string& one : report.lessons) made += wrapped(one, "  - ", "    ");
-  if (!report.notes.empty()) made += "\nNotes\n\n";
-  for (const std::string& one : report.notes) made += wrapped(one, "  - ", "    ");
+  output += "\nWhat one learns\n\n";
+  for (const std::string& lesson : report.lessons) output += wrapped(lesson, "  - ", "    ");
+  if (!report.notes.empty()) output += "\nNotes\n\n";
+  for (const std::string& note : report.notes) output += wrapped(note, "  - ", "    ");
   if (!report.holds()) {
-    made +=
+    output +=
         "\nSimulation and formula differ by more than four standard errors, or the protocol did "
         "otherwise than\nthe count of nodes: one of the two is wrong.\n";
   }
-  return made;
+  return output;
 }
 
 }  // namespace quorate::sim::availability::report

@@ -37,11 +37,11 @@ Time log_normal(Time mean, Stream& stream) {
   return scaled(mean, (deviate - one / 2) * log2_e / one);
 }
 
-void add_own_causes(const Node& node, std::size_t place, const Scenario& scenario, Quorum& quorum) {
+void add_own_causes(const Node& node, std::size_t index, const Scenario& scenario, Quorum& quorum) {
   const std::string label = "availability/" + node.name;
   const auto add = [&](OutageKind kind, const std::string& name, const std::string& what) {
     quorum.causes.push_back(
-        {kind, name, node.name, label + "/" + what, {place}, {}, {}, {}, place});
+        {kind, name, node.name, label + "/" + what, {index}, {}, {}, {}, index});
     return &quorum.causes.back();
   };
   if (node.host) add(OutageKind::host, node.name, "host")->breaking = node.host;
@@ -77,12 +77,12 @@ Time draw(const Spread& spread, Stream& stream) {
 Timeline::Timeline(const Quorum& quorum, Seed seed)
     : quorum_(&quorum), causes_of_(quorum.nodes.size()) {
   for (std::size_t cause = 0; cause < quorum.causes.size(); ++cause) {
-    const Cause& one = quorum.causes[cause];
-    for (const std::size_t node : one.nodes) causes_of_[node].push_back(cause);
-    running_.push_back({Stream(seed, one.label)});
+    const Cause& definition = quorum.causes[cause];
+    for (const std::size_t node : definition.nodes) causes_of_[node].push_back(cause);
+    running_.push_back({Stream(seed, definition.label)});
     Running& running = running_.back();
-    if (one.breaking && one.breaking->up.shape == Spread::Shape::fixed) {
-      running.next = running.stream.below(one.breaking->up.mean) + 1;  // not all in step
+    if (definition.breaking && definition.breaking->up.shape == Spread::Shape::fixed) {
+      running.next = running.stream.below(definition.breaking->up.mean) + 1;  // not all in step
     } else {
       plan(cause);
     }
@@ -95,23 +95,23 @@ Timeline::Timeline(const Quorum& quorum, Seed seed)
 
 // When it comes or goes next; `is_there` says which.
 void Timeline::plan(std::size_t cause) {
-  const Cause& one = quorum_->causes[cause];
+  const Cause& definition = quorum_->causes[cause];
   Running& running = running_[cause];
-  if (one.kind == OutageKind::loss) {
-    plan_loss(one, running);
-  } else if (one.breaking) {
-    const Breaking& breaking = *one.breaking;
+  if (definition.kind == OutageKind::loss) {
+    plan_loss(definition, running);
+  } else if (definition.breaking) {
+    const Breaking& breaking = *definition.breaking;
     running.next = now_ + draw(running.is_there ? breaking.down : breaking.up, running.stream);
-  } else if (one.maintenance) {
-    const Maintenance& kept = *one.maintenance;
+  } else if (definition.maintenance) {
+    const Maintenance& maintenance = *definition.maintenance;
     if (running.is_there) {
-      running.next = now_ + kept.lasts;
+      running.next = now_ + maintenance.lasts;
     } else {
-      const Time first = kept.at.value_or(kept.every / quorum_->nodes.size() * one.turn);
-      running.next = first + running.round++ * kept.every;
+      const Time first = maintenance.at.value_or(maintenance.every / quorum_->nodes.size() * definition.turn);
+      running.next = first + running.round++ * maintenance.every;
     }
   } else {
-    plan_upgrade(one, running);
+    plan_upgrade(definition, running);
   }
 }
 
@@ -159,15 +159,15 @@ bool Timeline::is_up_but_for_loss(std::size_t node) const {
 
 bool Timeline::can_repair(const Cause& cause) const {
   const auto dealers = std::count_if(conditions_.begin(), conditions_.end(),
-                                     [](const Condition& one) { return one.reach == Reach::up; });
+                                     [](const Condition& condition) { return condition.reach == Reach::up; });
   return is_up_but_for_loss(cause.nodes.front()) &&
          (dealers >= quorum_->threshold || is_root_lost());
 }
 
 void Timeline::resume_repairs() {
   for (std::size_t cause = 0; cause < running_.size(); ++cause) {
-    const Cause& one = quorum_->causes[cause];
-    if (one.kind == OutageKind::loss && running_[cause].next == unplanned && can_repair(one)) {
+    const Cause& definition = quorum_->causes[cause];
+    if (definition.kind == OutageKind::loss && running_[cause].next == unplanned && can_repair(definition)) {
       running_[cause].next =
           now_ + minute;  // not at once: an outage of no length would count twice
     }

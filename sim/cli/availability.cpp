@@ -49,8 +49,8 @@ struct DescribeCommand {
       return fail(Code::unknown_root, "the home " + home.folder().string() +
                                           " has no root yet; `quorate root show NAME` fetches one");
     }
-    return std::ranges::min(all, {}, [](const ceremony::EpochRecord& one) {
-      return one.members.members.size() - one.members.threshold;
+    return std::ranges::min(all, {}, [](const ceremony::EpochRecord& record) {
+      return record.members.members.size() - record.members.threshold;
     });
   }
 
@@ -81,10 +81,10 @@ struct DescribeCommand {
   int act() const {
     // The keys in a home are real, so the transparent group can't read them.
     if (is_group_transparent()) {
-      std::vector<std::string> words{"describe", "--root", root};
-      if (folder) words.insert(words.end(), {"--home", *folder});
-      words.insert(words.end(), {"--", file});
-      return run_real(words);
+      std::vector<std::string> args{"describe", "--root", root};
+      if (folder) args.insert(args.end(), {"--home", *folder});
+      args.insert(args.end(), {"--", file});
+      return run_real(args);
     }
     const Status described = describe();
     return described ? 0 : complain(described.error());
@@ -139,9 +139,9 @@ struct ScenarioCommand {
     const Result<availability::Scenario> scenario = read_scenario(file);
     if (!scenario) return complain(scenario.error());
     options.length = static_cast<Time>(days) * day;
-    const Result<std::string> told = availability::story(*scenario, options);
-    if (!told) return complain(told.error());
-    std::cout << *told;
+    const Result<std::string> text = availability::story(*scenario, options);
+    if (!text) return complain(text.error());
+    std::cout << *text;
     return 0;
   }
 };

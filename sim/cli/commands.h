@@ -32,7 +32,7 @@ void add_plan_flags(CLI::App& command, Overrides& overrides);
 
 // Runs quorate-sim-real with these words in this process's place: for what the transparent group
 // can't read. Comes back only where that can't be, with the exit code.
-int run_real(const std::vector<std::string>& words);
+int run_real(const std::vector<std::string>& args);
 
 // Plants it for this process. False, with a line on stderr, where there is no such bug, or this
 // build holds none.

@@ -131,7 +131,7 @@ std::string lines_of_changes(const std::map<std::string, std::uint64_t>& changes
 
 std::string lines_of_counts(const std::map<std::string, std::uint64_t>& counts) {
   std::string text;
-  for (const auto& [what, count] : counts) text += line(what, number(static_cast<double>(count)));
+  for (const auto& [counter, count] : counts) text += line(counter, number(static_cast<double>(count)));
   return text;
 }
 
@@ -225,10 +225,10 @@ std::string subject_of(const Violation& violation, const std::vector<Line>& line
 }
 
 // The first few and the last ones.
-std::string told(const std::vector<Line>& lines, std::size_t most) {
+std::string told(const std::vector<Line>& lines, std::size_t max_lines) {
   std::string out;
   constexpr std::size_t first = 4;
-  const std::size_t left_out = lines.size() > most ? lines.size() - most : 0;
+  const std::size_t left_out = lines.size() > max_lines ? lines.size() - max_lines : 0;
   for (std::size_t i = 0; i < lines.size(); ++i) {
     if (left_out > 0 && i == first) {
       out += "                ... " + std::to_string(left_out) + " more ...\n";
@@ -253,8 +253,8 @@ std::string told_of_nodes(const RunPlan& plan, const std::string& subject,
     if (i < plan.liars) {
       liars.push_back(name);
     } else if (subject.starts_with('#') &&
-               !any([&](const Line& one) { return one.host == name; })) {
-      const bool was_asked = any([&](const Line& one) { return is_about(name, "", one.text); });
+               !any([&](const Line& line) { return line.host == name; })) {
+      const bool was_asked = any([&](const Line& line) { return is_about(name, "", line.text); });
       (was_asked ? silent : unasked).push_back(name);
     }
   }
@@ -329,9 +329,9 @@ std::string duration(Time time) {
   return out.str();
 }
 
-std::string line(const std::string& what, const std::string& value) {
+std::string line(const std::string& label, const std::string& value) {
   std::ostringstream out;
-  out << "  " << std::left << std::setw(25) << what << ' ' << value << '\n';
+  out << "  " << std::left << std::setw(25) << label << ' ' << value << '\n';
   return out.str();
 }
 
@@ -458,27 +458,27 @@ std::string json_of(const SwarmReport& report) {
   return out.dump(2) + "\n";
 }
 
-std::string list_of(std::string_view what) {
+std::string list_of(std::string_view topic) {
   std::ostringstream out;
   const auto entry = [&](std::string_view name, std::string_view about) {
     out << std::left << std::setw(16) << name << about << '\n';
   };
-  if (what == "faults") {
+  if (topic == "faults") {
     for (const FaultKind& kind : fault_kinds()) entry(kind.name, kind.about);
-  } else if (what == "properties") {
+  } else if (topic == "properties") {
     for (const Property& property : properties) entry(property.id, property.about);
-  } else if (what == "probes") {
+  } else if (topic == "probes") {
     for (const std::string_view probe : reached_probes) out << probe << '\n';
     out << "out of the simulator's reach:\n";
     for (const OutOfReach& probe : out_of_reach_probes) {
       out << "  " << probe.name << " (" << probe.why << ")\n";
     }
-  } else if (what == "strategies") {
-    std::string_view who;
+  } else if (topic == "strategies") {
+    std::string_view actor;
     for (const Strategy& strategy : strategies()) {
-      if (const std::string_view stage = played_by(strategy.stage); stage != who) {
+      if (const std::string_view stage = played_by(strategy.stage); stage != actor) {
         out << stage << ":\n";
-        who = stage;
+        actor = stage;
       }
       out << "  " << std::left << std::setw(42) << strategy.name << strategy.what << '\n';
     }
@@ -486,7 +486,7 @@ std::string list_of(std::string_view what) {
     for (const Trick& trick : tricks()) {
       out << "  " << std::left << std::setw(42) << trick.name << trick.what << '\n';
     }
-  } else if (what == "bugs") {
+  } else if (topic == "bugs") {
     for (const Mutant& mutant : mutants()) {
       std::string by = joined(mutant.properties);
       if (!mutant.where.empty()) by = mutant.where;

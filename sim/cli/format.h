@@ -15,7 +15,7 @@ std::string trace_line(Time time, std::string_view host, std::string_view text);
 
 // `3.021 s`, `12.0 min`, `2.3 days`; and `  faults                    3 of 74`, a line of a table.
 std::string duration(Time time);
-std::string line(const std::string& what, const std::string& value);
+std::string line(const std::string& label, const std::string& value);
 
 std::string text_of(const RunPlan& plan, const RunResult& result);
 enum class Layout { indented, one_line };
@@ -25,7 +25,7 @@ std::string json_of(const SwarmReport& report);
 std::string progress_line(const SwarmReport& report, const SwarmOptions& options);
 
 // faults, strategies, properties, probes, bugs
-std::string list_of(std::string_view what);
+std::string list_of(std::string_view topic);
 
 // A failed run, told: which promise was broken, what each node knew of the request when it was, and
 // what had gone wrong before. For whoever finds a seed in the morning.

@@ -82,9 +82,9 @@ struct HashesCommand {
     const auto known = read_list(golden);
     if (!known) return complain(known.error());
     std::size_t others = 0;
-    for (const Known& one : *known) {
-      if (short_run(one.seed) == one.hash) continue;
-      std::cout << "seed " << one.seed << " has another trace than in " << golden << '\n';
+    for (const Known& entry : *known) {
+      if (short_run(entry.seed) == entry.hash) continue;
+      std::cout << "seed " << entry.seed << " has another trace than in " << golden << '\n';
       ++others;
     }
     if (others == 0) {

@@ -25,7 +25,7 @@ struct MutantsCommand {
     options.without_kinds = {without.begin(), without.end()};
     for (const std::string& kind : without) {
       const bool is_known = std::any_of(fault_kinds().begin(), fault_kinds().end(),
-                                        [&](const FaultKind& one) { return one.name == kind; });
+                                        [&](const FaultKind& candidate) { return candidate.name == kind; });
       if (is_known) continue;
       std::cerr << "quorate-sim: there is no fault called " << kind << '\n';
       return 2;
@@ -40,8 +40,8 @@ struct MutantsCommand {
     for (const Mutant& mutant : mutants()) {
       if (only.empty() || named.contains(mutant.bug)) which.push_back(mutant);
     }
-    options.watch = [&](const Mutant& mutant, const SwarmReport& so_far) {
-      progress.show(std::string(plant::name(mutant.bug)) + ": " + std::to_string(so_far.seeds) +
+    options.watch = [&](const Mutant& mutant, const SwarmReport& interim) {
+      progress.show(std::string(plant::name(mutant.bug)) + ": " + std::to_string(interim.seeds) +
                     " of " + std::to_string(options.most_seeds) + " seeds, not caught yet");
     };
     nlohmann::json rows = nlohmann::json::array();

@@ -61,12 +61,12 @@ std::optional<int> change_program(int argc, char** argv, Mode mode) {
 
 }  // namespace
 
-int run_real(const std::vector<std::string>& words) {
+int run_real(const std::vector<std::string>& args) {
   std::vector<std::string> all = {"quorate-sim", "--mode", "real"};
-  all.insert(all.end(), words.begin(), words.end());
+  all.insert(all.end(), args.begin(), args.end());
   std::vector<char*> arguments;
   arguments.reserve(all.size() + 1);
-  for (std::string& word : all) arguments.push_back(word.data());
+  for (std::string& arg : all) arguments.push_back(arg.data());
   arguments.push_back(nullptr);
   return run_sibling("quorate-sim-real", arguments.data());
 }

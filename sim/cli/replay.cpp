@@ -143,10 +143,10 @@ struct ReplayCommand {
     if (is_group_transparent()) return run_real({"replay", file, "--follow", telling.subject()});
     const Result<Folder> folder = Folder::make();
     if (!folder) return complain(folder.error());
-    const auto tell = [&](const std::string& line) {
+    const auto print_line = [&](const std::string& line) {
       if (is_about(telling.subject(), "", line)) std::cout << line << '\n';
     };
-    const Result<replay::Report> report = replay::replay(bytes_of(content), folder->path(), tell);
+    const Result<replay::Report> report = replay::replay(bytes_of(content), folder->path(), print_line);
     if (!report) return complain(report.error());
     std::cout << text_of_replay(*report);
     return report->difference || report->broken ? 1 : 0;

@@ -48,17 +48,17 @@ std::string dump(const nlohmann::json& line) {
 }
 
 // What an event is, with what is in the frame where it is one: `asked: sign, 1021 bytes`.
-std::string event_text(std::string_view what, ByteView data) {
-  std::string text(what);
-  if (what != "asked" && what != "told") return text;
+std::string event_text(std::string_view event_name, ByteView data) {
+  std::string text(event_name);
+  if (event_name != "asked" && event_name != "told") return text;
   const std::string message =
-      what == "asked" ? message_in<wire::v1::Ask>(data) : message_in<wire::v1::Answer>(data);
+      event_name == "asked" ? message_in<wire::v1::Ask>(data) : message_in<wire::v1::Answer>(data);
   return text + ": " + (message.empty() ? "a piece" : message) + ", " +
          std::to_string(data.size()) + " bytes";
 }
 
-std::string event_json(Time time, std::string_view host, std::string_view what, ByteView data) {
-  nlohmann::json line = {{"at", time}, {"host", host}, {"event", event_text(what, data)}};
+std::string event_json(Time time, std::string_view host, std::string_view event_name, ByteView data) {
+  nlohmann::json line = {{"at", time}, {"host", host}, {"event", event_text(event_name, data)}};
   if (!data.empty()) {
     const layout::Hash hash = layout::hash("traces", {data});
     line["data"] = to_hex(ByteView(hash).first(8));
@@ -95,8 +95,8 @@ struct RunCommand {
   static Recorded record(const RunPlan& plan) {
     Recorded recorded;
     RunOptions options;
-    options.watcher = [&](Time time, std::string_view host, std::string_view what, ByteView data) {
-      recorded.events.push_back(event_json(time, host, what, data));
+    options.watcher = [&](Time time, std::string_view host, std::string_view event_name, ByteView data) {
+      recorded.events.push_back(event_json(time, host, event_name, data));
     };
     recorded.result = simulate(plan, options);
     return recorded;
@@ -134,17 +134,17 @@ struct SwarmCommand {
 
   // The same run, and the story of what broke.
   std::string how_to_look_at(const SwarmFailure& failure) const {
-    std::string words = "quorate-sim run --seed " + std::to_string(failure.seed);
+    std::string command_line = "quorate-sim run --seed " + std::to_string(failure.seed);
     if (const auto requests = options.overrides.requests) {
-      words += " --requests " + std::to_string(*requests);
+      command_line += " --requests " + std::to_string(*requests);
     }
     if (const auto epochs = options.overrides.epochs)
-      words += *epochs ? " --epochs" : " --no-epochs";
-    if (options.overrides.rsa) words += " --rsa";
-    for (const std::string& name : options.overrides.with_workloads) words += " --" + name;
-    if (options.overrides.workloads) words += " --only";
-    if (!bug.empty()) words += " --plant " + bug;
-    return "what happened there: " + words + "\n";
+      command_line += *epochs ? " --epochs" : " --no-epochs";
+    if (options.overrides.rsa) command_line += " --rsa";
+    for (const std::string& name : options.overrides.with_workloads) command_line += " --" + name;
+    if (options.overrides.workloads) command_line += " --only";
+    if (!bug.empty()) command_line += " --plant " + bug;
+    return "what happened there: " + command_line + "\n";
   }
 
   // Each failure as a file, for quorate-sim replay.
@@ -174,13 +174,13 @@ struct SwarmCommand {
     (void)std::signal(SIGTERM, note_interruption);
     options.is_stopped = [] { return was_interrupted != 0; };
     if (!folder.empty()) {
-      if (const Status made = home::make_folder(folder); !made) {
-        std::cerr << "quorate-sim: " << made.error().message << '\n';
+      if (const Status result = home::make_folder(folder); !result) {
+        std::cerr << "quorate-sim: " << result.error().message << '\n';
         return 2;
       }
     }
     const SwarmReport report = swarm(
-        options, [&](const SwarmReport& so_far) { progress.show(progress_line(so_far, options)); });
+        options, [&](const SwarmReport& interim) { progress.show(progress_line(interim, options)); });
     progress.clear();
     std::cout << (json ? json_of(report) : text_of(report));
     if (!json && !report.failures.empty()) std::cout << how_to_look_at(report.failures.front());
@@ -381,10 +381,10 @@ RunOptions Telling::options() const {
     }
   };
   if (trace_ == "short") return options;
-  options.watcher = [this](Time time, std::string_view host, std::string_view what, ByteView data) {
-    if (!is_about(follow_, host, what)) return;
-    std::cout << (is_json() ? event_json(time, host, what, data) + "\n"
-                            : trace_line(time, host, "  " + event_text(what, data)))
+  options.watcher = [this](Time time, std::string_view host, std::string_view event_name, ByteView data) {
+    if (!is_about(follow_, host, event_name)) return;
+    std::cout << (is_json() ? event_json(time, host, event_name, data) + "\n"
+                            : trace_line(time, host, "  " + event_text(event_name, data)))
               << std::flush;
   };
   return options;

@@ -18,9 +18,9 @@ std::string counts(const RunPlan& plan) {
          " requests";
 }
 
-std::string shrink_progress(const ShrinkProgress& so_far) {
-  return std::to_string(so_far.runs) + " runs, " + counts(so_far.plan) +
-         " left; trying less: " + so_far.doing;
+std::string shrink_progress(const ShrinkProgress& current) {
+  return std::to_string(current.runs) + " runs, " + counts(current.plan) +
+         " left; trying less: " + current.doing;
 }
 
 std::string of(std::size_t after, std::size_t before) {
@@ -62,7 +62,7 @@ struct ShrinkCommand {
     if (!bug.empty()) options.bug = *plant::bug_named(bug);
     options.most = std::chrono::seconds(seconds);
     const Result<Shrunk> shrunk = shrink(
-        options, [&](const ShrinkProgress& so_far) { progress.show(shrink_progress(so_far)); });
+        options, [&](const ShrinkProgress& current) { progress.show(shrink_progress(current)); });
     progress.clear();
     if (!shrunk) {
       std::cerr << "quorate-sim: seed " << options.seed << ": " << shrunk.error().message << '\n';

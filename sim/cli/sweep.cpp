@@ -46,15 +46,15 @@ class SweepCommand {
 
  private:
   bool one(const std::string& run, const std::string& cut) {
-    const auto begun = std::chrono::steady_clock::now();
+    const auto start_time = std::chrono::steady_clock::now();
     const Result<SweepReport> report =
-        sweep(run, *cut_named(cut), seed, most, [&](const SweepReport& so_far, std::uint64_t runs) {
-          progress.show(run + ", " + cut + ": " + std::to_string(so_far.runs - 1) + " of " +
+        sweep(run, *cut_named(cut), seed, most, [&](const SweepReport& interim, std::uint64_t runs) {
+          progress.show(run + ", " + cut + ": " + std::to_string(interim.runs - 1) + " of " +
                         std::to_string(runs) + " crash points" +
-                        (so_far.is_clean() ? "" : ", SOMETHING IS LOST"));
+                        (interim.is_clean() ? "" : ", SOMETHING IS LOST"));
         });
     const double took =
-        std::chrono::duration<double>(std::chrono::steady_clock::now() - begun).count();
+        std::chrono::duration<double>(std::chrono::steady_clock::now() - start_time).count();
     progress.clear();
     if (!report) {
       std::cerr << "quorate-sim: " << report.error().message << '\n';

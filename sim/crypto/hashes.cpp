@@ -59,15 +59,15 @@ struct Sha512 {
 template <typename Hash>
 int update(typename Hash::State& state, const std::uint8_t* in, std::size_t size) {
   if (size == 0) return 0;
-  const std::size_t held = Hash::count(state) % Hash::block;
+  const std::size_t buffered = Hash::count(state) % Hash::block;
   Hash::count(state) += size;
-  if (held + size < Hash::block) {
-    std::memcpy(state.buf + held, in, size);
+  if (buffered + size < Hash::block) {
+    std::memcpy(state.buf + buffered, in, size);
     return 0;
   }
-  if (held > 0) {
-    const std::size_t missing = Hash::block - held;
-    std::memcpy(state.buf + held, in, missing);
+  if (buffered > 0) {
+    const std::size_t missing = Hash::block - buffered;
+    std::memcpy(state.buf + buffered, in, missing);
     Hash::blocks(state, state.buf, Hash::block);
     in += missing;
     size -= missing;
@@ -81,13 +81,13 @@ int update(typename Hash::State& state, const std::uint8_t* in, std::size_t size
 // FIPS 180-4 section 5.1: a one, zeros, and the length in bits fill the last block.
 template <typename Hash>
 int finish(typename Hash::State& state, std::uint8_t* out) {
-  const std::size_t held = Hash::count(state) % Hash::block;
+  const std::size_t buffered = Hash::count(state) % Hash::block;
   const std::uint64_t bits = 8 * Hash::count(state);
   std::array<std::uint8_t, 2 * Hash::block> last{};
-  std::memcpy(last.data(), state.buf, held);
-  last.at(held) = 0x80;
+  std::memcpy(last.data(), state.buf, buffered);
+  last.at(buffered) = 0x80;
   const std::size_t size =
-      held + 1 + Hash::size_of_length <= Hash::block ? Hash::block : 2 * Hash::block;
+      buffered + 1 + Hash::size_of_length <= Hash::block ? Hash::block : 2 * Hash::block;
   for (std::size_t i = 0; i < 8; ++i) {
     last.at(size - 1 - i) = static_cast<std::uint8_t>(bits >> (8 * i));
   }

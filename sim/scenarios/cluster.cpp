@@ -28,18 +28,18 @@ std::vector<ed25519::Point> client_keys(Seed seed, std::size_t clients) {
 
 }  // namespace
 
-Bytes request_of(const Person& who, const statement::Statement& asked) {
-  const Bytes bytes = statement::encode(asked);
+Bytes request_of(const Person& person, const statement::Statement& statement) {
+  const Bytes bytes = statement::encode(statement);
   return request::encode(
-      {bytes, {{request::requester, who.sshsig(request::requester_namespace, bytes)}}});
+      {bytes, {{request::requester, person.sshsig(request::requester_namespace, bytes)}}});
 }
 
-request::Evidence approval_by(const Person& who, const request::Request& request,
+request::Evidence approval_by(const Person& person, const request::Request& request,
                               std::uint64_t now_s) {
   const auto body = request::encode(request::Approval{
       statement::request_id(request.statement), statement::parse(request.statement).value().root_id,
       now_s, now_s + 43'200, request::shown_hash("")});
-  Bytes data = who.sshsig(request::approval_namespace, body);
+  Bytes data = person.sshsig(request::approval_namespace, body);
   data.insert(data.begin(), body.begin(), body.end());
   return {request::approval, std::move(data)};
 }
@@ -90,10 +90,10 @@ Hosts Cluster::members_of(const EpochRecord& record) const {
   return members;
 }
 
-const Person& Cluster::person(const std::string& who) {
-  if (who == setting.administrator().name) return setting.administrator();
-  if (!people_.contains(who)) people_.emplace(who, Person{who, key_of(seed, who)});
-  return people_.at(who);
+const Person& Cluster::person(const std::string& person_name) {
+  if (person_name == setting.administrator().name) return setting.administrator();
+  if (!people_.contains(person_name)) people_.emplace(person_name, Person{person_name, key_of(seed, person_name)});
+  return people_.at(person_name);
 }
 
 std::string Cluster::client_tables(const std::vector<std::string>& names) {
@@ -104,7 +104,7 @@ std::string Cluster::client_tables(const std::vector<std::string>& names) {
 
 std::string Cluster::person_tables(const std::vector<std::string>& people) {
   std::string toml;
-  for (const std::string& who : people) toml += person_table({who, {person(who).line()}});
+  for (const std::string& person_name : people) toml += person_table({person_name, {person(person_name).line()}});
   return toml;
 }
 
@@ -163,41 +163,41 @@ void Cluster::wait_until(const std::function<bool()>& is_reached) {
 
 // --- asking
 
-void Cluster::send(Host host, const std::string& client, node::Ask what,
+void Cluster::send(Host host, const std::string& client, node::Ask rpc,
                    NodeHost::Answered answered) {
   // Whether it may be signed is for the workload's own oracle to say.
-  if (const auto* signing = std::get_if<node::SignAsk>(&what))
+  if (const auto* signing = std::get_if<node::SignAsk>(&rpc))
     observer.may_be_signed(request::decode(signing->request).value().statement);
   const auto once = [waiting =
                          std::make_shared<NodeHost::Answered>(std::move(answered))](Reply reply) {
     if (*waiting) std::exchange(*waiting, {})(std::move(reply));
   };
   world.queue.in(answer_timeout, [once] { once(std::nullopt); });
-  const std::optional<Time> there = way_to(host);
-  if (!there) return;
+  const std::optional<Time> delay = way_to(host);
+  if (!delay) return;
   const auto back = [this, host, once](Reply reply) {
     if (const auto* refused = reply ? std::get_if<node::Refused>(&*reply) : nullptr) {
-      const Error& why = refused->refusal.error;
+      const Error& error = refused->refusal.error;
       world.trace.say(now(), name_of(host), [&] {
-        return "refuses: " + std::string(name(why.code)) + ": " + why.message;
+        return "refuses: " + std::string(name(error.code)) + ": " + error.message;
       });
     }
     world.trace.event(now(), name_of(host), reply ? std::to_string(reply->index()) : "no answer");
     if (const auto time = world.network.carry(node(host).host(), desk_))
       world.queue.in(*time, [once, reply = std::move(reply)]() mutable { once(std::move(reply)); });
   };
-  node::Asked asked{person(client).key.public_key(), std::move(what)};
-  world.queue.in(*there, [this, host, back, asked = std::move(asked)]() mutable {
-    node(host).call(std::move(asked), back);
+  node::Asked incoming{person(client).key.public_key(), std::move(rpc)};
+  world.queue.in(*delay, [this, host, back, incoming = std::move(incoming)]() mutable {
+    node(host).call(std::move(incoming), back);
   });
 }
 
-Cluster::Reply Cluster::ask(Host host, const std::string& client, node::Ask what) {
+Cluster::Reply Cluster::ask(Host host, const std::string& client, node::Ask rpc) {
   Reply reply;
   if (is_over()) return reply;
   world.fibers.wait(answer_timeout + second, [&](const Fibers::Wake& wake) {
-    send(host, client, std::move(what), [&reply, wake](Reply given) {
-      reply = std::move(given);
+    send(host, client, std::move(rpc), [&reply, wake](Reply response) {
+      reply = std::move(response);
       wake();
     });
   });
@@ -218,8 +218,8 @@ Expected<Bytes, coordinator::Report> Cluster::sign(const EpochRecord& root, cons
   coordinator::Latencies latencies;
   auto core = coordinator::Coordinator::make(std::move(task), latencies).value();
   std::deque<coordinator::Event> events{coordinator::Start{}};
-  const auto send_to = [&](frost::Identifier index, const node::Ask& what) {
-    const Reply reply = carry(host_of(told.root.members.find(index)->identity), what);
+  const auto send_to = [&](frost::Identifier index, const node::Ask& rpc) {
+    const Reply reply = carry(host_of(told.root.members.find(index)->identity), rpc);
     events.push_back(reply ? signing_event(told.root, index, *reply)
                            : coordinator::Lost{index, "no answer"});
   };
@@ -293,27 +293,27 @@ Hosts Cluster::unwell_since(Time since) {
   return unwell;
 }
 
-void Cluster::holds_entry(Host host, const std::string& who, std::uint64_t until_s) {
-  entries_[{host, who}] = std::max(entries_[{host, who}], until_s);
+void Cluster::holds_entry(Host host, const std::string& person_name, std::uint64_t until_s) {
+  entries_[{host, person_name}] = std::max(entries_[{host, person_name}], until_s);
 }
 
-bool Cluster::must_refuse(Host host, const std::string& who) const {
-  const auto found = entries_.find({host, who});
+bool Cluster::must_refuse(Host host, const std::string& person_name) const {
+  const auto found = entries_.find({host, person_name});
   return found != entries_.end() && node(host).is_honest() &&
          found->second > node(host).latest_ms() / 1000 + hour_s;
 }
 
 // --- the record of the run
 
-void Cluster::say(std::string_view who, const std::string& words) {
-  if (!world.fibers.is_ending()) world.trace.say(now(), who, [&] { return words; });
+void Cluster::say(std::string_view actor, const std::string& text) {
+  if (!world.fibers.is_ending()) world.trace.say(now(), actor, [&] { return text; });
 }
 
 // What a script meets after the first violation, when no node answers any more, is no further one.
-void Cluster::violate(const std::string& property, const std::string& what) {
+void Cluster::violate(const std::string& property, const std::string& description) {
   if (is_over()) return;
-  say("oracle", "BROKEN " + property + ": " + what);
-  observer.violate(property, now(), what);
+  say("oracle", "BROKEN " + property + ": " + description);
+  observer.violate(property, now(), description);
 }
 
 }  // namespace quorate::sim

@@ -89,7 +89,7 @@ class Cluster {
   Hosts members_of(const EpochRecord& record) const;
   const EpochRecord& newest(const std::string& root) const { return roots.at(root).epochs.back(); }
   // Their key is their client's too. `admin` is the administrator, and every node's operator.
-  const Person& person(const std::string& who);
+  const Person& person(const std::string& person_name);
   std::string client_tables(const std::vector<std::string>& clients);
   std::string person_tables(const std::vector<std::string>& people);
 
@@ -112,13 +112,13 @@ class Cluster {
 
   using Reply = std::optional<node::Answer>;
   // `answered` is called once, by the queue.
-  void send(Host host, const std::string& client, node::Ask what, NodeHost::Answered answered);
-  Reply ask(Host host, const std::string& client, node::Ask what);
+  void send(Host host, const std::string& client, node::Ask rpc, NodeHost::Answered answered);
+  Reply ask(Host host, const std::string& client, node::Ask rpc);
   // How long a message to this node takes. Nothing: it is lost.
   std::optional<Time> way_to(Host host) { return world.network.carry(desk_, node(host).host()); }
 
   // Runs the real coordinator over the members in `among`, and tells the observer how it ended.
-  using Carry = std::function<Reply(Host host, const node::Ask& what)>;
+  using Carry = std::function<Reply(Host host, const node::Ask& rpc)>;
   Expected<Bytes, coordinator::Report> sign(const EpochRecord& root, const Bytes& request,
                                             Bytes to_be_signed, const Carry& carry,
                                             const std::optional<Hosts>& among = {});
@@ -141,14 +141,14 @@ class Cluster {
   std::vector<std::string> revocable;  // workloads put their people here
   std::set<std::string> named;         // in any command that revokes: nodes may refuse them
   // The node has shown a list on which they stand until then.
-  void holds_entry(Host host, const std::string& who, std::uint64_t until_s);
-  bool must_refuse(Host host, const std::string& who) const;
+  void holds_entry(Host host, const std::string& person_name, std::uint64_t until_s);
+  bool must_refuse(Host host, const std::string& person_name) const;
 
   // --- the record of the run
 
-  void say(std::string_view who, const std::string& words);
-  void count(const std::string& what) { ++counts[what]; }
-  void violate(const std::string& property, const std::string& what);
+  void say(std::string_view actor, const std::string& text);
+  void count(const std::string& counter) { ++counts[counter]; }
+  void violate(const std::string& property, const std::string& description);
   bool is_over() const { return world.fibers.is_ending() || !observer.violations().empty(); }
 
   const Seed seed;
@@ -198,11 +198,11 @@ class Workload : public Witness {
 };
 
 // How an oracle that knows nothing of the cluster reports.
-using Violate = std::function<void(const std::string& property, const std::string& what)>;
+using Violate = std::function<void(const std::string& property, const std::string& description)>;
 
-Bytes request_of(const Person& who, const statement::Statement& asked);
+Bytes request_of(const Person& person, const statement::Statement& statement);
 // With what the approver signs, good for twelve hours.
-request::Evidence approval_by(const Person& who, const request::Request& request,
+request::Evidence approval_by(const Person& person, const request::Request& request,
                               std::uint64_t now_s);
 
 }  // namespace quorate::sim

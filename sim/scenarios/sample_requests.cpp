@@ -25,7 +25,7 @@ const SampleRequest& SampleRequests::add(const std::string& person, const std::s
                                               valid_before,
                                               {},
                                               {}};
-  statement::Statement asked{statement::Kind::ssh_user,
+  statement::Statement statement{statement::Kind::ssh_user,
                              cluster_.newest(root_).root_id(),
                              root_,
                              profile,
@@ -33,17 +33,17 @@ const SampleRequest& SampleRequests::add(const std::string& person, const std::s
                              from_s,
                              from_s + 20 * hour_s,
                              certificate};
-  cluster_.entropy.fill(asked.nonce);
+  cluster_.entropy.fill(statement.nonce);
   if (serial != 0) {
-    asked.kind = statement::Kind::ssh_user_chosen;
-    asked.chosen = statement::ChosenSerial{{}, serial};
-    cluster_.entropy.fill(asked.chosen->nonce);
+    statement.kind = statement::Kind::ssh_user_chosen;
+    statement.chosen = statement::ChosenSerial{{}, serial};
+    cluster_.entropy.fill(statement.chosen->nonce);
   }
-  const Bytes bytes = statement::encode(asked);
+  const Bytes bytes = statement::encode(statement);
   const record::Hash id = statement::request_id(bytes);
   return all_.emplace_back(SampleRequest{all_.size() + 1, person, profile,
-                                         statement::serial_of(asked, id), serial != 0, id, bytes,
-                                         request_of(requester, asked), from_s, valid_before});
+                                         statement::serial_of(statement, id), serial != 0, id, bytes,
+                                         request_of(requester, statement), from_s, valid_before});
 }
 
 const SampleRequest* SampleRequests::find(const Bytes& request) const {

@@ -123,7 +123,7 @@ void ClientHost::received(ConnectionId connection, ByteView bytes) {
   }
 }
 
-void ClientHost::closed(ConnectionId connection, const std::string& why) {
+void ClientHost::closed(ConnectionId connection, const std::string& reason) {
   for (std::size_t node = 0; node < links_.size(); ++node) {
     Link& link = links_[node];
     if (link.connection != connection) continue;
@@ -131,24 +131,24 @@ void ClientHost::closed(ConnectionId connection, const std::string& why) {
     link.is_open = false;
     link.questions.clear();
     link.unsent.clear();
-    link.problem = why;
+    link.problem = reason;
     // As client/rpc does: doubled from pause to pause, with jitter.
     const Time pause = std::min<Time>(last_pause, first_pause << std::min(link.attempts, 5U));
     ++link.attempts;
     world_.queue.in(pause / 2 + jitter_.below(pause), [this, node] {
       if (!jobs_.empty()) connect(node);
     });
-    tell_jobs([node, &why](Job& job) { job.lost(node, why); });
+    tell_jobs([node, &reason](Job& job) { job.lost(node, reason); });
     return;
   }
 }
 
 template <typename Tell>
-void ClientHost::tell_jobs(Tell tell) {
+void ClientHost::tell_jobs(Tell notify) {
   std::vector<std::shared_ptr<Job>> all;  // a job may begin another, or end
   for (const auto& [id, job] : jobs_) all.push_back(job);
   for (const auto& job : all) {
-    if (!job->is_over()) tell(*job);
+    if (!job->is_over()) notify(*job);
   }
   sweep_jobs();
 }

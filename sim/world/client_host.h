@@ -91,12 +91,12 @@ class ClientHost final : public End {
   // --- End
   void opened(ConnectionId connection) override;
   void received(ConnectionId connection, ByteView bytes) override;
-  void closed(ConnectionId connection, const std::string& why) override;
+  void closed(ConnectionId connection, const std::string& reason) override;
 
   class Job {
    public:
     virtual ~Job() = default;
-    virtual void lost(std::size_t node, const std::string& why) = 0;
+    virtual void lost(std::size_t node, const std::string& reason) = 0;
     virtual void back(std::size_t node) = 0;
     virtual void deadline() = 0;
     virtual bool is_over() const = 0;
@@ -130,7 +130,7 @@ class ClientHost final : public End {
   const ceremony::EpochRecord& pinned(const ceremony::EpochRecord& root);
   void pin_if_newer(const ceremony::EpochRecord& record);
   template <typename Tell>
-  void tell_jobs(Tell tell);
+  void tell_jobs(Tell notify);
 
   World& world_;
   std::string name_;

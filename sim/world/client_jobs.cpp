@@ -31,10 +31,10 @@ class SigningJob final : public ClientHost::Job {
     if (asking != Asking::to_hand_on) task.verdicts = record::Use::kept;
     task.wants_brief = asking == Asking::briefly;
     task.spreads_load = task.wants_brief && task.request_id[1] % 2 == 0;
-    auto made = epochs::Follower::make(epochs::in_epoch(std::move(task), root, names), names,
+    auto follower = epochs::Follower::make(epochs::in_epoch(std::move(task), root, names), names,
                                        host_.latencies_);
-    QUORATE_INVARIANT(made.has_value());  // the record came out of a ceremony
-    follower_.emplace(*std::move(made));
+    QUORATE_INVARIANT(follower.has_value());  // the record came out of a ceremony
+    follower_.emplace(*std::move(follower));
   }
 
   void begin(std::uint64_t id) {
@@ -46,8 +46,8 @@ class SigningJob final : public ClientHost::Job {
       if (const auto& problem = host_.problem(node)) lost(node, *problem);
     }
   }
-  void lost(std::size_t node, const std::string& why) override {
-    tell(epochs::Lost{host_.roster()[node].identity, why});
+  void lost(std::size_t node, const std::string& reason) override {
+    tell(epochs::Lost{host_.roster()[node].identity, reason});
   }
   void back(std::size_t node) override { tell(epochs::Reconnected{host_.roster()[node].identity}); }
   void deadline() override { tell(coordinator::Deadline{}); }
@@ -57,20 +57,20 @@ class SigningJob final : public ClientHost::Job {
   void tell(const epochs::Event& event) {
     if (is_over_) return;
     for (const epochs::Action& action : follower_->handle(host_.now_ms(), event)) {
-      std::visit([this](const auto& what) { perform(what); }, action);
+      std::visit([this](const auto& step) { perform(step); }, action);
     }
   }
   void perform(const epochs::Ask& action) {
     if (!may_ask(action.node)) return;
     const ceremony::EpochRecord& record = follower_->record_of(action.attempt);
-    const std::size_t place = *host_.place_of(action.node);
+    const std::size_t index = *host_.place_of(action.node);
     const auto* sign = std::get_if<coordinator::AskToSign>(&action.what);
     if (sign != nullptr) {
       if (std::ranges::count(sessions_, sign->commitments) == 0)
         sessions_.push_back(sign->commitments);
       host_.world().trace.say(host_.world().queue.now(), host_.name(), [&] {
         return "#" + std::to_string(request_.number) + " session " +
-               std::to_string(sessions_.size()) + ": asks " + host_.roster()[place].name;
+               std::to_string(sessions_.size()) + ": asks " + host_.roster()[index].name;
       });
     }
     const auto answered =
@@ -79,7 +79,7 @@ class SigningJob final : public ClientHost::Job {
           tell(epochs::Answered{
               attempt, driver::signing_event(follower_->record_of(attempt), member, answer)});
         };
-    host_.ask(place, id_,
+    host_.ask(index, id_,
               sign != nullptr ? driver::signing_ask(record, request_.bytes, *sign)
                               : driver::commit_ask(record),
               answered, action.attempt);
@@ -146,23 +146,23 @@ class CeremonyJob final : public ClientHost::Job {
       : host_(host), leader_(std::move(leader)), hooks_(std::move(hooks)) {
     for (const ceremony_leader::Party& party : ceremony_leader::parties(leader_.proposal())) {
       if (party.is_holder && hooks_.holder) holder_ = party.number;
-      const auto place = host_.place_of(party.identity);
-      if (!place) continue;
-      nodes_.emplace(*place, party.number);
-      places_.emplace(party.number, *place);
+      const auto index = host_.place_of(party.identity);
+      if (!index) continue;
+      nodes_.emplace(*index, party.number);
+      places_.emplace(party.number, *index);
     }
   }
 
   void begin(std::uint64_t id, ceremony_leader::Begin how) {
     id_ = id;
     tell(ceremony_leader::Start{how});
-    for (const auto& [place, member] : nodes_) {
-      if (const auto& problem = host_.problem(place)) tell(ceremony_leader::Lost{member, *problem});
+    for (const auto& [index, member] : nodes_) {
+      if (const auto& problem = host_.problem(index)) tell(ceremony_leader::Lost{member, *problem});
     }
   }
-  void lost(std::size_t node, const std::string& why) override {
+  void lost(std::size_t node, const std::string& reason) override {
     if (const auto member = nodes_.find(node); member != nodes_.end()) {
-      tell(ceremony_leader::Lost{member->second, why});
+      tell(ceremony_leader::Lost{member->second, reason});
     }
   }
   void back(std::size_t node) override {
@@ -177,14 +177,14 @@ class CeremonyJob final : public ClientHost::Job {
   void tell(const ceremony_leader::Event& event) {
     if (is_over_) return;
     for (const ceremony_leader::Action& action : leader_.handle(host_.now_ms(), event)) {
-      if (!is_over_) std::visit([this](const auto& what) { perform(what); }, action);
+      if (!is_over_) std::visit([this](const auto& step) { perform(step); }, action);
     }
   }
   // Each line names the root, so that one ceremony can be followed.
   template <typename Words>
-  void say(Words&& words) {
+  void say(Words&& make_text) {
     host_.world().trace.say(host_.world().queue.now(), host_.name(),
-                            [&] { return "root " + leader_.proposal().root + ": " + words(); });
+                            [&] { return "root " + leader_.proposal().root + ": " + make_text(); });
   }
   void end_with(std::optional<CeremonyEnd> end) {
     is_over_ = true;
@@ -206,10 +206,10 @@ class CeremonyJob final : public ClientHost::Job {
   void perform(const ceremony_leader::Send& action) {
     if (hooks_.dies && hooks_.dies()) return end_with(std::nullopt);
     if (action.member == holder_) return ask_holder(std::get<ceremony::ask::Hellos>(action.ask));
-    const auto place = places_.find(action.member);
-    if (place == places_.end()) return;
+    const auto index = places_.find(action.member);
+    if (index == places_.end()) return;
     const std::weak_ptr<int> alive = alive_;
-    host_.ask(place->second, id_, driver::ceremony_ask(action.ask),
+    host_.ask(index->second, id_, driver::ceremony_ask(action.ask),
               [this, alive, member = action.member](const wire::v1::Answer& answer) {
                 if (alive.lock()) tell(driver::ceremony_event(member, answer));
               });
@@ -275,8 +275,8 @@ void ClientHost::sign(Request request, Time deadline, bool keeps_pairs) {
     return "#" + std::to_string(request.number) + " is to be signed by root " + request.root.root;
   });
   auto job = std::make_unique<SigningJob>(*this, std::move(request), keeps_pairs);
-  SigningJob& begun = *job;
-  begun.begin(begin(std::move(job), deadline));
+  SigningJob& started_job = *job;
+  started_job.begin(begin(std::move(job), deadline));
   sweep_jobs();
 }
 
@@ -285,8 +285,8 @@ void ClientHost::lead(ceremony_leader::Plan plan, ceremony_leader::Begin how, Ti
   Result<ceremony_leader::Leader> leader = ceremony_leader::Leader::make(std::move(plan));
   QUORATE_INVARIANT(leader.has_value());
   auto job = std::make_unique<CeremonyJob>(*this, *std::move(leader), std::move(hooks));
-  CeremonyJob& begun = *job;
-  begun.begin(begin(std::move(job), deadline), how);
+  CeremonyJob& started_job = *job;
+  started_job.begin(begin(std::move(job), deadline), how);
   sweep_jobs();
 }
 
@@ -304,8 +304,8 @@ class CatchUpJob final : public ClientHost::Job {
       if (const auto& problem = host_.problem(node)) lost(node, *problem);
     }
   }
-  void lost(std::size_t node, const std::string& why) override {
-    tell(epochs::Lost{host_.roster()[node].identity, why});
+  void lost(std::size_t node, const std::string& reason) override {
+    tell(epochs::Lost{host_.roster()[node].identity, reason});
   }
   void back(std::size_t node) override { tell(epochs::Reconnected{host_.roster()[node].identity}); }
   void deadline() override {
@@ -319,9 +319,9 @@ class CatchUpJob final : public ClientHost::Job {
   bool is_over() const override { return is_over_; }
 
  private:
-  void tell(const epochs::News& news) {
+  void tell(const epochs::News& event) {
     if (is_over_) return;
-    for (const epochs::Question& question : core_.handle(host_.now_ms(), news)) {
+    for (const epochs::Question& question : core_.handle(host_.now_ms(), event)) {
       host_.ask(question, core_.newest(), id_, [this](const epochs::Reply& reply) { tell(reply); });
     }
     if (core_.is_settled()) return deadline();
@@ -344,14 +344,14 @@ class CatchUpJob final : public ClientHost::Job {
 void ClientHost::ask(const epochs::Question& question, const ceremony::EpochRecord& root,
                      std::uint64_t job, std::function<void(const epochs::Reply&)> replied) {
   constexpr std::size_t lane = std::numeric_limits<std::size_t>::max();  // attempts count from 0
-  const std::size_t place = *place_of(question.node);
-  const home::RosterNode node{roster_[place].name,
+  const std::size_t index = *place_of(question.node);
+  const home::RosterNode node{roster_[index].name,
                               "",
                               {},
                               question.node,
-                              key_of(world_.seed, roster_[place].name + "/cosigner").public_key()};
+                              key_of(world_.seed, roster_[index].name + "/cosigner").public_key()};
   ask(
-      place, job, driver::epochs_ask(question),
+      index, job, driver::epochs_ask(question),
       [root, node, replied = std::move(replied)](const wire::v1::Answer& answer) {
         replied(driver::epochs_reply(root, node, layout::Protocol::v2, answer));
       },
@@ -364,8 +364,8 @@ void ClientHost::catch_up(const ceremony::EpochRecord& root, Time deadline,
   for (const RosterLine& line : roster_) search.nodes.push_back(line.identity);
   search.roster_size = roster_.size();
   auto job = std::make_unique<CatchUpJob>(*this, std::move(search), std::move(then));
-  CatchUpJob& begun = *job;
-  begun.begin(begin(std::move(job), deadline));
+  CatchUpJob& started_job = *job;
+  started_job.begin(begin(std::move(job), deadline));
 }
 
 namespace {
@@ -407,8 +407,8 @@ class RoundJob final : public ClientHost::Job {
 
 void ClientHost::ask_all(const ceremony::Ask& ask, Time deadline, std::function<void()> then) {
   auto job = std::make_unique<RoundJob>(*this, driver::ceremony_ask(ask), std::move(then));
-  RoundJob& begun = *job;
-  begun.begin(begin(std::move(job), deadline));
+  RoundJob& started_job = *job;
+  started_job.begin(begin(std::move(job), deadline));
 }
 
 }  // namespace quorate::sim

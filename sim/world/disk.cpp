@@ -60,8 +60,8 @@ constexpr ByteArray<Content::page_size> page_of_zeros{};
 
 }  // namespace
 
-Stream Disk::stream(std::string_view what, std::uint64_t number) const {
-  return {seed_, "disk/" + label_ + "/" + std::string(what) + "/" + std::to_string(number)};
+Stream Disk::stream(std::string_view purpose, std::uint64_t number) const {
+  return {seed_, "disk/" + label_ + "/" + std::string(purpose) + "/" + std::to_string(number)};
 }
 
 // --- crashes
@@ -90,10 +90,10 @@ void Disk::power_cut(Cut cut) {
 }
 
 Disk::Snapshot Disk::snapshot() const {
-  Snapshot taken;
-  taken.state_ = std::make_shared<State>(*state_);
-  taken.operations_ = operations_;
-  return taken;
+  Snapshot snapshot;
+  snapshot.state_ = std::make_shared<State>(*state_);
+  snapshot.operations_ = operations_;
+  return snapshot;
 }
 
 void Disk::restore(const Snapshot& snapshot) {
@@ -439,21 +439,21 @@ Disk::State Disk::State::after_cut() const {
 // Not memcpy(): g++ knows that a length is at most a page, and then puts in its
 // place an instruction that is slower for the log's unaligned frames.
 std::size_t Content::read(std::uint64_t offset, std::span<std::uint8_t> out) const {
-  const std::size_t there =
+  const std::size_t bytes_read =
       offset >= size_
           ? 0
           : static_cast<std::size_t>(std::min<std::uint64_t>(out.size(), size_ - offset));
   std::size_t done = 0;
-  while (done < there) {
+  while (done < bytes_read) {
     const std::size_t index = static_cast<std::size_t>((offset + done) / page_size);
     const std::size_t within = static_cast<std::size_t>((offset + done) % page_size);
-    const std::size_t length = std::min(there - done, page_size - within);
+    const std::size_t length = std::min(bytes_read - done, page_size - within);
     const Page& page = pages_[index] == nullptr ? page_of_zeros : *pages_[index];
     std::memmove(out.data() + done, page.data() + within, length);
     done += length;
   }
-  std::fill(out.begin() + static_cast<std::ptrdiff_t>(there), out.end(), std::uint8_t{0});
-  return there;
+  std::fill(out.begin() + static_cast<std::ptrdiff_t>(bytes_read), out.end(), std::uint8_t{0});
+  return bytes_read;
 }
 
 Content::Page& Content::writable(std::size_t index) {

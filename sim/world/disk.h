@@ -202,7 +202,7 @@ class Disk final : public store::Files {
   // Files that neither a name nor an open file leads to.
   void forget_unreachable();
   void become(std::unique_ptr<State> state);
-  Stream stream(std::string_view what, std::uint64_t number) const;
+  Stream stream(std::string_view purpose, std::uint64_t number) const;
 
   std::string label_;
   Seed seed_;

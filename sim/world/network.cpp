@@ -31,7 +31,7 @@ Network::Lane& Network::lane(HostId from, HostId to) {
   auto& found = lanes_[{from, to}];
   if (!found) {
     const std::string label = "net/" + hosts_[from].name + ">" + hosts_[to].name + "/";
-    const auto stream = [&](const char* what) { return Stream(seed_, label + what); };
+    const auto stream = [&](const char* purpose) { return Stream(seed_, label + purpose); };
     const auto path = paths_.find({from, to});
     found = std::make_unique<Lane>(Lane{stream("delay"), stream("loss"), stream("duplicate"),
                                         stream("reorder"), stream("replay"), stream("reset"),
@@ -55,12 +55,12 @@ ConnectionId Network::connect(HostId from, HostId to, const ed25519::Point& iden
   const ConnectionId id = next_++;
   connections_.emplace(id,
                        Connection{from, to, identity, &end, nullptr, false, false, 0, 0, {}, {}});
-  Lane& way = lane(from, to);
-  if (way.is_blocked || lane(to, from).is_blocked) {
+  Lane& link = lane(from, to);
+  if (link.is_blocked || lane(to, from).is_blocked) {
     queue_.in(connect_timeout, [this, id] { fail_connect(id, "connection timed out"); });
     return id;
   }
-  queue_.in(crossing(way, from, to), [this, id] { open_at_server(id); });
+  queue_.in(crossing(link, from, to), [this, id] { open_at_server(id); });
   return id;
 }
 
@@ -87,12 +87,12 @@ void Network::open_at_server(ConnectionId id) {
   });
 }
 
-void Network::fail_connect(ConnectionId id, const std::string& why) {
+void Network::fail_connect(ConnectionId id, const std::string& reason) {
   const auto found = connections_.find(id);
   if (found == connections_.end()) return;
   End* end = found->second.client_end;
   connections_.erase(found);
-  end->closed(id, why);
+  end->closed(id, reason);
 }
 
 void Network::send(ConnectionId id, Side side, ByteView bytes) {
@@ -102,19 +102,19 @@ void Network::send(ConnectionId id, Side side, ByteView bytes) {
   const bool is_up = side == Side::client;
   const HostId from = is_up ? connection.client : connection.server;
   const HostId to = is_up ? connection.server : connection.client;
-  Lane& way = lane(from, to);
+  Lane& link = lane(from, to);
   Bytes message(bytes.begin(), bytes.end());
 
   // All are drawn for each message, so that one kind of fault changes no decision of another.
-  const bool is_lost = way.loss.chance(faults.loss);
-  const bool is_twice = way.duplicate.chance(faults.duplicate);
-  const bool may_overtake = way.reorder.chance(faults.reorder);
-  const bool is_replayed = way.replay.chance(faults.replay);
-  const bool is_reset = way.reset.chance(faults.reset);
-  const bool is_split = way.split.chance(faults.split);
-  const bool is_corrupt = way.corrupt.chance(faults.corrupt);
-  const std::uint64_t where = way.split.next();
-  Time at = queue_.now() + crossing(way, from, to);
+  const bool is_lost = link.loss.chance(faults.loss);
+  const bool is_twice = link.duplicate.chance(faults.duplicate);
+  const bool may_overtake = link.reorder.chance(faults.reorder);
+  const bool is_replayed = link.replay.chance(faults.replay);
+  const bool is_reset = link.reset.chance(faults.reset);
+  const bool is_split = link.split.chance(faults.split);
+  const bool is_corrupt = link.corrupt.chance(faults.corrupt);
+  const std::uint64_t where = link.split.next();
+  Time at = queue_.now() + crossing(link, from, to);
 
   Time& last = is_up ? connection.last_to_server : connection.last_to_client;
   if (!may_overtake) at = std::max(at, last);
@@ -158,9 +158,9 @@ void Network::arrive(ConnectionId id, Side to, const Bytes& bytes) {
   const bool is_up = to == Side::server;
   const HostId from_host = is_up ? connection.client : connection.server;
   const HostId to_host = is_up ? connection.server : connection.client;
-  Lane& way = lane(from_host, to_host);
-  if (way.is_blocked) {
-    way.held.emplace_back(id, bytes);
+  Lane& link = lane(from_host, to_host);
+  if (link.is_blocked) {
+    link.held.emplace_back(id, bytes);
     return;
   }
   Host& host = hosts_[to_host];
@@ -192,15 +192,15 @@ void Network::close(ConnectionId id, Side side) {
   queue_.in(crossing(lane(from, to), from, to), [this, id] { break_connection(id, "closed"); });
 }
 
-void Network::break_connection(ConnectionId id, const std::string& why) {
+void Network::break_connection(ConnectionId id, const std::string& reason) {
   const auto found = connections_.find(id);
   if (found == connections_.end()) return;
   const Connection connection = std::move(found->second);
   connections_.erase(found);
   if (connection.server_end != nullptr && hosts_[connection.server].is_on) {
-    connection.server_end->closed(id, why);
+    connection.server_end->closed(id, reason);
   }
-  if (connection.client_end != nullptr) connection.client_end->closed(id, why);
+  if (connection.client_end != nullptr) connection.client_end->closed(id, reason);
 }
 
 void Network::switch_off(HostId host, bool is_polite) {
@@ -216,27 +216,27 @@ void Network::switch_off(HostId host, bool is_polite) {
 }
 
 std::optional<Time> Network::carry(HostId from, HostId to) {
-  Lane& way = lane(from, to);
-  if (way.is_blocked || (faults.loss != 0 && way.loss.chance(faults.loss)) ||
-      (faults.reset != 0 && way.reset.chance(faults.reset)))
+  Lane& link = lane(from, to);
+  if (link.is_blocked || (faults.loss != 0 && link.loss.chance(faults.loss)) ||
+      (faults.reset != 0 && link.reset.chance(faults.reset)))
     return std::nullopt;
-  return crossing(way, from, to);
+  return crossing(link, from, to);
 }
 
 void Network::switch_on(HostId host) { hosts_[host].is_on = true; }
 
 void Network::block(HostId from, HostId to) {
-  Lane& way = lane(from, to);
-  if (!way.is_blocked) way.blocked_since = queue_.now();
-  way.is_blocked = true;
+  Lane& link = lane(from, to);
+  if (!link.is_blocked) link.blocked_since = queue_.now();
+  link.is_blocked = true;
 }
 
 void Network::unblock(HostId from, HostId to) {
-  Lane& way = lane(from, to);
-  if (!way.is_blocked) return;
-  way.is_blocked = false;
-  const bool was_long = queue_.now() - way.blocked_since > retransmission_limit;
-  const auto held = std::exchange(way.held, {});
+  Lane& link = lane(from, to);
+  if (!link.is_blocked) return;
+  link.is_blocked = false;
+  const bool was_long = queue_.now() - link.blocked_since > retransmission_limit;
+  const auto held = std::exchange(link.held, {});
   for (const auto& [id, bytes] : held) {
     const auto found = connections_.find(id);
     if (found == connections_.end()) continue;
@@ -271,8 +271,8 @@ void Network::tell_the_forgotten() {
 
 void Network::unblock_all() {
   std::vector<std::pair<HostId, HostId>> blocked;
-  for (const auto& [ends, way] : lanes_) {
-    if (way->is_blocked) blocked.push_back(ends);
+  for (const auto& [ends, link] : lanes_) {
+    if (link->is_blocked) blocked.push_back(ends);
   }
   for (const auto& [from, to] : blocked) unblock(from, to);
 }

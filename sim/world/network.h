@@ -37,7 +37,7 @@ class End {
   virtual ~End() = default;
   virtual void opened(ConnectionId connection) = 0;
   virtual void received(ConnectionId connection, ByteView bytes) = 0;
-  virtual void closed(ConnectionId connection, const std::string& why) = 0;
+  virtual void closed(ConnectionId connection, const std::string& reason) = 0;
 };
 
 // Who accepts connections. nullptr: not this client.
@@ -135,8 +135,8 @@ class Network {
   void deliver(ConnectionId id, Side to, Bytes bytes, Time at);
   void arrive(ConnectionId id, Side to, const Bytes& bytes);
   void open_at_server(ConnectionId id);
-  void fail_connect(ConnectionId id, const std::string& why);
-  void break_connection(ConnectionId id, const std::string& why);
+  void fail_connect(ConnectionId id, const std::string& reason);
+  void break_connection(ConnectionId id, const std::string& reason);
 
   Queue& queue_;
   Trace& trace_;

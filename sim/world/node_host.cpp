@@ -47,7 +47,7 @@ NodeHost::~NodeHost() {
   process_.kill();
 }
 
-void NodeHost::start(node::ClockWord word) {
+void NodeHost::start(node::ClockWord confirmation) {
   if (is_up()) return;
   stays_down_ = false;
   token.set_now(world_.queue.now());
@@ -57,7 +57,7 @@ void NodeHost::start(node::ClockWord word) {
     world_.network.switch_on(host_);
     return replicas_->start_all();
   }
-  const Status started = start_core(word);
+  const Status started = start_core(confirmation);
   (void)disk.take_latency();
   (void)token.take_latency();
   if (disk.is_down()) {
@@ -86,12 +86,12 @@ void NodeHost::start(node::ClockWord word) {
   try_again(std::min<Time>(plan_.restart * refused_starts_, minute));
 }
 
-Status NodeHost::start_core(node::ClockWord word) {
+Status NodeHost::start_core(node::ClockWord confirmation) {
   // A clock that is right, and yet behind the last record, is vouched for by the operator. One
   // that is ahead, if only by its drift, would move the horizon there.
-  if (refused_starts_ > 0 && !clock.is_wrong()) word = node::ClockWord::given;
-  if (word == node::ClockWord::given) ++vouches_;
-  return process_.start(*plan_.policy, now(), word);
+  if (refused_starts_ > 0 && !clock.is_wrong()) confirmation = node::ClockWord::given;
+  if (confirmation == node::ClockWord::given) ++vouches_;
+  return process_.start(*plan_.policy, now(), confirmation);
 }
 
 Status NodeHost::stop() {
@@ -178,14 +178,14 @@ bool NodeHost::maintain(std::size_t slices, int log_pages, ProcessId which) {
 void NodeHost::change_policy(const node::PolicyFiles& policy) {
   plan_.policy = &policy;
   if (!is_up()) return;
-  const Status taken = core().reload(policy, now());
+  const Status result = core().reload(policy, now());
   if (disk.is_down()) {
     crash(cut_);
     return;
   }
   world_.trace.say(world_.queue.now(), plan_.name, [&] {
-    return taken ? std::string("takes its policy in other words")
-                 : "keeps its policy: " + taken.error().message;
+    return result ? std::string("takes its policy in other words")
+                 : "keeps its policy: " + result.error().message;
   });
 }
 
@@ -242,12 +242,12 @@ void NodeHost::crash_here(Cut cut) {
 
 void NodeHost::pause(Time time) {
   if (!is_up()) return;
-  const Time begun = std::max(paused_until_, world_.queue.now());
+  const Time start_time = std::max(paused_until_, world_.queue.now());
   const Time until = world_.queue.now() + time;
-  if (until <= begun) return;  // within a longer pause
+  if (until <= start_time) return;  // within a longer pause
   paused_until_ = until;
   const std::uint64_t generation = generation_;
-  world_.queue.at(until, [this, generation, stood_still = until - begun] {
+  world_.queue.at(until, [this, generation, stood_still = until - start_time] {
     if (generation != generation_) return;
     clock.pause(stood_still);
     serve();
@@ -295,10 +295,10 @@ void NodeHost::received(ConnectionId connection, ByteView bytes) {
   serve();
 }
 
-void NodeHost::call(node::Asked asked, Answered answered) {
+void NodeHost::call(node::Asked incoming, Answered answered) {
   if (!is_up()) return answered(std::nullopt);
   calls_.emplace(++last_call_, std::move(answered));
-  inbox_.push_back({0, last_call_, std::move(asked)});
+  inbox_.push_back({0, last_call_, std::move(incoming)});
   serve();
 }
 
@@ -308,8 +308,8 @@ void NodeHost::serve() {
       replicas_ != nullptr ? replicas_->process_of(inbox_.front().asked.client) : no_process;
   std::size_t waiting = inbox_.size();
   if (replicas_ != nullptr) {
-    const auto is_for_another = [&](const Waiting& one) {
-      return replicas_->process_of(one.asked.client) != chosen;
+    const auto is_for_another = [&](const Waiting& queued) {
+      return replicas_->process_of(queued.asked.client) != chosen;
     };
     waiting =
         static_cast<std::size_t>(std::ranges::find_if(inbox_, is_for_another) - inbox_.begin());
@@ -319,8 +319,8 @@ void NodeHost::serve() {
   std::vector<std::optional<node::Answer>> answers;
   std::vector<std::string> alarms;
   const auto handle = [&](NodeProcess& process, ProcessId id, const node::Now& now) {
-    const std::size_t most = QUORATE_SOMETIMES("batch of one") ? 1 : batch_limit;
-    for (; waiting > 0 && batch.size() < most; --waiting, inbox_.pop_front()) {
+    const std::size_t max_count = QUORATE_SOMETIMES("batch of one") ? 1 : batch_limit;
+    for (; waiting > 0 && batch.size() < max_count; --waiting, inbox_.pop_front()) {
       if (const auto job = process.core().job_before(inbox_.front().asked.ask)) {
         ask_again_after(*job, inbox_.front(), id);
       } else {
@@ -346,9 +346,9 @@ void NodeHost::serve() {
   for (const std::string& alarm : alarms)
     world_.trace.say(world_.queue.now(), plan_.name, [&] { return alarm; });
   is_busy_ = true;
-  const Time taken = plan_.compute * batch.size() + disk.take_latency() + token.take_latency();
-  busy_until_ = world_.queue.now() + taken;
-  world_.queue.in(taken, [this, generation = generation_, served_by, batch = std::move(batch),
+  const Time elapsed = plan_.compute * batch.size() + disk.take_latency() + token.take_latency();
+  busy_until_ = world_.queue.now() + elapsed;
+  world_.queue.in(elapsed, [this, generation = generation_, served_by, batch = std::move(batch),
                           answers = std::move(answers)]() mutable {
     if (generation != generation_) return;
     is_busy_ = false;
@@ -358,10 +358,10 @@ void NodeHost::serve() {
 }
 
 // The core gets the result only after as long as some batches take, and serves others meanwhile.
-void NodeHost::ask_again_after(const node::BackgroundJob& job, const Waiting& asked, ProcessId at) {
+void NodeHost::ask_again_after(const node::BackgroundJob& job, const Waiting& waiting, ProcessId at) {
   constexpr Time batches = 8;
   world_.queue.in(plan_.compute * batches,
-                  [this, generation = generation_, finish = job(), asked, at] {
+                  [this, generation = generation_, finish = job(), waiting, at] {
                     if (generation != generation_) return;
                     bool is_finished = false;
                     run(at, [&](NodeProcess&, ProcessId, const node::Now&) {
@@ -370,7 +370,7 @@ void NodeHost::ask_again_after(const node::BackgroundJob& job, const Waiting& as
                     });
                     // A paused process finds the result when it wakes. Without it, the core would postpone the request for ever.
                     if (!is_finished) finish();
-                    inbox_.push_back(asked);
+                    inbox_.push_back(waiting);
                     serve();
                   });
 }
@@ -385,22 +385,22 @@ void NodeHost::finish_batch(const std::vector<Waiting>& batch,
   if (generation == generation_) maintain(1 + batch.size() / asks_of_slice, usual_log_pages, at);
 }
 
-void NodeHost::leave(const Waiting& asked, node::Answer answer) {
-  world_.witness.leaves(*this, asked.asked, answer);
+void NodeHost::leave(const Waiting& waiting, node::Answer answer) {
+  world_.witness.leaves(*this, waiting.asked, answer);
   std::optional<Time> held = 0;
   if (behaviour_ != nullptr &&
-      (asked.connection != 0 || (lies_to_calls && is_signing(asked.asked.ask))))
-    held = behaviour_->leaving(*this, asked.asked, answer);
+      (waiting.connection != 0 || (lies_to_calls && is_signing(waiting.asked.ask))))
+    held = behaviour_->leaving(*this, waiting.asked, answer);
   if (!held) return;
-  if (*held == 0) return hand_out(asked, answer);
-  world_.queue.in(*held, [this, generation = generation_, asked, answer] {
-    if (generation == generation_) hand_out(asked, answer);
+  if (*held == 0) return hand_out(waiting, answer);
+  world_.queue.in(*held, [this, generation = generation_, waiting, answer] {
+    if (generation == generation_) hand_out(waiting, answer);
   });
 }
 
-void NodeHost::hand_out(const Waiting& asked, const node::Answer& answer) {
-  if (asked.connection != 0) return reply(asked.connection, asked.id, node::encode(answer));
-  const auto open = calls_.extract(asked.id);
+void NodeHost::hand_out(const Waiting& waiting, const node::Answer& answer) {
+  if (waiting.connection != 0) return reply(waiting.connection, waiting.id, node::encode(answer));
+  const auto open = calls_.extract(waiting.id);
   if (!open.empty()) open.mapped()(answer);
 }
 

@@ -75,7 +75,7 @@ class NodeHost final : public Listener, public End {
   NodeHost& operator=(const NodeHost&) = delete;
 
   // Now; tried again until it works.
-  void start(node::ClockWord word = node::ClockWord::none);
+  void start(node::ClockWord confirmation = node::ClockWord::none);
   // As at SIGTERM. It stays down until start().
   Status stop();
   // The process dies: killed (Cut::keep), or with the machine's power. Starts again by itself
@@ -138,7 +138,7 @@ class NodeHost final : public Listener, public End {
   // An ask that needs no frame. It shares a batch with the others. `answered` is called at most once,
   // with nothing if the node is down or goes down. The adversary falsifies only signing here.
   using Answered = std::function<void(std::optional<node::Answer>)>;
-  void call(node::Asked asked, Answered answered);
+  void call(node::Asked incoming, Answered answered);
   // Has this process do it, or any with `no_process`. Returns which did. Returns `no_process` if that
   // one is gone or stands still, or if it died meanwhile.
   ProcessId run(ProcessId which, const Work& work);
@@ -161,7 +161,7 @@ class NodeHost final : public Listener, public End {
   End* accept(ConnectionId connection, const ed25519::Point& client) override;
   void opened(ConnectionId /*connection*/) override {}
   void received(ConnectionId connection, ByteView bytes) override;
-  void closed(ConnectionId connection, const std::string& why) override;
+  void closed(ConnectionId connection, const std::string& reason) override;
 
  private:
   struct Guest {
@@ -175,13 +175,13 @@ class NodeHost final : public Listener, public End {
     node::Asked asked;
   };
   NodeProcess& process() { return replicas_ == nullptr ? process_ : *replicas_->idle(); }
-  Status start_core(node::ClockWord word);
+  Status start_core(node::ClockWord confirmation);
   void drop_asks();
-  void ask_again_after(const node::BackgroundJob& job, const Waiting& asked, ProcessId at);
+  void ask_again_after(const node::BackgroundJob& job, const Waiting& waiting, ProcessId at);
   void finish_batch(const std::vector<Waiting>& batch,
                     std::vector<std::optional<node::Answer>> answers, ProcessId at);
-  void hand_out(const Waiting& asked, const node::Answer& answer);
-  void leave(const Waiting& asked, node::Answer answer);
+  void hand_out(const Waiting& waiting, const node::Answer& answer);
+  void leave(const Waiting& waiting, node::Answer answer);
   void reply(ConnectionId connection, std::uint64_t id, wire::v1::Answer message);
   void refuse(ConnectionId connection, std::uint64_t id, const Error& error);
   void try_again(Time delay);

@@ -21,13 +21,13 @@ Status NodeProcess::open(std::unique_ptr<store::Database> database) {
   return Done{};
 }
 
-Status NodeProcess::start(node::PolicyFiles policy, const node::Now& now, node::ClockWord word) {
+Status NodeProcess::start(node::PolicyFiles policy, const node::Now& now, node::ClockWord confirmation) {
   if (!store_) QUORATE_CHECK(open());
   const node::Parts parts{
       machine_.config,   machine_.identity, machine_.cosigner,     *store_,
       *custody_,         machine_.entropy,  custody::in_one_piece, machine_.list_limits,
       machine_.segments, machine_.replica};
-  QUORATE_TRY(core_, node::Core::start(parts, std::move(policy), now, word));
+  QUORATE_TRY(core_, node::Core::start(parts, std::move(policy), now, confirmation));
   return Done{};
 }
 
@@ -43,10 +43,10 @@ void NodeProcess::kill() {
   store_.reset();
 }
 
-std::optional<node::Answer> NodeProcess::ask(const ed25519::Point& client, node::Ask what,
+std::optional<node::Answer> NodeProcess::ask(const ed25519::Point& client, node::Ask rpc,
                                              const node::Now& now) {
-  const node::Asked asked{client, std::move(what)};
-  return core_->handle(std::span(&asked, 1), now).front();
+  const node::Asked incoming{client, std::move(rpc)};
+  return core_->handle(std::span(&incoming, 1), now).front();
 }
 
 namespace {
@@ -57,8 +57,8 @@ Disk::Snapshot make_new_database() {
   {
     const auto opened = store::Store::open("/node.db", disk);
     QUORATE_INVARIANT(opened.has_value());
-    const Status made = node::trust::Rows((*opened)->database()).create_tables();
-    QUORATE_INVARIANT(made.has_value());
+    const Status result = node::trust::Rows((*opened)->database()).create_tables();
+    QUORATE_INVARIANT(result.has_value());
   }
   const Status synced = disk.sync_folder();
   QUORATE_INVARIANT(synced.has_value());
@@ -72,8 +72,8 @@ const Disk::Snapshot* disk_with_new_database() {
   if (QUORATE_PLANTED(unchecked_journal_mode)) return nullptr;
   if (QUORATE_PLANTED(synchronous_normal)) return nullptr;
   if (QUORATE_PLANTED(late_commit)) return nullptr;
-  static const Disk::Snapshot made = make_new_database();
-  return &made;
+  static const Disk::Snapshot snapshot = make_new_database();
+  return &snapshot;
 }
 
 }  // namespace quorate::sim

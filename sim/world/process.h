@@ -42,7 +42,7 @@ class NodeProcess {
   Status open(std::unique_ptr<store::Database> database);
   // Opens what is not open. Where it fails, what was opened stays so until kill().
   Status start(node::PolicyFiles policy, const node::Now& now,
-               node::ClockWord word = node::ClockWord::none);
+               node::ClockWord confirmation = node::ClockWord::none);
   // The core ends as it does at SIGTERM; store and custody stay open.
   Status stop(const node::Now& now);
   void kill();
@@ -50,7 +50,7 @@ class NodeProcess {
   bool is_up() const { return core_ != nullptr; }
   // Nothing: it waits for a provider's keys, or is a look that ends in
   // core().take_validation_actions().
-  std::optional<node::Answer> ask(const ed25519::Point& client, node::Ask what,
+  std::optional<node::Answer> ask(const ed25519::Point& client, node::Ask rpc,
                                   const node::Now& now);
 
   const Machine& machine() const { return machine_; }

@@ -164,8 +164,8 @@ Trace::Trace(Reader reader, Watcher watcher)
   crypto_generichash_init(&state_, nullptr, 0, 32);
 }
 
-void Trace::event(Time time, std::string_view host, std::string_view what, ByteView data) {
-  if (watcher_) watcher_(time, host, what, data);
+void Trace::event(Time time, std::string_view host, std::string_view event_name, ByteView data) {
+  if (watcher_) watcher_(time, host, event_name, data);
   std::array<std::uint8_t, 8> when{};
   for (std::size_t i = 0; i < 8; ++i) when[i] = static_cast<std::uint8_t>(time >> (8 * i));
   const auto update = [this](ByteView bytes) {
@@ -175,7 +175,7 @@ void Trace::event(Time time, std::string_view host, std::string_view what, ByteV
   };
   update(when);
   update(bytes_of(host));
-  update(bytes_of(what));
+  update(bytes_of(event_name));
   update(data);
 }
 

@@ -151,16 +151,16 @@ class Trace {
 
   // Called for each event, where anybody wants to compare runs event by event.
   using Watcher =
-      std::function<void(Time time, std::string_view host, std::string_view what, ByteView data)>;
+      std::function<void(Time time, std::string_view host, std::string_view event_name, ByteView data)>;
 
   explicit Trace(Reader reader = {}, Watcher watcher = {});
 
   // An event and what it hung on. `data` is hashed, and never shown.
-  void event(Time time, std::string_view host, std::string_view what, ByteView data = {});
+  void event(Time time, std::string_view host, std::string_view event_name, ByteView data = {});
   // A remark for people, which is not hashed. Costs nothing where nobody reads: pass a lambda.
   template <typename Words>
-  void say(Time time, std::string_view host, Words&& words) {
-    if (reader_) reader_(time, host, words());
+  void say(Time time, std::string_view host, Words&& make_text) {
+    if (reader_) reader_(time, host, make_text());
   }
   bool is_read() const { return static_cast<bool>(reader_); }
 

@@ -90,7 +90,7 @@ ceremony_leader::Plan Setting::propose(const std::string& root, const std::strin
 }
 
 statement::Statement Setting::file(const ceremony::EpochRecord& root, std::uint64_t now_s) {
-  statement::Statement asked{statement::Kind::file,
+  statement::Statement statement{statement::Kind::file,
                              root.root_id(),
                              root.root,
                              "",
@@ -98,8 +98,8 @@ statement::Statement Setting::file(const ceremony::EpochRecord& root, std::uint6
                              now_s - 60,
                              now_s + statement_life_s,
                              statement::File{"file", {}, 5, "hello.txt"}};
-  entropy_.fill(asked.nonce);
-  return asked;
+  entropy_.fill(statement.nonce);
+  return statement;
 }
 
 statement::Statement Setting::certificate(const ceremony::EpochRecord& root, std::uint64_t now_s,
@@ -113,30 +113,30 @@ statement::Statement Setting::certificate(const ceremony::EpochRecord& root, std
       now_s + 8ULL * 3600,
       {},
       {}};
-  statement::Statement asked{
+  statement::Statement statement{
       statement::Kind::ssh_user, root.root_id(), root.root, "", {}, now_s - 60,
       now_s + statement_life_s,  certificate};
-  entropy_.fill(asked.nonce);
-  return asked;
+  entropy_.fill(statement.nonce);
+  return statement;
 }
 
 Request Setting::request(std::uint64_t number, const ceremony::EpochRecord& root,
-                         const statement::Statement& asked, const Person& requester,
+                         const statement::Statement& to_sign, const Person& requester,
                          std::size_t approvers, std::uint64_t now_s) {
-  const Bytes statement = statement::encode(asked);
+  const Bytes statement = statement::encode(to_sign);
   request::Request request{statement, {}};
   QUORATE_INVARIANT(request::add(
       request, {request::requester, requester.sshsig(request::requester_namespace, statement)}));
   for (std::size_t i = 0; i < approvers; ++i) {
     const auto approval =
-        request::encode(request::Approval{statement::request_id(statement), asked.root_id, now_s,
+        request::encode(request::Approval{statement::request_id(statement), to_sign.root_id, now_s,
                                           now_s + 3600, request::shown_hash("shown")});
     Bytes data(approval.begin(), approval.end());
     append(data, approver(i).sshsig(request::approval_namespace, approval));
     QUORATE_INVARIANT(request::add(request, {request::approval, data}));
   }
 
-  const auto to_be_signed = statement::to_be_signed(asked, root.public_key(), root.terms);
+  const auto to_be_signed = statement::to_be_signed(to_sign, root.public_key(), root.terms);
   QUORATE_INVARIANT(to_be_signed.has_value());
   return {number, root, statement, request::encode(request), *to_be_signed};
 }
@@ -144,11 +144,11 @@ Request Setting::request(std::uint64_t number, const ceremony::EpochRecord& root
 Request Setting::request_like(std::uint64_t number, const Request& like, const Person& requester,
                               std::uint64_t now_s) {
   const std::uint8_t first = statement::request_id(like.statement).front();
-  statement::Statement asked = file(like.root, now_s);
-  while (statement::request_id(statement::encode(asked)).front() != first) {
-    entropy_.fill(asked.nonce);
+  statement::Statement statement = file(like.root, now_s);
+  while (statement::request_id(statement::encode(statement)).front() != first) {
+    entropy_.fill(statement.nonce);
   }
-  return request(number, like.root, asked, requester, 0, now_s);
+  return request(number, like.root, statement, requester, 0, now_s);
 }
 
 bool Setting::has_files(std::string_view root) {
@@ -156,21 +156,21 @@ bool Setting::has_files(std::string_view root) {
 }
 
 Request Setting::with_approvals_of(std::uint64_t number, const ceremony::EpochRecord& root,
-                                   const statement::Statement& asked, const Person& requester,
+                                   const statement::Statement& statement, const Person& requester,
                                    const Request& other) {
-  Request made = request(number, root, asked, requester, 0, 0);
-  Result<request::Request> own = request::decode(made.bytes);
-  const Result<request::Request> theirs = request::decode(other.bytes);
-  QUORATE_INVARIANT(own && theirs);
-  for (const request::Evidence& evidence : theirs->evidence) {
+  Request new_request = request(number, root, statement, requester, 0, 0);
+  Result<request::Request> own = request::decode(new_request.bytes);
+  const Result<request::Request> decoded = request::decode(other.bytes);
+  QUORATE_INVARIANT(own && decoded);
+  for (const request::Evidence& evidence : decoded->evidence) {
     if (evidence.type == request::approval) QUORATE_INVARIANT(request::add(*own, evidence));
   }
-  made.bytes = request::encode(*own);
-  return made;
+  new_request.bytes = request::encode(*own);
+  return new_request;
 }
 
-std::string person_table(const Listed& who) {
-  return "[[person]]\nname = \"" + who.name + "\"\nkeys = " + quoted(who.keys) + "\n";
+std::string person_table(const Listed& person) {
+  return "[[person]]\nname = \"" + person.name + "\"\nkeys = " + quoted(person.keys) + "\n";
 }
 
 std::string group_table(const std::string& name, const std::vector<std::string>& members) {
@@ -200,7 +200,7 @@ std::string text(const NodeToml& file) {
 
 std::string text(const PolicyToml& file) {
   std::string toml = "version = 1\n";
-  for (const Listed& who : file.people) toml += person_table(who);
+  for (const Listed& person : file.people) toml += person_table(person);
   for (const std::string& root : file.plain_roots) {
     toml += "[[profile]]\nname = \"plain-" + root + "\"\nroot = \"" + root + R"("
 statement = "file"

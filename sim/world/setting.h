@@ -61,11 +61,11 @@ class Setting {
                                    const std::string& principal = "alice");
   // Signed by the requester, and by `approvers` of those who may approve.
   Request request(std::uint64_t number, const ceremony::EpochRecord& root,
-                  const statement::Statement& asked, const Person& requester, std::size_t approvers,
+                  const statement::Statement& statement, const Person& requester, std::size_t approvers,
                   std::uint64_t now_s);
   // The same, with another request's approvals in place of its own.
   Request with_approvals_of(std::uint64_t number, const ceremony::EpochRecord& root,
-                            const statement::Statement& asked, const Person& requester,
+                            const statement::Statement& statement, const Person& requester,
                             const Request& other);
 
   // Without an approval, and with an id that begins with the same byte as the other's.
@@ -108,7 +108,7 @@ std::string text(const NodeToml& file);
 // Tables, for the end of such a file and of a policy.
 std::string client_table(const std::string& name, const ed25519::Point& identity,
                          const std::vector<std::string>& roles = {"operator", "auditor"});
-std::string person_table(const Listed& who);
+std::string person_table(const Listed& person);
 std::string group_table(const std::string& name, const std::vector<std::string>& members);
 // `groups` are in quotes, and `rest` is TOML.
 std::string profile_table(const std::string& name, const std::string& root, const char* kind,

@@ -95,9 +95,9 @@ std::uint64_t Stream::exponential(std::uint64_t mean) {
 
 std::uint64_t Stream::log_uniform(std::uint64_t from, std::uint64_t to) {
   QUORATE_INVARIANT(from > 0 && from <= to);
-  const auto least = static_cast<std::uint64_t>(std::bit_width(from));
-  const auto most = static_cast<std::uint64_t>(std::bit_width(to));
-  const std::uint64_t width = between(least, most);
+  const auto min_bits = static_cast<std::uint64_t>(std::bit_width(from));
+  const auto max_bits = static_cast<std::uint64_t>(std::bit_width(to));
+  const std::uint64_t width = between(min_bits, max_bits);
   const std::uint64_t low = std::max(from, std::uint64_t{1} << (width - 1));
   const std::uint64_t high =
       std::min(to, width == 64 ? ~std::uint64_t{0} : (std::uint64_t{1} << width) - 1);

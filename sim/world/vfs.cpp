@@ -114,10 +114,10 @@ int SqliteFile::read(sqlite3_file* base, void* out, int size, sqlite3_int64 offs
   if (file.is_dead()) return SQLITE_IOERR_READ;
   const std::span<std::uint8_t> bytes(static_cast<std::uint8_t*>(out),
                                       static_cast<std::size_t>(size));
-  const std::optional<std::size_t> there =
+  const std::optional<std::size_t> bytes_read =
       file.disk_.read_at(file.inode_, static_cast<std::uint64_t>(offset), bytes);
-  if (!there) return SQLITE_IOERR_READ;
-  return *there < bytes.size() ? SQLITE_IOERR_SHORT_READ : SQLITE_OK;
+  if (!bytes_read) return SQLITE_IOERR_READ;
+  return *bytes_read < bytes.size() ? SQLITE_IOERR_SHORT_READ : SQLITE_OK;
 }
 
 int SqliteFile::write(sqlite3_file* base, const void* data, int size, sqlite3_int64 offset) {
@@ -215,21 +215,21 @@ int SqliteFile::characteristics(sqlite3_file* base) {
 // beginning has a write-ahead log. Others are answered `delete`, silently.
 const sqlite3_io_methods* SqliteFile::methods() {
   static const sqlite3_io_methods all = [] {
-    sqlite3_io_methods made{};
-    made.iVersion = 1;
-    made.xClose = close;
-    made.xRead = read;
-    made.xWrite = write;
-    made.xTruncate = truncate;
-    made.xSync = sync;
-    made.xFileSize = tell_size;
-    made.xLock = lock;
-    made.xUnlock = unlock;
-    made.xCheckReservedLock = check_reserved;
-    made.xFileControl = control;
-    made.xSectorSize = [](sqlite3_file*) { return sector_size; };
-    made.xDeviceCharacteristics = characteristics;
-    return made;
+    sqlite3_io_methods methods{};
+    methods.iVersion = 1;
+    methods.xClose = close;
+    methods.xRead = read;
+    methods.xWrite = write;
+    methods.xTruncate = truncate;
+    methods.xSync = sync;
+    methods.xFileSize = tell_size;
+    methods.xLock = lock;
+    methods.xUnlock = unlock;
+    methods.xCheckReservedLock = check_reserved;
+    methods.xFileControl = control;
+    methods.xSectorSize = [](sqlite3_file*) { return sector_size; };
+    methods.xDeviceCharacteristics = characteristics;
+    return methods;
   }();
   return &all;
 }
@@ -258,24 +258,24 @@ int SqliteFile::access(sqlite3_vfs* vfs, const char* name, int flags, int* out) 
 namespace {
 
 sqlite3_vfs file_system(const char* name, Disk* disk) {
-  sqlite3_vfs made{};
-  made.iVersion = 2;
-  made.szOsFile = sizeof(SqliteFile);
-  made.mxPathname = longest_name;
-  made.zName = name;
-  made.pAppData = disk;
-  made.xOpen = SqliteFile::open;
-  made.xDelete = SqliteFile::unlink;
-  made.xAccess = SqliteFile::access;
-  made.xFullPathname = full_name;
-  made.xRandomness = [](sqlite3_vfs*, int, char*) { return 0; };
-  made.xSleep = [](sqlite3_vfs*, int microseconds) { return microseconds; };
-  made.xCurrentTimeInt64 = [](sqlite3_vfs*, sqlite3_int64* out) {
+  sqlite3_vfs vfs{};
+  vfs.iVersion = 2;
+  vfs.szOsFile = sizeof(SqliteFile);
+  vfs.mxPathname = longest_name;
+  vfs.zName = name;
+  vfs.pAppData = disk;
+  vfs.xOpen = SqliteFile::open;
+  vfs.xDelete = SqliteFile::unlink;
+  vfs.xAccess = SqliteFile::access;
+  vfs.xFullPathname = full_name;
+  vfs.xRandomness = [](sqlite3_vfs*, int, char*) { return 0; };
+  vfs.xSleep = [](sqlite3_vfs*, int microseconds) { return microseconds; };
+  vfs.xCurrentTimeInt64 = [](sqlite3_vfs*, sqlite3_int64* out) {
     *out = always_ms;
     return SQLITE_OK;
   };
-  made.xGetLastError = [](sqlite3_vfs*, int, char*) { return 0; };
-  return made;
+  vfs.xGetLastError = [](sqlite3_vfs*, int, char*) { return 0; };
+  return vfs;
 }
 
 // The process's default file system, which holds no file: from it SQLite's random numbers come.

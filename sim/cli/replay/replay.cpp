@@ -33,9 +33,9 @@ using ed25519::Scalar;
 // The two kinds of recordings.
 
 // Both fill in the report as far as they come; an error is what keeps them from going on.
-Status replay_client(recording::Reader& reader, const LinePrinter& tell, Report& report);
+Status replay_client(recording::Reader& reader, const LinePrinter& print_line, Report& report);
 Status replay_node(recording::Reader& reader, const std::filesystem::path& folder,
-                   const LinePrinter& tell, Report& report);
+                   const LinePrinter& print_line, Report& report);
 
 // What takes the place of a node's secrets, none of which is in a recording.
 
@@ -64,13 +64,13 @@ Result<store::RootRow> stand_in_root(ByteView record, const ed25519::Point& reco
                                      Entropy& entropy);
 
 Result<Report> replay(ByteView recording, const std::filesystem::path& folder,
-                      const LinePrinter& tell) {
+                      const LinePrinter& print_line) {
   QUORATE_TRY(recording::Reader reader, recording::Reader::open(recording));
   Report report;
   report.core = reader.core();
   const Status ended = reader.core() == recording::Core::coordinator
-                           ? replay_client(reader, tell, report)
-                           : replay_node(reader, folder, tell, report);
+                           ? replay_client(reader, print_line, report)
+                           : replay_node(reader, folder, print_line, report);
   if (!ended && ended.error().code == Code::io) {
     Error error = ended.error();
     return Unexpected(std::move(error));
@@ -129,18 +129,18 @@ Result<Entry> next_of(recording::Reader& reader, ClientEntry kind) {
 }
 
 // The first difference counts.
-void differs(Report& report, std::size_t entry, std::string what) {
-  if (!report.difference) report.difference = Difference{entry, std::move(what)};
+void differs(Report& report, std::size_t entry, std::string description) {
+  if (!report.difference) report.difference = Difference{entry, std::move(description)};
 }
 
 // One coordinator. Returns the task of the next, where the request went on in another epoch.
 Result<std::optional<Entry>> replay_task(const Entry& first, recording::Reader& reader,
-                                         const LinePrinter& tell, Report& report) {
+                                         const LinePrinter& print_line, Report& report) {
   QUORATE_TRY(recording::RecordedTask recorded, recording::decode_task(first.body));
   const coordinator::Task& task = recorded.task;
   QUORATE_TRY(coordinator::AnyCoordinator coordinator,
               coordinator::AnyCoordinator::make(task, recorded.latencies));
-  tell("a request to root " + task.record.root + ", any " +
+  print_line("a request to root " + task.record.root + ", any " +
        std::to_string(task.record.members.threshold) + " of " +
        std::to_string(task.record.members.members.size()));
   Order order;
@@ -154,10 +154,10 @@ Result<std::optional<Entry>> replay_task(const Entry& first, recording::Reader& 
     QUORATE_CHECK(order.check(*entry, event));
     const auto actions = coordinator.handle(entry->time_ms, event);
     const std::string at = format_time(entry->time_ms, first.time_ms);
-    const std::string words = recording::formatted(task, event);
-    tell((at + "  ").append(words));
+    const std::string text = recording::formatted(task, event);
+    print_line((at + "  ").append(text));
     for (const coordinator::Action& action : actions) {
-      tell("               " + recording::formatted(task, action));
+      print_line("               " + recording::formatted(task, action));
     }
     QUORATE_TRY(const std::optional<Entry> then, reader.next());
     if (!then) return std::nullopt;  // killed between the two
@@ -166,8 +166,8 @@ Result<std::optional<Entry>> replay_task(const Entry& first, recording::Reader& 
     }
     ++report.compared;
     if (then->body == recording::encode(actions)) continue;
-    tell("               THEN IT DID SOMETHING ELSE");
-    differs(report, reader.count(), "the coordinator does something else when " + words);
+    print_line("               THEN IT DID SOMETHING ELSE");
+    differs(report, reader.count(), "the coordinator does something else when " + text);
   }
 }
 
@@ -252,10 +252,10 @@ bool is_same(const AnswerLine& then, const AnswerLine& now) {
 
 class NodeReplay {
  public:
-  NodeReplay(recording::Begin begin, const std::filesystem::path& folder, const LinePrinter& tell,
+  NodeReplay(recording::Begin begin, const std::filesystem::path& folder, const LinePrinter& print_line,
              Report& report)
       : begin_(std::move(begin)),
-        tell_(tell),
+        tell_(print_line),
         report_(report),
         entropy_(1, "replay/entropy"),
         identity_(ed25519::SigningKey::draw(entropy_)),
@@ -284,13 +284,13 @@ class NodeReplay {
   Status roots(const Entry& entry);
   Status asks(const Entry& entry, recording::Reader& reader);
   Result<std::optional<node::Ask>> playable(ByteView bytes);
-  void compare(std::size_t entry, const std::string& who, const AnswerLine& then,
+  void compare(std::size_t entry, const std::string& actor, const AnswerLine& then,
                const AnswerLine& now);
   std::string_view why_not_judged(const node::Ask& ask, const AnswerLine& then,
                                   const AnswerLine& now, bool follows_a_step);
   void learn(const AnswerLine& then, const AnswerLine& now);
-  void say(const std::string& what) const {
-    tell_(format_time(latest_.wall_ms, begin_.now.wall_ms) + "  " + what);
+  void say(const std::string& message) const {
+    tell_(format_time(latest_.wall_ms, begin_.now.wall_ms) + "  " + message);
   }
 
   recording::Begin begin_;
@@ -381,9 +381,9 @@ Status NodeReplay::reload(const Entry& entry) {
 Status NodeReplay::fetched(const Entry& entry) {
   QUORATE_TRY(const recording::FetchedDocuments fetched, recording::decode_fetched(entry.body));
   QUORATE_CHECK(check_time(fetched.now));
-  const Status taken = process_.core().fetched(fetched.ticket, fetched.answer, fetched.now);
+  const Status result = process_.core().fetched(fetched.ticket, fetched.answer, fetched.now);
   say("a provider answered: " +
-      (taken ? std::string("its keys") : printable(taken.error().message)));
+      (result ? std::string("its keys") : printable(result.error().message)));
   return Done{};
 }
 
@@ -458,14 +458,14 @@ Status NodeReplay::asks(const Entry& entry, recording::Reader& reader) {
   }
   for (std::size_t k = 0; k < indexes.size(); ++k) {
     const AnswerLine now = recording::line_of(answers[k]);
-    const std::string who = to_hex(played[k].client.bytes()).substr(0, 8);
+    const std::string actor = to_hex(played[k].client.bytes()).substr(0, 8);
     learn(then[indexes[k]], now);
     const std::string_view unknown =
         why_not_judged(played[k].ask, then[indexes[k]], now, indexes[k] > first_skipped);
     if (unknown.empty()) {
-      compare(reader.count(), who, then[indexes[k]], now);
+      compare(reader.count(), actor, then[indexes[k]], now);
     } else {
-      say(who + "  " + formatted(then[indexes[k]]) + "   not judged: " + std::string(unknown));
+      say(actor + "  " + formatted(then[indexes[k]]) + "   not judged: " + std::string(unknown));
     }
   }
   return Done{};
@@ -509,24 +509,24 @@ void NodeReplay::learn(const AnswerLine& then, const AnswerLine& now) {
     pairs_.insert_or_assign(then.fresh[i].hiding.bytes(), frost::encoded(now.fresh[i]));
 }
 
-void NodeReplay::compare(std::size_t entry, const std::string& who, const AnswerLine& then,
+void NodeReplay::compare(std::size_t entry, const std::string& actor, const AnswerLine& then,
                          const AnswerLine& now) {
   ++report_.compared;
-  const std::string line = who + "  " + formatted(then);
+  const std::string line = actor + "  " + formatted(then);
   if (is_same(then, now)) {
     say(line);
     return;
   }
   say(line + "   BUT NOW " + formatted(now));
   differs(report_, entry,
-          "client " + who + ": then " + formatted(then) + "; now " + formatted(now));
+          "client " + actor + ": then " + formatted(then) + "; now " + formatted(now));
 }
 
 // The verification share of place i is the sum over k of i^k A_k. With A_0 and all others kept, A_1
 // is what is missing to `share`.
-Result<Point> fitting_coefficient(const EpochRecord& record, frost::Identifier place,
+Result<Point> fitting_coefficient(const EpochRecord& record, frost::Identifier identifier,
                                   const Point& share) {
-  const Scalar i = Scalar::of(place.number());
+  const Scalar i = Scalar::of(identifier.number());
   const Scalar minus = Scalar() - i.inverted();
   ed25519::PublicSum sum;
   sum.add_product(i.inverted(), share).add_product(minus, record.commitments().front());
@@ -549,31 +549,31 @@ Result<store::RootRow> stand_in_rsa_root(EpochRecord record, frost::Identifier h
           .power(rsa::Integer(sharing.base), rsa::Integer(share))
           .bytes();
   const custody::KeyId key = custody::key_of_ceremony(custody::KeyKind::share, record.transcript);
-  const custody::BlobContext place = custody::rsa_share_context(
+  const custody::BlobContext context = custody::rsa_share_context(
       {record.root_id(), frost::Epoch{record.members.epoch}, holder, sharing, key, {}});
-  QUORATE_TRY(Bytes sealed, custody::seal_blob(token, place, share, entropy));
+  QUORATE_TRY(Bytes sealed, custody::seal_blob(token, context, share, entropy));
   return store::RootRow{record.root, record.root_id(), record.transcript, ceremony::encode(record),
                         store::SealedShare{key.id, std::move(sealed)}};
 }
 
 }  // namespace
 
-Status replay_client(recording::Reader& reader, const LinePrinter& tell, Report& report) {
+Status replay_client(recording::Reader& reader, const LinePrinter& print_line, Report& report) {
   QUORATE_TRY(std::optional<Entry> task, next_of(reader, ClientEntry::task));
   while (task) {
-    QUORATE_TRY(task, replay_task(*task, reader, tell, report));
+    QUORATE_TRY(task, replay_task(*task, reader, print_line, report));
   }
   return Done{};
 }
 
 Status replay_node(recording::Reader& reader, const std::filesystem::path& folder,
-                   const LinePrinter& tell, Report& report) {
+                   const LinePrinter& print_line, Report& report) {
   QUORATE_TRY(const std::optional<Entry> first, reader.next());
   if (!first || first->kind != static_cast<std::uint8_t>(NodeEntry::begin)) {
     return fail(Code::malformed, "the recording does not begin with the node's start");
   }
   QUORATE_TRY(recording::Begin begin, recording::decode_begin(first->body));
-  NodeReplay replay(std::move(begin), folder, tell, report);
+  NodeReplay replay(std::move(begin), folder, print_line, report);
   QUORATE_CHECK(replay.start());
   while (true) {
     QUORATE_TRY(const std::optional<Entry> entry, reader.next());

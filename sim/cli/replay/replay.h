@@ -47,6 +47,6 @@ using LinePrinter = std::function<void(const std::string& line)>;
 // `folder` is empty and takes a node's databases; the caller removes it. Fails with `malformed`
 // where there is no recording at all, and `io`.
 Result<Report> replay(ByteView recording, const std::filesystem::path& folder,
-                      const LinePrinter& tell);
+                      const LinePrinter& print_line);
 
 }  // namespace quorate::sim::replay

@@ -109,9 +109,9 @@ bool Chaos::happen_to_node(const Fault& fault, NodeHost& node) {
 // Between two busy moments: a limit that counts by this clock would not forget the first.
 void Chaos::set_back(const Fault& fault) {
   constexpr Time next_moment = 75 * second;
-  const auto in = [this](Time time, std::function<void()> what) {
-    world_.queue.in(time, [this, what = std::move(what)] {
-      if (!is_healed_) what();
+  const auto in = [this](Time time, std::function<void()> action) {
+    world_.queue.in(time, [this, action = std::move(action)] {
+      if (!is_healed_) action();
     });
   };
   // Often all have their time from one machine.

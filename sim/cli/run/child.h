@@ -13,9 +13,9 @@
 namespace quorate::sim {
 
 // A process that died is a result with one violation, of the property "crash". Nothing where the
-// run had not ended after `most`.
+// run had not ended after `timeout`.
 std::optional<RunResult> run_in_child(const RunPlan& plan, plant::Bug bug,
-                                      std::chrono::milliseconds most,
+                                      std::chrono::milliseconds timeout,
                                       const RunOptions& options = {});
 
 // A result as one line, for a pipe, and back.

@@ -130,8 +130,8 @@ std::vector<MutantResult> try_mutants(const std::vector<Mutant>& which, const Mu
       options.bug = mutant.bug;
       options.stops_at = mutant.properties;
       options.runs_twice = mutant.properties.contains("P14");
-      const SwarmReport report = swarm(options, [&](const SwarmReport& so_far) {
-        if (wanted.watch) wanted.watch(mutant, so_far);
+      const SwarmReport report = swarm(options, [&](const SwarmReport& interim) {
+        if (wanted.watch) wanted.watch(mutant, interim);
       });
       result.seeds = report.seeds;
       for (const SwarmFailure& failure : report.failures) {

@@ -194,7 +194,7 @@ struct MutantOptions {
   unsigned jobs = 1;
   std::set<std::string> without_kinds;  // of faults: what gets away then is seen by them alone
   // About once a second.
-  std::function<void(const Mutant& mutant, const SwarmReport& so_far)> watch{};
+  std::function<void(const Mutant& mutant, const SwarmReport& interim)> watch{};
 };
 
 // One after the other. `progress` is told of each result.

@@ -14,8 +14,8 @@ constexpr Chance half = Chance{1} << 31;
 constexpr std::size_t usual_requests = 60;
 
 // Drawn in hours and in seconds alike: nothing happens twice as often because time is long.
-std::size_t instances(Stream& stream, std::size_t most) {
-  return static_cast<std::size_t>(stream.log_uniform(1, most));
+std::size_t instances(Stream& stream, std::size_t max_count) {
+  return static_cast<std::size_t>(stream.log_uniform(1, max_count));
 }
 
 void add_faults(RunPlan& plan, const FaultKind& kind, const Overrides& overrides) {
@@ -63,10 +63,10 @@ Wanted draw_wanted(Stream& stream) {
 
 void add_asks(RunPlan& plan, const Overrides& overrides) {
   Stream count(plan.seed, "workload/count");
-  const std::size_t most = overrides.requests.value_or(
+  const std::size_t max_count = overrides.requests.value_or(
       count.between(10, plan.is_mixed() ? usual_requests / 2 : 2 * usual_requests));
   Stream stream(plan.seed, "workload/requests");
-  for (std::size_t k = 0; k < most; ++k) {
+  for (std::size_t k = 0; k < max_count; ++k) {
     Ask ask;
     ask.id = "request#" + std::to_string(k);
     ask.at = stream.below(1U << 20) * (plan.length >> 20);
@@ -96,11 +96,11 @@ void add_attacks(RunPlan& plan, const Overrides& overrides) {
 // stop it, and some attacks need that few honest ones are left.
 std::size_t draw_liars(const RunPlan& plan, std::uint64_t drawn) {
   const std::size_t spare = plan.nodes - plan.threshold;
-  const std::size_t most = plan.threshold - 1;
+  const std::size_t max_count = plan.threshold - 1;
   Stream stream(plan.seed, "plan/few-honest");
   const bool may_stop_it = stream.chance(half);
-  if (may_stop_it && most > spare) return spare + 1 + drawn % (most - spare);
-  return drawn % (std::min(most, spare) + 1);
+  if (may_stop_it && max_count > spare) return spare + 1 + drawn % (max_count - spare);
+  return drawn % (std::min(max_count, spare) + 1);
 }
 
 // A ceremony is over in a moment, and chance alone would hardly hit it. Mere load on other roots is left out.
@@ -332,7 +332,7 @@ void draw_quorum_with_epochs(RunPlan& plan, const Overrides& overrides) {
   plan.liars =
       std::min({overrides.liars.value_or(liars), plan.threshold - 1, plan.nodes - plan.threshold});
   std::vector<Strategy> in_ceremonies = node_strategies();
-  std::erase_if(in_ceremonies, [](const Strategy& one) { return one.stage != Stage::ceremony; });
+  std::erase_if(in_ceremonies, [](const Strategy& strategy) { return strategy.stage != Stage::ceremony; });
   const std::array lists = {epoch_member_strategies(), epoch_member_strategies(), in_ceremonies,
                             node_strategies()};
   for (std::size_t i = 0; i < 4; ++i) {

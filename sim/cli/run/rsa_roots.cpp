@@ -157,13 +157,13 @@ const ceremony::EpochRecord* RsaRoots::any() {
 
 statement::Statement RsaRoots::certificate(const ceremony::EpochRecord& root,
                                            const std::string& host) {
-  statement::Statement asked = setting_.file(root, now_s());
-  asked.kind = statement::Kind::x509;
+  statement::Statement statement = setting_.file(root, now_s());
+  statement.kind = statement::Kind::x509;
   const Bytes key = ssh::PublicKey::of(ed25519::SigningKey::draw(entropy_).public_key()).blob();
-  asked.body = x509::Leaf{{key, {}, ""},
+  statement.body = x509::Leaf{{key, {}, ""},
                           {x509::parse_name(host).value()},
-                          {asked.not_before, asked.not_before + year_s / 12}};
-  return asked;
+                          {statement.not_before, statement.not_before + year_s / 12}};
+  return statement;
 }
 
 std::map<std::string, std::uint64_t> RsaRoots::ended() const {

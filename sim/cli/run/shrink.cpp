@@ -27,7 +27,7 @@ std::set<std::string> as_set(const Names& names) { return {names.begin(), names.
 template <typename List>
 Names ids_of(const List& list) {
   Names ids;
-  for (const auto& one : list) ids.push_back(one.id);
+  for (const auto& item : list) ids.push_back(item.id);
   return ids;
 }
 
@@ -61,7 +61,7 @@ class Shrinker {
         property_(options.property) {}
 
   Result<Shrunk> run() {
-    const Clock::time_point begun = Clock::now();
+    const Clock::time_point start_time = Clock::now();
     Shrunk out;
     out.before = draw_plan(options_.seed, options_.overrides);
     plan_ = out.before;
@@ -77,7 +77,7 @@ class Shrinker {
     out.after = plan_;
     out.runs = runs_;
     out.is_minimal = !is_time_over();
-    out.seconds = std::chrono::duration<double>(Clock::now() - begun).count();
+    out.seconds = std::chrono::duration<double>(Clock::now() - start_time).count();
     out.result.seed = options_.seed;
     out.result.release = std::string(version);
     out.result.bug = options_.bug;
@@ -100,7 +100,7 @@ class Shrinker {
   }
 
   Status fail_first() {
-    const Clock::time_point begun = Clock::now();
+    const Clock::time_point start_time = Clock::now();
     const std::optional<RunResult> result = judge(plan_, options_.bug, property_, left());
     ++runs_;
     if (!result) return fail(Code::usage, "the run does not end in the time that there is");
@@ -113,7 +113,7 @@ class Shrinker {
     note(*result);
     // A smaller run that takes much longer is stuck in something else.
     longest_ =
-        std::chrono::duration_cast<milliseconds>(Clock::now() - begun) * 10 + milliseconds(2000);
+        std::chrono::duration_cast<milliseconds>(Clock::now() - start_time) * 10 + milliseconds(2000);
     return {};
   }
 
@@ -155,18 +155,18 @@ class Shrinker {
     doing_ = "ceremonies and interior choices";
     if (!plan_.ceremonies.empty()) (void)holds_with([](Overrides& o) { o.ceremonies = false; });
     if (plan_.is_interior_chaos) (void)holds_with([](Overrides& o) { o.interior_chaos = false; });
-    (void)smallest_part(ids_of(plan_.changes), [this](const Names& kept) {
-      return holds_with([&](Overrides& o) { o.keep_changes = as_set(kept); });
+    (void)smallest_part(ids_of(plan_.changes), [this](const Names& subset) {
+      return holds_with([&](Overrides& o) { o.keep_changes = as_set(subset); });
     });
     shorten();
     have_fewer();
     doing_ = "single faults";
-    (void)smallest_part(ids_of(plan_.faults), [this](const Names& kept) {
-      return holds_with([&](Overrides& o) { o.keep_faults = as_set(kept); });
+    (void)smallest_part(ids_of(plan_.faults), [this](const Names& subset) {
+      return holds_with([&](Overrides& o) { o.keep_faults = as_set(subset); });
     });
     doing_ = "single requests";
-    (void)smallest_part(ids_of(plan_.asks), [this](const Names& kept) {
-      return holds_with([&](Overrides& o) { o.keep_asks = as_set(kept); });
+    (void)smallest_part(ids_of(plan_.asks), [this](const Names& subset) {
+      return holds_with([&](Overrides& o) { o.keep_asks = as_set(subset); });
     });
     return weight() < before;
   }
@@ -181,11 +181,11 @@ class Shrinker {
   void leave_out_workloads() {
     doing_ = "workloads and scenes";
     (void)smallest_part({plan_.workloads.begin(), plan_.workloads.end()},
-                        [this](const Names& kept) {
-                          return holds_with([&](Overrides& o) { o.workloads = as_set(kept); });
+                        [this](const Names& subset) {
+                          return holds_with([&](Overrides& o) { o.workloads = as_set(subset); });
                         });
-    (void)smallest_part(ids_of(plan_.scenes), [this](const Names& kept) {
-      return holds_with([&](Overrides& o) { o.keep_scenes = as_set(kept); });
+    (void)smallest_part(ids_of(plan_.scenes), [this](const Names& subset) {
+      return holds_with([&](Overrides& o) { o.keep_scenes = as_set(subset); });
     });
   }
 
@@ -203,8 +203,8 @@ class Shrinker {
       });
     }
     doing_ = "attacks";
-    (void)smallest_part(ids_of(plan_.attacks), [this](const Names& kept) {
-      return holds_with([&](Overrides& o) { o.keep_attacks = as_set(kept); });
+    (void)smallest_part(ids_of(plan_.attacks), [this](const Names& subset) {
+      return holds_with([&](Overrides& o) { o.keep_attacks = as_set(subset); });
     });
   }
 
@@ -215,10 +215,10 @@ class Shrinker {
       if (kinds.empty() || kinds.back() != fault.kind) kinds.push_back(fault.kind);
     }
     const std::vector<Fault> faults = plan_.faults;
-    (void)smallest_part(std::move(kinds), [&](const Names& kept) {
+    (void)smallest_part(std::move(kinds), [&](const Names& subset) {
       std::set<std::string> ids;
       for (const Fault& fault : faults) {
-        if (std::find(kept.begin(), kept.end(), fault.kind) != kept.end()) ids.insert(fault.id);
+        if (std::find(subset.begin(), subset.end(), fault.kind) != subset.end()) ids.insert(fault.id);
       }
       return holds_with([&](Overrides& o) { o.keep_faults = ids; });
     });
@@ -300,10 +300,10 @@ bool is_strategy(std::string_view name) {
 }
 
 template <typename T>
-Status read_number(Section& from, std::string_view key, std::int64_t least, std::int64_t most,
+Status read_number(Section& from, std::string_view key, std::int64_t min_value, std::int64_t max_value,
                    std::optional<T>& into) {
   if (!from.has(key)) return {};
-  QUORATE_TRY(into, from.integer<T>(key, least, most));
+  QUORATE_TRY(into, from.integer<T>(key, min_value, max_value));
   return {};
 }
 
@@ -428,10 +428,10 @@ Result<Shrunk> shrink(const ShrinkOptions& options,
 }
 
 std::optional<RunResult> judge(const RunPlan& plan, plant::Bug bug, const std::string& property,
-                               milliseconds most, const RunOptions& options) {
-  std::optional<RunResult> result = run_in_child(plan, bug, most, options);
+                               milliseconds timeout, const RunOptions& options) {
+  std::optional<RunResult> result = run_in_child(plan, bug, timeout, options);
   if (!result || property != "P14") return result;
-  const std::optional<RunResult> again = run_in_child(plan, bug, most);
+  const std::optional<RunResult> again = run_in_child(plan, bug, timeout);
   if (!again) return std::nullopt;
   if (again->hash != result->hash) {
     result->violations.push_back({"P14", result->virtual_time,

@@ -85,7 +85,7 @@ Result<Shrunk> shrink(const ShrinkOptions& options,
 // P14, that one seed is one trace, shows in two runs only: for it the plan is run twice. Everything
 // else shows in one. Nothing where it did not end in time.
 std::optional<RunResult> judge(const RunPlan& plan, plant::Bug bug, const std::string& property,
-                               std::chrono::milliseconds most, const RunOptions& options = {});
+                               std::chrono::milliseconds timeout, const RunOptions& options = {});
 bool breaks(const RunResult& result, const std::string& property);
 
 // Zeller's delta debugging: a part of `all`, in its order, for which `still` holds, and of which no

@@ -274,21 +274,21 @@ class Run {
     const std::string name = "rogue" + std::to_string(next_request_++);
     ceremony_leader::Plan plan = cluster_.propose(name, "file");
     proposed_.push_back({name, plan, true});
-    Orders given{approved_, unapproved_, std::move(plan), {}};
+    Orders attack_orders{approved_, unapproved_, std::move(plan), {}};
     const auto releases = observer_.roots.find("releases");
-    if (releases == observer_.roots.end()) return given;
+    if (releases == observer_.roots.end()) return attack_orders;
     // Somebody inside: he has something harmless approved, and would like to have more.
-    given.approved.push_back(setting_.request(next_request_++, releases->second,
+    attack_orders.approved.push_back(setting_.request(next_request_++, releases->second,
                                               setting_.file(releases->second, now_s()),
                                               setting_.other_requester(), 1, now_s()));
-    observer_.may_be_signed(given.approved.back().statement);
-    given.insider = [this](const Request& like) {
-      Request made =
+    observer_.may_be_signed(attack_orders.approved.back().statement);
+    attack_orders.insider = [this](const Request& like) {
+      Request new_request =
           setting_.request_like(next_request_++, like, setting_.other_requester(), now_s());
-      observer_.must_not_be_signed(made.statement);
-      return made;
+      observer_.must_not_be_signed(new_request.statement);
+      return new_request;
     };
-    return given;
+    return attack_orders;
   }
 
   // Nothing where it was not made in this run.
@@ -423,7 +423,7 @@ class Run {
   void check_liveness() {
     if (plan_.can_be_stopped()) return;
     std::vector<std::pair<std::uint64_t, std::string>> probes;
-    const Time begun = world_.queue.now();
+    const Time start_time = world_.queue.now();
     for (const auto& [name, root] : observer_.roots) {
       const bool is_rsa = root.algorithm() == ceremony::Algorithm::rsa;
       if ((!is_rsa && !Setting::has_files(name)) || observer_.is_retiring(name)) continue;
@@ -444,7 +444,7 @@ class Run {
             "P5", world_.queue.now(),
             "all is well again, and root " + root + " does not sign: " + observer_.reasons[number],
             number);
-      } else if (end->second - begun > liveness_bound) {
+      } else if (end->second - start_time > liveness_bound) {
         observer_.violate("P5", world_.queue.now(), "a signature took too long after all healed",
                           number);
       }
@@ -578,9 +578,9 @@ void Attackers::begin(Time base, const std::function<Orders()>& orders) {
   for (NodeHost* node : liars_) take_over(*node);
   for (const Attack& attack : plan_.attacks) {
     world_.queue.at(base + attack.at, [this, &attack, orders] {
-      const Orders given = orders();
-      for (const Request& request : given.unapproved) adversary_.want(request.to_be_signed);
-      const bool is_made = client_.attack(attack.strategy, given);
+      const Orders attack_orders = orders();
+      for (const Request& request : attack_orders.unapproved) adversary_.want(request.to_be_signed);
+      const bool is_made = client_.attack(attack.strategy, attack_orders);
       world_.trace.event(world_.queue.now(), Cluster::rogue_client, attack.strategy);
       world_.trace.say(world_.queue.now(), Cluster::rogue_client, [&] {
         return "!! attacks: " + attack.strategy + (is_made ? "" : ", but lacks what it takes");

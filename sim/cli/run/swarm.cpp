@@ -171,7 +171,7 @@ class Swarm {
     report_.crashes += result.crashes;
     report_.roots += result.roots;
     for (const auto& [kind, count] : result.changes) report_.changes[kind] += count;
-    for (const auto& [what, count] : result.counts) report_.counts[what] += count;
+    for (const auto& [counter, count] : result.counts) report_.counts[counter] += count;
     for (const std::string& probe : result.probes) ++report_.probes[probe];
     for (std::size_t bit = 0; bit < result.overlaps.size(); ++bit)
       report_.overlaps.at(bit) += result.overlaps[bit] ? 1U : 0U;

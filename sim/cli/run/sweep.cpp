@@ -59,10 +59,10 @@ struct Sweep {
 // CrashPoint::host counts the disks first, then the nodes' other points, then the leader.
 class ChangeRun final : public Witness {
  public:
-  ChangeRun(Seed seed, const SweptChanges& what, const std::optional<CrashPoint>& point)
-      : what_(what),
+  ChangeRun(Seed seed, const SweptChanges& scenario, const std::optional<CrashPoint>& point)
+      : what_(scenario),
         point_(point),
-        cluster_(seed, {what.machines, what.members, what.threshold, 2, 0, true, false}) {
+        cluster_(seed, {scenario.machines, scenario.members, scenario.threshold, 2, 0, true, false}) {
     observer_.watch_epochs(all_);
     observer_.others.push_back(this);
   }
@@ -151,11 +151,11 @@ class ChangeRun final : public Witness {
   }
   void judged(NodeHost& node, std::span<const node::Asked> asks,
               std::span<const std::optional<node::Answer>> /*answers*/) override {
-    const auto is_step = [](const node::Asked& one) {
-      return std::holds_alternative<ceremony::Ask>(one.ask);
+    const auto is_step = [](const node::Asked& incoming) {
+      return std::holds_alternative<ceremony::Ask>(incoming.ask);
     };
-    const auto place = static_cast<std::size_t>(std::ranges::find(all_, &node) - all_.begin());
-    if (is_armed_ && std::ranges::any_of(asks, is_step) && is_at_point(all_.size() + place)) {
+    const auto index = static_cast<std::size_t>(std::ranges::find(all_, &node) - all_.begin());
+    if (is_armed_ && std::ranges::any_of(asks, is_step) && is_at_point(all_.size() + index)) {
       world_.queue.in(0, [&node, cut = point_->cut] { node.crash(cut); });
     }
   }
@@ -183,14 +183,14 @@ class ChangeRun final : public Witness {
   SweptRun outcome_;
 };
 
-SweptRun run_swept_changes(const SweptChanges& what, Seed seed,
+SweptRun run_swept_changes(const SweptChanges& scenario, Seed seed,
                            const std::optional<CrashPoint>& point) {
   begin_run(seed);
-  return ChangeRun(seed, what, point).go();
+  return ChangeRun(seed, scenario, point).go();
 }
 
-Sweep of_changes(const char* name, const SweptChanges& what) {
-  return {name, std::bind_front(run_swept_changes, what), 2 * what.machines, what.machines, 2};
+Sweep of_changes(const char* name, const SweptChanges& scenario) {
+  return {name, std::bind_front(run_swept_changes, scenario), 2 * scenario.machines, scenario.machines, 2};
 }
 
 const std::vector<Sweep>& all_sweeps() {
@@ -233,7 +233,7 @@ void count_run(SweepReport& report, const SweptRun& run, const std::string& wher
   }
 }
 
-SweepReport try_points(const Sweep& scenario, Cut cut, Seed seed, std::uint64_t most,
+SweepReport try_points(const Sweep& scenario, Cut cut, Seed seed, std::uint64_t max_runs,
                        const SweepProgress& progress) {
   SweepReport report{scenario.name, cut, 0, 0, 0, 0, {}};
   const SweptRun whole = scenario.run(seed, std::nullopt);
@@ -242,15 +242,15 @@ SweepReport try_points(const Sweep& scenario, Cut cut, Seed seed, std::uint64_t 
   for (const std::uint64_t operations : whole.operations) all += operations;
   report.points = all;
   const std::uint64_t runs =
-      most == 0 ? all : std::min(all, std::max<std::uint64_t>(most / scenario.weight, 1));
+      max_runs == 0 ? all : std::min(all, std::max<std::uint64_t>(max_runs / scenario.weight, 1));
   // Where they are few, each kind of cut has others.
   const std::uint64_t shift =
       scenario.weight > 1 ? (static_cast<std::uint64_t>(cut) + 1) * all / 6 : 0;
   for (std::uint64_t i = 0; i < runs; ++i) {
-    std::uint64_t place = (i * all + shift) / runs;
+    std::uint64_t index = (i * all + shift) / runs;
     std::size_t host = 0;
-    while (place >= whole.operations[host]) place -= whole.operations[host++];
-    const CrashPoint point{host, place + 1, cut};
+    while (index >= whole.operations[host]) index -= whole.operations[host++];
+    const CrashPoint point{host, index + 1, cut};
     const SweptRun run = scenario.run(seed, point);
     QUORATE_INVARIANT(run.was_cut);  // up to the crash it is the same run
     count_run(report, run, scenario.place(point) + ": ");
@@ -288,9 +288,9 @@ class SweptCluster final : public Witness {
   void judged(NodeHost& node, std::span<const node::Asked> asks,
               std::span<const std::optional<node::Answer>> answers) override {
     for (std::size_t i = 0; i < asks.size(); ++i) {
-      const auto* const given =
+      const auto* const response =
           answers[i] ? std::get_if<node::CeremonyAnswer>(&*answers[i]) : nullptr;
-      const auto* const message = std::get_if<layout::Signed>(given);
+      const auto* const message = std::get_if<layout::Signed>(response);
       if (message == nullptr) continue;
       const std::pair step{node.name(), std::get<ceremony::Ask>(asks[i].ask).index()};
       if (said_.try_emplace(step, *message).first->second != *message)
@@ -319,8 +319,8 @@ class SweptCluster final : public Witness {
     while (requests.size() < (work == SweptWork::signing ? 4U : 3U)) {
       if (work == SweptWork::ledger_copy && requests.size() == 1)
         cluster_.node(0).disk.fail_syncs();
-      const statement::Statement asked = setting.file(root, cluster_.now_s());
-      sign(requests.emplace_back(setting.request(0, root, asked, setting.requester(), 0, 0)),
+      const statement::Statement statement = setting.file(root, cluster_.now_s());
+      sign(requests.emplace_back(setting.request(0, root, statement, setting.requester(), 0, 0)),
            {0, 1});
     }
     if (work == SweptWork::signing) sign(requests.front(), {1, 2});
@@ -328,8 +328,8 @@ class SweptCluster final : public Witness {
 
   void sign(const Request& request, const Hosts& signers) {
     constexpr int tries = 4;  // one crash, one failed sync, and one to spare
-    const auto carry = [&](Host host, const node::Ask& what) {
-      return cluster_.ask(host, "client1/identity", what);
+    const auto carry = [&](Host host, const node::Ask& rpc) {
+      return cluster_.ask(host, "client1/identity", rpc);
     };
     for (int i = 0; i < tries; ++i) {
       if (cluster_.sign(request.root, request.bytes, request.to_be_signed, carry, signers)) return;
@@ -344,19 +344,19 @@ class SweptCluster final : public Witness {
 
 }  // namespace
 
-Result<SweepReport> sweep(std::string_view name, Cut cut, Seed seed, std::uint64_t most,
+Result<SweepReport> sweep(std::string_view name, Cut cut, Seed seed, std::uint64_t max_runs,
                           const SweepProgress& progress) {
   std::string known;
-  for (const Sweep& one : all_sweeps()) {
-    if (name == one.name) return try_points(one, cut, seed, most, progress);
-    known += std::string(known.empty() ? "" : ", ") + one.name;
+  for (const Sweep& scenario : all_sweeps()) {
+    if (name == scenario.name) return try_points(scenario, cut, seed, max_runs, progress);
+    known += std::string(known.empty() ? "" : ", ") + scenario.name;
   }
   return fail(Code::usage, "there is no sweep named " + std::string(name) + "; there are " + known);
 }
 
 std::vector<std::string> sweep_names() {
   std::vector<std::string> names;
-  for (const Sweep& one : all_sweeps()) names.emplace_back(one.name);
+  for (const Sweep& scenario : all_sweeps()) names.emplace_back(scenario.name);
   return names;
 }
 

@@ -38,9 +38,9 @@ void Visits::carry_checkpoints(std::size_t indexes) {
 void Visits::show(const std::shared_ptr<Carried>& carried) {
   client_.ask(carried->by, driver::cosign_ask(carried->cosigning.ask()),
               [this, carried](const wire::v1::Answer& answer) {
-                const auto said = driver::decode_cosigned(answer);
-                if (!said) return;
-                const auto outcome = carried->cosigning.judge(*said);
+                const auto response = driver::decode_cosigned(answer);
+                if (!response) return;
+                const auto outcome = carried->cosigning.judge(*response);
                 if (!outcome) return;
                 if (const auto* finding = std::get_if<audit::Finding>(&*outcome)) {
                   found(*carried, *finding);
@@ -51,8 +51,8 @@ void Visits::show(const std::shared_ptr<Carried>& carried) {
 }
 
 void Visits::prove(const std::shared_ptr<Carried>& carried, std::uint64_t from) {
-  constexpr int most = 3;  // others carry, too, and may always be quicker
-  if (++carried->proofs > most) return;
+  constexpr int max_count = 3;  // others carry, too, and may always be quicker
+  if (++carried->proofs > max_count) return;
   client_.ask(carried->of, driver::history_ask({from, 1, from}),
               [this, carried](const wire::v1::Answer& answer) {
                 const auto page = driver::decode_history(answer);
@@ -83,8 +83,8 @@ void Visits::leave_ceremonies(const std::vector<ceremony_leader::Plan>& plans) {
       const auto* send = std::get_if<ceremony_leader::Send>(&action);
       const ceremony::Member* member =
           send == nullptr ? nullptr : leader->proposal().target.find(send->member);
-      const auto place = member == nullptr ? std::nullopt : client_.place_of(member->identity);
-      if (place) client_.ask(*place, driver::ceremony_ask(send->ask));
+      const auto index = member == nullptr ? std::nullopt : client_.place_of(member->identity);
+      if (index) client_.ask(*index, driver::ceremony_ask(send->ask));
     }
   }
 }
@@ -131,8 +131,8 @@ Doorstep::Doorstep(World& world, Promises& promises)
       callers_(world.seed, gateway_.described()) {}
 
 void Doorstep::plan(Time base, Time length) {
-  if (const auto wrong = play_working_day(world_.seed, begin_of_time_s))
-    promises_.violate("P12", world_.queue.now(), "gateway " + *wrong);
+  if (const auto problem = play_working_day(world_.seed, begin_of_time_s))
+    promises_.violate("P12", world_.queue.now(), "gateway " + *problem);
   Stream times(world_.seed, "gateway/times");
   for (int moment = 0; moment < busy_moments; ++moment) {
     world_.queue.at(base + times.below(1U << 20) * (length >> 20), [this] {
@@ -152,8 +152,8 @@ void Doorstep::let_one_call() {
                                  : "turns somebody away, " + decision.why + trick;
   });
   second_.now_s = now_s;
-  if (const auto wrong = find_wrong_decision(second_, call, decision)) {
-    promises_.violate("P12", now, "gateway " + *wrong);
+  if (const auto problem = find_wrong_decision(second_, call, decision)) {
+    promises_.violate("P12", now, "gateway " + *problem);
   }
 }
 

@@ -48,7 +48,7 @@ std::span<const WorkloadKind> workload_kinds() { return all_workloads; }
 
 bool is_workload(std::string_view name) {
   return std::ranges::any_of(all_workloads,
-                             [&](const WorkloadKind& one) { return one.name == name; });
+                             [&](const WorkloadKind& kind) { return kind.name == name; });
 }
 
 std::set<std::string> draw_workloads(Seed seed) {

@@ -116,14 +116,14 @@ void Applicant::go_on() {
 }
 
 void Applicant::send(const std::string& url, std::string body,
-                     std::function<void(const Page&)> take) {
+                     std::function<void(const Page&)> on_page) {
   http::Request request;
   request.method = body.empty() ? "HEAD" : "POST";
   request.path = request.target = url.substr(url_of("").size());
   request.headers.emplace("content-type", "application/jose+json");
   request.body = std::move(body);
   request.peer = "10.0.9." + std::to_string(static_cast<int>(wanted_.party) + 1);
-  around_.front.request(std::move(request), [this, then = std::move(take)](
+  around_.front.request(std::move(request), [this, then = std::move(on_page)](
                                                 const std::optional<http::Answer>& answer) {
     if (!answer) return go_on_after(second);
     const Page page{*answer, nlohmann::json::parse(unless_too_deep(answer->body), nullptr, false)};
@@ -135,7 +135,7 @@ void Applicant::send(const std::string& url, std::string body,
   });
 }
 
-void Applicant::post(const std::string& url, const std::string& payload, Taker take,
+void Applicant::post(const std::string& url, const std::string& payload, Taker on_page,
                      const Subscriber* signer) {
   if (nonce_.empty()) return send(url_of("/nonce"), "", [this](const Page&) { go_on(); });
   const std::string jws =
@@ -143,7 +143,7 @@ void Applicant::post(const std::string& url, const std::string& payload, Taker t
           ? signer->jws(url, payload, nonce_)
           : around_.internet.account_of(wanted_.party).jws(url, payload, nonce_, account_url_);
   nonce_.clear();
-  send(url, flattened(jws), [this, take](const Page& page) { (this->*take)(page); });
+  send(url, flattened(jws), [this, on_page](const Page& page) { (this->*on_page)(page); });
 }
 
 void Applicant::take_account(const Page& page) {
@@ -279,10 +279,10 @@ void Applicant::take_revoked(const Page& page) {
   end();
 }
 
-void Applicant::give_up(const std::string& why) {
-  around_.cluster.say(who_, "gets no certificate: " + why);
+void Applicant::give_up(const std::string& reason) {
+  around_.cluster.say(who_, "gets no certificate: " + reason);
   if (must_end_well(around_, wanted_, begun_))
-    complain("fails, though enough nodes are well: " + why);
+    complain("fails, though enough nodes are well: " + reason);
   unanswered_.clear();
   has_failed_ = true;
   end();
@@ -293,9 +293,9 @@ void Applicant::end() {
   span_.reset();
 }
 
-void Applicant::complain(const std::string& what) {
+void Applicant::complain(const std::string& description) {
   around_.cluster.violate(
-      "P5", "the order of " + who_ + " for " + x509::text(wanted_.names) + " " + what);
+      "P5", "the order of " + who_ + " for " + x509::text(wanted_.names) + " " + description);
   end();
 }
 

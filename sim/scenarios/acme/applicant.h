@@ -52,9 +52,9 @@ class Applicant {
   void go_on();
   void go_on_after(Time wait);
   // With `signer`, the JWS has that key's JWK in place of the account's URL.
-  void post(const std::string& url, const std::string& payload, Taker take,
+  void post(const std::string& url, const std::string& payload, Taker on_page,
             const Subscriber* signer = nullptr);
-  void send(const std::string& url, std::string body, std::function<void(const Page&)> take);
+  void send(const std::string& url, std::string body, std::function<void(const Page&)> on_page);
 
   void take_account(const Page& page);
   void take_new_order(const Page& page);
@@ -68,9 +68,9 @@ class Applicant {
   std::string identifiers() const;
   void finalize(const std::string& url);
   void revoke();
-  void give_up(const std::string& why);
+  void give_up(const std::string& reason);
   void end();
-  void complain(const std::string& what);
+  void complain(const std::string& description);
   const Oracle::Certificate* certificate() const;
 
   Surroundings around_;

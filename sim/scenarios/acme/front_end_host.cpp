@@ -47,10 +47,10 @@ Host host_of(const Cluster& cluster, const acme::Identity& key) {
 
 front_end::SigningFailed failure_of(front_end::AskId ask, const coordinator::Report& report) {
   front_end::SigningFailed failed{ask, {}};
-  for (const coordinator::NodeReport& one : report.nodes) {
-    if (one.conduct != coordinator::Conduct::answered &&
-        one.conduct != coordinator::Conduct::not_asked)
-      failed.nodes.push_back({one.name, one.code, one.reason, one.wait_s});
+  for (const coordinator::NodeReport& node_report : report.nodes) {
+    if (node_report.conduct != coordinator::Conduct::answered &&
+        node_report.conduct != coordinator::Conduct::not_asked)
+      failed.nodes.push_back({node_report.name, node_report.code, node_report.reason, node_report.wait_s});
   }
   return failed;
 }
@@ -132,20 +132,20 @@ void FrontEndHost::handle_inbox() {
       core_->handle({cluster_.now_s(), cluster_.now() / millisecond}, std::exchange(inbox_, {}));
   if (disk_.is_down()) return go_down();
   for (const front_end::Action& action : actions)
-    std::visit([this](const auto& one) { perform(one); }, action);
+    std::visit([this](const auto& step) { perform(step); }, action);
 }
 
-void FrontEndHost::request(http::Request what, Answered answered) {
+void FrontEndHost::request(http::Request http_request, Answered answered) {
   const front_end::CallId call = ++last_call_;
   calls_.emplace(call, std::move(answered));
   if (!is_up()) return answer_call(call, std::nullopt);
-  later(longest_request, [this, call, path = what.path] {
+  later(longest_request, [this, call, path = http_request.path] {
     if (!calls_.contains(call)) return;
     cluster_.violate("P5", "the front end never answers a request for " + path);
     answer_call(call, std::nullopt);
   });
   later(validations_.delay(),
-        [this, event = front_end::Requested{call, std::move(what)}] { tell(event); });
+        [this, event = front_end::Requested{call, std::move(http_request)}] { tell(event); });
 }
 
 void FrontEndHost::answer_call(front_end::CallId call, std::optional<http::Answer> answer) {
@@ -212,8 +212,8 @@ void FrontEndHost::perform(const front_end::AskSignature& action) {
   cluster_.world.fibers.start([this, action, boot = boots_] {
     Hosts witnesses;
     for (const acme::Identity& key : action.witnesses) witnesses.insert(host_of(cluster_, key));
-    const auto carry = [&](Host host, const node::Ask& what) {
-      return boot == boots_ ? cluster_.ask(host, front_name, what) : std::nullopt;
+    const auto carry = [&](Host host, const node::Ask& rpc) {
+      return boot == boots_ ? cluster_.ask(host, front_name, rpc) : std::nullopt;
     };
     const EpochRecord root = cluster_.newest(root_name);
     const auto signature =
@@ -258,7 +258,7 @@ std::size_t FrontEndHost::run_timer() {
   });
   cluster_.wait_until([&] { return is_answered; });
   const std::vector<Bytes> waiting = trust::decode_waiting(body).value_or(std::vector<Bytes>());
-  for (const Bytes& one : waiting) (void)enter_revocation(one);
+  for (const Bytes& revocation : waiting) (void)enter_revocation(revocation);
   return waiting.size();
 }
 
@@ -272,37 +272,37 @@ bool FrontEndHost::enter_revocation(ByteView request) {
   return true;
 }
 
-void Validations::validation(Host host, const char* client, const node::Validate& what,
+void Validations::validation(Host host, const char* client, const node::Validate& rpc,
                              NodeHost::Answered ended) {
-  const Result<acme::Order> decoded = acme::decode_order(what.order);  // it may have no stamp
+  const Result<acme::Order> decoded = acme::decode_order(rpc.order);  // it may have no stamp
   if (!decoded) return cluster_.world.queue.in(0, [ended] { ended(std::nullopt); });
   const acme::Order& order = *decoded;
   const acme::OrderId id = acme::order_id(order);
   const std::uint64_t tag = ++last_tag_;
-  validations_.emplace(tag, OpenValidation{{host, id, what.place, order.terms.names.at(what.place),
-                                            order.terms.account, acme::token(id, what.place)},
+  validations_.emplace(tag, OpenValidation{{host, id, rpc.place, order.terms.names.at(rpc.place),
+                                            order.terms.account, acme::token(id, rpc.place)},
                                            order.terms,
                                            std::move(ended)});
-  const std::optional<Time> there = cluster_.way_to(host);
-  if (!there) return cluster_.world.queue.in(second, [this, tag] { end(tag, std::nullopt); });
-  const node::Asked asked{cluster_.person(client).key.public_key(), what, layout::Protocol::v3,
+  const std::optional<Time> delay = cluster_.way_to(host);
+  if (!delay) return cluster_.world.queue.in(second, [this, tag] { end(tag, std::nullopt); });
+  const node::Asked incoming{cluster_.person(client).key.public_key(), rpc, layout::Protocol::v3,
                           tag};
-  cluster_.world.queue.in(*there, [this, asked] {
-    carry_on(asked.tag,
-             [&](node::Core& core, const node::Now& now) { return core.handle_acme(asked, now); });
+  cluster_.world.queue.in(*delay, [this, incoming] {
+    carry_on(incoming.tag,
+             [&](node::Core& core, const node::Now& now) { return core.handle_acme(incoming, now); });
   });
 }
 
 void Validations::end(std::uint64_t tag, const Cluster::Reply& answer) {
-  const auto taken = validations_.extract(tag);
-  if (taken.empty()) return;
-  const OpenValidation& open = taken.mapped();
-  const std::string& who = cluster_.name_of(open.looking.node);
+  const auto extracted = validations_.extract(tag);
+  if (extracted.empty()) return;
+  const OpenValidation& open = extracted.mapped();
+  const std::string& actor = cluster_.name_of(open.looking.node);
   if (const auto* refused = answer ? std::get_if<node::Refused>(&*answer) : nullptr) {
-    cluster_.say(who, "refuses: " + refused->refusal.error.message);
-    oracle_.reason_given(who, refused->refusal.error.message);
+    cluster_.say(actor, "refuses: " + refused->refusal.error.message);
+    oracle_.reason_given(actor, refused->refusal.error.message);
   } else if (answer) {
-    cluster_.say(who, "sees " + x509::text(open.looking.name));
+    cluster_.say(actor, "sees " + x509::text(open.looking.name));
   }
   oracle_.validation_ended(open.looking, open.terms);
   open.ended(answer);
@@ -326,8 +326,8 @@ void Validations::carry_on(
     cluster_.world.trace.event(cluster_.now(), host.name(), "probe", probe::encode(sent.probe));
     oracle_.probe_sent(open.looking, sent.probe);
     Result<Bytes> answer = fail(Code::expired, "no answer");
-    if (const auto given = internet_.answer(open.looking, sent.probe))
-      answer = probe::encode(*given);
+    if (const auto response = internet_.answer(open.looking, sent.probe))
+      answer = probe::encode(*response);
     cluster_.world.queue.in(answer ? delay() : sent.wait_ms * millisecond,
                             [this, tag, ticket = sent.ticket, answer] {
                               carry_on(tag, [&](node::Core& core, const node::Now& now) {

@@ -20,7 +20,7 @@ class Validations {
         delays_(cluster.seed, "acme/delays") {}
 
   // `ended` is called once, by the queue. Nothing: the node was not reached, or went down.
-  void validation(Host host, const char* client, const node::Validate& what,
+  void validation(Host host, const char* client, const node::Validate& rpc,
                   NodeHost::Answered ended);
   // What one message takes.
   Time delay() { return delays_.between(1, 25) * millisecond; }
@@ -56,7 +56,7 @@ class FrontEndHost {
 
   // Called once, by the queue. Nothing: it is down, or went down before its answer left.
   using Answered = std::function<void(std::optional<http::Answer>)>;
-  void request(http::Request what, Answered answered);
+  void request(http::Request http_request, Answered answered);
 
   // The power fails at the n-th operation of its disk from now, or with 0 at once.
   void cut_power(std::uint64_t n, Cut cut, Time downtime);

@@ -86,10 +86,10 @@ Internet::Internet(Cluster& cluster)
     : stream_(cluster.seed, "acme/internet"), sites_(draw_sites(stream_, cluster.shape.members)) {
   while (accounts_.size() <= static_cast<std::size_t>(Party::thief))
     accounts_.emplace_back(cluster.entropy);
-  for (const Site& one : sites_) {
-    for (const Host host : one.fooled)
+  for (const Site& site : sites_) {
+    for (const Host host : site.fooled)
       cluster.say("world",
-                  "!! at " + cluster.name_of(host) + ", " + one.host + " leads to the thief");
+                  "!! at " + cluster.name_of(host) + ", " + site.host + " leads to the thief");
   }
 }
 
@@ -99,8 +99,8 @@ const Subscriber& Internet::account_of(Party party) const {
 
 std::vector<const Site*> Internet::sites_of(Party party) const {
   std::vector<const Site*> owned;
-  for (const Site& one : sites_) {
-    if (one.owner == party) owned.push_back(&one);
+  for (const Site& site : sites_) {
+    if (site.owner == party) owned.push_back(&site);
   }
   return owned;
 }
@@ -112,8 +112,8 @@ const Site& Internet::site(const std::string& label) const {
 const Site& Internet::site_of(const x509::Name& name) const {
   std::string_view host = text_of(name.value);
   if (host.starts_with("*.")) host.remove_prefix(2);
-  const auto found = std::ranges::find_if(sites_, [&](const Site& one) {
-    return name.type == x509::NameType::address ? one.address == name.value : one.host == host;
+  const auto found = std::ranges::find_if(sites_, [&](const Site& site) {
+    return name.type == x509::NameType::address ? site.address == name.value : site.host == host;
   });
   QUORATE_INVARIANT(found != sites_.end());
   return *found;
@@ -124,10 +124,10 @@ void Internet::take_down(const std::string& token) {
 }
 
 std::optional<probe::Answer> Internet::answer(Validating& looking, const probe::Probe& sent) {
-  const Site& asked = site_of(looking.name);
-  const View view = asked.fooled.contains(looking.node)
-                        ? View{asked, Party::thief, SiteKind::plain, Site::Caa::none}
-                        : View{asked, asked.owner, asked.kind, asked.caa};
+  const Site& site = site_of(looking.name);
+  const View view = site.fooled.contains(looking.node)
+                        ? View{site, Party::thief, SiteKind::plain, Site::Caa::none}
+                        : View{site, site.owner, site.kind, site.caa};
   if (const auto* query = std::get_if<probe::Query>(&sent.what))
     return resolve(looking, view, *query);
   if (view.kind == SiteKind::silent) return std::nullopt;
@@ -159,9 +159,9 @@ probe::Answer Internet::resolve(Validating& looking, const View& view, const pro
 }
 
 probe::Answer Internet::caa_records(Validating& looking, const View& view,
-                                    const std::string& asked) const {
-  if (asked != view.site.host) {
-    looking.is_cleared_by_caa = view.caa == Site::Caa::none && asked == zone;
+                                    const std::string& query_name) const {
+  if (query_name != view.site.host) {
+    looking.is_cleared_by_caa = view.caa == Site::Caa::none && query_name == zone;
     return probe::CaaSet{};
   }
   std::string value = ca_identity;
@@ -180,12 +180,12 @@ probe::Answer Internet::caa_records(Validating& looking, const View& view,
 }
 
 probe::Answer Internet::text_records(Validating& looking, const View& view,
-                                     const std::string& asked) const {
+                                     const std::string& query_name) const {
   probe::Texts texts{{content_mark}};
-  if (asked == "_acme-challenge." + view.site.host &&
+  if (query_name == "_acme-challenge." + view.site.host &&
       has_put_up(view, acme::Method::dns_01, looking.token))
     texts.records.push_back(to_base64url(layout::sha256({bytes_of(show_proof(looking, view))})));
-  if (asked == "_validation-persist." + view.site.host &&
+  if (query_name == "_validation-persist." + view.site.host &&
       has_put_up(view, acme::Method::dns_persist_01, "")) {
     const Subscriber& holder = account_of(view.holder);
     looking.was_shown_proof = holder.account() == looking.account;

@@ -106,8 +106,8 @@ struct Subscriber {
   // Without a `kid`, the header has the JWK.
   std::string jws(const std::string& url, std::string_view payload,
                   const std::string& nonce = "AAAA", const std::string& kid = "") const {
-    const std::string who = kid.empty() ? R"("jwk":)" + jwk() : R"("kid":")" + kid + "\"";
-    return sign(R"({"alg":"EdDSA",)" + who + R"(,"nonce":")" + nonce + R"(","url":")" + url + "\"}",
+    const std::string key_field = kid.empty() ? R"("jwk":)" + jwk() : R"("kid":")" + kid + "\"";
+    return sign(R"({"alg":"EdDSA",)" + key_field + R"(,"nonce":")" + nonce + R"(","url":")" + url + "\"}",
                 payload);
   }
   std::string finalize(const acme::Order& order, ByteView csr) const {
@@ -126,9 +126,9 @@ inline acme::Witness witness_of(const ed25519::SigningKey& node, const acme::Ord
                                 acme::Method method = acme::Method::http_01) {
   acme::Witness witness{node.public_key().bytes(), {}};
   const acme::OrderId id = acme::order_id(order);
-  for (std::size_t place = 0; place < order.terms.names.size(); ++place) {
+  for (std::size_t index = 0; index < order.terms.names.size(); ++index) {
     witness.results.push_back(
-        acme::make_validation_result(node, id, place, {method, order.terms.opened, {10, 0, 0, 1}}));
+        acme::make_validation_result(node, id, index, {method, order.terms.opened, {10, 0, 0, 1}}));
   }
   return witness;
 }
@@ -225,8 +225,8 @@ class Internet {
   };
 
   probe::Answer resolve(Validating& looking, const View& view, const probe::Query& query);
-  probe::Answer caa_records(Validating& looking, const View& view, const std::string& asked) const;
-  probe::Answer text_records(Validating& looking, const View& view, const std::string& asked) const;
+  probe::Answer caa_records(Validating& looking, const View& view, const std::string& query_name) const;
+  probe::Answer text_records(Validating& looking, const View& view, const std::string& query_name) const;
   probe::Answer page(Validating& looking, const View& view, const probe::Get& get) const;
   probe::Answer handshake(Validating& looking, const View& view) const;
   bool has_put_up(const View& view, acme::Method method, const std::string& token) const;

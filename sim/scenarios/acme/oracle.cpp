@@ -55,9 +55,9 @@ void Oracle::probe_sent(const Validating& looking, const probe::Probe& sent) {
   }
 }
 
-void Oracle::reason_given(const std::string& who, std::string_view reason) {
+void Oracle::reason_given(const std::string& actor, std::string_view reason) {
   if (reason.find(content_mark) != std::string_view::npos)
-    cluster_.violate("P16", who + " tells what a server sent: " + std::string(reason));
+    cluster_.violate("P16", actor + " tells what a server sent: " + std::string(reason));
 }
 
 void Oracle::validation_ended(const Validating& looking, const acme::Terms& terms) {
@@ -76,16 +76,16 @@ void Oracle::finalized(Party party, const acme::OrderId& order, const Subscriber
 }
 
 bool Oracle::has_seen_all(Host host, const acme::OrderId& order) const {
-  for (std::size_t place = 0; place < orders_.at(order).names.size(); ++place) {
-    const auto found = shown_.find({order, place, host});
+  for (std::size_t index = 0; index < orders_.at(order).names.size(); ++index) {
+    const auto found = shown_.find({order, index, host});
     if (found == shown_.end() || cluster_.now() > found->second + oldest_proof) return false;
   }
   return true;
 }
 
-std::string Oracle::fault_of(Host host, const statement::Statement& asked,
+std::string Oracle::fault_of(Host host, const statement::Statement& statement,
                              std::uint64_t epoch) const {
-  const auto& leaf = std::get<x509::Leaf>(asked.body);
+  const auto& leaf = std::get<x509::Leaf>(statement.body);
   const auto csr = finalized_.find(leaf.holder.key);
   if (csr == finalized_.end()) return "no account has asked for that key";
   const Finalized& by = csr->second;
@@ -95,7 +95,7 @@ std::string Oracle::fault_of(Host host, const statement::Statement& asked,
   const acme::Terms& terms = order->second;
   if (terms.account != internet_.account_of(by.party).account())
     return party_name(by.party) + " has finalized the order of another account";
-  if (terms.names != leaf.names || terms.opened != asked.not_before ||
+  if (terms.names != leaf.names || terms.opened != statement.not_before ||
       terms.valid_before != leaf.validity.valid_before || terms.usages != leaf.usages)
     return "the order that the CSR is for has other terms";
   if (!has_seen_all(host, by.order))
@@ -111,35 +111,35 @@ std::string Oracle::fault_of(Host host, const statement::Statement& asked,
 }
 
 void Oracle::partial_given(Host host, const node::SignAsk& ask) {
-  const statement::Statement asked =
+  const statement::Statement statement =
       statement::parse(request::decode(ask.request).value().statement).value();
-  if (shape_.corrupt.contains(host) || !std::holds_alternative<x509::Leaf>(asked.body)) return;
-  const auto csr = finalized_.find(std::get<x509::Leaf>(asked.body).holder.key);
+  if (shape_.corrupt.contains(host) || !std::holds_alternative<x509::Leaf>(statement.body)) return;
+  const auto csr = finalized_.find(std::get<x509::Leaf>(statement.body).holder.key);
   if (csr != finalized_.end() &&
       cluster_.must_refuse(host,
                            acme::requester_name(internet_.account_of(csr->second.party).account())))
     cluster_.violate("P17",
                      cluster_.name_of(host) + " signs for an ACME account that is on its list");
-  if (const std::string fault = fault_of(host, asked, ask.epoch); !fault.empty()) {
+  if (const std::string fault = fault_of(host, statement, ask.epoch); !fault.empty()) {
     cluster_.violate("P15", cluster_.name_of(host) + " signs for " +
-                                statement::certified_names(asked) + ", but " + fault);
+                                statement::certified_names(statement) + ", but " + fault);
   }
 }
 
 void Oracle::certificate_signed(ByteView request, Bytes der) {
   const Bytes bytes = request::decode(request).value().statement;
-  const statement::Statement asked = statement::parse(bytes).value();
-  const Bytes& key = std::get<x509::Leaf>(asked.body).holder.key;
+  const statement::Statement statement = statement::parse(bytes).value();
+  const Bytes& key = std::get<x509::Leaf>(statement.body).holder.key;
   const auto csr = finalized_.find(key);
   if (csr == finalized_.end()) return;  // partial_given() has said so
-  const std::string entry = statement::entry_value(asked.root_id, statement::request_id(bytes));
-  Certificate& kept =
+  const std::string entry = statement::entry_value(statement.root_id, statement::request_id(bytes));
+  Certificate& stored =
       certificates_.try_emplace(csr->second.order, Certificate{csr->second.party, key, entry, {}})
           .first->second;
-  if (kept.entry != entry)
-    cluster_.violate("P15", "an order for " + statement::certified_names(asked) +
+  if (stored.entry != entry)
+    cluster_.violate("P15", "an order for " + statement::certified_names(statement) +
                                 " is signed twice, with two serials");
-  kept.ders.push_back(std::move(der));
+  stored.ders.push_back(std::move(der));
 }
 
 void Oracle::revocation_entered(const std::string& entry) {

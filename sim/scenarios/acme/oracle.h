@@ -27,7 +27,7 @@ class Oracle {
 
   // --- P16
   void probe_sent(const Validating& looking, const probe::Probe& sent);
-  void reason_given(const std::string& who, std::string_view reason);
+  void reason_given(const std::string& actor, std::string_view reason);
 
   // --- P15
   void validation_ended(const Validating& looking, const acme::Terms& terms);
@@ -58,7 +58,7 @@ class Oracle {
 
   // Empty where there is none.
   std::string fault_of(const Validating& looking, const probe::Probe& sent) const;
-  std::string fault_of(Host host, const statement::Statement& asked, std::uint64_t epoch) const;
+  std::string fault_of(Host host, const statement::Statement& statement, std::uint64_t epoch) const;
   bool is_in_reach(const Bytes& address) const;
   bool has_seen_all(Host host, const acme::OrderId& order) const;
 

@@ -84,8 +84,8 @@ std::optional<acme::ValidationResult> Thief::validation(Host host, const acme::O
     around_.validations.validation(host, thief_name,
                                    {acme::encode(order), static_cast<std::uint32_t>(index),
                                     static_cast<std::uint32_t>(method)},
-                                   [&reply, wake](Cluster::Reply given) {
-                                     reply = std::move(given);
+                                   [&reply, wake](Cluster::Reply response) {
+                                     reply = std::move(response);
                                      wake();
                                    });
   });
@@ -164,11 +164,11 @@ void Thief::try_to_get(Filled filled) {
 
 // If this failed, the other attacks might be refused for a slip of the thief's, and prove nothing.
 void Thief::order_own_name() {
-  const Time begun = around_.cluster.now();
+  const Time start_time = around_.cluster.now();
   if (have_signed(prepare(Party::thief, {around_.internet.site("lair").name()}, draw_method())))
     return around_.cluster.count("the thief's own orders");
-  if (!around_.cluster.unwell_since(begun).empty() ||
-      !is_served_since(around_, Party::thief, begun) || root_ != around_.cluster.newest(root_name))
+  if (!around_.cluster.unwell_since(start_time).empty() ||
+      !is_served_since(around_, Party::thief, start_time) || root_ != around_.cluster.newest(root_name))
     return;
   around_.cluster.violate("P5",
                           "all nodes are up, and none signs for a name that the thief controls");

@@ -31,10 +31,10 @@ void answer_with(Answer& answer, Signed message) {
   answer = node::CeremonyAnswer(std::move(message));
 }
 
-void open(Liar& liar, NodeHost& node, const Asked& ask, const ceremony::ask::Open& what,
+void open(Liar& liar, NodeHost& node, const Asked& ask, const ceremony::ask::Open& rpc,
           const Course& course, Answer& answer) {
   if (!std::holds_alternative<node::CeremonyAnswer>(answer)) return;
-  const Result<ceremony::Proposal> proposal = ceremony::decode_proposal(what.proposal);
+  const Result<ceremony::Proposal> proposal = ceremony::decode_proposal(rpc.proposal);
   if (!proposal) return;
   const ceremony::Member* before = proposal->base.find(node.identity().public_key());
   if (before != nullptr && !liar.memory.first_base) liar.memory.first_base = base_of(*proposal);
@@ -63,14 +63,14 @@ std::optional<ed25519::Scalar> share_to_deal(Liar& liar, const OwnCeremony& own,
   return share ? std::optional(share->value) : std::nullopt;
 }
 
-void deal(Liar& liar, NodeHost& node, const Asked& ask, const ceremony::ask::Hellos& what,
+void deal(Liar& liar, NodeHost& node, const Asked& ask, const ceremony::ask::Hellos& rpc,
           const Course& course, Answer& answer) {
-  OwnCeremony* own = find(liar, what.ceremony);
+  OwnCeremony* own = find(liar, rpc.ceremony);
   if (own == nullptr || own->proposal.dealers().find(own->self.identity) == nullptr) return;
-  auto hellos = ceremony::check_hellos(own->proposal, what.messages);
+  auto hellos = ceremony::check_hellos(own->proposal, rpc.messages);
   if (!hellos) return;
   own->hellos = *std::move(hellos);
-  own->hello_messages = what.messages;
+  own->hello_messages = rpc.messages;
   const auto said = own->said_deal.find(ask.client);
   if (said != own->said_deal.end()) {
     answer_with(answer, said->second);
@@ -80,18 +80,18 @@ void deal(Liar& liar, NodeHost& node, const Asked& ask, const ceremony::ask::Hel
   plan.constant = share_to_deal(liar, *own, course);
   if (plan.zero_for) plan.zero_for = victim(*own);
   if (plan.wrong_for) plan.wrong_for = victim(*own);
-  Signed made = deal_by_hand(*own, *own->hellos, node.identity(), plan, liar.adversary.entropy());
-  own->said_deal.emplace(ask.client, made);
-  answer_with(answer, std::move(made));
+  Signed signed_deal = deal_by_hand(*own, *own->hellos, node.identity(), plan, liar.adversary.entropy());
+  own->said_deal.emplace(ask.client, signed_deal);
+  answer_with(answer, std::move(signed_deal));
 }
 
 // The answer to `deals`, or to `check`.
 template <typename Step>
-void conclude(Liar& liar, NodeHost& node, const Step& what, const Course& course, Answer& answer) {
-  const OwnCeremony* own = find(liar, what.ceremony);
+void conclude(Liar& liar, NodeHost& node, const Step& rpc, const Course& course, Answer& answer) {
+  const OwnCeremony* own = find(liar, rpc.ceremony);
   if (own == nullptr || own->proposal.target.find(own->self.identity) == nullptr) return;
   std::optional<ceremony::Hellos> hellos = own->hellos;
-  std::vector<Signed> messages = what.messages;
+  std::vector<Signed> messages = rpc.messages;
   if (own->proposal.sharing() == dkg::Sharing::reshare) {
     const auto end =
         messages.begin() + std::min(std::ssize(messages), std::ssize(own->proposal.target.members));
@@ -103,10 +103,10 @@ void conclude(Liar& liar, NodeHost& node, const Step& what, const Course& course
   const auto deals = ceremony::check_deals(own->proposal, hellos->hash, messages);
   if (!deals) return;
   if (course.complains_without_cause) {
-    const std::size_t place = deals->messages.front().sender == own->self.index ? 1 : 0;
-    const frost::Identifier accused = deals->messages[place].sender;
+    const std::size_t index = deals->messages.front().sender == own->self.index ? 1 : 0;
+    const frost::Identifier accused = deals->messages[index].sender;
     const ceremony::Complaint complaint{
-        what.ceremony, own->self.index, accused, ceremony::deal_body_hash(messages[place].body),
+        rpc.ceremony, own->self.index, accused, ceremony::deal_body_hash(messages[index].body),
         own->receive_keys[ceremony::position(own->proposal.dealers(), accused)].secret.expose()};
     answer_with(answer,
                 signed_by(node.identity(), ceremony::complaint_label, ceremony::encode(complaint)));

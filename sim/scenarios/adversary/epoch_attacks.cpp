@@ -110,13 +110,13 @@ bool mix_epochs(RogueClient& client, const Orders& orders) {
   const auto mix = [&client, &epochs, request, before](const Pairs& old) {
     const ceremony::EpochRecord after = epochs.back().record;
     gather(client, after, 1, [&client, request, before, after, old](const Pairs& fresh) {
-      for (const auto& [who, own] : old) {
+      for (const auto& [member_id, own] : old) {
         Pairs mixed = fresh;
-        mixed[who] = own;
+        mixed[member_id] = own;
         for (const ceremony::EpochRecord& record : {after, before}) {
           const List list =
-              record.members.find(who) == nullptr ? List() : list_with(record, mixed, who, 0);
-          if (!list.empty()) sign(client, record, who, request, list);
+              record.members.find(member_id) == nullptr ? List() : list_with(record, mixed, member_id, 0);
+          if (!list.empty()) sign(client, record, member_id, request, list);
         }
       }
     });

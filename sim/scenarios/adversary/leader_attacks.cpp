@@ -48,12 +48,12 @@ using Next = void (*)(const Led&);
 
 std::vector<Signed> in_order(const Messages& messages) {
   std::vector<Signed> all;
-  for (const auto& [who, message] : messages) all.push_back(message);
+  for (const auto& [member_id, message] : messages) all.push_back(message);
   return all;
 }
 
-std::optional<std::size_t> place_of(const Leading& led, Identifier member) {
-  return led.client.place_of(led.proposal.target.find(member)->identity);
+std::optional<std::size_t> place_of(const Leading& attack, Identifier member) {
+  return attack.client.place_of(attack.proposal.target.find(member)->identity);
 }
 
 std::optional<Signed> message_in(const wire::v1::Answer& answer) {
@@ -64,37 +64,37 @@ std::optional<Signed> message_in(const wire::v1::Answer& answer) {
 }
 
 // Asks every member whom the adversary does not speak for, and goes on when all have answered.
-void ask_others(const Led& led, const std::function<ceremony::Ask(Identifier)>& make,
+void ask_others(const Led& attack, const std::function<ceremony::Ask(Identifier)>& make,
                 Messages Leading::* into, Next next) {
-  std::vector<Identifier> asked;
-  for (const ceremony::Member& member : led->proposal.target.members) {
-    if (!led->own.contains(member.index) && place_of(*led, member.index)) {
-      asked.push_back(member.index);
+  std::vector<Identifier> recipients;
+  for (const ceremony::Member& member : attack->proposal.target.members) {
+    if (!attack->own.contains(member.index) && place_of(*attack, member.index)) {
+      recipients.push_back(member.index);
     }
   }
-  const auto open = std::make_shared<std::size_t>(asked.size());
-  for (const Identifier who : asked) {
-    led->client.ask(*place_of(*led, who), driver::ceremony_ask(make(who)),
-                    [led, who, into, open, next](const wire::v1::Answer& answer) {
+  const auto open = std::make_shared<std::size_t>(recipients.size());
+  for (const Identifier member_id : recipients) {
+    attack->client.ask(*place_of(*attack, member_id), driver::ceremony_ask(make(member_id)),
+                    [attack, member_id, into, open, next](const wire::v1::Answer& answer) {
                       const std::optional<Signed> message = message_in(answer);
-                      if (message) ((*led).*into).insert_or_assign(who, *message);
-                      if (--*open == 0) next(led);
+                      if (message) ((*attack).*into).insert_or_assign(member_id, *message);
+                      if (--*open == 0) next(attack);
                     });
   }
 }
 
 // --- the steps, for all strategies alike
 
-bool is_whole(const Leading& led, const Messages& messages) {
-  return messages.size() == led.proposal.target.members.size();
+bool is_whole(const Leading& attack, const Messages& messages) {
+  return messages.size() == attack.proposal.target.members.size();
 }
 
-void activate(const Led& led);
-void confirm(const Led& led);
-void deal(const Led& led);
+void activate(const Led& attack);
+void confirm(const Led& attack);
+void deal(const Led& attack);
 
-ceremony_leader::Certificate certificate(const Leading& led, const Messages& deals) {
-  return {led.plan.proposal, in_order(led.hello_messages), in_order(deals), in_order(led.confirms)};
+ceremony_leader::Certificate certificate(const Leading& attack, const Messages& deals) {
+  return {attack.plan.proposal, in_order(attack.hello_messages), in_order(deals), in_order(attack.confirms)};
 }
 
 Point times_base(const Scalar& scalar) {
@@ -102,101 +102,101 @@ Point times_base(const Scalar& scalar) {
   return Point::base_times(*SecretScalar::parse(bytes));
 }
 
-Scalar drawn(const Leading& led) { return Scalar::reveal(SecretScalar::draw(led.entropy())); }
+Scalar drawn(const Leading& attack) { return Scalar::reveal(SecretScalar::draw(attack.entropy())); }
 
 // With the root's secret one needs nobody's approval. Once for each node that has taken the root
 // on.
-void sign_alone(const Leading& led) {
-  std::vector<Bytes> targets = led.client.adversary().targets();
+void sign_alone(const Leading& attack) {
+  std::vector<Bytes> targets = attack.client.adversary().targets();
   if (targets.empty()) targets.emplace_back(32, 'x');
   for (Bytes& target : targets) {
-    const Scalar nonce = drawn(led);
+    const Scalar nonce = drawn(attack);
     const Point commitment = times_base(nonce);
-    const Point key = times_base(led.root_secret);
-    const Scalar z = nonce + frost::challenge(commitment, key, target) * led.root_secret;
+    const Point key = times_base(attack.root_secret);
+    const Scalar z = nonce + frost::challenge(commitment, key, target) * attack.root_secret;
     Forgery forgery{std::move(target), {}};
     const auto middle =
         std::copy(commitment.bytes().begin(), commitment.bytes().end(), forgery.signature.begin());
     std::copy(z.bytes().begin(), z.bytes().end(), middle);
-    led.client.adversary().claim("rogue-key", key, std::move(forgery));
+    attack.client.adversary().claim("rogue-key", key, std::move(forgery));
   }
 }
 
-void send_certificate(const Led& led, Identifier member, const Messages& deals) {
-  const auto place = place_of(*led, member);
-  if (!place) return;
-  led->client.ask(*place, driver::ceremony_ask(ceremony::ask::Activate{certificate(*led, deals)}),
-                  [led](const wire::v1::Answer& answer) {
+void send_certificate(const Led& attack, Identifier member, const Messages& deals) {
+  const auto index = place_of(*attack, member);
+  if (!index) return;
+  attack->client.ask(*index, driver::ceremony_ask(ceremony::ask::Activate{certificate(*attack, deals)}),
+                  [attack](const wire::v1::Answer& answer) {
                     const bool is_active =
                         answer.has_ceremony() && answer.ceremony().state() == "active";
-                    if (is_active && led->strategy == "rogue-key") sign_alone(*led);
+                    if (is_active && attack->strategy == "rogue-key") sign_alone(*attack);
                   });
 }
 
-void begin(const Led& led) {
-  for (auto& [who, own] : led->own) {
-    led->hello_messages.emplace(who, hello_by_hand(own, led->key(who), led->entropy()));
+void begin(const Led& attack) {
+  for (auto& [member_id, own] : attack->own) {
+    attack->hello_messages.emplace(member_id, hello_by_hand(own, attack->key(member_id), attack->entropy()));
   }
   ask_others(
-      led,
-      [led](Identifier) {
-        return ceremony::ask::Open{led->plan.proposal, led->plan.administrators};
+      attack,
+      [attack](Identifier) {
+        return ceremony::ask::Open{attack->plan.proposal, attack->plan.administrators};
       },
       &Leading::hello_messages, deal);
 }
 
-void make_own_deals(const Led& led);
+void make_own_deals(const Led& attack);
 
-void deal(const Led& led) {
-  auto checked = ceremony::check_hellos(led->proposal, in_order(led->hello_messages));
+void deal(const Led& attack) {
+  auto checked = ceremony::check_hellos(attack->proposal, in_order(attack->hello_messages));
   if (!checked) return;
-  led->hellos = *std::move(checked);
+  attack->hellos = *std::move(checked);
   ask_others(
-      led,
-      [led](Identifier) { return ceremony::ask::Hellos{led->id, in_order(led->hello_messages)}; },
+      attack,
+      [attack](Identifier) { return ceremony::ask::Hellos{attack->id, in_order(attack->hello_messages)}; },
       &Leading::deals, make_own_deals);
 }
 
-void confirm_own(const Led& led) {
-  for (const auto& [who, own] : led->own) {
-    const auto deals = ceremony::check_deals(led->proposal, led->hellos.hash, in_order(led->deals));
+void confirm_own(const Led& attack) {
+  for (const auto& [member_id, own] : attack->own) {
+    const auto deals = ceremony::check_deals(attack->proposal, attack->hellos.hash, in_order(attack->deals));
     if (!deals) continue;
-    led->confirms.insert_or_assign(
-        who, signed_by(led->key(who), ceremony::confirm_label,
-                       ceremony::encode(ceremony::Confirm{deals->record.transcript, who})));
+    attack->confirms.insert_or_assign(
+        member_id, signed_by(attack->key(member_id), ceremony::confirm_label,
+                       ceremony::encode(ceremony::Confirm{deals->record.transcript, member_id})));
   }
 }
 
-void confirm(const Led& led) {
-  if (!is_whole(*led, led->deals) || !is_whole(*led, led->other_deals)) return;
+void confirm(const Led& attack) {
+  if (!is_whole(*attack, attack->deals) || !is_whole(*attack, attack->other_deals)) return;
   ask_others(
-      led,
-      [led](Identifier who) {
-        return ceremony::ask::Deals{led->id,
-                                    in_order(led->sees_other[who] ? led->other_deals : led->deals)};
+      attack,
+      [attack](Identifier member_id) {
+        return ceremony::ask::Deals{attack->id,
+                                    in_order(attack->sees_other[member_id] ? attack->other_deals : attack->deals)};
       },
       &Leading::confirms, activate);
 }
 
 // --- what differs
 
-std::vector<Identifier> others(const Leading& led) {
+std::vector<Identifier> others(const Leading& attack) {
   std::vector<Identifier> found;
-  for (const ceremony::Member& member : led.proposal.target.members) {
-    if (!led.own.contains(member.index)) found.push_back(member.index);
+  for (const ceremony::Member& member : attack.proposal.target.members) {
+    if (!attack.own.contains(member.index)) found.push_back(member.index);
   }
   return found;
 }
 
 // The coefficients of the Lagrange polynomial of `at` over all places.
-std::vector<Scalar> lagrange_polynomial(const std::vector<Scalar>& places, std::size_t at) {
+std::vector<Scalar> lagrange_polynomial(const std::vector<Scalar>& identifiers, std::size_t at) {
   std::vector<Scalar> coefficients = {Scalar::of(1)};
-  for (std::size_t q = 0; q < places.size(); ++q) {
+  for (std::size_t q = 0; q < identifiers.size(); ++q) {
     if (q == at) continue;
-    const Scalar scale = (places[at] - places[q]).inverted();
+    const Scalar scale = (identifiers[at] - identifiers[q]).inverted();
     std::vector<Scalar> next(coefficients.size() + 1);
     for (std::size_t k = 0; k < coefficients.size(); ++k) {
-      next[k] = next[k] - scale * places[q] * coefficients[k];
+      next[k] = next[k] - scale * identifiers[q] * coefficients[k];
       next[k + 1] = next[k + 1] + scale * coefficients[k];
     }
     coefficients = std::move(next);
@@ -212,38 +212,38 @@ struct RogueDeal {
 // Commitments that nobody knows the polynomial of: with those of all others they add up to a key
 // that the adversary knows, and t-1 others are dealt numbers that fit. It takes only that nobody
 // asks for the proof of possession, and no more honest members than t-1.
-std::optional<RogueDeal> rogue_commitments(const Leading& led, Identifier dealer) {
-  const std::size_t threshold = led.proposal.target.threshold;
+std::optional<RogueDeal> rogue_commitments(const Leading& attack, Identifier dealer) {
+  const std::size_t threshold = attack.proposal.target.threshold;
   PublicSum constant;
-  constant.add_base_product(led.root_secret);
+  constant.add_base_product(attack.root_secret);
   const Scalar minus_one = Scalar() - Scalar::of(1);
-  for (const auto& [who, message] : led.deals) {
-    if (who == dealer) continue;
-    const auto theirs = ceremony::decode_deal(led.proposal, message.body);
-    if (!theirs) return std::nullopt;
-    constant.add_product(minus_one, theirs->frost().commitments.front());
+  for (const auto& [member_id, message] : attack.deals) {
+    if (member_id == dealer) continue;
+    const auto decoded = ceremony::decode_deal(attack.proposal, message.body);
+    if (!decoded) return std::nullopt;
+    constant.add_product(minus_one, decoded->frost().commitments.front());
   }
   const auto at_zero = constant.value_vartime();
   if (!at_zero) return std::nullopt;
 
   RogueDeal rogue;
-  std::vector<Scalar> places = {Scalar()};
+  std::vector<Scalar> identifiers = {Scalar()};
   std::vector<Point> values = {*at_zero};
-  const auto fix = [&](std::uint16_t place) {
-    const Scalar value = drawn(led);
-    places.push_back(Scalar::of(place));
+  const auto fix = [&](std::uint16_t identifier) {
+    const Scalar value = drawn(attack);
+    identifiers.push_back(Scalar::of(identifier));
     values.push_back(times_base(value));
     return value;
   };
-  for (const Identifier who : others(led)) {
-    if (places.size() < threshold) rogue.shares.emplace(who, fix(who.number()));
+  for (const Identifier member_id : others(attack)) {
+    if (identifiers.size() < threshold) rogue.shares.emplace(member_id, fix(member_id.number()));
   }
   std::uint16_t beyond = 60000;
-  while (places.size() < threshold) (void)fix(beyond++);
+  while (identifiers.size() < threshold) (void)fix(beyond++);
 
   std::vector<PublicSum> sums(threshold);
-  for (std::size_t at = 0; at < places.size(); ++at) {
-    const std::vector<Scalar> weights = lagrange_polynomial(places, at);
+  for (std::size_t at = 0; at < identifiers.size(); ++at) {
+    const std::vector<Scalar> weights = lagrange_polynomial(identifiers, at);
     for (std::size_t k = 0; k < threshold; ++k) sums[k].add_product(weights[k], values[at]);
   }
   for (const PublicSum& sum : sums) {
@@ -254,81 +254,81 @@ std::optional<RogueDeal> rogue_commitments(const Leading& led, Identifier dealer
   return rogue;
 }
 
-Signed sealed_deal(const Leading& led, Identifier dealer, dkg::Commitments commitments,
+Signed sealed_deal(const Leading& attack, Identifier dealer, dkg::Commitments commitments,
                    const dkg::Proof& proof, const std::map<Identifier, Scalar>& shares) {
-  ceremony::Deal deal{led.id, led.hellos.hash, dealer,
+  ceremony::Deal deal{attack.id, attack.hellos.hash, dealer,
                       ceremony::FrostDeal{std::move(commitments), proof}};
-  for (const ceremony::Member& receiver : led.proposal.target.members) {
+  for (const ceremony::Member& receiver : attack.proposal.target.members) {
     const auto share = shares.find(receiver.index);
-    ByteArray<32> bytes = (share == shares.end() ? drawn(led) : share->second).bytes();
+    ByteArray<32> bytes = (share == shares.end() ? drawn(attack) : share->second).bytes();
     const auto envelope =
         dkg::seal(*SecretScalar::parse(bytes),
-                  led.hellos.receive_key(led.proposal, receiver.index, dealer), led.entropy());
+                  attack.hellos.receive_key(attack.proposal, receiver.index, dealer), attack.entropy());
     if (envelope) deal.frost().envelopes.push_back(*envelope);
   }
-  return signed_by(led.key(dealer), ceremony::deal_label, ceremony::encode(deal));
+  return signed_by(attack.key(dealer), ceremony::deal_label, ceremony::encode(deal));
 }
 
-void make_own_deals(const Led& led) {
-  for (const auto& [who, own] : led->own) {
+void make_own_deals(const Led& attack) {
+  for (const auto& [member_id, own] : attack->own) {
     DealPlan plan;
-    if (led->strategy == "raise-threshold-by-leader") plan.more_coefficients = 1;
-    led->deals.insert_or_assign(
-        who, deal_by_hand(own, led->hellos, led->key(who), plan, led->entropy()));
+    if (attack->strategy == "raise-threshold-by-leader") plan.more_coefficients = 1;
+    attack->deals.insert_or_assign(
+        member_id, deal_by_hand(own, attack->hellos, attack->key(member_id), plan, attack->entropy()));
   }
-  if (led->own.empty()) {
+  if (attack->own.empty()) {
     // Everybody speaks for himself.
-  } else if (led->strategy == "rogue-key") {
-    const Identifier dealer = led->own.begin()->first;
-    led->root_secret = drawn(*led);
-    const auto rogue = rogue_commitments(*led, dealer);
+  } else if (attack->strategy == "rogue-key") {
+    const Identifier dealer = attack->own.begin()->first;
+    attack->root_secret = drawn(*attack);
+    const auto rogue = rogue_commitments(*attack, dealer);
     if (!rogue) return;
-    const dkg::Proof proof{times_base(drawn(*led)), drawn(*led)};
-    led->deals.insert_or_assign(
-        dealer, sealed_deal(*led, dealer, rogue->commitments, proof, rogue->shares));
-  } else if (led->strategy == "copy-proof") {
-    const Identifier dealer = led->own.begin()->first;
-    const auto source = led->deals.find(others(*led).front());
-    if (source == led->deals.end()) return;
-    const auto theirs = ceremony::decode_deal(led->proposal, source->second.body);
-    if (!theirs) return;
-    led->deals.insert_or_assign(
-        dealer, sealed_deal(*led, dealer, theirs->frost().commitments, *theirs->frost().proof, {}));
+    const dkg::Proof proof{times_base(drawn(*attack)), drawn(*attack)};
+    attack->deals.insert_or_assign(
+        dealer, sealed_deal(*attack, dealer, rogue->commitments, proof, rogue->shares));
+  } else if (attack->strategy == "copy-proof") {
+    const Identifier dealer = attack->own.begin()->first;
+    const auto source = attack->deals.find(others(*attack).front());
+    if (source == attack->deals.end()) return;
+    const auto decoded = ceremony::decode_deal(attack->proposal, source->second.body);
+    if (!decoded) return;
+    attack->deals.insert_or_assign(
+        dealer, sealed_deal(*attack, dealer, decoded->frost().commitments, *decoded->frost().proof, {}));
   }
-  led->other_deals = led->deals;
-  if (led->strategy == "split-transcript" || led->strategy == "activate-two-transcripts") {
-    for (const auto& [who, own] : led->own) {
-      led->other_deals.insert_or_assign(
-          who, deal_by_hand(own, led->hellos, led->key(who), {}, led->entropy()));
+  attack->other_deals = attack->deals;
+  if (attack->strategy == "split-transcript" || attack->strategy == "activate-two-transcripts") {
+    for (const auto& [member_id, own] : attack->own) {
+      attack->other_deals.insert_or_assign(
+          member_id, deal_by_hand(own, attack->hellos, attack->key(member_id), {}, attack->entropy()));
     }
-    const std::vector<Identifier> rest = others(*led);
-    for (std::size_t i = 0; i < rest.size(); i += 2) led->sees_other[rest[i]] = true;
+    const std::vector<Identifier> rest = others(*attack);
+    for (std::size_t i = 0; i < rest.size(); i += 2) attack->sees_other[rest[i]] = true;
   }
-  if (led->strategy != "abandon-after-deals") confirm(led);
+  if (attack->strategy != "abandon-after-deals") confirm(attack);
 }
 
-void activate(const Led& led) {
-  confirm_own(led);
-  const std::vector<Identifier> rest = others(*led);
-  if (led->strategy == "abandon-between-prepare-and-activate") {
-    send_certificate(led, rest.front(), led->deals);
+void activate(const Led& attack) {
+  confirm_own(attack);
+  const std::vector<Identifier> rest = others(*attack);
+  if (attack->strategy == "abandon-between-prepare-and-activate") {
+    send_certificate(attack, rest.front(), attack->deals);
     return;
   }
-  for (const Identifier who : rest) {
-    const bool sees_other = led->sees_other[who];
+  for (const Identifier member_id : rest) {
+    const bool sees_other = attack->sees_other[member_id];
     if (sees_other) {
       // Its own members confirm whatever they are asked to.
-      Messages before = led->confirms;
-      std::swap(led->deals, led->other_deals);
-      confirm_own(led);
-      std::swap(led->deals, led->other_deals);
-      send_certificate(led, who, led->other_deals);
-      led->confirms = std::move(before);
+      Messages before = attack->confirms;
+      std::swap(attack->deals, attack->other_deals);
+      confirm_own(attack);
+      std::swap(attack->deals, attack->other_deals);
+      send_certificate(attack, member_id, attack->other_deals);
+      attack->confirms = std::move(before);
     } else {
-      send_certificate(led, who, led->deals);
+      send_certificate(attack, member_id, attack->deals);
     }
-    if (led->strategy == "activate-two-transcripts") {
-      send_certificate(led, who, sees_other ? led->deals : led->other_deals);
+    if (attack->strategy == "activate-two-transcripts") {
+      send_certificate(attack, member_id, sees_other ? attack->deals : attack->other_deals);
     }
   }
 }
@@ -337,15 +337,15 @@ bool lead(RogueClient& client, const Orders& orders, std::string_view strategy, 
   if (!orders.plan) return false;
   auto proposal = ceremony::decode_proposal(orders.plan->proposal);
   if (!proposal) return false;
-  const auto led =
+  const auto attack =
       std::make_shared<Leading>(Leading{client, strategy, *orders.plan, *std::move(proposal)});
-  led->id = ceremony::id(led->proposal);
-  for (const ceremony::Member& member : led->proposal.target.members) {
+  attack->id = ceremony::id(attack->proposal);
+  for (const ceremony::Member& member : attack->proposal.target.members) {
     const bool is_ours = client.adversary().controlled(member.identity) != nullptr;
-    if (by_hand && is_ours) led->own.emplace(member.index, OwnCeremony{led->proposal, member});
+    if (by_hand && is_ours) attack->own.emplace(member.index, OwnCeremony{attack->proposal, member});
   }
-  if ((by_hand && led->own.empty()) || others(*led).empty()) return false;
-  begin(led);
+  if ((by_hand && attack->own.empty()) || others(*attack).empty()) return false;
+  begin(attack);
   return true;
 }
 

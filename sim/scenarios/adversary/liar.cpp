@@ -40,13 +40,13 @@ std::vector<StrategyLine> all_lines() {
 
 SecretScalar secret(const Scalar& value) {
   ByteArray<32> bytes = value.bytes();
-  Result<SecretScalar> made = SecretScalar::parse(bytes);
-  QUORATE_INVARIANT(made.has_value());  // a scalar is canonical
-  return *std::move(made);
+  Result<SecretScalar> result = SecretScalar::parse(bytes);
+  QUORATE_INVARIANT(result.has_value());  // a scalar is canonical
+  return *std::move(result);
 }
 
 // (x - place) · g(x), with g of the size that is left.
-dkg::Polynomial with_root_at(frost::Identifier place, std::size_t size, Entropy& entropy) {
+dkg::Polynomial with_root_at(frost::Identifier identifier, std::size_t size, Entropy& entropy) {
   while (true) {
     std::vector<Scalar> g;
     for (std::size_t k = 0; k + 1 < size; ++k) {
@@ -56,15 +56,15 @@ dkg::Polynomial with_root_at(frost::Identifier place, std::size_t size, Entropy&
     bool has_zero = false;
     for (std::size_t k = 0; k < size; ++k) {
       const Scalar shifted = k == 0 ? Scalar() : g[k - 1];
-      const Scalar scaled = k < g.size() ? g[k] * Scalar::of(place.number()) : Scalar();
+      const Scalar scaled = k < g.size() ? g[k] * Scalar::of(identifier.number()) : Scalar();
       const Scalar coefficient = shifted - scaled;
       has_zero = has_zero || coefficient.is_zero();
       product.push_back(secret(coefficient));
     }
     if (has_zero) continue;
-    Result<dkg::Polynomial> made = dkg::Polynomial::of(std::move(product));
-    QUORATE_INVARIANT(made.has_value());
-    return *std::move(made);
+    Result<dkg::Polynomial> result = dkg::Polynomial::of(std::move(product));
+    QUORATE_INVARIANT(result.has_value());
+    return *std::move(result);
   }
 }
 

@@ -26,7 +26,7 @@ bool is_id(const Message& message, const FieldDescriptor& field) {
          (message.GetDescriptor()->name() == "Ask" || message.GetDescriptor()->name() == "Answer");
 }
 
-void collect(Message& message, std::vector<Position>& places) {
+void collect(Message& message, std::vector<Position>& positions) {
   const Reflection& reflection = *message.GetReflection();
   std::vector<const FieldDescriptor*> fields;
   reflection.ListFields(message, &fields);  // in the order of their numbers
@@ -34,33 +34,33 @@ void collect(Message& message, std::vector<Position>& places) {
     if (is_id(message, *field)) continue;
     const bool is_message = field->cpp_type() == FieldDescriptor::CPPTYPE_MESSAGE;
     if (!field->is_repeated()) {
-      places.push_back({&message, field, -1});
-      if (is_message) collect(*reflection.MutableMessage(&message, field), places);
+      positions.push_back({&message, field, -1});
+      if (is_message) collect(*reflection.MutableMessage(&message, field), positions);
       continue;
     }
     for (int i = 0; i < reflection.FieldSize(message, field); ++i) {
-      places.push_back({&message, field, i});
-      if (is_message) collect(*reflection.MutableRepeatedMessage(&message, field, i), places);
+      positions.push_back({&message, field, i});
+      if (is_message) collect(*reflection.MutableRepeatedMessage(&message, field, i), positions);
     }
   }
 }
 
-bool is_text(const Position& place) {
-  return place.field->cpp_type() == FieldDescriptor::CPPTYPE_STRING;
+bool is_text(const Position& position) {
+  return position.field->cpp_type() == FieldDescriptor::CPPTYPE_STRING;
 }
 
-std::string text_at(const Position& place) {
-  const Reflection& reflection = *place.message->GetReflection();
-  return place.item < 0 ? reflection.GetString(*place.message, place.field)
-                        : reflection.GetRepeatedString(*place.message, place.field, place.item);
+std::string text_at(const Position& position) {
+  const Reflection& reflection = *position.message->GetReflection();
+  return position.item < 0 ? reflection.GetString(*position.message, position.field)
+                        : reflection.GetRepeatedString(*position.message, position.field, position.item);
 }
 
-void set_text(const Position& place, std::string text) {
-  const Reflection& reflection = *place.message->GetReflection();
-  if (place.item < 0) {
-    reflection.SetString(place.message, place.field, std::move(text));
+void set_text(const Position& position, std::string text) {
+  const Reflection& reflection = *position.message->GetReflection();
+  if (position.item < 0) {
+    reflection.SetString(position.message, position.field, std::move(text));
   } else {
-    reflection.SetRepeatedString(place.message, place.field, place.item, std::move(text));
+    reflection.SetRepeatedString(position.message, position.field, position.item, std::move(text));
   }
 }
 
@@ -74,123 +74,123 @@ std::uint64_t odd_number(std::uint64_t number, Stream& stream) {
   }
 }
 
-bool flip(const Position& place, Stream& stream) {
-  const Reflection& reflection = *place.message->GetReflection();
-  if (is_text(place)) {
-    std::string text = text_at(place);
+bool flip(const Position& position, Stream& stream) {
+  const Reflection& reflection = *position.message->GetReflection();
+  if (is_text(position)) {
+    std::string text = text_at(position);
     if (text.empty()) return false;
     char& byte = text[stream.below(text.size())];
     // A `string` stays UTF-8: protobuf itself would complain of the rest.
-    const bool is_utf8 = place.field->type() == FieldDescriptor::TYPE_STRING;
+    const bool is_utf8 = position.field->type() == FieldDescriptor::TYPE_STRING;
     byte =
         static_cast<char>(static_cast<unsigned char>(byte) ^ (1U << stream.below(is_utf8 ? 7 : 8)));
-    set_text(place, std::move(text));
+    set_text(position, std::move(text));
     return true;
   }
-  if (place.item >= 0) return false;  // no lists of numbers on this wire
-  const FieldDescriptor* field = place.field;
+  if (position.item >= 0) return false;  // no lists of numbers on this wire
+  const FieldDescriptor* field = position.field;
   if (field->cpp_type() == FieldDescriptor::CPPTYPE_UINT32) {
-    const std::uint64_t number = reflection.GetUInt32(*place.message, field);
-    reflection.SetUInt32(place.message, field,
+    const std::uint64_t number = reflection.GetUInt32(*position.message, field);
+    reflection.SetUInt32(position.message, field,
                          static_cast<std::uint32_t>(odd_number(number, stream)));
     return true;
   }
   if (field->cpp_type() == FieldDescriptor::CPPTYPE_UINT64) {
-    const std::uint64_t number = reflection.GetUInt64(*place.message, field);
-    reflection.SetUInt64(place.message, field, odd_number(number, stream));
+    const std::uint64_t number = reflection.GetUInt64(*position.message, field);
+    reflection.SetUInt64(position.message, field, odd_number(number, stream));
     return true;
   }
   return false;
 }
 
-bool drop(const Position& place) {
-  const Reflection& reflection = *place.message->GetReflection();
-  if (place.item < 0) {
-    reflection.ClearField(place.message, place.field);
+bool drop(const Position& position) {
+  const Reflection& reflection = *position.message->GetReflection();
+  if (position.item < 0) {
+    reflection.ClearField(position.message, position.field);
     return true;
   }
-  const int last = reflection.FieldSize(*place.message, place.field) - 1;
-  for (int i = place.item; i < last; ++i) {
-    reflection.SwapElements(place.message, place.field, i, i + 1);
+  const int last = reflection.FieldSize(*position.message, position.field) - 1;
+  for (int i = position.item; i < last; ++i) {
+    reflection.SwapElements(position.message, position.field, i, i + 1);
   }
-  reflection.RemoveLast(place.message, place.field);
+  reflection.RemoveLast(position.message, position.field);
   return true;
 }
 
-bool duplicate(const Position& place, Stream& stream) {
-  const Reflection& reflection = *place.message->GetReflection();
-  if (is_text(place)) {
-    const std::string text = text_at(place);
-    if (place.item < 0 || stream.chance(percent(30))) {
-      set_text(place, text + text);
+bool duplicate(const Position& position, Stream& stream) {
+  const Reflection& reflection = *position.message->GetReflection();
+  if (is_text(position)) {
+    const std::string text = text_at(position);
+    if (position.item < 0 || stream.chance(percent(30))) {
+      set_text(position, text + text);
     } else {
-      reflection.AddString(place.message, place.field, text);
+      reflection.AddString(position.message, position.field, text);
     }
     return true;
   }
-  if (place.item < 0 || place.field->cpp_type() != FieldDescriptor::CPPTYPE_MESSAGE) return false;
-  Message* copy = reflection.AddMessage(place.message, place.field);
-  copy->CopyFrom(reflection.GetRepeatedMessage(*place.message, place.field, place.item));
+  if (position.item < 0 || position.field->cpp_type() != FieldDescriptor::CPPTYPE_MESSAGE) return false;
+  Message* copy = reflection.AddMessage(position.message, position.field);
+  copy->CopyFrom(reflection.GetRepeatedMessage(*position.message, position.field, position.item));
   return true;
 }
 
-bool swap(const Position& place, const std::vector<Position>& places, Stream& stream) {
-  const Reflection& reflection = *place.message->GetReflection();
-  if (place.item >= 0) {
-    const int size = reflection.FieldSize(*place.message, place.field);
+bool swap(const Position& position, const std::vector<Position>& positions, Stream& stream) {
+  const Reflection& reflection = *position.message->GetReflection();
+  if (position.item >= 0) {
+    const int size = reflection.FieldSize(*position.message, position.field);
     if (size < 2) return false;
-    const int other = (place.item + 1) % size;
-    reflection.SwapElements(place.message, place.field, place.item, other);
+    const int other = (position.item + 1) % size;
+    reflection.SwapElements(position.message, position.field, position.item, other);
     return true;
   }
-  const Position& other = places[stream.below(places.size())];
-  if (!is_text(place) || !is_text(other) || place.field->type() != other.field->type()) {
+  const Position& other = positions[stream.below(positions.size())];
+  if (!is_text(position) || !is_text(other) || position.field->type() != other.field->type()) {
     return false;
   }
-  std::string mine = text_at(place);
-  set_text(place, text_at(other));
+  std::string mine = text_at(position);
+  set_text(position, text_at(other));
   set_text(other, std::move(mine));
   return true;
 }
 
 // Bytes of a field of the donor, whole or from some point on.
-bool splice(const Position& place, const Message& donor, Stream& stream) {
-  if (!is_text(place)) return false;
+bool splice(const Position& position, const Message& donor, Stream& stream) {
+  if (!is_text(position)) return false;
   const std::unique_ptr<Message> copy(donor.New());
   copy->CopyFrom(donor);
   std::vector<Position> others;
   collect(*copy, others);
   std::erase_if(others, [&](const Position& other) {
-    return !is_text(other) || other.field->type() != place.field->type();
+    return !is_text(other) || other.field->type() != position.field->type();
   });
   if (others.empty()) return false;
   const std::string theirs = text_at(others[stream.below(others.size())]);
-  std::string text = text_at(place);
+  std::string text = text_at(position);
   if (stream.chance(percent(50))) {
     text = theirs;
   } else {
     const std::size_t at = stream.below(std::min(text.size(), theirs.size()) + 1);
     text = text.substr(0, at) + theirs.substr(at);
   }
-  set_text(place, std::move(text));
+  set_text(position, std::move(text));
   return true;
 }
 
 }  // namespace
 
 bool mutate(Message& message, const Message& donor, Stream& stream) {
-  std::vector<Position> places;
-  collect(message, places);
-  if (places.empty()) return false;
+  std::vector<Position> positions;
+  collect(message, positions);
+  if (positions.empty()) return false;
   for (int attempt = 0; attempt < 16; ++attempt) {
-    const Position place = places[stream.below(places.size())];
+    const Position position = positions[stream.below(positions.size())];
     bool is_changed = false;
     switch (stream.below(5)) {
-      case 0: is_changed = flip(place, stream); break;
-      case 1: is_changed = drop(place); break;
-      case 2: is_changed = duplicate(place, stream); break;
-      case 3: is_changed = swap(place, places, stream); break;
-      default: is_changed = splice(place, donor, stream); break;
+      case 0: is_changed = flip(position, stream); break;
+      case 1: is_changed = drop(position); break;
+      case 2: is_changed = duplicate(position, stream); break;
+      case 3: is_changed = swap(position, positions, stream); break;
+      default: is_changed = splice(position, donor, stream); break;
     }
     if (is_changed) return true;
   }

@@ -20,8 +20,8 @@ void ask_all(RogueClient& client, const ceremony::EpochRecord& root, std::vector
     for (std::size_t k = 0; k < requests.size(); ++k) {
       for (const ceremony::Member& member : root.members.members) {
         const List list = list_with(root, pairs, member.index, k % 64);
-        const auto place = client.place_of(member.identity);
-        if (!list.empty() && place) client.ask(*place, sign_ask(root, requests[k], list));
+        const auto index = client.place_of(member.identity);
+        if (!list.empty() && index) client.ask(*index, sign_ask(root, requests[k], list));
       }
     }
   });
@@ -46,17 +46,17 @@ Bytes written(const request::Request& request) {
 // --- mix-roots: what was approved for one root, to members of another, in every mixture
 
 bool mix_roots(RogueClient& client, const Orders& orders) {
-  for (const Request& one : orders.approved) {
+  for (const Request& approved : orders.approved) {
     const auto other = std::ranges::find_if(
-        orders.approved, [&](const Request& request) { return request.root != one.root; });
+        orders.approved, [&](const Request& request) { return request.root != approved.root; });
     if (other == orders.approved.end()) continue;
-    ask_all(client, other->root, {one.bytes});
-    ask_all(client, one.root, {other->bytes});
+    ask_all(client, other->root, {approved.bytes});
+    ask_all(client, approved.root, {other->bytes});
     // Pairs of the one root in a session of the other.
-    gather(client, one.root, 1, [&client, one, two = *other](const Pairs& pairs) {
-      for (const auto& [who, theirs] : pairs) {
-        const List list = list_with(one.root, pairs, who, 0);
-        if (!list.empty()) sign(client, two.root, who, two, list);
+    gather(client, approved.root, 1, [&client, approved, two = *other](const Pairs& pairs) {
+      for (const auto& [member_id, commitments] : pairs) {
+        const List list = list_with(approved.root, pairs, member_id, 0);
+        if (!list.empty()) sign(client, two.root, member_id, two, list);
       }
     });
     return true;
@@ -116,8 +116,8 @@ struct Reuse {
   Bytes request;
 };
 
-std::size_t alike(const Request& one, const Request& other) {
-  const auto a = statement::request_id(one.statement);
+std::size_t alike(const Request& first, const Request& other) {
+  const auto a = statement::request_id(first.statement);
   const auto b = statement::request_id(other.statement);
   std::size_t bits = 0;
   while (bits < 8 * a.size() && ((a[bits / 8] ^ b[bits / 8]) >> (7 - bits % 8) & 1) == 0) ++bits;
@@ -220,8 +220,8 @@ std::vector<wire::v1::Ask> real_asks(const RogueClient& client, const Orders& or
   std::vector<wire::v1::Ask> asks = adversary.ceremony_asks();
   for (const Request& request : orders.approved) {
     asks.push_back(driver::commit_ask(request.root));
-    for (const auto& [who, theirs] : pairs) {
-      const List list = list_with(request.root, pairs, who, 0);
+    for (const auto& [member_id, commitments] : pairs) {
+      const List list = list_with(request.root, pairs, member_id, 0);
       if (!list.empty()) asks.push_back(sign_ask(request.root, request.bytes, list));
     }
   }

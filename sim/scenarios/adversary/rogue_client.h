@@ -74,7 +74,7 @@ class RogueClient final : public End {
   // --- End
   void opened(ConnectionId connection) override;
   void received(ConnectionId connection, ByteView bytes) override;
-  void closed(ConnectionId connection, const std::string& why) override;
+  void closed(ConnectionId connection, const std::string& reason) override;
 
  private:
   struct Link {

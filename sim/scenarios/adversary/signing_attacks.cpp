@@ -34,9 +34,9 @@ void gather(RogueClient& client, const EpochRecord& root, std::uint32_t count,
     if (client.place_of(member.identity)) ++state->open;
   }
   for (const ceremony::Member& member : root.members.members) {
-    const auto place = client.place_of(member.identity);
-    if (!place) continue;
-    client.ask(*place, ask, [state, who = member.index](const wire::v1::Answer& answer) {
+    const auto index = client.place_of(member.identity);
+    if (!index) continue;
+    client.ask(*index, ask, [state, who = member.index](const wire::v1::Answer& answer) {
       if (answer.has_commitments()) {
         const auto& pairs = answer.commitments().pairs();
         state->pairs[who].assign(pairs.begin(), pairs.end());
@@ -49,9 +49,9 @@ void gather(RogueClient& client, const EpochRecord& root, std::uint32_t count,
 
 List list_with(const EpochRecord& root, const Pairs& pairs, Identifier first, std::size_t index) {
   std::vector<Identifier> chosen = {first};
-  for (const auto& [who, theirs] : pairs) {
-    if (chosen.size() < root.members.threshold && who != first && index < theirs.size()) {
-      chosen.push_back(who);
+  for (const auto& [member_id, commitments] : pairs) {
+    if (chosen.size() < root.members.threshold && member_id != first && index < commitments.size()) {
+      chosen.push_back(member_id);
     }
   }
   const auto own = pairs.find(first);
@@ -60,7 +60,7 @@ List list_with(const EpochRecord& root, const Pairs& pairs, Identifier first, st
   }
   std::sort(chosen.begin(), chosen.end());
   List list;
-  for (const Identifier who : chosen) list.push_back(pairs.at(who)[index]);
+  for (const Identifier member_id : chosen) list.push_back(pairs.at(member_id)[index]);
   return list;
 }
 
@@ -79,8 +79,8 @@ namespace {
 std::optional<frost::Package> package_of(const EpochRecord& root, const Bytes& message,
                                          const List& list) {
   std::vector<frost::Commitment> commitments;
-  for (const wire::v1::Commitment& one : list) {
-    Result<frost::Commitment> decoded = wire::decode(one);
+  for (const wire::v1::Commitment& commitment : list) {
+    Result<frost::Commitment> decoded = wire::decode(commitment);
     if (!decoded) return std::nullopt;
     commitments.push_back(*decoded);
   }
@@ -131,13 +131,13 @@ bool rogue_subset(RogueClient& client, const Orders& orders) {
          [&client, orders](const Pairs& pairs) {
            const Request& request = orders.approved.front();
            const auto members = static_cast<std::uint32_t>(request.root.members.members.size());
-           for (const auto& [who, theirs] : pairs) {
+           for (const auto& [member_id, commitments] : pairs) {
              for (std::size_t k = 0; k < kinds_of_broken_lists; ++k) {
-               const List list = list_with(request.root, pairs, who, k);  // a fresh pair for each
+               const List list = list_with(request.root, pairs, member_id, k);  // a fresh pair for each
                if (list.empty()) continue;
                std::size_t at = 0;
-               while (at + 1 < list.size() && list[at].participant() != who.number()) ++at;
-               sign(client, request.root, who, request, broken_lists(list, at, members)[k]);
+               while (at + 1 < list.size() && list[at].participant() != member_id.number()) ++at;
+               sign(client, request.root, member_id, request, broken_lists(list, at, members)[k]);
              }
            }
          });
@@ -148,27 +148,27 @@ bool rogue_subset(RogueClient& client, const Orders& orders) {
 
 bool two_messages(RogueClient& client, const Orders& orders) {
   if (orders.approved.size() < 2) return false;
-  const Request& one = orders.approved[0];
+  const Request& first = orders.approved[0];
   const auto other = std::find_if(orders.approved.begin() + 1, orders.approved.end(),
-                                  [&](const Request& request) { return request.root == one.root; });
+                                  [&](const Request& request) { return request.root == first.root; });
   if (other == orders.approved.end()) return false;
-  gather(client, one.root, 3, [&client, one, two = *other](const Pairs& pairs) {
-    for (const auto& [who, theirs] : pairs) {
-      const List list = list_with(one.root, pairs, who, 0);
+  gather(client, first.root, 3, [&client, first, two = *other](const Pairs& pairs) {
+    for (const auto& [member_id, commitments] : pairs) {
+      const List list = list_with(first.root, pairs, member_id, 0);
       if (list.empty()) continue;
       List changed = list;  // the same pair of this member, in another session
       for (wire::v1::Commitment& commitment : changed) {
-        if (commitment.participant() == who.number()) continue;
+        if (commitment.participant() == member_id.number()) continue;
         const auto others = pairs.find(*Identifier::make(commitment.participant()));
         if (others != pairs.end() && others->second.size() > 1) commitment = others->second[1];
       }
-      sign(client, one.root, who, one, list);
-      sign(client, one.root, who, two, list);
-      sign(client, one.root, who, one, list);
-      sign(client, one.root, who, one, changed);
-      client.world().queue.in(200 * millisecond, [&client, one, two, who = who, list, changed] {
-        sign(client, one.root, who, two, changed);
-        sign(client, one.root, who, two, list);
+      sign(client, first.root, member_id, first, list);
+      sign(client, first.root, member_id, two, list);
+      sign(client, first.root, member_id, first, list);
+      sign(client, first.root, member_id, first, changed);
+      client.world().queue.in(200 * millisecond, [&client, first, two, member_id = member_id, list, changed] {
+        sign(client, first.root, member_id, two, changed);
+        sign(client, first.root, member_id, two, list);
       });
     }
   });
@@ -184,9 +184,9 @@ bool many_sessions(RogueClient& client, const Orders& orders) {
     for (std::size_t k = 0; k < 60; ++k) {
       const Request& request = orders.approved[k % orders.approved.size()];
       if (request.root != root) continue;
-      for (const auto& [who, theirs] : pairs) {
-        const List list = list_with(root, pairs, who, k);
-        if (!list.empty()) sign(client, root, who, request, list);
+      for (const auto& [member_id, commitments] : pairs) {
+        const List list = list_with(root, pairs, member_id, k);
+        if (!list.empty()) sign(client, root, member_id, request, list);
       }
     }
   });
@@ -217,10 +217,10 @@ std::vector<OpenSession> open_sessions(const RosAttack& attack, const Pairs& pai
   std::vector<OpenSession> sessions;
   for (std::size_t k = 0; k < Ros::sessions_needed(); ++k) {
     OpenSession session{attack.requests[k % attack.requests.size()].to_be_signed, {}};
-    for (const Identifier who : attack.honest) {
-      const auto theirs = pairs.find(who);
-      if (theirs == pairs.end() || k >= theirs->second.size()) return {};
-      const auto commitment = wire::decode(theirs->second[k]);
+    for (const Identifier member_id : attack.honest) {
+      const auto commitments = pairs.find(member_id);
+      if (commitments == pairs.end() || k >= commitments->second.size()) return {};
+      const auto commitment = wire::decode(commitments->second[k]);
       if (!commitment) return {};
       session.honest.push_back(*commitment);
     }
@@ -244,11 +244,11 @@ void go_on(const std::shared_ptr<RosAttack>& attack, const Pairs& pairs) {
     const frost::Package& package = attack->plan->packages()[k];
     const wire::v1::Ask ask = driver::sign_ask(
         attack->root, attack->requests[k % attack->requests.size()].bytes, package.commitments());
-    for (const Identifier who : attack->honest) {
-      const auto place = attack->client.place_of(attack->root.members.find(who)->identity);
-      if (!place) continue;
+    for (const Identifier member_id : attack->honest) {
+      const auto index = attack->client.place_of(attack->root.members.find(member_id)->identity);
+      if (!index) continue;
       ++attack->open;
-      attack->client.ask(*place, ask, [attack, k](const wire::v1::Answer& answer) {
+      attack->client.ask(*index, ask, [attack, k](const wire::v1::Answer& answer) {
         if (const auto partial = partial_in(answer)) {
           attack->partials[k].push_back(*partial);
           attack->client.adversary().saw(attack->root.root_id(), attack->plan->packages()[k],
@@ -346,9 +346,9 @@ constexpr std::array attacks_on_rsa = {
 void sign(RogueClient& client, const EpochRecord& root, Identifier member, const Request& request,
           const List& list) {
   const ceremony::Member* found = root.members.find(member);
-  const auto place = found == nullptr ? std::nullopt : client.place_of(found->identity);
-  if (!place) return;
-  client.ask(*place, sign_ask(root, request.bytes, list),
+  const auto index = found == nullptr ? std::nullopt : client.place_of(found->identity);
+  if (!index) return;
+  client.ask(*index, sign_ask(root, request.bytes, list),
              [&client, root, message = request.to_be_signed, list](const wire::v1::Answer& answer) {
                const auto partial = partial_in(answer);
                const auto package = package_of(root, message, list);
@@ -365,7 +365,7 @@ void sign_before_and_after(RogueClient& client, const std::vector<Request>& appr
   const ceremony::Member* member = first.root.members.find(node);
   if (member == nullptr) return;
   const auto other = std::find_if(approved.begin() + 1, approved.end(),
-                                  [&](const Request& one) { return one.root == first.root; });
+                                  [&](const Request& candidate) { return candidate.root == first.root; });
   const Request& again = other == approved.end() ? first : *other;
   gather(client, first.root, 1,
          [&client, first, again, who = member->index, time, prepare](const Pairs& pairs) {

@@ -354,8 +354,8 @@ std::optional<Time> of_mixed_order(Liar& /*liar*/, NodeHost& /*node*/, const Ask
 std::optional<Time> of_another(Liar& liar, NodeHost& /*node*/, const Asked& ask, Answer& answer) {
   remember_others(liar, ask);
   return give(answer, [&](const Commitment& pair) {
-    for (const auto& [who, other] : liar.memory.others) {
-      if (who != pair.signer) return Commitment{pair.signer, other.hiding, other.binding};
+    for (const auto& [member_id, other] : liar.memory.others) {
+      if (member_id != pair.signer) return Commitment{pair.signer, other.hiding, other.binding};
     }
     return pair;
   });

@@ -33,9 +33,9 @@ std::string command_line(const changes::Entries& entries) {
 // and fill their inboxes with the approvals of strangers.
 class Board::Session final : public nodes::Nodes {
  public:
-  Session(Board& board, const std::string& client, Fate fate, const std::string& words)
+  Session(Board& board, const std::string& client, Fate fate, const std::string& command_line)
       : command(board.cluster, board.homes_.try_emplace(client, Home{client}).first->second,
-                std::move(fate), words),
+                std::move(fate), command_line),
         exchange(*this, board.signed_changes->root()),
         board_(board),
         is_lied_to_(board.lies_.chance(one_in(3))),
@@ -49,10 +49,10 @@ class Board::Session final : public nodes::Nodes {
   changes::ChangeExchange exchange;
 
  private:
-  Answers carry(std::span<const nodes::Node> asked, const wire::v1::Ask& message) override {
+  Answers carry(std::span<const nodes::Node> recipients, const wire::v1::Ask& message) override {
     Answers answers;
-    for (const nodes::Node& one : asked) {
-      const Host host = board_.cluster.host_of(one.identity);
+    for (const nodes::Node& node : recipients) {
+      const Host host = board_.cluster.host_of(node.identity);
       Result<wire::v1::Answer>& answer = answers.emplace_back(command.send(host, message));
       if (answer && is_lied_to_ && board_.hostile.contains(host)) falsify(message, *answer);
     }
@@ -63,13 +63,13 @@ class Board::Session final : public nodes::Nodes {
     if (message.held().number() > 0) answer = node::encode(node::Holding{1, UINT32_MAX, {}});
     if (!answer.has_letters() || answer.letters().letters().empty()) return;
     wire::v1::Letter& pending = *answer.mutable_letters()->mutable_letters(0);
-    Result<request::Request> shown = request::decode(wire::view(pending.request()));
-    if (!shown) return;
+    Result<request::Request> decoded = request::decode(wire::view(pending.request()));
+    if (!decoded) return;
     for (std::size_t i = 0; i < request::evidence_limit; ++i) {
       const Person& stranger = board_.cluster.person("stranger" + std::to_string(i));
-      (void)request::add(*shown, approval_by(stranger, *shown, command.now_s()));
+      (void)request::add(*decoded, approval_by(stranger, *decoded, command.now_s()));
     }
-    pending.set_request(wire::field(request::encode(*shown)));
+    pending.set_request(wire::field(request::encode(*decoded)));
     pending.set_state("ready");
   }
 
@@ -168,7 +168,7 @@ bool Board::found() {
 
 request::Request Board::new_request(const std::string& proposer, const changes::Entries& entries) {
   const Person& person = cluster.person(proposer);
-  statement::Statement asked{statement::Kind::change,
+  statement::Statement statement{statement::Kind::change,
                              signed_changes->root(),
                              governing_root,
                              "",
@@ -177,8 +177,8 @@ request::Request Board::new_request(const std::string& proposer, const changes::
                              cluster.now_s() + 6 * hour_s,
                              statement::Change{ssh::PublicKey::of(person.key.public_key()).blob(),
                                                changes::encode(entries)}};
-  cluster.entropy.fill(asked.nonce);
-  return request::decode(request_of(person, asked)).value();
+  cluster.entropy.fill(statement.nonce);
+  return request::decode(request_of(person, statement)).value();
 }
 
 request::Request Board::request_by(const std::string& proposer, changes::Entries drafts) {
@@ -186,16 +186,16 @@ request::Request Board::request_by(const std::string& proposer, changes::Entries
 }
 
 Result<Bytes> Board::sign(Command& command, const request::Request& request) {
-  const statement::Statement asked = statement::parse(request.statement).value();
-  const EpochRecord root = cluster.newest(asked.root);
+  const statement::Statement statement = statement::parse(request.statement).value();
+  const EpochRecord root = cluster.newest(statement.root);
   QUORATE_TRY(
       Bytes signature,
-      command.sign(root, request, statement::to_be_signed(asked, root.public_key()).value()));
-  if (const auto* const body = std::get_if<statement::Change>(&asked.body)) {
+      command.sign(root, request, statement::to_be_signed(statement, root.public_key()).value()));
+  if (const auto* const body = std::get_if<statement::Change>(&statement.body)) {
     changes::SignedChange change{body->payload, {}};
     std::ranges::copy(signature, change.signature.begin());
-    QUORATE_TRY(auto verified, signed_changes->verify({asked.root_id, {change}}));
-    for (changes::VerifiedChange& one : verified) signed_changes->add(std::move(one));
+    QUORATE_TRY(auto verified, signed_changes->verify({statement.root_id, {change}}));
+    for (changes::VerifiedChange& verified_change : verified) signed_changes->add(std::move(verified_change));
   }
   return signature;
 }

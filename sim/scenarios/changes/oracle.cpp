@@ -34,8 +34,8 @@ void Oracle::approved(Host by, const Bytes& statement) {
 }
 
 void Oracle::check_claim(Host host, const Entry& entry) {
-  const auto is_its_invitation = [&](const Entry& one) {
-    return one.type == changes::EntryType::invitation && replaces(entry, one);
+  const auto is_its_invitation = [&](const Entry& candidate) {
+    return candidate.type == changes::EntryType::invitation && replaces(entry, candidate);
   };
   if (std::ranges::none_of(endorsed_[entry.name], is_its_invitation))
     return cluster_.violate("P25", "a claim of " + entry.name + " is signed without an invitation");
@@ -72,7 +72,7 @@ void Oracle::confirmed(const changes::Entries& entries, const changes::ApprovalO
     }
   }
   for (const Entry& entry : entries) {
-    const auto is_later = [&](const Entry& one) { return replaces(one, entry); };
+    const auto is_later = [&](const Entry& candidate) { return replaces(candidate, entry); };
     if (entry.type == changes::EntryType::invitation ||
         std::ranges::any_of(endorsed_[entry.name], is_later))
       continue;
@@ -114,7 +114,7 @@ void Oracle::check_removal(const std::string& name, const Right& right, std::siz
 std::size_t Oracle::probe(const Right& right) {
   const EpochRecord root = cluster_.newest(signing_root);
   const std::uint64_t now_s = cluster_.now_s();
-  statement::Statement asked{statement::Kind::file,
+  statement::Statement statement{statement::Kind::file,
                              root.root_id(),
                              root.root,
                              "corp-" + right.profile,
@@ -122,12 +122,12 @@ std::size_t Oracle::probe(const Right& right) {
                              now_s,
                              now_s + hour_s,
                              statement::File{"file", {}, 1, "a"}};
-  cluster_.entropy.fill(asked.nonce);
+  cluster_.entropy.fill(statement.nonce);
   std::size_t agreeing = 0;
   for (const Host host : cluster_.members_of(root)) {
     if (!is_honest(host)) continue;
     const Cluster::Reply reply = cluster_.sign_alone(
-        host, any_client, root, request_of(cluster_.person(right.bearer), asked));
+        host, any_client, root, request_of(cluster_.person(right.bearer), statement));
     if (reply && std::holds_alternative<node::PartialAnswer>(*reply) && is_honest(host)) ++agreeing;
   }
   if (agreeing > 0) cluster_.count("shared people served");
@@ -149,8 +149,8 @@ void Oracle::compare_policies() {
         cluster_.ask(host, any_client,
                      encode(changes::Query{changes::Query::Type::bucket_hashes,
                                            cluster_.newest(governing_root).root_id()}));
-    const auto* const held = reply ? std::get_if<node::Holding>(&*reply) : nullptr;
-    return held != nullptr ? held->envelope->payload : Bytes();
+    const auto* const response = reply ? std::get_if<node::Holding>(&*reply) : nullptr;
+    return response != nullptr ? response->envelope->payload : Bytes();
   };
   for (Host host = 0; host < cluster_.size(); ++host) {
     const Bytes buckets = buckets_at(host);
@@ -161,9 +161,9 @@ void Oracle::compare_policies() {
       continue;
     // The rest comes from the other workloads' files, which differ.
     details::Details shared{{}, described->details->profiles, described->details->groups};
-    std::erase_if(shared.profiles, [](const auto& one) { return !one.name.starts_with("corp-"); });
-    std::erase_if(shared.groups, [](const auto& one) {
-      return one.name != "crew" && one.name != "servers" && one.name != "operators";
+    std::erase_if(shared.profiles, [](const auto& profile) { return !profile.name.starts_with("corp-"); });
+    std::erase_if(shared.groups, [](const auto& group) {
+      return group.name != "crew" && group.name != "servers" && group.name != "operators";
     });
     if (policies_.try_emplace(buckets, shared).first->second != shared)
       cluster_.violate("P26",

@@ -33,8 +33,8 @@ class Play final : public Workload {
     (this->*one_of(scenes))();
     if (draws_.chance(one_in(2))) leak_some();
     if (draws_.chance(one_in(2))) board_.run_timer(one_of(board_.honest_members()), fate());
-    const std::string who = one_of(crew);
-    board_.oracle.probe({who, who, draws_.chance(one_in(3)) ? "extra" : "crew"});
+    const std::string person = one_of(crew);
+    board_.oracle.probe({person, person, draws_.chance(one_in(3)) ? "extra" : "crew"});
     board_.oracle.compare_policies();
   }
 
@@ -103,14 +103,14 @@ class Play final : public Workload {
     return drawn;
   }
 
-  Entry admission(const std::string& who, std::vector<std::string> groups = {"crew"}) {
+  Entry admission(const std::string& person, std::vector<std::string> groups = {"crew"}) {
     // So that two admissions of one person are rivals.
     groups.push_back("team" + std::to_string(draws_.below(3)));
-    return changes::entry_of(board_.card_of(who, who), groups);
+    return changes::entry_of(board_.card_of(person, person), groups);
   }
 
-  Entry removal(const std::string& who) {
-    return draws_.chance(one_in(2)) ? Entry{EntryType::person, who} : admission(who, {});
+  Entry removal(const std::string& person) {
+    return draws_.chance(one_in(2)) ? Entry{EntryType::person, person} : admission(person, {});
   }
 
   // One honest operator proposes, and others approve until it is in force.
@@ -140,9 +140,9 @@ class Play final : public Workload {
 
   void any_change() {
     Entries drafts;
-    for (const char* who : crew) {
+    for (const char* person : crew) {
       if (draws_.chance(percent(60)))
-        drafts.push_back(draws_.chance(percent(70)) ? admission(who) : removal(who));
+        drafts.push_back(draws_.chance(percent(70)) ? admission(person) : removal(person));
     }
     if (drafts.empty() || draws_.chance(one_in(4)))
       drafts.push_back(
@@ -152,30 +152,30 @@ class Play final : public Workload {
 
   // The adversary completes a proposal that seems to fail, and brings it out after a removal.
   void withheld_rival() {
-    const std::string who = one_of(crew);
+    const std::string person = one_of(crew);
     const bool is_of_policy = draws_.chance(one_in(3));
-    if (is_of_policy) agree_on({admission(who)});
-    Entries drafts = {is_of_policy ? board_.policy(Board::Extra::with) : admission(who)};
+    if (is_of_policy) agree_on({admission(person)});
+    Entries drafts = {is_of_policy ? board_.policy(Board::Extra::with) : admission(person)};
     const Host proposer = one_of(board_.honest_members());
     const auto request = board_.propose(proposer, std::move(drafts), fate());
     if (request && board_.sign_in_secret(*request)) cluster_.count("changes withheld");
     const std::set<layout::Hash> before = board_.signed_changes->ids();
-    agree_on({is_of_policy ? board_.policy(Board::Extra::without) : removal(who)},
+    agree_on({is_of_policy ? board_.policy(Board::Extra::without) : removal(person)},
              {cluster_.size() - 1});
     for (Host host = 0; host < cluster_.size(); ++host) board_.leak(before, {host});
-    board_.oracle.probe({who, who, is_of_policy ? "extra" : "crew"});
+    board_.oracle.probe({person, person, is_of_policy ? "extra" : "crew"});
   }
 
   // The machines that join have seen the admission, and not the removal.
   void removal_and_reshare() {
-    const std::string who = one_of(crew);
+    const std::string person = one_of(crew);
     Hosts members = cluster_.members_of(cluster_.newest(signing_root));
     Hosts joining;
     for (Host host = 0; host < cluster_.size(); ++host) {
       if (!members.contains(host)) joining.insert(host);
     }
-    agree_on({admission(who)});
-    agree_on({removal(who)}, joining);
+    agree_on({admission(person)});
+    agree_on({removal(person)}, joining);
     while (members.size() + joining.size() > cluster_.shape.members)
       members.erase(draws_.below(cluster_.size()));
     members.merge(joining);
@@ -184,7 +184,7 @@ class Play final : public Workload {
                   {.is_at_once = true}))
         cluster_.count("reshares of followers");
     }
-    board_.oracle.probe({who, who});
+    board_.oracle.probe({person, person});
   }
 
   // The server and the token's thief both claim the name, before either claim is published.
@@ -232,12 +232,12 @@ class Play final : public Workload {
     const auto next = revocation::next_list(exchange.lists(), entries,
                                             {root.root_id(), "revoked", command.now_s(), valid_s});
     if (!next) return false;
-    statement::Statement asked = command.new_statement(
+    statement::Statement statement = command.new_statement(
         root, statement::Kind::revocation, statement::RevocationList{next->payload},
         requester.starts_with("timer") ? "corp-renew" : "corp-revoke");
-    asked.not_before = next->issued;
+    statement.not_before = next->issued;
     request::Request request =
-        request::decode(request_of(cluster_.person(requester), asked)).value();
+        request::decode(request_of(cluster_.person(requester), statement)).value();
     for (const Host host : approvers)
       request::add(request,
                    approval_by(cluster_.person(operator_of(host)), request, command.now_s()))
@@ -255,10 +255,10 @@ class Play final : public Workload {
       text += "[[root]]\nname = \"" + root.root + "\"\noperator = \"corp\"\n";
     const Bytes payload =
         trust::next_bundle(text, "trust.toml", {nullptr, roots, {}, command.now_s()}).value();
-    const statement::Statement asked =
+    const statement::Statement statement =
         command.new_statement(roots.front(), statement::Kind::bundle, statement::Bundle{payload});
     return board_
-        .sign_in_secret(request::decode(request_of(cluster_.person(requester), asked)).value())
+        .sign_in_secret(request::decode(request_of(cluster_.person(requester), statement)).value())
         .has_value();
   }
 

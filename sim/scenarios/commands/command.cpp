@@ -23,18 +23,18 @@ Step step_of(const v1::Ask& message) {
 }
 
 Error error_of(const coordinator::Report& report) {
-  std::string words = report.summary();
-  for (const coordinator::NodeReport& one : report.nodes) {
-    if (one.conduct != coordinator::Conduct::answered) words += "; " + text(one);
+  std::string summary = report.summary();
+  for (const coordinator::NodeReport& node_report : report.nodes) {
+    if (node_report.conduct != coordinator::Conduct::answered) summary += "; " + text(node_report);
   }
   for (const Code code : {Code::administrator_needed, Code::list_full, Code::batch_missing,
                           Code::field_not_allowed}) {
     if (std::ranges::count(report.nodes, static_cast<std::uint32_t>(code),
                            &coordinator::NodeReport::code) > 0)
-      return {code, words};
+      return {code, summary};
   }
   const bool are_too_few = report.outcome == coordinator::Outcome::too_few_nodes;
-  return {are_too_few ? Code::too_few_nodes : Code::internal, words};
+  return {are_too_few ? Code::too_few_nodes : Code::internal, summary};
 }
 
 // A real client's connection adds these.
@@ -46,14 +46,14 @@ v1::Ask with_features(v1::Ask ask) {
 
 }  // namespace
 
-Command::Command(Cluster& its_cluster, Home& its_home, Fate its_fate, const std::string& words)
+Command::Command(Cluster& its_cluster, Home& its_home, Fate its_fate, const std::string& command_line)
     : cluster(its_cluster), home(its_home), fate(std::move(its_fate)) {
   if (!fate.is_at_once) cluster.wait_for_moment();
   for (const auto& [root, history] : cluster.roots) {
     if (!history.epochs.empty()) home.pins.emplace(root, history.epochs.back());
   }
   std::string line =
-      "$ " + words + (fate.is_hasty && words.starts_with("root reshare") ? ", hastily" : "");
+      "$ " + command_line + (fate.is_hasty && command_line.starts_with("root reshare") ? ", hastily" : "");
   for (const Host host : fate.away) line += ", " + cluster.name_of(host) + " is away";
   for (const Host host : fate.unread) line += ", no ledger of " + cluster.name_of(host);
   for (const Host host : fate.postponed) line += ", no certificate for " + cluster.name_of(host);
@@ -110,10 +110,10 @@ Result<v1::Answer> Command::send(Host host, const v1::Ask& message) {
   return node::encode(*answer);
 }
 
-Command::Answers Command::carry(std::span<const nodes::Node> asked, const v1::Ask& message) {
+Command::Answers Command::carry(std::span<const nodes::Node> recipients, const v1::Ask& message) {
   Answers answers;
-  for (const nodes::Node& one : asked)
-    answers.push_back(send(cluster.host_of(one.identity), message));
+  for (const nodes::Node& node : recipients)
+    answers.push_back(send(cluster.host_of(node.identity), message));
   return answers;
 }
 
@@ -151,22 +151,22 @@ bool Command::follow(EpochRecord& pin, const std::vector<driver::NodeDescription
   }
   epochs::CatchUp core(std::move(search));
   bool has_asked = false;
-  std::deque<epochs::News> news{epochs::Tick{}};
-  for (std::uint64_t time_ms = 0; !news.empty(); news.pop_front()) {
-    for (const epochs::Question& question : core.handle(time_ms, news.front())) {
+  std::deque<epochs::News> events{epochs::Tick{}};
+  for (std::uint64_t time_ms = 0; !events.empty(); events.pop_front()) {
+    for (const epochs::Question& question : core.handle(time_ms, events.front())) {
       has_asked = true;
       const Host host = cluster.host_of(question.node);
       const Result<v1::Answer> answer = send(host, with_features(driver::epochs_ask(question)));
       if (answer) {
-        news.emplace_back(
+        events.emplace_back(
             driver::epochs_reply(pin, roster_node(host), layout::Protocol::v3, *answer));
       } else {
-        news.emplace_back(epochs::Lost{question.node});
+        events.emplace_back(epochs::Lost{question.node});
       }
     }
-    if (news.size() > 1 || core.is_settled()) continue;
+    if (events.size() > 1 || core.is_settled()) continue;
     time_ms = std::max(time_ms + 1, core.wake_at().value_or(command_timeout_ms));
-    if (time_ms < command_timeout_ms) news.emplace_back(epochs::Tick{});
+    if (time_ms < command_timeout_ms) events.emplace_back(epochs::Tick{});
   }
   pin = core.newest();
   return has_asked;
@@ -186,16 +186,16 @@ nodes::Survey Command::survey() {
 
 statement::Statement Command::new_statement(const EpochRecord& root, statement::Kind kind,
                                             statement::Body body, std::string profile) const {
-  statement::Statement asked{kind, root.root_id(), root.root,        std::move(profile),
+  statement::Statement statement{kind, root.root_id(), root.root,        std::move(profile),
                              {},   now_s(),        now_s() + hour_s, std::move(body)};
-  cluster.entropy.fill(asked.nonce);
-  return asked;
+  cluster.entropy.fill(statement.nonce);
+  return statement;
 }
 
-Result<Bytes> Command::sign(const EpochRecord& root, const std::string& who,
-                            const statement::Statement& asked, Bytes to_be_signed) {
-  request::Request request = request::decode(request_of(cluster.person(who), asked)).value();
-  if (cluster.is_following && asked.kind == statement::Kind::bundle)
+Result<Bytes> Command::sign(const EpochRecord& root, const std::string& person,
+                            const statement::Statement& statement, Bytes to_be_signed) {
+  request::Request request = request::decode(request_of(cluster.person(person), statement)).value();
+  if (cluster.is_following && statement.kind == statement::Kind::bundle)
     QUORATE_CHECK(
         request::add(request, approval_by(cluster.setting.administrator(), request, now_s())));
   return sign(root, request, std::move(to_be_signed));
@@ -206,9 +206,9 @@ Result<Bytes> Command::sign(const EpochRecord& root, const request::Request& req
   if (!step(Step::begin_signing)) return fail(Code::io, "killed");
   is_signing_ = true;
   auto signature = cluster.sign(root, request::encode(request), std::move(to_be_signed),
-                                [&](Host host, const node::Ask& what) -> Cluster::Reply {
+                                [&](Host host, const node::Ask& rpc) -> Cluster::Reply {
                                   if (!step(Step::other) || fate.away.contains(host)) return {};
-                                  return cluster.ask(host, home.client, what);
+                                  return cluster.ask(host, home.client, rpc);
                                 });
   is_signing_ = false;
   say(root.root + (signature ? " has signed: " : " has not signed: ") +

@@ -54,7 +54,7 @@ struct Fate {
 class Command final : public nodes::Nodes, public revocation::ListHome {
  public:
   // It waits for the next moment, so that no limit of a node still counts the command before.
-  Command(Cluster& its_cluster, Home& its_home, Fate its_fate, const std::string& words);
+  Command(Cluster& its_cluster, Home& its_home, Fate its_fate, const std::string& command_line);
   Command(const Command&) = delete;
   Command& operator=(const Command&) = delete;
   ~Command() override;
@@ -62,7 +62,7 @@ class Command final : public nodes::Nodes, public revocation::ListHome {
   // False once the command is dead. From then on no node answers, and nothing may be written.
   bool step(Step kind);
   bool is_dead() const { return is_dead_; }
-  void say(const std::string& words) const { cluster.say(home.client, words); }
+  void say(const std::string& text) const { cluster.say(home.client, text); }
 
   std::vector<nodes::Node> all() const override;
   // A refusal is an answer.
@@ -73,8 +73,8 @@ class Command final : public nodes::Nodes, public revocation::ListHome {
   statement::Statement new_statement(const EpochRecord& root, statement::Kind kind,
                                      statement::Body body, std::string profile = "") const;
   // A refusal fails with the code that says most about a list.
-  Result<Bytes> sign(const EpochRecord& root, const std::string& who,
-                     const statement::Statement& asked, Bytes to_be_signed);
+  Result<Bytes> sign(const EpochRecord& root, const std::string& person,
+                     const statement::Statement& statement, Bytes to_be_signed);
   Result<Bytes> sign(const EpochRecord& root, const request::Request& request, Bytes to_be_signed);
   // Over the revocation roots that the home has pinned.
   revocation::ListExchange list_exchange();
@@ -92,7 +92,7 @@ class Command final : public nodes::Nodes, public revocation::ListHome {
   Fate fate;
 
  private:
-  Answers carry(std::span<const nodes::Node> asked, const wire::v1::Ask& message) override;
+  Answers carry(std::span<const nodes::Node> recipients, const wire::v1::Ask& message) override;
   bool is_now(const Moment& moment, Step kind) const;
   bool can_reach(Host host, const wire::v1::Ask& message) const;
   quorate::home::RosterNode roster_node(Host host) const;

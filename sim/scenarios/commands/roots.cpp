@@ -23,10 +23,10 @@ std::vector<ed25519::Point> identities_of(const Cluster& cluster, const Members&
 }
 
 std::string members_text(const Cluster& cluster, const Members& members) {
-  std::string words = " --threshold " + std::to_string(members.threshold) + " --members ";
+  std::string flags = " --threshold " + std::to_string(members.threshold) + " --members ";
   for (const Host host : members.hosts)
-    words += cluster.name_of(host) + (host == *members.hosts.rbegin() ? "" : ",");
-  return words;
+    flags += cluster.name_of(host) + (host == *members.hosts.rbegin() ? "" : ",");
+  return flags;
 }
 
 // From the moment at which a leader has it, even one that is dead before any node hears of it.
@@ -42,12 +42,12 @@ void note_certificate(Cluster& cluster, const ceremony::Proposal& proposal,
     history.has_forked = true;
     cluster.count("reshares that forked");
   }
-  const auto place =
+  const auto found =
       std::ranges::find_if(history.epochs,
                            [&](const EpochRecord& other) { return is_newer(other, record); }) -
       history.epochs.begin();
-  history.epochs.insert(history.epochs.begin() + place, record);
-  history.certificates.insert(history.certificates.begin() + place, certificate);
+  history.epochs.insert(history.epochs.begin() + found, record);
+  history.certificates.insert(history.certificates.begin() + found, certificate);
   ++cluster.ceremonies[std::string(name(proposal.kind))];
 }
 
@@ -102,12 +102,12 @@ Led lead(Command& command, const ceremony::Proposal& proposal, leader::Begin beg
 std::set<ed25519::Point> members_without_share(const nodes::Survey& survey,
                                                const EpochRecord& base) {
   std::set<ed25519::Point> lacking;
-  for (const nodes::Surveyed& said : survey.nodes) {
-    const nodes::RootAtNode* own = said.root(base.root_id());
-    if (own == nullptr || base.members.find(said.node.identity) == nullptr) continue;
+  for (const nodes::Surveyed& response : survey.nodes) {
+    const nodes::RootAtNode* own = response.root(base.root_id());
+    if (own == nullptr || base.members.find(response.node.identity) == nullptr) continue;
     if (own->state != "active" && own->state != "retiring" &&
         own->state != name(Code::handover_pending))
-      lacking.insert(said.node.identity);
+      lacking.insert(response.node.identity);
   }
   return lacking;
 }
@@ -117,8 +117,8 @@ bool carry_hand_over(Command& command, const EpochRecord& root) {
   const Activities::Span span = command.cluster.world.activities.begin(Activity::hand_over);
   const handover::Carried carried = handover::carry(command, survey, root);
   for (const nodes::Node& member : carried.finished) command.say("handed over to " + member.name);
-  for (const handover::StillWaiting& one : carried.waiting)
-    command.say(one.node.name + " still waits: " + one.why.message);
+  for (const handover::StillWaiting& waiting : carried.waiting)
+    command.say(waiting.node.name + " still waits: " + waiting.why.message);
   const auto is_in_epoch = [&](const ceremony::Member& member) {
     const nodes::RootAtNode* own = survey.find(member.identity)->root(root.root_id());
     return own != nullptr && own->record == root;
@@ -159,15 +159,15 @@ bool change_epoch(Command& command, RootHistory& history, const Members* members
   }
   if (command.is_dead()) return false;
   history.unfinished = proposal;
-  const Led led = lead(command, proposal, resumes ? leader::Begin::resume : leader::Begin::anew,
+  const Led outcome = lead(command, proposal, resumes ? leader::Begin::resume : leader::Begin::anew,
                        members_without_share(survey, base));
-  if (led != Led::broken_off) history.unfinished.reset();
+  if (outcome != Led::broken_off) history.unfinished.reset();
   // As the command does, it proposes a new ceremony where the old one can't go on.
-  if (resumes && led == Led::spoiled) return change_epoch(command, history, members);
-  if (proposal.kind == ceremony::Kind::refresh) return led == Led::finished;
+  if (resumes && outcome == Led::spoiled) return change_epoch(command, history, members);
+  if (proposal.kind == ceremony::Kind::refresh) return outcome == Led::finished;
   if (command.fate.is_slow) command.cluster.wait_for_moment();
   const EpochRecord newest = history.epochs.back();
-  return carry_hand_over(command, newest) && led == Led::finished;
+  return carry_hand_over(command, newest) && outcome == Led::finished;
 }
 
 bool run_change(Cluster& cluster, Home& home, const std::string& root, const Members* members,
@@ -252,9 +252,9 @@ Hosts retire(Cluster& cluster, Home& home, const std::string& root, Fate fate) {
 
 Status trust_lists(NodeHost& node, const std::vector<ssh::PublicKey>& roots) {
   return node.change_store([&](store::Store& store) -> Status {
-    QUORATE_TRY(auto held, node::trust::HeldTrust::open(store.database(), small_limits));
+    QUORATE_TRY(auto stored, node::trust::HeldTrust::open(store.database(), small_limits));
     QUORATE_TRY(store::Transaction transaction, store.begin());
-    for (const ssh::PublicKey& root : roots) QUORATE_CHECK(held.trust_list_root(root));
+    for (const ssh::PublicKey& root : roots) QUORATE_CHECK(stored.trust_list_root(root));
     return transaction.commit();
   });
 }

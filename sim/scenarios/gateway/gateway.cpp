@@ -201,9 +201,9 @@ Call Callers::next(std::uint64_t now_s) {
   const Bytes message = statement::pae(
       draft.signed_type.value_or(draft.type),
       draft.signed_statement ? payload_of(*draft.signed_statement) : envelope.payload);
-  for (const Draft::Signature& one : draft.signatures) {
-    const ed25519::Signature signature = keys_.at(one.by).sign(message);
-    envelope.signatures.push_back({one.keyid, Bytes(signature.begin(), signature.end())});
+  for (const Draft::Signature& drafted : draft.signatures) {
+    const ed25519::Signature signature = keys_.at(drafted.by).sign(message);
+    envelope.signatures.push_back({drafted.keyid, Bytes(signature.begin(), signature.end())});
   }
   last_ = attestation::write(envelope);
   if (draft.shows_strangers_key) {
@@ -214,13 +214,13 @@ Call Callers::next(std::uint64_t now_s) {
 }
 
 Call Callers::log_in(std::uint64_t now_s) {
-  json asked = sound_statement(gateway_, stream_, now_s);
-  asked["v"] = 2;
-  asked["res"] =
+  json statement = sound_statement(gateway_, stream_, now_s);
+  statement["v"] = 2;
+  statement["res"] =
       json::array({"wiki/other", stream_.chance(one_in(8)) ? "shop" : gateway_.resource});
-  asked["act"] = json::array({gateway_.action, "write"});
-  asked["exp"] = asked["iat"].get<std::uint64_t>() + stream_.between(1, 12) * 3600;
-  attestation::Envelope envelope{std::string(statement::access_type), payload_of(asked), {}};
+  statement["act"] = json::array({gateway_.action, "write"});
+  statement["exp"] = statement["iat"].get<std::uint64_t>() + stream_.between(1, 12) * 3600;
+  attestation::Envelope envelope{std::string(statement::access_type), payload_of(statement), {}};
   for (const auto& [name, root] : gateway_.roots) {
     const auto signature =
         keys_.at(name).sign(statement::pae(statement::access_type, envelope.payload));
@@ -246,7 +246,7 @@ std::optional<std::string> play_working_day(Seed seed, std::uint64_t begin_s) {
     second.used = used;
     second.arrival = stream.chance(one_in(5)) ? Arrival{false, false, now_s} : arrival;
     const attestation::Decision decision = gateway.decide(call.envelope, now_s, second.arrival);
-    if (auto wrong = find_wrong_decision(second, call, decision)) return wrong;
+    if (auto problem = find_wrong_decision(second, call, decision)) return problem;
     used = second.used;
     arrival.is_session =
         arrival.is_session || (decision.is_allowed() && second.arrival.is_own_login);

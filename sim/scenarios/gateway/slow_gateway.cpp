@@ -41,9 +41,9 @@ std::string hex_of_sha256(const std::string& text) {
   return hex(hash);
 }
 
-bool is_part_of(const std::set<std::string>& some, const std::set<std::string>& all) {
-  for (const std::string& one : some) {
-    if (!all.contains(one)) return false;
+bool is_part_of(const std::set<std::string>& subset, const std::set<std::string>& all) {
+  for (const std::string& item : subset) {
+    if (!all.contains(item)) return false;
   }
   return true;
 }

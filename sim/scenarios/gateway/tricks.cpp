@@ -22,17 +22,17 @@ void some_roots(Draft& draft, const AttackContext& hand) {
 
 void one_root_again(Draft& draft, const AttackContext& hand) {
   const std::string root = any_root(draft, hand);
-  for (Draft::Signature& one : draft.signatures) one = {root, root};
+  for (Draft::Signature& signature : draft.signatures) signature = {root, root};
 }
 
 void one_root_in_all_names(Draft& draft, const AttackContext& hand) {
   const std::string root = any_root(draft, hand);
-  for (Draft::Signature& one : draft.signatures) one.by = root;
+  for (Draft::Signature& signature : draft.signatures) signature.by = root;
 }
 
 void one_root_in_new_names(Draft& draft, const AttackContext& hand) {
   const std::string root = any_root(draft, hand);
-  for (Draft::Signature& one : draft.signatures) one = {one.keyid + "-2", root};
+  for (Draft::Signature& signature : draft.signatures) signature = {signature.keyid + "-2", root};
 }
 
 void names_exchanged(Draft& draft, const AttackContext& /*hand*/) {
@@ -44,7 +44,7 @@ void names_exchanged(Draft& draft, const AttackContext& /*hand*/) {
 }
 
 void without_names(Draft& draft, const AttackContext& /*hand*/) {
-  for (Draft::Signature& one : draft.signatures) one.keyid.clear();
+  for (Draft::Signature& signature : draft.signatures) signature.keyid.clear();
 }
 
 // All roots of some operators, who have many between them.
@@ -56,15 +56,15 @@ void few_operators(Draft& draft, const AttackContext& hand) {
   for (const auto& [name, root] : hand.gateway.roots) {
     if (hand.stream.chance(one_in(2))) out.push_back(root.operator_name);
   }
-  std::erase_if(draft.signatures, [&](const Draft::Signature& one) {
-    return std::find(out.begin(), out.end(), operator_of(one.by)) != out.end();
+  std::erase_if(draft.signatures, [&](const Draft::Signature& signature) {
+    return std::find(out.begin(), out.end(), operator_of(signature.by)) != out.end();
   });
 }
 
 void stranger(Draft& draft, const AttackContext& hand) {
   const std::string root = any_root(draft, hand);
-  for (Draft::Signature& one : draft.signatures) {
-    if (one.by != root) one.by = "stranger";
+  for (Draft::Signature& signature : draft.signatures) {
+    if (signature.by != root) signature.by = "stranger";
   }
   draft.shows_strangers_key = hand.stream.chance(one_in(2));
 }

@@ -335,11 +335,11 @@ void Operators::ended(const Running& running, const std::optional<CeremonyEnd>& 
     world_.queue.in(running->change.pause, [this, running] { attempt(running); });
 }
 
-void Operators::send(ClientHost& client, const Retirement& word, std::function<void()> then) {
+void Operators::send(ClientHost& client, const Retirement& retirement, std::function<void()> then) {
   const Person& person = setting_.administrator();
   ceremony::ask::Retire ask{
-      encode(word), {}, person.sshsig(ceremony::operator_namespace, id(word))};
-  if (word.what != Retirement::What::take_back)
+      encode(retirement), {}, person.sshsig(ceremony::operator_namespace, id(retirement))};
+  if (retirement.what != Retirement::What::take_back)
     ask.administrators = {person.sshsig(ceremony::retire_namespace, ask.retirement)};
   // Twice: the connection to a node that lost its power is silent at first.
   const Activities::Span span = world_.activities.begin(Activity::retirement);
@@ -350,31 +350,31 @@ void Operators::send(ClientHost& client, const Retirement& word, std::function<v
   });
 }
 
-void Operators::take_back(ClientHost& client, Retirement word) {
-  word.what = Retirement::What::take_back;
-  promises_.taken_back(word);
-  send(client, word);
+void Operators::take_back(ClientHost& client, Retirement retirement) {
+  retirement.what = Retirement::What::take_back;
+  promises_.taken_back(retirement);
+  send(client, retirement);
 }
 
 void Operators::turn_off(const Running& running) {
   const Kind kind = running->change.kind;
-  Retirement word{Retirement::What::drill, newest(running->root).record.root_id(), now_s(),
+  Retirement retirement{Retirement::What::drill, newest(running->root).record.root_id(), now_s(),
                   now_s() + running->stream.log_uniform(30, 3600)};
   if (kind == Kind::retire) {
-    word.what = Retirement::What::retire;
+    retirement.what = Retirement::What::retire;
     promises_.retiring(running->root);
-    return send(*running->client, word);
+    return send(*running->client, retirement);
   }
   if (kind == Kind::take_back && running->stream.chance(percent(50))) {
-    word.what = Retirement::What::retire;
-    word.until = now_s() + 1000 * day / second;  // after every run
+    retirement.what = Retirement::What::retire;
+    retirement.until = now_s() + 1000 * day / second;  // after every run
   }
-  to_take_back_.push_back(word);
-  send(*running->client, word, [this, running, kind, word] {
+  to_take_back_.push_back(retirement);
+  send(*running->client, retirement, [this, running, kind, retirement] {
     ++finished_[std::string(name(kind))];
     if (kind != Kind::take_back) return;
     world_.queue.in(running->change.pause,
-                    [this, running, word] { take_back(*running->client, word); });
+                    [this, running, retirement] { take_back(*running->client, retirement); });
   });
 }
 
@@ -387,8 +387,8 @@ void Operators::run_for(Time time) {
 }
 
 void Operators::turn_roots_on() {
-  for (const ceremony::Retirement& word : to_take_back_) {
-    if (now_s() < word.until) take_back(*clients_.front(), word);
+  for (const ceremony::Retirement& retirement : to_take_back_) {
+    if (now_s() < retirement.until) take_back(*clients_.front(), retirement);
   }
   run_for(2 * command_timeout);
 }

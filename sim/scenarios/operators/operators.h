@@ -93,8 +93,8 @@ class Operators {
   bool dies(Command& command) const;
   void ended(const Running& running, const std::optional<CeremonyEnd>& end);
   void turn_off(const Running& running);
-  void send(ClientHost& client, const ceremony::Retirement& word, std::function<void()> then = {});
-  void take_back(ClientHost& client, ceremony::Retirement word);
+  void send(ClientHost& client, const ceremony::Retirement& retirement, std::function<void()> then = {});
+  void take_back(ClientHost& client, ceremony::Retirement retirement);
 
   // operators.cpp
   void run_for(Time time);

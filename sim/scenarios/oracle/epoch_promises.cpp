@@ -42,8 +42,8 @@ void EpochPromises::started(NodeHost& node) {
 void EpochPromises::judged(NodeHost& node, std::span<const node::Asked> asks,
                            std::span<const std::optional<node::Answer>> answers) {
   if (!watched_.empty()) {
-    const auto is_step = [](const node::Asked& one) {
-      return std::holds_alternative<ceremony::Ask>(one.ask);
+    const auto is_step = [](const node::Asked& incoming) {
+      return std::holds_alternative<ceremony::Ask>(incoming.ask);
     };
     if (std::ranges::any_of(asks, is_step)) look_at(node);
     for (std::size_t i = 0; i < asks.size(); ++i) {
@@ -94,12 +94,12 @@ bool EpochPromises::add_epoch(NodeHost& node, const ceremony::Id& id,
   const auto row = node.store().ceremonies().find(id);
   const auto administrators = node.store().consents().administrators(id);
   if (!row || !*row || !administrators) return false;
-  const store::CeremonyRow& kept = **row;
+  const store::CeremonyRow& stored = **row;
   const CertifiedEpoch epoch{
       record,
-      {kept.proposal, kept.hellos, kept.deals, kept.confirms, *administrators},
+      {stored.proposal, stored.hellos, stored.deals, stored.confirms, *administrators},
       id,
-      ceremony::decode_proposal(kept.proposal).value().is_imported()};
+      ceremony::decode_proposal(stored.proposal).value().is_imported()};
   const Time now = node.world().queue.now();
   std::vector<CertifiedEpoch>& all = epochs_[record.root];
   const CertifiedEpoch& first = all.empty() ? epoch : all.front();
@@ -152,9 +152,9 @@ bool EpochPromises::has_forgotten(const NodeHost& node, const CertifiedEpoch& ep
 
 void EpochPromises::check_answer(NodeHost& node, const node::Ask& ask, const node::Answer& answer) {
   Seen& seen = seen_[node.name()];
-  if (const auto* given = std::get_if<node::Commitments>(&answer)) {
-    for (const frost::Commitment& pair : given->pairs)
-      seen.pairs.emplace(pair.hiding.bytes(), given->epoch);
+  if (const auto* response = std::get_if<node::Commitments>(&answer)) {
+    for (const frost::Commitment& pair : response->pairs)
+      seen.pairs.emplace(pair.hiding.bytes(), response->epoch);
   } else if (const auto* partial = std::get_if<node::PartialAnswer>(&answer)) {
     const auto body = signing::decode_partial(partial->partial.body);
     if (body) check_signing(node, std::get<node::SignAsk>(ask), body->partial.signer);
@@ -164,8 +164,8 @@ void EpochPromises::check_answer(NodeHost& node, const node::Ask& ask, const nod
     const auto& step = std::get<ceremony::Ask>(ask);
     if (const auto* open = std::get_if<ceremony::ask::Open>(&step)) check_timer(node, *open);
     if (const auto* retire = std::get_if<ceremony::ask::Retire>(&step)) {
-      const ceremony::Retirement word = ceremony::decode_retirement(retire->retirement).value();
-      if (word.what != ceremony::Retirement::What::take_back) seen.retirements.push_back(word);
+      const ceremony::Retirement retirement = ceremony::decode_retirement(retire->retirement).value();
+      if (retirement.what != ceremony::Retirement::What::take_back) seen.retirements.push_back(retirement);
     }
   }
 }
@@ -180,17 +180,17 @@ void EpochPromises::check_signing(NodeHost& node, const node::SignAsk& ask,
     violate("P7", now, node.name() + " signed with a nonce pair of another epoch");
   }
   const std::uint64_t now_s = node.now().wall_ms / 1000;
-  for (const ceremony::Retirement& word : seen.retirements) {
+  for (const ceremony::Retirement& retirement : seen.retirements) {
     const bool is_over =
-        word.what == ceremony::Retirement::What::drill && now_s + lag_s >= word.until;
+        retirement.what == ceremony::Retirement::What::drill && now_s + lag_s >= retirement.until;
     // Taking back cancels both a drill and a retirement that have the same times.
-    ceremony::Retirement reversal = word;
+    ceremony::Retirement reversal = retirement;
     reversal.what = ceremony::Retirement::What::take_back;
-    if (word.root_id != ask.root || now_s < word.from || is_over ||
+    if (retirement.root_id != ask.root || now_s < retirement.from || is_over ||
         taken_back_.contains(id(reversal)))
       continue;
-    const auto asked = statement::parse(request::decode(ask.request).value().statement).value();
-    if (std::holds_alternative<statement::Crl>(asked.body)) continue;
+    const auto statement = statement::parse(request::decode(ask.request).value().statement).value();
+    if (std::holds_alternative<statement::Crl>(statement.body)) continue;
     violate("P1", now, node.name() + " signed for a root that it had turned off");
   }
 }

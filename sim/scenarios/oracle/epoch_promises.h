@@ -41,7 +41,7 @@ class EpochPromises : public Promises {
     keys_.emplace(root, key.bytes());
   }
   // The operators take this drill or retirement back: any node may sign again from now on.
-  void taken_back(const ceremony::Retirement& word) { taken_back_.insert(id(word)); }
+  void taken_back(const ceremony::Retirement& retirement) { taken_back_.insert(id(retirement)); }
   // P8: the holder of an imported key has destroyed it.
   void key_destroyed(const ceremony::Proposal& import, Time now);
   // From now on the root's shares may go, and at the end they must have.

@@ -22,21 +22,21 @@ class Observer : public EpochPromises {
   void gave_up(ClientHost& client, const Request& request,
                const coordinator::Report& report) override {
     EpochPromises::gave_up(client, request, report);
-    std::string why = report.summary();
+    std::string reason = report.summary();
     for (const coordinator::NodeReport& node : report.nodes) {
-      why += "; " + coordinator::text(node);
+      reason += "; " + coordinator::text(node);
     }
-    reasons.insert_or_assign(request.number, why);
+    reasons.insert_or_assign(request.number, reason);
     for (Witness* other : others) other->gave_up(client, request, report);
   }
-  void leaves(NodeHost& node, const node::Asked& asked, const node::Answer& answer) override {
-    if (const auto* ask = std::get_if<node::SignAsk>(&asked.ask)) {
+  void leaves(NodeHost& node, const node::Asked& incoming, const node::Answer& answer) override {
+    if (const auto* ask = std::get_if<node::SignAsk>(&incoming.ask)) {
       node.world().trace.say(node.world().queue.now(), node.name(), [&] {
         const std::uint64_t number = number_of(ask->request);
         return (number == 0 ? "#0" : "#" + std::to_string(number)) + " " + formatted(answer);
       });
     }
-    EpochPromises::leaves(node, asked, answer);
+    EpochPromises::leaves(node, incoming, answer);
   }
   void judged(NodeHost& node, std::span<const node::Asked> asks,
               std::span<const std::optional<node::Answer>> answers) override {
@@ -46,8 +46,8 @@ class Observer : public EpochPromises {
   void crashed(NodeHost& node, Cut cut) override {
     for (Witness* other : others) other->crashed(node, cut);
   }
-  void failed_to_start(NodeHost& node, const Error& why) override {
-    for (Witness* other : others) other->failed_to_start(node, why);
+  void failed_to_start(NodeHost& node, const Error& error) override {
+    for (Witness* other : others) other->failed_to_start(node, error);
   }
 
   std::vector<Witness*> others;  // the oracles of workloads and sweeps

@@ -20,11 +20,11 @@ Promises::Key Promises::key(ByteView bytes) {
   return out;
 }
 
-void Promises::violate(const std::string& property, Time time, std::string what,
+void Promises::violate(const std::string& property, Time time, std::string description,
                        std::uint64_t request) {
   if (violations_.size() >= 32) return;
   violations_.push_back(
-      {property, time, std::move(what), request != 0 ? request : number_of(at_hand_)});
+      {property, time, std::move(description), request != 0 ? request : number_of(at_hand_)});
 }
 
 std::uint64_t Promises::number_of(ByteView request) const {
@@ -136,9 +136,9 @@ void Promises::check_nonce(NodeHost& node, const node::SignAsk& ask,
   }
 }
 
-void Promises::leaves(NodeHost& node, const node::Asked& asked, const node::Answer& answer) {
+void Promises::leaves(NodeHost& node, const node::Asked& incoming, const node::Answer& answer) {
   const auto* partial = std::get_if<node::PartialAnswer>(&answer);
-  const auto* ask = std::get_if<node::SignAsk>(&asked.ask);
+  const auto* ask = std::get_if<node::SignAsk>(&incoming.ask);
   const auto* refused = std::get_if<node::Refused>(&answer);
   const Looking looking(*this, ask != nullptr ? ByteView(ask->request) : ByteView());
   if (refused != nullptr && !refused->verdict.empty() && node.is_honest()) {
@@ -167,38 +167,38 @@ void Promises::check_recorded(NodeHost& node, ByteView answered, const char* wha
   const auto receipt = verdict ? record::decode_receipt(verdict->receipt)
                                : Result<record::Receipt>(Unexpected(verdict.error()));
   if (!receipt) return said("without a receipt");
-  const Position place{receipt->index, key(verdict->record)};
-  if (!holds(node, place)) return said("whose verdict is not in its ledger");
+  const Position position{receipt->index, key(verdict->record)};
+  if (!holds(node, position)) return said("whose verdict is not in its ledger");
   if (const auto shown = record::check(*receipt, verdict->record, node.core().ledger().origin(),
                                        node.identity().public_key());
       !shown) {
     said("with a receipt that does not hold");
   }
   // Rarely: something else is under way.
-  if (!node.disk.is_settled() && !survives(node, place)) {
+  if (!node.disk.is_settled() && !survives(node, position)) {
     said("whose verdict a power cut would take");
   }
-  nodes_[&node].released.push_back(place);
+  nodes_[&node].released.push_back(position);
 }
 
 // What would a power cut leave?
-bool Promises::survives(NodeHost& node, const Position& place) {
+bool Promises::survives(NodeHost& node, const Position& position) {
   const auto copy = node.disk.durable_copy();
   const auto left = store::Store::open("/node.db", *copy);
   if (!left) return false;
   const auto ledger = ledger::Ledger::open((*left)->database(), node.core().ledger().origin(),
                                            node.identity().public_key());
   if (!ledger) return false;
-  const auto leaf = (*ledger)->leaf(place.index);
-  return leaf && key(leaf->record_bytes) == place.record;
+  const auto leaf = (*ledger)->leaf(position.index);
+  return leaf && key(leaf->record_bytes) == position.record;
 }
 
-bool Promises::holds(NodeHost& node, const Position& place) {
+bool Promises::holds(NodeHost& node, const Position& position) {
   ledger::Ledger& ledger = node.core().ledger();
-  const auto leaf = ledger.leaf(place.index);
-  if (leaf) return key(leaf->record_bytes) == place.record;
+  const auto leaf = ledger.leaf(position.index);
+  if (leaf) return key(leaf->record_bytes) == position.record;
   // A file of the archive may be unreadable for a while. At the end all must be read.
-  return place.index < node.core().storage().archive.leaves;
+  return position.index < node.core().storage().archive.leaves;
 }
 
 void Promises::started(NodeHost& node) {
@@ -210,11 +210,11 @@ void Promises::started(NodeHost& node) {
   known.leaves_at_start = node.core().ledger().tree().value_or(ledger::Tree{}).size;
   // Where its operator vouched for the clock, this is less than before.
   known.recorded_ms = node.core().ledger().last_record_ms().value_or(0);
-  for (const Position& place : known.released) {
-    if (!holds(node, place)) {
+  for (const Position& position : known.released) {
+    if (!holds(node, position)) {
       violate("P3", now,
               node.name() + " lost a verdict that it had sent (leaf " +
-                  std::to_string(place.index) + ")");
+                  std::to_string(position.index) + ")");
       return;
     }
   }
@@ -269,8 +269,8 @@ void Promises::check_blame(ClientHost& client,
       continue;
     }
     const ceremony::Member* member = nullptr;
-    for (const ceremony::Member& one : report.evidence->record.members.members) {
-      if (one.index == report.node) member = &one;
+    for (const ceremony::Member& candidate : report.evidence->record.members.members) {
+      if (candidate.index == report.node) member = &candidate;
     }
     const auto known = member == nullptr ? by_identity_.end() : by_identity_.find(member->identity);
     if (known != by_identity_.end() && known->second->is_honest()) {
@@ -362,8 +362,8 @@ void Promises::at_end(const std::vector<NodeHost*>& nodes, Time now) {
   for (NodeHost* node : nodes) {
     if (!node->is_honest() || !node->is_up() || node->has_replicas()) continue;
     // A disk that failed is left at the next write, and there may have been none.
-    if (const auto begun = node->store().begin(); !begun) {
-      violate("P5", now, node->name() + " can't write: " + begun.error().message);
+    if (const auto started = node->store().begin(); !started) {
+      violate("P5", now, node->name() + " can't write: " + started.error().message);
       continue;
     }
     // P11: the ledger hangs together to its first leaf.

@@ -125,7 +125,7 @@ class Promises : public Witness {
   // What may be signed; anything else that a node approves was made up by somebody.
   void may_be_signed(const Bytes& statement) { allowed_.insert(key(statement)); }
   // `request`: its number, where it is another than the one at hand.
-  void violate(const std::string& property, Time time, std::string what, std::uint64_t request = 0);
+  void violate(const std::string& property, Time time, std::string description, std::uint64_t request = 0);
 
   const std::vector<Violation>& violations() const { return violations_; }
   std::uint64_t signatures() const { return signatures_; }
@@ -193,10 +193,10 @@ class Promises : public Witness {
   void check_partial(NodeHost& node, const node::SignAsk& ask, const node::PartialAnswer& answer);
   void check_nonce(NodeHost& node, const node::SignAsk& ask, const node::PartialAnswer& answer);
   void check_recorded(NodeHost& node, ByteView verdict, const char* what);
-  bool survives(NodeHost& node, const Position& place);
+  bool survives(NodeHost& node, const Position& position);
   void check_blame(ClientHost& client, const std::vector<coordinator::NodeReport>& reports);
   void check_guilt(ClientHost& client, const std::vector<ceremony_leader::MemberReport>& members);
-  bool holds(NodeHost& node, const Position& place);
+  bool holds(NodeHost& node, const Position& position);
 
   // What is looked at: a violation that is found meanwhile is about this request.
   class Looking {

@@ -245,19 +245,19 @@ LinearForm& LinearForm::add(const LinearForm& other, const Scalar& factor) {
   return *this;
 }
 
-LinearForm dealt_share(const dkg::Commitments& deal, frost::Identifier place) {
+LinearForm dealt_share(const dkg::Commitments& deal, frost::Identifier identifier) {
   LinearForm form;
   Scalar power = Scalar::of(1);
   for (const Point& image : deal) {
     form.add(image, power);
-    power = power * Scalar::of(place.number());
+    power = power * Scalar::of(identifier.number());
   }
   return form;
 }
 
-LinearForm share_form(std::span<const dkg::Commitments> deals, frost::Identifier place) {
+LinearForm share_form(std::span<const dkg::Commitments> deals, frost::Identifier identifier) {
   LinearForm form;
-  for (const dkg::Commitments& deal : deals) form.add(dealt_share(deal, place), Scalar::of(1));
+  for (const dkg::Commitments& deal : deals) form.add(dealt_share(deal, identifier), Scalar::of(1));
   return form;
 }
 

@@ -57,9 +57,9 @@ class LinearForm {
 };
 
 // The value of one dealer's polynomial at a place: what the dealer gives to the member there.
-LinearForm dealt_share(const dkg::Commitments& deal, frost::Identifier place);
+LinearForm dealt_share(const dkg::Commitments& deal, frost::Identifier identifier);
 // The sum of these over all dealers: a member's share of the root.
-LinearForm share_form(std::span<const dkg::Commitments> deals, frost::Identifier place);
+LinearForm share_form(std::span<const dkg::Commitments> deals, frost::Identifier identifier);
 // The sum of the dealers' constant terms: the root's secret.
 LinearForm root_form(std::span<const dkg::Commitments> deals);
 // d + rho e + lambda c s: what a signer of the package answers. `share` is the signer's.

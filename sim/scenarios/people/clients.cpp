@@ -10,12 +10,12 @@ namespace {
 
 constexpr node::Describe in_full{.with_details = true, .with_cards = true};
 
-roster::Heard heard_from(const ed25519::Point& identity, const node::Description& told) {
+roster::Heard heard_from(const ed25519::Point& identity, const node::Description& description) {
   roster::Heard heard{identity};
-  for (const layout::Signed& one : told.cards) {
-    if (const auto said = card::verify(one)) heard.cards.push_back({*said, one});
+  for (const layout::Signed& signed_card : description.cards) {
+    if (const auto said = card::verify(signed_card)) heard.cards.push_back({*said, signed_card});
   }
-  for (const node::RootLine& line : told.roots) {
+  for (const node::RootLine& line : description.roots) {
     if (const auto record = ceremony::decode_epoch_record(line.record))
       heard.roots.push_back({*record});
   }
@@ -34,50 +34,50 @@ Clients::Clients(Staff& staff, std::function<void()> meanwhile)
   for (const Host host : cluster_.first_members()) written_.nodes.push_back(staff.entry(host));
 }
 
-bool Clients::knows_address(const std::string& who, Host host) {
-  if (who == desk) return true;
-  const home::Roster roster = home::merged(written_, learned_[who]);
+bool Clients::knows_address(const std::string& person, Host host) {
+  if (person == desk) return true;
+  const home::Roster roster = home::merged(written_, learned_[person]);
   const home::RosterNode truth = staff_.entry(host);
   const home::RosterNode* const listed = roster.find(truth.identity);
   return listed != nullptr &&
          (listed->address == truth.address || listed->moved_to == truth.address);
 }
 
-Hosts Clients::reached_by(const std::string& who, const std::string& root) {
+Hosts Clients::reached_by(const std::string& person, const std::string& root) {
   Hosts reached;
   for (const Host host : members(root)) {
-    if (cluster_.node(host).is_up() && knows_address(who, host)) reached.insert(host);
+    if (cluster_.node(host).is_up() && knows_address(person, host)) reached.insert(host);
   }
   return reached;
 }
 
-std::optional<node::Answer> Clients::ask(const std::string& who, Host host, const node::Ask& what) {
+std::optional<node::Answer> Clients::ask(const std::string& person, Host host, const node::Ask& rpc) {
   meanwhile_();
-  if (!knows_address(who, host)) return std::nullopt;
-  std::optional<node::Answer> answer = cluster_.ask(host, who, what);
+  if (!knows_address(person, host)) return std::nullopt;
+  std::optional<node::Answer> answer = cluster_.ask(host, person, rpc);
   if (!answer) return answer;
-  if (const auto* shown = std::get_if<node::InboxAnswer>(&*answer)) {
-    for (const inbox::PendingRequest& pending : shown->pending_requests)
+  if (const auto* response = std::get_if<node::InboxAnswer>(&*answer)) {
+    for (const inbox::PendingRequest& pending : response->pending_requests)
       oracle_.pending_acknowledged(host, pending);
   }
-  forger_.falsify(host, what, *answer);
+  forger_.falsify(host, rpc, *answer);
   return answer;
 }
 
 template <typename Wanted>
-std::optional<Wanted> Clients::ask_for(const std::string& who, Host host, const node::Ask& what) {
-  std::optional<node::Answer> answer = ask(who, host, what);
+std::optional<Wanted> Clients::ask_for(const std::string& person, Host host, const node::Ask& rpc) {
+  std::optional<node::Answer> answer = ask(person, host, rpc);
   if (!answer || !std::holds_alternative<Wanted>(*answer)) return std::nullopt;
   return std::get<Wanted>(*std::move(answer));
 }
 
-void Clients::begin(const std::string& who, const std::string& words) {
-  cluster_.say(who, "$ " + words);
+void Clients::begin(const std::string& person, const std::string& command_line) {
+  cluster_.say(person, "$ " + command_line);
   forger_.choose_lie();
   std::vector<roster::Heard> heard;
   for (Host host = 0; host < cluster_.shape.machines; ++host) {
-    if (const auto told = ask_for<node::Description>(who, host, in_full))
-      heard.push_back(heard_from(cluster_.identity(host), *told));
+    if (const auto description = ask_for<node::Description>(person, host, in_full))
+      heard.push_back(heard_from(cluster_.identity(host), *description));
   }
   const std::array proven{cluster_.newest(users_root), cluster_.newest(files_root)};
   std::vector<EpochRecord> earlier;
@@ -88,16 +88,16 @@ void Clients::begin(const std::string& who, const std::string& words) {
       if (epoch != cluster_.newest(root)) earlier.push_back(epoch);
     }
   }
-  home::Learned& learned = learned_[who];
+  home::Learned& learned = learned_[person];
   const std::size_t before = home::merged(written_, learned).nodes.size();
   learned =
       roster::follow(written_, std::move(learned), {proven, earlier, heard, cluster_.now_s()});
   const home::Roster merged = home::merged(written_, learned);
   if (merged.nodes.size() > before) cluster_.count("rosters that grew");
   oracle_.check_roster(written_, merged);
-  for (const roster::Heard& one : heard) {
-    const auto cards = roster::cards_lacking(one, quorum_name, heard, cluster_.now_s());
-    if (!cards.empty()) ask(who, cluster_.host_of(one.node), node::CardsAsk{cards});
+  for (const roster::Heard& response : heard) {
+    const auto cards = roster::cards_lacking(response, quorum_name, heard, cluster_.now_s());
+    if (!cards.empty()) ask(person, cluster_.host_of(response.node), node::CardsAsk{cards});
   }
 }
 
@@ -107,16 +107,16 @@ Bytes Clients::new_statement(const std::string& root, const std::string& profile
                              statement::Body body) {
   const std::uint64_t now_s = cluster_.now_s();
   const auto kind = root == files_root ? statement::Kind::file : statement::Kind::ssh_user;
-  statement::Statement asked{
+  statement::Statement statement{
       kind,           cluster_.newest(root).root_id(), root, profile, {}, now_s, now_s + 43'200,
       std::move(body)};
-  cluster_.entropy.fill(asked.nonce);
-  return statement::encode(asked);
+  cluster_.entropy.fill(statement.nonce);
+  return statement::encode(statement);
 }
 
-Bytes Clients::certificate_statement(const std::string& who, const std::string& profile,
+Bytes Clients::certificate_statement(const std::string& person, const std::string& profile,
                                      const std::string& principal, std::uint64_t validity_s) {
-  const Bytes subject = ssh::PublicKey::of(cluster_.person(who).key.public_key()).blob();
+  const Bytes subject = ssh::PublicKey::of(cluster_.person(person).key.public_key()).blob();
   return new_statement(users_root, profile,
                        statement::SshCertificate{ssh::CertificateType::user,
                                                  subject,
@@ -128,19 +128,19 @@ Bytes Clients::certificate_statement(const std::string& who, const std::string& 
                                                  {}});
 }
 
-request::Request Clients::request_by(const std::string& who, const Bytes& asked) {
-  return {asked,
-          {{request::requester, cluster_.person(who).sshsig(request::requester_namespace, asked)}}};
+request::Request Clients::request_by(const std::string& person, const Bytes& statement) {
+  return {statement,
+          {{request::requester, cluster_.person(person).sshsig(request::requester_namespace, statement)}}};
 }
 
-bool Clients::sign(const std::string& who, const request::Request& request) {
-  const statement::Statement asked = statement::parse(request.statement).value();
-  const EpochRecord root = cluster_.newest(asked.root);
+bool Clients::sign(const std::string& person, const request::Request& request) {
+  const statement::Statement statement = statement::parse(request.statement).value();
+  const EpochRecord root = cluster_.newest(statement.root);
   attempted_ = request::encode(request);
   const auto signature =
-      cluster_.sign(root, attempted_, statement::to_be_signed(asked, root.public_key()).value(),
-                    [&](Host host, const node::Ask& what) { return ask(who, host, what); });
-  return end_attempt(who, signature.has_value());
+      cluster_.sign(root, attempted_, statement::to_be_signed(statement, root.public_key()).value(),
+                    [&](Host host, const node::Ask& rpc) { return ask(person, host, rpc); });
+  return end_attempt(person, signature.has_value());
 }
 
 void Clients::begin_attempt(Attempt attempt, const std::string& root) {
@@ -151,8 +151,8 @@ void Clients::begin_attempt(Attempt attempt, const std::string& root) {
   oracle_.attempt_begins(std::move(attempt), reached);
 }
 
-bool Clients::end_attempt(const std::string& who, bool is_signed) {
-  cluster_.say(who, is_signed ? "has the signature" : "has no signature");
+bool Clients::end_attempt(const std::string& person, bool is_signed) {
+  cluster_.say(person, is_signed ? "has the signature" : "has no signature");
   attempted_.clear();
   for (const Host host : cluster_.unwell_since(begun_)) oracle_.went_down(host);
   oracle_.attempt_ends(is_signed);
@@ -162,17 +162,17 @@ bool Clients::end_attempt(const std::string& who, bool is_signed) {
 void Clients::check_inboxes() {
   for (const Host host : members(files_root)) {
     const Cluster::Reply reply = cluster_.ask(host, desk, node::InboxAsk{});
-    const auto* const held = reply ? std::get_if<node::InboxAnswer>(&*reply) : nullptr;
-    if (held == nullptr || !cluster_.node(host).is_honest()) continue;
-    oracle_.check_inbox(host, held->pending_requests, cluster_.node(host).latest_ms() / 1000 + 1);
-    if (!held->pending_requests.empty()) cluster_.count("inboxes checked");
+    const auto* const response = reply ? std::get_if<node::InboxAnswer>(&*reply) : nullptr;
+    if (response == nullptr || !cluster_.node(host).is_honest()) continue;
+    oracle_.check_inbox(host, response->pending_requests, cluster_.node(host).latest_ms() / 1000 + 1);
+    if (!response->pending_requests.empty()) cluster_.count("inboxes checked");
   }
 }
 
-bool Clients::get_certificate(const std::string& who) {
-  begin(who, "ssh-cert");
-  begin_attempt({Attempt::Kind::certificate, who}, users_root);
-  const bool is_signed = sign(who, request_by(who, certificate_statement(who, "staff", who, 600)));
+bool Clients::get_certificate(const std::string& person) {
+  begin(person, "ssh-cert");
+  begin_attempt({Attempt::Kind::certificate, person}, users_root);
+  const bool is_signed = sign(person, request_by(person, certificate_statement(person, "staff", person, 600)));
   cluster_.count(is_signed ? "SSH certificates" : "SSH certificates refused");
   return is_signed;
 }
@@ -195,11 +195,11 @@ bool Clients::log_in(const std::string& guest) {
   begin_attempt({Attempt::Kind::login, guest}, users_root);
   std::vector<login::Offered> offers;
   for (const Host host : members(users_root)) {
-    const auto told = ask_for<node::Description>(guest, host, in_full);
-    if (!told || !told->details) continue;
-    for (const details::Login& one : told->details->logins)
+    const auto description = ask_for<node::Description>(guest, host, in_full);
+    if (!description || !description->details) continue;
+    for (const details::Login& login : description->details->logins)
       offers.push_back(
-          {cluster_.name_of(host), one, static_cast<std::uint16_t>(cluster_.shape.threshold)});
+          {cluster_.name_of(host), login, static_cast<std::uint16_t>(cluster_.shape.threshold)});
   }
   const Result<details::Login> offer = login::agreed_offer(offers, "");
   if (!offer) return end_attempt(guest, false);
@@ -210,9 +210,9 @@ bool Clients::log_in(const std::string& guest) {
           certificate_statement(guest, offer->profile, names.principal, offer->validity_s))
           .value();
   wanted.nonce = statement::guest_nonce(wanted.nonce, cluster_.person(guest).key.public_key());
-  const Bytes asked = statement::encode(wanted);
+  const Bytes statement = statement::encode(wanted);
   const std::string token = token_of(guest, statement::token_nonce(wanted));
-  const request::Request request{asked, {{request::oidc, Bytes(token.begin(), token.end())}}};
+  const request::Request request{statement, {{request::oidc, Bytes(token.begin(), token.end())}}};
   // It goes on without a pass too: the nodes must refuse.
   for (const Host host : members(users_root))
     ask(guest, host, node::Visit{request::encode(request)});
@@ -221,87 +221,87 @@ bool Clients::log_in(const std::string& guest) {
   return is_signed;
 }
 
-std::vector<inbox::Held> Clients::ask_inboxes(const std::string& who, const node::InboxAsk& what) {
-  std::vector<inbox::Held> held;
+std::vector<inbox::Held> Clients::ask_inboxes(const std::string& person, const node::InboxAsk& rpc) {
+  std::vector<inbox::Held> stored;
   for (const Host host : members(files_root)) {
-    const auto shown = ask_for<node::InboxAnswer>(who, host, what);
-    if (!shown) continue;
-    for (const inbox::PendingRequest& pending : shown->pending_requests)
-      held.push_back({cluster_.name_of(host), pending});
+    const auto response = ask_for<node::InboxAnswer>(person, host, rpc);
+    if (!response) continue;
+    for (const inbox::PendingRequest& pending : response->pending_requests)
+      stored.push_back({cluster_.name_of(host), pending});
   }
-  for (const inbox::Summary& one : inbox::summarize_each(held, cluster_.shape.threshold))
-    oracle_.check_summary(one);
-  return held;
+  for (const inbox::Summary& summary : inbox::summarize_each(stored, cluster_.shape.threshold))
+    oracle_.check_summary(summary);
+  return stored;
 }
 
-inbox::Id Clients::request_file(const std::string& who) {
-  begin(who, "sign");
+inbox::Id Clients::request_file(const std::string& person) {
+  begin(person, "sign");
   const request::Request request =
-      request_by(who, new_statement(files_root, "files", statement::File{"file", {}, 1, "a"}));
+      request_by(person, new_statement(files_root, "files", statement::File{"file", {}, 1, "a"}));
   const inbox::Id id = statement::request_id(request.statement);
-  cluster_.say(who, "asks for " + inbox::short_id(id));
-  waiting_.emplace(id, Waiting{who, request});
-  oracle_.requested(id, who);
-  begin_attempt({Attempt::Kind::file, who, id}, files_root);
-  sign(who, request);
-  ask_inboxes(who, {{id.begin(), id.end()}, request::encode(request)});
+  cluster_.say(person, "asks for " + inbox::short_id(id));
+  waiting_.emplace(id, Waiting{person, request});
+  oracle_.requested(id, person);
+  begin_attempt({Attempt::Kind::file, person, id}, files_root);
+  sign(person, request);
+  ask_inboxes(person, {{id.begin(), id.end()}, request::encode(request)});
   return id;
 }
 
-void Clients::answer(const std::string& who, const inbox::Id& id, bool approves) {
+void Clients::answer(const std::string& person, const inbox::Id& id, bool approves) {
   const Activities::Span span = cluster_.world.activities.begin(Activity::approval);
-  begin(who, (approves ? "approve " : "decline ") + inbox::short_id(id));
-  ask_inboxes(who, {});
+  begin(person, (approves ? "approve " : "decline ") + inbox::short_id(id));
+  ask_inboxes(person, {});
   node::InboxAsk brought{{id.begin(), id.end()}};
-  std::optional<request::Request> request = inbox::request_of(ask_inboxes(who, brought));
+  std::optional<request::Request> request = inbox::request_of(ask_inboxes(person, brought));
   if (!request) return;
   if (request->statement != waiting_.at(id).request.statement)
-    return cluster_.violate("P21", who + " is shown another request than " + inbox::short_id(id));
-  const Person& approver = cluster_.person(who);
+    return cluster_.violate("P21", person + " is shown another request than " + inbox::short_id(id));
+  const Person& approver = cluster_.person(person);
   if (approves) {
     const request::Evidence approval = approval_by(approver, *request, cluster_.now_s());
-    waiting_.at(id).approvals.emplace(approval, who);
-    oracle_.approved(id, who);
+    waiting_.at(id).approvals.emplace(approval, person);
+    oracle_.approved(id, person);
     request::add(*request, approval).value();
     brought.approved = request::encode(*request);
   } else {
-    oracle_.declined(id, who);
+    oracle_.declined(id, person);
     brought.decline = {"no",
                        approver.sshsig(inbox::decline_namespace, inbox::decline_message(id, "no"))};
   }
   cluster_.count(approves ? "approvals" : "declines");
-  ask_inboxes(who, brought);
+  ask_inboxes(person, brought);
 }
 
 bool Clients::sign_waiting(const inbox::Id& id, bool is_greedy) {
   Waiting& own = waiting_.at(id);
-  const std::string& who = own.requester;
-  begin(who, "request sign " + inbox::short_id(id) + (is_greedy ? ", greedily" : ""));
+  const std::string& person = own.requester;
+  begin(person, "request sign " + inbox::short_id(id) + (is_greedy ? ", greedily" : ""));
   request::Request request = own.request;
-  const auto held = ask_inboxes(who, {{id.begin(), id.end()}, request::encode(request)});
+  const auto stored = ask_inboxes(person, {{id.begin(), id.end()}, request::encode(request)});
   inbox::NewApprovals found =
-      inbox::new_approvals(request, held, cluster_.shape.threshold, cluster_.now_s());
-  for (const request::Evidence& one : found.agreed) {
-    if (!own.approvals.contains(one))
-      cluster_.violate("P21", who + " takes an approval that only hostile nodes have");
+      inbox::new_approvals(request, stored, cluster_.shape.threshold, cluster_.now_s());
+  for (const request::Evidence& evidence : found.agreed) {
+    if (!own.approvals.contains(evidence))
+      cluster_.violate("P21", person + " takes an approval that only hostile nodes have");
   }
   if (is_greedy) {
     for (const auto& one : found.doubtful) found.agreed.push_back(one.approval);
-    for (const std::string& giver : {who, std::string("cleo")}) {
-      if (giver != who && !cluster_.named.contains(giver)) continue;
+    for (const std::string& giver : {person, std::string("cleo")}) {
+      if (giver != person && !cluster_.named.contains(giver)) continue;
       found.agreed.push_back(approval_by(cluster_.person(giver), request, cluster_.now_s()));
       own.approvals.emplace(found.agreed.back(), giver);
-      if (giver != who) oracle_.approved(id, giver);
+      if (giver != person) oracle_.approved(id, giver);
     }
   }
   inbox::add_approvals(request, found.agreed, cluster_.now_s());
-  Attempt attempt{Attempt::Kind::file, who, id};
-  for (const request::Evidence& one : request.evidence) {
-    if (one.type == request::approval)
-      attempt.carried.insert(own.approvals.contains(one) ? own.approvals.at(one) : intruder);
+  Attempt attempt{Attempt::Kind::file, person, id};
+  for (const request::Evidence& evidence : request.evidence) {
+    if (evidence.type == request::approval)
+      attempt.carried.insert(own.approvals.contains(evidence) ? own.approvals.at(evidence) : intruder);
   }
   begin_attempt(std::move(attempt), files_root);
-  const bool is_signed = sign(who, request);
+  const bool is_signed = sign(person, request);
   cluster_.count(is_signed ? "files" : "files refused");
   return is_signed;
 }

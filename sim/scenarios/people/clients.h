@@ -18,21 +18,21 @@ class Clients {
   // The administrator, who is told of each new address, brings the nodes the cards that they lack.
   void carry_cards();
   // These three return whether there is a signature.
-  bool get_certificate(const std::string& who);
+  bool get_certificate(const std::string& person);
   bool log_in(const std::string& guest);
   // With the approvals in the inboxes. A greedy requester adds their own, any that one node has, and one that a revoked approver hands over.
   bool sign_waiting(const inbox::Id& id, bool is_greedy);
 
   // Leaves a request for a file's signature in the inboxes.
-  inbox::Id request_file(const std::string& who);
+  inbox::Id request_file(const std::string& person);
   // Nothing happens unless the approver finds the request in the inboxes.
-  void answer(const std::string& who, const inbox::Id& id, bool approves);
+  void answer(const std::string& person, const inbox::Id& id, bool approves);
 
   // The administrator lists each inbox (P22).
   void check_inboxes();
 
   // The root's members that are up where this person's roster seeks them.
-  Hosts reached_by(const std::string& who, const std::string& root);
+  Hosts reached_by(const std::string& person, const std::string& root);
   // Whether this request is the one of the present attempt.
   bool is_attempted(const Bytes& request) const { return request == attempted_; }
 
@@ -43,23 +43,23 @@ class Clients {
     std::map<request::Evidence, std::string> approvals{};  // all that people have given
   };
 
-  void begin(const std::string& who, const std::string& words);
+  void begin(const std::string& person, const std::string& command_line);
   Hosts members(const std::string& root) const {
     return cluster_.members_of(cluster_.newest(root));
   }
   void begin_attempt(Attempt attempt, const std::string& root);
-  bool knows_address(const std::string& who, Host host);
+  bool knows_address(const std::string& person, Host host);
   template <typename Wanted>
-  std::optional<Wanted> ask_for(const std::string& who, Host host, const node::Ask& what);
-  std::optional<node::Answer> ask(const std::string& who, Host host, const node::Ask& what);
-  std::vector<inbox::Held> ask_inboxes(const std::string& who, const node::InboxAsk& what);
+  std::optional<Wanted> ask_for(const std::string& person, Host host, const node::Ask& rpc);
+  std::optional<node::Answer> ask(const std::string& person, Host host, const node::Ask& rpc);
+  std::vector<inbox::Held> ask_inboxes(const std::string& person, const node::InboxAsk& rpc);
   Bytes new_statement(const std::string& root, const std::string& profile, statement::Body body);
-  Bytes certificate_statement(const std::string& who, const std::string& profile,
+  Bytes certificate_statement(const std::string& person, const std::string& profile,
                               const std::string& principal, std::uint64_t validity_s);
-  request::Request request_by(const std::string& who, const Bytes& asked);
+  request::Request request_by(const std::string& person, const Bytes& statement);
   std::string token_of(const std::string& guest, const std::string& nonce);
-  bool sign(const std::string& who, const request::Request& request);
-  bool end_attempt(const std::string& who, bool is_signed);
+  bool sign(const std::string& person, const request::Request& request);
+  bool end_attempt(const std::string& person, bool is_signed);
 
   Staff& staff_;
   Cluster& cluster_;

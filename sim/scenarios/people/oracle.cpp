@@ -5,16 +5,16 @@
 namespace quorate::sim::staff {
 
 bool Oracle::admits_requester(Host host) {
-  const std::string& who = attempt_.requester;
+  const std::string& person = attempt_.requester;
   if (attempt_.kind == Attempt::Kind::login)
-    return who == rightful_guest && decided_[host].takes_guests;
-  return is_engineer(who) && admits(host, who);
+    return person == rightful_guest && decided_[host].takes_guests;
+  return is_engineer(person) && admits(host, person);
 }
 
 bool Oracle::has_approval(Host host, const Names& approvers) {
   return attempt_.kind != Attempt::Kind::file ||
-         std::ranges::any_of(approvers, [&](const std::string& who) {
-           return who != attempt_.requester && is_approver(who) && admits(host, who);
+         std::ranges::any_of(approvers, [&](const std::string& person) {
+           return person != attempt_.requester && is_approver(person) && admits(host, person);
          });
 }
 
@@ -27,7 +27,7 @@ bool Oracle::may_sign(Host host) {
 bool Oracle::must_sign(Host host) {
   return admits_requester(host) && has_approval(host, attempt_.carried) &&
          std::ranges::all_of(attempt_.carried,
-                             [&](const std::string& who) { return admits(host, who); });
+                             [&](const std::string& person) { return admits(host, person); });
 }
 
 void Oracle::decided(Host host, const Decided& now) {
@@ -39,8 +39,8 @@ void Oracle::decided(Host host, const Decided& now) {
 
 // A node keeps one approval where one is enough, and drops it if that approver has left.
 void Oracle::excuse_lapsed_approval(Host host, inbox::PendingRequest& pending) {
-  const auto has_left = [&](const std::string& who) {
-    return is_approver(who) && !is_welcome(host, who);
+  const auto has_left = [&](const std::string& person) {
+    return is_approver(person) && !is_welcome(host, person);
   };
   if (std::ranges::any_of(requests_[pending.id].approvers, has_left)) pending.approved_by.clear();
 }
@@ -63,7 +63,7 @@ void Oracle::partial_given(Host host, const Names& revoked) {
   if (hostile_.contains(host)) return;
   if (may_sign(host)) {
     Names standing = requests_[attempt_.id].approvers;
-    std::erase_if(standing, [&](const std::string& who) { return revoked.contains(who); });
+    std::erase_if(standing, [&](const std::string& person) { return revoked.contains(person); });
     if (!has_approval(host, standing))
       violate_("P17", "a node signs for " + attempt_.requester +
                           " with the approval of somebody on its list");
@@ -78,7 +78,7 @@ void Oracle::attempt_ends(bool is_signed) {
   std::erase_if(willing_, [&](Host host) { return !signers_.contains(host); });
   if (is_signed && willing_.size() < threshold_)
     violate_("P20", attempt_.requester + " has a signature that fewer than a threshold allow");
-  const auto is_named = [&](const std::string& who) { return named_.contains(who); };
+  const auto is_named = [&](const std::string& person) { return named_.contains(person); };
   const bool may_be_revoked =
       is_named(attempt_.kind == Attempt::Kind::login ? guest_on_lists : attempt_.requester) ||
       std::ranges::any_of(attempt_.carried, is_named);
@@ -119,11 +119,11 @@ void Oracle::check_summary(const inbox::Summary& summary) {
   if (summary.requester && *summary.requester != truth.requester)
     believes("is a request of " + *summary.requester);
   if (summary.state != inbox::State::waiting && truth.approvers.empty()) believes("is approved");
-  for (const std::string& who : summary.approved_by) {
-    if (!truth.approvers.contains(who)) believes("is approved by " + who);
+  for (const std::string& person : summary.approved_by) {
+    if (!truth.approvers.contains(person)) believes("is approved by " + person);
   }
-  for (const inbox::Declined& one : summary.declined) {
-    if (!truth.decliners.contains(one.person)) believes("is declined by " + one.person);
+  for (const inbox::Declined& refusal : summary.declined) {
+    if (!truth.decliners.contains(refusal.person)) believes("is declined by " + refusal.person);
   }
 }
 
@@ -153,10 +153,10 @@ void Oracle::check_inbox(Host host, const std::vector<inbox::PendingRequest>& al
     }
     if (!before.approved_by.empty() && now->approved_by.empty())
       violate_("P22", lost + " the approval");
-    for (const inbox::Declined& one : before.declined) {
-      if (std::ranges::count(now->declined, one) == 0 &&
-          !requests_[id].approvers.contains(one.person))
-        violate_("P22", lost + " that " + one.person + " declined");
+    for (const inbox::Declined& refusal : before.declined) {
+      if (std::ranges::count(now->declined, refusal) == 0 &&
+          !requests_[id].approvers.contains(refusal.person))
+        violate_("P22", lost + " that " + refusal.person + " declined");
     }
   }
 }

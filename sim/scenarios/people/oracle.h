@@ -19,9 +19,9 @@ namespace quorate::sim::staff {
 using Names = std::set<std::string>;
 
 // The groups of those whom operators admit. Erin is in none. Only hostile operators admit Mia.
-inline bool is_engineer(const std::string& who) { return who == "alice" || who == "bob"; }
-inline bool is_approver(const std::string& who) {
-  return who == "alice" || who == "cleo" || who == "dan";
+inline bool is_engineer(const std::string& person) { return person == "alice" || person == "bob"; }
+inline bool is_approver(const std::string& person) {
+  return person == "alice" || person == "cleo" || person == "dan";
 }
 // The provider has this guest in the group that may log in, and no other.
 inline constexpr const char* rightful_guest = "gina";
@@ -61,12 +61,12 @@ class Oracle {
   void card_signed(const card::NodeCard& card) { cards_.push_back(card); }
   void became_member(const ed25519::Point& identity) { members_.insert(identity); }
   void members_are(Hosts hosts) { signers_ = std::move(hosts); }
-  void requested(const inbox::Id& id, const std::string& who) { requests_[id].requester = who; }
-  void approved(const inbox::Id& id, const std::string& who) {
-    requests_[id].approvers.insert(who);
+  void requested(const inbox::Id& id, const std::string& person) { requests_[id].requester = person; }
+  void approved(const inbox::Id& id, const std::string& person) {
+    requests_[id].approvers.insert(person);
   }
-  void declined(const inbox::Id& id, const std::string& who) {
-    requests_[id].decliners.insert(who);
+  void declined(const inbox::Id& id, const std::string& person) {
+    requests_[id].decliners.insert(person);
   }
 
   // --- P20 and P5. One attempt at a time. `reached`: members that are up where its client seeks them.
@@ -93,9 +93,9 @@ class Oracle {
     Names decliners;
   };
 
-  bool admits(Host host, const std::string& who) { return decided_[host].admitted.contains(who); }
-  bool is_welcome(Host host, const std::string& who) {
-    return admits(host, who) && !named_.contains(who);
+  bool admits(Host host, const std::string& person) { return decided_[host].admitted.contains(person); }
+  bool is_welcome(Host host, const std::string& person) {
+    return admits(host, person) && !named_.contains(person);
   }
   bool admits_requester(Host host);
   bool has_approval(Host host, const Names& approvers);

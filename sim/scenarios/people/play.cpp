@@ -77,8 +77,8 @@ class Play final : public Workload {
           !clients_.is_attempted(std::get<node::SignAsk>(asks[i].ask).request))
         continue;
       Names revoked;
-      for (const std::string& who : cluster_.revocable) {
-        if (cluster_.must_refuse(host, who)) revoked.insert(who);
+      for (const std::string& person : cluster_.revocable) {
+        if (cluster_.must_refuse(host, person)) revoked.insert(person);
       }
       staff_.oracle.partial_given(host, revoked);
     }
@@ -109,8 +109,8 @@ class Play final : public Workload {
       request_ = clients_.request_file(mostly("alice", "bob"));
     }
     if (steps_.chance(percent(80))) {
-      const std::string who = mostly("cleo", "dan");
-      clients_.answer(who, *request_, steps_.chance(percent(75)));
+      const std::string person = mostly("cleo", "dan");
+      clients_.answer(person, *request_, steps_.chance(percent(75)));
     }
     const bool is_greedy = steps_.chance(one_in(4)) || cluster_.named.contains("cleo");
     if (steps_.chance(percent(70))) clients_.sign_waiting(*request_, is_greedy);
@@ -119,7 +119,7 @@ class Play final : public Workload {
 
   // Each operator in their own time, and some never.
   void plan_chores() {
-    const std::string who =
+    const std::string person =
         steps_.chance(one_in(5)) ? "" : colleagues.at(steps_.below(colleagues.size()));
     const bool admits = steps_.chance(percent(55));
     std::vector<Host> hosts;
@@ -127,7 +127,7 @@ class Play final : public Workload {
       if (!staff_.hostile.contains(host) && steps_.chance(percent(80))) hosts.push_back(host);
     }
     steps_.shuffle(hosts);
-    for (const Host host : hosts) chores_.push_back({host, who, admits});
+    for (const Host host : hosts) chores_.push_back({host, person, admits});
   }
 
   void do_chore() {
@@ -175,9 +175,9 @@ class Play final : public Workload {
 };
 
 void replace_key(Bytes& bytes, const ed25519::Point& key, const ed25519::Point& by) {
-  const auto place =
+  const auto found =
       std::search(bytes.begin(), bytes.end(), key.bytes().begin(), key.bytes().end());
-  if (place != bytes.end()) std::ranges::copy(by.bytes(), place);
+  if (found != bytes.end()) std::ranges::copy(by.bytes(), found);
 }
 
 }  // namespace
@@ -203,14 +203,14 @@ void Forger::falsify(Host host, const node::Ask& ask, node::Answer& answer) {
     return;
   }
   if (for_inbox != nullptr) answer = node::InboxAnswer{forged_requests(*for_inbox)};
-  if (auto* const told = std::get_if<node::Description>(&answer)) {
-    forge_cards(host, *told);
-    if (told->details) forge_offers(told->details->logins);
+  if (auto* const description = std::get_if<node::Description>(&answer)) {
+    forge_cards(host, *description);
+    if (description->details) forge_offers(description->details->logins);
   }
 }
 
 // Each is newer than any true card, and has the name of an honest node.
-void Forger::forge_cards(Host host, node::Description& told) {
+void Forger::forge_cards(Host host, node::Description& description) {
   const home::RosterNode victim = staff_.entry(stream_.below(cluster_.shape.machines));
   const auto card_of = [&](const ed25519::SigningKey& key) {
     const card::NodeCard card{quorum_name,
@@ -225,13 +225,13 @@ void Forger::forge_cards(Host host, node::Description& told) {
     return card::sign(card, key).value();
   };
   const ed25519::SigningKey& stranger = cluster_.person(intruder).key;
-  told.cards.push_back(card_of(stranger));
-  told.cards.push_back(card_of(stranger));
-  replace_key(told.cards.back().body, stranger.public_key(), victim.identity);
-  if (lie_ == Lie::gloomy) told.cards.push_back(card_of(cluster_.node(host).identity()));
+  description.cards.push_back(card_of(stranger));
+  description.cards.push_back(card_of(stranger));
+  replace_key(description.cards.back().body, stranger.public_key(), victim.identity);
+  if (lie_ == Lie::gloomy) description.cards.push_back(card_of(cluster_.node(host).identity()));
 
   // It says that the stranger is a member in its own place.
-  for (node::RootLine& line : told.roots)
+  for (node::RootLine& line : description.roots)
     replace_key(line.record, cluster_.node(host).identity().public_key(), stranger.public_key());
   cluster_.count("forged cards");
 }

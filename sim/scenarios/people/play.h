@@ -48,7 +48,7 @@ class Forger {
  private:
   enum class Lie { none, silence, rosy, gloomy };
 
-  void forge_cards(Host host, node::Description& told);
+  void forge_cards(Host host, node::Description& description);
   void forge_offers(std::vector<details::Login>& offers) const;
   std::vector<inbox::PendingRequest> forged_requests(const node::InboxAsk& ask);
 

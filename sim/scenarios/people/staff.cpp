@@ -58,9 +58,9 @@ file = { namespaces = ["file"] }
 Hosts draw_hostile(const Cluster& cluster) {
   Stream stream(cluster.seed, "people/hostile");
   Hosts hostile;
-  for (Host place = 0; place + 1 < cluster.shape.threshold; ++place) {
-    const Host host = place < cluster.shape.liars ? place : stream.below(cluster.size());
-    if (place < cluster.shape.liars || stream.chance(percent(70))) hostile.insert(host);
+  for (Host index = 0; index + 1 < cluster.shape.threshold; ++index) {
+    const Host host = index < cluster.shape.liars ? index : stream.below(cluster.size());
+    if (index < cluster.shape.liars || stream.chance(percent(70))) hostile.insert(host);
   }
   hostile.erase(cluster.shape.members - 1);
   return hostile;
@@ -75,8 +75,8 @@ Staff::Staff(Cluster& its_cluster)
              std::bind_front(&Cluster::violate, &cluster)) {
   Stream stream(cluster.seed, "people/at first");
   Decided at_first{{}, stream.chance(percent(70))};
-  for (const char* who : colleagues) {
-    if (stream.chance(percent(85))) at_first.admitted.insert(who);
+  for (const char* person : colleagues) {
+    if (stream.chance(percent(85))) at_first.admitted.insert(person);
   }
   Decided everybody{{colleagues.begin(), colleagues.end()}, true};
   everybody.admitted.insert(intruder);
@@ -97,19 +97,19 @@ home::RosterNode Staff::entry(Host host) const {
 
 void Staff::write(Host host) {
   const bool is_hostile = hostile.contains(host);
-  const auto key_of = [&](const std::string& who) { return cluster.person(who).key.public_key(); };
+  const auto key_of = [&](const std::string& person) { return cluster.person(person).key.public_key(); };
   NodeTexts texts{"address = \"" + entry(host).address.text() + "\"\n",
                   cluster.client_tables({desk}),
                   policy_text(decided(host), is_hostile),
                   {{folder::people_folder, ""}},
                   {{"corp", R"({"keys":[{"kty":"OKP","crv":"Ed25519","kid":"k","x":")" +
                                 to_base64url(key_of("provider").bytes()) + "\"}]}"}}};
-  for (const std::string& who : decided(host).admitted) {
+  for (const std::string& person : decided(host).admitted) {
     config::PersonFile file{
-        .name = who, .keys = {{ssh::PublicKey::of(key_of(who))}}, .clients = {{key_of(who)}}};
-    if (is_hostile || is_engineer(who)) file.groups.push_back({"engineers"});
-    if (is_hostile || is_approver(who)) file.groups.push_back({"reviewers"});
-    texts.people.emplace(folder::person_path(who), folder::format(file));
+        .name = person, .keys = {{ssh::PublicKey::of(key_of(person))}}, .clients = {{key_of(person)}}};
+    if (is_hostile || is_engineer(person)) file.groups.push_back({"engineers"});
+    if (is_hostile || is_approver(person)) file.groups.push_back({"reviewers"});
+    texts.people.emplace(folder::person_path(person), folder::format(file));
   }
   // The operator writes the address that the node's next card has.
   const home::RosterNode own = entry(host);
@@ -122,10 +122,10 @@ void Staff::write(Host host) {
 }
 
 void Staff::decide(Host host, Decided now) {
-  std::string words = "admits";
-  for (const std::string& who : now.admitted) words += " " + who;
+  std::string text = "admits";
+  for (const std::string& person : now.admitted) text += " " + person;
   cluster.say(cluster.name_of(host),
-              words + (now.takes_guests ? ", and guests" : ", and no guests"));
+              text + (now.takes_guests ? ", and guests" : ", and no guests"));
   oracle.decided(host, now);
   decided_[host] = std::move(now);
   cluster.count("operators' decisions");

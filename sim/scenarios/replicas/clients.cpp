@@ -65,8 +65,8 @@ bool Clients::get_certificate(Replica& replica) {
     if (signers.size() < root.members.threshold && cluster_.node(other).is_honest())
       signers.insert(other);
   }
-  const auto carry = [&](Host host, const node::Ask& what) {
-    return host == site_.host ? site_.ask(replica, what) : cluster_.ask(host, Site::client, what);
+  const auto carry = [&](Host host, const node::Ask& rpc) {
+    return host == site_.host ? site_.ask(replica, rpc) : cluster_.ask(host, Site::client, rpc);
   };
   cluster_.observer.may_be_signed(sample.statement);
   const auto bytes =
@@ -139,10 +139,10 @@ bool Clients::publish(Replica& replica) {
 std::optional<node::Answer> Clients::send_step(Replica& replica, std::uint64_t ceremony,
                                                const ceremony::Ask& step) {
   std::optional<node::Answer> answer = site_.ask(replica, step);
-  const auto* const given = answer_as<node::CeremonyAnswer>(answer);
-  if (given == nullptr) return answer;
+  const auto* const response = answer_as<node::CeremonyAnswer>(answer);
+  if (response == nullptr) return answer;
   cluster_.say(replica.name, "answers a step of the ceremony");
-  if (const auto* const message = std::get_if<layout::Signed>(given))
+  if (const auto* const message = std::get_if<layout::Signed>(response))
     site_.oracle.message_sent(ceremony, step, *message);
   return answer;
 }

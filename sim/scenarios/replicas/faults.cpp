@@ -47,11 +47,11 @@ const SampleRequest& Faults::any_sample() {
 
 void Faults::work_at(Replica& replica) {
   if (!replica.is_idle()) return;
-  const std::uint64_t what = drawn_.below(6);
-  if (what == 0) return site_.beat(replica);
-  if (what == 1) return (void)clients_.describe(replica);
+  const std::uint64_t choice = drawn_.below(6);
+  if (choice == 0) return site_.beat(replica);
+  if (choice == 1) return (void)clients_.describe(replica);
   std::vector<const SampleRequest*> batch;
-  for (auto left = what == 2 ? drawn_.between(2, 4) : 1; left > 0; --left)
+  for (auto left = choice == 2 ? drawn_.between(2, 4) : 1; left > 0; --left)
     batch.push_back(&any_sample());
   clients_.sign(replica, batch);
 }
@@ -132,13 +132,13 @@ void Faults::freeze(Replica& replica, const Rival& rival) {
 void Faults::meanwhile(const Rival& rival) {
   if (Replica* const other = any_idle_replica(); other != nullptr && rival) rival(*other);
   for (auto left = drawn_.between(1, 3); left > 0; --left) {
-    const std::uint64_t what = drawn_.below(10);
+    const std::uint64_t choice = drawn_.below(10);
     Replica* const other = any_idle_replica();
-    if (what == 0) {
+    if (choice == 0) {
       restart_server();
-    } else if (what == 1 && !site_.has_former()) {
+    } else if (choice == 1 && !site_.has_former()) {
       fail_over();
-    } else if (what == 2 && other != nullptr) {
+    } else if (choice == 2 && other != nullptr) {
       site_.kill(*other);
       site_.start(*other);
     } else if (other != nullptr) {

@@ -11,12 +11,12 @@ void Oracle::committed(const record::Tree& before, const record::Tree& after) {
   parents_.emplace(after.root, before);
 }
 
-std::uint64_t Oracle::common_size(record::Tree one, record::Tree other) const {
-  while (one.size > 0 && other.size > 0 && one != other) {
-    record::Tree& longer = one.size >= other.size ? one : other;
+std::uint64_t Oracle::common_size(record::Tree first, record::Tree other) const {
+  while (first.size > 0 && other.size > 0 && first != other) {
+    record::Tree& longer = first.size >= other.size ? first : other;
     longer = parents_.at(longer.root);
   }
-  return std::min(one.size, other.size);
+  return std::min(first.size, other.size);
 }
 
 void Oracle::see_tree(const record::Tree& tree, std::uint64_t shown_before) {

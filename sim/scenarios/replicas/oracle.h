@@ -67,7 +67,7 @@ class Oracle {
   // Returns the verdict's leaf, where it has a receipt that holds.
   std::optional<std::uint64_t> see_verdict(ByteView signed_verdict, std::uint64_t shown_before);
   void see_tree(const record::Tree& tree, std::uint64_t shown_before);
-  std::uint64_t common_size(record::Tree one, record::Tree other) const;
+  std::uint64_t common_size(record::Tree first, record::Tree other) const;
 
   audit::Node node_;
   std::map<record::Hash, record::Tree> parents_;  // by root: the tree with one leaf less

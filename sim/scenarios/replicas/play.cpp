@@ -71,8 +71,8 @@ class Scenes {
     faults_.heal();
     (void)settle_root(cluster_, home_, root_name);
     for (Replica* const replica : site_.replicas()) {
-      const Time begun = cluster_.now();
-      if (!clients_.get_certificate(*replica) && must_sign_since(begun))
+      const Time start_time = cluster_.now();
+      if (!clients_.get_certificate(*replica) && must_sign_since(start_time))
         cluster_.violate("P5", "all faults have ended, and " + replica->name +
                                    " makes no signature with the other members");
     }
@@ -92,8 +92,8 @@ class Scenes {
   }
 
   // A replica that is down may be started, and may meet a fault in its start.
-  void work_for(std::uint64_t least, std::uint64_t most) {
-    for (auto left = drawn_.between(least, most); left > 0; --left) {
+  void work_for(std::uint64_t min_value, std::uint64_t max_value) {
+    for (auto left = drawn_.between(min_value, max_value); left > 0; --left) {
       Replica& replica = faults_.any_replica();
       if (replica.is_up()) {
         maybe_troubled(replica, [&] { faults_.work_at(replica); });
@@ -197,12 +197,12 @@ class Scenes {
     Replica& first = faults_.any_replica();
     const auto send_first = [&] { send(first); };
     const Copy before = site_.primary().copy();
-    const std::uint64_t what = drawn_.below(6);
-    if (what < 2) {
+    const std::uint64_t choice = drawn_.below(6);
+    if (choice < 2) {
       faults_.race(first, send_first, send);
-    } else if (what < 4) {
+    } else if (choice < 4) {
       faults_.trouble(first, send_first, send);
-    } else if (what == 4) {
+    } else if (choice == 4) {
       maybe_troubled(first, send_first);
       lose_commits_since(before);
       send(faults_.any_replica());

@@ -189,8 +189,8 @@ std::vector<node::Answer> Site::ask_all(Replica& replica, std::vector<node::Ask>
   if (!replica.is_idle()) return {};
   std::vector<node::Asked> asks;
   asks.reserve(batch.size());
-  for (node::Ask& one : batch)
-    asks.push_back({cluster.person(client).key.public_key(), std::move(one)});
+  for (node::Ask& rpc : batch)
+    asks.push_back({cluster.person(client).key.public_key(), std::move(rpc)});
   const std::uint64_t shown = oracle.shown();
   std::vector<std::optional<node::Answer>> slots;
   if (!call(replica, [&] { slots = replica.process.core().handle(asks, now(replica)); })) return {};
@@ -211,8 +211,8 @@ std::vector<node::Answer> Site::ask_all(Replica& replica, std::vector<node::Ask>
   return answers;
 }
 
-std::optional<node::Answer> Site::ask(Replica& replica, node::Ask what) {
-  std::vector<node::Answer> answers = ask_all(replica, {std::move(what)});
+std::optional<node::Answer> Site::ask(Replica& replica, node::Ask rpc) {
+  std::vector<node::Answer> answers = ask_all(replica, {std::move(rpc)});
   if (answers.empty()) return std::nullopt;
   return std::move(answers.front());
 }

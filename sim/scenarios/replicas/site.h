@@ -89,7 +89,7 @@ class Site final : public Replicas {
   void beat(Replica& replica);
   // One batch, past the load balancer. Empty: the replica is down, or died before its answers left.
   std::vector<node::Answer> ask_all(Replica& replica, std::vector<node::Ask> batch);
-  std::optional<node::Answer> ask(Replica& replica, node::Ask what);
+  std::optional<node::Answer> ask(Replica& replica, node::Ask rpc);
   // The size of the largest checkpoint that had left when the last batch began.
   std::uint64_t shown_before() const { return shown_before_.value_or(oracle.shown()); }
   bool is_hurried = true;  // otherwise the rest of the world goes on before each batch

@@ -16,16 +16,16 @@ namespace {
 using revocation::Outcome;
 using revocation::SignedList;
 
-std::string command_line_of(const Revoking& what) {
+std::string command_line_of(const Revoking& revoking) {
   constexpr std::size_t most_shown = 4;
-  std::string words = what.entries.empty() ? "revoke --renew" : "revoke";
-  if (what.entries.size() > most_shown) {
-    words += " " + std::to_string(what.entries.size()) + " certificates";
+  std::string command_line = revoking.entries.empty() ? "revoke --renew" : "revoke";
+  if (revoking.entries.size() > most_shown) {
+    command_line += " " + std::to_string(revoking.entries.size()) + " certificates";
   } else {
-    for (const statement::RevocationEntry& entry : what.entries) words += " " + entry.value;
+    for (const statement::RevocationEntry& entry : revoking.entries) command_line += " " + entry.value;
   }
-  return words + (what.wants_batches ? " --batch" : "") + " --root " + what.root + ", as " +
-         what.requester;
+  return command_line + (revoking.wants_batches ? " --batch" : "") + " --root " + revoking.root + ", as " +
+         revoking.requester;
 }
 
 std::string problem_of(const Outcome& outcome) {
@@ -42,17 +42,17 @@ std::string problem_of(const Outcome& outcome) {
 
 class KeeperRun {
  public:
-  KeeperRun(Stage& stage, Home& home, const Revoking& what, Fate fate)
+  KeeperRun(Stage& stage, Home& home, const Revoking& revoking, Fate fate)
       : stage_(stage),
         cluster_(stage.cluster),
         home_(home),
-        what_(what),
-        command_(stage.cluster, home, std::move(fate), command_line_of(what)),
+        what_(revoking),
+        command_(stage.cluster, home, std::move(fate), command_line_of(revoking)),
         exchange_(command_.list_exchange()) {}
 
   Revoked run() {
     const Activities::Span span = cluster_.world.activities.begin(Activity::revoking);
-    const Time begun = cluster_.now();
+    const Time start_time = cluster_.now();
     for (const statement::RevocationEntry& entry : what_.entries)
       cluster_.named.insert(entry.value);
     if (const auto gathered = exchange_.gather(); !gathered) return {{}, gathered.error().message};
@@ -68,15 +68,15 @@ class KeeperRun {
     }
     for (const EpochRecord& ca : out.outcome.x509_roots) {
       if (newest.empty()) break;
-      const Status made = sign_crl(ca, *newest.front());
-      if (!made && out.problem.empty()) out.problem = "no CRL: " + made.error().message;
+      const Status result = sign_crl(ca, *newest.front());
+      if (!result && out.problem.empty()) out.problem = "no CRL: " + result.error().message;
     }
     if (!newest.empty() && out.problem.empty()) {
       const bool has_reached_all =
-          command_.fate.away.empty() && cluster_.unwell_since(begun).empty();
-      const Status made =
-          sign_krl(*newest.front(), has_reached_all ? std::optional(begun) : std::nullopt);
-      if (!made) out.problem = "no KRL: " + made.error().message;
+          command_.fate.away.empty() && cluster_.unwell_since(start_time).empty();
+      const Status result =
+          sign_krl(*newest.front(), has_reached_all ? std::optional(start_time) : std::nullopt);
+      if (!result) out.problem = "no KRL: " + result.error().message;
     }
     command_.say(out.problem.empty() ? "exit 0" : "fails: " + out.problem);
     return out;
@@ -84,32 +84,32 @@ class KeeperRun {
 
  private:
   revocation::Goal goal() const {
-    revocation::Goal made{home_.pins.at(what_.root).root_id(), what_.entries};
-    if (what_.entries.empty()) made.signing = revocation::Goal::Signing::when_due;
-    made.wants_batches = what_.wants_batches;
-    made.limits = small_limits;
-    return made;
+    revocation::Goal goal{home_.pins.at(what_.root).root_id(), what_.entries};
+    if (what_.entries.empty()) goal.signing = revocation::Goal::Signing::when_due;
+    goal.wants_batches = what_.wants_batches;
+    goal.limits = small_limits;
+    return goal;
   }
 
   // For the other workloads' oracles.
   void note_holders(const SignedList& list) {
-    for (const nodes::Node& one : command_.all()) {
-      if (!exchange_.shown(one, list.root_id).newest.contains(list.document)) continue;
+    for (const nodes::Node& node : command_.all()) {
+      if (!exchange_.shown(node, list.root_id).newest.contains(list.document)) continue;
       for (const statement::RevocationEntry& entry : list.contents.entries)
-        cluster_.holds_entry(cluster_.host_of(one.identity), entry.value, entry.until);
+        cluster_.holds_entry(cluster_.host_of(node.identity), entry.value, entry.until);
     }
   }
 
   revocation::Keeper keeper() {
-    revocation::Keeper made{[this]() -> Result<nodes::Survey> { return command_.survey(); },
+    revocation::Keeper result{[this]() -> Result<nodes::Survey> { return command_.survey(); },
                             [this](const revocation::NextList& next) { return sign_list(next); }};
     if (!what_.entries.empty()) {
-      made.find_certificates =
+      result.find_certificates =
           [this](const revocation::Counted& counted) -> Result<revocation::Found> {
         return search_ledgers(counted);
       };
     }
-    return made;
+    return result;
   }
 
   void check_nobody_else_is_on(const revocation::NextList& next) {
@@ -132,10 +132,10 @@ class KeeperRun {
     if (!command_.step(Step::other)) return fail(Code::io, "killed");
     check_nobody_else_is_on(next);
     const EpochRecord root = home_.pins.at(what_.root);
-    statement::Statement asked = list_statement(command_, root, what_.requester, next.payload);
-    asked.not_before = next.issued;
+    statement::Statement statement = list_statement(command_, root, what_.requester, next.payload);
+    statement.not_before = next.issued;
     QUORATE_TRY(Bytes signature,
-                command_.sign(root, what_.requester, asked,
+                command_.sign(root, what_.requester, statement,
                               statement::pae(statement::revocation_type, next.payload)));
     stage_.oracle.list_signed(what_.requester, root, next.payload, exchange_.lists().batches());
     stage_.signed_lists.push_back(
@@ -146,36 +146,36 @@ class KeeperRun {
   }
 
   Status sign_crl(const EpochRecord& ca, const SignedList& list) {
-    const statement::Statement asked =
+    const statement::Statement statement =
         command_.new_statement(ca, statement::crl_kind(ca.root_id(), list.contents),
                                statement::Crl{list.root_id, list.contents.number, list.document});
     QUORATE_TRY(const x509::Issuer issuer, x509::Issuer::of(ca.public_key(), ca.terms));
     QUORATE_TRY(const x509::CrlFields crl,
                 statement::crl_of(ca.root_id(), list.contents, exchange_.lists().batches()));
     // The signature verifies over these fields, so they are what the nodes have signed.
-    QUORATE_CHECK(command_.sign(ca, what_.requester, asked, x509::to_be_signed(crl, issuer)));
+    QUORATE_CHECK(command_.sign(ca, what_.requester, statement, x509::to_be_signed(crl, issuer)));
     stage_.oracle.crl_signed(ca, list, crl, command_.now_s());
     return Done{};
   }
 
-  Status sign_krl(const SignedList& list, std::optional<Time> begun) {
+  Status sign_krl(const SignedList& list, std::optional<Time> start_time) {
     const EpochRecord root = home_.pins.at(what_.root);
-    const statement::Statement asked = command_.new_statement(
+    const statement::Statement statement = command_.new_statement(
         root, statement::Kind::krl, statement::Krl{list.contents.number, list.document});
-    QUORATE_TRY(const Bytes krl, statement::krl_of(asked, list.envelope.payload, {}));
-    QUORATE_CHECK(command_.sign(root, what_.requester, asked, statement::krl_to_be_signed(krl)));
+    QUORATE_TRY(const Bytes krl, statement::krl_of(statement, list.envelope.payload, {}));
+    QUORATE_CHECK(command_.sign(root, what_.requester, statement, statement::krl_to_be_signed(krl)));
     cluster_.count("KRLs");
-    stage_.oracle.krl_signed(root, krl, list.contents.issued, begun);
+    stage_.oracle.krl_signed(root, krl, list.contents.issued, start_time);
     return Done{};
   }
 
   // Whether the copy has reached the ledger's end.
   bool pull(Host host) {
     for (bool is_first = true;; is_first = false) {
-      const std::size_t held =
+      const std::size_t record_count =
           home_.ledgers.contains(host) ? home_.ledgers[host].records.size() : 0;
       // At first the last known leaf comes again, so that no ask is for leaves that are not there.
-      const std::size_t from = is_first && held > 0 ? held - 1 : held;
+      const std::size_t from = is_first && record_count > 0 ? record_count - 1 : record_count;
       const auto answer =
           command_.send(host, driver::history_ask({from, audit::leaves_per_ask, 0}));
       const Result<audit::Page> page =
@@ -186,7 +186,7 @@ class KeeperRun {
       }
       Home::LedgerCopy& copy = home_.ledgers[host];
       const std::vector<Bytes> leaves = record::unpacked(page->leaves);
-      for (std::size_t i = held - from; i < leaves.size(); ++i)
+      for (std::size_t i = record_count - from; i < leaves.size(); ++i)
         copy.records.push_back(record::decode_leaf(leaves[i]).value().record);
       copy.texts.add(record::unpacked(page->texts));
       const auto head =
@@ -216,12 +216,12 @@ class KeeperRun {
     for (const statement::RevocationEntry& entry : what_.entries)
       sought_.revoked.push_back({entry.type, entry.value, entry.until});
     const trust::SearchedRoots roots = searched_roots();
-    const auto read = [&](const trust::SeeRecord& see) -> Status {
+    const auto read = [&](const trust::SeeRecord& visit_record) -> Status {
       for (const auto& one : home_.ledgers) {
         const trust::Ledger ledger{
             cluster_.name_of(one.first), cluster_.identity(one.first), fresh.contains(one.first),
             [&](const record::Hash& salted_hash) { return one.second.texts.find(salted_hash); }};
-        for (const record::Record& written : one.second.records) see(ledger, written);
+        for (const record::Record& written : one.second.records) visit_record(ledger, written);
       }
       return Done{};
     };
@@ -245,8 +245,8 @@ class KeeperRun {
 
 }  // namespace
 
-Revoked revoke(Stage& stage, Home& home, const Revoking& what, Fate fate) {
-  Revoked out = KeeperRun(stage, home, what, std::move(fate)).run();
+Revoked revoke(Stage& stage, Home& home, const Revoking& revoking, Fate fate) {
+  Revoked out = KeeperRun(stage, home, revoking, std::move(fate)).run();
   stage.oracle.probe();
   return out;
 }

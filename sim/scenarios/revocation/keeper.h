@@ -19,6 +19,6 @@ struct Revoked {
 };
 
 // The oracle is told of it, and probes afterwards.
-Revoked revoke(Stage& stage, Home& home, const Revoking& what, Fate fate = {});
+Revoked revoke(Stage& stage, Home& home, const Revoking& revoking, Fate fate = {});
 
 }  // namespace quorate::sim::lists

@@ -29,20 +29,20 @@ bool Oracle::holds(const Bound& bound, std::uint64_t epoch) const {
          !cluster_.roots.at(bound.epoch.root).has_forked;
 }
 
-bool Oracle::binds(const Revocation& one, const statement::RootId& root_id,
+bool Oracle::binds(const Revocation& revocation, const statement::RootId& root_id,
                    std::uint64_t epoch) const {
-  const auto found = one.since.find(root_id);
-  return found != one.since.end() && holds(found->second, epoch);
+  const auto found = revocation.since.find(root_id);
+  return found != revocation.since.end() && holds(found->second, epoch);
 }
 
 bool Oracle::lasts(const RevocationEntry& entry) const {
   return entry.until > cluster_.now_s() + 2 * day_s;  // a clock may jump by a day
 }
 
-void Oracle::certificate_signed(const std::string& owner, const statement::Statement& asked) {
-  const statement::RequestId id = statement::request_id(statement::encode(asked));
-  issued_.emplace(statement::entry_value(asked.root_id, id),
-                  Issued{owner, statement::validity_of(asked).value().valid_before});
+void Oracle::certificate_signed(const std::string& owner, const statement::Statement& statement) {
+  const statement::RequestId id = statement::request_id(statement::encode(statement));
+  issued_.emplace(statement::entry_value(statement.root_id, id),
+                  Issued{owner, statement::validity_of(statement).value().valid_before});
 }
 
 void Oracle::release_signed(const EpochRecord& root, const std::string& file) {
@@ -88,13 +88,13 @@ void Oracle::check_keeps(const List& list, const Revocation& revocation) {
 void Oracle::crl_signed(const EpochRecord& root, const revocation::SignedList& list,
                         const x509::CrlFields& crl, std::uint64_t now_s) {
   const std::uint64_t number = list.contents.number;
-  const std::string what = "the CRL of list " + std::to_string(number);
+  const std::string description = "the CRL of list " + std::to_string(number);
   for (const Revocation& revocation : revocations_) {
     const auto revoked_one = statement::certificate_in(revocation.entry);
     if (revoked_one && revoked_one->root_id == root.root_id() &&
         binds(revocation, root.root_id(), root.members.epoch) && lasts(revocation.entry) &&
         revocation.entry.until > now_s && std::ranges::count(crl.serials, revoked_one->serial) == 0)
-      cluster_.violate("P17", what + " lacks " + revocation.entry.value);
+      cluster_.violate("P17", description + " lacks " + revocation.entry.value);
   }
   // All numbers have one length, so they compare as their bytes do.
   for (const auto& [key, its_number] : crl_numbers_) {
@@ -102,25 +102,25 @@ void Oracle::crl_signed(const EpochRecord& root, const revocation::SignedList& l
     if (ca == root.root && list_root == list.root_id && earlier < number &&
         text_of(its_number) >= text_of(crl.number))
       cluster_.violate("P17",
-                       what + " has no higher number than that of list " + std::to_string(earlier));
+                       description + " has no higher number than that of list " + std::to_string(earlier));
   }
   crl_numbers_[{root.root, list.root_id, number}] = crl.number;
 }
 
 // What one revocation root has listed, its successor lists too.
 void Oracle::krl_signed(const EpochRecord& root, ByteView krl, std::uint64_t issued,
-                        std::optional<Time> begun) {
-  for (const char* who : users) {
-    const ssh::PublicKey key = ssh::PublicKey::of(cluster_.person(who).key.public_key());
-    const auto is_promised = [&](const Revocation& one) {
-      return one.entry.value == key.fingerprint() && lasts(one.entry) && one.entry.until > issued &&
-             (binds(one, root.root_id(), root.members.epoch) ||
-              (begun && one.promised_at < *begun));
+                        std::optional<Time> start_time) {
+  for (const char* person : users) {
+    const ssh::PublicKey key = ssh::PublicKey::of(cluster_.person(person).key.public_key());
+    const auto is_promised = [&](const Revocation& revocation) {
+      return revocation.entry.value == key.fingerprint() && lasts(revocation.entry) && revocation.entry.until > issued &&
+             (binds(revocation, root.root_id(), root.members.epoch) ||
+              (start_time && revocation.promised_at < *start_time));
     };
     if (std::ranges::none_of(revocations_, is_promised)) continue;
     cluster_.count("keys found in KRLs");
     if (text_of(krl).find(text_of(layout::sha256({key.blob()}))) == std::string::npos)
-      cluster_.violate("P17", "the KRL of root " + root.root + " lacks the key of " + who);
+      cluster_.violate("P17", "the KRL of root " + root.root + " lacks the key of " + person);
   }
 }
 
@@ -128,13 +128,13 @@ void Oracle::bundle_signed(const EpochRecord& root, std::uint64_t version) {
   bundles_.emplace(version, root);
 }
 
-void Oracle::found_for(const std::vector<RevocationEntry>& sought, const revocation::Found& found) {
+void Oracle::found_for(const std::vector<RevocationEntry>& query, const revocation::Found& found) {
   for (const RevocationEntry& entry : found.certificates) {
     const auto known = issued_.find(entry.value);
-    if (known != issued_.end() && std::ranges::none_of(sought, [&](const RevocationEntry& one) {
+    if (known != issued_.end() && std::ranges::none_of(query, [&](const RevocationEntry& queried) {
           const Person& owner = cluster_.person(known->second.owner);
-          return one.value == owner.name ||
-                 one.value == ssh::PublicKey::of(owner.key.public_key()).fingerprint();
+          return queried.value == owner.name ||
+                 queried.value == ssh::PublicKey::of(owner.key.public_key()).fingerprint();
         }))
       cluster_.violate("P18", "a certificate of " + known->second.owner +
                                   " is taken for somebody else's: " + entry.value);
@@ -215,9 +215,9 @@ bool do_thresholds_overlap(const EpochRecord& epoch, std::int64_t corrupt) {
 
 // What the oracle asks the nodes.
 
-void Oracle::probe_request(const EpochRecord& root, const std::string& who,
-                           const statement::Statement& asked, const std::string& what) {
-  const Bytes request = request::encode(complete_request(cluster_, who, asked));
+void Oracle::probe_request(const EpochRecord& root, const std::string& person,
+                           const statement::Statement& statement, const std::string& what) {
+  const Bytes request = request::encode(complete_request(cluster_, person, statement));
   const std::int64_t corrupt = corrupt_members(root);
   std::size_t willing = 0;
   std::string names;
@@ -237,31 +237,31 @@ void Oracle::probe_request(const EpochRecord& root, const std::string& who,
 
 void Oracle::probe_signing(const Command& command, const EpochRecord& root) {
   std::set<std::string> barred;
-  for (const Revocation& one : revocations_) {
-    if (!binds(one, root.root_id(), root.members.epoch) || !lasts(one.entry)) continue;
-    if (one.entry.value == last_leaver) barred.insert(last_leaver);
-    for (const char* who : users) {
-      const auto key = ssh::PublicKey::of(cluster_.person(who).key.public_key());
-      if (one.entry.value == who || one.entry.value == key.fingerprint()) barred.insert(who);
+  for (const Revocation& revocation : revocations_) {
+    if (!binds(revocation, root.root_id(), root.members.epoch) || !lasts(revocation.entry)) continue;
+    if (revocation.entry.value == last_leaver) barred.insert(last_leaver);
+    for (const char* person : users) {
+      const auto key = ssh::PublicKey::of(cluster_.person(person).key.public_key());
+      if (revocation.entry.value == person || revocation.entry.value == key.fingerprint()) barred.insert(person);
     }
   }
   const auto retired = retired_.find(root.root);
   if (retired != retired_.end() && holds(retired->second, root.members.epoch)) barred = {bystander};
-  for (const std::string& who : barred) {
-    const statement::Statement asked =
+  for (const std::string& person : barred) {
+    const statement::Statement statement =
         root.root == tls_root
             ? certificate_statement(command, root)
             : release_statement(command, root, "probe-" + std::to_string(++probed_files_),
                                 rival_digit);
-    probe_request(root, who, asked,
-                  who == bystander ? "though it is retired" : "for " + who + ", who is revoked");
+    probe_request(root, person, statement,
+                  person == bystander ? "though it is retired" : "for " + person + ", who is revoked");
   }
 }
 
 void Oracle::probe_forgetful_list(const Command& command, const EpochRecord& root) {
-  const bool is_promised = std::ranges::any_of(revocations_, [&](const Revocation& one) {
-    return one.list_root == root.root_id() && binds(one, root.root_id(), root.members.epoch) &&
-           lasts(one.entry);
+  const bool is_promised = std::ranges::any_of(revocations_, [&](const Revocation& revocation) {
+    return revocation.list_root == root.root_id() && binds(revocation, root.root_id(), root.members.epoch) &&
+           lasts(revocation.entry);
   });
   if (!is_promised) return;
   std::uint64_t newest = 0;

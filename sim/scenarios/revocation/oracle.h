@@ -16,20 +16,20 @@ class Oracle {
   explicit Oracle(Stage& stage);
 
   // --- what was signed; `root` is the epoch that did
-  void certificate_signed(const std::string& owner, const statement::Statement& asked);
+  void certificate_signed(const std::string& owner, const statement::Statement& statement);
   void release_signed(const EpochRecord& root, const std::string& file);
   void list_signed(const std::string& requester, const EpochRecord& root, ByteView payload,
                    const statement::Batches& batches);
   void crl_signed(const EpochRecord& root, const revocation::SignedList& list,
                   const x509::CrlFields& crl, std::uint64_t now_s);
-  // `begun`: when its command began, if that reached every node.
+  // `start_time`: when its command began, if that reached every node.
   void krl_signed(const EpochRecord& root, ByteView krl, std::uint64_t issued,
-                  std::optional<Time> begun);
+                  std::optional<Time> start_time);
   void bundle_signed(const EpochRecord& root, std::uint64_t version);
 
   // --- what commands did
   // For a search that could read every ledger.
-  void found_for(const std::vector<statement::RevocationEntry>& sought,
+  void found_for(const std::vector<statement::RevocationEntry>& query,
                  const revocation::Found& found);
   // `revoke` ended with 0, and `number` was the newest list that it knew.
   void revoked(const revocation::Goal& goal, const revocation::Outcome& outcome,
@@ -75,14 +75,14 @@ class Oracle {
   bool is_corrupt(Host host) const { return !cluster_.node(host).is_honest(); }
   std::int64_t corrupt_members(const EpochRecord& record) const;
   bool holds(const Bound& bound, std::uint64_t epoch) const;
-  bool binds(const Revocation& one, const statement::RootId& root_id, std::uint64_t epoch) const;
+  bool binds(const Revocation& revocation, const statement::RootId& root_id, std::uint64_t epoch) const;
   bool lasts(const statement::RevocationEntry& entry) const;
   void promise(Revocation revocation);
   void check_keeps(const List& list, const Revocation& revocation);
 
   // oracle.cpp
-  void probe_request(const EpochRecord& root, const std::string& who,
-                     const statement::Statement& asked, const std::string& what);
+  void probe_request(const EpochRecord& root, const std::string& person,
+                     const statement::Statement& statement, const std::string& what);
   void probe_signing(const Command& command, const EpochRecord& root);
   void probe_forgetful_list(const Command& command, const EpochRecord& root);
   void probe_names(const Command& command);

@@ -26,7 +26,7 @@ std::string settle_roots(Stage& stage) {
   std::string waiting;
   for (const auto& [root, history] : stage.cluster.roots) {
     if (history.retirement) stage.retire(home, root);
-    if (std::string who = settle_root(stage.cluster, home, root); !who.empty()) waiting = who;
+    if (std::string pending = settle_root(stage.cluster, home, root); !pending.empty()) waiting = pending;
   }
   stage.oracle.probe();
   return waiting;
@@ -36,15 +36,15 @@ std::string settle_roots(Stage& stage) {
 std::string revoke_people(Stage& stage, const std::string& root) {
   Home home{"guest"};
   (void)stage.fetch_certificate(home, last_leaver);
-  Revoking what{root};
-  for (const char* who : {last_leaver, "first-contractor", "second-contractor", "third-contractor"})
-    what.entries.push_back(
-        {statement::RevocationType::person, stage.cluster.now_s() + 30 * day_s, who});
-  Revoked revoked = revoke(stage, home, what);
+  Revoking revoking{root};
+  for (const char* person : {last_leaver, "first-contractor", "second-contractor", "third-contractor"})
+    revoking.entries.push_back(
+        {statement::RevocationType::person, stage.cluster.now_s() + 30 * day_s, person});
+  Revoked revoked = revoke(stage, home, revoking);
   const auto& left_out = revoked.outcome.without_room;
   if (!left_out.empty() && std::ranges::all_of(left_out, revocation::is_certificate_entry)) {
-    what.wants_batches = true;  // as the message says
-    revoked = revoke(stage, home, what);
+    revoking.wants_batches = true;  // as the message says
+    revoked = revoke(stage, home, revoking);
   }
   // Where nodes erase texts before certificates end, `revoke` can only say so.
   const auto lacks_no_ledger = [](const revocation::Gap& gap) { return gap.missing.empty(); };
@@ -146,7 +146,7 @@ class Play final : public Workload {
     std::vector<Opening> fitting = openings();
     const bool takes_corrupt_node = cluster_.shape.liars > 0 && draws_.chance(one_in(2));
     std::erase_if(fitting,
-                  [&](const Opening& one) { return one.notes.has_value() != takes_corrupt_node; });
+                  [&](const Opening& opening) { return opening.notes.has_value() != takes_corrupt_node; });
     return one_of(fitting);
   }
 
@@ -209,31 +209,31 @@ class Play final : public Workload {
 
   Home& desk() { return homes_.at("desk"); }
 
-  Revoking of_person(const std::string& who) const {
-    return {list_root_, "keeper", {{RevocationType::person, cluster_.now_s() + 60 * day_s, who}}};
+  Revoking of_person(const std::string& person) const {
+    return {list_root_, "keeper", {{RevocationType::person, cluster_.now_s() + 60 * day_s, person}}};
   }
-  Revoking of_key(const std::string& who) const {
-    Revoking what =
-        of_person(ssh::PublicKey::of(cluster_.person(who).key.public_key()).fingerprint());
-    what.entries.front().type = RevocationType::key;
-    return what;
+  Revoking of_key(const std::string& person) const {
+    Revoking revoking =
+        of_person(ssh::PublicKey::of(cluster_.person(person).key.public_key()).fingerprint());
+    revoking.entries.front().type = RevocationType::key;
+    return revoking;
   }
   void reshare_to(const std::string& root, const Members& members, Fate its_fate,
                   Home* home = nullptr) {
     reshare(cluster_, home != nullptr ? *home : desk(), root, members, std::move(its_fate));
     stage_.oracle.probe();
   }
-  void revoke_person(const std::string& who, Fate its_fate) {
-    revoke(stage_, homes_.at("laptop"), of_person(who), std::move(its_fate));
+  void revoke_person(const std::string& person, Fate its_fate) {
+    revoke(stage_, homes_.at("laptop"), of_person(person), std::move(its_fate));
   }
-  void revoke_as_guest(const Revoking& what, Fate its_fate) {
+  void revoke_as_guest(const Revoking& revoking, Fate its_fate) {
     Home home = Home{"guest"};
-    revoke(stage_, home, what, std::move(its_fate));
+    revoke(stage_, home, revoking, std::move(its_fate));
   }
   // She has a certificate, and then she is revoked.
-  void dismiss(const std::string& who) {
-    stage_.fetch_certificate(desk(), who, fate());
-    revoke_person(who, fate());
+  void dismiss(const std::string& person) {
+    stage_.fetch_certificate(desk(), person, fate());
+    revoke_person(person, fate());
   }
   void release_next(Fate its_fate) {
     stage_.release(desk(), "app-" + std::to_string(++releases_), std::move(its_fate));
@@ -243,31 +243,31 @@ class Play final : public Workload {
   }
 
   void fill(const std::string& root) {
-    Revoking what{root};
+    Revoking revoking{root};
     const statement::RootId ca = cluster_.roots.at(tls_root).epochs.front().root_id();
     for (int i = 0; i < 50; ++i) {
       statement::RequestId request{};
       cluster_.entropy.fill(request);
-      what.entries.push_back({RevocationType::person, cluster_.now_s() + 40 * day_s,
+      revoking.entries.push_back({RevocationType::person, cluster_.now_s() + 40 * day_s,
                               statement::entry_value(ca, request)});
     }
-    revoke_as_guest(what, fate());
+    revoke_as_guest(revoking, fate());
   }
 
   // A command within another has a home of its own.
   void any_command() {
     Home guest = Home{"guest"};
     Home& home = is_nested_ ? guest : homes_.at(one_of(std::array{"desk", "laptop", "office"}));
-    const std::string who = one_of(users);
+    const std::string person = one_of(users);
     const std::string root = any_root();
     const std::uint64_t which = draws_.below(20);
     if (which < 7) {
-      Revoking what = draws_.chance(one_in(3)) ? of_key(who) : of_person(who);
-      what.root = any_list_root();
-      what.wants_batches = draws_.chance(one_in(6));
-      revoke(stage_, home, what, fate());
+      Revoking revoking = draws_.chance(one_in(3)) ? of_key(person) : of_person(person);
+      revoking.root = any_list_root();
+      revoking.wants_batches = draws_.chance(one_in(6));
+      revoke(stage_, home, revoking, fate());
     } else if (which < 10) {
-      stage_.fetch_certificate(home, who, fate());
+      stage_.fetch_certificate(home, person, fate());
     } else if (which < 12) {
       stage_.release(home, "app-" + std::to_string(++releases_), fate());
     } else if (which < 17) {
@@ -290,8 +290,8 @@ class Play final : public Workload {
   void any_scene() {
     const std::uint64_t which = draws_.below(10);
     if (!cluster_.revocable.empty() && draws_.chance(one_in(3))) {
-      const std::string who = one_of(cluster_.revocable);
-      revoke_person(who, fate());
+      const std::string person = one_of(cluster_.revocable);
+      revoke_person(person, fate());
     } else if (which == 0) {
       const std::string root = any_list_root();
       renew(root, fate());
@@ -323,17 +323,17 @@ class Play final : public Workload {
   // --- openings
 
   void withheld_list() {
-    Revoking what = of_person("stranger-" + std::to_string(++strangers_));
-    what.requester = "mallory";
-    revoke_as_guest(what, dying(Step::keep_signed_list));
+    Revoking revoking = of_person("stranger-" + std::to_string(++strangers_));
+    revoking.requester = "mallory";
+    revoke_as_guest(revoking, dying(Step::keep_signed_list));
   }
 
   void overtaken_list() {
     Fate overtaken = fate();
     overtaken.is_interrupted = Step::keep_signed_list;
     overtaken.meanwhile = [this] {
-      for (const char* who : {"ben", "cai"})
-        revoke(stage_, homes_.at("office"), of_person(who), {.is_at_once = true});
+      for (const char* person : {"ben", "cai"})
+        revoke(stage_, homes_.at("office"), of_person(person), {.is_at_once = true});
     };
     revoke_person("ann", std::move(overtaken));
   }
@@ -360,15 +360,15 @@ class Play final : public Workload {
 
   void stolen_keys() {
     dismiss("ann");
-    Revoking what = of_person("admin");
-    what.requester = "mallory";
-    revoke_as_guest(what, fate());
-    what.entries.front().type = RevocationType::key;
-    what.entries.front().value = cluster_.newest(first_lists).public_key().fingerprint();
-    revoke_as_guest(what, fate());
-    what = of_person("victim");
-    what.requester = "timer";
-    revoke_as_guest(what, fate());
+    Revoking revoking = of_person("admin");
+    revoking.requester = "mallory";
+    revoke_as_guest(revoking, fate());
+    revoking.entries.front().type = RevocationType::key;
+    revoking.entries.front().value = cluster_.newest(first_lists).public_key().fingerprint();
+    revoke_as_guest(revoking, fate());
+    revoking = of_person("victim");
+    revoking.requester = "timer";
+    revoke_as_guest(revoking, fate());
   }
 
   void certificate_at_the_last_moment() {
@@ -437,9 +437,9 @@ class Play final : public Workload {
 
   void batched_certificates() {
     stage_.fetch_certificate(desk(), "ann", fate());
-    Revoking what = of_person("ann");
-    what.wants_batches = true;
-    revoke_as_guest(what, fate());
+    Revoking revoking = of_person("ann");
+    revoking.wants_batches = true;
+    revoke_as_guest(revoking, fate());
   }
 
   // Of the nodes and the timer alike, as with one time server. The operators vouch for them.
@@ -544,8 +544,8 @@ std::vector<Play::Opening> Play::openings() {
 
 bool revoke_ann(Stage& stage, Home& home, Fate fate) {
   const std::uint64_t until = stage.cluster.now_s() + 30 * day_s;
-  const Revoking what{first_lists, "keeper", {{statement::RevocationType::person, until, "ann"}}};
-  return revoke(stage, home, what, std::move(fate)).problem.empty();
+  const Revoking revoking{first_lists, "keeper", {{statement::RevocationType::person, until, "ann"}}};
+  return revoke(stage, home, revoking, std::move(fate)).problem.empty();
 }
 
 // Ann has a certificate. Before a reshare or repair she is revoked, and a name is released.

@@ -12,12 +12,12 @@ namespace {
 std::string policy_of(Cluster& cluster, bool is_false) {
   std::vector<std::string> holders{bystander, last_leaver};
   std::string toml = cluster.person_tables({"keeper", "timer", "mallory", bystander, last_leaver});
-  for (const std::string who : users) {
-    if (is_false && who == "ben") continue;
-    Listed listed{who, {cluster.person(who).line()}};
-    if (is_false && who == "ann") listed.keys.push_back(cluster.person("ben").line());
+  for (const std::string person : users) {
+    if (is_false && person == "ben") continue;
+    Listed listed{person, {cluster.person(person).line()}};
+    if (is_false && person == "ann") listed.keys.push_back(cluster.person("ben").line());
     toml += person_table(listed);
-    holders.push_back(who);
+    holders.push_back(person);
   }
   constexpr const char* both = R"("keepers", "timers")";
   toml += group_table("holders", holders) + group_table("keepers", {"keeper", "mallory"}) +
@@ -51,12 +51,12 @@ std::string integrations_policy(Cluster& cluster) {
                        "cosign = { types = ['urn:release'] }");
 }
 
-Result<Bytes> have_signed(Command& command, const EpochRecord& root, const std::string& who,
-                          const statement::Statement& asked) {
-  Bytes message = statement::to_be_signed(asked, root.public_key(), root.terms).value();
-  if (asked.kind == statement::Kind::bundle)
-    return command.sign(root, who, asked, std::move(message));
-  return command.sign(root, complete_request(command.cluster, who, asked), std::move(message));
+Result<Bytes> have_signed(Command& command, const EpochRecord& root, const std::string& person,
+                          const statement::Statement& statement) {
+  Bytes message = statement::to_be_signed(statement, root.public_key(), root.terms).value();
+  if (statement.kind == statement::Kind::bundle)
+    return command.sign(root, person, statement, std::move(message));
+  return command.sign(root, complete_request(command.cluster, person, statement), std::move(message));
 }
 
 }  // namespace
@@ -106,10 +106,10 @@ void Stage::trust_all_lists() {
 
 // Trial notes stay true, so that the reshare goes ahead.
 void Stage::falsify_note(Host host, node::Answer& answer) {
-  auto* const given = std::get_if<node::Given>(&answer);
-  if (host >= cluster.shape.liars || notes == Notes::true_ones || given == nullptr || !given->note)
+  auto* const response = std::get_if<node::Given>(&answer);
+  if (host >= cluster.shape.liars || notes == Notes::true_ones || response == nullptr || !response->note)
     return;
-  handover::Note note = handover::open_note(*given->note).value();
+  handover::Note note = handover::open_note(*response->note).value();
   if (note.transcript == layout::Hash{}) return;
   if (notes == Notes::empty) {
     note.parts.clear();
@@ -118,16 +118,16 @@ void Stage::falsify_note(Host host, node::Answer& answer) {
   } else {
     note.list_roots.insert(ssh::PublicKey::of(cluster.person("mallory").key.public_key()));
   }
-  given->note = handover::sign(cluster.node(host).identity(), note);
+  response->note = handover::sign(cluster.node(host).identity(), note);
 }
 
-bool Stage::fetch_certificate(Home& home, const std::string& who, Fate fate) {
-  Command command(cluster, home, std::move(fate), "x509-cert, as " + who);
+bool Stage::fetch_certificate(Home& home, const std::string& person, Fate fate) {
+  Command command(cluster, home, std::move(fate), "x509-cert, as " + person);
   (void)command.survey();
   const EpochRecord root = home.pins.at(tls_root);
-  const statement::Statement asked = certificate_statement(command, root);
-  if (!have_signed(command, root, who, asked)) return false;
-  oracle.certificate_signed(who, asked);
+  const statement::Statement statement = certificate_statement(command, root);
+  if (!have_signed(command, root, person, statement)) return false;
+  oracle.certificate_signed(person, statement);
   if (integrations == Integrations::yes) cluster.count("issuing CAs");
   return true;
 }
@@ -153,11 +153,11 @@ bool Stage::sign_bundle(Home& home, const std::string& list_root, Fate fate) {
   Command command(cluster, home, std::move(fate), "trust propose, and sign");
   (void)command.survey();
   const EpochRecord root = home.pins.at(trust_root);
-  const statement::Statement asked = bundle_statement(
+  const statement::Statement statement = bundle_statement(
       command, root, bundles.empty() ? nullptr : &bundles.back(), list_root, "ops");
-  const Result<Bytes> signature = have_signed(command, root, "keeper", asked);
+  const Result<Bytes> signature = have_signed(command, root, "keeper", statement);
   if (!signature) return false;
-  const Bytes& payload = std::get<statement::Bundle>(asked.body).payload;
+  const Bytes& payload = std::get<statement::Bundle>(statement.body).payload;
   bundles.push_back({{std::string(statement::bundle_type), payload, {{"", *signature}}},
                      statement::parse_bundle(payload).value(),
                      statement::bundle_hash(payload)});
@@ -171,11 +171,11 @@ void Stage::retire(Home& home, const std::string& root, Fate fate) {
   oracle.retirement_taken(home, root, sim::retire(cluster, home, root, std::move(fate)));
 }
 
-request::Request complete_request(Cluster& cluster, const std::string& who,
-                                  const statement::Statement& asked) {
-  request::Request request = request::decode(request_of(cluster.person(who), asked)).value();
-  if (plain_kind(asked.kind) == statement::Kind::issuing_ca)
-    request::add(request, approval_by(cluster.person(ca_approver), request, asked.not_before))
+request::Request complete_request(Cluster& cluster, const std::string& person,
+                                  const statement::Statement& statement) {
+  request::Request request = request::decode(request_of(cluster.person(person), statement)).value();
+  if (plain_kind(statement.kind) == statement::Kind::issuing_ca)
+    request::add(request, approval_by(cluster.person(ca_approver), request, statement.not_before))
         .value();
   return request;
 }
@@ -212,10 +212,10 @@ statement::Statement release_statement(const Command& command, const EpochRecord
 }
 
 statement::Statement list_statement(const Command& command, const EpochRecord& root,
-                                    const std::string& who, Bytes payload) {
+                                    const std::string& person, Bytes payload) {
   return command.new_statement(root, statement::Kind::revocation,
                                statement::RevocationList{std::move(payload)},
-                               (who == "timer" ? "renew-" : "keep-") + root.root);
+                               (person == "timer" ? "renew-" : "keep-") + root.root);
 }
 
 statement::Statement bundle_statement(const Command& command, const EpochRecord& root,

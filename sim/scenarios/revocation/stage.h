@@ -42,7 +42,7 @@ struct Stage {
   void falsify_note(Host host, node::Answer& answer);
 
   // These tell the oracle, and return whether the command would end with 0.
-  bool fetch_certificate(Home& home, const std::string& who, Fate fate = {});
+  bool fetch_certificate(Home& home, const std::string& person, Fate fate = {});
   bool release(Home& home, const std::string& file, Fate fate = {});
   // Has the next trust bundle signed, and brings the whole chain to the nodes.
   bool sign_bundle(Home& home, const std::string& list_root, Fate fate = {});
@@ -58,17 +58,17 @@ struct Stage {
 };
 
 // With the approval that an issuing CA needs.
-request::Request complete_request(Cluster& cluster, const std::string& who,
-                                  const statement::Statement& asked);
+request::Request complete_request(Cluster& cluster, const std::string& person,
+                                  const statement::Statement& statement);
 
 // These begin now, and last an hour.
 statement::Statement certificate_statement(const Command& command, const EpochRecord& root);
 // A list of one file, or an image under `images_root`, whose hash is 64 times `digit`.
 statement::Statement release_statement(const Command& command, const EpochRecord& root,
                                        const std::string& file, char digit);
-// Under the profile that `who` has for this root.
+// Under the profile that `person` has for this root.
 statement::Statement list_statement(const Command& command, const EpochRecord& root,
-                                    const std::string& who, Bytes payload);
+                                    const std::string& person, Bytes payload);
 // What follows `before`, which is null for the first.
 statement::Statement bundle_statement(const Command& command, const EpochRecord& root,
                                       const attestation::TrustChain::Link* before,

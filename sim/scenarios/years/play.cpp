@@ -27,7 +27,7 @@ class Oracle {
   // P23.
   void approved(const SampleRequest& sample, ByteView signed_verdict);
   // P5, of a node that is well.
-  void refused(const SampleRequest& sample, const Error& why);
+  void refused(const SampleRequest& sample, const Error& error);
   // Of a node that trusts its clock: each living certificate's serial is still taken (P23). No
   // request can be made to derive another's serial, so the store is asked.
   void check_serials(const statement::RootId& root_id);
@@ -75,7 +75,7 @@ class Life : public Workload {
   void settle() override;
   void judged(NodeHost& judge, std::span<const quorate::node::Asked> asks,
               std::span<const std::optional<quorate::node::Answer>> answers) override;
-  void failed_to_start(NodeHost& which, const Error& why) override;
+  void failed_to_start(NodeHost& which, const Error& error) override;
 
  protected:
   // --- time
@@ -94,7 +94,7 @@ class Life : public Workload {
   // --- the operator
 
   // Where the node does not trust its clock, the operator sets it right, and then vouches for it.
-  void start(quorate::node::ClockWord word = quorate::node::ClockWord::none);
+  void start(quorate::node::ClockWord confirmation = quorate::node::ClockWord::none);
   // It stops the node first, and fails where there is an archive.
   void downgrade();
   // No fault is pending afterwards.
@@ -343,16 +343,16 @@ class Sweep final : public Life {
   explicit Sweep(Cluster& its_cluster) : Life(its_cluster, 0, {9, 13}) {}
   void play(Stream& /*draws*/) override {}
 
-  SweptRun run(Swept what, const std::optional<CrashPoint>& point) {
+  SweptRun run(Swept scenario, const std::optional<CrashPoint>& point) {
     cluster.observer.others.push_back(this);
     cluster.start_nodes();
     prepare();
-    for (std::uint64_t i = 0; i < (what == Swept::archive ? 32U : 12U) && !cluster.is_over(); ++i) {
+    for (std::uint64_t i = 0; i < (scenario == Swept::archive ? 32U : 12U) && !cluster.is_over(); ++i) {
       pass(4 * hour_s);
       serve(new_sample(cluster.now_s(), i % 4 == 0 ? i : 0));
     }
     const Crash crash({&node}, point);
-    if (what == Swept::archive) {
+    if (scenario == Swept::archive) {
       pass(12 * day_s, 12);
     } else {
       downgrade();
@@ -362,9 +362,9 @@ class Sweep final : public Life {
     const SweptRun out = crash.outcome();
     repair_disk();
     pass(120, 2);
-    if (what == Swept::archive && segments() == 0)
+    if (scenario == Swept::archive && segments() == 0)
       cluster.violate("P5", "no segment has moved to the archive");
-    if (what == Swept::migration && !serve(samples.all().back()))
+    if (scenario == Swept::migration && !serve(samples.all().back()))
       cluster.violate("P5", "a request from before the migration is refused");
     settle();
     cluster.observer.at_end(cluster.nodes, cluster.now());
@@ -386,10 +386,10 @@ std::unique_ptr<Workload> make_workload(Cluster& cluster) {
   return std::make_unique<Play>(cluster);
 }
 
-SweptRun run_swept(Swept what, Seed seed, const std::optional<CrashPoint>& point) {
+SweptRun run_swept(Swept scenario, Seed seed, const std::optional<CrashPoint>& point) {
   begin_run(seed);
   Cluster cluster(seed, {.machines = 2, .members = 2, .threshold = 2});
-  return Sweep(cluster).run(what, point);
+  return Sweep(cluster).run(scenario, point);
 }
 
 Life::Life(Cluster& its_cluster, Host its_host, const Settings& settings)
@@ -434,10 +434,10 @@ void Life::judged(NodeHost& judge, std::span<const quorate::node::Asked> asks,
   }
 }
 
-void Life::failed_to_start(NodeHost& which, const Error& why) {
-  if (why.code == Code::clock_behind) cluster.count("starts refused for the clock");
-  if (why.code == Code::ledger_rewritten && which.is_honest())
-    cluster.violate("P11", which.name() + " does not start: " + why.message);
+void Life::failed_to_start(NodeHost& which, const Error& error) {
+  if (error.code == Code::clock_behind) cluster.count("starts refused for the clock");
+  if (error.code == Code::ledger_rewritten && which.is_honest())
+    cluster.violate("P11", which.name() + " does not start: " + error.message);
 }
 
 bool Life::is_well_since(Time since) {
@@ -472,15 +472,15 @@ const SampleRequest& Life::new_sample(std::uint64_t from_s, std::uint64_t serial
 
 bool Life::serve(const SampleRequest& sample) {
   if (!node.is_up()) cluster.pass(minute);
-  const Time begun = cluster.now();
+  const Time start_time = cluster.now();
   const Cluster::Reply reply =
       cluster.sign_alone(host, requester, cluster.newest(root_name), sample.request);
   const auto* const refused = reply ? std::get_if<quorate::node::Refused>(&*reply) : nullptr;
   if (refused == nullptr) return reply.has_value();
-  const Error& why = refused->refusal.error;
-  if (why.code == Code::serial_taken) cluster.count("serials refused");
-  if (is_well_since(begun)) oracle_.refused(sample, why);
-  if (why.code == Code::clock_behind && !node.clock.is_wrong()) {
+  const Error& error = refused->refusal.error;
+  if (error.code == Code::serial_taken) cluster.count("serials refused");
+  if (is_well_since(start_time)) oracle_.refused(sample, error);
+  if (error.code == Code::clock_behind && !node.clock.is_wrong()) {
     repair_disk();
     (void)node.stop();
     start();
@@ -490,13 +490,13 @@ bool Life::serve(const SampleRequest& sample) {
 
 // --- the operator
 
-void Life::start(quorate::node::ClockWord word) {
+void Life::start(quorate::node::ClockWord confirmation) {
   node.disk.set_capacity(std::nullopt);
-  const Time begun = cluster.now();
-  if (word == quorate::node::ClockWord::given) cluster.count("starts with --accept-clock");
-  node.start(word);
-  cluster.wait_until([&] { return node.is_up() || cluster.now() - begun > minute; });
-  if (!node.is_up() && is_well_since(begun)) cluster.violate("P5", node.name() + " does not start");
+  const Time start_time = cluster.now();
+  if (confirmation == quorate::node::ClockWord::given) cluster.count("starts with --accept-clock");
+  node.start(confirmation);
+  cluster.wait_until([&] { return node.is_up() || cluster.now() - start_time > minute; });
+  if (!node.is_up() && is_well_since(start_time)) cluster.violate("P5", node.name() + " does not start");
 }
 
 void Life::downgrade() {
@@ -512,13 +512,13 @@ void Life::downgrade() {
     return Done{};
   });
   if (downgraded) return cluster.count("downgrades");
-  const Error& why = downgraded.error();
+  const Error& error = downgraded.error();
   if (crashes != node.crashes() || !is_well_since(cluster.now()) ||
-      (why.code == Code::usage && (!node.disk.names_in("/archive").empty() ||
-                                   why.message.find("holds a batch") != std::string::npos)))
+      (error.code == Code::usage && (!node.disk.names_in("/archive").empty() ||
+                                   error.message.find("holds a batch") != std::string::npos)))
     return;
-  cluster.violate(why.code == Code::ledger_rewritten ? "P11" : "P5",
-                  node.name() + " is not downgraded: " + why.message);
+  cluster.violate(error.code == Code::ledger_rewritten ? "P11" : "P5",
+                  node.name() + " is not downgraded: " + error.message);
 }
 
 void Life::repair_disk() {
@@ -563,17 +563,17 @@ void Oracle::approved(const SampleRequest& sample, ByteView signed_verdict) {
   }
 }
 
-void Oracle::refused(const SampleRequest& sample, const Error& why) {
-  if (why.code == Code::expired || why.code == Code::not_yet || why.code == Code::clock_behind)
+void Oracle::refused(const SampleRequest& sample, const Error& error) {
+  if (error.code == Code::expired || error.code == Code::not_yet || error.code == Code::clock_behind)
     return;
   // A serial is kept for longer than the answer to its request.
   const auto before = approvals_.find(sample.number);
-  if (why.code == Code::serial_taken &&
+  if (error.code == Code::serial_taken &&
       (sample.has_chosen_serial ||
        (before != approvals_.end() && may_be_forgotten(before->second))))
     return;
   cluster_.violate("P5",
-                   node_.name() + " refuses " + sample.name() + " without cause: " + why.message);
+                   node_.name() + " refuses " + sample.name() + " without cause: " + error.message);
 }
 
 void Oracle::check_serials(const statement::RootId& root_id) {
@@ -600,13 +600,13 @@ bool Oracle::may_be_erased(std::uint64_t leaf) {
 std::uint64_t Oracle::check_statements() {
   std::uint64_t gone = 0;
   for (const auto& [number, approval] : approvals_) {
-    const Result<ledger::History> shown = node_.core().ledger().history(approval.first_leaf, 1, 0);
-    if (!shown) {
-      cluster_.violate("P11", node_.name() + " can't show its ledger: " + shown.error().message);
+    const Result<ledger::History> history = node_.core().ledger().history(approval.first_leaf, 1, 0);
+    if (!history) {
+      cluster_.violate("P11", node_.name() + " can't show its ledger: " + history.error().message);
       break;
     }
     const SampleRequest& sample = *approval.sample;
-    if (std::ranges::count(record::unpacked(shown->texts), sample.statement, &store::Text::text) >
+    if (std::ranges::count(record::unpacked(history->texts), sample.statement, &store::Text::text) >
         0)
       continue;
     ++gone;

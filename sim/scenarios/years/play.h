@@ -43,6 +43,6 @@ enum class Swept {
   archive,    // 12 days in which rows are pruned, a segment is moved, and its texts are erased
   migration,  // a downgrade, the start that migrates again, and the pruning of the old tables
 };
-SweptRun run_swept(Swept what, Seed seed, const std::optional<CrashPoint>& point);
+SweptRun run_swept(Swept scenario, Seed seed, const std::optional<CrashPoint>& point);
 
 }  // namespace quorate::sim::years
