@@ -4,6 +4,8 @@ use_directory_urls: false
 theme:
   name: material
   font: false  # the site loads nothing from other hosts
+extra_css:
+  - docs/site.css
 markdown_extensions:
   - toc:
       permalink: true
