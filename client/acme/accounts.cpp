@@ -6,9 +6,9 @@
 namespace quorate::front_end {
 namespace {
 
-constexpr std::size_t most_contacts = 10;
-constexpr std::size_t longest_contact = 320;
-constexpr std::size_t most_listed_orders = 100;
+constexpr std::size_t max_contacts = 10;
+constexpr std::size_t max_contact_length = 320;
+constexpr std::size_t max_listed_orders = 100;
 
 OrProblem<std::string> contacts_in(const Json& payload, const std::string& otherwise) {
   const Json* contacts = member_of(payload, "contact");
@@ -16,10 +16,10 @@ OrProblem<std::string> contacts_in(const Json& payload, const std::string& other
   const auto is_contact = [](const Json& entry) {
     if (!entry.is_string()) return false;
     const auto& text = entry.get_ref<const std::string&>();
-    return text.size() <= longest_contact &&
+    return text.size() <= max_contact_length &&
            std::ranges::none_of(text, [](unsigned char c) { return c < 0x20 || c == 0x7f; });
   };
-  if (!contacts->is_array() || contacts->size() > most_contacts ||
+  if (!contacts->is_array() || contacts->size() > max_contacts ||
       !std::all_of(contacts->begin(), contacts->end(), is_contact)) {
     return refuse("invalidContact", 400,
                   "`contact` must be a list of at most 10 strings of at most 320 bytes, without "
@@ -33,7 +33,7 @@ bool is_jwk_of(std::string_view jwk, const acme::AccountKey& key) {
   return parsed && parsed->jwk() == key.jwk();
 }
 
-std::string why_orders_ended(const char* detail) {
+std::string orders_ended_reason(const char* detail) {
   return document(unauthorized(detail).value()).dump();
 }
 
@@ -120,7 +120,7 @@ Reply Engine::update_account(const Post& post) {
   QUORATE_TRY(const std::string status, text_member(post.payload, "status"));
   account.is_deactivated = status == "deactivated";
   if (account.is_deactivated) {
-    store_.end_orders_of(account.id, why_orders_ended("the account was deactivated"));
+    store_.end_orders_of(account.id, orders_ended_reason("the account was deactivated"));
     log(Log::Level::info, "account " + acme::thumb(account.id) + " is deactivated");
   }
   if (account.is_deactivated || account.contacts != post.account->contacts) {
@@ -131,7 +131,7 @@ Reply Engine::update_account(const Post& post) {
 
 Reply Engine::list_orders(const Post& post) {
   Json orders = Json::array();
-  for (const Id& id : store_.orders_of(post.account->id, most_listed_orders, now_.unix_s)) {
+  for (const Id& id : store_.orders_of(post.account->id, max_listed_orders, now_.unix_s)) {
     orders.push_back(config_.url + "/order/" + acme::id_text(id));
   }
   return json_answer(200, {{"orders", orders}});
@@ -170,7 +170,7 @@ Reply Engine::change_key(const Post& post) {
   const std::size_t needed = 2048 + 4 * (post.key.jwk().size() + key.jwk().size());
   if (post.jws.text.size() <= std::min(needed, acme::key_change_limit) && check_capacity())
     store_.add({post.key.jwk(), post.jws.text}, key.account());
-  store_.end_orders_of(account.id, why_orders_ended("the account's key was replaced"));
+  store_.end_orders_of(account.id, orders_ended_reason("the account's key was replaced"));
   log(Log::Level::info,
       "account " + acme::thumb(account.id) + " has the new key " + acme::thumb(key.account()));
   return account_answer(200, account);

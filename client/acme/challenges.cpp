@@ -12,7 +12,7 @@ namespace {
 
 using Step = Validator::Step;
 
-constexpr std::uint64_t look_timeout_ms = 12'000;  // a node gives up after 10 s
+constexpr std::uint64_t validation_timeout_ms = 12'000;  // a node gives up after 10 s
 constexpr std::uint64_t last_results_wait_ms = 2'000;
 // After a validation that found no proof. DNS takes longer to show a new record, and gets all of
 // them.
@@ -24,8 +24,9 @@ constexpr std::uint64_t pause_after_silence_ms = 1'000;
 constexpr std::uint64_t queue_poll_ms = 200;
 
 Validator* validator_at(Validation& validation, const NodeKey& node) {
-  const auto found = std::find_if(validation.validators.begin(), validation.validators.end(),
-                                  [&](const Validator& validator) { return validator.node == node; });
+  const auto found =
+      std::find_if(validation.validators.begin(), validation.validators.end(),
+                   [&](const Validator& validator) { return validator.node == node; });
   return found == validation.validators.end() ? nullptr : &*found;
 }
 
@@ -41,12 +42,12 @@ std::optional<std::uint64_t> pause_after(Validator& validator, std::uint32_t res
     return pauses_after_miss_ms[validator.misses++];
   }
   const bool may_come_back = response_code == 0 || is(Code::busy, Code::stopping);
-  const std::uint64_t until_ms = validator.first_asked_ms.value_or(now_ms) + silence_timeout_ms;
+  const std::uint64_t until_ms = validator.first_call_ms.value_or(now_ms) + silence_timeout_ms;
   if (!may_come_back || now_ms + pause_after_silence_ms > until_ms) return std::nullopt;
   return pause_after_silence_ms;
 }
 
-Result<acme::ValidationResult> validation_result_in(const layout::Signed& answer,
+Result<acme::ValidationResult> validation_result_in(const encoding::Signed& answer,
                                                     const Validation& validation,
                                                     const NodeKey& node) {
   QUORATE_TRY(const ed25519::Point key, ed25519::Point::parse(node));
@@ -57,8 +58,8 @@ Result<acme::ValidationResult> validation_result_in(const layout::Signed& answer
 }
 
 // Under way or waiting for their turn: each takes memory.
-constexpr std::size_t most_validations = 50'000;
-constexpr std::size_t most_validations_of_subscriber = 2'000;
+constexpr std::size_t max_validations = 50'000;
+constexpr std::size_t max_validations_per_subscriber = 2'000;
 constexpr std::uint64_t challenge_answer_ms = 2'000;
 
 }  // namespace
@@ -71,9 +72,9 @@ std::uint64_t Engine::begin_validation(const StoredOrder& order, std::size_t ind
   Validation validation{
       row.order, row.place,      acme::method_of_number(row.method).value_or(acme::Method::http_01),
       root.name, root.threshold, order.row.subscriber};
-  const std::vector<OrderWitness> witnesses = order.witnesses();
+  const std::vector<OrderValidation> witnesses = order.witnesses();
   for (const Member& member : root.members) {
-    for (const OrderWitness& source : witnesses) {
+    for (const OrderValidation& source : witnesses) {
       if (source.witness.node != member.key) continue;
       validation.validators.push_back({member.key, member.name, source.views});
       validation_queues_[member.key].add(validation.subscriber, number);
@@ -100,33 +101,33 @@ void Engine::send_validations() {
       Validation& validation = validations_.at(*next);
       Validator& validator = *validator_at(validation, node);
       validator.step = Step::asked;
-      if (!validator.first_asked_ms) validator.first_asked_ms = now_.steady_ms;
-      const AskId ask =
-          expect_answer({Subject::validation, *next, node, validation.subscriber}, look_timeout_ms);
+      if (!validator.first_call_ms) validator.first_call_ms = now_.steady_ms;
+      const NodeCallId call = expect_answer(
+          {Subject::validation, *next, node, validation.subscriber}, validation_timeout_ms);
       // An order has up to 19 KiB, and so is read only now. One that is gone, the node refuses.
       Bytes order = store_.order(validation.order).value_or(OrderRow()).order;
       actions_.emplace_back(
-          AskValidation{ask, validation.root, node, std::move(order), validation.place,
-                        static_cast<std::uint32_t>(validation.method), look_timeout_ms});
+          RequestValidation{call, validation.root, node, std::move(order), validation.place,
+                            static_cast<std::uint32_t>(validation.method), validation_timeout_ms});
     }
     has_waiting = has_waiting || entry.second.has_waiting();
   }
   if (has_waiting) timers_.set({Subject::node_validations, 0}, now_.steady_ms + queue_poll_ms);
 }
 
-void Engine::on_validation(const Asker& asker,
-                           const std::variant<layout::Signed, NodeSaid>& answer) {
+void Engine::on_validation(const CallOrigin& asker,
+                           const std::variant<encoding::Signed, NodeFailure>& answer) {
   validation_queues_[asker.node].finish(asker.subscriber);
   const auto found = validations_.find(asker.number);
   Validator* validator =
       found == validations_.end() ? nullptr : validator_at(found->second, asker.node);
   if (validator == nullptr || validator->step != Step::asked) return;
   const Validation& validation = found->second;
-  NodeSaid response{"", 0, "its sighting is wrong"};
-  if (const auto* refusal = std::get_if<NodeSaid>(&answer)) {
+  NodeFailure response{"", 0, "its sighting is wrong"};
+  if (const auto* refusal = std::get_if<NodeFailure>(&answer)) {
     response = *refusal;
   } else if (auto result =
-                 validation_result_in(std::get<layout::Signed>(answer), validation, asker.node)) {
+                 validation_result_in(std::get<encoding::Signed>(answer), validation, asker.node)) {
     validator->step = Step::saw;
     validator->result = *std::move(result);
     return advance_validation(asker.number);
@@ -161,7 +162,7 @@ void Engine::advance_validation(std::uint64_t number) {
   if (now_ms >= validation.answer_ms) answer_waiting_call(validation);
 
   std::set<std::uint64_t> times_ms;
-  if (validation.call) times_ms.insert(validation.answer_ms);
+  if (validation.http_call) times_ms.insert(validation.answer_ms);
   if (validation.closes_ms) times_ms.insert(*validation.closes_ms);
   for (Validator& validator : validation.validators) {
     if (validator.step != Step::resting) continue;
@@ -193,7 +194,7 @@ void Engine::accept_name(std::uint64_t number) {
     for (Validator& validator : validations_.at(other->second).validators) {
       if (results.contains(validator.node) || validator.step == Step::gave_up) continue;
       if (validator.step == Step::saw || !validator.said) {
-        validator.said = NodeSaid{validator.name, 0, "did not see another name of this order"};
+        validator.said = NodeFailure{validator.name, 0, "did not see another name of this order"};
       }
       validator.step = Step::gave_up;
       timers_.set({Subject::validation, other->second}, now_.steady_ms);
@@ -205,7 +206,7 @@ void Engine::accept_name(std::uint64_t number) {
 void Engine::reject_name(std::uint64_t number) {
   const Validation& validation = validations_.at(number);
   std::vector<std::string> saw;
-  std::vector<NodeSaid> responses;
+  std::vector<NodeFailure> responses;
   for (const Validator& validator : validation.validators) {
     if (validator.step == Step::saw) {
       saw.push_back(validator.name);
@@ -254,11 +255,11 @@ void Engine::count_differing_views(const Validation& validation) {
 }
 
 void Engine::answer_waiting_call(Validation& validation) {
-  const std::optional<CallId> call = std::exchange(validation.call, std::nullopt);
-  if (!call) return;
+  const std::optional<HttpCallId> http_call = std::exchange(validation.http_call, std::nullopt);
+  if (!http_call) return;
   const std::optional<StoredOrder> order = load_order(store_, validation.order);
-  if (!order) return respond(*call, not_found("order"));
-  respond(*call, documents().challenge(*order, validation.place, validation.method));
+  if (!order) return respond(*http_call, not_found("order"));
+  respond(*http_call, documents().challenge(*order, validation.place, validation.method));
 }
 
 void Engine::end_validation(std::uint64_t number) {
@@ -300,17 +301,16 @@ Reply Engine::answer_challenge(const Post& post, StoredOrder& order, std::size_t
   if (now_.unix_s >= order.row.ends_s) return malformed("the order has ended; make a new one");
   QUORATE_TRY(const Root* root, root_of(order.order.terms));
   const auto own = validations_by_subscriber_.find(order.row.subscriber);
-  if (own != validations_by_subscriber_.end() && own->second >= most_validations_of_subscriber) {
+  if (own != validations_by_subscriber_.end() && own->second >= max_validations_per_subscriber) {
     return rate_limited("too many challenges from " + order.row.subscriber + " are waiting", 60);
   }
-  if (validations_.size() >= most_validations)
-    return unavailable("too many challenges are waiting");
+  if (validations_.size() >= max_validations) return unavailable("too many challenges are waiting");
   AuthorizationRow& row = order.authorizations[index];
   row.method = static_cast<std::uint8_t>(method);
   row.state = State::processing;
   store_.put(row);
   Validation& validation = validations_.at(begin_validation(order, index, *root));
-  validation.call = post.call;
+  validation.http_call = post.http_call;
   validation.answer_ms = now_.steady_ms + challenge_answer_ms;
   return std::nullopt;
 }
@@ -348,7 +348,7 @@ void ValidationQueue::Lane::age(std::uint64_t now_ms) {
 
 void ValidationQueue::add(const std::string& subscriber, std::uint64_t at_node) {
   Lane& lane = lanes_[subscriber];
-  if (lane.waiting.empty()) turns_.push_back(subscriber);
+  if (lane.waiting.empty()) round_robin_.push_back(subscriber);
   lane.waiting.push_back(at_node);
 }
 
@@ -356,21 +356,21 @@ std::optional<std::uint64_t> ValidationQueue::take(
     std::uint64_t now_ms, const std::function<bool(std::uint64_t)>& is_wanted) {
   if (under_way_ >= validations_per_node) return std::nullopt;
   std::optional<std::uint64_t> next_id;
-  for (std::size_t left = turns_.size(); left > 0 && !next_id; --left) {
-    std::string subscriber = std::move(turns_.front());
-    turns_.pop_front();
+  for (std::size_t left = round_robin_.size(); left > 0 && !next_id; --left) {
+    std::string subscriber = std::move(round_robin_.front());
+    round_robin_.pop_front();
     Lane& lane = lanes_[subscriber];
     lane.age(now_ms);
     while (!lane.waiting.empty() && !is_wanted(lane.waiting.front())) lane.waiting.pop_front();
     if (!lane.waiting.empty() && lane.under_way < validations_per_subscriber &&
-        lane.begun_ms.size() < looks_per_minute) {
+        lane.begun_ms.size() < challenges_per_minute) {
       next_id = lane.waiting.front();
       lane.waiting.pop_front();
       lane.begun_ms.push_back(now_ms);
       ++lane.under_way;
       ++under_way_;
     }
-    if (!lane.waiting.empty()) turns_.push_back(std::move(subscriber));
+    if (!lane.waiting.empty()) round_robin_.push_back(std::move(subscriber));
   }
   return next_id;
 }
@@ -383,7 +383,8 @@ void ValidationQueue::finish(const std::string& subscriber) {
 void ValidationQueue::forget_idle(std::uint64_t now_ms) {
   for (auto& [subscriber, lane] : lanes_) lane.age(now_ms);
   std::erase_if(lanes_, [](const auto& entry) {
-    return entry.second.waiting.empty() && entry.second.begun_ms.empty() && entry.second.under_way == 0;
+    return entry.second.waiting.empty() && entry.second.begun_ms.empty() &&
+           entry.second.under_way == 0;
   });
 }
 

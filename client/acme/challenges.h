@@ -13,7 +13,7 @@
 namespace quorate::front_end {
 
 inline constexpr std::size_t validations_per_subscriber = 8;  // under way
-inline constexpr std::size_t looks_per_minute = 300;          // of one subscriber
+inline constexpr std::size_t challenges_per_minute = 300;     // of one subscriber
 
 class ValidationQueue {
  public:
@@ -22,7 +22,7 @@ class ValidationQueue {
   std::optional<std::uint64_t> take(std::uint64_t now_ms,
                                     const std::function<bool(std::uint64_t)>& is_wanted);
   void finish(const std::string& subscriber);
-  bool has_waiting() const { return !turns_.empty(); }
+  bool has_waiting() const { return !round_robin_.empty(); }
   void forget_idle(std::uint64_t now_ms);
 
  private:
@@ -35,7 +35,7 @@ class ValidationQueue {
   };
 
   std::map<std::string, Lane> lanes_;
-  std::deque<std::string> turns_;  // those of which something waits
+  std::deque<std::string> round_robin_;  // those of which something waits
   std::size_t under_way_ = 0;
 };
 

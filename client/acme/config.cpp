@@ -15,7 +15,7 @@ using settings::Section;
 namespace {
 
 // An order is refused where its certificate would last less.
-constexpr std::uint64_t shortest_profile_s = 600;
+constexpr std::uint64_t min_profile_s = 600;
 constexpr std::string_view listen_example = "[::]:443";
 
 Result<std::string> read_path(Section& section, std::string_view key) {
@@ -26,14 +26,14 @@ Result<std::string> read_path(Section& section, std::string_view key) {
 
 Result<RootSettings> read_root(Section& section, const Config& config) {
   RootSettings root;
-  QUORATE_TRY(root.name, section.text("name", layout::is_name, layout::name_rule));
+  QUORATE_TRY(root.name, section.text("name", encoding::is_name, encoding::name_rule));
   if (config.root(root.name) != nullptr) {
     return section.expected("name", "a name that no other [[root]] has");
   }
   QUORATE_TRY(root.home, read_path(section, "home"));
   if (section.has("leave_by")) {
     const std::string time = section.text("leave_by").value_or("");
-    root.leave_by_s = calendar::from_rfc3339(time.size() == 10 ? time + "T00:00:00Z" : time);
+    root.leave_by_s = text::from_rfc3339(time.size() == 10 ? time + "T00:00:00Z" : time);
     if (!root.leave_by_s) {
       return section.expected(
           "leave_by", R"(a day or a time in quotes, as in "2030-06-01" or "2030-06-01T12:00:00Z")");
@@ -45,13 +45,13 @@ Result<RootSettings> read_root(Section& section, const Config& config) {
 
 Result<Source> read_source(Section& section, const Config& config) {
   Source source;
-  QUORATE_TRY(source.root, section.text("root", layout::is_name, layout::name_rule));
+  QUORATE_TRY(source.root, section.text("root", encoding::is_name, encoding::name_rule));
   if (config.root(source.root) == nullptr) {
     settings::Words names;
     for (const RootSettings& root : config.roots) names.emplace_back(root.name);
-    return section.expected_word("root", source.root, names);
+    return section.expected_keyword("root", source.root, names);
   }
-  QUORATE_TRY(source.profile, section.text("profile", layout::is_name, layout::name_rule));
+  QUORATE_TRY(source.profile, section.text("profile", encoding::is_name, encoding::name_rule));
   QUORATE_CHECK(section.finish());
   return source;
 }
@@ -67,12 +67,12 @@ Result<bool> read_has_client(Section& section) {
 
 Result<Profile> read_profile(Section& section, const Config& config) {
   Profile profile;
-  QUORATE_TRY(profile.name, section.text("name", layout::is_name, layout::name_rule));
+  QUORATE_TRY(profile.name, section.text("name", encoding::is_name, encoding::name_rule));
   if (config.profile(profile.name) != nullptr) {
     return section.expected("name", "a name that no other [[profile]] has");
   }
   QUORATE_TRY(profile.validity_s, section.duration_s("validity"));
-  if (profile.validity_s < shortest_profile_s || profile.validity_s > x509::longest_validity_s) {
+  if (profile.validity_s < min_profile_s || profile.validity_s > x509::validity_limit_s) {
     return section.expected("validity", R"(a duration from "10m" to "366d")");
   }
   QUORATE_TRY(profile.is_for_clients_too, read_has_client(section));

@@ -47,9 +47,9 @@ struct Time {
   std::uint64_t steady_ms = 0;  // never goes back; WakeAt counts in it
 };
 
-using CallId = std::uint64_t;   // the driver's number for an HTTP request, each once
-using AskId = std::uint64_t;    // the core's number for something that it asked for, each once
-using NodeKey = ByteArray<32>;  // a node's identity key
+using HttpCallId = std::uint64_t;  // the driver's number for an HTTP request, each once
+using NodeCallId = std::uint64_t;  // the core's number for something that it asked for, each once
+using NodeKey = ByteArray<32>;     // a node's identity key
 
 // The most that the driver reads of a request's body.
 inline constexpr std::size_t body_limit = std::size_t{64} * 1024;
@@ -79,7 +79,7 @@ struct Root {
 
 // Gets exactly one Respond. `request.peer` is the caller's address. For HEAD the server drops the body.
 struct Requested {
-  CallId call;
+  HttpCallId http_call;
   http::Request request;
 };
 // For each root as soon as it is known, best before the first request; and whenever any of it changes.
@@ -89,17 +89,17 @@ struct RootKnown {
 // Each ask gets one answer, at the latest Silent after its `timeout_ms`. The core has timers of
 // its own, and passes over an answer that it no longer waits for. It verifies every signature.
 struct Stamped {
-  AskId ask;
+  NodeCallId call;
   Bytes stamp;
   std::uint32_t methods;
   std::uint32_t views;
 };
 struct Validated {
-  AskId ask;
-  layout::Signed result;
+  NodeCallId call;
+  encoding::Signed result;
 };
-struct Refused {  // to AskStamp or AskValidation
-  AskId ask;
+struct Refused {  // to RequestStamp or RequestValidation
+  NodeCallId call;
   std::uint32_t code;
   std::string reason;  // as it came
   std::uint32_t wait_s = 0;
@@ -107,29 +107,29 @@ struct Refused {  // to AskStamp or AskValidation
 // No connection, no feature `acme`, no answer in time, or one that does not decode. Say it at once
 // where the node is known to be down: then no order waits for it.
 struct Silent {
-  AskId ask;
+  NodeCallId call;
   std::string why;
 };
 struct SignatureMade {
-  AskId ask;
-  Bytes signature;  // coordinator::Finished::signature
+  NodeCallId call;
+  Bytes signature;  // signing::Finished::signature
 };
 // What one node said, where it did not do as it was asked.
-struct NodeSaid {
+struct NodeFailure {
   std::string node;        // its name
   std::uint32_t code = 0;  // of its refusal; 0: it was silent, unreachable, or lied
   std::string reason;
   std::uint32_t wait_s = 0;
 };
 struct SigningFailed {
-  AskId ask;
-  std::vector<NodeSaid> nodes;  // leave out those that were not asked, or did nothing wrong
+  NodeCallId call;
+  std::vector<NodeFailure> nodes;  // leave out those that were not asked, or did nothing wrong
 };
 // All that the verified lists and batches in this root's home and at its nodes revoke. Where
 // fetching failed, send nothing.
 struct ListsFetched {
   std::string root;
-  std::shared_ptr<const revocation::Entries> entries;
+  std::shared_ptr<const statement::Entries> entries;
 };
 struct Tick {};  // the time of WakeAt has come
 
@@ -139,11 +139,11 @@ using Event = std::variant<Requested, RootKnown, Stamped, Validated, Refused, Si
 // Actions.
 
 struct Respond {
-  CallId call;
+  HttpCallId http_call;
   http::Answer answer;
 };
-struct AskStamp {
-  AskId ask;
+struct RequestStamp {
+  NodeCallId call;
   std::string root;
   NodeKey node;
   Bytes terms;
@@ -151,8 +151,8 @@ struct AskStamp {
 };
 // A node takes up to 10 s over it, so it must not stand before a stamp or a signature on a
 // connection. At most `looks_per_node` are under way at one node.
-struct AskValidation {
-  AskId ask;
+struct RequestValidation {
+  NodeCallId call;
   std::string root;
   NodeKey node;
   Bytes order;
@@ -161,12 +161,12 @@ struct AskValidation {
   std::uint64_t timeout_ms;
 };
 inline constexpr std::size_t validations_per_node = 32;
-// For a coordinator::Task whose `names` are these witnesses alone. Gets SignatureMade or SigningFailed.
-struct AskSignature {
-  AskId ask;
+// For a signing::Task whose `names` are these witnesses alone. Gets SignatureMade or SigningFailed.
+struct RequestSignature {
+  NodeCallId call;
   std::string root;
   std::vector<NodeKey> witnesses;
-  Bytes request;  // request::encode()
+  Bytes request;  // statement::encode()
   statement::RequestId request_id;
   Bytes to_be_signed;
   std::uint64_t timeout_ms;
@@ -183,8 +183,8 @@ struct Log {
   std::string text;  // one line of printable ASCII
 };
 
-using Action =
-    std::variant<Respond, AskStamp, AskValidation, AskSignature, FetchLists, WakeAt, Log>;
+using Action = std::variant<Respond, RequestStamp, RequestValidation, RequestSignature, FetchLists,
+                            WakeAt, Log>;
 
 // The figures behind the front end's metrics and status page. Counters begin at the start, and
 // those that settings and members make possible are there from then on, at 0.

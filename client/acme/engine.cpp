@@ -6,7 +6,7 @@ namespace quorate::front_end {
 namespace {
 
 // The driver says by itself when a node is silent. The core's own timer is for a driver that doesn't.
-constexpr std::uint64_t ask_slack_ms = 1'000;
+constexpr std::uint64_t call_slack_ms = 1'000;
 constexpr std::uint64_t minute_ms = 60'000;
 constexpr std::uint64_t between_sweeps_ms = 20;
 constexpr std::uint64_t after_disk_failure_ms = 5'000;
@@ -63,11 +63,11 @@ void Engine::start_over(const Error& error) {
   std::erase_if(actions_,
                 [](const Action& action) { return !std::holds_alternative<FetchLists>(action); });
   log(Log::Level::error, std::string(database_file) + ": " + error.message);
-  calls_.merge(answered_);
-  while (!calls_.empty()) {
-    respond(calls_.begin()->first, unavailable("the server can't use its database"));
+  http_calls_.merge(answered_);
+  while (!http_calls_.empty()) {
+    respond(http_calls_.begin()->first, unavailable("the server can't use its database"));
   }
-  askers_.clear();
+  call_origins_.clear();
   openings_.clear();
   validations_.clear();
   validation_numbers_.clear();
@@ -83,8 +83,8 @@ void Engine::start_over(const Error& error) {
 
 void Engine::wake(TimerKey key) {
   switch (key.first) {
-    case Subject::ask:
-      if (const auto asker = take_asker(key.second)) on_no(*asker, {"", 0, "no answer"});
+    case Subject::call:
+      if (const auto asker = take_call_origin(key.second)) on_no(*asker, {"", 0, "no answer"});
       return;
     case Subject::opening: return advance_opening(key.second);
     case Subject::validation: return advance_validation(key.second);
@@ -109,7 +109,7 @@ void Engine::each_minute() {
   handed_out_.clear();  // certificates have ended
   for (auto& [node, queue] : validation_queues_) queue.forget_idle(now_.steady_ms);
   if (config_.needs_invitations) store_.erase_old_invitations(now_.unix_s);
-  if (!store_.database().is_in_transaction()) store_.database().look_at_disk();
+  if (!store_.database().is_in_transaction()) store_.database().inspect_disk();
 }
 
 // What waits for a root that is not known yet is taken up when that is.
@@ -130,7 +130,7 @@ void Engine::resume() {
   }
 }
 
-OrProblem<const Root*> Engine::root_of(const acme::Terms& terms) const {
+OrProblem<const Root*> Engine::root_of(const acme::OrderParams& terms) const {
   const auto known = roots_.find(terms.root);
   if (known == roots_.end() || known->second.id != terms.root_id || known->second.chain.empty()) {
     return unavailable("the root " + terms.root + " can't be asked now");
@@ -140,13 +140,13 @@ OrProblem<const Root*> Engine::root_of(const acme::Terms& terms) const {
 
 void Engine::on(Requested& event) {
   const http::Request& request = event.request;
-  calls_[event.call] = {request.method == "POST" || request.path == "/nonce",
-                        request.method == "HEAD"};
-  Reply reply = serve(event.call, request);
+  http_calls_[event.http_call] = {request.method == "POST" || request.path == "/nonce",
+                                  request.method == "HEAD"};
+  Reply reply = serve(event.http_call, request);
   if (!reply) {
-    respond(event.call, Refusal(std::move(reply).error()));
+    respond(event.http_call, Refusal(std::move(reply).error()));
   } else if (reply->has_value()) {
-    respond(event.call, **std::move(reply));
+    respond(event.http_call, **std::move(reply));
   }
 }
 
@@ -166,44 +166,45 @@ void Engine::on(RootKnown& event) {
 }
 
 void Engine::on(Stamped& event) {
-  const std::optional<Asker> asker = take_asker(event.ask);
+  const std::optional<CallOrigin> asker = take_call_origin(event.call);
   if (!asker) return;
   if (asker->subject != Subject::opening) return on_no(*asker, {"", 0, "a wrong answer"});
   on_stamp(*asker, event);
 }
 
 void Engine::on(Validated& event) {
-  const std::optional<Asker> asker = take_asker(event.ask);
+  const std::optional<CallOrigin> asker = take_call_origin(event.call);
   if (!asker) return;
   if (asker->subject != Subject::validation) return on_no(*asker, {"", 0, "a wrong answer"});
   on_validation(*asker, std::move(event.result));
 }
 
 void Engine::on(Refused& event) {
-  const std::optional<Asker> asker = take_asker(event.ask);
+  const std::optional<CallOrigin> asker = take_call_origin(event.call);
   if (asker) on_no(*asker, {"", event.code, shown_detail(event.reason), event.wait_s});
 }
 
 void Engine::on(Silent& event) {
-  const std::optional<Asker> asker = take_asker(event.ask);
+  const std::optional<CallOrigin> asker = take_call_origin(event.call);
   // Why is the operator's business: it may name the node's address.
   if (asker) on_no(*asker, {"", 0, "no answer"});
 }
 
 void Engine::on(SignatureMade& event) {
-  const std::optional<Asker> asker = take_asker(event.ask);
+  const std::optional<CallOrigin> asker = take_call_origin(event.call);
   if (!asker) return;
   if (asker->subject != Subject::issuance) return on_no(*asker, {"", 0, "a wrong answer"});
   on_signature(asker->number, event.signature);
 }
 
 void Engine::on(SigningFailed& event) {
-  const std::optional<Asker> asker = take_asker(event.ask);
+  const std::optional<CallOrigin> asker = take_call_origin(event.call);
   if (!asker) return;
   if (asker->subject != Subject::issuance) return on_no(*asker, {"", 0, "a wrong answer"});
-  for (NodeSaid& response : event.nodes) {
+  for (NodeFailure& response : event.nodes) {
     if (response.code != 0) continue;
-    log(Log::Level::warning, "no signature: " + response.node + ": " + std::exchange(response.reason, {}));
+    log(Log::Level::warning,
+        "no signature: " + response.node + ": " + std::exchange(response.reason, {}));
   }
   on_no_signature(asker->number, std::move(event.nodes));
 }
@@ -217,21 +218,21 @@ void Engine::on(ListsFetched& event) {
 
 void Engine::on(Tick& /*event*/) { wake_ms_.reset(); }
 
-AskId Engine::expect_answer(Asker asker, std::uint64_t timeout_ms) {
-  const AskId ask = ++last_number_;
-  askers_.emplace(ask, std::move(asker));
-  timers_.set({Subject::ask, ask}, now_.steady_ms + timeout_ms + ask_slack_ms);
-  return ask;
+NodeCallId Engine::expect_answer(CallOrigin asker, std::uint64_t timeout_ms) {
+  const NodeCallId call = ++last_number_;
+  call_origins_.emplace(call, std::move(asker));
+  timers_.set({Subject::call, call}, now_.steady_ms + timeout_ms + call_slack_ms);
+  return call;
 }
 
-std::optional<Asker> Engine::take_asker(AskId ask) {
-  auto found = askers_.extract(ask);
+std::optional<CallOrigin> Engine::take_call_origin(NodeCallId call) {
+  auto found = call_origins_.extract(call);
   if (found.empty()) return std::nullopt;
-  timers_.cancel({Subject::ask, ask});
+  timers_.cancel({Subject::call, call});
   return std::move(found.mapped());
 }
 
-void Engine::on_no(const Asker& asker, NodeSaid response) {
+void Engine::on_no(const CallOrigin& asker, NodeFailure response) {
   if (asker.subject == Subject::validation) return on_validation(asker, std::move(response));
   if (asker.subject == Subject::issuance) return on_no_signature(asker.number, {});
   const auto opening = openings_.find(asker.number);
@@ -244,8 +245,8 @@ void Engine::on_no(const Asker& asker, NodeSaid response) {
   advance_opening(asker.number);
 }
 
-void Engine::respond(CallId call, const OrProblem<http::Answer>& answer) {
-  auto open = calls_.extract(call);
+void Engine::respond(HttpCallId http_call, const OrProblem<http::Answer>& answer) {
+  auto open = http_calls_.extract(http_call);
   if (open.empty()) return;
   http::Answer out = answer ? *answer : problem_answer(answer.error());
   out.headers.emplace_back("Cache-Control", "no-store");
@@ -256,7 +257,7 @@ void Engine::respond(CallId call, const OrProblem<http::Answer>& answer) {
   if (open.mapped().is_head && out.status == 204) out.status = 200;  // RFC 8555 section 7.2
   if (out.status == 401) out.headers.emplace_back("WWW-Authenticate", "JWS");
   answered_.insert(std::move(open));
-  actions_.emplace_back(Respond{call, std::move(out)});
+  actions_.emplace_back(Respond{http_call, std::move(out)});
 }
 
 void Engine::log(Log::Level level, std::string_view text) {

@@ -22,7 +22,7 @@ namespace quorate::front_end {
 
 // What is to be looked at: one that has a number, or one of the last four.
 enum class Subject {
-  ask,
+  call,
   opening,
   validation,
   issuance,
@@ -74,22 +74,22 @@ struct Stamper {
   std::optional<ed25519::Signature> stamp = {};
   acme::Methods methods = 0;
   std::uint8_t views = 0;
-  std::optional<NodeSaid> said = {};
+  std::optional<NodeFailure> said = {};
 };
 
 // A new order, while the nodes of one root after the other are asked to stamp it.
 struct Opening {
-  CallId call = 0;
+  HttpCallId http_call = 0;
   const Profile* profile = nullptr;
   OrderRow row;
-  acme::Terms terms;
+  acme::OrderParams terms;
   std::uint64_t wanted_end_s = 0;  // the terms' end is sooner if the root's chain is
   std::size_t next_source = 0;
   std::size_t threshold = 0;
   std::vector<Stamper> stampers;
   std::uint64_t deadline_ms = 0;
-  bool is_settled = false;            // the rest can't change the outcome, and get a little longer
-  std::vector<NodeSaid> said_before;  // at the roots that were given up
+  bool is_settled = false;  // the rest can't change the outcome, and get a little longer
+  std::vector<NodeFailure> earlier_failures;  // at the roots that were given up
 };
 
 // One witness's part in a validation.
@@ -100,10 +100,10 @@ struct Validator {
   std::string name;
   std::uint8_t views;
   Step step = Step::queued;
-  std::optional<std::uint64_t> first_asked_ms = {};
+  std::optional<std::uint64_t> first_call_ms = {};
   std::uint64_t again_ms = 0;  // while it rests
   std::size_t misses = 0;      // how often it looked and found no proof
-  std::optional<NodeSaid> said = {};
+  std::optional<NodeFailure> said = {};
   acme::ValidationResult result = {};
 };
 
@@ -116,7 +116,7 @@ struct Validation {
   std::size_t threshold;
   std::string subscriber;
   std::vector<Validator> validators = {};
-  std::optional<CallId> call = {};  // waits for the outcome, until `answer_ms`
+  std::optional<HttpCallId> http_call = {};  // waits for the outcome, until `answer_ms`
   std::uint64_t answer_ms = 0;
   std::optional<std::uint64_t> closes_ms = {};  // once enough have seen it
 };
@@ -126,19 +126,19 @@ using Failures = std::map<std::string, std::size_t>;
 
 // An order that is being signed.
 struct Issuance {
-  AskSignature ask;  // without its number and timeout
+  RequestSignature call;  // without its number and timeout
   ssh::PublicKey root_key;
   CertificateRow certificate;  // without `der`
-  std::optional<CallId> call = {};
+  std::optional<HttpCallId> http_call = {};
   std::uint64_t answer_ms = 0;
   std::uint64_t deadline_ms = 0;
-  std::optional<std::uint64_t> ask_ms = {};  // none while an ask is out
-  std::vector<NodeSaid> said = {};
+  std::optional<std::uint64_t> next_call_ms = {};  // none while an ask is out
+  std::vector<NodeFailure> said = {};
   Failures failures = {};
 };
 
 // For whom an ask is out.
-struct Asker {
+struct CallOrigin {
   Subject subject;
   std::uint64_t number;
   NodeKey node = {};
@@ -147,7 +147,7 @@ struct Asker {
 
 // A POST whose signature, URL and nonce hold.
 struct Post {
-  CallId call;
+  HttpCallId http_call;
   std::string subscriber;
   jose::Jws jws;
   acme::AccountKey key;
@@ -188,20 +188,20 @@ class Engine {
   void each_minute();
   void resume();
   void start_over(const Error& error);
-  AskId expect_answer(Asker asker, std::uint64_t timeout_ms);
-  std::optional<Asker> take_asker(AskId ask);
-  void on_no(const Asker& asker, NodeSaid response);
-  void respond(CallId call, const OrProblem<http::Answer>& answer);
+  NodeCallId expect_answer(CallOrigin asker, std::uint64_t timeout_ms);
+  std::optional<CallOrigin> take_call_origin(NodeCallId call);
+  void on_no(const CallOrigin& asker, NodeFailure response);
+  void respond(HttpCallId http_call, const OrProblem<http::Answer>& answer);
   void log(Log::Level level, std::string_view text);
   // The root of these terms, if it is known and can be asked.
-  OrProblem<const Root*> root_of(const acme::Terms& terms) const;
+  OrProblem<const Root*> root_of(const acme::OrderParams& terms) const;
   Documents documents() const { return {config_.url, config_.identity, now_.unix_s}; }
 
   // routes.cpp: from a request to the function that serves it.
-  Reply serve(CallId call, const http::Request& request);
+  Reply serve(HttpCallId http_call, const http::Request& request);
   Reply serve_open(const PathParts& path, const std::string& subscriber);
   Reply serve_post(const Post& post, const PathParts& path, const Profile& profile);
-  OrProblem<Post> authenticate(CallId call, const http::Request& request);
+  OrProblem<Post> authenticate(HttpCallId http_call, const http::Request& request);
   OrProblem<Account> account_of_url(std::string_view url);
   OrProblem<Done> spend_nonce(const jose::Jws& jws);
   OrProblem<Done> charge(Allowance& allowance, const Post& post, std::string_view noun,
@@ -223,8 +223,8 @@ class Engine {
 
   // new_order.cpp
   Reply new_order(const Post& post, const Profile& usual);
-  void ask_next_root(std::uint64_t number);
-  void on_stamp(const Asker& asker, const Stamped& stamped);
+  void try_next_root(std::uint64_t number);
+  void on_stamp(const CallOrigin& asker, const Stamped& stamped);
   void advance_opening(std::uint64_t number);
   void leave_root(std::uint64_t number);
   OrProblem<http::Answer> open_order(Opening& opening);
@@ -240,7 +240,8 @@ class Engine {
   // challenges.cpp
   std::uint64_t begin_validation(const StoredOrder& order, std::size_t index, const Root& root);
   void send_validations();
-  void on_validation(const Asker& asker, const std::variant<layout::Signed, NodeSaid>& answer);
+  void on_validation(const CallOrigin& asker,
+                     const std::variant<encoding::Signed, NodeFailure>& answer);
   void advance_validation(std::uint64_t number);
   void accept_name(std::uint64_t number);
   void reject_name(std::uint64_t number);
@@ -252,12 +253,12 @@ class Engine {
   Reply finalize(const Post& post, StoredOrder order);
   OrProblem<Issuance> prepare_issuance(const StoredOrder& order, const std::string& jwk,
                                        const std::string& jws, const Failures& failures = {});
-  bool replace_witnesses(Issuance& issuance, const std::vector<NodeSaid>& failed);
+  bool replace_validations(Issuance& issuance, const std::vector<NodeFailure>& failed);
   void begin_issuance(Issuance issuance);
   void resume_issuance(StoredOrder& order);
   void advance_issuance(std::uint64_t number);
   void on_signature(std::uint64_t number, ByteView signature);
-  void on_no_signature(std::uint64_t number, std::vector<NodeSaid> nodes);
+  void on_no_signature(std::uint64_t number, std::vector<NodeFailure> nodes);
   void fail_issuance(std::uint64_t number, const Problem& problem);
   void end_issuance(std::uint64_t number, const OrProblem<http::Answer>& answer);
   Reply download(const Post& post, std::string_view id);
@@ -290,20 +291,20 @@ class Engine {
   std::optional<std::uint64_t> wake_ms_;  // what the driver's timer is set to
 
   std::map<std::string, Root, std::less<>> roots_;
-  std::map<std::string, std::shared_ptr<const revocation::Entries>> lists_;
+  std::map<std::string, std::shared_ptr<const statement::Entries>> lists_;
   // By root: the body of /revocations/ROOT until it changes, and the last late certificate that was
   // looked for on the list.
   std::map<Id, std::string> handed_out_;
   std::map<Id, std::uint64_t> compared_late_;
 
-  struct OpenCall {
+  struct OpenHttpCall {
     bool needs_nonce;
     bool is_head;
   };
-  std::map<CallId, OpenCall> calls_;
-  std::map<CallId, OpenCall> answered_;  // in this batch, which may yet fail
-  std::uint64_t last_number_ = 0;        // of asks and work
-  std::map<AskId, Asker> askers_;
+  std::map<HttpCallId, OpenHttpCall> http_calls_;
+  std::map<HttpCallId, OpenHttpCall> answered_;  // in this batch, which may yet fail
+  std::uint64_t last_number_ = 0;                // of asks and work
+  std::map<NodeCallId, CallOrigin> call_origins_;
   std::map<std::uint64_t, Opening> openings_;
   std::map<std::uint64_t, Validation> validations_;
   std::map<std::pair<Id, std::size_t>, std::uint64_t> validation_numbers_;  // by order and place

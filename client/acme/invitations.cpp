@@ -24,7 +24,7 @@ std::filesystem::path invitation_folder(const std::filesystem::path& folder) {
 }
 
 Result<Invitation> decode_invitation(std::string_view id, ByteView bytes) {
-  layout::Reader in(bytes);
+  encoding::Reader in(bytes);
   Invitation invitation{std::string(id), {}, {}};
   QUORATE_TRY(const std::uint8_t version, in.u8("version"));
   if (version != 1) return fail(Code::malformed, "an invitation of another version");
@@ -39,7 +39,7 @@ Result<Invitation> decode_invitation(std::string_view id, ByteView bytes) {
 
 }  // namespace
 
-Result<Invitation> add_invitation(const std::filesystem::path& folder, InvitationTerms terms,
+Result<Invitation> add_invitation(const std::filesystem::path& folder, InvitationOptions terms,
                                   Entropy& entropy) {
   if (terms.name.empty() || terms.name.size() > invitation_name_limit ||
       !is_printable(terms.name)) {
@@ -51,7 +51,7 @@ Result<Invitation> add_invitation(const std::filesystem::path& folder, Invitatio
   Invitation invitation{to_hex(id), std::move(terms), {}};
   entropy.fill(invitation.key.writable());
   invitation.key.writable()[0] &= 0x7f;  // else its text could begin with -, and pass for an option
-  layout::Writer head;
+  encoding::Writer head;
   head.u8(1).text(invitation.terms.name).u32(invitation.terms.uses).u64(invitation.terms.until_s);
   QUORATE_CHECK(home::write_parts(invitation_folder(folder) / invitation.id,
                                   {text_of(head.bytes()), text_of(invitation.key.expose())}, 0600,

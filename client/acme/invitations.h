@@ -17,7 +17,7 @@
 
 namespace quorate::front_end {
 
-struct InvitationTerms {
+struct InvitationOptions {
   std::string name;  // for the log: 1 to 64 printable characters
   std::uint32_t uses = 1;
   std::uint64_t until_s = 0;
@@ -25,13 +25,13 @@ struct InvitationTerms {
 
 struct Invitation {
   std::string id;  // the key id: 32 hex digits
-  InvitationTerms terms;
+  InvitationOptions terms;
   SecretBytes<32> key;  // clients take it in base64url
 };
 
 // `folder` is that of acme.db. It is durable when this returns, and a running front end takes it
 // at once. `usage` for such a name or no uses; `io`.
-Result<Invitation> add_invitation(const std::filesystem::path& folder, InvitationTerms terms,
+Result<Invitation> add_invitation(const std::filesystem::path& folder, InvitationOptions terms,
                                   Entropy& entropy);
 
 // `id` may be any text. None where there is no such file, or it is damaged.

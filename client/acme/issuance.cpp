@@ -20,22 +20,24 @@ Refusal bad_csr(std::string detail) { return refuse("badCSR", 400, std::move(det
 
 // As many as evidence holds: first those that have failed least, then those that demand the fewest,
 // then those that answer.
-std::vector<acme::Witness> chosen_witnesses(const StoredOrder& order, const Root& root,
-                                            const Failures& failures) {
+std::vector<acme::NodeValidation> chosen_validations(const StoredOrder& order, const Root& root,
+                                                     const Failures& failures) {
   std::map<NodeKey, const Member*> members;
   for (const Member& member : root.members) members[member.key] = &member;
-  std::vector<OrderWitness> all = order.witnesses();
-  std::erase_if(all, [&](const OrderWitness& source) { return !members.contains(source.witness.node); });
-  const auto rank = [&](const OrderWitness& source) {
+  std::vector<OrderValidation> all = order.witnesses();
+  std::erase_if(
+      all, [&](const OrderValidation& source) { return !members.contains(source.witness.node); });
+  const auto rank = [&](const OrderValidation& source) {
     const Member& member = *members.at(source.witness.node);
     const auto failed = failures.find(member.name);
     return std::tuple(failed == failures.end() ? std::size_t{0} : failed->second, source.views,
                       !member.answers);
   };
-  std::stable_sort(all.begin(), all.end(),
-                   [&](const OrderWitness& a, const OrderWitness& b) { return rank(a) < rank(b); });
-  std::vector<acme::Witness> chosen;
-  for (OrderWitness& source : all) {
+  std::stable_sort(all.begin(), all.end(), [&](const OrderValidation& a, const OrderValidation& b) {
+    return rank(a) < rank(b);
+  });
+  std::vector<acme::NodeValidation> chosen;
+  for (OrderValidation& source : all) {
     if (chosen.size() == acme::results_limit / order.authorizations.size()) break;
     chosen.push_back(std::move(source.witness));
   }
@@ -44,8 +46,8 @@ std::vector<acme::Witness> chosen_witnesses(const StoredOrder& order, const Root
 
 CertificateRow certificate_to_be(const StoredOrder& order, const Root& root,
                                  const statement::RequestId& request) {
-  const acme::Terms& terms = order.order.terms;
-  layout::Writer names;
+  const acme::OrderParams& terms = order.order.terms;
+  encoding::Writer names;
   x509::write(names, terms.names);
   std::string issuers;
   for (const Bytes& der : root.chain) issuers += x509::pem(x509::certificate_label, der);
@@ -53,7 +55,7 @@ CertificateRow certificate_to_be(const StoredOrder& order, const Root& root,
           .serial = x509::derived_serial(root.id, request),
           .order = order.row.id,
           .account = order.row.account,
-          .names = layout::sha256({names.bytes()}),
+          .names = encoding::sha256({names.bytes()}),
           .profile = order.row.profile,
           .node_profile = terms.profile,
           .valid_after_s = terms.opened - acme::backdating_s,
@@ -83,7 +85,7 @@ Reply Engine::finalize(const Post& post, StoredOrder order) {
   order.row.jws = post.jws.text;
   order.row.serial = issuance.certificate.serial;
   store_.put(order.row);
-  issuance.call = post.call;
+  issuance.http_call = post.http_call;
   begin_issuance(std::move(issuance));
   return std::nullopt;
 }
@@ -92,7 +94,7 @@ OrProblem<Issuance> Engine::prepare_issuance(const StoredOrder& order, const std
                                              const std::string& jws, const Failures& failures) {
   const Result<statement::Statement> statement = acme::check_finalize(order.order, jwk, jws);
   if (!statement) return bad_csr(statement.error().message);
-  if (store_.is_lost_key(layout::sha256({statement::holder_of(*statement)->key}))) {
+  if (store_.is_lost_key(encoding::sha256({statement::holder_of(*statement)->key}))) {
     return bad_csr("the CSR's key was reported as compromised; make a new one");
   }
   QUORATE_TRY(const Root* root, root_of(order.order.terms));
@@ -100,23 +102,23 @@ OrProblem<Issuance> Engine::prepare_issuance(const StoredOrder& order, const std
     return unauthorized("the root's chain now ends before this certificate would; order again");
   Result<Bytes> to_be_signed = statement::certificate_to_be_signed(*statement, root->issuer);
   if (!to_be_signed) return bad_csr(to_be_signed.error().message);
-  acme::Evidence evidence{order.order, jwk, jws, chosen_witnesses(order, *root, failures)};
+  acme::Evidence evidence{order.order, jwk, jws, chosen_validations(order, *root, failures)};
   std::vector<NodeKey> witnesses;
-  for (const acme::Witness& witness : evidence.witnesses) witnesses.push_back(witness.node);
+  for (const acme::NodeValidation& witness : evidence.witnesses) witnesses.push_back(witness.node);
   if (witnesses.size() < root->threshold) {
     return unauthorized("too few of the nodes that saw the proofs are members still; order again");
   }
-  const Result<request::Request> request = acme::request_for(*statement, std::move(evidence));
+  const Result<statement::Request> request = acme::request_for(*statement, std::move(evidence));
   if (!request) return bad_csr(request.error().message);
   const statement::RequestId id = statement::request_id(request->statement);
-  return Issuance{{0, root->name, std::move(witnesses), request::encode(*request), id,
+  return Issuance{{0, root->name, std::move(witnesses), statement::encode(*request), id,
                    *std::move(to_be_signed), 0},
                   root->issuer.key,
                   certificate_to_be(order, *root, id)};
 }
 
 void Engine::begin_issuance(Issuance issuance) {
-  issuance.ask_ms = now_.steady_ms;
+  issuance.next_call_ms = now_.steady_ms;
   issuance.answer_ms = now_.steady_ms + finalize_answer_ms;
   issuance.deadline_ms = now_.steady_ms + signing_timeout_ms;
   being_signed_.insert(issuance.certificate.order);
@@ -127,7 +129,7 @@ void Engine::begin_issuance(Issuance issuance) {
 
 // The same JWS gives the same statement, so nodes that signed before the crash sign nothing new.
 void Engine::resume_issuance(StoredOrder& order) {
-  const acme::Terms& terms = order.order.terms;
+  const acme::OrderParams& terms = order.order.terms;
   const bool may_come = config_.root(terms.root) != nullptr && now_.unix_s < order.row.ends_s;
   if (!root_of(terms) && may_come) return;
   OrProblem<Issuance> issuance = prepare_issuance(order, order.row.jwk, order.row.jws);
@@ -140,22 +142,23 @@ void Engine::advance_issuance(std::uint64_t number) {
   if (found == issuances_.end()) return;
   Issuance& issuance = found->second;
   const std::uint64_t now_ms = now_.steady_ms;
-  if (now_ms + (issuance.ask_ms ? report_time_ms : 0) >= issuance.deadline_ms) {
+  if (now_ms + (issuance.next_call_ms ? report_time_ms : 0) >= issuance.deadline_ms) {
     return fail_issuance(number, problem_of(issuance.said, Phase::finalize));
   }
-  if (issuance.ask_ms && now_ms >= *issuance.ask_ms) {
-    issuance.ask_ms.reset();
-    AskSignature ask = issuance.ask;
-    ask.timeout_ms = issuance.deadline_ms - report_time_ms - now_ms;
-    ask.ask = expect_answer({Subject::issuance, number}, ask.timeout_ms);
-    actions_.emplace_back(std::move(ask));
+  if (issuance.next_call_ms && now_ms >= *issuance.next_call_ms) {
+    issuance.next_call_ms.reset();
+    RequestSignature call = issuance.call;
+    call.timeout_ms = issuance.deadline_ms - report_time_ms - now_ms;
+    call.call = expect_answer({Subject::issuance, number}, call.timeout_ms);
+    actions_.emplace_back(std::move(call));
   }
-  if (issuance.call && now_ms >= issuance.answer_ms) {
+  if (issuance.http_call && now_ms >= issuance.answer_ms) {
     const std::optional<StoredOrder> order = load_order(store_, issuance.certificate.order);
-    if (order) respond(*std::exchange(issuance.call, std::nullopt), documents().order(*order));
+    if (order) respond(*std::exchange(issuance.http_call, std::nullopt), documents().order(*order));
   }
-  std::uint64_t next_ms = issuance.ask_ms.value_or(issuance.deadline_ms);
-  if (issuance.call && now_ms < issuance.answer_ms) next_ms = std::min(next_ms, issuance.answer_ms);
+  std::uint64_t next_ms = issuance.next_call_ms.value_or(issuance.deadline_ms);
+  if (issuance.http_call && now_ms < issuance.answer_ms)
+    next_ms = std::min(next_ms, issuance.answer_ms);
   timers_.set({Subject::issuance, number}, std::min(next_ms, issuance.deadline_ms));
 }
 
@@ -163,21 +166,21 @@ void Engine::on_signature(std::uint64_t number, ByteView signature) {
   const auto found = issuances_.find(number);
   if (found == issuances_.end()) return;
   Issuance& issuance = found->second;
-  if (!x509::verify_signature(issuance.root_key, issuance.ask.to_be_signed, signature)) {
+  if (!x509::verify_signature(issuance.root_key, issuance.call.to_be_signed, signature)) {
     return on_no_signature(number, {});
   }
   CertificateRow& certificate = issuance.certificate;
   std::optional<StoredOrder> order = load_order(store_, certificate.order);
   if (!order) return end_issuance(number, not_found("order"));
-  certificate.der = x509::assemble(issuance.ask.to_be_signed, issuance.root_key, signature);
+  certificate.der = x509::assemble(issuance.call.to_be_signed, issuance.root_key, signature);
   store_.add(certificate);
   order->row.state = State::valid;
   order->row.jwk.clear();
   order->row.jws.clear();
   store_.put(order->row);
-  ++order_counts_[{certificate.profile, issuance.ask.root, "issued"}];
+  ++order_counts_[{certificate.profile, issuance.call.root, "issued"}];
   const std::string invitation = store_.account(certificate.account).value_or(Account()).invitation;
-  log(Log::Level::info, "issued " + to_hex(certificate.serial) + " by " + issuance.ask.root +
+  log(Log::Level::info, "issued " + to_hex(certificate.serial) + " by " + issuance.call.root +
                             " to account " + acme::thumb(certificate.account) +
                             (invitation.empty() ? "" : ", invited as " + invitation) + ": " +
                             x509::text(order->order.terms.names));
@@ -186,29 +189,29 @@ void Engine::on_signature(std::uint64_t number, ByteView signature) {
 
 // The evidence of a large order has no room for all witnesses, so others take the place of those that
 // failed. The statement stays the same. Whether a node that failed for the first time was replaced.
-bool Engine::replace_witnesses(Issuance& issuance, const std::vector<NodeSaid>& failed) {
+bool Engine::replace_validations(Issuance& issuance, const std::vector<NodeFailure>& failed) {
   const std::size_t known = issuance.failures.size();
-  for (const NodeSaid& response : failed) ++issuance.failures[response.node];
+  for (const NodeFailure& response : failed) ++issuance.failures[response.node];
   const std::optional<StoredOrder> order = load_order(store_, issuance.certificate.order);
-  if (!order || order->witnesses().size() <= issuance.ask.witnesses.size()) return false;
+  if (!order || order->witnesses().size() <= issuance.call.witnesses.size()) return false;
   OrProblem<Issuance> other =
       prepare_issuance(*order, order->row.jwk, order->row.jws, issuance.failures);
-  if (!other || std::ranges::is_permutation(other->ask.witnesses, issuance.ask.witnesses))
+  if (!other || std::ranges::is_permutation(other->call.witnesses, issuance.call.witnesses))
     return false;
-  issuance.ask.witnesses = std::move(other->ask.witnesses);
-  issuance.ask.request = std::move(other->ask.request);
+  issuance.call.witnesses = std::move(other->call.witnesses);
+  issuance.call.request = std::move(other->call.request);
   return issuance.failures.size() > known;
 }
 
-void Engine::on_no_signature(std::uint64_t number, std::vector<NodeSaid> nodes) {
+void Engine::on_no_signature(std::uint64_t number, std::vector<NodeFailure> nodes) {
   const auto found = issuances_.find(number);
   if (found == issuances_.end()) return;
   Issuance& issuance = found->second;
-  const bool has_others = replace_witnesses(issuance, nodes);
+  const bool has_others = replace_validations(issuance, nodes);
   if (!nodes.empty()) issuance.said = std::move(nodes);
   const Problem problem = problem_of(issuance.said, Phase::finalize);
   if (problem.status != 503 && !has_others) return fail_issuance(number, problem);
-  issuance.ask_ms = now_.steady_ms + (has_others ? 0 : pause_between_signings_ms);
+  issuance.next_call_ms = now_.steady_ms + (has_others ? 0 : pause_between_signings_ms);
   advance_issuance(number);
 }
 
@@ -230,7 +233,7 @@ void Engine::end_issuance(std::uint64_t number, const OrProblem<http::Answer>& a
   const auto ended = issuances_.extract(number);
   timers_.cancel({Subject::issuance, number});
   being_signed_.erase(ended.mapped().certificate.order);
-  if (ended.mapped().call) respond(*ended.mapped().call, answer);
+  if (ended.mapped().http_call) respond(*ended.mapped().http_call, answer);
 }
 
 Reply Engine::download(const Post& post, std::string_view id) {

@@ -11,7 +11,7 @@ constexpr std::uint64_t stamps_wait_ms = 5'000;
 constexpr std::uint64_t last_stamps_wait_ms = 1'000;
 // A client that asks for the profile's whole validity has a clock of its own.
 constexpr std::uint64_t clock_slack_s = 300;
-constexpr std::size_t longest_shown_identifier = 300;
+constexpr std::size_t max_shown_identifier_length = 300;
 // An order counts once more for so many bytes of identifiers: about a dozen usual names.
 constexpr std::size_t bytes_of_a_charge = 512;
 
@@ -25,10 +25,10 @@ struct Identifiers {
 };
 
 Json subproblem_for(const std::string& type, const std::string& value, const Error& error) {
-  const std::string printable_value = shown_detail(value.substr(0, longest_shown_identifier));
+  const std::string printable_value = shown_detail(value.substr(0, max_shown_identifier_length));
   Json out =
       document({error.code == Code::unknown_kind ? "unsupportedIdentifier" : "rejectedIdentifier",
-                400, error.message.substr(0, 2 * longest_shown_identifier)});
+                400, error.message.substr(0, 2 * max_shown_identifier_length)});
   out["identifier"] = {{"type", shown_detail(type.substr(0, 64))}, {"value", printable_value}};
   return out;
 }
@@ -72,7 +72,7 @@ OrProblem<std::uint64_t> valid_before_for(const Json& payload, const Profile& pr
                                           std::uint64_t now_s) {
   QUORATE_TRY(const std::string not_before, text_member(payload, "notBefore"));
   const std::uint64_t start =
-      not_before.empty() ? now_s : calendar::from_rfc3339(not_before).value_or(0);
+      not_before.empty() ? now_s : text::from_rfc3339(not_before).value_or(0);
   if (start + clock_slack_s < now_s || start > now_s + clock_slack_s) {
     return malformed(
         "`notBefore` must be within 5 minutes of now: a certificate begins with its order");
@@ -80,11 +80,11 @@ OrProblem<std::uint64_t> valid_before_for(const Json& payload, const Profile& pr
   const std::uint64_t latest = now_s + profile.validity_s;
   QUORATE_TRY(const std::string text, text_member(payload, "notAfter"));
   if (text.empty()) return latest;
-  const std::optional<std::uint64_t> not_after = calendar::from_rfc3339(text);
+  const std::optional<std::uint64_t> not_after = text::from_rfc3339(text);
   if (!not_after) return malformed("`notAfter` must be a time as in RFC 3339");
   if (*not_after > latest + clock_slack_s) {
     return malformed("`notAfter` is too late: a certificate of the profile " + profile.name +
-                     " ends by " + calendar::rfc3339(latest - 1));
+                     " ends by " + text::rfc3339(latest - 1));
   }
   if (*not_after + 1 < now_s + acme::shortest_validity_s) {
     return malformed("`notAfter` is too soon: a certificate lasts at least 10 minutes");
@@ -103,8 +103,9 @@ std::vector<std::uint8_t> views_of_stamps(const Opening& opening, acme::Methods 
 
 std::size_t count_judgements(const Opening& opening) {
   return static_cast<std::size_t>(
-      std::count_if(opening.stampers.begin(), opening.stampers.end(),
-                    [](const Stamper& stamper) { return stamper.said && is_judgement(stamper.said->code); }));
+      std::count_if(opening.stampers.begin(), opening.stampers.end(), [](const Stamper& stamper) {
+        return stamper.said && is_validation_refusal(stamper.said->code);
+      }));
 }
 
 OrProblem<acme::Methods> methods_to_offer(const Opening& opening, const std::string& identity) {
@@ -128,7 +129,7 @@ OrProblem<acme::Methods> methods_to_offer(const Opening& opening, const std::str
 Reply Engine::new_order(const Post& post, const Profile& usual) {
   QUORATE_TRY(const std::string named, text_member(post.payload, "profile"));
   Opening opening;
-  opening.call = post.call;
+  opening.http_call = post.http_call;
   opening.profile = named.empty() ? &usual : config_.profile(named);
   if (opening.profile == nullptr) {
     std::vector<std::string> names;
@@ -136,10 +137,10 @@ Reply Engine::new_order(const Post& post, const Profile& usual) {
     return refuse("invalidProfile", 400, "`profile` must be " + enumerated(names, " or "));
   }
   QUORATE_TRY(Identifiers identifiers, identifiers_in(post.payload));
-  acme::Terms& terms = opening.terms;
+  acme::OrderParams& terms = opening.terms;
   QUORATE_TRY(opening.wanted_end_s, valid_before_for(post.payload, *opening.profile, now_.unix_s));
   QUORATE_TRY(const std::string replaces, text_member(post.payload, "replaces"));
-  if (replaces.size() > longest_shown_identifier) return malformed("`replaces` is too long");
+  if (replaces.size() > max_shown_identifier_length) return malformed("`replaces` is too long");
   opening.row.identifiers = identifiers.as_sent.dump();
   QUORATE_CHECK(check_capacity());
   QUORATE_CHECK(
@@ -153,10 +154,10 @@ Reply Engine::new_order(const Post& post, const Profile& usual) {
 
   Json echo = Json::object();
   if (!text_member(post.payload, "notAfter").value_or("").empty()) {
-    echo["notAfter"] = calendar::rfc3339(opening.wanted_end_s - 1);
+    echo["notAfter"] = text::rfc3339(opening.wanted_end_s - 1);
   }
   if (!text_member(post.payload, "notBefore").value_or("").empty()) {
-    echo["notBefore"] = calendar::rfc3339(terms.opened - acme::backdating_s);
+    echo["notBefore"] = text::rfc3339(terms.opened - acme::backdating_s);
   }
   // It changes nothing here, so any account may name any certificate.
   if (!replaces.empty()) echo["replaces"] = replaces;
@@ -167,11 +168,11 @@ Reply Engine::new_order(const Post& post, const Profile& usual) {
 
   const std::uint64_t number = ++last_number_;
   openings_.emplace(number, std::move(opening));
-  ask_next_root(number);
+  try_next_root(number);
   return std::nullopt;
 }
 
-void Engine::ask_next_root(std::uint64_t number) {
+void Engine::try_next_root(std::uint64_t number) {
   Opening& opening = openings_.at(number);
   while (opening.next_source < opening.profile->from.size()) {
     const Source& source = opening.profile->from[opening.next_source++];
@@ -179,13 +180,13 @@ void Engine::ask_next_root(std::uint64_t number) {
     const auto known = roots_.find(source.root);
     if (settings == nullptr || settings->leave_by_s) continue;
     if (known == roots_.end() || known->second.chain.empty()) {
-      opening.said_before.push_back({"the root " + source.root, 0, "it can't be asked now"});
+      opening.earlier_failures.push_back({"the root " + source.root, 0, "it can't be asked now"});
       continue;
     }
     const Root& root = known->second;
     if (root.chain_ends_s < opening.terms.opened + acme::shortest_validity_s) {
-      opening.said_before.push_back(
-          {"the root " + root.name, 0, "its chain ends on " + calendar::utc(root.chain_ends_s)});
+      opening.earlier_failures.push_back(
+          {"the root " + root.name, 0, "its chain ends on " + text::utc(root.chain_ends_s)});
       continue;
     }
     opening.terms.valid_before = std::min(opening.wanted_end_s, root.chain_ends_s);
@@ -204,19 +205,19 @@ void Engine::ask_next_root(std::uint64_t number) {
     for (const Member& member : root.members) {
       constexpr std::uint64_t timeout_ms = stamps_wait_ms + last_stamps_wait_ms;
       opening.stampers.push_back({member});
-      const AskId ask = expect_answer({Subject::opening, number, member.key}, timeout_ms);
-      actions_.emplace_back(AskStamp{ask, root.name, member.key, terms, timeout_ms});
+      const NodeCallId call = expect_answer({Subject::opening, number, member.key}, timeout_ms);
+      actions_.emplace_back(RequestStamp{call, root.name, member.key, terms, timeout_ms});
     }
     return;
   }
   ++order_counts_[{opening.profile->name, "", "unavailable"}];
-  if (opening.said_before.empty()) {
+  if (opening.earlier_failures.empty()) {
     return end_opening(number, unavailable("no root of this profile takes orders any more"));
   }
-  end_opening(number, Refusal(problem_of(opening.said_before, Phase::before_finalize)));
+  end_opening(number, Refusal(problem_of(opening.earlier_failures, Phase::before_finalize)));
 }
 
-void Engine::on_stamp(const Asker& asker, const Stamped& stamped) {
+void Engine::on_stamp(const CallOrigin& asker, const Stamped& stamped) {
   const auto found = openings_.find(asker.number);
   if (found == openings_.end()) return;
   Opening& opening = found->second;
@@ -249,8 +250,9 @@ void Engine::advance_opening(std::uint64_t number) {
                     [](const Stamper& stamper) { return !stamper.stamp && !stamper.said; }));
   // Where it is hopeless, what the rest say may still decide whether another root is asked.
   const std::size_t judgement_count = count_judgements(opening);
-  const bool is_lost = views.size() + awaited < opening.threshold &&
-                       (judgement_count >= opening.threshold || judgement_count + awaited < opening.threshold);
+  const bool is_lost =
+      views.size() + awaited < opening.threshold &&
+      (judgement_count >= opening.threshold || judgement_count + awaited < opening.threshold);
   if (!opening.is_settled && (has_enough || is_lost)) {
     opening.is_settled = true;
     opening.deadline_ms = now_.steady_ms + last_stamps_wait_ms;
@@ -271,20 +273,20 @@ void Engine::leave_root(std::uint64_t number) {
   Opening opening = std::move(openings_.extract(number).mapped());
   timers_.cancel({Subject::opening, number});
   const bool is_refused = count_judgements(opening) >= opening.threshold;
-  if (is_refused) opening.said_before.clear();
+  if (is_refused) opening.earlier_failures.clear();
   const bool names_root = !is_refused && opening.profile->from.size() > 1;
   for (const Stamper& stamper : opening.stampers) {
     if (stamper.stamp) continue;
-    NodeSaid response = stamper.said.value_or(NodeSaid{stamper.member.name, 0, ""});
+    NodeFailure response = stamper.said.value_or(NodeFailure{stamper.member.name, 0, ""});
     if (names_root) response.node += " of " + opening.terms.root;
-    opening.said_before.push_back(std::move(response));
+    opening.earlier_failures.push_back(std::move(response));
   }
   // Under a new number, so that late answers from this root are not taken for the next one's.
   const std::uint64_t next = ++last_number_;
   const Opening& moved = openings_.emplace(next, std::move(opening)).first->second;
-  if (!is_refused) return ask_next_root(next);
+  if (!is_refused) return try_next_root(next);
   ++order_counts_[{moved.profile->name, moved.terms.root, "refused"}];
-  end_opening(next, Refusal(problem_of(moved.said_before, Phase::before_finalize)));
+  end_opening(next, Refusal(problem_of(moved.earlier_failures, Phase::before_finalize)));
 }
 
 OrProblem<http::Answer> Engine::open_order(Opening& opening) {
@@ -314,10 +316,10 @@ OrProblem<http::Answer> Engine::open_order(Opening& opening) {
   row.ends_s = acme::end_of(order.terms);
   if (order.terms.valid_before < opening.wanted_end_s) {
     Json echo = stored_json(row.echo);
-    echo["notAfter"] = calendar::rfc3339(order.terms.valid_before - 1);
+    echo["notAfter"] = text::rfc3339(order.terms.valid_before - 1);
     row.echo = echo.dump();
     log(Log::Level::warning, "a certificate is shortened, since the chain of " + order.terms.root +
-                                 " ends on " + calendar::utc(order.terms.valid_before) + ": " +
+                                 " ends on " + text::utc(order.terms.valid_before) + ": " +
                                  x509::text(order.terms.names));
   }
   store_.put(row);
@@ -337,7 +339,7 @@ void Engine::end_opening(std::uint64_t number, const OrProblem<http::Answer>& an
         "no order for account " + acme::thumb(opening.row.account) + ": " + answer.error().detail +
             " (" + x509::text(opening.terms.names) + ")");
   }
-  respond(opening.call, answer);
+  respond(opening.http_call, answer);
 }
 
 }  // namespace quorate::front_end

@@ -8,13 +8,13 @@
 namespace quorate::front_end {
 namespace {
 
-constexpr std::uint64_t nonce_life_ms = 3'600'000;
+constexpr std::uint64_t nonce_lifetime_ms = 3'600'000;
 constexpr std::size_t nonce_half = 16;  // time and random bytes; then as much of the MAC
 
 }  // namespace
 
 Nonces::Nonces(Entropy& entropy, std::size_t most_spent)
-    : entropy_(entropy), most_spent_(most_spent) {
+    : entropy_(entropy), max_spent_(most_spent) {
   entropy_.fill(key_.writable());
 }
 
@@ -27,7 +27,7 @@ ByteArray<32> Nonces::mac_of(ByteView body) const {
 std::string Nonces::make(std::uint64_t now_ms) {
   ByteArray<8> random{};
   entropy_.fill(random);
-  layout::Writer out;
+  encoding::Writer out;
   const ByteArray<32> mac = mac_of(out.u64(now_ms).raw(random).bytes());
   return to_base64url(out.raw(ByteView(mac).first(nonce_half)).bytes());
 }
@@ -36,12 +36,13 @@ bool Nonces::spend(ByteView nonce, std::uint64_t now_ms) {
   if (nonce.size() != 2 * nonce_half) return false;
   const ByteArray<32> mac = mac_of(nonce.first(nonce_half));
   if (sodium_memcmp(mac.data(), nonce.last(nonce_half).data(), nonce_half) != 0) return false;
-  layout::Reader in(nonce);
+  encoding::Reader in(nonce);
   const std::uint64_t made_ms = in.u64("time").value_or(0);
   const std::uint64_t random = in.u64("random").value_or(0);
-  if (made_ms + nonce_life_ms <= now_ms || !spent_.emplace(made_ms, random).second) return false;
-  while (spent_.begin()->first + nonce_life_ms <= now_ms) spent_.erase(spent_.begin());
-  if (spent_.size() >= most_spent_) {
+  if (made_ms + nonce_lifetime_ms <= now_ms || !spent_.emplace(made_ms, random).second)
+    return false;
+  while (spent_.begin()->first + nonce_lifetime_ms <= now_ms) spent_.erase(spent_.begin());
+  if (spent_.size() >= max_spent_) {
     spent_.clear();
     entropy_.fill(key_.writable());
   }

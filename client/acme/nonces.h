@@ -26,7 +26,7 @@ class Nonces {
   ByteArray<32> mac_of(ByteView body) const;
 
   Entropy& entropy_;
-  std::size_t most_spent_;
+  std::size_t max_spent_;
   SecretBytes<32> key_;
   std::set<std::pair<std::uint64_t, std::uint64_t>> spent_;  // time and random bytes
 };

@@ -9,7 +9,7 @@ namespace quorate::front_end {
 namespace {
 
 Result<ValidationResults> decode_results(ByteView bytes) {
-  layout::Reader in(bytes);
+  encoding::Reader in(bytes);
   ValidationResults results;
   while (in.left() > 0) {
     QUORATE_TRY(const NodeKey node, in.array<32>("node"));
@@ -66,7 +66,7 @@ bool suffice(const std::vector<std::uint8_t>& views, std::size_t threshold) {
 }
 
 Bytes encode_results(const ValidationResults& results) {
-  layout::Writer out;
+  encoding::Writer out;
   for (const auto& [node, result] : results) acme::write(out.raw(node), result);
   return std::move(out).bytes();
 }
@@ -91,14 +91,14 @@ std::string_view StoredOrder::status(std::uint64_t now_s) const {
   if (row.state == State::valid) return "valid";
   if (row.state == State::processing) return "processing";
   if (row.state != State::pending || now_s >= row.ends_s) return "invalid";
-  const bool is_ready =
-      std::all_of(authorizations.begin(), authorizations.end(),
-                  [](const AuthorizationRow& authorization) { return authorization.state == State::valid; });
+  const bool is_ready = std::all_of(
+      authorizations.begin(), authorizations.end(),
+      [](const AuthorizationRow& authorization) { return authorization.state == State::valid; });
   return is_ready ? "ready" : "pending";
 }
 
-std::vector<OrderWitness> StoredOrder::witnesses() const {
-  std::vector<OrderWitness> found;
+std::vector<OrderValidation> StoredOrder::witnesses() const {
+  std::vector<OrderValidation> found;
   for (std::size_t i = 0; i < order.stamps.size(); ++i) {
     found.push_back({{order.stamps[i].node, {}}, row.views[i]});
   }
@@ -106,8 +106,10 @@ std::vector<OrderWitness> StoredOrder::witnesses() const {
     if (authorization.state != State::valid) continue;
     const ValidationResults seen =
         decode_results(authorization.results).value_or(ValidationResults());
-    std::erase_if(found, [&](const OrderWitness& source) { return !seen.contains(source.witness.node); });
-    for (OrderWitness& source : found) source.witness.results.push_back(seen.at(source.witness.node));
+    std::erase_if(
+        found, [&](const OrderValidation& source) { return !seen.contains(source.witness.node); });
+    for (OrderValidation& source : found)
+      source.witness.results.push_back(seen.at(source.witness.node));
   }
   return found;
 }
@@ -138,7 +140,7 @@ http::Answer Documents::order(const StoredOrder& order) const {
   const std::string id = acme::id_text(order.row.id);
   Json body = stored_json(order.row.echo);
   body["status"] = order.status(now_s);
-  body["expires"] = calendar::rfc3339(order.row.ends_s);
+  body["expires"] = text::rfc3339(order.row.ends_s);
   body["profile"] = order.row.profile;
   body["identifiers"] = stored_json(order.row.identifiers);
   body["finalize"] = url + "/finalize/" + id;
@@ -169,7 +171,7 @@ Json Documents::challenge_object(const StoredOrder& order, std::size_t index,
   }
   // Also where it has no use: Ansible and Ruby's client fail on any challenge without one.
   body["token"] = acme::token(order.row.id, index);
-  if (status == "valid") body["validated"] = calendar::rfc3339(row.validated_s);
+  if (status == "valid") body["validated"] = text::rfc3339(row.validated_s);
   if (status == "invalid" && !row.problem.empty()) body["error"] = stored_json(row.problem);
   return body;
 }
@@ -185,7 +187,7 @@ http::Answer Documents::authorization(const StoredOrder& order, std::size_t inde
   const AuthorizationRow& row = order.authorizations[index];
   const x509::Name& name = order.order.terms.names[index];
   Json body = {{"status", authorization_status(row.state, now_s >= order.row.ends_s)},
-               {"expires", calendar::rfc3339(order.row.ends_s)},
+               {"expires", text::rfc3339(order.row.ends_s)},
                {"identifier", identifier_of(name)},
                {"challenges", Json::array()}};
   body["identifier"]["value"] =

@@ -18,8 +18,8 @@ using ValidationResults = std::map<NodeKey, acme::ValidationResult>;
 // As AuthorizationRow has them.
 Bytes encode_results(const ValidationResults& results);
 
-struct OrderWitness {
-  acme::Witness witness;  // with its validation results of the names that are valid so far
+struct OrderValidation {
+  acme::NodeValidation witness;  // with its validation results of the names that are valid so far
   std::uint8_t views;
 };
 
@@ -31,7 +31,7 @@ struct StoredOrder {
   // `pending`, `ready`, `processing`, `valid`, `invalid`
   std::string_view status(std::uint64_t now_s) const;
   // The nodes that stamped it, and saw each name that is valid.
-  std::vector<OrderWitness> witnesses() const;
+  std::vector<OrderValidation> witnesses() const;
   bool offers(std::size_t index, acme::Method method) const;
 };
 

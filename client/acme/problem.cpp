@@ -9,8 +9,8 @@
 namespace quorate::front_end {
 namespace {
 
-constexpr std::size_t longest_detail = 2'000;
-constexpr std::size_t longest_node_reason = 500;
+constexpr std::size_t max_detail_length = 2'000;
+constexpr std::size_t max_node_reason_length = 500;
 constexpr std::uint64_t longest_node_wait_s = std::uint64_t{7} * 86'400;
 
 struct ProblemType {
@@ -44,19 +44,19 @@ std::string_view type_for(std::uint32_t response_code, Phase phase) {
   if (is(Code::dns_failed)) return "dns";
   if (is(Code::address_not_allowed, Code::connection_failed)) return "connection";
   if (is(Code::rate_limited)) return "rateLimited";
-  return is_judgement(response_code) ? "unauthorized" : "serverInternal";
+  return is_validation_refusal(response_code) ? "unauthorized" : "serverInternal";
 }
 
-std::string words_of(const NodeSaid& response) {
-  if (!response.reason.empty()) return response.reason.substr(0, longest_node_reason);
+std::string words_of(const NodeFailure& response) {
+  if (!response.reason.empty()) return response.reason.substr(0, max_node_reason_length);
   if (response.code == 0) return "no answer";
   const std::optional<Code> code = code_of_number(response.code);
   return code ? std::string(name(*code)) : "refused with code " + std::to_string(response.code);
 }
 
-std::vector<std::string> format_groups(const std::vector<NodeSaid>& nodes) {
+std::vector<std::string> format_groups(const std::vector<NodeFailure>& nodes) {
   std::vector<std::pair<std::string, std::string>> groups;  // what, and who
-  for (const NodeSaid& response : nodes) {
+  for (const NodeFailure& response : nodes) {
     const std::string message = words_of(response);
     const auto same = std::find_if(groups.begin(), groups.end(),
                                    [&](const auto& group) { return group.first == message; });
@@ -98,8 +98,8 @@ Refusal unavailable(std::string detail) {
 }
 
 std::string shown_detail(std::string_view detail) {
-  std::string text = printable(detail.substr(0, longest_detail + 1));
-  if (text.size() > longest_detail) text = text.substr(0, longest_detail) + "...";
+  std::string text = printable(detail.substr(0, max_detail_length + 1));
+  if (text.size() > max_detail_length) text = text.substr(0, max_detail_length) + "...";
   return text;
 }
 
@@ -111,21 +111,22 @@ Json document(const Problem& problem) {
   return out;
 }
 
-Problem problem_of(const std::vector<NodeSaid>& nodes, Phase phase,
+Problem problem_of(const std::vector<NodeFailure>& nodes, Phase phase,
                    const std::vector<std::string>& others, std::string_view others_message) {
   std::vector<std::string> parts = format_groups(nodes);
-  if (!others.empty()) parts.insert(parts.begin(), joined(others) + ": " + std::string(others_message));
+  if (!others.empty())
+    parts.insert(parts.begin(), joined(others) + ": " + std::string(others_message));
   if (nodes.empty()) parts.emplace_back("too few nodes took part");
   // The front end has made the same checks of the form.
   const Code of_form = phase == Phase::finalize ? Code::order_invalid : Code::malformed;
-  if (std::ranges::count(nodes, number(of_form), &NodeSaid::code) > 0)
+  if (std::ranges::count(nodes, number(of_form), &NodeFailure::code) > 0)
     parts.emplace_back("a node that is older than the front end may have to be upgraded");
   std::string detail = joined(parts, "; ");
 
   ProblemType chosen = problem_types.back();
   std::ptrdiff_t max_count = 0;
   for (const ProblemType& problem_type : problem_types) {
-    const auto count = std::count_if(nodes.begin(), nodes.end(), [&](const NodeSaid& response) {
+    const auto count = std::count_if(nodes.begin(), nodes.end(), [&](const NodeFailure& response) {
       return type_for(response.code, phase) == problem_type.type;
     });
     if (count > max_count) chosen = problem_type;
@@ -134,7 +135,7 @@ Problem problem_of(const std::vector<NodeSaid>& nodes, Phase phase,
   if (chosen.status == 503) return unavailable(std::move(detail)).value();
   if (chosen.status != 429) return {std::string(chosen.type), chosen.status, std::move(detail)};
   std::uint64_t wait_s = 0;
-  for (const NodeSaid& response : nodes) {
+  for (const NodeFailure& response : nodes) {
     if (response.code == number(Code::rate_limited))
       wait_s = std::max<std::uint64_t>(wait_s, response.wait_s);
   }

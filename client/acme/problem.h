@@ -37,10 +37,11 @@ std::string shown_detail(std::string_view detail);
 enum class Phase { before_finalize, finalize };
 // What most of them said decides the type. The detail names those that did `others_message`, and then each of
 // the others with its reason, those that say the same together.
-Problem problem_of(const std::vector<NodeSaid>& nodes, Phase phase,
-                   const std::vector<std::string>& others = {}, std::string_view others_message = {});
+Problem problem_of(const std::vector<NodeFailure>& nodes, Phase phase,
+                   const std::vector<std::string>& others = {},
+                   std::string_view others_message = {});
 
 // By evidence or policy: the node has judged the request, and would say the same again.
-constexpr bool is_judgement(std::uint32_t code) { return code >= 200 && code < 400; }
+constexpr bool is_validation_refusal(std::uint32_t code) { return code >= 200 && code < 400; }
 
 }  // namespace quorate::front_end

@@ -10,7 +10,7 @@
 namespace quorate::front_end {
 namespace {
 
-constexpr std::uint64_t longest_period_s = std::uint64_t{3'653} * 86'400;
+constexpr std::uint64_t max_period_s = std::uint64_t{3'653} * 86'400;
 
 std::optional<std::string> network_of(std::string_view written) {
   const std::string text(written.substr(0, written.find('%')));
@@ -23,7 +23,8 @@ std::optional<std::string> network_of(std::string_view written) {
   if (::inet_pton(AF_INET6, text.c_str(), bytes.data()) != 1) return std::nullopt;
   // A socket that listens on [::] shows IPv4 callers so, and they would all share one /64.
   constexpr ByteArray<12> mapped = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff};
-  if (std::equal(mapped.begin(), mapped.end(), bytes.begin())) return format_address(AF_INET, mapped.size());
+  if (std::equal(mapped.begin(), mapped.end(), bytes.begin()))
+    return format_address(AF_INET, mapped.size());
   std::fill(bytes.begin() + 8, bytes.end(), std::uint8_t{0});
   return format_address(AF_INET6, 0) + "/64";
 }
@@ -46,13 +47,13 @@ std::string subscriber_of(const http::Request& request, Proxy proxy) {
 }
 
 Allowance::Allowance(settings::Rate rate, std::size_t max_entries)
-    : period_us_(std::min(rate.seconds, longest_period_s) * 1'000'000),
+    : period_us_(std::min(rate.seconds, max_period_s) * 1'000'000),
       step_us_(rate.count == 0 ? 2 * period_us_ : period_us_ / rate.count),
-      most_(max_entries) {}
+      max_(max_entries) {}
 
 std::uint64_t Allowance::take(const std::string& subscriber, std::uint64_t now_ms,
                               std::uint64_t weight) {
-  const bool has_place = full_at_us_.size() < most_ || full_at_us_.contains(subscriber);
+  const bool has_place = full_at_us_.size() < max_ || full_at_us_.contains(subscriber);
   std::uint64_t& full_at_us = full_at_us_[has_place ? subscriber : std::string()];
   const std::uint64_t now_us = now_ms * 1000;
   const std::uint64_t cost_us = std::max(step_us_, std::min(weight * step_us_, period_us_));

@@ -32,7 +32,7 @@ class Allowance {
  private:
   std::uint64_t period_us_;
   std::uint64_t step_us_;
-  std::size_t most_;
+  std::size_t max_;
   std::map<std::string, std::uint64_t> full_at_us_;
 };
 

@@ -13,22 +13,24 @@ namespace quorate::front_end {
 namespace {
 
 // In one answer to the timer that renews lists.
-constexpr std::size_t most_handed_out = 200;
+constexpr std::size_t max_handed_out = 200;
 constexpr std::size_t most_handed_out_bytes = std::size_t{1} << 20;
 // An answer beyond this counts against its address.
 constexpr std::size_t large_answer_bytes = std::size_t{16} * 1024;
 // The timer takes the first, so only those are looked for on a new list.
-constexpr std::size_t most_compared_with_list = 1'000;
+constexpr std::size_t max_compared_with_list = 1'000;
 // Of a JWS, beside its certificate. The largest key, with its signature, takes 4 KiB.
 constexpr std::size_t around_certificate_bytes = std::size_t{6} * 1024;
 
 constexpr std::uint64_t hour_s = 3'600;
 constexpr std::uint64_t week_s = std::uint64_t{7} * 86'400;
-constexpr std::size_t longest_certificate_id = 128;
+constexpr std::size_t max_certificate_id_length = 128;
 
 Refusal refusal_to_revoke(const Error& error) {
-  if (error.code == Code::field_not_allowed) return refuse("badRevocationReason", 400, error.message);
-  if (error.code == Code::malformed || error.code == Code::too_large) return malformed(error.message);
+  if (error.code == Code::field_not_allowed)
+    return refuse("badRevocationReason", 400, error.message);
+  if (error.code == Code::malformed || error.code == Code::too_large)
+    return malformed(error.message);
   return unauthorized(error.message);
 }
 
@@ -80,7 +82,7 @@ Reply Engine::revoke(const Post& post) {
     const std::optional<acme::KeyChange> change = store_.change_to(key);
     if (checked || !change || request.changes.size() == acme::key_changes_limit) break;
     request.changes.push_back(*change);
-    key = layout::sha256({bytes_of(change->jwk)});
+    key = encoding::sha256({bytes_of(change->jwk)});
   }
   if (!checked) return refusal_to_revoke(checked.error());
   if (!request.profile.empty()) {
@@ -94,7 +96,7 @@ Reply Engine::revoke(const Post& post) {
   RevocationRow row{root.id, certificate.serial, acme::encode(request), now_.unix_s,
                     certificate.validity.valid_before};
   if (revocation->reason == acme::key_compromise && certificate.key) {
-    row.lost_key = layout::sha256({certificate.key->blob()});
+    row.lost_key = encoding::sha256({certificate.key->blob()});
   }
   row.subscriber = post.subscriber;
   store_.add(row);
@@ -134,7 +136,7 @@ const std::string& Engine::requests_to_hand_out(const Id& root) {
   if (!body.empty()) return body;
   Json requests = Json::array();
   std::size_t size = 2;
-  for (const RevocationRow& row : store_.waiting_revocations(root, most_handed_out)) {
+  for (const RevocationRow& row : store_.waiting_revocations(root, max_handed_out)) {
     if (now_.unix_s >= row.valid_before_s) continue;
     std::string request = to_base64url(row.request);
     size += request.size() + 3;
@@ -157,15 +159,15 @@ bool Engine::is_listed(const Root& root, ByteView serial, std::uint64_t until_s)
 
 // An entry that ends before its certificate does not count.
 void Engine::drop_what_is_listed(const Root& root) {
-  for (const RevocationRow& row : store_.waiting_revocations(root.id, most_compared_with_list)) {
+  for (const RevocationRow& row : store_.waiting_revocations(root.id, max_compared_with_list)) {
     if (!is_listed(root, row.serial, row.valid_before_s)) continue;
     store_.stop_waiting(root.id, row.serial);
     handed_out_.erase(root.id);
   }
   std::uint64_t& after = compared_late_[root.id];
   const std::vector<LateCertificate> late =
-      store_.late_certificates(root.id, after, most_compared_with_list);
-  after = late.size() < most_compared_with_list ? 0 : late.back().number;
+      store_.late_certificates(root.id, after, max_compared_with_list);
+  after = late.size() < max_compared_with_list ? 0 : late.back().number;
   for (const LateCertificate& late_certificate : late) {
     if (is_listed(root, late_certificate.serial, late_certificate.valid_before_s))
       store_.expect_no_renewal(root.id, late_certificate.serial);
@@ -174,7 +176,7 @@ void Engine::drop_what_is_listed(const Root& root) {
 
 // RFC 9773 section 4.1: the issuer's key id and the serial, each in base64url.
 std::optional<CertificateRow> Engine::certificate_named(std::string_view certificate_id) {
-  if (certificate_id.size() > longest_certificate_id) return std::nullopt;
+  if (certificate_id.size() > max_certificate_id_length) return std::nullopt;
   const std::vector<std::string_view> parts = split(certificate_id, '.');
   if (parts.size() != 2) return std::nullopt;
   const Result<Bytes> key_id = part_of_certificate_id(parts[0]);
@@ -221,8 +223,7 @@ Reply Engine::renewal_information(std::string_view certificate_id) {
     start_s = end_s - std::min(end_s, hour_s);
   }
   Json body;
-  body["suggestedWindow"] = {{"start", calendar::rfc3339(start_s)},
-                             {"end", calendar::rfc3339(end_s)}};
+  body["suggestedWindow"] = {{"start", text::rfc3339(start_s)}, {"end", text::rfc3339(end_s)}};
   http::Answer answer = json_answer(200, body);
   answer.headers.emplace_back("Retry-After", std::to_string(std::min(lifetime_s / 24, 6 * hour_s)));
   return answer;

@@ -41,7 +41,8 @@ Refusal wrong_method(const char* allowed) {
 
 OrProblem<Done> check_algorithm(const jose::Jws& jws) {
   std::vector<std::string> known;
-  for (const jose::Algorithm algorithm : acme::account_algorithms) known.emplace_back(jose::name(algorithm));
+  for (const jose::Algorithm algorithm : acme::account_algorithms)
+    known.emplace_back(jose::name(algorithm));
   if (std::find(known.begin(), known.end(), jws.algorithm) != known.end()) return Done{};
   Refusal refusal =
       refuse("badSignatureAlgorithm", 400, "`alg` must be " + enumerated(known, " or "));
@@ -95,7 +96,7 @@ OrProblem<acme::AccountKey> embedded_key(const jose::Jws& jws) {
   return signer_of(jws, *jws.jwk);
 }
 
-Reply Engine::serve(CallId call, const http::Request& request) {
+Reply Engine::serve(HttpCallId http_call, const http::Request& request) {
   std::string_view whole = request.path;
   if (whole.starts_with('/')) whole.remove_prefix(1);
   const PathParts path = split(whole, '/');
@@ -109,7 +110,7 @@ Reply Engine::serve(CallId call, const http::Request& request) {
     return serve_open(path, subscriber_in(request));
   }
   if (request.method != "POST") return wrong_method(is_open ? "GET, HEAD, POST" : "POST");
-  QUORATE_TRY(const Post post, authenticate(call, request));
+  QUORATE_TRY(const Post post, authenticate(http_call, request));
   return serve_post(post, path, *profile);
 }
 
@@ -147,7 +148,7 @@ Reply Engine::serve_post(const Post& post, const PathParts& path, const Profile&
   return documents().order(order);
 }
 
-OrProblem<Post> Engine::authenticate(CallId call, const http::Request& request) {
+OrProblem<Post> Engine::authenticate(HttpCallId http_call, const http::Request& request) {
   QUORATE_TRY(jose::Jws jws, jws_in(request));
   const std::string path = request.path + (request.query.empty() ? "" : "?" + request.query);
   const std::string url = config_.url + path;
@@ -169,7 +170,7 @@ OrProblem<Post> Engine::authenticate(CallId call, const http::Request& request) 
     if (!object) return malformed(object.error().message);
     payload = *std::move(object);
   }
-  return Post{call,           subscriber_in(request), std::move(jws),
+  return Post{http_call,      subscriber_in(request), std::move(jws),
               std::move(key), std::move(account),     std::move(payload)};
 }
 
@@ -225,7 +226,7 @@ http::Answer Engine::directory(const std::string& prefix) const {
     meta["profiles"][profile.name] =
         std::string(profile.is_for_clients_too ? "for servers and clients, " : "for servers, ") +
         (lifetime_s % 86'400 == 0 ? std::to_string(lifetime_s / 86'400) + "d"
-                              : std::to_string(lifetime_s / 60) + "m");
+                                  : std::to_string(lifetime_s / 60) + "m");
   }
   const std::string& url = config_.url;
   return json_answer(200, {{"newNonce", url + "/nonce"},

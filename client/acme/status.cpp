@@ -31,10 +31,11 @@ void show_readiness(const std::vector<RootFigures>& roots, Extras& extras) {
         static_cast<std::size_t>(std::ranges::count_if(root.members, &Member::answers));
     std::string message = "root " + root.name + " takes no orders";
     if (root.leave_by_s) {
-      message += ": it has `leave_by`, and no root is left for the profile " + joined(root.stranded);
+      message +=
+          ": it has `leave_by`, and no root is left for the profile " + joined(root.stranded);
     } else if (answering < root.needed) {
       message += ": " + std::to_string(root.needed) + " members are needed, and " +
-               std::to_string(answering) + " can take part";
+                 std::to_string(answering) + " can take part";
     }
     extras.problems.push_back({Weight::broken, std::move(message)});
   }
@@ -62,7 +63,8 @@ void show_orders(const Snapshot& snapshot, Extras& extras) {
   std::map<std::string, std::uint64_t> by_outcome;
   for (const OrderCount& count : snapshot.orders) {
     orders.push_back(
-        {{{"profile", count.profile}, {"root", count.root}, {"outcome", count.outcome}}, count.count});
+        {{{"profile", count.profile}, {"root", count.root}, {"outcome", count.outcome}},
+         count.count});
     if (count.count > 0) by_outcome[count.outcome] += count.count;
   }
   std::vector<std::string> counts;
@@ -80,8 +82,8 @@ void show_views(const std::vector<DifferingViews>& views, Extras& extras) {
     differing.push_back({{{"node", entry.node}, {"method", entry.method}}, entry.count});
     if (!entry.is_recent) continue;
     extras.problems.push_back({Weight::worn, entry.node + " did not see " +
-                                                 std::to_string(entry.count) + " of the proofs by " +
-                                                 entry.method +
+                                                 std::to_string(entry.count) +
+                                                 " of the proofs by " + entry.method +
                                                  " that others saw: a hijack, DNS that differs, or "
                                                  "a server that answers nodes differently"});
   }

@@ -13,15 +13,15 @@ inline constexpr std::size_t rows_per_sweep = 64;
 // After its end.
 inline constexpr std::uint64_t certificate_kept_s = std::uint64_t{8} * 86'400;
 
-inline Id id_at(const store::Query& row, int column) {
+inline Id id_at(const sql::Query& row, int column) {
   const Bytes bytes = row.blob(column);
   Id id{};
   std::copy_n(bytes.begin(), std::min(bytes.size(), id.size()), id.begin());
   return id;
 }
 
-inline Id only_id(const store::Query& row) { return id_at(row, 0); }
-inline std::uint64_t only_number(const store::Query& row) { return row.number(0); }
+inline Id only_id(const sql::Query& row) { return id_at(row, 0); }
+inline std::uint64_t only_number(const sql::Query& row) { return row.number(0); }
 
 template <typename Row>
 std::optional<Row> first_of(std::vector<Row> rows) {
@@ -33,7 +33,7 @@ template <typename Each, typename... Values>
 void Store::select(const char* sql, const Each& on_row, const Values&... values) {
   if (failure_) return;
   holds([&]() -> Status {
-    QUORATE_TRY(store::Query query, database_->select(sql, values...));
+    QUORATE_TRY(sql::Query query, database_->select(sql, values...));
     for (;;) {
       QUORATE_TRY(const bool has_row, query.step());
       if (!has_row) return Done{};
@@ -43,17 +43,17 @@ void Store::select(const char* sql, const Each& on_row, const Values&... values)
 }
 
 template <typename Row, typename... Values>
-std::vector<Row> Store::rows(Row (*read)(const store::Query&), const char* sql,
+std::vector<Row> Store::rows(Row (*read)(const sql::Query&), const char* sql,
                              const Values&... values) {
   std::vector<Row> found;
-  select(sql, [&](const store::Query& row) { found.push_back(read(row)); }, values...);
+  select(sql, [&](const sql::Query& row) { found.push_back(read(row)); }, values...);
   return found;
 }
 
 template <typename... Values>
 void Store::write(const char* sql, const Values&... values) {
   if (failure_ || (!database_->is_in_transaction() && !holds(database_->begin()))) return;
-  select(sql, [](const store::Query&) {}, values...);
+  select(sql, [](const sql::Query&) {}, values...);
 }
 
 namespace {
@@ -122,15 +122,15 @@ constexpr const char* later_tables[] = {
     " jws TEXT NOT NULL)",
 };
 
-Account account_row(const store::Query& row) {
+Account account_row(const sql::Query& row) {
   return {id_at(row, 0), row.text(1), row.text(2), row.integer(3) != 0, row.text(4)};
 }
 
-acme::KeyChange key_change_row(const store::Query& row) { return {row.text(0), row.text(1)}; }
+acme::KeyChange key_change_row(const sql::Query& row) { return {row.text(0), row.text(1)}; }
 
-constexpr std::uint64_t order_kept_s = 86'400;  // after its end
+constexpr std::uint64_t order_retention_s = 86'400;  // after its end
 
-OrderRow order_row(const store::Query& row) {
+OrderRow order_row(const sql::Query& row) {
   return {.id = id_at(row, 1),
           .account = id_at(row, 2),
           .order = row.blob(5),
@@ -148,7 +148,7 @@ OrderRow order_row(const store::Query& row) {
           .serial = row.blob(15)};
 }
 
-AuthorizationRow authorization_row(const store::Query& row) {
+AuthorizationRow authorization_row(const sql::Query& row) {
   return {.order = id_at(row, 0),
           .place = row.number<std::uint8_t>(2),
           .method = row.number<std::uint8_t>(3),
@@ -158,7 +158,7 @@ AuthorizationRow authorization_row(const store::Query& row) {
           .results = row.blob(7)};
 }
 
-CertificateRow certificate_row(const store::Query& row) {
+CertificateRow certificate_row(const sql::Query& row) {
   return {.root = id_at(row, 2),
           .serial = row.blob(1),
           .order = id_at(row, 3),
@@ -172,26 +172,25 @@ CertificateRow certificate_row(const store::Query& row) {
           .issuers = row.text(14)};
 }
 
-RevocationRow revocation_row(const store::Query& row) {
+RevocationRow revocation_row(const sql::Query& row) {
   return {.root = id_at(row, 1),
           .serial = row.blob(2),
           .request = row.blob(8),
-          .asked_s = row.number(3),
+          .requested_s = row.number(3),
           .valid_before_s = row.number(4),
           .lost_key = row.is_null(7) ? std::nullopt : std::optional(id_at(row, 7)),
           .subscriber = row.text(9)};
 }
 
-LateCertificate late_certificate(const store::Query& row) {
+LateCertificate late_certificate(const sql::Query& row) {
   return {row.number(0), row.blob(1), row.number(2)};
 }
 
 }  // namespace
 
-Result<std::unique_ptr<Store>> Store::open(const std::filesystem::path& folder,
-                                           store::Files& files) {
+Result<std::unique_ptr<Store>> Store::open(const std::filesystem::path& folder, sql::Files& files) {
   const std::filesystem::path file = folder / database_file;
-  QUORATE_TRY(std::unique_ptr<store::Database> database, store::Sqlite::open(file, files));
+  QUORATE_TRY(std::unique_ptr<sql::Database> database, sql::Sqlite::open(file, files));
   std::unique_ptr<Store> opened(new Store(folder, std::move(database)));
   const std::uint64_t version =
       first_of(opened->rows(only_number, "PRAGMA user_version")).value_or(0);
@@ -361,7 +360,7 @@ std::vector<AuthorizationRow> Store::processing_authorizations() {
 bool Store::sweep_orders(std::uint64_t now_s) {
   const std::vector<std::uint64_t> over =
       rows(only_number, "SELECT number FROM orders WHERE ends <= ?1 ORDER BY ends LIMIT ?2",
-           now_s - std::min(now_s, order_kept_s), rows_per_sweep);
+           now_s - std::min(now_s, order_retention_s), rows_per_sweep);
   for (const std::uint64_t number : over) {
     write("DELETE FROM authorizations WHERE order_number = ?1", number);
     write("DELETE FROM orders WHERE number = ?1", number);
@@ -388,7 +387,7 @@ void Store::add(const CertificateRow& certificate) {
            .empty()) {
     return;
   }
-  const Id issuers = layout::sha256({bytes_of(certificate.issuers)});
+  const Id issuers = encoding::sha256({bytes_of(certificate.issuers)});
   write("INSERT OR IGNORE INTO issuers VALUES (?1, ?2)", issuers, certificate.issuers);
   write("UPDATE certificates SET stage = 2, due = valid_before + ?2 WHERE names = ?1 AND stage < 2",
         certificate.names, certificate_kept_s);
@@ -403,7 +402,7 @@ void Store::add(const CertificateRow& certificate) {
 std::map<std::string, std::uint64_t> Store::unrenewed() {
   std::map<std::string, std::uint64_t> counts;
   select("SELECT * FROM unrenewed",
-         [&](const store::Query& row) { counts[row.text(0)] = row.number(1); });
+         [&](const sql::Query& row) { counts[row.text(0)] = row.number(1); });
   return counts;
 }
 
@@ -458,7 +457,7 @@ void Store::add(const RevocationRow& revocation) {
                                     " WHERE root = ?1 AND waits = 1 ORDER BY turn LIMIT 1",
                                     revocation.root));
   write("INSERT OR IGNORE INTO revocations VALUES (NULL, ?1, ?2, ?3, ?4, 1, ?4, ?5, ?6, ?7, ?8)",
-        revocation.root, revocation.serial, revocation.asked_s, revocation.valid_before_s,
+        revocation.root, revocation.serial, revocation.requested_s, revocation.valid_before_s,
         revocation.lost_key, revocation.request, revocation.subscriber,
         after_own.value_or(served.value_or(0)));
   expect_no_renewal(revocation.root, revocation.serial);

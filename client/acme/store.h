@@ -98,7 +98,7 @@ struct RevocationRow {
   Id root{};
   Bytes serial;
   Bytes request;
-  std::uint64_t asked_s = 0;
+  std::uint64_t requested_s = 0;
   std::uint64_t valid_before_s = 0;
   std::optional<Id> lost_key = {};  // a hash of the certificate's key, where that was the reason
   std::string subscriber = {};      // the address that asked
@@ -111,11 +111,11 @@ class Store {
   // Creates FOLDER/acme.db where there is none. `io`, also where another process has it open;
   // `configuration` where a later release wrote it. `files` outlives the store.
   static Result<std::unique_ptr<Store>> open(const std::filesystem::path& folder,
-                                             store::Files& files = store::real_files());
+                                             sql::Files& files = sql::real_files());
 
   // `io`: nothing that was written since the last call stands.
   Status commit();
-  store::Database& database() { return *database_; }
+  sql::Database& database() { return *database_; }
   // Of the file, without the pages that are free again.
   std::uint64_t used_bytes();
 
@@ -178,14 +178,14 @@ class Store {
   bool sweep(std::uint64_t now_s);
 
  private:
-  Store(std::filesystem::path folder, std::unique_ptr<store::Database> database)
+  Store(std::filesystem::path folder, std::unique_ptr<sql::Database> database)
       : folder_(std::move(folder)), database_(std::move(database)) {}
 
   // These three are in store.cpp.
   template <typename Each, typename... Values>
   void select(const char* sql, const Each& on_row, const Values&... values);
   template <typename Row, typename... Values>
-  std::vector<Row> rows(Row (*read)(const store::Query&), const char* sql, const Values&... values);
+  std::vector<Row> rows(Row (*read)(const sql::Query&), const char* sql, const Values&... values);
   template <typename... Values>
   void write(const char* sql, const Values&... values);
 
@@ -196,7 +196,7 @@ class Store {
   bool sweep_revocations(std::uint64_t now_s);
 
   std::filesystem::path folder_;
-  std::unique_ptr<store::Database> database_;
+  std::unique_ptr<sql::Database> database_;
   std::optional<Error> failure_;
   std::vector<std::string> used_up_;  // invitations to erase after the commit
 };

@@ -44,7 +44,7 @@ Actions Agent::received(ConnectionId id, ByteView message, Time now) {
     connection.host_key = bind->host_key;
   }
   Actions out;  // moved in: a list in braces would leave a copy of a private key behind
-  out.emplace_back(PassOn{id, Bytes(message.begin(), message.end())});
+  out.emplace_back(Forward{id, Bytes(message.begin(), message.end())});
   return out;
 }
 
@@ -90,7 +90,7 @@ Actions Agent::list(ConnectionId id, Time now) {
     const bool has_key = can_log_in(connection);
     if (has_key) login_.need(destination, now, out);
     if (has_key && login_.is_worth_waiting(destination, now)) {
-      connection.awaits = Awaits::certificate;
+      connection.awaits = WaitingFor::certificate;
       return out;
     }
     const std::string no_key = "no certificate: your agent is locked, or lacks the key " +
@@ -98,7 +98,7 @@ Actions Agent::list(ConnectionId id, Time now) {
                                ", or hides it because it was added with `ssh-add -h`";
     if (!has_key) out.emplace_back(Log{no_key});
     if (destination == Destination::ours && (!has_key || login_.certificate(now).empty())) {
-      out.emplace_back(Tell{id, has_key ? login_.problem() : no_key});
+      out.emplace_back(NotifyUser{id, has_key ? login_.problem() : no_key});
     }
   }
   out.emplace_back(identities(id, now));
@@ -109,7 +109,7 @@ Reply Agent::identities(ConnectionId id, Time now) {
   Connection& connection = connections_.at(id);
   const Destination destination = hosts_.destination(connection.host_key);
   const bool is_offered = destination != Destination::elsewhere && can_log_in(connection);
-  connection.awaits = Awaits::nothing;
+  connection.awaits = WaitingFor::nothing;
   connection.offered = is_offered ? login_.certificate(now) : Bytes();
   std::vector<Identity> all = connection.behind;
   if (!connection.offered.empty()) {
@@ -129,11 +129,11 @@ Reply Agent::identities(ConnectionId id, Time now) {
 
 void Agent::release_logins(Time now, Actions& out) {
   for (const auto& [id, connection] : connections_) {
-    if (connection.awaits != Awaits::certificate ||
+    if (connection.awaits != WaitingFor::certificate ||
         login_.is_worth_waiting(hosts_.destination(connection.host_key), now)) {
       continue;
     }
-    if (login_.certificate(now).empty()) out.emplace_back(Tell{id, login_.problem()});
+    if (login_.certificate(now).empty()) out.emplace_back(NotifyUser{id, login_.problem()});
     out.emplace_back(identities(id, now));
   }
 }
@@ -145,17 +145,21 @@ Actions Agent::sign(ConnectionId id, const Sign& sign_message, Time now) {
   }
   // With the user's evidence the far host could ask the quorum itself. Another quorum's agent in
   // front of this one has seen to that already.
-  if (!connection.is_key_tool() && connection.program != "quorate" && is_evidence(sign_message.data)) {
+  if (!connection.is_key_tool() && connection.program != "quorate" &&
+      is_evidence(sign_message.data)) {
     return refuse(id, "a forwarded agent signs no requests or approvals for a quorum");
   }
-  const bool is_ours = !sign_message.key.empty() && !is_locked_ &&
-                       (sign_message.key == connection.offered || sign_message.key == login_.certificate(now));
-  if (!is_ours) return {PassOn{id, encode(sign_message)}};
+  const bool is_ours =
+      !sign_message.key.empty() && !is_locked_ &&
+      (sign_message.key == connection.offered || sign_message.key == login_.certificate(now));
+  if (!is_ours) return {Forward{id, encode(sign_message)}};
   const auto* key = std::get_if<ed25519::SigningKey>(&settings_.subject);
   if (key == nullptr) {
-    return {PassOn{id, encode({settings_.subject_key().blob(), sign_message.data, sign_message.flags})}};
+    return {Forward{
+        id, encode({settings_.subject_key().blob(), sign_message.data, sign_message.flags})}};
   }
-  if (!is_login(sign_message.data, sign_message.key)) return refuse(id, "the certificate is for logins only");
+  if (!is_login(sign_message.data, sign_message.key))
+    return refuse(id, "the certificate is for logins only");
   return {Reply{id, signature_answer(ssh::ed25519_signature_blob(key->sign(sign_message.data)))}};
 }
 
@@ -172,14 +176,14 @@ Actions Agent::sign_by_root(ConnectionId id, const Root& root, ByteView data, Ti
   }
   Result<Params> params = read_params(data, root.key);
   if (!params) return refuse(id, params.error().message);
-  connection.awaits = Awaits::request;
+  connection.awaits = WaitingFor::request;
   connection.deadline_ms = now.monotonic_ms + touch_wait_ms;
   return {Start{id, MakeRequest{root.name, *std::move(params)}}};
 }
 
 Actions Agent::refuse(ConnectionId id, const std::string& reason) {
-  connections_.at(id).awaits = Awaits::nothing;
-  return {Log{reason}, Tell{id, reason}, Reply{id, failure()}};
+  connections_.at(id).awaits = WaitingFor::nothing;
+  return {Log{reason}, NotifyUser{id, reason}, Reply{id, failure()}};
 }
 
 Actions Agent::ended(JobId id, const JobEnd& end, Time now) {
@@ -191,12 +195,12 @@ Actions Agent::ended(JobId id, const JobEnd& end, Time now) {
   }
   Connection& connection = connections_.at(id);
   if (end.ending != Ending::done) return refuse(id, end.words);
-  if (connection.awaits == Awaits::request) {
-    connection.awaits = Awaits::signature;
+  if (connection.awaits == WaitingFor::request) {
+    connection.awaits = WaitingFor::signature;
     connection.deadline_ms = now.monotonic_ms + settings_.wait_ms;
     return {Start{id, SendRequest{end.bytes}}};
   }
-  connection.awaits = Awaits::nothing;
+  connection.awaits = WaitingFor::nothing;
   return {Log{end.words}, Reply{id, signature_answer(end.signature)}};
 }
 
@@ -208,7 +212,7 @@ Actions Agent::tick(Time now) {
     if (!connection.has_job() || now.monotonic_ms < connection.deadline_ms) continue;
     out.emplace_back(Cancel{id});
     const Actions refusal =
-        refuse(id, connection.awaits == Awaits::request
+        refuse(id, connection.awaits == WaitingFor::request
                        ? "your key did not sign within a minute"
                        : "the quorum did not sign in time: `quorate status` shows its nodes, "
                          "--wait-ms gives it longer");

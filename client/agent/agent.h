@@ -1,7 +1,7 @@
 // `quorate agent` without its sockets: docs/use/agent.md. Events go in, actions come out.
 //
 // A connection is opened(), then has one message at a time received(), each of which ends in one
-// Reply, unless it is closed() before. A PassOn is answered(), a Start is ended().
+// Reply, unless it is closed() before. A Forward is answered(), a Start is ended().
 
 #pragma once
 
@@ -57,7 +57,7 @@ struct Reply {
   Bytes message;
 };
 // To the agent behind, on a connection that is this client's alone: bindings hold for one.
-struct PassOn {
+struct Forward {
   ConnectionId connection;
   Bytes message;
 };
@@ -72,11 +72,11 @@ struct Log {
   std::string words;
 };
 // The protocol's refusal has no reason: that goes to the client's terminal.
-struct Tell {
+struct NotifyUser {
   ConnectionId connection;
   std::string words;
 };
-using Action = std::variant<Reply, PassOn, Start, Cancel, Log, Tell>;
+using Action = std::variant<Reply, Forward, Start, Cancel, Log, NotifyUser>;
 using Actions = std::vector<Action>;
 
 // Which hosts take the quorum's certificates. ssh tells an agent a host's key and not its name, so
@@ -183,7 +183,7 @@ class Agent {
   std::optional<std::uint64_t> next_tick_ms(Time now) const;
 
  private:
-  enum class Awaits { nothing, certificate, request, signature };
+  enum class WaitingFor { nothing, certificate, request, signature };
   struct Connection {
     std::string program;
     Bytes host_key = {};
@@ -192,11 +192,13 @@ class Agent {
     Message asked = {};
     std::vector<Identity> behind = {};
     Bytes offered = {};  // a certificate, which may have been renewed since
-    Awaits awaits = Awaits::nothing;
+    WaitingFor awaits = WaitingFor::nothing;
     std::uint64_t deadline_ms = 0;  // of its job
 
     bool is_key_tool() const;
-    bool has_job() const { return awaits == Awaits::request || awaits == Awaits::signature; }
+    bool has_job() const {
+      return awaits == WaitingFor::request || awaits == WaitingFor::signature;
+    }
   };
 
   bool can_log_in(const Connection& connection) const;

@@ -11,7 +11,7 @@ Result<SeenChanges> read_seen_changes(const std::filesystem::path& audit_folder)
   if (!home::is_there(audit_folder / "changes")) return seen;
   QUORATE_TRY(const std::string text,
               home::read_file(audit_folder / "changes", std::size_t{256} << 20));
-  layout::Reader in(bytes_of(text));
+  encoding::Reader in(bytes_of(text));
   constexpr const char* label = "the file audit/changes, which you may remove";
   QUORATE_TRY(seen.root_id, in.array<32>(label));
   QUORATE_TRY(seen.fetched_s, in.u64(label));
@@ -25,7 +25,7 @@ Result<SeenChanges> read_seen_changes(const std::filesystem::path& audit_folder)
 }
 
 Status write_seen_changes(const std::filesystem::path& audit_folder, const SeenChanges& seen) {
-  layout::Writer out;
+  encoding::Writer out;
   out.raw(seen.root_id).u64(seen.fetched_s);
   for (const auto& [document, change] : seen.by_document)
     out.raw(document).u64(change.first_seen_s).text(change.names.substr(0, UINT8_MAX));

@@ -13,11 +13,11 @@ namespace {
 // How many of the latest events that two nodes share must agree on how far their clocks are apart.
 constexpr std::size_t shared_events = 8;
 // Of one request in one ledger, so many approvals are looked at. An honest node writes one.
-constexpr std::size_t most_repeats = 1000;
+constexpr std::size_t max_repeats = 1000;
 
 struct Entry {
   Approved approved;
-  const Witness* witness;
+  const LedgerSource* witness;
 };
 
 bool is_for_the_same(const Approved& approved, const Approved& other) {
@@ -29,19 +29,21 @@ std::uint64_t distance(std::uint64_t a, std::uint64_t b) { return a > b ? a - b 
 
 class CrossCheck {
  public:
-  CrossCheck(const std::vector<Witness>& witnesses, const std::vector<ceremony::EpochRecord>& roots,
+  CrossCheck(const std::vector<LedgerSource>& witnesses,
+             const std::vector<ceremony::EpochRecord>& roots,
              const std::set<ed25519::Point>& retired, const IsUsable& is_usable)
-      : witnesses_(witnesses), retired_(retired), is_usable_(is_usable) {
+      : sources_(witnesses), retired_(retired), is_usable_(is_usable) {
     for (const ceremony::EpochRecord& root : roots)
       roots_[root.root_id()].emplace(root.members.epoch, &root);
   }
 
   Result<CrossReport> run(const Decisions& decisions) {
-    const spill::Capacity capacity = decisions.room().quarter();
-    report_.findings = spill::Sorted<Finding>(capacity);
-    report_.unsettled = spill::Sorted<Unsettled>(capacity);
-    report_.refused = spill::Sorted<Disputed>(capacity);
-    QUORATE_CHECK(decisions.all().each([this](const Decisions::One& decision) { take(decision); }));
+    const containers::Capacity capacity = decisions.room().quarter();
+    report_.findings = containers::Sorted<Finding>(capacity);
+    report_.unsettled = containers::Sorted<Unsettled>(capacity);
+    report_.refused = containers::Sorted<Disputed>(capacity);
+    QUORATE_CHECK(decisions.all().each(
+        [this](const Decisions::LedgerDecision& decision) { take(decision); }));
     end_request();
     compare_clocks();
     QUORATE_CHECK(report_.findings.status());
@@ -54,9 +56,9 @@ class CrossCheck {
   using Entries = std::vector<Entry>;
 
   // Those of one request come together, one ledger after the other.
-  void take(const Decisions::One& decision) {
-    const auto witness = std::ranges::find(witnesses_, decision.ledger, &Witness::ledger);
-    if (witness == witnesses_.end()) return;
+  void take(const Decisions::LedgerDecision& decision) {
+    const auto witness = std::ranges::find(sources_, decision.ledger, &LedgerSource::ledger);
+    if (witness == sources_.end()) return;
     if (decision.request_id != request_id_) end_request();
     request_id_ = decision.request_id;
     if (!decision.approved) {
@@ -67,7 +69,7 @@ class CrossCheck {
     const bool differs =
         !entries_.empty() && !is_for_the_same(entries_.front().approved, *decision.approved);
     // No number of repeats hides a second document.
-    if (repeats_ > most_repeats && (has_two_documents_ || !differs)) return;
+    if (repeats_ > max_repeats && (has_two_documents_ || !differs)) return;
     has_two_documents_ |= differs;
     entries_.push_back({*decision.approved, &*witness});
     entries_.back().approved.request_id = decision.request_id;
@@ -133,7 +135,7 @@ class CrossCheck {
     const ceremony::EpochRecord& root = *counts.front().record;
     const std::size_t needed = root.members.threshold;
     std::set<std::string> approved;
-    for (const Witness& witness : witnesses_) {
+    for (const LedgerSource& witness : sources_) {
       if (counts.front().approved.contains(witness.node.identity))
         approved.insert(witness.node.name);
     }
@@ -143,14 +145,14 @@ class CrossCheck {
     std::set<ed25519::Point> refusing = declined_;
     for (const Entry& entry : entries) refusing.erase(entry.witness->node.identity);
     const auto is_ruled_out = [&](const EpochCount& count) {
-      const ceremony::Side& side = count.record->members;
+      const ceremony::MemberSet& side = count.record->members;
       return std::ranges::count_if(side.members, [&](const ceremony::Member& member) {
                return !refusing.contains(member.identity);
              }) < side.threshold;
     };
     std::vector<std::string> refused;
     std::vector<std::string> silent;
-    for (const Witness& witness : witnesses_) {
+    for (const LedgerSource& witness : sources_) {
       const std::string& name = witness.node.name;
       if (root.members.find(witness.node.identity) == nullptr || approved.contains(name)) continue;
       (refusing.contains(witness.node.identity) ? refused : silent).push_back(name);
@@ -178,14 +180,15 @@ class CrossCheck {
           {first.request_id, root.root, {approved.begin(), approved.end()}, refused});
       if (!is_usable) return;
     }
-    std::string description = "the request " + to_hex(first.request_id) + " for the root " + root.root +
-                       " was approved by " + joined_or(approved, "nobody") + ", and " +
-                       std::to_string(needed) + " are needed";
+    std::string description = "the request " + to_hex(first.request_id) + " for the root " +
+                              root.root + " was approved by " + joined_or(approved, "nobody") +
+                              ", and " + std::to_string(needed) + " are needed";
     if (!refused.empty()) description += "; " + joined(refused) + " refused it";
     if (!silent.empty()) description += "; there is no record of it at " + joined(silent);
-    description += may_be_at_retired
-                ? ". The record may be with a retired node whose ledger was not pulled since"
-                : ". A failed request looks like this, but the ledgers can't prove that it failed";
+    description +=
+        may_be_at_retired
+            ? ". The record may be with a retired node whose ledger was not pulled since"
+            : ". A failed request looks like this, but the ledgers can't prove that it failed";
     find(Kind::too_few_ledgers, std::move(description), entries);
   }
 
@@ -199,10 +202,11 @@ class CrossCheck {
   std::vector<ed25519::Point> unread(const EpochCount& counted, std::uint64_t time_ms) const {
     std::vector<ed25519::Point> out;
     for (const ceremony::Member& member : counted.record->members.members) {
-      const auto witness = std::ranges::find_if(
-          witnesses_, [&](const Witness& other) { return other.node.identity == member.identity; });
-      if (witness == witnesses_.end() || (!counted.approved.contains(member.identity) &&
-                                          witness->pulled_at_s * 1000 < time_ms + clock_skew_ms)) {
+      const auto witness = std::ranges::find_if(sources_, [&](const LedgerSource& other) {
+        return other.node.identity == member.identity;
+      });
+      if (witness == sources_.end() || (!counted.approved.contains(member.identity) &&
+                                        witness->pulled_at_s * 1000 < time_ms + clock_skew_ms)) {
         out.push_back(member.identity);
       }
     }
@@ -223,12 +227,12 @@ class CrossCheck {
 
   // What both wrote down within moments of each other, if their clocks agree: requests, and steps
   // of ceremonies.
-  static std::vector<Common> in_common(const Witness& a, const Witness& b) {
+  static std::vector<Common> in_common(const LedgerSource& a, const LedgerSource& b) {
     std::map<Hash, std::uint64_t> requests;
     for (const Approved& approved : a.recent) {
       requests.emplace(approved.request_id, approved.time_ms);
     }
-    std::map<std::pair<Hash, record::CeremonyEvent>, std::uint64_t> steps;
+    std::map<std::pair<Hash, ledger::CeremonyEvent>, std::uint64_t> steps;
     for (const Shared& step : a.shared)
       steps.emplace(std::pair(step.ceremony, step.event), step.time_ms);
     std::vector<Common> common;
@@ -240,15 +244,16 @@ class CrossCheck {
       const auto found = steps.find({step.ceremony, step.event});
       if (found != steps.end()) common.push_back({found->second, step.time_ms});
     }
-    std::ranges::sort(common, std::greater<>(),
-                      [](const Common& times) { return std::max(times.earlier_ms, times.later_ms); });
+    std::ranges::sort(common, std::greater<>(), [](const Common& times) {
+      return std::max(times.earlier_ms, times.later_ms);
+    });
     if (common.size() > shared_events) common.resize(shared_events);
     return common;
   }
 
   // A request may be sent again hours later, to other nodes; so one of them proves nothing. But
   // where all of the latest are apart in the same direction, it is the clocks.
-  void compare(const Witness& a, const Witness& b) {
+  void compare(const LedgerSource& a, const LedgerSource& b) {
     const std::vector<Common> common = in_common(a, b);
     if (common.empty()) return;
     const bool a_is_ahead = common.front().earlier_ms > common.front().later_ms;
@@ -272,8 +277,8 @@ class CrossCheck {
   }
 
   void compare_clocks() {
-    for (std::size_t i = 0; i < witnesses_.size(); ++i) {
-      const Witness& witness = witnesses_[i];
+    for (std::size_t i = 0; i < sources_.size(); ++i) {
+      const LedgerSource& witness = sources_[i];
       // Against our own: nobody can have written records after we read them.
       if (witness.latest_ms > witness.pulled_at_s * 1000 + clock_skew_ms) {
         report(Finding{Kind::clocks_disagree,
@@ -285,11 +290,11 @@ class CrossCheck {
                        {},
                        std::to_string(witness.latest_ms)});
       }
-      for (std::size_t j = i + 1; j < witnesses_.size(); ++j) compare(witness, witnesses_[j]);
+      for (std::size_t j = i + 1; j < sources_.size(); ++j) compare(witness, sources_[j]);
     }
   }
 
-  const std::vector<Witness>& witnesses_;
+  const std::vector<LedgerSource>& sources_;
   const std::set<ed25519::Point>& retired_;
   const IsUsable& is_usable_;
   std::map<ByteArray<32>, Epochs> roots_;
@@ -305,15 +310,16 @@ class CrossCheck {
 
 }  // namespace
 
-TellDecision Decisions::of_ledger(std::uint32_t ledger) {
+DecisionCallback Decisions::of_ledger(std::uint32_t ledger) {
   return [this, ledger](const Hash& request_id, const Approved* approved) {
-    One decision{request_id, ledger, {}};
+    LedgerDecision decision{request_id, ledger, {}};
     if (approved != nullptr) decision.approved = *approved;
     all_.add_by_first(decision, request_id, ledger);
   };
 }
 
-Result<CrossReport> cross_check(const std::vector<Witness>& witnesses, const Decisions& decisions,
+Result<CrossReport> cross_check(const std::vector<LedgerSource>& witnesses,
+                                const Decisions& decisions,
                                 const std::vector<ceremony::EpochRecord>& roots,
                                 const std::set<ed25519::Point>& retired,
                                 const IsUsable& is_usable) {
@@ -328,9 +334,9 @@ std::vector<EpochCount> count_approvals(const Epochs& epochs,
   }
   if (named.empty()) return {};
   std::vector<EpochCount> counts;
-  const ceremony::Side* before = nullptr;
+  const ceremony::MemberSet* before = nullptr;
   for (auto it = epochs.lower_bound(*named.begin()); it != epochs.end(); ++it) {
-    const ceremony::Side& side = it->second->members;
+    const ceremony::MemberSet& side = it->second->members;
     const bool is_refresh =
         before != nullptr && before->threshold == side.threshold && before->members == side.members;
     before = &side;

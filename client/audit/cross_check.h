@@ -27,35 +27,35 @@ namespace quorate::audit {
 // `not_after`, which is only a node's claim.
 class Decisions {
  public:
-  explicit Decisions(const spill::Capacity& capacity) : room_(capacity), all_(capacity) {}
+  explicit Decisions(const containers::Capacity& capacity) : capacity_(capacity), all_(capacity) {}
 
   // For the LedgerCheck of the ledger with this number. This object must stay where it is.
-  TellDecision of_ledger(std::uint32_t ledger);
+  DecisionCallback of_ledger(std::uint32_t ledger);
   // Fails with `io` once there was no room for one.
   Status status() const { return all_.status(); }
 
-  struct One {
+  struct LedgerDecision {
     Hash request_id;
     std::uint32_t ledger;
     std::optional<Approved> approved;  // without its request's id; none for a refusal
   };
-  const spill::Sorted<One>& all() const { return all_; }
-  const spill::Capacity& room() const { return room_; }
+  const containers::Sorted<LedgerDecision>& all() const { return all_; }
+  const containers::Capacity& room() const { return capacity_; }
 
  private:
-  spill::Capacity room_;
-  spill::Sorted<One> all_;
+  containers::Capacity capacity_;
+  containers::Sorted<LedgerDecision> all_;
 };
 inline auto spilled_fields(Approved& approved) {
-  return std::tie(approved.root_id, approved.document, approved.epoch, approved.not_after, approved.time_ms, approved.index,
-                  approved.kind);
+  return std::tie(approved.root_id, approved.document, approved.epoch, approved.not_after,
+                  approved.time_ms, approved.index, approved.kind);
 }
-inline auto spilled_fields(Decisions::One& decision) {
+inline auto spilled_fields(Decisions::LedgerDecision& decision) {
   return std::tie(decision.request_id, decision.ledger, decision.approved);
 }
 
 // One ledger that was pulled.
-struct Witness {
+struct LedgerSource {
   Node node;
   std::uint32_t ledger;       // its number in the Decisions
   std::uint64_t pulled_at_s;  // by the auditor's clock
@@ -94,9 +94,9 @@ inline constexpr std::size_t max_revocable = 1000;
 
 // Where a ledger is missing, a list may have every request.
 struct CrossReport {
-  spill::Sorted<Finding> findings;  // by kind; all three by request
-  spill::Sorted<Unsettled> unsettled;
-  spill::Sorted<Disputed> refused;
+  containers::Sorted<Finding> findings;  // by kind; all three by request
+  containers::Sorted<Unsettled> unsettled;
+  containers::Sorted<Disputed> refused;
   // The subjects of the first `too_few_ledgers` findings whose certificates could be used. Those that
   // a retired node may have approved are left out, since they are probably in honest use.
   std::set<std::string> revocable;
@@ -112,7 +112,8 @@ using IsUsable = std::function<bool(const Approved& approved, const Bytes* state
 // `roots`: those that this auditor trusts, a record for each epoch; of others nobody knows the threshold.
 // `retired`: nodes whose ledgers may never be pulled again, so that no request waits for them.
 // Decisions of a ledger that is no witness are passed over. Fails with `io` if there is no room.
-Result<CrossReport> cross_check(const std::vector<Witness>& witnesses, const Decisions& decisions,
+Result<CrossReport> cross_check(const std::vector<LedgerSource>& witnesses,
+                                const Decisions& decisions,
                                 const std::vector<ceremony::EpochRecord>& roots,
                                 const std::set<ed25519::Point>& retired = {},
                                 const IsUsable& is_usable = {});

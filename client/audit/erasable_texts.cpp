@@ -12,10 +12,10 @@ namespace quorate::audit {
 namespace {
 
 // No erasable text lacks a salt: records have such a text's own hash. A profile is JSON.
-Hash hash_of(const record::Salt& salt, ByteView text) {
-  if (salt != record::Salt{}) return record::salted_hash(salt, text);
+Hash hash_of(const ledger::Salt& salt, ByteView text) {
+  if (salt != ledger::Salt{}) return ledger::salted_hash(salt, text);
   const bool is_json = !text.empty() && text.front() == '{';
-  return is_json ? record::profile_hash(text) : statement::request_id(text);
+  return is_json ? ledger::profile_hash(text) : statement::request_id(text);
 }
 
 std::uint64_t hash_prefix(const Hash& hash) {
@@ -23,13 +23,13 @@ std::uint64_t hash_prefix(const Hash& hash) {
 }
 
 struct TextHead {
-  record::Salt salt;
+  ledger::Salt salt;
   std::size_t size;
 };
 
 Result<TextHead> head_of(ByteView entry) {
-  layout::Reader in(entry);
-  QUORATE_TRY(const record::Salt salt, in.array<sizeof(record::Salt)>("a text's salt"));
+  encoding::Reader in(entry);
+  QUORATE_TRY(const ledger::Salt salt, in.array<sizeof(ledger::Salt)>("a text's salt"));
   QUORATE_TRY(const std::uint32_t size, in.u32("a text's length"));
   return TextHead{salt, size};
 }
@@ -39,14 +39,14 @@ Result<TextHead> head_of(ByteView entry) {
 template <typename Take>
 std::size_t hash_whole_texts(ByteView stretch, const Take& on_text) {
   ByteView rest = stretch;
-  while (const auto entry = record::PackedTexts::take_first(rest))
+  while (const auto entry = ledger::PackedTexts::take_first(rest))
     on_text(hash_of(entry->salt, entry->text), entry->text);
   return stretch.size() - rest.size();
 }
 
 }  // namespace
 
-Result<Texts> Texts::open_in_order(const Replica& replica, std::uint64_t offset) {
+Result<Texts> Texts::open_in_order(const LedgerCopy& replica, std::uint64_t offset) {
   Texts texts;
   texts.size_ = replica.texts_size();
   if (texts.size_ <= offset) return texts;
@@ -56,14 +56,14 @@ Result<Texts> Texts::open_in_order(const Replica& replica, std::uint64_t offset)
   return texts;
 }
 
-Result<Texts> Texts::open(const Replica& replica, const spill::Capacity& capacity) {
+Result<Texts> Texts::open(const LedgerCopy& replica, const containers::Capacity& capacity) {
   QUORATE_TRY(Texts texts, open_in_order(replica, 0));
   if (texts.unindexed_ != nullptr) QUORATE_CHECK(texts.make_index(capacity));
   return texts;
 }
 
-Status Texts::make_index(const spill::Capacity& capacity) const {
-  spill::Sorter rows(capacity);
+Status Texts::make_index(const containers::Capacity& capacity) const {
+  containers::Sorter rows(capacity);
   const auto add_row = [&](const StoredText& text) {
     ByteArray<row_size> row;
     const Hash hash = hash_of(text.salt, text.text);
@@ -73,7 +73,7 @@ Status Texts::make_index(const spill::Capacity& capacity) const {
     rows.add(row);
   };
   QUORATE_CHECK(std::exchange(unindexed_, nullptr)->read_texts(add_row, begin_));
-  index_ = spill::ScratchFile(capacity.quarter().quarter());
+  index_ = containers::ScratchFile(capacity.quarter().quarter());
   std::optional<Key> last;
   return rows.each([&](ByteView row) -> Status {
     Key key;
@@ -84,7 +84,7 @@ Status Texts::make_index(const spill::Capacity& capacity) const {
   });
 }
 
-bool Texts::is_damaged(const Replica& replica) {
+bool Texts::is_damaged(const LedgerCopy& replica) {
   return !replica.read_texts([](const StoredText&) {});
 }
 
@@ -113,7 +113,7 @@ Result<std::optional<std::uint64_t>> Texts::offset_of(const Hash& salted_hash) c
   for (std::size_t at = 0; at < page.size(); at += row_size) {
     if (page[at + sizeof(Key) - 1] != key.back()) continue;  // those of a page begin alike
     if (!std::ranges::equal(page.subspan(at, sizeof(Key)), key)) continue;
-    layout::Reader in(page.subspan(at + sizeof(Key)));
+    encoding::Reader in(page.subspan(at + sizeof(Key)));
     QUORATE_TRY(const std::uint64_t offset, in.u64("an offset"));
     return std::optional(offset);
   }
@@ -144,7 +144,8 @@ std::optional<Texts::Found> Texts::in_window(const Hash& salted_hash) const {
   while (position != end && position->prefix == prefix && position->hash != salted_hash) ++position;
   if (position == end || position->prefix != prefix) return std::nullopt;
   const ByteView text = ByteView(window_.bytes).subspan(position->offset, position->size);
-  return Found{{text.begin(), text.end()}, window_.begin + position->offset - StoredText::head_size};
+  return Found{{text.begin(), text.end()},
+               window_.begin + position->offset - StoredText::head_size};
 }
 
 Result<std::optional<Texts::Found>> Texts::read(const Hash& salted_hash) const {
@@ -179,14 +180,14 @@ const Bytes* Texts::find(const Hash& salted_hash) const {
   return &read_.emplace(salted_hash, **std::move(found)).first->second.text;
 }
 
-std::vector<Texts::Stretch> Texts::stretches_found() const {
-  std::vector<Stretch> all;
+std::vector<Texts::ByteRange> Texts::stretches_found() const {
+  std::vector<ByteRange> all;
   all.reserve(read_.size());
   for (const auto& [salted_hash, found] : read_)
     all.push_back({found.offset, StoredText::head_size + found.text.size()});
-  std::ranges::sort(all, {}, &Stretch::offset);
-  std::vector<Stretch> joined;
-  for (const Stretch& stretch : all) {
+  std::ranges::sort(all, {}, &ByteRange::offset);
+  std::vector<ByteRange> joined;
+  for (const ByteRange& stretch : all) {
     if (joined.empty() || joined.back().offset + joined.back().size != stretch.offset)
       joined.push_back({stretch.offset, 0});
     joined.back().size += stretch.size;

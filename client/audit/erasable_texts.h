@@ -28,11 +28,11 @@ class Texts {
  public:
   // Reads through the replica's file once. Fails with `io` and `malformed`; is_damaged() tells
   // whether that was the file's fault, or there was no room for the index.
-  static Result<Texts> open(const Replica& replica, const spill::Capacity& capacity);
-  static bool is_damaged(const Replica& replica);
+  static Result<Texts> open(const LedgerCopy& replica, const containers::Capacity& capacity);
+  static bool is_damaged(const LedgerCopy& replica);
   // For whoever looks them up in the order of the file, from this offset on. It makes the index only once
   // a text is not among the next ones. The replica must outlive it.
-  static Result<Texts> open_in_order(const Replica& replica, std::uint64_t offset);
+  static Result<Texts> open_in_order(const LedgerCopy& replica, std::uint64_t offset);
 
   // These stay in memory.
   void add(const std::vector<Text>& texts);
@@ -45,11 +45,11 @@ class Texts {
   const Bytes* operator()(const Hash& salted_hash) const { return find(salted_hash); }
 
   // Where the texts lie in the file that were found since release().
-  struct Stretch {
+  struct ByteRange {
     std::uint64_t offset;
     std::uint64_t size;
   };
-  std::vector<Stretch> stretches_found() const;
+  std::vector<ByteRange> stretches_found() const;
 
   // Frees what find() has read. Fails with `io` if it could not read one, and so took it for erased.
   Status release();
@@ -79,18 +79,18 @@ class Texts {
     std::uint64_t offset;  // of its entry
   };
 
-  Status make_index(const spill::Capacity& capacity) const;
+  Status make_index(const containers::Capacity& capacity) const;
   Result<std::optional<std::uint64_t>> offset_of(const Hash& salted_hash) const;
   Status move_window(std::uint64_t offset) const;
   std::optional<Found> in_window(const Hash& salted_hash) const;
   Result<std::optional<Found>> read(const Hash& salted_hash) const;
 
   std::map<Hash, Bytes> added_;
-  std::optional<home::FileReader> file_;        // none without texts
-  std::uint64_t begin_ = 0;                     // in the file
-  std::uint64_t size_ = 0;                      // of the file's texts
-  mutable const Replica* unindexed_ = nullptr;  // until the index is made
-  mutable spill::ScratchFile index_{spill::Capacity{}};
+  std::optional<home::FileReader> file_;           // none without texts
+  std::uint64_t begin_ = 0;                        // in the file
+  std::uint64_t size_ = 0;                         // of the file's texts
+  mutable const LedgerCopy* unindexed_ = nullptr;  // until the index is made
+  mutable containers::ScratchFile index_{containers::Capacity{}};
   mutable std::vector<Key> first_keys_;  // of each page of the index
   mutable Window window_;
   mutable std::map<Hash, Found> read_;

@@ -43,7 +43,7 @@ std::optional<Kind> kind_of_name(std::string_view name) {
 }
 
 ByteArray<32> digest_of(const Finding& finding) {
-  layout::Writer out;
+  encoding::Writer out;
   out.str(name(finding.kind)).blob(bytes_of(finding.subject)).u64(finding.nodes.size());
   for (const std::string& node : finding.nodes) out.blob(bytes_of(node));
   out.u64(finding.records.size());
@@ -53,7 +53,7 @@ ByteArray<32> digest_of(const Finding& finding) {
     out.blob(bytes_of(finding.what));
     for (const Proof& proof : finding.proofs) out.blob(bytes_of(proof.text));
   }
-  return layout::hash("finding", out.bytes());
+  return encoding::hash("finding", out.bytes());
 }
 
 std::string id_of(const Finding& finding) {

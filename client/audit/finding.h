@@ -71,10 +71,13 @@ struct Finding {
 };
 
 // For platform/containers/external_sort.h.
-inline auto spilled_fields(RecordPosition& position) { return std::tie(position.node, position.index); }
+inline auto spilled_fields(RecordPosition& position) {
+  return std::tie(position.node, position.index);
+}
 inline auto spilled_fields(Proof& proof) { return std::tie(proof.name, proof.text); }
 inline auto spilled_fields(Finding& finding) {
-  return std::tie(finding.kind, finding.nodes, finding.what, finding.records, finding.proofs, finding.subject);
+  return std::tie(finding.kind, finding.nodes, finding.what, finding.records, finding.proofs,
+                  finding.subject);
 }
 
 // The same in every run that makes this finding, and different for every other finding.
@@ -88,7 +91,7 @@ std::string id_of(const Finding& finding);
 
 struct Node {
   std::string name;
-  std::string origin;  // record::origin_of(quorum, name)
+  std::string origin;  // ledger::origin_of(quorum, name)
   ed25519::Point identity;
   ed25519::Point cosigner;
 };

@@ -9,7 +9,7 @@
 namespace quorate::audit {
 namespace {
 
-using record::CeremonyEvent;
+using ledger::CeremonyEvent;
 
 std::string seconds(std::uint64_t ms) { return std::to_string(ms / 1000) + " s"; }
 
@@ -32,17 +32,17 @@ std::optional<CeremonyEvent> before(CeremonyEvent event) {
 
 // A node opens a ceremony and says hello when its operator has accepted it, and hears of its end
 // when it is back: either may be days after the others. Only a creation waits for no operator.
-bool is_at_all_at_once(const record::Ceremony& step) {
+bool is_at_all_at_once(const ledger::Ceremony& step) {
   return step.event == CeremonyEvent::deal || step.event == CeremonyEvent::confirm ||
          (step.event == CeremonyEvent::hello && step.epoch == 1);
 }
 
 }  // namespace
 
-LedgerCheck::LedgerCheck(Node node, TellDecision on_decision)
+LedgerCheck::LedgerCheck(Node node, DecisionCallback on_decision)
     : node_(std::move(node)), tell_(std::move(on_decision)) {}
 
-void LedgerCheck::expect(const record::Tree& tree, Finding otherwise) {
+void LedgerCheck::expect(const ledger::Tree& tree, Finding otherwise) {
   if (QUORATE_PLANTED(forgetful_audit)) return;
   expected_.emplace(tree.size, Expected{tree.root, std::move(otherwise)});
 }
@@ -50,12 +50,12 @@ void LedgerCheck::expect(const record::Tree& tree, Finding otherwise) {
 void LedgerCheck::find(Kind kind, std::string description, ByteView leaf) {
   if (++found_[kind] > findings_limit) return;
   const std::uint64_t index = frontier_.size();
-  findings_.push_back(
-      Finding{kind,
-              {node_.name},
-              "record " + std::to_string(index) + " of " + node_.name + " " + std::move(description),
-              {{node_.name, index}},
-              {{"leaf", to_hex(leaf)}}});
+  findings_.push_back(Finding{
+      kind,
+      {node_.name},
+      "record " + std::to_string(index) + " of " + node_.name + " " + std::move(description),
+      {{node_.name, index}},
+      {{"leaf", to_hex(leaf)}}});
 }
 
 void LedgerCheck::take(const DecodedLeaf& next) {
@@ -66,7 +66,7 @@ void LedgerCheck::take(const DecodedLeaf& next) {
   } else if (decoded->record.node != node_.identity.bytes()) {
     find(Kind::record_malformed, "is another node's", leaf);
   } else {
-    look_at(decoded->record, leaf);
+    inspect(decoded->record, leaf);
   }
   frontier_.add(hash);
   const auto [first, last] = expected_.equal_range(frontier_.size());
@@ -77,17 +77,17 @@ void LedgerCheck::take(const DecodedLeaf& next) {
   }
 }
 
-void LedgerCheck::look_at(const record::Record& record, ByteView leaf) {
-  const bool is_start = std::holds_alternative<record::Start>(record.body);
+void LedgerCheck::inspect(const ledger::Record& record, ByteView leaf) {
+  const bool is_start = std::holds_alternative<ledger::Start>(record.body);
   if (!is_start && !is_running_) {
     find(Kind::order_broken, "follows no start of the node", leaf);
     is_running_ = true;
   }
-  look_at_time(record, leaf);
+  inspect_time(record, leaf);
   std::visit([&](const auto& body) { see(record, body, leaf); }, record.body);
 }
 
-void LedgerCheck::look_at_time(const record::Record& record, ByteView leaf) {
+void LedgerCheck::inspect_time(const ledger::Record& record, ByteView leaf) {
   if (record.time_ms < latest_ms_ && latest_ms_ - record.time_ms > clock_skew_ms) {
     find(Kind::time_went_back,
          "was written " + seconds(latest_ms_ - record.time_ms) + " before one that precedes it",
@@ -97,12 +97,12 @@ void LedgerCheck::look_at_time(const record::Record& record, ByteView leaf) {
   latest_ms_ = std::max(latest_ms_, record.time_ms);
 }
 
-void LedgerCheck::see(const record::Record& record, const record::Verdict& verdict, ByteView leaf) {
-  if (verdict.decision == record::Decision::refuse && tell_) tell_(verdict.request_id, nullptr);
+void LedgerCheck::see(const ledger::Record& record, const ledger::Verdict& verdict, ByteView leaf) {
+  if (verdict.decision == ledger::Decision::refuse && tell_) tell_(verdict.request_id, nullptr);
   switch (verdict.decision) {
-    case record::Decision::approve: ++counts_.approved; break;
-    case record::Decision::refuse: ++counts_.refused; return;
-    case record::Decision::pending: ++counts_.pending; return;
+    case ledger::Decision::approve: ++counts_.approved; break;
+    case ledger::Decision::refuse: ++counts_.refused; return;
+    case ledger::Decision::pending: ++counts_.pending; return;
   }
   if (record.time_ms / 1000 >= verdict.not_after) {
     find(Kind::approved_too_late,
@@ -114,7 +114,7 @@ void LedgerCheck::see(const record::Record& record, const record::Verdict& verdi
   if (tell_) tell_(verdict.request_id, &recent_.back());
 }
 
-void LedgerCheck::see(const record::Record& record, const record::Ceremony& ceremony,
+void LedgerCheck::see(const ledger::Record& record, const ledger::Ceremony& ceremony,
                       ByteView leaf) {
   const std::optional<CeremonyEvent> needed = before(ceremony.event);
   if (needed && !ceremony_events_.contains({ceremony.ceremony, *needed})) {
@@ -128,7 +128,7 @@ void LedgerCheck::see(const record::Record& record, const record::Ceremony& cere
   }
 }
 
-void LedgerCheck::see(const record::Record& /*record*/, const record::PolicyChange& change,
+void LedgerCheck::see(const ledger::Record& /*record*/, const ledger::PolicyChange& change,
                       ByteView leaf) {
   if (policies_ && change.before != *policies_) {
     find(Kind::order_broken, "changes policies that were not in force", leaf);
@@ -138,7 +138,7 @@ void LedgerCheck::see(const record::Record& /*record*/, const record::PolicyChan
 
 // What a node found of its ledger when it started is what stands before that record: else it ran
 // on another ledger meanwhile, an older copy for instance.
-void LedgerCheck::see(const record::Record& /*record*/, const record::Start& start, ByteView leaf) {
+void LedgerCheck::see(const ledger::Record& /*record*/, const ledger::Start& start, ByteView leaf) {
   ++counts_.starts;
   if (is_running_) ++counts_.crashes;
   is_running_ = true;
@@ -151,12 +151,12 @@ void LedgerCheck::see(const record::Record& /*record*/, const record::Start& sta
   }
 }
 
-void LedgerCheck::see(const record::Record& /*record*/, const record::Stop& /*stop*/,
+void LedgerCheck::see(const ledger::Record& /*record*/, const ledger::Stop& /*stop*/,
                       ByteView /*leaf*/) {
   is_running_ = false;
 }
 
-void LedgerCheck::see(const record::Record& record, const record::Refusals& refusals,
+void LedgerCheck::see(const ledger::Record& record, const ledger::Refusals& refusals,
                       ByteView leaf) {
   counts_.refused_unrecorded += refusals.count;
   if (refusals.since_ms > record.time_ms + clock_skew_ms) {
@@ -166,8 +166,8 @@ void LedgerCheck::see(const record::Record& record, const record::Refusals& refu
 
 void LedgerCheck::finish(const std::string& note) {
   const std::string begin = "the checkpoint of " + node_.name;
-  const Result<record::Checkpoint> checkpoint =
-      record::open_note(note, node_.origin, node_.identity);
+  const Result<ledger::Checkpoint> checkpoint =
+      ledger::open_note(note, node_.origin, node_.identity);
   const std::vector<Proof> proofs{{"checkpoint", note}};
   if (!checkpoint) {
     findings_.push_back(Finding{Kind::note_invalid,

@@ -44,12 +44,12 @@ struct Approved {
 };
 
 // Is told of each approval, and of each refusal, for which `approved` is null.
-using TellDecision = std::function<void(const Hash& request_id, const Approved* approved)>;
+using DecisionCallback = std::function<void(const Hash& request_id, const Approved* approved)>;
 
 // Something that happens at all members within moments: a step of a ceremony.
 struct Shared {
   Hash ceremony;
-  record::CeremonyEvent event;
+  ledger::CeremonyEvent event;
   std::uint64_t time_ms;
 };
 
@@ -66,20 +66,20 @@ struct Counts {
 // A leaf that is hashed and decoded once, for all who check it. The caller keeps the bytes.
 struct DecodedLeaf {
   explicit DecodedLeaf(ByteView leaf)
-      : bytes(leaf), hash(record::leaf_hash(leaf)), decoded(record::decode_leaf(leaf)) {}
+      : bytes(leaf), hash(ledger::leaf_hash(leaf)), decoded(ledger::decode_leaf(leaf)) {}
 
   ByteView bytes;
   Hash hash;
-  Result<record::Leaf> decoded;
+  Result<ledger::Leaf> decoded;
 };
 
 class LedgerCheck {
  public:
-  explicit LedgerCheck(Node node, TellDecision on_decision = {});
+  explicit LedgerCheck(Node node, DecisionCallback on_decision = {});
 
   // The first `tree.size` leaves must lead to that root: a checkpoint that others have seen. Before
   // the first leaf.
-  void expect(const record::Tree& tree, Finding otherwise);
+  void expect(const ledger::Tree& tree, Finding otherwise);
 
   void take(ByteView leaf) { take(DecodedLeaf(leaf)); }
   void take(const DecodedLeaf& next);
@@ -97,15 +97,15 @@ class LedgerCheck {
   const Frontier& frontier() const { return frontier_; }
 
  private:
-  void look_at(const record::Record& record, ByteView leaf);
-  void look_at_time(const record::Record& record, ByteView leaf);
-  void see(const record::Record& record, const record::Verdict& verdict, ByteView leaf);
-  void see(const record::Record& record, const record::Ceremony& ceremony, ByteView leaf);
-  void see(const record::Record& record, const record::PolicyChange& change, ByteView leaf);
-  void see(const record::Record& record, const record::Start& start, ByteView leaf);
-  void see(const record::Record& record, const record::Stop& stop, ByteView leaf);
-  void see(const record::Record& record, const record::Refusals& refusals, ByteView leaf);
-  void see(const record::Record& /*record*/, const record::People& /*people*/, ByteView /*leaf*/) {}
+  void inspect(const ledger::Record& record, ByteView leaf);
+  void inspect_time(const ledger::Record& record, ByteView leaf);
+  void see(const ledger::Record& record, const ledger::Verdict& verdict, ByteView leaf);
+  void see(const ledger::Record& record, const ledger::Ceremony& ceremony, ByteView leaf);
+  void see(const ledger::Record& record, const ledger::PolicyChange& change, ByteView leaf);
+  void see(const ledger::Record& record, const ledger::Start& start, ByteView leaf);
+  void see(const ledger::Record& record, const ledger::Stop& stop, ByteView leaf);
+  void see(const ledger::Record& record, const ledger::Refusals& refusals, ByteView leaf);
+  void see(const ledger::Record& /*record*/, const ledger::People& /*people*/, ByteView /*leaf*/) {}
   void find(Kind kind, std::string description, ByteView leaf);
 
   struct Expected {
@@ -114,13 +114,13 @@ class LedgerCheck {
   };
 
   Node node_;
-  TellDecision tell_;
+  DecisionCallback tell_;
   Frontier frontier_;  // of the leaves taken, without the one at hand
   std::multimap<std::uint64_t, Expected> expected_;
   std::uint64_t latest_ms_ = 0;
   bool is_running_ = false;  // after a start, before a stop
   std::optional<Hash> policies_;
-  std::set<std::pair<Hash, record::CeremonyEvent>> ceremony_events_;
+  std::set<std::pair<Hash, ledger::CeremonyEvent>> ceremony_events_;
   Counts counts_;
   std::deque<Approved> recent_;
   std::vector<Shared> shared_;

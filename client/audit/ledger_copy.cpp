@@ -19,7 +19,7 @@ using nlohmann::json;
 constexpr std::string_view first_line = "quorate audit 1";
 constexpr std::string_view first_line_of_progress = "quorate audit progress 1";
 constexpr std::size_t mark_limit = std::size_t{32} * 1024;
-constexpr std::size_t stored_leaf_limit = sizeof(record::Salt) + record::record_limit;
+constexpr std::size_t stored_leaf_limit = sizeof(ledger::Salt) + ledger::record_limit;
 constexpr std::size_t contradiction_limit = std::size_t{256} * 1024;
 
 bool is_there(const Path& path) {
@@ -119,12 +119,12 @@ Result<std::optional<Bytes>> Leaves::next() {
   return std::optional<Bytes>(std::in_place, leaf.begin(), leaf.end());
 }
 
-Path Replica::file(std::string_view suffix) const {
+Path LedgerCopy::file(std::string_view suffix) const {
   return folder_ / (node_ + "." + std::string(suffix));
 }
 
-Result<Replica> Replica::open(const Path& folder, const std::string& node) {
-  Replica replica(folder, node, Mark{});
+Result<LedgerCopy> LedgerCopy::open(const Path& folder, const std::string& node) {
+  LedgerCopy replica(folder, node, Mark{});
   const Path path = replica.file("checkpoint");
   if (!is_there(path)) return replica;
   QUORATE_TRY(const std::string text, home::read_file(path, mark_limit));
@@ -136,20 +136,20 @@ Result<Replica> Replica::open(const Path& folder, const std::string& node) {
   return replica;
 }
 
-Result<Leaves> Replica::leaves(std::uint64_t first, std::uint64_t offset) const {
+Result<Leaves> LedgerCopy::leaves(std::uint64_t first, std::uint64_t offset) const {
   QUORATE_TRY(home::FileReader file, home::FileReader::open(leaves_file(), mark_.leaves_bytes));
   QUORATE_CHECK(file.begin_at(offset));
   return Leaves(std::move(file), mark_.held.frontier.size() - first);
 }
 
-std::uint64_t Replica::texts_size() const {
+std::uint64_t LedgerCopy::texts_size() const {
   std::error_code failed;
   const std::uintmax_t found = std::filesystem::file_size(texts_file(), failed);
   return failed ? 0 : std::min<std::uint64_t>(found, mark_.texts_bytes);
 }
 
-Status Replica::read_texts(const std::function<void(const StoredText&)>& on_text,
-                           std::uint64_t offset) const {
+Status LedgerCopy::read_texts(const std::function<void(const StoredText&)>& on_text,
+                              std::uint64_t offset) const {
   const std::uint64_t size = texts_size();
   if (size <= offset) return Done{};
   QUORATE_TRY(home::FileReader file, home::FileReader::open(texts_file(), size));
@@ -165,18 +165,18 @@ Status Replica::read_texts(const std::function<void(const StoredText&)>& on_text
 }
 
 // move_to() may have been cut off before its last step, and the moved copy must not be cut.
-void Replica::unlink_moved_leaves() const {
+void LedgerCopy::unlink_moved_leaves() const {
   std::error_code ignored;
   if (!is_pulled() && std::filesystem::hard_link_count(file("leaves"), ignored) > 1)
     std::filesystem::remove(file("leaves"), ignored);
 }
 
-Status Replica::open_at(const Ends& ends) {
+Status LedgerCopy::open_at(const FileSizes& ends) {
   leaves_.reset();
   QUORATE_TRY(home::AppendFile leaves,
-              home::AppendFile::open(file("leaves"), ends.leaves, home::Shorter::refuse));
+              home::AppendFile::open(file("leaves"), ends.leaves, home::IfShorter::refuse));
   // Somebody may have erased what stood behind the salted hashes.
-  QUORATE_TRY(texts_, home::AppendFile::open(file("texts"), ends.texts, home::Shorter::accept));
+  QUORATE_TRY(texts_, home::AppendFile::open(file("texts"), ends.texts, home::IfShorter::accept));
   if (texts_->size() < mark_.texts_bytes) {
     // Or a pull that breaks off would leave the checkpoint's size in the middle of a new text.
     Mark mark = mark_;
@@ -190,12 +190,12 @@ Status Replica::open_at(const Ends& ends) {
   return Done{};
 }
 
-Status Replica::open_for_appending() {
+Status LedgerCopy::open_for_appending() {
   if (leaves_) return Done{};
   return drop_progress();
 }
 
-Status Replica::drop_progress() {
+Status LedgerCopy::drop_progress() {
   std::error_code ignored;  // one that stays does not fit the files
   std::filesystem::remove(file("progress"), ignored);
   unlink_moved_leaves();
@@ -204,22 +204,22 @@ Status Replica::drop_progress() {
 
 // An older client may have pulled since, or begun to, in other pages. Then the checkpoint is another,
 // or other texts stand at that place.
-Result<std::string> Replica::progress_text(const Ends& ends) const {
+Result<std::string> LedgerCopy::progress_text(const FileSizes& ends) const {
   const std::uint64_t tail = std::min<std::uint64_t>(ends.texts, 4096);
   QUORATE_TRY(const home::FileReader texts, home::FileReader::open(texts_file(), 0));
   QUORATE_TRY(const Bytes last, texts.read_at(ends.texts - tail, tail));
   return std::string(first_line_of_progress) + "\nleaves " + std::to_string(ends.leaves) +
          "\ntexts " + std::to_string(ends.texts) + "\nbehind " +
-         to_hex(layout::sha256({bytes_of(format(mark_))})) + "\nends " +
-         to_hex(layout::sha256({last})) + "\n";
+         to_hex(encoding::sha256({bytes_of(format(mark_))})) + "\nends " +
+         to_hex(encoding::sha256({last})) + "\n";
 }
 
 // The tree is computed from the file, so that the node's root proves the very bytes on this disk.
-Result<Frontier> Replica::read_progress() {
+Result<Frontier> LedgerCopy::read_progress() {
   QUORATE_TRY(const std::string text, home::read_file(file("progress"), mark_limit));
   Lines lines(text);
   QUORATE_CHECK(lines.value(first_line_of_progress));
-  Ends ends{};
+  FileSizes ends{};
   QUORATE_TRY(ends.leaves, lines.number("leaves "));
   QUORATE_TRY(ends.texts, lines.number("texts "));
   QUORATE_TRY(const std::string fitting, progress_text(ends));
@@ -230,13 +230,13 @@ Result<Frontier> Replica::read_progress() {
   Frontier frontier = mark_.held.frontier;
   while (leaves.left() > 0) {
     QUORATE_TRY(const ByteView leaf, leaves.read_blob(stored_leaf_limit));
-    frontier.add(record::leaf_hash(leaf));
+    frontier.add(ledger::leaf_hash(leaf));
   }
   QUORATE_CHECK(open_at(ends));
   return frontier;
 }
 
-std::optional<Frontier> Replica::resume() {
+std::optional<Frontier> LedgerCopy::resume() {
   if (!is_there(file("progress"))) return std::nullopt;
   unlink_moved_leaves();
   Result<Frontier> frontier = read_progress();
@@ -244,7 +244,7 @@ std::optional<Frontier> Replica::resume() {
   return *std::move(frontier);
 }
 
-Status Replica::append(const NewLeaves& grown) {
+Status LedgerCopy::append(const NewLeaves& grown) {
   QUORATE_CHECK(grown.begins_again ? drop_progress() : open_for_appending());
   QUORATE_CHECK(leaves_->append(grown.leaves.bytes()));
   QUORATE_CHECK(texts_->append(grown.texts.bytes()));
@@ -257,11 +257,11 @@ Status Replica::append(const NewLeaves& grown) {
   return Done{};
 }
 
-Replica Replica::snapshot(Frontier frontier) const {
+LedgerCopy LedgerCopy::snapshot(Frontier frontier) const {
   return {folder_, node_, {appended_.leaves, appended_.texts, 0, {std::move(frontier), {}}}};
 }
 
-Status Replica::sync() {
+Status LedgerCopy::sync() {
   if (failed_sync_) return Unexpected<Error>(*failed_sync_);
   Status synced = leaves_->sync();
   if (synced) synced = texts_->sync();
@@ -269,7 +269,7 @@ Status Replica::sync() {
   return synced;
 }
 
-Status Replica::note_progress() {
+Status LedgerCopy::note_progress() {
   if (!leaves_ || appended_ == noted_) return Done{};
   QUORATE_CHECK(sync());
   QUORATE_TRY(const std::string text, progress_text(appended_));
@@ -278,7 +278,7 @@ Status Replica::note_progress() {
   return Done{};
 }
 
-Status Replica::keep(const Held& stored, std::uint64_t now_s) {
+Status LedgerCopy::keep(const PullPosition& stored, std::uint64_t now_s) {
   QUORATE_CHECK(open_for_appending());
   QUORATE_CHECK(sync());
   const Mark mark{leaves_->size(), texts_->size(), now_s, stored};
@@ -290,7 +290,7 @@ Status Replica::keep(const Held& stored, std::uint64_t now_s) {
   return Done{};
 }
 
-Status Replica::move_to(const Path& target) const {
+Status LedgerCopy::move_to(const Path& target) const {
   namespace fs = std::filesystem;
   QUORATE_CHECK(home::make_folder(target));
   const Path leaves = file("leaves");
@@ -302,7 +302,8 @@ Status Replica::move_to(const Path& target) const {
        entry.increment(failed)) {
     const std::string name = entry->path().filename().string();
     const bool is_its = name.starts_with(node_ + ".") || name.ends_with(".cosigned." + node_);
-    if (is_its && entry->path() != leaves && entry->path() != checkpoint) moved.push_back(entry->path());
+    if (is_its && entry->path() != leaves && entry->path() != checkpoint)
+      moved.push_back(entry->path());
   }
   // The leaves say whose copy it is, so they are in both places until the checkpoint has moved.
   moved.push_back(checkpoint);
@@ -321,18 +322,18 @@ Status Replica::move_to(const Path& target) const {
                             failed.message());
 }
 
-Status Replica::keep_cosigned(const std::string& other, const std::string& note) const {
+Status LedgerCopy::keep_cosigned(const std::string& other, const std::string& note) const {
   return home::write_file(file("cosigned." + other), note, 0600, home::Existing::replace);
 }
 
-Result<std::optional<std::string>> Replica::cosigned(const std::string& other) const {
+Result<std::optional<std::string>> LedgerCopy::cosigned(const std::string& other) const {
   const Path path = file("cosigned." + other);
   if (!is_there(path)) return std::nullopt;
-  QUORATE_TRY(std::string note, home::read_file(path, record::note_limit));
+  QUORATE_TRY(std::string note, home::read_file(path, ledger::note_limit));
   return std::optional<std::string>(std::move(note));
 }
 
-Status Replica::keep_contradiction(const Finding& finding) const {
+Status LedgerCopy::keep_contradiction(const Finding& finding) const {
   json proofs = json::array();
   for (const Proof& proof : finding.proofs) {
     proofs.push_back({{"name", proof.name}, {"text", proof.text}});
@@ -350,7 +351,7 @@ Status Replica::keep_contradiction(const Finding& finding) const {
                           home::Existing::refuse);
 }
 
-Result<std::vector<Finding>> Replica::contradictions() const {
+Result<std::vector<Finding>> LedgerCopy::contradictions() const {
   std::vector<Finding> found;
   for (std::size_t number = 1;; ++number) {
     const Path path = file("contradiction." + std::to_string(number));
@@ -372,8 +373,8 @@ Result<std::vector<Finding>> Replica::contradictions() const {
 
 void Receipts::want(const Finding& finding) {
   for (const RecordPosition& position : finding.records) {
-    const bool is_here =
-        position.node == replica_->node() && position.index < replica_->mark().held.frontier.size();
+    const bool is_here = position.node == ledger_copy_->node() &&
+                         position.index < ledger_copy_->mark().held.frontier.size();
     if (is_here && proofs_.size() < receipts_limit) proofs_.try_emplace(position.index);
   }
 }
@@ -390,29 +391,29 @@ Status Receipts::read() {
   std::map<std::uint64_t, Wanted> wanted;
   std::vector<Hash> roots;
   std::vector<Hash> block;
-  const Held& stored = replica_->mark().held;
-  QUORATE_TRY(Leaves leaves, replica_->leaves());
+  const PullPosition& stored = ledger_copy_->mark().held;
+  QUORATE_TRY(Leaves leaves, ledger_copy_->leaves());
   for (std::uint64_t index = 0;; ++index) {
     QUORATE_TRY(std::optional<Bytes> leaf, leaves.next());
     if (!leaf) break;
-    block.push_back(record::leaf_hash(*leaf));
+    block.push_back(ledger::leaf_hash(*leaf));
     if (proofs_.contains(index)) wanted.emplace(index, Wanted{*std::move(leaf)});
     if (block.size() < block_size && index + 1 < stored.frontier.size()) continue;
     for (auto it = wanted.lower_bound(roots.size() * block_size); it != wanted.end(); ++it)
-      it->second.path = record::inclusion_path(block, it->first % block_size);
-    roots.push_back(record::tree_root(block));
+      it->second.path = ledger::inclusion_path(block, it->first % block_size);
+    roots.push_back(ledger::tree_root(block));
     block.clear();
   }
   for (auto& [index, entry] : wanted) {
-    const Result<record::Leaf> leaf = record::decode_leaf(entry.leaf);
+    const Result<ledger::Leaf> leaf = ledger::decode_leaf(entry.leaf);
     if (!leaf) continue;
-    for (const Hash& hash : record::inclusion_path(roots, index / block_size))
+    for (const Hash& hash : ledger::inclusion_path(roots, index / block_size))
       entry.path.push_back(hash);
-    const record::Receipt receipt{leaf->salt, index, stored.frontier.size(), std::move(entry.path),
+    const ledger::Receipt receipt{leaf->salt, index, stored.frontier.size(), std::move(entry.path),
                                   stored.note};
-    const std::string which = replica_->node() + " " + std::to_string(index);
+    const std::string which = ledger_copy_->node() + " " + std::to_string(index);
     proofs_[index].push_back({"record " + which, to_hex(leaf->record_bytes)});
-    proofs_[index].push_back({"receipt " + which, to_hex(record::encode(receipt))});
+    proofs_[index].push_back({"receipt " + which, to_hex(ledger::encode(receipt))});
   }
   return Done{};
 }
@@ -420,7 +421,7 @@ Status Receipts::read() {
 void Receipts::add_to(Finding& finding) const {
   for (const RecordPosition& position : finding.records) {
     const auto found = proofs_.find(position.index);
-    if (position.node != replica_->node() || found == proofs_.end()) continue;
+    if (position.node != ledger_copy_->node() || found == proofs_.end()) continue;
     finding.proofs.insert(finding.proofs.end(), found->second.begin(), found->second.end());
   }
 }

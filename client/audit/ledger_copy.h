@@ -43,7 +43,7 @@ struct Mark {
   std::uint64_t leaves_bytes = 0;
   std::uint64_t texts_bytes = 0;
   std::uint64_t pulled_at_s = 0;  // by this machine's clock
-  Held held;
+  PullPosition held;
 
   friend bool operator==(const Mark&, const Mark&) = default;
 };
@@ -54,10 +54,10 @@ Result<Mark> parse_mark(std::string_view text);
 
 // An entry of NODE.texts. Its bytes are valid during the call that gives it.
 struct StoredText {
-  static constexpr std::size_t head_size = sizeof(record::Salt) + 4;   // before its bytes
+  static constexpr std::size_t head_size = sizeof(ledger::Salt) + 4;   // before its bytes
   static constexpr std::size_t text_limit = std::size_t{1024} * 1024;  // a node's answer is a frame
 
-  record::Salt salt;
+  ledger::Salt salt;
   ByteView text;
   std::uint64_t offset;  // of the entry
 };
@@ -68,17 +68,17 @@ class Leaves {
   Result<std::optional<Bytes>> next();
 
  private:
-  friend class Replica;
+  friend class LedgerCopy;
   Leaves(home::FileReader file, std::uint64_t count) : file_(std::move(file)), left_(count) {}
   home::FileReader file_;
   std::uint64_t left_;
 };
 
-class Replica {
+class LedgerCopy {
  public:
   // Reads the mark; without the file nothing was pulled yet. Fails with `configuration` where it is
   // damaged, and `io`.
-  static Result<Replica> open(const Path& folder, const std::string& node);
+  static Result<LedgerCopy> open(const Path& folder, const std::string& node);
 
   const std::string& node() const { return node_; }
   bool is_pulled() const { return !mark_.held.note.empty(); }
@@ -95,7 +95,7 @@ class Replica {
   Path leaves_file() const { return file("leaves"); }
   Path index_folder() const { return folder_ / "index" / node_; }
   // For temporary files, which may be as large as the copies: on their disk.
-  spill::Capacity room() const { return {folder_.string()}; }
+  containers::Capacity room() const { return {folder_.string()}; }
 
   // Before the first append(): takes up what a pull left that broke off, as far as it was noted, and
   // returns the tree with those leaves. None if there is no such rest, or it has changed since.
@@ -104,13 +104,13 @@ class Replica {
   Status append(const NewLeaves& grown);
   // For reading the files as far as they are appended, on any thread. `frontier` is the tree of those
   // leaves. It is valid until something is cut off.
-  Replica snapshot(Frontier frontier) const;
+  LedgerCopy snapshot(Frontier frontier) const;
   // Makes what append() has taken whole durable, for resume(). Also after append() has failed.
   Status note_progress();
   // Cuts off all that lies behind the checkpoint.
   Status drop_progress();
   // Makes what was appended durable, and then part of the replica.
-  Status keep(const Held& stored, std::uint64_t now_s);
+  Status keep(const PullPosition& stored, std::uint64_t now_s);
 
   Status keep_cosigned(const std::string& other, const std::string& note) const;
   Result<std::optional<std::string>> cosigned(const std::string& other) const;
@@ -124,21 +124,21 @@ class Replica {
   Status move_to(const Path& target) const;
 
  private:
-  Replica(Path folder, std::string node, Mark mark)
+  LedgerCopy(Path folder, std::string node, Mark mark)
       : folder_(std::move(folder)), node_(std::move(node)), mark_(std::move(mark)) {}
   Path file(std::string_view suffix) const;
   // The sizes of NODE.leaves and NODE.texts.
-  struct Ends {
+  struct FileSizes {
     std::uint64_t leaves;
     std::uint64_t texts;
 
-    friend bool operator==(const Ends&, const Ends&) = default;
+    friend bool operator==(const FileSizes&, const FileSizes&) = default;
   };
   void unlink_moved_leaves() const;
-  Status open_at(const Ends& ends);
+  Status open_at(const FileSizes& ends);
   Status open_for_appending();
   Status sync();
-  Result<std::string> progress_text(const Ends& ends) const;
+  Result<std::string> progress_text(const FileSizes& ends) const;
   Result<Frontier> read_progress();
 
   Path folder_;
@@ -146,8 +146,8 @@ class Replica {
   Mark mark_;
   std::optional<home::AppendFile> leaves_;
   std::optional<home::AppendFile> texts_;
-  Ends appended_ = {};  // whole
-  Ends noted_ = {};
+  FileSizes appended_ = {};  // whole
+  FileSizes noted_ = {};
   std::optional<Error> failed_sync_;  // a second one could succeed though the bytes are lost
 };
 
@@ -166,7 +166,7 @@ inline constexpr std::size_t receipts_limit = 64;
 class Receipts {
  public:
   // The replica must outlive this object.
-  explicit Receipts(const Replica& replica) : replica_(&replica) {}
+  explicit Receipts(const LedgerCopy& replica) : ledger_copy_(&replica) {}
 
   void want(const Finding& finding);
   // Reads the leaves once, if any is wanted. After a failure there are no proofs.
@@ -175,7 +175,7 @@ class Receipts {
   void add_to(Finding& finding) const;
 
  private:
-  const Replica* replica_;
+  const LedgerCopy* ledger_copy_;
   std::map<std::uint64_t, std::vector<Proof>> proofs_;  // by index
 };
 

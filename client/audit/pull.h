@@ -38,7 +38,7 @@ namespace quorate::audit {
 // left to right. That is all it takes to add a leaf and to know the root, and never more than 64
 // hashes, however large the ledger.
 
-using record::Hash;
+using ledger::Hash;
 
 class Frontier {
  public:
@@ -50,7 +50,7 @@ class Frontier {
 
   std::uint64_t size() const { return size_; }
   Hash root() const;
-  record::Tree tree() const { return {size_, root()}; }
+  ledger::Tree tree() const { return {size_, root()}; }
   const std::vector<Hash>& subtrees() const { return subtrees_; }
 
   friend bool operator==(const Frontier&, const Frontier&) = default;
@@ -60,38 +60,38 @@ class Frontier {
   std::vector<Hash> subtrees_;  // one for each bit of the size, the largest first
 };
 
-inline constexpr std::uint64_t leaves_per_ask = 500;
+inline constexpr std::uint64_t leaves_per_call = 500;
 // Asks in flight, and answers that wait for an earlier one.
-inline constexpr std::size_t asks_at_once = 4;
+inline constexpr std::size_t max_concurrent_calls = 4;
 
-struct HistoryAsk {
+struct HistoryCall {
   std::uint64_t from;
   std::uint64_t count;
   std::uint64_t consistent_with;  // 0: no proof is asked for
 
-  friend bool operator==(const HistoryAsk&, const HistoryAsk&) = default;
+  friend bool operator==(const HistoryCall&, const HistoryCall&) = default;
 };
 
-using record::Text;
+using ledger::Text;
 
 struct Page {
-  record::PackedLeaves leaves;
+  ledger::PackedLeaves leaves;
   std::string checkpoint;
   std::vector<Hash> consistency;
-  record::PackedTexts texts;
+  ledger::PackedTexts texts;
 };
 
 // How far a ledger was pulled.
-struct Held {
+struct PullPosition {
   Frontier frontier;
   std::string note;  // its checkpoint; empty before the first pull
 
-  friend bool operator==(const Held&, const Held&) = default;
+  friend bool operator==(const PullPosition&, const PullPosition&) = default;
 };
 
 struct NewLeaves {
-  record::PackedLeaves leaves;
-  record::PackedTexts texts;
+  ledger::PackedLeaves leaves;
+  ledger::PackedTexts texts;
   bool begins_again = false;  // first drop all that lies behind what is held
 };
 
@@ -99,16 +99,16 @@ class Pull {
  public:
   // The note, where there is one, is of this node and of the frontier's tree.
   // `unproven`: that tree with the leaves of a pull that broke off.
-  Pull(Node node, Held stored, std::optional<Frontier> unproven = {});
+  Pull(Node node, PullPosition stored, std::optional<Frontier> unproven = {});
 
   // A further ask. Nothing while enough are in flight, or once it has ended.
-  std::optional<HistoryAsk> next();
+  std::optional<HistoryCall> next();
   // All is there, something was found, or it failed.
   bool has_ended() const { return stage_ == Stage::ended; }
 
   // The answer to an ask of next(). Fails, and ends the pull, with `malformed`, `too_large`,
   // `signature_invalid` where it can't be read: that proves nothing, and the next pull may try again.
-  Result<NewLeaves> take(const HistoryAsk& ask, Page page);
+  Result<NewLeaves> take(const HistoryCall& call, Page page);
   // The node refused what next() said. It may be that its ledger does not reach so far any more:
   // then it is asked for its checkpoint alone. Otherwise this, or the next take(), fails with `reason`.
   Status take_refusal(Error reason);
@@ -117,35 +117,35 @@ class Pull {
   // How large the node's ledger is, once it has said so.
   std::uint64_t target_size() const { return target_ ? target_->tree.size : 0; }
   // All of the node's checkpoint, once it has ended and nothing was found.
-  const Held& held() const { return held_; }
+  const PullPosition& held() const { return pull_position_; }
   // The tree of all leaves that take() has returned, which nothing proves before the end.
   const Frontier& frontier() const { return frontier_; }
   std::uint64_t reached() const { return frontier_.size(); }
 
  private:
-  enum class Stage { asking_first, asking_checkpoint, fetching, ended };
+  enum class Stage { requesting_first, requesting_checkpoint, fetching, ended };
 
   // A stretch of leaves, from its ask until they are taken.
   struct Part {
-    HistoryAsk ask;
+    HistoryCall call;
     bool is_asked = false;
     std::optional<Page> answer = {};
   };
 
-  Status look_at(const Page& page);
+  Status inspect(const Page& page);
   Status take_first_part(NewLeaves& grown);
   NewLeaves begin_again();
   NewLeaves conclude(NewLeaves grown);
   void contradict(Kind kind, std::string description, const std::string& note);
 
   Node node_;
-  Held held_;
+  PullPosition pull_position_;
   Frontier frontier_;
-  std::optional<record::Checkpoint> target_;
+  std::optional<ledger::Checkpoint> target_;
   std::string target_note_;
-  Stage stage_ = Stage::asking_first;
+  Stage stage_ = Stage::requesting_first;
   std::deque<Part> parts_;  // without a gap, from the frontier on
-  std::uint64_t per_ask_ = leaves_per_ask;
+  std::uint64_t leaves_per_call_ = leaves_per_call;
   bool has_unproven_;
   std::optional<Finding> finding_;
   Error refusal_ = {};  // why it is asking for the checkpoint alone
@@ -169,7 +169,7 @@ class Cosigning {
   // `of` signed the note; `by` is to cosign it.
   Cosigning(Node of, Node by, std::string note);
 
-  wire::Cosign ask() const { return ask_; }
+  wire::Cosign call() const { return call_; }
   // The page that `NeedsProof` asked for: it brings the newest checkpoint and the proof to it. A
   // finding where that is smaller than a checkpoint that was cosigned before, and shown here.
   // `malformed`, `signature_invalid`.
@@ -186,14 +186,14 @@ class Cosigning {
 
   Node of_;
   Node by_;
-  wire::Cosign ask_;
+  wire::Cosign call_;
   std::optional<Earlier> earlier_;      // what `by_` holds against it
   std::optional<wire::Cosign> failed_;  // the last proof that did not hold
 };
 
 // Whether the note is a checkpoint of `of` that `by` cosigned, and when.
 struct OpenedCosigned {
-  record::Checkpoint checkpoint;
+  ledger::Checkpoint checkpoint;
   std::uint64_t time_s;
 };
 Result<OpenedCosigned> open_cosigned(const std::string& note, const Node& of, const Node& by);

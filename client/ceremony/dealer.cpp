@@ -8,7 +8,7 @@
 #include "crypto/rsa/dealing.h"
 #include "crypto/rsa/envelope.h"
 
-namespace quorate::ceremony_leader {
+namespace quorate::ceremony {
 namespace {
 
 // As good as the best of its sources. Each draw hashes the state with fresh bytes of the machine's, into
@@ -37,15 +37,15 @@ class MixedEntropy final : public Entropy {
   SecretBytes<64> state_;
 };
 
-Result<ceremony::Hellos> hear_members(const ceremony::ToDealer& to_dealer, MixedEntropy& entropy) {
+Result<Hellos> hear_members(const ToDealer& to_dealer, MixedEntropy& entropy) {
   const std::vector<ceremony::Member>& members = to_dealer.proposal.target.members;
   if (to_dealer.messages.size() != 2 * members.size())
     return fail(Code::wrong_participants, "a hello and an opening of each member are needed");
   auto next = to_dealer.messages.begin() + std::ssize(members);
-  auto hellos = ceremony::check_hellos(to_dealer.proposal, {to_dealer.messages.begin(), next});
+  auto hellos = check_hellos(to_dealer.proposal, {to_dealer.messages.begin(), next});
   if (!hellos) return Unexpected(hellos.error().error);
   for (const ceremony::Member& member : members) {
-    const auto opening = ceremony::check_opening(*hellos, member, *next++);
+    const auto opening = check_opening(*hellos, member, *next++);
     if (!opening) return Unexpected(opening.error().error);
     entropy.mix(opening->random);
   }
@@ -54,8 +54,8 @@ Result<ceremony::Hellos> hear_members(const ceremony::ToDealer& to_dealer, Mixed
 
 }  // namespace
 
-Result<layout::Signed> deal_rsa(const ceremony::ToDealer& to_dealer, const RsaDealer& dealer,
-                                Entropy& own) {
+Result<encoding::Signed> deal_rsa(const ToDealer& to_dealer, const RsaDealer& dealer,
+                                  Entropy& own) {
   const ceremony::Proposal& proposal = to_dealer.proposal;
   const ceremony::Member* self = proposal.dealers().find(dealer.identity.public_key());
   if (!proposal.has_rsa_dealer() || self == nullptr)
@@ -66,30 +66,30 @@ Result<layout::Signed> deal_rsa(const ceremony::ToDealer& to_dealer, const RsaDe
                                      : "the proposal imports a key, and the dealer was given none");
   }
   if (dealer.imported != nullptr &&
-      (ceremony::rsa_root_id(dealer.imported->modulus()) != proposal.imported_rsa_id ||
+      (rsa_root_id(dealer.imported->modulus()) != proposal.imported_rsa_id ||
        8 * dealer.imported->modulus().size() != proposal.modulus_bits)) {
     return fail(Code::base_differs,
                 "this is not the key of the certificate that the proposal imports");
   }
   MixedEntropy entropy(own);
-  QUORATE_TRY(const ceremony::Hellos hellos, hear_members(to_dealer, entropy));
+  QUORATE_TRY(const Hellos hellos, hear_members(to_dealer, entropy));
   std::optional<rsa::PrivateKey> generated_key;
   if (dealer.imported == nullptr) {
-    QUORATE_TRY(generated_key, rsa::PrivateKey::generate(proposal.modulus_bits, entropy, dealer.report));
+    QUORATE_TRY(generated_key,
+                rsa::PrivateKey::generate(proposal.modulus_bits, entropy, dealer.report));
   }
   QUORATE_TRY(const rsa::Dealt dealt,
               rsa::deal(dealer.imported == nullptr ? *generated_key : *dealer.imported,
                         proposal.target.threshold, hellos.messages.size(), entropy));
   const rsa::DealContext context{id(proposal), rsa::shape_of(dealt.sharing)};
-  ceremony::RsaDeal deal{dealt.sharing, {}};
+  RsaDeal deal{dealt.sharing, {}};
   for (const rsa::Share& share : dealt.shares) {
-    const ceremony::Hello& hello = hellos.messages[share.holder - 1U];
+    const Hello& hello = hellos.messages[share.holder - 1U];
     QUORATE_TRY(deal.envelopes.emplace_back(),
                 rsa::seal(share, context, hello.receive_keys.front(), entropy));
   }
-  const Bytes body =
-      encode(ceremony::Deal{context.ceremony, hellos.hash, self->index, std::move(deal)});
-  return layout::Signed{body, layout::sign(dealer.identity, deal_label_of(proposal), body)};
+  const Bytes body = encode(Deal{context.ceremony, hellos.hash, self->index, std::move(deal)});
+  return encoding::Signed{body, encoding::sign(dealer.identity, deal_label_of(proposal), body)};
 }
 
 Result<Signed> deal_key(const ceremony::Proposal& proposal, const std::vector<Signed>& hellos,
@@ -98,17 +98,16 @@ Result<Signed> deal_key(const ceremony::Proposal& proposal, const std::vector<Si
   if (proposal.kind != ceremony::Kind::import || holder == nullptr) {
     return fail(Code::base_differs, "this is not the key that the proposal imports");
   }
-  const auto checked = ceremony::check_hellos(proposal, hellos);
+  const auto checked = check_hellos(proposal, hellos);
   if (!checked) return Unexpected(checked.error().error);
   const auto polynomial = dkg::Polynomial::draw(key.scalar(), proposal.target.threshold, entropy);
   QUORATE_TRY(const auto envelopes,
               dkg::seal_shares(proposal.sharing(), polynomial,
                                checked->receive_keys(proposal, holder->index), entropy));
-  ceremony::FrostDeal deal{polynomial.commitments()};
+  FrostDeal deal{polynomial.commitments()};
   for (const auto& [receiver, envelope] : envelopes) deal.envelopes.push_back(envelope);
-  const Bytes body =
-      encode(ceremony::Deal{id(proposal), checked->hash, holder->index, std::move(deal)});
-  return Signed{body, layout::sign(key, ceremony::deal_label, body)};
+  const Bytes body = encode(Deal{id(proposal), checked->hash, holder->index, std::move(deal)});
+  return Signed{body, encoding::sign(key, deal_label, body)};
 }
 
 bool may_destroy_key(const std::variant<Finished, Failed>& end) {
@@ -124,12 +123,12 @@ bool may_import_again(const ceremony::Proposal& first, const std::vector<Signed>
   };
   const auto has_aborted = [&](const ceremony::Member& member) {
     return std::ranges::any_of(aborts, [&](const Signed& abort) {
-      return ceremony::is_of(first_id, abort.body) &&
-             layout::verifies(member.identity, ceremony::abort_label, abort.body, abort.signature);
+      return is_of(first_id, abort.body) &&
+             encoding::verifies(member.identity, abort_label, abort.body, abort.signature);
     });
   };
   return std::ranges::count_if(first.target.members, is_left_out) < first.target.threshold ||
          std::ranges::count_if(first.target.members, has_aborted) >= first.target.threshold;
 }
 
-}  // namespace quorate::ceremony_leader
+}  // namespace quorate::ceremony

@@ -10,7 +10,7 @@
 #include "crypto/rsa/private_key.h"
 #include "proto/ceremony/rsa.h"
 
-namespace quorate::ceremony_leader {
+namespace quorate::ceremony {
 
 // What the dealer of an RSA root does: from hellos and openings to his one deal.
 
@@ -24,8 +24,7 @@ struct RsaDealer {
 // and of the members' openings together. As with deal_key(), every call gives another deal: store it before it is
 // sent. Fails as check_hellos() and check_opening() do, and with `base_differs` where the
 // proposal names another dealer or key.
-Result<layout::Signed> deal_rsa(const ceremony::ToDealer& to_dealer, const RsaDealer& dealer,
-                                Entropy& own);
+Result<encoding::Signed> deal_rsa(const ToDealer& to_dealer, const RsaDealer& dealer, Entropy& own);
 
 // What the holder of a key does in its import.
 
@@ -47,4 +46,4 @@ Result<Signed> deal_key(const ceremony::Proposal& proposal, const std::vector<Si
                                     const std::vector<Signed>& aborts,
                                     const ceremony::Proposal& second);
 
-}  // namespace quorate::ceremony_leader
+}  // namespace quorate::ceremony

@@ -5,15 +5,15 @@
 
 #include "proto/ceremony/handover.h"
 
-namespace quorate::handover {
+namespace quorate::ceremony {
 namespace {
 
-using nodes::Node;
+using home::Node;
 
 // One hand-over to one member.
 class Carrier {
  public:
-  Carrier(nodes::Nodes& nodes, Node member, nodes::Reshare reshare)
+  Carrier(home::Nodes& nodes, Node member, home::Reshare reshare)
       : nodes_(nodes), member_(std::move(member)), reshare_(reshare) {}
 
   // `givers`: in the order in which their notes are preferred.
@@ -31,14 +31,14 @@ class Carrier {
  private:
   struct Offer {
     Node giver;
-    layout::Signed as_signed;
-    Note note;
+    encoding::Signed as_signed;
+    HandoverNote note;
     bool was_renewed = false;
   };
 
-  std::optional<Offer> offer_of(const Node& giver, const Result<layout::Signed>& response) const {
+  std::optional<Offer> offer_of(const Node& giver, const Result<encoding::Signed>& response) const {
     if (!response) return std::nullopt;
-    Result<Note> note = open_note(*response);
+    Result<HandoverNote> note = open_note(*response);
     if (!note || note->giver != giver.identity.bytes() || note->root_id != reshare_.root_id ||
         note->transcript != reshare_.transcript)
       return std::nullopt;
@@ -46,8 +46,8 @@ class Carrier {
   }
 
   void gather_notes(const std::vector<Node>& givers) {
-    std::vector<Result<layout::Signed>> responses = nodes_.give_notes(givers, reshare_);
-    std::optional<Result<ceremony::Certificate>> certificate;
+    std::vector<Result<encoding::Signed>> responses = nodes_.give_notes(givers, reshare_);
+    std::optional<Result<ceremony::SignedTranscript>> certificate;
     for (std::size_t i = 0; i < givers.size(); ++i) {
       if (!responses[i] && responses[i].error().code == Code::epoch_behind) {
         if (!certificate) certificate = nodes_.fetch_certificate(member_, reshare_.transcript);
@@ -59,7 +59,7 @@ class Carrier {
   }
 
   // As many as one message holds. Corrupt givers must not crowd out the others with large ones.
-  std::vector<layout::Signed> notes_to_send() {
+  std::vector<encoding::Signed> notes_to_send() {
     constexpr std::size_t max_size = std::size_t{900} * 1024;
     const auto size_of = [](const Offer& offer) { return offer.as_signed.body.size(); };
     for (;;) {
@@ -68,7 +68,7 @@ class Carrier {
       if (size <= max_size) break;
       offers_.erase(std::ranges::max_element(offers_, {}, size_of));
     }
-    std::vector<layout::Signed> notes;
+    std::vector<encoding::Signed> notes;
     notes.reserve(offers_.size());
     for (const Offer& offer : offers_) notes.push_back(offer.as_signed);
     return notes;
@@ -108,7 +108,7 @@ class Carrier {
 
   // Whether the member is done. If not, another attempt may get further.
   Result<bool> attempt() {
-    nodes::Taking taking = nodes_.take(member_, reshare_, notes_to_send(), {});
+    home::TakeResult taking = nodes_.take(member_, reshare_, notes_to_send(), {});
     std::set<Hash> delivered;
     while (taking.lacking && !taking.lacking->empty()) {
       const Hash hash = taking.lacking->front();
@@ -123,8 +123,8 @@ class Carrier {
     if (error.code == Code::part_gone && !std::exchange(has_begun_again_, true)) return false;
     if (error.code != Code::note_invalid) return Unexpected(error);
     note_problem(error);
-    if (std::erase_if(offers_,
-                      [&](const Offer& offer) { return offer.as_signed == taking.wrong_note; }) == 0)
+    if (std::erase_if(
+            offers_, [&](const Offer& offer) { return offer.as_signed == taking.wrong_note; }) == 0)
       offers_.clear();
     return false;
   }
@@ -134,9 +134,9 @@ class Carrier {
     if (!first_problem_) first_problem_ = std::move(error);
   }
 
-  nodes::Nodes& nodes_;
+  home::Nodes& nodes_;
   Node member_;
-  nodes::Reshare reshare_;
+  home::Reshare reshare_;
   std::vector<Offer> offers_;
   std::optional<Error> first_problem_;
   bool has_begun_again_ = false;
@@ -144,12 +144,12 @@ class Carrier {
 
 struct Waiter {
   Node node;
-  std::vector<ceremony::PendingHandOver> pending;  // newest first
+  std::vector<PendingHandOver> pending;  // newest first
   std::optional<Error> why = {};
 };
 
 // Whether it waits for fewer than before. One hand-over ends all earlier ones.
-bool carry_to(nodes::Nodes& nodes, const ByteArray<32>& root_id, const std::vector<Node>& givers,
+bool carry_to(home::Nodes& nodes, const ByteArray<32>& root_id, const std::vector<Node>& givers,
               Waiter& waiter) {
   waiter.why.reset();
   for (auto it = waiter.pending.begin(); it != waiter.pending.end(); ++it) {
@@ -165,15 +165,16 @@ bool carry_to(nodes::Nodes& nodes, const ByteArray<32>& root_id, const std::vect
 
 }  // namespace
 
-Carried carry(nodes::Nodes& nodes, const nodes::Survey& survey, const ceremony::EpochRecord& root) {
+Carried carry_handover(home::Nodes& nodes, const home::QuorumSnapshot& survey,
+                       const ceremony::EpochRecord& root) {
   constexpr std::size_t most_of_a_node = 8;  // a corrupt one can claim any number
   const auto is_member = [&](const Node& node) {
     return root.members.find(node.identity) != nullptr;
   };
   std::vector<Node> givers;
   std::vector<Waiter> waiters;
-  for (const nodes::Surveyed& snapshot : survey.nodes) {
-    const nodes::RootAtNode* own = snapshot.root(root.root_id());
+  for (const home::NodeSnapshot& snapshot : survey.nodes) {
+    const home::RootAtNode* own = snapshot.root(root.root_id());
     if (own == nullptr || !snapshot.has_revocation) continue;
     givers.push_back(snapshot.node);
     if (own->handovers.empty() || own->state == "retired") continue;
@@ -198,55 +199,56 @@ Carried carry(nodes::Nodes& nodes, const nodes::Survey& survey, const ceremony::
   return out;
 }
 
-bool is_possible(const nodes::Survey& survey, const ceremony::EpochRecord& base) {
+bool is_possible(const home::QuorumSnapshot& survey, const ceremony::EpochRecord& base) {
   const auto has_feature = [&](const ceremony::Member& member) {
-    const nodes::Surveyed* snapshot = survey.find(member.identity);
+    const home::NodeSnapshot* snapshot = survey.find(member.identity);
     return snapshot != nullptr && snapshot->has_revocation;
   };
   return std::ranges::count_if(base.members.members, has_feature) >= base.members.threshold;
 }
 
-bool is_ruled_out(const nodes::Survey& survey, const ceremony::EpochRecord& base) {
+bool is_ruled_out(const home::QuorumSnapshot& survey, const ceremony::EpochRecord& base) {
   const auto may_have_feature = [&](const ceremony::Member& member) {
-    const nodes::Surveyed* snapshot = survey.find(member.identity);
+    const home::NodeSnapshot* snapshot = survey.find(member.identity);
     return snapshot == nullptr || snapshot->problem || snapshot->has_revocation;
   };
   return std::ranges::count_if(base.members.members, may_have_feature) < base.members.threshold;
 }
 
-std::vector<Obstacle> try_notes(nodes::Nodes& nodes, const nodes::Survey& survey,
-                                const ceremony::EpochRecord& base, const ceremony::Side& target) {
-  std::vector<nodes::Node> targets;
-  for (const nodes::Surveyed& snapshot : survey.nodes) {
+std::vector<HandoverObstacle> try_notes(home::Nodes& nodes, const home::QuorumSnapshot& survey,
+                                        const ceremony::EpochRecord& base,
+                                        const MemberSet& target) {
+  std::vector<home::Node> targets;
+  for (const home::NodeSnapshot& snapshot : survey.nodes) {
     const ed25519::Point& identity = snapshot.node.identity;
     const bool takes_part =
         base.members.find(identity) != nullptr || target.find(identity) != nullptr;
     if (takes_part && snapshot.has_revocation) targets.push_back(snapshot.node);
   }
   const auto answers = nodes.give_notes(targets, {base.root_id(), {}});
-  std::map<ed25519::Point, Note> notes;
-  std::vector<const Note*> of_base;
+  std::map<ed25519::Point, HandoverNote> notes;
+  std::vector<const HandoverNote*> of_base;
   for (std::size_t i = 0; i < targets.size(); ++i) {
     const ed25519::Point& identity = targets[i].identity;
     if (!answers[i]) continue;
-    Result<Note> note = open_note(*answers[i]);
+    Result<HandoverNote> note = open_note(*answers[i]);
     if (!note) continue;
-    const Note& stored_note = notes.emplace(identity, *std::move(note)).first->second;
-    const nodes::RootAtNode* root = survey.find(identity)->root(base.root_id());
+    const HandoverNote& stored_note = notes.emplace(identity, *std::move(note)).first->second;
+    const home::RootAtNode* root = survey.find(identity)->root(base.root_id());
     const bool has_share = root != nullptr && root->record == base &&
                            (root->state == "active" || root->state == "retiring");
     if (has_share) of_base.push_back(&stored_note);
   }
 
-  std::vector<Obstacle> obstacles;
-  for (const nodes::Node& member : targets) {
+  std::vector<HandoverObstacle> obstacles;
+  for (const home::Node& member : targets) {
     if (target.find(member.identity) == nullptr) continue;
-    Known known;
+    HandoverState known;
     if (const auto own = notes.find(member.identity); own != notes.end())
       known = {own->second.list_roots, own->second.retirements};
-    const Choice choice = choose(of_base, base.members.threshold, known);
+    const HandoverChoice choice = choose_handover(of_base, base.members.threshold, known);
     if (choice.taken.size() == base.members.threshold) continue;
-    Obstacle& obstacle = obstacles.emplace_back(Obstacle{member});
+    HandoverObstacle& obstacle = obstacles.emplace_back(HandoverObstacle{member});
     if (of_base.size() < base.members.threshold) continue;
     if (choice.list_root != nullptr) obstacle.list_root = *choice.list_root;
     obstacle.is_retirement = choice.retirement != nullptr;
@@ -254,4 +256,4 @@ std::vector<Obstacle> try_notes(nodes::Nodes& nodes, const nodes::Survey& survey
   return obstacles;
 }
 
-}  // namespace quorate::handover
+}  // namespace quorate::ceremony

@@ -5,7 +5,7 @@
 #include "crypto/base/invariant.h"
 #include "proto/ceremony/rsa.h"
 
-namespace quorate::ceremony_leader {
+namespace quorate::ceremony {
 
 namespace {
 
@@ -17,7 +17,7 @@ constexpr std::uint64_t wait_for_leavers_ms = 2000;
 }  // namespace
 
 Result<Leader> Leader::make(Plan plan) {
-  QUORATE_TRY(ceremony::Proposal proposal, ceremony::decode_proposal(plan.proposal));
+  QUORATE_TRY(ceremony::Proposal proposal, decode_proposal(plan.proposal));
   QUORATE_CHECK(ceremony::check(proposal));
   for (const Party& party : parties(proposal)) {
     if (!plan.names.contains(party.number)) {
@@ -50,7 +50,7 @@ std::vector<Action> Leader::handle(std::uint64_t now_ms, const Event& event) {
 void Leader::on(const Start& event) {
   enter(event.begin == Begin::resume ? Step::fetch : Step::hello);
   for (auto& [member_id, member] : members_) {
-    if (step_ == Step::fetch && !member.is_holder) ask(member, Step::fetch);
+    if (step_ == Step::fetch && !member.is_holder) call(member, Step::fetch);
   }
 }
 
@@ -81,18 +81,18 @@ void Leader::advance() {
   }
   bool are_leavers_asked = false;
   for (auto& [member_id, member] : members_) {
-    if (member.ask_again_at && *member.ask_again_at > now_) continue;
-    member.ask_again_at.reset();
+    if (member.retry_at && *member.retry_at > now_) continue;
+    member.retry_at.reset();
     const std::optional<Step> question = question_for(member);
     if (!question || member.asked == question || member.owes_an_answer()) continue;
     if (question == Step::activate && !member.receives &&
         !std::exchange(member.was_dismissed, true)) {
       are_leavers_asked = true;
     }
-    ask(member, *question);
+    call(member, *question);
   }
   if (are_leavers_asked) patient_until_ = now_ + wait_for_leavers_ms;
-  say_progress();
+  report_progress();
   if (step_ == Step::activate && is_complete()) finish(result());
 }
 
@@ -101,7 +101,7 @@ void Leader::enter(Step step) {
   patient_until_ = is_reshare() ? now_ + wait_for_leavers_ms : 0;
   // Nobody's operator is waited for when a share is to be given up.
   for (auto& [member_id, member] : members_) {
-    if (step == Step::activate && !member.lacks_operator.empty()) member.ask_again_at.reset();
+    if (step == Step::activate && !member.lacks_operator.empty()) member.retry_at.reset();
   }
 }
 
@@ -153,7 +153,7 @@ void Leader::conclude_step() {
   if (step_ == Step::fetch) {
     enter(Step::hello);
   } else if (step_ == Step::hello) {
-    auto hellos = ceremony::check_hellos(proposal_, all(Step::hello));
+    auto hellos = check_hellos(proposal_, all(Step::hello));
     if (hellos) {
       hellos_ = *std::move(hellos);
       enter(proposal_.has_rsa_dealer() ? Step::opening : Step::deal);
@@ -171,7 +171,7 @@ void Leader::conclude_step() {
     spoil_with({Code::identity_reached, "the sums of the deals can't be a root"});
   } else if (step_ == Step::check) {
     enter(Step::confirm);
-  } else if (const auto confirms = ceremony::check_confirms(*record_, all(Step::confirm))) {
+  } else if (const auto confirms = check_confirms(*record_, all(Step::confirm))) {
     enter(Step::activate);
   } else {
     spoil_with(confirms.error().error);
@@ -182,7 +182,7 @@ void Leader::conclude_openings() {
   for (const ceremony::Member& candidate : proposal_.target.members) {
     Member& member = members_.at(candidate.index);
     if (!member.opening) continue;  // it was dealt before
-    const auto opening = ceremony::check_opening(*hellos_, candidate, *member.opening);
+    const auto opening = check_opening(*hellos_, candidate, *member.opening);
     if (opening) continue;
     if (!opening.error().guilty) return spoil_with(opening.error().error);
     std::ranges::move(all(Step::hello), std::back_inserter(evidence_));
@@ -195,12 +195,12 @@ void Leader::conclude_openings() {
 // All deals that hold. Where one does not it returns before the choice, to be called again.
 void Leader::choose_deals() {
   if (!are_deals_confirmed_) {
-    std::vector<ceremony::Deal> decoded;
+    std::vector<Deal> decoded;
     std::vector<Signed> chosen;
     for (const ceremony::Member& candidate : proposal_.dealers().members) {
       Member& member = *dealer(candidate.index);
       if (!member.deal || member.is_left_out) continue;
-      auto deal = ceremony::check_deal(proposal_, hellos_->hash, candidate, *member.deal);
+      auto deal = check_deal(proposal_, hellos_->hash, candidate, *member.deal);
       if (deal) {
         chosen.push_back(*member.deal);
         decoded.push_back(*std::move(deal));
@@ -209,7 +209,7 @@ void Leader::choose_deals() {
       if (deal.error().guilty) {
         convict(member, ceremony::Role::dealer, deal.error().error.message, {*member.deal});
       } else if (is_reshare()) {
-        fail_in(member, Step::deal, Conduct::malformed, deal.error().error);
+        fail_in(member, Step::deal, ParticipantStatus::malformed, deal.error().error);
       } else {
         spoil_with(deal.error().error);
       }
@@ -267,13 +267,13 @@ bool Leader::is_its_turn(const Member& member) const {
   return member.receives || active >= proposal_.target.threshold;
 }
 
-void Leader::ask(Member& member, Step step) {
+void Leader::call(Member& member, Step step) {
   member.asked = step;
   member.checking = choices_;
   actions_.emplace_back(Send{member.number, ask_for(step)});
 }
 
-Ask Leader::ask_for(Step step) const {
+Call Leader::ask_for(Step step) const {
   const auto deals = [&] {
     std::vector<Signed> messages;
     if (proposal_.sharing() == dkg::Sharing::reshare) messages = all(Step::hello);
@@ -281,25 +281,25 @@ Ask Leader::ask_for(Step step) const {
     return messages;
   };
   switch (step) {
-    case Step::fetch: return ceremony::ask::Fetch{id_};
+    case Step::fetch: return ceremony::call::Fetch{id_};
     case Step::hello:
-      return ceremony::ask::Open{plan_.proposal, plan_.administrators, plan_.operator_word};
-    case Step::opening: return ceremony::ask::Hellos{id_, all(Step::hello)};
+      return ceremony::call::Open{plan_.proposal, plan_.administrators, plan_.operator_word};
+    case Step::opening: return ceremony::call::Hellos{id_, all(Step::hello)};
     case Step::deal: {
       std::vector<Signed> messages = all(Step::hello);
       std::ranges::move(all(Step::opening), std::back_inserter(messages));
-      return ceremony::ask::Hellos{id_, std::move(messages)};
+      return ceremony::call::Hellos{id_, std::move(messages)};
     }
-    case Step::check: return ceremony::ask::Check{id_, deals()};
-    case Step::confirm: return ceremony::ask::Deals{id_, deals()};
-    case Step::activate: return ceremony::ask::Activate{certificate()};
-    case Step::evidence: return ceremony::ask::Evidence{id_, ending_};
+    case Step::check: return ceremony::call::Check{id_, deals()};
+    case Step::confirm: return ceremony::call::Deals{id_, deals()};
+    case Step::activate: return ceremony::call::Activate{certificate()};
+    case Step::evidence: return ceremony::call::Evidence{id_, ending_};
   }
   QUORATE_INVARIANT(false);
 }
 
-Certificate Leader::certificate() const {
-  Certificate whole{plan_.proposal, all(Step::hello), deals_, all(Step::confirm)};
+SignedTranscript Leader::certificate() const {
+  SignedTranscript whole{plan_.proposal, all(Step::hello), deals_, all(Step::confirm)};
   if (proposal_.kind != ceremony::Kind::create) whole.administrators = plan_.administrators;
   return whole;
 }
@@ -319,10 +319,10 @@ void Leader::break_with(Error error) {
 // still owe an answer when they have given it: answers belong to the last ask.
 void Leader::conclude_if_settled() {
   for (auto& [member_id, member] : members_) {
-    if (ending_.empty() || member.is_holder || member.asked || member.was_told || member.lost)
+    if (ending_.empty() || member.is_holder || member.asked || member.was_notified || member.lost)
       continue;
-    member.was_told = true;
-    ask(member, Step::evidence);
+    member.was_notified = true;
+    call(member, Step::evidence);
   }
   const bool is_waiting = std::ranges::any_of(
       members_, [](const auto& entry) { return entry.second.owes_an_answer(); });
@@ -343,10 +343,10 @@ void Leader::plan_wake() {
   if (broken_) consider(settles_at_);
   if (!broken_ && now_ < patient_until_) consider(patient_until_);
   for (const auto& [member_id, member] : members_) {
-    if (!broken_ && member.ask_again_at) consider(*member.ask_again_at);
+    if (!broken_ && member.retry_at) consider(*member.retry_at);
   }
   if (soonest && soonest != wake_at_) actions_.emplace_back(WakeAt{*soonest});
   wake_at_ = soonest;
 }
 
-}  // namespace quorate::ceremony_leader
+}  // namespace quorate::ceremony

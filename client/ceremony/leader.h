@@ -36,13 +36,10 @@
 #include "proto/ceremony/blame.h"
 #include "proto/ceremony/transcript.h"
 
-namespace quorate::ceremony_leader {
+namespace quorate::ceremony {
 
-using ceremony::Ask;
-using ceremony::Certificate;
-using ceremony::Id;
+using encoding::Signed;
 using frost::Identifier;
-using layout::Signed;
 
 struct Plan {
   Bytes proposal;                           // as administrators signed it
@@ -64,7 +61,7 @@ struct MessageArrived {
 };
 struct KnownArrived {  // the answer to Fetch; lists may be incomplete or empty
   Identifier member;
-  Certificate known;
+  SignedTranscript known;
 };
 struct StateArrived {
   Identifier member;
@@ -89,17 +86,18 @@ struct Reconnected {
   Identifier member;
 };
 struct Tick {};
-struct Deadline {};  // of the caller: `usual_timeout_s` in client/operations/roots/lead_ceremony.h
+struct Deadline {
+};  // of the caller: `default_timeout_s` in client/operations/roots/lead_ceremony.h
 using Event = std::variant<Start, MessageArrived, KnownArrived, StateArrived, Refused,
                            MalformedAnswer, Lost, Reconnected, Tick, Deadline>;
 
-enum class Conduct { fine, silent, unreachable, refused, aborted, malformed, guilty };
-std::string_view name(Conduct conduct);
+enum class ParticipantStatus { fine, silent, unreachable, refused, aborted, malformed, guilty };
+std::string_view name(ParticipantStatus conduct);
 
 struct MemberReport {
   Identifier member;
   std::string name;
-  Conduct conduct;
+  ParticipantStatus conduct;
   std::uint32_t code;  // of a refusal, as it travelled; else 0
   std::string reason;  // printable ASCII
 };
@@ -114,7 +112,7 @@ struct Report {
   // hellos where a complaint is judged. Together with the proposal they convince anybody.
   std::vector<Signed> evidence;
   // All confirmed, and somebody has not taken the root on yet: bring it again later.
-  std::optional<Certificate> certificate;
+  std::optional<SignedTranscript> certificate;
   // This proposal can't succeed any more; else it may be resumed.
   bool is_spoiled = false;
 };
@@ -123,7 +121,7 @@ struct Report {
 // core ask again.
 struct Send {
   Identifier member;
-  Ask ask;
+  Call call;
 };
 struct Progress {
   std::string text;  // `2 of 3 have dealt; waiting for charlie`
@@ -132,7 +130,7 @@ struct WakeAt {  // in place of any earlier WakeAt
   std::uint64_t time_ms;
 };
 struct Finished {
-  Certificate certificate;
+  SignedTranscript certificate;
   ceremony::EpochRecord record;
   // Of a reshare: dealers who cheated, and who left and has not given its share up; with the proof.
   std::vector<MemberReport> remarks{};
@@ -174,10 +172,10 @@ class Leader {
     bool has_ended = false;           // what it did rules its part out for good
     std::string lacks_operator = {};  // as it said it
     std::optional<Step> asked = {};   // the question that is open
-    std::optional<std::uint64_t> ask_again_at = {};  // it was busy
+    std::optional<std::uint64_t> retry_at = {};  // it was busy
     std::optional<std::string> lost = {};
-    bool was_told = false;  // why it has ended
-    Conduct conduct = Conduct::fine;
+    bool was_notified = false;  // why it has ended
+    ParticipantStatus conduct = ParticipantStatus::fine;
     std::uint32_t code = 0;
     std::string reason = {};
 
@@ -209,13 +207,13 @@ class Leader {
   bool take_complaint(Member& member, const Signed& message);
   void convict(Member& member, ceremony::Role role, const std::string& reason,
                std::vector<Signed> proof);
-  void fail_in(Member& member, Step step, Conduct conduct, const Error& error,
+  void fail_in(Member& member, Step step, ParticipantStatus conduct, const Error& error,
                std::uint32_t code = 0);
 
   // leader_answers.cpp: what members had
   void take_known(Step step, const std::vector<Signed>& messages);
-  void take_confirmed_deals(const Member& member, const Certificate& known);
-  void settle_on(const Certificate& whole);
+  void take_confirmed_deals(const Member& member, const SignedTranscript& known);
+  void settle_on(const SignedTranscript& whole);
 
   // leader.cpp: what follows
   void advance();
@@ -230,9 +228,9 @@ class Leader {
   bool is_its_turn(const Member& member) const;
   bool is_missing(const Member& member) const;
   bool is_reshare() const { return proposal_.kind == ceremony::Kind::reshare; }
-  void ask(Member& member, Step step);
-  Ask ask_for(Step step) const;
-  Certificate certificate() const;
+  void call(Member& member, Step step);
+  Call ask_for(Step step) const;
+  SignedTranscript certificate() const;
   void break_with(Error error);
   void spoil_with(Error error);
   void conclude_if_settled();
@@ -241,7 +239,7 @@ class Leader {
 
   // leader_answers.cpp
   std::string missing() const;
-  void say_progress();
+  void report_progress();
   static MemberReport report_of(const Member& member);
   Report report() const;
   Finished result() const;
@@ -253,7 +251,7 @@ class Leader {
 
   Step step_ = Step::hello;
   std::uint64_t patient_until_ = 0;  // with those of a reshare whom this step can do without
-  std::optional<ceremony::Hellos> hellos_;
+  std::optional<Hellos> hellos_;
   std::vector<Signed> deals_;  // that were chosen
   std::size_t choices_ = 0;
   std::optional<ceremony::EpochRecord> record_;  // none: the sums of the deals are no root
@@ -264,7 +262,7 @@ class Leader {
   std::uint64_t settles_at_ = 0;
   std::uint64_t now_ = 0;
   std::optional<std::uint64_t> wake_at_;
-  std::string said_;
+  std::string reported_;
   std::vector<Action> actions_;
   bool are_deals_confirmed_ = false;  // by somebody, who can confirm no others
   bool is_certified_ = false;         // a member had all of it when it was taken up again
@@ -272,4 +270,4 @@ class Leader {
   bool finished_ = false;
 };
 
-}  // namespace quorate::ceremony_leader
+}  // namespace quorate::ceremony

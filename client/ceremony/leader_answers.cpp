@@ -10,24 +10,24 @@
 #include "crypto/base/invariant.h"
 #include "proto/ceremony/blame.h"
 
-namespace quorate::ceremony_leader {
+namespace quorate::ceremony {
 
-using coordinator::fit_to_show;
+using signing::fit_to_show;
 
 namespace {
 
 // How often a node is asked whose operator has not accepted yet.
 constexpr std::uint64_t operator_poll_ms = 1000;
 
-std::string_view words(ceremony::AbortReason reason) {
+std::string_view words(AbortReason reason) {
   switch (reason) {
-    case ceremony::AbortReason::by_operator: return "its operator or an administrator ended it";
-    case ceremony::AbortReason::guilty_message: return "it found a member guilty";
-    case ceremony::AbortReason::complaint: return "after a complaint";
-    case ceremony::AbortReason::expired: return "the proposal's time is over";
-    case ceremony::AbortReason::custody_failed: return "its custody failed";
-    case ceremony::AbortReason::state_lost: return "it lost its state";
-    case ceremony::AbortReason::superseded: return "another ceremony took its place";
+    case AbortReason::by_operator: return "its operator or an administrator ended it";
+    case AbortReason::guilty_message: return "it found a member guilty";
+    case AbortReason::complaint: return "after a complaint";
+    case AbortReason::expired: return "the proposal's time is over";
+    case AbortReason::custody_failed: return "its custody failed";
+    case AbortReason::state_lost: return "it lost its state";
+    case AbortReason::superseded: return "another ceremony took its place";
   }
   return "for an unknown reason";
 }
@@ -65,13 +65,13 @@ void Leader::on(const MessageArrived& event) {
   if (member == nullptr || !member->asked) return;  // repeated, or late
   const Step step = *std::exchange(member->asked, std::nullopt);
   const auto is_signed_as = [&](std::string_view label) {
-    return layout::verifies(member->identity, label, event.message.body, event.message.signature);
+    return encoding::verifies(member->identity, label, event.message.body, event.message.signature);
   };
   const bool is_what_we_asked_for =
       (step == Step::hello && member->receives && is_signed_as(hello_label_of(proposal_))) ||
-      (step == Step::opening && is_signed_as(ceremony::opening_label)) ||
+      (step == Step::opening && is_signed_as(opening_label)) ||
       (step == Step::deal && is_signed_as(deal_label_of(proposal_))) ||
-      (step == Step::confirm && is_signed_as(ceremony::confirm_label));
+      (step == Step::confirm && is_signed_as(confirm_label));
   if (is_certified_ && step != Step::activate) return;
   if (is_what_we_asked_for) {
     take(*member, step, event.message);
@@ -79,11 +79,11 @@ void Leader::on(const MessageArrived& event) {
   }
   if (step == Step::evidence) return;  // it was only told
   if (step != Step::activate && take_abort(*member, event.message)) return;
-  if ((step == Step::check || step == Step::confirm) && is_signed_as(ceremony::complaint_label) &&
+  if ((step == Step::check || step == Step::confirm) && is_signed_as(complaint_label) &&
       take_complaint(*member, event.message)) {
     return;
   }
-  fail_in(*member, step, Conduct::malformed,
+  fail_in(*member, step, ParticipantStatus::malformed,
           {Code::malformed, "sent something else than it was asked for, or did not sign it"});
 }
 
@@ -98,27 +98,26 @@ void Leader::take(Member& member, Step step, const Signed& message) {
   const std::string_view label =
       step == Step::hello ? hello_label_of(proposal_) : deal_label_of(proposal_);
   if (step != Step::confirm &&
-      ceremony::judge_equivocation(proposal_, label, *slot, message).has_value()) {
+      validate_equivocation(proposal_, label, *slot, message).has_value()) {
     convict(member, step == Step::deal ? ceremony::Role::dealer : ceremony::Role::receiver,
             "signed two different messages of one step (" + std::string(label) + ")",
             {*slot, message});
     return;
   }
-  fail_in(member, step, Conduct::malformed,
+  fail_in(member, step, ParticipantStatus::malformed,
           {Code::message_differs, "answered differently than before"});
 }
 
 bool Leader::take_abort(Member& member, const Signed& message) {
-  const Result<ceremony::Abort> abort = ceremony::decode_abort(message.body);
+  const Result<Abort> abort = decode_abort(message.body);
   if (!abort || abort->ceremony != id_ ||
       abort->sender != (member.receives ? member.number : member.dealer) ||
-      !layout::verifies(member.identity, ceremony::abort_label, message.body, message.signature)) {
+      !encoding::verifies(member.identity, abort_label, message.body, message.signature)) {
     return false;
   }
   if (member.receives && ending_.empty()) ending_ = {message};
-  const bool refuses_deal =
-      proposal_.has_rsa_dealer() && abort->reason == ceremony::AbortReason::complaint;
-  fail_in(member, Step::hello, Conduct::aborted,
+  const bool refuses_deal = proposal_.has_rsa_dealer() && abort->reason == AbortReason::complaint;
+  fail_in(member, Step::hello, ParticipantStatus::aborted,
           refuses_deal
               ? Error{Code::deal_invalid,
                       "a member says that its share does not fit, or that the key is not new"}
@@ -127,7 +126,7 @@ bool Leader::take_abort(Member& member, const Signed& message) {
 }
 
 bool Leader::take_complaint(Member& member, const Signed& message) {
-  const Result<ceremony::Complaint> complaint = ceremony::decode_complaint(message.body);
+  const Result<Complaint> complaint = decode_complaint(message.body);
   if (!complaint || complaint->complainant != member.number) return false;
   Member* accused = dealer(complaint->accused);
   if (accused == nullptr || !accused->deal) return false;
@@ -135,8 +134,7 @@ bool Leader::take_complaint(Member& member, const Signed& message) {
   // Or it could complain of one that is left out for ever.
   if (!is_chosen && member.checking == choices_) return false;
   const std::vector<Signed> hellos = all(Step::hello);
-  const Result<ceremony::Culprit> guilty =
-      ceremony::judge(proposal_, hellos, *accused->deal, message);
+  const Result<Culprit> guilty = find_culprit(proposal_, hellos, *accused->deal, message);
   if (!guilty) return false;
 
   if (std::ranges::find(evidence_, hellos.front()) == evidence_.end()) {
@@ -169,11 +167,11 @@ void Leader::on(const StateArrived& event) {
   if (step == Step::activate) {
     if (event.state == (member->receives ? "active" : "removed")) {
       member->is_active = true;
-      if (member->conduct != Conduct::guilty) member->conduct = Conduct::fine;
+      if (member->conduct != ParticipantStatus::guilty) member->conduct = ParticipantStatus::fine;
       return;
     }
     is_spoiled_ = is_spoiled_ || (member->receives && event.state == "superseded");
-    fail_in(*member, step, Conduct::refused,
+    fail_in(*member, step, ParticipantStatus::refused,
             {Code::message_differs, "is in state " + fit_to_show(event.state) + ", not active"});
   } else if (step == Step::check) {
     member->checked = member->checking;
@@ -181,7 +179,7 @@ void Leader::on(const StateArrived& event) {
     member->is_open = true;
     member->lacks_operator.clear();
   } else if (step != Step::evidence && step != Step::fetch) {
-    fail_in(*member, step, Conduct::malformed,
+    fail_in(*member, step, ParticipantStatus::malformed,
             {Code::malformed, "sent a state where a message was asked for"});
   }
 }
@@ -192,14 +190,14 @@ void Leader::on(const Refused& event) {
   const Step step = *std::exchange(member->asked, std::nullopt);
   const std::optional<Code> code = code_of_number(event.code);
   if (code == Code::busy) {
-    member->ask_again_at = now_ + coordinator::named_wait_ms(event.wait_s);
-    if (member->conduct == Conduct::fine) member->reason = fit_to_show(event.reason);
+    member->retry_at = now_ + signing::named_wait_ms(event.wait_s);
+    if (member->conduct == ParticipantStatus::fine) member->reason = fit_to_show(event.reason);
     return;
   }
   if (step == Step::hello && code == Code::operator_missing && proposal_.needs_operators()) {
     member->lacks_operator =
         event.reason.empty() ? "its operator has to accept" : fit_to_show(event.reason);
-    member->ask_again_at = now_ + operator_poll_ms;
+    member->retry_at = now_ + operator_poll_ms;
     return;
   }
   member->lacks_operator.clear();
@@ -208,7 +206,7 @@ void Leader::on(const Refused& event) {
   if (step != Step::activate && event.evidence.size() == 1 &&
       take_abort(*member, event.evidence.front()))
     return;
-  fail_in(*member, step, Conduct::refused,
+  fail_in(*member, step, ParticipantStatus::refused,
           {code.value_or(Code::ceremony_ended), fit_to_show(event.reason)}, event.code);
 }
 
@@ -216,7 +214,7 @@ void Leader::on(const MalformedAnswer& event) {
   Member* member = find(event.member);
   if (member == nullptr) return;
   const Step step = std::exchange(member->asked, std::nullopt).value_or(step_);
-  fail_in(*member, step, Conduct::malformed, {Code::malformed, fit_to_show(event.why)});
+  fail_in(*member, step, ParticipantStatus::malformed, {Code::malformed, fit_to_show(event.why)});
 }
 
 void Leader::on(const Lost& event) {
@@ -229,21 +227,21 @@ void Leader::on(const Reconnected& event) {
   member->lost.reset();
   // What it was to check may be chosen no more: advance() knows.
   if (member->asked == Step::check) member->asked.reset();
-  if (member->asked) ask(*member, *member->asked);
+  if (member->asked) call(*member, *member->asked);
 }
 
 void Leader::convict(Member& member, ceremony::Role role, const std::string& reason,
                      std::vector<Signed> proof) {
   evidence_.insert(evidence_.end(), proof.begin(), proof.end());
   if (is_needed(proposal_, role) && ending_.empty()) ending_ = std::move(proof);
-  fail_in(member, role == ceremony::Role::dealer ? Step::deal : Step::hello, Conduct::guilty,
-          {Code::guilty, reason});
+  fail_in(member, role == ceremony::Role::dealer ? Step::deal : Step::hello,
+          ParticipantStatus::guilty, {Code::guilty, reason});
 }
 
 // Ends this run, unless a reshare can do without that step of this member.
-void Leader::fail_in(Member& member, Step step, Conduct conduct, const Error& error,
+void Leader::fail_in(Member& member, Step step, ParticipantStatus conduct, const Error& error,
                      std::uint32_t code) {
-  if (member.conduct != Conduct::guilty) {
+  if (member.conduct != ParticipantStatus::guilty) {
     member.conduct = conduct;
     member.code = code;
     member.reason = error.message;
@@ -269,7 +267,7 @@ void Leader::on(const KnownArrived& event) {
   if (member == nullptr || member->asked != Step::fetch) return;
   member->asked.reset();
   if (is_certified_) return;
-  const Certificate& known = event.known;
+  const SignedTranscript& known = event.known;
   if (known.proposal == plan_.proposal && !known.confirms.empty()) {
     if (auto record = ceremony::verify(known, proposal_)) {
       record_ = *std::move(record);
@@ -288,13 +286,13 @@ void Leader::on(const KnownArrived& event) {
 }
 
 // A receiver confirms one choice of deals, so the reshare goes on with that, or not at all.
-void Leader::take_confirmed_deals(const Member& member, const Certificate& known) {
+void Leader::take_confirmed_deals(const Member& member, const SignedTranscript& known) {
   if (known.confirms.size() != 1) return;
-  const auto hellos = ceremony::check_hellos(proposal_, known.hellos);
+  const auto hellos = check_hellos(proposal_, known.hellos);
   if (!hellos) return;
-  auto deals = ceremony::check_deals(proposal_, hellos->hash, known.deals);
-  if (!deals || known.confirms.front().body !=
-                    encode(ceremony::Confirm{deals->record.transcript, member.number}))
+  auto deals = check_deals(proposal_, hellos->hash, known.deals);
+  if (!deals ||
+      known.confirms.front().body != encode(Confirm{deals->record.transcript, member.number}))
     return;
   if (are_deals_confirmed_ && record_ != deals->record) {
     spoil_with({Code::message_differs,
@@ -304,14 +302,13 @@ void Leader::take_confirmed_deals(const Member& member, const Certificate& known
   are_deals_confirmed_ = true;
   deals_ = known.deals;
   record_ = std::move(deals->record);
-  for (const Signed& deal : deals_)
-    dealer(ceremony::signer_of_deal(proposal_, deal)->index)->deal = deal;
+  for (const Signed& deal : deals_) dealer(signer_of_deal(proposal_, deal)->index)->deal = deal;
 }
 
 // One member has all that makes the root active, so it is active somewhere, or may be at any time.
 // Then it must become so everywhere, whatever else anybody signed: a second message proves its
 // author guilty, and undoes nothing.
-void Leader::settle_on(const Certificate& whole) {
+void Leader::settle_on(const SignedTranscript& whole) {
   is_certified_ = true;
   is_spoiled_ = false;
   broken_.reset();
@@ -331,46 +328,46 @@ void Leader::settle_on(const Certificate& whole) {
 void Leader::take_known(Step step, const std::vector<Signed>& messages) {
   for (const Signed& message : messages) {
     Member* sender = nullptr;
-    std::string_view label = ceremony::confirm_label;
+    std::string_view label = confirm_label;
     if (step == Step::hello) {
-      const Result<ceremony::Hello> hello = ceremony::decode_hello(proposal_, message.body);
+      const Result<Hello> hello = decode_hello(proposal_, message.body);
       if (hello && hello->ceremony == id_) sender = find(hello->sender);
       label = hello_label_of(proposal_);
     } else if (step == Step::deal) {
-      const Result<ceremony::Deal> deal = ceremony::decode_deal(proposal_, message.body);
+      const Result<Deal> deal = decode_deal(proposal_, message.body);
       if (deal && deal->ceremony == id_) sender = dealer(deal->sender);
       label = deal_label_of(proposal_);
     } else {
       // A confirm names no ceremony but a transcript: one of another root must not frame its honest
       // signer here.
-      const Result<ceremony::Confirm> confirm = ceremony::decode_confirm(message.body);
+      const Result<Confirm> confirm = decode_confirm(message.body);
       if (confirm && record_ && confirm->transcript == record_->transcript)
         sender = find(confirm->sender);
     }
     if (sender == nullptr || (step != Step::deal && !sender->receives)) continue;
-    if (layout::verifies(sender->identity, label, message.body, message.signature))
+    if (encoding::verifies(sender->identity, label, message.body, message.signature))
       take(*sender, step, message);
   }
 }
 
 // How a ceremony's outcome reads.
 
-std::string_view name(Conduct conduct) {
+std::string_view name(ParticipantStatus conduct) {
   switch (conduct) {
-    case Conduct::fine: return "fine";
-    case Conduct::silent: return "silent";
-    case Conduct::unreachable: return "unreachable";
-    case Conduct::refused: return "refused";
-    case Conduct::aborted: return "aborted";
-    case Conduct::malformed: return "malformed";
-    case Conduct::guilty: return "guilty";
+    case ParticipantStatus::fine: return "fine";
+    case ParticipantStatus::silent: return "silent";
+    case ParticipantStatus::unreachable: return "unreachable";
+    case ParticipantStatus::refused: return "refused";
+    case ParticipantStatus::aborted: return "aborted";
+    case ParticipantStatus::malformed: return "malformed";
+    case ParticipantStatus::guilty: return "guilty";
   }
   return "unknown";
 }
 
 std::string text(const MemberReport& report) {
   std::string out = report.name + ' ' + std::string(name(report.conduct));
-  if (report.code != 0) out += ": " + coordinator::code_name(report.code);
+  if (report.code != 0) out += ": " + signing::code_name(report.code);
   if (!report.reason.empty()) out += ": " + report.reason;
   return out;
 }
@@ -385,7 +382,7 @@ std::string Leader::missing() const {
   return names;
 }
 
-void Leader::say_progress() {
+void Leader::report_progress() {
   std::size_t called_count = 0;
   std::size_t done = 0;
   for (const auto& [member_id, member] : members_) {
@@ -405,22 +402,23 @@ void Leader::say_progress() {
     case Step::evidence: QUORATE_INVARIANT(false);
   }
   if (const std::string names = missing(); !names.empty()) text += "; waiting for " + names;
-  if (text == said_) return;
-  said_ = text;
+  if (text == reported_) return;
+  reported_ = text;
   actions_.emplace_back(Progress{std::move(text)});
 }
 
 MemberReport Leader::report_of(const Member& member) {
-  const auto line = [&](Conduct conduct, std::uint32_t code, const std::string& reason) {
+  const auto line = [&](ParticipantStatus conduct, std::uint32_t code, const std::string& reason) {
     return MemberReport{member.number, member.name, conduct, code, reason};
   };
-  if (member.conduct != Conduct::fine) return line(member.conduct, member.code, member.reason);
-  if (member.lost) return line(Conduct::unreachable, 0, *member.lost);
+  if (member.conduct != ParticipantStatus::fine)
+    return line(member.conduct, member.code, member.reason);
+  if (member.lost) return line(ParticipantStatus::unreachable, 0, *member.lost);
   if (!member.lacks_operator.empty() && !member.was_dismissed) {
-    return line(Conduct::refused, number(Code::operator_missing), member.lacks_operator);
+    return line(ParticipantStatus::refused, number(Code::operator_missing), member.lacks_operator);
   }
-  if (member.asked || member.ask_again_at) return line(Conduct::silent, 0, member.reason);
-  return line(Conduct::fine, 0, "");
+  if (member.asked || member.retry_at) return line(ParticipantStatus::silent, 0, member.reason);
+  return line(ParticipantStatus::fine, 0, "");
 }
 
 Report Leader::report() const {
@@ -437,10 +435,10 @@ Report Leader::report() const {
 Finished Leader::result() const {
   Finished finished{certificate(), *record_, {}, evidence_};
   for (const auto& [member_id, member] : members_) {
-    if (is_missing(member) || member.conduct != Conduct::fine)
+    if (is_missing(member) || member.conduct != ParticipantStatus::fine)
       finished.remarks.push_back(report_of(member));
   }
   return finished;
 }
 
-}  // namespace quorate::ceremony_leader
+}  // namespace quorate::ceremony

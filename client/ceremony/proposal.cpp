@@ -6,15 +6,12 @@
 #include "crypto/base/invariant.h"
 #include "proto/encoding/layout.h"
 
-namespace quorate::ceremony_leader {
-
-using ceremony::Kind;
-using ceremony::Proposal;
+namespace quorate::ceremony {
 
 namespace {
 
 // The smallest index above `after` that the side does not have.
-frost::Identifier free_index(const ceremony::Side& side, std::uint16_t after) {
+frost::Identifier free_index(const MemberSet& side, std::uint16_t after) {
   for (std::uint32_t number = after + 1U;; ++number) {
     const Result<frost::Identifier> index = frost::Identifier::make(number);
     QUORATE_INVARIANT(index.has_value());  // counted from 0 past at most 128 members
@@ -23,9 +20,9 @@ frost::Identifier free_index(const ceremony::Side& side, std::uint16_t after) {
 }
 
 // All but kind, epoch and base. Members of `base` keep their indices.
-Result<Proposal> draft(const NewRoot& root, const ceremony::Side& base, std::uint64_t now_s,
+Result<Proposal> draft(const NewRoot& root, const MemberSet& base, std::uint64_t now_s,
                        Entropy& entropy) {
-  if (!layout::is_name(root.name) || !layout::is_name(root.purpose)) {
+  if (!encoding::is_name(root.name) || !encoding::is_name(root.purpose)) {
     return fail(Code::usage,
                 "a root's name and purpose have 1 to 63 of a-z, 0-9 and -, and begin with no -");
   }
@@ -43,7 +40,7 @@ Result<Proposal> draft(const NewRoot& root, const ceremony::Side& base, std::uin
   proposal.purpose = root.purpose;
   proposal.terms = root.terms;
   proposal.not_before = now_s - std::min(now_s, backdated_s);
-  proposal.not_after = now_s + root.life_s;
+  proposal.not_after = now_s + root.ttl_s;
   proposal.target.threshold = root.threshold;
   std::uint16_t last = 0;
   for (const ed25519::Point& identity : root.members) {
@@ -62,7 +59,7 @@ void choose_epoch(Proposal& proposal, const ProposalBounds& beyond, std::uint64_
   const std::uint64_t before = proposal.base.epoch;
   proposal.not_before = std::max(proposal.not_before, std::min(beyond.not_before, now_s));
   const bool is_base_ahead = before >= proposal.not_before;
-  const std::uint64_t max_epoch = is_base_ahead ? before + ceremony::largest_epoch_step : now_s;
+  const std::uint64_t max_epoch = is_base_ahead ? before + max_epoch_step : now_s;
   proposal.target.epoch =
       std::max({proposal.not_before, before + 2, std::min(beyond.epoch, max_epoch - 1) + 1});
   if (!is_base_ahead) proposal.not_before = proposal.target.epoch;
@@ -71,9 +68,9 @@ void choose_epoch(Proposal& proposal, const ProposalBounds& beyond, std::uint64_
 Result<Proposal> follow(Kind kind, const Base& base, const NewRoot& root, std::uint64_t now_s,
                         Entropy& entropy) {
   // The members of an RSA root are numbered from 1 again: its shares grow with the greatest index.
-  const bool keeps_indices = base.record.algorithm() != ceremony::Algorithm::rsa;
+  const bool keeps_indices = base.record.algorithm() != Algorithm::rsa;
   QUORATE_TRY(Proposal proposal,
-              draft(root, keeps_indices ? base.record.members : ceremony::Side{}, now_s, entropy));
+              draft(root, keeps_indices ? base.record.members : MemberSet{}, now_s, entropy));
   proposal.kind = kind;
   proposal.follows_import = base.is_imported;
   set_base(proposal, base.record);
@@ -94,7 +91,7 @@ Result<Proposal> propose(const NewRoot& root, std::uint64_t now_s, Entropy& entr
 Result<Proposal> propose_import(const NewRoot& root, const ed25519::Point& key,
                                 const ProposalBounds& beyond, std::uint64_t now_s,
                                 Entropy& entropy) {
-  QUORATE_TRY(const frost::Identifier holder, frost::Identifier::make(ceremony::holder_index));
+  QUORATE_TRY(const frost::Identifier holder, frost::Identifier::make(holder_index));
   const ceremony::EpochRecord quorum_of_one{
       root.name, root.purpose, {0, 1, {{holder, key}}}, dkg::Commitments{key}, {}, root.terms};
   return follow(Kind::import, {quorum_of_one, false, beyond}, root, now_s, entropy);
@@ -102,7 +99,7 @@ Result<Proposal> propose_import(const NewRoot& root, const ed25519::Point& key,
 
 Result<Proposal> propose_rsa(const NewRoot& root, const RsaSource& source,
                              const ProposalBounds& beyond, std::uint64_t now_s, Entropy& entropy) {
-  QUORATE_TRY(const frost::Identifier index, frost::Identifier::make(ceremony::holder_index));
+  QUORATE_TRY(const frost::Identifier index, frost::Identifier::make(holder_index));
   QUORATE_TRY(Proposal proposal, draft(root, {}, now_s, entropy));
   proposal.kind = source.imported_id ? Kind::import : Kind::deal;
   proposal.base = {0, 1, {{index, source.dealer}}};
@@ -135,7 +132,7 @@ Result<Proposal> propose_reshare(const Base& base, std::uint16_t threshold,
 Result<Proposal> propose_timed_refresh(const Base& base, std::uint64_t now_s, Entropy& entropy) {
   QUORATE_TRY(Proposal proposal, propose_refresh({base.record, base.is_imported}, now_s, entropy));
   proposal.target.epoch = proposal.base.epoch + 1;
-  proposal.not_after = proposal.not_before + ceremony::timed_refresh_window_s;
+  proposal.not_after = proposal.not_before + timed_refresh_window_s;
   return proposal;
 }
 
@@ -152,9 +149,9 @@ std::vector<Party> parties(const ceremony::Proposal& proposal) {
     const frost::Identifier number = free_index(proposal.target, last);
     last = number.number();
     all.push_back({number, dealer.identity, dealer.index, false,
-                   dealer.index.number() == ceremony::holder_index && proposal.base.epoch == 0});
+                   dealer.index.number() == holder_index && proposal.base.epoch == 0});
   }
   return all;
 }
 
-}  // namespace quorate::ceremony_leader
+}  // namespace quorate::ceremony

@@ -13,10 +13,10 @@
 #include "proto/ceremony/epoch_record.h"
 #include "proto/ceremony/proposal.h"
 
-namespace quorate::ceremony_leader {
+namespace quorate::ceremony {
 
 inline constexpr std::uint64_t backdated_s = 60;  // nodes whose clocks are behind accept it, too
-inline constexpr std::uint64_t usual_life_s = std::uint64_t{60} * 60;
+inline constexpr std::uint64_t default_lifetime_s = std::uint64_t{60} * 60;
 
 // Where operators must accept it.
 inline constexpr std::uint64_t operators_life_s = std::uint64_t{3} * 24 * 60 * 60;
@@ -26,7 +26,7 @@ struct NewRoot {
   std::string purpose;  // `ssh-user-ca`, `file`, ...: what statement::purpose() gives
   std::uint16_t threshold;
   std::vector<ed25519::Point> members;  // identity keys; the first becomes participant 1, and so on
-  std::uint64_t life_s = usual_life_s;
+  std::uint64_t ttl_s = default_lifetime_s;
   Bytes terms{};  // of an X.509 root: x509::Terms, encoded
 };
 
@@ -38,7 +38,7 @@ Result<ceremony::Proposal> propose(const NewRoot& root, std::uint64_t now_s, Ent
 // What the members have said that a proposal must lie beyond.
 struct ProposalBounds {
   std::uint64_t epoch = 0;       // the greatest that one of them has confirmed
-  std::uint64_t not_before = 0;  // ceremony::RootLife::refuses_before
+  std::uint64_t not_before = 0;  // ceremony::RootLifecycle::refuses_before
 };
 
 struct Base {
@@ -87,4 +87,4 @@ struct Party {
 // The receivers, ascending; then those who only deal.
 std::vector<Party> parties(const ceremony::Proposal& proposal);
 
-}  // namespace quorate::ceremony_leader
+}  // namespace quorate::ceremony

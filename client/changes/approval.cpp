@@ -11,18 +11,18 @@ namespace quorate::changes {
 namespace {
 
 struct InboxResponses {
-  std::vector<inbox::Held> held;
+  std::vector<signing::PendingEntry> held;
   std::optional<Error> refusal;  // the first
 };
 
 // `payload` may be empty.
-InboxResponses ask_about(nodes::Nodes& nodes, const std::vector<nodes::Node>& targets,
-                         const inbox::Id& id, Bytes payload) {
-  auto responses = nodes.ask_inboxes(targets, {{id.begin(), id.end()}, std::move(payload)});
+InboxResponses inbox_call_for(home::Nodes& nodes, const std::vector<home::Node>& targets,
+                              const signing::PendingId& id, Bytes payload) {
+  auto responses = nodes.query_inboxes(targets, {{id.begin(), id.end()}, std::move(payload)});
   InboxResponses out;
   for (std::size_t i = 0; i < targets.size(); ++i) {
     if (responses[i]) {
-      const auto found = std::ranges::find(*responses[i], id, &inbox::PendingRequest::id);
+      const auto found = std::ranges::find(*responses[i], id, &wire::PendingRequest::id);
       if (found != responses[i]->end()) out.held.push_back({targets[i].name, std::move(*found)});
     } else if (!out.refusal) {
       out.refusal = {responses[i].error().code,
@@ -32,29 +32,30 @@ InboxResponses ask_about(nodes::Nodes& nodes, const std::vector<nodes::Node>& ta
   return out;
 }
 
-bool is_signed_by_proposer(const request::Request& bare) {
+bool is_signed_by_proposer(const statement::Request& bare) {
   const Result<statement::Statement> statement = statement::parse(bare.statement);
   const auto* const change = statement ? std::get_if<statement::Change>(&statement->body) : nullptr;
   if (change == nullptr || bare.evidence.size() != 1 ||
-      bare.evidence.front().type != request::requester)
+      bare.evidence.front().type != statement::requester_evidence)
     return false;
   const Result<ssh::Sshsig> signature = ssh::Sshsig::parse_blob(bare.evidence.front().data);
-  return signature && signature->key.blob() == change->proposer && inbox::has_sound_requester(bare);
+  return signature && signature->key.blob() == change->proposer &&
+         signing::has_sound_requester(bare);
 }
 
 // A request has room for 15 approvals, and a corrupt node can show as many by keys of its own. So
 // those that t inboxes have come first, and then the inboxes take turns.
-std::vector<request::Evidence> approvals_by_priority(const request::Request& request,
-                                                     std::span<const inbox::Held> copies,
-                                                     const ApprovalContext& context) {
+std::vector<statement::Evidence> approvals_by_priority(
+    const statement::Request& request, std::span<const signing::PendingEntry> copies,
+    const ApprovalContext& context) {
   const std::size_t threshold = context.root.members.threshold;
-  std::vector<request::Evidence> ordered =
-      inbox::new_approvals(request, copies, threshold, context.now_s).agreed;
-  std::multimap<std::size_t, request::Evidence> by_turn;
-  for (const inbox::Held& copy : copies) {
+  std::vector<statement::Evidence> ordered =
+      signing::new_approvals(request, copies, threshold, context.now_s).agreed;
+  std::multimap<std::size_t, statement::Evidence> by_turn;
+  for (const signing::PendingEntry& copy : copies) {
     std::size_t turn = 0;
-    for (request::Evidence& approval :
-         inbox::new_approvals(request, {&copy, 1}, 1, context.now_s).agreed) {
+    for (statement::Evidence& approval :
+         signing::new_approvals(request, {&copy, 1}, 1, context.now_s).agreed) {
       if (std::ranges::count(ordered, approval) == 0) by_turn.emplace(turn++, std::move(approval));
     }
   }
@@ -62,33 +63,32 @@ std::vector<request::Evidence> approvals_by_priority(const request::Request& req
   return ordered;
 }
 
-std::vector<nodes::Node> following_members(const ChangeExchange& exchange,
-                                           const ceremony::EpochRecord& root) {
-  std::vector<nodes::Node> members = exchange.followers();
-  std::erase_if(members, [&](const nodes::Node& node) {
-    return root.members.find(node.identity) == nullptr;
-  });
+std::vector<home::Node> following_members(const ChangeExchange& exchange,
+                                          const ceremony::EpochRecord& root) {
+  std::vector<home::Node> members = exchange.followers();
+  std::erase_if(
+      members, [&](const home::Node& node) { return root.members.find(node.identity) == nullptr; });
   return members;
 }
 
 // Step 2. Adds the approvals to `request`, and returns the members that wait if too few are ready.
-Result<ApprovalOutcome> exchange_approvals(nodes::Nodes& nodes, const ChangeExchange& exchange,
+Result<ApprovalOutcome> exchange_approvals(home::Nodes& nodes, const ChangeExchange& exchange,
                                            const ApprovalContext& context,
-                                           request::Request& request) {
-  const std::vector<nodes::Node> members = following_members(exchange, context.root);
-  const inbox::Id id = statement::request_id(request.statement);
-  const request::Request own = request;
-  InboxResponses responses = ask_about(nodes, members, id, request::encode(own));
-  if (inbox::add_approvals(request, approvals_by_priority(own, responses.held, context),
-                           context.now_s)) {
+                                           statement::Request& request) {
+  const std::vector<home::Node> members = following_members(exchange, context.root);
+  const signing::PendingId id = statement::request_id(request.statement);
+  const statement::Request own = request;
+  InboxResponses responses = inbox_call_for(nodes, members, id, statement::encode(own));
+  if (signing::add_approvals(request, approvals_by_priority(own, responses.held, context),
+                             context.now_s)) {
     // A member may have been down when its operator approved. Each approval goes alone, so that a
     // wrong one costs no other.
-    for (const request::Evidence& evidence : request.evidence) {
-      request::Request single = inbox::without_approvals(own);
-      if (inbox::add_approvals(single, {&evidence, 1}, context.now_s))
-        (void)ask_about(nodes, members, id, request::encode(single));
+    for (const statement::Evidence& evidence : request.evidence) {
+      statement::Request single = signing::without_approvals(own);
+      if (signing::add_approvals(single, {&evidence, 1}, context.now_s))
+        (void)inbox_call_for(nodes, members, id, statement::encode(single));
     }
-    responses.held = ask_about(nodes, members, id, {}).held;
+    responses.held = inbox_call_for(nodes, members, id, {}).held;
   }
   const std::size_t threshold = context.root.members.threshold;
   if (responses.held.size() < threshold) {
@@ -98,7 +98,7 @@ Result<ApprovalOutcome> exchange_approvals(nodes::Nodes& nodes, const ChangeExch
   }
   std::vector<std::string> waiting;
   for (const auto& [node, pending] : responses.held) {
-    if (pending.state == inbox::State::waiting) waiting.push_back(node);
+    if (pending.state == wire::PendingState::waiting) waiting.push_back(node);
   }
   const std::size_t ready = responses.held.size() - waiting.size();
   if (ready >= threshold) return ApprovalOutcome{};
@@ -107,17 +107,18 @@ Result<ApprovalOutcome> exchange_approvals(nodes::Nodes& nodes, const ChangeExch
 
 // Step 4.
 Result<std::vector<revocation::Holders>> count_change_holders(
-    nodes::Nodes& nodes, ChangeExchange& exchange, const nodes::TakeSurvey& take_survey,
+    home::Nodes& nodes, ChangeExchange& exchange, const home::TakeSnapshot& take_snapshot,
     const ChangeExchange::NamesByChange& changes) {
   for (bool is_first = true;; is_first = false) {
-    const std::map<ed25519::Point, Status> in_force = exchange.ask_in_force(changes);
-    QUORATE_TRY(const nodes::Survey survey, take_survey());
+    const std::map<ed25519::Point, Status> in_force = exchange.query_in_force(changes);
+    QUORATE_TRY(const home::QuorumSnapshot survey, take_snapshot());
     // A member that waits does not count, and its hand-over may bring it a rival.
     bool has_handed_over = false;
     for (const ceremony::EpochRecord& root : survey.roots)
-      has_handed_over |= is_first && !handover::carry(nodes, survey, root).finished.empty();
+      has_handed_over |=
+          is_first && !ceremony::carry_handover(nodes, survey, root).finished.empty();
     if (has_handed_over) continue;
-    return revocation::count_holders(survey, [&](const nodes::Node& node) -> Status {
+    return revocation::count_holders(survey, [&](const home::Node& node) -> Status {
       const auto found = in_force.find(node.identity);
       if (found != in_force.end()) return found->second;
       return fail(Code::unreachable, "it has only just joined the roster");
@@ -127,19 +128,20 @@ Result<std::vector<revocation::Holders>> count_change_holders(
 
 }  // namespace
 
-std::optional<request::Request> find_proposal(nodes::Nodes& nodes, const ChangeExchange& exchange,
-                                              const inbox::Id& id) {
-  for (const inbox::Held& copy : ask_about(nodes, exchange.followers(), id, {}).held) {
-    request::Request bare =
-        inbox::without_approvals(inbox::request_in(copy.pending).value_or(request::Request()));
+std::optional<statement::Request> find_proposal(home::Nodes& nodes, const ChangeExchange& exchange,
+                                                const signing::PendingId& id) {
+  for (const signing::PendingEntry& copy :
+       inbox_call_for(nodes, exchange.followers(), id, {}).held) {
+    statement::Request bare = signing::without_approvals(
+        signing::request_in(copy.pending).value_or(statement::Request()));
     if (is_signed_by_proposer(bare)) return bare;
   }
   return std::nullopt;
 }
 
-bool is_safe_to_join(const inbox::Summary& proposal, const ChangeExchange& exchange,
+bool is_safe_to_join(const signing::PendingSummary& proposal, const ChangeExchange& exchange,
                      const ceremony::EpochRecord& root, std::uint64_t needed_until_s) {
-  const auto holds_it = [&](const nodes::Node& node) {
+  const auto holds_it = [&](const home::Node& node) {
     return std::ranges::count(proposal.nodes, node.name) > 0;
   };
   return proposal.is_confirmed && proposal.not_after > needed_until_s &&
@@ -150,8 +152,8 @@ bool ApprovalOutcome::is_in_force() const {
   return !holders.empty() && std::ranges::all_of(holders, &revocation::Holders::are_enough);
 }
 
-Result<ApprovalOutcome> approve(nodes::Nodes& nodes, ChangeExchange& exchange,
-                                const ApprovalContext& context, const request::Request& request) {
+Result<ApprovalOutcome> approve(home::Nodes& nodes, ChangeExchange& exchange,
+                                const ApprovalContext& context, const statement::Request& request) {
   QUORATE_TRY(const statement::Statement statement, statement::parse(request.statement));
   const Bytes& payload = std::get<statement::Change>(statement.body).payload;
   QUORATE_TRY(const Entries entries, decode(payload));
@@ -163,7 +165,7 @@ Result<ApprovalOutcome> approve(nodes::Nodes& nodes, ChangeExchange& exchange,
   };
   ApprovalOutcome outcome;
   const auto sign_and_publish = [&]() -> Status {
-    request::Request approved = request;
+    statement::Request approved = request;
     QUORATE_TRY(outcome, exchange_approvals(nodes, exchange, context, approved));
     if (!outcome.waiting.empty()) return Done{};
     QUORATE_TRY(const Bytes signature, context.sign(approved));
@@ -182,35 +184,37 @@ Result<ApprovalOutcome> approve(nodes::Nodes& nodes, ChangeExchange& exchange,
   return outcome;
 }
 
-std::vector<inbox::Summary> list_proposals(nodes::Nodes& nodes, const ChangeExchange& exchange,
-                                           const ceremony::EpochRecord& root,
-                                           const std::string& digits) {
+std::vector<signing::PendingSummary> list_proposals(home::Nodes& nodes,
+                                                    const ChangeExchange& exchange,
+                                                    const ceremony::EpochRecord& root,
+                                                    const std::string& digits) {
   // A node can invent any number of them, and each costs a question to all.
   constexpr std::size_t max_doubtful_of_a_node = 4;
-  const std::vector<nodes::Node> targets = following_members(exchange, root);
-  const auto responses = nodes.ask_inboxes(targets, {});
-  std::vector<inbox::Held> copies;
+  const std::vector<home::Node> targets = following_members(exchange, root);
+  const auto responses = nodes.query_inboxes(targets, {});
+  std::vector<signing::PendingEntry> copies;
   for (std::size_t i = 0; i < targets.size(); ++i) {
-    for (inbox::PendingRequest& pending :
-         responses[i].value_or(std::vector<inbox::PendingRequest>())) {
-      const bool is_sought = digits.empty() ? pending.state != inbox::State::signed_
+    for (wire::PendingRequest& pending :
+         responses[i].value_or(std::vector<wire::PendingRequest>())) {
+      const bool is_sought = digits.empty() ? pending.state != wire::PendingState::signed_
                                             : to_hex(pending.id).starts_with(digits);
       if (is_sought && pending.root == root.root && pending.profile.empty())
         copies.push_back({targets[i].name, std::move(pending)});
     }
   }
-  std::vector<inbox::Summary> all = inbox::summarize_each(copies, root.members.threshold);
+  std::vector<signing::PendingSummary> all =
+      signing::summarize_each(copies, root.members.threshold);
   std::map<std::string, std::size_t> doubtful;
-  std::erase_if(all, [&](const inbox::Summary& summary) {
+  std::erase_if(all, [&](const signing::PendingSummary& summary) {
     return summary.nodes.size() < root.members.threshold &&
            ++doubtful[summary.nodes.front()] > max_doubtful_of_a_node;
   });
-  std::ranges::stable_sort(all, {}, &inbox::Summary::since);
+  std::ranges::stable_sort(all, {}, &signing::PendingSummary::since);
   return all;
 }
 
 Result<std::vector<revocation::Holders>> count_holders_of_heads(
-    nodes::Nodes& nodes, ChangeExchange& exchange, const nodes::TakeSurvey& survey,
+    home::Nodes& nodes, ChangeExchange& exchange, const home::TakeSnapshot& survey,
     const std::vector<std::string>& names) {
   ChangeExchange::NamesByChange changes;
   for (const std::string& name : names)

@@ -18,28 +18,29 @@ namespace quorate::changes {
 
 // What the members' inboxes say of the changes whose request ids begin with `digits`, the oldest first.
 // Without digits, of those that are not signed.
-std::vector<inbox::Summary> list_proposals(nodes::Nodes& nodes, const ChangeExchange& exchange,
-                                           const ceremony::EpochRecord& root,
-                                           const std::string& digits);
+std::vector<signing::PendingSummary> list_proposals(home::Nodes& nodes,
+                                                    const ChangeExchange& exchange,
+                                                    const ceremony::EpochRecord& root,
+                                                    const std::string& digits);
 
 // The request for the change with this request id, without approvals. One inbox is enough, because the
 // statement names the key that must have signed it. `exchange` has carried. None: no member shows it.
-std::optional<request::Request> find_proposal(nodes::Nodes& nodes, const ChangeExchange& exchange,
-                                              const inbox::Id& id);
+std::optional<statement::Request> find_proposal(home::Nodes& nodes, const ChangeExchange& exchange,
+                                                const signing::PendingId& id);
 
 // Whether an operator who wants the same change should approve this proposal of another, in place of
 // making their own. A hostile proposer could otherwise block the change with a request that some
 // inboxes refuse, or that expires before `needed_until_s`.
-bool is_safe_to_join(const inbox::Summary& proposal, const ChangeExchange& exchange,
+bool is_safe_to_join(const signing::PendingSummary& proposal, const ChangeExchange& exchange,
                      const ceremony::EpochRecord& root, std::uint64_t needed_until_s);
 
 // What approve() needs of the program around it.
 struct ApprovalContext {
   ceremony::EpochRecord root;
   std::uint64_t now_s;
-  nodes::TakeSurvey survey;
+  home::TakeSnapshot survey;
   // Returns the root's Ed25519 signature, verified.
-  std::function<Result<Bytes>(const request::Request&)> sign;
+  std::function<Result<Bytes>(const statement::Request&)> sign;
 };
 
 struct ApprovalOutcome {
@@ -54,12 +55,12 @@ struct ApprovalOutcome {
 
 // `request` is for a change, and has this operator's signature as proposer or approver. Fails with a
 // member's reason if fewer than t keep the request, and as `sign` and `survey` do.
-Result<ApprovalOutcome> approve(nodes::Nodes& nodes, ChangeExchange& exchange,
-                                const ApprovalContext& context, const request::Request& request);
+Result<ApprovalOutcome> approve(home::Nodes& nodes, ChangeExchange& exchange,
+                                const ApprovalContext& context, const statement::Request& request);
 
 // Step 4 alone, for names whose heads `exchange` has fetched.
 Result<std::vector<revocation::Holders>> count_holders_of_heads(
-    nodes::Nodes& nodes, ChangeExchange& exchange, const nodes::TakeSurvey& survey,
+    home::Nodes& nodes, ChangeExchange& exchange, const home::TakeSnapshot& survey,
     const std::vector<std::string>& names);
 
 }  // namespace quorate::changes

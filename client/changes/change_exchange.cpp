@@ -4,7 +4,7 @@
 
 namespace quorate::changes {
 
-using nodes::Node;
+using home::Node;
 
 namespace {
 
@@ -54,7 +54,7 @@ Status ChangeExchange::add_pack(const Pack& pack) {
 }
 
 // Returns whether the page had a change that the node has not shown before.
-Result<bool> ChangeExchange::take_page(const Result<nodes::Holding>& response,
+Result<bool> ChangeExchange::take_page(const Result<home::TrustDocument>& response,
                                        std::set<Hash>& listed_ids) {
   if (!response) return Unexpected(response.error());
   if (!response->envelope) return false;
@@ -133,7 +133,7 @@ Status ChangeExchange::publish(const SignedChange& change) {
   return Done{};
 }
 
-std::map<ed25519::Point, Status> ChangeExchange::ask_in_force(const NamesByChange& changes) {
+std::map<ed25519::Point, Status> ChangeExchange::query_in_force(const NamesByChange& changes) {
   std::map<ed25519::Point, Status> out;
   for (const auto& [node, problem] : problems_) out.emplace(node, Unexpected(problem));
   const std::vector<Node> targets = followers();

@@ -16,7 +16,7 @@ namespace quorate::changes {
 class ChangeExchange {
  public:
   // `nodes` outlives it.
-  ChangeExchange(nodes::Nodes& nodes, const RootId& root) : nodes_(nodes), known_(root) {}
+  ChangeExchange(home::Nodes& nodes, const RootId& root) : nodes_(nodes), known_(root) {}
 
   // Brings each node the changes that another one has. Call it first. Calling it again gives the
   // nodes in problems() another chance.
@@ -30,11 +30,11 @@ class ChangeExchange {
   // For each node, whether it applies these changes, and otherwise why not. Where a change comes with
   // names, only their entries count.
   using NamesByChange = std::map<Hash, std::vector<std::string>>;
-  std::map<ed25519::Point, Status> ask_in_force(const NamesByChange& changes);
+  std::map<ed25519::Point, Status> query_in_force(const NamesByChange& changes);
 
   const ChangeSet& known() const { return known_; }
   // The nodes that follow the root and have answered every question since carry(), and why the others don't count.
-  std::vector<nodes::Node> followers() const;
+  std::vector<home::Node> followers() const;
   const std::map<ed25519::Point, Error>& problems() const { return problems_; }
 
  private:
@@ -43,11 +43,11 @@ class ChangeExchange {
   std::set<std::uint8_t> differing_buckets();
   IdsByNode fetch(Query query);
   Status add_pack(const Pack& pack);
-  Result<bool> take_page(const Result<nodes::Holding>& response, std::set<Hash>& listed_ids);
+  Result<bool> take_page(const Result<home::TrustDocument>& response, std::set<Hash>& listed_ids);
   void bring_lacking(const std::set<Hash>& ids, const IdsByNode& ids_by_node);
-  void bring(const std::set<Hash>& ids, const std::vector<nodes::Node>& to);
+  void bring(const std::set<Hash>& ids, const std::vector<home::Node>& to);
 
-  nodes::Nodes& nodes_;
+  home::Nodes& nodes_;
   ChangeSet known_;
   std::map<ed25519::Point, Error> problems_;
 };

@@ -17,19 +17,19 @@ Attributes without(Attributes all, const Attributes& others) {
 }
 
 // The card that has all new keys and clients. None if there are none, or if no single card could.
-std::optional<card::PersonCard> card_behind(const Entry& entry, const Attributes& added) {
+std::optional<wire::PersonCard> card_behind(const Entry& entry, const Attributes& added) {
   std::vector<std::string> keys = values_of(added, Field::key);
   std::vector<std::string> clients = values_of(added, Field::client);
   if (keys.empty() && clients.empty()) return std::nullopt;
   if (keys.empty()) keys = values_of(entry.attributes, Field::key);
   if (clients.empty()) clients = values_of(entry.attributes, Field::client);
-  const auto kind = card::kind_of(joined(values_of(entry.attributes, Field::kind)));
+  const auto kind = wire::card_kind(joined(values_of(entry.attributes, Field::kind)));
   if (keys.size() != 1 || clients.size() != 1 || !kind) return std::nullopt;
-  card::PersonCard card{entry.name,
+  wire::PersonCard card{entry.name,
                         ed25519::Point::parse(bytes_of(clients.front())).value(),
                         {ssh::PublicKey::parse(bytes_of(keys.front())).value()},
                         *kind};
-  return card::check(card) ? std::optional(std::move(card)) : std::nullopt;
+  return wire::check_card(card) ? std::optional(std::move(card)) : std::nullopt;
 }
 
 std::string format_person(const Entry& entry, const Head& head, std::set<std::string>& advice) {
@@ -49,9 +49,9 @@ std::string format_person(const Entry& entry, const Head& head, std::set<std::st
     advice.insert(
         entry.name +
         " becomes an OPERATOR. Whoever has two operators' keys counts twice in revocations.");
-  const std::optional<card::PersonCard> card = card_behind(entry, added);
+  const std::optional<wire::PersonCard> card = card_behind(entry, added);
   if (card) {
-    text += "  check code " + card::check_code(*card);
+    text += "  check code " + wire::check_code(*card);
     advice.insert(
         "Anybody can write a card. Go on only if its bearer has read you its check code.");
   }
@@ -73,7 +73,7 @@ std::string format_person(const Entry& entry, const Head& head, std::set<std::st
   std::vector<std::string> accounts = values_of(entry.attributes, Field::account);
   if (!accounts.empty()) accounts.push_back(entry.name);  // for profiles with {person}
   for (const std::string& account : accounts) {
-    if (subject::is_system_account(account))
+    if (statement::is_system_account(account))
       advice.insert("WARNING: " + entry.name + " could log in to the system account " + account +
                     ".");
   }
@@ -104,7 +104,7 @@ std::string format_policy(const std::string& policy, const Head& head, std::size
                           std::set<std::string>& advice) {
   for (const std::string& warning : weak_revocation_profiles(policy, threshold))
     advice.insert("WARNING: " + warning + ".");
-  const std::string difference = setup::format_difference(setup::policy_of(head), policy);
+  const std::string difference = policy::format_difference(policy::policy_of(head), policy);
   if (difference.find("[[issuer]]") != std::string::npos)
     advice.insert(
         "WARNING: whoever controls the provider of an [[issuer]] can act as anybody who logs in "
@@ -117,7 +117,7 @@ std::string format_policy(const std::string& policy, const Head& head, std::size
 
 std::vector<std::string> weak_revocation_profiles(std::string_view policy, std::size_t threshold) {
   std::vector<std::string> warnings;
-  for (const setup::SectionText& text : setup::split_sections(policy)) {
+  for (const policy::SectionText& text : policy::split_sections(policy)) {
     Result<settings::Section> profile = text.parse();
     if (!profile || profile->text("statement").value_or("") != "revocation") continue;
     Result<settings::Section> rules = profile->section("revocation");

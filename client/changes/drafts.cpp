@@ -38,7 +38,7 @@ bool is_of_a_card(const Attribute& attribute) {
          attribute.field == Field::role;
 }
 
-Status take_second_card(const card::PersonCard& card, Admission::SecondCard mode,
+Status take_second_card(const wire::PersonCard& card, Admission::SecondCard mode,
                         Attributes& person) {
   if (!person.contains({Field::kind, std::string(name(card.kind))}))
     return fail(Code::usage,
@@ -60,7 +60,7 @@ Status take_second_card(const card::PersonCard& card, Admission::SecondCard mode
 
 }  // namespace
 
-Result<Entry> admit(const std::string& name, const Head& head, const card::PersonCard* card,
+Result<Entry> admit(const std::string& name, const Head& head, const wire::PersonCard* card,
                     const Admission& admission) {
   QUORATE_CHECK(check_roles(admission.grants));
   if (card == nullptr && !head.is_present() && admission.grants.subjects.empty() &&
@@ -71,10 +71,11 @@ Result<Entry> admit(const std::string& name, const Head& head, const card::Perso
   if (card != nullptr) person = entry_of(*card, {}).attributes;
   if (head.is_present()) person = head.agreed;
   if (card != nullptr) QUORATE_CHECK(take_second_card(*card, admission.second_card, person));
-  const bool is_timer = card != nullptr && card->kind == card::Kind::timer;
+  const bool is_timer = card != nullptr && card->kind == wire::CardKind::timer;
   person.merge(granted(is_timer ? Grants{{timers_group}} : admission.grants, person));
   if (!admission.account.empty()) {
-    std::erase_if(person, [](const Attribute& attribute) { return attribute.field == Field::account; });
+    std::erase_if(person,
+                  [](const Attribute& attribute) { return attribute.field == Field::account; });
     person.insert({Field::account, admission.account});
   }
   return Entry{EntryType::person, name, std::move(person)};
@@ -86,7 +87,8 @@ Result<Entry> remove(const std::string& name, const Head& head, const Removal& r
   Attributes removed = granted(removal.grants, head.ever);
   // By their lines in `quorate people`, which is how people name them.
   std::set<std::string> unmatched;
-  for (const Attribute& attribute : granted(removal.grants, {})) unmatched.insert(format(attribute));
+  for (const Attribute& attribute : granted(removal.grants, {}))
+    unmatched.insert(format(attribute));
   for (const std::string& key : removal.keys) unmatched.insert("key " + key);
   for (const std::string& client : removal.clients) unmatched.insert("client " + client);
   for (const Attribute& attribute : head.ever) {
@@ -98,7 +100,8 @@ Result<Entry> remove(const std::string& name, const Head& head, const Removal& r
   Attributes remaining = head.agreed;
   std::erase_if(remaining, [&](const Attribute& attribute) {
     const auto parts = client_and_role(attribute);
-    return removed.contains(attribute) || (parts && removed.contains(client_attribute(parts->client)));
+    return removed.contains(attribute) ||
+           (parts && removed.contains(client_attribute(parts->client)));
   });
   return Entry{EntryType::person, name, std::move(remaining)};
 }

@@ -27,7 +27,7 @@ struct Admission {
 };
 // Without a card the name must be present, or get a subject or an ACME account.
 // A timer's card gets the group `timers`, and nothing else.
-Result<Entry> admit(const std::string& name, const Head& head, const card::PersonCard* card,
+Result<Entry> admit(const std::string& name, const Head& head, const wire::PersonCard* card,
                     const Admission& admission);
 
 // If it names nothing, the person loses everything.

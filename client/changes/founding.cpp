@@ -14,18 +14,18 @@ namespace quorate::changes {
 namespace {
 
 // The proposer signs as requester, and all others as approvers.
-std::map<ssh::PublicKey, request::Evidence> signatures_by_key(
-    const statement::Statement& first, std::span<const request::Evidence> evidence,
+std::map<ssh::PublicKey, statement::Evidence> signatures_by_key(
+    const statement::Statement& first, std::span<const statement::Evidence> evidence,
     std::uint64_t now_s) {
   const Bytes encoded = statement::encode(first);
-  std::map<ssh::PublicKey, request::Evidence> found;
-  for (const request::Evidence& proof : evidence) {
-    const bool is_proposal = proof.type == request::requester;
-    if (is_proposal ? !inbox::has_sound_requester({encoded, {proof}})
-                    : !inbox::is_sound_approval(proof, {encoded, {}}, now_s))
+  std::map<ssh::PublicKey, statement::Evidence> found;
+  for (const statement::Evidence& proof : evidence) {
+    const bool is_proposal = proof.type == statement::requester_evidence;
+    if (is_proposal ? !signing::has_sound_requester({encoded, {proof}})
+                    : !signing::is_sound_approval(proof, {encoded, {}}, now_s))
       continue;
     const auto signature = ssh::Sshsig::parse_blob(
-        ByteView(proof.data).subspan(is_proposal ? 0 : request::approval_size));
+        ByteView(proof.data).subspan(is_proposal ? 0 : statement::approval_size));
     if (signature &&
         is_proposal == (signature->key.blob() == std::get<statement::Change>(first.body).proposer))
       found.emplace(signature->key, proof);
@@ -35,11 +35,11 @@ std::map<ssh::PublicKey, request::Evidence> signatures_by_key(
 
 }  // namespace
 
-Entry entry_of(const card::PersonCard& card, const std::vector<std::string>& groups,
+Entry entry_of(const wire::PersonCard& card, const std::vector<std::string>& groups,
                const std::vector<std::string>& roles) {
   Attributes attributes = {{Field::kind, std::string(name(card.kind))},
                            client_attribute(card.identity)};
-  if (card.kind == card::Kind::person) attributes.insert({Field::account, card.name});
+  if (card.kind == wire::CardKind::person) attributes.insert({Field::account, card.name});
   for (const ssh::PublicKey& key : card.keys) attributes.insert(key_attribute(key));
   for (const std::string& group : groups) attributes.insert({Field::group, group});
   for (const std::string& role : roles) attributes.insert(role_attribute(card.identity, role));
@@ -47,14 +47,14 @@ Entry entry_of(const card::PersonCard& card, const std::vector<std::string>& gro
 }
 
 Hash hash_of(std::span<const Offer> offers) {
-  layout::Writer out;
+  encoding::Writer out;
   for (const Offer& offer : offers)
     out.raw(offer.node.bytes())
         .str(offer.operator_card.name)
         .str(offer.timer_card.name)
         .u64(offer.time_s)
         .blob(bytes_of(offer.text));
-  return layout::hash("offers", out.bytes());
+  return encoding::hash("offers", out.bytes());
 }
 
 std::uint64_t founding_time(std::span<const Offer> offers) {
@@ -93,22 +93,22 @@ Result<statement::Statement> first_change(std::span<const Offer> offers,
   return first;
 }
 
-request::Request first_request(const statement::Statement& first,
-                               std::span<const request::Evidence> evidence,
-                               std::span<const Offer> offers, std::uint64_t now_s) {
-  request::Request request{statement::encode(first), {}};
+statement::Request first_request(const statement::Statement& first,
+                                 std::span<const statement::Evidence> evidence,
+                                 std::span<const Offer> offers, std::uint64_t now_s) {
+  statement::Request request{statement::encode(first), {}};
   const auto signers = signatures_by_key(first, evidence, now_s);
   for (const Offer& offer : offers) {
     const auto found = signers.find(offer.operator_card.keys.front());
     if (found != signers.end() && std::ranges::count(request.evidence, found->second) == 0)
-      (void)request::add(request, found->second);
+      (void)statement::add_evidence(request, found->second);
   }
   return request;
 }
 
 Status check_all_approve(const statement::Statement& first,
-                         std::span<const request::Evidence> evidence, std::span<const Offer> offers,
-                         std::uint64_t now_s) {
+                         std::span<const statement::Evidence> evidence,
+                         std::span<const Offer> offers, std::uint64_t now_s) {
   const auto signers = signatures_by_key(first, evidence, now_s);
   std::set<std::string> missing;
   for (const Offer& offer : offers) {
@@ -124,10 +124,10 @@ Hash quorum_fingerprint(const statement::Statement& first,
                         std::span<const ceremony::EpochRecord> roots) {
   std::map<std::string, statement::RootId> by_name;
   for (const ceremony::EpochRecord& root : roots) by_name.emplace(root.root, root.root_id());
-  layout::Writer out;
+  encoding::Writer out;
   out.raw(statement::request_id(statement::encode(first))).count(by_name.size());
   for (const auto& [name, id] : by_name) out.str(name).raw(id);
-  return layout::hash("quorum", out.bytes());
+  return encoding::hash("quorum", out.bytes());
 }
 
 }  // namespace quorate::changes

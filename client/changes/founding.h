@@ -12,11 +12,11 @@
 
 namespace quorate::changes {
 
-// What one operator brings to the set-up. Both cards pass card::check().
+// What one operator brings to the set-up. Both cards pass wire::check_card().
 struct Offer {
   ed25519::Point node;
-  card::PersonCard operator_card;
-  card::PersonCard timer_card;
+  wire::PersonCard operator_card;
+  wire::PersonCard timer_card;
   std::uint64_t time_s;
   std::string text = {};  // all of it, as offers.h writes it
 };
@@ -25,7 +25,7 @@ Hash hash_of(std::span<const Offer> offers);
 std::uint64_t founding_time(std::span<const Offer> offers);
 
 // The entry that admits the card's bearer to these groups, and gives their client these roles.
-Entry entry_of(const card::PersonCard& card, const std::vector<std::string>& groups,
+Entry entry_of(const wire::PersonCard& card, const std::vector<std::string>& groups,
                const std::vector<std::string>& roles = {});
 
 // It sets the policy, and admits only the operators and their timers. Its proposer is the operator of
@@ -39,14 +39,14 @@ Result<statement::Statement> first_change(std::span<const Offer> offers,
 Result<Entries> first_entries(std::span<const Offer> offers, const std::string& policy);
 
 // The request for it, with each operator's first valid signature in `evidence`, and with nothing else.
-request::Request first_request(const statement::Statement& first,
-                               std::span<const request::Evidence> evidence,
-                               std::span<const Offer> offers, std::uint64_t now_s);
+statement::Request first_request(const statement::Statement& first,
+                                 std::span<const statement::Evidence> evidence,
+                                 std::span<const Offer> offers, std::uint64_t now_s);
 
 // Fails with `approval_missing`, and names the operators, unless `evidence` has the signature of each.
 Status check_all_approve(const statement::Statement& first,
-                         std::span<const request::Evidence> evidence, std::span<const Offer> offers,
-                         std::uint64_t now_s);
+                         std::span<const statement::Evidence> evidence,
+                         std::span<const Offer> offers, std::uint64_t now_s);
 
 Hash quorum_fingerprint(const statement::Statement& first,
                         std::span<const ceremony::EpochRecord> roots);

@@ -25,10 +25,10 @@ class NonceOfOffers final : public Entropy {
   Hash hash_;
 };
 
-Result<card::PersonCard> read_offered_card(layout::Reader& in, card::Kind kind,
+Result<wire::PersonCard> read_offered_card(encoding::Reader& in, wire::CardKind kind,
                                            const std::string& name) {
-  QUORATE_TRY(const ByteView text, in.blob(card::file_limit, "a card"));
-  QUORATE_TRY(card::PersonCard parsed, card::parse_person_card(text_of(text)));
+  QUORATE_TRY(const ByteView text, in.blob(wire::card_file_limit, "a card"));
+  QUORATE_TRY(wire::PersonCard parsed, wire::parse_person_card(text_of(text)));
   if (parsed.kind == kind && parsed.name == name && parsed.keys.size() == 1) return parsed;
   return fail(Code::malformed, "it lacks the card of " + name);
 }
@@ -36,21 +36,22 @@ Result<card::PersonCard> read_offered_card(layout::Reader& in, card::Kind kind,
 Result<ReadOffer> decode_offer(const std::string& text, const QuorumSettings& settings,
                                const Host& host) {
   QUORATE_TRY(const Bytes bytes, from_base64url(text));
-  layout::Reader in(bytes);
+  encoding::Reader in(bytes);
   QUORATE_TRY(const std::string offered_settings, in.text(UINT16_MAX, "the settings"));
   if (offered_settings != settings.text())
-    return fail(Code::malformed,
-                "it has other settings\n  theirs: " + offered_settings + "\n  yours:  " + settings.text());
+    return fail(Code::malformed, "it has other settings\n  theirs: " + offered_settings +
+                                     "\n  yours:  " + settings.text());
   QUORATE_TRY(const std::uint64_t time_s, in.u64("the time"));
-  QUORATE_TRY(const ByteView node_text, in.blob(card::file_limit, "the node's card"));
-  QUORATE_TRY(card::SignedNodeCard node, card::parse_node_card(text_of(node_text)));
+  QUORATE_TRY(const ByteView node_text, in.blob(wire::card_file_limit, "the node's card"));
+  QUORATE_TRY(wire::SignedNodeCard node, wire::parse_node_card(text_of(node_text)));
   if (node.card.quorum != settings.quorum || node.card.name != host.name ||
       node.card.address != host.address)
     return fail(Code::malformed, "its node is " + node.card.name + " of " + node.card.quorum +
                                      " at " + node.card.address.text());
-  QUORATE_TRY(card::PersonCard person,
-              read_offered_card(in, card::Kind::person, node.card.operator_name));
-  QUORATE_TRY(card::PersonCard timer, read_offered_card(in, card::Kind::timer, host.timer_name()));
+  QUORATE_TRY(wire::PersonCard person,
+              read_offered_card(in, wire::CardKind::person, node.card.operator_name));
+  QUORATE_TRY(wire::PersonCard timer,
+              read_offered_card(in, wire::CardKind::timer, host.timer_name()));
   QUORATE_CHECK(in.finish("the offer"));
   return ReadOffer{{node.card.identity, std::move(person), std::move(timer), time_s, text}, node};
 }
@@ -63,10 +64,12 @@ Result<Host> parse_host(const std::string& typed) {
       in_lower_case(sign == std::string::npos ? typed : typed.substr(sign + 1));
   Result<settings::Address> address = settings::parse_address(address_text);
   if (!address) address = settings::parse_address(address_text + ":7201");
-  const std::string name = sign == std::string::npos ? address_text.substr(0, address_text.find_first_of(".:"))
-                                                     : typed.substr(0, sign);
-  if (address && is_made_of(address->host, Letters::lower_case, ".-_:") && layout::is_name(name) &&
-      !whole_number(name) && layout::is_name(Host{name, {}}.timer_name()))
+  const std::string name = sign == std::string::npos
+                               ? address_text.substr(0, address_text.find_first_of(".:"))
+                               : typed.substr(0, sign);
+  if (address && is_made_of(address->host, Letters::lower_case, ".-_:") &&
+      encoding::is_name(name) && !whole_number(name) &&
+      encoding::is_name(Host{name, {}}.timer_name()))
     return Host{name, *std::move(address)};
   return fail(Code::usage,
               "`" + printable(typed) +
@@ -77,14 +80,14 @@ std::string QuorumSettings::text() const {
   std::vector<std::string> entries;
   for (const Host& host : hosts) entries.push_back(host.name + "=" + host.address.text());
   const Hash policy =
-      layout::hash("usual-policy", bytes_of(setup::usual_policy("example", 2).value()));
+      encoding::hash("usual-policy", bytes_of(policy::usual_policy("example", 2).value()));
   return quorum + " --domain " + domain + " --threshold " + std::to_string(threshold) +
          " --hosts " + joined(entries, ",") + " (release " + to_hex(policy).substr(0, 8) + ")";
 }
 
 std::string format_offer(const QuorumSettings& settings, std::uint64_t time_s,
                          const OfferedCards& cards) {
-  return to_base64url(layout::Writer()
+  return to_base64url(encoding::Writer()
                           .text(settings.text())
                           .u64(time_s)
                           .blob(bytes_of(cards.node))
@@ -103,10 +106,10 @@ Result<ReadOffer> parse_offer(const std::string& text, const QuorumSettings& set
 }
 
 std::string offer_code(const std::string& text) {
-  return card::check_code(layout::hash("offer", bytes_of(text)));
+  return wire::check_code(encoding::hash("offer", bytes_of(text)));
 }
 
-std::size_t fewest_operators(const std::vector<std::string>& operators, std::size_t threshold) {
+std::size_t min_operators(const std::vector<std::string>& operators, std::size_t threshold) {
   std::multiset<std::ptrdiff_t, std::greater<>> counts;
   for (const std::string& name : std::set(operators.begin(), operators.end()))
     counts.insert(std::ranges::count(operators, name));
@@ -120,7 +123,7 @@ std::size_t fewest_operators(const std::vector<std::string>& operators, std::siz
 
 Result<ceremony::Proposal> founding_proposal(std::span<const Offer> offers, std::uint16_t threshold,
                                              const std::string& root, const std::string& purpose) {
-  ceremony_leader::NewRoot wanted{root, purpose, threshold, {}, statement::longest_life_s};
+  ceremony::NewRoot wanted{root, purpose, threshold, {}, statement::longest_life_s};
   for (const Offer& offer : offers) wanted.members.push_back(offer.node);
   NonceOfOffers nonce(hash_of(offers));
   return propose(wanted, founding_time(offers), nonce);

@@ -31,7 +31,7 @@ struct QuorumSettings {
 };
 
 struct ReadOffer : Offer {
-  card::SignedNodeCard node_card;
+  wire::SignedNodeCard node_card;
 };
 // The cards as their files have them.
 struct OfferedCards {
@@ -45,7 +45,7 @@ Result<ReadOffer> parse_offer(const std::string& text, const QuorumSettings& set
 std::string offer_code(const std::string& text);
 
 // The least number of people whose nodes can sign together. `operators` has a name for each node.
-std::size_t fewest_operators(const std::vector<std::string>& operators, std::size_t threshold);
+std::size_t min_operators(const std::vector<std::string>& operators, std::size_t threshold);
 
 // The same at every operator who has the same offers.
 Result<ceremony::Proposal> founding_proposal(std::span<const Offer> offers, std::uint16_t threshold,

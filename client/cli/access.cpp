@@ -27,7 +27,7 @@ CommandResult<Exit> run_access(const AccessArguments& arguments, const Common& c
   }
   Json json = {{"site", target.site.url}, {"expires", access->expires_s}};
   if (arguments.installs) {
-    QUORATE_CHECK(install_access(common, console, target, process::own_program()));
+    QUORATE_CHECK(install_access(common, console, target, os::own_program()));
     console.result(std::string(target.site.is_ssh() ? "ssh" : "git") + " now gets access to " +
                        target.url() + " by itself.\n",
                    json);

@@ -50,9 +50,9 @@ CommandResult<Exit> show_account(const AccountArguments& arguments, const Common
   const std::string thumb = acme::thumb(account);
   const std::string line = "acme = [\"" + thumb + "\"]";
   std::string text = "thumbprint  " + thumb + "\nrequester   " + acme::requester_name(account) +
-                      "\n\nGive it to `quorate admit NAME --acme-account=THUMB`.\nFor the "
-                      "account's [[person]] in policy.toml:\n  " +
-                      line + "\n";
+                     "\n\nGive it to `quorate admit NAME --acme-account=THUMB`.\nFor the "
+                     "account's [[person]] in policy.toml:\n  " +
+                     line + "\n";
   Json json = {{"thumb", thumb}, {"requester", acme::requester_name(account)}, {"policy", line}};
   if (!arguments.url.empty() || !arguments.identity.empty()) {
     QUORATE_TRY(const std::string value, issue_value(arguments, thumb));

@@ -44,8 +44,8 @@ struct AgentArguments {
 struct AgentJobs {
   Common common;
   Credentials credentials;
-  std::uint64_t life_s = usual_life_s;  // of a request
-  ssh::CertificateFields login = {};    // without its times
+  std::uint64_t ttl_s = default_lifetime_s;  // of a request
+  ssh::CertificateFields login = {};         // without its times
   std::uint64_t login_lasts_s = 0;
   std::string login_profile = {};
   bool follows_successor = false;                    // nobody named the root for logins
@@ -57,7 +57,7 @@ StatementParams login_params(const AgentJobs& jobs) {
   ssh::CertificateFields fields = jobs.login;
   fields.valid_after = now - backdate_s;
   fields.valid_before = now + jobs.login_lasts_s;
-  return {statement::Kind::ssh_user, jobs.login_profile, jobs.life_s, std::move(fields), now};
+  return {statement::Kind::ssh_user, jobs.login_profile, jobs.ttl_s, std::move(fields), now};
 }
 
 CommandResult<statement::Statement> statement_of_job(const AgentJobs& jobs,
@@ -65,7 +65,7 @@ CommandResult<statement::Statement> statement_of_job(const AgentJobs& jobs,
                                                      const ceremony::EpochRecord& record) {
   if (const auto* file = std::get_if<agent::FileParams>(&job.params)) {
     return new_statement(record,
-                         {statement::Kind::file, jobs.profiles.at(job.root), jobs.life_s,
+                         {statement::Kind::file, jobs.profiles.at(job.root), jobs.ttl_s,
                           statement::File{file->name_space, file->sha512, statement::unknown_size,
                                           "through an SSH agent, size unknown"}});
   }
@@ -76,9 +76,9 @@ CommandResult<statement::Statement> statement_of_job(const AgentJobs& jobs,
     const auto kind = certificate->fields.type == ssh::CertificateType::user
                           ? statement::Kind::ssh_user_chosen
                           : statement::Kind::ssh_host_chosen;
-    QUORATE_TRY(statement::Statement statement,
-                new_statement(
-                    record, {kind, jobs.profiles.at(job.root), jobs.life_s, certificate->fields}));
+    QUORATE_TRY(
+        statement::Statement statement,
+        new_statement(record, {kind, jobs.profiles.at(job.root), jobs.ttl_s, certificate->fields}));
     statement.chosen = {certificate->nonce, certificate->serial};
     return statement;
   }
@@ -89,17 +89,17 @@ CommandResult<agent::JobEnd> run_job(Client& client, const AgentJobs& jobs,
                                      const agent::MakeRequest& job) {
   QUORATE_TRY(ceremony::EpochRecord record, client.root(job.root));
   if (jobs.follows_successor && std::holds_alternative<agent::LoginParams>(job.params)) {
-    QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+    QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
     if (auto next = SuccessorQuery(client, *quorum, record).finish()) record = *std::move(next);
   }
   QUORATE_TRY(const statement::Statement statement, statement_of_job(jobs, job, record));
-  QUORATE_TRY(const request::Request request, make_request(client, statement, jobs.credentials));
-  return agent::JobEnd{agent::Ending::done, "", request::encode(request)};
+  QUORATE_TRY(const statement::Request request, make_request(client, statement, jobs.credentials));
+  return agent::JobEnd{agent::Ending::done, "", statement::encode(request)};
 }
 
 CommandResult<agent::JobEnd> run_job(Client& client, const AgentJobs& /*jobs*/,
                                      const agent::SendRequest& job) {
-  QUORATE_TRY(request::Request request, request::decode(job.request));
+  QUORATE_TRY(statement::Request request, statement::decode_request(job.request));
   QUORATE_TRY(const statement::Statement statement, statement::decode(request.statement));
   QUORATE_TRY(const ceremony::EpochRecord record, client.root(statement.root));
   const std::string id = to_hex(statement::request_id(request.statement));
@@ -145,12 +145,11 @@ Path path_in_variable(const char* variable) {
   return value == nullptr ? "" : value;
 }
 
-CommandResult<agent::ServerOptions> sockets_of(const AgentArguments& arguments,
-                                               const Client& client) {
+CommandResult<ServerOptions> sockets_of(const AgentArguments& arguments, const Client& client) {
   Path folder = path_in_variable("XDG_RUNTIME_DIR");
   if (folder.empty()) folder = client.home().folder();
   std::error_code ignored;
-  agent::ServerOptions out;
+  ServerOptions out;
   out.socket =
       std::filesystem::absolute(arguments.socket.value_or(folder / "quorate-agent"), ignored);
   out.upstream = arguments.upstream.value_or(path_in_variable("SSH_AUTH_SOCK"));
@@ -202,7 +201,7 @@ CommandResult<AgentArguments> with_login_defaults(Client& client, AgentArguments
   const home::Defaults& defaults = client.defaults();
   if (arguments.root.empty() && !arguments.signing_roots.empty()) return arguments;
   if (arguments.principals.empty()) {
-    QUORATE_TRY(arguments.principals, usual_principals(defaults));
+    QUORATE_TRY(arguments.principals, default_principals(defaults));
     if (arguments.key_id.empty()) arguments.key_id = defaults.name;
   }
   if (arguments.root.empty()) {
@@ -241,7 +240,8 @@ CommandResult<std::vector<agent::Root>> set_up_roots(const AgentArguments& argum
   std::vector<agent::Root> roots;
   for (const std::string& argument : arguments.signing_roots) {
     const std::string root = argument.substr(0, argument.find(':'));
-    if (!jobs.profiles.emplace(root, argument.substr(std::min(argument.size(), root.size() + 1))).second) {
+    if (!jobs.profiles.emplace(root, argument.substr(std::min(argument.size(), root.size() + 1)))
+             .second) {
       return usage("--sign names " + root + " twice");
     }
     QUORATE_TRY(const auto record, root_if_known(client, root, "it is left out until a restart"));
@@ -284,8 +284,8 @@ CommandResult<Exit> run_agent(const AgentArguments& arguments, const Common& com
                            {},
                            arguments.wait_ms.value_or(agent::usual_wait_ms)};
   AgentJobs jobs{common, arguments.credentials};
-  QUORATE_TRY(jobs.life_s, life_of(arguments.life, Sent::now));
-  agent::ServerOptions server;
+  QUORATE_TRY(jobs.ttl_s, life_of(arguments.life, Sent::now));
+  ServerOptions server;
   {  // its connections and their threads end before any job is forked
     QUORATE_TRY(Client client, Client::open(common, console));
     QUORATE_TRY(server, sockets_of(arguments, client));
@@ -307,7 +307,7 @@ CommandResult<Exit> run_agent(const AgentArguments& arguments, const Common& com
     console.result("listening on " + socket + "\n", {{"socket", socket}});
   };
   agent::Agent core(std::move(settings));
-  QUORATE_CHECK(agent::serve(core, server));
+  QUORATE_CHECK(cli::serve(core, server));
   return Exit::done;
 }
 

@@ -31,7 +31,7 @@
 #include "platform/text/display.h"
 #include "proto/ssh/ssh_buffer.h"
 
-namespace quorate::agent {
+namespace quorate::cli {
 
 // Messages with a u32 length in front, on a socket that is never waited for. It holds one message
 // in each direction, and wipes them: `ssh-add` sends private keys through.
@@ -69,17 +69,17 @@ class Stream {
 
 class Process {
  public:
-  explicit Process(const std::function<JobEnd()>& work);
+  explicit Process(const std::function<agent::JobEnd()>& work);
   Process(const Process&) = delete;
   Process& operator=(const Process&) = delete;
   ~Process();
 
   // Readable when end() has news; below 0 where the process did not start.
   int number() const { return stream_.number(); }
-  std::optional<JobEnd> end();
+  std::optional<agent::JobEnd> end();
 
  private:
-  OpenFile start(const std::function<JobEnd()>& work);
+  OpenFile start(const std::function<agent::JobEnd()>& work);
 
   pid_t child_ = -1;
   Stream stream_;
@@ -93,14 +93,14 @@ struct Listening {
   OpenFile socket;
 };
 
-// For this user alone. `configuration` where an agent runs there; else as listener::listen().
+// For this user alone. `configuration` where an agent runs there; else as net::listen().
 Result<Listening> listen_at(const std::filesystem::path& path);
 
 namespace {
 
 constexpr std::string_view speaker = "quorate agent: ";
 
-Time time_now() { return {steady_ms(), unix_s()}; }
+agent::Time time_now() { return {steady_ms(), unix_s()}; }
 
 // Takes over what socket() or accept() returned.
 OpenFile non_blocking(int number) {
@@ -141,7 +141,7 @@ pollfd watch(const Stream& stream) {
 
 // Nothing where it is another user's and not root's, or this very process.
 std::optional<pid_t> admitted_peer(const OpenFile& socket) {
-  const std::optional<process::Peer> peer = process::peer_of(socket);
+  const std::optional<os::Peer> peer = os::peer_of(socket);
   if (!peer || (peer->user != ::geteuid() && peer->user != 0) || peer->process == ::getpid())
     return std::nullopt;
   return peer->process;
@@ -149,16 +149,16 @@ std::optional<pid_t> admitted_peer(const OpenFile& socket) {
 
 // Empty where the system does not say.
 std::string program_of(pid_t caller) {
-  const std::string name = process::info_of(caller).value_or(process::Info{}).name;
+  const std::string name = os::process_info(caller).value_or(os::ProcessInfo{}).name;
   return name.substr(0, name.find('\n'));
 }
 
 // On its controlling terminal, where it has one of this user's that is not our standard error.
 void write_to_terminal(pid_t caller, const std::string& text) {
-  const dev_t device = process::info_of(caller).value_or(process::Info{}).terminal;
+  const dev_t device = os::process_info(caller).value_or(os::ProcessInfo{}).terminal;
   struct stat found{};
   if (device == 0 || (::fstat(STDERR_FILENO, &found) == 0 && found.st_rdev == device)) return;
-  const std::filesystem::path path = process::terminal_file(device);
+  const std::filesystem::path path = os::terminal_file(device);
   if (::stat(path.c_str(), &found) != 0 || found.st_uid != ::geteuid()) return;
   const OpenFile terminal(::open(path.c_str(), O_WRONLY | O_NOCTTY | O_NONBLOCK | O_CLOEXEC));
   (void)write_all(terminal.number(), bytes_of(text));
@@ -171,20 +171,20 @@ void wipe(Bytes& bytes) {
 
 class Server {
  public:
-  Server(Agent& agent, const ServerOptions& surroundings, const Listening& listening)
+  Server(agent::Agent& agent, const ServerOptions& surroundings, const Listening& listening)
       : agent_(agent), surroundings_(surroundings), listening_(listening) {}
 
   // Waits for something to happen, and deals with it. False once `stop` is readable.
   bool step(const OpenFile& stop) {
-    const Time now = time_now();
+    const agent::Time now = time_now();
     perform(agent_.tick(now));
     const std::optional<std::uint64_t> next = agent_.next_tick_ms(now);
     int timeout_ms = next ? static_cast<int>(*next - std::min(*next, now.monotonic_ms)) : -1;
 
-    const bool has_room = callers_.size() < room_;
+    const bool has_capacity = callers_.size() < capacity_;
     std::vector<pollfd> watched = {{stop.number(), POLLIN, 0},
-                                   {has_room ? listening_.socket.number() : -1, POLLIN, 0}};
-    std::map<ConnectionId, std::size_t> poll_indexes;
+                                   {has_capacity ? listening_.socket.number() : -1, POLLIN, 0}};
+    std::map<agent::ConnectionId, std::size_t> poll_indexes;
     for (const auto& [id, caller] : callers_) {
       poll_indexes[id] = watched.size();
       watched.push_back(watch(caller.client));
@@ -192,7 +192,7 @@ class Server {
       if (caller.turn == Caller::Turn::upstream) watched.push_back(watch(caller.upstream));
       if (!caller.client.is_open() || watched.back().fd < 0) timeout_ms = 0;
     }
-    std::vector<JobId> running;
+    std::vector<agent::JobId> running;
     for (const auto& [id, job] : jobs_) {
       running.push_back(id);
       watched.push_back({job.number(), POLLIN, 0});
@@ -200,7 +200,7 @@ class Server {
     }
     ::poll(watched.data(), static_cast<nfds_t>(watched.size()), timeout_ms);
 
-    for (const JobId id : running) attend_job(id);
+    for (const agent::JobId id : running) attend_job(id);
     for (const auto& [id, index] : poll_indexes) attend_caller(id, watched[index]);
     if (watched[1].revents != 0) accept();
     return watched[0].revents == 0;
@@ -210,7 +210,7 @@ class Server {
   void accept() {
     OpenFile socket = non_blocking(::accept(listening_.socket.number(), nullptr, nullptr));
     const bool lacks_files = socket.number() < 0 && errno == EMFILE && !callers_.empty();
-    room_ = lacks_files ? callers_.size() : connections_limit;
+    capacity_ = lacks_files ? callers_.size() : connections_limit;
     const std::optional<pid_t> peer = admitted_peer(socket);
     if (!peer) return;
     // Or one host that the agent is forwarded to could take all. 0 is every process of another namespace.
@@ -222,7 +222,7 @@ class Server {
     agent_.opened(last_id_, program_of(*peer));
   }
 
-  void attend_caller(ConnectionId id, const pollfd& client) {
+  void attend_caller(agent::ConnectionId id, const pollfd& client) {
     Caller& caller = callers_.at(id);
     if (!caller.client.is_open() || (client.revents & (POLLHUP | POLLERR)) != 0) {
       callers_.erase(id);
@@ -241,44 +241,45 @@ class Server {
     }
   }
 
-  void attend_job(JobId id) {
-    const std::optional<JobEnd> end = jobs_.at(id).end();
+  void attend_job(agent::JobId id) {
+    const std::optional<agent::JobEnd> end = jobs_.at(id).end();
     if (!end) return;
     jobs_.erase(id);
     perform(agent_.ended(id, *end, time_now()));
   }
 
-  void perform(Actions actions) {
-    for (Action& action : actions) std::visit([this](auto& alternative) { this->act(alternative); }, action);
+  void perform(agent::Actions actions) {
+    for (agent::Action& action : actions)
+      std::visit([this](auto& alternative) { this->act(alternative); }, action);
   }
-  void act(const Reply& reply) {
+  void act(const agent::Reply& reply) {
     Caller& caller = callers_.at(reply.connection);
     caller.turn = Caller::Turn::client;
     caller.client.send(reply.message);
   }
-  void act(PassOn& pass) {
+  void act(agent::Forward& pass) {
     Caller& caller = callers_.at(pass.connection);
     caller.turn = Caller::Turn::upstream;
     caller.upstream.send(pass.message);
     wipe(pass.message);
   }
-  void act(const Start& start) {
+  void act(const agent::Start& start) {
     jobs_.try_emplace(start.id, [&] { return surroundings_.work(start.job); });
   }
-  void act(const Cancel& cancel) { jobs_.erase(cancel.id); }
-  void act(const Log& log) { surroundings_.log(std::string(speaker) + log.words); }
-  void act(const Tell& notice) {
+  void act(const agent::Cancel& cancel) { jobs_.erase(cancel.id); }
+  void act(const agent::Log& log) { surroundings_.log(std::string(speaker) + log.words); }
+  void act(const agent::NotifyUser& notice) {
     write_to_terminal(callers_.at(notice.connection).process,
                       std::string(speaker) + notice.words + "\r\n");
   }
 
-  Agent& agent_;
+  agent::Agent& agent_;
   const ServerOptions& surroundings_;
   const Listening& listening_;
-  std::size_t room_ = connections_limit;
-  ConnectionId last_id_ = 0;
-  std::map<ConnectionId, Caller> callers_;
-  std::map<JobId, Process> jobs_;
+  std::size_t capacity_ = connections_limit;
+  agent::ConnectionId last_id_ = 0;
+  std::map<agent::ConnectionId, Caller> callers_;
+  std::map<agent::JobId, Process> jobs_;
 };
 
 void end_group(int /*signal*/) { ::kill(0, SIGKILL); }
@@ -293,7 +294,8 @@ void end_group_with_agent(int socket) {
 }
 
 // noexcept: nothing may unwind into the copy of the agent, whose destructors remove its socket.
-[[noreturn]] void run_child(const std::function<JobEnd()>& work, const OpenFile& socket) noexcept {
+[[noreturn]] void run_child(const std::function<agent::JobEnd()>& work,
+                            const OpenFile& socket) noexcept {
   constexpr int socket_fd = 3;
   // In a session of its own, a passphrase is asked by SSH_ASKPASS, and not on a terminal that the
   // agent shares with a shell.
@@ -301,31 +303,32 @@ void end_group_with_agent(int socket) {
       ::dup2(socket.number(), socket_fd) < 0)
     ::_exit(1);
   Stream to_agent(closed_on_exec(socket_fd));
-  for (const int number : process::open_files_from(socket_fd + 1)) ::close(number);
+  for (const int number : os::open_files_from(socket_fd + 1)) ::close(number);
   std::thread(end_group_with_agent, socket_fd).detach();
   ::dup2(::open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
-  const JobEnd end = work();
+  const agent::JobEnd end = work();
   ssh::Writer out;
   out.u8(static_cast<std::uint8_t>(end.ending)).text(end.words);
   to_agent.send(out.string(end.bytes).string(end.signature).bytes());
   ::_exit(0);
 }
 
-Result<JobEnd> read_end(ByteView message) {
+Result<agent::JobEnd> read_end(ByteView message) {
   ssh::Reader in(message);
   QUORATE_TRY(const std::uint8_t ending, in.u8("the ending"));
   QUORATE_TRY(const ByteView text, in.string(ssh::no_limit, "the words"));
   QUORATE_TRY(const ByteView bytes, in.string(ssh::no_limit, "the bytes"));
   QUORATE_TRY(const ByteView signature, in.string(ssh::no_limit, "the signature"));
-  return JobEnd{static_cast<Ending>(ending), std::string(text_of(text)),
-                Bytes(bytes.begin(), bytes.end()), Bytes(signature.begin(), signature.end())};
+  return agent::JobEnd{static_cast<agent::Ending>(ending), std::string(text_of(text)),
+                       Bytes(bytes.begin(), bytes.end()),
+                       Bytes(signature.begin(), signature.end())};
 }
 
 }  // namespace
 
-Status serve(Agent& agent, const ServerOptions& surroundings) {
-  (void)process::hide_memory();  // `ssh-add` sends private keys through
-  QUORATE_TRY(const OpenFile stop, process::catch_stop_signals());
+Status serve(agent::Agent& agent, const ServerOptions& surroundings) {
+  (void)os::hide_memory();  // `ssh-add` sends private keys through
+  QUORATE_TRY(const OpenFile stop, os::catch_stop_signals());
   QUORATE_TRY(const Listening listening, listen_at(surroundings.socket));
   surroundings.listening();
   Server server(agent, surroundings, listening);
@@ -335,9 +338,9 @@ Status serve(Agent& agent, const ServerOptions& surroundings) {
   return Done{};
 }
 
-Process::Process(const std::function<JobEnd()>& work) : stream_(start(work)) {}
+Process::Process(const std::function<agent::JobEnd()>& work) : stream_(start(work)) {}
 
-OpenFile Process::start(const std::function<JobEnd()>& work) {
+OpenFile Process::start(const std::function<agent::JobEnd()>& work) {
   std::array<int, 2> ends{};
   if (::socketpair(AF_UNIX, SOCK_STREAM, 0, ends.data()) != 0) return OpenFile();
   OpenFile parent_end = closed_on_exec(ends[0]);
@@ -355,12 +358,13 @@ Process::~Process() {
   ::waitpid(child_, nullptr, 0);
 }
 
-std::optional<JobEnd> Process::end() {
+std::optional<agent::JobEnd> Process::end() {
   const std::optional<Bytes> message = stream_.receive();
   if (!message && stream_.is_open()) return std::nullopt;
   has_ended_ = message.has_value();
   return read_end(message.value_or(Bytes()))
-      .value_or(JobEnd{Ending::refused, "the process that asks the quorum died, or did not start"});
+      .value_or(agent::JobEnd{agent::Ending::refused,
+                              "the process that asks the quorum died, or did not start"});
 }
 
 Result<Listening> listen_at(const std::filesystem::path& path) {
@@ -374,7 +378,7 @@ Result<Listening> listen_at(const std::filesystem::path& path) {
   if (!lock_file(lock, IfLocked::give_up)) {
     return fail(Code::configuration, "an agent runs at " + display(path) + " already");
   }
-  QUORATE_TRY(OpenFile socket, listener::listen_at(path, 0600));
+  QUORATE_TRY(OpenFile socket, net::listen_at(path, 0600));
   if (::fcntl(socket.number(), F_SETFL, O_NONBLOCK) != 0) return failed();
   return Listening{std::move(lock), std::move(socket)};
 }
@@ -405,7 +409,8 @@ void Stream::flush() {
 
 bool Stream::fill(std::span<std::uint8_t> buffer) {
   while (filled_ < buffer.size()) {
-    const ssize_t bytes_read = ::recv(number(), &buffer[filled_], buffer.size() - filled_, MSG_DONTWAIT);
+    const ssize_t bytes_read =
+        ::recv(number(), &buffer[filled_], buffer.size() - filled_, MSG_DONTWAIT);
     if (bytes_read <= 0) {
       if (bytes_read == 0 || errno != EAGAIN) socket_.close_now();
       return false;
@@ -422,7 +427,7 @@ std::optional<Bytes> Stream::receive() {
   if (in_.empty()) {
     if (!fill(length_)) return std::nullopt;
     const std::uint32_t length = ssh::Reader(length_).u32("the length").value_or(0);
-    if (length == 0 || length > message_limit) {
+    if (length == 0 || length > agent::message_limit) {
       socket_.close_now();
       return std::nullopt;
     }
@@ -432,4 +437,4 @@ std::optional<Bytes> Stream::receive() {
   return std::exchange(in_, {});
 }
 
-}  // namespace quorate::agent
+}  // namespace quorate::cli

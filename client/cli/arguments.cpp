@@ -22,7 +22,7 @@ CLI::Option& add(CLI::App& command, const Named& named, Need need, T& value) {
 void check_if_key(CLI::Option& option, const Named& named) {
   if (named.value != "KEY") return;
   option.check([](const std::string& file) {
-    const Status fits = check_file_size(file, ssh_keygen::key_file_limit);
+    const Status fits = check_file_size(file, io::key_file_limit);
     return fits ? std::string() : fits.error().message;
   });
 }
@@ -72,9 +72,9 @@ void choose(CLI::App& command, Chosen& chosen, std::shared_ptr<Common> common,
 std::shared_ptr<Common> add_common(CLI::App& command, Nodes nodes, double timeout_s) {
   auto common = std::make_shared<Common>();
   common->timeout_s = timeout_s;
-  command.option_defaults()->group(command_line::common_options);
+  command.option_defaults()->group(common_options);
   add_common_options(command, nodes, *common);
-  command.option_defaults()->group(command_line::own_options);
+  command.option_defaults()->group(own_options);
   return common;
 }
 

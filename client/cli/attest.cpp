@@ -97,7 +97,7 @@ Unexpected<CommandError> explain_missing_policy(const Path& file) {
       "`quorate verify` checks attestations for gateways; ssh-keygen checks a file's signature",
       "`echo \"signer $(quorate root show ROOT --format ssh)\" >allowed_signers && "
       "ssh-keygen -Y verify -f allowed_signers -I signer -n file -s " +
-          shell_word(file) + " <" + shell_word(Path(file).replace_extension()) + "`");
+          shell_argument(file) + " <" + shell_argument(Path(file).replace_extension()) + "`");
 }
 
 // Advice for denials that an outdated home can cause.
@@ -202,11 +202,11 @@ void add_params(CLI::App& command, AttestParams& params) {
 
 Json root_json(const RootOutcome& root) {
   Json nodes = Json::array();
-  for (const coordinator::NodeReport& node : root.nodes) {
+  for (const signing::NodeReport& node : root.nodes) {
     const std::optional<Code> known = code_of_number(node.code);
-    const bool is_refusal = node.conduct == coordinator::Conduct::refused && known.has_value();
+    const bool is_refusal = node.conduct == signing::SignerStatus::refused && known.has_value();
     nodes.push_back({{"name", node.name},
-                     {"code", is_refusal ? name(*known) : coordinator::name(node.conduct)},
+                     {"code", is_refusal ? name(*known) : signing::name(node.conduct)},
                      {"reason", node.reason}});
   }
   return {{"name", root.root},
@@ -343,7 +343,7 @@ Json json_of(const attest::Gathered& gathered) {
   Json roots = Json::array();
   for (const RootOutcome& root : gathered.roots) roots.push_back(root_json(root));
   const Bytes pae = statement::pae(gathered.envelope.payload_type, gathered.envelope.payload);
-  Json out = {{"document", to_hex(layout::document(pae))}, {"roots", roots}};
+  Json out = {{"document", to_hex(encoding::document(pae))}, {"roots", roots}};
   const auto access = statement::parse_signed_access(gathered.envelope.payload);
   if (access) {
     out["jti"] = access->access.jti;

@@ -82,7 +82,7 @@ CommandResult<Exit> run_settle(const SettleArguments& arguments, const Common& c
   QUORATE_TRY(Client client, Client::open(common, console));
   SettleParams params = arguments.params;
   params.who = auditor_name(client);
-  params.revocation.what.asks =
+  params.revocation.what.calls =
       !arguments.is_confirmed && console.style() != Style::json && has_terminal();
   QUORATE_TRY(const Settled done, settle_requests(client, std::move(params)));
   console.result("unsettled requests: " + std::to_string(done.revoked.size()) + " revoked, " +
@@ -138,7 +138,7 @@ CommandResult<Exit> show_records(const RecordFilter& filter, const Common& commo
                                  const Console& console) {
   LongResult out(console);
   QUORATE_TRY(const Client client, Client::open(common, console));
-  spill::Sorted<std::string> lines(spill::Capacity{client.home().audit().string()});
+  containers::Sorted<std::string> lines(containers::Capacity{client.home().audit().string()});
   QUORATE_CHECK(find_records(client, filter, [&](const ReadRecord& read, const RecordNames& names) {
     lines.add(out.is_json()
                   ? json_of(read, names).dump(-1, ' ', false, Json::error_handler_t::replace)
@@ -182,7 +182,7 @@ CommandResult<Exit> run_trace(const TraceArguments& arguments, const Common& com
 CommandResult<Exit> show_statement(const std::string& id, const Common& common,
                                    const Console& console) {
   QUORATE_TRY(Client client, Client::open(common, console));
-  QUORATE_TRY(const KeptStatement stored, fetch_statement(client, id));
+  QUORATE_TRY(const StoredStatement stored, fetch_statement(client, id));
   const Fields fields = statement::describe(stored.statement);
   Json json = {{"request", to_hex(stored.request_id)}, {"node", stored.node}};
   for (const auto& [field, value] : fields)

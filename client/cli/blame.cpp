@@ -12,7 +12,7 @@
 namespace quorate::cli {
 namespace {
 
-Json guilt_json(const blame::WrongPartial& evidence, const blame::Conviction& guilt,
+Json guilt_json(const ceremony::WrongPartial& evidence, const ceremony::Conviction& guilt,
                 const std::string& node) {
   return {{"node", node},
           {"identity", to_hex(guilt.liar.identity.bytes())},
@@ -30,7 +30,7 @@ struct Known {
 };
 
 // What this machine knows in addition to the file. The proof does not depend on it.
-Known known_here(const blame::WrongPartial& evidence, const blame::Conviction& guilt,
+Known known_here(const ceremony::WrongPartial& evidence, const ceremony::Conviction& guilt,
                  const Common& common) {
   Known known;
   const auto home = home::Home::locate(common.home, home::Environment::of_process());
@@ -46,7 +46,7 @@ Known known_here(const blame::WrongPartial& evidence, const blame::Conviction& g
   return known;
 }
 
-std::string format_guilt(const blame::WrongPartial& evidence, const blame::Conviction& guilt,
+std::string format_guilt(const ceremony::WrongPartial& evidence, const ceremony::Conviction& guilt,
                          const Known& known) {
   const std::string key = to_hex(guilt.liar.identity.bytes());
   std::string out =
@@ -77,9 +77,9 @@ CommandResult<Exit> list_blames(const Common& common, const Console& console) {
     const std::string node = node_name(client.roster(), blame.liar);
     const bool is_portable = blame.evidence.certificate.has_value();
     text += node + "  root " + blame.evidence.record.root + ", epoch " +
-             std::to_string(blame.evidence.record.members.epoch) + "  " + blame.file.string() +
-             (is_portable ? "" : "  (lacks the ceremony certificate, so others can't verify it)") +
-             "\n";
+            std::to_string(blame.evidence.record.members.epoch) + "  " + blame.file.string() +
+            (is_portable ? "" : "  (lacks the ceremony certificate, so others can't verify it)") +
+            "\n";
     json.push_back({{"node", node},
                     {"identity", to_hex(blame.liar.bytes())},
                     {"root", blame.evidence.record.root},
@@ -113,8 +113,8 @@ CommandResult<Exit> clear(const std::string& name, const Common& common, const C
   if (had_contradiction) text = "the ledger of " + node + " is taken as it is from now on\n";
   if (cleared > 0) {
     text += node + " was blamed " + times(cleared) +
-             ", and is asked like the others again; the proofs are in " +
-             (client.home().blames() / "cleared").string() + "\n";
+            ", and is asked like the others again; the proofs are in " +
+            (client.home().blames() / "cleared").string() + "\n";
   }
   console.result(text.empty() ? node + " is not blamed\n" : text,
                  {{"node", node}, {"cleared", cleared}, {"ledger_cleared", had_contradiction}});
@@ -124,8 +124,8 @@ CommandResult<Exit> clear(const std::string& name, const Common& common, const C
 }  // namespace
 
 CommandResult<Exit> verify_blame(const Path& file, const Common& common, const Console& console) {
-  QUORATE_TRY(const blame::WrongPartial evidence, home::read_blame(file));
-  const Result<blame::Conviction> guilt = blame::prove(evidence);
+  QUORATE_TRY(const ceremony::WrongPartial evidence, home::read_blame(file));
+  const Result<ceremony::Conviction> guilt = ceremony::prove_blame(evidence);
   if (!guilt) {
     return command_error(
         Error{guilt.error().code, display(file) + " proves nothing: " + guilt.error().message});

@@ -21,12 +21,12 @@ namespace quorate::cli {
 namespace {
 
 struct CertsArguments {
-  certs::Filter filter;
+  revocation::CertificateFilter filter;
   std::string ending;
   std::optional<Path> metrics;
 };
 
-std::string summary_of(std::uint64_t count, const certs::Filter& filter) {
+std::string summary_of(std::uint64_t count, const revocation::CertificateFilter& filter) {
   if (filter.ending_s && !filter.takes_all) {
     return count == 0 ? "nothing must be renewed in that time\n"
                       : std::to_string(count) + " must be renewed in that time\n";
@@ -35,7 +35,8 @@ std::string summary_of(std::uint64_t count, const certs::Filter& filter) {
   return std::to_string(count) + (count == 1 ? " certificate\n" : " certificates\n");
 }
 
-std::string remarks_on(const certs::Selected& selected, const certs::Filter& filter) {
+std::string remarks_on(const revocation::Selected& selected,
+                       const revocation::CertificateFilter& filter) {
   std::string out;
   const std::size_t unconfirmed = selected.unconfirmed;
   const std::size_t lapsed = filter.takes_all ? 0 : selected.lapsed;
@@ -75,9 +76,9 @@ CommandError incomplete_listing(const std::vector<revocation::Gap>& gaps) {
 
 using CertificateRow = std::array<std::string, 6>;
 
-CertificateRow row_of(const certs::Certificate& certificate) {
+CertificateRow row_of(const revocation::InventoryEntry& certificate) {
   constexpr std::size_t to_the_minute = 16;
-  return {certificate.is_erased ? "erased" : calendar::utc(certificate.ends_s).substr(0, to_the_minute),
+  return {certificate.is_erased ? "erased" : text::utc(certificate.ends_s).substr(0, to_the_minute),
           std::string(name(certificate.state)) + (certificate.is_confirmed ? "" : "?"),
           std::string(name(certificate.kind)),
           joined_or(std::vector{joined(certificate.who, " or ")}, "erased"),
@@ -85,7 +86,8 @@ CertificateRow row_of(const certs::Certificate& certificate) {
           certificate.id()};
 }
 
-Status write_table(const spill::Sorted<certs::Certificate>& certificates, LongResult& out) {
+Status write_table(const containers::Sorted<revocation::InventoryEntry>& certificates,
+                   LongResult& out) {
   if (certificates.empty()) return Done{};
   constexpr std::size_t widest = 40;  // one long list of names must not widen every line
   const CertificateRow headings{"ENDS (UTC)", "STATE", "KIND", "WHO", "NAMES", "ROOT:SERIAL"};
@@ -100,12 +102,14 @@ Status write_table(const spill::Sorted<certs::Certificate>& certificates, LongRe
     out.words(row.back() + "\n");
   };
   measure(headings);
-  QUORATE_CHECK(certificates.each([&](const certs::Certificate& certificate) { measure(row_of(certificate)); }));
+  QUORATE_CHECK(certificates.each(
+      [&](const revocation::InventoryEntry& certificate) { measure(row_of(certificate)); }));
   write_row(headings);
-  return certificates.each([&](const certs::Certificate& certificate) { write_row(row_of(certificate)); });
+  return certificates.each(
+      [&](const revocation::InventoryEntry& certificate) { write_row(row_of(certificate)); });
 }
 
-Json json_of_certificate(const certs::Certificate& certificate) {
+Json json_of_certificate(const revocation::InventoryEntry& certificate) {
   const auto or_null = [](const std::string& text) { return text.empty() ? Json() : Json(text); };
   return {{"id", certificate.id()},
           {"root", certificate.root},
@@ -127,16 +131,18 @@ Json json_of_certificate(const certs::Certificate& certificate) {
 }
 
 // The table, with a line of headings unless it is empty; or the member `certificates`. Fails with `io`.
-Status write_certificates(const spill::Sorted<certs::Certificate>& certificates, LongResult& out) {
+Status write_certificates(const containers::Sorted<revocation::InventoryEntry>& certificates,
+                          LongResult& out) {
   if (!out.is_json()) return write_table(certificates, out);
   out.begin_list("certificates");
-  return certificates.each(
-      [&](const certs::Certificate& certificate) { out.item(json_of_certificate(certificate)); });
+  return certificates.each([&](const revocation::InventoryEntry& certificate) {
+    out.item(json_of_certificate(certificate));
+  });
 }
 
 CommandResult<Exit> run_certs(const CertsArguments& arguments, const Common& common,
                               const Console& console) {
-  certs::Filter filter = arguments.filter;
+  revocation::CertificateFilter filter = arguments.filter;
   if (!arguments.ending.empty()) {
     constexpr std::uint64_t most_days = 3653;
     const Result<std::uint64_t> period = parse_days(arguments.ending, most_days);
@@ -146,17 +152,18 @@ CommandResult<Exit> run_certs(const CertsArguments& arguments, const Common& com
   QUORATE_TRY(Client client, Client::open(common, console));
   const auto listed =
       arguments.metrics ? operations::Listed::of_everybody : operations::Listed::for_filter;
-  QUORATE_TRY(certs::Listing listing, list_certificates(client, filter, listed));
+  QUORATE_TRY(revocation::Listing listing, list_certificates(client, filter, listed));
   const std::uint64_t now = now_s();
   if (arguments.metrics) {
-    QUORATE_TRY(const std::string metrics, certs::metrics(listing, now));
+    QUORATE_TRY(const std::string metrics, revocation::inventory_metrics(listing, now));
     QUORATE_CHECK(home::write_file(*arguments.metrics, metrics, 0644, home::Existing::replace));
   }
   std::erase_if(listing.gaps, [&](const revocation::Gap& gap) {
     return !arguments.metrics && !filter.root.empty() && !gap.root.empty() &&
            gap.root != filter.root;
   });
-  QUORATE_TRY(const certs::Selected selected, select(listing.certificates, filter, now));
+  QUORATE_TRY(const revocation::Selected selected,
+              select_certificates(listing.certificates, filter, now));
   const bool is_complete = listing.gaps.empty();
   LongResult out(console);
   QUORATE_CHECK(write_certificates(selected.shown, out));
@@ -181,7 +188,7 @@ void add_certs(CLI::App& program, Chosen& chosen) {
       "  reads the nodes' ledgers, which takes the role auditor; exits with 3 if it could not\n"
       "  read enough of them to have found every certificate");
   auto& arguments = bind_command(command, chosen, run_certs, Nodes::asked);
-  certs::Filter& filter = arguments.filter;
+  revocation::CertificateFilter& filter = arguments.filter;
   add_text(command, {"--who", "only those that this person or server asked for", "NAME"},
            Need::optional, filter.who);
   add_text(command, {"--name", "only those for this host, principal or subject", "HOST"},

@@ -87,7 +87,7 @@ void Console::warn(std::string_view line) const {
   write_problem("quorate: " + std::string(line) + "\n");
 }
 
-void Console::unknown_at(const driver::Unknown& unknown) const {
+void Console::unknown_at(const rpc::Unknown& unknown) const {
   const std::lock_guard lock(remembered_->mutex);
   remembered_->unknown = unknown;
 }

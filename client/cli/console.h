@@ -46,7 +46,7 @@ class Console final : public Observer {
   void warn(std::string_view line) const override;
   void explain(const CommandError& error) const override;
   // From now on errors say so first, where it may be their cause.
-  void unknown_at(const driver::Unknown& unknown) const override;
+  void unknown_at(const rpc::Unknown& unknown) const override;
   CommandResult<Done> confirm(const Question& question) const override;
   // explain(), and the JSON object that a failed command ends with.
   // `beside` has further members for that object.
@@ -58,7 +58,7 @@ class Console final : public Observer {
   // Clients on several threads may share one console.
   struct Remembered {
     std::mutex mutex;
-    driver::Unknown unknown;
+    rpc::Unknown unknown;
   };
 
   void write_problem(std::string_view text) const;

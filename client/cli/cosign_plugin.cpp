@@ -30,8 +30,8 @@ std::uint64_t call_deadline_s(const Json& call) {
   std::uint64_t deadline_s = UINT64_MAX;
   for (const char* pointer :
        {"/initOptions/ctxDeadline", "/signMessage/signOptions/rpcOptions/ctxDeadline"})
-    deadline_s = std::min(deadline_s,
-                          calendar::from_rfc3339(call_field(call, pointer)).value_or(UINT64_MAX));
+    deadline_s =
+        std::min(deadline_s, text::from_rfc3339(call_field(call, pointer)).value_or(UINT64_MAX));
   return deadline_s - std::min(deadline_s, deadline_margin_s);
 }
 
@@ -50,7 +50,7 @@ CommandResult<Json> answer_cosign(const std::vector<std::string>& arguments,
   if (sodium_init() < 0)
     return fail(Code::internal, "can't get random numbers from the operating system");
   QUORATE_TRY(Client client, Client::open({}, console));
-  RequestParams request = wrapper::request_from_environment();
+  RequestParams request = request_from_environment();
   request.root = call_field(call, "/initOptions/keyResourceID");
   if (method == "publicKey") {
     QUORATE_TRY(const ceremony::EpochRecord record, cosign_root(client, request.root));

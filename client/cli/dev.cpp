@@ -34,13 +34,13 @@ struct AcmeArguments {
 
 namespace {
 
-constexpr std::string_view usual_folder = "quorate-dev";
-constexpr std::uint16_t usual_nodes = 3;
-constexpr std::uint16_t usual_threshold = 2;
+constexpr std::string_view default_folder = "quorate-dev";
+constexpr std::uint16_t default_nodes = 3;
+constexpr std::uint16_t default_threshold = 2;
 constexpr double ceremony_timeout_s = 120;
 
 struct UpArguments {
-  Path folder{usual_folder};
+  Path folder{default_folder};
   std::optional<std::uint16_t> nodes;
   std::optional<std::uint16_t> threshold;
   std::string custody = "pkcs11";
@@ -60,21 +60,22 @@ constexpr std::array purposes = {Purpose{"ssh-users", "ssh-user-ca"},  Purpose{"
                                  Purpose{"releases", "file"},          Purpose{"access", "access"},
                                  Purpose{"revocations", "revocation"}, Purpose{"trust", "bundle"}};
 
-CommandResult<Done> make_if_needed(const UpArguments& arguments, const dev::QuorumFolder& quorum_dir,
+CommandResult<Done> make_if_needed(const UpArguments& arguments,
+                                   const dev::QuorumFolder& quorum_dir,
                                    const dev::Progress& progress) {
   if (dev::is_made(quorum_dir)) {
     QUORATE_TRY(const std::vector<std::string> names, quorum_dir.node_names());
     if (!arguments.nodes || *arguments.nodes == names.size()) return Done{};
-    return usage(quorum_dir.folder().string() + " holds a quorum of " + std::to_string(names.size()) +
-                     " nodes already",
+    return usage(quorum_dir.folder().string() + " holds a quorum of " +
+                     std::to_string(names.size()) + " nodes already",
                  "leave --nodes out, or choose another --dir");
   }
   dev::Params params;
   params.quorum = arguments.quorum;
   if (arguments.acme.is_wanted) params.acme = arguments.acme.over({});
-  params.nodes = arguments.nodes.value_or(usual_nodes);
+  params.nodes = arguments.nodes.value_or(default_nodes);
   if (arguments.custody == "file") params.custody = dev::Custody::file;
-  const std::size_t threshold = arguments.threshold.value_or(usual_threshold);
+  const std::size_t threshold = arguments.threshold.value_or(default_threshold);
   if (threshold > params.nodes)
     return usage("a threshold of " + std::to_string(threshold) +
                  " needs as many nodes, but there are only " + std::to_string(params.nodes));
@@ -115,7 +116,7 @@ CommandResult<std::vector<EpochRecord>> create_roots(const UpArguments& argument
   for (const home::RosterNode& node : client.roster().nodes) members.push_back(node.name);
   std::vector<EpochRecord> records;
   for (const Purpose& purpose : purposes) {
-    const std::uint16_t threshold = arguments.threshold.value_or(usual_threshold);
+    const std::uint16_t threshold = arguments.threshold.value_or(default_threshold);
     Result<EpochRecord> known = client.known_roots().find(purpose.root);
     if (!known) {
       console.progress("creating the root " + std::string(purpose.root));
@@ -157,10 +158,10 @@ std::string what_next(const UpArguments& arguments, const dev::QuorumFolder& quo
            "alice-cert.pub\n  " +
            exec + " quorate status\n";
   }
-  return heading + "\n  export QUORATE_HOME=" + shell_word(quorum_dir.client()) +
+  return heading + "\n  export QUORATE_HOME=" + shell_argument(quorum_dir.client()) +
          "\n  ssh-keygen -q -t ed25519 -N '' -f alice && quorate ssh-cert alice.pub"
          "\n  quorate dev down --dir " +
-         shell_word(quorum_dir.folder()) + "\n";
+         shell_argument(quorum_dir.folder()) + "\n";
 }
 
 std::string format_up(const dev::QuorumFolder& quorum_dir, const std::vector<dev::LocalNode>& nodes,
@@ -187,7 +188,7 @@ CommandResult<std::optional<dev::Rude>> rudeness(const UpArguments& arguments,
     return std::optional<dev::Rude>();
   }
   QUORATE_TRY(Client client, open_client(quorum_dir, console));
-  std::size_t threshold = arguments.threshold.value_or(usual_threshold);
+  std::size_t threshold = arguments.threshold.value_or(default_threshold);
   QUORATE_TRY(const std::vector<EpochRecord> records, client.known_roots().list());
   for (const EpochRecord& record : records) {
     threshold = std::max<std::size_t>(threshold, record.members.threshold);
@@ -226,14 +227,16 @@ CommandResult<std::optional<dev::AcmeSetup>> acme_of(const AcmeArguments& argume
     return usage(quorum_dir.folder().string() + " holds a quorum that was made with --http-port " +
                      std::to_string(stored_params.http_port) + " --tls-port " +
                      std::to_string(stored_params.tls_port) +
-                     (stored_params.resolver.empty() ? " and no resolver" : " --resolver " + stored_params.resolver),
+                     (stored_params.resolver.empty() ? " and no resolver"
+                                                     : " --resolver " + stored_params.resolver),
                  "leave these options out, or choose another --dir");
   }
   return setup;
 }
 
 // The root `acme`, which is dealt to all nodes unless it exists.
-CommandResult<ceremony::EpochRecord> deal_acme_root(Client& client, const dev::QuorumFolder& quorum_dir,
+CommandResult<ceremony::EpochRecord> deal_acme_root(Client& client,
+                                                    const dev::QuorumFolder& quorum_dir,
                                                     std::uint16_t threshold) {
   if (const auto known = client.known_roots().find(dev::acme_root)) {
     // An earlier run may have been cut off before the root had its certificate.
@@ -264,29 +267,30 @@ std::string format_acme(const dev::QuorumFolder& quorum_dir, const dev::AcmeSetu
            (service.was_running ? ", was running" : "") + "\n";
   }
   const Path root = dev::acme_root_certificate(quorum_dir);
-  const std::string files = shell_word(quorum_dir.folder() / "certbot");
+  const std::string files = shell_argument(quorum_dir.folder() / "certbot");
   out += "\nACME directory    " + setup.directory() + "\nroot certificate  " + root.string() +
          "\nCRL               " + dev::acme_crl(quorum_dir).string() + "\n";
-  out += "\nTo get a certificate:\n  export REQUESTS_CA_BUNDLE=" + shell_word(root) +
+  out += "\nTo get a certificate:\n  export REQUESTS_CA_BUNDLE=" + shell_argument(root) +
          "\n  certbot certonly --server " + setup.directory() + " --standalone --http-01-port " +
          std::to_string(setup.params.http_port) +
          " -d app.localhost -n --agree-tos --register-unsafely-without-email --config-dir " +
          files + " --work-dir " + files + " --logs-dir " + files + "\n";
   return out + "\nTo see who checked the name, and to stop:\n  export QUORATE_HOME=" +
-         shell_word(quorum_dir.client()) + "\n  quorate audit trace " +
-         shell_word(quorum_dir.folder() / "certbot/live/app.localhost/cert.pem") +
-         "\n  quorate dev down --dir " + shell_word(quorum_dir.folder()) + "\n";
+         shell_argument(quorum_dir.client()) + "\n  quorate audit trace " +
+         shell_argument(quorum_dir.folder() / "certbot/live/app.localhost/cert.pem") +
+         "\n  quorate dev down --dir " + shell_argument(quorum_dir.folder()) + "\n";
 }
 
 Json json_of_acme(const dev::QuorumFolder& quorum_dir, const dev::AcmeSetup& setup,
                   const std::vector<dev::LocalService>& services) {
   Json list = Json::array();
   for (const dev::LocalService& service : services)
-    list.push_back({{"name", service.name}, {"pid", service.process}, {"was_running", service.was_running}});
-  return {
-      {"acme",
-       {{"directory", setup.directory()}, {"root", dev::acme_root_certificate(quorum_dir).string()}}},
-      {"services", list}};
+    list.push_back(
+        {{"name", service.name}, {"pid", service.process}, {"was_running", service.was_running}});
+  return {{"acme",
+           {{"directory", setup.directory()},
+            {"root", dev::acme_root_certificate(quorum_dir).string()}}},
+          {"services", list}};
 }
 
 // The caller holds the folder's lock.
@@ -307,20 +311,20 @@ CommandResult<dev::LocalGateway> bring_gateway_up(const UpArguments& first,
 }
 
 std::string format_gateway(const dev::QuorumFolder& quorum_dir, const dev::LocalGateway& gateway) {
-  const std::string own = " --home " + shell_word(quorum_dir.client());
+  const std::string own = " --home " + shell_argument(quorum_dir.client());
   const std::string visit =
       "  curl -H \"Authorization: Bearer $token\" " + gateway.url + "/quorate/whoami\n";
   return "\nA gateway at " + gateway.url +
          " demands this quorum, dev, and a second one, partner.\n"
          "Somebody whom only dev knows is refused:\n  quorate access " +
          gateway.url + own + "\nAnn belongs to both, and gets in:\n  token=$(quorate access " +
-         gateway.url + " --home " + shell_word(gateway.visitor) + ")\n" + visit +
+         gateway.url + " --home " + shell_argument(gateway.visitor) + ")\n" + visit +
          "A few seconds after dev revokes her, she is out:\n  quorate revoke ann" + own + "\n" +
          visit;
 }
 
-CommandResult<dev::Running> bring_up(const UpArguments& arguments, const dev::QuorumFolder& quorum_dir,
-                                     const Console& console) {
+CommandResult<dev::Running> bring_up(const UpArguments& arguments,
+                                     const dev::QuorumFolder& quorum_dir, const Console& console) {
   const dev::Progress progress = [&console](const std::string& line) { console.progress(line); };
   QUORATE_CHECK(make_if_needed(arguments, quorum_dir, progress));
   QUORATE_TRY(const std::optional<dev::AcmeSetup> acme, acme_of(arguments.acme, quorum_dir));
@@ -335,7 +339,8 @@ CommandResult<dev::Running> bring_up(const UpArguments& arguments, const dev::Qu
   if (acme) {
     const WithoutAdvice quiet(console);
     QUORATE_TRY(Client client, open_client(quorum_dir, quiet));
-    QUORATE_TRY(EpochRecord root, deal_acme_root(client, quorum_dir, roots.front().members.threshold));
+    QUORATE_TRY(EpochRecord root,
+                deal_acme_root(client, quorum_dir, roots.front().members.threshold));
     roots.push_back(std::move(root));
     QUORATE_TRY(const auto started, dev::start_front_end(quorum_dir, *acme, progress));
     services.insert(services.end(), started.begin(), started.end());
@@ -379,8 +384,9 @@ CommandResult<Done> check_stopped(const dev::QuorumFolder& quorum_dir) {
   QUORATE_TRY(const std::vector<std::string> names, quorum_dir.node_names());
   for (const std::string& name : names) {
     if (!dev::running_node(quorum_dir.node(name))) continue;
-    return usage("node " + name + " is running already",
-                 "stop the quorum first: quorate dev down --dir " + shell_word(quorum_dir.folder()));
+    return usage(
+        "node " + name + " is running already",
+        "stop the quorum first: quorate dev down --dir " + shell_argument(quorum_dir.folder()));
   }
   return Done{};
 }
@@ -401,7 +407,7 @@ CommandResult<Exit> up(const UpArguments& arguments, const Common& /*common*/,
     return Exit::done;
   }
   QUORATE_CHECK(check_stopped(quorum_dir));
-  QUORATE_TRY(const OpenFile stop, process::catch_stop_signals());
+  QUORATE_TRY(const OpenFile stop, os::catch_stop_signals());
   const CommandResult<dev::Running> running = bring_up(arguments, quorum_dir, console);
   if (!running) {
     (void)stop_all(quorum_dir);  // the first failure is the one to report
@@ -452,8 +458,8 @@ CommandResult<Exit> down(const Path& folder, const Common& /*common*/, const Con
   Json json = {{"dir", quorum_dir.folder().string()}};
   json["nodes"] = report("node ", nodes);
   if (!services.empty()) json["services"] = report("", services);
-  output += "`quorate dev up --dir " + shell_word(quorum_dir.folder()) +
-           "` starts them again; to forget the quorum, remove that folder\n";
+  output += "`quorate dev up --dir " + shell_argument(quorum_dir.folder()) +
+            "` starts them again; to forget the quorum, remove that folder\n";
   console.result(output, json);
   return Exit::done;
 }
@@ -478,7 +484,7 @@ void add_up(CLI::App& dev, Chosen& chosen) {
                   "  quorate dev up --dir /tmp/quorum --nodes 3 --threshold 2\n"
                   "  quorate dev up --acme");
   auto& arguments = bind_command(command, chosen, up, Nodes::not_asked);
-  const Range range{2, dev::most_nodes};
+  const Range range{2, dev::max_nodes};
   add_path(command, {"--dir", "the folder for the quorum's files", "D"}, Need::optional,
            arguments.folder);
   add_number(command, {"--nodes", "how many nodes (default: 3)", "N"}, arguments.nodes, range);
@@ -505,7 +511,7 @@ void add_down(CLI::App& dev, Chosen& chosen) {
   CLI::App& command = add_command(dev, "down", "Stop the nodes of a local quorum",
                                   "  quorate dev down --dir /tmp/quorum");
   Path& folder = bind_command(command, chosen, down, Nodes::not_asked);
-  folder = usual_folder;
+  folder = default_folder;
   add_path(command, {"--dir", "the folder that `quorate dev up` was given", "D"}, Need::optional,
            folder);
 }

@@ -11,17 +11,17 @@
 namespace quorate::cli {
 namespace {
 
-std::string format_checks(const std::vector<doctor::Check>& checks) {
+std::string format_checks(const std::vector<status::Check>& checks) {
   const std::string indent(9, ' ');
   std::string out;
-  for (const doctor::Check& check : checks) {
-    const bool is_problem = check.level == doctor::Level::problem;
+  for (const status::Check& check : checks) {
+    const bool is_problem = check.level == status::Level::problem;
     out += padded(is_problem ? "PROBLEM" : name(check.level), indent.size()) + check.what + "\n";
     if (!check.next.empty())
       out += indent + "next, " + check.who + ":\n" + indent + "  " + check.next + "\n";
   }
-  const auto problems = std::ranges::count(checks, doctor::Level::problem, &doctor::Check::level);
-  const bool has_notes = std::ranges::count(checks, doctor::Level::note, &doctor::Check::level) > 0;
+  const auto problems = std::ranges::count(checks, status::Level::problem, &status::Check::level);
+  const bool has_notes = std::ranges::count(checks, status::Level::note, &status::Check::level) > 0;
   if (problems == 0)
     return out + (has_notes ? "apart from the notes, " : "") + "nothing is wrong\n";
   if (problems == 1) return out + "1 problem\n";
@@ -29,16 +29,16 @@ std::string format_checks(const std::vector<doctor::Check>& checks) {
          " problems: begin with the first, which may cause the others\n";
 }
 
-Json json_of_checks(const std::vector<doctor::Check>& checks) {
+Json json_of_checks(const std::vector<status::Check>& checks) {
   Json all = Json::array();
   Json problems = Json::array();
-  for (const doctor::Check& check : checks) {
+  for (const status::Check& check : checks) {
     all.push_back({{"level", name(check.level)},
                    {"code", check.code},
                    {"text", check.what},
                    {"next", check.next},
                    {"who", check.who}});
-    if (check.level == doctor::Level::problem) problems.push_back(all.back());
+    if (check.level == status::Level::problem) problems.push_back(all.back());
   }
   return {{"healthy", problems.empty()}, {"problems", problems}, {"checks", all}};
 }
@@ -48,7 +48,7 @@ CommandResult<Exit> run_doctor(const Common& common, const Console& console) {
     return usage("`quorate doctor` asks every node of the roster",
                  "leave --nodes out, or use `quorate status --nodes`");
   }
-  const std::vector<doctor::Check> checks = doctor::diagnose(examine(common, console));
+  const std::vector<status::Check> checks = status::diagnose(examine(common, console));
   console.result(format_checks(checks), json_of_checks(checks));
   return has_problem(checks) ? Exit::refused : Exit::done;
 }

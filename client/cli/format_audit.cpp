@@ -17,7 +17,7 @@ namespace {
 constexpr std::size_t short_hex = 16;
 constexpr std::size_t shown_proof = 100;
 
-std::string shortened(const record::Hash& hash) { return to_hex(hash).substr(0, short_hex); }
+std::string shortened(const ledger::Hash& hash) { return to_hex(hash).substr(0, short_hex); }
 
 std::string indented(std::string_view text) {
   std::string out;
@@ -29,8 +29,8 @@ std::string title(std::uint8_t kind) {
   return std::string(statement::title(static_cast<statement::Kind>(kind)));
 }
 
-std::string_view event_name(record::CeremonyEvent event) {
-  using record::CeremonyEvent;
+std::string_view event_name(ledger::CeremonyEvent event) {
+  using ledger::CeremonyEvent;
   switch (event) {
     case CeremonyEvent::opened: return "opened";
     case CeremonyEvent::hello: return "hello";
@@ -47,7 +47,7 @@ std::string_view event_name(record::CeremonyEvent event) {
 }
 
 // Of an X.509 certificate whose statement the node kept; else empty.
-std::string names_certified_by(const record::Verdict& verdict, const audit::Texts& texts) {
+std::string names_certified_by(const ledger::Verdict& verdict, const audit::Texts& texts) {
   const Bytes* const statement_bytes = texts.find(verdict.request_id);
   if (statement_bytes == nullptr || !is_x509(statement::Kind{verdict.kind})) return "";
   const Result<statement::Statement> statement = statement::parse(*statement_bytes);
@@ -58,7 +58,7 @@ std::string names_certified_by(const record::Verdict& verdict, const audit::Text
 struct RecordFormatter {
   const RecordNames& meaning;
 
-  std::string operator()(const record::Verdict& verdict) const {
+  std::string operator()(const ledger::Verdict& verdict) const {
     const Persons persons = persons_of(verdict, meaning.texts);
     std::string out = std::string(name(verdict.decision)) + "  " +
                       root_name(meaning.roots, verdict.root_id) + "  " + title(verdict.kind);
@@ -72,22 +72,22 @@ struct RecordFormatter {
     }
     return out;
   }
-  std::string operator()(const record::Ceremony& ceremony) const {
+  std::string operator()(const ledger::Ceremony& ceremony) const {
     return "ceremony " + shortened(ceremony.ceremony) + " " +
            std::string(event_name(ceremony.event)) + ", epoch " + std::to_string(ceremony.epoch);
   }
-  std::string operator()(const record::PolicyChange& change) const {
+  std::string operator()(const ledger::PolicyChange& change) const {
     return "policies changed from " + shortened(change.before) + " to " + shortened(change.now);
   }
-  std::string operator()(const record::Start& start) const {
+  std::string operator()(const ledger::Start& start) const {
     return "start of version " + start.version + " with policies " + shortened(start.policies);
   }
-  std::string operator()(const record::Stop& /*stop*/) const { return "stop"; }
-  std::string operator()(const record::Refusals& refusals) const {
+  std::string operator()(const ledger::Stop& /*stop*/) const { return "stop"; }
+  std::string operator()(const ledger::Refusals& refusals) const {
     return std::to_string(refusals.count) + " refusals that were not written down, since " +
            statement::utc(refusals.since_ms / 1000);
   }
-  std::string operator()(const record::People& /*people*/) const {
+  std::string operator()(const ledger::People& /*people*/) const {
     return "persons, groups and issuers of the policy";
   }
 };
@@ -95,7 +95,7 @@ struct RecordFormatter {
 struct ToJson {
   const RecordNames& meaning;
 
-  Json operator()(const record::Verdict& verdict) const {
+  Json operator()(const ledger::Verdict& verdict) const {
     const Persons persons = persons_of(verdict, meaning.texts);
     Json json = {{"type", "verdict"},
                  {"decision", name(verdict.decision)},
@@ -119,28 +119,28 @@ struct ToJson {
     }
     return json;
   }
-  Json operator()(const record::Ceremony& ceremony) const {
+  Json operator()(const ledger::Ceremony& ceremony) const {
     return {{"type", "ceremony"},
             {"ceremony", to_hex(ceremony.ceremony)},
             {"event", event_name(ceremony.event)},
             {"epoch", ceremony.epoch},
             {"object", to_hex(ceremony.object)}};
   }
-  Json operator()(const record::PolicyChange& change) const {
+  Json operator()(const ledger::PolicyChange& change) const {
     return {{"type", "policy"}, {"before", to_hex(change.before)}, {"now", to_hex(change.now)}};
   }
-  Json operator()(const record::Start& start) const {
+  Json operator()(const ledger::Start& start) const {
     return {{"type", "start"},
             {"version", start.version},
             {"policies", to_hex(start.policies)},
             {"tree_size", start.tree_size},
             {"tree_root", to_hex(start.tree_root)}};
   }
-  Json operator()(const record::Stop& /*stop*/) const { return {{"type", "stop"}}; }
-  Json operator()(const record::Refusals& refusals) const {
+  Json operator()(const ledger::Stop& /*stop*/) const { return {{"type", "stop"}}; }
+  Json operator()(const ledger::Refusals& refusals) const {
     return {{"type", "refusals"}, {"since_ms", refusals.since_ms}, {"count", refusals.count}};
   }
-  Json operator()(const record::People& people) const {
+  Json operator()(const ledger::People& people) const {
     return {{"type", "people"},
             {"before", audit::name_behind(meaning.texts, people.before)},
             {"now", audit::name_behind(meaning.texts, people.now)}};
@@ -152,11 +152,11 @@ std::string join_or(const std::vector<std::string>& texts, const char* otherwise
 }
 
 std::string format_decided(const TracedVerdict& traced, std::size_t width) {
-  const record::Verdict& verdict = traced.verdict();
+  const ledger::Verdict& verdict = traced.verdict();
   std::string out = "  " + statement::utc(traced.read.record.time_ms / 1000) + "  " +
-                    padded(traced.read.node, width) + "  record " + std::to_string(traced.read.index) +
-                    "  " + padded(name(verdict.decision), 7) + "  profile " +
-                    to_hex(verdict.profile).substr(0, 16);
+                    padded(traced.read.node, width) + "  record " +
+                    std::to_string(traced.read.index) + "  " + padded(name(verdict.decision), 7) +
+                    "  profile " + to_hex(verdict.profile).substr(0, 16);
   if (verdict.code != 0) out += "  " + code_name(verdict.code) + ": " + traced.reason;
   return out + "\n";
 }
@@ -168,12 +168,13 @@ std::string address_of(const acme::Seen& seen) {
 
 std::string format_order(const TracedOrder& order) {
   std::size_t width = 0;
-  for (const TracedValidation& validation : order.results) width = std::max(width, validation.node.size());
+  for (const TracedValidation& validation : order.results)
+    width = std::max(width, validation.node.size());
   std::string out = "ordered by   " + acme::requester_name(order.account) + "\n";
   for (const TracedValidation& validation : order.results) {
     const std::string address = address_of(validation.seen);
-    out += "  " + statement::utc(validation.seen.time_s) + "  " + padded(validation.node, width) + "  saw " +
-           validation.name + " by " + std::string(name(validation.seen.method)) +
+    out += "  " + statement::utc(validation.seen.time_s) + "  " + padded(validation.node, width) +
+           "  saw " + validation.name + " by " + std::string(name(validation.seen.method)) +
            (address.empty() ? "" : " at " + address) + "\n";
   }
   return out;
@@ -192,18 +193,19 @@ Json json_of_order(const TracedOrder& order) {
   return {{"account", acme::thumb(order.account)}, {"sightings", results}};
 }
 
-Status write_disputed(const spill::Sorted<audit::Disputed>& all, LongResult& out) {
-  constexpr std::size_t most_shown = 10;
+Status write_disputed(const containers::Sorted<audit::Disputed>& all, LongResult& out) {
+  constexpr std::size_t max_shown = 10;
   if (all.empty()) return Done{};
   out.words(std::to_string(all.size()) + (all.size() == 1 ? " request was" : " requests were") +
             " approved by some nodes and, by their own word, refused by others\n");
   std::size_t count = 0;
   QUORATE_CHECK(all.each([&](const audit::Disputed& disputed) {
-    if (count++ >= most_shown) return;
-    out.words("  request " + to_hex(disputed.request_id) + " for " + disputed.root + ": approved by " +
-              joined(disputed.approved_by) + "; refused by " + joined(disputed.refused_by) + "\n");
+    if (count++ >= max_shown) return;
+    out.words("  request " + to_hex(disputed.request_id) + " for " + disputed.root +
+              ": approved by " + joined(disputed.approved_by) + "; refused by " +
+              joined(disputed.refused_by) + "\n");
   }));
-  if (all.size() > most_shown) out.words("  --json lists them all\n");
+  if (all.size() > max_shown) out.words("  --json lists them all\n");
   return Done{};
 }
 
@@ -441,17 +443,18 @@ std::string formatted(const Trace& trace) {
   const ArtifactHistory& history = trace.history;
   std::string out = formatted(trace.findings) + "what         " + traced.what + "\n";
   out += "root         " + root_name(trace.roots, traced.root_id) + "\n";
-  if (trace.is_imported) out += "             " + std::string(status::imported_words) + "\n";
+  if (trace.is_imported) out += "             " + std::string(status::imported_message) + "\n";
   out += "document     " + to_hex(traced.document) + "\n";
   if (!traced.names.empty()) out += "for          " + traced.names + "\n";
-  for (const record::Hash& request : history.requests)
+  for (const ledger::Hash& request : history.requests)
     out += "request      " + to_hex(request) + "\n";
   if (history.order) out += format_order(*history.order);
   out += "asked by     " + join_or(history.asked, "nobody") + "\n";
   out += "approved by  " + join_or(history.approved, "nobody; no approval was needed, or given") +
          "\n";
   std::size_t width = 0;
-  for (const TracedVerdict& decision : history.decided) width = std::max(width, decision.read.node.size());
+  for (const TracedVerdict& decision : history.decided)
+    width = std::max(width, decision.read.node.size());
   for (const TracedVerdict& decision : history.decided) out += format_decided(decision, width);
   return out + trace.conclusion.text + "\n";
 }
@@ -460,7 +463,7 @@ Json json_of(const Trace& trace) {
   const Traced& traced = trace.traced;
   const ArtifactHistory& history = trace.history;
   Json requests = Json::array();
-  for (const record::Hash& request : history.requests) requests.push_back(to_hex(request));
+  for (const ledger::Hash& request : history.requests) requests.push_back(to_hex(request));
   Json verdicts = Json::array();
   for (const TracedVerdict& decision : history.decided) {
     Json json = json_of(decision.read, {audit::Texts(), trace.roots});

@@ -38,7 +38,7 @@ std::string format_absence(const NodeStatus& node) {
     return "belongs to no root, and is not needed: `quorate roster remove " + node.name +
            "` forgets it";
   }
-  return node.turns_away ? "does not know this computer" : "does not answer";
+  return node.rejects_client ? "does not know this computer" : "does not answer";
 }
 
 std::string format_nodes(const std::vector<NodeStatus>& nodes) {
@@ -85,7 +85,8 @@ std::string format_nodes(const std::vector<NodeStatus>& nodes) {
 std::string format_policies(const StatusReport& report) {
   if (report.do_policies_agree()) return {};
   std::string out = "policies differ: these nodes do not allow the same\n";
-  for (const status::Difference& difference : report.differences) out += "  " + formatted(difference) + "\n";
+  for (const status::Difference& difference : report.differences)
+    out += "  " + formatted(difference) + "\n";
   if (!report.has_unnamed_differences())
     return out + "  `quorate doctor` says who should type what\n";
   for (const auto& [hash, nodes] : report.policies()) {
@@ -133,7 +134,7 @@ std::string format_faults(const StatusReport& report) {
   std::string out = format_newcomer(report);
   if (!report.own_clock.empty()) out += "  " + report.own_clock + "\n";
   for (const NodeStatus& node : report.nodes) {
-    if (node.is_without_root || node.turns_away) continue;
+    if (node.is_without_root || node.rejects_client) continue;
     if (!node.is_reachable) {
       out += "  " + node.name + " does not answer: " + node.problem + "\n";
     } else if (node.custody_state != "ready") {
@@ -145,9 +146,9 @@ std::string format_faults(const StatusReport& report) {
   return out.empty() ? out : "needs attention\n" + out;
 }
 
-std::string format_documents(const health::Health& newest) {
+std::string format_documents(const wire::Health& newest) {
   std::string out;
-  for (const health::List& list : newest.lists) {
+  for (const wire::ListHealth& list : newest.lists) {
     out += "  revocation list " + std::to_string(list.number) + " of " + list.root + ", " +
            std::to_string((list.bytes + 1023) / 1024) + " KiB, until " +
            ceremony::format_minute(list.next_update) + "\n";
@@ -159,21 +160,22 @@ std::string format_documents(const health::Health& newest) {
   return out.empty() ? out : "lists and bundle\n" + out;
 }
 
-Json documents_json(const health::Health& node_health) {
+Json documents_json(const wire::Health& node_health) {
   Json lists = Json::array();
-  for (const health::List& list : node_health.lists) {
+  for (const wire::ListHealth& list : node_health.lists) {
     lists.push_back({{"root", list.root},
                      {"number", list.number},
                      {"next_update", list.next_update},
                      {"bytes", list.bytes}});
   }
   return {{"lists", lists},
-          {"bundle_expires", node_health.bundle_version == 0 ? Json() : Json(node_health.bundle_expires)}};
+          {"bundle_expires",
+           node_health.bundle_version == 0 ? Json() : Json(node_health.bundle_expires)}};
 }
 
 Json faults_json(const NodeStatus& node) {
   Json out = Json::array();
-  for (const health::Fault& fault : node.faults) {
+  for (const wire::HealthFault& fault : node.faults) {
     out.push_back({{"code", fault.code},
                    {"root", fault.root},
                    {"refuses", fault.refuses},
@@ -184,7 +186,7 @@ Json faults_json(const NodeStatus& node) {
 
 Json replicas_json(const NodeStatus& node) {
   Json out = Json::array();
-  for (const health::Replica& replica : status::replicas_of(node.health)) {
+  for (const wire::ReplicaHealth& replica : status::replicas_of(node.health)) {
     out.push_back({{"name", replica.name},
                    {"state", replica.state},
                    {"release", replica.release},
@@ -195,7 +197,7 @@ Json replicas_json(const NodeStatus& node) {
 }
 
 std::string trouble_of(const NodeStatus& node) {
-  const health::Fault* const fault = health::refusing(node.faults, "");
+  const wire::HealthFault* const fault = wire::refusing(node.faults, "");
   return node.problem.empty() && fault != nullptr ? fault->words : node.problem;
 }
 
@@ -220,9 +222,10 @@ Json unaccepted_json(const NodeStatus& node) {
   return out;
 }
 
-Json life_json(const status::Life& lifecycle) {
+Json lifecycle_json(const status::Lifecycle& lifecycle) {
   Json missing = Json::array();
-  for (const status::Missing& member : lifecycle.missing_from_refresh) missing.push_back(member.node);
+  for (const status::Missing& member : lifecycle.missing_from_refresh)
+    missing.push_back(member.node);
   Json notices = Json::array();
   for (const status::Notice& notice : lifecycle.notices) {
     notices.push_back({{"code", notice.code}, {"node", notice.node}, {"text", notice.words}});
@@ -259,9 +262,10 @@ std::string format_successors(const RootStatus& root, std::uint64_t now_s) {
 Json successors_json(const RootStatus& root) {
   Json out = Json::array();
   for (const status::NamedSuccessor& successor : root.successors) {
-    out.push_back({{"by", successor.by},
-                   {"renewals_from", successor.renewals_from == 0 ? Json() : Json(successor.renewals_from)},
-                   {"nodes", successor.nodes}});
+    out.push_back(
+        {{"by", successor.by},
+         {"renewals_from", successor.renewals_from == 0 ? Json() : Json(successor.renewals_from)},
+         {"nodes", successor.nodes}});
   }
   return out;
 }
@@ -362,7 +366,7 @@ Json json_of(const home::Roster& roster, const StatusReport& report) {
                      {"pinned", root.is_pinned},
                      {"members", members},
                      {"successors", successors_json(root)}});
-    roots.back().update(life_json(root.life));
+    roots.back().update(lifecycle_json(root.life));
   }
   Json nodes = Json::array();
   for (const NodeStatus& node : report.nodes) {
@@ -388,7 +392,7 @@ Json json_of(const home::Roster& roster, const StatusReport& report) {
                      {"ledger_rewritten", node.is_rewritten},
                      {"waiting", unaccepted_json(node)},
                      {"blames", node.blames},
-                     {"turns_away", node.turns_away},
+                     {"turns_away", node.rejects_client},
                      {"without_root", node.is_without_root}});
     nodes.back().update(documents_json(node.health));
   }

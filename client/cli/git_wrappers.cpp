@@ -24,7 +24,7 @@
 #include "proto/ssh/key_text.h"
 #include "proto/statement/release.h"
 
-namespace quorate::wrapper {
+namespace quorate::cli {
 
 // Parses the part of gpg's command line that concerns signing.
 
@@ -64,7 +64,7 @@ void leave_path() {
   for (const std::string_view folder : split(path, ':')) {
     const auto is_ours = [&](const char* name) {
       std::error_code ignored;
-      return equivalent(cli::Path(folder) / name, process::own_program(), ignored);
+      return equivalent(cli::Path(folder) / name, os::own_program(), ignored);
     };
     if (!folder.empty() && !is_ours("gpg") && !is_ours("ssh-keygen"))
       rest.append(":").append(folder);
@@ -133,9 +133,9 @@ cli::CommandResult<Done> sign_for(cli::Client& client, const ceremony::EpochReco
   const openpgp::Draft draft = openpgp_draft(statement, key.root);
   const openpgp::Packets packets = {signature_packet(draft, key, signature.bytes)};
   std::string output = call.is_armoured ? armour(openpgp::signature_label, packets)
-                                      : std::string(text_of(encode(packets)));
+                                        : std::string(text_of(encode(packets)));
   if (is_clear) output = clear_signed(text, packets);
-  QUORATE_CHECK(cli::write_output(output, target, overwrite));
+  QUORATE_CHECK(write_output(output, target, overwrite));
   if (call.status_fd.empty()) return Done{};
   // git looks for the second line, with a line feed in front of it.
   const std::string lines = "[GNUPG:] BEGIN_SIGNING H" + std::to_string(suite.hash) +
@@ -144,7 +144,7 @@ cli::CommandResult<Done> sign_for(cli::Client& client, const ceremony::EpochReco
                             " " + to_hex(ByteView(draft.hashed).subspan(1, 1)) + " " +
                             std::to_string(statement.not_before) + " " + key.name() + "\n";
   QUORATE_CHECK(
-      key_file::write_whole(static_cast<int>(*release::decimal(call.status_fd)), bytes_of(lines)));
+      keys::write_whole(static_cast<int>(*release::decimal(call.status_fd)), bytes_of(lines)));
   return Done{};
 }
 
@@ -251,7 +251,7 @@ GpgCall parse_gpg_call(const std::vector<std::string>& arguments) {
     } else if (argument[1] == '-') {
       const std::string option = argument.substr(0, argument.find('='));
       take(call, option,
-           option != argument        ? argument.substr(option.size() + 1)
+           option != argument    ? argument.substr(option.size() + 1)
            : takes_value(option) ? next()
                                  : "");
     } else {
@@ -283,10 +283,10 @@ bool is_wrapped(std::string_view called_as) {
   return name == "gpg" || name == "ssh-keygen";
 }
 
-int run(int argc, char** argv) {
+int run_wrapper(int argc, char** argv) {
   std::string name = cli::Path(argv[0]).filename();
   leave_path();
-  cli::Console console(cli::Style::text, cli::ShowProgress::automatic);
+  cli::Console console(Style::text, ShowProgress::automatic);
   // git drops what gpg.program prints, and says only that it failed.
   if (name == "gpg") console.show_problems_on_terminal();
   const auto on_broken_pipe = std::signal(SIGPIPE, SIG_IGN);
@@ -360,10 +360,9 @@ cli::CommandResult<bool> sign_as_ssh_keygen(cli::Client& client,
     QUORATE_TRY(const cli::SigningJob job, file_job(client, *record, params, file));
     QUORATE_TRY(const cli::SigningResult result, sign_or_save(client, *record, request, job));
     if (target == "-")
-      QUORATE_CHECK(
-          cli::write_output(std::get<cli::Signed>(result).artifact, target, job.overwrite));
+      QUORATE_CHECK(write_output(std::get<cli::Signed>(result).artifact, target, job.overwrite));
   }
   return true;
 }
 
-}  // namespace quorate::wrapper
+}  // namespace quorate::cli

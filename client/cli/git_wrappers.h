@@ -7,13 +7,13 @@
 
 #include "client/operations/signing/job.h"
 
-namespace quorate::wrapper {
+namespace quorate::cli {
 
 // git and cosign pass none of our options, so the profile and the credentials come from variables.
 operations::RequestParams request_from_environment();
 
 bool is_wrapped(std::string_view called_as);
 // The exit code, unless it has become the other program.
-int run(int argc, char** argv);
+int run_wrapper(int argc, char** argv);
 
-}  // namespace quorate::wrapper
+}  // namespace quorate::cli

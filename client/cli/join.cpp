@@ -32,24 +32,25 @@ struct JoinArguments {
 // A slip such as -o ~/.ssh/id_ed25519 must not cost a key.
 CommandResult<Done> check_card_output(const Path& file) {
   if (!home::is_there(file)) return Done{};
-  const Result<std::string> text = home::read_file(file, card::file_limit);
-  if (text && (text->empty() || card::parse_person_card(*text))) return Done{};
+  const Result<std::string> text = home::read_file(file, wire::card_file_limit);
+  if (text && (text->empty() || wire::parse_person_card(*text))) return Done{};
   return usage(display(file) + " exists, and is no card", "name another file with -o");
 }
 
-std::string usual_grants(const card::PersonCard& person_card) {
+std::string usual_grants(const wire::PersonCard& person_card) {
   switch (person_card.kind) {
-    case card::Kind::person:
-      return person_card.asks_to_administer ? "admins --role administrator,operator,auditor" : "engineers";
-    case card::Kind::server: return "servers";
-    case card::Kind::timer: return "timers";
+    case wire::CardKind::person:
+      return person_card.requests_admin_role ? "admins --role administrator,operator,auditor"
+                                             : "engineers";
+    case wire::CardKind::server: return "servers";
+    case wire::CardKind::timer: return "timers";
   }
   return {};
 }
 
 // `file` is empty where the card was printed.
 std::string what_follows_joining(const Joined& done, const std::string& file) {
-  const std::string file_argument = file.empty() ? done.card.name + ".card" : shell_word(file);
+  const std::string file_argument = file.empty() ? done.card.name + ".card" : shell_argument(file);
   const bool is_shared = home::is_there(done.home.home.domain());
   std::string out = "The home of " + done.card.name + " is " + display(done.home.home.folder()) +
                     ", and its key is " + display(done.key) + ".\n" + "Send " +
@@ -58,12 +59,12 @@ std::string what_follows_joining(const Joined& done, const std::string& file) {
                                : " to each operator, who runs:\n  quorate-node admit DIR ") +
                     file_argument + " --group " + usual_grants(done.card) + "\n" +
                     "Tell the operators its check code by another way, such as the telephone: " +
-                    card::check_code(done.card);
-  if (done.card.asks_to_administer || done.card.kind == card::Kind::timer) {
+                    wire::check_code(done.card);
+  if (done.card.requests_admin_role || done.card.kind == wire::CardKind::timer) {
     out += std::string(
                "\nFor a node that does not exist yet, its operator gives the card to `quorate-node "
                "init ") +
-           (done.card.asks_to_administer ? "--admin" : "--timer") + "` instead.";
+           (done.card.requests_admin_role ? "--admin" : "--timer") + "` instead.";
   }
   if (!done.home.has_roster)
     out +=
@@ -100,17 +101,17 @@ CommandResult<Exit> run_join(const JoinArguments& arguments, const Common& commo
   JoinParams params{{common.home, {arguments.roster.begin(), arguments.roster.end()}},
                     arguments.name,
                     arguments.key};
-  if (arguments.is_server) params.kind = card::Kind::server;
-  if (arguments.is_timer) params.kind = card::Kind::timer;
+  if (arguments.is_server) params.kind = wire::CardKind::server;
+  if (arguments.is_timer) params.kind = wire::CardKind::timer;
   params.is_administrator = arguments.is_administrator;
-  params.may_ask_passphrase = has_terminal();
+  params.may_prompt_passphrase = has_terminal();
   std::optional<Path> known_hosts = arguments.known_hosts;
   std::string domain;
   if (!arguments.link.empty()) {
     QUORATE_TRY(const home::QuorumLink link, home::parse_link(arguments.link));
     params.home.roster.emplace_back(home::format(link));
     // A further quorum must not be able to speak for the first one's servers.
-    if (!known_hosts && params.kind == card::Kind::person && !arguments.is_further_quorum)
+    if (!known_hosts && params.kind == wire::CardKind::person && !arguments.is_further_quorum)
       known_hosts = home::format(link);
     domain = link.domain;
   }
@@ -120,16 +121,16 @@ CommandResult<Exit> run_join(const JoinArguments& arguments, const Common& commo
   if (!domain.empty()) QUORATE_CHECK(quorum_domain(done.home.home, domain));
   QUORATE_CHECK(add_known_hosts(authorities, done.key, console));
 
-  const std::string text = card::format(done.card);
+  const std::string text = wire::format_card(done.card);
   Json json = {{"name", done.card.name},
-               {"kind", card::name(done.card.kind)},
-               {"administrator", done.card.asks_to_administer},
+               {"kind", wire::name(done.card.kind)},
+               {"administrator", done.card.requests_admin_role},
                {"home", done.home.home.folder().string()},
                {"has_roster", done.home.has_roster},
                {"identity", to_hex(done.card.identity.bytes())},
                {"key", done.key.string()},
                {"is_key_new", done.is_key_new},
-               {"check_code", card::check_code(done.card)},
+               {"check_code", wire::check_code(done.card)},
                {"card", text}};
   if (!has_file) {
     console.result(text, json);

@@ -46,11 +46,12 @@ CommandResult<Exit> install(const InstallKrlParams& params, const Common& common
   QUORATE_TRY(const ssh::KrlHeader header, install_krl(common, params));
   Json json = json_of_krl(header);
   json["written"] = params.target.string();
-  const auto sshd_argument = ssh::sshd_word(params.target);
-  console.result(display(params.target) + ": " + format_krl_header(header) +
-                     (sshd_argument ? "\nsshd reads it with the line `RevokedKeys " + *sshd_argument + "`\n"
-                           : "\nno line of sshd_config can name this file\n"),
-                 json);
+  const auto sshd_argument = ssh::quote_for_sshd(params.target);
+  console.result(
+      display(params.target) + ": " + format_krl_header(header) +
+          (sshd_argument ? "\nsshd reads it with the line `RevokedKeys " + *sshd_argument + "`\n"
+                         : "\nno line of sshd_config can name this file\n"),
+      json);
   return Exit::done;
 }
 

@@ -31,16 +31,16 @@ std::uint64_t refresh_time_s(const std::string& pem) {
 }
 
 // The key goes out line by line from wiped memory, so that no JSON library keeps a copy.
-CommandResult<Exit> print_credential(const std::string& pem, const key_file::Wiped& key) {
+CommandResult<Exit> print_credential(const std::string& pem, const keys::Wiped& key) {
   const std::string head =
       R"({"apiVersion":"client.authentication.k8s.io/v1","kind":"ExecCredential","status":{)"
       R"("expirationTimestamp":")" +
-      calendar::rfc3339(refresh_time_s(pem)) + R"(","clientCertificateData":)" + Json(pem).dump() +
+      text::rfc3339(refresh_time_s(pem)) + R"(","clientCertificateData":)" + Json(pem).dump() +
       R"(,"clientKeyData":")";
   std::vector<std::string_view> parts{head};
   for (const auto line : split(key.expose_text(), '\n')) parts.insert(parts.end(), {line, "\\n"});
   parts.emplace_back("\"}}\n");
-  for (const auto part : parts) QUORATE_CHECK(key_file::write_whole(STDOUT_FILENO, bytes_of(part)));
+  for (const auto part : parts) QUORATE_CHECK(keys::write_whole(STDOUT_FILENO, bytes_of(part)));
   return Exit::done;
 }
 
@@ -53,15 +53,16 @@ CommandResult<Exit> run_kube(const KubeArguments& arguments, const Common& commo
   QUORATE_TRY(const x509::Validity validity, x509_validity(arguments.validity, now));
   if (validity.valid_after > now || validity.valid_before < now + 300)
     return usage("the certificate must begin now, and last five minutes or more", "try -V +1h");
-  const std::vector options{arguments.request.root, arguments.request.profile, arguments.validity, user};
+  const std::vector options{arguments.request.root, arguments.request.profile, arguments.validity,
+                            user};
   const std::string cache_key = joined(options, "\n") + "\n" + joined(arguments.groups, "\n");
   const Path folder =
-      client.home().folder() / "kube" / to_hex(layout::sha256({bytes_of(cache_key)}));
+      client.home().folder() / "kube" / to_hex(encoding::sha256({bytes_of(cache_key)}));
   QUORATE_TRY(const OpenFile lock, home::lock_folder(folder));
   const Path file = folder / "client.pem";
   const Path key = folder / "client.key";
   std::string pem = home::read_file(file, max_kube_file_size).value_or("");
-  const auto cached = key_file::read_up_to(key, max_kube_file_size);
+  const auto cached = keys::read_up_to(key, max_kube_file_size);
   if (now_s() < refresh_time_s(pem) && cached && x509::is_key_of_certificate(*cached, pem))
     return print_credential(pem, *cached);
 
@@ -72,7 +73,7 @@ CommandResult<Exit> run_kube(const KubeArguments& arguments, const Common& commo
   applicant.usages = x509::Usages::client;
   QUORATE_CHECK(issue_x509(client, arguments, applicant, file, {.is_quiet = true}));
   QUORATE_TRY(pem, home::read_file(file, max_kube_file_size));
-  QUORATE_TRY(const key_file::Wiped key_pem, key_file::read_up_to(key, max_kube_file_size));
+  QUORATE_TRY(const keys::Wiped key_pem, keys::read_up_to(key, max_kube_file_size));
   return print_credential(pem, key_pem);
 }
 
@@ -89,8 +90,10 @@ void add_kube_credential(CLI::App& program, Chosen& chosen) {
   add_text(command, {"--root", "the cluster's client CA", "NAME"}, Need::required, request.root);
   add_text(command, {"--profile", "if several apply", "NAME"}, Need::optional, request.profile);
   add_text(command, {"--user", "default: the home's name", "NAME"}, Need::optional, arguments.user);
-  add_repeated(command, {"--group", "a Kubernetes group; may be repeated", "NAME"}, arguments.groups);
-  add_text(command, {"-V,--validity", "how long it is valid", "V"}, Need::optional, arguments.validity);
+  add_repeated(command, {"--group", "a Kubernetes group; may be repeated", "NAME"},
+               arguments.groups);
+  add_text(command, {"-V,--validity", "how long it is valid", "V"}, Need::optional,
+           arguments.validity);
   add_credentials(command, request.credentials);
 }
 

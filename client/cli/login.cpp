@@ -40,15 +40,15 @@ CommandResult<Done> offer_known_hosts(const Path& source, const Path& key, const
   if (!change) console.warn("ssh may not know the CA of your servers: " + change.error().what);
   if (!change || change->text.empty()) return Done{};
   const Question question{
-      "So that ssh recognises your servers, this can be added to " + shell_word(change->file) +
+      "So that ssh recognises your servers, this can be added to " + shell_argument(change->file) +
           ":\n" + change->text +
           "That key can then vouch for every host that matches. Add it only if " +
-          shell_word(source) + " is from your administrator.\n",
+          shell_argument(source) + " is from your administrator.\n",
       "add", false};
   if (has_terminal() && console.style() == Style::text && console.confirm(question))
     return append_to_ssh_file(*change, console);
   console.note("ssh does not know the CA of your servers; to add it, log in with --known-hosts " +
-               shell_word(source));
+               shell_argument(source));
   return Done{};
 }
 
@@ -66,10 +66,10 @@ CommandResult<Exit> run_login(const LoginArguments& typed, const Common& common,
   LoginParams params = static_cast<const LoginParams&>(arguments);
   params.client = static_cast<const ClientOptions&>(common);
   if (arguments.roster_file) params.roster = {*arguments.roster_file};
-  if (arguments.wants_device) params.way = LoginWay::device;
-  if (arguments.wants_paste) params.way = LoginWay::paste;
+  if (arguments.wants_device) params.way = LoginFlow::device;
+  if (arguments.wants_paste) params.way = LoginFlow::paste;
   params.read_line = read_pasted_address;
-  params.may_ask_passphrase = has_terminal();
+  params.may_prompt_passphrase = has_terminal();
   QUORATE_TRY(const auto authorities, read_host_authorities(arguments.known_hosts));
   QUORATE_TRY(const LoggedIn done, log_in(params, console));
   const CommandResult<Done> added =
@@ -86,15 +86,15 @@ CommandResult<Exit> run_login(const LoginArguments& typed, const Common& common,
   Json json = json_of(done.certificate);
   json.update({{"provider", done.provider}, {"user", done.user}, {"key", done.key.string()}});
   // An IdentityFile in ssh's configuration turns its usual keys off.
-  std::string key = "-i " + shell_word(done.key) + " ";
+  std::string key = "-i " + shell_argument(done.key) + " ";
   // ssh drops a missing file. Given the certificate, it looks for the key in the agent.
   if (!home::is_there(done.key)) {
-    key = "-i " + shell_word(done.certificate.target) + " -i " +
-          shell_word(done.key.string() + ".pub") + " ";
+    key = "-i " + shell_argument(done.certificate.target) + " -i " +
+          shell_argument(done.key.string() + ".pub") + " ";
   }
   console.result(format_signed(done.certificate) + "You are logged in as " + done.user + " until " +
-                     statement::utc(done.valid_before) + ":\n  ssh " + key + shell_word(done.user) +
-                     "@SERVER\n",
+                     statement::utc(done.valid_before) + ":\n  ssh " + key +
+                     shell_argument(done.user) + "@SERVER\n",
                  json);
   return Exit::done;
 }

@@ -86,8 +86,8 @@ CommandResult<Exit> print_people(const PeopleArguments& arguments, const changes
 
 CommandResult<Exit> run_people(const PeopleArguments& arguments, const Common& common,
                                const Console& console) {
-  if (!arguments.name.empty() && !card::is_person_name(arguments.name))
-    return usage(std::string("NAME has ") + card::person_name_rule);
+  if (!arguments.name.empty() && !wire::is_person_name(arguments.name))
+    return usage(std::string("NAME has ") + wire::person_name_rule);
   return with_session(common, console, [&](ChangeSession& session) -> CommandResult<Exit> {
     QUORATE_TRY(const changes::Heads* const heads, session.fetch_all());
     return print_people(arguments, *heads, console);
@@ -118,10 +118,10 @@ CommandResult<Exit> run_enroll(const EnrollParams& params, const Common& common,
   if (params.leaves_sshd || params.prefix)
     text += "sshd needs these lines, and a reload:\n" + done.sshd_lines;
   if (params.prefix) {
-    const std::string home = " --home " + shell_word(done.home.string());
-    text += "No timer was started. Run `quorate krl fetch " + shell_word(done.krl.string()) + home +
-            "` every few minutes,\n`quorate ssh-cert --host " +
-            shell_word((*params.prefix / "etc/ssh/ssh_host_ed25519_key.pub").string()) + home +
+    const std::string home = " --home " + shell_argument(done.home.string());
+    text += "No timer was started. Run `quorate krl fetch " + shell_argument(done.krl.string()) +
+            home + "` every few minutes,\n`quorate ssh-cert --host " +
+            shell_argument((*params.prefix / "etc/ssh/ssh_host_ed25519_key.pub").string()) + home +
             "` every week" +
             (params.tls_services.empty()
                  ? ""

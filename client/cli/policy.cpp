@@ -22,13 +22,13 @@ struct EditArguments {
 };
 
 CommandResult<Done> run_editor(const Path& file) {
-  process::Spawning spawning;
+  os::Spawning spawning;
   pid_t child = 0;
   if (spawning.run(
           {"sh", "-c", R"(eval "${VISUAL:-${EDITOR:-$(command -v editor || echo vi)}}" '"$1"')",
            "sh", file.string()},
           child) == 0 &&
-      process::wait_for(child) == 0)
+      os::wait_for(child) == 0)
     return Done{};
   return usage("the editor failed, so nothing was proposed",
                "$EDITOR names another, and --file takes a policy that you have edited");
@@ -39,7 +39,7 @@ CommandResult<ChangeResults> edit_policy(ChangeSession& session, const EditArgum
   // Named for the policy that it began from, so that an old draft can't undo a later change.
   const Path draft =
       session.client().home().folder() /
-      ("policy-" + to_hex(layout::sha256({bytes_of(before)})).substr(0, 8) + ".toml");
+      ("policy-" + to_hex(encoding::sha256({bytes_of(before)})).substr(0, 8) + ".toml");
   if (!arguments.file) {
     if (!home::is_there(draft))
       QUORATE_CHECK(home::write_file(draft, before, 0600, home::Existing::refuse));

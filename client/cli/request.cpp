@@ -49,7 +49,7 @@ CommandResult<Exit> run_request_show(const Path& argument, const Common& common,
                    json_of(waiting->summary));
       return Exit::done;
     }
-    QUORATE_TRY(const std::optional<Path> stored_path, kept_request(client.home(), *digits));
+    QUORATE_TRY(const std::optional<Path> stored_path, stored_request(client.home(), *digits));
     if (!stored_path || waiting.error().exit == Exit::usage) return Unexpected(waiting.error());
     console.warn(waiting.error().what + "; this is the home's copy");
     file = *stored_path;
@@ -66,12 +66,12 @@ struct RequestListArguments {
 CommandResult<Exit> run_request_list(const RequestListArguments& arguments, const Common& common,
                                      const Console& console) {
   QUORATE_TRY(Client client, Client::open(common, console));
-  QUORATE_TRY(std::vector<inbox::Summary> requests, list_waiting(client));
-  std::erase_if(requests, [&](const inbox::Summary& summary) {
-    return summary.state == inbox::State::signed_ && !arguments.wants_signed;
+  QUORATE_TRY(std::vector<signing::PendingSummary> requests, list_waiting(client));
+  std::erase_if(requests, [&](const signing::PendingSummary& summary) {
+    return summary.state == wire::PendingState::signed_ && !arguments.wants_signed;
   });
   Json list = Json::array();
-  for (const inbox::Summary& summary : requests) list.push_back(json_of(summary));
+  for (const signing::PendingSummary& summary : requests) list.push_back(json_of(summary));
   console.result(format_waiting(requests, now_s()), {{"requests", list}});
   return Exit::done;
 }
@@ -95,7 +95,8 @@ Exit print_trust(const Console& console, const StoredTrust& stored) {
     text += "`quorate trust sign " + display(result.target) +
             "` publishes it, or says who else must sign\n";
   Json json = json_of(result.record, result.signature);
-  json.update({{"kind", statement::title(result.statement.kind)}, {"written", result.target.string()}});
+  json.update(
+      {{"kind", statement::title(result.statement.kind)}, {"written", result.target.string()}});
   console.result(text, json);
   return Exit::done;
 }
@@ -127,7 +128,7 @@ CommandResult<Exit> run_send(const CompletionParams& params, const Common& commo
   return print_completion(console, result);
 }
 
-Json approval_json(const request::Approval& approval, const std::string& fingerprint) {
+Json approval_json(const statement::Approval& approval, const std::string& fingerprint) {
   return {{"request", to_hex(approval.request_id)},
           {"approved_by", fingerprint},
           {"time", approval.time},
@@ -135,18 +136,19 @@ Json approval_json(const request::Approval& approval, const std::string& fingerp
           {"shown", to_hex(approval.shown)}};
 }
 
-Exit print_delivered(const Console& console, const Delivered& delivered, const std::string& description,
-                     Json json) {
+Exit print_delivered(const Console& console, const Delivered& delivered,
+                     const std::string& description, Json json) {
   for (const NodeOutcome& node : delivered.other_nodes)
     console.warn("warning: " + node.node + " " + formatted(node));
-  const inbox::Summary& summary = delivered.summary;
-  const std::string id = inbox::short_id(summary.id);
-  std::string text = "request " + id + ": " + description + "; left with " + joined(summary.nodes) + "\n";
-  if (summary.state == inbox::State::ready) {
+  const signing::PendingSummary& summary = delivered.summary;
+  const std::string id = signing::short_id(summary.id);
+  std::string text =
+      "request " + id + ": " + description + "; left with " + joined(summary.nodes) + "\n";
+  if (summary.state == wire::PendingState::ready) {
     text +=
         "  it has enough approvals; unless its requester waits, they run `quorate request sign " +
         id + "`\n";
-  } else if (summary.state == inbox::State::waiting && !summary.may_approve.empty()) {
+  } else if (summary.state == wire::PendingState::waiting && !summary.may_approve.empty()) {
     text += "  it still waits for " + enumerated(summary.may_approve, " or ") + "\n";
   }
   json.update(json_of(delivered));
@@ -172,12 +174,13 @@ CommandResult<Exit> print_approval(const Console& console, const Approval& appro
   if (const auto* accepted = std::get_if<AcceptedCeremonies>(&approval)) {
     for (const ceremony::Id& id : accepted->ids)
       console.result(
-          "ceremony " + inbox::short_id(id) + " is accepted; its proposer's command goes on\n", {});
+          "ceremony " + signing::short_id(id) + " is accepted; its proposer's command goes on\n",
+          {});
     return Exit::done;
   }
   const auto& approved = std::get<ApprovedAtNodes>(approval);
   Json json = approval_json(approved.approval, approved.fingerprint);
-  json["state"] = inbox::name(approved.delivered.summary.state);
+  json["state"] = wire::name(approved.delivered.summary.state);
   return print_delivered(console, approved.delivered,
                          "approved until " + statement::utc(approved.approval.expires), json);
 }
@@ -297,15 +300,16 @@ void add_send(CLI::App& request, Chosen& chosen) {
   });
 }
 
-std::string format_answers(const inbox::Summary& summary, std::uint64_t now_s) {
+std::string format_answers(const signing::PendingSummary& summary, std::uint64_t now_s) {
   std::vector<std::string> parts;
   if (!summary.is_confirmed) parts.push_back("NOT confirmed, listed by " + joined(summary.nodes));
   if (!summary.approved_by.empty()) parts.push_back("approved by " + joined(summary.approved_by));
-  for (const inbox::Declined& declined : summary.declined)
+  for (const wire::Declined& declined : summary.declined)
     parts.push_back("declined by " + declined.person);
-  if (summary.state == inbox::State::waiting && !summary.may_approve.empty())
+  if (summary.state == wire::PendingState::waiting && !summary.may_approve.empty())
     parts.push_back("may approve: " + joined(summary.may_approve));
-  parts.push_back((summary.not_after > now_s ? "ends " : "ended ") + relative(summary.not_after, now_s));
+  parts.push_back((summary.not_after > now_s ? "ends " : "ended ") +
+                  relative(summary.not_after, now_s));
   return joined(parts, "; ");
 }
 
@@ -383,12 +387,12 @@ void add_approve(CLI::App& program, Chosen& chosen) {
   add_decline(program, chosen);
 }
 
-Json json_of(const inbox::Summary& summary) {
+Json json_of(const signing::PendingSummary& summary) {
   Json declined = Json::array();
-  for (const inbox::Declined& refusal : summary.declined)
+  for (const wire::Declined& refusal : summary.declined)
     declined.push_back({{"person", refusal.person}, {"reason", refusal.reason}});
   return {{"request", to_hex(summary.id)},
-          {"state", inbox::name(summary.state)},
+          {"state", wire::name(summary.state)},
           {"requester", summary.requester ? Json(*summary.requester) : Json()},
           {"root", summary.root},
           {"profile", summary.profile},
@@ -410,23 +414,24 @@ Json json_of(const Delivered& delivered) {
           {"other_nodes", others}};
 }
 
-std::string format_waiting(const std::vector<inbox::Summary>& requests, std::uint64_t now_s) {
+std::string format_waiting(const std::vector<signing::PendingSummary>& requests,
+                           std::uint64_t now_s) {
   if (requests.empty()) return "no request waits for you\n";
   std::string text;
-  for (const inbox::Summary& summary : requests) {
-    text += inbox::short_id(summary.id) + "  " + padded(inbox::name(summary.state), 7) + "  " +
+  for (const signing::PendingSummary& summary : requests) {
+    text += signing::short_id(summary.id) + "  " + padded(wire::name(summary.state), 7) + "  " +
             summary.requester.value_or("somebody") + ", " +
             relative(std::min(summary.since, now_s - 1), now_s) + ", for " + summary.root + ": " +
             summary.what + "\n  " + format_answers(summary, now_s) + "\n";
   }
-  const auto has = [&](inbox::State state) {
-    return std::ranges::count(requests, state, &inbox::Summary::state) > 0;
+  const auto has = [&](wire::PendingState state) {
+    return std::ranges::count(requests, state, &signing::PendingSummary::state) > 0;
   };
-  if (has(inbox::State::waiting))
+  if (has(wire::PendingState::waiting))
     text +=
         "next: `quorate approve ID` shows a request and asks; `quorate decline ID --reason TEXT` "
         "declines it\n";
-  if (has(inbox::State::ready))
+  if (has(wire::PendingState::ready))
     text += "next: its requester finishes one that is ready with `quorate request sign ID`\n";
   return text;
 }

@@ -8,11 +8,12 @@
 
 namespace quorate::cli {
 
-Json json_of(const inbox::Summary& summary);
+Json json_of(const signing::PendingSummary& summary);
 // `request`, `nodes` and `other_nodes`
 Json json_of(const Delivered& delivered);
 
 // Two lines for each request, and what to type next.
-std::string format_waiting(const std::vector<inbox::Summary>& requests, std::uint64_t now_s);
+std::string format_waiting(const std::vector<signing::PendingSummary>& requests,
+                           std::uint64_t now_s);
 
 }  // namespace quorate::cli

@@ -90,8 +90,7 @@ std::string what_follows(const std::vector<RevocationEntry>& added) {
       added, [](const RevocationEntry& entry) { return certificate_in(entry).has_value(); });
   std::string text;
   if (certificates > 0)
-    text +=
-        "Servers need the new CRL, and a reload: `quorate revoke --renew --to DIR` writes it\n";
+    text += "Servers need the new CRL, and a reload: `quorate revoke --renew --to DIR` writes it\n";
   if (certificates < std::ssize(added))
     text +=
         "The timer publishes the KRL that sshd reads; without a timer, run `quorate krl make`\n";
@@ -101,14 +100,14 @@ std::string what_follows(const std::vector<RevocationEntry>& added) {
 
 // An entry shuts a person or key out until it ends, but leaves them in the nodes' files.
 std::vector<std::string> dismissals(const revocation::Outcome& outcome) {
-  constexpr std::size_t most_keys = 5;
+  constexpr std::size_t max_keys = 5;
   std::string people;
   std::vector<std::string> commands;
   for (const RevocationEntry& entry : outcome.entered) {
-    if (entry.type == statement::RevocationType::person && card::is_person_name(entry.value) &&
+    if (entry.type == statement::RevocationType::person && wire::is_person_name(entry.value) &&
         !outcome.found.accounts.contains(entry.value)) {
       people += " " + entry.value;
-    } else if (entry.type == statement::RevocationType::key && commands.size() < most_keys) {
+    } else if (entry.type == statement::RevocationType::key && commands.size() < max_keys) {
       commands.push_back("quorate-node dismiss DIR NAME --key " + entry.value);
     }
   }
@@ -120,8 +119,8 @@ std::vector<std::string> dismissals(const revocation::Outcome& outcome) {
 std::string format_dismissals(const std::vector<std::string>& commands) {
   if (commands.empty()) return "";
   std::string text = commands.front().find("--key") == std::string::npos
-                          ? "The nodes still list whom you revoked. Each operator runs:\n"
-                          : "If the nodes list this key for a person NAME, each operator runs:\n";
+                         ? "The nodes still list whom you revoked. Each operator runs:\n"
+                         : "If the nodes list this key for a person NAME, each operator runs:\n";
   for (const std::string& command : commands) text += "  " + command + "\n";
   return text;
 }
@@ -139,14 +138,14 @@ Json json_of_outcome(const Revocation& done) {
   for (const revocation::Gap& gap : done.outcome.found.gaps)
     gaps.push_back({{"root", gap.root}, {"epoch", gap.epoch}, {"missing", gap.missing}});
   Json in_doubt = Json::array();
-  for (const revocation::Doubt& doubt : done.outcome.found.in_doubt)
+  for (const revocation::UncertainMatch& doubt : done.outcome.found.in_doubt)
     in_doubt.push_back({{"certificate", doubt.certificate}, {"ledgers", doubt.ledgers}});
   Json json = {
       {"complete", done.is_complete}, {"roots", roots}, {"gaps", gaps}, {"in_doubt", in_doubt}};
   if (done.signature || done.failure) json["added"] = json_of_list(done.outcome.entered);
   if (const std::optional<LeftRequests>& left = done.subscribers) {
     json["acme"] = {{"postponed", left->postponed},
-                    {"without_room", left->without_room},
+                    {"without_room", left->over_capacity},
                     {"invalid", left->invalid},
                     {"failed", left->failed_front_ends}};
   }
@@ -154,28 +153,28 @@ Json json_of_outcome(const Revocation& done) {
 }
 
 std::string format_revocation(const Revocation& done) {
-  constexpr std::size_t most_shown = 1000;
+  constexpr std::size_t max_shown = 1000;
   const std::vector<RevocationEntry>& entered = done.outcome.entered;
   std::string text;
-  for (std::size_t i = 0; i < std::min(entered.size(), most_shown); ++i)
+  for (std::size_t i = 0; i < std::min(entered.size(), max_shown); ++i)
     text += format_entry(entered[i]);
-  if (entered.size() > most_shown)
-    text += "  and " + std::to_string(entered.size() - most_shown) + " more\n";
+  if (entered.size() > max_shown)
+    text += "  and " + std::to_string(entered.size() - max_shown) + " more\n";
   text += format_summary(done.list, done.entries);
   if (done.signature) {
     text += ", " + format_signers(*done.signature) + ", held by " +
-             std::to_string(done.outcome.holding_nodes) + " nodes";
+            std::to_string(done.outcome.holding_nodes) + " nodes";
   } else if (!done.failure && std::ranges::none_of(done.crls, &WrittenCrl::is_new)) {
     text += ": nothing to do yet";
   }
   text += "\n";
   if (done.subscribers && done.subscribers->postponed > 0) {
     text += "subscribers' revocations that wait for the next list: " +
-             std::to_string(done.subscribers->postponed) + "\n";
+            std::to_string(done.subscribers->postponed) + "\n";
   }
   for (const WrittenCrl& crl : done.crls) {
     text += display(crl.file) + (crl.is_new ? ": new CRL, " : ": CRL, ") +
-             std::to_string(crl.entries) + " revoked\n";
+            std::to_string(crl.entries) + " revoked\n";
   }
   return text;
 }
@@ -203,28 +202,28 @@ CommandResult<std::chrono::seconds> read_pause(const std::string& every, const C
   return std::chrono::seconds(pause_s);
 }
 
-class NewsOnly final : public Observer {
+class ChangesOnlyObserver final : public Observer {
  public:
-  explicit NewsOnly(const Console& console) : console_(console) {}
+  explicit ChangesOnlyObserver(const Console& console) : console_(console) {}
 
   void next_round() { before_ = std::exchange(now_, {}); }
   // Whether the round before did not say this.
-  bool is_news(std::string_view line) const {
+  bool is_new_record(std::string_view line) const {
     now_.emplace(line);
     return !before_.contains(std::string(line));
   }
 
   void progress(std::string_view /*line*/) const override {}
   void note(std::string_view line) const override {
-    if (is_news(line)) console_.note(line);
+    if (is_new_record(line)) console_.note(line);
   }
   void warn(std::string_view line) const override {
-    if (is_news(line)) console_.warn(line);
+    if (is_new_record(line)) console_.warn(line);
   }
   void explain(const CommandError& error) const override {
-    if (is_news(error.what)) console_.explain(error);
+    if (is_new_record(error.what)) console_.explain(error);
   }
-  void unknown_at(const driver::Unknown& unknown) const override { console_.unknown_at(unknown); }
+  void unknown_at(const rpc::Unknown& unknown) const override { console_.unknown_at(unknown); }
   CommandResult<Done> confirm(const Question& question) const override {
     return console_.confirm(question);
   }
@@ -237,11 +236,11 @@ class NewsOnly final : public Observer {
 
 // Each round has a new client, so that it meets a changed roster and nodes that are back.
 CommandResult<Done> renew_once(const RevokeParams& params, const Common& common,
-                               const Console& console, const NewsOnly& observer) {
+                               const Console& console, const ChangesOnlyObserver& observer) {
   QUORATE_TRY(Client client, Client::open(common, observer));
   QUORATE_TRY(const Revocation done, revoke(client, params));
   const std::string state = done.failure ? done.failure->what : std::to_string(done.list.number);
-  const bool has_changed = observer.is_news(state);
+  const bool has_changed = observer.is_new_record(state);
   if (has_changed || done.signature || std::ranges::any_of(done.crls, &WrittenCrl::is_new))
     print_revocation(console, done);
   return Done{};
@@ -253,7 +252,7 @@ CommandResult<Done> renew_once(const RevokeParams& params, const Common& common,
 CommandResult<Exit> repeat_renewal(const RevokeParams& params, std::chrono::seconds pause,
                                    const Common& common, const Console& console) {
   QUORATE_CHECK(Client::open(common, console));
-  NewsOnly observer(console);
+  ChangesOnlyObserver observer(console);
   for (;; std::this_thread::sleep_for(pause)) {
     if (const auto done = renew_once(params, common, console, observer); !done)
       observer.explain(done.error());
@@ -277,7 +276,7 @@ CommandResult<Exit> run_revoke(const RevokeArguments& arguments, const Common& c
     return usage("--valid is " + arguments.valid + ", but a list is valid for at most 7d");
   }
   // Scripts are not asked.
-  params.what.asks = !arguments.is_confirmed && console.style() != Style::json && has_terminal();
+  params.what.calls = !arguments.is_confirmed && console.style() != Style::json && has_terminal();
   QUORATE_CHECK(read_acme_options(arguments, params));
   if (!arguments.every.empty()) {
     QUORATE_TRY(const std::chrono::seconds pause, read_pause(arguments.every, console));

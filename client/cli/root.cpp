@@ -59,10 +59,12 @@ CommandResult<Exit> show_root(const ShowArguments& arguments, const Common& comm
   if (format == "jwk") text = jwk(record).dump(2) + "\n";
   Json json = json_of(client, record);
   if (shows_epoch && !record.terms.empty()) {
-    const auto wait = std::min(common.timeout(), driver::Milliseconds(2000));
-    if (const HeldChain stored_chain = fetch_x509_chain(client, record, wait).value_or(std::nullopt)) {
+    const auto wait = std::min(common.timeout(), rpc::Milliseconds(2000));
+    if (const StoredChain stored_chain =
+            fetch_x509_chain(client, record, wait).value_or(std::nullopt)) {
       json["chain"] = chain_json(stored_chain->chain);
-      if (format == "words") text += padded("chain", 12) + " " + format_chain(stored_chain->chain) + "\n";
+      if (format == "words")
+        text += padded("chain", 12) + " " + format_chain(stored_chain->chain) + "\n";
     }
   }
   if (format == "json") text = json.dump(2) + "\n";
@@ -85,11 +87,12 @@ CommandResult<Exit> print_roots(const Common& common, const Console& console) {
   std::size_t width = 0;
   for (const EpochRecord& record : records) width = std::max(width, record.root.size());
   for (const EpochRecord& record : records) {
-    text +=
-        padded(record.root, width) + "  " + padded(record.purpose, 11) + "  " +
-        std::to_string(record.members.threshold) + " of " +
-        std::to_string(record.members.members.size()) + "  " + record.public_key().fingerprint() +
-        (client.is_imported(record.root) ? "  " + std::string(status::imported_words) : "") + "\n";
+    text += padded(record.root, width) + "  " + padded(record.purpose, 11) + "  " +
+            std::to_string(record.members.threshold) + " of " +
+            std::to_string(record.members.members.size()) + "  " +
+            record.public_key().fingerprint() +
+            (client.is_imported(record.root) ? "  " + std::string(status::imported_message) : "") +
+            "\n";
     roots.push_back(json_of(client, record));
   }
   if (records.empty()) text = "no roots yet: `quorate root create --help` shows how to make one\n";
@@ -152,9 +155,9 @@ bool was_imported(const Client& client, const EpochRecord& record) {
   return client.is_imported(record.root) || record.origin() == ceremony::Origin::imported;
 }
 
-Json terms_json(const x509::Terms& terms) {
+Json constraints_json(const x509::CaConstraints& terms) {
   Json scope = Json::array();
-  for (const x509::Base& base : terms.scope) scope.push_back(text(base));
+  for (const x509::Base& base : terms.scope) scope.push_back(x509::text(base));
   return {{"subject", x509::subject_text(terms.subject)},
           {"scope", scope},
           {"valid_after", terms.validity.valid_after},
@@ -218,7 +221,7 @@ Json chain_json(const x509::Chain& chain) {
                    {"issuer", x509::subject_text(certificate->issuer)},
                    {"valid_after", certificate->validity.valid_after},
                    {"valid_before", certificate->validity.valid_before},
-                   {"sha256", to_hex(layout::sha256({der}))}});
+                   {"sha256", to_hex(encoding::sha256({der}))}});
   }
   return all;
 }
@@ -238,7 +241,7 @@ Json jwk(const EpochRecord& record) {
 }
 
 std::string format_root(const Client& client, const EpochRecord& record) {
-  const ceremony::Side& side = record.members;
+  const ceremony::MemberSet& side = record.members;
   std::string text;
   const auto add = [&](std::string_view field, const std::string& value) {
     text += padded(field, 12) + " " + value + "\n";
@@ -260,8 +263,8 @@ std::string format_root(const Client& client, const EpochRecord& record) {
   if (const auto terms = x509::decode_terms(record.terms)) {
     for (const auto& [field, value] : x509::describe(*terms)) add(field, value);
   }
-  if (record.origin() == ceremony::Origin::dealt) text += std::string(status::dealt_words) + "\n";
-  if (was_imported(client, record)) text += std::string(status::imported_words) + "\n";
+  if (record.origin() == ceremony::Origin::dealt) text += std::string(status::dealt_message) + "\n";
+  if (was_imported(client, record)) text += std::string(status::imported_message) + "\n";
   const std::string warning = status::warning_of_reshares(record.root, left);
   return warning.empty() ? text : text + warning + "\n";
 }
@@ -294,7 +297,7 @@ Json json_of(const Client& client, const EpochRecord& record) {
   if (const auto entry = openpgp_key(client, record))
     json["openpgp_fingerprint"] = entry->key().name();
   if (const auto terms = x509::decode_terms(record.terms)) {
-    json["terms"] = terms_json(*terms);
+    json["terms"] = constraints_json(*terms);
     json["dealt"] = record.origin() == ceremony::Origin::dealt;
   }
   return json;

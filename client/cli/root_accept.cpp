@@ -111,7 +111,7 @@ void add_root_accept(CLI::App& root, Chosen& chosen) {
   CLI::App& accept = add_command(
       root, "accept", "As a node's operator, agree to a reshare, deal, import or retirement",
       "  quorate root accept 6966e5d1 --nodes alpha --key ~/.ssh/id_ed25519");
-  auto& arguments = bind_command(accept, chosen, run_accept, Nodes::asked, usual_timeout_s);
+  auto& arguments = bind_command(accept, chosen, run_accept, Nodes::asked, default_timeout_s);
   add_text(accept, id, Need::optional, arguments.ceremony);
   add_flag(accept, {"--all", "every reshare, deal and import that waits at the nodes of --nodes"},
            arguments.takes_all);

@@ -81,7 +81,8 @@ CommandResult<Exit> print(const Console& console, const CertifiedOpenPgpKey& key
   std::string description =
       (self.user_id.empty() ? "the key itself" : utf8::printable(self.user_id)) +
       (key.expires == 0 ? ", does not expire" : ", expires " + statement::utc(key.expires));
-  if (self.revoked != openpgp::Revoked::no) description = "revoked as " + std::string(name(self.revoked));
+  if (self.revoked != openpgp::Revoked::no)
+    description = "revoked as " + std::string(name(self.revoked));
   console.result(key.all.key.name() + ": " + description + ", " + format_signers(key.signature) +
                      "\n  next: give users what `quorate root show " + key.record.root +
                      " --format openpgp` writes\n",

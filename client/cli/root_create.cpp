@@ -67,7 +67,8 @@ CommandResult<Exit> run_create(const CreateArguments& arguments, const Common& c
 CommandResult<Exit> write_to_dealer(const Console& console, const ceremony::ToDealer& to_dealer) {
   const ceremony::Proposal& proposal = to_dealer.proposal;
   const std::string file = proposal.root + ".to-dealer";
-  QUORATE_CHECK(home::write_file(Path(".") / file, armour(to_dealer), 0600, home::Existing::replace));
+  QUORATE_CHECK(
+      home::write_file(Path(".") / file, armour(to_dealer), 0600, home::Existing::replace));
   console.result(
       "carry " + file +
           " to the dealer, and type in the ceremony's id there as another machine shows it:\n  " +
@@ -122,7 +123,7 @@ void add_new_root(CLI::App& command, RootParams& params, const std::string& purp
   add_number(command, {"--threshold", "how many nodes must sign", "T"}, params.threshold, {2, 64});
 }
 
-void add_terms(CLI::App& command, TermsParams& terms) {
+void add_constraints(CLI::App& command, CaConstraintParams& terms) {
   add_text(command,
            {"--subject",
             "x509-ca: its name, as in \"O=Example, CN=Example TLS Root 1\"; also takes OU, C, ST, "
@@ -150,7 +151,7 @@ void add_terms(CLI::App& command, TermsParams& terms) {
 
 void add_dealing(CLI::App& command, DealingParams& params, const std::string& purposes) {
   add_new_root(command, params, purposes);
-  add_terms(command, params.terms);
+  add_constraints(command, params.terms);
   add_text(command,
            {"--dealer", "deal offline: the key that `quorate dealer` shows, or its file dealer.pub",
             "KEY"},
@@ -187,7 +188,7 @@ constexpr std::size_t compared_digits = 40;
 
 struct DealerArguments {
   Path folder = ".";
-  key_file::Source source;
+  keys::Source source;
 };
 
 Result<ceremony::ToDealer> read_to_dealer(const Path& file) {
@@ -206,9 +207,11 @@ ceremony::ToDealer await_proposal(const Console& console, const Path& folder,
          it.increment(away)) {
       if (it->path().extension() != ".to-dealer" || !it->is_regular_file(away)) continue;
       auto to_dealer = read_to_dealer(it->path());
-      if (to_dealer && to_dealer->proposal.dealers().find(dealer) != nullptr) return *std::move(to_dealer);
-      const std::string reason = printable(
-          display(it->path()) + ": " + (to_dealer ? "it names another dealer" : to_dealer.error().message));
+      if (to_dealer && to_dealer->proposal.dealers().find(dealer) != nullptr)
+        return *std::move(to_dealer);
+      const std::string reason =
+          printable(display(it->path()) + ": " +
+                    (to_dealer ? "it names another dealer" : to_dealer.error().message));
       if (warned.insert(reason).second) console.warn("skipping " + reason);
     }
   }
@@ -253,7 +256,7 @@ CommandResult<Done> write_dealt(const Path& file, const ceremony::FromDealer& de
 CommandResult<Exit> run_dealer(const DealerArguments& arguments, const Common& /*common*/,
                                const Console& console) {
   QUORATE_CHECK(protect_secrets(console));
-  if (process::has_swap())
+  if (os::has_swap())
     console.warn(
         "warning: this machine has swap, where parts of a key can stay: on Linux, run `swapoff "
         "-a`");
@@ -274,7 +277,7 @@ CommandResult<Exit> run_dealer(const DealerArguments& arguments, const Common& /
       await_proposal(console, arguments.folder, dealer.identity.public_key());
   QUORATE_CHECK(check_dealer(dealer, to_dealer.proposal));
   QUORATE_CHECK(compare_ceremony(to_dealer.proposal));
-  QUORATE_TRY(const layout::Signed deal, dealer.deal(to_dealer, console));
+  QUORATE_TRY(const encoding::Signed deal, dealer.deal(to_dealer, console));
   QUORATE_TRY(const ceremony::Deal decoded, decode_deal(to_dealer.proposal, deal.body));
   QUORATE_TRY(const ceremony::EpochRecord record, conclude(to_dealer.proposal, {decoded}));
   const Path file = arguments.folder / (record.root + ".dealt");
@@ -295,7 +298,7 @@ void add_root_create(CLI::App& root, Chosen& chosen) {
       "  quorate root create releases --purpose file --algorithm ed25519 --threshold 2 \\\n"
       "      --members alpha,bravo,charlie\n"
       "  quorate root create ssh-users-2 --like ssh-users");
-  auto& arguments = bind_command(command, chosen, run_create, Nodes::asked, usual_timeout_s);
+  auto& arguments = bind_command(command, chosen, run_create, Nodes::asked, default_timeout_s);
   add_new_root(command, arguments,
                "ssh-user-ca, ssh-host-ca, file, access, bundle, revocation, apt, git, sums, rpm, "
                "minisign, nix, cosign or x509-ca");
@@ -305,7 +308,7 @@ void add_root_create(CLI::App& root, Chosen& chosen) {
            Need::optional, arguments.like);
   add_text(command, {"--algorithm", "only ed25519; for RSA, use `quorate root deal`", "A"},
            Need::optional, arguments.algorithm);
-  add_terms(command, arguments.terms);
+  add_constraints(command, arguments.terms);
   add_administrators(command, arguments.signers);
   add_operator_key(command, arguments.signers);
   add_wait_for_operators(command, arguments.waits);
@@ -316,7 +319,7 @@ void add_root_deal(CLI::App& root, Chosen& chosen) {
       root, "deal", "Make an RSA root for TLS certificates, OpenPGP or cosign, and deal its shares",
       "  quorate root deal tls --purpose x509-ca --threshold 2 --members alpha,bravo,charlie \\\n"
       "      --subject \"O=Corp Example, CN=Corp Example TLS Root 1\" --scope corp.example");
-  auto& arguments = bind_command(command, chosen, run_deal, Nodes::asked, usual_timeout_s);
+  auto& arguments = bind_command(command, chosen, run_deal, Nodes::asked, default_timeout_s);
   add_dealing(command, arguments, "x509-ca, apt, git, sums, rpm or cosign");
   add_text(command, {"--algorithm", "the size of the key", "A"}, Need::optional,
            arguments.algorithm, {"rsa-2048", "rsa-3072", "rsa-4096"});
@@ -332,7 +335,7 @@ void add_root_import(CLI::App& root, Chosen& chosen) {
       "      --certificate ca.pem --old-crl ca.crl --from ca.key",
       "Whoever kept a copy of the key can still sign alone. With --wait, the key stays in this "
       "command's memory while it waits.");
-  auto& params = bind_command(command, chosen, run_import, Nodes::asked, usual_timeout_s);
+  auto& params = bind_command(command, chosen, run_import, Nodes::asked, default_timeout_s);
   add_dealing(command, params,
               "ssh-user-ca, ssh-host-ca, file, access, apt, git, sums, rpm, minisign, nix, cosign "
               "or x509-ca");

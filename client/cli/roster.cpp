@@ -26,7 +26,7 @@ Json json_of_entry(const home::RosterNode& node) {
           {"cosigner", to_hex(node.cosigner.bytes())}};
 }
 
-std::string word_for_change(RosterChange::What kind) {
+std::string change_label(RosterChange::What kind) {
   switch (kind) {
     case RosterChange::What::added: return "added";
     case RosterChange::What::unchanged: return "unchanged";
@@ -43,17 +43,17 @@ void print_roster_changes(const Console& console, const home::Home& home,
   std::string text;
   Json list = Json::array();
   for (const auto& [kind, node] : changes) {
-    text += padded(word_for_change(kind), word_width) + node.name + " at " + node.address.text() +
+    text += padded(change_label(kind), word_width) + node.name + " at " + node.address.text() +
             ", identity " + to_hex(node.identity.bytes()) + "\n";
     list.push_back(json_of_entry(node));
-    list.back()["change"] = word_for_change(kind);
+    list.back()["change"] = change_label(kind);
   }
   console.result(text, {{"file", home.roster().string()}, {"changes", list}});
 }
 
 // Other clients learn from the nodes. A home that has no roots yet may not be known to them.
 void pass_cards_on(const RosterAddition& addition, const Common& common, const Console& console) {
-  std::vector<layout::Signed> cards;
+  std::vector<encoding::Signed> cards;
   for (const NodeEntries& entries : addition.entries)
     cards.insert(cards.end(), entries.cards.begin(), entries.cards.end());
   if (cards.empty()) return;
@@ -113,8 +113,8 @@ CommandResult<Exit> run_roster_show(const bool& shows_all, const Common& common,
   const Result<home::Roster> written = home::load_roster(home.roster());
   if (!written) return command_error(written.error(), "`quorate roster add FILE` makes a roster");
   const home::Learned learned = home::load_learned(home, *written);
-  const Result<std::string> handed = roster::hand_out(
-      *written, learned, shows_all ? roster::Retired::kept : roster::Retired::left_out);
+  const Result<std::string> handed =
+      home::hand_out(*written, learned, shows_all ? home::Retired::kept : home::Retired::left_out);
   if (!handed)
     return command_error(
         handed.error(),

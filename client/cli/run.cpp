@@ -32,42 +32,25 @@ constexpr const char* gateways = "Gateways";
 
 // In the order of the help.
 constexpr TopCommand top_commands[] = {
-    {"login", add_login, everyday},
-    {"ssh-cert", add_ssh_cert, everyday},
-    {"x509-cert", add_x509_cert, everyday},
-    {"sign", add_sign, everyday},
-    {"request", add_request, everyday},
-    {"approve", add_approve, everyday},
-    {"agent", add_agent, everyday},
-    {"kube-credential", add_kube_credential, everyday},
-    {"status", add_status, everyday},
-    {"doctor", add_doctor, everyday},
-    {"dev", add_dev, setting_up},
-    {"join", add_join, setting_up},
-    {"enroll", add_enroll, setting_up},
-    {"setup", add_setup, setting_up},
-    {"defaults", add_defaults, setting_up},
-    {"roster", add_roster, setting_up},
-    {"acme", add_acme, setting_up},
-    {"admit", add_admit, administering},
-    {"invite", add_invite, administering},
-    {"dismiss", add_dismiss, administering},
-    {"people", add_people, administering},
-    {"link", add_link, administering},
-    {"policy", add_policy, administering},
-    {"revoke", add_revoke, administering},
-    {"certs", add_certs, administering},
-    {"root", add_root, administering},
-    {"audit", add_audit, administering},
-    {"krl", add_krl, administering},
-    {"dealer", add_dealer, administering},
-    {"access", add_access, gateways},
-    {"attest", add_attest, gateways},
-    {"verify", add_verification, gateways},
+    {"login", add_login, everyday},         {"ssh-cert", add_ssh_cert, everyday},
+    {"x509-cert", add_x509_cert, everyday}, {"sign", add_sign, everyday},
+    {"request", add_request, everyday},     {"approve", add_approve, everyday},
+    {"agent", add_agent, everyday},         {"kube-credential", add_kube_credential, everyday},
+    {"status", add_status, everyday},       {"doctor", add_doctor, everyday},
+    {"dev", add_dev, setting_up},           {"join", add_join, setting_up},
+    {"enroll", add_enroll, setting_up},     {"setup", add_setup, setting_up},
+    {"defaults", add_defaults, setting_up}, {"roster", add_roster, setting_up},
+    {"acme", add_acme, setting_up},         {"admit", add_admit, administering},
+    {"invite", add_invite, administering},  {"dismiss", add_dismiss, administering},
+    {"people", add_people, administering},  {"link", add_link, administering},
+    {"policy", add_policy, administering},  {"revoke", add_revoke, administering},
+    {"certs", add_certs, administering},    {"root", add_root, administering},
+    {"audit", add_audit, administering},    {"krl", add_krl, administering},
+    {"dealer", add_dealer, administering},  {"access", add_access, gateways},
+    {"attest", add_attest, gateways},       {"verify", add_verification, gateways},
 
-    {"trust", add_trust, gateways},
-    {"introduce", add_introduce, command_line::rarely_needed},
-    {"blame", add_blame, command_line::rarely_needed},
+    {"trust", add_trust, gateways},         {"introduce", add_introduce, rarely_needed},
+    {"blame", add_blame, rarely_needed},
 };
 
 // Declaring the options of every command takes longer than most commands run. So a line that begins
@@ -99,8 +82,8 @@ void add_commands(CLI::App& program, Chosen& chosen, std::string_view first_word
     const std::vector<CLI::App*> all = program.get_subcommands({});
     for (std::size_t i = before; i < all.size(); ++i) all[i]->group(command.group);
   }
-  command_line::set_group(program, command_line::rarely_needed,
-                          {"nonce", "audience", "--rude", "--seed", "--record", "--leave-behind"});
+  set_group(program, rarely_needed,
+            {"nonce", "audience", "--rude", "--seed", "--record", "--leave-behind"});
 }
 
 // --json counts even on a command line that does not parse.
@@ -113,7 +96,7 @@ int run_command(int argc, const char* const* argv) {
   CLI::App program("Signatures that no single machine can make.", "quorate");
   Chosen chosen;
   add_commands(program, chosen, argc > 1 ? argv[1] : "");
-  if (const auto ended = command_line::parse(program, argc, argv)) {
+  if (const auto ended = cli::parse(program, argc, argv)) {
     if (ended->mistake.empty()) return ended->exit;
     const Console console(style_of(argc, argv), ShowProgress::automatic);
     console.failed(usage(ended->mistake, ended->next).value());

@@ -132,7 +132,7 @@ void add_setup_tls(CLI::App& setup, Chosen& chosen) {
                   "  quorate setup tls --crl http://trust.corp.example/tls.crl.der",
                   "It waits until all other operators have run `quorate approve --all`. The RSA "
                   "key is whole on this computer while it is split.");
-  auto& arguments = bind_command(command, chosen, run_setup_tls, Nodes::asked, usual_timeout_s);
+  auto& arguments = bind_command(command, chosen, run_setup_tls, Nodes::asked, default_timeout_s);
   add_domain(command, arguments.domain);
   add_tls_options(command, arguments);
   add_path(command,
@@ -145,7 +145,7 @@ void add_setup_roots(CLI::App& setup, Chosen& chosen) {
       setup, "roots", "Create the usual roots, at nodes that keep their people in local files",
       "  quorate setup roots --domain corp.example --wait\n"
       "  Meanwhile each operator runs: quorate-node accept DIR --all --key KEY");
-  auto& arguments = bind_command(command, chosen, run_setup_roots, Nodes::asked, usual_timeout_s);
+  auto& arguments = bind_command(command, chosen, run_setup_roots, Nodes::asked, default_timeout_s);
   add_text(
       command,
       {"--domain", "the servers' domain, as in `quorate-node init --usual-profiles`", "DOMAIN"},
@@ -214,7 +214,7 @@ CommandResult<Exit> as_owner_of(const Path& home, const Console& console,
     if (!done) console.failed(done.error());
     std::_Exit(static_cast<int>(done ? Exit::done : done.error().exit));
   }
-  const std::optional<int> status = child < 0 ? std::nullopt : process::wait_for(child);
+  const std::optional<int> status = child < 0 ? std::nullopt : os::wait_for(child);
   if (status && WIFEXITED(*status)) return static_cast<Exit>(WEXITSTATUS(*status));
   return command_error({Code::internal, "the process for the timer's home did not end by itself"});
 }
@@ -247,7 +247,8 @@ CommandResult<Exit> run_setup_timer(const TimerArguments& arguments, const Commo
 
   std::string text = "the newest bundle and lists are in " + display(arguments.to) + "\n";
   if (arguments.skips_start) {
-    const std::string path_flags = " --home " + home.string() + " --to " + arguments.to.string() + "\n";
+    const std::string path_flags =
+        " --home " + home.string() + " --to " + arguments.to.string() + "\n";
     text += "No timer was started. Have the home's owner run these every few minutes:\n";
     for (const char* const command : {"trust update", "revoke --renew", "krl make --renew"})
       text += "  quorate " + (command + path_flags);

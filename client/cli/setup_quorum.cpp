@@ -11,7 +11,7 @@
 namespace quorate::cli {
 namespace {
 
-CommandResult<std::string> ask_for_code(const std::string& prompt) {
+CommandResult<std::string> prompt_for_code(const std::string& prompt) {
   std::cerr << prompt << std::flush;
   QUORATE_TRY(std::optional<std::string> line, read_line(std::cin, "standard input", 1024));
   if (line) return *std::move(line);
@@ -22,8 +22,8 @@ CommandResult<std::string> ask_for_code(const std::string& prompt) {
 CommandResult<Exit> run_setup_quorum(const NewQuorumParams& arguments, const Common& common,
                                      const Console& console) {
   NewQuorumParams params = arguments;
-  params.may_ask_passphrase = has_terminal();
-  params.ask = ask_for_code;
+  params.may_prompt_passphrase = has_terminal();
+  params.call = prompt_for_code;
   QUORATE_TRY(const NewQuorum done, set_up_quorum(common, console, params));
   console.result(done.left_to_do + enumerated(done.operators, " and ") +
                      " signed the same set-up. Six roots exist" +
@@ -41,7 +41,7 @@ CommandResult<Exit> run_setup_quorum(const NewQuorumParams& arguments, const Com
 CommandResult<Exit> run_setup_node(const NewNodeParams& arguments, const Common& common,
                                    const Console& console) {
   NewNodeParams params = arguments;
-  params.may_ask_passphrase = has_terminal();
+  params.may_prompt_passphrase = has_terminal();
   QUORATE_TRY(const std::string next, set_up_node(common, console, std::move(params)));
   console.result(next, {{"next", next}});
   return Exit::done;
@@ -85,7 +85,7 @@ void add_setup_quorum(CLI::App& setup, Chosen& chosen) {
       "   --hosts alpha.example,bravo.example,charlie.example",
       "All operators run it during one call, and read each other a code. It can be repeated for "
       "seven days. To try it out alone, give --ssh all the machines.");
-  auto& params = bind_command(quorum, chosen, run_setup_quorum, Nodes::asked, usual_timeout_s);
+  auto& params = bind_command(quorum, chosen, run_setup_quorum, Nodes::asked, default_timeout_s);
   add_text(quorum, {"QUORUM", "the quorum's name, which can't be changed later"}, Need::required,
            params.quorum);
   add_text(quorum, {"--domain", "your servers' domain", "DOMAIN"}, Need::required, params.domain);

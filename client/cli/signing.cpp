@@ -38,24 +38,24 @@ void add_x509(Json& json, const statement::Statement& statement,
                {"valid_before", validity.valid_before}});
   const auto list = [&](const char* key, const auto& all) {
     json[key] = Json::array();
-    for (const auto& item : all) json[key].push_back(text(item));
+    for (const auto& item : all) json[key].push_back(x509::text(item));
   };
   if (const auto* leaf = std::get_if<x509::Leaf>(&statement.body)) {
-    json["usage"] = text(leaf->usages);
+    json["usage"] = x509::text(leaf->usages);
     list("names", leaf->names);
   } else {
     const auto& ca = std::get<x509::IssuingCa>(statement.body);
-    json["usage"] = text(ca.usages);
+    json["usage"] = x509::text(ca.usages);
     list("scope", ca.scope);
   }
 }
 
 std::string format_holder(const statement::Statement& statement) {
   const auto* leaf = std::get_if<x509::Leaf>(&statement.body);
-  if (leaf == nullptr) return text(std::get<x509::IssuingCa>(statement.body).scope);
+  if (leaf == nullptr) return x509::text(std::get<x509::IssuingCa>(statement.body).scope);
   const std::string common_name = leaf->holder.common_name();
-  return std::string(text(leaf->usages)) + " " +
-         (has_server(leaf->usages) || common_name.empty() ? text(leaf->names) : common_name);
+  return std::string(x509::text(leaf->usages)) + " " +
+         (has_server(leaf->usages) || common_name.empty() ? x509::text(leaf->names) : common_name);
 }
 
 void add_file(Json& json, const statement::File& file) {
@@ -92,8 +92,7 @@ void add_credentials(CLI::App& command, Credentials& credentials) {
             "or `id_token`",
             "CMD"},
            Need::optional, credentials.token.command);
-  command_line::set_group(command, command_line::request_options,
-                          {"--key", "--token", "--token-command"});
+  set_group(command, request_options, {"--key", "--token", "--token-command"});
 }
 
 void add_request_params(CLI::App& command, Common& common, RequestParams& params) {
@@ -118,8 +117,8 @@ void add_request_params(CLI::App& command, Common& common, RequestParams& params
             "with --save: add no key signature or ID token; `quorate request sign` adds it later"},
            params.credentials.is_left_out);
   add_flag(command, {"--wait", "if the request needs approvals, wait for them"}, params.waits);
-  command_line::set_group(command, command_line::request_options,
-                          {"--root", "--profile", "--save", "--life", "--unsigned", "--wait"});
+  set_group(command, request_options,
+            {"--root", "--profile", "--save", "--life", "--unsigned", "--wait"});
   params.may_need_approvals = true;
 }
 
@@ -172,9 +171,9 @@ std::string format_signed(const Signed& result) {
   }
   out += ", " + format_signers(result.signature) + "\n";
   if (!result.list) return out;
-  const std::string list = shell_word(result.list->filename());
+  const std::string list = shell_argument(result.list->filename());
   return out + "  users check with: sqv --keyring " + result.record.root + ".asc " +
-         shell_word(result.target.filename()) + " " + list +
+         shell_argument(result.target.filename()) + " " + list +
          " && sha256sum --check --ignore-missing " + list + "\n";
 }
 
@@ -190,9 +189,9 @@ CommandResult<Exit> print(const Console& console, const SavedRequest& saved,
   if (saved.target != "-") {
     json["written"] = saved.target.string();
   } else if (console.style() == Style::json) {
-    json["artifact"] = request::armour(saved.request);
+    json["artifact"] = statement::armour_request(saved.request);
   } else {
-    QUORATE_CHECK(write_output(request::armour(saved.request), "-", Overwrite::no));
+    QUORATE_CHECK(write_output(statement::armour_request(saved.request), "-", Overwrite::no));
   }
   console.result(saved.target == "-" ? "" : display(saved.target) + ": " + text, json);
   return Exit::done;
@@ -234,9 +233,9 @@ OnSigned print_each(const Console& console) {
   return [&console](const Signed& result) { console.result(format_signed(result), {}); };
 }
 
-Json json_of(const coordinator::ReportedVerdict& verdict) {
+Json json_of(const signing::ReportedVerdict& verdict) {
   Json json = Json::object();
-  if (const record::Verdict* const decided = verdict.decided()) {
+  if (const ledger::Verdict* const decided = verdict.decided()) {
     json = {{"decision", name(decided->decision)},   {"code", decided->code},
             {"name", code_name(decided->code)},      {"profile", to_hex(decided->profile)},
             {"document", to_hex(decided->document)}, {"revocation", decided->revocation},
@@ -251,11 +250,11 @@ Json json_of(const coordinator::ReportedVerdict& verdict) {
   return json;
 }
 
-std::string_view name(record::Decision decision) {
+std::string_view name(ledger::Decision decision) {
   switch (decision) {
-    case record::Decision::approve: return "approve";
-    case record::Decision::refuse: return "refuse";
-    case record::Decision::pending: return "pending";
+    case ledger::Decision::approve: return "approve";
+    case ledger::Decision::refuse: return "refuse";
+    case ledger::Decision::pending: return "pending";
   }
   return "unknown";
 }

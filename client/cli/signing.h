@@ -46,10 +46,10 @@ CommandResult<Exit> print(const Console& console, const SavedRequest& saved,
 // Formats a node's verdict.
 
 // A verdict that does not decode has only the fields holds, trouble and signed.
-Json json_of(const coordinator::ReportedVerdict& verdict);
+Json json_of(const signing::ReportedVerdict& verdict);
 
 // `approve`, `refuse`, `pending`
-std::string_view name(record::Decision decision);
+std::string_view name(ledger::Decision decision);
 // `approval_missing`, or the number of a code that a newer node has; empty for 0.
 std::string code_name(std::uint32_t code);
 

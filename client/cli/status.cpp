@@ -24,7 +24,7 @@
 namespace quorate::cli {
 namespace {
 
-constexpr std::chrono::seconds between_looks(2);
+constexpr std::chrono::seconds poll_interval(2);
 
 struct StatusArguments {
   bool is_watching = false;
@@ -70,8 +70,8 @@ CommandResult<Exit> run_status(const StatusArguments& arguments, const Common& c
     const bool is_unknown = !client.defaults().name.empty() && report.is_view_of_guest();
     if (!arguments.is_watching)
       return is_unknown && exit_of(report) == Exit::done ? Exit::too_few : exit_of(report);
-    QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-    quorum->run_for(between_looks);
+    QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
+    quorum->run_for(poll_interval);
   }
 }
 
@@ -127,8 +127,8 @@ CommandResult<Exit> introduce_requester(const IntroduceArguments& arguments,
 
 CommandResult<Exit> introduce(const IntroduceArguments& arguments, const Common& common,
                               const Console& console) {
-  if (!card::is_person_name(arguments.name)) {
-    return usage(std::string("NAME has ") + card::person_name_rule);
+  if (!wire::is_person_name(arguments.name)) {
+    return usage(std::string("NAME has ") + wire::person_name_rule);
   }
   if (has_terminal()) {
     console.note(
@@ -154,7 +154,7 @@ CommandResult<Exit> introduce(const IntroduceArguments& arguments, const Common&
               home::load_or_create_identity(home.identity(), entropy));
   const std::string identity = to_hex(key.public_key().bytes());
   std::string text = "\n[[client]]\nname = \"" + arguments.name + "\"\nidentity = \"" + identity +
-                      "\"\nroles = " + in_quotes(arguments.roles) + "\n";
+                     "\"\nroles = " + in_quotes(arguments.roles) + "\n";
   Json json = {{"name", arguments.name}, {"identity", identity}, {"roles", arguments.roles}};
   if (arguments.administrator_key) {
     QUORATE_TRY(const std::string line,

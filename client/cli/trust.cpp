@@ -14,7 +14,7 @@
 namespace quorate::cli {
 namespace {
 
-using home::HeldTrust;
+using home::TrustStore;
 
 std::string type_name(const statement::TrustRoot& root) {
   using Type = statement::TrustRoot::Type;
@@ -39,27 +39,29 @@ std::string format_trust_root(const statement::TrustRoot& root, std::size_t widt
 }
 
 // Which revocation list the bundle names, and how old this client's copy is.
-std::string format_list(const HeldTrust& stored_trust, const statement::BundleContents& bundle) {
+std::string format_list(const TrustStore& stored_trust, const statement::BundleContents& bundle) {
   std::string out = "  revocation list " + bundle.revocation_list + ", signed by " +
                     bundle.revocation_root + ": ";
-  if (!stored_trust.lists() || stored_trust.lists()->number() == 0) return out + "none was seen yet\n";
+  if (!stored_trust.lists() || stored_trust.lists()->number() == 0)
+    return out + "none was seen yet\n";
   const std::uint64_t next = stored_trust.lists()->contents().back().next_update;
   return out + "number " + std::to_string(stored_trust.lists()->number()) +
          (next > now_s() ? ", valid until " : ", OVERDUE since ") + statement::utc(next) + "\n";
 }
 
 // Returns Exit::refused if a gateway with this bundle and list would let nobody in.
-CommandResult<Exit> show_trust(const CommandResult<HeldTrust>& trust, const Console& console) {
+CommandResult<Exit> show_trust(const CommandResult<TrustStore>& trust, const Console& console) {
   if (!trust) return Unexpected(trust.error());
-  const HeldTrust& stored_trust = *trust;
+  const TrustStore& stored_trust = *trust;
   const attestation::TrustChain::Link& link = *stored_trust.newest_bundle();
   const statement::BundleContents& bundle = link.contents;
   const bool has_expired = bundle.expires <= now_s();
   const bool has_list = stored_trust.lists() && stored_trust.lists()->number() > 0;
-  const bool is_overdue = has_list && stored_trust.lists()->contents().back().next_update <= now_s();
+  const bool is_overdue =
+      has_list && stored_trust.lists()->contents().back().next_update <= now_s();
   std::string text = "trust bundle " + std::to_string(bundle.version) +
-                      (has_expired ? ", EXPIRED " : ", until ") + statement::utc(bundle.expires) +
-                      "\n  sha256 " + to_hex(link.hash) + "\n";
+                     (has_expired ? ", EXPIRED " : ", until ") + statement::utc(bundle.expires) +
+                     "\n  sha256 " + to_hex(link.hash) + "\n";
   std::size_t width = 0;
   for (const auto& root : bundle.roots) width = std::max(width, root.name.size());
   Json roots = Json::array();
@@ -99,9 +101,9 @@ CommandResult<Exit> verify_file(const Path& path, const Common& common, const Co
   if (file.is_older) text += ", OLDER than the one that is held here";
   if (file.is_overdue) text += ", OVERDUE";
   console.result(text + "\n", {{"kind", "revocation"},
-                                {"holds", true},
-                                {"older", file.is_older},
-                                {"overdue", file.is_overdue}});
+                               {"holds", true},
+                               {"older", file.is_older},
+                               {"overdue", file.is_overdue}});
   return file.is_older || file.is_overdue ? Exit::refused : Exit::done;
 }
 
@@ -150,7 +152,7 @@ CommandResult<Exit> run_renew(const RenewArguments& arguments, const Common& com
     constexpr std::uint64_t most_days = 3'660;
     const Result<std::uint64_t> lifetime_s = parse_days(arguments.life, most_days);
     if (!lifetime_s) return usage("--life: " + lifetime_s.error().message);
-    params.life_s = *lifetime_s;
+    params.ttl_s = *lifetime_s;
   }
   QUORATE_TRY(Client client, Client::open(common, console));
   QUORATE_TRY(const std::optional<PublishedBundle> bundle, renew_bundle(client, params));

@@ -107,10 +107,9 @@ CommandResult<x509::Applicant> read_applicant(const X509Subject& subject) {
   return applicant;
 }
 
-CommandResult<key_file::Wiped> new_passphrase(const std::optional<Path>& file,
-                                              const Console& console) {
-  Result<key_file::Wiped> first = file ? key_file::passphrase_in(*file)
-                                       : key_file::ask_passphrase("Passphrase for the new file: ");
+CommandResult<keys::Wiped> new_passphrase(const std::optional<Path>& file, const Console& console) {
+  Result<keys::Wiped> first =
+      file ? keys::passphrase_in(*file) : keys::prompt_passphrase("Passphrase for the new file: ");
   if (!first && file) return usage(first.error().message);
   if (!first)
     return usage("PKCS#12 needs a passphrase, and none came from a terminal",
@@ -119,7 +118,7 @@ CommandResult<key_file::Wiped> new_passphrase(const std::optional<Path>& file,
     return usage("the passphrase is empty, and programs disagree on what that means in PKCS#12",
                  "choose one, or write the key without one by -o NAME.pem");
   if (!file) {
-    QUORATE_TRY(const key_file::Wiped second, key_file::ask_passphrase("The same again: "));
+    QUORATE_TRY(const keys::Wiped second, keys::prompt_passphrase("The same again: "));
     if (second.expose_text() != first->expose_text()) return usage("the two passphrases differ");
   }
   if (!is_printable(first->expose_text()))

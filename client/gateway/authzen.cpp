@@ -48,7 +48,7 @@ http::Answer metadata(const http::Request& request, const Config& config) {
 
 Result<Evaluations> Evaluations::read(const http::Request& request, const Config& config) {
   Evaluations evaluations;
-  QUORATE_TRY(evaluations.asker_, read_asker(request, Endpoint::authzen, config));
+  QUORATE_TRY(evaluations.caller_, read_caller(request, Endpoint::authzen, config));
   QUORATE_TRY(const json body, read_json(request, Endpoint::authzen));
   const auto entries = body.find("evaluations");
   if (entries == body.end()) return evaluations;
@@ -75,8 +75,8 @@ std::optional<Result<Question>> Evaluations::next() {
   if (next_ == entries_.size()) return std::nullopt;
   const Result<Evaluation>& own = entries_[next_++];
   if (!own) return Result<Question>(Unexpected(own.error()));
-  Question question = asker_;
-  if (const Status status = ask(*own, shared_, question); !status) {
+  Question question = caller_;
+  if (const Status status = call(*own, shared_, question); !status) {
     return Result<Question>(Unexpected(status.error()));
   }
   return Result<Question>(std::move(question));

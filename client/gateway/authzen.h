@@ -55,7 +55,7 @@ class Evaluations {
   void add(std::string answer, bool is_allowed);
 
   Semantic semantic_ = Semantic::execute_all;
-  Question asker_;     // who asks, and what the person shows in headers
+  Question caller_;    // who asks, and what the person shows in headers
   Evaluation shared_;  // read once, however many questions rest on it
   std::vector<Result<Evaluation>> entries_;
   std::size_t next_ = 0;

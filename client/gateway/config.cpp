@@ -15,7 +15,7 @@ namespace {
 
 using settings::Section;
 
-constexpr std::uint64_t longest_refresh_s = 86'400;
+constexpr std::uint64_t max_refresh_s = 86'400;
 
 // Where it is asked: at one place, or at both.
 Status read_listen(Section& file, Config& config) {
@@ -75,7 +75,7 @@ Status read_not_demanded(Section& file, Config& config) {
     } else if (item.text == "revocation") {
       config.needs_revocation = false;
     } else {
-      return file.expected_word("not_demanded", item, {"bundle", "revocation"});
+      return file.expected_keyword("not_demanded", item, {"bundle", "revocation"});
     }
   }
   return Done{};
@@ -108,7 +108,7 @@ Status read_trust(Section& file, Config& config) {
   }
   if (!trust.url.empty() && !trust.url.ends_with('/')) trust.url += '/';
   QUORATE_TRY(trust.refresh_s, section.duration_s_or("refresh", 60));
-  if (trust.refresh_s == 0 || trust.refresh_s > longest_refresh_s) {
+  if (trust.refresh_s == 0 || trust.refresh_s > max_refresh_s) {
     return section.expected("refresh", "a duration from 1s to 1d");
   }
   if (!trust.quorum.empty() && trust.refresh_s > statement::longest_access_s / 4)
@@ -246,7 +246,7 @@ Result<Config> parse(std::string_view text, const std::string& file_name) {
   QUORATE_CHECK(read_trusted(file, config));
   QUORATE_CHECK(read_certificate_header(file, config));
   QUORATE_TRY(config.skew_s, file.duration_s_or("skew", 60));
-  if (config.skew_s > attestation::largest_skew_s) return file.expected("skew", "at most 5m");
+  if (config.skew_s > attestation::max_skew_s) return file.expected("skew", "at most 5m");
   QUORATE_CHECK(read_not_demanded(file, config));
   QUORATE_CHECK(read_trust(file, config));
   QUORATE_CHECK(read_routes(file, config));

@@ -55,7 +55,7 @@
 namespace quorate::gateway {
 
 struct TrustSettings {
-  layout::Hash first;
+  encoding::Hash first;
   std::string folder;  // this or `url`; with `quorum` it is that home's trust folder
   std::string url;     // ends with a slash
   std::string ca_file;

@@ -17,8 +17,8 @@
 namespace quorate::gateway {
 
 using attestation::Decision;
-using attestation::HeldKey;
-using attestation::NotDemanded;
+using attestation::NotRequired;
+using attestation::PossessedKey;
 using attestation::Reason;
 
 // A login with an SSH certificate of a threshold root, which counts only with an attestation beside
@@ -37,7 +37,7 @@ struct SshLogin {
   std::string envelope;  // only where it is deposited
   std::string ca;        // fingerprint
   std::uint64_t serial;
-  attestation::HeldKey key;
+  attestation::PossessedKey key;
   std::string revocable;  // as revocation lists name the certificate
 };
 
@@ -45,7 +45,7 @@ struct SshLogin {
 Result<SshLogin> read_login(std::string_view body, const SshSettings& settings);
 
 // What everything in one question is judged by.
-struct Judge::Moment {
+struct Authorizer::Moment {
   const TrustState& trust_state;
   std::uint64_t now_s;
   std::string challenge;  // the open one that the question came with; empty: none
@@ -56,15 +56,15 @@ struct Judge::Moment {
 };
 
 // An attestation, and what is known of it before it is judged.
-struct Judge::Case {
+struct Authorizer::Case {
   enum class Sight { first, again };  // of something that was used up when it was first seen
   enum class Purpose { this_request, any };
 
   std::string envelope;
   Sight sight = Sight::first;
   Purpose purpose = Purpose::this_request;
-  std::set<HeldKey> keys = {};  // that whoever is here holds, besides those that he proves now
-  std::string site = {};        // of a token: the audience, in the place of the gateway's name
+  std::set<PossessedKey> keys = {};  // that whoever is here holds, besides those that he proves now
+  std::string site = {};             // of a token: the audience, in the place of the gateway's name
   bool is_own_login = false;
 
   static Case of_login(std::string envelope, const std::string& thumbprint, Sight sight) {
@@ -82,8 +82,8 @@ namespace {
 constexpr std::size_t session_secret_size = 64;
 
 // A token is stored with its site, so that it is unknown at any other.
-layout::Hash hash_of(std::string_view secret, std::string_view site) {
-  return layout::sha256({bytes_of(secret), bytes_of(site)});
+encoding::Hash hash_of(std::string_view secret, std::string_view site) {
+  return encoding::sha256({bytes_of(secret), bytes_of(site)});
 }
 
 Challenges::Key draw_key(Entropy& entropy) {
@@ -103,7 +103,8 @@ Record record_of(const Question& question, std::uint64_t now_s, Decision decisio
 }
 
 // Refused before there was an attestation to judge.
-Verdict refused(const Question& question, std::uint64_t now_s, Reason reason, std::string explanation) {
+Verdict refused(const Question& question, std::uint64_t now_s, Reason reason,
+                std::string explanation) {
   Decision decision;
   decision.reason = reason;
   decision.why = std::move(explanation);
@@ -112,7 +113,7 @@ Verdict refused(const Question& question, std::uint64_t now_s, Reason reason, st
   return verdict;
 }
 
-constexpr std::size_t longest_user = 64;
+constexpr std::size_t max_user_length = 64;
 
 std::string revocable_name(const ssh::ParsedCertificate& certificate) {
   statement::TrustRoot root;
@@ -170,14 +171,15 @@ Status check_not_revoked(const SshLogin& login, const attestation::Revocations* 
 
 }  // namespace
 
-Judge::Judge(const Config& config, Memory& memory, Entropy& entropy)
+Authorizer::Authorizer(const Config& config, Memory& memory, Entropy& entropy)
     : config_(config),
       memory_(memory),
       entropy_(entropy),
       challenges_(draw_key(entropy)),
       tls_clients_(config.tls_roots) {}
 
-Verdict Judge::judge(const Question& question, const TrustState& trust_state, std::uint64_t now_s) {
+Verdict Authorizer::judge(const Question& question, const TrustState& trust_state,
+                          std::uint64_t now_s) {
   if (question.endpoint == Endpoint::challenge) return give_challenge(now_s);
   const std::string& presented = question.shown.challenge;
   const Moment moment{trust_state, now_s, challenges_.is_open(presented, now_s) ? presented : ""};
@@ -198,24 +200,24 @@ Verdict Judge::judge(const Question& question, const TrustState& trust_state, st
   return admit(question, moment);
 }
 
-Verdict Judge::give_challenge(std::uint64_t now_s) {
+Verdict Authorizer::give_challenge(std::uint64_t now_s) {
   Verdict verdict{Verdict::Kind::given};
   verdict.text = challenges_.give(entropy_, now_s);
   return verdict;
 }
 
-Result<std::optional<Judge::Case>> Judge::find_session(const std::string& secret,
-                                                       const std::string& site) {
+Result<std::optional<Authorizer::Case>> Authorizer::find_session(const std::string& secret,
+                                                                 const std::string& site) {
   if (secret.size() != session_secret_size) return std::optional<Case>{};
   QUORATE_TRY(auto session, memory_.session(hash_of(secret, site)));
   if (!session) return std::optional<Case>{};
   Case found{std::move(session->envelope), Case::Sight::again};
-  if (session->proof == KeptSession::Proof::at_the_door) found.keys.insert(session->key);
+  if (session->proof == StoredSession::Proof::at_the_door) found.keys.insert(session->key);
   found.site = site;
   return found;
 }
 
-Result<std::optional<Judge::Case>> Judge::find_case(const Question& question) {
+Result<std::optional<Authorizer::Case>> Authorizer::find_case(const Question& question) {
   if (question.new_login)
     return Case::of_login(question.new_login->envelope, question.new_login->thumbprint,
                           Case::Sight::first);
@@ -223,12 +225,13 @@ Result<std::optional<Judge::Case>> Judge::find_case(const Question& question) {
   if (!presented.attestation.empty()) return Case{presented.attestation};
   QUORATE_TRY(auto session, find_session(presented.session, ""));
   if (session || question.bearer_site.empty()) return session;
-  return find_session(presented.session.empty() ? presented.token : presented.session, question.bearer_site);
+  return find_session(presented.session.empty() ? presented.token : presented.session,
+                      question.bearer_site);
 }
 
 // With the person, so that the operator can ask them about the page.
-Verdict Judge::refuse_path(const Question& question, const Moment& moment) {
-  std::string reason = question.why_no_route.message;
+Verdict Authorizer::refuse_path(const Question& question, const Moment& moment) {
+  std::string reason = question.no_route_error.message;
   if (const auto& visitor = question.visitor) {
     const auto all = login::Sessions(memory_).all_of(visitor->cookie_id, visitor->site);
     if (all && !all->empty()) reason += "; the visitor is " + all->front().person;
@@ -236,7 +239,7 @@ Verdict Judge::refuse_path(const Question& question, const Moment& moment) {
   return refused(question, moment.now_s, Reason::malformed, std::move(reason));
 }
 
-Verdict Judge::admit_visitor(const Question& question, const Moment& moment) {
+Verdict Authorizer::admit_visitor(const Question& question, const Moment& moment) {
   login::Sessions sessions(memory_);
   auto found = sessions.find(question.visitor->cookie_id,
                              {question.visitor->site, question.resource, question.action});
@@ -254,9 +257,9 @@ Verdict Judge::admit_visitor(const Question& question, const Moment& moment) {
   return verdict;
 }
 
-Verdict Judge::admit(const Question& question, const Moment& moment) {
+Verdict Authorizer::admit(const Question& question, const Moment& moment) {
   if (question.is_public) return {Verdict::Kind::allowed};
-  if (question.why_no_route.code == Code::malformed) return refuse_path(question, moment);
+  if (question.no_route_error.code == Code::malformed) return refuse_path(question, moment);
   const auto found = find_case(question);
   if (!found) return {Verdict::Kind::unavailable};
   if (!*found && question.visitor && question.shown.session.empty())
@@ -264,7 +267,7 @@ Verdict Judge::admit(const Question& question, const Moment& moment) {
   if (!*found) return {Verdict::Kind::unshown};
   // Before anything is verified: no attestation could open this.
   if (question.resource.empty()) {
-    return refused(question, moment.now_s, Reason::resource, question.why_no_route.message);
+    return refused(question, moment.now_s, Reason::resource, question.no_route_error.message);
   }
   Verdict verdict = decide(question, **found, moment);
   // The program has its own idea of who this is, and would act on it.
@@ -277,7 +280,8 @@ Verdict Judge::admit(const Question& question, const Moment& moment) {
   return verdict;
 }
 
-Verdict Judge::decide(const Question& question, const Case& access_case, const Moment& moment) {
+Verdict Authorizer::decide(const Question& question, const Case& access_case,
+                           const Moment& moment) {
   const TrustState& trust_state = moment.trust_state;
   const std::string& audience = access_case.site.empty() ? config_.name : access_case.site;
   Proofs proofs = prove(question, {audience, moment.challenge}, certificates_, moment.now_s);
@@ -293,16 +297,16 @@ Verdict Judge::decide(const Question& question, const Case& access_case, const M
   context.is_open_session = access_case.sight == Case::Sight::again;
   context.list_confirmed_s = trust_state.list_confirmed_s;
   if (access_case.purpose == Case::Purpose::any) {
-    context.resource = NotDemanded{};
-    context.action = NotDemanded{};
+    context.resource = NotRequired{};
+    context.action = NotRequired{};
   } else if (!question.resource.empty()) {
     context.resource = question.resource;
     context.action = question.action;
   }
-  context.held_keys = std::move(proofs.keys);
+  context.possessed_keys = std::move(proofs.keys);
   context.bundles = trust_state.bundles;
   if (!trust_state.needs_revocation) {
-    context.revocations = NotDemanded{};
+    context.revocations = NotRequired{};
   } else if (moment.revocations() != nullptr) {
     context.revocations = moment.revocations();
   }
@@ -311,8 +315,8 @@ Verdict Judge::decide(const Question& question, const Case& access_case, const M
   context.missing_lists = &missing_lists_;
   context.signature_cache = &signature_cache_;
   if (access_case.sight == Case::Sight::again) {
-    context.challenges = NotDemanded{};
-    context.replay = NotDemanded{};
+    context.challenges = NotRequired{};
+    context.replay = NotRequired{};
   } else {
     attestation::Challenges challenges{attestation::Challenges::Need::where_named, {}};
     if (!moment.challenge.empty()) challenges.given.insert(moment.challenge);
@@ -320,7 +324,8 @@ Verdict Judge::decide(const Question& question, const Case& access_case, const M
     context.replay = static_cast<attestation::ReplayMemory*>(&memory_);
   }
 
-  Decision decision = attestation::verify(bytes_of(access_case.envelope), trust_state.policy, context);
+  Decision decision =
+      attestation::verify(bytes_of(access_case.envelope), trust_state.policy, context);
   tls_clients_.restrict_to_holder(decision, question.shown.certificate, trust_state, moment.now_s);
   if (decision.is_allowed()) use_up(proofs, decision);
   if (decision.is_allowed() && !moment.challenge.empty()) {
@@ -340,8 +345,8 @@ Verdict Judge::decide(const Question& question, const Case& access_case, const M
 
 // A DPoP proof serves once. Only those that let somebody in are remembered: anybody can make many,
 // and each costs a write.
-void Judge::use_up(const Proofs& proofs, Decision& decision) {
-  const HeldKey key{decision.access->cnf_type, decision.access->cnf};
+void Authorizer::use_up(const Proofs& proofs, Decision& decision) {
+  const PossessedKey key{decision.access->cnf_type, decision.access->cnf};
   if (!proofs.dpop || proofs.dpop->key != key) return;
   const auto answer = memory_.remember(proofs.dpop->id, proofs.dpop->until_s);
   if (answer && *answer == attestation::ReplayMemory::Answer::fresh) return;
@@ -350,7 +355,7 @@ void Judge::use_up(const Proofs& proofs, Decision& decision) {
   decision.why = answer ? "the DPoP proof was used before" : answer.error().message;
 }
 
-Verdict Judge::open_session(const Question& question, const Moment& moment) {
+Verdict Authorizer::open_session(const Question& question, const Moment& moment) {
   const bool is_token = question.endpoint == Endpoint::token;
   const std::string site = is_token ? question.bearer_site : "";
   if (is_token && site.empty())
@@ -375,14 +380,14 @@ Verdict Judge::open_session(const Question& question, const Moment& moment) {
       memory_.keep(hash_of(verdict.text, site),
                    {question.body,
                     {access.cnf_type, access.cnf},
-                    is_ssh ? KeptSession::Proof::at_the_door : KeptSession::Proof::each_time,
+                    is_ssh ? StoredSession::Proof::at_the_door : StoredSession::Proof::each_time,
                     access.exp + config_.skew_s});
   if (!stored) return {Verdict::Kind::unavailable};
   verdict.kind = Verdict::Kind::given;
   return verdict;
 }
 
-Verdict Judge::keep_certificate(const Question& incoming, const Moment& moment) {
+Verdict Authorizer::keep_certificate(const Question& incoming, const Moment& moment) {
   if (!config_.ssh) {
     return refused(incoming, moment.now_s, Reason::resource, "gateway.toml has no section [ssh]");
   }
@@ -396,8 +401,9 @@ Verdict Judge::keep_certificate(const Question& incoming, const Moment& moment) 
   if (verdict.kind != Verdict::Kind::allowed) return verdict;
   const statement::AccessPayload& access = *verdict.record->decision.access;
   // It would take the place of one that serves. Certificates are public, and headers can prove other keys.
-  if (HeldKey{access.cnf_type, access.cnf} != login->key)
-    return refused(incoming, moment.now_s, Reason::possession, "it is not for the certificate's key");
+  if (PossessedKey{access.cnf_type, access.cnf} != login->key)
+    return refused(incoming, moment.now_s, Reason::possession,
+                   "it is not for the certificate's key");
   if (std::ranges::count(access.act, config_.ssh->action) == 0)
     return refused(incoming, moment.now_s, Reason::resource,
                    "it is not for the action " + config_.ssh->action);
@@ -411,7 +417,7 @@ Verdict Judge::keep_certificate(const Question& incoming, const Moment& moment) 
   return verdict;
 }
 
-Verdict Judge::log_in(const Question& incoming, const Moment& moment) {
+Verdict Authorizer::log_in(const Question& incoming, const Moment& moment) {
   if (!config_.ssh) {
     return refused(incoming, moment.now_s, Reason::resource, "gateway.toml has no section [ssh]");
   }
@@ -441,8 +447,8 @@ Verdict Judge::log_in(const Question& incoming, const Moment& moment) {
 
 Result<SshLogin> read_login(std::string_view body, const SshSettings& settings) {
   const std::string_view user = take_until(body, '\n');
-  const bool is_user =
-      !user.empty() && user.size() <= longest_user && is_made_of(user, Letters::any_case, "._-@");
+  const bool is_user = !user.empty() && user.size() <= max_user_length &&
+                       is_made_of(user, Letters::any_case, "._-@");
   if (!is_user) return fail(Code::malformed, "this is not a user's name");
   QUORATE_TRY(SshLogin login, read_certificate(take_until(body, '\n'), settings));
   login.user = user;

@@ -58,10 +58,10 @@ struct Verdict {
   bool wants_login = false;
 };
 
-class Judge {
+class Authorizer {
  public:
   // All of them outlive it.
-  Judge(const Config& config, Memory& memory, Entropy& entropy);
+  Authorizer(const Config& config, Memory& memory, Entropy& entropy);
 
   // Inside a batch of the memory's.
   [[nodiscard]] Verdict judge(const Question& question, const TrustState& trust_state,

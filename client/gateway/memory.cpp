@@ -8,7 +8,7 @@
 
 namespace quorate::gateway {
 
-using store::Query;
+using sql::Query;
 
 namespace {
 
@@ -59,9 +59,8 @@ constexpr const char* later_tables[] = {
 
 }  // namespace
 
-Result<std::unique_ptr<Memory>> Memory::open(const std::filesystem::path& file,
-                                             store::Files& files) {
-  QUORATE_TRY(std::unique_ptr<store::Database> database, store::Sqlite::open(file, files));
+Result<std::unique_ptr<Memory>> Memory::open(const std::filesystem::path& file, sql::Files& files) {
+  QUORATE_TRY(std::unique_ptr<sql::Database> database, sql::Sqlite::open(file, files));
   std::unique_ptr<Memory> memory(new Memory(std::move(database)));
   QUORATE_TRY(const std::int64_t found,
               memory->database_->value_or(std::int64_t{0}, "PRAGMA user_version"));
@@ -186,14 +185,14 @@ Result<Memory::Answer> Memory::remember(const std::string& jti, std::uint64_t un
   return Answer::fresh;
 }
 
-Status Memory::keep(const layout::Hash& secret, const KeptSession& session) {
+Status Memory::keep(const encoding::Hash& secret, const StoredSession& session) {
   QUORATE_CHECK(write());
   return database_->run("INSERT INTO session VALUES (?1, ?2, ?3, ?4, ?5, ?6)", secret,
                         session.envelope, session.key.kind, session.key.thumbprint, session.proof,
                         as_integer(session.expires_s));
 }
 
-Result<std::optional<KeptSession>> Memory::session(const layout::Hash& secret) {
+Result<std::optional<StoredSession>> Memory::session(const encoding::Hash& secret) {
   using Kind = statement::AccessPayload::Confirmation;
   QUORATE_TRY(
       Query find,
@@ -201,11 +200,11 @@ Result<std::optional<KeptSession>> Memory::session(const layout::Hash& secret) {
           "SELECT envelope, key_kind, thumbprint, proof, until FROM session WHERE secret = ?1",
           secret));
   QUORATE_TRY(const bool is_there, find.step());
-  if (!is_there) return std::optional<KeptSession>{};
-  KeptSession session;
+  if (!is_there) return std::optional<StoredSession>{};
+  StoredSession session;
   session.envelope = find.text(0);
   session.key = {static_cast<Kind>(find.integer(1)), find.text(2)};
-  session.proof = static_cast<KeptSession::Proof>(find.integer(3));
+  session.proof = static_cast<StoredSession::Proof>(find.integer(3));
   session.expires_s = find.number(4);
   return std::optional(std::move(session));
 }
@@ -251,7 +250,7 @@ Status Memory::keep(Trust kind, const std::vector<std::string>& envelopes) {
 }
 
 Result<std::vector<std::string>> Memory::kept(Trust kind) {
-  return database_->all(store::row_of<std::string>,
+  return database_->all(sql::row_of<std::string>,
                         "SELECT envelope FROM trust WHERE kind = ?1 ORDER BY id", kind);
 }
 

@@ -31,9 +31,9 @@ class Sessions;
 namespace quorate::gateway {
 
 // An attestation that was shown once, with its key, and stands until it expires.
-struct KeptSession {
+struct StoredSession {
   std::string envelope;
-  attestation::HeldKey key;
+  attestation::PossessedKey key;
   // Who shows the session must prove the key again each time; or the session's secret is enough,
   // for keys that can't sign each request (SSH).
   enum class Proof { each_time, at_the_door } proof = Proof::each_time;
@@ -44,7 +44,7 @@ class Memory final : public attestation::ReplayMemory {
  public:
   // Fails with `io`, naming the file, and where another process has it.
   static Result<std::unique_ptr<Memory>> open(const std::filesystem::path& file,
-                                              store::Files& files = store::real_files());
+                                              sql::Files& files = sql::real_files());
 
   // What has expired by now may be forgotten, and from then on `forgotten` is said of it, whatever
   // the clock does. Where it goes back, sessions and certificates that were over are gone first.
@@ -55,8 +55,8 @@ class Memory final : public attestation::ReplayMemory {
   // Inside a batch, all of these; durable after its commit().
   Result<Answer> remember(const std::string& jti, std::uint64_t until_s) override;
   // By a hash of the session's secret, so that the file opens none.
-  Status keep(const layout::Hash& secret, const KeptSession& session);
-  Result<std::optional<KeptSession>> session(const layout::Hash& secret);
+  Status keep(const encoding::Hash& secret, const StoredSession& session);
+  Result<std::optional<StoredSession>> session(const encoding::Hash& secret);
   // For each SSH key and resource, the attestation that ends last.
   Status keep_deposit(const std::string& key, const std::string& resource,
                       const std::string& envelope, std::uint64_t expires_s);
@@ -83,7 +83,7 @@ class Memory final : public attestation::ReplayMemory {
 
   static constexpr std::uint64_t forget_every_s = 10;
 
-  explicit Memory(std::unique_ptr<store::Database> database) : database_(std::move(database)) {}
+  explicit Memory(std::unique_ptr<sql::Database> database) : database_(std::move(database)) {}
   Status create_tables(std::span<const char* const> statements);
   Result<std::uint64_t> fact(std::string_view name);
   Status put_fact(std::string_view name, std::uint64_t value);
@@ -94,7 +94,7 @@ class Memory final : public attestation::ReplayMemory {
   Status step_back();
   void restore();
 
-  std::unique_ptr<store::Database> database_;
+  std::unique_ptr<sql::Database> database_;
   // Of statements that were used and forgotten, the last to expire did so before this. Not the time
   // at which they were forgotten: a clock that was years ahead for a moment would have all refused
   // for years.

@@ -15,12 +15,12 @@
 
 namespace quorate::gateway {
 
-using attestation::HeldKey;
+using attestation::PossessedKey;
 
 namespace {
 
-Result<HeldKey> by_dpop(const Question& question, std::uint64_t now_s,
-                        std::optional<attestation::DpopProof>& proof) {
+Result<PossessedKey> by_dpop(const Question& question, std::uint64_t now_s,
+                             std::optional<attestation::DpopProof>& proof) {
   if (!question.original) {
     return fail(Code::malformed, "a DPoP proof needs the method and URL that it was made for");
   }
@@ -30,7 +30,7 @@ Result<HeldKey> by_dpop(const Question& question, std::uint64_t now_s,
   return proof->key;
 }
 
-Result<HeldKey> by_ssh(const Question& question, const Asker& asker) {
+Result<PossessedKey> by_ssh(const Question& question, const ProofContext& asker) {
   if (asker.challenge.empty()) {
     return fail(Code::expired, "the SSH signature answers no open challenge of this gateway");
   }
@@ -80,18 +80,18 @@ Result<std::string> name_of_client(ByteView der) {
 
 }  // namespace
 
-Result<HeldKey> Certificates::key_of(const std::string& forwarded) {
+Result<PossessedKey> Certificates::key_of(const std::string& forwarded) {
   if (const auto known = known_.find(forwarded); known != known_.end()) return known->second;
-  QUORATE_TRY(HeldKey key, attestation::key_of_certificate(forwarded));
+  QUORATE_TRY(PossessedKey key, attestation::key_of_certificate(forwarded));
   if (known_.size() == limit) known_.clear();
   known_.emplace(forwarded, key);
   return key;
 }
 
-Proofs prove(const Question& question, const Asker& asker, Certificates& certificates,
+Proofs prove(const Question& question, const ProofContext& asker, Certificates& certificates,
              std::uint64_t now_s) {
   Proofs proofs;
-  const auto add = [&proofs](Result<HeldKey> key) {
+  const auto add = [&proofs](Result<PossessedKey> key) {
     if (key) {
       proofs.keys.insert(*std::move(key));
     } else {
@@ -132,14 +132,14 @@ bool Challenges::is_open(std::string_view challenge, std::uint64_t now_s) const 
   }
   // One from a future that a clock was set back from is good again when its time comes.
   const std::uint64_t given_s = time_of(name);
-  return given_s <= now_s && now_s - given_s < life_s && given_s >= forgotten_until_s_ &&
+  return given_s <= now_s && now_s - given_s < ttl_s && given_s >= forgotten_until_s_ &&
          !used_.contains(name);
 }
 
 void Challenges::use(std::string_view challenge, std::uint64_t now_s) {
   const auto bytes = from_hex_exactly<challenge_size>(challenge);
   if (!bytes) return;
-  while (!used_.empty() && time_of(*used_.begin()) + life_s <= now_s) forget_oldest();
+  while (!used_.empty() && time_of(*used_.begin()) + ttl_s <= now_s) forget_oldest();
   used_.insert(name_in(*bytes));
   while (used_.size() > limit_) forget_oldest();
 }

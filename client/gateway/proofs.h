@@ -28,7 +28,7 @@
 namespace quorate::gateway {
 
 struct Proofs {
-  std::set<attestation::HeldKey> keys;
+  std::set<attestation::PossessedKey> keys;
   std::optional<attestation::DpopProof> dpop;  // to be remembered where it lets somebody in
   std::string why;  // for the log: what was wrong with those that did not hold
 };
@@ -40,18 +40,18 @@ class Certificates {
   static constexpr std::size_t limit = 1'024;  // then it begins anew
 
   // As attestation::key_of_certificate().
-  Result<attestation::HeldKey> key_of(const std::string& forwarded);
+  Result<attestation::PossessedKey> key_of(const std::string& forwarded);
 
  private:
-  std::map<std::string, attestation::HeldKey> known_;
+  std::map<std::string, attestation::PossessedKey> known_;
 };
 
-struct Asker {
+struct ProofContext {
   std::string audience;   // what this gateway is called
   std::string challenge;  // the open one that the question came with; empty: none
 };
 
-Proofs prove(const Question& question, const Asker& asker, Certificates& certificates,
+Proofs prove(const Question& question, const ProofContext& asker, Certificates& certificates,
              std::uint64_t now_s);
 
 // Texts that this gateway gives out and wants back once: for `nonce` in a statement, and for SSH
@@ -67,10 +67,10 @@ class Challenges {
  public:
   using Key = SecretBytes<32>;
 
-  static constexpr std::uint64_t life_s = 300;
-  static constexpr std::size_t most_used = 65'536;
+  static constexpr std::uint64_t ttl_s = 300;
+  static constexpr std::size_t max_used = 65'536;
 
-  explicit Challenges(Key key, std::size_t limit = most_used)
+  explicit Challenges(Key key, std::size_t limit = max_used)
       : key_(std::move(key)), limit_(limit) {}
 
   // 112 hex digits.

@@ -195,9 +195,9 @@ bool is_browser(const http::Request& request, const OriginalRequest& original) {
 
 // Basic is for git alone, since browsers also send a remembered password when another site asks them to.
 Status read_authorization(const http::Request& request, const Config& config, Question& question) {
-  const auto site = std::ranges::find_if(config.bearer_sites, [&](const attestation::Site& candidate) {
-    return candidate.is_at(question.original->host);
-  });
+  const auto site = std::ranges::find_if(
+      config.bearer_sites,
+      [&](const attestation::Site& candidate) { return candidate.is_at(question.original->host); });
   if (site == config.bearer_sites.end()) return Done{};
   question.bearer_site = site->url;
   question.takes_basic = request.header("user-agent").value_or("").starts_with("git");
@@ -325,7 +325,7 @@ bool is_called_json(const http::Request& request) {
 // In `…` stands what the person shows. Method and URL are those of the person's request, for DPoP.
 Status read_program_question(const http::Request& request, Question& question) {
   QUORATE_TRY(const json body, read_json(request, question.endpoint));
-  return question.endpoint == Endpoint::authzen ? ask(read_evaluation(body), {}, question)
+  return question.endpoint == Endpoint::authzen ? call(read_evaluation(body), {}, question)
                                                 : read_decision(body, question);
 }
 
@@ -364,7 +364,8 @@ Result<OriginalRequest> OriginalRequest::of(std::string method, std::string_view
 
 std::string OriginalRequest::url() const { return scheme + "://" + host + target; }
 
-Result<Question> read_asker(const http::Request& request, Endpoint endpoint, const Config& config) {
+Result<Question> read_caller(const http::Request& request, Endpoint endpoint,
+                             const Config& config) {
   // People come through the proxy too: nobody else has a reason to be here.
   if (!config.trusts(request.peer)) {
     return fail(Code::requester_not_allowed, request.peer + " is not among `trusted`");
@@ -378,7 +379,7 @@ Result<Question> read_asker(const http::Request& request, Endpoint endpoint, con
 
 Result<Question> read_question(const http::Request& request, Endpoint endpoint,
                                const Config& config) {
-  QUORATE_TRY(Question question, read_asker(request, endpoint, config));
+  QUORATE_TRY(Question question, read_caller(request, endpoint, config));
   if (endpoint == Endpoint::authzen || endpoint == Endpoint::decision) {
     QUORATE_CHECK(read_program_question(request, question));
     return question;
@@ -403,7 +404,7 @@ Result<Question> read_question(const http::Request& request, Endpoint endpoint,
     // The gateway's own pages are never public.
     question.is_public = (*route)->is_public() && endpoint != Endpoint::page;
   } else {
-    question.why_no_route = route.error();
+    question.no_route_error = route.error();
   }
   QUORATE_TRY(question.cookies, header_or(request, "cookie", ""));
   // A cookie does not count beside a session, so a login would not help.
@@ -419,7 +420,7 @@ Evaluation read_evaluation(const json& body) {
           member(body, "resource", read_resource), member(body, "context", read_context)};
 }
 
-Status ask(const Evaluation& own, const Evaluation& shared, Question& question) {
+Status call(const Evaluation& own, const Evaluation& shared, Question& question) {
   QUORATE_TRY(question.subject, one_of(own.subject, shared.subject, "subject"));
   QUORATE_TRY(question.action, one_of(own.action, shared.action, "action"));
   QUORATE_TRY(question.resource, one_of(own.resource, shared.resource, "resource"));

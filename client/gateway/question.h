@@ -114,7 +114,7 @@ struct Question {
   std::string resource = {};                     // empty: there is no route for it, so nobody may
   std::string action = {};
   bool is_public = false;
-  Error why_no_route = {Code::field_not_allowed, "its route names no permission"};
+  Error no_route_error = {Code::field_not_allowed, "its route names no permission"};
   std::string bearer_site = {};  // its URL, if the request is for one
   std::string subject = {};      // AuthZEN: whom the program takes the person for; empty: anybody
   Shown shown = {};
@@ -149,7 +149,7 @@ struct Evaluation {
 
 // With the members of `shared` where `own` has none. They replace them whole: half a resource of each
 // would be one that nobody named. `malformed`: one is wrong, or missing.
-Status ask(const Evaluation& own, const Evaluation& shared, Question& question);
+Status call(const Evaluation& own, const Evaluation& shared, Question& question);
 
 // Questions in JSON, and what all questions begin with. Inside client/gateway only.
 
@@ -158,7 +158,7 @@ Status ask(const Evaluation& own, const Evaluation& shared, Question& question);
 using FindText = std::function<Result<std::string>(const std::string& name)>;
 
 // Who asks, and what the person shows in headers. The errors of read_question().
-Result<Question> read_asker(const http::Request& request, Endpoint endpoint, const Config& config);
+Result<Question> read_caller(const http::Request& request, Endpoint endpoint, const Config& config);
 
 // The JSON object that was posted; for `authzen` not under another type's name.
 Result<nlohmann::json> read_json(const http::Request& request, Endpoint endpoint);

@@ -147,7 +147,7 @@ Status read_methods(Section& section, Route& route, std::vector<std::string>& no
   return Done{};
 }
 
-struct Asked {
+struct RequestTarget {
   std::string_view method;
   std::string_view host;
   std::string_view path;
@@ -195,11 +195,11 @@ bool looks_like_a_folder(const Route& route) {
   return is_one_page(route) && route.path.size() > 1 && route.path.ends_with('/');
 }
 
-bool ask_the_same(const Route& route, const Route& other) {
+bool have_same_requirements(const Route& route, const Route& other) {
   return route.resource == other.resource && route.action == other.action;
 }
 
-bool are_for_one_place(const Route& route, const Route& other) {
+bool have_same_target(const Route& route, const Route& other) {
   return route.host == other.host && route.path == other.path && route.reach == other.reach;
 }
 
@@ -215,7 +215,8 @@ bool is_narrower(const Route& route, const Route& other) {
   if (route.host != other.host) return has_wildcard(other);
   if (is_one_page(other)) return false;
   const std::size_t depth = folder_of(route).size();
-  return depth > folder_of(other).size() || (depth == folder_of(other).size() && is_one_page(route));
+  return depth > folder_of(other).size() ||
+         (depth == folder_of(other).size() && is_one_page(route));
 }
 
 std::string called(const Route& route) {
@@ -234,13 +235,13 @@ std::string is_alone(const Route& page) {
 
 // Why `other` may have been meant for a request that `first` is the first to fit. Empty: it was
 // not, or it asks for the same.
-std::string doubt(const Route& other, const Route& first, const Asked& target) {
-  if (ask_the_same(other, first)) return {};
-  const bool stands_before = &other < &first;
-  if (other.is_public() && stands_before) return {};  // any permission is more than it needs
-  if (are_for_one_place(other, first)) {
+std::string doubt(const Route& other, const Route& first, const RequestTarget& target) {
+  if (have_same_requirements(other, first)) return {};
+  const bool sorts_before = &other < &first;
+  if (other.is_public() && sorts_before) return {};  // any permission is more than it needs
+  if (have_same_target(other, first)) {
     // Told apart by their methods, unless the later one names this method too.
-    const bool is_second = !stands_before && other.fits(target.method, target.host, target.path) &&
+    const bool is_second = !sorts_before && other.fits(target.method, target.host, target.path) &&
                            (!other.methods.empty() || first.methods.empty());
     if (!is_second) return {};
     return called(other) + " and " + called(first) +
@@ -254,7 +255,7 @@ std::string doubt(const Route& other, const Route& first, const Asked& target) {
   const bool is_inside = looks_like_a_folder(other) && !is_covered &&
                          is_for_host(other, target.host) && is_below(target.path, folder_of(other));
   if (!is_near && !is_inside) return {};
-  if (!stands_before) {
+  if (!sorts_before) {
     const bool is_hidden = is_narrower(other, first) && have_a_method_in_common(other, first);
     return is_hidden ? in_wrong_order(other, first) : "";
   }
@@ -288,9 +289,10 @@ std::set<std::string> methods_for(const Route& route, const std::vector<Route>& 
 }
 
 // The route of a path that has one reading.
-Result<const Route*> decide(const std::vector<Route>& routes, const Asked& target) {
-  const auto first = std::ranges::find_if(
-      routes, [&](const Route& route) { return route.fits(target.method, target.host, target.path); });
+Result<const Route*> decide(const std::vector<Route>& routes, const RequestTarget& target) {
+  const auto first = std::ranges::find_if(routes, [&](const Route& route) {
+    return route.fits(target.method, target.host, target.path);
+  });
   if (first == routes.end()) {
     const auto page = std::find_if(routes.begin(), routes.end(), [&](const Route& route) {
       return is_one_page(route) && is_for_host(route, target.host) &&
@@ -308,7 +310,8 @@ Result<const Route*> decide(const std::vector<Route>& routes, const Asked& targe
 }
 
 // HEAD shows less than GET (RFC 9110, section 9.3.2), so who may do the one may do the other.
-Result<const Route*> decide_by_method(const std::vector<Route>& routes, const Asked& target) {
+Result<const Route*> decide_by_method(const std::vector<Route>& routes,
+                                      const RequestTarget& target) {
   Result<const Route*> found = decide(routes, target);
   if (found || target.method != "HEAD") return found;
   const Result<const Route*> as_get = decide(routes, {"GET", target.host, target.path});
@@ -316,7 +319,7 @@ Result<const Route*> decide_by_method(const std::vector<Route>& routes, const As
 }
 
 // Why people do not get to this route, or not by one of its methods. Empty: they do.
-std::string why_nobody_gets_there(const Route& route, const std::vector<Route>& routes) {
+std::string unreachable_reason(const Route& route, const std::vector<Route>& routes) {
   std::string method_list;
   std::string reason;
   const std::set<std::string> methods = methods_for(route, routes);
@@ -330,17 +333,18 @@ std::string why_nobody_gets_there(const Route& route, const std::vector<Route>& 
     if (reason.empty()) reason = found.error().message;
   }
   if (reason.empty()) return {};
-  return "nobody gets there" + (refused == methods.size() ? "" : " by " + method_list) + ": " + reason;
+  return "nobody gets there" + (refused == methods.size() ? "" : " by " + method_list) + ": " +
+         reason;
 }
 
 // The route of a host whose paths all need one permission, or null.
-const Route* route_of_whole_host(const std::vector<Route>& routes, const Asked& target) {
+const Route* route_of_whole_host(const std::vector<Route>& routes, const RequestTarget& target) {
   const Route* whole =
       decide_by_method(routes, {target.method, target.host, something_below}).value_or(nullptr);
   if (whole == nullptr || whole->is_public()) return nullptr;
   const auto is_covered = [&](const Route& other) {
-    return !is_for_host(other, target.host) || other.is_public() || ask_the_same(other, *whole) ||
-           are_for_one_place(other, *whole);
+    return !is_for_host(other, target.host) || other.is_public() ||
+           have_same_requirements(other, *whole) || have_same_target(other, *whole);
   };
   return std::ranges::all_of(routes, is_covered) ? whole : nullptr;
 }
@@ -384,7 +388,8 @@ bool Route::fits(std::string_view method, std::string_view asked_host,
 bool Route::nearly_fits(std::string_view asked_host, std::string_view asked_path) const {
   if (!is_for_host(*this, asked_host)) return false;
   const std::string_view route_path = without_last_slash(path);
-  return is_same_text(without_last_slash(asked_path), route_path) || has_an_ending(asked_path, route_path) ||
+  return is_same_text(without_last_slash(asked_path), route_path) ||
+         has_an_ending(asked_path, route_path) ||
          (reach == Reach::all_below && is_below(asked_path, route_path));
 }
 
@@ -408,7 +413,7 @@ Result<const Route*> find_route(const std::vector<Route>& routes, std::string_vi
   for (const std::string& reading : readings)
     all.push_back(decide_by_method(routes, {method, host, reading}).value_or(nullptr));
   const auto is_like_first = [&](const Route* route) {
-    return route != nullptr && ask_the_same(*route, *all.front());
+    return route != nullptr && have_same_requirements(*route, *all.front());
   };
   if (!all.empty() && std::ranges::all_of(all, is_like_first)) found = all.front();
   if (found == nullptr)
@@ -448,7 +453,7 @@ std::vector<std::string> notes_on(const std::vector<Route>& routes, const std::s
   std::string pages;
   const Route* first_page = nullptr;
   for (const Route& route : routes) {
-    if (const std::string reason = why_nobody_gets_there(route, routes); !reason.empty()) {
+    if (const std::string reason = unreachable_reason(route, routes); !reason.empty()) {
       note(route, reason);
       continue;
     }
@@ -458,7 +463,7 @@ std::vector<std::string> notes_on(const std::vector<Route>& routes, const std::s
     const auto wider = decide_by_method(routes, {own.method, own.host, below});
     if (!wider && route.path.ends_with('/')) {
       note(route, is_alone(route));
-    } else if (wider && !ask_the_same(**wider, route) &&
+    } else if (wider && !have_same_requirements(**wider, route) &&
                folder_of(**wider).size() < folder_of(route).size()) {
       if (first_page == nullptr) first_page = &route;
       pages += (pages.empty() ? "" : ", ") + called(route);

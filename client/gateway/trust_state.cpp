@@ -12,11 +12,11 @@ using attestation::Policy;
 
 namespace {
 
-Result<TrustKeeper::Taken> take_list(attestation::HeldLists& lists,
+Result<TrustKeeper::Taken> take_list(attestation::StoredLists& lists,
                                      const attestation::Envelope& envelope) {
   QUORATE_TRY(const auto outcome, lists.take(envelope));
-  return outcome == attestation::HeldLists::Taken::newest ? TrustKeeper::Taken::news
-                                                        : TrustKeeper::Taken::nothing;
+  return outcome == attestation::StoredLists::Taken::newest ? TrustKeeper::Taken::news
+                                                            : TrustKeeper::Taken::nothing;
 }
 
 bool is_of(const statement::BatchName& name, const std::vector<ssh::PublicKey>& roots) {
@@ -25,7 +25,7 @@ bool is_of(const statement::BatchName& name, const std::vector<ssh::PublicKey>& 
 }
 
 attestation::Fact<KnownBundles> known_bundles(const Config& config, const TrustKeeper* trust) {
-  if (!config.needs_bundle) return attestation::NotDemanded{};
+  if (!config.needs_bundle) return attestation::NotRequired{};
   if (trust == nullptr || trust->chain().links().empty()) return attestation::Unknown{};
   return trust->chain().recent();
 }
@@ -50,7 +50,7 @@ Result<Policy> load_policy(const Config& config, const PolicySource& source,
 }  // namespace
 
 bool BatchedCertificates::names(std::string_view entry, std::uint64_t now_s) const {
-  const revocation::Ends ends = entries.find(statement::RevocationType::person, entry);
+  const statement::EntryExpiry ends = entries.find(statement::RevocationType::person, entry);
   return ends.on_newest > 0 || now_s < ends.until;
 }
 
@@ -97,7 +97,7 @@ void TrustKeeper::follow(const statement::TrustRoot& root, const std::string& li
   const auto known = std::ranges::find_if(
       former_, [&](const Lists& former) { return former.are_by(*root.key, list); });
   if (known == former_.end()) {
-    lists_ = Lists{*root.key, list, attestation::HeldLists(root, list)};
+    lists_ = Lists{*root.key, list, attestation::StoredLists(root, list)};
   } else {
     lists_ = std::move(*known);
     former_.erase(known);
@@ -115,7 +115,7 @@ std::vector<statement::RevocationEntry> TrustKeeper::former_entries() const {
 }
 
 std::vector<TrustKeeper::NamedBatch> TrustKeeper::named_batches() const {
-  using Age = revocation::Entries::Age;
+  using Age = statement::Entries::Age;
   std::vector<NamedBatch> out;
   if (!lists_) return out;
   std::uint64_t issued_s = 0;
@@ -135,7 +135,8 @@ std::vector<TrustKeeper::NamedBatch> TrustKeeper::named_batches() const {
 
 Result<TrustKeeper::Taken> TrustKeeper::take_batch(ByteView bytes) {
   std::map<statement::Hash, statement::RootId> named;
-  for (const NamedBatch& batch : named_batches()) named.emplace(batch.name.hash, batch.name.root_id);
+  for (const NamedBatch& batch : named_batches())
+    named.emplace(batch.name.hash, batch.name.root_id);
   const statement::Hash hash = statement::batch_hash(bytes);
   const auto wanted = named.find(hash);
   if (wanted == named.end() || batches_.contains(hash)) return Taken::nothing;

@@ -27,7 +27,7 @@ namespace quorate::gateway {
 
 // The certificates that the lists revoke in batches, of the roots that [tls] names.
 struct BatchedCertificates {
-  revocation::Entries entries;
+  statement::Entries entries;
   // One missing batch of each root that has any. Every certificate of that root may be in it.
   std::map<statement::RootId, statement::Hash> lacking;
 
@@ -44,9 +44,9 @@ class TrustKeeper {
     news,     // and must be kept
   };
 
-  explicit TrustKeeper(const layout::Hash& first) : chain_(first) {}
+  explicit TrustKeeper(const encoding::Hash& first) : chain_(first) {}
 
-  // The errors of TrustChain::take() and HeldLists::take(); `configuration` for a list before there
+  // The errors of TrustChain::take() and StoredLists::take(); `configuration` for a list before there
   // is a bundle that says whose list counts. What was known before stays known.
   Result<Taken> take(Kind kind, std::string_view envelope);
   // The same for what this gateway itself took once: all bundles, and then the lists. Also one by a
@@ -58,7 +58,7 @@ class TrustKeeper {
 
   const attestation::TrustChain& chain() const { return chain_; }
   // nullptr before there is a bundle.
-  const attestation::HeldLists* lists() const { return lists_ ? &lists_->held : nullptr; }
+  const attestation::StoredLists* lists() const { return lists_ ? &lists_->held : nullptr; }
   // Who stood on the newest list of each root before that one.
   std::vector<statement::RevocationEntry> former_entries() const;
   // Of these X.509 roots, by the newest list and by those of former roots.
@@ -70,7 +70,7 @@ class TrustKeeper {
   struct Lists {
     ssh::PublicKey key;
     std::string name;
-    attestation::HeldLists held;
+    attestation::StoredLists held;
 
     bool are_by(const ssh::PublicKey& signer, const std::string& list) const {
       return key == signer && name == list;
@@ -80,7 +80,7 @@ class TrustKeeper {
   struct NamedBatch {
     statement::BatchName name;
     statement::RevocationEntry entry;
-    revocation::Entries::Age age;
+    statement::Entries::Age age;
   };
 
   std::vector<NamedBatch> named_batches() const;  // those of the newest list first

@@ -12,35 +12,35 @@
 namespace quorate::home {
 namespace {
 
-constexpr std::size_t blame_file_limit = ssh::armour_limit(blame::size_limit);
+constexpr std::size_t blame_file_limit = ssh::armour_limit(ceremony::blame_size_limit);
 constexpr std::string_view ending = ".blame";
 
-Path name_of(const blame::WrongPartial& evidence, const ed25519::Point& liar) {
+Path name_of(const ceremony::WrongPartial& evidence, const ed25519::Point& liar) {
   // Without the certificate: it may be known to one of two writers only, and proves the same.
-  blame::WrongPartial bare = evidence;
+  ceremony::WrongPartial bare = evidence;
   bare.certificate.reset();
-  const ByteArray<32> hash = layout::sha256({blame::encode(bare)});
+  const ByteArray<32> hash = encoding::sha256({ceremony::encode(bare)});
   return evidence.record.root + '-' + to_hex(liar.bytes()).substr(0, 16) + '-' +
          to_hex(hash).substr(0, 16) + std::string(ending);
 }
 
-const ed25519::Point& identity_of(const blame::WrongPartial& evidence, frost::Identifier liar) {
+const ed25519::Point& identity_of(const ceremony::WrongPartial& evidence, frost::Identifier liar) {
   return evidence.record.members.find(liar)->identity;  // judge() found it there
 }
 
 }  // namespace
 
-Result<blame::WrongPartial> read_blame(const Path& path) {
+Result<ceremony::WrongPartial> read_blame(const Path& path) {
   QUORATE_TRY(const std::string content, read_file(path, blame_file_limit));
-  Result<blame::WrongPartial> evidence = blame::decode_armour(content);
+  Result<ceremony::WrongPartial> evidence = ceremony::decode_armoured_blame(content);
   if (!evidence) {
     return fail(evidence.error().code, display(path) + ": " + evidence.error().message);
   }
   return evidence;
 }
 
-Result<Path> Blames::keep(const blame::WrongPartial& evidence) const {
-  QUORATE_TRY(const frost::Identifier member_id, blame::judge(evidence));
+Result<Path> Blames::keep(const ceremony::WrongPartial& evidence) const {
+  QUORATE_TRY(const frost::Identifier member_id, ceremony::verify_blame(evidence));
   const ed25519::Point liar = identity_of(evidence, member_id);
   const Path path = folder_ / name_of(evidence, liar);
   QUORATE_TRY(const std::vector<Blame> known, list());
@@ -50,7 +50,7 @@ Result<Path> Blames::keep(const blame::WrongPartial& evidence) const {
   if (same != known.end() && !adds_certificate) return path;
   const auto count = std::ranges::count(known, liar, &Blame::liar);
   if (same == known.end() && count >= std::ptrdiff_t{blames_of_a_node}) return Path();
-  QUORATE_CHECK(write_file(path, blame::armour(evidence), 0644, Existing::replace));
+  QUORATE_CHECK(write_file(path, ceremony::armour_blame(evidence), 0644, Existing::replace));
   return path;
 }
 
@@ -66,9 +66,9 @@ Result<std::vector<Blame>> Blames::list() const {
   }
   std::vector<Blame> found;
   for (const Path& file : files) {
-    Result<blame::WrongPartial> evidence = read_blame(file);
+    Result<ceremony::WrongPartial> evidence = read_blame(file);
     if (!evidence) continue;
-    const Result<frost::Identifier> liar = blame::judge(*evidence);
+    const Result<frost::Identifier> liar = ceremony::verify_blame(*evidence);
     if (!liar) continue;
     const ed25519::Point identity = identity_of(*evidence, *liar);
     found.push_back({file, identity, *std::move(evidence)});

@@ -22,17 +22,17 @@ inline constexpr std::size_t blames_of_a_node = 8;  // one would do
 struct Blame {
   Path file;
   ed25519::Point liar;  // its identity key
-  blame::WrongPartial evidence;
+  ceremony::WrongPartial evidence;
 };
 
 class Blames {
  public:
   explicit Blames(const Home& home) : folder_(home.blames()) {}
 
-  // Writes the evidence, which must hold: fails as blame::judge() does, and with `io`. The file is
+  // Writes the evidence, which must hold: fails as ceremony::verify_blame() does, and with `io`. The file is
   // named after the root, the liar and the evidence; the same evidence again changes nothing. A
   // node that stands here blames_of_a_node times gets no further file: the answer is then empty.
-  Result<Path> keep(const blame::WrongPartial& evidence) const;
+  Result<Path> keep(const ceremony::WrongPartial& evidence) const;
 
   // All that hold, by file name. What is damaged, or proves nothing, is passed over.
   Result<std::vector<Blame>> list() const;
@@ -48,6 +48,6 @@ class Blames {
 
 // Whose ending is read: at most 4 MiB and its armour. `io`, `too_large`, `malformed`, ...; the
 // message names the file.
-Result<blame::WrongPartial> read_blame(const Path& path);
+Result<ceremony::WrongPartial> read_blame(const Path& path);
 
 }  // namespace quorate::home

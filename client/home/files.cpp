@@ -87,14 +87,14 @@ Status write_parts(const Path& path, std::initializer_list<std::string_view> par
   return sync_folder(path.parent_path());
 }
 
-Result<AppendFile> AppendFile::open(const Path& path, std::uint64_t size, Shorter shorter) {
+Result<AppendFile> AppendFile::open(const Path& path, std::uint64_t size, IfShorter shorter) {
   QUORATE_CHECK(make_folder(path.parent_path()));
   OpenFile file(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
   if (file.number() < 0) return cannot("open", path);
   struct stat status{};
   if (::fstat(file.number(), &status) != 0) return cannot("look at", path);
   const auto found = static_cast<std::uint64_t>(status.st_size);
-  if (found < size && shorter == Shorter::refuse) {
+  if (found < size && shorter == IfShorter::refuse) {
     return fail(Code::io, display(path) + " has only " + std::to_string(found) + " of the " +
                               std::to_string(size) + " bytes that were written to it");
   }
@@ -166,7 +166,7 @@ Result<Bytes> FileReader::read_at(std::uint64_t offset, std::size_t size) const 
   Bytes bytes(size);
   for (std::size_t done = 0; done < size;) {
     const ssize_t bytes_read = ::pread(file_.number(), bytes.data() + done, size - done,
-                                static_cast<off_t>(offset + done));
+                                       static_cast<off_t>(offset + done));
     if (bytes_read < 0 && errno == EINTR) continue;
     if (bytes_read < 0) return cannot("read", path_);
     if (bytes_read == 0) return fail(Code::io, display(path_) + " ends too early");

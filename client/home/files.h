@@ -46,13 +46,13 @@ Status make_folder(const Path& folder);
 
 // Files that only grow, of any size, and reading them in little memory.
 
-enum class Shorter { refuse, accept };
+enum class IfShorter { refuse, accept };
 
 class AppendFile {
  public:
   // Opens the file, or makes it (mode 0600) with its folder (0700), and cuts off what lies behind
   // `size`. `io` where it can't, or the file is shorter and that is refused.
-  static Result<AppendFile> open(const Path& path, std::uint64_t size, Shorter shorter);
+  static Result<AppendFile> open(const Path& path, std::uint64_t size, IfShorter shorter);
 
   Status append(ByteView bytes);
   // On return everything appended survives a power cut.

@@ -64,7 +64,7 @@ Result<ceremony::EpochRecord> decode(const Path& path, std::string_view name,
 
 Result<ceremony::EpochRecord> KnownRoots::find(std::string_view name) const {
   // Also what keeps `../../x` out of the path.
-  if (!layout::is_name(name)) {
+  if (!encoding::is_name(name)) {
     return fail(Code::usage, "a root's name has 1 to 63 of a-z, 0-9 and -, and begins with no -");
   }
   const Path path = pin_path(folder_, name);
@@ -84,7 +84,7 @@ Result<std::vector<ceremony::EpochRecord>> KnownRoots::list() const {
     std::string name = it->path().filename().string();
     if (std::ranges::count(version_endings, it->path().extension().string()) > 0)
       name = it->path().stem().string();
-    if (layout::is_name(name)) names.insert(name);  // not what a crash left half written
+    if (encoding::is_name(name)) names.insert(name);  // not what a crash left half written
   }
   if (error && error != std::errc::no_such_file_or_directory) {
     return fail(Code::io, "can't read " + display(folder_) + ": " + error.message());
@@ -97,7 +97,7 @@ Result<std::vector<ceremony::EpochRecord>> KnownRoots::list() const {
   return records;
 }
 
-Result<bool> KnownRoots::is_news(const ceremony::EpochRecord& record) const {
+Result<bool> KnownRoots::is_new_record(const ceremony::EpochRecord& record) const {
   const Path path = pin_path(folder_, record.root);
   if (!is_there(path)) {
     QUORATE_TRY(const std::vector<ceremony::EpochRecord> others, list());
@@ -132,19 +132,19 @@ Status KnownRoots::write(const ceremony::EpochRecord& record) const {
 
 Status KnownRoots::pin(const ceremony::EpochRecord& record) const {
   // First without the lock, which a home that is read-only does not give.
-  QUORATE_TRY(const bool seems_new, is_news(record));
+  QUORATE_TRY(const bool seems_new, is_new_record(record));
   if (!seems_new) return Done{};
   QUORATE_TRY(const OpenFile lock, lock_folder(folder_));
-  QUORATE_TRY(const bool is_new, is_news(record));
+  QUORATE_TRY(const bool is_new, is_new_record(record));
   return is_new ? write(record) : Done{};
 }
 
-Result<ceremony::EpochRecord> KnownRoots::pin(const ceremony::Certificate& certificate) const {
+Result<ceremony::EpochRecord> KnownRoots::pin(const ceremony::SignedTranscript& certificate) const {
   auto record = ceremony::verify(certificate);
   if (!record) return Unexpected(record.error().error);
   QUORATE_TRY(const ceremony::Proposal proposal, ceremony::decode_proposal(certificate.proposal));
   QUORATE_TRY(const OpenFile lock, lock_folder(folder_));
-  QUORATE_TRY(const bool is_new, is_news(*record));
+  QUORATE_TRY(const bool is_new, is_new_record(*record));
   // The mark first: no crash leaves an imported root without it.
   if (proposal.is_imported()) QUORATE_CHECK(mark_imported(*record));
   if (is_new) QUORATE_CHECK(write(*record));
@@ -169,7 +169,7 @@ bool KnownRoots::is_imported(std::string_view name) const {
 }
 
 Status KnownRoots::mark_imported(const ceremony::EpochRecord& record) const {
-  QUORATE_CHECK(is_news(record));
+  QUORATE_CHECK(is_new_record(record));
   if (is_imported(record.root)) return Done{};
   return write_file(folder_ / (record.root + ".imported"), to_hex(record.root_id()) + '\n', 0600,
                     Existing::replace);
@@ -197,7 +197,8 @@ Status KnownRoots::keep_history(const RootHistory& history) const {
   return write_file(folder_ / (records.front().root + ".epochs"), lines, 0600, Existing::replace);
 }
 
-Result<ceremony::Certificate> KnownRoots::certificate(const ceremony::EpochRecord& record) const {
+Result<ceremony::SignedTranscript> KnownRoots::certificate(
+    const ceremony::EpochRecord& record) const {
   const auto missing = [&](const std::string& reason) {
     return fail(Code::evidence_missing,
                 "no certificate of the root " + record.root + " is kept here" + reason);
@@ -209,7 +210,7 @@ Result<ceremony::Certificate> KnownRoots::certificate(const ceremony::EpochRecor
   if (!content.empty() && content.back() == '\n') content.pop_back();
   const Result<Bytes> bytes = from_hex(content);
   if (!bytes) return missing(": " + display(path) + " is damaged");
-  Result<ceremony::Certificate> certificate = ceremony::decode_certificate(*bytes);
+  Result<ceremony::SignedTranscript> certificate = ceremony::decode_signed_transcript(*bytes);
   if (!certificate) return missing(": " + display(path) + " is damaged");
   const auto certified = ceremony::verify(*certificate);
   if (!certified || *certified != record) {
@@ -269,7 +270,8 @@ Result<ceremony::EpochRecord> agreed_record(std::string_view name, const Roster&
               "too few nodes vouch for the root " + std::string(name) + ": " + counts);
 }
 
-Imported agreed_import(const ceremony::EpochRecord& record, const std::vector<Described>& descriptions) {
+Imported agreed_import(const ceremony::EpochRecord& record,
+                       const std::vector<Described>& descriptions) {
   std::set<ed25519::Point> members;
   for (const Described& described : descriptions) {
     if (record.members.find(described.identity) != nullptr &&

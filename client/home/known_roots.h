@@ -43,11 +43,11 @@ class KnownRoots {
   Status pin(const ceremony::EpochRecord& record) const;
   // Verifies the certificate, then pins what it certifies, and keeps it for certificate(), and
   // marks an import. Anybody can make a certificate: the caller has reason to trust its record.
-  Result<ceremony::EpochRecord> pin(const ceremony::Certificate& certificate) const;
+  Result<ceremony::EpochRecord> pin(const ceremony::SignedTranscript& certificate) const;
 
   // The certificate of this record, as pin() kept it. `evidence_missing` where there is none, or
   // the file does not hold it: nothing rests on it here, and it can be fetched again.
-  Result<ceremony::Certificate> certificate(const ceremony::EpochRecord& record) const;
+  Result<ceremony::SignedTranscript> certificate(const ceremony::EpochRecord& record) const;
 
   // Whether whoever held the key before can still sign alone. No later pin takes the mark away.
   bool is_imported(std::string_view name) const;
@@ -60,7 +60,7 @@ class KnownRoots {
 
  private:
   // Whether the record is to be written; fails as pin() does.
-  Result<bool> is_news(const ceremony::EpochRecord& record) const;
+  Result<bool> is_new_record(const ceremony::EpochRecord& record) const;
   Status write(const ceremony::EpochRecord& record) const;
 
   Path folder_;
@@ -87,6 +87,7 @@ Result<ceremony::EpochRecord> agreed_record(std::string_view name, const Roster&
 // What the record's members say of an import. `disputed`: some, and fewer than a threshold; then the
 // record's certificate tells.
 enum class Imported { no, disputed, yes };
-Imported agreed_import(const ceremony::EpochRecord& record, const std::vector<Described>& descriptions);
+Imported agreed_import(const ceremony::EpochRecord& record,
+                       const std::vector<Described>& descriptions);
 
 }  // namespace quorate::home

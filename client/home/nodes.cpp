@@ -7,7 +7,7 @@
 #include "proto/wire/convert.h"
 #include "proto/wire/decode.h"
 
-namespace quorate::nodes {
+namespace quorate::home {
 
 namespace v1 = wire::v1;
 
@@ -28,10 +28,11 @@ Status check_answer(const Result<v1::Answer>& answer, v1::Answer::BodyCase expec
   return Done{};
 }
 
-Result<Holding> holding_in(const Result<v1::Answer>& answer, const WantedHolding& wanted) {
+Result<TrustDocument> holding_in(const Result<v1::Answer>& answer,
+                                 const TrustDocumentQuery& wanted) {
   QUORATE_CHECK(check_answer(answer, v1::Answer::kHolding));
   const v1::Holding& message = answer->holding();
-  Holding out{message.newest(), message.count()};
+  TrustDocument out{message.newest(), message.count()};
   if (!message.has_envelope()) return out;
   const v1::Publish& published = message.envelope();
   if (published.type() != wanted.type ||
@@ -48,42 +49,42 @@ Result<std::uint64_t> published_in(const Result<v1::Answer>& answer) {
   return answer->published().number();
 }
 
-Result<layout::Signed> note_in(const Result<v1::Answer>& answer) {
+Result<encoding::Signed> note_in(const Result<v1::Answer>& answer) {
   QUORATE_CHECK(check_answer(answer, v1::Answer::kNote));
   return wire::decode(answer->note());
 }
 
-Result<std::vector<layout::Hash>> lacking_in(const Result<v1::Answer>& answer) {
+Result<std::vector<encoding::Hash>> lacking_in(const Result<v1::Answer>& answer) {
   QUORATE_CHECK(check_answer(answer, v1::Answer::kLacking));
   const v1::Lacking& message = answer->lacking();
   if ((message.done() == 1) != message.parts().empty() ||
-      message.parts_size() > static_cast<int>(handover::most_parts))
+      message.parts_size() > static_cast<int>(ceremony::max_parts))
     return other_answer();
-  std::vector<layout::Hash> hashes;
+  std::vector<encoding::Hash> hashes;
   for (const std::string& part : message.parts()) {
-    if (part.size() != sizeof(layout::Hash)) return other_answer();
+    if (part.size() != sizeof(encoding::Hash)) return other_answer();
     std::ranges::copy(wire::view(part), hashes.emplace_back().begin());
   }
   return hashes;
 }
 
-v1::Ask give_ask(const Reshare& reshare, ByteView part) {
-  v1::Ask ask;
-  v1::Give& give = *ask.mutable_give();
+v1::Ask give_call(const Reshare& reshare, ByteView part) {
+  v1::Ask call;
+  v1::Give& give = *call.mutable_give();
   give.set_root(wire::field(reshare.root_id));
   give.set_transcript(wire::field(reshare.transcript));
   give.set_part(wire::field(part));
-  return ask;
+  return call;
 }
 
 }  // namespace
 
-Nodes::Answers Nodes::ask(std::span<const Node> targets, const v1::Ask& ask) {
+Nodes::Answers Nodes::call(std::span<const Node> targets, const v1::Ask& call) {
   std::vector<Node> answering;
   for (const Node& node : targets) {
     if (!silent_.contains(node.identity)) answering.push_back(node);
   }
-  Answers responses = answering.empty() ? Answers() : carry(answering, ask);
+  Answers responses = answering.empty() ? Answers() : carry(answering, call);
   Answers all;
   auto next = responses.begin();
   for (const Node& node : targets) {
@@ -97,15 +98,16 @@ Nodes::Answers Nodes::ask(std::span<const Node> targets, const v1::Ask& ask) {
   return all;
 }
 
-std::vector<Result<Holding>> Nodes::held(std::span<const Node> targets, const WantedHolding& wanted) {
+std::vector<Result<TrustDocument>> Nodes::held(std::span<const Node> targets,
+                                               const TrustDocumentQuery& wanted) {
   v1::Ask message;
   v1::Held& query = *message.mutable_held();
   query.set_type(wanted.type);
   query.set_root(wire::field(wanted.root));
   query.set_number(wanted.number);
   query.set_place(wanted.place);
-  std::vector<Result<Holding>> out;
-  for (const auto& answer : ask(targets, message)) out.push_back(holding_in(answer, wanted));
+  std::vector<Result<TrustDocument>> out;
+  for (const auto& answer : call(targets, message)) out.push_back(holding_in(answer, wanted));
   return out;
 }
 
@@ -118,34 +120,34 @@ std::vector<Result<std::uint64_t>> Nodes::publish(std::span<const Node> targets,
   for (const attestation::EnvelopeSignature& signature : envelope.signatures)
     publish.add_signatures(wire::field(signature.sig));
   std::vector<Result<std::uint64_t>> out;
-  for (const auto& answer : ask(targets, message)) out.push_back(published_in(answer));
+  for (const auto& answer : call(targets, message)) out.push_back(published_in(answer));
   return out;
 }
 
-std::vector<Result<layout::Signed>> Nodes::give_notes(std::span<const Node> targets,
-                                                      const Reshare& reshare) {
-  std::vector<Result<layout::Signed>> out;
-  for (const auto& answer : ask(targets, give_ask(reshare, {}))) out.push_back(note_in(answer));
+std::vector<Result<encoding::Signed>> Nodes::give_notes(std::span<const Node> targets,
+                                                        const Reshare& reshare) {
+  std::vector<Result<encoding::Signed>> out;
+  for (const auto& answer : call(targets, give_call(reshare, {}))) out.push_back(note_in(answer));
   return out;
 }
 
 Result<Bytes> Nodes::give_part(const Node& giver, const Reshare& reshare,
-                               const layout::Hash& part) {
-  const Answers answers = ask({&giver, 1}, give_ask(reshare, part));
+                               const encoding::Hash& part) {
+  const Answers answers = call({&giver, 1}, give_call(reshare, part));
   QUORATE_CHECK(check_answer(answers.front(), v1::Answer::kPart));
   return wire::copied(answers.front()->part());
 }
 
-Taking Nodes::take(const Node& member, const Reshare& reshare,
-                   std::span<const layout::Signed> notes, ByteView part) {
+TakeResult Nodes::take(const Node& member, const Reshare& reshare,
+                       std::span<const encoding::Signed> notes, ByteView part) {
   v1::Ask message;
   v1::Take& body = *message.mutable_take();
   body.set_root(wire::field(reshare.root_id));
   body.set_transcript(wire::field(reshare.transcript));
-  for (const layout::Signed& note : notes) *body.add_notes() = wire::message_of(note);
+  for (const encoding::Signed& note : notes) *body.add_notes() = wire::message_of(note);
   body.set_part(wire::field(part));
-  const Answers answers = ask({&member, 1}, message);
-  Taking out{lacking_in(answers.front())};
+  const Answers answers = call({&member, 1}, message);
+  TakeResult out{lacking_in(answers.front())};
   if (answers.front() && answers.front()->refused().evidence_size() == 1) {
     if (auto note = wire::decode(answers.front()->refused().evidence(0)))
       out.wrong_note = *std::move(note);
@@ -153,37 +155,37 @@ Taking Nodes::take(const Node& member, const Reshare& reshare,
   return out;
 }
 
-Result<ceremony::Certificate> Nodes::fetch_certificate(const Node& node,
-                                                       const layout::Hash& transcript) {
+Result<ceremony::SignedTranscript> Nodes::fetch_certificate(const Node& node,
+                                                            const encoding::Hash& transcript) {
   v1::Ask message;
   message.mutable_ceremony()->set_fetch(wire::field(transcript));
-  const Answers answers = ask({&node, 1}, message);
+  const Answers answers = call({&node, 1}, message);
   QUORATE_CHECK(check_answer(answers.front(), v1::Answer::kCeremony));
   return wire::decode(answers.front()->ceremony().known());
 }
 
-Status Nodes::activate(const Node& node, const ceremony::Certificate& certificate) {
+Status Nodes::activate(const Node& node, const ceremony::SignedTranscript& certificate) {
   v1::Ask message;
   *message.mutable_ceremony()->mutable_activate() = wire::message_of(certificate);
-  return check_answer(ask({&node, 1}, message).front(), v1::Answer::kCeremony);
+  return check_answer(call({&node, 1}, message).front(), v1::Answer::kCeremony);
 }
 
-v1::Ask inbox_message(const wire::InboxAsk& ask) {
+v1::Ask inbox_message(const wire::InboxCall& call) {
   v1::Ask message;
   v1::Inbox& inbox = *message.mutable_inbox();
-  inbox.set_id(wire::field(ask.id));
-  inbox.set_approved(wire::field(ask.approved));
-  if (ask.decline) {
-    inbox.mutable_decline()->set_reason(ask.decline->reason);
-    inbox.mutable_decline()->set_signature(wire::field(ask.decline->signature));
+  inbox.set_id(wire::field(call.id));
+  inbox.set_approved(wire::field(call.approved));
+  if (call.decline) {
+    inbox.mutable_decline()->set_reason(call.decline->reason);
+    inbox.mutable_decline()->set_signature(wire::field(call.decline->signature));
   }
   return message;
 }
 
-std::vector<Result<std::vector<inbox::PendingRequest>>> Nodes::ask_inboxes(
-    std::span<const Node> targets, const wire::InboxAsk& request) {
-  std::vector<Result<std::vector<inbox::PendingRequest>>> out;
-  for (const auto& answer : ask(targets, inbox_message(request))) {
+std::vector<Result<std::vector<wire::PendingRequest>>> Nodes::query_inboxes(
+    std::span<const Node> targets, const wire::InboxCall& request) {
+  std::vector<Result<std::vector<wire::PendingRequest>>> out;
+  for (const auto& answer : call(targets, inbox_message(request))) {
     const Status is_inbox = check_answer(answer, v1::Answer::kLetters);
     out.push_back(is_inbox ? wire::decode(answer->letters()) : Unexpected(is_inbox.error()));
   }
@@ -198,26 +200,26 @@ std::vector<Status> Nodes::try_out(std::span<const Node> targets, const Trial& t
   fields.set_key(wire::field(trial.key));
   fields.set_request(wire::field(trial.request));
   std::vector<Status> out;
-  for (const auto& answer : ask(targets, message))
+  for (const auto& answer : call(targets, message))
     out.push_back(check_answer(answer, v1::Answer::kPass));
   return out;
 }
 
-const RootAtNode* Surveyed::root(const ByteArray<32>& root_id) const {
+const RootAtNode* NodeSnapshot::root(const ByteArray<32>& root_id) const {
   const auto found = std::ranges::find_if(
       roots, [&](const RootAtNode& root) { return root.record.root_id() == root_id; });
   return found == roots.end() ? nullptr : &*found;
 }
 
-const Surveyed* Survey::find(const ed25519::Point& identity) const {
+const NodeSnapshot* QuorumSnapshot::find(const ed25519::Point& identity) const {
   const auto found = std::ranges::find_if(
-      nodes, [&](const Surveyed& snapshot) { return snapshot.node.identity == identity; });
+      nodes, [&](const NodeSnapshot& snapshot) { return snapshot.node.identity == identity; });
   return found == nodes.end() ? nullptr : &*found;
 }
 
-bool Survey::is_retired(const ceremony::EpochRecord& record) const {
+bool QuorumSnapshot::is_retired(const ceremony::EpochRecord& record) const {
   const auto says_so = [&](const ceremony::Member& member) {
-    const Surveyed* snapshot = find(member.identity);
+    const NodeSnapshot* snapshot = find(member.identity);
     const RootAtNode* root = snapshot == nullptr ? nullptr : snapshot->root(record.root_id());
     return root != nullptr && root->state == "retired";
   };
@@ -226,4 +228,4 @@ bool Survey::is_retired(const ceremony::EpochRecord& record) const {
          std::ssize(record.members.members) - retired < record.members.threshold;
 }
 
-}  // namespace quorate::nodes
+}  // namespace quorate::home

@@ -15,7 +15,7 @@ constexpr const char* later_deal_ending = ".deal3";
 
 Result<Proposals::Dealt> read_dealt(const Path& file) {
   QUORATE_TRY(const std::string content, read_file(file, ceremony::certificate_limit));
-  const auto parts = ceremony::decode_certificate(bytes_of(content));
+  const auto parts = ceremony::decode_signed_transcript(bytes_of(content));
   if (parts && parts->deals.size() == 1) {
     const auto proposal = ceremony::decode_proposal(parts->proposal);
     if (proposal) return Proposals::Dealt{*proposal, parts->deals.front()};
@@ -65,10 +65,11 @@ void Proposals::forget(const ceremony::Id& id) const {
   std::filesystem::remove(path(id), ignored);
 }
 
-Result<layout::Signed> Proposals::keep(const Dealt& dealt) const {
+Result<encoding::Signed> Proposals::keep(const Dealt& dealt) const {
   const Path file =
       path(id(dealt.proposal)).concat(dealt.proposal.version() < 3 ? ".deal" : later_deal_ending);
-  const Bytes bytes = encode(ceremony::Certificate{encode(dealt.proposal), {}, {dealt.deal}, {}});
+  const Bytes bytes =
+      encode(ceremony::SignedTranscript{encode(dealt.proposal), {}, {dealt.deal}, {}});
   const Status written = write_file(file, text_of(bytes), 0600, Existing::refuse);
   if (!written && written.error().code != Code::usage) return Unexpected(written.error());
   QUORATE_TRY(Dealt stored, read_dealt(file));

@@ -27,10 +27,10 @@ class Proposals {
 
   struct Dealt {
     ceremony::Proposal proposal;
-    layout::Signed deal;
+    encoding::Signed deal;
   };
   // Durable when it returns. Gives the deal that is stored: an earlier one, where there is one.
-  Result<layout::Signed> keep(const Dealt& dealt) const;
+  Result<encoding::Signed> keep(const Dealt& dealt) const;
   Result<std::vector<Dealt>> dealt() const;
 
  private:

@@ -15,7 +15,7 @@ constexpr std::size_t link_checksum_size = 4;
 constexpr std::size_t max_link_field_size = 300;
 
 Bytes link_body(const QuorumLink& link) {
-  layout::Writer out;
+  encoding::Writer out;
   out.str(link.roster.quorum)
       .text(link.domain)
       .raw(link.followed_root)
@@ -31,7 +31,7 @@ Bytes link_body(const QuorumLink& link) {
   return std::move(out).bytes();
 }
 
-Result<RosterNode> read_link_node(layout::Reader& in) {
+Result<RosterNode> read_link_node(encoding::Reader& in) {
   QUORATE_TRY(std::string name, in.name("a node's name"));
   QUORATE_TRY(std::string operator_name, in.text(max_link_field_size, "an operator"));
   QUORATE_TRY(const std::string written, in.text(max_link_field_size, "an address"));
@@ -44,7 +44,7 @@ Result<RosterNode> read_link_node(layout::Reader& in) {
 
 Result<QuorumLink> decode_link(std::string_view digits) {
   QUORATE_TRY(const Bytes bytes, from_base64url(digits));
-  layout::Reader in(bytes);
+  encoding::Reader in(bytes);
   QuorumLink link{};
   QUORATE_TRY(link.roster.quorum, in.name("the quorum"));
   QUORATE_TRY(link.domain, in.text(max_link_field_size, "the domain"));
@@ -75,13 +75,13 @@ bool is_link(std::string_view text) {
 
 std::string format(const QuorumLink& link) {
   Bytes bytes = link_body(link);
-  const layout::Hash hash = layout::hash("link", bytes);
+  const encoding::Hash hash = encoding::hash("link", bytes);
   append(bytes, ByteView(hash).first(link_checksum_size));
   return std::string(link_prefix) + to_base64url(bytes);
 }
 
 Result<QuorumLink> parse_link(std::string_view text) {
-  std::string compact = saved::tidied(text).value_or("");
+  std::string compact = text::tidied(text).value_or("");
   std::erase_if(compact, [](char c) { return c == ' ' || c == '\n'; });
   if (compact.starts_with(link_prefix)) {
     Result<QuorumLink> link = decode_link(compact.substr(link_prefix.size()));
@@ -93,7 +93,7 @@ Result<QuorumLink> parse_link(std::string_view text) {
 }
 
 std::string check_code(const QuorumLink& link) {
-  return card::check_code(layout::hash("link", link_body(link)));
+  return wire::check_code(encoding::hash("link", link_body(link)));
 }
 
 }  // namespace quorate::home

@@ -9,13 +9,13 @@ namespace quorate::home {
 namespace {
 
 constexpr std::size_t file_limit =
-    ssh::armour_limit(statement::largest_statement + request::size_beyond_statement);
+    ssh::armour_limit(statement::largest_statement + statement::size_beyond_statement);
 
 }  // namespace
 
-Result<request::Request> read_request(const Path& path) {
+Result<statement::Request> read_request(const Path& path) {
   QUORATE_TRY(const std::string content, read_file(path, file_limit));
-  Result<request::Request> request = request::decode_armour(content);
+  Result<statement::Request> request = statement::decode_armoured_request(content);
   if (!request) {
     return fail(request.error().code,
                 display(path) + " is not a request file: " + request.error().message);
@@ -23,8 +23,8 @@ Result<request::Request> read_request(const Path& path) {
   return request;
 }
 
-Status write_request(const Path& path, const request::Request& request, Existing existing) {
-  return write_file(path, request::armour(request), 0644, existing);
+Status write_request(const Path& path, const statement::Request& request, Existing existing) {
+  return write_file(path, statement::armour_request(request), 0644, existing);
 }
 
 }  // namespace quorate::home

@@ -8,8 +8,8 @@
 
 namespace quorate::home {
 
-// Fails as read_file() and request::decode_armour() do; the message names the file.
-Result<request::Request> read_request(const Path& path);
-Status write_request(const Path& path, const request::Request& request, Existing existing);
+// Fails as read_file() and statement::decode_armoured_request() do; the message names the file.
+Result<statement::Request> read_request(const Path& path);
+Status write_request(const Path& path, const statement::Request& request, Existing existing);
 
 }  // namespace quorate::home

@@ -14,17 +14,17 @@ using settings::Section;
 
 namespace {
 
-constexpr std::size_t longest_text = 255;
+constexpr std::size_t max_text_length = 255;
 
 constexpr std::string_view name_rule = "a name: 1 to 63 of a-z, 0-9 and -, beginning with no -";
 
 Result<std::string> read_name(Section& section, std::string_view key) {
-  return section.text(key, layout::is_name, name_rule);
+  return section.text(key, encoding::is_name, name_rule);
 }
 
 Result<std::string> read_printable(Section& section, std::string_view key) {
   QUORATE_TRY(std::string value, section.text(key));
-  if (value.empty() || value.size() > longest_text || !is_printable(value)) {
+  if (value.empty() || value.size() > max_text_length || !is_printable(value)) {
     return section.expected(key, "1 to 255 characters of printable ASCII");
   }
   return value;

@@ -5,7 +5,7 @@
 
 #include "crypto/base/hex.h"
 
-namespace quorate::roster {
+namespace quorate::home {
 namespace {
 
 using ceremony::EpochRecord;
@@ -17,27 +17,30 @@ void add_members(const EpochRecord& record, std::set<Point>& to) {
 
 // The nodes that describe a root of which this holds.
 template <typename Holds>
-std::set<Point> describing(std::span<const Heard> reports, const Holds& holds) {
+std::set<Point> describing(std::span<const NodeRosterView> reports, const Holds& holds) {
   std::set<Point> out;
-  for (const Heard& report : reports) {
+  for (const NodeRosterView& report : reports) {
     if (std::ranges::any_of(report.roots, holds)) out.insert(report.node);
   }
   return out;
 }
 
 bool is_threshold_of(const EpochRecord& record, const std::set<Point>& nodes) {
-  const auto is_there = [&](const ceremony::Member& member) { return nodes.contains(member.identity); };
+  const auto is_there = [&](const ceremony::Member& member) {
+    return nodes.contains(member.identity);
+  };
   return std::ranges::count_if(record.members.members, is_there) >= record.members.threshold;
 }
 
-void take_cards(const home::Roster& written, const Evidence& evidence, home::Learned& learned) {
+void take_cards(const home::Roster& written, const RosterEvidence& evidence,
+                home::Learned& learned) {
   std::set<Point> members;
   for (const EpochRecord& record : evidence.proven) add_members(record, members);
-  std::vector<const card::NodeCard*> strangers;
+  std::vector<const wire::NodeCard*> strangers;
   for (const Point& member : members) {
     const auto* const newest = newest_card(member, written.quorum, evidence.heard, evidence.now_s);
     if (newest == nullptr) continue;
-    const card::NodeCard& card = newest->card;
+    const wire::NodeCard& card = newest->card;
     const home::RosterNode* const known = written.find(member);
     home::Learned::Entry* const entry = learned.find(member);
     if (entry != nullptr) {
@@ -52,28 +55,31 @@ void take_cards(const home::Roster& written, const Evidence& evidence, home::Lea
       strangers.push_back(&card);
     }
   }
-  for (const card::NodeCard* const card : strangers) {
+  for (const wire::NodeCard* const card : strangers) {
     const home::Roster roster = home::merged(written, learned);
     std::optional<home::RosterNode> node = entry_for(*card, roster, learned);
     if (!node) continue;
     // Nothing says which of two newcomers has the right to a name.
-    if (std::ranges::count(strangers, card->name, &card::NodeCard::name) > 1)
-      node->name = home::told_apart(card->name, card->identity, roster);
+    if (std::ranges::count(strangers, card->name, &wire::NodeCard::name) > 1)
+      node->name = home::disambiguated_name(card->name, card->identity, roster);
     learned.entries.push_back({*std::move(node), card->issued_s, true});
   }
 }
 
-void count_votes(const home::Roster& before, const Evidence& evidence, home::Learned& learned) {
+void count_votes(const home::Roster& before, const RosterEvidence& evidence,
+                 home::Learned& learned) {
   std::set<Point> needed;  // members of a root that is not retired
   for (const EpochRecord& record : evidence.proven) {
-    const std::set<Point> retiring = describing(evidence.heard, [&](const Heard::Root& root) {
-      return root.is_retired && is_same_root(root.record, record);
-    });
+    const std::set<Point> retiring =
+        describing(evidence.heard, [&](const NodeRosterView::Root& root) {
+          return root.is_retired && is_same_root(root.record, record);
+        });
     if (is_threshold_of(record, retiring)) continue;
     add_members(record, needed);
-    const std::set<Point> witnesses = describing(evidence.heard, [&](const Heard::Root& root) {
-      return !root.is_retired && root.record == record;
-    });
+    const std::set<Point> witnesses =
+        describing(evidence.heard, [&](const NodeRosterView::Root& root) {
+          return !root.is_retired && root.record == record;
+        });
     // Coming back gives the vote back, so it takes the same majority as leaving.
     if (!is_threshold_of(record, witnesses) || !before.is_majority(witnesses)) continue;
     for (const ceremony::Member& member : record.members.members) {
@@ -92,11 +98,12 @@ void count_votes(const home::Roster& before, const Evidence& evidence, home::Lea
   for (const home::RosterNode& node : before.nodes) {
     if (needed.contains(node.identity) || !learned.members.contains(node.identity)) continue;
     // It may be a member of a root that this home has never used.
-    const std::set<Point> relying = describing(evidence.heard, [&](const Heard::Root& root) {
-      return !root.is_retired && root.record.members.find(node.identity) != nullptr;
-    });
+    const std::set<Point> relying =
+        describing(evidence.heard, [&](const NodeRosterView::Root& root) {
+          return !root.is_retired && root.record.members.find(node.identity) != nullptr;
+        });
     std::set<Point> others;
-    for (const Heard& report : evidence.heard) {
+    for (const NodeRosterView& report : evidence.heard) {
       if (!report.roots.empty() && !relying.contains(report.node)) others.insert(report.node);
     }
     // A quorum whose roots are all retired keeps its nodes.
@@ -106,7 +113,8 @@ void count_votes(const home::Roster& before, const Evidence& evidence, home::Lea
 
 }  // namespace
 
-home::Learned follow(const home::Roster& written, home::Learned learned, const Evidence& evidence) {
+home::Learned follow_roster(const home::Roster& written, home::Learned learned,
+                            const RosterEvidence& evidence) {
   learned.quorum = written.quorum;
   const home::Roster before = home::merged(written, learned);
   take_cards(written, evidence, learned);
@@ -121,27 +129,28 @@ home::Learned follow(const home::Roster& written, home::Learned learned, const E
   return learned;
 }
 
-const card::SignedNodeCard* newest_card(const Point& identity, std::string_view quorum,
-                                        std::span<const Heard> reports, std::uint64_t now_s) {
-  const card::SignedNodeCard* newest = nullptr;
-  for (const Heard& report : reports) {
-    for (const card::SignedNodeCard& passed : report.cards) {
-      const card::NodeCard& card = passed.card;
+const wire::SignedNodeCard* newest_card(const Point& identity, std::string_view quorum,
+                                        std::span<const NodeRosterView> reports,
+                                        std::uint64_t now_s) {
+  const wire::SignedNodeCard* newest = nullptr;
+  for (const NodeRosterView& report : reports) {
+    for (const wire::SignedNodeCard& passed : report.cards) {
+      const wire::NodeCard& card = passed.card;
       if (card.identity != identity || card.quorum != quorum) continue;
-      if (card.issued_s > now_s + most_ahead_s) continue;
+      if (card.issued_s > now_s + max_ahead_s) continue;
       if (newest == nullptr || card.issued_s > newest->card.issued_s) newest = &passed;
     }
   }
   return newest;
 }
 
-home::RosterNode node_of(const card::NodeCard& card) {
+home::RosterNode node_of(const wire::NodeCard& card) {
   return {card.name, card.operator_name, card.address, card.identity, card.cosigner};
 }
 
 // A cosigner's key is only claimed. Were one that a learned node has a reason to refuse, a hostile
 // member could keep an honest one out by claiming its key first.
-std::optional<home::RosterNode> entry_for(const card::NodeCard& card, const home::Roster& roster,
+std::optional<home::RosterNode> entry_for(const wire::NodeCard& card, const home::Roster& roster,
                                           const home::Learned& learned) {
   const auto has_its_key = [&](const home::RosterNode& other) {
     return !other.is_learned &&
@@ -159,29 +168,28 @@ std::optional<home::RosterNode> entry_for(const card::NodeCard& card, const home
   const auto removed = learned.removed.find(node.name);
   const bool was_anothers = removed != learned.removed.end() && removed->second != node.identity;
   if (was_anothers || roster.find(node.name) != nullptr)
-    node.name = home::told_apart(node.name, node.identity, roster);
+    node.name = home::disambiguated_name(node.name, node.identity, roster);
   return node;
 }
 
-std::vector<layout::Signed> cards_lacking(const Heard& to, std::string_view quorum,
-                                          std::span<const Heard> reports, std::uint64_t now_s) {
+std::vector<encoding::Signed> cards_lacking(const NodeRosterView& to, std::string_view quorum,
+                                            std::span<const NodeRosterView> reports,
+                                            std::uint64_t now_s) {
   std::set<Point> members;
-  for (const Heard::Root& root : to.roots) add_members(root.record, members);
+  for (const NodeRosterView::Root& root : to.roots) add_members(root.record, members);
   members.erase(to.node);
-  std::vector<layout::Signed> out;
+  std::vector<encoding::Signed> out;
   for (const Point& member : members) {
     const auto* const newest = newest_card(member, quorum, reports, now_s);
     const auto* const stored_card = newest_card(member, quorum, {&to, 1}, now_s);
-    if (newest == nullptr || (stored_card != nullptr && stored_card->card.issued_s >= newest->card.issued_s))
+    if (newest == nullptr ||
+        (stored_card != nullptr && stored_card->card.issued_s >= newest->card.issued_s))
       continue;
     if (out.size() < home::roster_nodes_limit) out.push_back(newest->signed_card);
   }
   return out;
 }
 
-}  // namespace quorate::roster
-
-namespace quorate::home {
 namespace {
 
 constexpr std::int64_t last_issued_s = std::numeric_limits<std::int64_t>::max();
@@ -201,7 +209,8 @@ Result<std::set<ed25519::Point>> read_identities(settings::Section& section, std
 
 std::string format_identities(const std::string& key, const std::set<ed25519::Point>& identities) {
   std::string out = key + " = [\n";
-  for (const ed25519::Point& identity : identities) out += "  \"" + to_hex(identity.bytes()) + "\",\n";
+  for (const ed25519::Point& identity : identities)
+    out += "  \"" + to_hex(identity.bytes()) + "\",\n";
   return out + "]\n";
 }
 
@@ -290,13 +299,13 @@ Status save_learned(const Home& home, const Learned& learned) {
   return write_file(home.learned(), format(learned), 0644, Existing::replace);
 }
 
-std::string told_apart(std::string_view name, const ed25519::Point& identity,
-                       const Roster& roster) {
-  constexpr std::size_t longest_name = 63;
+std::string disambiguated_name(std::string_view name, const ed25519::Point& identity,
+                               const Roster& roster) {
+  constexpr std::size_t max_name_length = 63;
   const std::string key = to_hex(identity.bytes());
   for (std::size_t digits = 8;; digits += 8) {
     std::string out =
-        std::string(name.substr(0, longest_name - 1 - digits)) + "-" + key.substr(0, digits);
+        std::string(name.substr(0, max_name_length - 1 - digits)) + "-" + key.substr(0, digits);
     if (roster.find(out) == nullptr) return out;
     // Others have taken every such name on purpose. There are more numbers than nodes.
     for (std::size_t number = 1; digits == 32; ++number) {
@@ -316,7 +325,8 @@ Roster merged(Roster written, const Learned& learned) {
   for (const Learned::Entry& entry : learned.entries) {
     if (!entry.is_new || out.find(entry.node.identity) != nullptr) continue;
     RosterNode node = entry.node;
-    if (out.find(node.name) != nullptr) node.name = told_apart(node.name, node.identity, out);
+    if (out.find(node.name) != nullptr)
+      node.name = disambiguated_name(node.name, node.identity, out);
     node.is_learned = true;
     node.has_vote = learned.voters.contains(node.identity);
     out.nodes.push_back(std::move(node));
@@ -333,9 +343,6 @@ Result<Roster> load_roster(const Home& home) {
   return merged(written, load_learned(home, written));
 }
 
-}  // namespace quorate::home
-
-namespace quorate::roster {
 namespace {
 
 // Another of `nodes` that has its address or key; null if there is none.
@@ -421,4 +428,4 @@ Result<std::string> hand_out(const home::Roster& written, const home::Learned& l
   return left_out.empty() ? out : out + "\n" + left_out;
 }
 
-}  // namespace quorate::roster
+}  // namespace quorate::home

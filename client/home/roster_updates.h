@@ -66,7 +66,8 @@ Learned load_learned(const Home& home, const Roster& written);
 Status save_learned(const Home& home, const Learned& learned);
 
 // `name` with the beginning of the identity behind it, as long as it takes to differ from all of `roster`.
-std::string told_apart(std::string_view name, const ed25519::Point& identity, const Roster& roster);
+std::string disambiguated_name(std::string_view name, const ed25519::Point& identity,
+                               const Roster& roster);
 
 // What `written` says always stands: a learned node whose name it has is told apart.
 Roster merged(Roster written, const Learned& learned);
@@ -74,49 +75,47 @@ Roster merged(Roster written, const Learned& learned);
 // roster.toml with what was learned. Fails as load_roster(path) does.
 Result<Roster> load_roster(const Home& home);
 
-}  // namespace quorate::home
-
-namespace quorate::roster {
-
 // A card from further ahead would keep all later ones of its node out.
-inline constexpr std::uint64_t most_ahead_s = 86'400;
+inline constexpr std::uint64_t max_ahead_s = 86'400;
 
 // What one node said on its pinned channel.
-struct Heard {
+struct NodeRosterView {
   struct Root {
     ceremony::EpochRecord record;
     bool is_retired = false;
   };
   ed25519::Point node;
-  std::vector<card::SignedNodeCard> cards{};  // that card::verify() accepted
+  std::vector<wire::SignedNodeCard> cards{};  // that wire::verify_card() accepted
   std::vector<Root> roots{};
 };
 
-struct Evidence {
+struct RosterEvidence {
   std::span<const ceremony::EpochRecord> proven;   // the pinned roots, each in its newest epoch
   std::span<const ceremony::EpochRecord> earlier;  // records of theirs that were proven before
-  std::span<const Heard> heard;
+  std::span<const NodeRosterView> heard;
   std::uint64_t now_s;
 };
 
-[[nodiscard]] home::Learned follow(const home::Roster& written, home::Learned learned,
-                                   const Evidence& evidence);
+[[nodiscard]] home::Learned follow_roster(const home::Roster& written, home::Learned learned,
+                                          const RosterEvidence& evidence);
 
 // The newest card of this node for this quorum that anybody passed on, or null.
-const card::SignedNodeCard* newest_card(const ed25519::Point& identity, std::string_view quorum,
-                                        std::span<const Heard> reports, std::uint64_t now_s);
+const wire::SignedNodeCard* newest_card(const ed25519::Point& identity, std::string_view quorum,
+                                        std::span<const NodeRosterView> reports,
+                                        std::uint64_t now_s);
 
-home::RosterNode node_of(const card::NodeCard& card);
+home::RosterNode node_of(const wire::NodeCard& card);
 
 // The entry that the card's node would get in `roster`, which lacks it, under a name that no other
 // node has or had. None if it claims a key of a node of roster.toml, if the roster is full, or if
 // the home's owner has removed that node, by a command or by hand.
-std::optional<home::RosterNode> entry_for(const card::NodeCard& card, const home::Roster& roster,
+std::optional<home::RosterNode> entry_for(const wire::NodeCard& card, const home::Roster& roster,
                                           const home::Learned& learned);
 
 // What to bring the node `to`: of the members of its roots, the newest cards that it does not pass on.
-std::vector<layout::Signed> cards_lacking(const Heard& to, std::string_view quorum,
-                                          std::span<const Heard> reports, std::uint64_t now_s);
+std::vector<encoding::Signed> cards_lacking(const NodeRosterView& to, std::string_view quorum,
+                                            std::span<const NodeRosterView> reports,
+                                            std::uint64_t now_s);
 
 // A home's roster with what was learned, as a file for a newcomer.
 
@@ -131,4 +130,4 @@ enum class Retired { left_out, kept };  // an auditor needs them
 Result<std::string> hand_out(const home::Roster& written, const home::Learned& learned,
                              Retired retired);
 
-}  // namespace quorate::roster
+}  // namespace quorate::home

@@ -13,15 +13,15 @@ namespace {
 
 struct SeenNote {
   std::string note;
-  record::Tree tree;
+  ledger::Tree tree;
 };
 
 // A damaged file is no reason to trust what comes next: it is said, and a person decides.
 Result<std::optional<SeenNote>> load(const Path& path, const LedgerOwner& owner) {
   std::error_code ignored;
   if (!std::filesystem::exists(path, ignored)) return std::nullopt;
-  QUORATE_TRY(const std::string note, read_file(path, record::note_limit));
-  Result<record::Checkpoint> seen = record::open_note(note, owner.origin, owner.identity);
+  QUORATE_TRY(const std::string note, read_file(path, ledger::note_limit));
+  Result<ledger::Checkpoint> seen = ledger::open_note(note, owner.origin, owner.identity);
   if (seen) return SeenNote{note, seen->tree};
   return fail(Code::configuration, display(path) + " is not a checkpoint of " + owner.origin +
                                        ": " + seen.error().message +
@@ -36,12 +36,12 @@ std::optional<SeenNote> seen_earlier(const SeenNotes& notes, const LedgerOwner& 
     if (notes.is_complete) return std::nullopt;
     return newest;
   }
-  const auto opened = record::open_note(found->second, owner.origin, owner.identity);
+  const auto opened = ledger::open_note(found->second, owner.origin, owner.identity);
   if (!opened) return std::nullopt;  // of a former node of that name
   return SeenNote{found->second, opened->tree};
 }
 
-std::string formatted(const record::Tree& tree) {
+std::string formatted(const ledger::Tree& tree) {
   return std::to_string(tree.size) + " records with the root " + to_hex(tree.root).substr(0, 16);
 }
 
@@ -51,7 +51,7 @@ Result<std::string> SeenLedgers::seen(const LedgerOwner& owner) const {
   const Path path = folder_ / owner.node;
   std::error_code ignored;
   if (!std::filesystem::exists(path, ignored)) return std::string();
-  return read_file(path, record::note_limit);
+  return read_file(path, ledger::note_limit);
 }
 
 // The whole folder, since the roster may learn of a node while the others are asked.
@@ -61,7 +61,7 @@ SeenNotes SeenLedgers::notes() const {
   for (auto it = std::filesystem::directory_iterator(folder_, error);
        !error && it != std::filesystem::directory_iterator(); it.increment(error)) {
     if (it->path().filename().string().find('.') != std::string::npos) continue;  // no node's
-    const Result<std::string> note = read_path(it->path(), record::note_limit, Pipes::refused);
+    const Result<std::string> note = read_path(it->path(), ledger::note_limit, Pipes::refused);
     if (note) {
       notes.by_node.emplace(it->path().filename().string(), *note);
     } else {
@@ -72,10 +72,10 @@ SeenNotes SeenLedgers::notes() const {
   return notes;
 }
 
-Result<record::Checkpoint> SeenLedgers::see(const LedgerOwner& owner, const std::string& note,
+Result<ledger::Checkpoint> SeenLedgers::see(const LedgerOwner& owner, const std::string& note,
                                             const SeenNotes& before_asking,
                                             std::string* contradicted) const {
-  QUORATE_TRY(record::Checkpoint now, record::open_note(note, owner.origin, owner.identity));
+  QUORATE_TRY(ledger::Checkpoint now, ledger::open_note(note, owner.origin, owner.identity));
   const Path path = folder_ / owner.node;
   // A home that is read-only gives no lock, and is compared all the same.
   [[maybe_unused]] const Result<OpenFile> lock = lock_folder(folder_);
@@ -87,7 +87,7 @@ Result<record::Checkpoint> SeenLedgers::see(const LedgerOwner& owner, const std:
   };
   if (is_there(proof)) {
     const std::string stored_proof =
-        read_file(proof, 4 * record::note_limit).value_or("it has contradicted itself");
+        read_file(proof, 4 * ledger::note_limit).value_or("it has contradicted itself");
     if (contradicted != nullptr && newest) *contradicted = newest->note;
     return rewritten(printable(stored_proof.substr(0, stored_proof.find('\n'))));
   }
@@ -101,7 +101,8 @@ Result<record::Checkpoint> SeenLedgers::see(const LedgerOwner& owner, const std:
   if (contradicted != nullptr) *contradicted = other->note;
   const std::string description =
       "it showed " + formatted(now.tree) + ", and has signed " + formatted(other->tree) + " before";
-  if (keep_contradiction(owner.identity, description, other->note + "\n" + note)) return rewritten(description);
+  if (keep_contradiction(owner.identity, description, other->note + "\n" + note))
+    return rewritten(description);
   return fail(Code::ledger_rewritten, description);
 }
 
@@ -109,10 +110,12 @@ Path SeenLedgers::contradiction_of(const ed25519::Point& identity) const {
   return folder_ / (to_hex(identity.bytes()) + ".contradiction");
 }
 
-Status SeenLedgers::keep_contradiction(const ed25519::Point& identity, const std::string& description,
+Status SeenLedgers::keep_contradiction(const ed25519::Point& identity,
+                                       const std::string& description,
                                        const std::string& proof) const {
   if (is_there(contradiction_of(identity))) return Done{};
-  return write_file(contradiction_of(identity), description + "\n\n" + proof, 0644, Existing::replace);
+  return write_file(contradiction_of(identity), description + "\n\n" + proof, 0644,
+                    Existing::replace);
 }
 
 Result<bool> SeenLedgers::clear(const std::string& node, const ed25519::Point& identity) const {

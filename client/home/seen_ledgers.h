@@ -17,7 +17,7 @@ namespace quorate::home {
 
 struct LedgerOwner {
   std::string node;    // the name in the roster
-  std::string origin;  // record::origin_of(quorum, node)
+  std::string origin;  // ledger::origin_of(quorum, node)
   ed25519::Point identity;
 };
 
@@ -35,11 +35,11 @@ class SeenLedgers {
   SeenNotes notes() const;
   // Reads a node's note, compares it with what was seen, and remembers it where it is larger. A
   // larger one that is not in `before_asking` does not count against it: another command of this
-  // home may have got a later answer. Fails as record::open_note() does, with `io`, and with
+  // home may have got a later answer. Fails as ledger::open_note() does, with `io`, and with
   //   ledger_rewritten   it is smaller than one seen before asking, or another of the same size as
   //                      one seen: what was seen stays, the message names both, and `contradicted`
   //                      gets the other note. From then on it fails so for any note
-  Result<record::Checkpoint> see(const LedgerOwner& owner, const std::string& note,
+  Result<ledger::Checkpoint> see(const LedgerOwner& owner, const std::string& note,
                                  const SeenNotes& before_asking,
                                  std::string* contradicted = nullptr) const;
   // The note that was seen; empty where none was.

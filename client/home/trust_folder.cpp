@@ -12,7 +12,7 @@
 namespace quorate::home {
 
 using attestation::Envelope;
-using attestation::HeldLists;
+using attestation::StoredLists;
 using attestation::TrustChain;
 
 namespace {
@@ -45,12 +45,12 @@ std::set<Path> files_beginning_with(const Path& folder, std::string_view prefix)
 constexpr std::size_t first_limit = 80;
 
 // A list of another root, or of another name, is left alone.
-Status take_stored(HeldLists& lists, const Path& file) {
+Status take_stored(StoredLists& lists, const Path& file) {
   QUORATE_TRY(const std::optional<Envelope> stored, read_list(file));
   if (!stored) return Done{};
   const auto outcome = lists.take(*stored);
   const bool is_of_another = !outcome && (outcome.error().code == Code::signature_invalid ||
-                                        outcome.error().code == Code::field_not_allowed);
+                                          outcome.error().code == Code::field_not_allowed);
   if (outcome || is_of_another) return Done{};
   return fail(Code::configuration, display(file) + ": " + outcome.error().message);
 }
@@ -136,7 +136,7 @@ Path TrustFolder::batch(const statement::Hash& hash) const {
 }
 
 std::optional<Bytes> TrustFolder::read_batch(const statement::Hash& hash) const {
-  const Result<std::string> text = read_file(batch(hash), statement::largest_batch);
+  const Result<std::string> text = read_file(batch(hash), statement::max_batch_size);
   if (!text || statement::batch_hash(bytes_of(*text)) != hash) return std::nullopt;
   return Bytes(text->begin(), text->end());
 }
@@ -192,21 +192,21 @@ void TrustFolder::drop_unnamed_batches() const {
   }
 }
 
-Result<HeldTrust> HeldTrust::open(const Home& home) {
-  HeldTrust stored_trust{TrustFolder(home.trust())};
+Result<TrustStore> TrustStore::open(const Home& home) {
+  TrustStore stored_trust{TrustFolder(home.trust())};
   QUORATE_CHECK(stored_trust.read_chain());
   return stored_trust;
 }
 
-const TrustChain::Link* HeldTrust::newest_bundle() const {
+const TrustChain::Link* TrustStore::newest_bundle() const {
   return chain_ && !chain_->links().empty() ? &chain_->links().back() : nullptr;
 }
 
-Path HeldTrust::split_file(int number) const {
+Path TrustStore::split_file(int number) const {
   return folder_.folder() / ("split-" + std::to_string(number) + ".json");
 }
 
-Status HeldTrust::read_chain() {
+Status TrustStore::read_chain() {
   if (!is_there(first_file())) return Done{};
   QUORATE_TRY(std::string text, read_file(first_file(), first_limit));
   while (!text.empty() && text.back() == '\n') text.pop_back();
@@ -226,14 +226,15 @@ Status HeldTrust::read_chain() {
   }
   for (const int number : {1, 2}) {
     if (!is_there(split_file(number))) continue;
-    QUORATE_TRY(const Envelope envelope, read_envelope(split_file(number), attestation::bundle_form));
+    QUORATE_TRY(const Envelope envelope,
+                read_envelope(split_file(number), attestation::bundle_form));
     // Its failure is what these files are for: from now on trusted() says so.
     static_cast<void>(chain_->take(envelope));
   }
   return Done{};
 }
 
-Status HeldTrust::begin(const statement::Hash& first) {
+Status TrustStore::begin(const statement::Hash& first) {
   if (chain_ && chain_->first() == first) return Done{};
   if (chain_) {
     return fail(Code::usage, "this client follows the chain that begins with " +
@@ -245,7 +246,7 @@ Status HeldTrust::begin(const statement::Hash& first) {
   return Done{};
 }
 
-Result<HeldTrust::Taken> HeldTrust::take_bundle(const Envelope& envelope) {
+Result<TrustStore::Taken> TrustStore::take_bundle(const Envelope& envelope) {
   if (!chain_) {
     return fail(Code::configuration, "this client follows no chain of trust bundles yet");
   }
@@ -263,16 +264,16 @@ Result<HeldTrust::Taken> HeldTrust::take_bundle(const Envelope& envelope) {
   return Taken::taken;
 }
 
-Status HeldTrust::keep_split() const {
+Status TrustStore::keep_split() const {
   QUORATE_CHECK(write_envelope(split_file(1), chain_->split()->one));
   return write_envelope(split_file(2), chain_->split()->other);
 }
 
-Path HeldTrust::list_aside(const statement::RootId& root) const {
+Path TrustStore::list_aside(const statement::RootId& root) const {
   return folder_.folder() / ("revocation-" + to_hex(root) + ".json");
 }
 
-Path HeldTrust::list_of(const statement::RootId& root) const {
+Path TrustStore::list_of(const statement::RootId& root) const {
   if (newest_bundle() == nullptr) return folder_.list();
   const statement::BundleContents& bundle = chain_->links().back().contents;
   return bundle.find(bundle.revocation_root)->root_id() == root ? folder_.list() : list_aside(root);
@@ -280,14 +281,14 @@ Path HeldTrust::list_of(const statement::RootId& root) const {
 
 // What the bundle's root signs next takes the place of what a former one signed last; so that is
 // laid aside first.
-Status HeldTrust::remember_former(const statement::RootId& root, const std::string& list) {
+Status TrustStore::remember_former(const statement::RootId& root, const std::string& list) {
   std::set<std::pair<statement::RootId, std::string>> seen{{root, list}};
   for (const TrustChain::Link& link : chain_->links()) {
     const statement::BundleContents& bundle = link.contents;
     const statement::TrustRoot& former = *bundle.find(bundle.revocation_root);
     const std::optional<statement::RootId> id = former.root_id();
     if (!id || !seen.emplace(*id, bundle.revocation_list).second) continue;
-    HeldLists lists(former, bundle.revocation_list);
+    StoredLists lists(former, bundle.revocation_list);
     QUORATE_CHECK(take_stored(lists, list_aside(*id)));
     const std::uint64_t aside = lists.number();
     QUORATE_CHECK(take_stored(lists, folder_.list()));
@@ -301,7 +302,7 @@ Status HeldTrust::remember_former(const statement::RootId& root, const std::stri
   return Done{};
 }
 
-Status HeldTrust::follow(const statement::TrustRoot& root, const std::string& list) {
+Status TrustStore::follow(const statement::TrustRoot& root, const std::string& list) {
   const std::optional<statement::RootId> id = root.root_id();
   if (!id) return fail(Code::configuration, "the root " + root.name + " signs no revocation lists");
   lists_.emplace(root, list);
@@ -317,7 +318,7 @@ Status HeldTrust::follow(const statement::TrustRoot& root, const std::string& li
   return write_envelope(list_file_, lists_->envelopes().front());
 }
 
-Status HeldTrust::keep_aside(const statement::RootId& root, const Envelope& envelope) const {
+Status TrustStore::keep_aside(const statement::RootId& root, const Envelope& envelope) const {
   QUORATE_TRY(const std::optional<Envelope> stored, read_list(list_aside(root)));
   QUORATE_TRY(const auto incoming, statement::parse_revocation(envelope.payload));
   const auto before = statement::parse_revocation(stored ? stored->payload : Bytes());
@@ -325,11 +326,11 @@ Status HeldTrust::keep_aside(const statement::RootId& root, const Envelope& enve
   return write_envelope(list_aside(root), envelope);
 }
 
-Result<HeldTrust::Taken> HeldTrust::take_list(const Envelope& envelope) {
+Result<TrustStore::Taken> TrustStore::take_list(const Envelope& envelope) {
   QUORATE_INVARIANT(lists_.has_value());
-  HeldLists next = *lists_;
-  QUORATE_TRY(const HeldLists::Taken outcome, next.take(envelope));
-  if (outcome != HeldLists::Taken::newest) return Taken::known;
+  StoredLists next = *lists_;
+  QUORATE_TRY(const StoredLists::Taken outcome, next.take(envelope));
+  if (outcome != StoredLists::Taken::newest) return Taken::known;
   // Of two with one number the first stays on disk: the nodes have both, and the next number has
   // the entries of both.
   if (next.number() > lists_->number()) QUORATE_CHECK(write_envelope(list_file_, envelope));

@@ -97,17 +97,17 @@ Status write_envelope(const Path& path, const attestation::Envelope& envelope);
 //   split-1.json, -2.json two bundles of one version, where somebody signed two
 //   revocation-ID.json    the newest list of a root whose lists the newest bundle does not go by
 //
-//   QUORATE_TRY(HeldTrust held, HeldTrust::open(home));
+//   QUORATE_TRY(TrustStore held, TrustStore::open(home));
 //   QUORATE_CHECK(held.begin(sha256));            once: `quorate trust init`
 //   held.take(envelope)                           bundles and lists, from wherever
 //
 // What take() took is on disk when it returns, so that nobody can bring the client back behind it.
 
-class HeldTrust {
+class TrustStore {
  public:
   // Takes the stored chain and list again, with their signatures. Fails with `configuration` where
   // the folder does not hold what this client once took, and `io`. A split is no failure here.
-  static Result<HeldTrust> open(const Home& home);
+  static Result<TrustStore> open(const Home& home);
 
   // None before begin().
   const std::optional<attestation::TrustChain>& chain() const { return chain_; }
@@ -124,12 +124,12 @@ class HeldTrust {
   // stored list is read again under that root; one of another root is left alone. After a
   // bundle that names another root, that one's list takes the place of the former's.
   Status follow(const statement::TrustRoot& root, const std::string& list);
-  // After follow(). As HeldLists::take() does.
+  // After follow(). As StoredLists::take() does.
   Result<Taken> take_list(const attestation::Envelope& envelope);
   // A verified list of any root, as revocation-ID.json, unless that has a higher number.
   Status keep_aside(const statement::RootId& root, const attestation::Envelope& envelope) const;
   const std::optional<statement::RootId>& followed_root() const { return followed_root_; }
-  const std::optional<attestation::HeldLists>& lists() const { return lists_; }
+  const std::optional<attestation::StoredLists>& lists() const { return lists_; }
   // After follow() of the bundle's root: who stood on the newest list of each root that earlier
   // bundles named. They stay revoked until their entry's `until`.
   const std::vector<statement::RevocationEntry>& former_entries() const { return former_entries_; }
@@ -140,7 +140,7 @@ class HeldTrust {
   const TrustFolder& folder() const { return folder_; }
 
  private:
-  explicit HeldTrust(TrustFolder folder) : folder_(std::move(folder)) {}
+  explicit TrustStore(TrustFolder folder) : folder_(std::move(folder)) {}
   Path first_file() const { return folder_.folder() / "first"; }
   Path split_file(int number) const;
   Path list_aside(const statement::RootId& root) const;
@@ -150,7 +150,7 @@ class HeldTrust {
 
   TrustFolder folder_;
   std::optional<attestation::TrustChain> chain_;
-  std::optional<attestation::HeldLists> lists_;
+  std::optional<attestation::StoredLists> lists_;
   std::optional<statement::RootId> followed_root_;
   Path list_file_;  // of `lists_`
   std::vector<statement::RevocationEntry> former_entries_;

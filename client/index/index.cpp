@@ -23,10 +23,10 @@
 #include "proto/encoding/sha256.h"
 #include "proto/statement/statement.h"
 
-namespace quorate::audit {
+namespace quorate::index {
 namespace {
 
-using trust::Field;
+using revocation::Field;
 
 constexpr std::string_view index_version = "quorate audit index 5";
 constexpr std::uint32_t sort_bits = 15;
@@ -35,8 +35,8 @@ constexpr std::uint32_t texts_sort = 15;
 constexpr std::uint32_t fact_tag = static_cast<std::uint32_t>(Field::fact);
 static_assert(static_cast<std::uint32_t>(Field::erased) < leaf_sort);
 constexpr std::uint64_t hashed_texts = 4096;
-constexpr std::size_t most_found = 2'000'000;
-constexpr std::size_t most_terms = 1000;  // per record
+constexpr std::size_t max_found = 2'000'000;
+constexpr std::size_t max_terms = 1000;  // per record
 
 // Computes SipHash-2-4.
 std::uint64_t keyed_hash(const IndexKey& key, ByteView bytes) {
@@ -53,15 +53,15 @@ std::uint32_t tag_of_record(std::uint32_t number) { return number * 0x9e3779b1U 
 
 // Returns the tag of a term's rows. The field is also mixed into the upper bits, so that equal
 // values in different fields do not all fall into one bucket.
-std::uint32_t tag_of(const IndexKey& key, const trust::Term& term) {
+std::uint32_t tag_of(const IndexKey& key, const revocation::Term& term) {
   const auto field = static_cast<std::uint32_t>(term.field);
   const auto hash = static_cast<std::uint32_t>(keyed_hash(key, bytes_of(term.value)));
   return ((hash & ~sort_bits) + tag_of_record(field)) | field;
 }
 
-Result<Frontier> frontier_at_end(const IndexHead& head) {
+Result<audit::Frontier> frontier_at_end(const IndexHead& head) {
   const auto count = std::min(std::popcount(head.end), 32);
-  return Frontier::make(head.end, {head.subtrees.begin(), head.subtrees.begin() + count});
+  return audit::Frontier::make(head.end, {head.subtrees.begin(), head.subtrees.begin() + count});
 }
 
 // Collects rows in memory. For each fact, it keeps only the highest record number.
@@ -110,11 +110,12 @@ Unexpected<Error> damaged_index() { return fail(Code::malformed, "its index is d
 class Index::Builder {
  public:
   static Result<Builder> after(const Index& index, const IndexHead& head) {
-    QUORATE_TRY(Texts texts, Texts::open_in_order(*index.replica_, head.later_texts));
+    QUORATE_TRY(audit::Texts texts,
+                audit::Texts::open_in_order(*index.ledger_copy_, head.later_texts));
     return Builder{index.key_, head.end, head.leaves_end, std::move(texts)};
   }
 
-  Status add_next(const DecodedLeaf& leaf, Rows& rows) {
+  Status add_next(const audit::DecodedLeaf& leaf, Rows& rows) {
     const auto number = static_cast<std::uint32_t>(records++);
     offset += sizeof(std::uint32_t);
     rows.add({tag_of_record(number) | leaf_sort, stored_at<std::uint32_t>(leaf.hash, 0),
@@ -123,20 +124,20 @@ class Index::Builder {
     return leaf.decoded ? add_record(number, leaf.decoded->record, rows) : Done{};
   }
 
-  Status add_record(std::uint32_t number, const record::Record& record, Rows& rows) {
+  Status add_record(std::uint32_t number, const ledger::Record& record, Rows& rows) {
     // No term needs these texts, but readers of the record do. Looking them up makes
     // `stretches_found()` report their locations below.
-    const auto* verdict = std::get_if<record::Verdict>(&record.body);
-    if (verdict != nullptr && verdict->reason != Hash{}) texts.find(verdict->reason);
-    if (const auto* people = std::get_if<record::People>(&record.body)) {
-      for (const Hash& hash : {people->before, people->now}) texts.find(hash);
+    const auto* verdict = std::get_if<ledger::Verdict>(&record.body);
+    if (verdict != nullptr && verdict->reason != audit::Hash{}) texts.find(verdict->reason);
+    if (const auto* people = std::get_if<ledger::People>(&record.body)) {
+      for (const audit::Hash& hash : {people->before, people->now}) texts.find(hash);
     }
-    trust::RecordTerms terms = trust::terms_of(record, std::cref(texts));
-    if (terms.all.size() > most_terms) return fail(Code::too_large, "a record has too many terms");
+    revocation::RecordTerms terms = revocation::terms_of(record, std::cref(texts));
+    if (terms.all.size() > max_terms) return fail(Code::too_large, "a record has too many terms");
     // The first record always matches the background query, so that a search learns of this ledger
     // even if no other record matches.
     if (number == 0) terms.all.push_back({Field::background});
-    for (const trust::Term& term : terms.all) {
+    for (const revocation::Term& term : terms.all) {
       if (is_fact(term.field)) {
         const std::uint64_t hash = keyed_hash(key, bytes_of(term.value));
         rows.add({fact_tag, number, hash << 4U | static_cast<std::uint8_t>(term.field)});
@@ -144,28 +145,28 @@ class Index::Builder {
         rows.add({tag_of(key, term), number, term.time_s});
       }
     }
-    for (const Texts::Stretch& stretch : texts.stretches_found())
-      rows.add(
-          {tag_of_record(number) | texts_sort, static_cast<std::uint32_t>(stretch.size), stretch.offset});
+    for (const audit::Texts::ByteRange& stretch : texts.stretches_found())
+      rows.add({tag_of_record(number) | texts_sort, static_cast<std::uint32_t>(stretch.size),
+                stretch.offset});
     return texts.release();
   }
 
   IndexKey key;
   std::uint64_t records;
   std::uint64_t offset;  // position of the next leaf in the leaves file
-  Texts texts;
+  audit::Texts texts;
 };
 
-Result<Hash> Index::hash_texts_before(std::uint64_t end) const {
+Result<audit::Hash> Index::hash_texts_before(std::uint64_t end) const {
   const std::uint64_t size = std::min(end, hashed_texts);
   QUORATE_TRY(const Bytes bytes, size == 0 ? Bytes() : texts_->read_at(end - size, size));
   // A truncated texts file may be restored later. Hashing this flag then invalidates an index that
   // was built while texts were missing.
-  const bool is_complete = texts_size_ == replica_->mark().texts_bytes;
-  return layout::sha256({bytes_of(index_version), bytes_of(is_complete ? "+" : "-"), bytes});
+  const bool is_complete = texts_size_ == ledger_copy_->mark().texts_bytes;
+  return encoding::sha256({bytes_of(index_version), bytes_of(is_complete ? "+" : "-"), bytes});
 }
 
-Result<Index> Index::load(const Replica& replica) {
+Result<Index> Index::load(const audit::LedgerCopy& replica) {
   if (replica.mark().held.frontier.size() > UINT32_MAX)
     return fail(Code::too_large, "it has too many records for an index");
   QUORATE_TRY(home::FileReader leaves, home::FileReader::open(replica.leaves_file(), 0));
@@ -174,9 +175,10 @@ Result<Index> Index::load(const Replica& replica) {
   if (index.texts_size_ > 0) {
     QUORATE_TRY(index.texts_, home::FileReader::open(replica.texts_file(), 0));
   }
-  QUORATE_TRY(const Hash first, index.hash_texts_before(std::min(index.texts_size_, hashed_texts)));
+  QUORATE_TRY(const audit::Hash first,
+              index.hash_texts_before(std::min(index.texts_size_, hashed_texts)));
   std::copy_n(first.begin(), index.key_.size(), index.key_.begin());
-  for (Frontier reached;;) {
+  for (audit::Frontier reached;;) {
     auto file =
         IndexFile::open(replica.index_folder() / std::to_string(reached.size()), index.key_);
     if (!file) return index;
@@ -185,14 +187,14 @@ Result<Index> Index::load(const Replica& replica) {
                       head.begin < head.end && head.end <= replica.mark().held.frontier.size() &&
                       head.texts_size <= index.texts_size_;
     if (!fits) return index;
-    QUORATE_TRY(const Hash tail, index.hash_texts_before(head.texts_size));
+    QUORATE_TRY(const audit::Hash tail, index.hash_texts_before(head.texts_size));
     if (tail != head.texts_tail) return index;
     QUORATE_TRY(reached, frontier_at_end(head));
     index.files_.push_back(*std::move(file));
   }
 }
 
-Result<Index> Index::open(const Replica& replica, const Progress& progress,
+Result<Index> Index::open(const audit::LedgerCopy& replica, const Progress& progress,
                           std::size_t rows_per_file) {
   QUORATE_TRY(Index index, load(replica));
   const bool is_new = index.files_.empty();
@@ -212,8 +214,8 @@ Result<Index> Index::open(const Replica& replica, const Progress& progress,
   return Unexpected(extended.error());
 }
 
-Status Index::write_part(const Replica& replica, const std::optional<Mark>& begin,
-                         const Path& folder) {
+Status Index::write_part(const audit::LedgerCopy& replica, const std::optional<audit::Mark>& begin,
+                         const audit::Path& folder) {
   QUORATE_TRY(Index index, load(replica));
   IndexHead head = index.last_head();
   index.files_.clear();  // a part is not merged with files that it does not own
@@ -226,12 +228,12 @@ Status Index::write_part(const Replica& replica, const std::optional<Mark>& begi
   return index.extend(head, folder, {}, usual_rows_of_a_file);
 }
 
-Status Index::extend(IndexHead head, const Path& folder, const Progress& progress,
+Status Index::extend(IndexHead head, const audit::Path& folder, const Progress& progress,
                      std::size_t rows_per_file) {
-  const Frontier& wanted = replica_->mark().held.frontier;
+  const audit::Frontier& wanted = ledger_copy_->mark().held.frontier;
   QUORATE_TRY(Builder builder, Builder::after(*this, head));
-  QUORATE_TRY(Frontier frontier, frontier_at_end(head));
-  QUORATE_TRY(Leaves leaves, replica_->leaves(head.end, head.leaves_end));
+  QUORATE_TRY(audit::Frontier frontier, frontier_at_end(head));
+  QUORATE_TRY(audit::Leaves leaves, ledger_copy_->leaves(head.end, head.leaves_end));
   while (head.end < wanted.size()) {
     QUORATE_CHECK(home::make_folder(folder));
     head.begin = head.end;
@@ -240,7 +242,7 @@ Status Index::extend(IndexHead head, const Path& folder, const Progress& progres
     while (frontier.size() < wanted.size() && rows.size() < rows_per_file) {
       QUORATE_TRY(const std::optional<Bytes> bytes, leaves.next());
       if (!bytes) return fail(Code::malformed, "its records end too early");
-      const DecodedLeaf leaf(*bytes);
+      const audit::DecodedLeaf leaf(*bytes);
       frontier.add(leaf.hash);
       QUORATE_CHECK(builder.add_next(leaf, rows));
     }
@@ -261,7 +263,7 @@ Status Index::extend(IndexHead head, const Path& folder, const Progress& progres
       head.root_before = before.root_before;
     }
     for (const auto& [fact, number] : rows.facts) rows.list.push_back({fact_tag, number, fact});
-    const Path path = folder / std::to_string(head.begin);
+    const audit::Path path = folder / std::to_string(head.begin);
     QUORATE_TRY(IndexFile file, IndexFile::write(path, key_, head, rows.list));
     files_.erase(files_.begin() + static_cast<std::ptrdiff_t>(unmerged), files_.end());
     files_.push_back(std::move(file));
@@ -276,9 +278,9 @@ void Index::remove_other_files() const {
   namespace fs = std::filesystem;
   std::error_code failed;
   const fs::file_time_type now =
-      fs::last_write_time(replica_->index_folder() / std::to_string(last_head().begin), failed);
-  for (fs::directory_iterator entry(replica_->index_folder(), failed), end; !failed && entry != end;
-       entry.increment(failed)) {
+      fs::last_write_time(ledger_copy_->index_folder() / std::to_string(last_head().begin), failed);
+  for (fs::directory_iterator entry(ledger_copy_->index_folder(), failed), end;
+       !failed && entry != end; entry.increment(failed)) {
     const std::string name = entry->path().filename().string();
     const auto has_name = [&](const IndexFile& file) {
       return name == std::to_string(file.head().begin);
@@ -292,20 +294,20 @@ void Index::remove_other_files() const {
   }
 }
 
-void Index::remove(const Replica& replica) {
+void Index::remove(const audit::LedgerCopy& replica) {
   std::error_code ignored;  // harmless, since `load()` validates leftover files
   std::filesystem::remove_all(replica.index_folder(), ignored);
 }
 
-Status Index::check(const Replica& replica,
-                    const std::function<void(const TakeLeaf&)>& read_leaves) {
+Status Index::check(const audit::LedgerCopy& replica,
+                    const std::function<void(const LeafCallback&)>& read_leaves) {
   const Result<Index> index = load(replica);
   Result<Builder> builder = index ? Builder::after(*index, {}) : Unexpected(index.error());
   Rows stored;
   Rows rebuilt;
   std::uint64_t difference = 0;
   std::size_t files_done = 0;
-  const auto compare = [&](const DecodedLeaf& leaf) -> Status {
+  const auto compare = [&](const audit::DecodedLeaf& leaf) -> Status {
     QUORATE_CHECK(builder->add_next(leaf, rebuilt));
     difference -= rebuilt.take_sum(index->key_);
     if (builder->records < index->files_[files_done].head().end) return Done{};
@@ -314,11 +316,11 @@ Status Index::check(const Replica& replica,
       difference += stored.take_sum(index->key_);
     }));
     // Bound memory use by not comparing these facts. `find()` refuses results of this size.
-    if (rebuilt.size() > most_found) stored.facts = rebuilt.facts = {};
+    if (rebuilt.size() > max_found) stored.facts = rebuilt.facts = {};
     return Done{};
   };
   Status compared = builder ? Status(Done{}) : Unexpected(builder.error());
-  read_leaves([&](const DecodedLeaf& leaf) {
+  read_leaves([&](const audit::DecodedLeaf& leaf) {
     if (compared && files_done < index->files_.size()) compared = compare(leaf);
   });
   QUORATE_CHECK(compared);
@@ -330,7 +332,7 @@ Status Index::check(const Replica& replica,
 // A malicious node can choose records whose rows pile up in a few buckets. Rows beyond the usual
 // bucket size are therefore charged to a budget that roughly equals the cost of a full scan.
 Status Index::read_bucket(const IndexFile& file, std::uint32_t tag,
-                          const IndexFile::TakeRow& on_row) const {
+                          const IndexFile::RowCallback& on_row) const {
   constexpr std::uint64_t usual_rows = 64;
   // Reading this many rows takes about as long as reading one record without an index.
   constexpr std::uint64_t rows_per_record = 500;
@@ -344,19 +346,19 @@ Status Index::read_bucket(const IndexFile& file, std::uint32_t tag,
   return fail(Code::too_large, "its index is crowded");
 }
 
-Result<Numbers> Index::find(const trust::Query& query) const {
+Result<Numbers> Index::find(const revocation::Query& query) const {
   Numbers numbers;
   Rows fact_rows;
-  for (const trust::Term& term : query.terms) {
+  for (const revocation::Term& term : query.terms) {
     const std::uint32_t tag = is_fact(term.field) ? fact_tag : tag_of(key_, term);
-    const IndexFile::TakeRow on_row = [&](const IndexRow& row) {
+    const IndexFile::RowCallback on_row = [&](const IndexRow& row) {
       if (row.tag != tag) return;
       if (tag != fact_tag && row.value >= term.time_s) numbers.push_back(row.number);
       if (tag == fact_tag && Field(row.value & sort_bits) == term.field) fact_rows.add(row);
     };
     for (const IndexFile& file : files_) {
       QUORATE_CHECK(read_bucket(file, tag, on_row));
-      if (numbers.size() + fact_rows.size() > most_found)
+      if (numbers.size() + fact_rows.size() > max_found)
         return fail(Code::too_large, "too many records match");
     }
   }
@@ -366,7 +368,7 @@ Result<Numbers> Index::find(const trust::Query& query) const {
   return numbers;
 }
 
-Result<Bytes> Index::read_leaf(std::uint32_t number, Texts& texts) const {
+Result<Bytes> Index::read_leaf(std::uint32_t number, audit::Texts& texts) const {
   const auto file = std::ranges::partition_point(
       files_, [&](const IndexFile& candidate) { return candidate.head().end <= number; });
   const auto changed = [&] {
@@ -382,7 +384,7 @@ Result<Bytes> Index::read_leaf(std::uint32_t number, Texts& texts) const {
   for (const IndexRow& row : rows) {
     if (row.tag == (tag | leaf_sort)) {
       QUORATE_TRY(leaf, leaves_.read_at(row.value >> 16U, row.value & UINT16_MAX));
-      if (stored_at<std::uint32_t>(record::leaf_hash(*leaf), 0) != row.number) return changed();
+      if (stored_at<std::uint32_t>(ledger::leaf_hash(*leaf), 0) != row.number) return changed();
     } else {
       if (row.value > texts_size_ || row.number > texts_size_ - row.value) return changed();
       QUORATE_TRY(const Bytes stretch, texts_->read_at(row.value, row.number));
@@ -395,18 +397,18 @@ Result<Bytes> Index::read_leaf(std::uint32_t number, Texts& texts) const {
 
 Status Index::read(const Numbers& numbers, const Take& on_record) const {
   for (const std::uint32_t number : numbers) {
-    Texts texts;
+    audit::Texts texts;
     QUORATE_TRY(const Bytes leaf, read_leaf(number, texts));
-    Result<record::Leaf> decoded = record::decode_leaf(leaf);
+    Result<ledger::Leaf> decoded = ledger::decode_leaf(leaf);
     if (!decoded) continue;
     // The names in an X.509 request arrive only with an approving verdict, which may be a later
     // record. Load that verdict's texts too. The minimum time of 1 skips records without a
     // certificate.
-    const auto* verdict = std::get_if<record::Verdict>(&decoded->record.body);
-    if (verdict != nullptr && verdict->decision != record::Decision::approve &&
+    const auto* verdict = std::get_if<ledger::Verdict>(&decoded->record.body);
+    if (verdict != nullptr && verdict->decision != ledger::Decision::approve &&
         is_x509(statement::Kind{verdict->kind})) {
       QUORATE_TRY(const Numbers approvals,
-                  find({{{Field::request, trust::request_term(verdict->request_id), 1}}}));
+                  find({{{Field::request, revocation::request_term(verdict->request_id), 1}}}));
       if (!approvals.empty()) QUORATE_CHECK(read_leaf(approvals.back(), texts));
     }
     on_record(number, std::move(decoded->record), texts);
@@ -440,7 +442,8 @@ Result<IndexFile> IndexFile::write(const home::Path& path, const IndexKey& key, 
   // Each checksum includes the head's checksum and the bucket number, so that an intact bucket from
   // another file or position does not verify.
   for (std::size_t bucket = 0; bucket < count_buckets(head); ++bucket) {
-    const ByteView row_bytes = ByteView(out).subspan(offsets[bucket], ends[bucket] - offsets[bucket]);
+    const ByteView row_bytes =
+        ByteView(out).subspan(offsets[bucket], ends[bucket] - offsets[bucket]);
     put(ends[bucket], keyed_hash(key, row_bytes) + head_checksum + bucket);
   }
   QUORATE_CHECK(home::write_file(path, text_of(out), 0600, home::Existing::replace));
@@ -459,11 +462,11 @@ Result<IndexFile> IndexFile::open(const home::Path& path, const IndexKey& key) {
   return file;
 }
 
-Status IndexFile::read_bucket(std::uint32_t tag, const TakeRow& on_row) const {
+Status IndexFile::read_bucket(std::uint32_t tag, const RowCallback& on_row) const {
   return read_buckets(bucket_of(tag, head_), 1, on_row);
 }
 
-Status IndexFile::read_all(const TakeRow& on_row) const {
+Status IndexFile::read_all(const RowCallback& on_row) const {
   constexpr std::uint64_t buckets_at_once = 1024;
   const std::uint64_t count = count_buckets(head_);
   for (std::uint64_t first = 0; first < count; first += buckets_at_once)
@@ -472,7 +475,7 @@ Status IndexFile::read_all(const TakeRow& on_row) const {
 }
 
 Status IndexFile::read_buckets(std::uint64_t first, std::uint64_t count,
-                               const TakeRow& on_row) const {
+                               const RowCallback& on_row) const {
   QUORATE_TRY(const Bytes offsets,
               file_.read_at(offsets_begin + first * sizeof(Offset), (count + 1) * sizeof(Offset)));
   const auto offset = [&](std::size_t i) { return stored_at<Offset>(offsets, i * sizeof(Offset)); };
@@ -495,4 +498,4 @@ Status IndexFile::read_buckets(std::uint64_t first, std::uint64_t count,
   return Done{};
 }
 
-}  // namespace quorate::audit
+}  // namespace quorate::index

@@ -1,4 +1,4 @@
-// An on-disk search index over an auditor's copy of one node's ledger (a `Replica`), so that a
+// An on-disk search index over an auditor's copy of one node's ledger (a `LedgerCopy`), so that a
 // search need not read every record. It maps search terms (client/revocation/search_terms.h) to
 // record numbers, and record numbers to file offsets.
 //
@@ -38,7 +38,7 @@
 #include "client/home/files.h"
 #include "client/revocation/search_terms.h"
 
-namespace quorate::audit {
+namespace quorate::index {
 
 // The SipHash key for term hashes and checksums.
 using IndexKey = ByteArray<16>;
@@ -62,14 +62,14 @@ struct IndexRow {
 
 // The header of an index file. It identifies the ledger copy and the range of records covered.
 struct IndexHead {
-  std::uint64_t begin = 0;  // number of the first record
-  Hash root_before = {};  // Merkle root of the records before `begin`
+  std::uint64_t begin = 0;       // number of the first record
+  audit::Hash root_before = {};  // Merkle root of the records before `begin`
   std::uint64_t end = 0;
-  std::array<Hash, 32> subtrees = {};  // Merkle frontier of the records before `end`
-  std::uint64_t leaves_end = 0;  // byte offset of record `end` in the leaves file
-  std::uint64_t later_texts = 0;  // min offset of later records' texts
-  std::uint64_t texts_size = 0;  // size of the texts file at the time of indexing
-  Hash texts_tail = {};  // hash of the last bytes before `texts_size`
+  std::array<audit::Hash, 32> subtrees = {};  // Merkle frontier of the records before `end`
+  std::uint64_t leaves_end = 0;               // byte offset of record `end` in the leaves file
+  std::uint64_t later_texts = 0;              // min offset of later records' texts
+  std::uint64_t texts_size = 0;               // size of the texts file at the time of indexing
+  audit::Hash texts_tail = {};                // hash of the last bytes before `texts_size`
   std::uint64_t rows = 0;
 
   friend bool operator==(const IndexHead&, const IndexHead&) = default;
@@ -88,7 +88,7 @@ struct IndexHead {
 // Methods fail with `io`, or with `malformed` if the file is damaged or has a different key.
 class IndexFile {
  public:
-  using TakeRow = std::function<void(const IndexRow&)>;
+  using RowCallback = std::function<void(const IndexRow&)>;
 
   // Creates or replaces the file at `path`, and opens it.
   static Result<IndexFile> write(const home::Path& path, const IndexKey& key, IndexHead head,
@@ -97,12 +97,12 @@ class IndexFile {
 
   const IndexHead& head() const { return head_; }
   // Passes every row in the bucket of `tag` to `on_row`, which must filter out other tags.
-  Status read_bucket(std::uint32_t tag, const TakeRow& on_row) const;
-  Status read_all(const TakeRow& on_row) const;
+  Status read_bucket(std::uint32_t tag, const RowCallback& on_row) const;
+  Status read_all(const RowCallback& on_row) const;
 
  private:
   IndexFile(home::FileReader file, const IndexKey& key) : file_(std::move(file)), key_(key) {}
-  Status read_buckets(std::uint64_t first, std::uint64_t count, const TakeRow& on_row) const;
+  Status read_buckets(std::uint64_t first, std::uint64_t count, const RowCallback& on_row) const;
 
   home::FileReader file_;
   IndexKey key_;
@@ -117,38 +117,39 @@ class Index {
   // Receives the number of records indexed so far. It is called after each file but the last, which
   // is about once a second.
   using Progress = std::function<void(std::uint64_t)>;
-  using Take = std::function<void(std::uint64_t number, record::Record record, const Texts& texts)>;
+  using Take =
+      std::function<void(std::uint64_t number, ledger::Record record, const audit::Texts& texts)>;
 
   // Opens the index, and first indexes any records that it lacks. `replica` must have been pulled,
   // and must outlive the index. Fails with `io`, with `malformed` if the ledger copy is damaged, or
   // with `too_large` if the copy has 2^32 or more records or a record has over 1,000 terms.
-  static Result<Index> open(const Replica& replica, const Progress& progress = {},
+  static Result<Index> open(const audit::LedgerCopy& replica, const Progress& progress = {},
                             std::size_t rows_per_file = usual_rows_of_a_file);
   // Writes index files for the records from `begin` to the end of `replica` into a separate folder,
   // so that several threads can each index a part. Without `begin`, the part starts where the
   // existing index ends. Fails like `open()`.
-  static Status write_part(const Replica& replica, const std::optional<Mark>& begin,
-                           const Path& folder);
+  static Status write_part(const audit::LedgerCopy& replica,
+                           const std::optional<audit::Mark>& begin, const audit::Path& folder);
   // Deletes the whole index, ignoring errors.
-  static void remove(const Replica& replica);
+  static void remove(const audit::LedgerCopy& replica);
   // Deletes everything in the index's folder that is not part of this index. Another command may
   // still be writing an entry with a temporary name, so that is deleted only if it is an hour older
   // than the last index file. `open()` calls this whenever it has indexed new records.
   void remove_other_files() const;
-  using TakeLeaf = std::function<void(const DecodedLeaf&)>;
+  using LeafCallback = std::function<void(const audit::DecodedLeaf&)>;
   // Verifies the existing index files by recomputing their rows from the ledger copy. The caller
   // supplies the leaves, so that an audit reads the copy only once: `read_leaves` is called exactly
   // once, and must pass every leaf to its argument in order. Fails like `open()`, and with
   // `malformed` if the index differs from the records.
-  static Status check(const Replica& replica,
-                      const std::function<void(const TakeLeaf&)>& read_leaves);
+  static Status check(const audit::LedgerCopy& replica,
+                      const std::function<void(const LeafCallback&)>& read_leaves);
 
   // Returns the records that match any term of `query`, and possibly others whose hashes collide.
   //
   // Fails with `io`, with `malformed` if the index is damaged, or with `too_large` if scanning the
   // whole copy would be faster. That happens if millions of records match, or if a node has
   // overfilled buckets so much that the budget for reading them is exhausted.
-  Result<Numbers> find(const trust::Query& query) const;
+  Result<Numbers> find(const revocation::Query& query) const;
   // Passes each listed record to `on_record` with only the texts that it needs, and skips leaves
   // that do not decode. Fails like `find()`, and with `malformed` if a record has changed since it
   // was indexed.
@@ -160,22 +161,22 @@ class Index {
   class Builder;
   static constexpr std::size_t usual_rows_of_a_file = 2'500'000;
 
-  Index(const Replica& replica, home::FileReader leaves)
-      : replica_(&replica), leaves_(std::move(leaves)) {}
+  Index(const audit::LedgerCopy& replica, home::FileReader leaves)
+      : ledger_copy_(&replica), leaves_(std::move(leaves)) {}
   // Opens the longest chain of existing files that matches the ledger copy. Writes nothing.
-  static Result<Index> load(const Replica& replica);
+  static Result<Index> load(const audit::LedgerCopy& replica);
   // Hashes the index version and up to 4 KiB of the texts file that precede offset `end`.
-  Result<Hash> hash_texts_before(std::uint64_t end) const;
+  Result<audit::Hash> hash_texts_before(std::uint64_t end) const;
   // Indexes the records from `head.end` on. If the index has files, `head` must be the last one's.
-  Status extend(IndexHead head, const Path& folder, const Progress& progress,
+  Status extend(IndexHead head, const audit::Path& folder, const Progress& progress,
                 std::size_t rows_per_file);
   IndexHead last_head() const { return files_.empty() ? IndexHead() : files_.back().head(); }
   Status read_bucket(const IndexFile& file, std::uint32_t tag,
-                     const IndexFile::TakeRow& on_row) const;
+                     const IndexFile::RowCallback& on_row) const;
   // Reads a leaf, checks it against the indexed prefix of its hash, and adds its texts to `texts`.
-  Result<Bytes> read_leaf(std::uint32_t number, Texts& texts) const;
+  Result<Bytes> read_leaf(std::uint32_t number, audit::Texts& texts) const;
 
-  const Replica* replica_;
+  const audit::LedgerCopy* ledger_copy_;
   home::FileReader leaves_;
   std::optional<home::FileReader> texts_;  // absent if there are no texts
   std::uint64_t texts_size_ = 0;
@@ -184,4 +185,4 @@ class Index {
   mutable std::uint64_t crowded_rows_ = 0;  // rows read in excess of the usual bucket size
 };
 
-}  // namespace quorate::audit
+}  // namespace quorate::index

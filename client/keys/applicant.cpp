@@ -21,7 +21,7 @@ Result<Bytes> csr_in(ByteView file) {
   const bool is_der = file.size() > 1 && file[0] == 0x30 &&
                       (file[1] >= 0x80 || std::size_t{file[1]} + 2 == file.size());
   if (is_der) return Bytes(file.begin(), file.end());
-  QUORATE_TRY(std::string text, saved::tidied(saved::narrowed(text_of(file))));
+  QUORATE_TRY(std::string text, text::tidied(text::narrowed(text_of(file))));
   const auto has = [&](std::string_view phrase) { return text.find(phrase) != std::string::npos; };
   const bool has_old_label = has("BEGIN NEW CERTIFICATE REQUEST");  // keytool, certreq
   const bool has_label = has("BEGIN CERTIFICATE REQUEST");
@@ -42,13 +42,14 @@ std::string as_typed(const Name& name) {
 
 // An empty one is none.
 void set_common_name(Attributes& subject, const std::string& value) {
-  std::erase_if(subject,
-                [](const Attribute& attribute) { return attribute.type == AttributeType::common_name; });
+  std::erase_if(subject, [](const Attribute& attribute) {
+    return attribute.type == AttributeType::common_name;
+  });
   if (!value.empty()) subject.push_back({AttributeType::common_name, value});
 }
 
 // What a CSR asks for in vain must have been replaced by a wish.
-Status check_losses(const SaidFields& fields, const CertificateOptions& options) {
+Status check_losses(const DeclaredFields& fields, const CertificateOptions& options) {
   const bool is_issuing = !options.scope.empty();
   if (fields.is_ca && !is_issuing && !options.usages)
     return fail(Code::usage,
@@ -70,7 +71,7 @@ Status check_losses(const SaidFields& fields, const CertificateOptions& options)
 }
 
 Status take_csr(const Csr& csr, const CertificateOptions& options, Applicant& out) {
-  const SaidFields& fields = csr.said;
+  const DeclaredFields& fields = csr.said;
   QUORATE_CHECK(check_losses(fields, options));
   out.holder.key = csr.key;
   if (options.keeps_subject) {
@@ -81,12 +82,14 @@ Status take_csr(const Csr& csr, const CertificateOptions& options, Applicant& ou
   } else if (!out.has_exact_subject) {
     // The last is the most specific: DC=corp, CN=Users, CN=alice.
     for (const Attribute& attribute : fields.subject) {
-      if (attribute.type == AttributeType::common_name) set_common_name(out.holder.subject, attribute.value);
+      if (attribute.type == AttributeType::common_name)
+        set_common_name(out.holder.subject, attribute.value);
     }
     out.may_omit_common_name = true;
   }
   for (const Attribute& attribute : fields.subject) {
-    const bool is_replaced = attribute.type == AttributeType::common_name && !options.common_name.empty();
+    const bool is_replaced =
+        attribute.type == AttributeType::common_name && !options.common_name.empty();
     if (!is_replaced && std::ranges::count(out.holder.subject, attribute) == 0)
       out.left_out.push_back(text(attribute));
   }
@@ -151,8 +154,8 @@ Result<std::string> ascii_host(std::string_view typed) {
   if (!is_printable(host) || host.find("xn--") != std::string::npos) {
     const std::string star = host.starts_with("*.") ? "*." : "";
     char* encoded = nullptr;
-    const int error =
-        idn2_to_ascii_8z(host.c_str() + star.size(), &encoded, IDN2_NFC_INPUT | IDN2_NONTRANSITIONAL);
+    const int error = idn2_to_ascii_8z(host.c_str() + star.size(), &encoded,
+                                       IDN2_NFC_INPUT | IDN2_NONTRANSITIONAL);
     const Owned<char, idn2_free> ascii(encoded);
     if (error != IDN2_OK)
       return mistyped(
@@ -166,7 +169,7 @@ Result<std::string> ascii_host(std::string_view typed) {
 // As parse_name() and parse_base() read it.
 Result<std::string> plain_form(std::string_view typed) {
   if (typed.find('\0') != std::string_view::npos) return mistyped(typed, "has a NUL in it");
-  QUORATE_TRY(const std::string tidied, saved::tidied(typed));
+  QUORATE_TRY(const std::string tidied, text::tidied(typed));
   std::string_view text = without_blanks(tidied);
   if (text.find("://") != std::string_view::npos)
     return mistyped(typed,
@@ -222,7 +225,7 @@ Result<std::string> take_value(std::string_view& rest, char separator) {
 using TypedParts = std::vector<std::pair<std::string, std::string>>;  // each type and its value
 
 Result<TypedParts> typed_parts(std::string_view typed, const std::string& example) {
-  QUORATE_TRY(const std::string tidied, saved::tidied(typed));
+  QUORATE_TRY(const std::string tidied, text::tidied(typed));
   std::string_view rest = without_blanks(tidied);
   const char separator = rest.starts_with('/') ? '/' : ',';
   if (separator == '/') rest.remove_prefix(1);
@@ -257,10 +260,12 @@ constexpr auto hints = std::to_array<std::string_view>(
      "1.3.6.1.4.1.311.20.2", "1.3.6.1.4.1.311.21.7", "ms-cert-templ", "1.3.6.1.4.1.311.21.10",
      "ms-app-policies", "1.3.6.1.4.1.37476.9000.64.1"});
 
-Result<Leaf> succeeding_leaf(Holder holder, const SaidFields& fields, const Validity& validity,
+Result<Leaf> succeeding_leaf(Holder holder, const DeclaredFields& fields, const Validity& validity,
                              const Changes& changes) {
   const std::optional<Usages> usages = changes.usages ? changes.usages : fields.usages;
-  const auto is_usage = [](const std::string& description) { return description.starts_with("the usage "); };
+  const auto is_usage = [](const std::string& description) {
+    return description.starts_with("the usage ");
+  };
   if (!usages && std::ranges::any_of(fields.lost, is_usage))
     return fail(Code::usage, "it names neither the usage of a TLS server nor that of a client");
   Leaf leaf{std::move(holder), fields.names, validity, usages.value_or(Usages::both)};
@@ -276,7 +281,7 @@ Result<Leaf> succeeding_leaf(Holder holder, const SaidFields& fields, const Vali
 }
 
 // Adds to `said.lost` what an issuing CA of ours can't do.
-Result<IssuingCa> succeeding_ca(Holder holder, X509* old, SaidFields& fields,
+Result<IssuingCa> succeeding_ca(Holder holder, X509* old, DeclaredFields& fields,
                                 const Validity& validity, const Changes& changes) {
   QUORATE_TRY(Constraints constraints, constraints_of(old));
   if (constraints.scope.empty())
@@ -308,7 +313,7 @@ Result<std::vector<Name>> typed_names(const std::vector<std::string>& typed) {
 }  // namespace
 
 Result<Csr> read_csr(ByteView file) {
-  if (auto other = file_type::wrong_file(text_of(file), file_type::Wanted::csr))
+  if (auto other = encoding::wrong_file(text_of(file), encoding::FileType::csr))
     return fail(Code::usage, *std::move(other));
   const Result<Bytes> der = csr_in(file);
   if (!der) return fail(Code::usage, der.error().message);
@@ -382,8 +387,9 @@ Result<Scope> typed_scope(const std::vector<std::string>& typed) {
     if (plain == "any" && typed.size() == 1) return scope;
     if (plain == "any") return mistyped(argument, "is no scope at all, and stands alone");
     if (plain.starts_with("*.") || plain.starts_with('.'))
-      return mistyped(argument, "is no scope: write " + printable(plain.substr(plain.find('.') + 1)) +
-                               ", which holds that host and all below it");
+      return mistyped(argument, "is no scope: write " +
+                                    printable(plain.substr(plain.find('.') + 1)) +
+                                    ", which holds that host and all below it");
     const Result<Base> base = parse_base(plain);
     if (!base) return fail(Code::usage, base.error().message);
     if (std::ranges::count(scope, *base) == 0) scope.push_back(*base);
@@ -426,7 +432,7 @@ Result<Bytes> typed_subject(std::string_view typed) {
 Result<Successor> successor_of(ByteView certificate, const Validity& validity,
                                const Changes& changes) {
   const ErrorQueueEmptied errors;
-  Result<SaidFields> fields = read_fields(certificate);
+  Result<DeclaredFields> fields = read_fields(certificate);
   if (!fields) return fail(Code::usage, fields.error().message);
   const auto old = decoded<X509, d2i_X509, X509_free>(certificate);
   if (!old) return fail(Code::usage, "it is no certificate");
@@ -439,7 +445,8 @@ Result<Successor> successor_of(ByteView certificate, const Validity& validity,
     if (is_dropped) out.left_out.push_back(description);
     return is_dropped;
   };
-  std::erase_if(fields->subject, [&](const Attribute& attribute) { return drops(text(attribute)); });
+  std::erase_if(fields->subject,
+                [&](const Attribute& attribute) { return drops(text(attribute)); });
   std::erase_if(fields->names, [&](const Name& name) { return drops(text(name)); });
   Holder holder{key->blob(), fields->subject};
   if (fields->is_ca) {

@@ -34,7 +34,8 @@ std::optional<Bytes> take_next_certificate(std::string_view& rest) {
   const std::size_t end = rest.find(last_line);
   if (end == std::string_view::npos || !rest.substr(begin).starts_with("-----BEGIN CERTIFICATE-"))
     return std::nullopt;
-  auto documents = documents_in(certificate_label, bytes_of(rest.substr(0, end + last_line.size())));
+  auto documents =
+      documents_in(certificate_label, bytes_of(rest.substr(0, end + last_line.size())));
   if (!documents || documents->size() != 1) return std::nullopt;
   rest.remove_prefix(end + last_line.size());
   return std::move(documents->front());
@@ -49,14 +50,15 @@ OwnedCertificates stack_of(const std::vector<Bytes>& certificates) {
   OwnedCertificates all(sk_X509_new_null());
   for (const Bytes& der : certificates) {
     const auto certificate = decoded<X509, d2i_X509, X509_free>(der);
-    if (!all || !certificate || X509_add_cert(all.get(), certificate.get(), X509_ADD_FLAG_UP_REF) != 1)
+    if (!all || !certificate ||
+        X509_add_cert(all.get(), certificate.get(), X509_ADD_FLAG_UP_REF) != 1)
       return nullptr;
   }
   return all;
 }
 
 // Null if the key is damaged or encrypted. The callback keeps OpenSSL from prompting.
-Owned<EVP_PKEY, EVP_PKEY_free> parse_private_key(const key_file::Wiped& pem) {
+Owned<EVP_PKEY, EVP_PKEY_free> parse_private_key(const keys::Wiped& pem) {
   const Owned<BIO, BIO_free> text(
       BIO_new_mem_buf(pem.expose().data(), static_cast<int>(pem.size())));
   pem_password_cb* const no_passphrase = [](char*, int, int, void*) { return -1; };
@@ -66,7 +68,7 @@ Owned<EVP_PKEY, EVP_PKEY_free> parse_private_key(const key_file::Wiped& pem) {
 
 // A root of version 1 can't say that it is a CA.
 bool is_of_a_ca(const Bytes& der) {
-  const Result<SaidFields> fields = read_fields(der);
+  const Result<DeclaredFields> fields = read_fields(der);
   return (fields && fields->is_ca) || is_self_signed(der);
 }
 
@@ -187,7 +189,8 @@ std::string pem_of(const std::vector<Bytes>& certificates) {
 
 std::vector<Bytes> certificates_behind(std::string_view rest) {
   std::vector<Bytes> all;
-  while (std::optional<Bytes> certificate = take_next_certificate(rest)) all.push_back(*std::move(certificate));
+  while (std::optional<Bytes> certificate = take_next_certificate(rest))
+    all.push_back(*std::move(certificate));
   return all;
 }
 
@@ -198,9 +201,10 @@ std::string with_chain(std::string_view rest, const std::vector<Bytes>& sent,
   std::vector<Bytes> replaced;
   while (std::optional<Bytes> certificate = take_next_certificate(rest)) {
     const auto is_below = [&](const Bytes& der) { return is_issued_by(der, *certificate); };
-    const bool is_replaced = is_for_key(*certificate, root) || std::ranges::count(sent, *certificate) > 0 ||
-                             (!is_self_signed(*certificate) && std::ranges::any_of(replaced, is_below) &&
-                              !is_issued_by(sent.back(), *certificate));
+    const bool is_replaced =
+        is_for_key(*certificate, root) || std::ranges::count(sent, *certificate) > 0 ||
+        (!is_self_signed(*certificate) && std::ranges::any_of(replaced, is_below) &&
+         !is_issued_by(sent.back(), *certificate));
     (is_replaced ? replaced : written).push_back(*std::move(certificate));
   }
   std::string all = "\n" + pem_of(written);
@@ -213,8 +217,8 @@ std::string without_chain(std::string_view rest, const ssh::PublicKey& root) {
   std::vector<Bytes> removed;
   while (std::optional<Bytes> certificate = take_next_certificate(rest)) {
     const auto is_below = [&](const Bytes& der) { return is_issued_by(der, *certificate); };
-    const bool goes =
-        !is_self_signed(*certificate) && (is_for_key(*certificate, root) || std::ranges::any_of(removed, is_below));
+    const bool goes = !is_self_signed(*certificate) &&
+                      (is_for_key(*certificate, root) || std::ranges::any_of(removed, is_below));
     (goes ? removed : remaining).push_back(*std::move(certificate));
   }
   std::string all = "\n" + pem_of(remaining);
@@ -233,7 +237,7 @@ Result<Bytes> pkcs7_of(const std::vector<Bytes>& certificates) {
   return encoded<i2d_PKCS7>(file.get());
 }
 
-bool is_key_of_certificate(const key_file::Wiped& key_pem, std::string_view chain_pem) {
+bool is_key_of_certificate(const keys::Wiped& key_pem, std::string_view chain_pem) {
   const ErrorQueueEmptied emptied;
   const auto chain = documents_in(certificate_label, bytes_of(chain_pem));
   const auto key = parse_private_key(key_pem);
@@ -246,7 +250,7 @@ bool is_key_of_certificate(const key_file::Wiped& key_pem, std::string_view chai
 }
 
 Result<Bytes> pkcs12_of(const std::vector<Bytes>& certificates, const NewKey& key,
-                        const key_file::Wiped& passphrase, const std::string& alias) {
+                        const keys::Wiped& passphrase, const std::string& alias) {
   constexpr int iterations = 100'000;  // three times over, and Windows refuses more than 600,000
   constexpr int no_mac_yet = -1;
   const ErrorQueueEmptied emptied;
@@ -267,7 +271,7 @@ Result<Installed> find_installed(std::string_view file) {
   const auto all = documents_in(certificate_label, bytes_of(file));
   if (!all || all->empty())
     return fail(Code::usage,
-                file_type::wrong_file(file, file_type::Wanted::certificate)
+                encoding::wrong_file(file, encoding::FileType::certificate)
                     .value_or(all ? "there is no certificate in it" : all.error().message));
   QUORATE_TRY(Bytes der, holders_own(*all));
   Result<Certificate> read = read_certificate(der);
@@ -283,7 +287,8 @@ Result<Installed> find_installed(std::string_view file) {
     if (end == std::string_view::npos)
       return fail(Code::usage, "it has a text encoding that no server reads: save it as ASCII");
     end += last_line.size();
-    const auto documents = documents_in(certificate_label, bytes_of(file.substr(begin, end - begin)));
+    const auto documents =
+        documents_in(certificate_label, bytes_of(file.substr(begin, end - begin)));
     if (!documents || documents->size() != 1 || documents->front() != out.der) continue;
     out.before = file.substr(0, begin);
     out.after = file.substr(end);
@@ -315,7 +320,7 @@ Result<NewKey> make_key(std::string_view type) {
   const ErrorQueueEmptied emptied;
   const Owned<EVP_PKEY, EVP_PKEY_free> key(generated_key(*recipe));
   const Owned<BIO, BIO_free> text(BIO_new(BIO_s_secmem()));
-  key_file::Wiped pem(4096);  // RSA of 4096 bits takes 3,272
+  keys::Wiped pem(4096);  // RSA of 4096 bits takes 3,272
   std::size_t size = 0;
   if (!key || !text ||
       PEM_write_bio_PrivateKey(text.get(), key.get(), nullptr, nullptr, 0, nullptr, nullptr) != 1 ||

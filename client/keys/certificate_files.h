@@ -18,7 +18,7 @@ namespace quorate::x509 {
 
 struct NewKey {
   ssh::PublicKey public_key;
-  key_file::Wiped pem;  // PKCS#8
+  keys::Wiped pem;  // PKCS#8
 };
 
 // Also in the spellings of other tools: `P-256`, `rsa:4096`, `rsa`. Empty: the default. From OpenSSL's
@@ -26,7 +26,7 @@ struct NewKey {
 Result<NewKey> make_key(std::string_view type);
 
 // Whether `key_pem` is the intact, unencrypted private key of the first certificate in `chain_pem`.
-bool is_key_of_certificate(const key_file::Wiped& key_pem, std::string_view chain_pem);
+bool is_key_of_certificate(const keys::Wiped& key_pem, std::string_view chain_pem);
 
 // Chains in files: as a parent hands them out, and as they stand behind a server's certificate.
 
@@ -56,7 +56,7 @@ Result<Bytes> pkcs7_of(const std::vector<Bytes>& certificates);
 
 // PKCS#12 (RFC 7292) with AES-256, PBKDF2 and HMAC-SHA-256. `alias` is what Java and Windows call the entry.
 Result<Bytes> pkcs12_of(const std::vector<Bytes>& certificates, const NewKey& key,
-                        const key_file::Wiped& passphrase, const std::string& alias);
+                        const keys::Wiped& passphrase, const std::string& alias);
 
 // The certificate that a server's or a client's file is there for, and that file with another in its place.
 

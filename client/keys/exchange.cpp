@@ -10,7 +10,7 @@
 #include "platform/os/open_file.h"
 #include "proto/ssh/ssh_buffer.h"
 
-namespace quorate::key_file {
+namespace quorate::keys {
 namespace {
 
 constexpr std::size_t words_limit = 16'384;
@@ -129,4 +129,4 @@ Result<std::optional<OpenPgpRsaKey>> receive_openpgp_answer(int pipe) {
                                      std::string(text_of(public_file))});
 }
 
-}  // namespace quorate::key_file
+}  // namespace quorate::keys

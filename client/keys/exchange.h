@@ -8,7 +8,7 @@
 #include "client/keys/key_file.h"
 #include "client/keys/passphrase.h"
 
-namespace quorate::key_file {
+namespace quorate::keys {
 
 // With its line feed it fits into any pipe, so writing it never waits.
 inline constexpr std::size_t passphrase_limit = 2048;
@@ -39,4 +39,4 @@ Result<std::optional<OpenPgpRsaKey>> receive_openpgp_answer(int pipe);
 // What errno says.
 std::string errno_text();
 
-}  // namespace quorate::key_file
+}  // namespace quorate::keys

@@ -18,9 +18,9 @@ Result<std::vector<Bytes>> some_documents(std::string_view label, ByteView file)
   Result<std::vector<Bytes>> all = documents_in(label, file);
   if (!all) return fail(Code::usage, all.error().message);
   if (all->empty()) {
-    using file_type::Wanted;
-    const Wanted wanted = label == crl_label ? Wanted::crl : Wanted::certificate;
-    return fail(Code::usage, file_type::wrong_file(text_of(file), wanted)
+    using encoding::FileType;
+    const FileType wanted = label == crl_label ? FileType::crl : FileType::certificate;
+    return fail(Code::usage, encoding::wrong_file(text_of(file), wanted)
                                  .value_or("it holds no " + std::string(label) + " in PEM or DER"));
   }
   return all;
@@ -69,9 +69,9 @@ Status add_parents(ExistingCa& ca, std::uint64_t now_s) {
 
 void shorten_to_limit(ExistingCa& ca, std::uint64_t now_s) {
   auto& [after, before] = ca.issuer.terms.validity;
-  if (before - after <= longest_root_validity_s) return;
+  if (before - after <= max_root_validity_s) return;
   after = std::max(after, now_s - now_s % day_s - day_s);
-  before = std::min(before, after + longest_root_validity_s);
+  before = std::min(before, after + max_root_validity_s);
   ca.notes.emplace_back(
       "the certificate is valid for more than 25 years; the quorum's own will be valid for at most "
       "25");

@@ -14,21 +14,21 @@
 #include "platform/os/process.h"
 #include "platform/os/this_process.h"
 
-namespace quorate::key_file {
+namespace quorate::keys {
 namespace {
 
 constexpr int tries = 3;
 
 // Never from PATH or the environment: it is handed the passphrase.
 Result<std::string> reader_program() {
-  const std::filesystem::path self = process::own_program();
+  const std::filesystem::path self = os::own_program();
   if (self.empty()) return fail(Code::tool_failed, "quorate-read-key can't be found: mount /proc");
   return (self.parent_path().parent_path() / "libexec/quorate/quorate-read-key").string();
 }
 
 template <typename T>
 struct Reading {
-  std::vector<std::string> last_words;  // of the reader's command line
+  std::vector<std::string> trailing_arguments;  // of the reader's command line
   Result<T> (*receive)(int pipe);
 };
 
@@ -43,11 +43,12 @@ Result<T> run_reader(const Reading<T>& reading, const Source& source, const Wipe
     QUORATE_CHECK(write_whole(in.writing.number(), bytes_of("\n")));
   }
   in.writing.close_now();
-  process::Spawning spawning;
+  os::Spawning spawning;
   spawning.give(in.reading, STDIN_FILENO);
   spawning.give(out.writing, STDOUT_FILENO);
   std::vector<std::string> arguments = {program, source.file, source.choice};
-  arguments.insert(arguments.end(), reading.last_words.begin(), reading.last_words.end());
+  arguments.insert(arguments.end(), reading.trailing_arguments.begin(),
+                   reading.trailing_arguments.end());
   pid_t child = 0;
   if (const int error = spawning.run(arguments, child); error != 0) {
     return fail(Code::tool_failed, program + ", which reads key files, does not start (" +
@@ -57,7 +58,7 @@ Result<T> run_reader(const Reading<T>& reading, const Source& source, const Wipe
   out.writing.close_now();
   Result<T> answer = reading.receive(out.reading.number());
   out.reading.close_now();
-  const int ended = process::wait_for(child).value_or(-1);
+  const int ended = os::wait_for(child).value_or(-1);
   if (ended == 0) return answer;
   const std::string how = WIFSIGNALED(ended) ? "signal " + std::to_string(WTERMSIG(ended))
                                              : "exit code " + std::to_string(WEXITSTATUS(ended));
@@ -84,7 +85,7 @@ Result<T> unlock(const Reading<T>& reading, const Source& source) {
   for (int tried = 0; tried < tries; ++tried) {
     const std::string prompt = tried == 0 ? "Passphrase of " + source.file.string() + ": "
                                           : "Wrong passphrase. Try again: ";
-    QUORATE_TRY(const Wiped passphrase, ask_passphrase(prompt));
+    QUORATE_TRY(const Wiped passphrase, prompt_passphrase(prompt));
     if (Result<T> key = run_reader(reading, source, &passphrase); !is_locked(key)) return key;
   }
   return fail(Code::usage,
@@ -138,7 +139,9 @@ Status remove_durably(const std::filesystem::path& path) {
 
 }  // namespace
 
-Result<Key> read(const Source& source) { return read_as<Key>({{}, receive_answer}, source); }
+Result<Key> read_key_file(const Source& source) {
+  return read_as<Key>({{}, receive_answer}, source);
+}
 
 Result<std::optional<rsa::PrivateKey>> read_rsa(const Source& source) {
   return read_as<std::optional<rsa::PrivateKey>>({{"rsa"}, receive_rsa_answer}, source);
@@ -148,7 +151,7 @@ Result<std::optional<OpenPgpRsaKey>> read_openpgp_rsa(const Source& source) {
   return read_as<std::optional<OpenPgpRsaKey>>({{"openpgp-rsa"}, receive_openpgp_answer}, source);
 }
 
-Result<Destroyed> destroy(const std::filesystem::path& path) {
+Result<Destroyed> destroy_key_file(const std::filesystem::path& path) {
   std::error_code failed;
   const std::filesystem::path target = std::filesystem::canonical(path, failed);
   if (failed) return fail(Code::io, path.string() + " is not destroyed: " + failed.message());
@@ -173,4 +176,4 @@ bool is_overwritten(const std::filesystem::path& path) {
   return rest && sodium_is_zero(rest->expose().data(), rest->size()) == 1;
 }
 
-}  // namespace quorate::key_file
+}  // namespace quorate::keys

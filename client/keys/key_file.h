@@ -1,7 +1,7 @@
 // The Ed25519 private key in a file of OpenSSH, PKCS#8, OpenPGP, minisign (or Tauri) or Nix, and
 // the RSA key of a CA or of OpenPGP.
 //
-//   QUORATE_TRY(const key_file::Key key, key_file::read({.file = "release_key"}));
+//   QUORATE_TRY(const keys::Key key, keys::read_key_file({.file = "release_key"}));
 //
 // This process never sees the file. ../libexec/quorate/quorate-read-key, seen from the folder of the
 // running program, reads it, hands the seed over through a pipe, and ends.
@@ -18,7 +18,7 @@
 #include "crypto/ed25519/point.h"
 #include "crypto/rsa/private_key.h"
 
-namespace quorate::key_file {
+namespace quorate::keys {
 
 // Of a file, in bytes. An OpenPGP key may carry photos and years of signatures.
 inline constexpr std::size_t size_limit = std::size_t{4} << 20;
@@ -51,9 +51,9 @@ struct Source {
 //   `too_large`    the file, or what it would cost to unlock
 //   `io`           no regular file that can be read
 //   `tool_failed`  quorate-read-key is missing, or died
-Result<Key> read(const Source& source);
+Result<Key> read_key_file(const Source& source);
 
-// The same for PKCS#1 or PKCS#8, as PEM or DER, encrypted or not. Nothing where the file holds a key that read()
+// The same for PKCS#1 or PKCS#8, as PEM or DER, encrypted or not. Nothing where the file holds a key that read_key_file()
 // takes. Fails also as rsa::PrivateKey::from() does.
 Result<std::optional<rsa::PrivateKey>> read_rsa(const Source& source);
 
@@ -79,9 +79,9 @@ struct Destroyed {
 // symbolic link, the target and then the link. Does not look whether there is a key inside, but
 // leaves alone what is no regular file or too large for a key file. `io`: the message says how far
 // it came, and it may be called again.
-Result<Destroyed> destroy(const std::filesystem::path& path);
+Result<Destroyed> destroy_key_file(const std::filesystem::path& path);
 
 // Whether it is as a crash between overwriting and removing leaves it: zeros, at least one.
 bool is_overwritten(const std::filesystem::path& path);
 
-}  // namespace quorate::key_file
+}  // namespace quorate::keys

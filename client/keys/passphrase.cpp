@@ -10,7 +10,7 @@
 #include "platform/os/open_file.h"
 #include "platform/text/utf8.h"
 
-namespace quorate::key_file {
+namespace quorate::keys {
 namespace {
 
 Result<Wiped> first_line(std::string_view text) {
@@ -31,10 +31,10 @@ Result<Wiped> first_line_in(const std::filesystem::path& path) {
                 "a terminal would show it: leave the option out, and you will be prompted");
   }
   QUORATE_TRY(const Wiped text, read_up_to(file.number(), 2 * passphrase_limit));
-  if (const Status encoding = saved::check_encoding(text.expose_text()); !encoding) {
+  if (const Status encoding = text::check_encoding(text.expose_text()); !encoding) {
     return fail(Code::usage, encoding.error().message);
   }
-  return first_line(saved::without_mark(text.expose_text()));
+  return first_line(text::without_bom(text.expose_text()));
 }
 
 }  // namespace
@@ -45,7 +45,7 @@ Result<Wiped> passphrase_in(const std::filesystem::path& file) {
   return line;
 }
 
-Result<Wiped> ask_passphrase(const std::string& prompt) {
+Result<Wiped> prompt_passphrase(const std::string& prompt) {
   const OpenFile terminal(::open("/dev/tty", O_RDWR | O_CLOEXEC));
   termios before{};
   if (terminal.number() < 0 || ::tcgetattr(terminal.number(), &before) != 0) {
@@ -63,8 +63,8 @@ Result<Wiped> ask_passphrase(const std::string& prompt) {
   }
   Wiped line(2 * passphrase_limit);
   const ssize_t bytes_read = write_whole(terminal.number(), bytes_of(prompt))
-                          ? ::read(terminal.number(), line.writable().data(), line.size())
-                          : 0;
+                                 ? ::read(terminal.number(), line.writable().data(), line.size())
+                                 : 0;
   ::tcsetattr(terminal.number(), TCSAFLUSH, &before);
   QUORATE_CHECK(write_whole(terminal.number(), bytes_of("\n")));
   line.shorten(bytes_read > 0 ? static_cast<std::size_t>(bytes_read) : 0);
@@ -76,4 +76,4 @@ Result<Wiped> ask_passphrase(const std::string& prompt) {
   return fail(Code::usage, "no passphrase was given");
 }
 
-}  // namespace quorate::key_file
+}  // namespace quorate::keys

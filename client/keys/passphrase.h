@@ -13,7 +13,7 @@
 #include "crypto/base/invariant.h"
 #include "crypto/base/result.h"
 
-namespace quorate::key_file {
+namespace quorate::keys {
 
 // Secret bytes whose number is not known beforehand: a passphrase, the content of a key file.
 
@@ -54,6 +54,6 @@ Result<Wiped> passphrase_in(const std::filesystem::path& file);
 
 // From the controlling terminal, without echo. Ctrl-C raises SIGINT once the echo is back.
 // `usage` where there is no terminal, or no answer.
-Result<Wiped> ask_passphrase(const std::string& prompt);
+Result<Wiped> prompt_passphrase(const std::string& prompt);
 
-}  // namespace quorate::key_file
+}  // namespace quorate::keys

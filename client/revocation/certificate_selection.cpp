@@ -8,7 +8,7 @@
 #include "platform/text/strings.h"
 #include "proto/statement/access_payload.h"
 
-namespace quorate::trust {
+namespace quorate::revocation {
 
 using statement::RevocationType;
 
@@ -17,9 +17,9 @@ using statement::RevocationType;
 // single ledgers, writes the entries and reports the gaps.
 class Certificates::Selection {
  public:
-  Selection(const Certificates& read, const Coverage& coverage, const Witnesses& witnesses,
+  Selection(const Certificates& read, const Coverage& coverage, const PeopleSources& witnesses,
             Entries& out)
-      : read_(read), coverage_(coverage), witnesses_(witnesses), out_(out) {}
+      : read_(read), coverage_(coverage), sources_(witnesses), out_(out) {}
 
   Status run() && {
     for (const auto& [id, certificate] : read_.certificates_) {
@@ -67,7 +67,8 @@ class Certificates::Selection {
     // `certain` goes into `Entries::certain`.
     enum class Fate { left, entered, certain } fate = Fate::left;
     bool is_proven_theirs = false;
-    const Witness* rests_on = nullptr;  // set if the only basis is this ledger's unproven claim
+    const PeopleSource* rests_on =
+        nullptr;  // set if the only basis is this ledger's unproven claim
   };
   using Fate = Candidate::Fate;
   // An SSH user key that might be listed instead of its certificates.
@@ -114,9 +115,9 @@ class Certificates::Selection {
 
   // Returns the ledgers that approved the certificate. If `names` is given, only claims of that
   // type count.
-  static std::set<const Witness*> ledgers_of(const Candidate& candidate,
-                                             std::optional<Claim::Names> names = {}) {
-    std::set<const Witness*> ledgers;
+  static std::set<const PeopleSource*> ledgers_of(const Candidate& candidate,
+                                                  std::optional<Claim::Names> names = {}) {
+    std::set<const PeopleSource*> ledgers;
     for (const Claim* claim : candidate.claims) {
       if (!names || claim->names == *names) ledgers.insert(claim->by);
     }
@@ -146,7 +147,8 @@ class Certificates::Selection {
     if (!is_x509(certificate.kind)) uses_of_serials_.try_emplace(certificate.entry);
     if (certificate.key.empty()) return;
     if (!is_x509(certificate.kind)) keys_.try_emplace(certificate.key);
-    if (is_x509(certificate.kind) && read_.serials_.contains(certificate.entry)) named_keys_.insert(certificate.key);
+    if (is_x509(certificate.kind) && read_.serials_.contains(certificate.entry))
+      named_keys_.insert(certificate.key);
   }
 
   // Updates the root's latest expiry. For SSH, it also counts the use of a registered serial, and
@@ -179,14 +181,15 @@ class Certificates::Selection {
     // malicious node could cause a gap at will.
     if (!is_hidden(candidate) || !has_threshold(candidate, Unread::approved)) return;
     auto& count_and_epoch = hidden_[read_.root_names_.at(candidate.id->root_id)];
-    count_and_epoch = {count_and_epoch.first + 1, std::max(count_and_epoch.second, candidate.claims.front()->epoch)};
+    count_and_epoch = {count_and_epoch.first + 1,
+                       std::max(count_and_epoch.second, candidate.claims.front()->epoch)};
   }
 
   // Leaves the certificate valid and, if its serial is known, reports it as in doubt.
   void doubt(Candidate& candidate) {
     candidate.fate = Fate::left;
     if (candidate.one->entry.empty()) return;
-    revocation::Doubt doubtful{
+    UncertainMatch doubtful{
         as_typed(candidate),
         {},
         {candidate.one->type, candidate.one->until - clock_tolerance_s, candidate.one->entry}};
@@ -198,7 +201,7 @@ class Certificates::Selection {
     out_.found.in_doubt.push_back(std::move(doubtful));
   }
 
-  static void enter_unproven(Candidate& candidate, const std::set<const Witness*>& ledgers) {
+  static void enter_unproven(Candidate& candidate, const std::set<const PeopleSource*>& ledgers) {
     candidate.fate = Fate::entered;
     if (ledgers.size() == 1) candidate.rests_on = *ledgers.begin();
   }
@@ -206,12 +209,12 @@ class Certificates::Selection {
   // Decides about a certificate that at least one ledger attributes to a revoked person.
   void decide_by_owner(Candidate& candidate) {
     const Certificate& certificate = *candidate.one;
-    const std::set<const Witness*> accusers = ledgers_of(candidate, Claim::Names::revoked);
+    const std::set<const PeopleSource*> accusers = ledgers_of(candidate, Claim::Names::revoked);
     const Ownership ownership =
-        judge_ownership({candidate.id->root_id, candidate.claims, certificate.statement}, read_.people_,
-                        coverage_, witnesses_);
+        resolve_ownership({candidate.id->root_id, candidate.claims, certificate.statement},
+                          read_.people_, coverage_, sources_);
     if (ownership == Ownership::refuted) {
-      for (const Witness* witness : accusers) ++out_.remarks.refuted[witness->node];
+      for (const PeopleSource* witness : accusers) ++out_.remarks.refuted[witness->node];
     } else if (read_.keeps_servers_ && is_server(certificate.kind) &&
                !(certificate.is_issued && read_.takes_issued_)) {
       out_.remarks.kept_servers.push_back(as_typed(candidate) + " (" + certificate.names + ")");
@@ -247,7 +250,8 @@ class Certificates::Selection {
       candidate.fate = Fate::entered;
       if (uses_of_serials_[certificate.entry] > 1) doubt(candidate);
     }
-    if (candidate.fate == Fate::left && certificate.is_issued && !is_for_revoked_key) ++out_.remarks.issued;
+    if (candidate.fate == Fate::left && certificate.is_issued && !is_for_revoked_key)
+      ++out_.remarks.issued;
   }
 
   // Enforces `entries_of_one_ledger`. Of the certificates that rest on one ledger's claim, those
@@ -270,7 +274,7 @@ class Certificates::Selection {
   // person who is not being revoked.
   bool is_only_theirs(const std::string& key) const {
     bool is_known = false;
-    for (const auto& [identity, witness] : witnesses_) {
+    for (const auto& [identity, witness] : sources_) {
       is_known |= witness.policy.is_complete();
       for (const std::string& holder : witness.policy.holders(key)) {
         if (!read_.people_.contains(holder)) return false;
@@ -316,8 +320,9 @@ class Certificates::Selection {
       const std::string& value = key != nullptr ? certificate.key : certificate.entry;
       Entry& entry = entries[{key != nullptr ? RevocationType::key : candidate.one->type, value}];
       entry.until =
-          std::max(entry.until,
-                   is_x509(certificate.kind) ? x509_entry_end(certificate.until - clock_tolerance_s) : certificate.until);
+          std::max(entry.until, is_x509(certificate.kind)
+                                    ? x509_entry_end(certificate.until - clock_tolerance_s)
+                                    : certificate.until);
       entry.is_certain |= candidate.fate == Fate::certain;
       out_.remarks.about[value] =
           key == nullptr ? about(candidate)
@@ -356,7 +361,8 @@ class Certificates::Selection {
   // matches the query, or impossible to list it because its serial is lost.
   bool is_hidden(const Candidate& candidate) const {
     const Certificate& certificate = *candidate.one;
-    if (!is_living(candidate) || certificate.is_roots_own || read_.serials_.contains(certificate.entry))
+    if (!is_living(candidate) || certificate.is_roots_own ||
+        read_.serials_.contains(certificate.entry))
       return false;
     const bool lacks_serial = certificate.is_serial_chosen && certificate.is_erased;
     if (candidate.fate != Fate::left) return lacks_serial;
@@ -364,11 +370,12 @@ class Certificates::Selection {
     if (is_claimed && lacks_serial) return true;
     if (!read_.people_.empty() && !is_claimed && !has_claim(candidate, Claim::Names::other))
       return true;
-    return !read_.keys_.empty() && certificate.is_erased && (is_x509(certificate.kind) || read_.takes_issued_);
+    return !read_.keys_.empty() && certificate.is_erased &&
+           (is_x509(certificate.kind) || read_.takes_issued_);
   }
 
   void find_gaps() {
-    std::set<record::Hash> found_requests;
+    std::set<ledger::Hash> found_requests;
     for (const Candidate& candidate : all_) {
       if (!candidate.one->is_erased && read_.requests_.contains(candidate.id->request_id))
         found_requests.insert(candidate.id->request_id);
@@ -378,21 +385,22 @@ class Certificates::Selection {
         !read_.people_.empty() || found_requests.size() < read_.requests_.size();
     // If only keys remain to be found, only the gaps of X.509 roots are reported. A KRL can revoke
     // the key itself, whereas a CRL must name each of the key's certificates.
-    for (const revocation::Gap& gap : coverage_.gaps) {
+    for (const Gap& gap : coverage_.gaps) {
       if (needs_all_roots || (!read_.keys_.empty() && read_.x509_roots_.contains(gap.root_id)))
         out_.found.gaps.push_back(gap);
     }
     for (const auto& [id, ledgers] : read_.of_unknown_roots_) {
       if (ledgers.size() < 2) continue;  // a single malicious node could invent a root
-      out_.found.gaps.push_back(revocation::unknown_root_gap(id.root_id));
+      out_.found.gaps.push_back(unknown_root_gap(id.root_id));
       break;
     }
     for (const auto& [root, count_and_epoch] : hidden_) {
       out_.found.gaps.push_back({root,
                                  count_and_epoch.second,
                                  {},
-                                 "the names or serials of " + std::to_string(count_and_epoch.first) +
-                                     " certificates of " + root +
+                                 "the names or serials of " +
+                                     std::to_string(count_and_epoch.first) + " certificates of " +
+                                     root +
                                      " that may still be valid were erased from the ledgers, so "
                                      "they can only be revoked by file or serial"});
     }
@@ -400,7 +408,7 @@ class Certificates::Selection {
 
   const Certificates& read_;
   const Coverage& coverage_;
-  const Witnesses& witnesses_;
+  const PeopleSources& sources_;
   std::vector<Candidate> all_;
   std::map<std::string, Key> keys_;  // the keys of candidate SSH user certificates
   std::map<std::string, std::size_t> uses_of_serials_;
@@ -411,9 +419,9 @@ class Certificates::Selection {
   Entries& out_;
 };
 
-Status Certificates::add_entries(const Coverage& coverage, const Witnesses& witnesses,
+Status Certificates::add_entries(const Coverage& coverage, const PeopleSources& witnesses,
                                  Entries& out) const {
   return Selection(*this, coverage, witnesses, out).run();
 }
 
-}  // namespace quorate::trust
+}  // namespace quorate::revocation

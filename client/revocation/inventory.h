@@ -25,11 +25,11 @@
 #include "client/revocation/issued_certificate.h"
 #include "client/revocation/ledger_search.h"
 
-namespace quorate::certs {
+namespace quorate::revocation {
 
 struct Listing {
   Issued certificates;
-  std::vector<revocation::Gap> gaps = {};  // reasons why certificates or their names may be missing
+  std::vector<Gap> gaps = {};  // reasons why certificates or their names may be missing
 };
 
 // Returns true if the newest revocation lists have this entry.
@@ -39,11 +39,11 @@ class Inventory {
  public:
   // Uses only `pasts` and `node_names` of `roots`. Certificates that expired before `since_s` are
   // omitted.
-  Inventory(const trust::SearchedRoots& roots, std::uint64_t now_s, std::uint64_t since_s,
-            const spill::Capacity& capacity = {});
+  Inventory(const SearchedRoots& roots, std::uint64_t now_s, std::uint64_t since_s,
+            const containers::Capacity& capacity = {});
 
   // Processes one record. Pass all records of one ledger before those of the next.
-  void see(const trust::Ledger& ledger, const record::Record& record);
+  void see(const revocation::Ledger& ledger, const ledger::Record& record);
 
   // Returns the merged listing. Call it once, after the last record. Fails with `io`.
   Result<Listing> finish(const IsRevoked& is_revoked);
@@ -51,7 +51,7 @@ class Inventory {
  private:
   struct Root {
     std::string name;
-    Kind kind;  // the kind to assume if a statement was erased
+    CertificateKind kind;     // the kind to assume if a statement was erased
     std::string fingerprint;  // a KRL that lists this key revokes all of the root's certificates
   };
   struct Approval {
@@ -60,9 +60,9 @@ class Inventory {
     std::string person;
   };
   struct Request {
-    std::optional<Certificate> certificate = {};  // none until a ledger approves it
-    std::vector<Approval> approvals = {};         // one for each ledger
-    std::set<std::size_t> refusals = {};  // indexes into `ledgers_`
+    std::optional<InventoryEntry> certificate = {};  // none until a ledger approves it
+    std::vector<Approval> approvals = {};            // one for each ledger
+    std::set<std::size_t> refusals = {};             // indexes into `ledgers_`
     // True if some approval shows that the request does not belong in the listing. Without this
     // flag, a ledger that has erased the statement would bring the request back.
     bool is_left_out = false;
@@ -73,11 +73,13 @@ class Inventory {
     Id id;
     bool is_approval;
     Approval approval;  // for a refusal, only `ledger` is used
-    std::optional<Certificate> certificate = {};  // empty for a refusal or an omitted certificate
+    std::optional<InventoryEntry> certificate =
+        {};  // empty for a refusal or an omitted certificate
 
     friend auto spilled_fields(Decision& decision) {
-      return std::tie(decision.id.first, decision.id.second, decision.is_approval, decision.approval.ledger,
-                      decision.approval.epoch, decision.approval.person, decision.certificate);
+      return std::tie(decision.id.first, decision.id.second, decision.is_approval,
+                      decision.approval.ledger, decision.approval.epoch, decision.approval.person,
+                      decision.certificate);
     }
   };
   // How well the ledgers show that a certificate was signed, from weakest to strongest: only
@@ -86,18 +88,19 @@ class Inventory {
   enum class Support { none, too_few, possible, threshold };
 
   static void merge(Request& request, Decision decision);
-  void list(const Id& id, Request request, const trust::Coverage& coverage,
-            const IsRevoked& is_revoked, Listing& listing);
-  Support support_of(const Id& id, const Request& request, const trust::Coverage& coverage) const;
-  State state_of(const Id& id, const Certificate& certificate, const IsRevoked& is_revoked) const;
+  void list(const Id& id, Request request, const Coverage& coverage, const IsRevoked& is_revoked,
+            Listing& listing);
+  Support support_of(const Id& id, const Request& request, const Coverage& coverage) const;
+  CertificateState state_of(const Id& id, const InventoryEntry& certificate,
+                            const IsRevoked& is_revoked) const;
 
-  trust::LedgerCoverage coverage_;
+  revocation::LedgerCoverage coverage_;
   std::uint64_t now_s_;
   std::uint64_t since_s_;
   std::map<statement::RootId, Root> roots_;
-  std::vector<trust::Ledger> ledgers_;
-  spill::Capacity room_;
-  spill::Sorted<Decision> decisions_;  // sorted by root and request id
+  std::vector<revocation::Ledger> ledgers_;
+  containers::Capacity capacity_;
+  containers::Sorted<Decision> decisions_;  // sorted by root and request id
   // By root name: the number of certificates that may be valid but whose statements were erased.
   std::map<std::string, std::size_t> erased_;
   // For each root that is not in `roots_`, the ledgers that approved a certificate that may be
@@ -109,6 +112,6 @@ class Inventory {
 // (docs/reference/metrics.md). Each name is represented by its newest certificate that is neither
 // expired nor revoked. A certificate that is unconfirmed or not yet valid is used only if there is
 // no other. If several CAs share a name, the one that expires first is used. Fails with `io`.
-Result<std::string> metrics(const Listing& listing, std::uint64_t now_s);
+Result<std::string> inventory_metrics(const Listing& listing, std::uint64_t now_s);
 
-}  // namespace quorate::certs
+}  // namespace quorate::revocation

@@ -4,12 +4,12 @@
 
 #include "crypto/base/printable.h"
 
-namespace quorate::trust {
+namespace quorate::revocation {
 namespace {
 
 struct Filled {
   std::string_view place;  // the placeholder, such as `{person}`
-  std::string_view text;  // the part of the name that fills the placeholder
+  std::string_view text;   // the part of the name that fills the placeholder
 };
 
 // Matches `name` against a pattern with one placeholder. Returns nullopt if the pattern has no
@@ -31,7 +31,7 @@ std::optional<Filled> filled_in(std::string_view pattern, std::string_view name)
 
 }  // namespace
 
-void KnownPeople::see(const Witness& witness) {
+void KnownPeople::see(const PeopleSource& witness) {
   can_tell_ |= witness.policy.is_complete();
   for (const auto& [name, person] : witness.policy.persons()) {
     see_name(name);
@@ -85,4 +85,4 @@ bool KnownPeople::could_be(std::string_view name) const {
   });
 }
 
-}  // namespace quorate::trust
+}  // namespace quorate::revocation

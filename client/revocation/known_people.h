@@ -9,12 +9,12 @@
 
 #include "client/revocation/persons.h"
 
-namespace quorate::trust {
+namespace quorate::revocation {
 
 class KnownPeople {
  public:
   // Adds the names and credentials in one node's recorded policies and verdicts.
-  void see(const Witness& witness);
+  void see(const PeopleSource& witness);
   // Adds a name that a node reports as current, even if no recorded policy has it. Call this after
   // `see()`.
   void see_present(const std::string& name);
@@ -50,4 +50,4 @@ class KnownPeople {
   Names patterns_;
 };
 
-}  // namespace quorate::trust
+}  // namespace quorate::revocation

@@ -17,7 +17,7 @@
 #include "proto/statement/kinds.h"
 #include "proto/statement/statement.h"
 
-namespace quorate::trust {
+namespace quorate::revocation {
 
 using statement::RevocationType;
 
@@ -29,7 +29,7 @@ std::uint64_t max_validity_in(const Bytes* text) {
   if (text == nullptr) return UINT64_MAX;
   const auto profile = nlohmann::json::parse(unless_too_deep(text_of(*text)), nullptr, false);
   const nlohmann::json::json_pointer path(profile.contains("x509") ? "/x509/max_validity"
-                                                                    : "/ssh/max_validity");
+                                                                   : "/ssh/max_validity");
   const bool has_limit =
       profile.is_object() && profile.contains(path) && profile.at(path).is_number_unsigned();
   return has_limit ? profile.at(path).get<std::uint64_t>() : UINT64_MAX;
@@ -37,22 +37,26 @@ std::uint64_t max_validity_in(const Bytes* text) {
 
 // Sets the kind, key and names of `approved` from the statement, and for SSH also the serial.
 void read_subject(const statement::Statement& parsed, Approved& approved) {
-  using certs::Kind;
-  approved.kind = Kind::x509;
+  using revocation::CertificateKind;
+  approved.kind = CertificateKind::x509;
   if (const auto* ssh = std::get_if<statement::SshCertificate>(&parsed.body)) {
-    approved.kind = ssh->type == ssh::CertificateType::host ? Kind::ssh_host : Kind::ssh_user;
+    approved.kind = ssh->type == ssh::CertificateType::host ? CertificateKind::ssh_host
+                                                            : CertificateKind::ssh_user;
     approved.serial = std::to_string(serial_of(parsed, approved.request_id));
     approved.key = ssh::PublicKey::fingerprint_of_blob(ssh->subject);
-    for (const std::string& principal : ssh->principals) approved.names.push_back(printable(principal));
+    for (const std::string& principal : ssh->principals)
+      approved.names.push_back(printable(principal));
     approved.summary = joined(approved.names);
   } else if (const x509::Holder* const holder = holder_of(parsed)) {
     const auto* leaf = std::get_if<x509::Leaf>(&parsed.body);
-    approved.kind = Kind::x509_ca;
+    approved.kind = CertificateKind::x509_ca;
     if (leaf != nullptr)
-      approved.kind = has_server(leaf->usages) ? Kind::x509_server : Kind::x509_client;
+      approved.kind =
+          has_server(leaf->usages) ? CertificateKind::x509_server : CertificateKind::x509_client;
     approved.key = ssh::PublicKey::fingerprint_of_blob(holder->key);
     const std::string subject = printable(holder->common_name());
-    if (approved.kind != Kind::x509_server && !subject.empty()) approved.names.push_back(subject);
+    if (approved.kind != CertificateKind::x509_server && !subject.empty())
+      approved.names.push_back(subject);
     for (std::size_t i = 0; leaf != nullptr && i < leaf->names.size(); ++i)
       approved.names.push_back(x509::text(leaf->names[i]));
     approved.summary = printable(certified_names(parsed));
@@ -61,33 +65,34 @@ void read_subject(const statement::Statement& parsed, Approved& approved) {
 
 }  // namespace
 
-bool is_certificate(const record::Record& record) {
-  const auto* verdict = std::get_if<record::Verdict>(&record.body);
+bool is_certificate(const ledger::Record& record) {
+  const auto* verdict = std::get_if<ledger::Verdict>(&record.body);
   const auto* kind = verdict != nullptr ? find_kind(statement::Kind{verdict->kind}) : nullptr;
-  return kind != nullptr && kind->is_certificate && verdict->decision == record::Decision::approve;
+  return kind != nullptr && kind->is_certificate && verdict->decision == ledger::Decision::approve;
 }
 
-std::uint64_t access_end_s(const record::Verdict& verdict) {
+std::uint64_t access_end_s(const ledger::Verdict& verdict) {
   const bool is_access = statement::Kind{verdict.kind} == statement::Kind::access;
-  if (!is_access || verdict.decision != record::Decision::approve) return 0;
-  return verdict.not_after + attestation::largest_skew_s;
+  if (!is_access || verdict.decision != ledger::Decision::approve) return 0;
+  return verdict.not_after + attestation::max_skew_s;
 }
 
-std::optional<Approved> read_approval(const record::Record& record, const FindText& text,
-                                      certs::Kind erased_kind) {
-  const auto& verdict = std::get<record::Verdict>(record.body);
-  const record::Hash& id = verdict.request_id;
+std::optional<Approved> read_approval(const ledger::Record& record, const FindText& text,
+                                      CertificateKind erased_kind) {
+  const auto& verdict = std::get<ledger::Verdict>(record.body);
+  const ledger::Hash& id = verdict.request_id;
   Approved approved{{"", id, erased_kind}, statement::Kind{verdict.kind}};
   approved.issued_ms = record.time_ms;
   // `text` also resolves salted hashes, so a malicious node could present a salted hash as a
   // request id and attach any statement to it. The text is used only if it hashes to the request
   // id.
-  if (const Bytes* const stored = text(id); stored != nullptr && statement::request_id(*stored) == id)
+  if (const Bytes* const stored = text(id);
+      stored != nullptr && statement::request_id(*stored) == id)
     approved.statement = *stored;
   if (const Result<statement::Statement> parsed = statement::parse(approved.statement)) {
     const std::optional<x509::Validity> validity = validity_of(*parsed);
     if (!validity || parsed->root_id != verdict.root_id) return std::nullopt;
-    approved.asked_kind = parsed->kind;
+    approved.requested_kind = parsed->kind;
     approved.issued_s = parsed->not_before;
     approved.begins_s = validity->valid_after;
     approved.ends_s = validity->valid_before;
@@ -96,28 +101,30 @@ std::optional<Approved> read_approval(const record::Record& record, const FindTe
     // Without the statement, nothing proves that this is the root's own certificate, which is never
     // revoked. Believing the claim would let one ledger override the others and shield a
     // certificate.
-    if (approved.asked_kind == statement::Kind::x509_root) return std::nullopt;
+    if (approved.requested_kind == statement::Kind::x509_root) return std::nullopt;
     approved.is_erased = true;
     approved.issued_s = approved.begins_s = record.time_ms / 1000;
-    approved.ends_s = approved.issued_s + statement::clock_skew_s +
-                 std::min(longest_life_of(approved.asked_kind), max_validity_in(text(verdict.profile)));
-    if (!has_chosen_serial(approved.asked_kind))
+    approved.ends_s =
+        approved.issued_s + statement::clock_skew_s +
+        std::min(max_lifetime_of(approved.requested_kind), max_validity_in(text(verdict.profile)));
+    if (!has_chosen_serial(approved.requested_kind))
       approved.serial = std::to_string(ssh::derived_serial(verdict.root_id, id));
   }
   if (is_x509(approved.kind)) approved.serial = to_hex(x509::derived_serial(verdict.root_id, id));
   return approved;
 }
 
-Names Sought::people() const {
+Names CertificateQuery::people() const {
   Names all = other_names;
   for (const Revocable& target : revoked) {
-    if (target.type == RevocationType::person && !names_one_certificate(target)) all.insert(target.value);
+    if (target.type == RevocationType::person && !names_one_certificate(target))
+      all.insert(target.value);
   }
   return all;
 }
 
-Certificates::Certificates(const Sought& query, const SearchedRoots& roots, std::uint64_t now_s,
-                           const spill::Capacity& capacity)
+Certificates::Certificates(const CertificateQuery& query, const SearchedRoots& roots,
+                           std::uint64_t now_s, const containers::Capacity& capacity)
     : people_(query.people()),
       wholly_shown_(query.wholly_shown),
       takes_issued_(query.takes_issued),
@@ -148,9 +155,9 @@ Certificates::Certificates(const Sought& query, const SearchedRoots& roots, std:
 // Returns what a verdict says about its requester; approvers are ignored. The claim is `revoked` if
 // a recorded name or credential is in `people_`. It is `other` only if every name and credential of
 // the requester is still readable. No signature is verified here.
-Claim Certificates::claim_of(const record::Record& record, const Witness& source,
+Claim Certificates::claim_of(const ledger::Record& record, const PeopleSource& source,
                              const FindText& text) const {
-  Claim claim{&source, std::get<record::Verdict>(record.body).epoch, Claim::Names::erased};
+  Claim claim{&source, std::get<ledger::Verdict>(record.body).epoch, Claim::Names::erased};
   bool is_revoked = false;
   bool is_complete = true;
   for (const Author& author : authors_of(record, text)) {
@@ -159,7 +166,8 @@ Claim Certificates::claim_of(const record::Record& record, const Witness& source
     is_revoked |= people_.contains(author.name);
     is_complete &= author.credential && !author.name.empty();
     if (!author.credential) continue;
-    is_revoked |= people_.contains(names_of(*author.credential, source.policy.in_force()).credential);
+    is_revoked |=
+        people_.contains(names_of(*author.credential, source.policy.in_force()).credential);
     claim.has_token |= author.credential->token.has_value();
     if (!author.credential->token && (!people_.empty() || !keys_.empty()))
       claim.signatures.push_back({author.credential->id, *text(author.evidence->data)});
@@ -183,22 +191,25 @@ Certificates::Certificate Certificates::certificate_of(const Id& id, Approved ap
       .kind = approved.kind, .is_erased = approved.is_erased, .names = std::move(approved.summary)};
   // The expiry comes from an untrusted ledger, so it is capped. No policy allows a later one, and a
   // list accepts no entry that lasts too long, whatever a node's clock said.
-  const std::uint64_t lifetime_s = longest_life_of(approved.asked_kind);
-  certificate.until = std::min(approved.ends_s, now_s_ + std::max(lifetime_s, 2 * longest_certificate_s));
+  const std::uint64_t lifetime_s = max_lifetime_of(approved.requested_kind);
+  certificate.until =
+      std::min(approved.ends_s, now_s_ + std::max(lifetime_s, 2 * longest_certificate_s));
   if (is_x509(certificate.kind)) {
     certificate.type = RevocationType::person;
     certificate.entry = statement::entry_value(id.root_id, id.request_id);
-    certificate.is_roots_own = approved.asked_kind == statement::Kind::x509_root ||
-                       approved.serial == to_hex(x509_roots_.at(id.root_id));
+    certificate.is_roots_own = approved.requested_kind == statement::Kind::x509_root ||
+                               approved.serial == to_hex(x509_roots_.at(id.root_id));
   } else {
-    if (!certificate.is_erased) certificate.until = std::min(certificate.until, approved.issued_s + lifetime_s);
+    if (!certificate.is_erased)
+      certificate.until = std::min(certificate.until, approved.issued_s + lifetime_s);
     if (!approved.serial.empty()) certificate.entry = to_hex(id.root_id) + ":" + approved.serial;
-    certificate.is_serial_chosen = has_chosen_serial(approved.asked_kind);
+    certificate.is_serial_chosen = has_chosen_serial(approved.requested_kind);
   }
   certificate.until += clock_tolerance_s;
-  if (certificate.kind != certs::Kind::ssh_host) certificate.key = std::move(approved.key);
+  if (certificate.kind != CertificateKind::ssh_host) certificate.key = std::move(approved.key);
   if (!people_.empty()) append(certificate.statement, approved.statement);
-  certificate.is_issued = !approved.statement.empty() && is_signed_by(keys_, claim, approved.statement);
+  certificate.is_issued =
+      !approved.statement.empty() && is_signed_by(keys_, claim, approved.statement);
   certificate.claims.push_back(std::move(claim));
   return certificate;
 }
@@ -235,13 +246,13 @@ bool Certificates::is_of_concern(const Id& id, const Certificate& certificate) c
          std::ranges::count(certificate.claims, Claim::Names::revoked, &Claim::names) > 0;
 }
 
-Status Certificates::each_brief(const TakeCertificate& visit) const {
+Status Certificates::each_brief(const CertificateCallback& visit) const {
   Id id{};
   Certificate merged;
-  QUORATE_CHECK(briefs_.each([&](Brief brief) {
+  QUORATE_CHECK(briefs_.each([&](ApprovalSummary brief) {
     if (brief.id != id && !merged.claims.empty()) visit(id, std::exchange(merged, {}));
     id = brief.id;
-    brief.one.claims.push_back({witnesses_[brief.witness], brief.epoch, brief.names});
+    brief.one.claims.push_back({sources_[brief.witness], brief.epoch, brief.names});
     merge(merged, std::move(brief.one));
   }));
   if (!merged.claims.empty()) visit(id, merged);
@@ -260,8 +271,9 @@ Result<bool> Certificates::needs_another_pass() {
   return true;
 }
 
-void Certificates::see(const record::Record& record, const Witness& source, const FindText& text) {
-  const auto* verdict = std::get_if<record::Verdict>(&record.body);
+void Certificates::see(const ledger::Record& record, const PeopleSource& source,
+                       const FindText& text) {
+  const auto* verdict = std::get_if<ledger::Verdict>(&record.body);
   if (verdict == nullptr) return;
   const Id id{verdict->root_id, verdict->request_id};
   if (is_second_pass_ && !certificates_.contains(id)) return;
@@ -276,7 +288,7 @@ void Certificates::see(const record::Record& record, const Witness& source, cons
   if (has_expired && serials_.empty()) return;
   const bool is_x509_root = x509_roots_.contains(id.root_id);
   auto approved =
-      read_approval(record, text, is_x509_root ? certs::Kind::x509 : certs::Kind::ssh_user);
+      read_approval(record, text, is_x509_root ? CertificateKind::x509 : CertificateKind::ssh_user);
   if (!approved) return;
   Claim claim = claim_of(record, source, text);
   if (!root_names_.contains(id.root_id)) {
@@ -291,10 +303,10 @@ void Certificates::see(const record::Record& record, const Witness& source, cons
   Certificate seen = certificate_of(id, *std::move(approved), std::move(claim));
   if (certificates_.contains(id) || is_of_concern(id, seen))
     return merge(certificates_[id], std::move(seen));
-  if (witnesses_.empty() || witnesses_.back() != &source) witnesses_.push_back(&source);
-  const auto source_index = static_cast<std::uint32_t>(witnesses_.size() - 1);
-  briefs_.add_by_first(Brief{id, source_index, verdict->epoch, names, std::move(seen)}, id.root_id,
-                       id.request_id);
+  if (sources_.empty() || sources_.back() != &source) sources_.push_back(&source);
+  const auto source_index = static_cast<std::uint32_t>(sources_.size() - 1);
+  briefs_.add_by_first(ApprovalSummary{id, source_index, verdict->epoch, names, std::move(seen)},
+                       id.root_id, id.request_id);
 }
 
-}  // namespace quorate::trust
+}  // namespace quorate::revocation

@@ -34,7 +34,7 @@
 #include "client/revocation/revocable_x509.h"
 #include "platform/containers/external_sort.h"
 
-namespace quorate::trust {
+namespace quorate::revocation {
 
 // If a revoked person has more SSH certificates than this for one key, the key may be listed
 // instead. `key_in_place_of()` has the other conditions.
@@ -49,16 +49,16 @@ inline constexpr std::size_t entries_of_one_ledger = 100;
 inline constexpr std::size_t max_accesses = 500;
 
 // Returns true if `record` is a verdict that approves an SSH or X.509 certificate.
-bool is_certificate(const record::Record& record);
+bool is_certificate(const ledger::Record& record);
 // Returns the time after which no gateway accepts the access statement that `verdict` approves, or
 // 0 if the verdict approves no access statement.
-std::uint64_t access_end_s(const record::Verdict& verdict);
+std::uint64_t access_end_s(const ledger::Verdict& verdict);
 
 // A certificate as one approving verdict describes it. Where verdict and statement differ, the
 // statement is used: its hash is the request id, so the node cannot have altered it. A root's own
 // certificate has the plain kind `x509`.
-struct Approved : certs::Certificate {
-  statement::Kind asked_kind = {};
+struct Approved : InventoryEntry {
+  statement::Kind requested_kind = {};
   ByteView statement = {};   // empty if it was erased
   std::string summary = {};  // the certified names, formatted for messages
 };
@@ -69,8 +69,8 @@ struct Approved : certs::Certificate {
 // and the latest possible expiry. Returns nullopt if the statement does not request a certificate
 // of the verdict's root, or if a verdict without a statement claims to be for the root's own
 // certificate.
-std::optional<Approved> read_approval(const record::Record& record, const FindText& text,
-                                      certs::Kind erased_kind = certs::Kind::x509);
+std::optional<Approved> read_approval(const ledger::Record& record, const FindText& text,
+                                      CertificateKind erased_kind = CertificateKind::x509);
 
 // The roots that a search covers.
 struct SearchedRoots {
@@ -82,9 +82,9 @@ struct SearchedRoots {
 };
 
 // The query of a ledger search: what the user revokes, and with which options.
-struct Sought {
+struct CertificateQuery {
   std::vector<Revocable> revoked;
-  bool takes_issued = false;  // also revoke certificates requested with a revoked key
+  bool takes_issued = false;   // also revoke certificates requested with a revoked key
   bool keeps_servers = false;  // leave a person's SSH host and X.509 server certificates valid
   // Alternative readings of serials that the user typed. They are looked up for
   // `Remarks::x509_serials`, but are not revoked.
@@ -96,7 +96,7 @@ struct Sought {
   // Set if an index selects the records. It holds the requests for which the records of all ledgers
   // are selected. Certificates of other requests are ignored, because one ledger's claim would
   // appear uncontested merely because the other records were not read.
-  std::optional<std::set<record::Hash>> wholly_shown = {};
+  std::optional<std::set<ledger::Hash>> wholly_shown = {};
 
   Names people() const;  // Returns the people in `revoked` together with `other_names`.
 };
@@ -106,12 +106,12 @@ struct Sought {
 // true, and finally `add_entries()`.
 class Certificates {
  public:
-  Certificates(const Sought& query, const SearchedRoots& roots, std::uint64_t now_s,
-               const spill::Capacity& capacity);
+  Certificates(const CertificateQuery& query, const SearchedRoots& roots, std::uint64_t now_s,
+               const containers::Capacity& capacity);
 
   // Processes one record of the ledger `source`, which must outlive this object. An approval counts
   // as a certificate, although the signature may never have been completed.
-  void see(const record::Record& record, const Witness& source, const FindText& text);
+  void see(const ledger::Record& record, const PeopleSource& source, const FindText& text);
   // Returns true if the caller must pass all records to `see()` a second time. That happens if a
   // certificate matches the query although one of its approvals did not, and was stored only as a
   // summary. Fails with `io`.
@@ -149,8 +149,7 @@ class Certificates {
     // serial. They stay valid.
     std::vector<std::string> of_same_keys = {};
     // For each root, the latest expiry among its unexpired certificates.
-    std::map<statement::RootId, std::uint64_t> last_ends =
-        {};
+    std::map<statement::RootId, std::uint64_t> last_ends = {};
   };
   struct Entries {
     // The entries, gaps and doubts. Entries for certificates are in list order, followed by those
@@ -163,7 +162,7 @@ class Certificates {
   // Decides which certificates to revoke, and adds the result to `out`. The reported gaps include
   // those of `coverage` that could conceal a match, and unexpired certificates that cannot be
   // attributed or listed because their texts were erased. Fails with `io`.
-  Status add_entries(const Coverage& coverage, const Witnesses& witnesses, Entries& out) const;
+  Status add_entries(const Coverage& coverage, const PeopleSources& witnesses, Entries& out) const;
 
  private:
   class Selection;
@@ -172,62 +171,63 @@ class Certificates {
   // real request id under another root, and that record must not merge with the honest ones.
   struct Id {
     statement::RootId root_id;
-    record::Hash request_id;
+    ledger::Hash request_id;
     friend auto operator<=>(const Id&, const Id&) = default;
   };
   // What the ledgers together say about one certificate.
   struct Certificate {
     std::vector<Claim> claims = {};  // at most one per ledger and value of `Claim::Names`
-    std::string entry = {};  // the list entry's value; empty if the serial was erased
-    std::uint64_t until = 0;  // the expiry plus `clock_tolerance_s`
+    std::string entry = {};          // the list entry's value; empty if the serial was erased
+    std::uint64_t until = 0;         // the expiry plus `clock_tolerance_s`
     statement::RevocationType type = statement::RevocationType::serial;  // the list entry's type
-    certs::Kind kind = {};
+    CertificateKind kind = {};
     // True if the requester chose the serial. While the statement is unknown, one ledger's claim is
     // enough to set this.
     bool is_serial_chosen = false;
     bool is_roots_own = false;  // never listed, as servers would then refuse everybody
-    bool is_issued = false;         // a revoked key signed its request
-    bool is_erased = true;  // no ledger supplied the statement; the fields below are empty
-    Bytes statement = {};  // stored only if `people_` is not empty
-    std::string key = {};  // the certified key's fingerprint; empty for SSH hosts
+    bool is_issued = false;     // a revoked key signed its request
+    bool is_erased = true;      // no ledger supplied the statement; the fields below are empty
+    Bytes statement = {};       // stored only if `people_` is not empty
+    std::string key = {};       // the certified key's fingerprint; empty for SSH hosts
     std::string names = {};
   };
   // The summary of an approval that did not match the query. The statement, names and signatures
   // are not written to the temporary files.
-  struct Brief {
+  struct ApprovalSummary {
     Id id;
-    std::uint32_t witness;  // index into `witnesses_`
+    std::uint32_t witness;  // index into `sources_`
     std::uint64_t epoch;
     Claim::Names names;
     Certificate one;
 
-    friend auto spilled_fields(Brief& brief) {
+    friend auto spilled_fields(ApprovalSummary& brief) {
       auto& certificate = brief.one;
       return std::tie(brief.id.root_id, brief.id.request_id, brief.witness, brief.epoch,
-                      brief.names, certificate.entry, certificate.until, certificate.kind, certificate.is_serial_chosen,
-                      certificate.is_roots_own, certificate.is_issued, certificate.is_erased, certificate.key);
+                      brief.names, certificate.entry, certificate.until, certificate.kind,
+                      certificate.is_serial_chosen, certificate.is_roots_own, certificate.is_issued,
+                      certificate.is_erased, certificate.key);
     }
   };
-  using TakeCertificate = std::function<void(const Id&, const Certificate&)>;
+  using CertificateCallback = std::function<void(const Id&, const Certificate&)>;
 
   Certificate certificate_of(const Id& id, Approved approved, Claim claim) const;
   static void merge(Certificate& merged, Certificate incoming);
   bool is_of_concern(const Id& id, const Certificate& certificate) const;
   // Merges the summaries in `briefs_` by certificate, and calls `visit` for each in order of id.
-  Status each_brief(const TakeCertificate& visit) const;
-  Claim claim_of(const record::Record& record, const Witness& source, const FindText& text) const;
+  Status each_brief(const CertificateCallback& visit) const;
+  Claim claim_of(const ledger::Record& record, const PeopleSource& source,
+                 const FindText& text) const;
   static bool is_signed_by(const std::set<std::string>& keys, const Claim& claim,
                            ByteView statement);
 
   // The revoked people's names and keys. With `takes_issued_`, it also has the keys in `keys_`.
   std::set<std::string> people_;
   // The revoked people's unexpired access statements: the expiry by document hash.
-  std::map<record::Hash, std::uint64_t>
-      accesses_;
+  std::map<ledger::Hash, std::uint64_t> accesses_;
   std::set<std::string> keys_;
-  std::set<record::Hash> requests_;
+  std::set<ledger::Hash> requests_;
   std::set<std::string> serials_;  // the named SSH and X.509 serials, as list entry values
-  std::optional<std::set<record::Hash>> wholly_shown_;
+  std::optional<std::set<ledger::Hash>> wholly_shown_;
   bool takes_issued_;
   bool keeps_servers_;
   std::uint64_t now_s_;
@@ -235,13 +235,13 @@ class Certificates {
   // with the serial of the root's certificate
   std::map<statement::RootId, x509::Serial> x509_roots_;
   std::set<x509::Serial> x509_serials_;
-  std::map<Id, Certificate> certificates_;  // the certificates that match the query
-  spill::Sorted<Brief> briefs_;  // summaries of all other approvals
-  std::vector<const Witness*> witnesses_;
+  std::map<Id, Certificate> certificates_;      // the certificates that match the query
+  containers::Sorted<ApprovalSummary> briefs_;  // summaries of all other approvals
+  std::vector<const PeopleSource*> sources_;
   bool is_second_pass_ = false;
   // The requester of each request in `requests_`, whether or not it is for a certificate.
-  std::map<record::Hash, std::string> requesters_;
-  std::map<Id, std::set<const Witness*>> of_unknown_roots_;
+  std::map<ledger::Hash, std::string> requesters_;
+  std::map<Id, std::set<const PeopleSource*>> of_unknown_roots_;
 };
 
-}  // namespace quorate::trust
+}  // namespace quorate::revocation

@@ -6,7 +6,7 @@
 #include "platform/text/strings.h"
 #include "proto/statement/kinds.h"
 
-namespace quorate::trust {
+namespace quorate::revocation {
 namespace {
 
 bool signs_certificates(const ceremony::EpochRecord& root) {
@@ -15,7 +15,7 @@ bool signs_certificates(const ceremony::EpochRecord& root) {
   });
 }
 
-bool is_same_quorum(const ceremony::Side& left, const ceremony::Side& right) {
+bool is_same_quorum(const ceremony::MemberSet& left, const ceremony::MemberSet& right) {
   return left.threshold == right.threshold && left.members == right.members;
 }
 
@@ -50,30 +50,30 @@ LedgerCoverage::LedgerCoverage(std::vector<RootPast> pasts, NodeNames names, std
               [](const auto& left, const auto& right) { return is_newer(right, left); });
     epochs.erase(std::unique(epochs.begin(), epochs.end()), epochs.end());
     for (std::size_t index = 0; index < epochs.size(); ++index)
-      places_[epochs[index].transcript] = {roots_.size(), index};
+      indexes_[epochs[index].transcript] = {roots_.size(), index};
     roots_.push_back({std::move(past)});
   }
 }
 
-void LedgerCoverage::see(const Ledger& ledger, const record::Record& record) {
+void LedgerCoverage::see(const Ledger& ledger, const ledger::Record& record) {
   names_.try_emplace(ledger.identity, ledger.node);
   if (ledger.is_fresh) fresh_.insert(ledger.identity);
-  if (const auto* verdict = std::get_if<record::Verdict>(&record.body)) {
-    if (verdict->decision == record::Decision::approve &&
+  if (const auto* verdict = std::get_if<ledger::Verdict>(&record.body)) {
+    if (verdict->decision == ledger::Decision::approve &&
         statement::Kind{verdict->kind} == statement::Kind::x509_long)
       with_long_certificates_.insert(verdict->root_id);
   }
-  const auto* step = std::get_if<record::Ceremony>(&record.body);
+  const auto* step = std::get_if<ledger::Ceremony>(&record.body);
   if (step == nullptr) return;
-  const bool is_activation = step->event == record::CeremonyEvent::activated;
-  const bool is_confirm = step->event == record::CeremonyEvent::confirm;
-  if (!is_activation && !is_confirm && step->event != record::CeremonyEvent::removed) return;
-  const auto found = places_.find(step->object);
-  if (found == places_.end()) return;
+  const bool is_activation = step->event == ledger::CeremonyEvent::activated;
+  const bool is_confirm = step->event == ledger::CeremonyEvent::confirm;
+  if (!is_activation && !is_confirm && step->event != ledger::CeremonyEvent::removed) return;
+  const auto found = indexes_.find(step->object);
+  if (found == indexes_.end()) return;
   Root& root = roots_[found->second.first];
   const std::size_t index = found->second.second;
   const Root::Since seen{index, record.time_ms / 1000};
-  Root::Since& since = root.kept_since.try_emplace(ledger.identity, seen).first->second;
+  Root::Since& since = root.retained_since.try_emplace(ledger.identity, seen).first->second;
   since = {std::min(since.place, seen.place), std::min(since.time_s, seen.time_s)};
   if (is_confirm) return;
   root.reached[ledger.identity] = std::max(root.reached[ledger.identity], index);
@@ -85,7 +85,7 @@ void LedgerCoverage::see(const Ledger& ledger, const record::Record& record) {
 bool LedgerCoverage::is_recent_time(const Root& root, std::uint64_t time_s) const {
   const bool is_long = with_long_certificates_.contains(root.past.epochs.front().root_id());
   return time_s >= now_s_ ||
-         now_s_ - time_s < (is_long ? x509::longest_leaf_validity_s : longest_certificate_s);
+         now_s_ - time_s < (is_long ? x509::max_leaf_validity_s : longest_certificate_s);
 }
 
 // Returns true if the epoch began so recently that certificates of its predecessor may still be
@@ -93,7 +93,7 @@ bool LedgerCoverage::is_recent_time(const Root& root, std::uint64_t time_s) cons
 // activation. A later time is believed only if a threshold of the new members recorded one, so that
 // no member can cause a gap alone.
 bool LedgerCoverage::began_recently(const Root& root, std::size_t index) const {
-  const ceremony::Side& member_set = root.past.epochs[index].members;
+  const ceremony::MemberSet& member_set = root.past.epochs[index].members;
   if (is_recent_time(root, member_set.epoch)) return true;
   const auto times = root.activated.find(index);
   return times != root.activated.end() &&
@@ -116,9 +116,9 @@ std::vector<std::string> LedgerCoverage::unread(const Root& root, std::size_t in
     const auto reached = root.reached.find(node);
     const bool has_left = reached != root.reached.end() && reached->second > index;
     const bool has_stopped = holders == counted.end() || holders->second.contains(node);
-    const auto since = root.kept_since.find(node);
+    const auto since = root.retained_since.find(node);
     const bool reaches_back =
-        since != root.kept_since.end() &&
+        since != root.retained_since.end() &&
         (since->second.place <= first || !is_recent_time(root, since->second.time_s));
     if (reaches_back && (has_left || (has_stopped && fresh_.contains(node)))) continue;
     missing.push_back(name_of(names_, node));
@@ -138,7 +138,7 @@ void LedgerCoverage::cover(const Root& root, const revocation::Counted& counted,
   std::vector<std::string> missing;
   for (std::size_t index = epochs.size(); index-- > 0;) {
     const ceremony::EpochRecord& epoch = epochs[index];
-    const ceremony::Side& member_set = epoch.members;
+    const ceremony::MemberSet& member_set = epoch.members;
     const bool is_newest = index + 1 == epochs.size();
     if (is_newest || !is_same_quorum(member_set, epochs[index + 1].members)) {
       is_recent = is_newest || began_recently(root, index + 1);
@@ -188,4 +188,4 @@ Coverage LedgerCoverage::finish(const revocation::Counted& counted) const {
   return out;
 }
 
-}  // namespace quorate::trust
+}  // namespace quorate::revocation

@@ -27,24 +27,24 @@
 #include "proto/ledger/record.h"
 #include "proto/x509/fields.h"
 
-namespace quorate::trust {
+namespace quorate::revocation {
 
 // The maximum lifetime, counted from the request, that any policy allows a certificate of any kind
 // except `x509_long`.
 inline constexpr std::uint64_t longest_certificate_s = std::uint64_t{366} * 24 * 60 * 60;
-constexpr std::uint64_t longest_life_of(statement::Kind kind) {
-  return kind == statement::Kind::x509_long ? x509::longest_leaf_validity_s : longest_certificate_s;
+constexpr std::uint64_t max_lifetime_of(statement::Kind kind) {
+  return kind == statement::Kind::x509_long ? x509::max_leaf_validity_s : longest_certificate_s;
 }
 // Returns an upper bound on a certificate's expiry without reading the statement. `record` must be
 // a verdict.
-inline std::uint64_t latest_end_s(const record::Record& record) {
-  const statement::Kind kind{std::get<record::Verdict>(record.body).kind};
-  return record.time_ms / 1000 + statement::clock_skew_s + longest_life_of(kind);
+inline std::uint64_t latest_end_s(const ledger::Record& record) {
+  const statement::Kind kind{std::get<ledger::Verdict>(record.body).kind};
+  return record.time_ms / 1000 + statement::clock_skew_s + max_lifetime_of(kind);
 }
 
 // Looks up data that is stored beside a ledger: the text of a salted hash, the statement of a
 // request id, or the profile with a given hash. Returns null if the data was erased.
-using FindText = std::function<const Bytes*(const record::Hash&)>;
+using FindText = std::function<const Bytes*(const ledger::Hash&)>;
 
 // One copy of one node's ledger.
 struct Ledger {
@@ -58,7 +58,7 @@ struct Ledger {
 // The epochs of one root that the client knows.
 struct RootPast {
   std::vector<ceremony::EpochRecord> epochs;  // in any order
-  bool is_whole;  // true if no epoch is missing
+  bool is_whole;                              // true if no epoch is missing
   // If `is_whole` is false, the epoch from which the history is unbroken. 0 means the newest epoch.
   std::uint64_t traced_from = 0;
 };
@@ -70,12 +70,12 @@ std::string name_of(const NodeNames& names, const ed25519::Point& node);
 // The result of `LedgerCoverage`: how well each known epoch is covered, and the gaps.
 struct Coverage {
   struct Epoch {
-    ceremony::Side side;
+    ceremony::MemberSet side;
     bool is_recent;      // its certificates may still be valid
     std::size_t unread;  // the number of members without a complete ledger copy
   };
   std::map<statement::RootId, std::map<std::uint64_t, Epoch>> epochs = {};
-  std::vector<revocation::Gap> gaps = {};
+  std::vector<Gap> gaps = {};
 
   // Returns the epoch, or null if the client does not know it.
   const Epoch* find(const statement::RootId& root_id, std::uint64_t epoch) const;
@@ -92,7 +92,7 @@ class LedgerCoverage {
   // copy.
   LedgerCoverage(std::vector<RootPast> pasts, NodeNames names, std::uint64_t now_s);
 
-  void see(const Ledger& ledger, const record::Record& record);
+  void see(const Ledger& ledger, const ledger::Record& record);
 
   // Returns the coverage. For a root that is absent from `counted`, a fresh copy counts whether or
   // not its node stores the list. Such a root is retired, or the caller only wants to know what has
@@ -110,7 +110,7 @@ class LedgerCoverage {
       std::size_t place;
       std::uint64_t time_s;
     };
-    std::map<ed25519::Point, Since> kept_since = {};
+    std::map<ed25519::Point, Since> retained_since = {};
     // By epoch index and member: when the member activated the epoch, in Unix seconds.
     std::map<std::size_t, std::map<ed25519::Point, std::uint64_t>> activated = {};
   };
@@ -123,11 +123,11 @@ class LedgerCoverage {
 
   std::vector<Root> roots_;
   // Maps a ceremony's transcript hash to the index in `roots_` and the index of the epoch.
-  std::map<record::Hash, std::pair<std::size_t, std::size_t>> places_;
+  std::map<ledger::Hash, std::pair<std::size_t, std::size_t>> indexes_;
   NodeNames names_;
   std::set<ed25519::Point> fresh_;
   std::set<statement::RootId> with_long_certificates_;
   std::uint64_t now_s_;
 };
 
-}  // namespace quorate::trust
+}  // namespace quorate::revocation

@@ -5,15 +5,15 @@
 #include "crypto/base/printable.h"
 #include "platform/text/strings.h"
 
-namespace quorate::trust {
+namespace quorate::revocation {
 namespace {
 
 using statement::RevocationType;
 
-Witness& witness_of(Witnesses& witnesses, const Ledger& ledger) {
+PeopleSource& source_for(PeopleSources& witnesses, const Ledger& ledger) {
   auto known = witnesses.find(ledger.identity);
   if (known == witnesses.end())
-    known = witnesses.emplace(ledger.identity, Witness{ledger.node, ledger.identity}).first;
+    known = witnesses.emplace(ledger.identity, PeopleSource{ledger.node, ledger.identity}).first;
   known->second.is_fresh |= ledger.is_fresh;
   return known->second;
 }
@@ -35,7 +35,7 @@ std::vector<Coverage::Epoch> believed_epochs(const Coverage& coverage, const Sea
 
 // Resolves `target` to a person, and adds that person's names, addresses and keys to the query.
 // Each one that is new gets an entry in the report that lasts as long as the target's.
-void add_other_names(const Revocable& target, Sought& query, SearchReport& report) {
+void add_other_names(const Revocable& target, CertificateQuery& query, SearchReport& report) {
   const std::string& text = target.value;
   std::vector<Person> matches = report.persons.called(text);
   // If the text could mean several people, only the one who has exactly that name is expanded. If
@@ -60,7 +60,9 @@ void add_other_names(const Revocable& target, Sought& query, SearchReport& repor
   found.accounts.merge(person.addresses);
   for (const auto& [identity, witness] : report.persons.witnesses()) {
     for (const std::string& issuer : witness.policy.issuers_with_login()) {
-      const auto is_from_issuer = [&](const std::string& name) { return name.starts_with(issuer + ":"); };
+      const auto is_from_issuer = [&](const std::string& name) {
+        return name.starts_with(issuer + ":");
+      };
       found.rests_on_addresses |=
           !is_credential && std::ranges::none_of(person.requesters, is_from_issuer);
     }
@@ -72,14 +74,15 @@ void add_other_names(const Revocable& target, Sought& query, SearchReport& repor
 // The gap is omitted if the report already has one.
 void find_unknown_policies(const SearchedRoots& roots, const revocation::Counted& counted,
                            SearchReport& report) {
-  const Witnesses& witnesses = report.persons.witnesses();
+  const PeopleSources& witnesses = report.persons.witnesses();
   for (const RootPast& past : roots.pasts) {
     if (past.epochs.empty() || !counted.contains(past.epochs.back().root_id())) continue;
     const ceremony::EpochRecord& root = past.epochs.back();
-    revocation::Gap gap{root.root, root.members.epoch};
+    Gap gap{root.root, root.members.epoch};
     for (const ceremony::Member& member : root.members.members) {
       const auto source = witnesses.find(member.identity);
-      if (source == witnesses.end() || !source->second.is_fresh || !source->second.policy.is_complete())
+      if (source == witnesses.end() || !source->second.is_fresh ||
+          !source->second.policy.is_complete())
         gap.missing.push_back(name_of(roots.node_names, member.identity));
     }
     gap.why = "this home lacks some of the people in the policies of " + joined(gap.missing);
@@ -91,29 +94,29 @@ void find_unknown_policies(const SearchedRoots& roots, const revocation::Counted
 
 }  // namespace
 
-Result<Witnesses> read_witnesses(const OpenLedgers& open, const Names& names,
-                                 LedgerCoverage* coverage) {
+Result<PeopleSources> read_people_sources(const OpenLedgers& open, const Names& names,
+                                          LedgerCoverage* coverage) {
   Query query = background_query(names);
   query.terms.insert({{Field::background, "people"}, {Field::use}});
   const ReadLedgers read = open([&](const Select& select) { return select(query, {}); });
-  Witnesses witnesses;
+  PeopleSources witnesses;
   // For each ledger, the version of its issuer settings when its first ID token was seen.
-  std::map<Witness*, std::uint64_t> first_issuers;
-  const auto see_authors = [&](const Ledger& ledger, const record::Record& record) {
-    Witness& witness = witness_of(witnesses, ledger);
+  std::map<PeopleSource*, std::uint64_t> first_issuers;
+  const auto see_authors = [&](const Ledger& ledger, const ledger::Record& record) {
+    PeopleSource& witness = source_for(witnesses, ledger);
     for (const Author& author : authors_of(record, ledger.text)) {
       witness.see(author, record.time_ms);
       if (author.credential && author.credential->token)
         first_issuers.emplace(&witness, witness.policy.issuers_version());
     }
   };
-  QUORATE_CHECK(read([&](const Ledger& ledger, const record::Record& record) {
+  QUORATE_CHECK(read([&](const Ledger& ledger, const ledger::Record& record) {
     if (coverage != nullptr) coverage->see(ledger, record);
-    const auto* change = std::get_if<record::People>(&record.body);
+    const auto* change = std::get_if<ledger::People>(&record.body);
     if (change == nullptr) return see_authors(ledger, record);
-    for (const record::Hash& hash : {change->before, change->now}) {
+    for (const ledger::Hash& hash : {change->before, change->now}) {
       const Bytes* const text = ledger.text(hash);
-      witness_of(witnesses, ledger).policy.see(hash, text != nullptr ? *text : ByteView());
+      source_for(witnesses, ledger).policy.see(hash, text != nullptr ? *text : ByteView());
     }
   }));
   // Nodes refuse logins by their current issuer settings, so names that were derived from a token
@@ -131,15 +134,16 @@ Result<Witnesses> read_witnesses(const OpenLedgers& open, const Names& names,
   return witnesses;
 }
 
-Result<SearchReport> search_ledgers(Sought& query, const SearchedRoots& roots, std::uint64_t now_s,
-                                    const OpenLedgers& open, const revocation::Counted& counted,
-                                    const spill::Capacity& capacity) {
+Result<SearchReport> search_ledgers(CertificateQuery& query, const SearchedRoots& roots,
+                                    std::uint64_t now_s, const OpenLedgers& open,
+                                    const revocation::Counted& counted,
+                                    const containers::Capacity& capacity) {
   SearchReport report;
   Persons& persons = report.persons;
   const Names& revoked = query.other_names = query.people();
   if (!revoked.empty()) {
     LedgerCoverage coverage(roots.pasts, roots.node_names, now_s);
-    QUORATE_TRY(Witnesses witnesses, read_witnesses(open, revoked, &coverage));
+    QUORATE_TRY(PeopleSources witnesses, read_people_sources(open, revoked, &coverage));
     persons = {std::move(witnesses), believed_epochs(coverage.finish(counted), roots),
                query.spared};
   }
@@ -158,15 +162,15 @@ Result<SearchReport> search_ledgers(Sought& query, const SearchedRoots& roots, s
       report.remarks.former_keys.push_back(printable(key));
   }
 
-  Sought narrowed = query;
+  CertificateQuery narrowed = query;
   const ReadLedgers read = open([&](const Select& select) -> Status {
     QUORATE_TRY(narrowed.wholly_shown, select_for(query, related, now_s, select));
     return Done{};
   });
   Certificates certificates(narrowed, roots, now_s, capacity);
   LedgerCoverage seen(roots.pasts, roots.node_names, now_s);
-  const auto visit = [&](const Ledger& ledger, const record::Record& record) {
-    Witness& witness = witness_of(persons.witnesses(), ledger);
+  const auto visit = [&](const Ledger& ledger, const ledger::Record& record) {
+    PeopleSource& witness = source_for(persons.witnesses(), ledger);
     seen.see(ledger, record);
     certificates.see(record, witness, ledger.text);
     if (revoked.empty()) return;
@@ -195,7 +199,7 @@ TypedId check_typed_id(const Reading& reading, const SearchReport& report,
   using Verdict = TypedId::Verdict;
   const auto is_open_root = [&](const statement::RootId& id) {
     return open_roots.contains(id) || report.remarks.with_erased_serials.contains(id) ||
-           std::ranges::count(report.all_gaps, id, &revocation::Gap::root_id) > 0;
+           std::ranges::count(report.all_gaps, id, &Gap::root_id) > 0;
   };
   if (reading.source == Reading::Source::other || report.remarks.about.contains(reading.what.value))
     return {Verdict::known};
@@ -212,7 +216,7 @@ TypedId check_typed_id(const Reading& reading, const SearchReport& report,
     is_open = serial && is_open_root(serial->root_id);
   }
   return {is_open || reading.source == Reading::Source::insisted ? Verdict::unchecked
-                                                              : Verdict::unknown};
+                                                                 : Verdict::unknown};
 }
 
-}  // namespace quorate::trust
+}  // namespace quorate::revocation

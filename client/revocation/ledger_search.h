@@ -15,13 +15,13 @@
 #include "client/revocation/known_people.h"
 #include "client/revocation/search_terms.h"
 
-namespace quorate::trust {
+namespace quorate::revocation {
 
 // Receives one record. Pointers from `ledger.text` must stay valid until this callback returns.
-using SeeRecord = std::function<void(const Ledger& ledger, const record::Record& record)>;
+using RecordVisitor = std::function<void(const Ledger& ledger, const ledger::Record& record)>;
 // Passes records to `visit`, finishing one ledger before it starts the next. Every call must
 // deliver the same records, because a search may make several passes.
-using ReadLedgers = std::function<Status(const SeeRecord& visit)>;
+using ReadLedgers = std::function<Status(const RecordVisitor& visit)>;
 
 // Tells an index, through `select`, which records the search needs. If this callback fails or is
 // never called, all records must be delivered.
@@ -31,11 +31,11 @@ using OpenLedgers = std::function<ReadLedgers(const ChooseRecords& choose)>;
 
 // Reads the policies and logins that are needed to resolve `names` to people. The records are also
 // passed to `coverage`, unless it is null.
-Result<Witnesses> read_witnesses(const OpenLedgers& open, const Names& names,
-                                 LedgerCoverage* coverage = nullptr);
+Result<PeopleSources> read_people_sources(const OpenLedgers& open, const Names& names,
+                                          LedgerCoverage* coverage = nullptr);
 
 struct SearchReport : Certificates::Entries {
-  std::vector<revocation::Gap> all_gaps = {};  // all coverage gaps, even if irrelevant to the query
+  std::vector<Gap> all_gaps = {};  // all coverage gaps, even if irrelevant to the query
   KnownPeople people = {};
   Persons persons = {};
 };
@@ -45,18 +45,19 @@ struct SearchReport : Certificates::Entries {
 //
 // With the default `capacity` it uses no temporary files, and memory grows with the ledgers. Fails
 // with the reader's error, or with `io`.
-Result<SearchReport> search_ledgers(Sought& query, const SearchedRoots& roots, std::uint64_t now_s,
-                                    const OpenLedgers& open, const revocation::Counted& counted,
-                                    const spill::Capacity& capacity = {});
+Result<SearchReport> search_ledgers(CertificateQuery& query, const SearchedRoots& roots,
+                                    std::uint64_t now_s, const OpenLedgers& open,
+                                    const revocation::Counted& counted,
+                                    const containers::Capacity& capacity = {});
 
 // The result of checking a typed serial or request id against the ledgers. Without the check, one
 // wrong digit would silently produce an entry that revokes nothing.
 struct TypedId {
   enum class Verdict {
-    known,  // accepted: a ledger has the id, or it was not typed by hand
+    known,      // accepted: a ledger has the id, or it was not typed by hand
     unchecked,  // accepted though not found: the user insisted, or the ledgers may lack it
-    unknown,  // refused: no ledger has the id
-    mistyped,  // refused: it is a known X.509 serial with the wrong root or number base
+    unknown,    // refused: no ledger has the id
+    mistyped,   // refused: it is a known X.509 serial with the wrong root or number base
   };
   Verdict verdict;
   std::string meant = {};  // for `mistyped`, the known certificate as `ROOT:SERIAL`
@@ -68,4 +69,4 @@ struct TypedId {
 TypedId check_typed_id(const Reading& reading, const SearchReport& report,
                        const std::set<statement::RootId>& open_roots);
 
-}  // namespace quorate::trust
+}  // namespace quorate::revocation

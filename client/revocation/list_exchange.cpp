@@ -8,19 +8,19 @@
 namespace quorate::revocation {
 
 using attestation::Envelope;
-using nodes::Node;
+using home::Node;
 
 namespace {
 
 // The maximum number of newest lists, or of older lists, that is fetched from one node. An honest
 // node stores no more, and a malicious one must not keep the client fetching forever.
-constexpr std::uint32_t most_places = 320;
+constexpr std::uint32_t max_indexes = 320;
 
 Envelope envelope_of_batch(ByteView batch) {
   return {std::string(statement::batch_type), Bytes(batch.begin(), batch.end()), {}};
 }
 
-nodes::WantedHolding wanted_batch(const Hash& hash, std::uint32_t index) {
+home::TrustDocumentQuery wanted_batch(const Hash& hash, std::uint32_t index) {
   return {std::string(statement::batch_type), Bytes(hash.begin(), hash.end()), 0, index};
 }
 
@@ -40,21 +40,21 @@ Status ListExchange::unless_deferred(Status stored) {
   return Done{};
 }
 
-const Shown& ListExchange::shown(const Node& node, const RootId& root_id) const {
+const Shown& ListExchange::shown(const Node& node, const statement::RootId& root_id) const {
   static const Shown nothing;
   const auto found = shown_.find({node.identity, root_id});
   return found == shown_.end() ? nothing : found->second;
 }
 
-std::uint64_t ListExchange::highest_number(const RootId& root_id) const {
+std::uint64_t ListExchange::highest_number(const statement::RootId& root_id) const {
   const std::vector<const SignedList*> newest = lists_.newest(root_id);
   const auto passed = passed_over_.find(root_id);
   return std::max(newest.empty() ? 0 : newest.front()->contents.number,
                   passed == passed_over_.end() ? 0 : passed->second);
 }
 
-std::set<RootId> ListExchange::roots_in_force(const ceremony::EpochRecord& root) const {
-  std::set<RootId> in_force;
+std::set<statement::RootId> ListExchange::roots_in_force(const ceremony::EpochRecord& root) const {
+  std::set<statement::RootId> in_force;
   for (const auto& other : lists_.roots()) {
     const auto holds = [&](const Node& node) {
       return root.members.find(node.identity) != nullptr &&
@@ -66,15 +66,16 @@ std::set<RootId> ListExchange::roots_in_force(const ceremony::EpochRecord& root)
   return in_force;
 }
 
-std::vector<RevocationEntry> ListExchange::entries_in_force(
+std::vector<statement::RevocationEntry> ListExchange::entries_in_force(
     const ceremony::EpochRecord& root) const {
-  std::set<RootId> roots = roots_in_force(root);
+  std::set<statement::RootId> roots = roots_in_force(root);
   roots.insert(root.root_id());
-  const auto is_live = [now_s = home_.now_s()](Ends here, Ends /*there*/) {
+  const auto is_live = [now_s = home_.now_s()](statement::EntryExpiry here,
+                                               statement::EntryExpiry /*there*/) {
     return here.until > now_s;
   };
-  std::vector<RevocationEntry> entries;
-  for (const RootId& root_id : roots)
+  std::vector<statement::RevocationEntry> entries;
+  for (const statement::RootId& root_id : roots)
     std::ranges::move(lists_.entries(root_id).select({}, is_live), std::back_inserter(entries));
   return entries;
 }
@@ -88,7 +89,8 @@ bool ListExchange::find_batch(const Hash& hash, const Node* first) {
   std::vector<Node> sources = nodes_.all();
   if (first != nullptr) sources.insert(sources.begin(), *first);
   return std::ranges::any_of(sources, [&](const Node& node) {
-    const Result<nodes::Holding> response = nodes_.held({&node, 1}, wanted_batch(hash, 0)).front();
+    const Result<home::TrustDocument> response =
+        nodes_.held({&node, 1}, wanted_batch(hash, 0)).front();
     return response && response->envelope && add_if_matches(response->envelope->payload);
   });
 }
@@ -126,10 +128,10 @@ Status ListExchange::read_home() {
   return Done{};
 }
 
-Status ListExchange::fetch_places(const RootId& root_id, std::vector<Node> sources,
-                                  std::uint64_t number) {
+Status ListExchange::fetch_indexes(const statement::RootId& root_id, std::vector<Node> sources,
+                                   std::uint64_t number) {
   const Bytes root(root_id.begin(), root_id.end());
-  for (std::uint32_t index = 0; index < most_places && !sources.empty(); ++index) {
+  for (std::uint32_t index = 0; index < max_indexes && !sources.empty(); ++index) {
     const auto answers =
         nodes_.held(sources, {std::string(statement::revocation_type), root, number, index});
     std::vector<Node> have_more;
@@ -142,7 +144,8 @@ Status ListExchange::fetch_places(const RootId& root_id, std::vector<Node> sourc
       if (number == 1) node_state.keeps_older = true;
       if (!answers[i]->envelope) continue;
       const Hash document = statement::list_document(answers[i]->envelope->payload);
-      const bool is_new = (number == 0 ? node_state.newest : node_state.older).insert(document).second;
+      const bool is_new =
+          (number == 0 ? node_state.newest : node_state.older).insert(document).second;
       if (!lists_.has(root_id, document)) {
         Result<SignedList> list = lists_.verify(*answers[i]->envelope);
         if (list && list->root_id != root_id)
@@ -162,12 +165,13 @@ Status ListExchange::fetch_places(const RootId& root_id, std::vector<Node> sourc
   return Done{};
 }
 
-Status ListExchange::fetch_root(const RootId& root_id, const std::vector<Node>& sources) {
+Status ListExchange::fetch_root(const statement::RootId& root_id,
+                                const std::vector<Node>& sources) {
   for (const Node& node : sources) shown_.erase({node.identity, root_id});
-  QUORATE_CHECK(fetch_places(root_id, sources, 0));
+  QUORATE_CHECK(fetch_indexes(root_id, sources, 0));
   std::vector<Node> holders = sources;
   std::erase_if(holders, [&](const Node& node) { return shown(node, root_id).newest.empty(); });
-  return fetch_places(root_id, std::move(holders), 1);
+  return fetch_indexes(root_id, std::move(holders), 1);
 }
 
 Status ListExchange::fetch() {
@@ -221,7 +225,7 @@ std::vector<Node> ListExchange::bring(const SignedList& list, const std::vector<
   return accepted_by;
 }
 
-std::vector<Node> ListExchange::bring_root(const RootId& root_id) {
+std::vector<Node> ListExchange::bring_root(const statement::RootId& root_id) {
   const std::vector<const SignedList*> newest = lists_.newest(root_id);
   std::vector<const SignedList*> binding = newest;
   for (const SignedList* older : lists_.binding_older(root_id, home_.now_s()))
@@ -236,7 +240,8 @@ std::vector<Node> ListExchange::bring_root(const RootId& root_id) {
       const auto refusal = refusals_.find({node.identity, root_id});
       if (refusal != refusals_.end() && node_state.newest.empty()) {
         node_state.problem = refusal->second;
-      } else if (node_state.newest.contains(list->document) || node_state.older.contains(list->document)) {
+      } else if (node_state.newest.contains(list->document) ||
+                 node_state.older.contains(list->document)) {
         if (node_state.keeps_older) holding.push_back(node);
       } else if (!(node_state.problem && is_out_of_reach(*node_state.problem)) &&
                  (is_newest || node_state.keeps_older || node_state.newest.empty())) {
@@ -290,7 +295,8 @@ Result<SignedList> KnownLists::verify(const attestation::Envelope& envelope) con
   signatures.reserve(envelope.signatures.size());
   for (const attestation::EnvelopeSignature& signature : envelope.signatures)
     signatures.push_back(signature.sig);
-  std::optional<Author> author = find_author(roots_, envelope.payload, signatures);
+  std::optional<statement::Author> author =
+      statement::find_author(roots_, envelope.payload, signatures);
   if (!author || envelope.payload_type != statement::revocation_type)
     return fail(Code::signature_invalid,
                 "it is not signed by a revocation root that is known here");
@@ -305,7 +311,7 @@ Result<SignedList> KnownLists::verify(const attestation::Envelope& envelope) con
                     std::move(contents)};
 }
 
-bool KnownLists::has(const RootId& root_id, const Hash& document) const {
+bool KnownLists::has(const statement::RootId& root_id, const Hash& document) const {
   return std::ranges::any_of(lists_, [&](const SignedList& list) {
     return list.root_id == root_id && list.document == document;
   });
@@ -324,7 +330,7 @@ Result<Hash> KnownLists::add_batch(ByteView bytes) {
   return hash;
 }
 
-std::vector<const SignedList*> KnownLists::newest(const RootId& root_id) const {
+std::vector<const SignedList*> KnownLists::newest(const statement::RootId& root_id) const {
   std::vector<const SignedList*> out;
   for (const SignedList& list : lists_) {
     if (list.root_id != root_id) continue;
@@ -334,7 +340,7 @@ std::vector<const SignedList*> KnownLists::newest(const RootId& root_id) const {
   return out;
 }
 
-const KnownLists::Sum& KnownLists::sum(const RootId& root_id) const {
+const KnownLists::Sum& KnownLists::sum(const statement::RootId& root_id) const {
   const auto [found, is_new] = sums_.try_emplace(root_id);
   Sum& sum = found->second;
   if (!is_new) return sum;
@@ -350,13 +356,14 @@ const KnownLists::Sum& KnownLists::sum(const RootId& root_id) const {
   for (const SignedList* list : all) {
     const bool is_newest = list->contents.number == all.front()->contents.number;
     const std::uint64_t lost_until = sum.entries.add(
-        list->contents.entries, batches_, is_newest ? Entries::Age::newest : Entries::Age::older);
+        list->contents.entries, batches_,
+        is_newest ? statement::Entries::Age::newest : statement::Entries::Age::older);
     if (!is_newest) sum.older.emplace_back(list, lost_until);
   }
   return sum;
 }
 
-std::vector<const SignedList*> KnownLists::binding_older(const RootId& root_id,
+std::vector<const SignedList*> KnownLists::binding_older(const statement::RootId& root_id,
                                                          std::uint64_t now_s) const {
   std::vector<const SignedList*> out;
   for (const auto& [list, lost_until] : sum(root_id).older) {
@@ -365,7 +372,9 @@ std::vector<const SignedList*> KnownLists::binding_older(const RootId& root_id,
   return out;
 }
 
-const Entries& KnownLists::entries(const RootId& root_id) const { return sum(root_id).entries; }
+const statement::Entries& KnownLists::entries(const statement::RootId& root_id) const {
+  return sum(root_id).entries;
+}
 
 std::uint64_t KnownLists::last_issued() const {
   std::uint64_t last = 0;

@@ -25,12 +25,11 @@
 
 namespace quorate::revocation {
 
-
 using statement::Hash;
 
 // A list that has passed `KnownLists::verify()`.
 struct SignedList {
-  RootId root_id;
+  statement::RootId root_id;
   Hash document;
   attestation::Envelope envelope;  // stripped of all signatures but the root's
   statement::RevocationContents contents;
@@ -40,15 +39,15 @@ struct SignedList {
 // batches. A list is added only once all of its batches are present.
 class KnownLists {
  public:
-  explicit KnownLists(ListRoots roots) : roots_(std::move(roots)) {}
+  explicit KnownLists(statement::ListRoots roots) : roots_(std::move(roots)) {}
 
-  const ListRoots& roots() const { return roots_; }
+  const statement::ListRoots& roots() const { return roots_; }
 
   // Verifies and parses a list, without adding it. Fails with `signature_invalid` unless one of
   // `roots()` signed it, and with `malformed`, `too_large` or `field_not_allowed` if its contents
   // are invalid.
   Result<SignedList> verify(const attestation::Envelope& envelope) const;
-  bool has(const RootId& root_id, const Hash& document) const;
+  bool has(const statement::RootId& root_id, const Hash& document) const;
   // Adds a verified list, unless it is already known. The caller must have added its batches.
   void add(SignedList list);
   // Adds an encoded batch and returns its hash. Fails with `malformed` or `too_large`.
@@ -57,13 +56,14 @@ class KnownLists {
 
   // Returns the root's lists with the highest number; there are several after concurrent signing.
   // The pointers are valid for the lifetime of this object.
-  std::vector<const SignedList*> newest(const RootId& root_id) const;
+  std::vector<const SignedList*> newest(const statement::RootId& root_id) const;
   // Returns the older lists that still matter, because they have an unexpired entry that the newer
   // lists omit or end earlier.
-  std::vector<const SignedList*> binding_older(const RootId& root_id, std::uint64_t now_s) const;
+  std::vector<const SignedList*> binding_older(const statement::RootId& root_id,
+                                               std::uint64_t now_s) const;
   // Returns the merged entries of all of the root's lists. The reference is valid until the next
   // `add()`.
-  const Entries& entries(const RootId& root_id) const;
+  const statement::Entries& entries(const statement::RootId& root_id) const;
   // Returns the latest issue time among the lists of all roots.
   std::uint64_t last_issued() const;
   std::size_t count() const { return lists_.size(); }
@@ -71,17 +71,16 @@ class KnownLists {
  private:
   // The merged lists of one root, cached until another of its lists is added.
   struct Sum {
-    Entries entries;
+    statement::Entries entries;
     // Each older list, with the latest end among its entries that newer lists omit or end earlier.
-    std::vector<std::pair<const SignedList*, std::uint64_t>>
-        older;
+    std::vector<std::pair<const SignedList*, std::uint64_t>> older;
   };
-  const Sum& sum(const RootId& root_id) const;
+  const Sum& sum(const statement::RootId& root_id) const;
 
-  ListRoots roots_;
+  statement::ListRoots roots_;
   std::deque<SignedList> lists_;
   statement::Batches batches_;
-  mutable std::map<RootId, Sum> sums_;
+  mutable std::map<statement::RootId, Sum> sums_;
 };
 
 // What the exchange needs from the client: a clock, storage between runs, and a way to warn the
@@ -113,7 +112,7 @@ struct Shown {
 class ListExchange {
  public:
   // `nodes` and `home` must outlive this object.
-  ListExchange(nodes::Nodes& nodes, ListHome& home, ListRoots roots)
+  ListExchange(home::Nodes& nodes, ListHome& home, statement::ListRoots roots)
       : nodes_(nodes), home_(home), lists_(std::move(roots)) {}
 
   // Reads the lists of the home and of all nodes, and stores the newest in the home. It publishes
@@ -141,41 +140,42 @@ class ListExchange {
 
   const KnownLists& lists() const { return lists_; }
   // Returns what `node` reported in the last `fetch()` or `gather()`.
-  const Shown& shown(const nodes::Node& node, const RootId& root_id) const;
+  const Shown& shown(const home::Node& node, const statement::RootId& root_id) const;
   // Returns the highest number among the root's validly signed lists, including lists that were
   // skipped because a batch was missing.
-  std::uint64_t highest_number(const RootId& root_id) const;
+  std::uint64_t highest_number(const statement::RootId& root_id) const;
   // Returns the revocation roots whose lists are stored by a threshold of the members of `root`.
   // Their entries are safe to copy, because those members enforce them already. A root that the
   // operators have forgotten or never trusted is excluded, so that it cannot get anybody revoked.
-  std::set<RootId> roots_in_force(const ceremony::EpochRecord& root) const;
+  std::set<statement::RootId> roots_in_force(const ceremony::EpochRecord& root) const;
   // Returns the unexpired entries of all lists of `root` and of `roots_in_force(root)`. The root's
   // newest list may lack some of them until its next renewal.
-  std::vector<RevocationEntry> entries_in_force(const ceremony::EpochRecord& root) const;
+  std::vector<statement::RevocationEntry> entries_in_force(const ceremony::EpochRecord& root) const;
 
  private:
-  using NodeAndRoot = std::pair<ed25519::Point, RootId>;
+  using NodeAndRoot = std::pair<ed25519::Point, statement::RootId>;
 
   Status read_home();
-  Status fetch_root(const RootId& root_id, const std::vector<nodes::Node>& sources);
+  Status fetch_root(const statement::RootId& root_id, const std::vector<home::Node>& sources);
   // Fetches lists from each node, one index at a time. `number` is 0 for the node's newest lists,
   // and 1 for its older ones.
-  Status fetch_places(const RootId& root_id, std::vector<nodes::Node> sources, std::uint64_t number);
+  Status fetch_indexes(const statement::RootId& root_id, std::vector<home::Node> sources,
+                       std::uint64_t number);
   // Obtains a verified list's batches and adds the list. Returns false if a batch cannot be found.
   // `from` is the node that supplied the list, if any, and is the first node that is tried for
   // batches.
-  Result<bool> take(SignedList list, const nodes::Node* from);
+  Result<bool> take(SignedList list, const home::Node* from);
   // Looks for a batch in memory, in the home and at the nodes. The source need not be trusted,
   // because the bytes are checked against `hash`.
-  bool find_batch(const Hash& hash, const nodes::Node* first);
+  bool find_batch(const Hash& hash, const home::Node* first);
   // These two send lists to nodes, and return the nodes that accepted at least one.
-  std::vector<nodes::Node> bring_root(const RootId& root_id);
-  std::vector<nodes::Node> bring(const SignedList& list, const std::vector<nodes::Node>& to);
-  void bring_batches(const SignedList& list, const std::vector<nodes::Node>& to);
+  std::vector<home::Node> bring_root(const statement::RootId& root_id);
+  std::vector<home::Node> bring(const SignedList& list, const std::vector<home::Node>& to);
+  void bring_batches(const SignedList& list, const std::vector<home::Node>& to);
   Status unless_deferred(Status stored);
   void warn_once(const std::string& line);
 
-  nodes::Nodes& nodes_;
+  home::Nodes& nodes_;
   ListHome& home_;
   KnownLists lists_;
   bool has_read_home_ = false;
@@ -188,7 +188,7 @@ class ListExchange {
   // batches that a node has confirmed it stores
   std::set<std::pair<ed25519::Point, Hash>> stored_batches_;
   // By root: the highest number of a list that was skipped because a batch was missing.
-  std::map<RootId, std::uint64_t> passed_over_;
+  std::map<statement::RootId, std::uint64_t> passed_over_;
   std::set<std::string> warnings_;
 };
 

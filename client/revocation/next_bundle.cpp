@@ -10,7 +10,7 @@
 #include "proto/statement/canonical_json.h"
 #include "proto/x509/fields.h"
 
-namespace quorate::trust {
+namespace quorate::revocation {
 
 using nlohmann::json;
 using settings::Section;
@@ -21,7 +21,7 @@ bool fits_bundle(const ceremony::EpochRecord& record) {
   return record.purpose != x509::root_purpose && record.algorithm() == ceremony::Algorithm::ed25519;
 }
 
-constexpr std::uint64_t usual_life_s = std::uint64_t{90} * 24 * 60 * 60;
+constexpr std::uint64_t default_lifetime_s = std::uint64_t{90} * 24 * 60 * 60;
 
 void fill_in(json& root, const ceremony::EpochRecord& record) {
   json members = json::array();
@@ -160,7 +160,7 @@ ceremony::EpochRecord quorum_of_one(ceremony::EpochRecord imported) {
 Result<Bytes> next_bundle(std::string_view text, const std::string& file,
                           const BundleInputs& inputs) {
   QUORATE_TRY(Section section, Section::parse(text, file));
-  QUORATE_TRY(const std::uint64_t lifetime_s, section.duration_s_or("life", usual_life_s));
+  QUORATE_TRY(const std::uint64_t lifetime_s, section.duration_s_or("life", default_lifetime_s));
   QUORATE_TRY(const std::string update, section.text("update"));
   QUORATE_TRY(Section revocation, section.section("revocation"));
   QUORATE_TRY(const std::string list, revocation.text("list"));
@@ -215,4 +215,4 @@ std::string on_screen(const attestation::TrustChain::Link& proposed) {
   return out;
 }
 
-}  // namespace quorate::trust
+}  // namespace quorate::revocation

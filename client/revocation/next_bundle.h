@@ -30,7 +30,7 @@
 #include "proto/attestation/trust_chain.h"
 #include "proto/ceremony/epoch_record.h"
 
-namespace quorate::trust {
+namespace quorate::revocation {
 
 using ReadFile = std::function<Result<std::string>(const std::string& path)>;
 
@@ -52,7 +52,6 @@ struct BundleInputs {
 Result<Bytes> next_bundle(std::string_view text, const std::string& file,
                           const BundleInputs& inputs);
 
-
 // Returns a TOML file for `next_bundle()` that repeats the bundle `before`, with thresholds and
 // members updated from `known`. Eligible roots of `known` that the bundle lacks are appended as
 // comments. If `before` is null, the file lists all eligible roots of `known`. New roots get
@@ -66,4 +65,4 @@ std::string draft(const attestation::TrustChain::Link* before,
 // terminal escapes or Unicode look-alikes.
 std::string on_screen(const attestation::TrustChain::Link& proposed);
 
-}  // namespace quorate::trust
+}  // namespace quorate::revocation

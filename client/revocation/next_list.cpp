@@ -24,24 +24,24 @@ constexpr std::size_t bytes_around_the_payload = 1024;
 // total of the payload's size.
 class Draft {
  public:
-  using Key = std::pair<RevocationType, std::string>;
+  using Key = std::pair<statement::RevocationType, std::string>;
 
-  bool has(const RevocationEntry& entry) const {
+  bool has(const statement::RevocationEntry& entry) const {
     return untils_.contains({entry.type, entry.value});
   }
-  void put(const RevocationEntry& entry) {
+  void put(const statement::RevocationEntry& entry) {
     const auto [stored, is_new] = untils_.try_emplace({entry.type, entry.value}, entry.until);
     stored->second = std::max(stored->second, entry.until);
-    if (is_new) bytes_ += size_on_list(entry);
+    if (is_new) bytes_ += statement::size_on_list(entry);
   }
   // Removes and returns the entries for which `matches` is true.
   template <typename Test>
-  std::vector<RevocationEntry> extract(Test matches) {
-    std::vector<RevocationEntry> out;
+  std::vector<statement::RevocationEntry> extract(Test matches) {
+    std::vector<statement::RevocationEntry> out;
     std::erase_if(untils_, [&](const auto& item) {
-      RevocationEntry entry{item.first.first, item.second, item.first.second};
+      statement::RevocationEntry entry{item.first.first, item.second, item.first.second};
       if (!matches(entry)) return false;
-      bytes_ -= size_on_list(entry);
+      bytes_ -= statement::size_on_list(entry);
       out.push_back(std::move(entry));
       return true;
     });
@@ -56,93 +56,97 @@ class Draft {
 };
 
 struct Addition {
-  RevocationEntry entry;
+  statement::RevocationEntry entry;
   bool is_copy;
 };
 
 class ListWriter {
  public:
-  ListWriter(const KnownLists& lists, const ListTerms& options)
+  ListWriter(const KnownLists& lists, const ListOptions& options)
       : lists_(lists),
-        terms_(options),
+        options_(options),
         newest_(lists.newest(options.root_id)),
-        held_(lists.entries(options.root_id)) {
+        stored_(lists.entries(options.root_id)) {
     out_.issued = options.now_s;
     // The issue time never goes backwards, unless the previous list is dated so far ahead that its
     // clock must have been wrong.
     for (const SignedList* list : newest_) {
-      if (list->contents.issued <= options.now_s + ahead_s)
+      if (list->contents.issued <= options.now_s + statement::ahead_s)
         out_.issued = std::max(out_.issued, list->contents.issued);
     }
     out_.is_needed = newest_.size() > 1;
   }
 
-  Result<NextList> write(std::span<const RevocationEntry> wanted) && {
+  Result<NextList> write(std::span<const statement::RevocationEntry> wanted) && {
     carry_on();
     // After a list that was dated in the future, the `clock_mark` entry keeps CRL numbers
     // increasing.
-    if (lists_.last_issued() > terms_.now_s + ahead_s)
-      want({RevocationType::person, lists_.last_issued() + 1, std::string(statement::clock_mark)},
+    if (lists_.last_issued() > options_.now_s + statement::ahead_s)
+      want({statement::RevocationType::person, lists_.last_issued() + 1,
+            std::string(statement::clock_mark)},
            false);
-    for (const RevocationEntry& entry : wanted) want(entry, false);
+    for (const statement::RevocationEntry& entry : wanted) want(entry, false);
     want_copies();
     leave_out_beyond_root_limit();
     if (should_batch()) move_into_batches();
-    add_what_fits(false, terms_.limits.bytes_with_others);
+    add_what_fits(false, options_.limits.bytes_with_others);
     add_what_fits(true, QUORATE_PLANTED(no_room_for_people)
-                            ? terms_.limits.bytes_with_others
-                            : terms_.limits.bytes_with_certificates);
+                            ? options_.limits.bytes_with_others
+                            : options_.limits.bytes_with_certificates);
     QUORATE_TRY(out_.payload, payload());
     return std::move(out_);
   }
 
  private:
-  std::uint64_t end_of(std::uint64_t until) const { return until_on_list(until, out_.issued); }
+  std::uint64_t end_of(std::uint64_t until) const {
+    return statement::until_on_list(until, out_.issued);
+  }
 
   // Returns true if an entry that is listed until `listed_until` must be extended towards `until`.
   // A wrong clock can produce an end beyond the ten years that a list allows, and every new list
   // could then extend the entry a little. Such an entry gets 30 days of slack, so that it does not
   // call for one list after another.
   bool falls_short(std::uint64_t listed_until, std::uint64_t until) const {
-    return until == end_of(until) ? listed_until < until : listed_until + 30 * x509::day_s < end_of(until);
+    return until == end_of(until) ? listed_until < until
+                                  : listed_until + 30 * x509::day_s < end_of(until);
   }
 
   // Carries every unexpired entry of the root's lists into the draft. The batches of the newest
   // lists are reused where possible, and entries that they do not cover become loose entries.
   void carry_on() {
     for (const SignedList* list : newest_) {
-      for (const RevocationEntry& entry : list->contents.entries) {
+      for (const statement::RevocationEntry& entry : list->contents.entries) {
         if (!batch_in(entry)) continue;
         has_batches_ = true;
         if (entry.until != end_of(entry.until)) must_batch_ = true;
         if (entry.until <= out_.issued || entry.until != end_of(entry.until)) continue;
         draft_.put(entry);
-        in_batches_.add(entry, lists_.batches(), Entries::Age::newest);
+        in_batches_.add(entry, lists_.batches(), statement::Entries::Age::newest);
       }
     }
     bool has_lost_entry = false;
-    const auto is_loose = [&](Ends listed, Ends batched) {
+    const auto is_loose = [&](statement::EntryExpiry listed, statement::EntryExpiry batched) {
       if (listed.until <= out_.issued) return false;
       has_lost_entry = has_lost_entry || falls_short(listed.on_newest, listed.until);
       return batched.until < end_of(listed.until);
     };
-    for (RevocationEntry& entry : held_.select(in_batches_, is_loose)) {
+    for (statement::RevocationEntry& entry : stored_.select(in_batches_, is_loose)) {
       entry.until = end_of(entry.until);
       draft_.put(entry);
     }
     out_.is_needed = out_.is_needed || has_lost_entry;
     // Entries that are recovered from an older list's batch go into batches again, because they
     // might not fit on the list itself.
-    for (const SignedList* list : lists_.binding_older(terms_.root_id, out_.issued))
+    for (const SignedList* list : lists_.binding_older(options_.root_id, out_.issued))
       must_batch_ = must_batch_ || !batches_named(list->contents).empty();
   }
 
   // Queues `entry` for addition, unless it has expired or is already listed for long enough. An
   // extension of a loose entry, or the clock mark, goes into the draft at once without a capacity
   // check.
-  void want(RevocationEntry entry, bool is_copy) {
+  void want(statement::RevocationEntry entry, bool is_copy) {
     entry.until = end_of(entry.until);
-    if (entry.until <= std::max(out_.issued, held_.find(entry.type, entry.value).until)) return;
+    if (entry.until <= std::max(out_.issued, stored_.find(entry.type, entry.value).until)) return;
     if (draft_.has(entry) || is_clock_mark(entry)) {
       draft_.put(entry);
       out_.is_needed = true;
@@ -152,22 +156,24 @@ class ListWriter {
   }
 
   void want_copies() {
-    const auto is_lacking = [&](Ends other_ends, Ends own_ends) {
+    const auto is_lacking = [&](statement::EntryExpiry other_ends,
+                                statement::EntryExpiry own_ends) {
       return other_ends.until > out_.issued && falls_short(own_ends.until, other_ends.until);
     };
     for (const auto& [root_id, key] : lists_.roots()) {
-      if (root_id == terms_.root_id) continue;
-      for (RevocationEntry& entry : lists_.entries(root_id).select(held_, is_lacking)) {
+      if (root_id == options_.root_id) continue;
+      for (statement::RevocationEntry& entry :
+           lists_.entries(root_id).select(stored_, is_lacking)) {
         const auto certificate = certificate_in(entry);
-        if (certificate ? terms_.x509_roots.contains(certificate->root_id)
-                        : is_clock_mark(entry) || terms_.copied_roots.contains(root_id))
+        if (certificate ? options_.x509_roots.contains(certificate->root_id)
+                        : is_clock_mark(entry) || options_.copied_roots.contains(root_id))
           want(std::move(entry), true);
       }
     }
   }
 
   void leave_out(const Addition& addition) {
-    if (!addition.is_copy) out_.without_room.push_back(addition.entry);
+    if (!addition.is_copy) out_.over_capacity.push_back(addition.entry);
   }
 
   void note_added(const Addition& addition) {
@@ -176,48 +182,48 @@ class ListWriter {
   }
 
   void leave_out_beyond_root_limit() {
-    std::map<RootId, std::size_t> counts;
+    std::map<statement::RootId, std::size_t> counts;
     std::erase_if(additions_, [&](const Addition& addition) {
       const auto certificate = certificate_in(addition.entry);
       if (!certificate || addition.is_copy) return false;  // a copied entry is already in force
       const auto [count, is_first] = counts.try_emplace(certificate->root_id);
-      if (is_first) count->second = held_.count_certificates(certificate->root_id, out_.issued);
-      if (++count->second <= terms_.limits.certificates_of_a_root) return false;
+      if (is_first) count->second = stored_.count_certificates(certificate->root_id, out_.issued);
+      if (++count->second <= options_.limits.certificates_of_a_root) return false;
       leave_out(addition);
       return true;
     });
   }
 
   bool should_batch() const {
-    if (must_batch_ || terms_.batching == Batching::always) return true;
+    if (must_batch_ || options_.batching == Batching::always) return true;
     std::size_t added = 0;
     std::size_t copied = 0;
     for (const Addition& addition : additions_) {
       if (!certificate_in(addition.entry)) continue;
-      added += size_on_list(addition.entry);
-      if (addition.is_copy) copied += size_on_list(addition.entry);
+      added += statement::size_on_list(addition.entry);
+      if (addition.is_copy) copied += statement::size_on_list(addition.entry);
     }
-    const Limits& limits = terms_.limits;
+    const statement::Limits& limits = options_.limits;
     const auto overflows = [&](std::size_t more) {
       return more > 0 ? draft_.bytes() + more > limits.bytes_with_certificates
                       : draft_.bytes() > limits.bytes_with_others + bytes_around_the_entries;
     };
     if (!has_batches_) {
-      return terms_.batching == Batching::for_copies && overflows(copied) &&
+      return options_.batching == Batching::for_copies && overflows(copied) &&
              !QUORATE_PLANTED(two_full_lists);
     }
     std::size_t loose = added;
     for (const auto& [key, until] : draft_.untils()) {
-      const RevocationEntry entry{key.first, until, key.second};
-      if (certificate_in(entry)) loose += size_on_list(entry);
+      const statement::RevocationEntry entry{key.first, until, key.second};
+      if (certificate_in(entry)) loose += statement::size_on_list(entry);
     }
     return loose > limits.loose_bytes || overflows(added);
   }
 
   void move_into_batches() {
     using Certificates = std::map<PackedSerial, std::uint64_t>;
-    std::map<RootId, Certificates> moving;
-    const auto move = [&](const RevocationEntry& entry) {
+    std::map<statement::RootId, Certificates> moving;
+    const auto move = [&](const statement::RevocationEntry& entry) {
       const auto certificate = certificate_in(entry);
       if (!certificate) return;
       std::uint64_t& until = moving[certificate->root_id][*PackedSerial::of(certificate->serial)];
@@ -225,16 +231,16 @@ class ListWriter {
     };
     std::size_t named = 0;
     for (const auto& [key, until] : draft_.untils()) {
-      const RevocationEntry entry{key.first, until, key.second};
+      const statement::RevocationEntry entry{key.first, until, key.second};
       if (batch_in(entry)) ++named;
       move(entry);
     }
     for (const Addition& addition : additions_) move(addition.entry);
 
-    std::set<RootId> moved;
+    std::set<statement::RootId> moved;
     for (auto& [root_id, certificates] : moving) {
       const auto batches_for = [&](const Certificates& serials) {
-        return (serials.size() + terms_.limits.in_a_batch - 1) / terms_.limits.in_a_batch;
+        return (serials.size() + options_.limits.in_a_batch - 1) / options_.limits.in_a_batch;
       };
       const auto batched = in_batches_.certificates().find(root_id);
       const bool repacks =
@@ -246,12 +252,13 @@ class ListWriter {
             certificates[serial] = std::max(certificates[serial], ends.until);
         }
       }
-      // Nodes store at most `most_offered_batches` for one client, so this root waits for the next
+      // Nodes store at most `max_offered_batches` for one client, so this root waits for the next
       // list.
-      if (!moved.empty() && out_.batches.size() + batches_for(certificates) > most_offered_batches)
+      if (!moved.empty() &&
+          out_.batches.size() + batches_for(certificates) > statement::max_offered_batches)
         continue;
       moved.insert(root_id);
-      (void)draft_.extract([&, id = root_id](const RevocationEntry& entry) {
+      (void)draft_.extract([&, id = root_id](const statement::RevocationEntry& entry) {
         const auto certificate = certificate_in(entry);
         const auto batch = batch_in(entry);
         return certificate ? certificate->root_id == id : repacks && batch && batch->root_id == id;
@@ -266,16 +273,17 @@ class ListWriter {
     });
   }
 
-  void pack(const RootId& root_id, const std::map<PackedSerial, std::uint64_t>& certificates) {
+  void pack(const statement::RootId& root_id,
+            const std::map<PackedSerial, std::uint64_t>& certificates) {
     for (auto next = certificates.begin(); next != certificates.end();) {
       statement::Batch batch{root_id, {}};
-      for (; next != certificates.end() && batch.certificates.size() < terms_.limits.in_a_batch;
+      for (; next != certificates.end() && batch.certificates.size() < options_.limits.in_a_batch;
            ++next)
         batch.certificates.push_back({next->first, next->second});
       out_.batches.push_back(encode(batch));
       draft_.put(entry_of(batch, statement::batch_hash(out_.batches.back())));
-      added_bytes_ += size_on_list(entry_of(batch, {}));
-      out_.is_needed = out_.is_needed || (terms_.batching == Batching::always && !must_batch_);
+      added_bytes_ += statement::size_on_list(entry_of(batch, {}));
+      out_.is_needed = out_.is_needed || (options_.batching == Batching::always && !must_batch_);
     }
   }
 
@@ -284,10 +292,11 @@ class ListWriter {
   // additions waits for the next list.
   void add_what_fits(bool of_certificates, std::size_t max_bytes) {
     // The margin allows for nodes of older releases, which may count a few existing entries as new.
-    const std::size_t max_added = terms_.limits.added_bytes - terms_.limits.added_bytes / 16;
+    const std::size_t max_added = options_.limits.added_bytes - options_.limits.added_bytes / 16;
     for (const Addition& addition : additions_) {
-      if (is_certificate_entry(addition.entry) != of_certificates) continue;
-      const std::size_t size = draft_.has(addition.entry) ? 0 : size_on_list(addition.entry);
+      if (statement::is_certificate_entry(addition.entry) != of_certificates) continue;
+      const std::size_t size =
+          draft_.has(addition.entry) ? 0 : statement::size_on_list(addition.entry);
       if (size > 0 && draft_.bytes() + size > max_bytes) {
         leave_out(addition);
       } else if (added_bytes_ + size <= max_added) {
@@ -305,8 +314,8 @@ class ListWriter {
     const std::string text = statement::canonical(
         {{"entries", std::move(entries)},
          {"issued", out_.issued},
-         {"list", newest_.empty() ? terms_.name : newest_.front()->contents.list},
-         {"next_update", out_.issued + terms_.valid_s},
+         {"list", newest_.empty() ? options_.name : newest_.front()->contents.list},
+         {"next_update", out_.issued + options_.valid_s},
          {"number", newest_.empty() ? 1 : newest_.front()->contents.number + 1},
          {"v", 1}});
     if (text.size() + bytes_around_the_payload - bytes_around_the_entries >
@@ -323,11 +332,11 @@ class ListWriter {
   }
 
   const KnownLists& lists_;
-  const ListTerms& terms_;
+  const ListOptions& options_;
   std::vector<const SignedList*> newest_;
-  const Entries& held_;
+  const statement::Entries& stored_;
   Draft draft_;
-  Entries in_batches_;  // the contents of the batches that the draft reuses
+  statement::Entries in_batches_;  // the contents of the batches that the draft reuses
   bool has_batches_ = false;
   bool must_batch_ = false;
   std::vector<Addition> additions_;
@@ -337,8 +346,9 @@ class ListWriter {
 
 }  // namespace
 
-Result<NextList> next_list(const KnownLists& lists, std::span<const RevocationEntry> wanted,
-                           const ListTerms& options) {
+Result<NextList> next_list(const KnownLists& lists,
+                           std::span<const statement::RevocationEntry> wanted,
+                           const ListOptions& options) {
   return ListWriter(lists, options).write(wanted);
 }
 

@@ -33,35 +33,36 @@ namespace quorate::revocation {
 // When to move X.509 entries into batches. Once a list names a batch, later lists use batches as
 // needed, even with `never`.
 enum class Batching {
-  never,  // some member is not known to support batches
+  never,       // some member is not known to support batches
   for_copies,  // if the certificates of other roots' lists would not fit otherwise
   always,      // all X.509 entries move into batches
 };
 
-struct ListTerms {
-  RootId root_id;
+struct ListOptions {
+  statement::RootId root_id;
   std::string name;  // the list's name, used only for the root's first list
   std::uint64_t now_s;
   std::uint64_t valid_s;  // the time from `issued` to `next_update`
   // The X.509 roots whose revoked certificates are copied from the lists of other revocation roots.
   // Nodes sign no CRL without those entries.
-  std::set<RootId> x509_roots = {};
+  std::set<statement::RootId> x509_roots = {};
   Batching batching = Batching::never;
-  Limits limits = {};
+  statement::Limits limits = {};
   // The revocation roots from whose lists all other entries, such as people, keys and SSH serials,
   // are copied.
-  std::set<RootId> copied_roots = {};
+  std::set<statement::RootId> copied_roots = {};
 };
 
 struct NextList {
   Bytes payload;
-  std::uint64_t issued = 0;  // also the statement's `not_before`
+  std::uint64_t issued = 0;         // also the statement's `not_before`
   std::vector<Bytes> batches = {};  // the encoded batches that are new in this list
   // True if the list adds or extends an entry, merges concurrent lists, or moves entries into
   // batches on request. If false, signing it would only renew the newest list.
   bool is_needed = false;
   std::size_t copied = 0;  // entries added from other roots' lists
-  std::vector<RevocationEntry> without_room = {};  // the entries of `wanted` that do not fit
+  std::vector<statement::RevocationEntry> over_capacity =
+      {};  // the entries of `wanted` that do not fit
 };
 
 // Returns the unsigned successor of the newest lists of `options.root_id`. If not all of `wanted`
@@ -69,7 +70,8 @@ struct NextList {
 //   list_full          the entries of the known lists do not fit into one list
 //   field_not_allowed  the list's times are not allowed
 //   malformed          an entry is not allowed on a list
-Result<NextList> next_list(const KnownLists& lists, std::span<const RevocationEntry> wanted,
-                           const ListTerms& options);
+Result<NextList> next_list(const KnownLists& lists,
+                           std::span<const statement::RevocationEntry> wanted,
+                           const ListOptions& options);
 
 }  // namespace quorate::revocation

@@ -6,19 +6,20 @@
 #include "proto/acme/finalize.h"
 #include "proto/ssh/sshsig.h"
 
-namespace quorate::trust {
+namespace quorate::revocation {
 namespace {
 
-class OwnershipJudge {
+class OwnershipResolver {
  public:
-  OwnershipJudge(const ClaimedCertificate& certificate, const std::set<std::string>& revoked,
-                 const Coverage& coverage, const Witnesses& witnesses)
-      : certificate_(certificate), revoked_(revoked), coverage_(coverage), witnesses_(witnesses) {}
+  OwnershipResolver(const ClaimedCertificate& certificate, const std::set<std::string>& revoked,
+                    const Coverage& coverage, const PeopleSources& witnesses)
+      : certificate_(certificate), revoked_(revoked), coverage_(coverage), sources_(witnesses) {}
 
   Ownership run() {
     const std::vector<const Claim*>& claims = certificate_.claims;
     // Names are compared first, because verifying a signature costs far more.
-    if (std::ranges::any_of(claims, [&](const Claim* claim) { return is_named_by_enough(*claim); }) ||
+    if (std::ranges::any_of(claims,
+                            [&](const Claim* claim) { return is_named_by_enough(*claim); }) ||
         std::ranges::any_of(claims, [&](const Claim* claim) { return has_proof(*claim); })) {
       return Ownership::proven;
     }
@@ -35,17 +36,17 @@ class OwnershipJudge {
   // Returns true if `agrees` holds for a threshold of the members of the claim's deciding epoch. A
   // member without a ledger copy counts as disagreeing.
   template <typename Says>
-  bool do_enough_say(const Claim& claim, const Says& agrees) const {
+  bool enough_sources_agree(const Claim& claim, const Says& agrees) const {
     const Coverage::Epoch* epoch = coverage_.deciding(certificate_.root_id, claim.epoch);
     if (epoch == nullptr) return false;
     return std::ranges::count_if(epoch->side.members, [&](const ceremony::Member& member) {
-             const auto witness = witnesses_.find(member.identity);
-             return witness != witnesses_.end() && agrees(witness->second);
+             const auto witness = sources_.find(member.identity);
+             return witness != sources_.end() && agrees(witness->second);
            }) >= epoch->side.threshold;
   }
 
   bool is_named_by_enough(const Claim& claim) const {
-    return do_enough_say(claim, [&](const Witness& witness) {
+    return enough_sources_agree(claim, [&](const PeopleSource& witness) {
       return std::ranges::any_of(certificate_.claims, [&](const Claim* other) {
         return other->by == &witness && other->names == Claim::Names::revoked;
       });
@@ -57,7 +58,7 @@ class OwnershipJudge {
   bool has_proof(const Claim& claim) const {
     const auto is_revoked = [&](const std::string& name) { return revoked_.contains(name); };
     return std::ranges::any_of(claim.signatures, [&](const Signature& signature) {
-      const auto has_given = [&](const Witness& witness) {
+      const auto has_given = [&](const PeopleSource& witness) {
         return std::ranges::any_of(witness.policy.holders(signature.signer), is_revoked);
       };
       // Anybody can sign somebody else's statement after the fact. So a signature proves nothing if
@@ -66,7 +67,8 @@ class OwnershipJudge {
         return other->names == Claim::Names::other &&
                std::ranges::count(other->signatures, signature.signer, &Signature::signer) == 0;
       });
-      return !has_rival && (is_revoked(signature.signer) || do_enough_say(claim, has_given)) &&
+      return !has_rival &&
+             (is_revoked(signature.signer) || enough_sources_agree(claim, has_given)) &&
              signature.verifies(certificate_.statement);
     });
   }
@@ -77,10 +79,11 @@ class OwnershipJudge {
   bool is_false(const Claim& claim) const {
     if (certificate_.statement.empty() || claim.signatures.empty() || claim.has_token) return false;
     return std::ranges::all_of(claim.signatures, [&](const Signature& signature) {
-      if (requester::is_key(signature.signer) && !signature.verifies(certificate_.statement)) return true;
+      if (requester::is_key(signature.signer) && !signature.verifies(certificate_.statement))
+        return true;
       if (revoked_.contains(signature.signer)) return false;
       if (claim.person.starts_with(acme::requester_prefix)) return true;
-      return do_enough_say(claim, [&](const Witness& witness) {
+      return enough_sources_agree(claim, [&](const PeopleSource& witness) {
         const std::string owner = witness.policy.last_owner(signature.signer);
         return !owner.empty() && !revoked_.contains(owner);
       });
@@ -90,7 +93,7 @@ class OwnershipJudge {
   const ClaimedCertificate& certificate_;
   const std::set<std::string>& revoked_;
   const Coverage& coverage_;
-  const Witnesses& witnesses_;
+  const PeopleSources& sources_;
 };
 
 }  // namespace
@@ -99,14 +102,14 @@ bool Signature::verifies(ByteView statement) const {
   if (const Result<acme::Evidence> ordered = acme::decode_evidence(evidence))
     return acme::check_request(*ordered, statement).has_value();
   const Result<ssh::Sshsig> sshsig = ssh::Sshsig::parse_blob(evidence);
-  return sshsig && ssh::verify(*sshsig, request::requester_namespace, statement);
+  return sshsig && ssh::verify(*sshsig, statement::requester_namespace, statement);
 }
 
-Ownership judge_ownership(const ClaimedCertificate& certificate,
-                          const std::set<std::string>& revoked, const Coverage& coverage,
-                          const Witnesses& witnesses) {
+Ownership resolve_ownership(const ClaimedCertificate& certificate,
+                            const std::set<std::string>& revoked, const Coverage& coverage,
+                            const PeopleSources& witnesses) {
   if (QUORATE_PLANTED(one_ledger_decides)) return Ownership::proven;
-  return OwnershipJudge(certificate, revoked, coverage, witnesses).run();
+  return OwnershipResolver(certificate, revoked, coverage, witnesses).run();
 }
 
-}  // namespace quorate::trust
+}  // namespace quorate::revocation

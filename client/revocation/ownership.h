@@ -20,7 +20,7 @@
 
 #include "client/revocation/persons.h"
 
-namespace quorate::trust {
+namespace quorate::revocation {
 
 // A requester's SSHSIG, or the evidence of an ACME order, as read from a ledger and not yet
 // verified.
@@ -37,7 +37,7 @@ struct Claim {
   // Whom the approval names: a revoked person, somebody else, or nobody who can still be
   // identified.
   enum class Names { revoked, other, erased };
-  const Witness* by;
+  const PeopleSource* by;
   std::uint64_t epoch;
   Names names;
   std::string person = {};
@@ -53,15 +53,15 @@ struct ClaimedCertificate {
 
 enum class Ownership {
   proven,
-  refuted,  // every ledger that names the person has invalid or somebody else's evidence
+  refuted,      // every ledger that names the person has invalid or somebody else's evidence
   uncontested,  // no proof, and no ledger names anybody else
   contested,
 };
 
 // Applies the rules at the top of this file. `revoked` holds the revoked people's names and
 // credentials. At least one claim must be `Claim::Names::revoked`.
-Ownership judge_ownership(const ClaimedCertificate& certificate,
-                          const std::set<std::string>& revoked, const Coverage& coverage,
-                          const Witnesses& witnesses);
+Ownership resolve_ownership(const ClaimedCertificate& certificate,
+                            const std::set<std::string>& revoked, const Coverage& coverage,
+                            const PeopleSources& witnesses);
 
-}  // namespace quorate::trust
+}  // namespace quorate::revocation

@@ -6,7 +6,7 @@
 #include "crypto/base/printable.h"
 #include "platform/text/strings.h"
 
-namespace quorate::trust {
+namespace quorate::revocation {
 
 using requester::is_key;
 using requester::is_subject;
@@ -21,7 +21,8 @@ const Value& value_at(const std::map<std::string, Value>& all, const std::string
 }
 
 // Returns true if `name` was removed from the node's policy while it had `credential`.
-bool has_left_with(const Witness& witness, const std::string& name, const std::string& credential) {
+bool has_left_with(const PeopleSource& witness, const std::string& name,
+                   const std::string& credential) {
   const auto* person = witness.policy.find(name);
   return person != nullptr && !person->part &&
          std::ranges::binary_search(person->credentials, credential);
@@ -29,11 +30,11 @@ bool has_left_with(const Witness& witness, const std::string& name, const std::s
 
 }  // namespace
 
-std::vector<Author> authors_of(const record::Record& record, const FindText& text) {
-  const auto* verdict = std::get_if<record::Verdict>(&record.body);
+std::vector<Author> authors_of(const ledger::Record& record, const FindText& text) {
+  const auto* verdict = std::get_if<ledger::Verdict>(&record.body);
   if (verdict == nullptr) return {};
   std::vector<Author> authors;
-  for (const record::SeenEvidence& evidence : verdict->evidence) {
+  for (const ledger::SeenEvidence& evidence : verdict->evidence) {
     Author& author = authors.emplace_back(Author{&evidence, "", {}});
     if (const Bytes* const data = text(evidence.data)) {
       if (auto read = requester::read_credential(evidence.type, *data))
@@ -45,7 +46,7 @@ std::vector<Author> authors_of(const record::Record& record, const FindText& tex
   return authors;
 }
 
-void Witness::see(const Author& author, std::uint64_t time_ms) {
+void PeopleSource::see(const Author& author, std::uint64_t time_ms) {
   const requester::Names names =
       author.credential ? names_of(*author.credential, policy.in_force()) : requester::Names();
   users[names.credential].insert(author.name);
@@ -67,30 +68,31 @@ void Witness::see(const Author& author, std::uint64_t time_ms) {
   if (is_subject(author.name) && author.name != names.credential) add({"", author.name}, false);
 }
 
-Persons::Persons(Witnesses witnesses, const std::vector<Coverage::Epoch>& epochs, Names spared)
-    : witnesses_(std::move(witnesses)),
+Persons::Persons(PeopleSources witnesses, const std::vector<Coverage::Epoch>& epochs, Names spared)
+    : sources_(std::move(witnesses)),
       epochs_(epochs.rbegin(), epochs.rend()),
       spared_(std::move(spared)) {
   // Epochs with a threshold of fresh ledger copies take precedence, newest first, because the
   // policies of nodes that have left are out of date.
   std::stable_partition(epochs_.begin(), epochs_.end(), [&](const Coverage::Epoch& epoch) {
-    return std::ranges::count_if(voters_of(epoch), &Witness::is_fresh) >= epoch.side.threshold;
+    return std::ranges::count_if(voters_of(epoch), &PeopleSource::is_fresh) >= epoch.side.threshold;
   });
 }
 
-std::vector<const Witness*> Persons::voters_of(const Coverage::Epoch& epoch) const {
-  std::vector<const Witness*> voters;
-  for (const auto& [identity, witness] : witnesses_) {
+std::vector<const PeopleSource*> Persons::voters_of(const Coverage::Epoch& epoch) const {
+  std::vector<const PeopleSource*> voters;
+  for (const auto& [identity, witness] : sources_) {
     if (epoch.side.find(identity) != nullptr) voters.push_back(&witness);
   }
   return voters;
 }
 
-bool Persons::do_enough_say(Unread unread, const std::function<bool(const Witness&)>& agrees) const {
+bool Persons::enough_sources_agree(Unread unread,
+                                   const std::function<bool(const PeopleSource&)>& agrees) const {
   return std::ranges::any_of(epochs_, [&](const Coverage::Epoch& epoch) {
     std::size_t votes = 0;
     std::size_t unheard = unread == Unread::agree ? epoch.side.members.size() : 0;
-    for (const Witness* voter : voters_of(epoch)) {
+    for (const PeopleSource* voter : voters_of(epoch)) {
       votes += agrees(*voter) ? 1U : 0U;
       // A member that has voted in favour must not also count as unread.
       if (unheard > 0 && (voter->is_fresh || agrees(*voter))) --unheard;
@@ -100,24 +102,26 @@ bool Persons::do_enough_say(Unread unread, const std::function<bool(const Witnes
 }
 
 bool Persons::is_in_policy(const std::string& name) const {
-  return do_enough_say(Unread::disagree,
-                       [&](const Witness& source) { return source.policy.find(name) != nullptr; });
+  return enough_sources_agree(Unread::disagree, [&](const PeopleSource& source) {
+    return source.policy.find(name) != nullptr;
+  });
 }
 
 bool Persons::is_in_trusted_domain(const std::string& address) const {
   const std::string domain = in_lower_case(address.substr(address.find('@') + 1));
-  return do_enough_say(Unread::disagree, [&](const Witness& source) {
-    return std::ranges::any_of(source.policy.in_force().issuers,
-                               [&](const auto& issuer) { return issuer.email_domains.contains(domain); });
+  return enough_sources_agree(Unread::disagree, [&](const PeopleSource& source) {
+    return std::ranges::any_of(source.policy.in_force().issuers, [&](const auto& issuer) {
+      return issuer.email_domains.contains(domain);
+    });
   });
 }
 
 std::string Persons::owner_of(const std::string& credential) const {
   Names users;
-  for (const auto& entry : witnesses_) users.merge(Names(value_at(entry.second.users, credential)));
+  for (const auto& entry : sources_) users.merge(Names(value_at(entry.second.users, credential)));
   for (const Coverage::Epoch& epoch : epochs_) {
     std::map<std::string, std::size_t> votes;
-    for (const Witness* voter : voters_of(epoch)) {
+    for (const PeopleSource* voter : voters_of(epoch)) {
       if (voter->policy.holders(credential).empty() || !voter->policy.is_complete()) continue;
       const std::string owner = voter->policy.last_owner(credential);
       if (++votes[owner] < epoch.side.threshold) continue;
@@ -134,14 +138,14 @@ std::string Persons::owner_of(const std::string& credential) const {
 
 Names Persons::subjects_ever(const std::string& name) const {
   Names all;
-  for (const auto& entry : witnesses_)
+  for (const auto& entry : sources_)
     all.merge(Names(value_at(entry.second.subjects, in_lower_case(name))));
   return all;
 }
 
 Names Persons::credentials_ever(const std::string& name) const {
   Names all;
-  for (const auto& entry : witnesses_)
+  for (const auto& entry : sources_)
     all.merge(Names(value_at(entry.second.policy.persons(), name).ever));
   return all;
 }
@@ -153,20 +157,20 @@ Names Persons::credentials_of(const std::string& owner) const {
   return all;
 }
 
-std::vector<Witness::Login> Persons::last_logins(const std::string& subject) const {
-  std::array<std::pair<std::uint64_t, Witness::Login>, 2> last = {};
-  for (const auto& [identity, witness] : witnesses_) {
+std::vector<PeopleSource::Login> Persons::last_logins(const std::string& subject) const {
+  std::array<std::pair<std::uint64_t, PeopleSource::Login>, 2> last = {};
+  for (const auto& [identity, witness] : sources_) {
     for (const auto& login : value_at(witness.logins, subject)) {
-      const auto has_login = [&](const Witness& source) {
+      const auto has_login = [&](const PeopleSource& source) {
         const auto& all = value_at(source.logins, subject);
         return all.contains(login.first) && all.at(login.first) > 0;
       };
       auto& latest = last[login.first.first.empty() ? 1 : 0];
-      const bool is_contested = std::ranges::any_of(witnesses_, [&](const auto& entry) {
+      const bool is_contested = std::ranges::any_of(sources_, [&](const auto& entry) {
         return entry.second.logins.contains(subject) && !has_login(entry.second);
       });
       if (login.second > latest.first &&
-          do_enough_say(is_contested ? Unread::disagree : Unread::agree, has_login))
+          enough_sources_agree(is_contested ? Unread::disagree : Unread::agree, has_login))
         latest = {login.second, login.first};
     }
   }
@@ -174,7 +178,7 @@ std::vector<Witness::Login> Persons::last_logins(const std::string& subject) con
 }
 
 bool Persons::logs_in_as(const std::string& subject, const std::string& name) const {
-  return std::ranges::any_of(last_logins(subject), [&](const Witness::Login& login) {
+  return std::ranges::any_of(last_logins(subject), [&](const PeopleSource::Login& login) {
     return in_lower_case(login.first) == in_lower_case(name) || login.second == in_lower_case(name);
   });
 }
@@ -191,17 +195,19 @@ Names Persons::bearers_of(const std::string& name) const {
 Names Persons::former_names(const std::string& name) const {
   Names all;
   for (const std::string& credential : credentials_ever(name)) {
-    for (const auto& entry : witnesses_)
+    for (const auto& entry : sources_)
       std::ranges::copy(entry.second.policy.holders(credential), std::inserter(all, all.end()));
   }
   std::erase_if(all, [&](const std::string& former) {
-    const auto was_renamed = [&](const Witness& source) {
+    const auto was_renamed = [&](const PeopleSource& source) {
       const auto& credentials = value_at(source.policy.persons(), former).credentials;
-      return !credentials.empty() && std::ranges::all_of(credentials, [&](const std::string& credential) {
-        return has_left_with(source, former, credential) && source.policy.holders(credential).back() == name;
-      });
+      return !credentials.empty() &&
+             std::ranges::all_of(credentials, [&](const std::string& credential) {
+               return has_left_with(source, former, credential) &&
+                      source.policy.holders(credential).back() == name;
+             });
     };
-    return spared_.contains(former) || !do_enough_say(Unread::disagree, was_renamed) ||
+    return spared_.contains(former) || !enough_sources_agree(Unread::disagree, was_renamed) ||
            !std::ranges::includes(Names{former, name}, bearers_of(former));
   });
   return all;
@@ -214,7 +220,8 @@ bool Persons::are_one(const Names& owners) const {
     if (spared_.contains(owner)) return false;
     if (!is_subject(owner)) distinct[""].insert(owner);
     for (const std::string& credential : credentials_of(owner)) {
-      if (is_subject(credential)) distinct[credential.substr(0, credential.find(':'))].insert(owner);
+      if (is_subject(credential))
+        distinct[credential.substr(0, credential.find(':'))].insert(owner);
       const std::string address = last_logins(credential).front().first;
       if (!address.empty()) distinct["@"].insert(in_lower_case(address));
     }
@@ -238,9 +245,12 @@ Person Persons::person_of(const std::string& owner) const {
     take_bearers(next);
     pending.merge(former_names(next));
     for (const std::string& credential : credentials_of(next)) {
-      const auto has_used = [&](const Witness& witness) { return witness.users.contains(credential); };
+      const auto has_used = [&](const PeopleSource& witness) {
+        return witness.users.contains(credential);
+      };
       if (!is_key(credential)) person.requesters.insert(credential);
-      if (is_key(credential) && do_enough_say(Unread::disagree, has_used)) person.keys.insert(credential);
+      if (is_key(credential) && enough_sources_agree(Unread::disagree, has_used))
+        person.keys.insert(credential);
       for (const auto& [address, account] : last_logins(credential)) {
         // An address in a trusted domain is followed only if the login also yielded an account.
         // Otherwise one provider could get a person revoked whose domain another provider is
@@ -274,7 +284,7 @@ std::vector<Person> Persons::called(const std::string& text) const {
   // The text may also be a credential, or a subject without its issuer. A single ledger can add a
   // candidate here, but cannot remove one.
   const bool may_be_bare_subject = owners.empty();
-  for (const auto& [identity, witness] : witnesses_) {
+  for (const auto& [identity, witness] : sources_) {
     const auto add_if_known = [&, &from = witness](const std::string& credential) {
       if (from.users.contains(credential) || !from.policy.holders(credential).empty())
         owners.insert(owner_of(credential));
@@ -302,7 +312,7 @@ void Persons::check_requester(const Author& author, const Names& revoked) {
   if (!author.is_requester() || !author.credential) return;
   Names credentials;  // nodes may have different names for one issuer
   std::map<std::string, std::string> refusals;
-  for (const auto& [identity, witness] : witnesses_) {
+  for (const auto& [identity, witness] : sources_) {
     const requester::Names names = names_of(*author.credential, witness.policy.in_force());
     if (!names.credential.empty()) credentials.insert(names.credential);
     for (const auto& [type, name] : names.revocable()) {
@@ -312,14 +322,17 @@ void Persons::check_requester(const Author& author, const Names& revoked) {
   }
   for (const std::string& credential : credentials) {
     if (refusals.empty() || revoked.contains(credential)) continue;
-    if (const std::string owner = owner_of(credential); owner != credential && !revoked.contains(owner)) continue;
-    doubts_[is_key(credential) ? author.name : credential].ledgers.insert(refusals.begin(), refusals.end());
+    if (const std::string owner = owner_of(credential);
+        owner != credential && !revoked.contains(owner))
+      continue;
+    doubts_[is_key(credential) ? author.name : credential].ledgers.insert(refusals.begin(),
+                                                                          refusals.end());
   }
 }
 
 // Records doubts for the links that this node's policy suggests: a credential whose owner the
 // policies do not establish, or one that passed from a removed name to another name.
-void Persons::guess_by_policy(const Witness& witness, const std::string& name) {
+void Persons::guess_by_policy(const PeopleSource& witness, const std::string& name) {
   Names credentials = value_at(witness.policy.persons(), name).ever;
   credentials.insert(name);
   for (const std::string& credential : credentials) {
@@ -342,13 +355,13 @@ void Persons::guess_by_policy(const Witness& witness, const std::string& name) {
 
 // Records doubts for the links that this node's logins suggest. A subject is skipped if `name` is
 // its last login and the policies give it an owner, because `are_one()` has decided that case.
-void Persons::guess_by_logins(const Witness& witness, const std::string& name) {
+void Persons::guess_by_logins(const PeopleSource& witness, const std::string& name) {
   for (const std::string& subject : value_at(witness.subjects, in_lower_case(name))) {
     const bool is_last = logs_in_as(subject, name);
-    const auto has_owner = [&](const Witness& source) {
+    const auto has_owner = [&](const PeopleSource& source) {
       return !source.policy.in_force().owner_of(subject).empty();
     };
-    if (is_last && do_enough_say(Unread::disagree, has_owner)) continue;
+    if (is_last && enough_sources_agree(Unread::disagree, has_owner)) continue;
     doubts_[subject].ledgers[witness.node] = "it has logged in as " + name;
     doubts_[subject].is_refused |= is_last;
   }
@@ -358,14 +371,14 @@ void Persons::guess_by_logins(const Witness& witness, const std::string& name) {
   }
 }
 
-std::vector<revocation::Doubt> Persons::take_doubts(const Names& revoked) {
-  for (const auto& [identity, witness] : witnesses_) {
+std::vector<UncertainMatch> Persons::take_doubts(const Names& revoked) {
+  for (const auto& [identity, witness] : sources_) {
     for (const std::string& name : revoked) {
       guess_by_policy(witness, name);
       guess_by_logins(witness, name);
     }
   }
-  std::vector<revocation::Doubt> all;
+  std::vector<UncertainMatch> all;
   for (auto& [name, doubt] : std::exchange(doubts_, {})) {
     if (name.empty() || revoked.contains(name) || (spared_.contains(name) && !doubt.is_refused))
       continue;
@@ -377,4 +390,4 @@ std::vector<revocation::Doubt> Persons::take_doubts(const Names& revoked) {
   return all;
 }
 
-}  // namespace quorate::trust
+}  // namespace quorate::revocation

@@ -26,26 +26,26 @@
 #include "client/revocation/ledger_coverage.h"
 #include "proto/requester/recorded_people.h"
 
-namespace quorate::trust {
+namespace quorate::revocation {
 
 using Names = std::set<std::string>;
 
 // The requester or approver behind one piece of a verdict's evidence, as the node recorded it.
 // Nothing in it has been verified.
 struct Author {
-  const record::SeenEvidence* evidence;
+  const ledger::SeenEvidence* evidence;
   std::string name;                                 // empty if it was erased
   std::optional<requester::Credential> credential;  // empty if erased or unreadable
 
-  bool is_requester() const { return evidence->type != request::approval; }
+  bool is_requester() const { return evidence->type != statement::approval_evidence; }
 };
 // Returns an `Author` for each piece of evidence, or none if `record` is not a verdict. The results
 // point into `record`.
-std::vector<Author> authors_of(const record::Record& record, const FindText& text);
+std::vector<Author> authors_of(const ledger::Record& record, const FindText& text);
 
-// What one node's ledger says about people. All copies of a node's ledger feed the same `Witness`,
+// What one node's ledger says about people. All copies of a node's ledger feed the same `PeopleSource`,
 // so that each node has one vote.
-struct Witness {
+struct PeopleSource {
   using Login = std::pair<std::string, std::string>;  // an address and an account; one may be empty
 
   std::string node;
@@ -62,7 +62,7 @@ struct Witness {
   // Records the use of a credential, interpreting a token by the current state of `policy`.
   void see(const Author& author, std::uint64_t time_ms);
 };
-using Witnesses = std::map<ed25519::Point, Witness>;
+using PeopleSources = std::map<ed25519::Point, PeopleSource>;
 
 struct Person {
   std::string handle;  // the argument that names this person unambiguously
@@ -77,8 +77,8 @@ class Persons {
   Persons() = default;
   // `epochs` are the epochs whose members may vote, oldest first. `spared` are the names that the
   // user has declared to be other people; they are not linked to anybody.
-  Persons(Witnesses witnesses, const std::vector<Coverage::Epoch>& epochs, Names spared = {});
-  Witnesses& witnesses() { return witnesses_; }
+  Persons(PeopleSources witnesses, const std::vector<Coverage::Epoch>& epochs, Names spared = {});
+  PeopleSources& witnesses() { return sources_; }
 
   // Returns every person whom `text` could mean. A person who has that name in the policies comes
   // first.
@@ -97,20 +97,21 @@ class Persons {
   void check_requester(const Author& author, const Names& revoked);
   // Returns and clears the doubts from `check_requester()`, together with the other names that have
   // a weak link to a revoked person.
-  std::vector<revocation::Doubt> take_doubts(const Names& revoked);
+  std::vector<UncertainMatch> take_doubts(const Names& revoked);
 
  private:
   enum class Unread { agree, disagree };
   // Returns true if `agrees` holds for a threshold of the members of any one epoch. With
   // `Unread::agree`, members whose ledgers were not read count in favour, but at least one real
   // vote is required.
-  bool do_enough_say(Unread unread, const std::function<bool(const Witness&)>& agrees) const;
-  std::vector<const Witness*> voters_of(const Coverage::Epoch& epoch) const;
+  bool enough_sources_agree(Unread unread,
+                            const std::function<bool(const PeopleSource&)>& agrees) const;
+  std::vector<const PeopleSource*> voters_of(const Coverage::Epoch& epoch) const;
   bool is_in_policy(const std::string& name) const;
   bool is_in_trusted_domain(const std::string& address) const;
   // Returns two logins of `subject` that enough ledgers support: the latest with an address, and
   // the latest without. Either may be empty.
-  std::vector<Witness::Login> last_logins(const std::string& subject) const;
+  std::vector<PeopleSource::Login> last_logins(const std::string& subject) const;
   bool logs_in_as(const std::string& subject, const std::string& name) const;
   // Returns the owners of the subjects that log in under `name`, and the name itself if the
   // policies have it.
@@ -122,13 +123,13 @@ class Persons {
   bool are_one(const Names& owners) const;
   // Collects everything that belongs to `owner`, following the links transitively.
   Person person_of(const std::string& owner) const;
-  void guess_by_policy(const Witness& witness, const std::string& name);
-  void guess_by_logins(const Witness& witness, const std::string& name);
+  void guess_by_policy(const PeopleSource& witness, const std::string& name);
+  void guess_by_logins(const PeopleSource& witness, const std::string& name);
 
-  Witnesses witnesses_;
+  PeopleSources sources_;
   std::vector<Coverage::Epoch> epochs_;  // in order of precedence for `owner_of()`
   Names spared_;
-  std::map<std::string, revocation::Doubt> doubts_;
+  std::map<std::string, UncertainMatch> doubts_;
 };
 
-}  // namespace quorate::trust
+}  // namespace quorate::revocation

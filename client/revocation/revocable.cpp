@@ -10,7 +10,7 @@
 #include "proto/encoding/layout.h"
 #include "proto/ssh/key_text.h"
 
-namespace quorate::trust {
+namespace quorate::revocation {
 
 using statement::RevocationType;
 using Form = Reading::Form;
@@ -239,7 +239,7 @@ std::string doubt_of(std::string_view text, const RootIds& roots) {
              std::string(before) + ". Those that do: " + names_of(roots);
     }
     // Nodes use ISSUER:SUBJECT for a person whom they know only from an ID token.
-    if (layout::is_name(before) && colon + 1 < text.size()) return {};
+    if (encoding::is_name(before) && colon + 1 < text.size()) return {};
   }
   if (text.find('/') != std::string_view::npos || text.starts_with('~')) {
     return "looks like a file name, but there is no key or certificate in such a file";
@@ -249,7 +249,7 @@ std::string doubt_of(std::string_view text, const RootIds& roots) {
     return "looks like the beginning of an id: a request's has 64 digits, and `quorate audit show "
            "--json` shows them all. If it is a certificate's serial, write ROOT:SERIAL";
   }
-  if (layout::is_name(text)) return {};
+  if (encoding::is_name(text)) return {};
   return "is no name that a policy has, nor an address, a "
          "fingerprint, or a file that is there";
 }
@@ -335,4 +335,4 @@ std::string serial_value(const statement::RootId& root_id, std::uint64_t serial)
   return to_hex(root_id) + ":" + std::to_string(serial);
 }
 
-}  // namespace quorate::trust
+}  // namespace quorate::revocation

@@ -27,7 +27,7 @@
 #include "crypto/base/result.h"
 #include "proto/statement/revocation_list.h"
 
-namespace quorate::trust {
+namespace quorate::revocation {
 
 // the maximum length of a person's name on a list
 inline constexpr std::size_t max_name_size = 320;
@@ -54,8 +54,8 @@ struct Reading {
   std::optional<std::uint64_t> valid_before = {};
 
   enum class Form {
-    certain,  // the syntax is unambiguous, or a prefix gave the type
-    name,  // a plausible name, which the caller must look up
+    certain,   // the syntax is unambiguous, or a prefix gave the type
+    name,      // a plausible name, which the caller must look up
     doubtful,  // read as a name, but probably something else; `doubt` explains
   };
   Form form = Form::certain;
@@ -66,8 +66,8 @@ struct Reading {
 
   // Where a serial or request id came from. `check_typed_id()` looks up the typed ones.
   enum class Source {
-    other,  // not an id, or read from the certificate or request itself
-    typed,  // typed by the user, and so possibly mistyped
+    other,     // not an id, or read from the certificate or request itself
+    typed,     // typed by the user, and so possibly mistyped
     insisted,  // typed with a prefix such as `serial:` or `request:`
   };
   Source source = Source::other;
@@ -89,4 +89,4 @@ Result<Reading> read_public_text(std::string_view text, const RootIds& roots);
 // Returns the list entry value for an SSH certificate: `<root id in hex>:<decimal serial>`.
 std::string serial_value(const statement::RootId& root_id, std::uint64_t serial);
 
-}  // namespace quorate::trust
+}  // namespace quorate::revocation

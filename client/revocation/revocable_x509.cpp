@@ -12,7 +12,7 @@
 #include "proto/x509/read_certificate_and_crl.h"
 #include "proto/x509/subject.h"
 
-namespace quorate::trust {
+namespace quorate::revocation {
 namespace {
 
 using release::skip;
@@ -56,7 +56,7 @@ x509::Serial serial_in_base(std::string_view digits, unsigned base) {
 
 // Returns `text` in lower case and on one line, without the stray characters that pasting can add.
 std::string as_copied(std::string_view text) {
-  std::string plain = in_lower_case(saved::tidied(text).value_or(""));
+  std::string plain = in_lower_case(text::tidied(text).value_or(""));
   // The Windows certificate dialog puts this invisible character in front of each value.
   constexpr std::string_view left_to_right_mark = "\xe2\x80\x8e";
   if (const std::size_t at = plain.find(left_to_right_mark); at != std::string::npos)
@@ -139,7 +139,7 @@ Result<std::optional<Reading>> read_x509_serial(std::string_view text, const X50
   const x509::Serial& serial = parsed->as_hex.empty() ? parsed->as_decimal : parsed->as_hex;
   if (serial == root->own_serial) return refuse_roots_own();
   // A serial does not reveal the certificate's expiry, so the maximum lifetime is assumed.
-  Reading read = x509_reading(*root, serial, now_s + x509::longest_leaf_validity_s);
+  Reading read = x509_reading(*root, serial, now_s + x509::max_leaf_validity_s);
   read.source = has_serial_prefix || is_person ? Reading::Source::insisted : Reading::Source::typed;
   if (is_entry || (!root->is_imported && serial.size() == derived_size)) return read;
   if (parsed->as_decimal != serial) read.as_decimal = parsed->as_decimal;
@@ -182,10 +182,11 @@ std::optional<ShownSerial> read_shown_serial(std::string_view text) {
   std::string digits(rest);
   std::erase_if(digits, [](char c) { return c == ':' || c == '-' || c == ' '; });
   ShownSerial parsed{serial_in_base(digits, 16)};
-  if (!decimal_part.empty() && serial_in_base(decimal_part, 10) != parsed.as_hex) return std::nullopt;
+  if (!decimal_part.empty() && serial_in_base(decimal_part, 10) != parsed.as_hex)
+    return std::nullopt;
   if (!is_hex) parsed.as_decimal = serial_in_base(rest, 10);
   if (parsed.as_hex.empty() && parsed.as_decimal.empty()) return std::nullopt;
   return parsed;
 }
 
-}  // namespace quorate::trust
+}  // namespace quorate::revocation

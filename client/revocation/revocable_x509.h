@@ -15,7 +15,7 @@
 #include "proto/statement/x509.h"
 #include "proto/x509/encode_certificate_and_crl.h"
 
-namespace quorate::trust {
+namespace quorate::revocation {
 
 struct X509Root {
   std::string name;
@@ -59,7 +59,6 @@ std::optional<LooseSerial> read_loose_serial(std::string_view text, const X509Ro
 // Returns the `usage` error that explains why a root's own certificate cannot be revoked.
 Unexpected<Error> refuse_roots_own();
 
-
 // An X.509 serial in one of the formats that other programs print:
 //
 //   42:A5:CA  42-a5-ca  42 a5 ca                  browsers, Vault, Windows
@@ -77,4 +76,4 @@ struct ShownSerial {
 // Returns nullopt if `text` has none of these formats, or is too long for a serial in both bases.
 std::optional<ShownSerial> read_shown_serial(std::string_view text);
 
-}  // namespace quorate::trust
+}  // namespace quorate::revocation

@@ -12,23 +12,24 @@ namespace {
 
 // The maximum number of times that signing is repeated because other clients published lists
 // meanwhile.
-constexpr int most_merges = 5;
+constexpr int max_merges = 5;
 
 // Succeeds if `list` is the node's only newest list. A second list with the same number is a fork,
 // which must be merged before the node counts as a holder.
 Status check_holds(const Shown& node_state, const SignedList& list) {
   if (node_state.newest == std::set{list.document}) return Done{};
-  if (QUORATE_PLANTED(fork_unmerged) && !node_state.newest.empty() && !node_state.problem) return Done{};
+  if (QUORATE_PLANTED(fork_unmerged) && !node_state.newest.empty() && !node_state.problem)
+    return Done{};
   if (node_state.problem) return Unexpected(*node_state.problem);
   return fail(Code::field_not_allowed, node_state.newest.contains(list.document)
                                            ? "it holds another list of the same number as well"
                                            : "it does not hold the newest list");
 }
 
-Status check_is_in_epoch(const nodes::Surveyed& response, const ceremony::EpochRecord& record) {
+Status check_is_in_epoch(const home::NodeSnapshot& response, const ceremony::EpochRecord& record) {
   if (QUORATE_PLANTED(holder_of_any_epoch)) return Done{};
   if (response.problem) return Unexpected(*response.problem);
-  const nodes::RootAtNode* root = response.root(record.root_id());
+  const home::RootAtNode* root = response.root(record.root_id());
   if (root == nullptr || root->record != record)
     return fail(Code::epoch_behind, "it is not in epoch " + std::to_string(record.members.epoch));
   if (!root->handovers.empty() || root->state == name(Code::handover_pending))
@@ -37,7 +38,7 @@ Status check_is_in_epoch(const nodes::Surveyed& response, const ceremony::EpochR
 }
 
 // Returns true if a threshold of the revocation root's own members report it as `unknown_root`.
-bool is_forgotten(const ListExchange& exchange, const RootId& root_id,
+bool is_forgotten(const ListExchange& exchange, const statement::RootId& root_id,
                   const std::vector<ceremony::EpochRecord>& roots) {
   const auto root = std::ranges::find(roots, root_id, &ceremony::EpochRecord::root_id);
   const auto refuses = [&](const ceremony::Member& member) {
@@ -51,7 +52,7 @@ bool is_forgotten(const ListExchange& exchange, const RootId& root_id,
 // The state of one run. Step numbers refer to the list at the top of revoking.h.
 class Revoking {
  public:
-  Revoking(nodes::Nodes& nodes, ListHome& home, ListExchange& exchange, const Keeper& keeper,
+  Revoking(home::Nodes& nodes, ListHome& home, ListExchange& exchange, const Keeper& keeper,
            const Goal& goal)
       : nodes_(nodes),
         home_(home),
@@ -69,7 +70,7 @@ class Revoking {
   }
 
   Result<Plan> only_plan() && {
-    QUORATE_CHECK(take_survey());
+    QUORATE_CHECK(take_snapshot());
     QUORATE_CHECK(check_can_copy());
     count();
     QUORATE_TRY(NextList next, plan());
@@ -78,7 +79,7 @@ class Revoking {
 
  private:
   Status all_steps() {
-    QUORATE_CHECK(survey_and_hand_over());
+    QUORATE_CHECK(snapshot_and_hand_over());
     QUORATE_CHECK(check_may_batch());
     QUORATE_CHECK(check_can_copy());
     QUORATE_IF_PLANTED(ledgers_read_early, QUORATE_CHECK(look_up(all_members())));
@@ -102,8 +103,9 @@ class Revoking {
   void discount_older_nodes() {
     for (Holders& holders : out_.holders) {
       if (!fits_purpose(statement::Kind::ssh_user, holders.root.purpose)) continue;
-      for (const nodes::Surveyed& response : survey_.nodes) {
-        if (!response.overlooks_addresses || holders.counted.erase(response.node.identity) == 0) continue;
+      for (const home::NodeSnapshot& response : snapshot_.nodes) {
+        if (!response.overlooks_addresses || holders.counted.erase(response.node.identity) == 0)
+          continue;
         holders.absent.push_back({response.node.name,
                                   {Code::unknown_kind,
                                    "it must be upgraded: its release lets a revoked person log in "
@@ -118,47 +120,48 @@ class Revoking {
 
   Counted all_members() const {
     Counted all;
-    for (const ceremony::EpochRecord& root : survey_.roots) {
+    for (const ceremony::EpochRecord& root : snapshot_.roots) {
       for (const ceremony::Member& member : root.members.members)
         all[root.root_id()].insert(member.identity);
     }
     return all;
   }
 
-  Status take_survey() {
-    QUORATE_TRY(survey_, keeper_.survey());
+  Status take_snapshot() {
+    QUORATE_TRY(snapshot_, keeper_.survey());
     out_.x509_roots.clear();
-    for (const ceremony::EpochRecord& root : survey_.roots) {
-      if (!root.terms.empty() && !survey_.is_retired(root)) out_.x509_roots.push_back(root);
+    for (const ceremony::EpochRecord& root : snapshot_.roots) {
+      if (!root.terms.empty() && !snapshot_.is_retired(root)) out_.x509_roots.push_back(root);
     }
     return Done{};
   }
 
   // Takes a snapshot of the nodes and tries to finish pending hand-overs, because a member that
   // waits for one neither signs nor counts as a holder.
-  Status survey_and_hand_over() {
-    QUORATE_CHECK(take_survey());
+  Status snapshot_and_hand_over() {
+    QUORATE_CHECK(take_snapshot());
     bool has_changed = false;
-    for (const ceremony::EpochRecord& root : survey_.roots)
-      has_changed = !handover::carry(nodes_, survey_, root).finished.empty() || has_changed;
+    for (const ceremony::EpochRecord& root : snapshot_.roots)
+      has_changed =
+          !ceremony::carry_handover(nodes_, snapshot_, root).finished.empty() || has_changed;
     if (!has_changed) return Done{};
     exchange_.try_all_again();
     QUORATE_CHECK(exchange_.gather());
-    return take_survey();
+    return take_snapshot();
   }
 
   // Returns the members of the revocation root and of the X.509 roots that are not known to support
   // batches.
   std::vector<std::string> members_without_batches() const {
     std::set<std::string> names;
-    for (const ceremony::EpochRecord& root : survey_.roots) {
+    for (const ceremony::EpochRecord& root : snapshot_.roots) {
       if (root.root_id() != goal_.root_id && std::ranges::count(out_.x509_roots, root) == 0)
         continue;
       for (const ceremony::Member& member : root.members.members) {
-        const nodes::Surveyed* response = survey_.find(member.identity);
+        const home::NodeSnapshot* response = snapshot_.find(member.identity);
         if (response == nullptr || !response->has_batches)
           names.insert(response == nullptr ? "a member of " + root.root + " that was not asked"
-                                       : response->node.name);
+                                           : response->node.name);
       }
     }
     return {names.begin(), names.end()};
@@ -185,21 +188,22 @@ class Revoking {
   // Otherwise a root that the members do not trust could block this root's renewals.
   Status check_can_copy() const {
     const auto own =
-        std::ranges::find(survey_.roots, goal_.root_id, &ceremony::EpochRecord::root_id);
-    if (own == survey_.roots.end()) return Done{};
+        std::ranges::find(snapshot_.roots, goal_.root_id, &ceremony::EpochRecord::root_id);
+    if (own == snapshot_.roots.end()) return Done{};
     const KnownLists& lists = exchange_.lists();
-    const std::set<RootId> copied = exchange_.roots_in_force(*own);
-    for (const ceremony::EpochRecord& other : survey_.roots) {
-      const RootId id = other.root_id();
+    const std::set<statement::RootId> copied = exchange_.roots_in_force(*own);
+    for (const ceremony::EpochRecord& other : snapshot_.roots) {
+      const statement::RootId id = other.root_id();
       if (id == goal_.root_id || copied.contains(id) || lists.newest(id).empty() ||
-          is_forgotten(exchange_, id, survey_.roots))
+          is_forgotten(exchange_, id, snapshot_.roots))
         continue;
-      Entries listed;
-      listed.add(exchange_.entries_in_force(*own), {}, Entries::Age::newest);
-      const auto is_missing = [now_s = home_.now_s()](Ends other_ends, Ends own_ends) {
+      statement::Entries listed;
+      listed.add(exchange_.entries_in_force(*own), {}, statement::Entries::Age::newest);
+      const auto is_missing = [now_s = home_.now_s()](statement::EntryExpiry other_ends,
+                                                      statement::EntryExpiry own_ends) {
         return other_ends.until > std::max(now_s, own_ends.until);
       };
-      const auto is_always_copied = [](const RevocationEntry& entry) {
+      const auto is_always_copied = [](const statement::RevocationEntry& entry) {
         return certificate_in(entry) || is_clock_mark(entry);
       };
       if (std::ranges::all_of(lists.entries(id).select(listed, is_missing), is_always_copied))
@@ -223,15 +227,15 @@ class Revoking {
   }
 
   Result<NextList> plan() const {
-    ListTerms options{goal_.root_id, goal_.list_name, home_.now_s(), goal_.valid_s};
+    ListOptions options{goal_.root_id, goal_.list_name, home_.now_s(), goal_.valid_s};
     for (const ceremony::EpochRecord& root : out_.x509_roots)
       options.x509_roots.insert(root.root_id());
     if (members_without_batches().empty()) options.batching = Batching::for_copies;
     if (goal_.wants_batches) options.batching = Batching::always;
     options.limits = goal_.limits;
     const auto own =
-        std::ranges::find(survey_.roots, goal_.root_id, &ceremony::EpochRecord::root_id);
-    if (own != survey_.roots.end()) options.copied_roots = exchange_.roots_in_force(*own);
+        std::ranges::find(snapshot_.roots, goal_.root_id, &ceremony::EpochRecord::root_id);
+    if (own != snapshot_.roots.end()) options.copied_roots = exchange_.roots_in_force(*own);
     return next_list(exchange_.lists(), wanted_, options);
   }
 
@@ -240,9 +244,9 @@ class Revoking {
   Result<bool> sign_what_lacks() {
     for (bool has_signed = false;; has_signed = true) {
       QUORATE_TRY(const NextList next, plan());
-      out_.without_room = next.without_room;
+      out_.over_capacity = next.over_capacity;
       const bool would_enter_nothing =
-          !next.without_room.empty() && goal_.signing == Goal::Signing::always;
+          !next.over_capacity.empty() && goal_.signing == Goal::Signing::always;
       if (!next.is_needed && (!must_sign_ || would_enter_nothing)) return has_signed;
       const bool had_batches = names_batches();
       for (const Bytes& batch : next.batches) QUORATE_CHECK(exchange_.offer_batch(batch));
@@ -258,9 +262,9 @@ class Revoking {
   // Gathers the lists again if the signing failure may come from the client or a node being out of
   // date. Returns true if that changed anything, so that a retry could succeed.
   Result<bool> recover_from(const Error& reason) {
-    const bool is_about_the_list = reason.code == Code::field_not_allowed ||
-                                   reason.code == Code::list_full || reason.code == Code::batch_missing ||
-                                   reason.code == Code::administrator_needed;
+    const bool is_about_the_list =
+        reason.code == Code::field_not_allowed || reason.code == Code::list_full ||
+        reason.code == Code::batch_missing || reason.code == Code::administrator_needed;
     if (!is_about_the_list && reason.code != Code::too_few_nodes) return false;
     return exchange_.gather();
   }
@@ -272,17 +276,17 @@ class Revoking {
       const Result<bool> has_signed = sign_what_lacks();
       if (!has_signed) {
         QUORATE_TRY(const bool may_help, recover_from(has_signed.error()));
-        if (may_help && merges < most_merges) continue;
+        if (may_help && merges < max_merges) continue;
         note_failure(has_signed.error());
         if (out_.lists_signed == 0 && goal_.signing == Goal::Signing::always) return Done{};
       }
       const std::size_t known = exchange_.lists().count();
       QUORATE_CHECK(exchange_.gather());
-      QUORATE_CHECK(survey_and_hand_over());
+      QUORATE_CHECK(snapshot_and_hand_over());
       const bool has_other_lists =
           exchange_.lists().count() > known && !QUORATE_PLANTED(fork_unmerged);
       if (!has_other_lists || out_.failure) break;
-      if (merges == most_merges) {
+      if (merges == max_merges) {
         note_failure({Code::busy, "other lists were signed again and again while this one was"});
         break;
       }
@@ -295,12 +299,12 @@ class Revoking {
     const std::vector<const SignedList*> newest = exchange_.lists().newest(goal_.root_id);
     if (newest.empty()) return;
     const SignedList& list = *newest.front();
-    out_.holders = count_holders(survey_, [&](const nodes::Node& node) {
+    out_.holders = count_holders(snapshot_, [&](const home::Node& node) {
       return check_holds(exchange_.shown(node, list.root_id), list);
     });
-    const std::vector<nodes::Node> all = nodes_.all();
+    const std::vector<home::Node> all = nodes_.all();
     out_.holding_nodes =
-        static_cast<std::size_t>(std::ranges::count_if(all, [&](const nodes::Node& node) {
+        static_cast<std::size_t>(std::ranges::count_if(all, [&](const home::Node& node) {
           return exchange_.shown(node, goal_.root_id).newest.contains(list.document);
         }));
   }
@@ -310,16 +314,16 @@ class Revoking {
     if (!keeper_.find_certificates) return Done{};
     QUORATE_TRY(out_.found, keeper_.find_certificates(counted));
     // A doubt is settled if somebody has already put the certificate or name on the list.
-    const Entries& listed = exchange_.lists().entries(goal_.root_id);
-    std::erase_if(out_.found.in_doubt, [&](const Doubt& doubt) {
+    const statement::Entries& listed = exchange_.lists().entries(goal_.root_id);
+    std::erase_if(out_.found.in_doubt, [&](const UncertainMatch& doubt) {
       return listed.find(doubt.entry.type, doubt.entry.value).until >=
              std::max(doubt.entry.until, home_.now_s());
     });
-    Entries known;
-    known.add(wanted_, {}, Entries::Age::newest);
+    statement::Entries known;
+    known.add(wanted_, {}, statement::Entries::Age::newest);
     for (const auto* entries : {&out_.found.names, &out_.found.certificates}) {
-      for (const RevocationEntry& entry : *entries) {
-        if (known.add(entry, {}, Entries::Age::newest) > 0) wanted_.push_back(entry);
+      for (const statement::RevocationEntry& entry : *entries) {
+        if (known.add(entry, {}, statement::Entries::Age::newest) > 0) wanted_.push_back(entry);
       }
     }
     return Done{};
@@ -328,47 +332,47 @@ class Revoking {
   // Fills `out_.entered`. As a final check, it records a failure if a wanted entry is missing from
   // the newest list or ends too early there, unless a full list explains that.
   void report_entries() {
-    const Entries& listed = exchange_.lists().entries(goal_.root_id);
+    const statement::Entries& listed = exchange_.lists().entries(goal_.root_id);
     const std::uint64_t now_s = home_.now_s();
-    Entries reported;
-    for (const RevocationEntry& entry : wanted_) {
+    statement::Entries reported;
+    for (const statement::RevocationEntry& entry : wanted_) {
       const bool is_listed =
           listed.find(entry.type, entry.value).on_newest >= std::min(entry.until, now_s + 1);
       const bool is_first = reported.find(entry.type, entry.value).until == 0;
       if (is_listed && is_first) out_.entered.push_back(entry);
-      reported.add(entry, {}, Entries::Age::newest);
+      reported.add(entry, {}, statement::Entries::Age::newest);
       // A list shortens entries that exceed its maximum lifetime, so at most half of that is
       // required.
       const std::uint64_t needed =
           std::min(entry.until, now_s + statement::longest_entry_life_s / 2);
-      if (out_.without_room.empty() && entry.until > now_s + ahead_s &&
+      if (out_.over_capacity.empty() && entry.until > now_s + statement::ahead_s &&
           listed.find(entry.type, entry.value).on_newest < needed &&
           !QUORATE_PLANTED(fork_unmerged))
         note_failure({Code::busy, entry.value + " is NOT on the newest revocation list"});
     }
   }
 
-  nodes::Nodes& nodes_;
+  home::Nodes& nodes_;
   ListHome& home_;
   ListExchange& exchange_;
   const Keeper& keeper_;
   const Goal& goal_;
-  std::vector<RevocationEntry> wanted_;
+  std::vector<statement::RevocationEntry> wanted_;
   bool must_sign_ = false;
-  nodes::Survey survey_;
+  home::QuorumSnapshot snapshot_;
   Outcome out_;
 };
 
 }  // namespace
 
-std::vector<Holders> count_holders(const nodes::Survey& survey,
-                                   const std::function<Status(const nodes::Node&)>& holds) {
+std::vector<Holders> count_holders(const home::QuorumSnapshot& survey,
+                                   const std::function<Status(const home::Node&)>& holds) {
   std::vector<Holders> all;
   for (const ceremony::EpochRecord& record : survey.roots) {
     if (survey.is_retired(record)) continue;
     Holders& holders = all.emplace_back(Holders{record});
     for (const ceremony::Member& member : record.members.members) {
-      const nodes::Surveyed* response = survey.find(member.identity);
+      const home::NodeSnapshot* response = survey.find(member.identity);
       if (response == nullptr) {
         holders.absent.push_back(
             {to_hex(member.identity.bytes()).substr(0, 16),
@@ -389,7 +393,7 @@ std::vector<Holders> count_holders(const nodes::Survey& survey,
 }
 
 Outcome::Shortfall Outcome::shortfall() const {
-  if (!without_room.empty()) return Shortfall::list_full;
+  if (!over_capacity.empty()) return Shortfall::list_full;
   if (!std::ranges::all_of(holders, &Holders::are_enough) && !QUORATE_PLANTED(holders_uncounted))
     return Shortfall::too_few_holders;
   if (!found.gaps.empty() && !QUORATE_PLANTED(ledger_gap_ignored))
@@ -397,13 +401,13 @@ Outcome::Shortfall Outcome::shortfall() const {
   return found.in_doubt.empty() ? Shortfall::none : Shortfall::in_doubt;
 }
 
-Outcome revoke(nodes::Nodes& nodes, ListHome& home, ListExchange& exchange, const Keeper& keeper,
+Outcome revoke(home::Nodes& nodes, ListHome& home, ListExchange& exchange, const Keeper& keeper,
                const Goal& goal) {
   return Revoking(nodes, home, exchange, keeper, goal).run();
 }
 
-Result<Plan> plan_revocation(nodes::Nodes& nodes, ListHome& home, ListExchange& exchange,
-                             const nodes::TakeSurvey& survey, const Goal& goal) {
+Result<Plan> plan_revocation(home::Nodes& nodes, ListHome& home, ListExchange& exchange,
+                             const home::TakeSnapshot& survey, const Goal& goal) {
   return Revoking(nodes, home, exchange, {survey, {}}, goal).only_plan();
 }
 
@@ -412,23 +416,23 @@ std::size_t Holders::survives() const {
   return root.members.threshold > unsure ? root.members.threshold - unsure - 1 : 0;
 }
 
-std::optional<RootId> lacking_list(const ListExchange& exchange, const nodes::Node& node,
-                                   const std::vector<ceremony::EpochRecord>& roots,
-                                   std::uint64_t now_s) {
+std::optional<statement::RootId> lacking_list(const ListExchange& exchange, const home::Node& node,
+                                              const std::vector<ceremony::EpochRecord>& roots,
+                                              std::uint64_t now_s) {
   const KnownLists& known = exchange.lists();
-  std::vector<RootId> present;
-  std::vector<RootId> lacking;
+  std::vector<statement::RootId> present;
+  std::vector<statement::RootId> lacking;
   for (const auto& [root_id, key] : known.roots()) {
     const std::vector<const SignedList*> newest = known.newest(root_id);
     if (newest.empty() || is_forgotten(exchange, root_id, roots)) continue;
     const bool holds = exchange.shown(node, root_id).newest.contains(newest.front()->document);
     (holds ? present : lacking).push_back(root_id);
   }
-  const auto is_missed = [&](Ends other_ends, Ends own_ends) {
+  const auto is_missed = [&](statement::EntryExpiry other_ends, statement::EntryExpiry own_ends) {
     return other_ends.until > std::max(now_s, own_ends.until);
   };
-  for (const RootId& other : lacking) {
-    const auto has_all = [&](const RootId& own) {
+  for (const statement::RootId& other : lacking) {
+    const auto has_all = [&](const statement::RootId& own) {
       return known.entries(other).select(known.entries(own), is_missed).empty();
     };
     if (std::ranges::none_of(present, has_all)) return other;
@@ -436,26 +440,26 @@ std::optional<RootId> lacking_list(const ListExchange& exchange, const nodes::No
   return std::nullopt;
 }
 
-std::vector<UnpinnedRoot> unpinned_roots(const nodes::Survey& survey,
+std::vector<UnpinnedRoot> unpinned_roots(const home::QuorumSnapshot& survey,
                                          const std::set<ed25519::Point>& roster,
                                          const std::vector<statement::TrustRoot>& bundle_roots) {
-  std::map<RootId, UnpinnedRoot> found;
-  std::map<RootId, std::set<ed25519::Point>> members;
-  for (const nodes::Surveyed& response : survey.nodes) {
-    for (const nodes::RootAtNode& root : response.roots) {
+  std::map<statement::RootId, UnpinnedRoot> found;
+  std::map<statement::RootId, std::set<ed25519::Point>> members;
+  for (const home::NodeSnapshot& response : survey.nodes) {
+    for (const home::RootAtNode& root : response.roots) {
       if (root.state == "retired" || root.record.members.find(response.node.identity) == nullptr)
         continue;
-      const RootId id = root.record.root_id();
+      const statement::RootId id = root.record.root_id();
       members[id].insert(response.node.identity);
       found.try_emplace(id, UnpinnedRoot{root.record.root, false}).first->second.is_certain |=
           members[id].size() >= root.record.members.threshold;
     }
   }
   for (const statement::TrustRoot& root : bundle_roots) {
-    const std::optional<RootId> id = root.root_id();
+    const std::optional<statement::RootId> id = root.root_id();
     const auto is_ours = [&](const ed25519::Point& member) { return roster.contains(member); };
     const auto is_unheard = [&](const ed25519::Point& member) {
-      const nodes::Surveyed* response = survey.find(member);
+      const home::NodeSnapshot* response = survey.find(member);
       return response == nullptr || response->problem.has_value();
     };
     const bool may_sign_unheard =

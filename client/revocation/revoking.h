@@ -36,7 +36,6 @@
 
 namespace quorate::revocation {
 
-
 // A member that does not count as a holder of the list, with the reason.
 struct Absent {
   std::string member;  // its name, or a prefix of its key if the client did not contact it
@@ -69,8 +68,8 @@ struct Holders {
 //
 // `survey` must have been taken after the responses on which `holds` relies. Otherwise a member
 // might have left the epoch before it stored the document.
-std::vector<Holders> count_holders(const nodes::Survey& survey,
-                                   const std::function<Status(const nodes::Node&)>& holds);
+std::vector<Holders> count_holders(const home::QuorumSnapshot& survey,
+                                   const std::function<Status(const home::Node&)>& holds);
 
 // Returns a revocation root whose newest list `node` should store but does not, or nullopt if the
 // node knows everything that is revoked. A missing list is ignored if the node stores the list of
@@ -79,9 +78,9 @@ std::vector<Holders> count_holders(const nodes::Survey& survey,
 //
 // `quorate` creates, imports or deals a root only if fewer than t of its members lack the lists.
 // For a revocation root, no member may lack them.
-std::optional<RootId> lacking_list(const ListExchange& exchange, const nodes::Node& node,
-                                   const std::vector<ceremony::EpochRecord>& roots,
-                                   std::uint64_t now_s);
+std::optional<statement::RootId> lacking_list(const ListExchange& exchange, const home::Node& node,
+                                              const std::vector<ceremony::EpochRecord>& roots,
+                                              std::uint64_t now_s);
 
 // A root that may be able to sign, but that the home has not pinned because too few nodes vouched
 // for it, as when the home is new and the members are down. Its holders cannot be counted. If
@@ -96,13 +95,13 @@ struct UnpinnedRoot {
 // Returns the roots that may sign but are missing from `survey.roots`. These are the unretired
 // roots that one of their members describes, and the bundle's roots that have a member in `roster`
 // and at least a threshold of members that did not respond.
-std::vector<UnpinnedRoot> unpinned_roots(const nodes::Survey& survey,
+std::vector<UnpinnedRoot> unpinned_roots(const home::QuorumSnapshot& survey,
                                          const std::set<ed25519::Point>& roster,
                                          const std::vector<statement::TrustRoot>& bundle_roots);
 
 // The callbacks through which `revoke()` takes snapshots, signs lists and searches the ledgers.
 struct Keeper {
-  nodes::TakeSurvey survey;
+  home::TakeSnapshot survey;
   // Has the revocation root sign the list. If the nodes refuse, it fails with their code (100 or
   // above).
   std::function<Result<attestation::Envelope>(const NextList&)> sign_list;
@@ -114,17 +113,17 @@ struct Keeper {
 // What a run should put on the list of the revocation root `root_id`, and when it signs a new list.
 struct Goal {
   enum class Signing {
-    always,  // for a revocation: even if the newest list has every entry
-    when_due,  // for a renewal: if the newest list is past half its lifetime or lacks an entry
+    always,       // for a revocation: even if the newest list has every entry
+    when_due,     // for a renewal: if the newest list is past half its lifetime or lacks an entry
     when_needed,  // only if the newest list lacks an entry
   };
-  RootId root_id;
-  std::vector<RevocationEntry> entries = {};
+  statement::RootId root_id;
+  std::vector<statement::RevocationEntry> entries = {};
   Signing signing = Signing::always;
   std::uint64_t valid_s = statement::longest_list_life_s;
   std::string list_name = "revoked";  // used only for the root's first list
   bool wants_batches = false;
-  Limits limits = {};
+  statement::Limits limits = {};
 };
 
 // Returns true if a timer must not sign a list now, because any new list would invalidate
@@ -142,9 +141,8 @@ struct Outcome {
   std::optional<Error> failure = {};
   std::size_t lists_signed = 0;
   // The entries from the goal and from the search that are on the newest list.
-  std::vector<RevocationEntry> entered =
-      {};
-  std::vector<RevocationEntry> without_room = {};
+  std::vector<statement::RevocationEntry> entered = {};
+  std::vector<statement::RevocationEntry> over_capacity = {};
   std::size_t copied = 0;  // the number of entries copied from other roots' lists
   bool has_begun_batches = false;
   std::size_t holding_nodes = 0;
@@ -161,7 +159,7 @@ struct Outcome {
 
 // Performs steps 2 to 5. Call `exchange.gather()` first, and pass the `home` with which `exchange`
 // was constructed. The caller must check both `failure` and `shortfall()` of the result.
-Outcome revoke(nodes::Nodes& nodes, ListHome& home, ListExchange& exchange, const Keeper& keeper,
+Outcome revoke(home::Nodes& nodes, ListHome& home, ListExchange& exchange, const Keeper& keeper,
                const Goal& goal);
 
 // The result of a dry run: the first list that `revoke()` would sign, and who stores the current
@@ -172,7 +170,7 @@ struct Plan {
 };
 // Performs a dry run of `revoke()`. It takes a snapshot of the nodes, but signs and publishes
 // nothing.
-Result<Plan> plan_revocation(nodes::Nodes& nodes, ListHome& home, ListExchange& exchange,
-                             const nodes::TakeSurvey& survey, const Goal& goal);
+Result<Plan> plan_revocation(home::Nodes& nodes, ListHome& home, ListExchange& exchange,
+                             const home::TakeSnapshot& survey, const Goal& goal);
 
 }  // namespace quorate::revocation

@@ -7,26 +7,27 @@
 #include "platform/text/strings.h"
 #include "proto/statement/x509.h"
 
-namespace quorate::trust {
+namespace quorate::revocation {
 namespace {
 
 // bounds the request ids that a search has in memory
-constexpr std::size_t most_requests = 500'000;
+constexpr std::size_t max_requests = 500'000;
 
 std::string as_term(ByteView bytes) { return std::string(text_of(bytes)); }
 
 // Adds the terms of an approved certificate. Returns its latest possible expiry, or 0 if
 // `read_approval()` rejects the record.
-std::uint64_t add_certificate_terms(const record::Record& record, const FindText& text,
+std::uint64_t add_certificate_terms(const ledger::Record& record, const FindText& text,
                                     RecordTerms& terms) {
-  const auto& verdict = std::get<record::Verdict>(record.body);
+  const auto& verdict = std::get<ledger::Verdict>(record.body);
   // This fact tells `LedgerCoverage` which kinds of certificate the root signs.
   terms.all.push_back({Field::fact, as_term(verdict.root_id) + static_cast<char>(verdict.kind)});
-  terms.kind = is_x509(statement::Kind{verdict.kind}) ? certs::Kind::x509 : certs::Kind::ssh_host;
+  terms.kind =
+      is_x509(statement::Kind{verdict.kind}) ? CertificateKind::x509 : CertificateKind::ssh_host;
   const std::optional<Approved> approved = read_approval(record, text, terms.kind);
   if (!approved) return 0;
   terms.kind = approved->kind;
-  terms.is_serial_chosen = has_chosen_serial(approved->asked_kind);
+  terms.is_serial_chosen = has_chosen_serial(approved->requested_kind);
   terms.all.insert(terms.all.end(), {{Field::root}, {Field::serial, approved->serial}});
   terms.all.push_back({approved->is_erased ? Field::erased : Field::key, approved->key});
   for (const std::string& name : approved->names)
@@ -66,29 +67,30 @@ class RequestSelector {
 
   // Selects the records that match `query`, and then every ledger's records of the same requests,
   // so that conflicting claims are seen too. `visit` receives the certificate approvals among them.
-  Status add(const Query& query, const SeeSelected& visit = {}) {
+  Status add(const Query& query, const SelectionVisitor& visit = {}) {
     Query requests;
-    QUORATE_CHECK(select_(query, [&](const record::Record& record, const FindText&) {
-      const auto* verdict = std::get_if<record::Verdict>(&record.body);
+    QUORATE_CHECK(select_(query, [&](const ledger::Record& record, const FindText&) {
+      const auto* verdict = std::get_if<ledger::Verdict>(&record.body);
       if (verdict != nullptr && !is_full() && ids_.insert(verdict->request_id).second)
         requests.terms.insert({Field::request, request_term(verdict->request_id)});
     }));
     if (is_full()) return fail(Code::too_large, "too many requests are selected");
-    return select_(requests, [&](const record::Record& record, const FindText& text) {
-      const auto* verdict = std::get_if<record::Verdict>(&record.body);
-      if (visit && is_certificate(record) && ids_.contains(verdict->request_id)) visit(record, text);
+    return select_(requests, [&](const ledger::Record& record, const FindText& text) {
+      const auto* verdict = std::get_if<ledger::Verdict>(&record.body);
+      if (visit && is_certificate(record) && ids_.contains(verdict->request_id))
+        visit(record, text);
     });
   }
-  std::set<record::Hash> take_ids() { return std::move(ids_); }
+  std::set<ledger::Hash> take_ids() { return std::move(ids_); }
 
  private:
-  bool is_full() const { return ids_.size() >= most_requests; }
+  bool is_full() const { return ids_.size() >= max_requests; }
 
   const Select& select_;
-  std::set<record::Hash> ids_;
+  std::set<ledger::Hash> ids_;
 };
 
-Query query_for(const Sought& targets, std::uint64_t living_s) {
+Query query_for(const CertificateQuery& targets, std::uint64_t living_s) {
   Query query;
   for (const x509::Serial& serial : targets.other_serials)
     query.terms.insert({Field::serial, to_hex(serial)});
@@ -117,13 +119,13 @@ std::string person_term(std::string_view name) {
 
 std::string request_term(ByteView id) { return as_term(id.first(request_prefix)); }
 
-RecordTerms terms_of(const record::Record& record, const FindText& text) {
+RecordTerms terms_of(const ledger::Record& record, const FindText& text) {
   RecordTerms terms;
   terms.all.reserve(16);
-  if (const auto* verdict = std::get_if<record::Verdict>(&record.body)) {
+  if (const auto* verdict = std::get_if<ledger::Verdict>(&record.body)) {
     terms.all.push_back({Field::root, as_term(verdict->root_id)});
     terms.all.push_back({Field::request, request_term(verdict->request_id)});
-    if (verdict->document != record::Hash{})
+    if (verdict->document != ledger::Hash{})
       terms.all.push_back({Field::document, as_term(verdict->document)});
     if (verdict->code != 0) terms.all.push_back({Field::code, std::to_string(verdict->code)});
     const std::vector<Author> authors = authors_of(record, text);
@@ -132,9 +134,9 @@ RecordTerms terms_of(const record::Record& record, const FindText& text) {
     const std::uint64_t end_s = is_certificate(record) ? add_certificate_terms(record, text, terms)
                                                        : access_end_s(*verdict);
     for (Term& term : terms.all) term.time_s = end_s;
-  } else if (std::holds_alternative<record::Ceremony>(record.body)) {
+  } else if (std::holds_alternative<ledger::Ceremony>(record.body)) {
     terms.all.push_back({Field::background});
-  } else if (std::holds_alternative<record::People>(record.body)) {
+  } else if (std::holds_alternative<ledger::People>(record.body)) {
     terms.all.push_back({Field::background, "people"});
   }
   terms.all.push_back({Field::time, "", record.time_ms / 1000});
@@ -148,7 +150,7 @@ Query background_query(const Names& names) {
   return query;
 }
 
-Result<std::set<record::Hash>> select_for(const Sought& targets, const Names& people,
+Result<std::set<ledger::Hash>> select_for(const CertificateQuery& targets, const Names& people,
                                           std::uint64_t now_s, const Select& select) {
   const std::uint64_t living_s = now_s - std::min(now_s, clock_tolerance_s);
   Query first = query_for(targets, living_s);
@@ -176,7 +178,7 @@ Result<std::set<record::Hash>> select_for(const Sought& targets, const Names& pe
   return requests.take_ids();
 }
 
-Status select_for(const certs::Filter& filter, std::uint64_t now_s, const Select& select) {
+Status select_for(const CertificateFilter& filter, std::uint64_t now_s, const Select& select) {
   const std::uint64_t since_s = earliest_end_s(filter, now_s);
   Query first;
   const bool is_unfiltered = filter.who.empty() && filter.name.empty();
@@ -195,7 +197,7 @@ Status select_for(const certs::Filter& filter, std::uint64_t now_s, const Select
   if (is_unfiltered) first.terms.insert({Field::root, "", since_s});
   // Possible renewals are found by requester for personal certificates, and by name for all others.
   Query renewals;
-  const auto add_renewal_terms = [&](const record::Record& record, const FindText& text) {
+  const auto add_renewal_terms = [&](const ledger::Record& record, const FindText& text) {
     const RecordTerms terms = terms_of(record, text);
     for (const Term& term : terms.all) {
       const Term wanted{term.field, term.value, since_s};
@@ -205,10 +207,10 @@ Status select_for(const certs::Filter& filter, std::uint64_t now_s, const Select
     }
   };
   RequestSelector requests(select);
-  QUORATE_CHECK(requests.add(first, is_unfiltered ? SeeSelected() : add_renewal_terms));
+  QUORATE_CHECK(requests.add(first, is_unfiltered ? SelectionVisitor() : add_renewal_terms));
   QUORATE_CHECK(requests.add(renewals));
   QUORATE_CHECK(requests.add({{{Field::erased, "", now_s}}}));
   return select(background_query(), {});
 }
 
-}  // namespace quorate::trust
+}  // namespace quorate::revocation

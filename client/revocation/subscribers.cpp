@@ -12,24 +12,24 @@
 #include "proto/acme/revocation.h"
 #include "proto/statement/root_id.h"
 
-namespace quorate::trust {
+namespace quorate::revocation {
 namespace {
 
 // Tracks how much of the list's capacity subscribers may still use.
 class SubscribersCapacity {
  public:
-  SubscribersCapacity(const revocation::KnownLists& lists, const AdmissionTerms& options)
-      : terms_(options), listed_(lists.entries(options.list_root)) {
-    std::vector<const revocation::SignedList*> carried = lists.newest(options.list_root);
-    for (const revocation::SignedList* list : carried)
+  SubscribersCapacity(const revocation::KnownLists& lists, const AdmissionOptions& options)
+      : options_(options), listed_(lists.entries(options.list_root)) {
+    std::vector<const SignedList*> carried = lists.newest(options.list_root);
+    for (const SignedList* list : carried)
       has_batches_ = has_batches_ || !batches_named(list->contents).empty();
-    for (const revocation::SignedList* list : lists.binding_older(options.list_root, options.now_s))
+    for (const SignedList* list : lists.binding_older(options.list_root, options.now_s))
       carried.push_back(list);
     std::set<std::pair<statement::RevocationType, std::string_view>> counted;
-    for (const revocation::SignedList* list : carried) {
+    for (const SignedList* list : carried) {
       for (const statement::RevocationEntry& entry : list->contents.entries) {
         if (entry.until > options.now_s && counted.emplace(entry.type, entry.value).second)
-          bytes_ += revocation::size_on_list(entry);
+          bytes_ += statement::size_on_list(entry);
       }
     }
   }
@@ -37,8 +37,8 @@ class SubscribersCapacity {
   // Reserves capacity for an entry of `size` bytes. Returns false if there is not enough.
   bool take(const statement::RootId& root_id, std::size_t size) {
     const auto [count, is_first] = certificates_.try_emplace(root_id);
-    if (is_first) count->second = listed_.count_certificates(root_id, terms_.now_s);
-    if (count->second >= terms_.limits.certificates_of_a_root / 2) return false;
+    if (is_first) count->second = listed_.count_certificates(root_id, options_.now_s);
+    if (count->second >= options_.limits.certificates_of_a_root / 2) return false;
     if (!has_batches_ && bytes_ + size > half_of_the_list()) return false;
     ++count->second;
     bytes_ += size;
@@ -49,10 +49,10 @@ class SubscribersCapacity {
   bool is_beyond_half() const { return bytes_ > half_of_the_list(); }
 
  private:
-  std::size_t half_of_the_list() const { return terms_.limits.bytes_with_others / 2; }
+  std::size_t half_of_the_list() const { return options_.limits.bytes_with_others / 2; }
 
-  const AdmissionTerms& terms_;
-  const revocation::Entries& listed_;
+  const AdmissionOptions& options_;
+  const statement::Entries& listed_;
   bool has_batches_ = false;
   std::size_t bytes_ = 0;
   std::map<statement::RootId, std::size_t> certificates_;
@@ -60,8 +60,9 @@ class SubscribersCapacity {
 
 // Returns true if it is too soon for another list. A `last_list_s` in the future came from a wrong
 // clock and is ignored.
-bool is_within_gap(const AdmissionTerms& options) {
-  return options.last_list_s <= options.now_s && options.now_s - options.last_list_s < options.gap_s;
+bool is_within_gap(const AdmissionOptions& options) {
+  return options.last_list_s <= options.now_s &&
+         options.now_s - options.last_list_s < options.gap_s;
 }
 
 }  // namespace
@@ -70,9 +71,9 @@ Result<std::vector<Bytes>> decode_waiting(std::string_view answer) {
   if (answer.size() > waiting_answer_limit) return fail(Code::too_large, "it has more than 1 MiB");
   const auto list = nlohmann::json::parse(unless_too_deep(answer), nullptr, false);
   if (!list.is_array()) return fail(Code::malformed, "it is not a JSON list");
-  if (list.size() > most_waiting_requests) {
+  if (list.size() > max_waiting_requests) {
     return fail(Code::too_large,
-                "it has more than " + std::to_string(most_waiting_requests) + " requests");
+                "it has more than " + std::to_string(max_waiting_requests) + " requests");
   }
   std::vector<Bytes> requests;
   for (const nlohmann::json& text : list) {
@@ -99,10 +100,10 @@ Result<statement::RevocationEntry> entry_for_subscriber(ByteView request, const 
 
 Admitted admit_subscribers(const revocation::KnownLists& lists,
                            std::span<const statement::RevocationEntry> requested,
-                           const AdmissionTerms& options) {
+                           const AdmissionOptions& options) {
   Admitted out;
   if (requested.empty()) return out;
-  const revocation::Entries& listed = lists.entries(options.list_root);
+  const statement::Entries& listed = lists.entries(options.list_root);
   SubscribersCapacity capacity(lists, options);
   // The limit is well below what one list may add, so that subscribers never cause a second list.
   const std::size_t max_added = is_within_gap(options) ? 0 : options.limits.added_bytes * 7 / 8;
@@ -118,9 +119,9 @@ Admitted admit_subscribers(const revocation::KnownLists& lists,
         !seen.insert(entry.value).second) {
       continue;
     }
-    const std::size_t size = revocation::size_on_list(entry);
+    const std::size_t size = statement::size_on_list(entry);
     if (!capacity.take(certificate->root_id, size)) {
-      ++out.without_room;
+      ++out.over_capacity;
     } else if (added + size > max_added) {
       ++out.postponed;
     } else {
@@ -132,4 +133,4 @@ Admitted admit_subscribers(const revocation::KnownLists& lists,
   return out;
 }
 
-}  // namespace quorate::trust
+}  // namespace quorate::revocation

@@ -19,11 +19,11 @@
 #include "proto/statement/revocation_list.h"
 #include "proto/x509/fields.h"
 
-namespace quorate::trust {
+namespace quorate::revocation {
 
-inline constexpr std::size_t most_waiting_requests = 200;
+inline constexpr std::size_t max_waiting_requests = 200;
 inline constexpr std::size_t waiting_answer_limit = std::size_t{1024} * 1024;
-inline constexpr std::uint64_t usual_gap_s = std::uint64_t{20} * 60;
+inline constexpr std::uint64_t default_gap_s = std::uint64_t{20} * 60;
 
 // Decodes a front end's response at /revocations/ROOT, which is a JSON array of base64url strings.
 // It does not verify the requests. Fails with `malformed` or `too_large`.
@@ -36,19 +36,19 @@ Result<statement::RevocationEntry> entry_for_subscriber(ByteView request, const 
                                                         const x509::Issuer& issuer,
                                                         std::uint64_t now_s);
 
-struct AdmissionTerms {
+struct AdmissionOptions {
   statement::RootId list_root;
   std::uint64_t now_s;
-  std::uint64_t gap_s = usual_gap_s;  // the minimum time between lists for subscribers
-  std::uint64_t last_list_s = 0;  // when the last list for subscribers was signed
-  revocation::Limits limits = {};
+  std::uint64_t gap_s = default_gap_s;  // the minimum time between lists for subscribers
+  std::uint64_t last_list_s = 0;        // when the last list for subscribers was signed
+  statement::Limits limits = {};
 };
 
 struct Admitted {
   std::vector<statement::RevocationEntry> entries = {};  // no more than one list may add
-  bool wants_batches = false;  // the value for `Goal::wants_batches`
-  std::size_t postponed = 0;  // how many must wait for a later list
-  std::size_t without_room = 0;
+  bool wants_batches = false;                            // the value for `Goal::wants_batches`
+  std::size_t postponed = 0;                             // how many must wait for a later list
+  std::size_t over_capacity = 0;
 };
 
 // Admits entries of `requested` in order, skipping duplicates and those that are already listed for
@@ -57,6 +57,6 @@ struct Admitted {
 // counting everybody's entries.
 Admitted admit_subscribers(const revocation::KnownLists& lists,
                            std::span<const statement::RevocationEntry> requested,
-                           const AdmissionTerms& options);
+                           const AdmissionOptions& options);
 
-}  // namespace quorate::trust
+}  // namespace quorate::revocation

@@ -9,48 +9,48 @@
 #include "proto/wire/convert.h"
 #include "proto/wire/decode.h"
 
-namespace quorate::driver {
+namespace quorate::rpc {
 namespace {
 
 // How long an ask waits for a node that is known to be down, and how often that node is tried for one.
 constexpr std::uint64_t last_chance_ms = 100;
 
-AcmeAnswer acme_answer(const wire::v1::Ask& ask, const wire::v1::Answer& answer) {
+AcmeAnswer acme_answer(const wire::v1::Ask& call, const wire::v1::Answer& answer) {
   if (answer.has_refused()) {
     const wire::v1::Refused& refused = answer.refused();
     return AcmeRefusal{refused.code(), refused.reason(), refused.wait_s()};
   }
-  if (ask.has_stamp() && answer.has_stamped()) {
+  if (call.has_stamp() && answer.has_stamped()) {
     const wire::v1::Stamped& stamped = answer.stamped();
     return StampGiven{wire::copied(stamped.stamp()), stamped.methods(), stamped.views()};
   }
-  if (!ask.has_look() || !answer.has_sighting())
+  if (!call.has_look() || !answer.has_sighting())
     return Error{Code::malformed, "it answered something else than it was asked"};
-  Result<layout::Signed> result = wire::decode(answer.sighting());
+  Result<encoding::Signed> result = wire::decode(answer.sighting());
   if (!result) return std::move(result).error();
   return *std::move(result);
 }
 
 }  // namespace
 
-class AcmeAsks::OfNode {
+class AcmeCalls::PerNode {
  public:
-  OfNode(NodeConnections& quorum, Link& link)
+  PerNode(NodeConnections& quorum, Link& link)
       : quorum_(quorum), link_(link), user_(quorum.new_user()), losses_(link.problem() ? 2 : 0) {
     link_.listen({[this](const std::string&) { on_lost(); }, [this] { on_back(); }}, user_);
   }
-  ~OfNode() {
+  ~PerNode() {
     link_.forget(user_);
     for (const auto& [user, open] : open_) link_.forget(user);
   }
-  OfNode(const OfNode&) = delete;
-  OfNode& operator=(const OfNode&) = delete;
+  PerNode(const PerNode&) = delete;
+  PerNode& operator=(const PerNode&) = delete;
 
-  void ask(wire::v1::Ask message, Milliseconds timeout, Answered answered) {
+  void call(wire::v1::Ask message, Milliseconds timeout, Answered answered) {
     const std::uint64_t now_ms = NodeConnections::now_ms();
     const std::size_t user = quorum_.new_user();
     Open& open = open_.try_emplace(user, quorum_.loop()).first->second;
-    open.ask = std::move(message);
+    open.call = std::move(message);
     open.answered = std::move(answered);
     open.until_ms = now_ms + static_cast<std::uint64_t>(timeout.count());
     if (has_feature_) return send(user, open);
@@ -70,7 +70,7 @@ class AcmeAsks::OfNode {
   struct Open {
     explicit Open(boost::asio::io_context& loop) : deadline(loop) {}
     Timer deadline;
-    wire::v1::Ask ask;
+    wire::v1::Ask call;
     Answered answered;
     std::uint64_t until_ms = 0;
   };
@@ -84,10 +84,10 @@ class AcmeAsks::OfNode {
 
   void send(std::size_t user, Open& open) {
     give_up_at(user, open, open.until_ms);
-    link_.ask(
-        open.ask,
+    link_.call(
+        open.call,
         [this, user](const wire::v1::Answer& answer) {
-          finish(user, acme_answer(open_.at(user).ask, answer));
+          finish(user, acme_answer(open_.at(user).call, answer));
         },
         user * Link::lanes);
   }
@@ -111,7 +111,7 @@ class AcmeAsks::OfNode {
     if (link_.is_awaited(user_ * Link::lanes)) return;
     wire::v1::Ask message;
     message.mutable_describe();
-    link_.ask(
+    link_.call(
         std::move(message), [this](const wire::v1::Answer& answer) { on_described(answer); },
         user_ * Link::lanes);
   }
@@ -120,7 +120,7 @@ class AcmeAsks::OfNode {
     losses_ = 0;
     if (answer.has_refused()) return fail_all(refusal(answer.refused()));
     const auto& features = answer.description().features();
-    has_feature_ = std::count(features.begin(), features.end(), layout::acme_feature) > 0;
+    has_feature_ = std::count(features.begin(), features.end(), encoding::acme_feature) > 0;
     if (!has_feature_) return fail_all({Code::unknown_kind, "its release knows no ACME"});
     for (auto& [user, open] : open_) send(user, open);
   }
@@ -149,28 +149,28 @@ class AcmeAsks::OfNode {
   std::map<std::size_t, Open> open_;
 };
 
-AcmeAsks::AcmeAsks(NodeConnections& quorum) : quorum_(quorum) {}
-AcmeAsks::~AcmeAsks() = default;
+AcmeCalls::AcmeCalls(NodeConnections& quorum) : quorum_(quorum) {}
+AcmeCalls::~AcmeCalls() = default;
 
-AcmeAsks::OfNode& AcmeAsks::of(Link& link) {
-  std::unique_ptr<OfNode>& node = nodes_[&link];
-  if (!node) node = std::make_unique<OfNode>(quorum_, link);
+AcmeCalls::PerNode& AcmeCalls::of(Link& link) {
+  std::unique_ptr<PerNode>& node = nodes_[&link];
+  if (!node) node = std::make_unique<PerNode>(quorum_, link);
   return *node;
 }
 
-void AcmeAsks::stamp(Link& link, ByteView terms, Milliseconds timeout, Answered answered) {
-  wire::v1::Ask ask;
-  ask.mutable_stamp()->set_terms(wire::field(terms));
-  of(link).ask(std::move(ask), timeout, std::move(answered));
+void AcmeCalls::stamp(Link& link, ByteView terms, Milliseconds timeout, Answered answered) {
+  wire::v1::Ask call;
+  call.mutable_stamp()->set_terms(wire::field(terms));
+  of(link).call(std::move(call), timeout, std::move(answered));
 }
 
-void AcmeAsks::validate(Link& link, const WantedValidation& wanted, Milliseconds timeout,
-                        Answered answered) {
-  wire::v1::Ask ask;
-  ask.mutable_look()->set_order(wire::field(wanted.order));
-  ask.mutable_look()->set_place(wanted.place);
-  ask.mutable_look()->set_method(wanted.method);
-  of(link).ask(std::move(ask), timeout, std::move(answered));
+void AcmeCalls::validate(Link& link, const WantedValidation& wanted, Milliseconds timeout,
+                         Answered answered) {
+  wire::v1::Ask call;
+  call.mutable_look()->set_order(wire::field(wanted.order));
+  call.mutable_look()->set_place(wanted.place);
+  call.mutable_look()->set_method(wanted.method);
+  of(link).call(std::move(call), timeout, std::move(answered));
 }
 
-}  // namespace quorate::driver
+}  // namespace quorate::rpc

@@ -18,7 +18,7 @@
 #include "crypto/base/result.h"
 #include "proto/encoding/labelled.h"
 
-namespace quorate::driver {
+namespace quorate::rpc {
 
 struct StampGiven {
   Bytes stamp;  // not verified
@@ -30,9 +30,9 @@ struct AcmeRefusal {
   std::string reason;  // as it came
   std::uint32_t wait_s;
 };
-// layout::Signed is a validation result, not verified. Error: `unreachable`, `not_pinned`,
+// encoding::Signed is a validation result, not verified. Error: `unreachable`, `not_pinned`,
 // `timed_out`, `malformed`, and `unknown_kind` for a node without the feature.
-using AcmeAnswer = std::variant<StampGiven, layout::Signed, AcmeRefusal, Error>;
+using AcmeAnswer = std::variant<StampGiven, encoding::Signed, AcmeRefusal, Error>;
 
 struct WantedValidation {
   ByteView order;
@@ -40,15 +40,15 @@ struct WantedValidation {
   std::uint32_t method;
 };
 
-class AcmeAsks {
+class AcmeCalls {
  public:
   // Called once, by the loop, unless this goes before that.
   using Answered = std::function<void(AcmeAnswer)>;
 
-  explicit AcmeAsks(NodeConnections& quorum);  // which outlives it
-  ~AcmeAsks();
-  AcmeAsks(const AcmeAsks&) = delete;
-  AcmeAsks& operator=(const AcmeAsks&) = delete;
+  explicit AcmeCalls(NodeConnections& quorum);  // which outlives it
+  ~AcmeCalls();
+  AcmeCalls(const AcmeCalls&) = delete;
+  AcmeCalls& operator=(const AcmeCalls&) = delete;
 
   // `link` is one of the quorum's.
   void stamp(Link& link, ByteView terms, Milliseconds timeout, Answered answered);
@@ -56,11 +56,11 @@ class AcmeAsks {
                 Answered answered);
 
  private:
-  class OfNode;
-  OfNode& of(Link& link);
+  class PerNode;
+  PerNode& of(Link& link);
 
   NodeConnections& quorum_;
-  std::map<const Link*, std::unique_ptr<OfNode>> nodes_;
+  std::map<const Link*, std::unique_ptr<PerNode>> nodes_;
 };
 
-}  // namespace quorate::driver
+}  // namespace quorate::rpc

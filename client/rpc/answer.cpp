@@ -7,7 +7,7 @@
 #include "proto/wire/decode.h"
 #include "proto/wire/spare_messages.h"
 
-namespace quorate::driver {
+namespace quorate::rpc {
 namespace {
 
 using wire::v1::Answer;
@@ -22,22 +22,21 @@ Result<std::vector<audit::Hash>> decode_hashes(
   return hashes;
 }
 
-Result<coordinator::Fresh> decode_fresh(const ceremony::EpochRecord& record,
-                                        const wire::v1::Commitments& message) {
+Result<signing::Fresh> decode_fresh(const ceremony::EpochRecord& record,
+                                    const wire::v1::Commitments& message) {
   const bool is_asked_for = std::ranges::equal(wire::view(message.root()), record.root_id()) &&
                             message.epoch() == record.members.epoch;
   if (!is_asked_for) return fail(Code::malformed, "it sent commitments of another root or epoch");
-  coordinator::Fresh fresh;
+  signing::Fresh fresh;
   QUORATE_TRY(fresh.boot,
               wire::read_array<16>(message.boot(), "the boot id it sent has not 16 bytes"));
   QUORATE_TRY(fresh.pairs, wire::still_encoded(message.pairs()));
   return fresh;
 }
 
-Result<coordinator::Event> decode_partial(const ceremony::EpochRecord& record,
-                                          frost::Identifier node,
-                                          const wire::v1::Partial& message) {
-  coordinator::PartialArrived event{node, {}, {}, {}};
+Result<signing::Event> decode_partial(const ceremony::EpochRecord& record, frost::Identifier node,
+                                      const wire::v1::Partial& message) {
+  signing::PartialArrived event{node, {}, {}, {}};
   QUORATE_TRY(event.partial, wire::decode(message.partial()));
   if (message.has_proof()) {
     QUORATE_TRY(event.proof, wire::decode(message.proof()));
@@ -51,11 +50,9 @@ Result<coordinator::Event> decode_partial(const ceremony::EpochRecord& record,
   return event;
 }
 
-Result<coordinator::Event> decode_refusal(const ceremony::EpochRecord& record,
-                                          frost::Identifier node,
-                                          const wire::v1::Refused& message) {
-  coordinator::Refused event{
-      node, message.code(), printable(message.reason()), message.wait_s(), {}};
+Result<signing::Event> decode_refusal(const ceremony::EpochRecord& record, frost::Identifier node,
+                                      const wire::v1::Refused& message) {
+  signing::Refused event{node, message.code(), printable(message.reason()), message.wait_s(), {}};
   if (message.has_fresh()) {
     QUORATE_TRY(event.fresh, decode_fresh(record, message.fresh()));
   }
@@ -66,40 +63,40 @@ Result<coordinator::Event> decode_refusal(const ceremony::EpochRecord& record,
   return event;
 }
 
-Result<coordinator::Event> decode_signing(const ceremony::EpochRecord& record,
-                                          frost::Identifier node, const Answer& answer) {
+Result<signing::Event> decode_signing(const ceremony::EpochRecord& record, frost::Identifier node,
+                                      const Answer& answer) {
   if (answer.has_commitments()) {
-    QUORATE_TRY(coordinator::Fresh fresh, decode_fresh(record, answer.commitments()));
-    return coordinator::CommitmentsArrived{node, std::move(fresh)};
+    QUORATE_TRY(signing::Fresh fresh, decode_fresh(record, answer.commitments()));
+    return signing::CommitmentsArrived{node, std::move(fresh)};
   }
   if (answer.has_partial()) return decode_partial(record, node, answer.partial());
   if (answer.has_refused()) return decode_refusal(record, node, answer.refused());
   return fail(Code::malformed, "it answered something else than it was asked");
 }
 
-Result<ceremony_leader::Event> decode_ceremony(frost::Identifier member, const Answer& answer) {
+Result<ceremony::Event> decode_ceremony(frost::Identifier member, const Answer& answer) {
   if (answer.has_refused()) {
     const wire::v1::Refused& refused = answer.refused();
-    QUORATE_TRY(std::vector<layout::Signed> evidence, wire::decode(refused.evidence()));
-    return ceremony_leader::Refused{member, refused.code(), printable(refused.reason()),
-                                    refused.wait_s(), std::move(evidence)};
+    QUORATE_TRY(std::vector<encoding::Signed> evidence, wire::decode(refused.evidence()));
+    return ceremony::Refused{member, refused.code(), printable(refused.reason()), refused.wait_s(),
+                             std::move(evidence)};
   }
   QUORATE_CHECK(expect_body(answer, Answer::kCeremony));
   const wire::v1::CeremonyAnswer& ceremony = answer.ceremony();
   if (ceremony.has_known()) {
     QUORATE_TRY(auto known, wire::decode(ceremony.known()));
-    return ceremony_leader::KnownArrived{member, std::move(known)};
+    return ceremony::KnownArrived{member, std::move(known)};
   }
   if (ceremony.has_message()) {
-    QUORATE_TRY(layout::Signed message, wire::decode(ceremony.message()));
-    return ceremony_leader::MessageArrived{member, std::move(message)};
+    QUORATE_TRY(encoding::Signed message, wire::decode(ceremony.message()));
+    return ceremony::MessageArrived{member, std::move(message)};
   }
-  return ceremony_leader::StateArrived{member, printable(ceremony.state())};
+  return ceremony::StateArrived{member, printable(ceremony.state())};
 }
 
 void put(google::protobuf::RepeatedPtrField<wire::v1::Signed>& field,
-         const std::vector<layout::Signed>& messages) {
-  for (const layout::Signed& message : messages) *field.Add() = wire::message_of(message);
+         const std::vector<encoding::Signed>& messages) {
+  for (const encoding::Signed& message : messages) *field.Add() = wire::message_of(message);
 }
 
 void put(wire::v1::Open& out, ByteView body, const std::vector<Bytes>& administrators,
@@ -109,76 +106,76 @@ void put(wire::v1::Open& out, ByteView body, const std::vector<Bytes>& administr
   out.set_operator_(wire::field(confirmation));
 }
 
-void put(wire::v1::CeremonyAsk& out, const ceremony::ask::Open& ask) {
-  put(*out.mutable_open(), ask.proposal, ask.administrators, ask.operator_word);
+void put(wire::v1::CeremonyAsk& out, const ceremony::call::Open& call) {
+  put(*out.mutable_open(), call.proposal, call.administrators, call.operator_word);
 }
 
-void put(wire::v1::CeremonyAsk& out, const ceremony::ask::Retire& ask) {
-  put(*out.mutable_retire(), ask.retirement, ask.administrators, ask.operator_word);
+void put(wire::v1::CeremonyAsk& out, const ceremony::call::Retire& call) {
+  put(*out.mutable_retire(), call.retirement, call.administrators, call.operator_word);
 }
 
-void put(wire::v1::Messages& out, const ceremony_leader::Id& ceremony,
-         const std::vector<layout::Signed>& messages) {
+void put(wire::v1::Messages& out, const ceremony::Id& ceremony,
+         const std::vector<encoding::Signed>& messages) {
   out.set_ceremony(wire::field(ceremony));
   put(*out.mutable_messages(), messages);
 }
 
-void put(wire::v1::CeremonyAsk& out, const ceremony::ask::Hellos& ask) {
-  put(*out.mutable_hellos(), ask.ceremony, ask.messages);
+void put(wire::v1::CeremonyAsk& out, const ceremony::call::Hellos& call) {
+  put(*out.mutable_hellos(), call.ceremony, call.messages);
 }
 
-void put(wire::v1::CeremonyAsk& out, const ceremony::ask::Deals& ask) {
-  put(*out.mutable_deals(), ask.ceremony, ask.messages);
+void put(wire::v1::CeremonyAsk& out, const ceremony::call::Deals& call) {
+  put(*out.mutable_deals(), call.ceremony, call.messages);
 }
 
-void put(wire::v1::CeremonyAsk& out, const ceremony::ask::Activate& ask) {
-  *out.mutable_activate() = wire::message_of(ask.certificate);
+void put(wire::v1::CeremonyAsk& out, const ceremony::call::Activate& call) {
+  *out.mutable_activate() = wire::message_of(call.certificate);
 }
 
-void put(wire::v1::CeremonyAsk& out, const ceremony::ask::Check& ask) {
-  put(*out.mutable_check(), ask.ceremony, ask.messages);
+void put(wire::v1::CeremonyAsk& out, const ceremony::call::Check& call) {
+  put(*out.mutable_check(), call.ceremony, call.messages);
 }
 
-void put(wire::v1::CeremonyAsk& out, const ceremony::ask::Reject& ask) {
-  out.mutable_reject()->set_ceremony(wire::field(ask.ceremony));
-  out.mutable_reject()->set_signature(wire::field(ask.signature));
+void put(wire::v1::CeremonyAsk& out, const ceremony::call::Reject& call) {
+  out.mutable_reject()->set_ceremony(wire::field(call.ceremony));
+  out.mutable_reject()->set_signature(wire::field(call.signature));
 }
 
-void put(wire::v1::CeremonyAsk& out, const ceremony::ask::Fetch& ask) {
-  out.set_fetch(wire::field(ask.ceremony));
+void put(wire::v1::CeremonyAsk& out, const ceremony::call::Fetch& call) {
+  out.set_fetch(wire::field(call.ceremony));
 }
 
-void put(wire::v1::CeremonyAsk& out, const ceremony::ask::Evidence& ask) {
-  put(*out.mutable_evidence(), ask.ceremony, ask.messages);
+void put(wire::v1::CeremonyAsk& out, const ceremony::call::Evidence& call) {
+  put(*out.mutable_evidence(), call.ceremony, call.messages);
 }
 
 }  // namespace
 
-coordinator::Event signing_event(const ceremony::EpochRecord& record, frost::Identifier node,
-                                 const Answer& answer) {
-  Result<coordinator::Event> event = decode_signing(record, node, answer);
-  if (!event) return coordinator::MalformedAnswer{node, event.error().message};
+signing::Event signing_event(const ceremony::EpochRecord& record, frost::Identifier node,
+                             const Answer& answer) {
+  Result<signing::Event> event = decode_signing(record, node, answer);
+  if (!event) return signing::MalformedAnswer{node, event.error().message};
   return *std::move(event);
 }
 
-ceremony_leader::Event ceremony_event(frost::Identifier member, const Answer& answer) {
-  Result<ceremony_leader::Event> event = decode_ceremony(member, answer);
-  if (!event) return ceremony_leader::MalformedAnswer{member, event.error().message};
+ceremony::Event ceremony_event(frost::Identifier member, const Answer& answer) {
+  Result<ceremony::Event> event = decode_ceremony(member, answer);
+  if (!event) return ceremony::MalformedAnswer{member, event.error().message};
   return *std::move(event);
 }
 
-wire::v1::Ask commit_ask(const ceremony::EpochRecord& record) {
-  wire::v1::Ask ask;
-  ask.mutable_commit()->set_root(wire::field(record.root_id()));
-  ask.mutable_commit()->set_epoch(record.members.epoch);
-  ask.mutable_commit()->set_count(1);
-  return ask;
+wire::v1::Ask commit_call(const ceremony::EpochRecord& record) {
+  wire::v1::Ask call;
+  call.mutable_commit()->set_root(wire::field(record.root_id()));
+  call.mutable_commit()->set_epoch(record.members.epoch);
+  call.mutable_commit()->set_count(1);
+  return call;
 }
 
-wire::v1::Ask sign_ask(const ceremony::EpochRecord& record, ByteView request,
-                       const std::vector<frost::Commitment>& commitments, ByteView first) {
-  wire::v1::Ask ask = wire::spare_ask();
-  wire::v1::SignRequest& sign = *ask.mutable_sign();
+wire::v1::Ask sign_call(const ceremony::EpochRecord& record, ByteView request,
+                        const std::vector<frost::Commitment>& commitments, ByteView first) {
+  wire::v1::Ask call = wire::spare_call();
+  wire::v1::SignRequest& sign = *call.mutable_sign();
   wire::assign(sign.mutable_request(), request);
   wire::assign(sign.mutable_root(), record.root_id());
   sign.set_epoch(record.members.epoch);
@@ -186,15 +183,15 @@ wire::v1::Ask sign_ask(const ceremony::EpochRecord& record, ByteView request,
   for (const frost::Commitment& commitment : commitments) {
     *sign.add_commitments() = wire::message_of(commitment);
   }
-  return ask;
+  return call;
 }
 
-wire::v1::Ask history_ask(const audit::HistoryAsk& ask, HistoryForm form) {
+wire::v1::Ask history_call(const audit::HistoryCall& call, HistoryForm form) {
   wire::v1::Ask out;
   wire::v1::History& history = *out.mutable_history();
-  history.set_from(ask.from);
-  history.set_count(ask.count);
-  history.set_consistent_with(ask.consistent_with);
+  history.set_from(call.from);
+  history.set_count(call.count);
+  history.set_consistent_with(call.consistent_with);
   history.set_packed(form == HistoryForm::packed ? 1 : 0);
   return out;
 }
@@ -208,25 +205,25 @@ Result<audit::Page> decode_history(const Answer& answer) {
   QUORATE_CHECK(page.leaves.add_encoded(wire::view(history.packed_leaves())));
   QUORATE_CHECK(page.texts.add_encoded(wire::view(history.packed_texts())));
   const std::size_t packed = page.leaves.size() + page.texts.size();
-  if (packed > wire::most_fields)
+  if (packed > wire::max_fields)
     return fail(Code::too_large, "it packed " + std::to_string(packed) + " leaves and texts");
   if (packed > 0 && history.leaves_size() + history.texts_size() > 0)
     return fail(Code::malformed, "it packed only some of its leaves and texts");
   for (const std::string& leaf : history.leaves()) page.leaves.add(wire::view(leaf));
   for (const wire::v1::Text& text : history.texts()) {
-    QUORATE_TRY(const record::Salt salt,
+    QUORATE_TRY(const ledger::Salt salt,
                 wire::read_array<16>(text.salt(), "the salt of a text has not 16 bytes"));
     page.texts.add({salt, wire::view(text.text())});
   }
   return page;
 }
 
-wire::v1::Ask cosign_ask(const wire::Cosign& ask) {
+wire::v1::Ask cosign_call(const wire::Cosign& call) {
   wire::v1::Ask out;
   wire::v1::Cosign& cosign = *out.mutable_cosign();
-  cosign.set_checkpoint(ask.checkpoint);
-  cosign.set_from(ask.from);
-  for (const audit::Hash& hash : ask.consistency) cosign.add_consistency(wire::field(hash));
+  cosign.set_checkpoint(call.checkpoint);
+  cosign.set_from(call.from);
+  for (const audit::Hash& hash : call.consistency) cosign.add_consistency(wire::field(hash));
   return out;
 }
 
@@ -236,20 +233,20 @@ Result<wire::Cosigned> decode_cosigned(const Answer& answer) {
   return wire::Cosigned{cosigned.size(), cosigned.cosignature(), cosigned.contradicted()};
 }
 
-wire::v1::Ask signing_ask(const ceremony::EpochRecord& record, ByteView request,
-                          const coordinator::AskToSign& action, ByteView first) {
-  wire::v1::Ask ask = sign_ask(record, request, {}, first);
-  wire::v1::SignRequest& sign = *ask.mutable_sign();
+wire::v1::Ask signing_call(const ceremony::EpochRecord& record, ByteView request,
+                           const signing::RequestPartial& action, ByteView first) {
+  wire::v1::Ask call = sign_call(record, request, {}, first);
+  wire::v1::SignRequest& sign = *call.mutable_sign();
   for (const frost::EncodedCommitment& commitment : action.commitments)
     wire::put(*sign.add_commitments(), commitment);
   sign.set_proof(action.wants_proof ? 1 : 0);
   sign.set_brief(action.is_brief ? 1 : 0);
-  return ask;
+  return call;
 }
 
-wire::v1::Ask ceremony_ask(const ceremony::Ask& ask) {
+wire::v1::Ask ceremony_call(const ceremony::Call& call) {
   wire::v1::Ask out;
-  std::visit([&](const auto& step) { put(*out.mutable_ceremony(), step); }, ask);
+  std::visit([&](const auto& step) { put(*out.mutable_ceremony(), step); }, call);
   return out;
 }
 
@@ -266,4 +263,4 @@ Error refusal(const wire::v1::Refused& refused) {
   return {code.value_or(Code::malformed), code_name + ": " + printable(refused.reason())};
 }
 
-}  // namespace quorate::driver
+}  // namespace quorate::rpc

@@ -9,14 +9,14 @@
 #include "proto/ceremony/epoch_record.h"
 #include "proto/wire/quorate.pb.h"
 
-namespace quorate::driver {
+namespace quorate::rpc {
 
 // To Commit and SignRequest for this root and epoch.
-coordinator::Event signing_event(const ceremony::EpochRecord& record, frost::Identifier node,
-                                 const wire::v1::Answer& answer);
+signing::Event signing_event(const ceremony::EpochRecord& record, frost::Identifier node,
+                             const wire::v1::Answer& answer);
 
-// To CeremonyAsk.
-ceremony_leader::Event ceremony_event(frost::Identifier member, const wire::v1::Answer& answer);
+// To CeremonyCall.
+ceremony::Event ceremony_event(frost::Identifier member, const wire::v1::Answer& answer);
 
 // To History and Cosign. A refusal is an error here: there is nothing else to make of it.
 Result<audit::Page> decode_history(const wire::v1::Answer& answer);
@@ -28,15 +28,15 @@ Error refusal(const wire::v1::Refused& refused);
 Status expect_body(const wire::v1::Answer& answer, wire::v1::Answer::BodyCase body);
 
 // The other way.
-wire::v1::Ask commit_ask(const ceremony::EpochRecord& record);
-wire::v1::Ask sign_ask(const ceremony::EpochRecord& record, ByteView request,
-                       const std::vector<frost::Commitment>& commitments, ByteView first = {});
-wire::v1::Ask signing_ask(const ceremony::EpochRecord& record, ByteView request,
-                          const coordinator::AskToSign& action, ByteView first = {});
-wire::v1::Ask ceremony_ask(const ceremony::Ask& ask);
+wire::v1::Ask commit_call(const ceremony::EpochRecord& record);
+wire::v1::Ask sign_call(const ceremony::EpochRecord& record, ByteView request,
+                        const std::vector<frost::Commitment>& commitments, ByteView first = {});
+wire::v1::Ask signing_call(const ceremony::EpochRecord& record, ByteView request,
+                           const signing::RequestPartial& action, ByteView first = {});
+wire::v1::Ask ceremony_call(const ceremony::Call& call);
 // `packed` only for a node that has named that feature.
 enum class HistoryForm { plain, packed };
-wire::v1::Ask history_ask(const audit::HistoryAsk& ask, HistoryForm form = HistoryForm::plain);
-wire::v1::Ask cosign_ask(const wire::Cosign& ask);
+wire::v1::Ask history_call(const audit::HistoryCall& call, HistoryForm form = HistoryForm::plain);
+wire::v1::Ask cosign_call(const wire::Cosign& call);
 
-}  // namespace quorate::driver
+}  // namespace quorate::rpc

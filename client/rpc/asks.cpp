@@ -7,14 +7,14 @@
 #include "client/rpc/round.h"
 #include "proto/wire/decode.h"
 
-namespace quorate::driver {
+namespace quorate::rpc {
 namespace {
 
 // What to fetch. On `quorate/1` a root has one ceremony, which is known by its id alone.
 std::optional<ceremony::Id> ceremony_of(const wire::v1::Answer& answer, const Link& link,
                                         const ceremony::EpochRecord& record) {
   if (!answer.has_description()) return std::nullopt;
-  if (link.protocol() != layout::Protocol::v1) return record.transcript;
+  if (link.protocol() != encoding::Protocol::v1) return record.transcript;
   const Result<Description> description = decode(answer.description(), link.node());
   if (!description) return std::nullopt;
   for (const DescribedCeremony& described : description->ceremonies) {
@@ -25,7 +25,7 @@ std::optional<ceremony::Id> ceremony_of(const wire::v1::Answer& answer, const Li
   return std::nullopt;
 }
 
-Result<std::vector<inbox::PendingRequest>> pending_in(const Result<wire::v1::Answer>& answer) {
+Result<std::vector<wire::PendingRequest>> pending_in(const Result<wire::v1::Answer>& answer) {
   if (!answer) return Unexpected<Error>(answer.error());
   QUORATE_CHECK(expect_body(*answer, wire::v1::Answer::kLetters));
   return wire::decode(answer->letters());
@@ -39,29 +39,29 @@ Result<std::uint32_t> pass_in(const Result<wire::v1::Answer>& answer) {
 
 }  // namespace
 
-Result<ceremony::Certificate> fetch_certificate(NodeConnections& quorum,
-                                                const std::vector<Link*>& nodes,
-                                                const ceremony::EpochRecord& record,
-                                                Milliseconds timeout) {
+Result<ceremony::SignedTranscript> fetch_certificate(NodeConnections& quorum,
+                                                     const std::vector<Link*>& nodes,
+                                                     const ceremony::EpochRecord& record,
+                                                     Milliseconds timeout) {
   std::vector<Question> questions;
   for (Link* const link : nodes) {
-    wire::v1::Ask ask;
-    ask.mutable_describe();
-    questions.push_back({link, std::move(ask)});
+    wire::v1::Ask call;
+    call.mutable_describe();
+    questions.push_back({link, std::move(call)});
   }
-  const auto described = ask_all(quorum, std::move(questions), timeout, WaitPolicy::first_failure);
+  const auto described = call_all(quorum, std::move(questions), timeout, WaitPolicy::first_failure);
   std::vector<Question> fetches;
   for (std::size_t i = 0; i < described.size(); ++i) {
     if (!described[i]) continue;
     const auto id = ceremony_of(*described[i], *nodes[i], record);
-    if (id) fetches.push_back({nodes[i], ceremony_ask(ceremony::ask::Fetch{*id})});
+    if (id) fetches.push_back({nodes[i], ceremony_call(ceremony::call::Fetch{*id})});
   }
   const frost::Identifier anybody = record.members.members.front().index;
   for (const auto& answer :
-       ask_all(quorum, std::move(fetches), timeout, WaitPolicy::first_failure)) {
+       call_all(quorum, std::move(fetches), timeout, WaitPolicy::first_failure)) {
     if (!answer) continue;
-    const ceremony_leader::Event event = ceremony_event(anybody, *answer);
-    const auto* known = std::get_if<ceremony_leader::KnownArrived>(&event);
+    const ceremony::Event event = ceremony_event(anybody, *answer);
+    const auto* known = std::get_if<ceremony::KnownArrived>(&event);
     if (known == nullptr) continue;
     const auto certified = ceremony::verify(known->known);
     if (certified && *certified == record) return known->known;
@@ -70,11 +70,12 @@ Result<ceremony::Certificate> fetch_certificate(NodeConnections& quorum,
                                           record.root + " to this client");
 }
 
-std::vector<NodeHolding> ask_what_is_held(NodeConnections& quorum, const WantedHolding& wanted,
-                                          Milliseconds timeout) {
+std::vector<NodeTrustDocument> query_trust_documents(NodeConnections& quorum,
+                                                     const TrustDocumentQuery& wanted,
+                                                     Milliseconds timeout) {
   ConnectedNodes connected(quorum, timeout);
   auto answers = connected.held(connected.all(), wanted);
-  std::vector<NodeHolding> out;
+  std::vector<NodeTrustDocument> out;
   for (std::size_t i = 0; i < answers.size(); ++i)
     out.push_back({quorum.links()[i]->node(), std::move(answers[i])});
   return out;
@@ -82,7 +83,7 @@ std::vector<NodeHolding> ask_what_is_held(NodeConnections& quorum, const WantedH
 
 std::vector<NodeTaken> publish(NodeConnections& quorum, const std::vector<home::RosterNode>& nodes,
                                const attestation::Envelope& envelope, Milliseconds timeout) {
-  std::vector<nodes::Node> targets;
+  std::vector<home::Node> targets;
   targets.reserve(nodes.size());
   for (const home::RosterNode& node : nodes) targets.push_back({node.name, node.identity});
   auto answers = ConnectedNodes(quorum, timeout).publish(targets, envelope);
@@ -91,9 +92,9 @@ std::vector<NodeTaken> publish(NodeConnections& quorum, const std::vector<home::
   return out;
 }
 
-std::vector<NodeInbox> ask_inboxes(NodeConnections& quorum,
-                                   const std::vector<NodeDescription>& described,
-                                   const InboxAsk& ask, Milliseconds timeout) {
+std::vector<NodeInbox> query_inboxes(NodeConnections& quorum,
+                                     const std::vector<NodeDescription>& described,
+                                     const InboxCall& call, Milliseconds timeout) {
   std::vector<NodeInbox> out;
   std::vector<Question> questions;
   std::vector<std::size_t> indexes;
@@ -102,12 +103,13 @@ std::vector<NodeInbox> ask_inboxes(NodeConnections& quorum,
     Link* const link = quorum.find(node.identity);
     if (!description) {
       out.back().pending_requests = Unexpected<Error>(description.error());
-    } else if (link != nullptr && description->features.contains(layout::inbox_feature)) {
-      questions.push_back({link, nodes::inbox_message(ask)});
+    } else if (link != nullptr && description->features.contains(encoding::inbox_feature)) {
+      questions.push_back({link, home::inbox_message(call)});
       indexes.push_back(out.size() - 1);
     }
   }
-  const Answers answers = ask_all(quorum, std::move(questions), timeout, WaitPolicy::first_failure);
+  const Answers answers =
+      call_all(quorum, std::move(questions), timeout, WaitPolicy::first_failure);
   for (std::size_t i = 0; i < answers.size(); ++i)
     out[indexes[i]].pending_requests = pending_in(answers[i]);
   return out;
@@ -115,8 +117,8 @@ std::vector<NodeInbox> ask_inboxes(NodeConnections& quorum,
 
 std::vector<NodePass> visit(NodeConnections& quorum, const std::vector<NodeDescription>& described,
                             ByteView request, Milliseconds timeout) {
-  wire::v1::Ask ask;
-  ask.mutable_visit()->set_request(wire::field(request));
+  wire::v1::Ask call;
+  call.mutable_visit()->set_request(wire::field(request));
   std::vector<NodePass> out;
   std::vector<Question> questions;
   std::vector<std::size_t> indexes;
@@ -127,20 +129,21 @@ std::vector<NodePass> visit(NodeConnections& quorum, const std::vector<NodeDescr
       out.back().lasts_s = Unexpected<Error>(description.error());
     } else if (!description->details || !description->details->caller.is_guest()) {
       continue;  // a release without details describes itself to its own clients only
-    } else if (link == nullptr || !description->features.contains(layout::guests_feature)) {
+    } else if (link == nullptr || !description->features.contains(encoding::guests_feature)) {
       out.back().lasts_s = fail(Code::unknown_kind, "its release takes no guests");
     } else {
-      questions.push_back({link, ask});
+      questions.push_back({link, call});
       indexes.push_back(out.size() - 1);
     }
   }
-  const Answers answers = ask_all(quorum, std::move(questions), timeout, WaitPolicy::first_failure);
+  const Answers answers =
+      call_all(quorum, std::move(questions), timeout, WaitPolicy::first_failure);
   for (std::size_t i = 0; i < answers.size(); ++i) out[indexes[i]].lasts_s = pass_in(answers[i]);
   return out;
 }
 
-std::vector<nodes::Node> ConnectedNodes::all() const {
-  std::vector<nodes::Node> all;
+std::vector<home::Node> ConnectedNodes::all() const {
+  std::vector<home::Node> all;
   for (const auto& link : quorum_.links())
     all.push_back({link->node().name, link->node().identity});
   return all;
@@ -149,14 +152,14 @@ std::vector<nodes::Node> ConnectedNodes::all() const {
 std::vector<NodeDescription> ConnectedNodes::describe() {
   wire::v1::Ask message;
   message.mutable_describe();
-  return descriptions(quorum_, ask(all(), message));
+  return descriptions(quorum_, call(all(), message));
 }
 
-ConnectedNodes::Answers ConnectedNodes::carry(std::span<const nodes::Node> targets,
-                                              const wire::v1::Ask& ask) {
+ConnectedNodes::Answers ConnectedNodes::carry(std::span<const home::Node> targets,
+                                              const wire::v1::Ask& call) {
   constexpr double max_timeouts = 9;
   constexpr std::uint64_t period_ms = 300'000;
-  const bool is_limited = ask.has_held() || ask.has_publish();
+  const bool is_limited = call.has_held() || call.has_publish();
   const std::uint64_t now_ms = NodeConnections::now_ms();
   std::vector<Question> questions;
   std::vector<std::pair<std::size_t, Link::Waited*>> recipients;  // of each question
@@ -165,7 +168,7 @@ ConnectedNodes::Answers ConnectedNodes::carry(std::span<const nodes::Node> targe
     Link::Waited& waited = link->waited();
     if (waited.since_ms == 0 || now_ms - waited.since_ms >= period_ms) waited = {now_ms, 0};
     if (is_limited && waited.timeouts >= max_timeouts) continue;
-    questions.push_back({link, ask});
+    questions.push_back({link, call});
     recipients.emplace_back(i, &waited);
   }
   std::optional<Answers> responses;
@@ -184,19 +187,20 @@ ConnectedNodes::Answers ConnectedNodes::carry(std::span<const nodes::Node> targe
   return all;
 }
 
-nodes::Survey survey_of(std::vector<ceremony::EpochRecord> roots,
-                        const std::vector<NodeDescription>& answers) {
-  nodes::Survey survey{std::move(roots), {}};
+home::QuorumSnapshot snapshot_of(std::vector<ceremony::EpochRecord> roots,
+                                 const std::vector<NodeDescription>& answers) {
+  home::QuorumSnapshot survey{std::move(roots), {}};
   for (const auto& [node, description] : answers) {
-    nodes::Surveyed& snapshot = survey.nodes.emplace_back(nodes::Surveyed{{node.name, node.identity}});
+    home::NodeSnapshot& snapshot =
+        survey.nodes.emplace_back(home::NodeSnapshot{{node.name, node.identity}});
     if (!description) {
       snapshot.problem = description.error();
       continue;
     }
-    snapshot.has_revocation = description->features.contains(layout::revocation_feature);
-    snapshot.has_batches = description->features.contains(layout::batches_feature);
+    snapshot.has_revocation = description->features.contains(encoding::revocation_feature);
+    snapshot.has_batches = description->features.contains(encoding::batches_feature);
     snapshot.overlooks_addresses = description->details && !description->details->logins.empty() &&
-                               !description->features.contains(layout::addresses_feature);
+                                   !description->features.contains(encoding::addresses_feature);
     for (const DescribedRoot& root : description->roots)
       snapshot.roots.push_back({root.record, root.state, root.life.handovers});
   }
@@ -205,8 +209,7 @@ nodes::Survey survey_of(std::vector<ceremony::EpochRecord> roots,
 
 Result<std::string> fetch_offer(const home::Address& address, const ed25519::SigningKey& identity,
                                 Milliseconds timeout) {
-  QUORATE_TRY(const channel::Context context,
-              channel::Context::make(channel::Side::client, identity));
+  QUORATE_TRY(const io::TlsContext context, io::TlsContext::make(io::TlsRole::client, identity));
   boost::asio::io_context loop;
   Result<wire::v1::Answer> response = fail(Code::unreachable, address.text() + " gave no answer");
   std::shared_ptr<Connection> connection;
@@ -217,9 +220,9 @@ Result<std::string> fetch_offer(const home::Address& address, const ed25519::Sig
   connection = Connection::open(loop, context, {address.host, address.port, std::nullopt}, {},
                                 [&](const Status& opened) {
                                   if (!opened) return finish(Unexpected(opened.error()));
-                                  wire::v1::Ask ask;
-                                  ask.mutable_describe();
-                                  connection->ask(std::move(ask), timeout, finish);
+                                  wire::v1::Ask call;
+                                  call.mutable_describe();
+                                  connection->call(std::move(call), timeout, finish);
                                 });
   loop.run();
   if (!response && response.error().code != Code::not_pinned) return Unexpected(response.error());
@@ -228,4 +231,4 @@ Result<std::string> fetch_offer(const home::Address& address, const ed25519::Sig
   return response->description().details().offer();
 }
 
-}  // namespace quorate::driver
+}  // namespace quorate::rpc

@@ -6,13 +6,13 @@
 #include "client/rpc/roster_keeper.h"
 #include "proto/wire/convert.h"
 
-namespace quorate::driver {
+namespace quorate::rpc {
 namespace {
 
-epochs::Search search_of(const NodeConnections& quorum, const ceremony::EpochRecord& known,
-                         const std::vector<NodeDescription>& answers,
-                         const CatchingUp::Terms& terms) {
-  epochs::Search search{known, {}, {}, {}, terms.roster_size, terms.history_from};
+signing::Search search_of(const NodeConnections& quorum, const ceremony::EpochRecord& known,
+                          const std::vector<NodeDescription>& answers,
+                          const CatchingUp::Options& terms) {
+  signing::Search search{known, {}, {}, {}, terms.roster_size, terms.history_from};
   for (const auto& link : quorum.links()) {
     search.nodes.push_back(link->node().identity);
     if (link->node().is_learned) search.uncounted.insert(link->node().identity);
@@ -55,7 +55,7 @@ std::optional<ceremony::EpochRecord> oldest_described(const std::string& name,
   return std::nullopt;
 }
 
-UpdatedRoots update_once(NodeConnections& quorum, UpdatingRoots::Terms terms,
+UpdatedRoots update_once(NodeConnections& quorum, UpdatingRoots::Options terms,
                          std::vector<NodeDescription> answers) {
   std::optional<UpdatedRoots> out;
   UpdatingRoots updating(quorum, std::move(terms), std::move(answers),
@@ -85,12 +85,14 @@ bool complete_answers(NodeConnections& quorum, std::vector<NodeDescription>& ans
   // A node that has moved still shows the failure at its old address.
   const std::uint64_t until =
       NodeConnections::now_ms() + static_cast<std::uint64_t>(timeout.count());
-  const auto is_connecting = [](const Question& question) { return question.link->is_connecting(); };
+  const auto is_connecting = [](const Question& question) {
+    return question.link->is_connecting();
+  };
   while (std::ranges::any_of(questions, is_connecting) && NodeConnections::now_ms() < until)
     quorum.run_for(Milliseconds(5));
   const Answers replies = questions.empty()
                               ? Answers()
-                              : ask_all(quorum, questions, timeout, WaitPolicy::first_failure);
+                              : call_all(quorum, questions, timeout, WaitPolicy::first_failure);
   for (std::size_t i = 0; i < replies.size(); ++i) {
     NodeDescription response = description_from(*questions[i].link, replies[i]);
     has_news = has_news || response.description.has_value();
@@ -111,10 +113,11 @@ bool complete_answers(NodeConnections& quorum, std::vector<NodeDescription>& ans
 
 }  // namespace
 
-epochs::Standing standing_of(const Description& description, const ceremony::EpochRecord& root) {
-  epochs::Standing state;
-  state.gives_certificates = description.protocol != layout::Protocol::v1;
-  state.takes_certificates = state.gives_certificates;
+signing::NodeEpochState standing_of(const Description& description,
+                                    const ceremony::EpochRecord& root) {
+  signing::NodeEpochState state;
+  state.serves_transcripts = description.protocol != encoding::Protocol::v1;
+  state.takes_certificates = state.serves_transcripts;
   for (const DescribedRoot& own : description.roots) {
     if (own.record.root != root.root) continue;
     if (is_same_root(own.record, root)) state.record = own.record;
@@ -127,13 +130,16 @@ epochs::Standing standing_of(const Description& description, const ceremony::Epo
         described.proposal.target.epoch == state.forgotten_epoch) {
       state.forgotten_epoch = 0;  // that was another certificate of this number
     }
-    const bool is_first = described.proposal.makes_key() || described.proposal.kind == ceremony::Kind::import;
+    const bool is_first =
+        described.proposal.makes_key() || described.proposal.kind == ceremony::Kind::import;
     const bool has_confirmed = described.state == "confirmed" || described.state == "spoiled";
     if (is_first && has_confirmed && !state.record && described.proposal.root == root.root)
       state.confirmed_first.push_back(described.proposal.target);
-    const bool is_open =
-        described.state == "hello_sent" || described.state == "dealt" || described.state == "confirmed";
-    if (!is_open || described.proposal.kind != ceremony::Kind::reshare || !check(described.proposal)) continue;
+    const bool is_open = described.state == "hello_sent" || described.state == "dealt" ||
+                         described.state == "confirmed";
+    if (!is_open || described.proposal.kind != ceremony::Kind::reshare ||
+        !check(described.proposal))
+      continue;
     ceremony::EpochRecord base = base_of(described.proposal);
     if (!is_same_root(base, root)) continue;
     if (!state.unfinished_base || is_newer(*state.unfinished_base, base)) {
@@ -143,21 +149,21 @@ epochs::Standing standing_of(const Description& description, const ceremony::Epo
   return state;
 }
 
-wire::v1::Ask epochs_ask(const epochs::Question& question) {
-  if (const auto* fetch = std::get_if<epochs::Fetch>(&question.what)) {
-    return ceremony_ask(ceremony::ask::Fetch{fetch->transcript});
+wire::v1::Ask epochs_call(const signing::Question& question) {
+  if (const auto* fetch = std::get_if<signing::Fetch>(&question.what)) {
+    return ceremony_call(ceremony::call::Fetch{fetch->transcript});
   }
-  if (const auto* activate = std::get_if<epochs::Activate>(&question.what)) {
-    return ceremony_ask(ceremony::ask::Activate{activate->certificate});
+  if (const auto* activate = std::get_if<signing::Activate>(&question.what)) {
+    return ceremony_call(ceremony::call::Activate{activate->certificate});
   }
-  wire::v1::Ask ask;
-  ask.mutable_describe();
-  return ask;
+  wire::v1::Ask call;
+  call.mutable_describe();
+  return call;
 }
 
-epochs::Reply epochs_reply(const ceremony::EpochRecord& root, const home::RosterNode& node,
-                           layout::Protocol protocol, const wire::v1::Answer& answer) {
-  epochs::Reply reply{node.identity, epochs::Declined{}};
+signing::Reply epochs_reply(const ceremony::EpochRecord& root, const home::RosterNode& node,
+                            encoding::Protocol protocol, const wire::v1::Answer& answer) {
+  signing::Reply reply{node.identity, signing::EpochDeclined{}};
   if (answer.has_description()) {
     if (Result<Description> description = decode(answer.description(), node)) {
       description->protocol = protocol;
@@ -166,13 +172,13 @@ epochs::Reply epochs_reply(const ceremony::EpochRecord& root, const home::Roster
   } else if (answer.ceremony().has_known()) {
     if (auto known = wire::decode(answer.ceremony().known())) reply.what = *std::move(known);
   } else if (answer.has_ceremony()) {
-    reply.what = epochs::Taken{};
+    reply.what = signing::Taken{};
   }
   return reply;
 }
 
 CatchingUp::CatchingUp(NodeConnections& quorum, const ceremony::EpochRecord& known,
-                       std::vector<NodeDescription> answers, Terms terms,
+                       std::vector<NodeDescription> answers, Options terms,
                        std::function<void()> settled)
     : quorum_(quorum),
       answers_(std::move(answers)),
@@ -188,28 +194,28 @@ CatchingUp::CatchingUp(NodeConnections& quorum, const ceremony::EpochRecord& kno
     if (!answer.description) continue;
     if (const auto own = standing_of(*answer.description, known).record) introduce(*own);
   }
-  tell(epochs::Tick{});
+  tell(signing::EpochTick{});
 }
 
 CatchingUp::~CatchingUp() { quorum_.forget(0); }
 
 void CatchingUp::listen_to(Link& link) {
   const ed25519::Point identity = link.node().identity;
-  link.listen({[this, identity](const std::string&) { tell(epochs::Lost{identity}); },
-               [this, identity] { tell(epochs::Reconnected{identity}); }});
+  link.listen({[this, identity](const std::string&) { tell(signing::EpochLost{identity}); },
+               [this, identity] { tell(signing::EpochReconnected{identity}); }});
 }
 
 void CatchingUp::introduce(const ceremony::EpochRecord& record) {
   for (const home::RosterNode& node : quorum_.introduced(record))
-    perform(core_.handle(NodeConnections::now_ms(), epochs::Introduced{node.identity, node.name}));
+    perform(core_.handle(NodeConnections::now_ms(), signing::Introduced{node.identity, node.name}));
 }
 
-void CatchingUp::perform(const std::vector<epochs::Question>& questions) {
-  for (const epochs::Question& question : questions) {
+void CatchingUp::perform(const std::vector<signing::Question>& questions) {
+  for (const signing::Question& question : questions) {
     Link& link = quorum_.reach(question.node);
-    if (!link.is_heard_by(0)) listen_to(link);
-    link.ask(epochs_ask(question),
-             [this, &link](const wire::v1::Answer& answer) { on_answer(link, answer); });
+    if (!link.has_listener(0)) listen_to(link);
+    link.call(epochs_call(question),
+              [this, &link](const wire::v1::Answer& answer) { on_answer(link, answer); });
   }
 }
 
@@ -217,14 +223,14 @@ void CatchingUp::run() {
   quorum_.run_until([this] { return is_settled_; });
 }
 
-void CatchingUp::tell(const epochs::News& event) {
+void CatchingUp::tell(const signing::CatchUpEvent& event) {
   if (is_settled_) return;
   const std::uint64_t now = NodeConnections::now_ms();
   perform(core_.handle(now, event));
   if (core_.is_settled()) {
     settle();
   } else if (const auto due = core_.wake_at()) {
-    wake_.after(Milliseconds(*due - now), [this] { tell(epochs::Tick{}); });
+    wake_.after(Milliseconds(*due - now), [this] { tell(signing::EpochTick{}); });
   }
 }
 
@@ -242,8 +248,8 @@ void CatchingUp::on_answer(const Link& link, const wire::v1::Answer& answer) {
       *before = std::move(response);
     }
   }
-  const epochs::Reply reply = epochs_reply(core_.newest(), link.node(), link.protocol(), answer);
-  const auto* const state = std::get_if<epochs::Standing>(&reply.what);
+  const signing::Reply reply = epochs_reply(core_.newest(), link.node(), link.protocol(), answer);
+  const auto* const state = std::get_if<signing::NodeEpochState>(&reply.what);
   if (state != nullptr && state->record) introduce(*state->record);
   tell(reply);
 }
@@ -263,18 +269,18 @@ std::vector<NodeDescription> catch_up(NodeConnections& quorum, const ceremony::E
   return catching_up.answers();
 }
 
-UpdatingRoots::UpdatingRoots(NodeConnections& quorum, Terms terms,
+UpdatingRoots::UpdatingRoots(NodeConnections& quorum, Options terms,
                              std::vector<NodeDescription> answers,
                              std::function<void(UpdatedRoots)> done)
     : quorum_(quorum),
-      terms_(std::move(terms)),
+      options_(std::move(terms)),
       done_(std::move(done)),
       updated_{{}, std::move(answers)},
       turn_(quorum.loop()) {
   const auto consider = [this](const ceremony::EpochRecord& record) {
-    if (!terms_.is_wanted || terms_.is_wanted(record)) names_.insert(record.root);
+    if (!options_.is_wanted || options_.is_wanted(record)) names_.insert(record.root);
   };
-  if (const auto pinned = terms_.known.list()) std::ranges::for_each(*pinned, consider);
+  if (const auto pinned = options_.known.list()) std::ranges::for_each(*pinned, consider);
   for (const NodeDescription& answer : updated_.answers) {
     if (!answer.description) continue;
     for (const DescribedRoot& root : answer.description->roots) consider(root.record);
@@ -292,24 +298,24 @@ void UpdatingRoots::next() {
 
 bool UpdatingRoots::begin(const std::string& name) {
   const std::vector<home::Described> descriptions = heard(updated_.answers);
-  Result<ceremony::EpochRecord> known = terms_.known.find(name);
+  Result<ceremony::EpochRecord> known = options_.known.find(name);
   if (!known && known.error().code != Code::unknown_root) return false;
-  if (!known) known = home::agreed_record(name, terms_.roster, descriptions);
+  if (!known) known = home::agreed_record(name, options_.roster, descriptions);
   const bool is_trusted = known.has_value();
   if (!is_trusted) {
-    const auto oldest = oldest_described(name, terms_.roster, updated_.answers);
+    const auto oldest = oldest_described(name, options_.roster, updated_.answers);
     if (!oldest || !split_.insert(name).second) return false;
     known = *oldest;
   }
-  if (terms_.is_wanted && !terms_.is_wanted(*known)) return false;
+  if (options_.is_wanted && !options_.is_wanted(*known)) return false;
 
   // Half of what is left, so that a node that stalls one root does not leave the next without time.
   const Milliseconds spent(NodeConnections::now_ms() - began_at_);
-  const Milliseconds left = std::max(terms_.timeout - spent, Milliseconds(0));
-  CatchingUp::Terms terms{names_.empty() ? left : left / 2, terms_.roster.written()};
+  const Milliseconds left = std::max(options_.timeout - spent, Milliseconds(0));
+  CatchingUp::Options terms{names_.empty() ? left : left / 2, options_.roster.written()};
   const ceremony::EpochRecord record = quorum_.newest(*std::move(known));
   if (home::agreed_import(record, descriptions) == home::Imported::disputed &&
-      !terms_.known.is_imported(name)) {
+      !options_.known.is_imported(name)) {
     terms.history_from = record.members.epoch;
   }
   catching_up_.emplace(quorum_, record, updated_.answers, terms, [this, name, is_trusted] {
@@ -325,19 +331,20 @@ bool UpdatingRoots::begin(const std::string& name) {
 }
 
 void UpdatingRoots::keep(const std::string& name) {
-  const home::KnownRoots& known = terms_.known;
-  const epochs::CatchUp& found = catching_up_->found();
+  const home::KnownRoots& known = options_.known;
+  const signing::CatchUp& found = catching_up_->found();
   const std::vector<home::Described> descriptions = heard(updated_.answers);
-  const epochs::Certified* const certified = found.certificates().find(found.newest());
+  const signing::Certified* const certified = found.certificates().find(found.newest());
 
   UpdatedRoot& root = updated_.roots.emplace(name, UpdatedRoot{found.newest()}).first->second;
-  for (const epochs::Certified* candidate : found.candidates()) root.candidates.push_back(candidate->record);
-  root.is_imported =
-      known.is_imported(name) ||
-      (certified != nullptr ? certified->is_imported
-                            : home::agreed_import(root.record, descriptions) == home::Imported::yes);
+  for (const signing::Certified* candidate : found.candidates())
+    root.candidates.push_back(candidate->record);
+  root.is_imported = known.is_imported(name) ||
+                     (certified != nullptr
+                          ? certified->is_imported
+                          : home::agreed_import(root.record, descriptions) == home::Imported::yes);
   root.is_pinned = known.find(name).has_value();
-  if (!root.is_pinned && terms_.new_roots == NewRoots::leave_unpinned) return;
+  if (!root.is_pinned && options_.new_roots == NewRoots::leave_unpinned) return;
 
   const Status stored = [&]() -> Status {
     if (root.is_imported) QUORATE_CHECK(known.mark_imported(root.record));
@@ -351,16 +358,16 @@ void UpdatingRoots::keep(const std::string& name) {
   }
   root.is_pinned = true;
   quorum_.follow(root.record);
-  const auto agreed = home::agreed_record(name, terms_.roster, descriptions);
+  const auto agreed = home::agreed_record(name, options_.roster, descriptions);
   if (agreed && !is_same_root(*agreed, root.record)) {
     if (const Status other = known.pin(*agreed); !other) root.problem = other.error();
   }
 }
 
-UpdatedRoots update_roots(NodeConnections& quorum, UpdatingRoots::Terms terms,
+UpdatedRoots update_roots(NodeConnections& quorum, UpdatingRoots::Options terms,
                           std::vector<NodeDescription> answers) {
   UpdatedRoots out = update_once(quorum, terms, std::move(answers));
-  RosterKeeper* const keeper = quorum.keeper();
+  RosterUpdater* const keeper = quorum.keeper();
   if (keeper == nullptr) return out;
   const Milliseconds brief = std::min(terms.timeout, Milliseconds(2000));
   keeper->learn(quorum);
@@ -377,4 +384,4 @@ UpdatedRoots update_roots(NodeConnections& quorum, UpdatingRoots::Terms terms,
   return out;
 }
 
-}  // namespace quorate::driver
+}  // namespace quorate::rpc

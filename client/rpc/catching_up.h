@@ -1,4 +1,4 @@
-// Performs the questions of epochs::CatchUp: a root's newest epoch is found, and nodes that are
+// Performs the questions of signing::CatchUp: a root's newest epoch is found, and nodes that are
 // behind are brought its certificates.
 
 #pragma once
@@ -15,25 +15,27 @@
 #include "client/rpc/timer.h"
 #include "client/signing/catch_up.h"
 
-namespace quorate::driver {
+namespace quorate::rpc {
 
 // Between the core and the wire, for every driver of it.
-epochs::Standing standing_of(const Description& description, const ceremony::EpochRecord& root);
-wire::v1::Ask epochs_ask(const epochs::Question& question);
-epochs::Reply epochs_reply(const ceremony::EpochRecord& root, const home::RosterNode& node,
-                           layout::Protocol protocol, const wire::v1::Answer& answer);
+signing::NodeEpochState standing_of(const Description& description,
+                                    const ceremony::EpochRecord& root);
+wire::v1::Ask epochs_call(const signing::Question& question);
+signing::Reply epochs_reply(const ceremony::EpochRecord& root, const home::RosterNode& node,
+                            encoding::Protocol protocol, const wire::v1::Answer& answer);
 
 // Asks when it is made. `settled` is called once, by the loop, unless this goes before that.
 class CatchingUp {
  public:
-  struct Terms {
+  struct Options {
     Milliseconds timeout;
-    std::size_t roster_size = 0;  // both as in epochs::Search
-    std::uint64_t history_from = epochs::no_epoch;
+    std::size_t roster_size = 0;  // both as in signing::Search
+    std::uint64_t history_from = signing::no_epoch;
   };
   // Nodes that failed in `answers` are not waited for again; those that it lacks are asked.
   CatchingUp(NodeConnections& quorum, const ceremony::EpochRecord& known,
-             std::vector<NodeDescription> answers, Terms terms, std::function<void()> settled = {});
+             std::vector<NodeDescription> answers, Options terms,
+             std::function<void()> settled = {});
   CatchingUp(const CatchingUp&) = delete;
   CatchingUp& operator=(const CatchingUp&) = delete;
   ~CatchingUp();
@@ -41,20 +43,20 @@ class CatchingUp {
   // On a quorum's own loop, which it runs until it is settled.
   void run();
 
-  const epochs::CatchUp& found() const { return core_; }
+  const signing::CatchUp& found() const { return core_; }
   const std::vector<NodeDescription>& answers() const { return answers_; }  // as they are by now
 
  private:
   void listen_to(Link& link);
   void introduce(const ceremony::EpochRecord& record);
-  void perform(const std::vector<epochs::Question>& questions);
-  void tell(const epochs::News& event);
+  void perform(const std::vector<signing::Question>& questions);
+  void tell(const signing::CatchUpEvent& event);
   void on_answer(const Link& link, const wire::v1::Answer& answer);
   void settle();
 
   NodeConnections& quorum_;
   std::vector<NodeDescription> answers_;
-  epochs::CatchUp core_;
+  signing::CatchUp core_;
   std::function<void()> settled_;
   bool is_settled_ = false;
   Timer wake_;
@@ -74,7 +76,7 @@ struct UpdatedRoot {
   bool is_pinned = false;
   // `not_pinned` where the nodes agree on another root of this name; or why a new one was not pinned.
   std::optional<Error> problem{};
-  std::vector<ceremony::EpochRecord> candidates{};  // epochs::CatchUp::candidates()
+  std::vector<ceremony::EpochRecord> candidates{};  // signing::CatchUp::candidates()
 };
 
 struct UpdatedRoots {
@@ -86,7 +88,7 @@ enum class NewRoots { pin, leave_unpinned };
 
 class UpdatingRoots {
  public:
-  struct Terms {
+  struct Options {
     home::KnownRoots known;
     home::Roster roster;
     Milliseconds timeout;  // for all roots together
@@ -95,7 +97,7 @@ class UpdatingRoots {
   };
   // `done` is called once, by the loop, unless this goes before that. A pin that can't be read is
   // passed over, and not replaced.
-  UpdatingRoots(NodeConnections& quorum, Terms terms, std::vector<NodeDescription> answers,
+  UpdatingRoots(NodeConnections& quorum, Options terms, std::vector<NodeDescription> answers,
                 std::function<void(UpdatedRoots)> done);
 
  private:
@@ -104,7 +106,7 @@ class UpdatingRoots {
   void keep(const std::string& name);
 
   NodeConnections& quorum_;
-  Terms terms_;
+  Options options_;
   std::function<void(UpdatedRoots)> done_;
   std::uint64_t began_at_ = NodeConnections::now_ms();
   std::set<std::string> names_;  // that are still to do
@@ -116,7 +118,7 @@ class UpdatingRoots {
 
 // On a quorum's own loop. Where the quorum has a keeper, the roster learns from the nodes' cards, new
 // members are asked too, and each node is brought the cards that it lacks.
-UpdatedRoots update_roots(NodeConnections& quorum, UpdatingRoots::Terms terms,
+UpdatedRoots update_roots(NodeConnections& quorum, UpdatingRoots::Options terms,
                           std::vector<NodeDescription> answers);
 
-}  // namespace quorate::driver
+}  // namespace quorate::rpc

@@ -12,11 +12,11 @@
 #include "proto/wire/decode.h"
 #include "proto/wire/spare_messages.h"
 
-namespace quorate::driver {
+namespace quorate::rpc {
 
 namespace asio = boost::asio;
 
-std::shared_ptr<Connection> Connection::open(asio::io_context& io, const channel::Context& context,
+std::shared_ptr<Connection> Connection::open(asio::io_context& io, const io::TlsContext& context,
                                              Peer peer, Deadlines deadlines, Opened opened) {
   std::shared_ptr<Connection> connection(
       new Connection(io, context, std::move(peer), deadlines, std::move(opened)));
@@ -24,7 +24,7 @@ std::shared_ptr<Connection> Connection::open(asio::io_context& io, const channel
   return connection;
 }
 
-Connection::Connection(asio::io_context& io, const channel::Context& context, Peer peer,
+Connection::Connection(asio::io_context& io, const io::TlsContext& context, Peer peer,
                        Deadlines deadlines, Opened opened)
     : io_(io),
       context_(context),
@@ -34,7 +34,7 @@ Connection::Connection(asio::io_context& io, const channel::Context& context, Pe
       resolver_(io),
       socket_(io),
       connecting_(io) {
-  QUORATE_INVARIANT(context_.side() == channel::Side::client);
+  QUORATE_INVARIANT(context_.side() == io::TlsRole::client);
 }
 
 // ---- Opening
@@ -84,7 +84,7 @@ void Connection::shake_hands() {
                                       to_hex(key.bytes()) + "; the roster says " +
                                       to_hex(wanted->bytes()));
   };
-  stream_ = channel::Stream::make(std::move(socket_), context_, deadlines_.channel, check);
+  stream_ = io::TlsStream::make(std::move(socket_), context_, deadlines_.channel, check);
   stream_->handshake([self = shared_from_this()](const Status& done) { self->on_opened(done); });
 }
 
@@ -108,27 +108,27 @@ void Connection::on_opened(const Status& done) {
 
 // ---- Asking
 
-void Connection::ask(wire::v1::Ask ask, std::chrono::milliseconds deadline, Answered answered) {
+void Connection::call(wire::v1::Ask call, std::chrono::milliseconds deadline, Answered answered) {
   const std::uint64_t id = ++last_id_;
-  ask.set_id(id);
-  OpenAsk& pending = open_.try_emplace(open_.end(), id, io_)->second;
+  call.set_id(id);
+  PendingCall& pending = open_.try_emplace(open_.end(), id, io_)->second;
   pending.answered = std::move(answered);
   pending.timeout = deadline;
   pending.deadline.after(deadline, [this, id] { give_up(id); });
   QUORATE_INVARIANT(stream_ != nullptr && !opened_);
-  if (ask.has_describe() && !end_ && protocol() >= layout::Protocol::v3) {
+  if (call.has_describe() && !end_ && protocol() >= encoding::Protocol::v3) {
     // Here, and not where the ask is made: it may have waited long for this connection.
-    ask.mutable_describe()->set_time_s(unix_s());
+    call.mutable_describe()->set_time_s(unix_s());
     for (const std::string_view feature :
-         {layout::access_v2_feature, layout::accounts_feature, layout::cards_feature,
-          layout::changes_feature, layout::details_feature, layout::integrations_feature,
-          layout::replicas_feature}) {
-      ask.mutable_describe()->add_features(std::string(feature));
+         {encoding::access_v2_feature, encoding::accounts_feature, encoding::cards_feature,
+          encoding::changes_feature, encoding::details_feature, encoding::integrations_feature,
+          encoding::replicas_feature}) {
+      call.mutable_describe()->add_features(std::string(feature));
     }
   }
   Status queued =
-      end_ ? Status(Unexpected(*end_)) : stream_->write_frame(wire::encode_in_place(ask));
-  wire::recycle(std::move(ask));
+      end_ ? Status(Unexpected(*end_)) : stream_->write_frame(wire::encode_in_place(call));
+  wire::recycle(std::move(call));
   if (!queued) {
     asio::post(io_, [self = shared_from_this(), id, why = std::move(queued).error()] {
       self->answer(id, Unexpected(why));
@@ -200,10 +200,10 @@ void Connection::end(Error error) {
   asio::post(io_, [self = shared_from_this()] {
     if (self->opened_) std::exchange(self->opened_, {})(Unexpected(*self->end_));
     // Whoever asks again from within gets its error by another turn of the queue.
-    for (const auto& [id, ask] : std::exchange(self->open_, {})) {
-      ask.answered(Unexpected(*self->end_));
+    for (const auto& [id, call] : std::exchange(self->open_, {})) {
+      call.answered(Unexpected(*self->end_));
     }
   });
 }
 
-}  // namespace quorate::driver
+}  // namespace quorate::rpc

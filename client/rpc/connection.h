@@ -2,7 +2,7 @@
 //
 //   auto connection = Connection::open(io, context, {"127.0.0.1", 7201, identity}, deadlines,
 //                                      [=](Status opened) { ... });
-//   connection->ask(ask, 10s, [=](Result<wire::v1::Answer> answer) { ... });  // once opened
+//   connection->call(ask, 10s, [=](Result<wire::v1::Answer> answer) { ... });  // once opened
 //   connection->close();
 //
 // Everything happens on the one thread that runs `io`, callbacks included, and never inside the
@@ -39,7 +39,7 @@
 #include "proto/io/tls_stream.h"
 #include "proto/wire/quorate.pb.h"
 
-namespace quorate::driver {
+namespace quorate::rpc {
 
 // A node as the roster knows it.
 struct Peer {
@@ -52,7 +52,7 @@ struct Peer {
 struct Deadlines {
   // Looking the name up, TCP and TLS together.
   std::chrono::milliseconds connect = std::chrono::seconds(5);
-  channel::Deadlines channel;
+  io::Deadlines channel;
 };
 
 class Connection : public std::enable_shared_from_this<Connection> {
@@ -62,30 +62,30 @@ class Connection : public std::enable_shared_from_this<Connection> {
 
   // `context` is a client's, and is not used after `opened` was called.
   static std::shared_ptr<Connection> open(boost::asio::io_context& io,
-                                          const channel::Context& context, Peer peer,
+                                          const io::TlsContext& context, Peer peer,
                                           Deadlines deadlines, Opened opened);
 
   // The id is set here. Not before `opened` said Done. More than 64 open asks wait in the network:
   // a node reads no more than that.
-  void ask(wire::v1::Ask ask, std::chrono::milliseconds deadline, Answered answered);
+  void call(wire::v1::Ask call, std::chrono::milliseconds deadline, Answered answered);
 
   // Whatever is open fails with `unreachable`.
   void close();
 
-  layout::Protocol protocol() const { return stream_->protocol(); }  // once opened
+  encoding::Protocol protocol() const { return stream_->protocol(); }  // once opened
   bool is_open() const { return stream_ && !end_; }
 
  private:
   using Tcp = boost::asio::ip::tcp;
   using ErrorCode = boost::system::error_code;
-  struct OpenAsk {
-    explicit OpenAsk(boost::asio::io_context& io) : deadline(io) {}
+  struct PendingCall {
+    explicit PendingCall(boost::asio::io_context& io) : deadline(io) {}
     Answered answered;
     std::chrono::milliseconds timeout{};
     Timer deadline;
   };
 
-  Connection(boost::asio::io_context& io, const channel::Context& context, Peer peer,
+  Connection(boost::asio::io_context& io, const io::TlsContext& context, Peer peer,
              Deadlines deadlines, Opened opened);
   void look_up();
   void connect(const Tcp::resolver::results_type& endpoints);
@@ -99,17 +99,17 @@ class Connection : public std::enable_shared_from_this<Connection> {
   std::string name() const { return peer_.host + ":" + std::to_string(peer_.port); }
 
   boost::asio::io_context& io_;
-  const channel::Context& context_;
+  const io::TlsContext& context_;
   const Peer peer_;
   const Deadlines deadlines_;
   Opened opened_;
   Tcp::resolver resolver_;
   Tcp::socket socket_;  // until the stream takes it
   boost::asio::steady_timer connecting_;
-  std::shared_ptr<channel::Stream> stream_;
+  std::shared_ptr<io::TlsStream> stream_;
   std::uint64_t last_id_ = 0;
-  std::map<std::uint64_t, OpenAsk> open_;
+  std::map<std::uint64_t, PendingCall> open_;
   std::optional<Error> end_;
 };
 
-}  // namespace quorate::driver
+}  // namespace quorate::rpc

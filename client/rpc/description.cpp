@@ -14,19 +14,19 @@
 #include "proto/wire/decode.h"
 #include "proto/wire/quorate.pb.h"
 
-namespace quorate::driver {
+namespace quorate::rpc {
 namespace {
 
 using nlohmann::json;
 
-constexpr int most_roots = 64;
+constexpr int max_roots = 64;
 
 Result<Description> description_of(const wire::v1::Answer& answer, const home::RosterNode& node) {
   QUORATE_CHECK(expect_body(answer, wire::v1::Answer::kDescription));
   return decode(answer.description(), node);
 }
 
-constexpr int most_profiles = 64;
+constexpr int max_profiles = 64;
 
 Error malformed(const std::string& detail) {
   return {Code::malformed, "of access statements it says " + detail};
@@ -48,9 +48,9 @@ Result<AccessProfile> read_profile(const wire::v1::AccessProfile& message) {
       !max_life->is_number_unsigned()) {
     return Unexpected(malformed("a profile without a subject or a longest life"));
   }
-  AccessProfile out{message.root(), name->get<std::string>(), to_hex(record::profile_hash(text)),
+  AccessProfile out{message.root(), name->get<std::string>(), to_hex(ledger::profile_hash(text)),
                     subject->get<std::string>(), max_life->get<std::uint64_t>()};
-  if (!layout::is_name(out.root) || !layout::is_name(out.name)) {
+  if (!encoding::is_name(out.root) || !encoding::is_name(out.name)) {
     return Unexpected(malformed("an invalid name"));
   }
   if (!access.contains("version")) return out;
@@ -100,13 +100,13 @@ Result<Description> decode_to_show(const wire::v1::Description& message,
   if (message.has_access()) {
     QUORATE_TRY(out.access, decode(message.access()));
   }
-  if (message.roots_size() > most_roots) {
+  if (message.roots_size() > max_roots) {
     return fail(Code::malformed, "it describes more roots than any node has");
   }
   for (const wire::v1::Root& root : message.roots()) {
     Bytes bytes = wire::copied(root.record());
     QUORATE_TRY(ceremony::EpochRecord record, ceremony::decode_epoch_record(bytes));
-    QUORATE_TRY(ceremony::RootLife lifecycle, wire::decode(root));
+    QUORATE_TRY(ceremony::RootLifecycle lifecycle, wire::decode(root));
     out.roots.push_back(
         {std::move(bytes), std::move(record), printable(root.state()), std::move(lifecycle)});
   }
@@ -133,9 +133,9 @@ Result<Description> decode_to_show(const wire::v1::Description& message,
 std::vector<Question> describe_questions(const NodeConnections& quorum) {
   std::vector<Question> questions;
   for (const auto& link : quorum.links()) {
-    wire::v1::Ask ask;
-    ask.mutable_describe();
-    questions.push_back({link.get(), std::move(ask)});
+    wire::v1::Ask call;
+    call.mutable_describe();
+    questions.push_back({link.get(), std::move(call)});
   }
   return questions;
 }
@@ -156,7 +156,7 @@ std::vector<NodeDescription> descriptions(const NodeConnections& quorum, const A
 
 std::vector<NodeDescription> describe(NodeConnections& quorum, Milliseconds timeout,
                                       WaitPolicy wait_policy) {
-  return descriptions(quorum, ask_all(quorum, describe_questions(quorum), timeout, wait_policy));
+  return descriptions(quorum, call_all(quorum, describe_questions(quorum), timeout, wait_policy));
 }
 
 std::vector<home::Described> heard(const std::vector<NodeDescription>& answers) {
@@ -173,20 +173,20 @@ std::vector<home::Described> heard(const std::vector<NodeDescription>& answers) 
   return out;
 }
 
-Result<AccessTerms> decode(const wire::v1::AccessTerms& message) {
-  AccessTerms out;
+Result<AccessConstraints> decode(const wire::v1::AccessTerms& message) {
+  AccessConstraints out;
   out.list = message.list();
   out.list_number = message.list_number();
   out.bundle_version = message.bundle_version();
-  if (!out.list.empty() && !layout::is_name(out.list)) {
+  if (!out.list.empty() && !encoding::is_name(out.list)) {
     return Unexpected(malformed("a list with no name"));
   }
   const ByteView bundle = wire::view(message.bundle());
-  if (bundle.size() != (out.bundle_version > 0 ? sizeof(layout::Hash) : 0)) {
+  if (bundle.size() != (out.bundle_version > 0 ? sizeof(encoding::Hash) : 0)) {
     return Unexpected(malformed("a bundle with no hash"));
   }
   out.bundle_sha256 = to_hex(bundle);
-  if (message.profiles_size() > most_profiles) {
+  if (message.profiles_size() > max_profiles) {
     return Unexpected(malformed("more profiles than any node has"));
   }
   for (const wire::v1::AccessProfile& profile : message.profiles()) {
@@ -199,4 +199,4 @@ Result<AccessTerms> decode(const wire::v1::AccessTerms& message) {
   return out;
 }
 
-}  // namespace quorate::driver
+}  // namespace quorate::rpc

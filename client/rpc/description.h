@@ -18,7 +18,7 @@
 #include "proto/wire/details.h"
 #include "proto/wire/health.h"
 
-namespace quorate::driver {
+namespace quorate::rpc {
 
 // What a node says that an access statement must hold for it to sign: the answer to "which profile,
 // which revocation list, which bundle?", that every node compares with its own.
@@ -29,7 +29,7 @@ struct AccessProfile {
   std::string name;
   std::string sha256;   // in hex, over its canonical JSON
   std::string subject;  // the template that `sub.id` is made by: `{person}`
-  std::uint64_t max_life_s = 0;
+  std::uint64_t max_lifetime_s = 0;
   // The rest is read only of version 2.
   std::vector<std::string> audiences = {}, resources = {}, actions = {}, groups = {};
   std::string client_url = {}, client_id = {};  // `requester.client`; empty: none
@@ -39,7 +39,7 @@ struct AccessProfile {
   friend bool operator==(const AccessProfile&, const AccessProfile&) = default;
 };
 
-struct AccessTerms {
+struct AccessConstraints {
   std::string list;  // empty: this node holds none, and any name will do
   std::uint64_t list_number = 0;
   std::uint64_t bundle_version = 0;
@@ -47,19 +47,19 @@ struct AccessTerms {
   std::vector<AccessProfile> profiles;
   std::vector<AccessProfile> profiles_v2 = {};
 
-  friend bool operator==(const AccessTerms&, const AccessTerms&) = default;
+  friend bool operator==(const AccessConstraints&, const AccessConstraints&) = default;
 };
 
 // `malformed`. Profiles of kinds that this client does not know are an error too: better none than
 // half of one.
-Result<AccessTerms> decode(const wire::v1::AccessTerms& message);
+Result<AccessConstraints> decode(const wire::v1::AccessTerms& message);
 
 struct DescribedRoot {
   Bytes bytes;  // of the record
   ceremony::EpochRecord record;
   // active | retiring | retired | removed | handover_pending | share_missing | rolled_back; or words
   std::string state;
-  ceremony::RootLife life{};
+  ceremony::RootLifecycle life{};
 };
 
 struct DescribedCeremony {
@@ -77,18 +77,18 @@ struct Description {
   std::string custody_state;
   std::vector<DescribedRoot> roots;
   std::vector<DescribedCeremony> ceremonies;
-  layout::Hash policies{};          // record::policies_hash()
+  encoding::Hash policies{};        // ledger::policies_hash()
   std::string policy_trouble = "";  // why a newer policy.toml is not in force
   std::string checkpoint = "";      // of its ledger, a signed note; as it came, and not looked at
   std::string rude = "";            // what a rude node did so far; empty: it is not rude
-  std::optional<AccessTerms> access = {};  // where it has profiles for access statements
+  std::optional<AccessConstraints> access = {};  // where it has profiles for access statements
   std::uint64_t refresh_every_s = 0;
   std::vector<ceremony::Waiting> waiting = {};
-  layout::Protocol protocol = layout::Protocol::v3;  // of its channel; descriptions() knows it
-  std::set<std::string, std::less<>> features = {};  // proto/encoding/protocol.h
-  health::Health health = {};                        // empty before `quorate/3`
-  std::optional<details::Details> details = {};      // none without the feature `details`
-  std::vector<layout::Signed> cards = {};  // its own and others'; not verified: client/home does
+  encoding::Protocol protocol = encoding::Protocol::v3;  // of its channel; descriptions() knows it
+  std::set<std::string, std::less<>> features = {};      // proto/encoding/protocol.h
+  wire::Health health = {};                              // empty before `quorate/3`
+  std::optional<wire::Details> details = {};             // none without the feature `details`
+  std::vector<encoding::Signed> cards = {};  // its own and others'; not verified: client/home does
 };
 
 struct NodeDescription {
@@ -119,4 +119,4 @@ NodeDescription description_from(const Link& link, const Result<wire::v1::Answer
 // For home::agreed_record().
 std::vector<home::Described> heard(const std::vector<NodeDescription>& answers);
 
-}  // namespace quorate::driver
+}  // namespace quorate::rpc

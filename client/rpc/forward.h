@@ -14,16 +14,16 @@ namespace boost::asio {
 class io_context;
 }  // namespace boost::asio
 
-namespace quorate::channel {
-class Context;
-}  // namespace quorate::channel
+namespace quorate::io {
+class TlsContext;
+}  // namespace quorate::io
 
-namespace quorate::driver {
+namespace quorate::rpc {
 
 class Connection;       // connection.h
 class Link;             // node_connections.h
 class NodeConnections;  // node_connections.h
-class RosterKeeper;     // roster_keeper.h
+class RosterUpdater;    // roster_keeper.h
 struct Question;        // round.h
 struct UpdatedRoots;    // catching_up.h
 
@@ -46,4 +46,4 @@ enum class WaitPolicy {
   until_timeout,  // a node may still be starting
 };
 
-}  // namespace quorate::driver
+}  // namespace quorate::rpc

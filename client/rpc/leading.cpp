@@ -7,12 +7,12 @@
 #include "client/rpc/node_connections.h"
 #include "client/rpc/timer.h"
 
-namespace quorate::driver {
+namespace quorate::rpc {
 namespace {
 
 class Leading {
  public:
-  Leading(NodeConnections& quorum, ceremony_leader::Leader leader, Progress progress, Holder holder)
+  Leading(NodeConnections& quorum, ceremony::Leader leader, Progress progress, Holder holder)
       : quorum_(quorum),
         leader_(std::move(leader)),
         progress_(std::move(progress)),
@@ -20,7 +20,7 @@ class Leading {
         wake_(quorum.loop()),
         deadline_(quorum.loop()),
         dealt_(quorum.loop()) {
-    for (const ceremony_leader::Party& party : ceremony_leader::parties(leader_.proposal())) {
+    for (const ceremony::Party& party : ceremony::parties(leader_.proposal())) {
       const frost::Identifier member_id = party.number;
       Link* const link = quorum_.find(party.identity);
       if (party.is_holder && holder_) {
@@ -31,15 +31,17 @@ class Leading {
         absent_.emplace(member_id, "it is not in the roster, or was left out");
         continue;
       }
-      if (link->protocol() == layout::Protocol::v1 &&
+      if (link->protocol() == encoding::Protocol::v1 &&
           !ceremony::is_of_first_protocol(encode(leader_.proposal()))) {
         absent_.emplace(member_id, "it is of an older release: upgrade it");
         continue;
       }
       if (link->problem()) absent_.emplace(member_id, link->problem()->message);
       links_.emplace(member_id, link);
-      link->listen({[this, member_id](const std::string& reason) { tell(ceremony_leader::Lost{member_id, reason}); },
-                    [this, member_id] { tell(ceremony_leader::Reconnected{member_id}); }});
+      link->listen({[this, member_id](const std::string& reason) {
+                      tell(ceremony::Lost{member_id, reason});
+                    },
+                    [this, member_id] { tell(ceremony::Reconnected{member_id}); }});
     }
   }
   Leading(const Leading&) = delete;
@@ -48,63 +50,63 @@ class Leading {
     for (const auto& [member_id, link] : links_) link->forget();
   }
 
-  CeremonyEnd run(ceremony_leader::Begin begin, Milliseconds timeout) {
+  CeremonyEnd run(ceremony::Begin begin, Milliseconds timeout) {
     timeout_ = timeout;
     set_deadline();
-    tell(ceremony_leader::Start{begin});
-    for (const auto& [member_id, reason] : absent_) tell(ceremony_leader::Lost{member_id, reason});
+    tell(ceremony::Start{begin});
+    for (const auto& [member_id, reason] : absent_) tell(ceremony::Lost{member_id, reason});
     quorum_.run_until([this] { return end_.has_value(); });
     return *std::move(end_);
   }
 
  private:
   void set_deadline() {
-    deadline_.after(timeout_, [this] { tell(ceremony_leader::Deadline{}); });
+    deadline_.after(timeout_, [this] { tell(ceremony::Deadline{}); });
   }
 
-  void tell(const ceremony_leader::Event& event) {
+  void tell(const ceremony::Event& event) {
     if (end_) return;
-    for (const ceremony_leader::Action& action : leader_.handle(NodeConnections::now_ms(), event)) {
+    for (const ceremony::Action& action : leader_.handle(NodeConnections::now_ms(), event)) {
       std::visit([this](const auto& alternative) { perform(alternative); }, action);
     }
   }
 
-  void perform(const ceremony_leader::Send& action) {
+  void perform(const ceremony::Send& action) {
     if (action.member == holders_number_) {
-      const Result<layout::Signed> deal =
-          holder_(leader_.proposal(), std::get<ceremony::ask::Hellos>(action.ask).messages);
+      const Result<encoding::Signed> deal =
+          holder_(leader_.proposal(), std::get<ceremony::call::Hellos>(action.call).messages);
       set_deadline();  // anew: finding primes may take minutes, and is no member's delay
       dealt_.after(Milliseconds(0), [this, who = action.member, deal] {
         if (deal) {
-          tell(ceremony_leader::MessageArrived{who, *deal});
+          tell(ceremony::MessageArrived{who, *deal});
         } else {
-          tell(ceremony_leader::Refused{who, number(deal.error().code), deal.error().message});
+          tell(ceremony::Refused{who, number(deal.error().code), deal.error().message});
         }
       });
     }
     const auto link = links_.find(action.member);
     if (link == links_.end()) return;
     const frost::Identifier member = action.member;
-    link->second->ask(ceremony_ask(action.ask), [this, member](const wire::v1::Answer& answer) {
+    link->second->call(ceremony_call(action.call), [this, member](const wire::v1::Answer& answer) {
       tell(ceremony_event(member, answer));
     });
   }
 
-  void perform(const ceremony_leader::Progress& action) {
+  void perform(const ceremony::Progress& action) {
     if (progress_) progress_(action.text);
   }
 
-  void perform(const ceremony_leader::WakeAt& action) {
+  void perform(const ceremony::WakeAt& action) {
     const std::uint64_t now = NodeConnections::now_ms();
     wake_.after(Milliseconds(action.time_ms > now ? action.time_ms - now : 0),
-                [this] { tell(ceremony_leader::Tick{}); });
+                [this] { tell(ceremony::Tick{}); });
   }
 
-  void perform(const ceremony_leader::Finished& action) { end_ = action; }
-  void perform(const ceremony_leader::Failed& action) { end_ = action; }
+  void perform(const ceremony::Finished& action) { end_ = action; }
+  void perform(const ceremony::Failed& action) { end_ = action; }
 
   NodeConnections& quorum_;
-  ceremony_leader::Leader leader_;
+  ceremony::Leader leader_;
   Progress progress_;
   Holder holder_;
   std::optional<frost::Identifier> holders_number_;
@@ -119,10 +121,9 @@ class Leading {
 
 }  // namespace
 
-CeremonyEnd lead(NodeConnections& quorum, ceremony_leader::Leader leader,
-                 ceremony_leader::Begin begin, Milliseconds timeout, const Progress& progress,
-                 const Holder& holder) {
+CeremonyEnd lead(NodeConnections& quorum, ceremony::Leader leader, ceremony::Begin begin,
+                 Milliseconds timeout, const Progress& progress, const Holder& holder) {
   return Leading(quorum, std::move(leader), progress, holder).run(begin, timeout);
 }
 
-}  // namespace quorate::driver
+}  // namespace quorate::rpc

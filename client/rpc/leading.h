@@ -7,19 +7,18 @@
 #include "client/ceremony/leader.h"
 #include "client/rpc/forward.h"
 
-namespace quorate::driver {
+namespace quorate::rpc {
 
-using CeremonyEnd = std::variant<ceremony_leader::Finished, ceremony_leader::Failed>;
+using CeremonyEnd = std::variant<ceremony::Finished, ceremony::Failed>;
 
 // The deal of the holder in an import, upon these hellos; of an RSA dealer, upon hellos and openings.
-using Holder = std::function<Result<layout::Signed>(const ceremony::Proposal&,
-                                                    const std::vector<layout::Signed>&)>;
+using Holder = std::function<Result<encoding::Signed>(const ceremony::Proposal&,
+                                                      const std::vector<encoding::Signed>&)>;
 
 // Runs the loop until the root is active at every member, or there is a reason why it can't be.
 // Members that the quorum has no link to are reported as unreachable; so are those of an older
 // release, unless a root is created.
-CeremonyEnd lead(NodeConnections& quorum, ceremony_leader::Leader leader,
-                 ceremony_leader::Begin begin, Milliseconds timeout, const Progress& progress,
-                 const Holder& holder = {});
+CeremonyEnd lead(NodeConnections& quorum, ceremony::Leader leader, ceremony::Begin begin,
+                 Milliseconds timeout, const Progress& progress, const Holder& holder = {});
 
-}  // namespace quorate::driver
+}  // namespace quorate::rpc

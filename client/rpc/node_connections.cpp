@@ -14,10 +14,10 @@
 #include "proto/io/tls_pinning.h"
 #include "proto/wire/quorate.pb.h"
 
-namespace quorate::driver {
+namespace quorate::rpc {
 
-NodeConnections::NodeConnections(channel::Context context, Loop* callers)
-    : context_(std::make_unique<channel::Context>(std::move(context))),
+NodeConnections::NodeConnections(io::TlsContext context, Loop* callers)
+    : context_(std::make_unique<io::TlsContext>(std::move(context))),
       own_loop_(callers == nullptr ? std::make_unique<Loop>(1) : nullptr),
       loop_(callers == nullptr ? *own_loop_ : *callers) {}
 
@@ -48,7 +48,7 @@ Result<std::unique_ptr<NodeConnections>> NodeConnections::make(Loop& loop,
 Result<std::unique_ptr<NodeConnections>> NodeConnections::make_on(
     Loop* callers, const ed25519::SigningKey& identity, std::vector<home::RosterNode> nodes,
     Backoff backoff) {
-  QUORATE_TRY(channel::Context context, channel::Context::make(channel::Side::client, identity));
+  QUORATE_TRY(io::TlsContext context, io::TlsContext::make(io::TlsRole::client, identity));
   std::unique_ptr<NodeConnections> quorum(new NodeConnections(std::move(context), callers));
   quorum->backoff_ = backoff;
   for (home::RosterNode& node : nodes) quorum->add(std::move(node));
@@ -75,16 +75,16 @@ Link& NodeConnections::add(home::RosterNode node) {
   return *links_.back();
 }
 
-void NodeConnections::ask_for_cards() {
+void NodeConnections::request_cards() {
   constexpr std::uint64_t pause_ms = 60'000;
-  if (!keeper_ || (asked_for_cards_at_ && now_ms() < *asked_for_cards_at_ + pause_ms)) return;
-  asked_for_cards_at_ = now_ms();
+  if (!keeper_ || (cards_requested_at_ && now_ms() < *cards_requested_at_ + pause_ms)) return;
+  cards_requested_at_ = now_ms();
   if (cards_user_ == 0) cards_user_ = new_user();
-  wire::v1::Ask ask;
-  ask.mutable_describe();
+  wire::v1::Ask call;
+  call.mutable_describe();
   for (const auto& link : links_) {
     if (!link->node().is_retired)
-      link->ask(ask, [](const wire::v1::Answer&) {}, cards_user_ * Link::lanes);
+      link->call(call, [](const wire::v1::Answer&) {}, cards_user_ * Link::lanes);
   }
 }
 
@@ -171,7 +171,7 @@ std::string NodeConnections::awaited() const {
 namespace {
 
 // The cores have deadlines of their own, and none is longer than a ceremony's.
-constexpr std::chrono::milliseconds longest_ask = std::chrono::hours(1);
+constexpr std::chrono::milliseconds max_call_duration = std::chrono::hours(1);
 
 std::chrono::milliseconds jittered(std::chrono::milliseconds pause) {
   const auto half = pause / 2;
@@ -181,7 +181,7 @@ std::chrono::milliseconds jittered(std::chrono::milliseconds pause) {
 
 }  // namespace
 
-Link::Link(boost::asio::io_context& loop, const channel::Context& context, home::RosterNode node,
+Link::Link(boost::asio::io_context& loop, const io::TlsContext& context, home::RosterNode node,
            Backoff backoff)
     : loop_(loop),
       context_(context),
@@ -267,21 +267,22 @@ void Link::hurry() {
   connect();
 }
 
-void Link::ask(wire::v1::Ask ask, Answered answered, std::size_t lane) {
+void Link::call(wire::v1::Ask call, Answered answered, std::size_t lane) {
   if (problem_) return;
-  open_.insert_or_assign(lane, Question{std::make_unique<wire::v1::Ask>(std::move(ask)),
+  open_.insert_or_assign(lane, Question{std::make_unique<wire::v1::Ask>(std::move(call)),
                                         std::move(answered), ++questions_});
   if (state_ == State::open) send(lane);
 }
 
 void Link::learn_features() {
-  if (!is_open() || protocol_ < layout::Protocol::v3 || std::exchange(is_described_, true)) return;
+  if (!is_open() || protocol_ < encoding::Protocol::v3 || std::exchange(is_described_, true))
+    return;
   wire::v1::Ask describe;
   describe.mutable_describe();
   name_features(describe);
   // No question has the number 0.
-  connection_->ask(
-      std::move(describe), longest_ask,
+  connection_->call(
+      std::move(describe), max_call_duration,
       while_alive([](Link& link, const auto& answer) { link.on_answer(0, 0, answer); }));
 }
 
@@ -301,18 +302,18 @@ void Link::on_opened() {
   }
 }
 
-void Link::name_features(wire::v1::Ask& ask) const {
-  if (is_brief_ && ask.has_describe() && protocol_ >= layout::Protocol::v3)
-    ask.mutable_describe()->add_features(std::string(layout::brief_feature));
+void Link::name_features(wire::v1::Ask& call) const {
+  if (is_brief_ && call.has_describe() && protocol_ >= encoding::Protocol::v3)
+    call.mutable_describe()->add_features(std::string(encoding::brief_feature));
 }
 
 void Link::send(std::size_t lane) {
   Question& question = open_.at(lane);
-  name_features(*question.ask);
-  connection_->ask(std::move(*question.ask), longest_ask,
-                   while_alive([lane, number = question.number](Link& link, const auto& answer) {
-                     link.on_answer(lane, number, answer);
-                   }));
+  name_features(*question.call);
+  connection_->call(std::move(*question.call), max_call_duration,
+                    while_alive([lane, number = question.number](Link& link, const auto& answer) {
+                      link.on_answer(lane, number, answer);
+                    }));
 }
 
 // A connection proves itself with its first answer. Before that it may be one that the node turns
@@ -359,4 +360,4 @@ void Link::on_lost(const Error& error) {
   }
 }
 
-}  // namespace quorate::driver
+}  // namespace quorate::rpc

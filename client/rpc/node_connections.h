@@ -31,7 +31,7 @@
 #include "crypto/ed25519/signing_key.h"
 #include "proto/encoding/protocol.h"
 
-namespace quorate::driver {
+namespace quorate::rpc {
 
 // One node, as the drivers of the cores see it: connected to again whenever the connection breaks,
 // with one question at a time in each lane. What to ask, and whether to ask again, the cores say.
@@ -49,14 +49,14 @@ struct Backoff {
 
 class Link {
  public:
-  // Whom the link tells what happens to it. Called on the loop's thread, never inside ask().
+  // Whom the link tells what happens to it. Called on the loop's thread, never inside call().
   struct Listener {
     std::function<void(const std::string& reason)> lost;  // again after each attempt that fails
-    std::function<void()> back;                        // after `lost`: connected again
+    std::function<void()> back;                           // after `lost`: connected again
   };
   using Answered = std::function<void(const wire::v1::Answer&)>;
 
-  Link(boost::asio::io_context& loop, const channel::Context& context, home::RosterNode node,
+  Link(boost::asio::io_context& loop, const io::TlsContext& context, home::RosterNode node,
        Backoff backoff);
   ~Link();
   Link(const Link&) = delete;
@@ -84,11 +84,11 @@ class Link {
 
   // Replaces the question before it in its lane, whose answer is then dropped. While the first attempt to
   // connect is under way the question waits for it; after `lost` it is dropped until `back`.
-  void ask(wire::v1::Ask ask, Answered answered, std::size_t lane = 0);
+  void call(wire::v1::Ask call, Answered answered, std::size_t lane = 0);
   // That user awaits nothing any more, and is told nothing.
   void forget(std::size_t user = 0);
 
-  bool is_heard_by(std::size_t user) const { return listeners_.contains(user); }
+  bool has_listener(std::size_t user) const { return listeners_.contains(user); }
   bool is_awaited() const { return !open_.empty(); }
   bool is_awaited(std::size_t lane) const { return open_.contains(lane); }
   // Why there is no connection, where there is none.
@@ -96,7 +96,7 @@ class Link {
   // Set from when the node rejects this client's key until it answers, or fails in another way. Unlike
   // problem(), it outlasts the next handshake, which TLS 1.3 completes before the node judges the key.
   const std::optional<Error>& rejection() const { return rejection_; }
-  layout::Protocol protocol() const { return protocol_; }  // of the last connection, if any
+  encoding::Protocol protocol() const { return protocol_; }  // of the last connection, if any
   // Whether the node has named the feature on this connection. An older one would close it.
   bool offers(std::string_view feature) const { return features_.contains(feature); }
   // Has the node describe itself, once for each connection and beside all lanes.
@@ -113,7 +113,7 @@ class Link {
 
  private:
   struct Question {
-    std::unique_ptr<wire::v1::Ask> ask;  // until it was sent
+    std::unique_ptr<wire::v1::Ask> call;  // until it was sent
     Answered answered;
     std::uint64_t number;
   };
@@ -130,17 +130,17 @@ class Link {
   void on_answer(std::size_t lane, std::uint64_t number, const Result<wire::v1::Answer>& answer);
   void on_lost(const Error& error);
   void send(std::size_t lane);
-  void name_features(wire::v1::Ask& ask) const;
+  void name_features(wire::v1::Ask& call) const;
 
   boost::asio::io_context& loop_;
-  const channel::Context& context_;
+  const io::TlsContext& context_;
   home::RosterNode node_;
   Backoff backoff_;
   std::map<std::size_t, Listener> listeners_;  // by user
   Timer pause_timer_;
   std::chrono::milliseconds pause_;
   State state_ = State::idle;
-  layout::Protocol protocol_ = layout::Protocol::v3;
+  encoding::Protocol protocol_ = encoding::Protocol::v3;
   std::shared_ptr<Connection> connection_;
   // While it connects: to `address`, and to `moved_to`.
   std::array<std::shared_ptr<Connection>, 2> attempts_;
@@ -185,11 +185,11 @@ class NodeConnections {
   Link& add(home::RosterNode node);
 
   // From now on the roster follows the nodes' cards. Without a keeper the next three do nothing.
-  void keep_roster(std::shared_ptr<RosterKeeper> keeper) { keeper_ = std::move(keeper); }
-  RosterKeeper* keeper() const { return keeper_.get(); }
+  void keep_roster(std::shared_ptr<RosterUpdater> keeper) { keeper_ = std::move(keeper); }
+  RosterUpdater* keeper() const { return keeper_.get(); }
   // Has the nodes describe themselves beside whatever else they are asked, once a minute at most.
   // Nobody waits for it: the keeper overhears the answers.
-  void ask_for_cards();
+  void request_cards();
   // The members of this record that have no link, and of which the keeper has heard a card.
   std::vector<home::RosterNode> introduced(const ceremony::EpochRecord& record) const;
   // The link to a node that find() has, or that introduced() has named. A new one is on trial: find()
@@ -203,16 +203,16 @@ class NodeConnections {
 
   // What signing learns from request to request, for as long as the connections live: who answers
   // quickly, and commitments that came ahead.
-  coordinator::Latencies& latencies() { return latencies_; }
-  coordinator::CommitmentCache& commitments() { return commitments_; }
+  signing::Latencies& latencies() { return latencies_; }
+  signing::CommitmentCache& commitments() { return commitments_; }
   // Brief answers save a node work only where it has several requests at once. So a new signing asks
   // for them while another is under way here, or always after the caller has said that it has more on
   // other connections. Signing does the counting.
   void count_signing() { ++signings_; }
   void uncount_signing() { --signings_; }
   void expect_several_signings() { expects_several_ = true; }
-  void never_ask_briefly() { is_never_brief_ = true; }  // to measure full answers
-  bool may_ask_briefly() const { return !is_never_brief_ && (expects_several_ || signings_ > 0); }
+  void never_request_brief() { is_never_brief_ = true; }  // to measure full answers
+  bool may_request_brief() const { return !is_never_brief_ && (expects_several_ || signings_ > 0); }
   // Whether answers probably take as long as they do because of this client's own requests.
   bool has_many_signings() const { return signings_ >= 16; }
   // The epochs that were proven meanwhile: newest() is `record`, or a newer one of its root.
@@ -236,7 +236,7 @@ class NodeConnections {
  private:
   using Loop = boost::asio::io_context;
 
-  NodeConnections(channel::Context context, Loop* callers);
+  NodeConnections(io::TlsContext context, Loop* callers);
   static Result<std::unique_ptr<NodeConnections>> make_on(Loop* callers,
                                                           const ed25519::SigningKey& identity,
                                                           std::vector<home::RosterNode> nodes,
@@ -244,17 +244,17 @@ class NodeConnections {
 
   std::unique_ptr<Link> connect_to(home::RosterNode node);
 
-  std::unique_ptr<channel::Context> context_;
+  std::unique_ptr<io::TlsContext> context_;
   std::unique_ptr<Loop> own_loop_;  // none: it is the caller's
   Loop& loop_;
   std::vector<std::unique_ptr<Link>> links_;
   std::vector<std::unique_ptr<Link>> on_trial_;
-  std::shared_ptr<RosterKeeper> keeper_;
+  std::shared_ptr<RosterUpdater> keeper_;
   mutable std::map<ed25519::Point, home::RosterNode> introduced_;  // what introduced() has named
-  std::optional<std::uint64_t> asked_for_cards_at_;
+  std::optional<std::uint64_t> cards_requested_at_;
   std::size_t cards_user_ = 0;
-  coordinator::Latencies latencies_;
-  coordinator::CommitmentCache commitments_;
+  signing::Latencies latencies_;
+  signing::CommitmentCache commitments_;
   std::map<ByteArray<32>, ceremony::EpochRecord> followed_;  // by root id
   Backoff backoff_;
   std::size_t users_ = 0;
@@ -263,4 +263,4 @@ class NodeConnections {
   bool is_never_brief_ = false;
 };
 
-}  // namespace quorate::driver
+}  // namespace quorate::rpc

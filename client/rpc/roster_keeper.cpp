@@ -10,10 +10,10 @@
 #include "proto/wire/decode.h"
 #include "proto/wire/health.h"
 
-namespace quorate::driver {
+namespace quorate::rpc {
 namespace {
 
-constexpr int most_roots_overheard = 64;
+constexpr int max_roots_overheard = 64;
 
 bool refuses_guest(const wire::v1::Refused& refused) {
   return refused.code() == number(Code::requester_not_allowed) &&
@@ -22,32 +22,33 @@ bool refuses_guest(const wire::v1::Refused& refused) {
 
 }  // namespace
 
-RosterKeeper::RosterKeeper(home::Home home, home::Roster written, Notices notices)
+RosterUpdater::RosterUpdater(home::Home home, home::Roster written, Notices notices)
     : home_(std::move(home)),
       notices_(std::move(notices)),
       written_(std::move(written)),
       learned_(home::load_learned(home_, written_)),
       rosters_{home::merged(written_, learned_)} {}
 
-Result<std::shared_ptr<RosterKeeper>> RosterKeeper::open(const home::Home& home, Notices notices) {
+Result<std::shared_ptr<RosterUpdater>> RosterUpdater::open(const home::Home& home,
+                                                           Notices notices) {
   QUORATE_TRY(home::Roster written, home::load_roster(home.roster()));
-  return std::shared_ptr<RosterKeeper>(
-      new RosterKeeper(home, std::move(written), std::move(notices)));
+  return std::shared_ptr<RosterUpdater>(
+      new RosterUpdater(home, std::move(written), std::move(notices)));
 }
 
-Status RosterKeeper::read_again(NodeConnections* quorum) {
+Status RosterUpdater::read_again(NodeConnections* quorum) {
   QUORATE_TRY(written_, home::load_roster(home_.roster()));
   learned_ = home::load_learned(home_, written_);
   is_stored_ = true;
   merge();
-  if (quorum != nullptr) tell_links(*quorum, roster());
+  if (quorum != nullptr) notify_links(*quorum, roster());
   return Done{};
 }
 
 // ---- What the nodes say
 
-void RosterKeeper::overhear(NodeConnections& quorum, const Link& link,
-                            const Result<wire::v1::Answer>& answer) {
+void RosterUpdater::overhear(NodeConnections& quorum, const Link& link,
+                             const Result<wire::v1::Answer>& answer) {
   if (!answer) {
     if (link.rejection()) note(link, Known::no);
   } else if (answer->has_description()) {
@@ -58,53 +59,55 @@ void RosterKeeper::overhear(NodeConnections& quorum, const Link& link,
   }
 }
 
-void RosterKeeper::on_description(NodeConnections& quorum, const Link& link,
-                                  const wire::v1::Description& message) {
+void RosterUpdater::on_description(NodeConnections& quorum, const Link& link,
+                                   const wire::v1::Description& message) {
   const ed25519::Point identity = link.node().identity;
   offers_login_.insert_or_assign(identity, message.details().logins_size() > 0);
   const bool is_guest = message.has_details() && message.details().caller().client().empty();
   note(link, is_guest ? Known::as_guest : Known::yes);
   if (wire::fault_in_place_of_ledger(message) != nullptr) return;  // it has left out its cards
 
-  const Result<std::vector<layout::Signed>> cards = wire::decode(message.cards());
+  const Result<std::vector<encoding::Signed>> cards = wire::decode(message.cards());
   if (!cards || cards->size() > home::roster_nodes_limit ||
-      message.roots_size() > most_roots_overheard) {
+      message.roots_size() > max_roots_overheard) {
     return;
   }
   // Before this description can lead to a newer pin.
   if (!earlier_) earlier_ = proven(quorum);
-  has_news_ = true;
+  has_updates_ = true;
   std::vector<EncodedRoot>& roots = undecoded_[identity];
   roots.clear();
   for (const wire::v1::Root& root : message.roots())
     roots.push_back({wire::copied(root.record()), root.state() == "retired"});
-  auto report = std::ranges::find(heard_, identity, &roster::Heard::node);
-  if (report == heard_.end()) report = heard_.insert(report, roster::Heard{identity});
+  auto report = std::ranges::find(heard_, identity, &home::NodeRosterView::node);
+  if (report == heard_.end()) report = heard_.insert(report, home::NodeRosterView{identity});
   if (!take_cards_of(*report, *cards)) return;
 
   // A new address is of use at once: somebody may be waiting for that node.
-  const home::Learned ahead = roster::follow(written_, learned_, {*earlier_, {}, heard_, unix_s()});
+  const home::Learned ahead =
+      home::follow_roster(written_, learned_, {*earlier_, {}, heard_, unix_s()});
   home::Roster moved = home::merged(written_, ahead);
   std::erase_if(moved.nodes, [&](const home::RosterNode& node) {
     return roster().find(node.identity) == nullptr;
   });
-  tell_links(quorum, moved);
+  notify_links(quorum, moved);
 }
 
 // Returns whether one of them has not been heard before.
-bool RosterKeeper::take_cards_of(roster::Heard& report,
-                                 const std::vector<layout::Signed>& cards) const {
-  std::vector<card::SignedNodeCard> accepted;
+bool RosterUpdater::take_cards_of(home::NodeRosterView& report,
+                                  const std::vector<encoding::Signed>& cards) const {
+  std::vector<wire::SignedNodeCard> accepted;
   bool has_new = false;
-  for (const layout::Signed& signed_card : cards) {
-    const card::SignedNodeCard* verified = nullptr;
-    for (const roster::Heard& other : heard_) {
-      const auto found = std::ranges::find(other.cards, signed_card, &card::SignedNodeCard::signed_card);
+  for (const encoding::Signed& signed_card : cards) {
+    const wire::SignedNodeCard* verified = nullptr;
+    for (const home::NodeRosterView& other : heard_) {
+      const auto found =
+          std::ranges::find(other.cards, signed_card, &wire::SignedNodeCard::signed_card);
       if (found != other.cards.end()) verified = &*found;
     }
     if (verified != nullptr) {
       accepted.push_back(*verified);
-    } else if (Result<card::NodeCard> card = card::verify(signed_card)) {
+    } else if (Result<wire::NodeCard> card = wire::verify_card(signed_card)) {
       accepted.push_back({*std::move(card), signed_card});
       has_new = true;
     }
@@ -113,13 +116,13 @@ bool RosterKeeper::take_cards_of(roster::Heard& report,
   return has_new;
 }
 
-void RosterKeeper::come_as_guest() {
+void RosterUpdater::come_as_guest() {
   is_guest_ = true;
   told_ = {};
   notices_.unknown(told_);
 }
 
-void RosterKeeper::note(const Link& link, Known known) {
+void RosterUpdater::note(const Link& link, Known known) {
   if (is_guest_) return;
   known_.insert_or_assign(link.node().identity, known);
   Unknown now;
@@ -147,20 +150,21 @@ void RosterKeeper::note(const Link& link, Known known) {
 
 // ---- What follows from it
 
-std::optional<home::RosterNode> RosterKeeper::candidate(const ed25519::Point& identity) const {
+std::optional<home::RosterNode> RosterUpdater::candidate(const ed25519::Point& identity) const {
   if (!meets_new_members_) return std::nullopt;
-  const auto* const newest = roster::newest_card(identity, written_.quorum, heard_, unix_s());
+  const auto* const newest = home::newest_card(identity, written_.quorum, heard_, unix_s());
   if (newest == nullptr) return std::nullopt;
-  std::optional<home::RosterNode> node = roster::entry_for(newest->card, roster(), learned_);
+  std::optional<home::RosterNode> node = home::entry_for(newest->card, roster(), learned_);
   if (node) node->is_learned = true;
   return node;
 }
 
 // Points are dear to decode, and most nodes describe the same records.
-void RosterKeeper::decode_roots() {
+void RosterUpdater::decode_roots() {
   std::map<Bytes, Result<ceremony::EpochRecord>> records;
   for (const auto& [identity, roots] : std::exchange(undecoded_, {})) {
-    roster::Heard& report = *std::ranges::find(heard_, identity, &roster::Heard::node);
+    home::NodeRosterView& report =
+        *std::ranges::find(heard_, identity, &home::NodeRosterView::node);
     report.roots.clear();
     for (const EncodedRoot& root : roots) {
       if (!records.contains(root.record))
@@ -171,7 +175,7 @@ void RosterKeeper::decode_roots() {
   }
 }
 
-std::vector<ceremony::EpochRecord> RosterKeeper::proven(const NodeConnections& quorum) {
+std::vector<ceremony::EpochRecord> RosterUpdater::proven(const NodeConnections& quorum) {
   std::vector<ceremony::EpochRecord> records =
       home::KnownRoots(home_).list().value_or(std::vector<ceremony::EpochRecord>());
   for (ceremony::EpochRecord& record : records) record = quorum.newest(record);
@@ -179,7 +183,7 @@ std::vector<ceremony::EpochRecord> RosterKeeper::proven(const NodeConnections& q
 }
 
 // Whether a node of the roster was a member once, where the home has not seen it leave.
-void RosterKeeper::add_earlier_records(std::span<const ceremony::EpochRecord> records) {
+void RosterUpdater::add_earlier_records(std::span<const ceremony::EpochRecord> records) {
   const auto is_explained = [&](const home::RosterNode& node) {
     return learned_.members.contains(node.identity) ||
            std::ranges::any_of(records, [&](const ceremony::EpochRecord& record) {
@@ -194,7 +198,7 @@ void RosterKeeper::add_earlier_records(std::span<const ceremony::EpochRecord> re
   for (const ceremony::EpochRecord& record : records) {
     for (ceremony::EpochRecord& past_record : known.history(record).records)
       earlier_->push_back(std::move(past_record));
-    const Result<ceremony::Certificate> certificate = known.certificate(record);
+    const Result<ceremony::SignedTranscript> certificate = known.certificate(record);
     if (!certificate) continue;
     const Result<ceremony::Proposal> proposal = ceremony::decode_proposal(certificate->proposal);
     if (proposal && proposal->kind == ceremony::Kind::reshare)
@@ -202,8 +206,8 @@ void RosterKeeper::add_earlier_records(std::span<const ceremony::EpochRecord> re
   }
 }
 
-void RosterKeeper::note_addresses_in_use(const NodeConnections& quorum,
-                                         home::Learned& learned) const {
+void RosterUpdater::note_addresses_in_use(const NodeConnections& quorum,
+                                          home::Learned& learned) const {
   for (home::Learned::Entry& entry : learned.entries) {
     const Link* const link = quorum.find(entry.node.identity);
     if (link == nullptr || !link->is_open() || written_.find(entry.node.identity) == nullptr)
@@ -212,15 +216,15 @@ void RosterKeeper::note_addresses_in_use(const NodeConnections& quorum,
   }
 }
 
-void RosterKeeper::learn(NodeConnections& quorum) {
-  if (!std::exchange(has_news_, false)) return;
+void RosterUpdater::learn(NodeConnections& quorum) {
+  if (!std::exchange(has_updates_, false)) return;
   // Another process may have learned or removed something meanwhile.
   if (is_stored_) learned_ = home::load_learned(home_, written_);
   decode_roots();
   const std::vector<ceremony::EpochRecord> records = proven(quorum);
   add_earlier_records(records);
   home::Learned learned =
-      roster::follow(written_, learned_, {records, *earlier_, heard_, unix_s()});
+      home::follow_roster(written_, learned_, {records, *earlier_, heard_, unix_s()});
   note_addresses_in_use(quorum, learned);
   earlier_ = records;
   if (learned != learned_) {
@@ -228,18 +232,19 @@ void RosterKeeper::learn(NodeConnections& quorum) {
     is_stored_ = home::save_learned(home_, learned_).has_value();
   }
   merge();
-  tell_links(quorum, roster());
+  notify_links(quorum, roster());
 }
 
-void RosterKeeper::merge() {
+void RosterUpdater::merge() {
   home::Roster now = home::merged(written_, learned_);
   if (now != roster()) rosters_.push_back(std::move(now));
 }
 
-void RosterKeeper::tell_links(NodeConnections& quorum, const home::Roster& roster) {
+void RosterUpdater::notify_links(NodeConnections& quorum, const home::Roster& roster) {
   for (const home::RosterNode& node : roster.nodes) {
-    const auto link = std::ranges::find_if(
-        quorum.links(), [&](const auto& candidate) { return candidate->node().identity == node.identity; });
+    const auto link = std::ranges::find_if(quorum.links(), [&](const auto& candidate) {
+      return candidate->node().identity == node.identity;
+    });
     if (link == quorum.links().end()) {
       if (!meets_new_members_) continue;
       quorum.add(node);
@@ -254,7 +259,7 @@ void RosterKeeper::tell_links(NodeConnections& quorum, const home::Roster& roste
   }
 }
 
-void RosterKeeper::warn_of_unknown_members(const ceremony::EpochRecord& record) {
+void RosterUpdater::warn_of_unknown_members(const ceremony::EpochRecord& record) {
   for (const ceremony::Member& member : record.members.members) {
     if (roster().find(member.identity) != nullptr || !warned_of_.insert(member.identity).second)
       continue;
@@ -266,42 +271,43 @@ void RosterKeeper::warn_of_unknown_members(const ceremony::EpochRecord& record) 
   }
 }
 
-std::vector<std::string> RosterKeeper::carry_cards(NodeConnections& quorum,
-                                                   const std::vector<NodeDescription>& answers,
-                                                   std::span<const layout::Signed> more,
-                                                   Milliseconds timeout) {
+std::vector<std::string> RosterUpdater::carry_cards(NodeConnections& quorum,
+                                                    const std::vector<NodeDescription>& answers,
+                                                    std::span<const encoding::Signed> more,
+                                                    Milliseconds timeout) {
   decode_roots();
-  std::vector<roster::Heard> sources = heard_;
+  std::vector<home::NodeRosterView> sources = heard_;
   sources.push_back({quorum.identity()});
   take_cards_of(sources.back(), {more.begin(), more.end()});
   std::vector<Question> questions;
   for (const auto& [node, description] : answers) {
-    if (!description || !description->features.contains(layout::cards_feature)) continue;
+    if (!description || !description->features.contains(encoding::cards_feature)) continue;
     if (description->details && description->details->caller.is_guest()) continue;
-    const auto report = std::ranges::find(heard_, node.identity, &roster::Heard::node);
+    const auto report = std::ranges::find(heard_, node.identity, &home::NodeRosterView::node);
     Link* const link = quorum.find(node.identity);
     if (report == heard_.end() || link == nullptr) continue;
-    std::vector<layout::Signed> lacking =
-        roster::cards_lacking(*report, written_.quorum, sources, unix_s());
+    std::vector<encoding::Signed> lacking =
+        home::cards_lacking(*report, written_.quorum, sources, unix_s());
     // These may be of nodes that only a proposal names so far.
-    for (const layout::Signed& signed_card : more) {
-      if (std::ranges::count(description->cards, signed_card) == 0 && std::ranges::count(lacking, signed_card) == 0 &&
+    for (const encoding::Signed& signed_card : more) {
+      if (std::ranges::count(description->cards, signed_card) == 0 &&
+          std::ranges::count(lacking, signed_card) == 0 &&
           lacking.size() < home::roster_nodes_limit) {
         lacking.push_back(signed_card);
       }
     }
     if (lacking.empty()) continue;
     questions.push_back({link, {}});
-    for (const layout::Signed& signed_card : lacking)
-      *questions.back().ask.mutable_cards()->add_cards() = wire::message_of(signed_card);
+    for (const encoding::Signed& signed_card : lacking)
+      *questions.back().call.mutable_cards()->add_cards() = wire::message_of(signed_card);
   }
   std::vector<std::string> silent;
   if (questions.empty()) return silent;
-  const Answers replies = ask_all(quorum, questions, timeout, WaitPolicy::first_failure);
+  const Answers replies = call_all(quorum, questions, timeout, WaitPolicy::first_failure);
   for (std::size_t i = 0; i < replies.size(); ++i) {
     if (!replies[i] || !replies[i]->has_cards()) silent.push_back(questions[i].link->node().name);
   }
   return silent;
 }
 
-}  // namespace quorate::driver
+}  // namespace quorate::rpc

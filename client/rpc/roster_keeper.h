@@ -1,7 +1,7 @@
 // Keeps a home's roster up to date while a command runs. It overhears what the nodes answer, has
 // client/home decide what to take from their cards, stores that, and tells the links.
 //
-//   QUORATE_TRY(const auto keeper, RosterKeeper::open(home, notices));
+//   QUORATE_TRY(const auto keeper, RosterUpdater::open(home, notices));
 //   QUORATE_TRY(const auto quorum, NodeConnections::make(identity, keeper->roster().nodes));
 //   quorum->keep_roster(keeper);            Signing and update_roots() do the rest
 //
@@ -19,16 +19,16 @@
 #include "client/home/roster_updates.h"
 #include "client/rpc/description.h"
 
-namespace quorate::driver {
+namespace quorate::rpc {
 
-class RosterKeeper {
+class RosterUpdater {
  public:
   struct Notices {
     std::function<void(const std::string&)> warn;
     std::function<void(const Unknown&)> unknown;  // whenever that changes
   };
   // Fails as home::load_roster() does.
-  static Result<std::shared_ptr<RosterKeeper>> open(const home::Home& home, Notices notices);
+  static Result<std::shared_ptr<RosterUpdater>> open(const home::Home& home, Notices notices);
 
   // A reference stays valid, and shows the roster as it was.
   const home::Roster& roster() const { return rosters_.back(); }
@@ -56,7 +56,8 @@ class RosterKeeper {
   // Asks nothing where none lacks one. Returns the names of those that did not answer it.
   std::vector<std::string> carry_cards(NodeConnections& quorum,
                                        const std::vector<NodeDescription>& answers,
-                                       std::span<const layout::Signed> more, Milliseconds timeout);
+                                       std::span<const encoding::Signed> more,
+                                       Milliseconds timeout);
 
  private:
   enum class Known { yes, no, as_guest };
@@ -65,17 +66,18 @@ class RosterKeeper {
     bool is_retired;
   };
 
-  RosterKeeper(home::Home home, home::Roster written, Notices notices);
+  RosterUpdater(home::Home home, home::Roster written, Notices notices);
   void on_description(NodeConnections& quorum, const Link& link,
                       const wire::v1::Description& message);
-  bool take_cards_of(roster::Heard& report, const std::vector<layout::Signed>& cards) const;
+  bool take_cards_of(home::NodeRosterView& report,
+                     const std::vector<encoding::Signed>& cards) const;
   void note(const Link& link, Known known);
   void decode_roots();
   std::vector<ceremony::EpochRecord> proven(const NodeConnections& quorum);
   void add_earlier_records(std::span<const ceremony::EpochRecord> records);
   void note_addresses_in_use(const NodeConnections& quorum, home::Learned& learned) const;
   void merge();
-  void tell_links(NodeConnections& quorum, const home::Roster& roster);
+  void notify_links(NodeConnections& quorum, const home::Roster& roster);
 
   home::Home home_;
   Notices notices_;
@@ -85,9 +87,9 @@ class RosterKeeper {
   std::deque<home::Roster> rosters_;
   bool meets_new_members_ = true;
 
-  std::vector<roster::Heard> heard_;  // each node's last description
+  std::vector<home::NodeRosterView> heard_;  // each node's last description
   std::map<ed25519::Point, std::vector<EncodedRoot>> undecoded_;
-  bool has_news_ = false;
+  bool has_updates_ = false;
   std::optional<std::vector<ceremony::EpochRecord>> earlier_;
   bool has_read_history_ = false;
   std::set<ed25519::Point> found_;
@@ -99,4 +101,4 @@ class RosterKeeper {
   bool is_guest_ = false;
 };
 
-}  // namespace quorate::driver
+}  // namespace quorate::rpc

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-namespace quorate::driver {
+namespace quorate::rpc {
 
-Round::Round(NodeConnections& quorum, std::vector<Question> questions, Terms terms,
+Round::Round(NodeConnections& quorum, std::vector<Question> questions, Options terms,
              std::function<void(Answers)> settled)
     : questions_(std::move(questions)),
       wait_policy_(terms.wait_policy),
@@ -16,7 +16,7 @@ Round::Round(NodeConnections& quorum, std::vector<Question> questions, Terms ter
   failures_.resize(questions_.size());
   ended_ms_.resize(questions_.size(), began_ms_);
   deadline_.after(terms.timeout, [this] { settle(); });
-  for (std::size_t i = 0; i < questions_.size(); ++i) ask(i);
+  for (std::size_t i = 0; i < questions_.size(); ++i) call(i);
   look();
 }
 
@@ -28,7 +28,7 @@ std::uint64_t Round::waited_ms(std::size_t i) const {
   return (answers_[i] || failures_[i] ? ended_ms_[i] : NodeConnections::now_ms()) - began_ms_;
 }
 
-void Round::ask(std::size_t i) {
+void Round::call(std::size_t i) {
   Link& link = *questions_[i].link;
   link.listen({[this, i, &link](const std::string&) {
                  if (!answers_[i] && !failures_[i]) ended_ms_[i] = NodeConnections::now_ms();
@@ -45,8 +45,8 @@ void Round::ask(std::size_t i) {
 }
 
 void Round::put_question(std::size_t i) {
-  questions_[i].link->ask(
-      questions_[i].ask,
+  questions_[i].link->call(
+      questions_[i].call,
       [this, i](const wire::v1::Answer& answer) {
         answers_[i] = answer;
         ended_ms_[i] = NodeConnections::now_ms();
@@ -85,8 +85,8 @@ void Round::settle() {
   settled(std::move(answers));
 }
 
-Answers ask_all(NodeConnections& quorum, std::vector<Question> questions, Milliseconds timeout,
-                WaitPolicy wait_policy, std::size_t enough) {
+Answers call_all(NodeConnections& quorum, std::vector<Question> questions, Milliseconds timeout,
+                 WaitPolicy wait_policy, std::size_t enough) {
   std::optional<Answers> out;
   const Round round(quorum, std::move(questions), {timeout, wait_policy, enough},
                     [&](Answers answers) { out = std::move(answers); });
@@ -94,4 +94,4 @@ Answers ask_all(NodeConnections& quorum, std::vector<Question> questions, Millis
   return *std::move(out);
 }
 
-}  // namespace quorate::driver
+}  // namespace quorate::rpc

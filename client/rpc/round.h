@@ -11,13 +11,13 @@
 #include "crypto/base/result.h"
 #include "proto/wire/quorate.pb.h"
 
-namespace quorate::driver {
+namespace quorate::rpc {
 
 // For one node of the quorum; no two are for the same. Asked again when the connection breaks and
 // comes back, so it must be one that may be asked twice.
 struct Question {
   Link* link;
-  wire::v1::Ask ask;
+  wire::v1::Ask call;
 };
 
 // In the order of the questions. A refusal is an answer; a node that fails has an error that says
@@ -27,13 +27,13 @@ using Answers = std::vector<Result<wire::v1::Answer>>;
 // Asks when it is made. `settled` is called once, by the loop, unless the round goes before that.
 class Round {
  public:
-  struct Terms {
+  struct Options {
     Milliseconds timeout;
     WaitPolicy wait_policy;
     std::size_t enough = SIZE_MAX;  // with so many answers, the other nodes are not waited for
     std::size_t user = 0;           // NodeConnections::new_user(), for a round beside another
   };
-  Round(NodeConnections& quorum, std::vector<Question> questions, Terms terms,
+  Round(NodeConnections& quorum, std::vector<Question> questions, Options terms,
         std::function<void(Answers)> settled);
   Round(const Round&) = delete;
   Round& operator=(const Round&) = delete;
@@ -43,7 +43,7 @@ class Round {
   std::uint64_t waited_ms(std::size_t i) const;
 
  private:
-  void ask(std::size_t i);
+  void call(std::size_t i);
   void put_question(std::size_t i);
   void look();  // after whatever happened: is anybody still awaited?
   bool is_settled() const;
@@ -63,7 +63,7 @@ class Round {
 };
 
 // A round on a quorum's own loop, which it runs until everybody answered.
-Answers ask_all(NodeConnections& quorum, std::vector<Question> questions, Milliseconds timeout,
-                WaitPolicy wait_policy, std::size_t enough = SIZE_MAX);
+Answers call_all(NodeConnections& quorum, std::vector<Question> questions, Milliseconds timeout,
+                 WaitPolicy wait_policy, std::size_t enough = SIZE_MAX);
 
-}  // namespace quorate::driver
+}  // namespace quorate::rpc

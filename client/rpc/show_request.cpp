@@ -7,7 +7,7 @@
 #include "client/signing/report.h"
 #include "proto/ledger/checkpoint.h"
 
-namespace quorate::driver {
+namespace quorate::rpc {
 namespace {
 
 using Commitments = std::map<frost::Identifier, frost::Commitment>;
@@ -24,45 +24,47 @@ std::vector<frost::Commitment> session_with(const Commitments& all, frost::Ident
   return chosen;
 }
 
-coordinator::NodeReport report_of(const coordinator::Task& task, const ceremony::Member& member,
-                                  const Result<wire::v1::Answer>& answer) {
-  using coordinator::Conduct;
+signing::NodeReport report_of(const signing::Task& task, const ceremony::Member& member,
+                              const Result<wire::v1::Answer>& answer) {
+  using signing::SignerStatus;
   const std::string& name = task.names.at(member.index);
-  coordinator::NodeReport report{member.index, name, Conduct::answered, 0, "", {}, {}};
+  signing::NodeReport report{member.index, name, SignerStatus::answered, 0, "", {}, {}};
   if (!answer) {
     const bool is_late = answer.error().code == Code::timed_out;
-    report.conduct = is_late ? Conduct::silent : Conduct::unreachable;
-    report.reason = is_late ? "" : coordinator::fit_to_show(answer.error().message);
+    report.conduct = is_late ? SignerStatus::silent : SignerStatus::unreachable;
+    report.reason = is_late ? "" : signing::fit_to_show(answer.error().message);
     return report;
   }
-  const record::Asked expected{
-      member.identity, record::origin_of(task.quorum, coordinator::own_name(name, member.identity)),
+  const ledger::ReceiptContext expected{
+      member.identity, ledger::origin_of(task.quorum, signing::own_name(name, member.identity)),
       task.request_id, task.record.root_id()};
-  const coordinator::Event event = signing_event(task.record, member.index, *answer);
-  if (const auto* refused = std::get_if<coordinator::Refused>(&event)) {
-    report.conduct = Conduct::refused;
+  const signing::Event event = signing_event(task.record, member.index, *answer);
+  if (const auto* refused = std::get_if<signing::Refused>(&event)) {
+    report.conduct = SignerStatus::refused;
     report.code = refused->code;
-    report.reason = coordinator::fit_to_show(refused->reason);
+    report.reason = signing::fit_to_show(refused->reason);
     if (!refused->verdict.empty()) {
-      report.verdict = coordinator::read_verdict(
+      report.verdict = signing::read_verdict(
           refused->verdict, expected,
-          coordinator::SaidRefusal{refused->code, refused->reason, refused->salt});
+          signing::ReportedRefusal{refused->code, refused->reason, refused->salt});
     }
-  } else if (const auto* partial = std::get_if<coordinator::PartialArrived>(&event)) {
-    report.verdict =
-        coordinator::read_verdict(partial->verdict, expected, coordinator::approval_receipts);
-  } else if (const auto* malformed = std::get_if<coordinator::MalformedAnswer>(&event)) {
-    report.conduct = Conduct::malformed;
-    report.reason = coordinator::fit_to_show(malformed->why);
+  } else if (const auto* partial = std::get_if<signing::PartialArrived>(&event)) {
+    report.verdict = signing::read_verdict(partial->verdict, expected, signing::approval_receipts);
+  } else if (const auto* malformed = std::get_if<signing::MalformedAnswer>(&event)) {
+    report.conduct = SignerStatus::malformed;
+    report.reason = signing::fit_to_show(malformed->why);
   }
   return report;
 }
 
 }  // namespace
 
-Showing::Showing(NodeConnections& quorum, Request request, Milliseconds timeout,
-                 std::function<void(Reports)> on_reports)
-    : quorum_(quorum), request_(std::move(request)), timeout_(timeout), shown_(std::move(on_reports)) {
+RequestPresenter::RequestPresenter(NodeConnections& quorum, Request request, Milliseconds timeout,
+                                   std::function<void(Reports)> on_reports)
+    : quorum_(quorum),
+      request_(std::move(request)),
+      timeout_(timeout),
+      shown_(std::move(on_reports)) {
   if (!request_.task.record.signs_in_sessions()) {
     on_commitments({});
     return;
@@ -71,21 +73,21 @@ Showing::Showing(NodeConnections& quorum, Request request, Milliseconds timeout,
   for (const ceremony::Member& member : request_.task.record.members.members) {
     Link* const link = quorum_.find(member.identity);
     if (link == nullptr) continue;
-    questions.push_back({link, commit_ask(request_.task.record)});
+    questions.push_back({link, commit_call(request_.task.record)});
     asked_.push_back(member.index);
   }
-  round_.emplace(quorum_, std::move(questions), Round::Terms{timeout_, WaitPolicy::first_failure},
+  round_.emplace(quorum_, std::move(questions), Round::Options{timeout_, WaitPolicy::first_failure},
                  [this](const Answers& answers) { on_commitments(answers); });
 }
 
 // One of every member that answers.
-void Showing::on_commitments(const Answers& answers) {
+void RequestPresenter::on_commitments(const Answers& answers) {
   const ceremony::EpochRecord& record = request_.task.record;
   Commitments found;
   for (std::size_t i = 0; i < answers.size(); ++i) {
     if (!answers[i]) continue;
-    const coordinator::Event event = signing_event(record, asked_[i], *answers[i]);
-    const auto* arrived = std::get_if<coordinator::CommitmentsArrived>(&event);
+    const signing::Event event = signing_event(record, asked_[i], *answers[i]);
+    const auto* arrived = std::get_if<signing::CommitmentsArrived>(&event);
     if (arrived == nullptr || arrived->fresh.pairs.empty()) continue;
     const Result<frost::Commitment> first = frost::decoded(arrived->fresh.pairs.front());
     if (first && first->signer == asked_[i]) found.emplace(asked_[i], *first);
@@ -103,14 +105,14 @@ void Showing::on_commitments(const Answers& answers) {
       if (!found.contains(member.index) || found.size() < threshold) continue;
       session = session_with(found, member.index, threshold);
     }
-    questions.push_back({link, sign_ask(record, request_.bytes, session, request_.task.first)});
+    questions.push_back({link, sign_call(record, request_.bytes, session, request_.task.first)});
     asked_.push_back(member.index);
   }
-  round_.emplace(quorum_, std::move(questions), Round::Terms{timeout_, WaitPolicy::first_failure},
+  round_.emplace(quorum_, std::move(questions), Round::Options{timeout_, WaitPolicy::first_failure},
                  [this](const Answers& responses) { on_answers(responses); });
 }
 
-void Showing::on_answers(const Answers& answers) {
+void RequestPresenter::on_answers(const Answers& answers) {
   Reports reports;
   for (std::size_t i = 0; i < answers.size(); ++i) {
     const ceremony::Member* const member = request_.task.record.members.find(asked_[i]);
@@ -120,15 +122,16 @@ void Showing::on_answers(const Answers& answers) {
   on_reports(std::move(reports));
 }
 
-std::vector<coordinator::NodeReport> show(NodeConnections& quorum, const coordinator::Task& task,
-                                          const Bytes& request,
-                                          const std::set<frost::Identifier>& members,
-                                          Milliseconds timeout) {
-  std::optional<Showing::Reports> out;
-  const Showing showing(quorum, {task, request, members}, timeout,
-                        [&](Showing::Reports reports) { out = std::move(reports); });
+std::vector<signing::NodeReport> show(NodeConnections& quorum, const signing::Task& task,
+                                      const Bytes& request,
+                                      const std::set<frost::Identifier>& members,
+                                      Milliseconds timeout) {
+  std::optional<RequestPresenter::Reports> out;
+  const RequestPresenter showing(
+      quorum, {task, request, members}, timeout,
+      [&](RequestPresenter::Reports reports) { out = std::move(reports); });
   quorum.run_until([&] { return out.has_value(); });
   return *std::move(out);
 }
 
-}  // namespace quorate::driver
+}  // namespace quorate::rpc

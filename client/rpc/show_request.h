@@ -13,22 +13,22 @@
 #include "client/rpc/round.h"
 #include "client/signing/coordinator.h"
 
-namespace quorate::driver {
+namespace quorate::rpc {
 
 // Asks each of these members to sign, in a session of its own that nobody completes, and says what
 // each made of the request. Those that gave no commitment to ask with are left out; so are all of
 // them where fewer than a threshold gave one. `on_reports` is called once, by the loop, unless the
 // Showing goes before that.
-class Showing {
+class RequestPresenter {
  public:
-  using Reports = std::vector<coordinator::NodeReport>;
+  using Reports = std::vector<signing::NodeReport>;
   struct Request {
-    coordinator::Task task;
+    signing::Task task;
     Bytes bytes;
     std::set<frost::Identifier> members;
   };
-  Showing(NodeConnections& quorum, Request request, Milliseconds timeout,
-          std::function<void(Reports)> on_reports);
+  RequestPresenter(NodeConnections& quorum, Request request, Milliseconds timeout,
+                   std::function<void(Reports)> on_reports);
 
  private:
   void on_commitments(const Answers& answers);
@@ -43,9 +43,9 @@ class Showing {
 };
 
 // The same on a quorum's own loop, which it runs until the end.
-std::vector<coordinator::NodeReport> show(NodeConnections& quorum, const coordinator::Task& task,
-                                          const Bytes& request,
-                                          const std::set<frost::Identifier>& members,
-                                          Milliseconds timeout);
+std::vector<signing::NodeReport> show(NodeConnections& quorum, const signing::Task& task,
+                                      const Bytes& request,
+                                      const std::set<frost::Identifier>& members,
+                                      Milliseconds timeout);
 
-}  // namespace quorate::driver
+}  // namespace quorate::rpc

@@ -6,7 +6,7 @@
 #include "client/rpc/catching_up.h"
 #include "client/rpc/roster_keeper.h"
 
-namespace quorate::driver {
+namespace quorate::rpc {
 namespace {
 
 // Each attempt has the lane of its number.
@@ -36,9 +36,9 @@ Signing::Signing(NodeConnections& quorum, const ceremony::EpochRecord& record,
   }
   // A member that can't be reached may have moved, and the others may know where to.
   const auto is_lost = [](const auto& entry) { return entry.second->problem().has_value(); };
-  if (std::ranges::any_of(links_, is_lost)) quorum_.ask_for_cards();
+  if (std::ranges::any_of(links_, is_lost)) quorum_.request_cards();
   if (lacks_members() && quorum_.keeper() != nullptr && quorum_.keeper()->meets_new_members())
-    quorum_.ask_for_cards();
+    quorum_.request_cards();
 }
 
 Signing::~Signing() {
@@ -49,22 +49,22 @@ Signing::~Signing() {
 void Signing::listen_to(Link& link) {
   link.listen({[this, &link](const std::string& reason) {
                  const ed25519::Point& identity = link.node().identity;
-                 if (record_.members.find(identity) != nullptr) quorum_.ask_for_cards();
+                 if (record_.members.find(identity) != nullptr) quorum_.request_cards();
                  if (!follower_) return;
-                 tell(epochs::Lost{identity, reason});
+                 tell(signing::EpochLost{identity, reason});
                  // Waiting helps where a node is down, but not where all of them reject this client.
                  const auto is_futile = [this](const auto& other) {
                    return !may_ask(*other) || (other->rejection() && other->problem());
                  };
                  if (others_.empty() && std::ranges::all_of(quorum_.links(), is_futile))
-                   tell(coordinator::Deadline{});
+                   tell(signing::Deadline{});
                },
                [this, &link] {
                  const ed25519::Point& identity = link.node().identity;
                  if (follower_) {
-                   tell(epochs::Reconnected{identity});
+                   tell(signing::EpochReconnected{identity});
                  } else if (const auto* member = record_.members.find(identity)) {
-                   ask_commitments(member->index);
+                   send_commit_call(member->index);
                  }
                }},
               user_);
@@ -77,19 +77,19 @@ Link& Signing::link_to(const ed25519::Point& node) {
     link = other != others_.end() ? &quorum_.add(*other) : &quorum_.reach(node);
   }
   // Also where another signing has added it.
-  if (!link->is_heard_by(user_)) listen_to(*link);
+  if (!link->has_listener(user_)) listen_to(*link);
   return *link;
 }
 
 void Signing::introduce(const ceremony::EpochRecord& record) {
   if (!only_.empty()) return;
   for (const home::RosterNode& node : quorum_.introduced(record))
-    tell(epochs::Introduced{node.identity, node.name});
+    tell(signing::Introduced{node.identity, node.name});
 }
 
-epochs::Observer Signing::observer() {
+signing::Observer Signing::observer() {
   if (recorder_ == nullptr) return {};
-  return {[this](std::uint64_t now_ms, const coordinator::Task& task) {
+  return {[this](std::uint64_t now_ms, const signing::Task& task) {
             recorder_->begin(now_ms, task, quorum_.latencies());
           },
           [this](std::uint64_t now_ms, const auto& event, const auto& actions) {
@@ -98,13 +98,13 @@ epochs::Observer Signing::observer() {
 }
 
 // Nobody waits for the features: until they are known, answers are full.
-bool Signing::wants_brief(const coordinator::Task& task) {
-  if (task.verdicts != record::Use::kept || !record_.signs_in_sessions() ||
-      !quorum_.may_ask_briefly())
+bool Signing::wants_brief(const signing::Task& task) {
+  if (task.verdicts != ledger::Use::kept || !record_.signs_in_sessions() ||
+      !quorum_.may_request_brief())
     return false;
   for (const auto& [member_id, link] : links_) link->learn_features();
   return std::ranges::any_of(
-      links_, [](const auto& entry) { return entry.second->offers(layout::brief_feature); });
+      links_, [](const auto& entry) { return entry.second->offers(encoding::brief_feature); });
 }
 
 void Signing::fetch_commitments() {
@@ -112,54 +112,54 @@ void Signing::fetch_commitments() {
     const auto& identity = link->node().identity;
     if (quorum_.commitments().count(NodeConnections::now_ms(), record_.root_id(), identity) > 0)
       continue;
-    asked_early_[member_id] = NodeConnections::now_ms();
-    ask_commitments(member_id);
+    called_early_[member_id] = NodeConnections::now_ms();
+    send_commit_call(member_id);
   }
 }
 
-void Signing::ask_commitments(Identifier member) {
+void Signing::send_commit_call(Identifier member) {
   if (!record_.signs_in_sessions()) return;
-  links_.at(member)->ask(
-      commit_ask(record_),
+  links_.at(member)->call(
+      commit_call(record_),
       [this, member](const wire::v1::Answer& answer) { on_answer(member, answer); }, lane(0));
 }
 
-Status Signing::begin(coordinator::Task task, Bytes request, Milliseconds timeout,
+Status Signing::begin(signing::Task task, Bytes request, Milliseconds timeout,
                       std::function<void(SigningEnd)> ended) {
   request_ = std::move(request);
   first_ = task.first;
-  epochs::Names all;
+  signing::Names all;
   for (const auto& link : quorum_.links()) {
     if (may_ask(*link)) all.emplace(link->node().identity, link->node().name);
   }
   for (const home::RosterNode& node : others_) all.emplace(node.identity, node.name);
-  if (task.record != record_) task = epochs::in_epoch(std::move(task), record_, all);
-  if (recorder_ != nullptr) task.verdicts = record::Use::handed_on;
+  if (task.record != record_) task = signing::in_epoch(std::move(task), record_, all);
+  if (recorder_ != nullptr) task.verdicts = ledger::Use::handed_on;
   task.wants_brief = wants_brief(task);
   task.spreads_load = recorder_ == nullptr && quorum_.has_many_signings();  // no recording has it
-  QUORATE_TRY(follower_, epochs::Follower::make(std::move(task), std::move(all),
-                                                quorum_.latencies(), observer()));
+  QUORATE_TRY(follower_, signing::Follower::make(std::move(task), std::move(all),
+                                                 quorum_.latencies(), observer()));
   quorum_.count_signing();
   if (lacks_members() && quorum_.keeper() != nullptr && quorum_.keeper()->meets_new_members())
     follower_->expect_introductions();
   ended_ = std::move(ended);
-  deadline_.after(timeout, [this] { tell(coordinator::Deadline{}); });
+  deadline_.after(timeout, [this] { tell(signing::Deadline{}); });
 
-  std::map<Identifier, coordinator::Pair> pairs =
+  std::map<Identifier, signing::CachedCommitment> pairs =
       quorum_.commitments().take(NodeConnections::now_ms(), record_);
   std::erase_if(pairs, [this](const auto& entry) { return !links_.contains(entry.first); });
   for (const auto& [member_id, pair] : early_) pairs.insert_or_assign(member_id, pair);
-  std::vector<epochs::Lost> lost;
+  std::vector<signing::EpochLost> lost;
   for (const auto& link : quorum_.links()) {
     if (link->problem() && may_ask(*link))
       lost.push_back({link->node().identity, link->problem()->message});
   }
-  tell(coordinator::Start{std::move(pairs)});
-  for (const epochs::Lost& event : lost) tell(event);
+  tell(signing::Start{std::move(pairs)});
+  for (const signing::EpochLost& event : lost) tell(event);
   return Done{};
 }
 
-Result<SigningEnd> Signing::finish(coordinator::Task task, Bytes request, Milliseconds timeout,
+Result<SigningEnd> Signing::finish(signing::Task task, Bytes request, Milliseconds timeout,
                                    const Progress& progress) {
   std::optional<SigningEnd> out;
   QUORATE_CHECK(begin(std::move(task), std::move(request), timeout,
@@ -178,7 +178,7 @@ void Signing::conclude(SigningEnd how) {
   deadline_.soon([this] {
     quorum_.commitments().give_back(follower_->task().record, follower_->leftovers());
     if (const auto* proven = follower_->proven()) quorum_.follow(proven->record);
-    if (RosterKeeper* const keeper = quorum_.keeper()) {
+    if (RosterUpdater* const keeper = quorum_.keeper()) {
       keeper->learn(quorum_);
       keeper->warn_of_unknown_members(quorum_.newest(record_));
     }
@@ -187,67 +187,67 @@ void Signing::conclude(SigningEnd how) {
   });
 }
 
-void Signing::tell(const epochs::Event& event) {
+void Signing::tell(const signing::EpochEvent& event) {
   if (end_) return;
-  for (epochs::Action& action : follower_->handle(NodeConnections::now_ms(), event)) {
+  for (signing::EpochAction& action : follower_->handle(NodeConnections::now_ms(), event)) {
     std::visit([this](auto& alternative) { perform(std::move(alternative)); }, action);
   }
 }
 
-void Signing::perform(epochs::Ask&& action) {
+void Signing::perform(signing::EpochCall&& action) {
   Link& link = link_to(action.node);
   const auto attempt =
       static_cast<std::uint32_t>(action.attempt);  // so the callback is not allocated
-  auto* const sign = std::get_if<coordinator::AskToSign>(&action.what);
-  if (sign != nullptr && !link.offers(layout::brief_feature)) sign->is_brief = false;
+  auto* const sign = std::get_if<signing::RequestPartial>(&action.what);
+  if (sign != nullptr && !link.offers(encoding::brief_feature)) sign->is_brief = false;
   // Asked already, before there was a coordinator? Then that answer serves.
   if (sign == nullptr && link.is_awaited(lane(attempt))) return;
   const ceremony::EpochRecord& record = follower_->record_of(attempt);
   const Identifier member = record.members.find(action.node)->index;
-  link.ask(
-      sign != nullptr ? signing_ask(record, request_, *sign, first_) : commit_ask(record),
+  link.call(
+      sign != nullptr ? signing_call(record, request_, *sign, first_) : commit_call(record),
       [this, attempt, member](const wire::v1::Answer& answer) {
-        tell(epochs::Answered{attempt,
-                              signing_event(follower_->record_of(attempt), member, answer)});
+        tell(signing::EpochAnswered{attempt,
+                                    signing_event(follower_->record_of(attempt), member, answer)});
       },
       lane(attempt));
 }
 
-void Signing::perform(const epochs::Question& action) {
+void Signing::perform(const signing::Question& action) {
   Link& link = link_to(action.node);
-  link.ask(
-      epochs_ask(action),
+  link.call(
+      epochs_call(action),
       [this, &link](const wire::v1::Answer& answer) {
-        const epochs::Reply reply = epochs_reply(record_, link.node(), link.protocol(), answer);
-        const auto* const state = std::get_if<epochs::Standing>(&reply.what);
+        const signing::Reply reply = epochs_reply(record_, link.node(), link.protocol(), answer);
+        const auto* const state = std::get_if<signing::NodeEpochState>(&reply.what);
         if (state != nullptr && state->record) introduce(*state->record);
         tell(reply);
       },
       lane(catching_up_lane));
 }
 
-void Signing::perform(const coordinator::WakeAt& action) {
+void Signing::perform(const signing::WakeAt& action) {
   const std::uint64_t now = NodeConnections::now_ms();
   wake_.after(Milliseconds(action.time_ms > now ? action.time_ms - now : 0),
-              [this] { tell(epochs::Tick{}); });
+              [this] { tell(signing::EpochTick{}); });
 }
 
 void Signing::on_answer(Identifier member, const wire::v1::Answer& answer) {
-  const coordinator::Event event = signing_event(record_, member, answer);
+  const signing::Event event = signing_event(record_, member, answer);
   if (follower_) {
-    tell(epochs::Answered{0, event});
+    tell(signing::EpochAnswered{0, event});
     return;
   }
   // A refusal is not kept: the coordinator asks again, and is told then.
-  const auto* arrived = std::get_if<coordinator::CommitmentsArrived>(&event);
+  const auto* arrived = std::get_if<signing::CommitmentsArrived>(&event);
   if (arrived == nullptr || arrived->fresh.pairs.empty()) return;
   if (arrived->fresh.pairs.front().signer != member) return;  // nonsense is the same as nothing
   const std::uint64_t now = NodeConnections::now_ms();
-  if (const auto early_call = asked_early_.find(member); early_call != asked_early_.end()) {
+  if (const auto early_call = called_early_.find(member); early_call != called_early_.end()) {
     quorum_.latencies().record(links_.at(member)->node().identity, now - early_call->second);
   }
   early_.insert_or_assign(
-      member, coordinator::Pair{arrived->fresh.pairs.front(), arrived->fresh.boot, now});
+      member, signing::CachedCommitment{arrived->fresh.pairs.front(), arrived->fresh.boot, now});
 }
 
 void Signing::report_each_second(const Progress& progress) {
@@ -258,4 +258,4 @@ void Signing::report_each_second(const Progress& progress) {
   });
 }
 
-}  // namespace quorate::driver
+}  // namespace quorate::rpc

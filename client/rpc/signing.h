@@ -1,4 +1,4 @@
-// Performs the actions of epochs::Follower on connections and timers. Decides nothing. Commitments that a
+// Performs the actions of signing::Follower on connections and timers. Decides nothing. Commitments that a
 // request did not need serve the next one on the same NodeConnections, which is then one round trip; a
 // quorum that signs for the first time asks all nodes, and goes on with the first that answer.
 // An epoch that one request has followed is where the next on these connections begins. Many may be under way on them at once.
@@ -22,9 +22,9 @@
 #include "client/signing/recording.h"
 #include "proto/ceremony/epoch_record.h"
 
-namespace quorate::driver {
+namespace quorate::rpc {
 
-using SigningEnd = std::variant<coordinator::Finished, coordinator::Failed>;
+using SigningEnd = std::variant<signing::Finished, signing::Failed>;
 
 class Signing {
  public:
@@ -41,25 +41,25 @@ class Signing {
   void record_to(recording::ClientRecorder& recorder) { recorder_ = &recorder; }
 
   // Nodes that are connected to only if the root turns out to have moved. Before begin().
-  void may_also_ask(std::vector<home::RosterNode> nodes) { others_ = std::move(nodes); }
+  void set_extra_nodes(std::vector<home::RosterNode> nodes) { others_ = std::move(nodes); }
 
   // Asks every member for a commitment. What has come when finish() is called is used there.
   void fetch_commitments();
 
-  // For coordinator::Task: the members that can be asked, of the record that was given.
+  // For signing::Task: the members that can be asked, of the record that was given.
   std::map<frost::Identifier, std::string> names() const { return names_; }
 
   // `request` is what every `sign` carries. `ended` is called once, by the loop, with the signature
   // or a reason why not, unless the Signing goes before that; it may destroy the Signing. Once. Fails as Coordinator::make()
   // does.
-  Status begin(coordinator::Task task, Bytes request, Milliseconds timeout,
+  Status begin(signing::Task task, Bytes request, Milliseconds timeout,
                std::function<void(SigningEnd)> ended);
   // begin(), on a quorum's own loop, which it runs until the end.
-  Result<SigningEnd> finish(coordinator::Task task, Bytes request, Milliseconds timeout,
+  Result<SigningEnd> finish(signing::Task task, Bytes request, Milliseconds timeout,
                             const Progress& progress);
 
   // After the end: of which epoch that speaks, and what there is to pin.
-  const epochs::Follower& followed() const { return *follower_; }
+  const signing::Follower& followed() const { return *follower_; }
 
  private:
   using Identifier = frost::Identifier;
@@ -74,16 +74,16 @@ class Signing {
   bool lacks_members() const {
     return only_.empty() && links_.size() < record_.members.members.size();
   }
-  epochs::Observer observer();
-  bool wants_brief(const coordinator::Task& task);
-  void tell(const epochs::Event& event);
-  void perform(epochs::Ask&& action);
-  void perform(const epochs::Question& action);
-  void perform(const coordinator::WakeAt& action);
-  void perform(coordinator::Finished&& action) { conclude(std::move(action)); }
-  void perform(coordinator::Failed&& action) { conclude(std::move(action)); }
+  signing::Observer observer();
+  bool wants_brief(const signing::Task& task);
+  void tell(const signing::EpochEvent& event);
+  void perform(signing::EpochCall&& action);
+  void perform(const signing::Question& action);
+  void perform(const signing::WakeAt& action);
+  void perform(signing::Finished&& action) { conclude(std::move(action)); }
+  void perform(signing::Failed&& action) { conclude(std::move(action)); }
   void conclude(SigningEnd how);
-  void ask_commitments(Identifier member);
+  void send_commit_call(Identifier member);
   void on_answer(Identifier member, const wire::v1::Answer& answer);
   void report_each_second(const Progress& progress);
 
@@ -94,11 +94,11 @@ class Signing {
   ceremony::EpochRecord record_;  // to begin with
   std::vector<home::RosterNode> others_;
   Bytes request_;
-  Bytes first_;                                      // of the task
-  std::map<Identifier, Link*> links_;                // of its members
-  std::map<Identifier, std::uint64_t> asked_early_;  // when
-  std::map<Identifier, coordinator::Pair> early_;    // before there was a coordinator
-  std::optional<epochs::Follower> follower_;
+  Bytes first_;                                            // of the task
+  std::map<Identifier, Link*> links_;                      // of its members
+  std::map<Identifier, std::uint64_t> called_early_;       // when
+  std::map<Identifier, signing::CachedCommitment> early_;  // before there was a coordinator
+  std::optional<signing::Follower> follower_;
   recording::ClientRecorder* recorder_ = nullptr;  // off, unless somebody asks
   std::function<void(SigningEnd)> ended_;          // until it was called
   std::optional<SigningEnd> end_;
@@ -107,4 +107,4 @@ class Signing {
   Timer each_second_;
 };
 
-}  // namespace quorate::driver
+}  // namespace quorate::rpc

@@ -7,7 +7,7 @@
 #include <optional>
 #include <utility>
 
-namespace quorate::driver {
+namespace quorate::rpc {
 
 // A service, so that each loop has one, which lives as long as the loop's handlers do.
 class Timer::Alarm final : public boost::asio::execution_context::service {
@@ -87,13 +87,13 @@ void Timer::enter(Queue& queue, std::chrono::milliseconds time, std::function<vo
   expired_ = std::move(expired);
   queue_ = &queue;
   constexpr std::chrono::milliseconds longest = std::chrono::years(100);  // the clock counts to 292
-  place_ = queue.emplace(std::chrono::steady_clock::now() + std::min(time, longest), this);
+  position_ = queue.emplace(std::chrono::steady_clock::now() + std::min(time, longest), this);
   alarm_.adjust();
 }
 
 std::function<void()> Timer::leave() {
-  if (queue_ != nullptr) std::exchange(queue_, nullptr)->erase(place_);
+  if (queue_ != nullptr) std::exchange(queue_, nullptr)->erase(position_);
   return std::exchange(expired_, nullptr);
 }
 
-}  // namespace quorate::driver
+}  // namespace quorate::rpc

@@ -14,7 +14,7 @@
 
 #include "client/rpc/forward.h"
 
-namespace quorate::driver {
+namespace quorate::rpc {
 
 class Timer {
  public:
@@ -39,8 +39,8 @@ class Timer {
 
   Alarm& alarm_;
   Queue* queue_ = nullptr;  // in which it waits, if it does
-  Queue::iterator place_;
+  Queue::iterator position_;
   std::function<void()> expired_;
 };
 
-}  // namespace quorate::driver
+}  // namespace quorate::rpc

@@ -5,19 +5,19 @@
 
 #include "proto/ceremony/proposal.h"
 
-namespace quorate::epochs {
+namespace quorate::signing {
 namespace {
 
 // Per-node limits on descriptions and refused transcripts. Without them, malicious nodes could keep
 // the search running forever by taking turns to claim a newer epoch than the others.
-constexpr unsigned most_descriptions = 32;
-constexpr unsigned most_refusals = 4;
+constexpr unsigned max_descriptions = 32;
+constexpr unsigned max_refusals = 4;
 
 // Limits the CPU time that one node can make the client spend on unproven claims. Verifying a
 // transcript is quadratic in its number of members. The budget covers two transcripts of the
 // maximum size, or 128 with up to eight members.
 constexpr std::size_t most_unproven_work =
-    std::size_t{2} * ceremony::most_members * ceremony::most_members;
+    std::size_t{2} * ceremony::max_members * ceremony::max_members;
 std::size_t work_of(const EpochRecord& record) {
   const std::size_t members = std::max<std::size_t>(record.members.members.size(), 8);
   return members * members;
@@ -37,18 +37,18 @@ std::uint64_t epoch_after(const EpochRecord& record, const EpochRecord& head) {
 // while that reshare was still open, and a reshare's epoch is a Unix time, so the search goes back
 // by the longest lifetime of a proposal.
 std::uint64_t rivals_from(const EpochRecord& record) {
-  return record.members.epoch - std::min(record.members.epoch, ceremony::longest_window_s);
+  return record.members.epoch - std::min(record.members.epoch, ceremony::max_window_s);
 }
 
 // Returns whether the node confirmed a creation or import but never received its transcript. Such a
 // node has a share but no root, and refuses to be removed until it has that first transcript.
-bool lacks_first(const Standing& root_state) {
+bool lacks_first(const NodeEpochState& root_state) {
   return !root_state.confirmed_first.empty() && !root_state.unfinished_base;
 }
 
 // Returns whether the node confirmed the member set of the chain's oldest transcript. The root's
 // name is not enough, because a failed creation may have used the same name.
-bool has_confirmed_first(const Standing& root_state, const Chain& chain) {
+bool has_confirmed_first(const NodeEpochState& root_state, const Chain& chain) {
   return !chain.links.empty() &&
          std::ranges::count(root_state.confirmed_first, chain.links.back()->record.members) > 0;
 }
@@ -70,13 +70,13 @@ CatchUp::CatchUp(Search search)
   }
 }
 
-std::vector<Question> CatchUp::handle(std::uint64_t now_ms, const News& event) {
+std::vector<Question> CatchUp::handle(std::uint64_t now_ms, const CatchUpEvent& event) {
   now_ = now_ms;
   std::visit([this](const auto& alternative) { on(alternative); }, event);
   for (auto& [identity, node] : nodes_) {
     if (!node.is_outdated || node.is_lost || node.open != Open::nothing) continue;
     node.is_outdated = false;
-    if (node.descriptions < most_descriptions) ask(node, Open::describe, {identity, Describe{}});
+    if (node.descriptions < max_descriptions) call(node, Open::describe, {identity, Describe{}});
   }
   // Evaluate the oldest claim first. Once a newer record is proven, the members that it replaced
   // can no longer vouch for later claims.
@@ -103,11 +103,12 @@ void CatchUp::on(const Reply& reply) {
     case Open::nothing: return;
     case Open::describe:
       ++node.descriptions;
-      if (const auto* root_state = std::get_if<Standing>(&reply.what)) node.standing = *root_state;
+      if (const auto* root_state = std::get_if<NodeEpochState>(&reply.what))
+        node.standing = *root_state;
       return;
     case Open::fetch:
       node.fetched.insert(node.about->transcript);
-      if (const auto* certificate = std::get_if<ceremony::Certificate>(&reply.what)) {
+      if (const auto* certificate = std::get_if<ceremony::SignedTranscript>(&reply.what)) {
         if (is_newer(*node.about, newest_)) node.unproven_work += work_of(*node.about);
         certificates_.add(*certificate, *node.about);
         node.gave.emplace(node.about->transcript, certificate->administrators);
@@ -121,7 +122,7 @@ void CatchUp::on(const Reply& reply) {
   }
 }
 
-void CatchUp::on(const Lost& lost) {
+void CatchUp::on(const EpochLost& lost) {
   const auto found = nodes_.find(lost.node);
   if (found == nodes_.end()) return;
   // Count the interrupted call, or a node whose connection keeps breaking would be called forever.
@@ -131,7 +132,7 @@ void CatchUp::on(const Lost& lost) {
   found->second.open = Open::nothing;
 }
 
-void CatchUp::on(const Reconnected& reconnected) {
+void CatchUp::on(const EpochReconnected& reconnected) {
   const auto found = nodes_.find(reconnected.node);
   if (found != nodes_.end()) found->second.is_lost = false;
 }
@@ -160,7 +161,7 @@ void CatchUp::meet_members(const EpochRecord& record) {
     uncounted_.insert(member.identity);
     Node& node = nodes_[member.identity];
     node.is_outdated = false;
-    ask(node, Open::describe, {member.identity, Describe{}});
+    call(node, Open::describe, {member.identity, Describe{}});
   }
 }
 
@@ -200,7 +201,8 @@ bool CatchUp::is_rival(const EpochRecord& head) const {
   const Chain proven_chain = certificates_.chain(newest_, rivals_from(newest_));
   const Chain claimed_chain = certificates_.chain(head, epoch_after(newest_, head));
   if (claimed_chain.links.empty() || !claimed_chain.links.back()->base) return false;
-  return std::ranges::count(proven_chain.links, claimed_chain.links.back()->base, &Certified::base) > 0;
+  return std::ranges::count(proven_chain.links, claimed_chain.links.back()->base,
+                            &Certified::base) > 0;
 }
 
 // Decides whether a claim may replace the trusted record, by the three rules in catch_up.h.
@@ -208,8 +210,8 @@ bool CatchUp::is_proven(const EpochRecord& claim) const {
   if (certificates_.find(claim) == nullptr) return false;
   const std::set<Point> sources = witnesses(claim);
   if (has_threshold(newest_, sources)) return true;
-  const auto votes =
-      std::ranges::count_if(sources, [this](const Point& identity) { return !uncounted_.contains(identity); });
+  const auto votes = std::ranges::count_if(
+      sources, [this](const Point& identity) { return !uncounted_.contains(identity); });
   const bool is_majority = roster_size_ > 0 && static_cast<std::size_t>(votes) > roster_size_ / 2;
   return has_threshold(claim, sources) && (is_majority || descends(claim));
 }
@@ -232,18 +234,19 @@ bool CatchUp::is_at(const Point& node, const EpochRecord& record) const {
 }
 
 // Returns the oldest epoch whose transcript the node may need in order to reach `head`, or
-// `no_epoch` if nothing should be sent to it. A node that has reached `most_refusals` or
-// `most_descriptions` is offered only `head` itself, and only if it is a member.
-std::uint64_t CatchUp::lacks_from(const Point& identity, const Node& node, const EpochRecord& head) {
+// `no_epoch` if nothing should be sent to it. A node that has reached `max_refusals` or
+// `max_descriptions` is offered only `head` itself, and only if it is a member.
+std::uint64_t CatchUp::lacks_from(const Point& identity, const Node& node,
+                                  const EpochRecord& head) {
   if (node.is_lost || !node.standing || !node.standing->takes_certificates) return no_epoch;
-  const Standing& root_state = *node.standing;
+  const NodeEpochState& root_state = *node.standing;
   const std::optional<EpochRecord>& node_record = root_state.record;
   if (node_record && !is_newer(head, *node_record)) return no_epoch;
   const bool is_head_member = is_member(identity, head);
   if (is_head_member && node.brought.contains(head.transcript)) return no_epoch;
   // A node that reports this epoch as forgotten has already seen its transcript.
   if (is_head_member && root_state.forgotten_epoch == head.members.epoch) return no_epoch;
-  if (node.refusals >= most_refusals || node.descriptions >= most_descriptions) {
+  if (node.refusals >= max_refusals || node.descriptions >= max_descriptions) {
     return is_head_member ? head.members.epoch : no_epoch;
   }
   if (node_record && is_member(identity, *node_record)) return epoch_after(*node_record, head);
@@ -252,7 +255,8 @@ std::uint64_t CatchUp::lacks_from(const Point& identity, const Node& node, const
   }
   if (is_head_member) return head.members.epoch;
   std::uint64_t first = no_epoch;
-  for (const ceremony::Side& member_set : root_state.confirmed_first) first = std::min(first, member_set.epoch);
+  for (const ceremony::MemberSet& member_set : root_state.confirmed_first)
+    first = std::min(first, member_set.epoch);
   return first;
 }
 
@@ -260,7 +264,7 @@ std::uint64_t CatchUp::lacks_from(const Point& identity, const Node& node, const
 const Certified* CatchUp::next_for(const Point& identity, const Node& node, const Chain& chain) {
   if (chain.links.empty()) return nullptr;
   const std::uint64_t from = lacks_from(identity, node, chain.links.front()->record);
-  const Standing& root_state = *node.standing;
+  const NodeEpochState& root_state = *node.standing;
   const Certified* oldest = nullptr;
   bool has_later_confirm = false;
   for (const Certified* link : chain.links) {
@@ -326,7 +330,7 @@ void CatchUp::serve(const EpochRecord& head) {
     }
     if (const Certified* const next = next_for(identity, node, chain)) {
       node.about = next->record;
-      ask(node, Open::activate, {identity, Activate{next->certificate}});
+      call(node, Open::activate, {identity, Activate{next->certificate}});
     }
   }
 }
@@ -342,12 +346,13 @@ bool CatchUp::try_other_administrators(const Point& identity, const Chain& chain
   Node& node = nodes_.at(identity);
   const Certified* eviction = nullptr;
   for (const Certified* link : chain.links) {
-    if (link->record.members.epoch >= lacks_from(identity, node, head) && !is_member(identity, link->record))
+    if (link->record.members.epoch >= lacks_from(identity, node, head) &&
+        !is_member(identity, link->record))
       eviction = link;
   }
   if (eviction == nullptr) return false;
-  const layout::Hash& transcript = eviction->record.transcript;
-  ceremony::Certificate certificate = eviction->certificate;
+  const encoding::Hash& transcript = eviction->record.transcript;
+  ceremony::SignedTranscript certificate = eviction->certificate;
   if (!certificate.administrators.empty() && !node.brought.contains(transcript)) return false;
   if (fetch(eviction->record, head)) return true;
 
@@ -357,14 +362,15 @@ bool CatchUp::try_other_administrators(const Point& identity, const Chain& chain
   std::map<std::vector<Bytes>, std::size_t> sources;
   for (const auto& [other, source] : nodes_) {
     const auto supplied = source.gave.find(transcript);
-    if (supplied != source.gave.end() && !node.tried.contains(supplied->second)) ++sources[supplied->second];
+    if (supplied != source.gave.end() && !node.tried.contains(supplied->second))
+      ++sources[supplied->second];
   }
   if (sources.empty() || node.open != Open::nothing) return node.open != Open::nothing;
   certificate.administrators =
       std::ranges::max_element(sources, {}, [](const auto& entry) { return entry.second; })->first;
   node.tried.insert(certificate.administrators);
   node.about = eviction->record;
-  ask(node, Open::activate, {identity, Activate{std::move(certificate)}});
+  call(node, Open::activate, {identity, Activate{std::move(certificate)}});
   return true;
 }
 
@@ -373,9 +379,10 @@ bool CatchUp::try_other_administrators(const Point& identity, const Chain& chain
 bool CatchUp::fetch(const EpochRecord& record, const EpochRecord& head) {
   bool may_arrive = false;
   for (auto& [identity, node] : nodes_) {
-    if (node.is_lost || !node.standing || !node.standing->gives_certificates) continue;
+    if (node.is_lost || !node.standing || !node.standing->serves_transcripts) continue;
     const std::optional<EpochRecord>& node_record = node.standing->record;
-    if (!node_record || is_newer(record, *node_record) || node.fetched.contains(record.transcript)) continue;
+    if (!node_record || is_newer(record, *node_record) || node.fetched.contains(record.transcript))
+      continue;
     if (&head != &newest_) {
       // Only the nodes that make an unproven claim are asked for its transcript.
       if (&record == &head && *node_record != head) continue;
@@ -383,23 +390,23 @@ bool CatchUp::fetch(const EpochRecord& record, const EpochRecord& head) {
     }
     if (node.open == Open::nothing) {
       node.about = record;
-      ask(node, Open::fetch, {identity, Fetch{record.transcript}});
+      call(node, Open::fetch, {identity, Fetch{record.transcript}});
     }
-    may_arrive = may_arrive || now_ < node.asked_at + slow_node_wait_ms;
+    may_arrive = may_arrive || now_ < node.called_at + slow_node_wait_ms;
   }
   is_fetching_ = is_fetching_ || may_arrive;
   return may_arrive;
 }
 
-void CatchUp::ask(Node& node, Open open, Question question) {
+void CatchUp::call(Node& node, Open open, Question question) {
   node.open = open;
-  node.asked_at = now_;
+  node.called_at = now_;
   questions_.push_back(std::move(question));
 }
 
 // Returns whether the node's outstanding call keeps the search from being settled.
 bool CatchUp::is_awaited(const Node& node) const {
-  const bool is_in_time = now_ < node.asked_at + slow_node_wait_ms;
+  const bool is_in_time = now_ < node.called_at + slow_node_wait_ms;
   switch (node.open) {
     case Open::nothing: return false;
     case Open::describe: return is_in_time || !node.brought.empty();
@@ -413,8 +420,9 @@ bool CatchUp::is_awaited(const Node& node) const {
 }
 
 bool CatchUp::is_settled() const {
-  return !is_fetching_ &&
-         std::ranges::none_of(nodes_, [this](const auto& entry) { return is_awaited(entry.second); });
+  return !is_fetching_ && std::ranges::none_of(nodes_, [this](const auto& entry) {
+    return is_awaited(entry.second);
+  });
 }
 
 bool CatchUp::is_settled_for(const std::set<Point>& required) const {
@@ -426,18 +434,21 @@ bool CatchUp::is_settled_for(const std::set<Point>& required) const {
 std::optional<std::uint64_t> CatchUp::wake_at() const {
   std::optional<std::uint64_t> soonest;
   for (const auto& [identity, node] : nodes_) {
-    const std::uint64_t due = node.asked_at + slow_node_wait_ms;
+    const std::uint64_t due = node.called_at + slow_node_wait_ms;
     if (node.open != Open::nothing && due > now_) soonest = std::min(soonest.value_or(due), due);
   }
   return soonest;
 }
 
 bool has_threshold(const EpochRecord& record, const std::set<Point>& nodes) {
-  const auto is_present = [&](const ceremony::Member& member) { return nodes.contains(member.identity); };
+  const auto is_present = [&](const ceremony::Member& member) {
+    return nodes.contains(member.identity);
+  };
   return std::ranges::count_if(record.members.members, is_present) >= record.members.threshold;
 }
 
-void Certificates::add(const ceremony::Certificate& certificate, const EpochRecord& record) {
+void SignedTranscripts::add(const ceremony::SignedTranscript& certificate,
+                            const EpochRecord& record) {
   if (by_transcript_.contains(record.transcript)) return;
   const Result<ceremony::Proposal> proposal = ceremony::decode_proposal(certificate.proposal);
   if (!proposal || proposal->target != record.members || !ceremony::check(*proposal)) return;
@@ -446,7 +457,7 @@ void Certificates::add(const ceremony::Certificate& certificate, const EpochReco
   Certified certified{certificate, record, std::nullopt, {}, proposal->is_imported()};
   if (proposal->kind == ceremony::Kind::refresh || proposal->kind == ceremony::Kind::reshare) {
     certified.base = ceremony::base_of(*proposal);
-    for (const layout::Signed& deal : certificate.deals) {
+    for (const encoding::Signed& deal : certificate.deals) {
       const ceremony::Member* const dealer = ceremony::signer_of_deal(*proposal, deal);
       if (dealer != nullptr) certified.dealers.insert(dealer->identity);
     }
@@ -454,14 +465,14 @@ void Certificates::add(const ceremony::Certificate& certificate, const EpochReco
   by_transcript_.emplace(record.transcript, std::move(certified));
 }
 
-const Certified* Certificates::find(const EpochRecord& record) const {
+const Certified* SignedTranscripts::find(const EpochRecord& record) const {
   const auto found = by_transcript_.find(record.transcript);
   return found != by_transcript_.end() && found->second.record == record ? &found->second : nullptr;
 }
 
 // The loop terminates because `add()` accepts only valid proposals, whose base has a lower epoch
 // than their target.
-Chain Certificates::chain(const EpochRecord& head, std::uint64_t oldest) const {
+Chain SignedTranscripts::chain(const EpochRecord& head, std::uint64_t oldest) const {
   Chain out;
   for (const EpochRecord* next = &head; next != nullptr && next->members.epoch >= oldest;) {
     const Certified* const link = find(*next);
@@ -475,4 +486,4 @@ Chain Certificates::chain(const EpochRecord& head, std::uint64_t oldest) const {
   return out;
 }
 
-}  // namespace quorate::epochs
+}  // namespace quorate::signing

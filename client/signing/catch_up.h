@@ -1,13 +1,13 @@
 // Finds a root's newest epoch without trusting any single node, and updates nodes that are behind.
 //
 // A client or node that misses a refresh or reshare is left with an old epoch record. Every
-// ceremony produces a signed transcript (`ceremony::Certificate`). `CatchUp` asks nodes to describe
+// ceremony produces a signed transcript (`ceremony::SignedTranscript`). `CatchUp` asks nodes to describe
 // their current record, fetches the transcripts of newer records, and delivers them to the nodes
 // that lack them. It does no I/O itself:
 //
 //   CatchUp catch_up({pinned, identities});
-//   for (const Question& question : catch_up.begin(now_ms)) driver.ask(question);
-//   ...  // `handle()` each event, and a `Tick` at `wake_at()`, until `is_settled()`
+//   for (const Question& question : catch_up.begin(now_ms)) driver.call(question);
+//   ...  // `handle()` each event, and a `EpochTick` at `wake_at()`, until `is_settled()`
 //   catch_up.newest();
 //
 // Anybody can make a valid transcript for any root key by inventing members. So a newer record with
@@ -41,15 +41,14 @@
 #include "proto/ceremony/epoch_record.h"
 #include "proto/ceremony/transcript.h"
 
-namespace quorate::epochs {
-
+namespace quorate::signing {
 
 using ceremony::EpochRecord;
 using ed25519::Point;
 
 // A signed transcript that has been verified, with the facts derived from it.
 struct Certified {
-  ceremony::Certificate certificate;
+  ceremony::SignedTranscript certificate;
   EpochRecord record;
   std::optional<EpochRecord> base;  // the preceding epoch; none for a creation or import
   // The identity keys of the nodes that dealt shares in a refresh or reshare.
@@ -70,11 +69,11 @@ struct Chain {
 
 // The verified transcripts of one root, linked by their bases. Being stored here does not make a
 // record trustworthy: invented identity keys are enough to make a transcript for any root key.
-class Certificates {
+class SignedTranscripts {
  public:
   // Stores the transcript if it verifies and yields exactly `record`, and ignores it otherwise. The
   // first valid copy is kept. The administrators' signatures are not verified.
-  void add(const ceremony::Certificate& certificate, const EpochRecord& record);
+  void add(const ceremony::SignedTranscript& certificate, const EpochRecord& record);
   // Returns the transcript for exactly this record, or nullptr.
   const Certified* find(const EpochRecord& record) const;
 
@@ -83,7 +82,7 @@ class Certificates {
   Chain chain(const EpochRecord& head, std::uint64_t oldest) const;
 
  private:
-  std::map<layout::Hash, Certified> by_transcript_;
+  std::map<encoding::Hash, Certified> by_transcript_;
 };
 
 // How long to wait for a node's initial description or for a fetched transcript. A response that
@@ -91,9 +90,9 @@ class Certificates {
 inline constexpr std::uint64_t slow_node_wait_ms = 3000;
 inline constexpr std::uint64_t no_epoch = std::numeric_limits<std::uint64_t>::max();
 
-// A node's unverified claims about one root, which `driver::standing_of()` extracts from its
+// A node's unverified claims about one root, which `rpc::standing_of()` extracts from its
 // description.
-struct Standing {
+struct NodeEpochState {
   // The node's current record, if it has one with the same key, name and purpose.
   std::optional<EpochRecord> record{};
   // The oldest base among the reshares that are still open at the node.
@@ -101,12 +100,12 @@ struct Standing {
   // The epoch of a transcript that bears a confirmation by this node which the node does not
   // remember, as after restoring an old database. It is 0 if there is none.
   std::uint64_t forgotten_epoch = 0;
-  bool gives_certificates = true;  // false on protocol `quorate/1`
+  bool serves_transcripts = true;  // false on protocol `quorate/1`
   // False on `quorate/1`, if the root is retired, or if the node uses the name for another root.
   bool takes_certificates = true;
   // For a node that lacks the root, the member set of each creation or import of that name which
   // the node has confirmed.
-  std::vector<ceremony::Side> confirmed_first{};
+  std::vector<ceremony::MemberSet> confirmed_first{};
 };
 
 // The calls to nodes. `Describe` requests a node's state, `Fetch` requests a signed transcript by
@@ -114,30 +113,30 @@ struct Standing {
 // node.
 struct Describe {};
 struct Fetch {
-  layout::Hash transcript;
+  encoding::Hash transcript;
 };
 struct Activate {
-  ceremony::Certificate certificate;
+  ceremony::SignedTranscript certificate;
 };
 struct Question {
   Point node;
   std::variant<Describe, Fetch, Activate> what;
 };
 
-// The responses: `Standing` to `Describe`, `ceremony::Certificate` to `Fetch`, and `Taken` to
+// The responses: `NodeEpochState` to `Describe`, `ceremony::SignedTranscript` to `Fetch`, and `Taken` to
 // `Activate`.
 struct Taken {};
-struct Declined {};  // a refusal of any call, or a malformed response
+struct EpochDeclined {};  // a refusal of any call, or a malformed response
 struct Reply {
   Point node;
-  std::variant<Declined, Standing, ceremony::Certificate, Taken> what;
+  std::variant<EpochDeclined, NodeEpochState, ceremony::SignedTranscript, Taken> what;
 };
-struct Lost {
+struct EpochLost {
   Point node;
   std::string why{};
 };
-// A node is reachable again after `Lost`.
-struct Reconnected {
+// A node is reachable again after `EpochLost`.
+struct EpochReconnected {
   Point node;
 };
 // A node's description is probably stale and should be requested again.
@@ -150,14 +149,16 @@ struct Introduced {
   Point node;
   std::string name;
 };
-struct Tick {};
-using News = std::variant<Reply, Lost, Reconnected, Outdated, Introduced, Tick>;
+struct EpochTick {};
+using CatchUpEvent =
+    std::variant<Reply, EpochLost, EpochReconnected, Outdated, Introduced, EpochTick>;
 
 // The starting point and options of a `CatchUp`.
 struct Search {
   EpochRecord known;  // the record that the caller trusts
   std::vector<Point> nodes;
-  std::map<Point, Standing> described{};  // known descriptions; other nodes get `Describe` first
+  std::map<Point, NodeEpochState>
+      described{};  // known descriptions; other nodes get `Describe` first
   std::set<Point> lost{};
   std::size_t roster_size = 0;  // 0 if unknown, which disables proof by a majority of the roster
   // Transcripts from this epoch onwards are fetched even if no node needs them.
@@ -171,10 +172,12 @@ class CatchUp {
 
   // Returns the first calls to make. If every node is already described, none is ahead or behind
   // and no history is requested, there are none and the search is settled.
-  [[nodiscard]] std::vector<Question> begin(std::uint64_t now_ms) { return handle(now_ms, Tick{}); }
+  [[nodiscard]] std::vector<Question> begin(std::uint64_t now_ms) {
+    return handle(now_ms, EpochTick{});
+  }
   // Processes one event and returns the calls to make.
-  [[nodiscard]] std::vector<Question> handle(std::uint64_t now_ms, const News& event);
-  // Returns when the next `Tick` is due, if one is needed.
+  [[nodiscard]] std::vector<Question> handle(std::uint64_t now_ms, const CatchUpEvent& event);
+  // Returns when the next `EpochTick` is due, if one is needed.
   std::optional<std::uint64_t> wake_at() const;
 
   // Returns whether no outstanding call is worth waiting for. There is no timeout for a node that
@@ -195,7 +198,7 @@ class CatchUp {
   bool descends(const EpochRecord& head) const;
   // Returns whether the node's latest description reports `record` and is not due to be replaced.
   bool is_at(const Point& node, const EpochRecord& record) const;
-  const Certificates& certificates() const { return certificates_; }
+  const SignedTranscripts& certificates() const { return certificates_; }
   // Returns the introduced nodes that have been accepted and contacted, with their names.
   const std::map<Point, std::string>& met() const { return met_; }
 
@@ -203,17 +206,17 @@ class CatchUp {
   // The kind of call that is outstanding at a node.
   enum class Open { nothing, describe, fetch, activate };
   struct Node {
-    std::optional<Standing> standing{};
+    std::optional<NodeEpochState> standing{};
     bool is_outdated = true;
     bool is_lost = false;
     Open open = Open::nothing;
     std::optional<EpochRecord> about{};  // the subject of the outstanding `Fetch` or `Activate`
-    std::uint64_t asked_at = 0;
+    std::uint64_t called_at = 0;
     // The transcripts for which the node has responded to `Fetch` and to `Activate`, respectively.
-    std::set<layout::Hash> fetched{};
-    std::set<layout::Hash> brought{};
+    std::set<encoding::Hash> fetched{};
+    std::set<encoding::Hash> brought{};
     // The administrators' signatures that this node supplied with each transcript.
-    std::map<layout::Hash, std::vector<Bytes>> gave{};
+    std::map<encoding::Hash, std::vector<Bytes>> gave{};
     // The lists of administrators' signatures that are not worth sending to this node again.
     std::set<std::vector<Bytes>> tried{};
     unsigned descriptions = 0;
@@ -222,11 +225,11 @@ class CatchUp {
   };
 
   void on(const Reply& reply);
-  void on(const Lost& lost);
-  void on(const Reconnected& reconnected);
+  void on(const EpochLost& lost);
+  void on(const EpochReconnected& reconnected);
   void on(const Outdated& outdated);
   void on(const Introduced& introduced);
-  void on(const Tick& /*tick*/) {}
+  void on(const EpochTick& /*tick*/) {}
 
   // Returns the distinct reported records of this root that are newer than `newest_`, oldest first.
   std::vector<const EpochRecord*> claims() const;
@@ -242,7 +245,7 @@ class CatchUp {
   void serve(const EpochRecord& head);
   bool try_other_administrators(const Point& identity, const Chain& chain, const EpochRecord& head);
   bool fetch(const EpochRecord& record, const EpochRecord& head);
-  void ask(Node& node, Open open, Question question);
+  void call(Node& node, Open open, Question question);
 
   EpochRecord newest_;
   std::size_t roster_size_;
@@ -251,10 +254,10 @@ class CatchUp {
   std::map<Point, Node> nodes_;
   std::map<Point, std::string> introduced_;  // introduced nodes that are not yet in `met_`
   std::map<Point, std::string> met_;
-  Certificates certificates_;
+  SignedTranscripts certificates_;
   bool is_fetching_ = false;  // whether a needed transcript may still arrive in time
   std::uint64_t now_ = 0;
   std::vector<Question> questions_;  // the output for the current event
 };
 
-}  // namespace quorate::epochs
+}  // namespace quorate::signing

@@ -5,7 +5,7 @@
 #include "crypto/base/probe.h"
 #include "proto/ceremony/signing_session.h"
 
-namespace quorate::coordinator {
+namespace quorate::signing {
 
 void CommitmentCache::put(std::uint64_t now_ms, const RootId& root, std::uint64_t epoch,
                           const ed25519::Point& node, const Fresh& fresh) {
@@ -16,19 +16,19 @@ void CommitmentCache::put(std::uint64_t now_ms, const RootId& root, std::uint64_
     if (!cached->remember(commitment, now_ms)) continue;
     // A node evicts a client's oldest nonce pairs when it runs out of capacity. Evict in the same
     // order, or the cache would soon hold only commitments that the node has forgotten.
-    if (cached->pairs.size() == signing::most_pairs) cached->pairs.pop_front();
+    if (cached->pairs.size() == ceremony::max_pairs) cached->pairs.pop_front();
     cached->pairs.push_back({commitment, fresh.boot, now_ms});
   }
 }
 
-std::map<frost::Identifier, Pair> CommitmentCache::take(std::uint64_t now_ms,
-                                                        const ceremony::EpochRecord& record) {
-  std::map<frost::Identifier, Pair> commitments;
+std::map<frost::Identifier, CachedCommitment> CommitmentCache::take(
+    std::uint64_t now_ms, const ceremony::EpochRecord& record) {
+  std::map<frost::Identifier, CachedCommitment> commitments;
   for (const ceremony::Member& member : record.members.members) {
     const auto found = shelves_.find({record.root_id(), member.identity});
     if (found == shelves_.end() || found->second.epoch != record.members.epoch) continue;
     drop_old(now_ms, found->second);
-    std::deque<Pair>& pairs = found->second.pairs;
+    std::deque<CachedCommitment>& pairs = found->second.pairs;
     if (QUORATE_SOMETIMES("cache: dropped")) pairs.clear();
     // Discard commitments that name a signer other than the node that sent them.
     while (!pairs.empty() && !commitments.contains(member.index)) {
@@ -42,19 +42,21 @@ std::map<frost::Identifier, Pair> CommitmentCache::take(std::uint64_t now_ms,
 }
 
 void CommitmentCache::give_back(const ceremony::EpochRecord& record,
-                                const std::vector<Leftover>& leftovers) {
-  for (const Leftover& leftover : leftovers) {
+                                const std::vector<UnusedCommitment>& leftovers) {
+  for (const UnusedCommitment& leftover : leftovers) {
     const ceremony::Member* member = record.members.find(leftover.node);
     if (member == nullptr) continue;
     NodeCommitments* cached = shelf({record.root_id(), member->identity}, record.members.epoch,
-                                   leftover.pair.boot, leftover.pair.received_ms);
+                                    leftover.pair.boot, leftover.pair.received_ms);
     if (cached == nullptr) continue;
     cached->remember(leftover.pair.commitment, leftover.pair.received_ms);
-    const auto position = std::lower_bound(
-        cached->pairs.begin(), cached->pairs.end(), leftover.pair,
-        [](const Pair& left, const Pair& right) { return left.received_ms < right.received_ms; });
+    const auto position =
+        std::lower_bound(cached->pairs.begin(), cached->pairs.end(), leftover.pair,
+                         [](const CachedCommitment& left, const CachedCommitment& right) {
+                           return left.received_ms < right.received_ms;
+                         });
     cached->pairs.insert(position, leftover.pair);
-    if (cached->pairs.size() > signing::most_pairs) cached->pairs.pop_front();
+    if (cached->pairs.size() > ceremony::max_pairs) cached->pairs.pop_front();
   }
 }
 
@@ -83,7 +85,7 @@ CommitmentCache::NodeCommitments* CommitmentCache::shelf(const Key& key, std::ui
 
 void CommitmentCache::drop_old(std::uint64_t now_ms, NodeCommitments& cached) {
   while (!cached.pairs.empty() &&
-         now_ms - cached.pairs.front().received_ms > signing::commitment_life_ms) {
+         now_ms - cached.pairs.front().received_ms > ceremony::commitment_life_ms) {
     cached.pairs.pop_front();
   }
   // Bound the duplicate filter by age and size. The node has dropped such old nonce pairs itself,
@@ -91,7 +93,7 @@ void CommitmentCache::drop_old(std::uint64_t now_ms, NodeCommitments& cached) {
   constexpr std::size_t max_seen = 4096;  // four times a node's maximum for one client
   for (auto& order = cached.seen_at; !order.empty(); order.pop_front()) {
     if (order.size() <= max_seen &&
-        now_ms - order.front().first <= 2 * signing::commitment_life_ms)
+        now_ms - order.front().first <= 2 * ceremony::commitment_life_ms)
       break;
     cached.seen.erase(order.front().second);
   }
@@ -109,7 +111,7 @@ bool CommitmentCache::NodeCommitments::remember(const frost::EncodedCommitment& 
 // match.
 Result<std::shared_ptr<const KnownEpoch>> known_epoch(const ceremony::EpochRecord& record) {
   constexpr std::size_t max_epochs = 64;
-  thread_local std::map<layout::Hash, std::shared_ptr<const KnownEpoch>> known;
+  thread_local std::map<encoding::Hash, std::shared_ptr<const KnownEpoch>> known;
   const auto found = known.find(record.transcript);
   if (found != known.end() && found->second->record == record) return found->second;
   QUORATE_TRY(frost::VerificationShares shares, record.verification_shares());
@@ -120,4 +122,4 @@ Result<std::shared_ptr<const KnownEpoch>> known_epoch(const ceremony::EpochRecor
   return epoch;
 }
 
-}  // namespace quorate::coordinator
+}  // namespace quorate::signing

@@ -26,8 +26,7 @@
 #include "crypto/frost/encoded.h"
 #include "proto/ceremony/epoch_record.h"
 
-namespace quorate::coordinator {
-
+namespace quorate::signing {
 
 // Identifies one run of a node's process. A node loses all its nonces when it restarts.
 using Boot = ByteArray<16>;
@@ -40,16 +39,16 @@ struct Fresh {
 };
 
 // The public commitment to one of a node's secret nonce pairs. It may be used in one session.
-struct Pair {
+struct CachedCommitment {
   frost::EncodedCommitment commitment;
   Boot boot;
   std::uint64_t received_ms;
 };
 
 // A commitment that was still unused when a request ended.
-struct Leftover {
+struct UnusedCommitment {
   frost::Identifier node;
-  Pair pair;
+  CachedCommitment pair;
 };
 
 class CommitmentCache {
@@ -63,10 +62,12 @@ class CommitmentCache {
 
   // Removes and returns the oldest unexpired commitment of each member that has one for the
   // record's epoch.
-  std::map<frost::Identifier, Pair> take(std::uint64_t now_ms, const ceremony::EpochRecord& record);
+  std::map<frost::Identifier, CachedCommitment> take(std::uint64_t now_ms,
+                                                     const ceremony::EpochRecord& record);
 
   // Stores unused commitments with their original age, unless their epoch or boot is outdated.
-  void give_back(const ceremony::EpochRecord& record, const std::vector<Leftover>& leftovers);
+  void give_back(const ceremony::EpochRecord& record,
+                 const std::vector<UnusedCommitment>& leftovers);
 
   // Returns how many unexpired commitments of the node are left. Callers should fetch more when
   // this falls below half of their target.
@@ -76,9 +77,9 @@ class CommitmentCache {
   struct NodeCommitments {
     std::uint64_t epoch = 0;
     Boot boot{};
-    std::uint64_t newest_ms = 0;  // the latest time of receipt
-    std::deque<Pair> pairs;                                         // oldest first
-    std::set<ByteArray<32>> seen{};  // recent hiding commitments
+    std::uint64_t newest_ms = 0;                                    // the latest time of receipt
+    std::deque<CachedCommitment> pairs;                             // oldest first
+    std::set<ByteArray<32>> seen{};                                 // recent hiding commitments
     std::deque<std::pair<std::uint64_t, ByteArray<32>>> seen_at{};  // `seen` with times, for expiry
 
     // Adds the commitment to `seen`. Returns false if it was already there.
@@ -95,7 +96,6 @@ class CommitmentCache {
   std::map<Key, NodeCommitments> shelves_;
 };
 
-
 // Values derived from the epoch record of an Ed25519 root. Requests in the same epoch share them,
 // because computing the verification shares costs as much as verifying a signature.
 struct KnownEpoch {
@@ -108,4 +108,4 @@ struct KnownEpoch {
 // `EpochRecord::verification_shares()` does.
 Result<std::shared_ptr<const KnownEpoch>> known_epoch(const ceremony::EpochRecord& record);
 
-}  // namespace quorate::coordinator
+}  // namespace quorate::signing

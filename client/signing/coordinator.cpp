@@ -8,7 +8,7 @@
 #include "crypto/base/probe.h"
 #include "proto/ceremony/signing_session.h"
 
-namespace quorate::coordinator {
+namespace quorate::signing {
 namespace {
 
 bool is_code(std::uint32_t found, Code code) { return found == number(code); }
@@ -29,7 +29,7 @@ std::vector<Action> Coordinator::handle(std::uint64_t now_ms, const Event& event
   QUORATE_INVARIANT(now_ms >= now_);
   now_ = now_ms;
   std::visit([this](const auto& alternative) { on(alternative); }, event);
-  ask_those_who_were_busy();
+  retry_busy_signers();
   advance();
   plan_wake();
   return std::exchange(actions_, {});
@@ -41,13 +41,13 @@ void Coordinator::on(const Start& event) {
     const auto cached = event.cached.find(node_id);
     // A cached commitment is untrusted input from a node. Ignore one that names another signer.
     if (cached == event.cached.end() || cached->second.commitment.signer != node_id) {
-      ask_commitments(node_id, node);
+      send_commit_call(node_id, node);
     } else {
       node.pairs.push_back(cached->second);
       node.state = State::ready;
       // A node that was silent must respond to a call before it joins a session again. The other
       // nodes do not wait for it.
-      if (latencies_->is_silent(node.identity)) ask_commitments(node_id, node);
+      if (latencies_->is_silent(node.identity)) send_commit_call(node_id, node);
     }
   }
   fail_if_hopeless();
@@ -56,10 +56,10 @@ void Coordinator::on(const Start& event) {
 void Coordinator::on(const CommitmentsArrived& event) {
   Node* node = find(event.node);
   if (node == nullptr || node->state != State::asking) return;  // duplicate or late response
-  latencies_->record(node->identity, now_ - node->asked_at);
+  latencies_->record(node->identity, now_ - node->called_at);
   const Status stored = keep(event.node, *node, event.fresh);
   if (!stored || node->pairs.empty()) {
-    exclude(event.node, Conduct::malformed,
+    exclude(event.node, SignerStatus::malformed,
             stored ? "sent no commitments that were not used before" : stored.error().message);
     return;
   }
@@ -69,9 +69,9 @@ void Coordinator::on(const CommitmentsArrived& event) {
 void Coordinator::on(const PartialArrived& event) {
   Node* node = find(event.node);
   if (node == nullptr || node->state != State::pending) return;  // no `sign` call is outstanding
-  const Result<signing::PartialBody> body = signing::decode_partial(event.partial.body);
+  const Result<ceremony::PartialBody> body = ceremony::decode_partial(event.partial.body);
   if (!body) {
-    exclude(event.node, Conduct::malformed, body.error().message);
+    exclude(event.node, SignerStatus::malformed, body.error().message);
     return;
   }
   // Match the session before validating the partial. Checked against the wrong session, a late
@@ -85,10 +85,11 @@ void Coordinator::on(const PartialArrived& event) {
   Result<Approval> approval = check(event.node, *node, event, body->partial);
   const Status stored = keep(event.node, *node, event.fresh);
   if (!approval || !stored) {
-    exclude(event.node, Conduct::malformed, (approval ? stored.error() : approval.error()).message);
+    exclude(event.node, SignerStatus::malformed,
+            (approval ? stored.error() : approval.error()).message);
     return;
   }
-  latencies_->record(node->identity, now_ - node->asked_at);
+  latencies_->record(node->identity, now_ - node->called_at);
   node->verdict = std::move(approval->reported);
   accept(event.node, *node,
          {event.partial, body->partial, std::move(approval->verdict), event.brief});
@@ -113,7 +114,8 @@ void Coordinator::on(const Refused& event) {
     node->pairs.clear();  // The node has probably lost its other nonce pairs too.
     if (++node->stale_answers > stale_answers_limit) {
       QUORATE_REACHED("coordinator: node forgot too often");
-      exclude(event.node, Conduct::unstable, "forgot its commitments again and again", event.code);
+      exclude(event.node, SignerStatus::unstable, "forgot its commitments again and again",
+              event.code);
     } else {
       QUORATE_REACHED("coordinator: nonce_unknown tolerated");
       free_with(event.node, *node, event.fresh);
@@ -134,12 +136,12 @@ void Coordinator::on(const Refused& event) {
     }
   }
   keep_verdict(*node, event);
-  exclude(event.node, Conduct::refused, fit_to_show(event.reason), event.code);
+  exclude(event.node, SignerStatus::refused, fit_to_show(event.reason), event.code);
 }
 
 void Coordinator::on(const MalformedAnswer& event) {
   if (find(event.node) == nullptr) return;
-  exclude(event.node, Conduct::malformed, fit_to_show(event.why));
+  exclude(event.node, SignerStatus::malformed, fit_to_show(event.why));
 }
 
 void Coordinator::on(const Lost& event) {
@@ -156,35 +158,35 @@ void Coordinator::on(const Reconnected& event) {
   // the partial if the first call never arrived, and `nonce_unknown` if the pair is spent.
   if (node->state == State::pending) {
     QUORATE_REACHED("coordinator: asked again over a new connection");
-    ask_to_sign(event.node, sessions_[node->session]);
+    request_partial(event.node, sessions_[node->session]);
   }
-  if (node->state == State::asking) actions_.emplace_back(AskCommitments{event.node});
+  if (node->state == State::asking) actions_.emplace_back(RequestCommitments{event.node});
 }
 
 void Coordinator::on(const Tick& /*event*/) {}  // `handle()` checks the time after every event.
 
 void Coordinator::on(const Deadline& /*event*/) {
   QUORATE_REACHED("coordinator: deadline");
-  finish(Failed{report(Outcome::too_few_nodes, Conduct::silent)});
+  finish(Failed{report(Outcome::too_few_nodes, SignerStatus::silent)});
 }
 
-void Coordinator::ask_commitments(Identifier node_id, Node& node) {
+void Coordinator::send_commit_call(Identifier node_id, Node& node) {
   node.state = State::asking;
-  node.asked_at = now_;
-  node.ask_at.reset();
-  actions_.emplace_back(AskCommitments{node_id});
+  node.called_at = now_;
+  node.call_at.reset();
+  actions_.emplace_back(RequestCommitments{node_id});
 }
 
-void Coordinator::ask_those_who_were_busy() {
+void Coordinator::retry_busy_signers() {
   if (finished_) return;
   for (auto& [node_id, node] : nodes_) {
-    if (node.state == State::idle && node.ask_at && *node.ask_at <= now_) {
-      ask_commitments(node_id, node);
+    if (node.state == State::idle && node.call_at && *node.call_at <= now_) {
+      send_commit_call(node_id, node);
     }
   }
 }
 
-// Stores the commitments that a node sent, up to `signing::most_pairs`, skipping duplicates and
+// Stores the commitments that a node sent, up to `ceremony::max_pairs`, skipping duplicates and
 // those that a session has used. A different boot id discards the stored ones, because nonces do
 // not survive a restart. Fails if a commitment names another signer.
 Status Coordinator::keep(Identifier node_id, Node& node, const Fresh& fresh) {
@@ -194,10 +196,11 @@ Status Coordinator::keep(Identifier node_id, Node& node, const Fresh& fresh) {
       return fail(Code::malformed,
                   "sent commitments of participant " + std::to_string(commitment.signer.number()));
     }
-    const bool is_duplicate = std::ranges::any_of(
-        node.pairs, [&](const Pair& pair) { return pair.commitment.hiding == commitment.hiding; });
+    const bool is_duplicate = std::ranges::any_of(node.pairs, [&](const CachedCommitment& pair) {
+      return pair.commitment.hiding == commitment.hiding;
+    });
     if (is_duplicate || was_used(commitment)) continue;
-    if (node.pairs.size() < signing::most_pairs)
+    if (node.pairs.size() < ceremony::max_pairs)
       node.pairs.push_back({commitment, fresh.boot, now_});
   }
   return quorate::Done{};
@@ -210,7 +213,7 @@ void Coordinator::come_again_later(Identifier node_id, Node& node, const Refused
   if (node.state == State::pending) {
     leave_session(node);
     if (++node.stale_answers > stale_answers_limit) {
-      exclude(node_id, Conduct::refused, fit_to_show(event.reason), event.code);
+      exclude(node_id, SignerStatus::refused, fit_to_show(event.reason), event.code);
       return;
     }
   }
@@ -220,7 +223,7 @@ void Coordinator::come_again_later(Identifier node_id, Node& node, const Refused
 // Stores the commitments that came with a refusal, and releases the node for another session.
 void Coordinator::free_with(Identifier node_id, Node& node, const Fresh& fresh) {
   if (const Status stored = keep(node_id, node, fresh); !stored) {
-    exclude(node_id, Conduct::malformed, stored.error().message);
+    exclude(node_id, SignerStatus::malformed, stored.error().message);
   } else {
     free(node_id, node);
   }
@@ -229,7 +232,7 @@ void Coordinator::free_with(Identifier node_id, Node& node, const Fresh& fresh) 
 // Releases a node for another session, first requesting a commitment if none is left.
 void Coordinator::free(Identifier node_id, Node& node) {
   if (node.pairs.empty()) {
-    ask_commitments(node_id, node);
+    send_commit_call(node_id, node);
   } else {
     node.state = State::ready;
   }
@@ -244,18 +247,19 @@ void Coordinator::leave_session(const Node& node) {
 
 // Excludes a node for the rest of the request. This ends the request if fewer than t nodes remain,
 // so callers that continue must allow for `finished_`.
-void Coordinator::exclude(Identifier node_id, Conduct conduct, std::string reason, std::uint32_t code) {
+void Coordinator::exclude(Identifier node_id, SignerStatus conduct, std::string reason,
+                          std::uint32_t code) {
   leave_session(nodes_.at(node_id));
   leave_out(node_id, conduct, std::move(reason), code);
   fail_if_hopeless();
 }
 
-std::vector<Leftover> Coordinator::leftovers() const {
-  std::vector<Leftover> unused;
+std::vector<UnusedCommitment> Coordinator::leftovers() const {
+  std::vector<UnusedCommitment> unused;
   unused.reserve(2 * nodes_.size());
   for (const auto& [node_id, node] : nodes_) {
     if (node.state == State::excluded) continue;
-    for (const Pair& pair : node.pairs) unused.push_back({node_id, pair});
+    for (const CachedCommitment& pair : node.pairs) unused.push_back({node_id, pair});
   }
   return unused;
 }
@@ -269,10 +273,9 @@ void Coordinator::plan_wake() {
     if (is_unstalled(session)) all_stalled = std::max(all_stalled, session.stalls_at);
   }
   if (all_stalled > 0) times_ms.push_back(all_stalled);
-  if (waits_for_the_unblamed()) times_ms.push_back(started_at_ + task_.hedge.least_ms);
+  if (waits_for_the_unblamed()) times_ms.push_back(started_at_ + task_.hedge.min_ms);
   wake_at_soonest(std::move(times_ms));
 }
-
 
 // Opens a new session if every existing one has stalled or been abandoned, and t nodes are ready.
 //
@@ -300,9 +303,9 @@ std::size_t Coordinator::ready_and_unblamed() const {
 }
 
 // Returns whether to delay a session that would need a blamed node, because an unblamed node may
-// still deliver its commitments. The delay ends `HedgeBounds::least_ms` after `Start`.
+// still deliver its commitments. The delay ends `HedgeBounds::min_ms` after `Start`.
 bool Coordinator::waits_for_the_unblamed() const {
-  if (task_.blamed.empty() || now_ >= started_at_ + task_.hedge.least_ms) return false;
+  if (task_.blamed.empty() || now_ >= started_at_ + task_.hedge.min_ms) return false;
   const std::size_t unblamed = ready_and_unblamed();
   if (unblamed >= threshold() || unblamed == ready().size()) return false;
   return std::any_of(nodes_.begin(), nodes_.end(), [this](const auto& entry) {
@@ -345,7 +348,7 @@ bool Coordinator::was_used(const frost::EncodedCommitment& commitment) const {
 }
 
 bool Coordinator::may_be_brief(Identifier node_id) const {
-  return task_.wants_brief && task_.verdicts == record::Use::kept &&
+  return task_.wants_brief && task_.verdicts == ledger::Use::kept &&
          !latencies_->is_doubted(nodes_.at(node_id).identity);
 }
 
@@ -365,7 +368,7 @@ std::optional<frost::Package> Coordinator::package_of(
     if (!QUORATE_PLANTED(refuser_left_out))
       latencies_->doubt(nodes_.at(commitment.signer).identity);
     if (find(commitment.signer) != nullptr)
-      exclude(commitment.signer, Conduct::malformed,
+      exclude(commitment.signer, SignerStatus::malformed,
               "sent a bad commitment: " + decoded.error().message);
   }
   return std::nullopt;
@@ -392,7 +395,7 @@ void Coordinator::open_session() {
   std::vector<frost::EncodedCommitment> commitments;
   commitments.reserve(members.size());
   for (const Identifier node_id : members) {
-    const std::vector<Pair>& pairs = nodes_.at(node_id).pairs;
+    const std::vector<CachedCommitment>& pairs = nodes_.at(node_id).pairs;
     QUORATE_INVARIANT(!pairs.empty() && !was_used(pairs.front().commitment));
     commitments.push_back(pairs.front().commitment);
   }
@@ -404,8 +407,8 @@ void Coordinator::open_session() {
     if (!package) return;
   }
   ++opened_;
-  const layout::Hash id =
-      signing::session(task_.record.root_id(), epoch_->quorum.epoch, document_, commitments);
+  const encoding::Hash id =
+      ceremony::session(task_.record.root_id(), epoch_->quorum.epoch, document_, commitments);
   const std::uint64_t hedge = hedge_for(members);
   sessions_.push_back(
       Session{std::move(commitments), std::move(package), id, {}, now_, hedge, now_ + hedge});
@@ -427,15 +430,15 @@ void Coordinator::open_session() {
     node.pairs.erase(node.pairs.begin());  // The commitment is spent, whatever the outcome.
     node.state = State::pending;
     node.session = sessions_.size() - 1;
-    node.asked_at = now_;
-    node.is_asked_briefly = may_be_brief(node_id);
-    ask_to_sign(node_id, sessions_.back());
+    node.called_at = now_;
+    node.is_brief_call = may_be_brief(node_id);
+    request_partial(node_id, sessions_.back());
   }
 }
 
-void Coordinator::ask_to_sign(Identifier node_id, const Session& session) {
+void Coordinator::request_partial(Identifier node_id, const Session& session) {
   actions_.emplace_back(
-      AskToSign{node_id, session.commitments, false, nodes_.at(node_id).is_asked_briefly});
+      RequestPartial{node_id, session.commitments, false, nodes_.at(node_id).is_brief_call});
 }
 
 // Validates a response's signer, form and verdict. The partial's equation and its identity
@@ -447,7 +450,7 @@ Result<Coordinator::Approval> Coordinator::check(Identifier node_id, const Node&
   if (partial.signer != node_id) {
     return fail(Code::malformed, "sent a partial signature in another's name");
   }
-  if (event.brief && !node.is_asked_briefly)
+  if (event.brief && !node.is_brief_call)
     return fail(Code::malformed, "sent a brief answer, and was asked for a full one");
   return check_approval(node, event.verdict);
 }
@@ -486,14 +489,15 @@ void Coordinator::verify_one(Identifier node_id) {
 // have refused. Its partial cannot be verified, so there is no evidence to keep.
 void Coordinator::leave_out_signer_of_spoiled(Identifier node_id) {
   if (find(node_id) != nullptr)
-    exclude(node_id, Conduct::malformed, "signed in a session with a bad commitment");
+    exclude(node_id, SignerStatus::malformed, "signed in a session with a bad commitment");
 }
 
 // Returns the group commitment R if all responses are brief and agree on it, and nullptr otherwise.
 const ByteArray<32>* Coordinator::r_named_by_all(const Session& session) {
   const ByteArray<32>* common_r = nullptr;
   for (const auto& [node_id, answer] : session.answers) {
-    if (!answer.brief || (common_r != nullptr && *common_r != answer.brief->named_r)) return nullptr;
+    if (!answer.brief || (common_r != nullptr && *common_r != answer.brief->named_r))
+      return nullptr;
     common_r = &answer.brief->named_r;
   }
   return common_r;
@@ -515,7 +519,7 @@ void Coordinator::doubt_who_named_another_r(const Session& session) {
 
 void Coordinator::finish_with(const ed25519::Signature& signature, Session& session) {
   Finished result{
-      Bytes(signature.begin(), signature.end()), {}, node_reports(Conduct::answered), true};
+      Bytes(signature.begin(), signature.end()), {}, node_reports(SignerStatus::answered), true};
   for (auto& [node_id, answer] : session.answers) {
     result.verdicts.emplace(node_id, std::move(answer.verdict));
     result.is_brief = result.is_brief && answer.brief.has_value();
@@ -546,7 +550,7 @@ void Coordinator::conclude(SessionIndex index, Identifier last) {
   const auto signature = frost::aggregate(partials, *session.package, epoch_->shares);
   // A signature begins with its R, so R need not be computed again if every reported value matches.
   const bool has_suspect_r = std::ranges::any_of(session.answers, [&](const auto& entry) {
-    const std::optional<signing::Brief>& brief = entry.second.brief;
+    const std::optional<ceremony::Brief>& brief = entry.second.brief;
     return brief && !(signature &&
                       std::equal(brief->named_r.begin(), brief->named_r.end(), signature->begin()));
   });
@@ -562,7 +566,7 @@ void Coordinator::conclude(SessionIndex index, Identifier last) {
     if (guilty.empty()) {
       QUORATE_REACHED("coordinator: commitments cancel each other");
       // The commitments sum to the identity element. No honest node signs in such a session.
-      exclude(node_id, Conduct::malformed, signature.error().error.message);
+      exclude(node_id, SignerStatus::malformed, signature.error().error.message);
     } else if (std::binary_search(guilty.begin(), guilty.end(), node_id)) {
       convict(node_id, session);
     } else if (node.state == State::answered && node.session == index) {
@@ -577,10 +581,10 @@ void Coordinator::conclude(SessionIndex index, Identifier last) {
 bool Coordinator::is_evidence(Identifier node_id, const Answer& answer) const {
   const ed25519::Point& identity = nodes_.at(node_id).identity;
   if (QUORATE_PLANTED(convicts_unsigned)) return true;
-  if (!answer.brief) return signing::is_signed_by(identity, answer.message, std::nullopt);
+  if (!answer.brief) return ceremony::is_signed_by(identity, answer.message, std::nullopt);
   if (QUORATE_PLANTED(unchecked_path))
-    return signing::is_slice_signed(identity, answer.brief->slice, answer.message.signature);
-  return signing::is_signed_by(identity, answer.message, answer.brief->slice);
+    return ceremony::is_slice_signed(identity, answer.brief->slice, answer.message.signature);
+  return ceremony::is_signed_by(identity, answer.message, answer.brief->slice);
 }
 
 // Excludes a node whose partial is known to be wrong. The node is reported as `lied`, with
@@ -589,7 +593,8 @@ void Coordinator::convict(Identifier node_id, const Session& session) {
   const Answer& answer = session.answers.at(node_id);
   if (!is_evidence(node_id, answer)) {
     QUORATE_REACHED("coordinator: wrong partial is no evidence");
-    exclude(node_id, Conduct::malformed, "sent a wrong partial signature, and did not sign it");
+    exclude(node_id, SignerStatus::malformed,
+            "sent a wrong partial signature, and did not sign it");
     return;
   }
   QUORATE_REACHED("coordinator: member convicted");
@@ -597,7 +602,7 @@ void Coordinator::convict(Identifier node_id, const Session& session) {
                         answer.message};
   if (answer.brief) evidence.slice = answer.brief->slice;
   evidence_.insert_or_assign(node_id, std::move(evidence));
-  exclude(node_id, Conduct::lied, "sent a wrong partial signature");
+  exclude(node_id, SignerStatus::lied, "sent a wrong partial signature");
 }
 
-}  // namespace quorate::coordinator
+}  // namespace quorate::signing

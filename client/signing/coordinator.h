@@ -22,7 +22,7 @@
 //
 // Choice of signers. `SignerPool::ranked()` prefers fast nodes with no history of faults. A session
 // that would need a member of `Task::blamed` is delayed so that others can become ready, but only
-// until `HedgeBounds::least_ms` after the start of the request.
+// until `HedgeBounds::min_ms` after the start of the request.
 //
 // Busy nodes. A busy node is retried after the wait that it requests, which doubles each time up to
 // a minute. Up to 50% of jitter, derived from the request id and the node, keeps rejected clients
@@ -49,7 +49,7 @@
 #include "client/signing/signer_pool.h"
 #include "crypto/frost/aggregator.h"
 
-namespace quorate::coordinator {
+namespace quorate::signing {
 
 class Coordinator : public SignerPool {
  public:
@@ -64,21 +64,21 @@ class Coordinator : public SignerPool {
 
   // Returns the commitments that no session used, except those of excluded nodes. Pass them to
   // `CommitmentCache::give_back()` after the request has ended.
-  std::vector<Leftover> leftovers() const;
+  std::vector<UnusedCommitment> leftovers() const;
 
  private:
   // A response that passed `check()`. Its partial signature may still be wrong.
   struct Answer {
-    layout::Signed message;
+    encoding::Signed message;
     frost::Partial partial;
-    record::SignedVerdict verdict;
-    std::optional<signing::Brief> brief;
+    ledger::SignedVerdict verdict;
+    std::optional<ceremony::Brief> brief;
   };
   // One FROST signing session with a fixed set of t members.
   struct Session {
     std::vector<frost::EncodedCommitment> commitments;
     std::optional<frost::Package> package;  // set once the commitments are decoded
-    layout::Hash id;
+    encoding::Hash id;
     std::map<Identifier, Answer> answers;
     std::uint64_t opened_at;
     std::uint64_t hedge_ms;
@@ -101,14 +101,15 @@ class Coordinator : public SignerPool {
   void on(const Deadline& event);
 
   // These methods manage the state of individual nodes.
-  void ask_commitments(Identifier node_id, Node& node);
-  void ask_those_who_were_busy();
+  void send_commit_call(Identifier node_id, Node& node);
+  void retry_busy_signers();
   Status keep(Identifier node_id, Node& node, const Fresh& fresh);
   void come_again_later(Identifier node_id, Node& node, const Refused& event);
   void free_with(Identifier node_id, Node& node, const Fresh& fresh);
   void free(Identifier node_id, Node& node);
   void leave_session(const Node& node);
-  void exclude(Identifier node_id, Conduct conduct, std::string reason, std::uint32_t code = 0);
+  void exclude(Identifier node_id, SignerStatus conduct, std::string reason,
+               std::uint32_t code = 0);
   void plan_wake();
 
   // These methods manage sessions.
@@ -124,7 +125,7 @@ class Coordinator : public SignerPool {
       const std::vector<frost::EncodedCommitment>& commitments);
   bool decode(Session& session);
   void open_session();
-  void ask_to_sign(Identifier node_id, const Session& session);
+  void request_partial(Identifier node_id, const Session& session);
   Result<Approval> check(Identifier node_id, const Node& node, const PartialArrived& event,
                          const frost::Partial& partial) const;
   void accept(Identifier node_id, Node& node, Answer answer);
@@ -142,4 +143,4 @@ class Coordinator : public SignerPool {
   std::uint64_t started_at_ = 0;
 };
 
-}  // namespace quorate::coordinator
+}  // namespace quorate::signing

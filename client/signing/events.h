@@ -23,7 +23,7 @@
 #include "proto/ledger/receipt.h"
 #include "proto/statement/statement.h"
 
-namespace quorate::coordinator {
+namespace quorate::signing {
 
 using frost::Identifier;
 
@@ -32,8 +32,8 @@ using frost::Identifier;
 // session's members, clamped to these bounds. Setting both to 0 gives plain ROAST. Without the
 // upper bound, one silent node could hang the request.
 struct HedgeBounds {
-  std::uint64_t least_ms = 50;
-  std::uint64_t most_ms = 2000;
+  std::uint64_t min_ms = 50;
+  std::uint64_t max_ms = 2000;
 };
 
 // How often one node may abort an Ed25519 session of one request by responding to `sign` with
@@ -60,11 +60,11 @@ struct Task {
   // it.
   Bytes first = {};
   // For RSA roots, whether to call all members instead of t, to show that every share can sign.
-  bool asks_everybody = false;
+  bool calls_all_signers = false;
   // Whether approving verdicts are passed on to others. Use `kept` only if none will be, whether in
   // a file or in JSON output. The coordinator then verifies an approval's receipt but not its
   // signature, and strips the unverified signature from the result.
-  record::Use verdicts = record::Use::handed_on;
+  ledger::Use verdicts = ledger::Use::handed_on;
   // Whether to request brief responses (see coordinator.h). The driver sets this, because it knows
   // what else is in flight. It has no effect unless `verdicts` is `kept`.
   bool wants_brief = false;
@@ -75,21 +75,21 @@ struct Task {
 
 // Starts the request. This must be the first event.
 struct Start {
-  std::map<Identifier, Pair> cached = {};  // from `CommitmentCache::take()`, or empty
+  std::map<Identifier, CachedCommitment> cached = {};  // from `CommitmentCache::take()`, or empty
 };
-// A node responded to `AskCommitments`.
+// A node responded to `RequestCommitments`.
 struct CommitmentsArrived {
   Identifier node;
   Fresh fresh;
 };
-// A node responded to `AskToSign` with a partial signature. Nothing in it has been verified yet.
+// A node responded to `RequestPartial` with a partial signature. Nothing in it has been verified yet.
 struct PartialArrived {
   Identifier node;
-  layout::Signed partial;
-  Bytes verdict;  // an encoded `record::SignedVerdict`
-  Fresh fresh;  // replacement commitments, if any
-  std::optional<layout::Signed> proof = {};  // RSA only: the partial's correctness proof
-  std::optional<signing::Brief> brief = {};
+  encoding::Signed partial;
+  Bytes verdict;                               // an encoded `ledger::SignedVerdict`
+  Fresh fresh;                                 // replacement commitments, if any
+  std::optional<encoding::Signed> proof = {};  // RSA only: the partial's correctness proof
+  std::optional<ceremony::Brief> brief = {};
 };
 // A node refused either kind of call.
 struct Refused {
@@ -98,8 +98,8 @@ struct Refused {
   std::string reason;
   std::uint32_t wait_s = 0;
   Fresh fresh = {};
-  Bytes verdict = {};  // an encoded `record::SignedVerdict`, if the node wrote one
-  record::Salt salt = {};  // the salt with which the verdict hashes `reason`
+  Bytes verdict = {};      // an encoded `ledger::SignedVerdict`, if the node wrote one
+  ledger::Salt salt = {};  // the salt with which the verdict hashes `reason`
 };
 // A node sent a response that the driver could not decode.
 struct MalformedAnswer {
@@ -115,7 +115,7 @@ struct Lost {
 struct Reconnected {
   Identifier node;
 };
-struct Tick {};  // The time requested by `WakeAt` has come.
+struct Tick {};      // The time requested by `WakeAt` has come.
 struct Deadline {};  // The caller's deadline has passed.
 
 // An input to a coordinator. The driver must take each `node` from the pinned connection on which
@@ -125,14 +125,14 @@ using Event = std::variant<Start, CommitmentsArrived, PartialArrived, Refused, M
                            Lost, Reconnected, Tick, Deadline>;
 
 // Requests nonce commitments for the root and epoch of the task's record. One is enough.
-struct AskCommitments {
+struct RequestCommitments {
   Identifier node;
 };
 // Requests a partial signature.
-struct AskToSign {
+struct RequestPartial {
   Identifier node;
   std::vector<frost::EncodedCommitment> commitments;  // exactly t, by ascending signer; RSA: none
-  bool wants_proof = false;  // RSA only
+  bool wants_proof = false;                           // RSA only
   bool is_brief = false;  // ignored by the driver unless the node advertises the feature
 };
 // Requests a `Tick` at the given time, replacing any earlier `WakeAt`.
@@ -142,9 +142,9 @@ struct WakeAt {
 // The request succeeded. No action follows.
 struct Finished {
   Bytes signature;  // in the standard form of the root's algorithm, and already verified
-  std::map<Identifier, record::SignedVerdict> verdicts;  // the t signers' validated approvals
+  std::map<Identifier, ledger::SignedVerdict> verdicts;  // the t signers' validated approvals
   std::vector<NodeReport> nodes;  // each member's status, with any evidence against it
-  bool is_brief = false;  // whether all t responses were brief
+  bool is_brief = false;          // whether all t responses were brief
 };
 // The request ended without a signature. No action follows.
 struct Failed {
@@ -152,25 +152,25 @@ struct Failed {
 };
 // An output of a coordinator. The driver drops a call to a node that is not connected, and the
 // coordinator repeats the call after `Reconnected`.
-using Action = std::variant<AskCommitments, AskToSign, WakeAt, Finished, Failed>;
+using Action = std::variant<RequestCommitments, RequestPartial, WakeAt, Finished, Failed>;
 
 // The rest of this file defines how long a client backs off from a busy node, for any kind of call
 // (docs/protocol/signing.md).
 
-inline constexpr std::uint64_t shortest_wait_ms = 1000;
+inline constexpr std::uint64_t min_wait_ms = 1000;
 
-// Converts the wait that a node requested to milliseconds, with a minimum of `shortest_wait_ms`.
+// Converts the wait that a node requested to milliseconds, with a minimum of `min_wait_ms`.
 constexpr std::uint64_t named_wait_ms(std::uint32_t wait_s) {
-  return std::max(wait_s * std::uint64_t{1000}, shortest_wait_ms);
+  return std::max(wait_s * std::uint64_t{1000}, min_wait_ms);
 }
 
-inline constexpr std::uint64_t longest_wait_ms = 60'000;  // a node may request a longer wait
+inline constexpr std::uint64_t max_wait_ms = 60'000;  // a node may request a longer wait
 
 // Returns the requested wait, doubled for each earlier busy response of the same node. Doubling
-// stops at `longest_wait_ms`, but the result is never less than the node requested.
+// stops at `max_wait_ms`, but the result is never less than the node requested.
 constexpr std::uint64_t growing_wait_ms(std::uint32_t wait_s, unsigned busy_answers) {
   const std::uint64_t named = named_wait_ms(wait_s);
-  return std::max(named, std::min(named << std::min(busy_answers, 6U), longest_wait_ms));
+  return std::max(named, std::min(named << std::min(busy_answers, 6U), max_wait_ms));
 }
 
-}  // namespace quorate::coordinator
+}  // namespace quorate::signing

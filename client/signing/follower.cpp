@@ -3,18 +3,15 @@
 #include <algorithm>
 #include <utility>
 
-namespace quorate::epochs {
-
-using coordinator::AnyCoordinator;
-using coordinator::Conduct;
+namespace quorate::signing {
 
 namespace {
 
 // Returns whether refusals unrelated to the epoch leave fewer than t members. In that case the
 // request itself is the problem, and looking for another epoch is pointless.
-bool is_refused_on_its_merits(const coordinator::Report& report) {
+bool is_refused_on_its_merits(const signing::Report& report) {
   const auto refusals = std::ranges::count_if(report.nodes, [](const auto& node) {
-    return node.conduct == Conduct::refused && !hints_at_another_epoch(node.code);
+    return node.conduct == SignerStatus::refused && !hints_at_another_epoch(node.code);
   });
   return std::ssize(report.nodes) - refusals < report.threshold;
 }
@@ -26,7 +23,7 @@ bool hints_at_another_epoch(std::uint32_t refusal_code) {
          refusal_code == number(Code::unknown_root);
 }
 
-coordinator::Task in_epoch(coordinator::Task task, const EpochRecord& record, const Names& names) {
+signing::Task in_epoch(signing::Task task, const EpochRecord& record, const Names& names) {
   const EpochRecord old_record = std::exchange(task.record, record);
   const std::set<frost::Identifier> blamed = std::exchange(task.blamed, {});
   task.names.clear();
@@ -34,23 +31,24 @@ coordinator::Task in_epoch(coordinator::Task task, const EpochRecord& record, co
     const auto name = names.find(member.identity);
     if (name != names.end()) task.names.emplace(member.index, name->second);
     const ceremony::Member* const old_member = old_record.members.find(member.identity);
-    if (old_member != nullptr && blamed.contains(old_member->index)) task.blamed.insert(member.index);
+    if (old_member != nullptr && blamed.contains(old_member->index))
+      task.blamed.insert(member.index);
   }
   return task;
 }
 
-Follower::Follower(Names names, coordinator::Latencies& latencies, Observer observer)
+Follower::Follower(Names names, Latencies& latencies, Observer observer)
     : names_(std::move(names)), latencies_(&latencies), observer_(std::move(observer)) {}
 
-Result<Follower> Follower::make(coordinator::Task task, Names names,
-                                coordinator::Latencies& latencies, Observer observer) {
+Result<Follower> Follower::make(signing::Task task, Names names, Latencies& latencies,
+                                Observer observer) {
   QUORATE_TRY(AnyCoordinator first, AnyCoordinator::make(std::move(task), latencies));
   Follower follower(std::move(names), latencies, std::move(observer));
   follower.attempts_.push_back({std::move(first)});
   return follower;
 }
 
-std::vector<Action> Follower::handle(std::uint64_t now_ms, const Event& event) {
+std::vector<EpochAction> Follower::handle(std::uint64_t now_ms, const EpochEvent& event) {
   if (is_over_) return {};
   now_ = now_ms;
   std::visit([this](const auto& alternative) { on(alternative); }, event);
@@ -70,15 +68,15 @@ std::vector<Action> Follower::handle(std::uint64_t now_ms, const Event& event) {
   return std::exchange(actions_, {});
 }
 
-void Follower::on(const coordinator::Start& start) {
+void Follower::on(const Start& start) {
   started_at_ = now_;
   if (observer_.began) observer_.began(now_, attempts_.front().task());
   tell(0, start);
 }
 
-void Follower::on(const Answered& answered) {
+void Follower::on(const EpochAnswered& answered) {
   Attempt& target = attempts_[answered.attempt];
-  const auto* refused = std::get_if<coordinator::Refused>(&answered.event);
+  const auto* refused = std::get_if<signing::Refused>(&answered.event);
   if (refused != nullptr && hints_at_another_epoch(refused->code) && is_running(target)) {
     const Point identity = target.task().record.members.find(refused->node)->identity;
     if (catch_up_) {
@@ -90,14 +88,14 @@ void Follower::on(const Answered& answered) {
     // the refusal, once, and report the node as disconnected until `release_held()` decides.
     if (refused->code != number(Code::epoch_ahead) && target.were_behind.insert(identity).second) {
       target.held.emplace(identity, *refused);
-      tell(answered.attempt, coordinator::Lost{refused->node, refused->reason});
+      tell(answered.attempt, signing::Lost{refused->node, refused->reason});
       return;
     }
   }
   tell(answered.attempt, answered.event);
 }
 
-void Follower::on(const Lost& lost) {
+void Follower::on(const EpochLost& lost) {
   lost_.insert_or_assign(lost.node, lost.why);
   pass_on(lost);
   for (std::size_t i = 0; i < attempts_.size(); ++i) {
@@ -105,22 +103,22 @@ void Follower::on(const Lost& lost) {
     // behind then, so its next refusal must be deferred too.
     if (attempts_[i].held.erase(lost.node) > 0) attempts_[i].were_behind.erase(lost.node);
     const ceremony::Member* const member = record_of(i).members.find(lost.node);
-    if (member != nullptr) tell_of(i, lost.node, coordinator::Lost{member->index, lost.why});
+    if (member != nullptr) tell_of(i, lost.node, signing::Lost{member->index, lost.why});
   }
 }
 
-void Follower::on(const Reconnected& reconnected) {
+void Follower::on(const EpochReconnected& reconnected) {
   lost_.erase(reconnected.node);
   pass_on(reconnected);
   for (std::size_t i = 0; i < attempts_.size(); ++i) {
     const ceremony::Member* const member = record_of(i).members.find(reconnected.node);
-    if (member != nullptr) tell_of(i, reconnected.node, coordinator::Reconnected{member->index});
+    if (member != nullptr) tell_of(i, reconnected.node, signing::Reconnected{member->index});
   }
 }
 
 // Forwards a connection event to an attempt, unless it concerns an introduced member that was met
 // only after the attempt began, and that the attempt therefore does not know.
-void Follower::tell_of(std::size_t index, const Point& identity, const coordinator::Event& event) {
+void Follower::tell_of(std::size_t index, const Point& identity, const signing::Event& event) {
   const bool is_met = catch_up_ && catch_up_->met().contains(identity);
   const auto& names = attempts_[index].task().names;
   if (!is_met || names.contains(record_of(index).members.find(identity)->index)) tell(index, event);
@@ -131,18 +129,18 @@ void Follower::on(const Introduced& introduced) {
   pass_on(introduced);
 }
 
-void Follower::on(const Tick& tick) {
+void Follower::on(const EpochTick& tick) {
   wake_at_.reset();
   pass_on(tick);
   for (std::size_t i = 0; i < attempts_.size(); ++i) {
     std::optional<std::uint64_t>& due = attempts_[i].wake_at;
     if (!due || *due > now_) continue;
     due.reset();
-    tell(i, coordinator::Tick{});
+    tell(i, signing::Tick{});
   }
 }
 
-void Follower::on(const coordinator::Deadline& deadline) {
+void Follower::on(const signing::Deadline& deadline) {
   is_late_ = true;
   for (std::size_t i = 0; i < attempts_.size(); ++i) {
     for (const auto& [identity, refused] : attempts_[i].held) tell(i, refused);
@@ -157,22 +155,22 @@ bool Follower::is_running(const Attempt& attempt) const {
 
 // Passes an event to a running attempt. Its calls become the follower's actions, and its wake time
 // and result are stored in the `Attempt`.
-void Follower::tell(std::size_t index, const coordinator::Event& event) {
+void Follower::tell(std::size_t index, const signing::Event& event) {
   Attempt& target = attempts_[index];
   if (!is_running(target)) return;
-  std::vector<coordinator::Action> actions = target.coordinator.handle(now_, event);
+  std::vector<signing::Action> actions = target.coordinator.handle(now_, event);
   if (observer_.handled && index + 1 == attempts_.size()) observer_.handled(now_, event, actions);
   actions_.reserve(actions_.size() + actions.size());
-  const auto ask = [&](auto& node_action) {
+  const auto call = [&](auto& node_action) {
     const Point identity = target.task().record.members.find(node_action.node)->identity;
-    actions_.emplace_back(Ask{index, identity, std::move(node_action)});
+    actions_.emplace_back(EpochCall{index, identity, std::move(node_action)});
   };
-  for (coordinator::Action& action : actions) {
-    if (auto* commit = std::get_if<coordinator::AskCommitments>(&action)) ask(*commit);
-    if (auto* sign = std::get_if<coordinator::AskToSign>(&action)) ask(*sign);
-    if (auto* wake = std::get_if<coordinator::WakeAt>(&action)) target.wake_at = wake->time_ms;
-    if (auto* failed = std::get_if<coordinator::Failed>(&action)) target.failed = std::move(*failed);
-    if (auto* finished = std::get_if<coordinator::Finished>(&action)) {
+  for (signing::Action& action : actions) {
+    if (auto* commit = std::get_if<RequestCommitments>(&action)) call(*commit);
+    if (auto* sign = std::get_if<RequestPartial>(&action)) call(*sign);
+    if (auto* wake = std::get_if<WakeAt>(&action)) target.wake_at = wake->time_ms;
+    if (auto* failed = std::get_if<signing::Failed>(&action)) target.failed = std::move(*failed);
+    if (auto* finished = std::get_if<Finished>(&action)) {
       target.finished = std::move(*finished);
       last_word_ = index;
       signed_at_ = now_;
@@ -181,7 +179,7 @@ void Follower::tell(std::size_t index, const coordinator::Event& event) {
 }
 
 // Passes an event to `CatchUp`, if that has started, and queues the calls that it returns.
-void Follower::pass_on(const News& event) {
+void Follower::pass_on(const CatchUpEvent& event) {
   if (!catch_up_) return;
   for (Question& question : catch_up_->handle(now_, event)) {
     actions_.emplace_back(std::move(question));
@@ -196,8 +194,9 @@ void Follower::begin_catching_up() {
   for (const auto& [identity, name] : names_) search.nodes.push_back(identity);
   for (const auto& [identity, reason] : lost_) search.lost.insert(identity);
   catch_up_.emplace(std::move(search));
-  pass_on(Tick{});
-  for (const auto& [identity, name] : std::exchange(introduced_, {})) pass_on(Introduced{identity, name});
+  pass_on(EpochTick{});
+  for (const auto& [identity, name] : std::exchange(introduced_, {}))
+    pass_on(Introduced{identity, name});
 }
 
 // Returns whether there may be nodes to contact besides the members of the first attempt.
@@ -215,7 +214,7 @@ bool Follower::has_lost_its_quorum() const {
   for (const auto& [identity, name] : names_) {
     if (!lost_.contains(identity)) reachable.insert(identity);
   }
-  return !has_threshold(first.task().record, reachable) || now_ >= started_at_ + look_around_ms;
+  return !has_threshold(first.task().record, reachable) || now_ >= started_at_ + poll_others_ms;
 }
 
 // Returns whether the attempt should be restarted: it cannot succeed with the members that it
@@ -242,17 +241,17 @@ void Follower::attempt(const EpochRecord& record) {
     return !candidate.is_replaced && candidate.task().record == record;
   });
   if (existing != attempts_.end() && !needs_more_members(*existing)) return;
-  coordinator::Task next = in_epoch(attempts_.front().task(), record, names_);
+  signing::Task next = in_epoch(attempts_.front().task(), record, names_);
   Result<AnyCoordinator> created = AnyCoordinator::make(next, *latencies_);
   if (!created) return;
   if (existing != attempts_.end()) existing->is_replaced = true;
   if (observer_.began) observer_.began(now_, next);
   const std::size_t index = attempts_.size();
   attempts_.push_back({*std::move(created)});
-  tell(index, coordinator::Start{});
+  tell(index, Start{});
   for (const auto& [identity, reason] : lost_) {
     const ceremony::Member* const member = record.members.find(identity);
-    if (member != nullptr) tell(index, coordinator::Lost{member->index, reason});
+    if (member != nullptr) tell(index, signing::Lost{member->index, reason});
   }
 }
 
@@ -263,12 +262,12 @@ void Follower::release_held(std::size_t index) {
   Attempt& waiting = attempts_[index];
   // If the transcript is still missing, a member that is currently disconnected may yet supply it.
   const bool may_arrive = catch_up_->certificates().find(waiting.task().record) == nullptr &&
-                        std::ranges::any_of(lost_, [&](const auto& entry) {
-                          return waiting.task().record.members.find(entry.first) != nullptr;
-                        });
+                          std::ranges::any_of(lost_, [&](const auto& entry) {
+                            return waiting.task().record.members.find(entry.first) != nullptr;
+                          });
   for (auto& [identity, refused] : std::exchange(waiting.held, {})) {
     if (catch_up_->is_at(identity, waiting.task().record)) {
-      tell(index, coordinator::Reconnected{refused.node});
+      tell(index, signing::Reconnected{refused.node});
     } else if (catch_up_->is_settled() && !may_arrive) {
       tell(index, refused);
     } else {
@@ -281,7 +280,7 @@ void Follower::release_held(std::size_t index) {
 // possible. That is normally the attempt for the newest proven record. A newer attempt is preferred
 // if its record descends from the proven one, or if it opened a session and the proven one did not.
 std::optional<std::size_t> Follower::failure() const {
-  const std::optional<coordinator::Failed>& failed = attempts_[current_].failed;
+  const std::optional<signing::Failed>& failed = attempts_[current_].failed;
   if (!failed) return std::nullopt;
   if (!catch_up_ || is_refused_on_its_merits(failed->report)) return current_;
   if (!is_late_ && !catch_up_->is_settled()) return std::nullopt;
@@ -294,9 +293,9 @@ std::optional<std::size_t> Follower::failure() const {
   // A disconnected node may also be the missing source that would confirm another node's claim.
   // Allow it until `slow_node_wait_ms` after the start to reconnect.
   const auto is_overtaken = [this](const Attempt& candidate) {
-    return candidate.failed ? std::ranges::count(candidate.failed->report.nodes, number(Code::epoch_ahead),
-                                           &coordinator::NodeReport::code) > 0
-                      : !is_running(candidate);
+    return candidate.failed ? std::ranges::count(candidate.failed->report.nodes,
+                                                 number(Code::epoch_ahead), &NodeReport::code) > 0
+                            : !is_running(candidate);
   };
   const bool lacks_source =
       !lost_.empty() && is_overtaken(attempts_[current_]) && is_overtaken(attempts_.back());
@@ -305,7 +304,8 @@ std::optional<std::size_t> Follower::failure() const {
   for (std::size_t i = 0; i < attempts_.size(); ++i) {
     if (is_running(attempts_[i])) return std::nullopt;
     if (attempts_[i].is_replaced || !is_newer(record_of(i), record_of(best))) continue;
-    const bool got_further = failed->report.sessions == 0 && attempts_[i].failed->report.sessions > 0;
+    const bool got_further =
+        failed->report.sessions == 0 && attempts_[i].failed->report.sessions > 0;
     if (got_further || catch_up_->descends(record_of(i))) best = i;
   }
   return best;
@@ -327,9 +327,9 @@ void Follower::end_if_over() {
   // The coordinator was told that the lagging members were disconnected. Report their real status.
   auto& reports = last.finished ? last.finished->nodes : last.failed->report.nodes;
   for (const auto& [identity, refused] : last.held) {
-    auto& report = *std::ranges::find(reports, refused.node, &coordinator::NodeReport::node);
+    auto& report = *std::ranges::find(reports, refused.node, &NodeReport::node);
     const bool has_caught_up = catch_up_->is_at(identity, last.task().record);
-    report.conduct = has_caught_up ? Conduct::answered : Conduct::refused;
+    report.conduct = has_caught_up ? SignerStatus::answered : SignerStatus::refused;
     report.code = has_caught_up ? 0 : refused.code;
     if (has_caught_up) report.reason.clear();
   }
@@ -346,14 +346,14 @@ void Follower::plan_wake() {
   if (is_over_) return;
   std::optional<std::uint64_t> soonest = catch_up_ ? catch_up_->wake_at() : std::nullopt;
   const auto consider = [&](std::uint64_t due) { soonest = std::min(soonest.value_or(due), due); };
-  if (!catch_up_ && has_others()) consider(started_at_ + look_around_ms);
+  if (!catch_up_ && has_others()) consider(started_at_ + poll_others_ms);
   if (attempts_[current_].failed && now_ < started_at_ + slow_node_wait_ms)
     consider(started_at_ + slow_node_wait_ms);
   if (last_word_) consider(signed_at_ + linger_ms);
   for (const Attempt& candidate : attempts_) {
     if (is_running(candidate) && candidate.wake_at) consider(*candidate.wake_at);
   }
-  if (soonest && soonest != wake_at_) actions_.emplace_back(coordinator::WakeAt{*soonest});
+  if (soonest && soonest != wake_at_) actions_.emplace_back(WakeAt{*soonest});
   wake_at_ = soonest;
 }
 
@@ -366,10 +366,10 @@ const Certified* Follower::proven() const {
   return current_ == 0 ? nullptr : catch_up_->certificates().find(record_of(current_));
 }
 
-std::vector<coordinator::Leftover> Follower::leftovers() const {
+std::vector<UnusedCommitment> Follower::leftovers() const {
   const Attempt& last = attempts_[*last_word_];
   if (!last.finished && *last_word_ != current_) return {};
   return last.coordinator.leftovers();
 }
 
-}  // namespace quorate::epochs
+}  // namespace quorate::signing

@@ -5,7 +5,7 @@
 // calls until something suggests that the epoch has changed.
 //
 //   QUORATE_TRY(Follower follower, Follower::make(std::move(task), roster, latencies));
-//   for (const Action& action : follower.handle(now_ms, coordinator::Start{}))
+//   for (const Action& action : follower.handle(now_ms, signing::Start{}))
 //     driver.perform(action);
 //   ...  // until an action is `Finished` or `Failed`
 //
@@ -30,8 +30,7 @@
 #include "client/signing/coordinator.h"
 #include "client/signing/rsa_coordinator.h"
 
-namespace quorate::coordinator {
-
+namespace quorate::signing {
 
 // Holds a `Coordinator` or an `RsaCoordinator`, depending on the algorithm of the task's root. The
 // methods have the same contracts as those of `Coordinator`.
@@ -57,24 +56,20 @@ class AnyCoordinator {
     return std::visit([](const SignerPool& pool) -> const Task& { return pool.task(); }, either_);
   }
 
-  std::vector<Leftover> leftovers() const {
+  std::vector<UnusedCommitment> leftovers() const {
     const auto* frost = std::get_if<Coordinator>(&either_);
-    return frost != nullptr ? frost->leftovers() : std::vector<Leftover>{};
+    return frost != nullptr ? frost->leftovers() : std::vector<UnusedCommitment>{};
   }
 
  private:
-  using Either = std::variant<Coordinator, RsaCoordinator>;
-  explicit AnyCoordinator(Either either) : either_(std::move(either)) {}
+  using EitherCoordinator = std::variant<Coordinator, RsaCoordinator>;
+  explicit AnyCoordinator(EitherCoordinator either) : either_(std::move(either)) {}
 
-  Either either_;
+  EitherCoordinator either_;
 };
 
-}  // namespace quorate::coordinator
-
-namespace quorate::epochs {
-
 // If a request takes this long, the rest of the roster is asked whether the root has a newer epoch.
-inline constexpr std::uint64_t look_around_ms = 1000;
+inline constexpr std::uint64_t poll_others_ms = 1000;
 // How long a completed signature is delayed so that a lagging member can receive its transcript.
 inline constexpr std::uint64_t linger_ms = 200;
 
@@ -85,32 +80,31 @@ using Names = std::map<Point, std::string>;  // the nodes that may be called, by
 
 // Returns the same task for the members of another record. Names and blame are mapped by identity
 // key, because a node's identifier can differ between epochs.
-coordinator::Task in_epoch(coordinator::Task task, const EpochRecord& record, const Names& names);
+signing::Task in_epoch(signing::Task task, const EpochRecord& record, const Names& names);
 
 // A call to a node on behalf of one attempt. A node can have one outstanding call per attempt, plus
 // one `Question` from `CatchUp`.
-struct Ask {
+struct EpochCall {
   std::size_t attempt;  // an index for `Follower::record_of()`
   Point node;
-  std::variant<coordinator::AskCommitments, coordinator::AskToSign> what;
+  std::variant<RequestCommitments, RequestPartial> what;
 };
-// The response to an `Ask`.
-struct Answered {
+// The response to an `EpochCall`.
+struct EpochAnswered {
   std::size_t attempt;
-  coordinator::Event event;  // `CommitmentsArrived`, `PartialArrived`, `Refused`, `MalformedAnswer`
+  signing::Event event;  // `CommitmentsArrived`, `PartialArrived`, `Refused`, `MalformedAnswer`
 };
 
-using Event = std::variant<coordinator::Start, Answered, Reply, Lost, Reconnected, Introduced, Tick,
-                           coordinator::Deadline>;
-using Action =
-    std::variant<Ask, Question, coordinator::WakeAt, coordinator::Finished, coordinator::Failed>;
+using EpochEvent = std::variant<Start, EpochAnswered, Reply, EpochLost, EpochReconnected,
+                                Introduced, EpochTick, signing::Deadline>;
+using EpochAction = std::variant<EpochCall, Question, WakeAt, Finished, signing::Failed>;
 
 // Optional callbacks for recordings. They see the events and actions of only the most recently
 // started attempt.
 struct Observer {
-  std::function<void(std::uint64_t now_ms, const coordinator::Task&)> began{};
-  std::function<void(std::uint64_t now_ms, const coordinator::Event&,
-                     const std::vector<coordinator::Action>&)>
+  std::function<void(std::uint64_t now_ms, const signing::Task&)> began{};
+  std::function<void(std::uint64_t now_ms, const signing::Event&,
+                     const std::vector<signing::Action>&)>
       handled{};
 };
 
@@ -118,8 +112,8 @@ class Follower {
  public:
   // Creates a follower. `names` must include every node of the task. Fails as
   // `AnyCoordinator::make()` does.
-  static Result<Follower> make(coordinator::Task task, Names names,
-                               coordinator::Latencies& latencies, Observer observer = {});
+  static Result<Follower> make(signing::Task task, Names names, signing::Latencies& latencies,
+                               Observer observer = {});
 
   // Call this before `Start` if the task lacks members that other nodes' descriptions may
   // introduce.
@@ -127,7 +121,7 @@ class Follower {
 
   // Processes one event and returns the actions to perform. The first event must be `Start`. After
   // `Finished` or `Failed`, no more actions are returned.
-  [[nodiscard]] std::vector<Action> handle(std::uint64_t now_ms, const Event& event);
+  [[nodiscard]] std::vector<EpochAction> handle(std::uint64_t now_ms, const EpochEvent& event);
 
   // Returns an attempt's epoch record. The reference is valid until the next `handle()`.
   const EpochRecord& record_of(std::size_t attempt) const {
@@ -137,7 +131,7 @@ class Follower {
   // The next four methods may be called only after `Finished` or `Failed`.
   //
   // Returns the task of the attempt that produced the result.
-  const coordinator::Task& task() const { return attempts_[*last_word_].task(); }
+  const signing::Task& task() const { return attempts_[*last_word_].task(); }
   // Returns the signed transcript for `task()`, or nullptr if that is the first attempt. After a
   // failure its record may be unproven.
   const Certified* certified() const;
@@ -147,42 +141,42 @@ class Follower {
   // Returns the unused commitments for `task().record`, or none if that record is unproven. A
   // `CommitmentCache` keeps only the highest epoch that it has seen, so a forged epoch would
   // displace the real one.
-  std::vector<coordinator::Leftover> leftovers() const;
+  std::vector<signing::UnusedCommitment> leftovers() const;
 
  private:
   struct Attempt {
-    coordinator::AnyCoordinator coordinator;
+    signing::AnyCoordinator coordinator;
     std::optional<std::uint64_t> wake_at{};
     // The deferred refusals of members that are behind. While these members catch up, the
     // coordinator is told that they are disconnected, so that it does not exclude them.
-    std::map<Point, coordinator::Refused> held{};
+    std::map<Point, signing::Refused> held{};
     // Members that have had a refusal deferred. Their next refusal is delivered at once.
     std::set<Point> were_behind{};
-    std::optional<coordinator::Finished> finished{};
-    std::optional<coordinator::Failed> failed{};
+    std::optional<Finished> finished{};
+    std::optional<signing::Failed> failed{};
     bool is_replaced = false;  // superseded by an attempt for the same record with more members
 
-    const coordinator::Task& task() const { return coordinator.task(); }
+    const signing::Task& task() const { return coordinator.task(); }
   };
 
-  Follower(Names names, coordinator::Latencies& latencies, Observer observer);
+  Follower(Names names, signing::Latencies& latencies, Observer observer);
 
-  void on(const coordinator::Start& start);
-  void on(const Answered& answered);
+  void on(const Start& start);
+  void on(const EpochAnswered& answered);
   void on(const Reply& reply) { pass_on(reply); }
-  void on(const Lost& lost);
-  void on(const Reconnected& reconnected);
+  void on(const EpochLost& lost);
+  void on(const EpochReconnected& reconnected);
   void on(const Introduced& introduced);
-  void on(const Tick& tick);
-  void on(const coordinator::Deadline& deadline);
+  void on(const EpochTick& tick);
+  void on(const signing::Deadline& deadline);
 
-  void tell(std::size_t index, const coordinator::Event& event);
-  void pass_on(const News& event);
+  void tell(std::size_t index, const signing::Event& event);
+  void pass_on(const CatchUpEvent& event);
   void begin_catching_up();
   bool has_others() const;
   bool has_lost_its_quorum() const;
   bool needs_more_members(const Attempt& attempt) const;
-  void tell_of(std::size_t index, const Point& identity, const coordinator::Event& event);
+  void tell_of(std::size_t index, const Point& identity, const signing::Event& event);
   void attempt(const EpochRecord& record);
   void release_held(std::size_t index);
   bool is_running(const Attempt& attempt) const;
@@ -191,7 +185,7 @@ class Follower {
   void plan_wake();
 
   Names names_;
-  coordinator::Latencies* latencies_;
+  signing::Latencies* latencies_;
   Observer observer_;
   std::vector<Attempt> attempts_;
   std::size_t current_ = 0;  // the attempt for the newest proven record
@@ -208,7 +202,7 @@ class Follower {
   // Whether the deadline has passed.
   bool is_late_ = false;
   bool is_over_ = false;
-  std::vector<Action> actions_;  // the output for the current event
+  std::vector<EpochAction> actions_;  // the output for the current event
 };
 
-}  // namespace quorate::epochs
+}  // namespace quorate::signing

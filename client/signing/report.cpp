@@ -7,18 +7,18 @@
 #include "crypto/base/printable.h"
 #include "proto/ledger/salted_hash.h"
 
-namespace quorate::coordinator {
+namespace quorate::signing {
 
-std::string_view name(Conduct conduct) {
+std::string_view name(SignerStatus conduct) {
   switch (conduct) {
-    case Conduct::answered: return "answered";
-    case Conduct::silent: return "silent";
-    case Conduct::unreachable: return "unreachable";
-    case Conduct::refused: return "refused";
-    case Conduct::unstable: return "unstable";
-    case Conduct::malformed: return "malformed";
-    case Conduct::lied: return "lied";
-    case Conduct::not_asked: return "not asked";
+    case SignerStatus::answered: return "answered";
+    case SignerStatus::silent: return "silent";
+    case SignerStatus::unreachable: return "unreachable";
+    case SignerStatus::refused: return "refused";
+    case SignerStatus::unstable: return "unstable";
+    case SignerStatus::malformed: return "malformed";
+    case SignerStatus::lied: return "lied";
+    case SignerStatus::not_asked: return "not asked";
   }
   return "unknown";
 }
@@ -33,9 +33,9 @@ std::string text(const NodeReport& report) {
 std::string Report::summary() const {
   std::string out = outcome == Outcome::refused ? "refused: " : "too few nodes: ";
   out += std::to_string(threshold) + " of " + std::to_string(nodes.size()) + " are needed";
-  for (const Conduct conduct :
-       {Conduct::refused, Conduct::lied, Conduct::unreachable, Conduct::silent, Conduct::unstable,
-        Conduct::malformed, Conduct::not_asked}) {
+  for (const SignerStatus conduct :
+       {SignerStatus::refused, SignerStatus::lied, SignerStatus::unreachable, SignerStatus::silent,
+        SignerStatus::unstable, SignerStatus::malformed, SignerStatus::not_asked}) {
     const auto count = std::ranges::count_if(
         nodes, [&](const NodeReport& node) { return node.conduct == conduct; });
     if (count > 0) out += ", " + std::to_string(count) + ' ' + std::string(name(conduct));
@@ -43,14 +43,14 @@ std::string Report::summary() const {
   return out;
 }
 
-}  // namespace quorate::coordinator
+}  // namespace quorate::signing
 
 namespace quorate::recording {
 namespace {
 
-std::string who(const coordinator::Task& task, frost::Identifier node) {
+std::string who(const signing::Task& task, frost::Identifier node) {
   const auto found = task.names.find(node);
-  if (found != task.names.end()) return coordinator::fit_to_show(found->second);
+  if (found != task.names.end()) return signing::fit_to_show(found->second);
   return "participant " + std::to_string(node.number());
 }
 
@@ -58,43 +58,42 @@ std::string pairs(std::size_t count) {
   return std::to_string(count) + (count == 1 ? " commitment" : " commitments");
 }
 
-std::string said(const coordinator::Task& /*task*/, const coordinator::Start& event) {
+std::string said(const signing::Task& /*task*/, const signing::Start& event) {
   return "start, with " + pairs(event.cached.size()) + " in hand";
 }
-std::string said(const coordinator::Task& task, const coordinator::CommitmentsArrived& event) {
+std::string said(const signing::Task& task, const signing::CommitmentsArrived& event) {
   return who(task, event.node) + " sent " + pairs(event.fresh.pairs.size());
 }
-std::string said(const coordinator::Task& task, const coordinator::PartialArrived& event) {
+std::string said(const signing::Task& task, const signing::PartialArrived& event) {
   return who(task, event.node) + " sent a partial signature" +
          (event.proof ? " and its proof" : "");
 }
-std::string said(const coordinator::Task& task, const coordinator::Refused& event) {
-  std::string text = who(task, event.node) + " refused: " + coordinator::code_name(event.code) +
-                     " (" + coordinator::fit_to_show(event.reason) + ")";
+std::string said(const signing::Task& task, const signing::Refused& event) {
+  std::string text = who(task, event.node) + " refused: " + signing::code_name(event.code) + " (" +
+                     signing::fit_to_show(event.reason) + ")";
   if (event.wait_s > 0) text += ", to be asked again in " + std::to_string(event.wait_s) + " s";
   return text;
 }
-std::string said(const coordinator::Task& task, const coordinator::MalformedAnswer& event) {
-  return who(task, event.node) +
-         " sent what does not decode: " + coordinator::fit_to_show(event.why);
+std::string said(const signing::Task& task, const signing::MalformedAnswer& event) {
+  return who(task, event.node) + " sent what does not decode: " + signing::fit_to_show(event.why);
 }
-std::string said(const coordinator::Task& task, const coordinator::Lost& event) {
-  return who(task, event.node) + " is lost: " + coordinator::fit_to_show(event.why);
+std::string said(const signing::Task& task, const signing::Lost& event) {
+  return who(task, event.node) + " is lost: " + signing::fit_to_show(event.why);
 }
-std::string said(const coordinator::Task& task, const coordinator::Reconnected& event) {
+std::string said(const signing::Task& task, const signing::Reconnected& event) {
   return who(task, event.node) + " is back";
 }
-std::string said(const coordinator::Task& /*task*/, const coordinator::Tick& /*event*/) {
+std::string said(const signing::Task& /*task*/, const signing::Tick& /*event*/) {
   return "the time has come";
 }
-std::string said(const coordinator::Task& /*task*/, const coordinator::Deadline& /*event*/) {
+std::string said(const signing::Task& /*task*/, const signing::Deadline& /*event*/) {
   return "the caller's patience is over";
 }
 
-std::string done(const coordinator::Task& task, const coordinator::AskCommitments& action) {
+std::string done(const signing::Task& task, const signing::RequestCommitments& action) {
   return "asks " + who(task, action.node) + " for commitments";
 }
-std::string done(const coordinator::Task& task, const coordinator::AskToSign& action) {
+std::string done(const signing::Task& task, const signing::RequestPartial& action) {
   if (!task.record.signs_in_sessions())
     return "asks " + who(task, action.node) + (action.wants_proof ? " for its proof" : " to sign");
   std::string text = "asks " + who(task, action.node) + " to sign in the session of";
@@ -103,32 +102,32 @@ std::string done(const coordinator::Task& task, const coordinator::AskToSign& ac
   }
   return text;
 }
-std::string done(const coordinator::Task& /*task*/, const coordinator::WakeAt& action) {
+std::string done(const signing::Task& /*task*/, const signing::WakeAt& action) {
   return "wants to be woken at " + std::to_string(action.time_ms) + " ms";
 }
-std::string done(const coordinator::Task& /*task*/, const coordinator::Finished& action) {
+std::string done(const signing::Task& /*task*/, const signing::Finished& action) {
   return "has a signature, of " + std::to_string(action.verdicts.size());
 }
-std::string done(const coordinator::Task& /*task*/, const coordinator::Failed& action) {
+std::string done(const signing::Task& /*task*/, const signing::Failed& action) {
   return "gives up: " + action.report.summary();
 }
 
 }  // namespace
 
-std::string formatted(const coordinator::Task& task, const coordinator::Event& event) {
+std::string formatted(const signing::Task& task, const signing::Event& event) {
   return std::visit([&task](const auto& alternative) { return said(task, alternative); }, event);
 }
 
-std::string formatted(const coordinator::Task& task, const coordinator::Action& action) {
+std::string formatted(const signing::Task& task, const signing::Action& action) {
   return std::visit([&task](const auto& alternative) { return done(task, alternative); }, action);
 }
 
 }  // namespace quorate::recording
 
-namespace quorate::coordinator {
+namespace quorate::signing {
 
 std::string fit_to_show(std::string_view untrusted) {
-  return printable(untrusted).substr(0, record::reason_limit);
+  return printable(untrusted).substr(0, ledger::reason_limit);
 }
 
 std::string code_name(std::uint32_t code) {
@@ -145,12 +144,12 @@ bool is_recorded(std::uint32_t code) { return code >= 100 && code < 400; }
 // Describes how a refusal differs from its verdict, or returns an empty string if they agree. The
 // verdict holds only a salted hash of the reason. Comparing the two detects a node that tells the
 // client one thing and its auditors another.
-std::string difference(const record::Verdict& verdict, const SaidRefusal& refusal) {
+std::string difference(const ledger::Verdict& verdict, const ReportedRefusal& refusal) {
   if (is_recorded(refusal.code) && verdict.code != refusal.code) {
     return "it said " + code_name(refusal.code) + " and wrote down " + code_name(verdict.code);
   }
-  const bool has_reason = verdict.decision != record::Decision::approve;
-  if (has_reason && verdict.reason != record::salted_hash(refusal.salt, bytes_of(refusal.reason))) {
+  const bool has_reason = verdict.decision != ledger::Decision::approve;
+  if (has_reason && verdict.reason != ledger::salted_hash(refusal.salt, bytes_of(refusal.reason))) {
     return "the reason that it gave is not the one that it wrote down";
   }
   return {};
@@ -158,35 +157,35 @@ std::string difference(const record::Verdict& verdict, const SaidRefusal& refusa
 
 }  // namespace
 
-ReportedVerdict report_of(const record::SignedVerdict& verdict) {
-  ReportedVerdict out{record::encode(verdict), {}, {}, {}};
-  if (Result<record::Record> record = record::decode(verdict.record))
+ReportedVerdict report_of(const ledger::SignedVerdict& verdict) {
+  ReportedVerdict out{ledger::encode(verdict), {}, {}, {}};
+  if (Result<ledger::Record> record = ledger::decode_record(verdict.record))
     out.record = *std::move(record);
-  if (const auto receipt = record::decode_receipt(verdict.receipt))
+  if (const auto receipt = ledger::decode_receipt(verdict.receipt))
     out.in_ledger = LedgerPosition{receipt->index, receipt->size};
   return out;
 }
 
-ReportedVerdict read_verdict(ByteView signed_verdict, const record::Asked& expected,
-                             record::Receipts receipts) {
-  const Result<record::SignedVerdict> decoded = record::decode_signed_verdict(signed_verdict);
+ReportedVerdict read_verdict(ByteView signed_verdict, const ledger::ReceiptContext& expected,
+                             ledger::Receipts receipts) {
+  const Result<ledger::SignedVerdict> decoded = ledger::decode_signed_verdict(signed_verdict);
   if (!decoded)
     return {Bytes(signed_verdict.begin(), signed_verdict.end()),
             {},
             {},
             fit_to_show(decoded.error().message)};
   ReportedVerdict out = report_of(*decoded);
-  const Result<record::Verdict> checked = record::check(*decoded, expected, receipts);
+  const Result<ledger::Verdict> checked = ledger::check(*decoded, expected, receipts);
   if (!checked) out.problem = fit_to_show(checked.error().message);
   return out;
 }
 
-ReportedVerdict read_verdict(ByteView signed_verdict, const record::Asked& expected,
-                             const SaidRefusal& refusal) {
+ReportedVerdict read_verdict(ByteView signed_verdict, const ledger::ReceiptContext& expected,
+                             const ReportedRefusal& refusal) {
   ReportedVerdict out = read_verdict(signed_verdict, expected, approval_receipts);
-  const record::Verdict* verdict = out.decided();
+  const ledger::Verdict* verdict = out.decided();
   if (out.problem.empty() && verdict != nullptr) out.problem = difference(*verdict, refusal);
   return out;
 }
 
-}  // namespace quorate::coordinator
+}  // namespace quorate::signing

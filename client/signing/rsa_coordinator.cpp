@@ -9,14 +9,14 @@
 #include "crypto/rsa/partial.h"
 #include "proto/ceremony/rsa.h"
 
-namespace quorate::coordinator {
+namespace quorate::signing {
 
 namespace {
 
 // Limits the search for t partials that combine. 252 is 10 choose 5, so the search is exhaustive
 // for up to ten members. Beyond the limit, only subsets of the t + 1 most trusted partials are
 // tried. That copes with one malicious node, and proofs move any others to the end of the order.
-constexpr std::size_t most_sets = 252;
+constexpr std::size_t max_sets = 252;
 
 }  // namespace
 
@@ -41,7 +41,7 @@ void RsaCoordinator::on(const PartialArrived& event) {
   Node* node = find(event.node);
   if (node == nullptr || node->state != State::pending) return;  // no call is outstanding
   if (const Status accepted = take(*node, event); !accepted)
-    leave_out(event.node, Conduct::malformed, accepted.error().message);
+    leave_out(event.node, SignerStatus::malformed, accepted.error().message);
 }
 
 void RsaCoordinator::on(const Refused& event) {
@@ -55,13 +55,13 @@ void RsaCoordinator::on(const Refused& event) {
     node->state = State::answered;
   } else {
     keep_verdict(*node, event);
-    leave_out(event.node, Conduct::refused, fit_to_show(event.reason), event.code);
+    leave_out(event.node, SignerStatus::refused, fit_to_show(event.reason), event.code);
   }
 }
 
 void RsaCoordinator::on(const MalformedAnswer& event) {
   if (find(event.node) != nullptr)
-    leave_out(event.node, Conduct::malformed, fit_to_show(event.why));
+    leave_out(event.node, SignerStatus::malformed, fit_to_show(event.why));
 }
 
 void RsaCoordinator::on(const Lost& event) {
@@ -72,7 +72,7 @@ void RsaCoordinator::on(const Reconnected& event) {
   Node* node = find(event.node);
   if (node == nullptr || !node->lost) return;
   node->lost.reset();
-  if (node->state == State::pending) ask(event.node);
+  if (node->state == State::pending) call(event.node);
 }
 
 void RsaCoordinator::on(const Deadline& /*event*/) { conclude(); }
@@ -81,19 +81,19 @@ void RsaCoordinator::on(const Deadline& /*event*/) { conclude(); }
 // its partial. An error proves nothing to a third party, so the caller excludes the node without
 // blaming it.
 Status RsaCoordinator::take(Node& node, const PartialArrived& event) {
-  QUORATE_TRY(const signing::RsaBody body, signing::decode_rsa_body(event.partial.body));
-  const signing::RsaContext expected{task_.record.root_id(), task_.record.members.epoch,
-                                  task_.request_id};
+  QUORATE_TRY(const ceremony::RsaBody body, ceremony::decode_rsa_body(event.partial.body));
+  const ceremony::RsaContext expected{task_.record.root_id(), task_.record.members.epoch,
+                                      task_.request_id};
   if (body.context != expected) return Done{};  // a late response to another request
   if (body.sender != event.node || body.document != document_ || body.proof)
     return fail(Code::malformed, "sent something else than its partial signature of this document");
-  if (!layout::verifies(node.identity, body.label(), event.partial.body, event.partial.signature))
+  if (!encoding::verifies(node.identity, body.label(), event.partial.body, event.partial.signature))
     return fail(Code::signature_invalid, "did not sign its partial signature");
   node.state = State::answered;
   if (answers_.contains(event.node)) return take_proof(event);
 
   QUORATE_TRY(Approval approval, check_approval(node, event.verdict));
-  latencies_->record(node.identity, now_ - node.asked_at);
+  latencies_->record(node.identity, now_ - node.called_at);
   node.verdict = std::move(approval.reported);
   answers_.emplace(event.node, Answer{event.partial, body.partial, std::move(approval.verdict)});
   if (!rsa::can_be_partial(task_.record.rsa_key().sharing, body.partial))
@@ -118,12 +118,13 @@ Status RsaCoordinator::take_proof(const PartialArrived& event) {
 
 // Excludes the node as `lied` if its partial and `proof` would convince a third party. Otherwise
 // returns the error of `judge()` and changes nothing.
-Status RsaCoordinator::convict(Identifier node_id, const std::optional<layout::Signed>& proof) {
-  WrongPartial evidence{task_.record, task_.to_be_signed, {}, answers_.at(node_id).message, {}, proof};
-  QUORATE_CHECK(judge(evidence));
+Status RsaCoordinator::convict(Identifier node_id, const std::optional<encoding::Signed>& proof) {
+  WrongPartial evidence{task_.record, task_.to_be_signed, {}, answers_.at(node_id).message, {},
+                        proof};
+  QUORATE_CHECK(verify_blame(evidence));
   QUORATE_REACHED("coordinator: member convicted");
   evidence_.insert_or_assign(node_id, std::move(evidence));
-  leave_out(node_id, Conduct::lied, "sent a wrong partial signature");
+  leave_out(node_id, SignerStatus::lied, "sent a wrong partial signature");
   return Done{};
 }
 
@@ -137,7 +138,8 @@ std::vector<Identifier> RsaCoordinator::answered() const {
 
 rsa::Partials RsaCoordinator::partials_of(const Signers& signers) const {
   rsa::Partials partials;
-  for (const Identifier node_id : signers) partials.emplace(node_id.number(), answers_.at(node_id).partial);
+  for (const Identifier node_id : signers)
+    partials.emplace(node_id.number(), answers_.at(node_id).partial);
   return partials;
 }
 
@@ -153,14 +155,15 @@ bool RsaCoordinator::fits(Identifier node_id) const {
 void RsaCoordinator::combine() {
   std::vector<Identifier> order = answered();
   if (order.size() < threshold()) return;
-  std::ranges::sort(order, {},
-                    [this](Identifier node_id) { return std::pair(answers_.at(node_id).proof, node_id); });
+  std::ranges::sort(order, {}, [this](Identifier node_id) {
+    return std::pair(answers_.at(node_id).proof, node_id);
+  });
   const rsa::Sharing& sharing = task_.record.rsa_key().sharing;
   const rsa::Padded message = rsa::Padded::pkcs1(sharing, task_.to_be_signed);
   std::vector<int> is_chosen(order.size());
   std::fill_n(is_chosen.begin(), threshold(), 1);
   const auto may_try = [&] {
-    return tried_.size() < most_sets ||
+    return tried_.size() < max_sets ||
            std::count(is_chosen.begin() + static_cast<std::ptrdiff_t>(threshold()) + 1,
                       is_chosen.end(), 1) == 0;
   };
@@ -173,7 +176,8 @@ void RsaCoordinator::combine() {
     if (!tried_.insert(signers).second) continue;
     if (Result<Bytes> signature = rsa::combine(sharing, message, partials_of(signers))) {
       combined_ = {*std::move(signature), std::move(signers), now_ + proof_timeout_ms};
-      is_in_doubt_ = !std::ranges::all_of(order, [this](Identifier node_id) { return fits(node_id); });
+      is_in_doubt_ =
+          !std::ranges::all_of(order, [this](Identifier node_id) { return fits(node_id); });
       return;
     }
     is_in_doubt_ = true;
@@ -184,7 +188,7 @@ void RsaCoordinator::advance() {
   if (!combined_) combine();
   if (!combined_) fail_if_hopeless();
   if (finished_) return;
-  ask_whom_it_takes();
+  call_needed_signers();
   const bool may_learn_more =
       std::ranges::any_of(nodes_, [this](const auto& entry) { return is_awaited(entry.first); });
   if (!may_learn_more || (combined_ && now_ >= combined_->waits_until)) {
@@ -200,33 +204,33 @@ void RsaCoordinator::advance() {
 }
 
 // Requests the node's partial, or its proof if the partial has already arrived.
-void RsaCoordinator::ask(Identifier node_id) {
+void RsaCoordinator::call(Identifier node_id) {
   Node& node = nodes_.at(node_id);
   node.state = State::pending;
-  node.asked_at = now_;
+  node.called_at = now_;
   // Only the first call starts the hedge delay. If each retry restarted it, a node could keep the
   // others from ever being called by responding `busy` just in time.
   late_at_.try_emplace(node_id, now_ + hedge_for({node_id}));
   opened_ = 1;
-  actions_.emplace_back(AskToSign{node_id, {}, answers_.contains(node_id)});
+  actions_.emplace_back(RequestPartial{node_id, {}, answers_.contains(node_id)});
 }
 
 // Sends the retries and calls for proofs that are due. While there is no signature, it also calls
 // further nodes until t partials have arrived or are expected in time. It calls all nodes if the
 // partials are inconsistent or the task says so.
-void RsaCoordinator::ask_whom_it_takes() {
+void RsaCoordinator::call_needed_signers() {
   std::size_t expected_partials = answered().size();
   for (const auto& [node_id, node] : nodes_) {
-    const bool is_retry_due = node.state == State::idle && node.ask_at && *node.ask_at <= now_;
+    const bool is_retry_due = node.state == State::idle && node.call_at && *node.call_at <= now_;
     const bool owes_proof =
         is_in_doubt_ && node.state == State::answered && answers_.at(node_id).proof == Proof::open;
-    if (is_retry_due || owes_proof) ask(node_id);
+    if (is_retry_due || owes_proof) call(node_id);
     if (is_in_time(node_id)) ++expected_partials;
   }
   if (combined_) return;
   for (const Identifier node_id : ranked()) {
-    if (expected_partials >= threshold() && !is_in_doubt_ && !task_.asks_everybody) break;
-    ask(node_id);
+    if (expected_partials >= threshold() && !is_in_doubt_ && !task_.calls_all_signers) break;
+    call(node_id);
     if (is_in_time(node_id)) ++expected_partials;
   }
 }
@@ -242,7 +246,7 @@ bool RsaCoordinator::is_awaited(Identifier node_id) const {
   const Node& node = nodes_.at(node_id);
   if (node.state == State::excluded || node.state == State::answered) return false;
   if (!combined_) return true;
-  return !node.lost && (answers_.contains(node_id) ? is_in_doubt_ : task_.asks_everybody);
+  return !node.lost && (answers_.contains(node_id) ? is_in_doubt_ : task_.calls_all_signers);
 }
 
 // Reports nodes with a suspect, unproven partial as `unstable`, and lowers their rank for later
@@ -254,8 +258,8 @@ void RsaCoordinator::name_the_unproven() {
     const Proof proof = answers_.at(node_id).proof;
     if (combined_ ? proof == Proof::verified || fits(node_id) : proof != Proof::withheld) continue;
     const Node& node = nodes_.at(node_id);
-    latencies_->record_silence(node.identity, now_ - node.asked_at);
-    leave_out(node_id, Conduct::unstable,
+    latencies_->record_silence(node.identity, now_ - node.called_at);
+    leave_out(node_id, SignerStatus::unstable,
               "its partial signature does not combine with the others, and it gave no proof");
   }
 }
@@ -263,15 +267,16 @@ void RsaCoordinator::name_the_unproven() {
 void RsaCoordinator::conclude() {
   name_the_unproven();
   if (!combined_) {
-    finish(Failed{report(Outcome::too_few_nodes, Conduct::silent)});
+    finish(Failed{report(Outcome::too_few_nodes, SignerStatus::silent)});
     return;
   }
-  const bool has_waited = task_.asks_everybody && now_ >= combined_->waits_until;
-  Finished result{
-      combined_->signature, {}, node_reports(has_waited ? Conduct::silent : Conduct::answered)};
+  const bool has_waited = task_.calls_all_signers && now_ >= combined_->waits_until;
+  Finished result{combined_->signature,
+                  {},
+                  node_reports(has_waited ? SignerStatus::silent : SignerStatus::answered)};
   for (const Identifier node_id : combined_->signers)
     result.verdicts.emplace(node_id, answers_.at(node_id).verdict);
   finish(std::move(result));
 }
 
-}  // namespace quorate::coordinator
+}  // namespace quorate::signing

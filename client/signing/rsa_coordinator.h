@@ -16,9 +16,9 @@
 
 #include "client/signing/signer_pool.h"
 
-namespace quorate::coordinator {
+namespace quorate::signing {
 
-// How long a completed signature is delayed for outstanding proofs or, with `Task::asks_everybody`,
+// How long a completed signature is delayed for outstanding proofs or, with `Task::calls_all_signers`,
 // for the remaining partials.
 inline constexpr std::uint64_t proof_timeout_ms = 2000;
 
@@ -35,9 +35,9 @@ class RsaCoordinator : public SignerPool {
   // prefers partials in the order of these values.
   enum class Proof { verified, open, withheld };
   struct Answer {
-    layout::Signed message;
+    encoding::Signed message;
     Bytes partial;
-    record::SignedVerdict verdict;
+    ledger::SignedVerdict verdict;
     Proof proof = Proof::open;
   };
   using Signers = std::set<Identifier>;
@@ -60,15 +60,15 @@ class RsaCoordinator : public SignerPool {
 
   Status take(Node& node, const PartialArrived& event);
   Status take_proof(const PartialArrived& event);
-  Status convict(Identifier node_id, const std::optional<layout::Signed>& proof);
+  Status convict(Identifier node_id, const std::optional<encoding::Signed>& proof);
   std::vector<Identifier> answered() const;  // the senders of partials, except excluded nodes
   std::map<std::uint16_t, Bytes> partials_of(const Signers& signers) const;
   bool fits(Identifier node_id) const;
   void combine();
 
   void advance();
-  void ask(Identifier node_id);
-  void ask_whom_it_takes();
+  void call(Identifier node_id);
+  void call_needed_signers();
   bool is_in_time(Identifier node_id) const;
   bool is_awaited(Identifier node_id) const;
   void name_the_unproven();
@@ -81,4 +81,4 @@ class RsaCoordinator : public SignerPool {
   bool is_in_doubt_ = false;  // whether the partials are known to be inconsistent
 };
 
-}  // namespace quorate::coordinator
+}  // namespace quorate::signing

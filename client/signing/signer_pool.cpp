@@ -12,7 +12,7 @@
 #include "proto/encoding/sha256.h"
 #include "proto/ledger/checkpoint.h"
 
-namespace quorate::coordinator {
+namespace quorate::signing {
 namespace {
 
 constexpr std::uint64_t unknown_latency_ms = 250;
@@ -22,7 +22,7 @@ constexpr std::uint64_t unknown_latency_ms = 250;
 SignerPool::SignerPool(Task task, Latencies& latencies)
     : task_(std::move(task)),
       latencies_(&latencies),
-      document_(layout::document(task_.to_be_signed)) {
+      document_(encoding::document(task_.to_be_signed)) {
   for (const ceremony::Member& member : task_.record.members.members) {
     const auto name = task_.names.find(member.index);
     if (name != task_.names.end())
@@ -65,7 +65,7 @@ std::vector<Identifier> SignerPool::ranked() const {
     for (std::size_t i = 0; i < 32; ++i) distance[i] ^= node.identity.bytes()[i];
     // XOR distance alone is biased: one of three nodes would come last twice as often as each of
     // the others. Hashing removes the bias.
-    if (task_.spreads_load) distance = layout::sha256({distance});
+    if (task_.spreads_load) distance = encoding::sha256({distance});
     if (is_other_order) std::reverse(distance.begin(), distance.end());
     if (QUORATE_PLANTED(order_by_address)) distance[0] = std::hash<const Node*>()(&node) >> 6 & 255;
     ranks.emplace_back(is_blamed(node_id), latencies_->is_silent(node.identity), node.stale_answers,
@@ -87,7 +87,7 @@ std::vector<Identifier> SignerPool::ranked() const {
 }
 
 std::uint64_t SignerPool::hedge_for(const std::vector<Identifier>& members) const {
-  if (QUORATE_SOMETIMES("coordinator: shortest hedge")) return task_.hedge.least_ms;
+  if (QUORATE_SOMETIMES("coordinator: shortest hedge")) return task_.hedge.min_ms;
   std::uint64_t slowest = 0;
   bool is_any_unknown = false;
   for (const Identifier node_id : members) {
@@ -98,26 +98,27 @@ std::uint64_t SignerPool::hedge_for(const std::vector<Identifier>& members) cons
   // Without measurements, assume a fairly short latency. Waiting too long costs the user's time,
   // whereas hedging too early costs only a message or two.
   if (is_any_unknown && slowest == 0) slowest = unknown_latency_ms;
-  return std::clamp(2 * slowest, task_.hedge.least_ms, task_.hedge.most_ms);
+  return std::clamp(2 * slowest, task_.hedge.min_ms, task_.hedge.max_ms);
 }
 
-record::Asked SignerPool::asked_of(const Node& node) const {
-  return {node.identity, record::origin_of(task_.quorum, own_name(node.name, node.identity)),
+ledger::ReceiptContext SignerPool::receipt_context_for(const Node& node) const {
+  return {node.identity, ledger::origin_of(task_.quorum, own_name(node.name, node.identity)),
           task_.request_id, task_.record.root_id()};
 }
 
 Result<SignerPool::Approval> SignerPool::check_approval(const Node& node, ByteView bytes) const {
-  QUORATE_TRY(record::OpenedVerdict opened,
-              record::open_verdict(bytes, asked_of(node), approval_receipts, task_.verdicts));
-  const auto& verdict = std::get<record::Verdict>(opened.record.body);
-  if (verdict.decision != record::Decision::approve || verdict.document != document_) {
+  QUORATE_TRY(
+      ledger::OpenedVerdict opened,
+      ledger::open_verdict(bytes, receipt_context_for(node), approval_receipts, task_.verdicts));
+  const auto& verdict = std::get<ledger::Verdict>(opened.record.body);
+  if (verdict.decision != ledger::Decision::approve || verdict.document != document_) {
     return fail(Code::message_differs, "signed, without a verdict that approves this document");
   }
   Approval approval{std::move(opened.as_sent), {{}, std::move(opened.record), {}, {}}};
   if (opened.receipt)
     approval.reported.in_ledger = LedgerPosition{opened.receipt->index, opened.receipt->size};
   // With `Use::kept` the verdict's signature was not verified, so it must not reach the caller.
-  if (task_.verdicts == record::Use::handed_on) {
+  if (task_.verdicts == ledger::Use::handed_on) {
     approval.reported.signed_verdict.assign(bytes.begin(), bytes.end());
   } else {
     approval.verdict.signature = {};
@@ -128,13 +129,13 @@ Result<SignerPool::Approval> SignerPool::check_approval(const Node& node, ByteVi
 void SignerPool::keep_verdict(Node& node, const Refused& event) const {
   node.wait_s = event.wait_s;
   if (event.verdict.empty()) return;
-  node.verdict = read_verdict(event.verdict, asked_of(node),
-                              SaidRefusal{event.code, event.reason, event.salt});
+  node.verdict = read_verdict(event.verdict, receipt_context_for(node),
+                              ReportedRefusal{event.code, event.reason, event.salt});
 }
 
 void SignerPool::let_rest(Node& node, const Refused& busy) const {
   node.state = State::idle;
-  node.ask_at = now_ + pause_ms(node, busy.wait_s);
+  node.call_at = now_ + pause_ms(node, busy.wait_s);
   QUORATE_REACHED("coordinator: node was busy");
   ++node.busy_answers;
   node.code = busy.code;
@@ -153,7 +154,7 @@ std::uint64_t SignerPool::pause_ms(const Node& node, std::uint32_t wait_s) const
   return pause + mixed % (pause / 2 + 1);
 }
 
-void SignerPool::leave_out(Identifier node_id, Conduct conduct, std::string reason,
+void SignerPool::leave_out(Identifier node_id, SignerStatus conduct, std::string reason,
                            std::uint32_t code) {
   Node& node = nodes_.at(node_id);
   node.state = State::excluded;
@@ -166,7 +167,7 @@ void SignerPool::fail_if_hopeless() {
   const auto remaining = std::ranges::count_if(
       nodes_, [](const auto& entry) { return entry.second.state != State::excluded; });
   if (remaining < static_cast<std::ptrdiff_t>(threshold())) {
-    finish(Failed{report(outcome(), Conduct::answered)});
+    finish(Failed{report(outcome(), SignerStatus::answered)});
   }
 }
 
@@ -174,7 +175,7 @@ void SignerPool::finish(Action result) {
   if (finished_) return;
   for (const auto& [node_id, node] : nodes_) {
     if (node.state == State::asking || node.state == State::pending) {
-      latencies_->record_silence(node.identity, now_ - node.asked_at);
+      latencies_->record_silence(node.identity, now_ - node.called_at);
     }
   }
   finished_ = true;
@@ -182,7 +183,7 @@ void SignerPool::finish(Action result) {
   actions_.push_back(std::move(result));
 }
 
-std::vector<NodeReport> SignerPool::node_reports(Conduct unanswered_status) {
+std::vector<NodeReport> SignerPool::node_reports(SignerStatus unanswered_status) {
   std::vector<NodeReport> reports;
   reports.reserve(task_.record.members.members.size());
   for (const ceremony::Member& member : task_.record.members.members) {
@@ -190,7 +191,7 @@ std::vector<NodeReport> SignerPool::node_reports(Conduct unanswered_status) {
     if (found == nodes_.end()) {
       reports.push_back({member.index,
                          "participant " + std::to_string(member.index.number()),
-                         Conduct::not_asked,
+                         SignerStatus::not_asked,
                          0,
                          "",
                          {}});
@@ -199,7 +200,7 @@ std::vector<NodeReport> SignerPool::node_reports(Conduct unanswered_status) {
     Node& node = found->second;
     NodeReport report{member.index,
                       node.name,
-                      Conduct::answered,
+                      SignerStatus::answered,
                       0,
                       "",
                       {},
@@ -212,10 +213,10 @@ std::vector<NodeReport> SignerPool::node_reports(Conduct unanswered_status) {
       report.code = node.code;
       report.reason = node.reason;
     } else if (node.lost) {
-      report.conduct = Conduct::unreachable;
+      report.conduct = SignerStatus::unreachable;
       report.reason = *node.lost;
-    } else if (node.state == State::idle && unanswered_status == Conduct::silent) {
-      report.conduct = Conduct::refused;  // The node was still busy at the deadline.
+    } else if (node.state == State::idle && unanswered_status == SignerStatus::silent) {
+      report.conduct = SignerStatus::refused;  // The node was still busy at the deadline.
       report.code = node.code;
       report.reason = node.reason;
     } else if (node.state == State::asking || node.state == State::pending) {
@@ -232,19 +233,19 @@ Outcome SignerPool::outcome() const {
   const auto unwilling = std::count_if(nodes_.begin(), nodes_.end(), [](const auto& entry) {
     const Node& node = entry.second;
     return node.state == State::excluded &&
-           (node.conduct == Conduct::refused || node.conduct == Conduct::lied);
+           (node.conduct == SignerStatus::refused || node.conduct == SignerStatus::lied);
   });
   const auto others = static_cast<std::ptrdiff_t>(nodes_.size()) - unwilling;
   return unwilling == 0 || others >= threshold() ? Outcome::too_few_nodes : Outcome::refused;
 }
 
-Report SignerPool::report(Outcome outcome, Conduct unanswered_status) {
+Report SignerPool::report(Outcome outcome, SignerStatus unanswered_status) {
   return {outcome, threshold(), node_reports(unanswered_status), opened_};
 }
 
 void SignerPool::wake_at_soonest(std::vector<std::uint64_t> times_ms) {
   for (const auto& [node_id, node] : nodes_) {
-    if (node.state == State::idle && node.ask_at) times_ms.push_back(*node.ask_at);
+    if (node.state == State::idle && node.call_at) times_ms.push_back(*node.call_at);
   }
   std::optional<std::uint64_t> soonest;
   if (!times_ms.empty()) soonest = std::ranges::min(times_ms);
@@ -286,12 +287,8 @@ std::optional<std::uint64_t> Latencies::median_ms(const ed25519::Point& node) co
   return *middle;
 }
 
-}  // namespace quorate::coordinator
-
-namespace quorate::inbox {
-
 bool Pauses::take_turn(const std::string& node, std::uint64_t now_ms) {
-  Turn& turn = turns_[node];
+  RetryState& turn = retry_states_[node];
   if (now_ms < turn.at_ms) return false;
   turn = {now_ms + turn.pause_ms, std::min(2 * turn.pause_ms, longest_ms_)};
   return true;
@@ -301,4 +298,4 @@ std::uint64_t poll_pause_ms(std::uint64_t waited_ms) {
   return std::clamp<std::uint64_t>(waited_ms / 60, 1'000, 10'000);
 }
 
-}  // namespace quorate::inbox
+}  // namespace quorate::signing

@@ -18,8 +18,7 @@
 #include "client/signing/events.h"
 #include "crypto/ed25519/point.h"
 
-namespace quorate::coordinator {
-
+namespace quorate::signing {
 
 inline constexpr std::size_t remembered_answers = 16;  // latency samples per node
 
@@ -65,10 +64,10 @@ class SignerPool {
  protected:
   using SessionIndex = std::size_t;
   enum class State {
-    idle,  // not called yet, or backing off until `ask_at`
-    asking,  // owes commitments; Ed25519 only
-    ready,  // has no outstanding call and, for Ed25519, has an unused commitment
-    pending,  // owes a response to a `sign` call
+    idle,      // not called yet, or backing off until `call_at`
+    asking,    // owes commitments; Ed25519 only
+    ready,     // has no outstanding call and, for Ed25519, has an unused commitment
+    pending,   // owes a response to a `sign` call
     answered,  // sent a partial; for Ed25519, may join no other session until that is verified
     excluded,
   };
@@ -76,24 +75,25 @@ class SignerPool {
     std::string name;
     ed25519::Point identity;
     State state = State::idle;
-    std::vector<Pair> pairs = {};  // unused commitments of the latest boot, in order of use
+    std::vector<CachedCommitment> pairs =
+        {};  // unused commitments of the latest boot, in order of use
     SessionIndex session = 0;
-    std::uint64_t asked_at = 0;
-    std::optional<std::uint64_t> ask_at = {};  // when to retry after a busy response
+    std::uint64_t called_at = 0;
+    std::optional<std::uint64_t> call_at = {};  // when to retry after a busy response
     unsigned busy_answers = 0;
     // The number of sessions that the node aborted; see `stale_answers_limit`.
     unsigned stale_answers = 0;
-    std::optional<std::string> lost = {};  // the connection error, while disconnected
-    Conduct conduct = Conduct::answered;  // the status to report if excluded
+    std::optional<std::string> lost = {};           // the connection error, while disconnected
+    SignerStatus conduct = SignerStatus::answered;  // the status to report if excluded
     std::uint32_t code = 0;
     std::string reason = {};
     std::optional<ReportedVerdict> verdict = {};
-    std::uint32_t wait_s = 0;  // the wait requested in the final refusal
-    bool is_asked_briefly = false;  // whether a brief response was requested in `session`
+    std::uint32_t wait_s = 0;    // the wait requested in the final refusal
+    bool is_brief_call = false;  // whether a brief response was requested in `session`
   };
   // A validated approving verdict, in the forms needed for `Finished` and for `NodeReport`.
   struct Approval {
-    record::SignedVerdict verdict;
+    ledger::SignedVerdict verdict;
     ReportedVerdict reported;
   };
 
@@ -109,7 +109,7 @@ class SignerPool {
   std::uint64_t hedge_for(const std::vector<Identifier>& members) const;
 
   // Returns the identity, ledger origin, request and root that this node's verdict must match.
-  record::Asked asked_of(const Node& node) const;
+  ledger::ReceiptContext receipt_context_for(const Node& node) const;
   // Validates the verdict that came with a partial. It must be this node's approval of this
   // request, root and document, with a valid receipt that places it in the node's ledger.
   Result<Approval> check_approval(const Node& node, ByteView bytes) const;
@@ -117,7 +117,8 @@ class SignerPool {
   void keep_verdict(Node& node, const Refused& event) const;
   // Makes a busy node idle and schedules its retry.
   void let_rest(Node& node, const Refused& busy) const;
-  void leave_out(Identifier node_id, Conduct conduct, std::string reason, std::uint32_t code = 0);
+  void leave_out(Identifier node_id, SignerStatus conduct, std::string reason,
+                 std::uint32_t code = 0);
 
   // Ends the request with `Failed` if exclusions have left fewer than t nodes.
   void fail_if_hopeless();
@@ -127,8 +128,8 @@ class SignerPool {
   // These two build the result for `finish()`. They move the verdicts and evidence out of the pool,
   // so only the first report is complete. `unanswered_status` is reported for connected nodes that
   // still owe a response.
-  std::vector<NodeReport> node_reports(Conduct unanswered_status);
-  Report report(Outcome outcome, Conduct unanswered_status);
+  std::vector<NodeReport> node_reports(SignerStatus unanswered_status);
+  Report report(Outcome outcome, SignerStatus unanswered_status);
   Outcome outcome() const;
   // Requests a `Tick` at the earliest of `times_ms` and the retry times of busy nodes.
   void wake_at_soonest(std::vector<std::uint64_t> times_ms);
@@ -136,7 +137,7 @@ class SignerPool {
   Task task_;
   Latencies* latencies_;
   // The hash of `Task::to_be_signed`.
-  layout::Hash document_;
+  encoding::Hash document_;
   std::map<Identifier, Node> nodes_;  // the members that may be called
   std::map<Identifier, WrongPartial> evidence_;
   std::size_t opened_ = 0;  // the number of sessions opened
@@ -149,11 +150,6 @@ class SignerPool {
 
   std::optional<std::uint64_t> wake_at_;
 };
-
-}  // namespace quorate::coordinator
-
-namespace quorate::inbox {
-
 
 // Rate-limits an action that a single node can trigger in a client that waits for approvals.
 // Without the limit, a malicious node could make the client flood the other nodes.
@@ -168,16 +164,16 @@ class Pauses {
   bool take_turn(const std::string& node, std::uint64_t now_ms);
 
  private:
-  struct Turn {
+  struct RetryState {
     std::uint64_t at_ms = 0;
     std::uint64_t pause_ms = first_ms;
   };
   std::uint64_t longest_ms_;
-  std::map<std::string, Turn> turns_;
+  std::map<std::string, RetryState> retry_states_;
 };
 
 // Returns the interval at which to poll the nodes for a pending request: a sixtieth of the time
 // waited so far, but between one and ten seconds.
 std::uint64_t poll_pause_ms(std::uint64_t waited_ms);
 
-}  // namespace quorate::inbox
+}  // namespace quorate::signing

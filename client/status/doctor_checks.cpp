@@ -12,7 +12,7 @@
 #include "proto/status/overview.h"
 #include "proto/wire/cards.h"
 
-namespace quorate::doctor {
+namespace quorate::status {
 
 using Checks = std::vector<Check>;
 
@@ -28,7 +28,7 @@ void check_roots(const Facts& facts, Checks& out);
 void check_lists(const Facts& facts, Checks& out);
 
 // About the end or the size of a revocation list or trust bundle: check_lists() has these.
-bool is_of_dates(const health::Fault& fault);
+bool is_of_dates(const wire::HealthFault& fault);
 
 inline constexpr const char* you = "you";
 inline constexpr const char* administrator = "an administrator";
@@ -41,10 +41,6 @@ std::string own_name(const Facts& facts);
 
 namespace {
 
-using status::Difference;
-using status::NodeStatus;
-using status::RootStatus;
-
 constexpr unsigned others_write = 0022;
 constexpr unsigned others_use = 0077;
 
@@ -53,7 +49,7 @@ bool is_guest(const Facts& facts) {
          std::ranges::any_of(facts.quorum->nodes, &status::NodeStatus::takes_for_guest);
 }
 
-std::string edit_command(const FileFacts& file) { return "$EDITOR " + shell_word(file.path); }
+std::string edit_command(const FileFacts& file) { return "$EDITOR " + shell_argument(file.path); }
 
 void check_identity(const Facts& facts, Checks& out) {
   const FileFacts& file = facts.identity;
@@ -63,11 +59,11 @@ void check_identity(const Facts& facts, Checks& out) {
                    "quorate join " + own_name(facts), you});
   } else if ((file.mode & others_use) != 0) {
     out.push_back({Level::problem, "identity_mode", "other users have access to " + file.path,
-                   "chmod 600 " + shell_word(file.path), you});
+                   "chmod 600 " + shell_argument(file.path), you});
   } else if (!file.problem.empty()) {
     out.push_back({Level::problem, "identity_unusable",
                    file.problem + "; with a new one, the operators must admit this computer again",
-                   "mv " + shell_word(file.path) + " " + shell_word(file.path + ".old") +
+                   "mv " + shell_argument(file.path) + " " + shell_argument(file.path + ".old") +
                        " && quorate join " + own_name(facts),
                    you});
   }
@@ -89,7 +85,7 @@ void check_key(const Facts& facts, Checks& out) {
   } else if ((key.mode & others_use) != 0 && !key.path.ends_with(".pub")) {
     out.push_back({Level::problem, "key_mode",
                    "other users have access to " + key.path + ", so ssh-keygen refuses to use it",
-                   "chmod 600 " + shell_word(key.path), you});
+                   "chmod 600 " + shell_argument(key.path), you});
   } else {
     out.push_back({Level::ok, "key", "the key is " + key.path});
   }
@@ -102,7 +98,8 @@ constexpr const char* set_clock = "sudo timedatectl set-ntp true";
 std::string read_log(const std::string& node) { return "journalctl -e -u quorate-node@" + node; }
 
 // A problem of a client that `nodes` don't know, with the command that admits it.
-Check not_admitted(const Facts& facts, const NodeList& nodes, const char* code, std::string message) {
+Check not_admitted(const Facts& facts, const NodeList& nodes, const char* code,
+                   std::string message) {
   if (facts.has_link)
     return {Level::problem, code, std::move(message),
             "quorate admit " + own_name(facts) + ".card --group GROUP",
@@ -111,7 +108,7 @@ Check not_admitted(const Facts& facts, const NodeList& nodes, const char* code, 
   for (const NodeStatus& node : facts.quorum->nodes) {
     if (!node.caller) continue;
     for (const std::string& group : node.caller->groups) {
-      if (layout::is_name(group)) groups.insert(group);
+      if (encoding::is_name(group)) groups.insert(group);
     }
   }
   // One node's word is no reason to put somebody into several groups.
@@ -149,7 +146,7 @@ void check_node(const NodeStatus& node, Checks& out) {
                    you});
     return;
   }
-  if (!node.is_reachable && !node.turns_away) {
+  if (!node.is_reachable && !node.rejects_client) {
     out.push_back({Level::problem, "node_unreachable", name + " does not answer: " + node.problem,
                    "systemctl status quorate-node@" + name, owner});
   }
@@ -163,22 +160,22 @@ void check_node(const NodeStatus& node, Checks& out) {
                    name + " could not load its newer files: " + node.policy_trouble,
                    "quorate-node check " + folder_of({name}), owner});
   }
-  for (const health::Fault& fault : node.faults) {
+  for (const wire::HealthFault& fault : node.faults) {
     const std::string& code = fault.code;
-    if (is_of_dates(fault) || code == health::clock_off) continue;  // they have checks of their own
+    if (is_of_dates(fault) || code == wire::clock_off) continue;  // they have checks of their own
     Check check{Level::problem, code, name + ": " + fault.words, read_log(name), owner};
     if (code == "older_release") {
       check.next = "sudo apt install --only-upgrade quorate-node";
-    } else if (code == health::disk_unwritable) {
+    } else if (code == wire::disk_unwritable) {
       check.next = "df -h " + folder_of({name});
     } else if (code == quorate::name(Code::ledger_unavailable)) {
       check.next = "quorate-node ledger verify " + folder_of({name});
-    } else if (code == health::restart_needed) {
+    } else if (code == wire::restart_needed) {
       check.next = "sudo systemctl restart quorate-node@" + name;
-    } else if (code == health::database_unavailable || code == health::settings_differ) {
+    } else if (code == wire::database_unavailable || code == wire::settings_differ) {
       check.next = "quorate-node check " + folder_of({name});
-    } else if (code == health::database_rolled_back || code == health::proofs_missing ||
-               code == health::replica_down) {
+    } else if (code == wire::database_rolled_back || code == wire::proofs_missing ||
+               code == wire::replica_down) {
       check.next = "quorate-node database status " + folder_of({name});
     } else if (code == "no_profile" || code == "no_crl_profile") {
       check.next = "quorate-node policy check " + folder_of({name});
@@ -187,7 +184,7 @@ void check_node(const NodeStatus& node, Checks& out) {
   }
 }
 
-std::string rights_of(const details::Caller& caller) {
+std::string rights_of(const wire::Caller& caller) {
   if (caller.is_guest()) return "a guest, who may only log in";
   std::string out = caller.person.empty() ? "the client " + caller.client : caller.person;
   if (!caller.person.empty()) out += ", in the groups " + joined_or(caller.groups, "(none)");
@@ -208,14 +205,14 @@ Check advice_on(const Difference& difference, const Facts& facts) {
     if (!is_only_here && std::ranges::count(difference.lacks, person) == 0) continue;
     const NodeList nodes = is_only_here ? NodeList{difference.node} : difference.from;
     check.what += "; " + person + " is revoked";
-    check.next = "quorate-node dismiss " + folder_of(nodes) + " " + shell_word(person);
+    check.next = "quorate-node dismiss " + folder_of(nodes) + " " + shell_argument(person);
     check.who = operators_of(nodes);
     return check;
   }
   const auto admit = [&](const NodeList& nodes, const std::string& person) {
-    if (!card::is_person_name(person) || !layout::is_name(difference.name)) return;
-    check.next =
-        "quorate-node admit " + folder_of(nodes) + " " + person + ".card --group " + difference.name;
+    if (!wire::is_person_name(person) || !encoding::is_name(difference.name)) return;
+    check.next = "quorate-node admit " + folder_of(nodes) + " " + person + ".card --group " +
+                 difference.name;
     check.who = operators_of(nodes) + ", if " + person + " belongs in that group";
     check.what += "; if " + person + " has left, use `quorate-node dismiss` instead";
   };
@@ -246,20 +243,19 @@ std::string roots_named(const RootList& roots) {
   return (roots.size() == 1 ? "the root " : "the roots ") + joined(roots);
 }
 
-void check_members(const status::StatusReport& report, Checks& out) {
+void check_members(const StatusReport& report, Checks& out) {
   std::set<std::string> unknown;
   std::map<std::pair<std::string, std::string>, RootList> unusable;  // by node and why
   for (const RootStatus& root : report.roots) {
     if (!root.life.is_in_use()) continue;
-    for (const status::MemberStatus& member : root.members) {
-      const bool has_notice =
-          std::ranges::any_of(root.life.notices, [&](const status::Notice& notice) {
-            return notice.node == member.name && notice.code == member.problem;
-          });
+    for (const MemberStatus& member : root.members) {
+      const bool has_notice = std::ranges::any_of(root.life.notices, [&](const Notice& notice) {
+        return notice.node == member.name && notice.code == member.problem;
+      });
       const auto node = std::ranges::find(report.nodes, member.name, &status::NodeStatus::name);
       const bool is_fault =
           node != report.nodes.end() &&
-          std::ranges::count(node->faults, member.problem, &health::Fault::code) > 0;
+          std::ranges::count(node->faults, member.problem, &wire::HealthFault::code) > 0;
       if (!member.is_asked) {
         unknown.insert(member.name);
       } else if (!member.is_usable && !member.is_node_at_fault && !has_notice && !is_fault) {
@@ -292,7 +288,7 @@ void put_revocation_first(Checks& checks) {
 }
 
 // What makes the quorum weaker than its threshold suggests.
-void check_independence(const status::StatusReport& report, Checks& out) {
+void check_independence(const StatusReport& report, Checks& out) {
   std::map<std::string, NodeList> by_operator;
   NodeList in_software;
   for (const NodeStatus& node : report.nodes) {
@@ -313,7 +309,7 @@ void check_independence(const status::StatusReport& report, Checks& out) {
   }
 }
 
-Check advice_on_trial(const std::string& root, const status::Notice& notice) {
+Check advice_on_trial(const std::string& root, const Notice& notice) {
   Check check{notice.weight == status::Weight::note ? Level::note : Level::problem, notice.code,
               "root " + root + ": " + notice.words, "quorate-node policy check DIR",
               "each operator"};
@@ -368,8 +364,8 @@ void advise_operators(Checks& checks) {
 
 void check_notices(const RootStatus& root, std::uint64_t now_s, Checks& out) {
   const std::string& name = root.record.root;
-  for (const status::Notice& notice : root.life.notices) {
-    if (notice.code.starts_with(status::trial_prefix)) {
+  for (const Notice& notice : root.life.notices) {
+    if (notice.code.starts_with(trial_prefix)) {
       out.push_back(advice_on_trial(name, notice));
       continue;
     }
@@ -387,12 +383,12 @@ void check_notices(const RootStatus& root, std::uint64_t now_s, Checks& out) {
   }
 }
 
-void check_waiting(const status::StatusReport& report, Checks& out) {
+void check_waiting(const StatusReport& report, Checks& out) {
   for (const status::NodeStatus& node : report.nodes) {
     if (node.unaccepted.empty()) continue;
     std::vector<std::string> ceremonies;
     std::uint64_t until_s = UINT64_MAX;
-    for (const status::Unaccepted& unaccepted : node.unaccepted) {
+    for (const Unaccepted& unaccepted : node.unaccepted) {
       ceremonies.push_back(unaccepted.what + " of " + unaccepted.root);
       until_s = std::min(until_s, unaccepted.until_s);
     }
@@ -404,7 +400,7 @@ void check_waiting(const status::StatusReport& report, Checks& out) {
   }
 }
 
-void check_spare_nodes(const status::StatusReport& report, Checks& out) {
+void check_spare_nodes(const StatusReport& report, Checks& out) {
   RootList down;
   RootList worn;
   RootList by_design;
@@ -439,7 +435,7 @@ void check_spare_nodes(const status::StatusReport& report, Checks& out) {
 }
 
 void check_default_roots(const Facts& facts, Checks& out) {
-  const status::StatusReport& report = *facts.quorum;
+  const StatusReport& report = *facts.quorum;
   const bool is_all_seen = std::ranges::all_of(report.nodes, [](const status::NodeStatus& node) {
     return node.shows_roots() || node.is_without_root;
   });
@@ -449,8 +445,9 @@ void check_default_roots(const Facts& facts, Checks& out) {
     return;
   }
   for (const Facts::DefaultRoot& chosen : facts.default_roots) {
-    const auto root = std::ranges::find_if(
-        report.roots, [&](const RootStatus& candidate) { return candidate.record.root == chosen.root; });
+    const auto root = std::ranges::find_if(report.roots, [&](const RootStatus& candidate) {
+      return candidate.record.root == chosen.root;
+    });
     const bool is_known = root != report.roots.end();
     if (is_known ? root->life.is_in_use() : !is_all_seen) continue;
     out.push_back({Level::problem, "default_root",
@@ -461,7 +458,7 @@ void check_default_roots(const Facts& facts, Checks& out) {
   }
 }
 
-Check advice_on_date(const health::Fault& fault) {
+Check advice_on_date(const wire::HealthFault& fault) {
   Check check{Level::problem, fault.code, fault.words, "quorate revoke --renew", administrator};
   if (fault.code == "list_overdue" || fault.code == "list_ends") {
     check.next =
@@ -494,7 +491,7 @@ void check_home(const Facts& facts, Checks& out) {
     out.push_back(
         {Level::problem, "home_mode",
          "other users can change " + home.path + ", and so which nodes and roots you trust",
-         "chmod 700 " + shell_word(home.path), you});
+         "chmod 700 " + shell_argument(home.path), you});
   }
   if (!facts.defaults.problem.empty()) {
     out.push_back({Level::problem, "defaults_invalid", facts.defaults.problem,
@@ -522,11 +519,11 @@ void check_units(const Facts& facts, Checks& out) {
   for (const std::string& unit : facts.stopped_units) {
     out.push_back({Level::problem, "unit_stopped",
                    unit + " is enabled on this machine, but does not run",
-                   "sudo systemctl start " + shell_word(unit), you});
+                   "sudo systemctl start " + shell_argument(unit), you});
   }
   for (const std::string& unit : facts.failed_units) {
     out.push_back({Level::problem, "unit_failed", unit + " has failed on this machine",
-                   "sudo journalctl -e -u " + shell_word(unit), you});
+                   "sudo journalctl -e -u " + shell_argument(unit), you});
   }
 }
 
@@ -535,12 +532,12 @@ void check_own_certificate(const Facts& facts, Checks& out) {
   const OwnCertificate& own = *facts.certificate;
   const bool has_ended = own.ends_s <= facts.now_s;
   const std::string message = "the SSH certificate " + own.path +
-                           (has_ended ? " ended on " : " ends on ") +
-                           ceremony::format_minute(own.ends_s);
+                              (has_ended ? " ended on " : " ends on ") +
+                              ceremony::format_minute(own.ends_s);
   const std::uint64_t lifetime_s = own.ends_s - std::min(own.ends_s, own.begins_s);
   if (own.is_of_host && (has_ended || own.ends_s - facts.now_s <= lifetime_s / 4)) {
     out.push_back({Level::problem, "host_certificate_ends", message,
-                   "quorate ssh-cert --host " + shell_word(own.key), you});
+                   "quorate ssh-cert --host " + shell_argument(own.key), you});
   } else if (has_ended) {
     // A guest has nothing else.
     out.push_back({is_guest(facts) ? Level::problem : Level::note, "certificate_ended", message,
@@ -548,12 +545,13 @@ void check_own_certificate(const Facts& facts, Checks& out) {
   } else if (!own.is_offered) {
     out.push_back(
         {Level::note, "certificate_not_offered",
-         message + ", but ssh's configuration names other keys; add it as an IdentityFile, or name it",
-         "ssh -i " + shell_word(own.key.substr(0, own.key.rfind(".pub"))) + " SERVER", you});
+         message +
+             ", but ssh's configuration names other keys; add it as an IdentityFile, or name it",
+         "ssh -i " + shell_argument(own.key.substr(0, own.key.rfind(".pub"))) + " SERVER", you});
   } else {
     out.push_back({Level::ok, "certificate",
                    message + (is_guest(facts) ? "; a guest can't check whether it is revoked"
-                                           : "; this does not check whether it is revoked")});
+                                              : "; this does not check whether it is revoked")});
   }
 }
 
@@ -567,7 +565,7 @@ void check_clocks(const Facts& facts, Checks& out) {
   for (const NodeStatus& node : facts.quorum->nodes) {
     if (node.is_without_root) continue;
     is_compared = is_compared || node.health.time_s != 0;
-    const auto off = std::ranges::find(node.faults, health::clock_off, &health::Fault::code);
+    const auto off = std::ranges::find(node.faults, wire::clock_off, &wire::HealthFault::code);
     if (off == node.faults.end()) continue;
     out.push_back({Level::problem, off->code, node.name + ": " + off->words, set_clock,
                    operators_of({node.name})});
@@ -576,7 +574,7 @@ void check_clocks(const Facts& facts, Checks& out) {
 }
 
 void check_nodes(const Facts& facts, Checks& out) {
-  const status::StatusReport& report = *facts.quorum;
+  const StatusReport& report = *facts.quorum;
   if (const NodeList nodes = report.turning_away(); !nodes.empty()) {
     out.push_back(not_admitted(facts, nodes, "client_unknown",
                                enumerated(nodes, " and ") +
@@ -607,7 +605,7 @@ void check_rights(const Facts& facts, Checks& out) {
   NodeList taking_for_guest;
   for (const NodeStatus& node : facts.quorum->nodes) {
     if (!node.caller || node.is_without_root) continue;
-    const details::Caller& caller = *node.caller;
+    const wire::Caller& caller = *node.caller;
     by_rights[rights_of(caller)].push_back(node.name);
     if (caller.is_guest()) {
       taking_for_guest.push_back(node.name);
@@ -648,8 +646,9 @@ void check_rights(const Facts& facts, Checks& out) {
 }
 
 void check_policies(const Facts& facts, Checks& out) {
-  const status::StatusReport& report = *facts.quorum;
-  for (const Difference& difference : report.differences) out.push_back(advice_on(difference, facts));
+  const StatusReport& report = *facts.quorum;
+  for (const Difference& difference : report.differences)
+    out.push_back(advice_on(difference, facts));
   if (report.has_unnamed_differences()) {
     std::vector<std::string> sides;
     for (const auto& [hash, nodes] : report.policies()) sides.push_back(joined(nodes));
@@ -665,7 +664,7 @@ void check_policies(const Facts& facts, Checks& out) {
 // The roots, their ceremonies, and what the timers keep fresh.
 
 void check_roots(const Facts& facts, Checks& out) {
-  const status::StatusReport& report = *facts.quorum;
+  const StatusReport& report = *facts.quorum;
   check_members(report, out);
   check_waiting(report, out);
   for (const RootStatus& root : report.roots) check_notices(root, facts.now_s, out);
@@ -680,15 +679,15 @@ void check_roots(const Facts& facts, Checks& out) {
 
 // Each node's own word is judged, so that one node can't hide that the others' list is overdue.
 void check_lists(const Facts& facts, Checks& out) {
-  const status::StatusReport& report = *facts.quorum;
-  const health::Health newest = report.newest_documents();
-  const std::vector<health::Fault> of_newest = status::faults_of(newest, facts.now_s);
+  const StatusReport& report = *facts.quorum;
+  const wire::Health newest = report.newest_documents();
+  const std::vector<wire::HealthFault> of_newest = faults_of(newest, facts.now_s);
   std::set<std::string> reported;
   for (const status::NodeStatus& node : report.nodes) {
-    for (const health::Fault& fault : node.faults) {
+    for (const wire::HealthFault& fault : node.faults) {
       if (!is_of_dates(fault) || !reported.insert(fault.words).second) continue;
       Check check = advice_on_date(fault);
-      if (std::ranges::count(of_newest, fault.code, &health::Fault::code) == 0) {
+      if (std::ranges::count(of_newest, fault.code, &wire::HealthFault::code) == 0) {
         check.what = node.name + ": " + check.what;
         check.next =
             fault.code.starts_with("list_") ? "quorate revoke --renew" : "quorate trust update";
@@ -698,7 +697,7 @@ void check_lists(const Facts& facts, Checks& out) {
     }
   }
   if (!reported.empty()) return;
-  for (const health::List& list : newest.lists) {
+  for (const wire::ListHealth& list : newest.lists) {
     out.push_back({Level::ok, "list",
                    "the revocation list of " + list.root +
                        ", and the CRLs made from it, last until " +
@@ -714,7 +713,7 @@ void check_lists(const Facts& facts, Checks& out) {
   });
   if (can_revoke && newest.lists.empty()) {
     out.push_back({Level::note, "no_list", "no revocation list was signed yet, so no timer runs",
-                   "sudo quorate setup timer --from " + shell_word(facts.home.path),
+                   "sudo quorate setup timer --from " + shell_argument(facts.home.path),
                    administrator});
   }
 }
@@ -728,7 +727,7 @@ std::string_view name(Level level) {
   return "ok";
 }
 
-bool is_of_dates(const health::Fault& fault) {
+bool is_of_dates(const wire::HealthFault& fault) {
   return fault.code.starts_with("list_") || fault.code == "bundle_ends" ||
          fault.code == "bundle_expired";
 }
@@ -743,7 +742,7 @@ std::string folder_of(const std::vector<std::string>& nodes) {
 }
 
 std::string own_name(const Facts& facts) {
-  return facts.name.empty() ? "NAME" : shell_word(facts.name);
+  return facts.name.empty() ? "NAME" : shell_argument(facts.name);
 }
 
 std::vector<Check> diagnose(const Facts& facts) {
@@ -781,4 +780,4 @@ bool has_problem(const std::vector<Check>& checks) {
   return std::ranges::count(checks, Level::problem, &Check::level) > 0;
 }
 
-}  // namespace quorate::doctor
+}  // namespace quorate::status

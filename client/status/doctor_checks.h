@@ -10,7 +10,7 @@
 
 #include "client/status/report.h"
 
-namespace quorate::doctor {
+namespace quorate::status {
 
 // What was found out about a home and its quorum. Texts that others wrote are printable.
 
@@ -48,7 +48,7 @@ struct Facts {
   std::optional<OwnCertificate> certificate = {};
 
   // None if the home is in no state to ask the nodes; `failure` may say why.
-  std::optional<status::StatusReport> quorum = {};
+  std::optional<StatusReport> quorum = {};
   std::string failure = {};
   std::vector<std::string> revoked = {};         // of the people whom only some nodes have
   std::vector<std::string> damaged_copies = {};  // a sentence for each copy of a ledger
@@ -82,4 +82,4 @@ std::vector<Check> diagnose(const Facts& facts);
 
 bool has_problem(const std::vector<Check>& checks);
 
-}  // namespace quorate::doctor
+}  // namespace quorate::status

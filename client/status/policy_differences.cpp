@@ -61,23 +61,23 @@ const Digest* digest_called(const std::vector<Digest>& digests, const std::strin
 
 template <typename Digest>
 bool is_whole_list(const std::vector<Digest>& digests) {
-  return !digests.empty() && digests.size() < details::most_digests;
+  return !digests.empty() && digests.size() < wire::max_digests;
 }
 
-bool names_members(const details::Details& node_details) {
+bool names_members(const wire::Details& node_details) {
   return std::ranges::any_of(node_details.caller.roles, [](const std::string& role) {
     return role == "operator" || role == "auditor";
   });
 }
 
-void compare_groups(const std::vector<ToldDetails>& reports, std::vector<Difference>& out) {
+void compare_groups(const std::vector<ReportedDetails>& reports, std::vector<Difference>& out) {
   std::set<std::string> names;
-  for (const ToldDetails& report : reports) {
-    for (const details::GroupDigest& group : report.details->groups) names.insert(group.name);
+  for (const ReportedDetails& report : reports) {
+    for (const wire::GroupDigest& group : report.details->groups) names.insert(group.name);
   }
   for (const std::string& name : names) {
     std::vector<Version> versions;
-    for (const ToldDetails& report : reports) {
+    for (const ReportedDetails& report : reports) {
       if (const auto* group = digest_called(report.details->groups, name)) {
         versions.push_back(
             {report.node, group->hash, names_members(*report.details) ? &group->members : nullptr});
@@ -89,17 +89,17 @@ void compare_groups(const std::vector<ToldDetails>& reports, std::vector<Differe
   }
 }
 
-void compare_profiles(const std::vector<ToldDetails>& reports,
+void compare_profiles(const std::vector<ReportedDetails>& reports,
                       const std::map<std::string, std::set<std::string>>& members,
                       std::vector<Difference>& out) {
   std::map<std::string, std::set<std::string>> roots;  // by profile
-  for (const ToldDetails& report : reports) {
-    for (const details::ProfileDigest& profile : report.details->profiles)
+  for (const ReportedDetails& report : reports) {
+    for (const wire::ProfileDigest& profile : report.details->profiles)
       roots[profile.name].insert(profile.root);
   }
   for (const auto& [name, its_roots] : roots) {
     std::vector<Version> versions;
-    for (const ToldDetails& report : reports) {
+    for (const ReportedDetails& report : reports) {
       const bool is_concerned = std::ranges::any_of(its_roots, [&](const std::string& root) {
         const auto known = members.find(root);
         return known == members.end() || known->second.contains(report.node);
@@ -152,7 +152,7 @@ std::string formatted(const Difference& difference) {
 }
 
 std::vector<Difference> differences_of(
-    const std::vector<ToldDetails>& reports,
+    const std::vector<ReportedDetails>& reports,
     const std::map<std::string, std::set<std::string>>& members) {
   std::vector<Difference> out;
   compare_groups(reports, out);

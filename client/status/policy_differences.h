@@ -30,14 +30,14 @@ std::string_view name(Difference::How how);
 // `charlie: group engineers differs: lacks bob`
 std::string formatted(const Difference& difference);
 
-struct ToldDetails {
+struct ReportedDetails {
   std::string node;
-  const details::Details* details;
+  const wire::Details* details;
 };
 
 // `members`: of each known root, by name. A profile is compared only among the members of its root.
 // A list that a node left empty, or that may be cut off, is not compared: it may have been too long to tell.
-std::vector<Difference> differences_of(const std::vector<ToldDetails>& reports,
+std::vector<Difference> differences_of(const std::vector<ReportedDetails>& reports,
                                        const std::map<std::string, std::set<std::string>>& members);
 
 }  // namespace quorate::status

@@ -28,20 +28,20 @@ void add_ledger(NodeStatus& node, const SeenHeads& heads) {
   node.ledger_problem = head->second.error().message;
 }
 
-std::vector<health::Fault> faults_seen(const driver::Description& description,
-                                       std::uint64_t agreed_s) {
-  std::vector<health::Fault> faults = faults_of(description.health, agreed_s);
+std::vector<wire::HealthFault> faults_seen(const rpc::Description& description,
+                                           std::uint64_t agreed_s) {
+  std::vector<wire::HealthFault> faults = faults_of(description.health, agreed_s);
   const std::uint64_t time_s = description.health.time_s;
   if (const std::string error = format_clock_error(time_s, agreed_s);
       time_s != 0 && !error.empty()) {
     faults.insert(faults.begin(),
-                  {std::string(health::clock_off), "",
+                  {std::string(wire::clock_off), "",
                    "its clock is " + error +
                        " the others, so it takes requests for expired or not yet valid: check "
                        "`timedatectl` on its machine",
                    true});
   }
-  if (description.protocol < layout::Protocol::v3) {
+  if (description.protocol < encoding::Protocol::v3) {
     faults.push_back({"older_release", "",
                       "of an older release, which may sign for the revoked after a reshare, and "
                       "does not report why it refuses: upgrade Quorate there"});
@@ -49,7 +49,7 @@ std::vector<health::Fault> faults_seen(const driver::Description& description,
   return faults;
 }
 
-NodeStatus node_status(const driver::NodeDescription& answer, const SeenHeads& heads,
+NodeStatus node_status(const rpc::NodeDescription& answer, const SeenHeads& heads,
                        std::uint64_t now_s) {
   NodeStatus node;
   node.name = answer.node.name;
@@ -57,14 +57,14 @@ NodeStatus node_status(const driver::NodeDescription& answer, const SeenHeads& h
   node.address = answer.node.address.text();
   if (!answer.description) {
     node.problem = answer.description.error().message;
-    node.turns_away = answer.description.error().code == Code::not_pinned &&
-                      reasons::has(node.problem, reasons::unknown_client);
+    node.rejects_client = answer.description.error().code == Code::not_pinned &&
+                          reasons::has(node.problem, reasons::unknown_client);
     return node;
   }
-  const driver::Description& description = *answer.description;
+  const rpc::Description& description = *answer.description;
   node.is_reachable = true;
   node.custody = description.custody;
-  node.has_softhsm = description.features.contains(layout::softhsm_feature);
+  node.has_softhsm = description.features.contains(encoding::softhsm_feature);
   node.custody_state = description.custody_state;
   node.version = description.version;
   node.policies = to_hex(description.policies);
@@ -82,11 +82,11 @@ NodeStatus node_status(const driver::NodeDescription& answer, const SeenHeads& h
 
 // Why this node can't sign with the root now; nothing where it can.
 std::string member_problem(const ceremony::EpochRecord& record,
-                           const driver::NodeDescription* answer) {
+                           const rpc::NodeDescription* answer) {
   if (answer == nullptr) return "not in the roster, or not asked";
   if (!answer->description) return answer->description.error().message;
-  const driver::Description& description = *answer->description;
-  for (const driver::DescribedRoot& root : description.roots) {
+  const rpc::Description& description = *answer->description;
+  for (const rpc::DescribedRoot& root : description.roots) {
     if (root.record.root != record.root) continue;
     if (!is_same_root(root.record, record)) return "it describes another root of this name";
     if (root.state != "active") return root.state;
@@ -96,19 +96,19 @@ std::string member_problem(const ceremony::EpochRecord& record,
     return description.custody_state == "ready" ? "" : description.custody_state;
   }
   // A replica that has not read its database yet names no roots, and has lost none.
-  const health::Fault* const fault = health::refusing(description.health.faults, "");
+  const wire::HealthFault* const fault = wire::refusing(description.health.faults, "");
   if (fault != nullptr && description.checkpoint.empty()) return fault->code;
   return "it does not know this root";
 }
 
-Holder holder_of(const ceremony::EpochRecord& record, const driver::NodeDescription& answer) {
+Holder holder_of(const ceremony::EpochRecord& record, const rpc::NodeDescription& answer) {
   Holder holder{answer.node.name, record.members.find(answer.node.identity) != nullptr,
                 member_problem(record, &answer)};
   if (!answer.description) return holder;
   holder.refresh_every_s = answer.description->refresh_every_s;
   holder.custody = answer.description->custody;
-  holder.is_older_release = answer.description->protocol == layout::Protocol::v1;
-  for (const driver::DescribedRoot& root : answer.description->roots) {
+  holder.is_older_release = answer.description->protocol == encoding::Protocol::v1;
+  for (const rpc::DescribedRoot& root : answer.description->roots) {
     if (!is_same_root(root.record, record)) continue;
     holder.record = root.record;
     holder.state = root.state;
@@ -121,19 +121,19 @@ Holder holder_of(const ceremony::EpochRecord& record, const driver::NodeDescript
 // The code of the fault for which this node refuses the root; empty where it has none.
 std::string fault_code(const StatusReport& report, const std::string& node, std::string_view root) {
   const auto found = std::ranges::find(report.nodes, node, &NodeStatus::name);
-  const health::Fault* const fault = health::refusing(found->faults, root);
+  const wire::HealthFault* const fault = wire::refusing(found->faults, root);
   return fault == nullptr ? "" : fault->code;
 }
 
-bool is_reported_for_all(const health::Health& reported, const std::string& code) {
-  const health::Fault* const fault = health::refusing(reported.faults, "");
+bool is_reported_for_all(const wire::Health& reported, const std::string& code) {
+  const wire::HealthFault* const fault = wire::refusing(reported.faults, "");
   return fault != nullptr && fault->code == code;
 }
 
-void add_successor(RootStatus& root, const driver::NodeDescription& member) {
+void add_successor(RootStatus& root, const rpc::NodeDescription& member) {
   if (!member.description || !member.description->details) return;
   const auto& successors = member.description->details->successors;
-  const auto successor = std::ranges::find(successors, root.record.root, &details::Successor::root);
+  const auto successor = std::ranges::find(successors, root.record.root, &wire::Successor::root);
   if (successor == successors.end()) return;
   const std::string by = printable(successor->by);
   auto same = std::ranges::find_if(root.successors, [&](const NamedSuccessor& other) {
@@ -144,17 +144,16 @@ void add_successor(RootStatus& root, const driver::NodeDescription& member) {
   same->nodes.push_back(member.node.name);
 }
 
-bool has_no_root(const home::RosterNode& node, const driver::UpdatedRoots& seen) {
+bool has_no_root(const home::RosterNode& node, const rpc::UpdatedRoots& seen) {
   return (node.is_retired || !seen.roots.empty()) &&
          std::ranges::none_of(seen.roots, [&](const auto& root) {
            return root.second.record.members.find(node.identity) != nullptr;
          });
 }
 
-std::vector<Difference> differences_in(const StatusReport& report,
-                                       const driver::UpdatedRoots& seen) {
-  std::vector<ToldDetails> reports;
-  for (const driver::NodeDescription& answer : seen.answers) {
+std::vector<Difference> differences_in(const StatusReport& report, const rpc::UpdatedRoots& seen) {
+  std::vector<ReportedDetails> reports;
+  for (const rpc::NodeDescription& answer : seen.answers) {
     if (!answer.description || !answer.description->details || has_no_root(answer.node, seen))
       continue;
     if (answer.description->details->caller.is_guest()) continue;
@@ -168,20 +167,20 @@ std::vector<Difference> differences_in(const StatusReport& report,
 }
 
 // `report` has the nodes of `answers` already.
-RootStatus root_status(const home::Roster& roster, const driver::UpdatedRoot& updated,
-                       const std::vector<driver::NodeDescription>& answers,
+RootStatus root_status(const home::Roster& roster, const rpc::UpdatedRoot& updated,
+                       const std::vector<rpc::NodeDescription>& answers,
                        const StatusReport& report) {
   const ceremony::EpochRecord& record = updated.record;
   RootStatus root{record, {}, updated.is_pinned};
   std::vector<Holder> holders;
   holders.reserve(answers.size());
-  for (const driver::NodeDescription& answer : answers) {
+  for (const rpc::NodeDescription& answer : answers) {
     Holder& holder = holders.emplace_back(holder_of(record, answer));
     // A fault of one root, such as a missing profile, holds up no refresh.
     if (holder.problem.empty()) holder.problem = fault_code(report, holder.name, "");
   }
   for (const ceremony::Member& member : record.members.members) {
-    const auto answer = std::ranges::find_if(answers, [&](const driver::NodeDescription& other) {
+    const auto answer = std::ranges::find_if(answers, [&](const rpc::NodeDescription& other) {
       return other.node.identity == member.identity;
     });
     std::string problem = member_problem(record, answer == answers.end() ? nullptr : &*answer);
@@ -208,8 +207,7 @@ RootStatus root_status(const home::Roster& roster, const driver::UpdatedRoot& up
 }
 
 audit::Node audited(const home::Roster& roster, const home::RosterNode& node) {
-  return {node.name,
-          record::origin_of(roster.quorum, coordinator::own_name(node.name, node.identity)),
+  return {node.name, ledger::origin_of(roster.quorum, signing::own_name(node.name, node.identity)),
           node.identity, node.cosigner};
 }
 
@@ -217,7 +215,7 @@ audit::Node audited(const home::Roster& roster, const home::RosterNode& node) {
 std::vector<status::Cosigner> cosigners_of(const home::Home& home, const home::Roster& roster,
                                            const home::RosterNode& node) {
   std::vector<status::Cosigner> found;
-  const auto replica = audit::Replica::open(home.audit(), node.name);
+  const auto replica = audit::LedgerCopy::open(home.audit(), node.name);
   if (!replica) return found;
   for (const home::RosterNode& other : roster.nodes) {
     if (other.name == node.name) continue;
@@ -305,7 +303,7 @@ bool StatusReport::has_unnamed_differences() const {
 std::vector<std::string> StatusReport::turning_away() const {
   std::vector<std::string> names;
   for (const NodeStatus& node : nodes) {
-    if (node.turns_away && !node.is_without_root) names.push_back(node.name);
+    if (node.rejects_client && !node.is_without_root) names.push_back(node.name);
   }
   return names;
 }
@@ -321,15 +319,15 @@ bool StatusReport::is_view_of_guest() const {
       nodes, [](const NodeStatus& node) { return !node.is_reachable || node.takes_for_guest(); });
 }
 
-health::Health StatusReport::newest_documents() const {
-  health::Health newest;
+wire::Health StatusReport::newest_documents() const {
+  wire::Health newest;
   for (const NodeStatus& node : nodes) {
     if (node.health.bundle_version > newest.bundle_version) {
       newest.bundle_version = node.health.bundle_version;
       newest.bundle_expires = node.health.bundle_expires;
     }
-    for (const health::List& list : node.health.lists) {
-      const auto known = std::ranges::find(newest.lists, list.root, &health::List::root);
+    for (const wire::ListHealth& list : node.health.lists) {
+      const auto known = std::ranges::find(newest.lists, list.root, &wire::ListHealth::root);
       if (known == newest.lists.end()) {
         newest.lists.push_back(list);
       } else if (list.number > known->number) {
@@ -337,32 +335,31 @@ health::Health StatusReport::newest_documents() const {
       }
     }
   }
-  std::ranges::sort(newest.lists, {}, &health::List::root);
+  std::ranges::sort(newest.lists, {}, &wire::ListHealth::root);
   return newest;
 }
 
 SeenHeads see_heads(const home::Home& home, const home::Roster& roster,
-                    const std::vector<driver::NodeDescription>& answers,
+                    const std::vector<rpc::NodeDescription>& answers,
                     const home::SeenNotes& before_asking) {
   const home::SeenLedgers seen(home);
   SeenHeads heads;
-  for (const driver::NodeDescription& answer : answers) {
+  for (const rpc::NodeDescription& answer : answers) {
     if (!answer.description || answer.description->checkpoint.empty()) continue;
     const home::RosterNode& node = answer.node;
     heads.emplace(
         node.name,
         seen.see({node.name,
-                  record::origin_of(roster.quorum, coordinator::own_name(node.name, node.identity)),
+                  ledger::origin_of(roster.quorum, signing::own_name(node.name, node.identity)),
                   node.identity},
                  answer.description->checkpoint, before_asking));
   }
   return heads;
 }
 
-std::uint64_t time_of_most(const std::vector<driver::NodeDescription>& answers,
-                           std::uint64_t own_s) {
+std::uint64_t time_of_most(const std::vector<rpc::NodeDescription>& answers, std::uint64_t own_s) {
   std::vector<std::uint64_t> times_s = {own_s};
-  for (const driver::NodeDescription& answer : answers) {
+  for (const rpc::NodeDescription& answer : answers) {
     if (answer.description && answer.description->health.time_s != 0)
       times_s.push_back(answer.description->health.time_s);
   }
@@ -380,33 +377,33 @@ bool StatusReport::may_differ_by_roots() const {
   return is_told && !has_same_members;
 }
 
-driver::UpdatedRoots look_at(driver::NodeConnections& quorum, const home::Home& home,
-                             const home::Roster& roster, driver::Milliseconds timeout) {
-  const driver::Answers responses = driver::ask_all(quorum, driver::describe_questions(quorum), timeout,
-                                               driver::WaitPolicy::first_failure);
-  const std::vector<driver::NodeDescription> first = driver::descriptions(quorum, responses);
-  driver::UpdatedRoots seen = driver::update_roots(
-      quorum, {home::KnownRoots(home), roster, timeout, driver::NewRoots::leave_unpinned}, first);
+rpc::UpdatedRoots inspect(rpc::NodeConnections& quorum, const home::Home& home,
+                          const home::Roster& roster, rpc::Milliseconds timeout) {
+  const rpc::Answers responses = rpc::call_all(quorum, rpc::describe_questions(quorum), timeout,
+                                               rpc::WaitPolicy::first_failure);
+  const std::vector<rpc::NodeDescription> first = rpc::descriptions(quorum, responses);
+  rpc::UpdatedRoots seen = rpc::update_roots(
+      quorum, {home::KnownRoots(home), roster, timeout, rpc::NewRoots::leave_unpinned}, first);
   // A replica that may not serve has had no say about roots, but it has answered, and says why.
   for (std::size_t i = 0; i < first.size(); ++i) {
     if (first[i].description || !responses[i] || !responses[i]->has_description()) continue;
-    for (driver::NodeDescription& answer : seen.answers) {
+    for (rpc::NodeDescription& answer : seen.answers) {
       if (answer.description || answer.node.identity != first[i].node.identity) continue;
-      answer.description = driver::decode_to_show(responses[i]->description(), answer.node);
+      answer.description = rpc::decode_to_show(responses[i]->description(), answer.node);
     }
   }
   return seen;
 }
 
-std::string why_roster_is_old(const home::Roster& roster,
-                              const std::vector<driver::NodeDescription>& answers,
-                              const std::function<bool(const ceremony::EpochRecord&)>& is_wanted) {
+std::string stale_roster_reason(
+    const home::Roster& roster, const std::vector<rpc::NodeDescription>& answers,
+    const std::function<bool(const ceremony::EpochRecord&)>& is_wanted) {
   const auto is_unlisted = [&](const ceremony::Member& member) {
     return roster.find(member.identity) == nullptr;
   };
   for (const auto& [node, description] : answers) {
     if (!description) continue;
-    for (const driver::DescribedRoot& root : description->roots) {
+    for (const rpc::DescribedRoot& root : description->roots) {
       if (root.state == "retired" || !is_wanted(root.record) ||
           std::ranges::none_of(root.record.members.members, is_unlisted))
         continue;
@@ -418,9 +415,9 @@ std::string why_roster_is_old(const home::Roster& roster,
 }
 
 StatusReport judge(const ed25519::Point& client, const home::Roster& roster,
-                   const driver::UpdatedRoots& seen, std::uint64_t now_s, const SeenHeads& heads,
+                   const rpc::UpdatedRoots& seen, std::uint64_t now_s, const SeenHeads& heads,
                    const BlameFiles& blames) {
-  const std::vector<driver::NodeDescription>& answers = seen.answers;
+  const std::vector<rpc::NodeDescription>& answers = seen.answers;
   StatusReport report;
   report.now_s = now_s;
   report.client = to_hex(client.bytes());
@@ -430,12 +427,12 @@ StatusReport judge(const ed25519::Point& client, const home::Roster& roster,
     report.own_clock = "this machine's clock is " + own_error +
                        " the nodes', so they may refuse its requests: check `timedatectl`";
   }
-  for (const driver::NodeDescription& answer : answers) {
+  for (const rpc::NodeDescription& answer : answers) {
     report.nodes.push_back(node_status(answer, heads, own_error.empty() ? now_s : agreed_s));
     if (has_no_root(answer.node, seen)) {
       report.nodes.back().is_without_root = true;
       // Nobody brings it new lists and bundles, and it signs nothing by its old ones.
-      std::erase_if(report.nodes.back().faults, [](const health::Fault& fault) {
+      std::erase_if(report.nodes.back().faults, [](const wire::HealthFault& fault) {
         return fault.code.starts_with("list_") || fault.code.starts_with("bundle_");
       });
     }
@@ -447,13 +444,13 @@ StatusReport judge(const ed25519::Point& client, const home::Roster& roster,
   for (const auto& [root_name, root] : seen.roots) {
     report.roots.push_back(root_status(roster, root, answers, report));
   }
-  report.old_roster = why_roster_is_old(
+  report.old_roster = stale_roster_reason(
       roster, answers, [&](const auto& record) { return !seen.roots.contains(record.root); });
   report.differences = differences_in(report, seen);
   std::stable_partition(report.nodes.begin(), report.nodes.end(), [](const NodeStatus& node) {
     if (node.is_without_root && !node.is_reachable) return false;
     return !node.problem.empty() || !node.blames.empty() ||
-           health::refusing(node.faults, "") != nullptr;
+           wire::refusing(node.faults, "") != nullptr;
   });
   std::ranges::stable_sort(report.roots, {}, [](const RootStatus& root) {
     return std::pair(!root.life.is_in_use(), root.survives());

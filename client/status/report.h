@@ -34,24 +34,24 @@ struct NodeStatus {
   std::string policies;        // hash of its profiles, in hex
   std::string policy_trouble;  // why a newer policy.toml is not in force; else empty
   std::string rude;            // what it did so far, where it was told to be rude; else empty
-  std::optional<record::Checkpoint> ledger;  // none where it showed none that holds
+  std::optional<ledger::Checkpoint> ledger;  // none where it showed none that holds
   std::string ledger_problem;                // what is wrong with it; else empty
   bool is_rewritten = false;                 // it is smaller than before, or another
   std::vector<std::string> blames = {};      // files: proofs that it lied to this client
   std::vector<Unaccepted> unaccepted = {};
-  health::Health health = {};              // as it reports it
-  std::vector<health::Fault> faults = {};  // those of `health`, and what this client sees beside
+  wire::Health health = {};  // as it reports it
+  std::vector<wire::HealthFault> faults =
+      {};  // those of `health`, and what this client sees beside
 
-  bool turns_away = false;  // it is there, and does not know this client
-  std::optional<details::Caller> caller =
-      {};  // whom it takes this client for; older nodes don't say
+  bool rejects_client = false;              // it is there, and does not know this client
+  std::optional<wire::Caller> caller = {};  // whom it takes this client for; older nodes don't say
   // There are roots, and it is a member of none. Its absence and its policy are no fault.
   bool is_without_root = false;
   bool has_softhsm = false;
 
   // A replica without its database answers, but with a fault in place of its ledger and its roots.
   bool shows_roots() const {
-    return is_reachable && (ledger || health::refusing(health.faults, "") == nullptr);
+    return is_reachable && (ledger || wire::refusing(health.faults, "") == nullptr);
   }
   bool takes_for_guest() const { return caller && caller->is_guest(); }
   // Its policy is compared with the others'. A guest is not told all of it.
@@ -81,7 +81,7 @@ struct RootStatus {
   ceremony::EpochRecord record;
   std::vector<MemberStatus> members;
   bool is_pinned = false;  // false: told by nodes, and not looked at closer
-  Life life = {};
+  Lifecycle life = {};
   std::vector<NamedSuccessor> successors = {};  // one entry for each thing that is said
 
   bool fails_a_trial() const;  // its notices say which
@@ -91,9 +91,9 @@ struct RootStatus {
 };
 
 // Empty unless a node describes a wanted root with members that the roster lacks.
-std::string why_roster_is_old(const home::Roster& roster,
-                              const std::vector<driver::NodeDescription>& answers,
-                              const std::function<bool(const ceremony::EpochRecord&)>& is_wanted);
+std::string stale_roster_reason(const home::Roster& roster,
+                                const std::vector<rpc::NodeDescription>& answers,
+                                const std::function<bool(const ceremony::EpochRecord&)>& is_wanted);
 
 struct StatusReport {
   std::string client;             // our own identity key: what a node lists under [[client]]
@@ -103,11 +103,11 @@ struct StatusReport {
   std::string own_clock{};  // what is wrong with this machine's, by most nodes; else empty
   // Among the nodes that report details, without those that belong to no root.
   std::vector<Difference> differences{};
-  std::string old_roster{};    // why_roster_is_old(), of the roots that are not in `roots`
+  std::string old_roster{};    // stale_roster_reason(), of the roots that are not in `roots`
   bool shares_policy = false;  // the nodes follow a root
 
   // The newest list of each revocation root, and the newest bundle, that any node reports.
-  health::Health newest_documents() const;
+  wire::Health newest_documents() const;
   // Names of nodes by the hash of their profiles. One entry: all have the same.
   std::map<std::string, std::vector<std::string>> policies() const;
   bool do_policies_agree() const { return policies().size() < 2 && differences.empty(); }
@@ -125,10 +125,10 @@ struct StatusReport {
 
 // What each node's checkpoint came to, by the node's name: home::SeenLedgers::see(). Nodes that
 // showed none are left out.
-using SeenHeads = std::map<std::string, Result<record::Checkpoint>>;
+using SeenHeads = std::map<std::string, Result<ledger::Checkpoint>>;
 // A ledger that shrank since this client last saw it is worth more than any other news.
 SeenHeads see_heads(const home::Home& home, const home::Roster& roster,
-                    const std::vector<driver::NodeDescription>& answers,
+                    const std::vector<rpc::NodeDescription>& answers,
                     const home::SeenNotes& before_asking);
 
 // The files of every node that is blamed, by its name.
@@ -136,18 +136,17 @@ using BlameFiles = std::map<std::string, std::vector<home::Path>>;
 
 // Asks every node, and follows the home's roots to their newest epochs. Roots that only nodes know
 // are there too, when enough of their members describe them alike; they are not pinned.
-driver::UpdatedRoots look_at(driver::NodeConnections& quorum, const home::Home& home,
-                             const home::Roster& roster, driver::Milliseconds timeout);
+rpc::UpdatedRoots inspect(rpc::NodeConnections& quorum, const home::Home& home,
+                          const home::Roster& roster, rpc::Milliseconds timeout);
 
 // `client` is our own identity key. A clock is off where it differs from the median of the nodes'
 // and `now_s`.
 StatusReport judge(const ed25519::Point& client, const home::Roster& roster,
-                   const driver::UpdatedRoots& seen, std::uint64_t now_s, const SeenHeads& heads,
+                   const rpc::UpdatedRoots& seen, std::uint64_t now_s, const SeenHeads& heads,
                    const BlameFiles& blames = {});
 
 // The median of the nodes' clocks and ours.
-std::uint64_t time_of_most(const std::vector<driver::NodeDescription>& answers,
-                           std::uint64_t own_s);
+std::uint64_t time_of_most(const std::vector<rpc::NodeDescription>& answers, std::uint64_t own_s);
 
 // A quorum on a status page: what the report says, and who cosigned each ledger, as the last
 // `quorate audit pull` of this home left it.

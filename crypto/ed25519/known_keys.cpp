@@ -10,8 +10,8 @@ namespace {
 
 // These limits bound the cache to about 36 MiB per thread. It reaches that size only if this many
 // keys are used repeatedly.
-constexpr std::size_t most_known_keys = 4096;
-constexpr std::size_t most_large_tables = 128;
+constexpr std::size_t max_known_keys = 4096;
+constexpr std::size_t max_large_tables = 128;
 // Break-even points: building a table costs as much as it saves in this many verifications.
 constexpr unsigned uses_before_small_table = 3;
 constexpr unsigned uses_before_large_table = 63;
@@ -40,13 +40,13 @@ class KnownKeys {
       if (!point) return nullptr;
       // Flipping the sign bit negates the point. Verification needs -A.
       point->encoding[31] ^= 0x80;
-      if (keys_.size() == most_known_keys) forget_rare_ones();
+      if (keys_.size() == max_known_keys) forget_rare_ones();
       known = keys_.add(key, {*point});
     }
     known->uses = std::min(known->uses, uses_before_large_table) + 1;
     const vartime::Curve& curve = vartime::fastest_curve();
     if (known->uses > uses_before_large_table && !known->has_large_table &&
-        large_tables_ < most_large_tables) {
+        large_tables_ < max_large_tables) {
       known->table = curve.table_of(known->negative, vartime::TableSize::large);
       known->has_large_table = true;
       ++large_tables_;
@@ -71,7 +71,7 @@ class KnownKeys {
   // Halves all use counts and evicts the keys that reach zero, until a quarter of the cache is
   // free. A flood of single-use keys therefore does not evict keys that are in frequent use.
   void forget_rare_ones() {
-    while (keys_.size() > most_known_keys / 4 * 3) {
+    while (keys_.size() > max_known_keys / 4 * 3) {
       keys_.erase_if([this](KnownKey& known) {
         known.uses /= 2;
         if (known.uses == 0 && known.has_large_table) --large_tables_;

@@ -26,7 +26,8 @@ Result<std::vector<Point>> Point::parse_all(std::span<const ByteView> encoded) {
     decoded[i].encoding = points[i].bytes_;
   }
   if (QUORATE_PLANTED(identity_point))
-    std::erase_if(decoded, [](const auto& point) { return point.encoding == vartime::Encoding{1}; });
+    std::erase_if(decoded,
+                  [](const auto& point) { return point.encoding == vartime::Encoding{1}; });
   if (!vartime::fastest_curve().decode_prime_order(decoded))
     return fail(Code::malformed, "not a point of the Ed25519 prime-order group");
   if (QUORATE_PLANTED(identity_point)) return points;

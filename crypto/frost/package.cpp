@@ -134,7 +134,8 @@ Result<Scalar> lagrange_coefficient(std::span<const Identifier> set, Identifier 
 }
 
 Scalar lagrange_coefficient(const Package& package, Identifier signer) {
-  const Result<Scalar> coefficient = lagrange_coefficient(signers_of(package.commitments()), signer, 0);
+  const Result<Scalar> coefficient =
+      lagrange_coefficient(signers_of(package.commitments()), signer, 0);
   QUORATE_INVARIANT(coefficient.has_value());
   return *coefficient;
 }

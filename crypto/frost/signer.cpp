@@ -93,12 +93,14 @@ bool are_faultless(std::span<const Response> responses, const Point& verificatio
             .add_product(weight * factors.at(other.signer), other.binding);
     }
     recomputed.add_base_product(weight * partial.value);
-    share_factor = share_factor - weight * challenge(commitment, package->group_key(), package->message()) *
-                              lagrange_coefficient(*package, partial.signer);
+    share_factor =
+        share_factor - weight * challenge(commitment, package->group_key(), package->message()) *
+                           lagrange_coefficient(*package, partial.signer);
     used.add_product(weight, commitment);
     weight = weight + Scalar::of(2);
   }
-  const Result<Point> left = recomputed.add_product(share_factor, verification_share).value_vartime();
+  const Result<Point> left =
+      recomputed.add_product(share_factor, verification_share).value_vartime();
   const Result<Point> right = used.value_vartime();
   return left && right ? *left == *right : !left && !right;
 }

@@ -20,7 +20,7 @@ constexpr std::size_t hiding_bits = 152;
 constexpr std::size_t refresh_bits = 17;
 
 bool is_quorum(std::size_t threshold, std::size_t members) {
-  return threshold >= 2 && threshold <= members && members <= most_members;
+  return threshold >= 2 && threshold <= members && members <= max_members;
 }
 
 Unexpected<Error> invalid_deal(const std::string& reason) {
@@ -169,10 +169,10 @@ Status check_sharing(const Sharing& sharing) {
 Status check_share(const Sharing& sharing, const Share& share) {
   if (share.secret.bits() > fresh_bounds(shape_of(sharing)).dealt_bits)
     return invalid_deal("this member's share is out of range");
-  return check_kept_share(sharing, share);
+  return check_stored_share(sharing, share);
 }
 
-Status check_kept_share(const Sharing& sharing, const Share& share) {
+Status check_stored_share(const Sharing& sharing, const Share& share) {
   const Shape shape = shape_of(sharing);
   if (share.holder == 0 || share.holder > shape.members)
     return invalid_deal("it has no such member");

@@ -17,7 +17,7 @@
 
 namespace quorate::rsa {
 
-inline constexpr std::size_t most_members = 32;
+inline constexpr std::size_t max_members = 32;
 
 struct Share {
   std::uint16_t holder;  // 1..n
@@ -34,8 +34,8 @@ Shape shape_of(const Sharing& sharing);
 
 struct Bounds {
   std::size_t coefficient_bits;  // R: length of a random coefficient
-  std::size_t dealt_bits;  // W: max length of a newly dealt share
-  std::size_t share_bits;  // B: max length of a share after all allowed refreshes
+  std::size_t dealt_bits;        // W: max length of a newly dealt share
+  std::size_t share_bits;        // B: max length of a share after all allowed refreshes
 };
 Bounds bounds_of(const Shape& shape, const Integer& scale);
 Bounds fresh_bounds(const Shape& shape);  // for a new deal, whose scale is n!
@@ -71,6 +71,6 @@ Status check_sharing(const Sharing& sharing);
 Status check_share(const Sharing& sharing, const Share& share);
 
 // Like `check_share()`, but for a stored share of any epoch, which may have up to B bits.
-Status check_kept_share(const Sharing& sharing, const Share& share);
+Status check_stored_share(const Sharing& sharing, const Share& share);
 
 }  // namespace quorate::rsa

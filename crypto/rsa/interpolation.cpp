@@ -30,8 +30,8 @@ Fraction interpolate(const Modulus& modulus, const Powers& known, std::uint16_t 
   for (const auto& [index, coefficient] : lagrange(known, at, delta)) {
     const bool in_denominator = coefficient.is_negative();
     Integer& side = in_denominator ? out.denominator : out.numerator;
-    side = modulus.product(side,
-                           modulus.power(known.at(index), in_denominator ? -coefficient : coefficient));
+    side = modulus.product(
+        side, modulus.power(known.at(index), in_denominator ? -coefficient : coefficient));
   }
   return out;
 }

@@ -39,7 +39,7 @@ Integer draw_check_prime(Entropy& entropy) {
 
 // For smaller batches, the extra exponentiation of `sign_together()` costs more than the wider
 // modulus of `sign_partial()`.
-constexpr std::size_t fewest_checked_together = 3;
+constexpr std::size_t min_batch_check_size = 3;
 
 // Draws the random exponents of the batch check. They are odd, so that none is zero and a single
 // negated partial is detected.
@@ -131,7 +131,7 @@ std::optional<Bytes> sign_partial(const Sharing& sharing, const Share& share, co
 std::optional<std::vector<Bytes>> sign_partials(const Sharing& sharing, const Share& share,
                                                 std::span<const Padded> messages,
                                                 Entropy& entropy) {
-  if (messages.size() >= fewest_checked_together)
+  if (messages.size() >= min_batch_check_size)
     return sign_together(sharing, share, messages, entropy);
   std::vector<Bytes> partials;
   for (const Padded& message : messages) {
@@ -153,8 +153,7 @@ bool can_be_partial(const Sharing& sharing, ByteView partial) {
 }
 
 bool is_same_partial(const Sharing& sharing, ByteView a, ByteView b) {
-  return (Integer(a) - Integer(b)) * (Integer(a) + Integer(b)) %
-             Integer(sharing.modulus) ==
+  return (Integer(a) - Integer(b)) * (Integer(a) + Integer(b)) % Integer(sharing.modulus) ==
          Integer();
 }
 
@@ -163,7 +162,9 @@ Result<Bytes> combine(const Sharing& sharing, const Padded& message, const Parti
   if (partials.size() != sharing.threshold || partials.begin()->first == 0 ||
       partials.rbegin()->first > members)
     return fail(Code::wrong_participants, "a signature takes the partials of exactly t members");
-  const auto invalid = [] { return fail(Code::partial_invalid, "these partials give no signature"); };
+  const auto invalid = [] {
+    return fail(Code::partial_invalid, "these partials give no signature");
+  };
   const Modulus modulus{Integer(sharing.modulus)};
   const Integer delta = factorial(members);
   const Integer& x = message.number();

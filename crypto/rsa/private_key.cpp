@@ -40,7 +40,8 @@ SecretInteger carmichael(const SecretInteger& p, const SecretInteger& q) {
   const SecretInteger half_q = half_of(q);
   SecretInteger common;
   SecretInteger out;
-  QUORATE_INVARIANT(BN_gcd(common.writable(), half_p.expose(), half_q.expose(), scratch().get()) == 1 &&
+  QUORATE_INVARIANT(BN_gcd(common.writable(), half_p.expose(), half_q.expose(), scratch().get()) ==
+                        1 &&
                     BN_div(out.writable(), nullptr, secret_product(half_p, half_q).expose(),
                            common.expose(), scratch().get()) == 1);
   return out.times_plus(Integer(2), {});

@@ -36,7 +36,7 @@ struct EqualLogarithms {
 };
 
 struct NonceCommitments {
-  Integer of_base;  // v' = v^r
+  Integer of_base;    // v' = v^r
   Integer of_lifted;  // X' = X^r
 };
 
@@ -101,8 +101,9 @@ Proof prove(const Claim& claim, const Share& share, Entropy& entropy) {
   QUORATE_INVARIANT(claim.holder == share.holder);
   const EqualLogarithms relation(claim);
   const SecretInteger nonce = draw_nonce(claim, share, entropy);
-  const ByteArray<32> challenge = challenge_of(
-      claim, relation, {relation.modulus.power(relation.base, nonce), relation.modulus.power(relation.lifted, nonce)});
+  const ByteArray<32> challenge = challenge_of(claim, relation,
+                                               {relation.modulus.power(relation.base, nonce),
+                                                relation.modulus.power(relation.lifted, nonce)});
   return {challenge, share.secret.times_plus(Integer(challenge), nonce).publish().bytes()};
 }
 
@@ -117,11 +118,11 @@ bool verifies(const Claim& claim, const Proof& proof) {
   // Recover v^r and X^r as base^z / power^c. The checks above ensure that `power` is invertible.
   const auto commitment = [&](const Integer& base, const Integer& power) {
     return relation.modulus.product(relation.modulus.power(base, response),
-                                relation.modulus.power(power, -Integer(proof.challenge)));
+                                    relation.modulus.power(power, -Integer(proof.challenge)));
   };
-  return proof.challenge ==
-         challenge_of(claim, relation,
-                      {commitment(relation.base, relation.key), commitment(relation.lifted, relation.square)});
+  return proof.challenge == challenge_of(claim, relation,
+                                         {commitment(relation.base, relation.key),
+                                          commitment(relation.lifted, relation.square)});
 }
 
 }  // namespace quorate::rsa

@@ -10,7 +10,7 @@ namespace quorate::rsa {
 
 namespace {
 
-constexpr std::uint32_t most_refreshes = 65'536;
+constexpr std::uint32_t max_refreshes = 65'536;
 
 std::size_t index_bits(std::size_t members) {
   return static_cast<std::size_t>(std::bit_width(members));
@@ -107,7 +107,7 @@ std::size_t sub_share_bits(const Change& change) {
 }
 
 Status check_change(const Change& change) {
-  if (change.is_refresh && change.base.refreshes >= most_refreshes)
+  if (change.is_refresh && change.base.refreshes >= max_refreshes)
     return fail(Code::limits, "an RSA root takes 65,536 refreshes in a row: reshare it");
   if (longest_sharing_after(change).share_bits <= 2 * shape_of(change.base).modulus_bits)
     return Done{};

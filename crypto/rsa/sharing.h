@@ -17,7 +17,7 @@ namespace quorate::rsa {
 
 struct Sharing {
   Bytes modulus;                 // N
-  Bytes scale;  // K: the shared secret is K times the private exponent
+  Bytes scale;                   // K: the shared secret is K times the private exponent
   std::uint32_t share_bits = 0;  // B: max length of a share
   std::uint32_t refreshes = 0;
   std::uint16_t threshold = 0;
@@ -31,7 +31,7 @@ struct Sharing {
 struct SubDeal {
   // v^c for each coefficient c except the constant term, lowest first, padded to the length of N.
   std::vector<Bytes> commitments;
-  std::vector<Bytes> envelopes;    // for receivers 1..n
+  std::vector<Bytes> envelopes;  // for receivers 1..n
 };
 
 }  // namespace quorate::rsa

@@ -104,7 +104,8 @@ class Formulas final : public Curve, Field {
     for (std::size_t i = all.size(); i-- > 0;) {
       const Element factor = times(rest, before[i]);
       rest = times(rest, all[i].z);
-      all[i] = {times(all[i].sum, factor), times(all[i].difference, factor), times(all[i].t, factor), two};
+      all[i] = {times(all[i].sum, factor), times(all[i].difference, factor),
+                times(all[i].t, factor), two};
     }
     return table;
   }

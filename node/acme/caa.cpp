@@ -15,7 +15,7 @@ std::string_view without_blanks(std::string_view text) {
 }
 
 // A label of an issuer, or the tag of a parameter.
-bool is_caa_word(std::string_view word) {
+bool is_caa_token(std::string_view word) {
   return !word.empty() && is_made_of(word, Letters::any_case, "-") && word.front() != '-' &&
          word.back() != '-';
 }
@@ -55,7 +55,7 @@ Fit fit_of(const Task& task, std::string_view text) {
 
 std::optional<IssueValue> parse_issue_value(std::string_view text) {
   IssueValue value{in_lower_case(without_blanks(take_until(text, ';'))), {}};
-  if (!value.issuer.empty() && !std::ranges::all_of(split(value.issuer, '.'), is_caa_word))
+  if (!value.issuer.empty() && !std::ranges::all_of(split(value.issuer, '.'), is_caa_token))
     return std::nullopt;
   if (without_blanks(text).empty()) return value;
   for (const std::string_view parameter : split(text, ';')) {
@@ -63,7 +63,7 @@ std::optional<IssueValue> parse_issue_value(std::string_view text) {
     if (equals == std::string_view::npos) return std::nullopt;
     const std::string_view tag = without_blanks(parameter.substr(0, equals));
     const std::string_view content = without_blanks(parameter.substr(equals + 1));
-    if (!is_caa_word(tag) ||
+    if (!is_caa_token(tag) ||
         !std::ranges::all_of(content, [](char c) { return c > ' ' && c <= '~'; }))
       return std::nullopt;
     value.parameters.emplace(in_lower_case(tag), content);
@@ -71,14 +71,14 @@ std::optional<IssueValue> parse_issue_value(std::string_view text) {
   return value;
 }
 
-Status check_caa(const Task& task, const std::vector<probe::Caa>& records,
+Status check_caa(const Task& task, const std::vector<prober::Caa>& records,
                  const std::string& owner) {
   const auto forbid = [&owner](const std::string& detail) {
     return fail(Code::caa_forbids, "the CAA records of " + owner + " " + detail);
   };
   std::vector<std::string_view> issue;
   std::vector<std::string_view> issuewild;
-  for (const probe::Caa& record : records) {
+  for (const prober::Caa& record : records) {
     const std::string tag = in_lower_case(record.tag);
     if (tag == "issue") {
       issue.emplace_back(record.value);

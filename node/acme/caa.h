@@ -27,7 +27,7 @@ struct IssueValue {
 std::optional<IssueValue> parse_issue_value(std::string_view text);
 
 // Of the records that the search found at `owner`; they are empty if it found none. `caa_forbids`.
-Status check_caa(const Task& task, const std::vector<probe::Caa>& records,
+Status check_caa(const Task& task, const std::vector<prober::Caa>& records,
                  const std::string& owner);
 
 // Whether this TXT record lets the task's account have the task's name.

@@ -21,7 +21,7 @@ std::string bare_proof(std::string_view text) {
   return std::string(text.substr(0, text.find_last_not_of(" \t\r\n\"=") + 1));
 }
 
-bool is_the_name(const x509::Name& name, const probe::AltName& presented) {
+bool is_the_name(const x509::Name& name, const prober::AltName& presented) {
   if (presented.tag != static_cast<std::uint8_t>(name.type)) return false;
   if (name.type == x509::NameType::address) return presented.value == name.value;
   return in_lower_case(text_of(presented.value)) == text_of(name.value);
@@ -40,7 +40,7 @@ std::optional<x509::Name> host_of_url(std::string_view text) {
 
 }  // namespace
 
-Status check_page(const Task& task, const probe::Page& page, const std::string& from) {
+Status check_page(const Task& task, const prober::Page& page, const std::string& from) {
   const auto absent = [&from](const std::string& detail) {
     return fail(Code::proof_absent, from + " answered " + detail);
   };
@@ -56,7 +56,7 @@ Status check_page(const Task& task, const probe::Page& page, const std::string& 
   return absent("200 with " + std::to_string(page.body.size()) + " bytes that are not the proof");
 }
 
-Status check_texts(const Task& task, const probe::Texts& texts, const std::string& owner) {
+Status check_texts(const Task& task, const prober::Texts& texts, const std::string& owner) {
   const bool is_persistent = task.method == acme::Method::dns_persist_01;
   const std::string digest = to_base64url(digest_of(task));
   const auto proves = [&](const std::string& record) {
@@ -71,7 +71,7 @@ Status check_texts(const Task& task, const probe::Texts& texts, const std::strin
                   " the proof");
 }
 
-Status check_presented(const Task& task, const probe::Presented& presented,
+Status check_presented(const Task& task, const prober::Presented& presented,
                        const std::string& from) {
   const auto absent = [&from](const std::string& detail) {
     return fail(Code::proof_absent, from + " presented a certificate " + detail);

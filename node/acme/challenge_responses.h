@@ -14,11 +14,11 @@
 namespace quorate::validation {
 
 // RFC 8555 section 8.3.
-Status check_page(const Task& task, const probe::Page& page, const std::string& from);
+Status check_page(const Task& task, const prober::Page& page, const std::string& from);
 // RFC 8555 section 8.4, and `dns-persist-01`.
-Status check_texts(const Task& task, const probe::Texts& texts, const std::string& owner);
+Status check_texts(const Task& task, const prober::Texts& texts, const std::string& owner);
 // RFC 8737 section 3, and RFC 8738 section 6.
-Status check_presented(const Task& task, const probe::Presented& presented,
+Status check_presented(const Task& task, const prober::Presented& presented,
                        const std::string& from);
 
 // Where a redirect of `http-01` leads, and whether a validation may follow it.

@@ -13,8 +13,8 @@
 namespace quorate::validation {
 namespace {
 
-using probe::Failure;
-using probe::RecordType;
+using prober::Failure;
+using prober::RecordType;
 
 // Shorter than a validation, so that a server that is silent about AAAA leaves time to connect by A.
 constexpr std::uint32_t query_limit_ms = 4'000;
@@ -41,7 +41,7 @@ std::string url_host(const x509::Name& host) {
 std::string listed(const std::vector<Bytes>& addresses) {
   std::vector<std::string> texts;
   for (std::size_t i = 0; i < std::min<std::size_t>(addresses.size(), 4); ++i)
-    texts.push_back(probe::address_text(addresses[i]));
+    texts.push_back(prober::address_text(addresses[i]));
   if (texts.size() < addresses.size()) texts.emplace_back("and more");
   return joined(texts);
 }
@@ -57,7 +57,8 @@ Error query_error(Failure reason, const std::string& subject) {
   switch (reason) {
     case Failure::dns: return {Code::dns_failed, "DNS failed for " + subject};
     case Failure::bogus: return {Code::dns_failed, "DNSSEC does not hold for " + subject};
-    case Failure::timeout: return {Code::dns_failed, "no DNS server answered in time for " + subject};
+    case Failure::timeout:
+      return {Code::dns_failed, "no DNS server answered in time for " + subject};
     case Failure::malformed: return {Code::dns_failed, subject + " are malformed"};
     case Failure::too_large: return {Code::dns_failed, subject + " are too many or too long"};
     case Failure::prober: return prober_fault("can't make a query: see its log");
@@ -122,7 +123,7 @@ class ChallengeValidation::State {
     if (now_ms >= deadline_ms_) return expired();
     left_ms_ = static_cast<std::uint32_t>(
         std::min<std::uint64_t>(deadline_ms_ - now_ms, validation_limit_ms));
-    const Result<probe::Answer> answer = probe::decode_answer(bytes);
+    const Result<prober::Answer> answer = prober::decode_answer(bytes);
     if (!answer) return refuse(prober_fault("gave a malformed answer"));
     if (!entry.mapped()) return take_connection(*answer);
     switch (*entry.mapped()) {
@@ -148,13 +149,13 @@ class ChallengeValidation::State {
   bool is_by_dns() const {
     return task_.method == acme::Method::dns_01 || task_.method == acme::Method::dns_persist_01;
   }
-  std::string peer() const { return probe::address_text(tries_[tried_]); }
+  std::string peer() const { return prober::address_text(tries_[tried_]); }
   // The name in a Location is content, so no reason has it.
   std::string target_text() const {
     return target_.host == task_.name ? host_ : "the host that a redirect led to";
   }
 
-  Step end(Result<Saw> outcome) {
+  Step end(Result<ProofFound> outcome) {
     has_ended_ = true;
     under_way_.clear();
     return {.outcome = std::move(outcome)};
@@ -162,10 +163,10 @@ class ChallengeValidation::State {
   Step refuse(Error error) { return end(Unexpected(std::move(error))); }
   Step conclude(const Status& proven) {
     if (!proven) return refuse(proven.error());
-    return end(Saw{tries_.empty() ? Bytes{} : tries_[tried_]});
+    return end(ProofFound{tries_.empty() ? Bytes{} : tries_[tried_]});
   }
 
-  Step send(probe::Probe probe, std::optional<RecordType> type) {
+  Step send(prober::Probe probe, std::optional<RecordType> type) {
     under_way_.emplace(++last_id_, type);
     Step step;
     step.probes.push_back({last_id_, std::move(probe)});
@@ -176,16 +177,17 @@ class ChallengeValidation::State {
     asked_ = name;
     const std::string display_name =
         type == RecordType::a || type == RecordType::aaaa ? target_text() : name;
-    if (!probe::is_dns_name(name)) return refuse({Code::dns_failed, display_name + " is too long for DNS"});
+    if (!prober::is_dns_name(name))
+      return refuse({Code::dns_failed, display_name + " is too long for DNS"});
     if (!is_resolvable(settings_.dns, name))
       return refuse({Code::dns_failed, "the node has no resolver and no zone for " + display_name});
-    return send({probe::Query{name, type, settings_.dns, closed_networks(settings_.dns)},
+    return send({prober::Query{name, type, settings_.dns, closed_networks(settings_.dns)},
                  std::min(left_ms_, query_limit_ms)},
                 type);
   }
 
   // Where the search for CAA goes on: within the widest base that holds the name, if one does.
-  std::optional<std::string> parent_to_ask() const {
+  std::optional<std::string> parent_to_query() const {
     const std::size_t dot = asked_.find('.');
     if (dot == std::string::npos) return std::nullopt;
     std::string parent = asked_.substr(dot + 1);
@@ -197,19 +199,19 @@ class ChallengeValidation::State {
     return parent;
   }
 
-  Step take_caa(const probe::Answer& answer) {
+  Step take_caa(const prober::Answer& answer) {
     if (const auto* reason = std::get_if<Failure>(&answer)) {
       if (QUORATE_PLANTED(caa_fails_open)) return seek_proof();
       return refuse(query_error(*reason, "the CAA records of " + asked_));
     }
-    const auto* found = std::get_if<probe::CaaSet>(&answer);
+    const auto* found = std::get_if<prober::CaaSet>(&answer);
     if (found == nullptr) return refuse(misfit());
-    if (const auto parent = parent_to_ask(); parent && found->records.empty())
+    if (const auto parent = parent_to_query(); parent && found->records.empty())
       return query(*parent, RecordType::caa);
     return after_caa(found->records);
   }
 
-  Step after_caa(const std::vector<probe::Caa>& records) {
+  Step after_caa(const std::vector<prober::Caa>& records) {
     const Status allowed = check_caa(task_, records, asked_);
     return allowed ? seek_proof() : refuse(allowed.error());
   }
@@ -221,10 +223,10 @@ class ChallengeValidation::State {
                  RecordType::txt);
   }
 
-  Step take_texts(const probe::Answer& answer) {
+  Step take_texts(const prober::Answer& answer) {
     if (const auto* reason = std::get_if<Failure>(&answer))
       return refuse(query_error(*reason, "the TXT records of " + asked_));
-    const auto* found = std::get_if<probe::Texts>(&answer);
+    const auto* found = std::get_if<prober::Texts>(&answer);
     return found != nullptr ? conclude(check_texts(task_, *found, asked_)) : refuse(misfit());
   }
 
@@ -242,14 +244,15 @@ class ChallengeValidation::State {
     return step;
   }
 
-  Step take_addresses(const probe::Answer& answer, std::size_t size) {
+  Step take_addresses(const prober::Answer& answer, std::size_t size) {
     if (const auto* reason = std::get_if<Failure>(&answer)) {
       Error error = query_error(*reason, "the addresses of " + target_text());
       // Only a failure is passed over. A bogus answer may be somebody's attack.
-      if (*reason == Failure::bogus || error.code != Code::dns_failed) return refuse(std::move(error));
+      if (*reason == Failure::bogus || error.code != Code::dns_failed)
+        return refuse(std::move(error));
       query_error_ = std::move(error);
     } else {
-      const auto* found = std::get_if<probe::Addresses>(&answer);
+      const auto* found = std::get_if<prober::Addresses>(&answer);
       const auto is_of_family = [size](const Bytes& address) { return address.size() == size; };
       if (found == nullptr || !std::ranges::all_of(found->records, is_of_family))
         return refuse(misfit());
@@ -283,17 +286,17 @@ class ChallengeValidation::State {
   }
 
   Step connect() {
-    const probe::Endpoint to{tries_[tried_], port()};
+    const prober::Endpoint to{tries_[tried_], port()};
     if (task_.method == acme::Method::http_01) {
-      return send({probe::Get{to, target_.is_tls, url_host(target_.host), target_.path}, left_ms_},
+      return send({prober::Get{to, target_.is_tls, url_host(target_.host), target_.path}, left_ms_},
                   std::nullopt);
     }
     const bool is_address = task_.name.type == x509::NameType::address;
-    return send({probe::Handshake{to, is_address ? reverse_name(to.address) : host_}, left_ms_},
+    return send({prober::Handshake{to, is_address ? reverse_name(to.address) : host_}, left_ms_},
                 std::nullopt);
   }
 
-  Step take_connection(const probe::Answer& answer) {
+  Step take_connection(const prober::Answer& answer) {
     if (const auto* reason = std::get_if<Failure>(&answer)) {
       if (*reason != Failure::not_connected)
         return refuse(connection_error(*reason, task_.method, peer()));
@@ -305,15 +308,15 @@ class ChallengeValidation::State {
       return connect();
     }
     if (task_.method == acme::Method::http_01) {
-      const auto* page = std::get_if<probe::Page>(&answer);
+      const auto* page = std::get_if<prober::Page>(&answer);
       return page != nullptr ? take_page(*page) : refuse(misfit());
     }
-    const auto* presented = std::get_if<probe::Presented>(&answer);
+    const auto* presented = std::get_if<prober::Presented>(&answer);
     if (presented == nullptr) return refuse(misfit());
     return conclude(check_presented(task_, *presented, peer()));
   }
 
-  Step take_page(const probe::Page& page) {
+  Step take_page(const prober::Page& page) {
     if (!is_redirect(page.status) || page.location.empty())
       return conclude(check_page(task_, page, peer()));
     if (++redirects_ > redirects_limit)
@@ -388,10 +391,10 @@ Status Validations::begin(Wanted wanted, const validation::Settings& settings, c
     return fail(Code::busy, "too many looks of this client are under way");
   const std::uint64_t key = ++last_number_;
   const acme::Method method = wanted.task.method;
-  running_.emplace(
-      key, Running{wanted.tag, wanted.client, wanted.order, wanted.place, method,
-                   time.monotonic_ms + validation::validation_limit_ms, limits.connections_a_minute,
-                   validation::ChallengeValidation(settings, std::move(wanted.task))});
+  running_.emplace(key, Running{wanted.tag, wanted.client, wanted.order, wanted.place, method,
+                                time.monotonic_ms + validation::validation_limit_ms,
+                                limits.connections_per_minute,
+                                validation::ChallengeValidation(settings, std::move(wanted.task))});
   take_step(key, running_.at(key).at_node.start(time.monotonic_ms), time);
   return Done{};
 }
@@ -419,10 +422,10 @@ void Validations::take_step(std::uint64_t key, validation::Step step, const Time
   if (step.outcome) return end(key, *step.outcome, time);
   Running& running = running_.at(key);
   for (validation::Request& request : step.probes) {
-    const probe::Endpoint* const to = probe::destination(request.probe);
+    const prober::Endpoint* const to = prober::destination(request.probe);
     if (to != nullptr &&
-        !connections_.count(to->address, running.connections_a_minute, time.monotonic_ms)) {
-      const std::string address = probe::address_text(to->address);
+        !connections_.count(to->address, running.connections_per_minute, time.monotonic_ms)) {
+      const std::string address = prober::address_text(to->address);
       return end(key, fail(Code::busy, "this node has connected to " + address + " too often"),
                  time);
     }
@@ -436,7 +439,8 @@ void Validations::take_step(std::uint64_t key, validation::Step step, const Time
   QUORATE_INVARIANT(!running.tickets.empty());  // or nothing would ever end this validation
 }
 
-void Validations::end(std::uint64_t key, const Result<validation::Saw>& outcome, const Time& time) {
+void Validations::end(std::uint64_t key, const Result<validation::ProofFound>& outcome,
+                      const Time& time) {
   const Running& running = running_.at(key);
   for (const std::uint64_t ticket : running.tickets) {
     open_.erase(ticket);

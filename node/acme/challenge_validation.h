@@ -59,18 +59,18 @@ struct Task {
 
 struct Request {
   std::uint32_t id;  // each once within a validation
-  probe::Probe probe;
+  prober::Probe probe;
 };
 
 // The proof is there.
-struct Saw {
+struct ProofFound {
   Bytes address;  // connected to last; empty for the methods of DNS
 };
 
 // Either probes or an outcome; or neither, while an earlier probe is still under way.
 struct Step {
   std::vector<Request> probes{};
-  std::optional<Result<Saw>> outcome{};
+  std::optional<Result<ProofFound>> outcome{};
 };
 
 class ChallengeValidation {
@@ -112,14 +112,14 @@ namespace quorate::node {
 
 struct ProbeToSend {
   std::uint64_t ticket;
-  probe::Probe probe;
+  prober::Probe probe;
   std::uint32_t wait_ms;  // then its validation is over: tell probed() `expired`
 };
 
 struct EndedValidation {
   std::uint64_t tag;  // as it was begun
   acme::Method method;
-  Answered<layout::Signed> result;
+  Answered<encoding::Signed> result;
 };
 
 // To be done in this order.
@@ -133,7 +133,7 @@ struct ValidationActions {
 struct ValidationLimits {
   std::size_t under_way = 128;
   std::size_t of_a_client = 48;
-  std::size_t connections_a_minute = 600;  // to one address
+  std::size_t connections_per_minute = 600;  // to one address
 };
 
 class Validations {
@@ -169,7 +169,7 @@ class Validations {
     std::size_t place;
     acme::Method method;
     std::uint64_t deadline_ms;
-    std::size_t connections_a_minute;  // the limit when it began
+    std::size_t connections_per_minute;  // the limit when it began
     validation::ChallengeValidation at_node;
     std::vector<std::uint64_t> tickets{};  // that are open
   };
@@ -178,13 +178,13 @@ class Validations {
     std::uint32_t id;       // within that validation
   };
   void take_step(std::uint64_t key, validation::Step step, const Time& time);
-  void end(std::uint64_t key, const Result<validation::Saw>& outcome, const Time& time);
+  void end(std::uint64_t key, const Result<validation::ProofFound>& outcome, const Time& time);
 
   const ed25519::SigningKey& identity_;
   std::map<std::uint64_t, Running> running_;
-  std::map<std::uint64_t, Open> open_;  // by ticket
-  std::uint64_t last_number_ = 0;       // of keys and tickets
-  RateLimiter connections_;             // per address
+  std::map<std::uint64_t, Open> open_;   // by ticket
+  std::uint64_t last_number_ = 0;        // of keys and tickets
+  containers::RateLimiter connections_;  // per address
   ValidationActions actions_;
 };
 

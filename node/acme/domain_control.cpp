@@ -12,7 +12,7 @@ Status check_own_stamp(const acme::Order& order, const ed25519::Point& self) {
 }
 
 Status check_witnesses(const acme::Evidence& evidence, const ed25519::Point& self,
-                       const ceremony::Side& members, const Demand& demand) {
+                       const ceremony::MemberSet& members, const Demand& demand) {
   // Those that are no members count for nothing, but would be stored with the approval.
   if (evidence.witnesses.size() > 2 * members.members.size()) {
     return fail(Code::evidence_malformed,
@@ -25,7 +25,7 @@ Status check_witnesses(const acme::Evidence& evidence, const ed25519::Point& sel
     });
   };
   const std::vector<acme::Identity> counted =
-      acme::counted_witnesses(evidence, is_member, demand.methods);
+      acme::counted_validators(evidence, is_member, demand.methods);
   if (std::ranges::count(counted, self.bytes()) == 0 && !QUORATE_PLANTED(own_sighting_unchecked)) {
     return fail(Code::control_unproven,
                 "this node has not seen every name itself, by a method that its profile allows");

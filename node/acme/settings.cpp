@@ -69,7 +69,7 @@ bool has_address(const ssh::Network& network, ByteView address) {
 
 }  // namespace
 
-Result<probe::Endpoint> parse_server(std::string_view text) {
+Result<prober::Endpoint> parse_server(std::string_view text) {
   const std::size_t at = text.find('@');
   const std::string_view address = text.substr(0, at);
   const Result<ssh::Network> network = ssh::Network::read(address);
@@ -83,7 +83,7 @@ Result<probe::Endpoint> parse_server(std::string_view text) {
   }
   Bytes bytes = network->masked();
   bytes.resize(bytes.size() / 2);
-  return probe::Endpoint{std::move(bytes), port};
+  return prober::Endpoint{std::move(bytes), port};
 }
 
 Result<ssh::Network> parse_network(std::string_view text) {
@@ -95,7 +95,7 @@ Result<ssh::Network> parse_network(std::string_view text) {
 Result<std::string> parse_zone(std::string_view text) {
   std::string name = in_lower_case(text);
   if (name.ends_with('.')) name.pop_back();
-  if (probe::is_dns_name(name)) return name;
+  if (prober::is_dns_name(name)) return name;
   return fail(Code::configuration,
               "`" + printable(text) + "` is no zone: write its name, as corp.example");
 }
@@ -119,7 +119,7 @@ Result<std::string> parse_anchors(std::string_view text) {
     QUORATE_TRY(const std::string record, anchor_line(words));
     anchors.append(record).append("\n");
     words.clear();
-    if (anchors.size() > probe::anchors_limit)
+    if (anchors.size() > prober::anchors_limit)
       return fail(Code::configuration, "the anchors have more than 16 KiB");
   }
   if (is_continued) return fail(Code::configuration, "a `(` in the anchors is never closed");
@@ -128,20 +128,20 @@ Result<std::string> parse_anchors(std::string_view text) {
 }
 
 Status check(const Settings& settings) {
-  const probe::DnsSettings& dns = settings.dns;
-  const auto has_too_many = [](const probe::Zone& zone) {
-    return zone.servers.size() > probe::servers_limit;
+  const prober::DnsSettings& dns = settings.dns;
+  const auto has_too_many = [](const prober::Zone& zone) {
+    return zone.servers.size() > prober::servers_limit;
   };
-  if (dns.resolvers.size() > probe::servers_limit || dns.zones.size() > probe::zones_limit ||
-      dns.unsigned_zones.size() > probe::unsigned_limit ||
+  if (dns.resolvers.size() > prober::servers_limit || dns.zones.size() > prober::zones_limit ||
+      dns.unsigned_zones.size() > prober::unsigned_limit ||
       std::ranges::any_of(dns.zones, has_too_many)) {
     return fail(Code::configuration,
                 "there are at most 8 resolvers, 64 zones of 8 servers each, and 32 unsigned zones");
   }
   if (settings.http_port == 0 || settings.tls_port == 0)
     return fail(Code::configuration, "a port is 1 to 65535");
-  const probe::Query query{"localhost", probe::RecordType::a, dns};
-  const auto read = probe::decode_probe(probe::encode(probe::Probe{query, 1}));
+  const prober::Query query{"localhost", prober::RecordType::a, dns};
+  const auto read = prober::decode_probe(prober::encode(prober::Probe{query, 1}));
   if (!read) return fail(Code::configuration, read.error().message);
   return Done{};
 }
@@ -170,22 +170,22 @@ std::vector<Bytes> addresses_to_try(const std::vector<ssh::Network>& reach,
         is_in_reach(reach, address))
       family.push_back(address);
   }
-  std::vector<Bytes> in_turn;
+  std::vector<Bytes> in_locked_transaction;
   for (std::size_t i = 0; i < tries_limit; ++i) {
-    if (i < six.size()) in_turn.push_back(six[i]);
-    if (i < four.size()) in_turn.push_back(four[i]);
+    if (i < six.size()) in_locked_transaction.push_back(six[i]);
+    if (i < four.size()) in_locked_transaction.push_back(four[i]);
   }
-  in_turn.resize(std::min(in_turn.size(), tries_limit));
-  return in_turn;
+  in_locked_transaction.resize(std::min(in_locked_transaction.size(), tries_limit));
+  return in_locked_transaction;
 }
 
-std::vector<std::string> closed_networks(const probe::DnsSettings& dns) {
-  std::vector<probe::Endpoint> servers = dns.resolvers;
-  for (const probe::Zone& zone : dns.zones)
+std::vector<std::string> closed_networks(const prober::DnsSettings& dns) {
+  std::vector<prober::Endpoint> servers = dns.resolvers;
+  for (const prober::Zone& zone : dns.zones)
     servers.insert(servers.end(), zone.servers.begin(), zone.servers.end());
   std::vector<std::string> closed;
   for (const ssh::Network& special : special_networks()) {
-    const auto is_inside = [&special](const probe::Endpoint& server) {
+    const auto is_inside = [&special](const prober::Endpoint& server) {
       return has_address(special, server.address);
     };
     if (std::ranges::none_of(servers, is_inside)) closed.push_back(special.text());
@@ -193,10 +193,10 @@ std::vector<std::string> closed_networks(const probe::DnsSettings& dns) {
   return closed;
 }
 
-bool is_resolvable(const probe::DnsSettings& dns, std::string_view name) {
-  return !dns.resolvers.empty() || probe::is_within(name, "localhost") ||
-         std::ranges::any_of(dns.zones, [name](const probe::Zone& zone) {
-           return probe::is_within(name, zone.name);
+bool is_resolvable(const prober::DnsSettings& dns, std::string_view name) {
+  return !dns.resolvers.empty() || prober::is_within(name, "localhost") ||
+         std::ranges::any_of(dns.zones, [name](const prober::Zone& zone) {
+           return prober::is_within(name, zone.name);
          });
 }
 

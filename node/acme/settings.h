@@ -19,7 +19,7 @@
 namespace quorate::validation {
 
 struct Settings {
-  probe::DnsSettings dns{};           // `resolvers`, `zones`, the text of `anchors`, `unsigned`
+  prober::DnsSettings dns{};          // `resolvers`, `zones`, the text of `anchors`, `unsigned`
   std::vector<ssh::Network> reach{};  // nowhere, if empty
   std::string prober{};               // the path of its socket
   std::uint16_t http_port = 80;
@@ -28,7 +28,7 @@ struct Settings {
 };
 
 // Of `resolvers` and `zones`: ADDRESS, or ADDRESS@PORT.
-Result<probe::Endpoint> parse_server(std::string_view text);
+Result<prober::Endpoint> parse_server(std::string_view text);
 // Of `reach`: ADDRESS/LENGTH, or one address.
 Result<ssh::Network> parse_network(std::string_view text);
 // A key of `zones`, or one of `unsigned`. Any case, with or without a dot at its end.
@@ -57,9 +57,9 @@ std::vector<Bytes> addresses_to_try(const std::vector<ssh::Network>& reach,
                                     const std::vector<Bytes>& addresses);
 
 // The special networks that hold no configured server.
-std::vector<std::string> closed_networks(const probe::DnsSettings& dns);
+std::vector<std::string> closed_networks(const prober::DnsSettings& dns);
 
 // Whether a resolver, a zone or the built-in `localhost` answers for the name.
-bool is_resolvable(const probe::DnsSettings& dns, std::string_view name);
+bool is_resolvable(const prober::DnsSettings& dns, std::string_view name);
 
 }  // namespace quorate::validation

@@ -11,7 +11,7 @@ namespace quorate::node {
 
 using ceremony::Kind;
 using ceremony::Member;
-using ceremony::Side;
+using ceremony::MemberSet;
 using store::CeremonyState;
 using store::HandOverRow;
 using store::Mark;
@@ -19,7 +19,7 @@ using store::Mark;
 // A partly decoded signed transcript. Nothing in it is authenticated until `verify()` succeeds.
 // Checking its curve points takes about a second for 64 members, so the cheap checks run first.
 struct Activation::Certified {
-  const ceremony::Certificate& certificate;
+  const ceremony::SignedTranscript& certificate;
   Proposal proposal;
   ceremony::Id id;
   // The unverified new record. It has the target's members and the transcript hash from the first
@@ -36,7 +36,7 @@ struct Activation::Certified {
     messages.insert(messages.end(), certificate.deals.begin(), certificate.deals.end());
     messages.insert(messages.end(), certificate.confirms.begin(), certificate.confirms.end());
     const Bytes counts =
-        layout::Writer().u64(certificate.hellos.size()).u64(certificate.deals.size()).bytes();
+        encoding::Writer().u64(certificate.hellos.size()).u64(certificate.deals.size()).bytes();
     auto record = arithmetic.result_of(
         proposal, {"certificate", messages, {counts}},
         [whole = certificate, proposed = proposal] { return ceremony::verify(whole, proposed); });
@@ -45,14 +45,16 @@ struct Activation::Certified {
   }
 
   // Checks that, for at least one of `quorums`, a threshold of its members signed deals.
-  Status check_dealt_by_one_of(const std::vector<Side>& quorums) const {
+  Status check_dealt_by_one_of(const std::vector<MemberSet>& quorums) const {
     std::set<ed25519::Point> dealers;
     for (const Signed& deal : certificate.deals) {
       const Member* dealer = ceremony::signer_of_deal(proposal, deal);
       if (dealer == nullptr || !dealers.insert(dealer->identity).second) break;
     }
-    for (const Side& quorum : quorums) {
-      const auto has_dealt = [&](const Member& member) { return dealers.contains(member.identity); };
+    for (const MemberSet& quorum : quorums) {
+      const auto has_dealt = [&](const Member& member) {
+        return dealers.contains(member.identity);
+      };
       if (std::ranges::count_if(quorum.members, has_dealt) >= quorum.threshold) return Done{};
     }
     return fail(Code::base_differs,
@@ -61,8 +63,8 @@ struct Activation::Certified {
   }
 };
 
-CeremonyReply Activation::on(const ceremony::ask::Activate& ask) {
-  const ceremony::Certificate& certificate = ask.certificate;
+CeremonyReply Activation::on(const ceremony::call::Activate& call) {
+  const ceremony::SignedTranscript& certificate = call.certificate;
   QUORATE_TRY(const Proposal proposal, ceremony::decode_proposal(certificate.proposal));
   QUORATE_CHECK(ceremony::check(proposal));
   if (certificate.confirms.empty()) return fail(Code::wrong_participants, "nobody has confirmed");
@@ -75,8 +77,8 @@ CeremonyReply Activation::on(const ceremony::ask::Activate& ask) {
                             arithmetic_};
   const bool is_member = proposal.target.find(identity_.public_key()) != nullptr;
 
-  const HeldRoot* own = roots_.find(proposal.root);
-  const bool is_retired = own != nullptr && own->state == HeldRoot::State::retired;
+  const StoredRoot* own = roots_.find(proposal.root);
+  const bool is_retired = own != nullptr && own->state == StoredRoot::State::retired;
   // A node that was restored from a backup may have moved past an epoch that its database never
   // recorded, while the token still has that epoch's share key. Destroying the key needs no
   // verification: it is named after the ceremony id, a hash that covers the root and the epoch.
@@ -92,12 +94,13 @@ CeremonyReply Activation::on(const ceremony::ask::Activate& ask) {
   if (is_retired) QUORATE_CHECK(own->check_share());
   QUORATE_TRY(const std::optional<CeremonyRow> activated,
               store_.ceremonies().certified(first.transcript));
-  if (activated && activated->id == certified.id) return std::string(is_member ? "active" : "removed");
+  if (activated && activated->id == certified.id)
+    return std::string(is_member ? "active" : "removed");
   QUORATE_CHECK(check_is_for_own_root(certified));
   if (own != nullptr && !is_newer(certified.claimed, own->record)) return supersede(certified);
   // `write_handover()` records whether the node still had its share when the old epoch ended. A
   // replica that is still waiting to see the share's key can't tell, and must refuse.
-  if (own != nullptr && own->state == HeldRoot::State::active) QUORATE_CHECK(own->check_share());
+  if (own != nullptr && own->state == StoredRoot::State::active) QUORATE_CHECK(own->check_share());
 
   QUORATE_TRY(std::optional<CeremonyRow> known, store_.ceremonies().find(certified.id));
   // Token keys are named after a prefix of the id. A collision could destroy another ceremony's
@@ -116,12 +119,12 @@ CeremonyReply Activation::supersede(const Certified& certified) {
   QUORATE_TRY(const bool has_skipped, has_skipped_handover(proposal, certified.claimed));
   if (has_skipped) {
     // Without these checks, anybody could fabricate transcripts and fill the disk with them.
-    const ceremony::Certificate& certificate = certified.certificate;
+    const ceremony::SignedTranscript& certificate = certified.certificate;
     QUORATE_TRY(const Consents consents,
                 consent_.administrators(ceremony::proposal_namespace, certificate.proposal,
                                         certificate.administrators));
     if (consent_.proposer(consents)) {
-      QUORATE_TRY(const std::vector<Side> quorums, who_may_evict(certified));
+      QUORATE_TRY(const std::vector<MemberSet> quorums, who_may_evict(certified));
       QUORATE_CHECK(certified.check_dealt_by_one_of(quorums));
     }
     QUORATE_TRY(const EpochRecord record, certified.verify());
@@ -134,8 +137,9 @@ CeremonyReply Activation::supersede(const Certified& certified) {
 Status Activation::check_is_for_own_root(const Certified& certified) {
   const Proposal& proposal = certified.proposal;
   const bool has_key = !proposal.makes_key();
-  const auto name_conflict = fail(Code::root_exists, "this node has another root called " + proposal.root);
-  if (const HeldRoot* own = roots_.find(proposal.root)) {
+  const auto name_conflict =
+      fail(Code::root_exists, "this node has another root called " + proposal.root);
+  if (const StoredRoot* own = roots_.find(proposal.root)) {
     if (!has_key || !is_same_root(certified.claimed, own->record)) return name_conflict;
     if (proposal.is_imported() == own->life.is_imported()) return Done{};
     return fail(Code::base_differs, "whether a root was imported never changes");
@@ -153,7 +157,7 @@ CeremonyReply Activation::activate_member(const Certified& certified, CeremonyRo
     row.candidate = context_.unwritten.at(row.id);
   // The stored candidate is this epoch's share only if it was computed for exactly this record.
   const bool has_share = row.candidate && row.record == ceremony::encode(record);
-  const HeldRoot* own = roots_.find(record.root);
+  const StoredRoot* own = roots_.find(record.root);
   const std::uint64_t epoch = record.members.epoch;
   QUORATE_TRY(const bool is_spoiled, store_.marks().has(Mark::spoiled, certified.id));
   if (own == nullptr && !has_share && is_spoiled) {
@@ -172,9 +176,9 @@ CeremonyReply Activation::activate_member(const Certified& certified, CeremonyRo
                      (!certified.proposal.makes_key() && !custody_.has_key(key).value_or(false)))) {
     QUORATE_REACHED("ceremonies: a confirm that is not remembered");
     const std::string message = "epoch " + std::to_string(epoch) + " of root " + record.root +
-                             " was confirmed in this node's name, and it does not remember: its "
-                             "database is an old copy, or"
-                             " somebody else has its identity key";
+                                " was confirmed in this node's name, and it does not remember: its "
+                                "database is an old copy, or"
+                                " somebody else has its identity key";
     // The mark is also the only reference to this epoch's share key, which must be destroyed later.
     QUORATE_TRY(const bool is_marked, store_.marks().has(Mark::forgotten, certified.id));
     const bool is_newest = own != nullptr && epoch > own->life.forgotten_epoch;
@@ -201,14 +205,14 @@ CeremonyReply Activation::activate_member(const Certified& certified, CeremonyRo
 // One is the member set of the node's current record. For a limited time, the base of its latest
 // reshare also qualifies, because two reshares can start from one base, and the newer one then
 // overrides the older. A joining node uses the base of its newest unfinished reshare instead.
-Result<std::vector<Side>> Activation::who_may_evict(const Certified& certified) {
+Result<std::vector<MemberSet>> Activation::who_may_evict(const Certified& certified) {
   const std::string& root = certified.proposal.root;
-  const HeldRoot* own = roots_.find(root);
-  const bool is_member = own != nullptr && own->state != HeldRoot::State::removed;
+  const StoredRoot* own = roots_.find(root);
+  const bool is_member = own != nullptr && own->state != StoredRoot::State::removed;
   QUORATE_TRY(const std::vector<CeremonyRow> rows, is_member
                                                        ? store_.ceremonies().reshares(root)
                                                        : store_.ceremonies().unfinished(root));
-  std::vector<Side> quorums;
+  std::vector<MemberSet> quorums;
   std::uint64_t newest = 0;
   for (const CeremonyRow& row : rows) {
     if (is_member && row.state != CeremonyState::active) continue;
@@ -222,8 +226,8 @@ Result<std::vector<Side>> Activation::who_may_evict(const Certified& certified) 
     quorums = {reshare.base};
     // The former members lose this power once no competing reshare can still be open, because the
     // identity keys of decommissioned machines may be easy to obtain.
-    const std::uint64_t now_s = context_.judging_time_s().value_or(UINT64_MAX);
-    if (is_member && now_s >= reshare.not_after + ceremony::longest_window_s) quorums.clear();
+    const std::uint64_t now_s = context_.validation_time_s().value_or(UINT64_MAX);
+    if (is_member && now_s >= reshare.not_after + ceremony::max_window_s) quorums.clear();
   }
   if (own != nullptr) quorums.push_back(own->record.members);
   return quorums;
@@ -232,11 +236,11 @@ Result<std::vector<Side>> Activation::who_may_evict(const Certified& certified) 
 // Handles a transcript whose epoch excludes this node. The node need not have taken part in the
 // ceremony, so it checks the administrators and the dealers here, before it destroys its share.
 CeremonyReply Activation::give_share_up(const Certified& certified, CeremonyRow row) {
-  const ceremony::Certificate& certificate = certified.certificate;
+  const ceremony::SignedTranscript& certificate = certified.certificate;
   const auto not_a_member =
       refuse(Code::not_a_member, "this node is not among the members of the proposal");
   if (certified.proposal.makes_key()) return not_a_member;
-  QUORATE_TRY(const std::vector<Side> quorums, who_may_evict(certified));
+  QUORATE_TRY(const std::vector<MemberSet> quorums, who_may_evict(certified));
   if (quorums.empty()) return not_a_member;
   const Result<Consents> consents = consent_.administrators(
       ceremony::proposal_namespace, certificate.proposal, certificate.administrators);
@@ -264,7 +268,7 @@ CeremonyReply Activation::give_share_up(const Certified& certified, CeremonyRow 
 // Makes the verified `record` the root's current epoch, and marks older shares for destruction.
 Status Activation::write_epoch(const Certified& certified, const EpochRecord& record,
                                CeremonyRow row) {
-  const ceremony::Certificate& certificate = certified.certificate;
+  const ceremony::SignedTranscript& certificate = certified.certificate;
   if (!ceremony::is_of_first_protocol(certificate.proposal))
     QUORATE_CHECK(store_.bar_older_releases());
   if (!row.receive_keys.empty()) {
@@ -283,7 +287,7 @@ Status Activation::write_epoch(const Certified& certified, const EpochRecord& re
   QUORATE_CHECK(store_.ceremonies().put(row));
   QUORATE_CHECK(
       store_.roots().put({record.root, record.root_id(), row.id, row.record, row.candidate}));
-  const auto event = row.hello ? record::CeremonyEvent::activated : record::CeremonyEvent::removed;
+  const auto event = row.hello ? ledger::CeremonyEvent::activated : ledger::CeremonyEvent::removed;
   QUORATE_CHECK(journal_.ceremony({row.id, event, record.members.epoch, record.transcript},
                                   context_.now_ms()));
   QUORATE_CHECK(write_handover(certified.proposal, record));
@@ -291,9 +295,9 @@ Status Activation::write_epoch(const Certified& certified, const EpochRecord& re
 }
 
 Status Activation::write_handover(const Proposal& proposal, const EpochRecord& record) {
-  const HeldRoot* own = roots_.find(record.root);
-  const bool has_handover = handover::is_part_of(proposal);
-  const bool had_share = own != nullptr && own->state == HeldRoot::State::active;
+  const StoredRoot* own = roots_.find(record.root);
+  const bool has_handover = ceremony::is_part_of(proposal);
+  const bool had_share = own != nullptr && own->state == StoredRoot::State::active;
   // The mark is written for every epoch, even one that a refresh ends, because the transcript of a
   // reshare from the same base may still arrive.
   if (had_share) {
@@ -314,7 +318,7 @@ Status Activation::write_handover(const Proposal& proposal, const EpochRecord& r
 
 Result<bool> Activation::has_skipped_handover(const Proposal& proposal,
                                               const EpochRecord& claimed) {
-  if (!handover::is_part_of(proposal)) return false;
+  if (!ceremony::is_part_of(proposal)) return false;
   QUORATE_TRY(const auto rows, store_.handovers().of_root(claimed.root_id()));
   if (std::ranges::count(rows, claimed.transcript, &HandOverRow::transcript) > 0) return false;
   return store_.marks().has(store::Mark::held_to_the_end, proposal.base_transcript);

@@ -21,7 +21,7 @@ namespace quorate::node {
 class Activation {
  public:
   Activation(const ed25519::SigningKey& identity, store::Store& store, custody::Custody& custody,
-             Journal& journal, const ConsentCheck& consent, HeldRoots& roots,
+             Journal& journal, const ConsentCheck& consent, StoredRoots& roots,
              Arithmetic& arithmetic, CeremonyContext& context)
       : identity_(identity),
         store_(store),
@@ -35,7 +35,7 @@ class Activation {
   // Processes a signed transcript. Returns "active" if this node is a member of its epoch,
   // "removed" if it is not, or "superseded" if the node has already moved past that epoch. The call
   // may be repeated, and is accepted even after the proposal has expired.
-  CeremonyReply on(const ceremony::ask::Activate& ask);
+  CeremonyReply on(const ceremony::call::Activate& call);
 
  private:
   using Proposal = ceremony::Proposal;
@@ -44,7 +44,7 @@ class Activation {
 
   CeremonyReply supersede(const Certified& certified);
   Status check_is_for_own_root(const Certified& certified);
-  Result<std::vector<ceremony::Side>> who_may_evict(const Certified& certified);
+  Result<std::vector<ceremony::MemberSet>> who_may_evict(const Certified& certified);
   CeremonyReply activate_member(const Certified& certified, CeremonyRow row);
   CeremonyReply give_share_up(const Certified& certified, CeremonyRow row);
   Status write_epoch(const Certified& certified, const EpochRecord& record, CeremonyRow row);
@@ -61,7 +61,7 @@ class Activation {
   custody::Custody& custody_;
   Journal& journal_;
   const ConsentCheck& consent_;
-  HeldRoots& roots_;
+  StoredRoots& roots_;
   Arithmetic& arithmetic_;
   CeremonyContext& context_;
 };

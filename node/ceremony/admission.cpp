@@ -22,14 +22,14 @@ namespace {
 // gaining the roles of a person in node.toml who has the same name.
 constexpr const char* of_operators = " (operators)";
 
-Unexpected<Error> other_base(const HeldRoot& own) {
+Unexpected<Error> other_base(const StoredRoot& own) {
   return fail(Code::base_differs, "the proposal does not begin from root " + own.record.root +
                                       " as this node has it, in epoch " +
                                       std::to_string(own.record.members.epoch));
 }
 
-Status check_follows_own(const HeldRoot& own, const Proposal& proposal) {
-  if (own.state == HeldRoot::State::retired) return own.check_share();
+Status check_follows_own(const StoredRoot& own, const Proposal& proposal) {
+  if (own.state == StoredRoot::State::retired) return own.check_share();
   if (proposal.kind == Kind::import || proposal.root_id() != own.record.root_id()) {
     return fail(Code::root_exists, "this node has a root called " + proposal.root + " already");
   }
@@ -46,7 +46,7 @@ Status check_follows_own(const HeldRoot& own, const Proposal& proposal) {
 // A confirmed ceremony that awaits its signed transcript reserves the root's name and key. A later
 // epoch of the same root is still allowed. Otherwise one member could lock joining nodes out
 // permanently by withholding its confirm.
-Status check_not_barred(store::Store& store, const HeldRoot* own, const Proposal& proposal,
+Status check_not_barred(store::Store& store, const StoredRoot* own, const Proposal& proposal,
                         const store::CeremonyRow& confirmed) {
   QUORATE_TRY(const EpochRecord record, stored_record(confirmed.record));
   const bool has_name = record.root == proposal.root;
@@ -67,7 +67,7 @@ Status check_not_barred(store::Store& store, const HeldRoot* own, const Proposal
 
 }  // namespace
 
-Status check_may_receive(store::Store& store, const HeldRoot* own, const Proposal& proposal) {
+Status check_may_receive(store::Store& store, const StoredRoot* own, const Proposal& proposal) {
   if (own != nullptr) {
     QUORATE_CHECK(check_follows_own(*own, proposal));
   } else if (const auto root_id = proposal.root_id()) {
@@ -94,7 +94,7 @@ Status check_key_is_new(store::Store& store, const EpochRecord& dealt) {
   return Done{};
 }
 
-Status check_has_base(const HeldRoot* own, const Proposal& proposal) {
+Status check_has_base(const StoredRoot* own, const Proposal& proposal) {
   if (own == nullptr)
     return fail(Code::base_differs, "this node has no root called " + proposal.root);
   QUORATE_CHECK(own->check_share());
@@ -102,7 +102,7 @@ Status check_has_base(const HeldRoot* own, const Proposal& proposal) {
     return other_base(*own);
   }
   // A node that still awaits a hand-over could not pass on what the earlier members knew.
-  if (handover::is_part_of(proposal) && !QUORATE_PLANTED(waiting_gives_note))
+  if (ceremony::is_part_of(proposal) && !QUORATE_PLANTED(waiting_gives_note))
     return own->check_handed_over();
   return Done{};
 }
@@ -133,7 +133,7 @@ Status check_no_rival(store::Store& store, const Proposal& proposal, std::uint64
   return Done{};
 }
 
-Status check_timed_refresh(const config::NodeConfig& config, const HeldRoot& own,
+Status check_timed_refresh(const config::NodeConfig& config, const StoredRoot& own,
                            const Proposal& proposal, std::uint64_t now_s) {
   const auto needed = [](const std::string& reason) {
     return fail(Code::administrators_missing, "this refresh takes administrators: " + reason);
@@ -178,8 +178,10 @@ Result<std::string> ConsentCheck::signer(std::string_view name_space, ByteView m
   const std::optional<std::string>& person = shared ? shared : local;
   if (!person)
     return fail(Code::key_unknown, "nobody whom this node knows has the key " + fingerprint);
-  QUORATE_TRY(const bool by_name, held_trust_.is_revoked(trust::RevocationType::person, *person));
-  QUORATE_TRY(const bool by_key, held_trust_.is_revoked(trust::RevocationType::key, fingerprint));
+  QUORATE_TRY(const bool by_name,
+              trust_store_.is_revoked(revocation::RevocationType::person, *person));
+  QUORATE_TRY(const bool by_key,
+              trust_store_.is_revoked(revocation::RevocationType::key, fingerprint));
   if (by_name || by_key) {
     return fail(Code::revoked, *person + " is on the revocation list, by name or by key");
   }

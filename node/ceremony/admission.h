@@ -25,7 +25,7 @@ namespace quorate::node {
 // Checks that this node may receive a share: the proposal must not conflict with an existing root
 // or with a ceremony that the node has confirmed. Fails with `root_exists`, `root_retired`,
 // `base_differs`, `epoch_used` or `io`.
-Status check_may_receive(store::Store& store, const HeldRoot* own,
+Status check_may_receive(store::Store& store, const StoredRoot* own,
                          const ceremony::Proposal& proposal);
 
 // Checks that no root or confirmed ceremony on this node has the dealt key, since a dealer could
@@ -34,8 +34,8 @@ Status check_key_is_new(store::Store& store, const ceremony::EpochRecord& dealt)
 
 // Checks that this node may deal from its share or refresh it: the share must be usable, and the
 // proposal's base must equal the node's record exactly. Fails with `base_differs`,
-// `handover_pending`, or an error of `HeldRoot::check_share()`.
-Status check_has_base(const HeldRoot* own, const ceremony::Proposal& proposal);
+// `handover_pending`, or an error of `StoredRoot::check_share()`.
+Status check_has_base(const StoredRoot* own, const ceremony::Proposal& proposal);
 
 // Keeps a refresh from undoing a reshare of the same base.
 //
@@ -53,7 +53,7 @@ Status check_no_rival(store::Store& store, const ceremony::Proposal& proposal, s
 // disks, or jump past a reshare's epoch.
 //
 // Fails with `administrators_missing`, and a message that names the unmet condition.
-Status check_timed_refresh(const config::NodeConfig& config, const HeldRoot& own,
+Status check_timed_refresh(const config::NodeConfig& config, const StoredRoot& own,
                            const ceremony::Proposal& proposal, std::uint64_t now_s);
 
 // These decode values from the node's own database. Invalid data means damage, and fails with `io`.
@@ -73,9 +73,9 @@ class ConsentCheck {
   using FindOperator = std::function<std::optional<std::string>(const ssh::PublicKey&)>;
 
   // `config` and `held_trust` must outlive this object.
-  ConsentCheck(const config::NodeConfig& config, trust::HeldTrust& held_trust,
+  ConsentCheck(const config::NodeConfig& config, revocation::TrustStore& held_trust,
                FindOperator find_operator)
-      : config_(config), held_trust_(held_trust), find_operator_(std::move(find_operator)) {}
+      : config_(config), trust_store_(held_trust), find_operator_(std::move(find_operator)) {}
 
   // Checks that at least `administrators_needed` distinct administrators signed `body`. Keys that
   // `signer()` maps to one name count once. Every signature must be valid. An unknown or revoked
@@ -105,7 +105,7 @@ class ConsentCheck {
   Result<std::string> signer(std::string_view name_space, ByteView message, ByteView blob) const;
 
   const config::NodeConfig& config_;
-  trust::HeldTrust& held_trust_;
+  revocation::TrustStore& trust_store_;
   FindOperator find_operator_;
 };
 

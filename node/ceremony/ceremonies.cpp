@@ -31,12 +31,12 @@ Status Ceremonies::read_again(std::uint64_t now_ms) {
   return Done{};
 }
 
-CeremonyReply Ceremonies::answer(const ceremony::Ask& ask, std::uint64_t now_ms,
-                                 std::optional<BackgroundJob>* job) {
+CeremonyReply Ceremonies::answer(const ceremony::Call& call, std::uint64_t now_ms,
+                                 std::optional<containers::BackgroundJob>* job) {
   QUORATE_CHECK(update_roots(now_ms));
   QUORATE_CHECK(expire());
   arithmetic_.begin_step(job);
-  CeremonyReply reply = std::visit([this](const auto& step) { return on(step); }, ask);
+  CeremonyReply reply = std::visit([this](const auto& step) { return on(step); }, call);
   arithmetic_.end_step();
   return reply;
 }
@@ -57,7 +57,7 @@ Status Ceremonies::update_roots(std::uint64_t now_ms) {
     // that has not been checked for jumps.
     if (now_ms != watched_ms_) return Done{};
   }
-  const Result<std::uint64_t> now_s = context_.judging_time_s();
+  const Result<std::uint64_t> now_s = context_.validation_time_s();
   if (!now_s || !is_clock_steady_) return Done{};
   for (const auto& [root_name, root] : roots_.all()) {
     // A failed write can be ignored: the root is already turned off, and the next call retries.
@@ -71,10 +71,10 @@ void Ceremonies::catch_up_with_token(std::uint64_t now_ms) {
   // prevents signing and is polled often, whereas destroying old keys can wait.
   const std::uint64_t every_ms = awaits_key() ? 1000 : 15'000;
   if ((awaits_key() || are_keys_left()) &&
-      (now_ms < keys_sought_ms_ || now_ms - keys_sought_ms_ >= every_ms)) {
-    keys_sought_ms_ = now_ms;
+      (now_ms < keys_polled_ms_ || now_ms - keys_polled_ms_ >= every_ms)) {
+    keys_polled_ms_ = now_ms;
     is_destroying_due_ |= are_keys_left();  // An idle replica never runs `tidy()`.
-    roots_.look_for_keys(now_ms);
+    roots_.poll_keys(now_ms);
   }
   // The replica that ended an epoch may have died before it destroyed the key.
   if (std::exchange(is_destroying_due_, false)) keys_.destroy_marked(now_ms / 1000);
@@ -103,26 +103,27 @@ Status Ceremonies::finish_handover(const store::HandOverRow& row,
       QUORATE_TRY(const ceremony::Retirement retirement, ceremony::decode_retirement(body));
       const bool is_drill = retirement.what == ceremony::Retirement::What::drill;
       QUORATE_CHECK(store_.retirements().put(
-          {row.root_id, body, is_drill ? retirement.until : ceremony::ends_with_operators_word}));
+          {row.root_id, body, is_drill ? retirement.until : ceremony::ends_on_confirmation}));
     }
     return store_.handovers().end_waiting(row.root_id, row.epoch, store::HandOverRow::State::done);
   });
 }
 
 // Returns the public messages that this node has of a ceremony, so that a leader can resume it.
-// `ask.ceremony` is an id, or the transcript hash of an activated epoch.
-CeremonyReply Ceremonies::on(const ceremony::ask::Fetch& ask) {
-  QUORATE_TRY(std::optional<store::WaitingRow> waiting, store_.consents().waiting(ask.ceremony));
+// `call.ceremony` is an id, or the transcript hash of an activated epoch.
+CeremonyReply Ceremonies::on(const ceremony::call::Fetch& call) {
+  QUORATE_TRY(std::optional<store::WaitingRow> waiting, store_.consents().waiting(call.ceremony));
   if (waiting) {
     QUORATE_TRY(std::vector<Bytes> administrators, store_.consents().administrators(waiting->id));
-    return ceremony::Certificate{std::move(waiting->body), {}, {}, {}, std::move(administrators)};
+    return ceremony::SignedTranscript{
+        std::move(waiting->body), {}, {}, {}, std::move(administrators)};
   }
-  QUORATE_TRY(std::optional<CeremonyRow> row, store_.ceremonies().certified(ask.ceremony));
+  QUORATE_TRY(std::optional<CeremonyRow> row, store_.ceremonies().certified(call.ceremony));
   if (!row) {
-    QUORATE_TRY(row, context_.find(ask.ceremony));
+    QUORATE_TRY(row, context_.find(call.ceremony));
   }
-  ceremony::Certificate known{std::move(row->proposal), std::move(row->hellos),
-                              std::move(row->deals), std::move(row->confirms)};
+  ceremony::SignedTranscript known{std::move(row->proposal), std::move(row->hellos),
+                                   std::move(row->deals), std::move(row->confirms)};
   QUORATE_TRY(known.administrators, store_.consents().administrators(row->id));
   // Where the node does not have a step's full set of messages yet, it returns its own message.
   if (known.hellos.empty() && row->hello) known.hellos = {*row->hello};
@@ -139,10 +140,10 @@ CeremonyReply Ceremonies::on(const ceremony::ask::Fetch& ask) {
 
 // --- Ending a ceremony without activation: by rejection, by evidence of a fault, or by expiry
 
-CeremonyReply Ceremonies::on(const ceremony::ask::Reject& ask) {
-  QUORATE_TRY(std::optional<store::WaitingRow> waiting, store_.consents().waiting(ask.ceremony));
+CeremonyReply Ceremonies::on(const ceremony::call::Reject& call) {
+  QUORATE_TRY(std::optional<store::WaitingRow> waiting, store_.consents().waiting(call.ceremony));
   if (waiting) {
-    QUORATE_CHECK(consent_.rejection(ask.ceremony, ask.signature));
+    QUORATE_CHECK(consent_.rejection(call.ceremony, call.signature));
     waiting->is_rejected = true;
     // The rejection must be remembered for as long as the retirement could be submitted again.
     if (const auto retirement = ceremony::decode_retirement(waiting->body))
@@ -150,25 +151,26 @@ CeremonyReply Ceremonies::on(const ceremony::ask::Reject& ask) {
     QUORATE_CHECK(context_.durably([&] { return store_.consents().put(*waiting); }));
     return std::string("rejected");
   }
-  QUORATE_TRY(CeremonyRow row, context_.find(ask.ceremony));
-  QUORATE_CHECK(consent_.rejection(ask.ceremony, ask.signature));
+  QUORATE_TRY(CeremonyRow row, context_.find(call.ceremony));
+  QUORATE_CHECK(consent_.rejection(call.ceremony, call.signature));
   return context_.abort(std::move(row), AbortReason::by_operator);
 }
 
-CeremonyReply Ceremonies::on(const ceremony::ask::Evidence& ask) {
-  QUORATE_TRY(CeremonyRow row, context_.find(ask.ceremony));
+CeremonyReply Ceremonies::on(const ceremony::call::Evidence& call) {
+  QUORATE_TRY(CeremonyRow row, context_.find(call.ceremony));
   QUORATE_TRY(const Proposal proposal, stored_proposal(row.proposal));
-  layout::Writer encoded_hellos;
+  encoding::Writer encoded_hellos;
   for (const Signed& hello : row.hellos) encoded_hellos.blob(hello.body).raw(hello.signature);
-  const auto validate = [proposal, hellos = row.hellos, messages = ask.messages] {
-    return ceremony::judge_evidence(proposal, hellos, messages);
+  const auto validate = [proposal, hellos = row.hellos, messages = call.messages] {
+    return ceremony::validate_evidence(proposal, hellos, messages);
   };
   QUORATE_TRY(const std::optional<AbortReason> reason,
-              arithmetic_.result_of(proposal, {"evidence", ask.messages, {encoded_hellos.bytes()}}, validate));
+              arithmetic_.result_of(proposal, {"evidence", call.messages, {encoded_hellos.bytes()}},
+                                    validate));
   if (!reason) return std::string(name(row.state));
   if (reason == AbortReason::complaint) {
     QUORATE_REACHED("ceremonies: complaint judged");
-  } else if (ask.messages.size() == 2) {
+  } else if (call.messages.size() == 2) {
     QUORATE_REACHED("ceremonies: two messages of one member");
   }
   // A node that has confirmed keeps its new share, because the faulty member may still produce a
@@ -183,18 +185,18 @@ CeremonyReply Ceremonies::on(const ceremony::ask::Evidence& ask) {
 // Aborts unconfirmed ceremonies that have expired, or whose state may have been lost when the
 // database was restored. Also deletes expired proposals that awaited the operator.
 Status Ceremonies::expire() {
-  roots_.look_for_keys(context_.now_ms());
-  const Result<std::uint64_t> now_s = context_.judging_time_s();
+  roots_.poll_keys(context_.now_ms());
+  const Result<std::uint64_t> now_s = context_.validation_time_s();
   if (!now_s) return Done{};  // Nothing expires while the clock is behind.
   for (const CeremonyState state : {CeremonyState::hello_sent, CeremonyState::dealt}) {
     QUORATE_TRY(std::vector<CeremonyRow> rows, store_.ceremonies().of_state(state));
     for (CeremonyRow& row : rows) {
-      const HeldRoot* own = roots_.find(row.root);
+      const StoredRoot* own = roots_.find(row.root);
       if (*now_s >= row.not_after) {
         QUORATE_REACHED("ceremonies: expired");
         QUORATE_CHECK(
             context_.durably([&] { return context_.write_abort(row, AbortReason::expired); }));
-      } else if (own != nullptr && own->state == HeldRoot::State::rolled_back && !is_replica()) {
+      } else if (own != nullptr && own->state == StoredRoot::State::rolled_back && !is_replica()) {
         // Only a standalone node aborts. A replica just refuses further steps, because it may be
         // the only one that can't see the share's key.
         QUORATE_TRY(const Proposal proposal, stored_proposal(row.proposal));

@@ -43,14 +43,14 @@ class Ceremonies {
  public:
   // Limits on open ceremonies. A proposal that awaits this node's operator counts as open, unless a
   // member of `operators` proposed it. Those have a separate limit for each proposer.
-  static constexpr std::size_t most_open_of_a_root = 4;
-  static constexpr std::size_t most_open = 32;
-  static constexpr std::size_t max_waiting_of_an_operator = 8;
+  static constexpr std::size_t max_open_per_root = 4;
+  static constexpr std::size_t max_open = 32;
+  static constexpr std::size_t max_waiting_per_operator = 8;
 
   // All references must outlive this object. Only a node that follows a root needs `find_operator`.
   Ceremonies(const config::NodeConfig& config, const ed25519::SigningKey& identity,
              store::Store& store, custody::Custody& custody, Journal& journal,
-             trust::HeldTrust& held_trust, ConsentCheck::FindOperator find_operator = {})
+             revocation::TrustStore& held_trust, ConsentCheck::FindOperator find_operator = {})
       : config_(config),
         identity_(identity),
         store_(store),
@@ -72,8 +72,8 @@ class Ceremonies {
   //
   // If `job` is given, it must be empty, and the step may put a background job there. The caller
   // must then discard the response, run the job, and repeat the call.
-  CeremonyReply answer(const ceremony::Ask& ask, std::uint64_t now_ms,
-                       std::optional<BackgroundJob>* job = nullptr);
+  CeremonyReply answer(const ceremony::Call& call, std::uint64_t now_ms,
+                       std::optional<containers::BackgroundJob>* job = nullptr);
 
   // Aborts ceremonies that expired before this node confirmed, and retries work that failed while
   // the token was unavailable. Call it after `start()`, and then periodically.
@@ -89,7 +89,7 @@ class Ceremonies {
   // before each use of `roots()`. Otherwise they may differ from the database, since even a commit
   // that reported a disk error may have taken effect.
   Status update_roots(std::uint64_t now_ms);
-  const std::map<std::string, HeldRoot>& roots() const { return roots_.all(); }
+  const std::map<std::string, StoredRoot>& roots() const { return roots_.all(); }
   // Returns true if some share's key has yet to be found in the token. A replica should then call
   // `update_roots()` even if the database has not changed.
   bool awaits_key() const { return roots_.awaits_key(); }
@@ -114,20 +114,21 @@ class Ceremonies {
  private:
   using Proposal = ceremony::Proposal;
 
-  CeremonyReply on(const ceremony::ask::Hellos& ask) { return dealing_.on(ask); }
-  CeremonyReply on(const ceremony::ask::Check& ask) { return dealing_.on(ask); }
-  CeremonyReply on(const ceremony::ask::Deals& ask) { return dealing_.on(ask); }
-  CeremonyReply on(const ceremony::ask::Activate& ask) { return activation_.on(ask); }
-  CeremonyReply on(const ceremony::ask::Fetch& ask);
-  CeremonyReply on(const ceremony::ask::Reject& ask);
-  CeremonyReply on(const ceremony::ask::Evidence& ask);
+  CeremonyReply on(const ceremony::call::Hellos& call) { return dealing_.on(call); }
+  CeremonyReply on(const ceremony::call::Check& call) { return dealing_.on(call); }
+  CeremonyReply on(const ceremony::call::Deals& call) { return dealing_.on(call); }
+  CeremonyReply on(const ceremony::call::Activate& call) { return activation_.on(call); }
+  CeremonyReply on(const ceremony::call::Fetch& call);
+  CeremonyReply on(const ceremony::call::Reject& call);
+  CeremonyReply on(const ceremony::call::Evidence& call);
   Status expire();
   bool is_replica() const { return store_.database().server() != nullptr; }
   void catch_up_with_token(std::uint64_t now_ms);
 
   // These are defined in opening.cpp.
-  CeremonyReply on(const ceremony::ask::Open& ask);
-  Result<store::Ceremonies::Open> count_open(const std::string& root, const ceremony::Id& excluded_id);
+  CeremonyReply on(const ceremony::call::Open& call);
+  Result<store::Ceremonies::Open> count_open(const std::string& root,
+                                             const ceremony::Id& excluded_id);
   Status check_capacity(const std::string& root, const ceremony::Id& id);
   Result<std::vector<store::WaitingRow>> waiting_from(const std::optional<std::string>& proposer);
   Status check_timed(const Proposal& proposal);
@@ -137,8 +138,8 @@ class Ceremonies {
   CeremonyReply begin(const Proposal& proposal, const Consents& consents);
 
   // These are defined in retiring.cpp.
-  CeremonyReply on(const ceremony::ask::Retire& ask);
-  Status retire(const HeldRoot& root, const ceremony::TakenRetirement& accepted);
+  CeremonyReply on(const ceremony::call::Retire& call);
+  Status retire(const StoredRoot& root, const ceremony::TakenRetirement& accepted);
 
   const config::NodeConfig& config_;
   const ed25519::SigningKey& identity_;
@@ -148,18 +149,18 @@ class Ceremonies {
   ConsentCheck consent_;
   TokenKeys keys_;
   Arithmetic arithmetic_;
-  HeldRoots roots_{identity_.public_key(), store_, custody_};
+  StoredRoots roots_{identity_.public_key(), store_, custody_};
   CeremonyContext context_{identity_, store_, custody_, journal_, keys_, roots_};
   Dealing dealing_{identity_, store_, custody_, journal_, keys_, roots_, arithmetic_, context_};
   Activation activation_{identity_, store_, custody_,    journal_,
                          consent_,  roots_, arithmetic_, context_};
 
   std::optional<std::int64_t> clock_offset_ms_;  // Wall minus monotonic time, as last read.
-  std::int64_t clock_set_at_ms_ = 0;  // Monotonic time of the start or last jump.
+  std::int64_t clock_set_at_ms_ = 0;             // Monotonic time of the start or last jump.
   bool is_clock_steady_ = false;
-  std::uint64_t watched_ms_ = 0;  // The wall time at the last `watch_clock()`.
-  std::uint64_t keys_sought_ms_ = 0;  // When this replica last polled the token for keys.
-  bool is_destroying_due_ = false;  // Another replica may have left keys to destroy.
+  std::uint64_t watched_ms_ = 0;      // The wall time at the last `watch_clock()`.
+  std::uint64_t keys_polled_ms_ = 0;  // When this replica last polled the token for keys.
+  bool is_destroying_due_ = false;    // Another replica may have left keys to destroy.
 };
 
 }  // namespace quorate::node

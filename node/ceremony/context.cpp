@@ -13,12 +13,12 @@ using ceremony::AbortReason;
 using ceremony::EpochRecord;
 using ceremony::Kind;
 using ceremony::Proposal;
-using record::CeremonyEvent;
+using ledger::CeremonyEvent;
 using store::CeremonyState;
 using store::Mark;
 
-Result<std::uint64_t> CeremonyContext::judging_time_s() const {
-  QUORATE_TRY(const std::uint64_t time_ms, journal_.judging_time_ms(now_ms_));
+Result<std::uint64_t> CeremonyContext::validation_time_s() const {
+  QUORATE_TRY(const std::uint64_t time_ms, journal_.validation_time_ms(now_ms_));
   return time_ms / 1000;
 }
 
@@ -29,21 +29,21 @@ Answered<CeremonyRow> CeremonyContext::find(const ceremony::Id& id) {
 }
 
 Status CeremonyContext::check_window(const Proposal& proposal) const {
-  QUORATE_TRY(const std::uint64_t now_s, judging_time_s());
+  QUORATE_TRY(const std::uint64_t now_s, validation_time_s());
   if (now_s < proposal.not_before || now_s >= proposal.not_after) {
     return fail(Code::outside_window,
                 "the proposal is good from " + std::to_string(proposal.not_before) + " until " +
                     std::to_string(proposal.not_after) + " (unix seconds); here it is " +
                     std::to_string(now_s) + ", which is " +
                     (now_s < proposal.not_before
-                         ? calendar::format_span(proposal.not_before - now_s) + " too early"
-                         : calendar::format_span(now_s - proposal.not_after) + " too late"));
+                         ? text::format_span(proposal.not_before - now_s) + " too early"
+                         : text::format_span(now_s - proposal.not_after) + " too late"));
   }
   return Done{};
 }
 
 Status CeremonyContext::check_fits(const Proposal& proposal) {
-  const HeldRoot* own = roots_.find(proposal.root);
+  const StoredRoot* own = roots_.find(proposal.root);
   const bool receives = proposal.target.find(identity_.public_key()) != nullptr;
   const bool leaves = !receives && proposal.kind == Kind::reshare &&
                       proposal.base.find(identity_.public_key()) != nullptr;
@@ -55,11 +55,11 @@ Status CeremonyContext::check_fits(const Proposal& proposal) {
   if (receives && proposal.is_rsa() && proposal.kind != Kind::refresh)
     QUORATE_CHECK(custody_.rsa_check_size(proposal.modulus_bits));
   if (own == nullptr) return Done{};
-  QUORATE_TRY(const std::uint64_t now_s, judging_time_s());
+  QUORATE_TRY(const std::uint64_t now_s, validation_time_s());
   QUORATE_CHECK(check_no_rival(store_, proposal, now_s));
   // Until the token shows the share's key, the database may be a restored backup. The node could
   // then sign a second hello for a ceremony that it has forgotten, which would prove it faulty.
-  if (own->state == HeldRoot::State::active && roots_.is_unverified(proposal.root)) {
+  if (own->state == StoredRoot::State::active && roots_.is_unverified(proposal.root)) {
     return fail(Code::custody_unavailable,
                 "the token has not shown the key of this node's share yet");
   }
@@ -74,13 +74,14 @@ Status CeremonyContext::check_fits(const Proposal& proposal) {
 }
 
 Signed CeremonyContext::sign(std::string_view label, Bytes body) const {
-  const ed25519::Signature signature = layout::sign(identity_, label, body);
+  const ed25519::Signature signature = encoding::sign(identity_, label, body);
   return {std::move(body), signature};
 }
 
 Unexpected<Refusal> CeremonyContext::ended(const CeremonyRow& row) const {
-  Refusal refusal{{Code::ceremony_ended, "this ceremony ended here (" + std::string(name(row.state)) +
-                                          "); a new one needs a new proposal"}};
+  Refusal refusal{{Code::ceremony_ended, "this ceremony ended here (" +
+                                             std::string(name(row.state)) +
+                                             "); a new one needs a new proposal"}};
   if (row.answer && ceremony::decode_abort(row.answer->body)) refusal.evidence = {*row.answer};
   return Unexpected(std::move(refusal));
 }
@@ -105,9 +106,9 @@ Status CeremonyContext::durably(const std::function<Status()>& writes) {
   return Done{};
 }
 
-Status CeremonyContext::write_event(const ceremony::Id& id, record::CeremonyEvent event,
+Status CeremonyContext::write_event(const ceremony::Id& id, ledger::CeremonyEvent event,
                                     std::uint64_t epoch, ByteView body) {
-  return journal_.ceremony({id, event, epoch, layout::sha256({body})}, now_ms_);
+  return journal_.ceremony({id, event, epoch, encoding::sha256({body})}, now_ms_);
 }
 
 Status CeremonyContext::write_consents(const ceremony::Id& id, std::uint64_t epoch,
@@ -143,7 +144,7 @@ Status CeremonyContext::write_ended(CeremonyRow& row, const Proposal& proposal) 
         roots_.is_unverified(row.root) ? Mark::share_key_unknown : Mark::share_key_to_destroy;
     QUORATE_CHECK(store_.marks().put({share, row.id, row.root, proposal.target.epoch}));
   }
-  return write_event(row.id, record::CeremonyEvent::abort, 0, row.answer->body);
+  return write_event(row.id, ledger::CeremonyEvent::abort, 0, row.answer->body);
 }
 
 // Aborts the root's unconfirmed timed refreshes, since proposals that people signed take priority.
@@ -166,7 +167,7 @@ Status CeremonyContext::write_share_given_up(CeremonyRow& row) {
 
 Status CeremonyContext::write_end_of_older(const std::string& root, const EpochRecord* current) {
   roots_.mark_stale(root);
-  if (const HeldRoot* own = roots_.find(root)) {
+  if (const StoredRoot* own = roots_.find(root)) {
     QUORATE_TRY(std::optional<CeremonyRow> previous, store_.ceremonies().find(own->life.ceremony));
     if (previous) QUORATE_CHECK(write_share_given_up(*previous));
   }
@@ -205,7 +206,8 @@ Status CeremonyContext::write_end_of_older(const std::string& root, const EpochR
 
 // A restored backup lacks the shares that were created after it, so only marks refer to their token
 // keys. This schedules those keys for destruction once their epochs have ended.
-Status CeremonyContext::write_end_of_forgotten(const std::string& root, const EpochRecord* current) {
+Status CeremonyContext::write_end_of_forgotten(const std::string& root,
+                                               const EpochRecord* current) {
   for (const Mark mark : {Mark::forgotten, Mark::share_key_unknown}) {
     QUORATE_TRY(const std::vector<store::MarkRow> marked, store_.marks().of_root(mark, root));
     for (const store::MarkRow& row : marked) {

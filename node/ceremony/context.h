@@ -15,18 +15,18 @@
 
 namespace quorate::node {
 
-using layout::Signed;
+using encoding::Signed;
 using store::CeremonyRow;
 using Consents = std::vector<store::Consent>;
 
 // A step returns a message signed by this node, the stored messages of a ceremony, or a state name.
-using CeremonyAnswer = std::variant<Signed, ceremony::Certificate, std::string>;
+using CeremonyAnswer = std::variant<Signed, ceremony::SignedTranscript, std::string>;
 using CeremonyReply = Answered<CeremonyAnswer>;
 
 class CeremonyContext {
  public:
   CeremonyContext(const ed25519::SigningKey& identity, store::Store& store,
-                  custody::Custody& custody, Journal& journal, TokenKeys& keys, HeldRoots& roots)
+                  custody::Custody& custody, Journal& journal, TokenKeys& keys, StoredRoots& roots)
       : identity_(identity),
         store_(store),
         custody_(custody),
@@ -38,7 +38,7 @@ class CeremonyContext {
   void set_time(std::uint64_t now_ms) { now_ms_ = now_ms; }
   std::uint64_t now_ms() const { return now_ms_; }
   // Returns the time against which deadlines are checked. Fails with `clock_behind`.
-  Result<std::uint64_t> judging_time_s() const;
+  Result<std::uint64_t> validation_time_s() const;
 
   Answered<CeremonyRow> find(const ceremony::Id& id);
   // Fails with `outside_window` unless the proposal is valid at the current time.
@@ -59,7 +59,7 @@ class CeremonyContext {
   // must run inside `durably()`.
   Status durably(const std::function<Status()>& writes);
   // Appends a ceremony event to the ledger. The record contains only the SHA-256 of `body`.
-  Status write_event(const ceremony::Id& id, record::CeremonyEvent event, std::uint64_t epoch,
+  Status write_event(const ceremony::Id& id, ledger::CeremonyEvent event, std::uint64_t epoch,
                      ByteView body);
   Status write_consents(const ceremony::Id& id, std::uint64_t epoch, const Consents& consents);
   Status write_abort(CeremonyRow& row, ceremony::AbortReason reason);
@@ -83,7 +83,7 @@ class CeremonyContext {
   custody::Custody& custody_;
   Journal& journal_;
   TokenKeys& keys_;
-  HeldRoots& roots_;
+  StoredRoots& roots_;
   std::uint64_t now_ms_ = 0;
 };
 

@@ -13,7 +13,7 @@ namespace quorate::node {
 using ceremony::EpochRecord;
 using ceremony::Kind;
 using ceremony::Member;
-using record::CeremonyEvent;
+using ledger::CeremonyEvent;
 using store::CeremonyState;
 
 namespace {
@@ -25,8 +25,8 @@ bool are_same_bodies(const std::vector<Signed>& left, const std::vector<Signed>&
 
 Unexpected<Refusal> other_inputs(std::string_view input_name) {
   QUORATE_REACHED("ceremonies: other inputs after an answer");
-  return refuse(Code::message_differs,
-                "this node has answered other " + std::string(input_name) + " of this ceremony already");
+  return refuse(Code::message_differs, "this node has answered other " + std::string(input_name) +
+                                           " of this ceremony already");
 }
 
 // Returns true if this node has responded to the deals with a confirm, or with a complaint that
@@ -80,32 +80,32 @@ Answered<ceremony::Hellos> Dealing::hear(const CeremonyRow& row, const Proposal&
   return *std::move(verified);
 }
 
-CeremonyReply Dealing::on(const ceremony::ask::Hellos& ask) {
-  QUORATE_TRY(CeremonyRow row, context_.find(ask.ceremony));
+CeremonyReply Dealing::on(const ceremony::call::Hellos& call) {
+  QUORATE_TRY(CeremonyRow row, context_.find(call.ceremony));
   if (row.state == CeremonyState::aborted) return context_.ended(row);
   if (row.deal) {
-    if (are_same_bodies(row.hellos, ask.messages)) return *row.deal;
+    if (are_same_bodies(row.hellos, call.messages)) return *row.deal;
     return other_inputs("hellos");
   }
   if (row.state != CeremonyState::hello_sent) {
     return refuse(Code::message_differs, "the ceremony has gone on without this node's deal");
   }
   QUORATE_TRY(const Proposal proposal, stored_proposal(row.proposal));
-  if (proposal.has_rsa_dealer()) return open_random(std::move(row), proposal, ask.messages);
+  if (proposal.has_rsa_dealer()) return open_random(std::move(row), proposal, call.messages);
   const Member* self = proposal.dealers().find(identity_.public_key());
   if (self == nullptr) return refuse(Code::not_a_member, "this node has no share to deal");
   QUORATE_CHECK(context_.check_window(proposal));
-  const HeldRoot* own = roots_.find(proposal.root);
+  const StoredRoot* own = roots_.find(proposal.root);
   if (proposal.kind != Kind::create) QUORATE_CHECK(check_has_base(own, proposal));
   QUORATE_CHECK(context_.check_fits(proposal));
-  QUORATE_TRY(const ceremony::Hellos hellos, hear(row, proposal, ask.messages));
+  QUORATE_TRY(const ceremony::Hellos hellos, hear(row, proposal, call.messages));
 
   custody::DealOrder order{row.id, self->index, proposal.target.threshold,
                            hellos.receive_keys(proposal, self->index), proposal.sharing()};
   QUORATE_TRY(ceremony::Dealt dealt,
-              deal_shares(custody_, arithmetic_, proposal, ask.messages, std::move(order), own));
+              deal_shares(custody_, arithmetic_, proposal, call.messages, std::move(order), own));
   const ceremony::Deal body{row.id, hellos.hash, self->index, std::move(dealt)};
-  return answer_hellos(std::move(row), proposal.target.epoch, ask.messages,
+  return answer_hellos(std::move(row), proposal.target.epoch, call.messages,
                        context_.sign(deal_label_of(proposal), ceremony::encode(body)));
 }
 
@@ -166,30 +166,31 @@ Answered<Received> Dealing::receive(const CeremonyRow& row, const std::vector<Si
                     "the deal under this node's name is not the one that it sent");
     }
   }
-  const HeldRoot* refreshed = proposal.kind == Kind::refresh ? roots_.find(proposal.root) : nullptr;
+  const StoredRoot* refreshed =
+      proposal.kind == Kind::refresh ? roots_.find(proposal.root) : nullptr;
   return Received{row.id,    proposal,          self->index,      row.receive_keys,
                   refreshed, std::move(hellos), std::move(deals), *std::move(decoded)};
 }
 
-CeremonyReply Dealing::on(const ceremony::ask::Check& ask) {
-  QUORATE_TRY(const CeremonyRow row, context_.find(ask.ceremony));
+CeremonyReply Dealing::on(const ceremony::call::Check& call) {
+  QUORATE_TRY(const CeremonyRow row, context_.find(call.ceremony));
   if (has_answered_deals(row)) {
-    QUORATE_TRY(CeremonyAnswer before, answer_again(row, ask.messages));
+    QUORATE_TRY(CeremonyAnswer before, answer_again(row, call.messages));
     if (row.state == CeremonyState::aborted) return before;
   } else {
-    QUORATE_TRY(const Received received, receive(row, ask.messages));
+    QUORATE_TRY(const Received received, receive(row, call.messages));
     QUORATE_TRY(const auto accusation, check_shares(custody_, arithmetic_, received));
     if (accusation) return complain(row, received, *accusation);
   }
   return std::string("checked");
 }
 
-CeremonyReply Dealing::on(const ceremony::ask::Deals& ask) {
-  QUORATE_TRY(CeremonyRow row, context_.find(ask.ceremony));
-  if (has_answered_deals(row)) return answer_again(row, ask.messages);
+CeremonyReply Dealing::on(const ceremony::call::Deals& call) {
+  QUORATE_TRY(CeremonyRow row, context_.find(call.ceremony));
+  if (has_answered_deals(row)) return answer_again(row, call.messages);
   QUORATE_TRY(const Proposal proposal, stored_proposal(row.proposal));
-  if (proposal.has_rsa_dealer()) return receive_rsa(std::move(row), proposal, ask.messages);
-  QUORATE_TRY(const Received received, receive(row, ask.messages));
+  if (proposal.has_rsa_dealer()) return receive_rsa(std::move(row), proposal, call.messages);
+  QUORATE_TRY(const Received received, receive(row, call.messages));
   row.hellos = received.hellos;
   row.deals = received.deals;
   QUORATE_CHECK(keys_.before_making(custody::KeyKind::share, row));
@@ -228,7 +229,7 @@ CeremonyReply Dealing::confirm(CeremonyRow row, const EpochRecord& record,
     }
     QUORATE_CHECK(store_.ceremonies().put(row));
     QUORATE_CHECK(store_.marks().put({store::Mark::receive_key_to_destroy, row.id, row.root}));
-    if (const HeldRoot* own = roots_.find(row.root);
+    if (const StoredRoot* own = roots_.find(row.root);
         own != nullptr && QUORATE_PLANTED(share_destroyed_at_confirm)) {
       QUORATE_CHECK(
           store_.marks().put({store::Mark::share_key_to_destroy, own->life.ceremony, row.root}));
@@ -293,7 +294,7 @@ CeremonyReply Dealing::receive_rsa(CeremonyRow row, const Proposal& proposal,
   }
 
   const frost::Identifier self = proposal.target.find(identity_.public_key())->index;
-  const auto& deal = ceremony::held_as<ceremony::RsaDeal>(dealt->messages.front().dealt);
+  const auto& deal = ceremony::get_alternative<ceremony::RsaDeal>(dealt->messages.front().dealt);
   const Bytes& envelope = deal.envelopes[position(proposal.target, self)];
   const auto accept = [custody = &custody_, id = row.id, record, self, envelope,
                        keys = row.receive_keys] {

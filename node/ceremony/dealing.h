@@ -12,7 +12,7 @@ namespace quorate::node {
 class Dealing {
  public:
   Dealing(const ed25519::SigningKey& identity, store::Store& store, custody::Custody& custody,
-          Journal& journal, TokenKeys& keys, const HeldRoots& roots, Arithmetic& arithmetic,
+          Journal& journal, TokenKeys& keys, const StoredRoots& roots, Arithmetic& arithmetic,
           CeremonyContext& context)
       : identity_(identity),
         store_(store),
@@ -24,11 +24,11 @@ class Dealing {
         context_(context) {}
 
   // Validates all hellos, and returns this node's deal, or its opening if there is an RSA dealer.
-  CeremonyReply on(const ceremony::ask::Hellos& ask);
+  CeremonyReply on(const ceremony::call::Hellos& call);
   // Validates the deals without creating a share. Returns "checked" or a complaint.
-  CeremonyReply on(const ceremony::ask::Check& ask);
+  CeremonyReply on(const ceremony::call::Check& call);
   // Validates the deals, and seals and stores the new share. Returns a confirm or a complaint.
-  CeremonyReply on(const ceremony::ask::Deals& ask);
+  CeremonyReply on(const ceremony::call::Deals& call);
 
  private:
   using Proposal = ceremony::Proposal;
@@ -64,7 +64,7 @@ class Dealing {
   custody::Custody& custody_;
   Journal& journal_;
   TokenKeys& keys_;
-  const HeldRoots& roots_;
+  const StoredRoots& roots_;
   Arithmetic& arithmetic_;
   CeremonyContext& context_;
 };

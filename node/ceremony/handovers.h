@@ -29,8 +29,8 @@ struct Give {
   ByteArray<32> root;
   // Identifies the reshare. All zeros asks for a trial note, with which a leader checks beforehand
   // that a hand-over would succeed.
-  layout::Hash transcript;
-  std::optional<layout::Hash> part{};
+  encoding::Hash transcript;
+  std::optional<encoding::Hash> part{};
 };
 struct Given {
   std::optional<Signed> note;
@@ -40,12 +40,12 @@ struct Given {
 // Delivers notes or a part. Sending notes discards what this client has delivered so far.
 struct Take {
   ByteArray<32> root;
-  layout::Hash transcript;
+  encoding::Hash transcript;
   std::vector<Signed> notes{};
   Bytes part{};
 };
-struct Lacking {
-  std::vector<layout::Hash> parts;
+struct MissingParts {
+  std::vector<encoding::Hash> parts;
   bool is_done = false;
 };
 
@@ -56,7 +56,7 @@ class HandOvers {
  public:
   // A callback that verifies a root's own certificate or chain, and stores it in the open
   // transaction.
-  using TakeCertificate = std::function<Status(const handover::Published&)>;
+  using TranscriptCallback = std::function<Status(const ceremony::Published&)>;
   // The signed changes that this node has stored, and a callback that imports a pack of further
   // ones.
   struct Changes {
@@ -65,24 +65,24 @@ class HandOvers {
   };
 
   // All arguments must outlive this object.
-  HandOvers(const ed25519::SigningKey& identity, store::Store& store, trust::HeldTrust& held_trust,
-            Ceremonies& ceremonies)
-      : identity_(identity), store_(store), held_trust_(held_trust), ceremonies_(ceremonies) {}
+  HandOvers(const ed25519::SigningKey& identity, store::Store& store,
+            revocation::TrustStore& held_trust, Ceremonies& ceremonies)
+      : identity_(identity), store_(store), trust_store_(held_trust), ceremonies_(ceremonies) {}
 
   // Returns this node's signed note, or one part. Fails with `epoch_behind` if the client must
   // first deliver the reshare's signed transcript, with `handover_pending` if this node is not
   // qualified to give a note, and with `part_gone` if it no longer has the part.
-  Answered<Given> give(const Give& ask, std::uint64_t now_s, const changes::ChangeSet* change_set);
+  Answered<Given> give(const Give& call, std::uint64_t now_s, const changes::ChangeSet* change_set);
   // Returns true if `give()` would have to read all state to hand over, rather than one cached
   // part.
-  bool is_costly(const Give& ask) const { return !ask.part || !offered_.contains(*ask.part); }
+  bool is_costly(const Give& call) const { return !call.part || !offered_.contains(*call.part); }
 
   // Adds to this client's collection, and returns the hashes of missing parts. Finishes the
   // hand-over when none is missing. After `note_invalid`, the client should retry without the giver
   // of the note that is attached as evidence, if any. After `part_gone`, it must send the notes
   // again.
-  Answered<Lacking> take(const ed25519::Point& client, const Take& ask, std::uint64_t now_s,
-                         const TakeCertificate& take_certificate, const Changes& shared);
+  Answered<MissingParts> take(const ed25519::Point& client, const Take& call, std::uint64_t now_s,
+                              const TranscriptCallback& take_certificate, const Changes& shared);
 
   // Frees cached parts after ten minutes, and collections that have been idle for that long.
   void tidy(std::uint64_t now_s);
@@ -94,50 +94,51 @@ class HandOvers {
  private:
   using Row = store::HandOverRow;
   struct TakenNote {
-    handover::Note note;
+    ceremony::HandoverNote note;
     Signed as_signed;
   };
   // One client's delivery in progress.
   struct Collection {
-    layout::Hash transcript;
+    encoding::Hash transcript;
     std::size_t threshold;
     std::uint64_t touched_s;
     std::vector<TakenNote> notes{};
-    std::set<layout::Hash> lacking{};
-    std::map<layout::Hash, handover::Part> parts{};
+    std::set<encoding::Hash> lacking{};
+    std::map<encoding::Hash, ceremony::HandoverPart> parts{};
     std::size_t bytes = 0;
   };
 
   // The giver's side.
-  Result<std::optional<Row>> find_row(const ByteArray<32>& root_id, const layout::Hash& transcript);
-  const HeldRoot* find_root(const ByteArray<32>& root_id) const;
+  Result<std::optional<Row>> find_row(const ByteArray<32>& root_id,
+                                      const encoding::Hash& transcript);
+  const StoredRoot* find_root(const ByteArray<32>& root_id) const;
   // Fails if this node may not give a note. Otherwise returns the note's `is_done`, which says
   // whether the node has itself finished the hand-over of that reshare.
-  Result<bool> check_may_give(const Give& ask);
+  Result<bool> check_may_give(const Give& call);
   Result<std::vector<Bytes>> own_parts(const ByteArray<32>& root_id,
                                        const changes::ChangeSet* change_set);
-  Result<handover::Note> own_note(const Give& ask, std::uint64_t now_s,
-                                  const changes::ChangeSet* change_set);
+  Result<ceremony::HandoverNote> own_note(const Give& call, std::uint64_t now_s,
+                                          const changes::ChangeSet* change_set);
 
   // The waiting member's side.
-  Result<handover::Known> known_here(const ByteArray<32>& root_id);
+  Result<ceremony::HandoverState> known_here(const ByteArray<32>& root_id);
   Answered<Collection> choose_notes(const Row& row, const std::vector<Signed>& notes,
                                     std::uint64_t now_s, const changes::ChangeSet* change_set);
   static Status use_own_part(Collection& collection, const Bytes& bytes);
   Answered<Done> add_part(Collection& collection, const Bytes& bytes, const Changes& shared);
   Answered<Done> finish(const Row& row, const Collection& collection,
-                        const TakeCertificate& take_certificate);
+                        const TranscriptCallback& take_certificate);
   Status write_trusted(const Collection& collection);
-  Status write_part(const Row& row, const handover::Part& part,
-                    const trust::HeldTrust::HandedBatches& batches,
-                    const TakeCertificate& take_certificate);
+  Status write_part(const Row& row, const ceremony::HandoverPart& part,
+                    const revocation::TrustStore::HandedBatches& batches,
+                    const TranscriptCallback& take_certificate);
 
   const ed25519::SigningKey& identity_;
   store::Store& store_;
-  trust::HeldTrust& held_trust_;
+  revocation::TrustStore& trust_store_;
   Ceremonies& ceremonies_;
 
-  std::map<layout::Hash, Bytes> offered_;  // The parts of the most recent note, by hash.
+  std::map<encoding::Hash, Bytes> offered_;  // The parts of the most recent note, by hash.
   std::uint64_t offered_s_ = 0;
   std::map<ed25519::Point, Collection> collections_;  // By the client's identity key.
 };

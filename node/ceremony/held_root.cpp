@@ -14,18 +14,19 @@ using ceremony::TakenRetirement;
 
 namespace {
 
-Status read_retirements(store::Store& store, HeldRoot& root) {
+Status read_retirements(store::Store& store, StoredRoot& root) {
   QUORATE_TRY(const auto rows, store.retirements().of_root(root.record.root_id()));
   for (const store::RetirementRow& row : rows) {
     const Result<Retirement> retirement = ceremony::decode_retirement(row.body);
-    if (!retirement) return fail(Code::io, "a stored retirement of " + root.record.root + " is damaged");
+    if (!retirement)
+      return fail(Code::io, "a stored retirement of " + root.record.root + " is damaged");
     if (retirement->what == Retirement::What::take_back) continue;
-    const Bytes take_back_body =
-        encode(Retirement{Retirement::What::take_back, retirement->root_id, retirement->from, retirement->until});
-    const bool is_taken_back = std::any_of(rows.begin(), rows.end(),
-                                           [&](const auto& other) { return other.body == take_back_body; });
+    const Bytes take_back_body = encode(Retirement{Retirement::What::take_back, retirement->root_id,
+                                                   retirement->from, retirement->until});
+    const bool is_taken_back = std::any_of(
+        rows.begin(), rows.end(), [&](const auto& other) { return other.body == take_back_body; });
     root.life.retirements.push_back({*retirement, row.ends, is_taken_back});
-    if (row.is_done) root.state = HeldRoot::State::retired;
+    if (row.is_done) root.state = StoredRoot::State::retired;
   }
   std::stable_sort(
       root.life.retirements.begin(), root.life.retirements.end(),
@@ -43,19 +44,19 @@ Result<std::uint64_t> greatest_marked(store::Store& store, store::Mark mark,
 
 }  // namespace
 
-Result<HeldRoot> read_held_root(store::Store& store, const store::RootRow& row,
-                                const ed25519::Point& identity) {
+Result<StoredRoot> read_stored_root(store::Store& store, const store::RootRow& row,
+                                    const ed25519::Point& identity) {
   const auto damaged = fail(Code::io, "the stored record of root " + row.name + " is damaged");
   Result<ceremony::EpochRecord> record = ceremony::decode_epoch_record(row.record);
   if (!record || record->root_id() != row.root_id) return damaged;
-  HeldRoot root{*std::move(record), HeldRoot::State::active, {row.ceremony}};
+  StoredRoot root{*std::move(record), StoredRoot::State::active, {row.ceremony}};
   const ceremony::Member* self = root.record.members.find(identity);
   if (!row.share) {
-    root.state = self == nullptr ? HeldRoot::State::removed : HeldRoot::State::share_missing;
+    root.state = self == nullptr ? StoredRoot::State::removed : StoredRoot::State::share_missing;
   } else if (self == nullptr) {
     return fail(Code::io, "this node's identity is not a member of its own root " + row.name);
   } else {
-    root.share = HeldRoot::Share{self->index, std::nullopt, *row.share};
+    root.share = StoredRoot::Share{self->index, std::nullopt, *row.share};
     if (const auto* commitments = std::get_if<dkg::Commitments>(&root.record.key)) {
       QUORATE_TRY(root.share->verification_share, dkg::evaluate(*commitments, self->index));
     }
@@ -78,7 +79,7 @@ Result<HeldRoot> read_held_root(store::Store& store, const store::RootRow& row,
   return root;
 }
 
-Status HeldRoot::check_share() const {
+Status StoredRoot::check_share() const {
   switch (state) {
     case State::active:
       if (!key_unseen_since_ms) break;
@@ -109,7 +110,7 @@ Status HeldRoot::check_share() const {
   return Done{};
 }
 
-Status HeldRoot::check_handed_over() const {
+Status StoredRoot::check_handed_over() const {
   if (life.handovers.empty()) return Done{};
   return fail(Code::handover_pending,
               "this node waits to learn from the former members of root " + record.root +
@@ -117,29 +118,30 @@ Status HeldRoot::check_handed_over() const {
                   "` tells it");
 }
 
-custody::ShareRef HeldRoot::share_ref() const {
+custody::ShareRef StoredRoot::share_ref() const {
   QUORATE_INVARIANT(share && share->verification_share);
   return {record.root_id(),   frost::Epoch{record.members.epoch}, share->holder,
           record.group_key(), *share->verification_share,         share->key(),
           share->sealed.blob};
 }
 
-custody::RsaShareRef HeldRoot::rsa_share() const {
+custody::RsaShareRef StoredRoot::rsa_share() const {
   return {record.root_id(), frost::Epoch{record.members.epoch},
           share->holder,    record.rsa_key().sharing,
           share->key(),     share->sealed.blob};
 }
 
-const TakenRetirement* HeldRoot::turned_off_by(std::uint64_t now_s) const {
+const TakenRetirement* StoredRoot::turned_off_by(std::uint64_t now_s) const {
   const TakenRetirement* last = nullptr;
   for (const TakenRetirement& accepted : life.retirements) {
     if (accepted.is_taken_back || now_s < accepted.retirement.from) continue;
-    if (accepted.retirement.what == Retirement::What::retire || now_s < accepted.ends) last = &accepted;
+    if (accepted.retirement.what == Retirement::What::retire || now_s < accepted.ends)
+      last = &accepted;
   }
   return last;
 }
 
-const TakenRetirement* HeldRoot::retirement_due(std::uint64_t now_s) const {
+const TakenRetirement* StoredRoot::retirement_due(std::uint64_t now_s) const {
   if (state == State::retired) return nullptr;
   for (const TakenRetirement& accepted : life.retirements) {
     const bool is_permanent = accepted.retirement.what == Retirement::What::retire;
@@ -148,7 +150,7 @@ const TakenRetirement* HeldRoot::retirement_due(std::uint64_t now_s) const {
   return nullptr;
 }
 
-std::uint64_t HeldRoot::refresh_due(std::uint64_t every_s, std::uint64_t now_s) const {
+std::uint64_t StoredRoot::refresh_due(std::uint64_t every_s, std::uint64_t now_s) const {
   // Whoever imported a key has seen all of its first shares, so a refresh is due immediately.
   const bool is_import_epoch = life.kind == static_cast<std::uint8_t>(ceremony::Kind::import);
   if (state != State::active || (every_s == 0 && !is_import_epoch)) return 0;
@@ -161,18 +163,18 @@ std::uint64_t HeldRoot::refresh_due(std::uint64_t every_s, std::uint64_t now_s) 
                   timed_until > latest + ceremony::timed_refresh_window_s ? 0 : timed_until);
 }
 
-std::string_view name(HeldRoot::State state) {
+std::string_view name(StoredRoot::State state) {
   switch (state) {
-    case HeldRoot::State::active: return "active";
-    case HeldRoot::State::share_missing: return "share_missing";
-    case HeldRoot::State::rolled_back: return "rolled_back";
-    case HeldRoot::State::removed: return "removed";
-    case HeldRoot::State::retired: return "retired";
+    case StoredRoot::State::active: return "active";
+    case StoredRoot::State::share_missing: return "share_missing";
+    case StoredRoot::State::rolled_back: return "rolled_back";
+    case StoredRoot::State::removed: return "removed";
+    case StoredRoot::State::retired: return "retired";
   }
   QUORATE_INVARIANT(false);
 }
 
-Status HeldRoots::mark_all_stale() {
+Status StoredRoots::mark_all_stale() {
   QUORATE_TRY(const std::vector<store::RootRow> rows, store_.roots().all());
   for (const store::RootRow& row : rows) stale_.insert(row.name);
   // Cached roots are included, because a database failover may have removed a root that was read
@@ -182,22 +184,22 @@ Status HeldRoots::mark_all_stale() {
   return Done{};
 }
 
-Status HeldRoots::read(std::uint64_t now_ms) {
+Status StoredRoots::read(std::uint64_t now_ms) {
   for (; !stale_.empty(); stale_.erase(stale_.begin())) {
     QUORATE_TRY(const std::optional<store::RootRow> row, store_.roots().find(*stale_.begin()));
     if (!row) {
       if (is_replica()) follow_root(*stale_.begin(), nullptr, now_ms);
       continue;
     }
-    QUORATE_TRY(HeldRoot root, read_held_root(store_, *row, self_));
-    const HeldRoot* before = find(row->name);
+    QUORATE_TRY(StoredRoot root, read_stored_root(store_, *row, self_));
+    const StoredRoot* before = find(row->name);
     if (before != nullptr && (before->record != root.record || !root.share)) {
       custody_.drop_nonces(before->record.root_id());
     }
     if (is_replica()) {
       follow_root(row->name, &root, now_ms);
     } else {
-      look_for_share_key(root, now_ms);
+      poll_share_key(root, now_ms);
     }
     roots_.insert_or_assign(row->name, std::move(root));
     has_changed_ = true;
@@ -205,16 +207,16 @@ Status HeldRoots::read(std::uint64_t now_ms) {
   return Done{};
 }
 
-const HeldRoot* HeldRoots::find(const std::string& root) const {
+const StoredRoot* StoredRoots::find(const std::string& root) const {
   const auto found = roots_.find(root);
   return found == roots_.end() ? nullptr : &found->second;
 }
 
-void HeldRoots::look_for_keys(std::uint64_t now_ms) {
-  for (const std::string& root : std::set(unverified_)) look_for_share_key(roots_.at(root), now_ms);
+void StoredRoots::poll_keys(std::uint64_t now_ms) {
+  for (const std::string& root : std::set(unverified_)) poll_share_key(roots_.at(root), now_ms);
 }
 
-void HeldRoots::look_for_share_key(HeldRoot& root, std::uint64_t now_ms) {
+void StoredRoots::poll_share_key(StoredRoot& root, std::uint64_t now_ms) {
   const Result<bool> is_visible = root.share ? custody_.has_key(root.share->key()) : true;
   if (is_visible.value_or(false)) {
     unverified_.erase(root.record.root);
@@ -227,8 +229,8 @@ void HeldRoots::look_for_share_key(HeldRoot& root, std::uint64_t now_ms) {
     note_key_at_replica(root, *is_visible, now_ms);
     return;
   }
-  if (*is_visible == (root.state == HeldRoot::State::active)) return;
-  root.state = *is_visible ? HeldRoot::State::active : HeldRoot::State::rolled_back;
+  if (*is_visible == (root.state == StoredRoot::State::active)) return;
+  root.state = *is_visible ? StoredRoot::State::active : StoredRoot::State::rolled_back;
   root.life.refuses_before = *is_visible ? 0 : started_s_;
   has_changed_ = true;
   if (const Status share = root.check_share(); !share) {
@@ -237,8 +239,8 @@ void HeldRoots::look_for_share_key(HeldRoot& root, std::uint64_t now_ms) {
   }
 }
 
-void HeldRoots::follow_root(const std::string& root, HeldRoot* next, std::uint64_t now_ms) {
-  const HeldRoot* const before = find(root);
+void StoredRoots::follow_root(const std::string& root, StoredRoot* next, std::uint64_t now_ms) {
+  const StoredRoot* const before = find(root);
   const bool had_share = before != nullptr && before->share;
   if (had_share && next != nullptr && next->share && next->share->key() == before->share->key()) {
     // The key is unchanged, so the token's last response still applies. Querying it again would
@@ -250,7 +252,7 @@ void HeldRoots::follow_root(const std::string& root, HeldRoot* next, std::uint64
   }
   if (had_share) custody_.forget(before->share->key());
   if (next != nullptr) {
-    look_for_share_key(*next, now_ms);
+    poll_share_key(*next, now_ms);
   } else if (before != nullptr) {
     custody_.drop_nonces(before->record.root_id());
     unverified_.erase(root);
@@ -259,24 +261,24 @@ void HeldRoots::follow_root(const std::string& root, HeldRoot* next, std::uint64
   }
 }
 
-void HeldRoots::note_key_at_replica(HeldRoot& root, bool is_visible, std::uint64_t now_ms) {
+void StoredRoots::note_key_at_replica(StoredRoot& root, bool is_visible, std::uint64_t now_ms) {
   std::optional<std::uint64_t>& since_ms = root.key_unseen_since_ms;
   if (is_visible) {
     if (!since_ms) return;
     since_ms.reset();
-    root.state = HeldRoot::State::active;
+    root.state = StoredRoot::State::active;
     root.life.refuses_before = 0;
     custody_.forget(root.share->key());
     has_changed_ = true;
     return;
   }
-  if (root.state != HeldRoot::State::active) return;
+  if (root.state != StoredRoot::State::active) return;
   if (!since_ms || now_ms < *since_ms) {
     since_ms = now_ms;
     custody_.note_share_problem(root.share->key(), root.check_share().error());
     has_changed_ = true;
   } else if (now_ms - *since_ms >= key_timeout_ms) {
-    root.state = HeldRoot::State::rolled_back;
+    root.state = StoredRoot::State::rolled_back;
     root.life.refuses_before = started_s_;
     alarms_.push_back(root.check_share().error().message);
     has_changed_ = true;

@@ -19,12 +19,12 @@
 
 namespace quorate::node {
 
-struct HeldRoot {
+struct StoredRoot {
   enum class State {
     active,
     share_missing,  // The node is a member, but its database never had the share.
-    rolled_back,  // The token lacks the share's key, so the database is presumed outdated.
-    removed,  // The node is not a member of this epoch.
+    rolled_back,    // The token lacks the share's key, so the database is presumed outdated.
+    removed,        // The node is not a member of this epoch.
     retired,
   };
 
@@ -32,7 +32,7 @@ struct HeldRoot {
   State state;
   // The root's lifecycle, with all retirements sorted by `from`. Its clients and `refresh_due` are
   // not filled in here.
-  ceremony::RootLife life{};
+  ceremony::RootLifecycle life{};
   std::uint64_t timed_until = 0;  // The `not_after` of the last refresh without administrators.
 
   // This node's sealed share, and the public data needed to use it.
@@ -70,24 +70,24 @@ struct HeldRoot {
   std::uint64_t refresh_due(std::uint64_t every_s, std::uint64_t now_s) const;
 };
 
-std::string_view name(HeldRoot::State state);
+std::string_view name(StoredRoot::State state);
 
 // Loads a root from the database. The state is never `rolled_back`, since only the token can reveal
 // that. Fails with `io`.
-Result<HeldRoot> read_held_root(store::Store& store, const store::RootRow& row,
-                                const ed25519::Point& identity);
+Result<StoredRoot> read_stored_root(store::Store& store, const store::RootRow& row,
+                                    const ed25519::Point& identity);
 
 // Keeps the roots in sync with the database and the token. Other replicas may change both. Also, a
 // clustered HSM may show a new key to one replica before another, so a replica does not immediately
 // treat a missing key as a rollback.
-class HeldRoots {
+class StoredRoots {
  public:
   // How long a replica waits to see a key that another replica may just have created. After that,
   // it treats the root as `rolled_back` until the key appears. Without the timeout, a repair could
   // never replace a share whose key is really lost.
   static constexpr std::uint64_t key_timeout_ms = 600'000;
 
-  HeldRoots(const ed25519::Point& self, store::Store& store, custody::Custody& custody)
+  StoredRoots(const ed25519::Point& self, store::Store& store, custody::Custody& custody)
       : self_(self), store_(store), custody_(custody) {}
 
   void start(std::uint64_t now_ms) { started_s_ = now_ms / 1000; }
@@ -99,17 +99,17 @@ class HeldRoots {
   Status mark_all_stale();
   Status read(std::uint64_t now_ms);
 
-  const std::map<std::string, HeldRoot>& all() const { return roots_; }
-  const HeldRoot* find(const std::string& root) const;
+  const std::map<std::string, StoredRoot>& all() const { return roots_; }
+  const StoredRoot* find(const std::string& root) const;
   // Returns true if `all()` may have changed since the last call.
   bool take_change() { return std::exchange(has_changed_, false); }
 
   // A root is unverified while the token lacks its share's key, or could not be queried.
-  // `awaits_key()` says whether any root is unverified, and `look_for_keys()` queries the token
+  // `awaits_key()` says whether any root is unverified, and `poll_keys()` queries the token
   // again.
   bool is_unverified(const std::string& root) const { return unverified_.contains(root); }
   bool awaits_key() const { return !unverified_.empty(); }
-  void look_for_keys(std::uint64_t now_ms);
+  void poll_keys(std::uint64_t now_ms);
 
   // Queues an alarm for the operator.
   void alarm(std::string message) { alarms_.push_back(std::move(message)); }
@@ -117,16 +117,16 @@ class HeldRoots {
 
  private:
   bool is_replica() const { return store_.database().server() != nullptr; }
-  void look_for_share_key(HeldRoot& root, std::uint64_t now_ms);
+  void poll_share_key(StoredRoot& root, std::uint64_t now_ms);
   // Handles a reloaded root on a replica. `next` is the root as now stored, or null if it is gone.
-  void follow_root(const std::string& root, HeldRoot* next, std::uint64_t now_ms);
-  void note_key_at_replica(HeldRoot& root, bool is_visible, std::uint64_t now_ms);
+  void follow_root(const std::string& root, StoredRoot* next, std::uint64_t now_ms);
+  void note_key_at_replica(StoredRoot& root, bool is_visible, std::uint64_t now_ms);
 
   const ed25519::Point& self_;
   store::Store& store_;
   custody::Custody& custody_;
   std::uint64_t started_s_ = 0;
-  std::map<std::string, HeldRoot> roots_;
+  std::map<std::string, StoredRoot> roots_;
   std::set<std::string> stale_;
   std::set<std::string> unverified_;
   bool has_changed_ = false;

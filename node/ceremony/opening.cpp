@@ -12,7 +12,7 @@ namespace quorate::node {
 
 using ceremony::Kind;
 using ceremony::Member;
-using record::CeremonyEvent;
+using ledger::CeremonyEvent;
 using store::Mark;
 
 namespace {
@@ -36,9 +36,9 @@ CeremonyAnswer greeting(const store::CeremonyRow& row) {
 // A new proposal needs the administrators' signatures, unless it is a timed refresh. A reshare, an
 // import, and a proposal that relies on `operators` also need this node's operator. A ceremony that
 // is already stored gets its earlier response without further checks.
-CeremonyReply Ceremonies::on(const ceremony::ask::Open& ask) {
-  QUORATE_TRY(const Proposal proposal, ceremony::decode_proposal(ask.proposal));
-  if (!ask.operator_word.empty() && !proposal.needs_operators() && !config_.follow) {
+CeremonyReply Ceremonies::on(const ceremony::call::Open& call) {
+  QUORATE_TRY(const Proposal proposal, ceremony::decode_proposal(call.proposal));
+  if (!call.operator_word.empty() && !proposal.needs_operators() && !config_.follow) {
     return refuse(Code::malformed, "a ceremony of this kind takes no operator's signature");
   }
   const ceremony::Id id = ceremony::id(proposal);
@@ -51,19 +51,19 @@ CeremonyReply Ceremonies::on(const ceremony::ask::Open& ask) {
     return refuse(Code::limits, "no purpose is called " + proposal.purpose);
   }
   QUORATE_CHECK(context_.check_window(proposal));
-  const bool is_timed = proposal.kind == Kind::refresh && ask.administrators.empty();
+  const bool is_timed = proposal.kind == Kind::refresh && call.administrators.empty();
   Consents consents;
   if (!is_timed) {
-    QUORATE_TRY(consents, consent_.administrators(ceremony::proposal_namespace, ask.proposal,
-                                                  ask.administrators));
+    QUORATE_TRY(consents, consent_.administrators(ceremony::proposal_namespace, call.proposal,
+                                                  call.administrators));
   }
   QUORATE_CHECK(context_.check_fits(proposal));
   if (is_timed) QUORATE_CHECK(check_timed(proposal));
   QUORATE_CHECK(check_capacity(proposal.root, id));
   if (proposal.needs_operators() || consent_.proposer(consents)) {
     QUORATE_CHECK(add_operator(
-        {id, std::string(name(proposal.kind)), proposal.root, ask.proposal, proposal.not_after},
-        ask.operator_word, consents));
+        {id, std::string(name(proposal.kind)), proposal.root, call.proposal, proposal.not_after},
+        call.operator_word, consents));
   }
   return begin(proposal, consents);
 }
@@ -98,13 +98,13 @@ Result<store::Ceremonies::Open> Ceremonies::count_open(const std::string& root,
 
 Status Ceremonies::check_capacity(const std::string& root, const ceremony::Id& id) {
   QUORATE_TRY(const store::Ceremonies::Open open, count_open(root, id));
-  if (open.of_root < most_open_of_a_root && open.in_all < most_open) return Done{};
+  if (open.of_root < max_open_per_root && open.in_all < max_open) return Done{};
   QUORATE_REACHED("ceremonies: too many open");
   return fail(Code::busy, "too many ceremonies are open here; let one end, or reject it");
 }
 
 Status Ceremonies::check_timed(const Proposal& proposal) {
-  QUORATE_TRY(const std::uint64_t now_s, context_.judging_time_s());
+  QUORATE_TRY(const std::uint64_t now_s, context_.validation_time_s());
   QUORATE_CHECK(check_timed_refresh(config_, roots_.all().at(proposal.root), proposal, now_s));
   QUORATE_TRY(const store::Ceremonies::Open open, count_open(proposal.root, {}));
   if (open.of_root == 0) return Done{};
@@ -127,7 +127,7 @@ Status Ceremonies::add_operator(const store::WaitingRow& waiting, ByteView signa
     QUORATE_CHECK(check_capacity(waiting.root, waiting.id));
     const std::optional<std::string> proposer = consent_.proposer(consents);
     QUORATE_TRY(const std::vector<store::WaitingRow> earlier, waiting_from(proposer));
-    if (proposer && earlier.size() >= max_waiting_of_an_operator)
+    if (proposer && earlier.size() >= max_waiting_per_operator)
       return fail(Code::busy,
                   "too many proposals of " + *proposer + " wait here for this node's operator");
     const auto writes = [&]() -> Status {

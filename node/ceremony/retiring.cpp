@@ -14,44 +14,46 @@ namespace quorate::node {
 
 using ceremony::Retirement;
 
-CeremonyReply Ceremonies::on(const ceremony::ask::Retire& ask) {
-  QUORATE_TRY(const Retirement retirement, ceremony::decode_retirement(ask.retirement));
+CeremonyReply Ceremonies::on(const ceremony::call::Retire& call) {
+  QUORATE_TRY(const Retirement retirement, ceremony::decode_retirement(call.retirement));
   QUORATE_TRY(const std::optional<std::string> root, store_.roots().name_of(retirement.root_id));
   if (!root) return refuse(Code::unknown_root, "this node has no share of that root");
-  const HeldRoot& own = roots_.all().at(*root);
+  const StoredRoot& own = roots_.all().at(*root);
   QUORATE_TRY(const auto stored, store_.retirements().of_root(retirement.root_id));
   const auto is_stored = [&](Retirement::What action) {
-    const Bytes body = encode(Retirement{action, retirement.root_id, retirement.from, retirement.until});
+    const Bytes body =
+        encode(Retirement{action, retirement.root_id, retirement.from, retirement.until});
     return std::ranges::any_of(stored, [&](const auto& row) { return row.body == body; });
   };
   if (is_stored(Retirement::What::take_back)) return std::string("taken_back");
   const bool came_by_handover = std::ranges::any_of(stored, [&](const auto& row) {
-    return row.body == ask.retirement && row.ends == ceremony::ends_with_operators_word;
+    return row.body == call.retirement && row.ends == ceremony::ends_on_confirmation;
   });
   if (is_stored(retirement.what) && !came_by_handover) return std::string("taken");
-  if (own.state == HeldRoot::State::retired) QUORATE_CHECK(own.check_share());
+  if (own.state == StoredRoot::State::retired) QUORATE_CHECK(own.check_share());
 
   const ceremony::Id id = ceremony::id(retirement);
   const bool takes_back = retirement.what == Retirement::What::take_back;
-  store::RetirementRow row{retirement.root_id, ask.retirement, retirement.until};
+  store::RetirementRow row{retirement.root_id, call.retirement, retirement.until};
   Consents consents;
   if (takes_back) {
-    const Result<store::Consent> consent = consent_.own_operator(id, ask.operator_word);
+    const Result<store::Consent> consent = consent_.own_operator(id, call.operator_word);
     if (!consent && consent.error().code == Code::io) return refuse(consent.error());
     if (!consent)
       return refuse(Code::operator_missing, "only this node's own operator takes it back here");
     consents.push_back(*consent);
   } else {
-    QUORATE_TRY(const std::uint64_t now_s, context_.judging_time_s());
+    QUORATE_TRY(const std::uint64_t now_s, context_.validation_time_s());
     if (now_s >= retirement.until) return refuse(Code::outside_window, "its time is over");
     if (retirement.what == Retirement::What::retire && config_.follow == retirement.root_id)
       return refuse(Code::limits,
                     "this node follows that root, and nobody could be dismissed without it");
-    QUORATE_TRY(consents, consent_.administrators(ceremony::retire_namespace, ask.retirement,
-                                                  ask.administrators));
-    const std::uint64_t not_after = std::min(retirement.until, now_s + ceremony::longest_window_s);
-    QUORATE_CHECK(add_operator({id, std::string(name(retirement.what)), *root, ask.retirement, not_after},
-                               ask.operator_word, consents));
+    QUORATE_TRY(consents, consent_.administrators(ceremony::retire_namespace, call.retirement,
+                                                  call.administrators));
+    const std::uint64_t not_after = std::min(retirement.until, now_s + ceremony::max_window_s);
+    QUORATE_CHECK(
+        add_operator({id, std::string(name(retirement.what)), *root, call.retirement, not_after},
+                     call.operator_word, consents));
     if (retirement.what == Retirement::What::retire)
       row.ends = std::max(row.ends, now_s + config_.retire_wait_s);
   }
@@ -59,7 +61,7 @@ CeremonyReply Ceremonies::on(const ceremony::ask::Retire& ask) {
   roots_.mark_stale(*root);
   const auto writes = [&]() -> Status {
     QUORATE_CHECK(store_.retirements().put(row));
-    QUORATE_CHECK(context_.write_event(id, record::CeremonyEvent::opened, own.record.members.epoch,
+    QUORATE_CHECK(context_.write_event(id, ledger::CeremonyEvent::opened, own.record.members.epoch,
                                        row.body));
     for (const Retirement::What action : {Retirement::What::retire, Retirement::What::drill}) {
       if (!takes_back || is_stored(action)) continue;
@@ -86,12 +88,12 @@ void Ceremonies::watch_clock(std::uint64_t wall_ms, std::int64_t monotonic_ms) {
 // Carries out a retirement by giving up all of the root's shares. The root's row is kept, so that
 // no ceremony for its name or key is opened or activated here again. Otherwise a withheld signed
 // transcript could revive the root.
-Status Ceremonies::retire(const HeldRoot& root, const ceremony::TakenRetirement& accepted) {
+Status Ceremonies::retire(const StoredRoot& root, const ceremony::TakenRetirement& accepted) {
   QUORATE_REACHED("ceremonies: retired");
   const ceremony::EpochRecord& record = root.record;
   const Bytes body = encode(accepted.retirement);
   return context_.durably([&]() -> Status {
-    QUORATE_CHECK(context_.write_event(id(accepted.retirement), record::CeremonyEvent::retired,
+    QUORATE_CHECK(context_.write_event(id(accepted.retirement), ledger::CeremonyEvent::retired,
                                        record.members.epoch, body));
     QUORATE_CHECK(store_.retirements().put({record.root_id(), body, accepted.ends, true}));
     QUORATE_CHECK(store_.roots().put(

@@ -114,14 +114,15 @@ Mark mark_to_destroy(KeyKind kind) {
 
 Result<ceremony::Dealt> deal_shares(custody::Custody& custody, Arithmetic& arithmetic,
                                     const ceremony::Proposal& proposal,
-                                    const std::vector<layout::Signed>& hellos,
-                                    custody::DealOrder order, const HeldRoot* own) {
+                                    const std::vector<encoding::Signed>& hellos,
+                                    custody::DealOrder order, const StoredRoot* own) {
   switch (proposal.algorithm()) {
     case Algorithm::ed25519: {
       if (proposal.kind == ceremony::Kind::reshare) order.share = own->share_ref();
       QUORATE_TRY(const custody::Deal generated, custody.frost_deal(order));
       ceremony::FrostDeal deal{generated.commitments, generated.proof};
-      for (const auto& [receiver, envelope] : generated.envelopes) deal.envelopes.push_back(envelope);
+      for (const auto& [receiver, envelope] : generated.envelopes)
+        deal.envelopes.push_back(envelope);
       return deal;
     }
     case Algorithm::rsa: {
@@ -156,19 +157,20 @@ Combined combine_shares(custody::Custody& custody, Arithmetic& arithmetic,
 // A result may be a transient token error, which a retry must not see again.
 void Arithmetic::end_step() {
   if (job_ != nullptr && !job_->has_value()) {
-    for (const BackgroundJobs::Key& key : used_) jobs_.forget(key);
+    for (const containers::BackgroundJobs::Key& key : used_) jobs_.forget(key);
   }
   used_.clear();
   job_ = nullptr;
 }
 
-BackgroundJobs::Key Arithmetic::key_of(const ceremony::Proposal& proposal, const Inputs& inputs) {
-  layout::Writer writer;
+containers::BackgroundJobs::Key Arithmetic::key_of(const ceremony::Proposal& proposal,
+                                                   const Inputs& inputs) {
+  encoding::Writer writer;
   writer.str(inputs.what).raw(ceremony::id(proposal)).u64(inputs.messages.size());
-  for (const layout::Signed& message : inputs.messages)
+  for (const encoding::Signed& message : inputs.messages)
     writer.blob(message.body).raw(message.signature);
   for (const ByteView other : inputs.others) writer.blob(other);
-  return layout::sha256({writer.bytes()});
+  return encoding::sha256({writer.bytes()});
 }
 
 TokenKeys::TokenKeys(store::Store& store, custody::Custody& custody)
@@ -177,7 +179,7 @@ TokenKeys::TokenKeys(store::Store& store, custody::Custody& custody)
 }
 
 Status TokenKeys::before_making(KeyKind kind, const store::CeremonyRow& row) {
-  store::Server* const server = store_.database().server();
+  sql::Server* const server = store_.database().server();
   if (server == nullptr) return Done{};
   if (!QUORATE_PLANTED(hello_outside_turn)) QUORATE_CHECK(server->check_lock());
   made_.emplace(Key{kind, row.id}, row.not_after);

@@ -32,15 +32,15 @@ class Arithmetic {
   // an input were left out, a result could be reused for different data.
   struct Inputs {
     std::string_view what;
-    const std::vector<layout::Signed>& messages;
+    const std::vector<encoding::Signed>& messages;
     std::vector<ByteView> others{};
   };
 
   // These two must bracket each step. If `job` is null, the step computes synchronously.
-  void begin_step(std::optional<BackgroundJob>* job) { job_ = job; }
+  void begin_step(std::optional<containers::BackgroundJob>* job) { job_ = job; }
   void end_step();
   // Discards all results, and stops waiting for the jobs that were handed out.
-  void forget_jobs() { jobs_ = BackgroundJobs(); }
+  void forget_jobs() { jobs_ = containers::BackgroundJobs(); }
 
   // Returns the result of `work`, or schedules it and fails with `busy`. `work` runs synchronously
   // for Ed25519, and when no job is available. It must return a `Result` or a `Checked`, and be
@@ -48,7 +48,7 @@ class Arithmetic {
   template <typename Work, typename Out = std::invoke_result_t<const Work&>>
   Out result_of(const ceremony::Proposal& proposal, const Inputs& inputs, const Work& work) {
     if (job_ == nullptr || !proposal.is_rsa()) return work();
-    const BackgroundJobs::Key key = key_of(proposal, inputs);
+    const containers::BackgroundJobs::Key key = key_of(proposal, inputs);
     if (const Out* done = jobs_.find<Out>(key)) {
       used_.push_back(key);
       return *done;
@@ -64,11 +64,13 @@ class Arithmetic {
   }
 
  private:
-  static BackgroundJobs::Key key_of(const ceremony::Proposal& proposal, const Inputs& inputs);
+  static containers::BackgroundJobs::Key key_of(const ceremony::Proposal& proposal,
+                                                const Inputs& inputs);
 
-  BackgroundJobs jobs_;
-  std::optional<BackgroundJob>* job_ = nullptr;
-  std::vector<BackgroundJobs::Key> used_;  // The results that the current step has used.
+  containers::BackgroundJobs jobs_;
+  std::optional<containers::BackgroundJob>* job_ = nullptr;
+  std::vector<containers::BackgroundJobs::Key>
+      used_;  // The results that the current step has used.
 };
 
 // The deals for this node, after all public checks have passed. The encrypted sub-shares are not
@@ -78,9 +80,9 @@ struct Received {
   ceremony::Proposal proposal;
   frost::Identifier holder;  // This node's index among the target's members.
   ByteView sealed_receive_keys;
-  const HeldRoot* refreshed;  // The root whose share is being refreshed, or null.
-  std::vector<layout::Signed> hellos;
-  std::vector<layout::Signed> deals;
+  const StoredRoot* refreshed;  // The root whose share is being refreshed, or null.
+  std::vector<encoding::Signed> hellos;
+  std::vector<encoding::Signed> deals;
   std::vector<ceremony::Deal> decoded;
 };
 
@@ -93,8 +95,8 @@ struct NewShare {
 // a root. `order` must be derived from the proposal and `hellos`, since it is not in the cache key.
 Result<ceremony::Dealt> deal_shares(custody::Custody& custody, Arithmetic& arithmetic,
                                     const ceremony::Proposal& proposal,
-                                    const std::vector<layout::Signed>& hellos,
-                                    custody::DealOrder order, const HeldRoot* own);
+                                    const std::vector<encoding::Signed>& hellos,
+                                    custody::DealOrder order, const StoredRoot* own);
 
 // Both functions decrypt and verify this node's sub-shares, and accuse the first dealer whose
 // sub-share is invalid. Only `combine_shares()` goes on to create and seal the new share.
@@ -138,7 +140,7 @@ class TokenKeys {
   bool are_keys_left() const { return are_keys_left_; }
 
  private:
-  using Key = std::pair<custody::KeyKind, layout::Hash>;  // The hash is the ceremony id.
+  using Key = std::pair<custody::KeyKind, encoding::Hash>;  // The hash is the ceremony id.
 
   Result<std::vector<Key>> marked(custody::KeyKind kind);
   Result<bool> is_useless(const Key& key, bool has_expired);
@@ -149,7 +151,7 @@ class TokenKeys {
 
   store::Store& store_;
   custody::Custody& custody_;
-  std::set<std::pair<store::Mark, layout::Hash>> destroyed_;  // Destroyed but still marked.
+  std::set<std::pair<store::Mark, encoding::Hash>> destroyed_;  // Destroyed but still marked.
   // The keys that this replica may have created, each with its ceremony's `not_after`.
   std::map<Key, std::uint64_t> made_;
   bool are_keys_left_ = false;

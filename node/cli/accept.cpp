@@ -18,17 +18,18 @@ namespace quorate::node {
 
 namespace {
 
-using Word = WaitingFolder::Word;
+using OperatorDecision = WaitingFolder::OperatorDecision;
 using Ids = std::vector<ceremony::Id>;
 using std::chrono::steady_clock;
 
 constexpr auto waiting_poll = std::chrono::milliseconds(20);
 
-ceremony::Names names_with(const WaitingFolder& waiting, const std::vector<card::NodeCard>& cards) {
+ceremony::Names names_with(const WaitingFolder& waiting, const std::vector<wire::NodeCard>& cards) {
   ceremony::Names names = waiting.names();
-  for (const card::NodeCard& node_card : cards) {
+  for (const wire::NodeCard& node_card : cards) {
     names.nodes.emplace(node_card.identity, node_card.name + " (by your --card) [" +
-                                          to_hex(node_card.identity.bytes()).substr(0, 16) + "]");
+                                                to_hex(node_card.identity.bytes()).substr(0, 16) +
+                                                "]");
   }
   return names;
 }
@@ -103,20 +104,21 @@ void await_removal(const WaitingFolder& waiting, const Ids& decided) {
 }
 
 // Ids in, a line of hex for each signature out: one run of ssh-keygen, which asks for a passphrase once.
-Deputy::Job signing_job(const std::string& key, Word decision) {
+OwnerProcess::Job signing_job(const std::string& key, OperatorDecision decision) {
   return [key, decision](ByteView ids) -> Result<Bytes> {
-    const std::string name_space(decision == Word::accept ? ceremony::operator_namespace
-                                                      : ceremony::reject_namespace);
+    const std::string name_space(decision == OperatorDecision::accept ? ceremony::operator_namespace
+                                                                      : ceremony::reject_namespace);
     constexpr std::size_t size = sizeof(ceremony::Id);
     std::vector<Bytes> messages;
     for (; ids.size() >= size; ids = ids.subspan(size))
       messages.emplace_back(ids.begin(), ids.begin() + size);
     std::vector<ssh::Sshsig> signatures;
     if (messages.size() == 1) {  // this way needs no folder for temporary files
-      QUORATE_TRY(ssh::Sshsig signature, ssh_keygen::sign({name_space, key, messages.front()}));
+      QUORATE_TRY(ssh::Sshsig signature,
+                  io::sign_with_ssh_keygen({name_space, key, messages.front()}));
       signatures.push_back(std::move(signature));
     } else {
-      QUORATE_TRY(signatures, ssh_keygen::sign_each(name_space, key, messages));
+      QUORATE_TRY(signatures, io::sign_each_with_ssh_keygen(name_space, key, messages));
     }
     std::string lines;
     for (const ssh::Sshsig& signature : signatures) lines += to_hex(signature.blob()) + "\n";
@@ -124,7 +126,7 @@ Deputy::Job signing_job(const std::string& key, Word decision) {
   };
 }
 
-Result<std::vector<Bytes>> sign_ids(Deputy& signer, const Ids& ids) {
+Result<std::vector<Bytes>> sign_ids(OwnerProcess& signer, const Ids& ids) {
   Bytes all;
   for (const ceremony::Id& id : ids) all.insert(all.end(), id.begin(), id.end());
   QUORATE_TRY(const Bytes lines, signer.run(all));
@@ -142,7 +144,7 @@ Result<Bytes> read_signature_file(const std::string& file) {
   return parsed.blob();
 }
 
-Result<int> deliver(const Arguments& arguments, Word decision, const Ids& ids,
+Result<int> deliver(const Arguments& arguments, OperatorDecision decision, const Ids& ids,
                     const std::vector<Bytes>& signatures) {
   const WaitingFolder waiting(arguments.directory);
   for (std::size_t i = 0; i < ids.size(); ++i)
@@ -160,7 +162,8 @@ Result<int> deliver(const Arguments& arguments, Word decision, const Ids& ids,
     if (!answer) return silence;
     const std::string which = arguments.takes_all ? " " + ceremony::short_id(id) : "";
     if (answer->empty()) {
-      std::cout << (decision == Word::accept ? "accepted" : "rejected") << which << "\n";
+      std::cout << (decision == OperatorDecision::accept ? "accepted" : "rejected") << which
+                << "\n";
       decided.push_back(id);
     } else {
       tell("refused" + which + ": " + *answer);
@@ -175,7 +178,7 @@ Result<int> deliver(const Arguments& arguments, Word decision, const Ids& ids,
 
 // Shows what was asked for. Only the ids that this returns are signed, whatever arrives later.
 Result<Ids> show_ceremonies(const Arguments& arguments, const config::NodeConfig& config,
-                            const std::vector<card::NodeCard>& cards) {
+                            const std::vector<wire::NodeCard>& cards) {
   const WaitingFolder waiting(arguments.directory);
   Ids ids = await_ceremonies(waiting, arguments.wait_s);
   if (!arguments.ceremony.empty()) {
@@ -196,20 +199,21 @@ Result<Ids> show_ceremonies(const Arguments& arguments, const config::NodeConfig
   return ids;
 }
 
-Result<int> decide(const Arguments& arguments, Word decision) {
-  QUORATE_CHECK(check_file_size(arguments.key, ssh_keygen::key_file_limit));
+Result<int> decide(const Arguments& arguments, OperatorDecision decision) {
+  QUORATE_CHECK(check_file_size(arguments.key, io::key_file_limit));
   QUORATE_CHECK(check_file_size(arguments.signature, settings::file_limit));
   if (arguments.takes_all && arguments.key.empty()) return fail(Code::usage, "--all needs --key");
   std::vector<Bytes> signatures;
   if (!arguments.signature.empty()) {
     QUORATE_TRY(signatures.emplace_back(), read_signature_file(arguments.signature));
   }
-  std::vector<card::NodeCard> cards;
+  std::vector<wire::NodeCard> cards;
   for (const std::string& file : arguments.node_cards) {
-    QUORATE_TRY(card::NodeCard node_card, read_node_card(file));
+    QUORATE_TRY(wire::NodeCard node_card, read_node_card(file));
     cards.push_back(std::move(node_card));
   }
-  QUORATE_TRY(Deputy signer, Deputy::start(arguments.directory, signing_job(arguments.key, decision)));
+  QUORATE_TRY(OwnerProcess signer,
+              OwnerProcess::start(arguments.directory, signing_job(arguments.key, decision)));
   QUORATE_CHECK(become_owner(arguments.directory));
 
   QUORATE_TRY(const config::NodeConfig config, read_config(arguments.directory));
@@ -222,10 +226,11 @@ Result<int> decide(const Arguments& arguments, Word decision) {
   if (ids.empty()) return exit_refused;
 
   if (signatures.empty()) {
-    if (decision == Word::accept && !arguments.is_answered) {
+    if (decision == OperatorDecision::accept && !arguments.is_answered) {
       const std::string subject = ids.size() == 1 ? "it" : "all " + std::to_string(ids.size());
-      QUORATE_TRY(const bool agrees,
-                  is_confirmed(std::cout, "accept " + subject + " as the operator of " + config.name));
+      QUORATE_TRY(
+          const bool agrees,
+          is_confirmed(std::cout, "accept " + subject + " as the operator of " + config.name));
       if (!agrees) return exit_refused;
     }
     QUORATE_TRY(signatures, sign_ids(signer, ids));
@@ -235,7 +240,11 @@ Result<int> decide(const Arguments& arguments, Word decision) {
 
 }  // namespace
 
-Result<int> accept_ceremony(const Arguments& arguments) { return decide(arguments, Word::accept); }
-Result<int> reject_ceremony(const Arguments& arguments) { return decide(arguments, Word::reject); }
+Result<int> accept_ceremony(const Arguments& arguments) {
+  return decide(arguments, OperatorDecision::accept);
+}
+Result<int> reject_ceremony(const Arguments& arguments) {
+  return decide(arguments, OperatorDecision::reject);
+}
 
 }  // namespace quorate::node

@@ -27,24 +27,24 @@ namespace {
 
 struct TriedChange {
   Plan plan;
-  folder::Folder then;
+  setup::Folder then;
   std::string screen;
 };
 
-std::optional<folder::ReloadReport> report_of(const fs::path& directory, const NodeProcess& node) {
-  auto report = folder::read_reload_report(directory).value_or(std::nullopt);
+std::optional<setup::ReloadReport> report_of(const fs::path& directory, const NodeProcess& node) {
+  auto report = setup::read_reload_report(directory).value_or(std::nullopt);
   if (report && report->process.id != node.pid()) return std::nullopt;
   return report;
 }
 
 Result<TriedChange> try_change(const fs::path& directory, const Planner& planner) {
-  QUORATE_TRY(const folder::Folder now, folder::load(directory));
+  QUORATE_TRY(const setup::Folder now, setup::load_folder(directory));
   QUORATE_TRY(Plan plan, planner(now));
   std::erase_if(plan.changes, [&](const auto& change) {
     const auto text = now.texts.find(change.first);
     return text != now.texts.end() && change.second == text->second;
   });
-  Result<folder::Folder> then = folder::load(directory, plan.changes);
+  Result<setup::Folder> then = setup::load_folder(directory, plan.changes);
   if (!then) {
     return fail(
         then.error().code,
@@ -60,9 +60,9 @@ Result<TriedChange> try_change(const fs::path& directory, const Planner& planner
 
 // A reload takes all files, so the operator should know if there is more in them.
 void mention_other_edits(const fs::path& directory) {
-  const auto report = folder::read_reload_report(directory).value_or(std::nullopt);
-  if (!report || report->count == 0 || !folder::is_running(report->process)) return;
-  const Result<folder::Folder> now = folder::load(directory);
+  const auto report = setup::read_reload_report(directory).value_or(std::nullopt);
+  if (!report || report->count == 0 || !setup::is_running(report->process)) return;
+  const Result<setup::Folder> now = setup::load_folder(directory);
   if (now && now->digest != report->digest)
     std::cout
         << "note: the node's files have earlier changes, which come into force with this one\n";
@@ -70,9 +70,9 @@ void mention_other_edits(const fs::path& directory) {
 
 // The first report after the signal, or that of a node which still waits to start. None: the node has
 // ended, or says nothing.
-Result<std::optional<folder::ReloadReport>> ask_to_reload(const fs::path& directory,
+Result<std::optional<setup::ReloadReport>> request_reload(const fs::path& directory,
                                                           const NodeProcess& node) {
-  const std::optional<folder::ReloadReport> before = report_of(directory, node);
+  const std::optional<setup::ReloadReport> before = report_of(directory, node);
   QUORATE_CHECK(node.wake());
   const auto began = std::chrono::steady_clock::now();
   const auto has_waited = [&](int seconds) {
@@ -85,7 +85,7 @@ Result<std::optional<folder::ReloadReport>> ask_to_reload(const fs::path& direct
     if (report && (report->count == 0 ? has_waited(3) : report != before)) return report;
     std::this_thread::sleep_for(std::chrono::milliseconds(10));
   }
-  return std::optional<folder::ReloadReport>();
+  return std::optional<setup::ReloadReport>();
 }
 
 Reloaded not_in_force(const fs::path& directory, const std::string& reason) {
@@ -96,8 +96,8 @@ Reloaded not_in_force(const fs::path& directory, const std::string& reason) {
 
 Result<std::string> read_card_text(const std::string& file) {
   if (file == "-")
-    return read_all(OpenFile(::dup(STDIN_FILENO)), "standard input", card::file_limit);
-  return read_text(file, Pipes::read, card::file_limit);
+    return read_all(OpenFile(::dup(STDIN_FILENO)), "standard input", wire::card_file_limit);
+  return read_text(file, Pipes::read, wire::card_file_limit);
 }
 
 }  // namespace
@@ -109,7 +109,7 @@ Result<OpenFile> lock_directory(const fs::path& directory) {
   return lock;
 }
 
-Result<Reloaded> reload_files(const fs::path& directory, const folder::Folder& wanted) {
+Result<Reloaded> reload_files(const fs::path& directory, const setup::Folder& wanted) {
   const std::string& name = wanted.config.name;
   std::string reason;
   // The first report may be of a reload that began before the files were written.
@@ -120,7 +120,7 @@ Result<Reloaded> reload_files(const fs::path& directory, const folder::Folder& w
       std::cout << name << " is stopped. It reads the files when it starts.\n";
       return Reloaded{State::stopped};
     }
-    QUORATE_TRY(const auto report, ask_to_reload(directory, **node));
+    QUORATE_TRY(const auto report, request_reload(directory, **node));
     if (!report) {
       reason =
           "the node does not answer. Read its log: it may be of an older release, and need a "
@@ -147,8 +147,8 @@ Result<Reloaded> reload_files(const fs::path& directory, const folder::Folder& w
       continue;
     }
     reason = report->error.empty()
-              ? "somebody edited them meanwhile. See that they are as you want them"
-              : "the node keeps the earlier ones, and says: " + utf8::printable(report->error);
+                 ? "somebody edited them meanwhile. See that they are as you want them"
+                 : "the node keeps the earlier ones, and says: " + utf8::printable(report->error);
   }
   return not_in_force(directory, reason);
 }
@@ -180,10 +180,10 @@ Result<Reloaded> change_files(const Arguments& arguments, const Planner& planner
     trial = std::move(again);
   }
   if (trial.plan.prepare) QUORATE_CHECK(trial.plan.prepare());
-  if (!trial.plan.changes.empty()) QUORATE_CHECK(folder::write(directory, trial.plan.changes));
+  if (!trial.plan.changes.empty()) QUORATE_CHECK(setup::write(directory, trial.plan.changes));
   for (const auto& [path, text] : trial.plan.changes)
     std::cout << (text ? "Wrote " : "Removed ") << (directory / path).string() << ".\n";
-  QUORATE_TRY(const folder::Folder written, folder::load(directory));
+  QUORATE_TRY(const setup::Folder written, setup::load_folder(directory));
   if (written.config.database && !trial.plan.changes.empty()) {
     std::cout
         << "note: this changed one replica's files. If the node has others, do the same there: "
@@ -197,23 +197,23 @@ int exit_of(const Arguments& arguments, const Reloaded& reloaded) {
   return reloaded.is_settled() || arguments.is_dry_run ? 0 : exit_refused;
 }
 
-std::string what_start_needs(const folder::Folder& files) {
+std::string what_start_needs(const setup::Folder& files) {
   return files.config.database ? "its database, its HSM or its clock" : "its HSM or its clock";
 }
 
-std::string policy_sections(const folder::Folder& files, std::string_view except_file) {
+std::string policy_sections(const setup::Folder& files, std::string_view except_file) {
   std::string all;
   for (const auto& [path, text] : files.texts) {
     if (!path.starts_with("policy.") || !path.ends_with(".toml") || path == except_file) continue;
-    const std::string plain = setup::with_line_feeds(text);
-    for (const setup::SectionText& section : setup::split_sections(plain)) {
+    const std::string plain = policy::with_line_feeds(text);
+    for (const policy::SectionText& section : policy::split_sections(plain)) {
       if (!section.type.empty()) all.append(section.text).append("\n");
     }
   }
   return all;
 }
 
-std::vector<std::string> all_warnings(const folder::Folder& files) {
+std::vector<std::string> all_warnings(const setup::Folder& files) {
   std::vector<std::string> warnings = files.warnings;
   for (std::string& warning : policy::warnings(files.policy.policy))
     warnings.push_back(std::move(warning));
@@ -234,22 +234,22 @@ bool can_run(const fs::path& program) {
 
 }  // namespace
 
-Result<card::PersonCard> read_person_card(const std::string& file,
-                                          std::optional<setup::GatewayCard>* gateway) {
+Result<wire::PersonCard> read_person_card(const std::string& file,
+                                          std::optional<policy::GatewayCard>* gateway) {
   QUORATE_TRY(const std::string text, read_card_text(file));
-  if (gateway != nullptr && setup::is_gateway_card(text)) {
-    Result<setup::GatewayCard> whole = setup::parse_gateway_card(text);
+  if (gateway != nullptr && policy::is_gateway_card(text)) {
+    Result<policy::GatewayCard> whole = policy::parse_gateway_card(text);
     if (!whole) return fail(Code::usage, utf8::printable(file) + ": " + whole.error().message);
     *gateway = *std::move(whole);
   }
-  Result<card::PersonCard> read = card::parse_person_card(text);
+  Result<wire::PersonCard> read = wire::parse_person_card(text);
   if (!read) return fail(Code::usage, utf8::printable(file) + ": " + read.error().message);
   return read;
 }
 
-Result<card::NodeCard> read_node_card(const std::string& file) {
+Result<wire::NodeCard> read_node_card(const std::string& file) {
   QUORATE_TRY(const std::string text, read_card_text(file));
-  const Result<card::SignedNodeCard> read = card::parse_node_card(text);
+  const Result<wire::SignedNodeCard> read = wire::parse_node_card(text);
   if (!read) return fail(Code::usage, utf8::printable(file) + ": " + read.error().message);
   return read->card;
 }

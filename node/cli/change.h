@@ -18,14 +18,14 @@
 namespace quorate::node {
 
 struct Plan {
-  folder::Changes changes;
+  setup::Changes changes;
   // What the change means, by the files as they will be: whole lines.
-  std::function<std::string(const folder::Folder& then)> words;
+  std::function<std::string(const setup::Folder& then)> words;
   std::string question{};  // "admit bob at alpha"; empty: the command does not ask
   // Runs under the lock, just before the files are written.
   std::function<Status()> prepare{};
 };
-using Planner = std::function<Result<Plan>(const folder::Folder& now)>;
+using Planner = std::function<Result<Plan>(const setup::Folder& now)>;
 
 struct Reloaded {
   enum class State { in_force, stopped, not_in_force, not_tried };
@@ -47,23 +47,23 @@ int exit_of(const Arguments& arguments, const Reloaded& reloaded);
 // Keeps other commands from changing the files for as long as it is open. Waits for them.
 Result<OpenFile> lock_directory(const std::filesystem::path& directory);
 // Under that lock: signals the node, waits for its report, and prints the outcome.
-Result<Reloaded> reload_files(const std::filesystem::path& directory, const folder::Folder& wanted);
+Result<Reloaded> reload_files(const std::filesystem::path& directory, const setup::Folder& wanted);
 
 // `its HSM or its clock`
-std::string what_start_needs(const folder::Folder& files);
+std::string what_start_needs(const setup::Folder& files);
 
 // The sections of policy.toml and policy.d, as one text.
-std::string policy_sections(const folder::Folder& files, std::string_view except_file = {});
+std::string policy_sections(const setup::Folder& files, std::string_view except_file = {});
 // Those of the folder and of its policy.
-std::vector<std::string> all_warnings(const folder::Folder& files);
+std::vector<std::string> all_warnings(const setup::Folder& files);
 
 // What several commands take from the operator: cards, programs and a yes.
 
 // `-` is standard input. Errors name the file.
 // Of a gateway's card it also fills `gateway`, if that is given.
-Result<card::PersonCard> read_person_card(const std::string& file,
-                                          std::optional<setup::GatewayCard>* gateway = nullptr);
-Result<card::NodeCard> read_node_card(const std::string& file);
+Result<wire::PersonCard> read_person_card(const std::string& file,
+                                          std::optional<policy::GatewayCard>* gateway = nullptr);
+Result<wire::NodeCard> read_node_card(const std::string& file);
 
 // The absolute path of a program that was typed as in a shell. Fails with `usage`.
 Result<std::string> find_program(const std::string& typed);

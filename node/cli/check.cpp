@@ -63,7 +63,7 @@ Status check_issuer_files(const PolicyFiles& files) {
 }
 
 void check_web(const settings::Web& web, Findings& findings) {
-  const Result<listener::Endpoint> endpoint = listener::resolve(web.listen.host, web.listen.port);
+  const Result<net::Endpoint> endpoint = net::resolve(web.listen.host, web.listen.port);
   if (!endpoint) {
     findings.warnings.push_back("[web]: " + endpoint.error().message);
   } else if (!web.is_public && !endpoint->address.address().is_loopback()) {
@@ -86,11 +86,12 @@ void check_database(const fs::path& directory, const config::NodeConfig& config,
 }
 
 // Only a warning, since a profile may be written before its root is created.
-void check_roots(const policy::Contents& contents, const folder::Known& known, Findings& findings) {
+void check_roots(const policy::Contents& contents, const setup::Known& known, Findings& findings) {
   if (known.roots.empty()) return;
   const settings::Words root_names(known.roots.begin(), known.roots.end());
   for (const policy::Profile& profile : contents.profiles) {
-    if (std::ranges::any_of(root_names, [&](std::string_view root) { return profile.judges_for(root); }))
+    if (std::ranges::any_of(root_names,
+                            [&](std::string_view root) { return profile.applies_to_root(root); }))
       continue;
     findings.warnings.push_back("profile " + profile.name +
                                 " allows nothing yet: this node holds no root " + profile.root +
@@ -98,14 +99,14 @@ void check_roots(const policy::Contents& contents, const folder::Known& known, F
   }
 }
 
-Findings look_over(const fs::path& directory, const folder::Folder& files) {
+Findings inspect_folder(const fs::path& directory, const setup::Folder& files) {
   Findings findings{{}, all_warnings(files)};
   config::NodeConfig config = files.config;
   findings.take(check_pin_file(directory, config.custody));
   findings.take(complete_validation(config, directory));
   findings.take(check_issuer_files(files.policy));
   check_database(directory, config, findings);
-  check_roots(files.policy.policy.contents(), folder::read_known(directory), findings);
+  check_roots(files.policy.policy.contents(), setup::read_known(directory), findings);
   if (config.web) check_web(*config.web, findings);
   if (!config.on_waiting.empty()) {
     const std::string& program = config.on_waiting.front();
@@ -127,18 +128,18 @@ Findings look_over(const fs::path& directory, const folder::Folder& files) {
   return findings;
 }
 
-struct Standing {
+struct ConfigStatus {
   std::string word;  // in-force, behind, starting, stopped, unknown
   std::string sentence;
   std::vector<std::string> needs_restart{};
 };
 
-Standing standing_of(const fs::path& directory, const folder::Folder& files) {
+ConfigStatus standing_of(const fs::path& directory, const setup::Folder& files) {
   const Result<std::optional<NodeProcess>> node = NodeProcess::find(directory);
   if (!node)
     return {"unknown", "Can't tell whether they are in force: " + node.error().message + "."};
   if (!*node) return {"stopped", "The node is stopped."};
-  const auto report = folder::read_reload_report(directory).value_or(std::nullopt);
+  const auto report = setup::read_reload_report(directory).value_or(std::nullopt);
   if (!report || report->process.id != (*node)->pid()) {
     return {"unknown",
             "The node runs, and has not said which files it has. It may be of an older release."};
@@ -161,9 +162,9 @@ Standing standing_of(const fs::path& directory, const folder::Folder& files) {
 Result<int> check_node(const Arguments& arguments) {
   mention_shared(arguments.directory);
   constexpr int exit_mistake = 2;
-  QUORATE_TRY(const folder::Folder files, folder::load(arguments.directory));
-  const Findings findings = look_over(arguments.directory, files);
-  const Standing state = standing_of(arguments.directory, files);
+  QUORATE_TRY(const setup::Folder files, setup::load_folder(arguments.directory));
+  const Findings findings = inspect_folder(arguments.directory, files);
+  const ConfigStatus state = standing_of(arguments.directory, files);
   const policy::Contents& contents = files.policy.policy.contents();
   const std::size_t people = setup::everybody(files).size();
   const bool is_sound = findings.mistakes.empty();
@@ -171,7 +172,7 @@ Result<int> check_node(const Arguments& arguments) {
     const nlohmann::json out{
         {"result", is_sound ? "sound" : "failed"}, {"node", files.config.name},
         {"digest", to_hex(files.digest)},          {"state", state.word},
-        {"needs_restart", state.needs_restart}, {"people", people},
+        {"needs_restart", state.needs_restart},    {"people", people},
         {"groups", contents.groups.size()},        {"profiles", contents.profiles.size()},
         {"mistakes", findings.mistakes},           {"warnings", findings.warnings}};
     print_json_line(out);
@@ -193,7 +194,7 @@ Result<int> check_node(const Arguments& arguments) {
 
 Result<int> reload_node(const Arguments& arguments) {
   QUORATE_TRY(const OpenFile lock, lock_directory(arguments.directory));
-  const Result<folder::Folder> files = folder::load(arguments.directory);
+  const Result<setup::Folder> files = setup::load_folder(arguments.directory);
   if (!files) {
     // The node then shows the fault on its status page, and still looks for its HSM.
     QUORATE_TRY(const std::optional<NodeProcess> node, NodeProcess::find(arguments.directory));

@@ -46,7 +46,7 @@ struct Arguments {
   bool restarts_later = false;             // reload
   std::string output;                      // card, export
   bool turns_off = false;                  // allow-login, replace-root, notify
-  setup::LoginSettings login;              // allow-login
+  policy::LoginSettings login;             // allow-login
   std::string ca_file;                     // allow-login
   std::string by, renewals_from;           // replace-root, with `root`
   std::string address, listen;             // move

@@ -16,7 +16,7 @@ namespace {
 namespace fs = std::filesystem;
 using Clock = std::chrono::steady_clock;
 
-constexpr std::size_t most_uses = 200;
+constexpr std::size_t max_uses = 200;
 constexpr std::chrono::seconds longest_bench(5);
 // For the partial signature, and for the commitments that come with it.
 constexpr double uses_a_signature = 2;
@@ -31,7 +31,7 @@ template <typename Work>
 Result<Price> price_of(Work work) {
   std::vector<double> all_ms;
   const auto began = Clock::now();
-  while (all_ms.size() < most_uses && Clock::now() - began < longest_bench) {
+  while (all_ms.size() < max_uses && Clock::now() - began < longest_bench) {
     const auto start = Clock::now();
     QUORATE_CHECK(work());
     all_ms.push_back(std::chrono::duration<double, std::milli>(Clock::now() - start).count());

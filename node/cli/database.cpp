@@ -30,12 +30,12 @@ namespace fs = std::filesystem;
 
 namespace {
 
-constexpr store::Server::Timeouts timeout_for_replicas{.wait_ms = 15'000, .idle_ms = 10'000};
+constexpr sql::Server::Timeouts timeout_for_replicas{.wait_ms = 15'000, .idle_ms = 10'000};
 
 // Names each stage, and each tenth of a long one.
 class MoveReporter {
  public:
-  void operator()(moving::Stage stage, std::uint64_t done, std::uint64_t all) {
+  void operator()(replication::MoveStage stage, std::uint64_t done, std::uint64_t all) {
     constexpr std::uint64_t worth_telling = 50'000;
     if (std::exchange(stage_, stage) != stage) {
       tenth_ = 0;
@@ -44,20 +44,20 @@ class MoveReporter {
     if (all < worth_telling || done >= all || done * 10 / all == tenth_) return;
     tenth_ = done * 10 / all;
     tell(std::to_string(done) + " of " + std::to_string(all) +
-         (stage == moving::Stage::verifying ? " leaves" : " rows"));
+         (stage == replication::MoveStage::verifying ? " leaves" : " rows"));
   }
 
  private:
-  static const char* words_of(moving::Stage stage) {
+  static const char* words_of(replication::MoveStage stage) {
     switch (stage) {
-      case moving::Stage::copying: return "copying the tables";
-      case moving::Stage::comparing: return "comparing the copy with node.db";
-      case moving::Stage::verifying: break;
+      case replication::MoveStage::copying: return "copying the tables";
+      case replication::MoveStage::comparing: return "comparing the copy with node.db";
+      case replication::MoveStage::verifying: break;
     }
     return "verifying the ledger in the copy";
   }
 
-  std::optional<moving::Stage> stage_;
+  std::optional<replication::MoveStage> stage_;
   std::uint64_t tenth_ = 0;
 };
 
@@ -74,11 +74,11 @@ std::string as_seen_from(const fs::path& directory, const std::string& typed) {
 // Under another name the folder would pass for another replica, and all would wait for this one.
 Status check_keeps_name(const Arguments& arguments, const config::NodeConfig& config) {
   if (!config.database || arguments.replica.empty()) return Done{};
-  const Result<replicas::Own> own = own_replica(arguments.directory, config);
+  const Result<replication::Own> own = own_replica(arguments.directory, config);
   if (!own || own->name == arguments.replica) return Done{};
   // The host's name is only a default until a replica has run under it.
   std::error_code ignored;
-  if (config.database->replica.empty() && !fs::exists(replicas::proof_file_of(*own), ignored)) {
+  if (config.database->replica.empty() && !fs::exists(replication::proof_file_of(*own), ignored)) {
     return Done{};
   }
   return fail(Code::usage, "this folder is the replica " + own->name + ", and --replica " +
@@ -89,8 +89,8 @@ Status check_keeps_name(const Arguments& arguments, const config::NodeConfig& co
 // What the command line leaves out stays as node.toml has it.
 Result<config::DatabaseSettings> settings_to_move_to(const Arguments& arguments,
                                                      config::NodeConfig config) {
-  QUORATE_CHECK(store::postgres::check_url(arguments.url));
-  if (!arguments.replica.empty() && !layout::is_name(arguments.replica)) {
+  QUORATE_CHECK(postgres::check_url(arguments.url));
+  if (!arguments.replica.empty() && !encoding::is_name(arguments.replica)) {
     return fail(Code::usage,
                 "--replica takes a name of up to 63 lower-case letters, digits and hyphens, which "
                 "does not begin with a hyphen");
@@ -109,7 +109,7 @@ Result<config::DatabaseSettings> settings_to_move_to(const Arguments& arguments,
   if (!arguments.replica.empty()) wanted.replica = arguments.replica;
   // Always written, so that a machine that is renamed makes no new replica.
   config.database = wanted;
-  QUORATE_TRY(const replicas::Own own, own_replica(arguments.directory, config));
+  QUORATE_TRY(const replication::Own own, own_replica(arguments.directory, config));
   wanted.replica = own.name;
   return wanted;
 }
@@ -129,7 +129,8 @@ Result<std::string> with_database(std::string text, const fs::path& directory,
   return text;
 }
 
-void print_moved(const Arguments& arguments, const moving::Plan& plan, const moving::Moved& moved) {
+void print_moved(const Arguments& arguments, const replication::MovePlan& plan,
+                 const replication::Moved& moved) {
   if (arguments.as_json) {
     return print_json_line({{"result", moved.was_done ? "unchanged" : "moved"},
                             {"records", moved.records},
@@ -142,18 +143,19 @@ void print_moved(const Arguments& arguments, const moving::Plan& plan, const mov
 }
 
 struct Replicas {
-  std::vector<health::Replica> all;
+  std::vector<wire::ReplicaHealth> all;
   std::uint64_t server_s = 0;
   Bytes run;  // of the server
 };
 
 // Only the lock tells the server's run and its clock.
-Result<Replicas> read_replicas(store::Database& database) {
-  QUORATE_TRY(const store::Server::Locked locked, database.server()->lock(timeout_for_replicas));
-  Result<std::vector<health::Replica>> all = replicas::list(database, locked.run, locked.time_ms);
+Result<Replicas> read_replicas(sql::Database& database) {
+  QUORATE_TRY(const sql::Server::Locked locked, database.server()->lock(timeout_for_replicas));
+  Result<std::vector<wire::ReplicaHealth>> all =
+      replication::list(database, locked.run, locked.time_ms);
   database.server()->unlock();
   if (!all) return Unexpected(all.error());
-  for (health::Replica& replica : *all) {
+  for (wire::ReplicaHealth& replica : *all) {
     replica.name = printable(replica.name);
     replica.release = printable(replica.release);
   }
@@ -163,12 +165,12 @@ Result<Replicas> read_replicas(store::Database& database) {
 std::string table_of(const Replicas& seen) {
   std::size_t name_width = 0;
   std::size_t release_width = 0;
-  for (const health::Replica& replica : seen.all) {
+  for (const wire::ReplicaHealth& replica : seen.all) {
     name_width = std::max(name_width, replica.name.size() + 2);
     release_width = std::max(release_width, replica.release.size() + 2);
   }
   std::string out;
-  for (const health::Replica& replica : seen.all) {
+  for (const wire::ReplicaHealth& replica : seen.all) {
     out.append("  ").append(replica.name).append(name_width - replica.name.size(), ' ');
     out.append(replica.release).append(release_width - replica.release.size(), ' ');
     out.append(status::format_state(replica, seen.server_s)).append("\n");
@@ -179,7 +181,7 @@ std::string table_of(const Replicas& seen) {
 // The gravest thing that there is to do.
 std::string advice_for(const Replicas& seen, const std::string& directory) {
   const auto has = [&](const char* state) {
-    return std::ranges::count(seen.all, state, &health::Replica::state) > 0;
+    return std::ranges::count(seen.all, state, &wire::ReplicaHealth::state) > 0;
   };
   if (has("halted")) {
     return "The database lacks commits that a replica has acted on, so the node signs nothing. "
@@ -197,11 +199,11 @@ std::string advice_for(const Replicas& seen, const std::string& directory) {
 }
 
 Status check_is_replica(const Replicas& seen, const std::string& name) {
-  const auto found = std::ranges::find(seen.all, name, &health::Replica::name);
+  const auto found = std::ranges::find(seen.all, name, &wire::ReplicaHealth::name);
   if (found == seen.all.end()) {
     std::vector<std::string> names;
     names.reserve(seen.all.size());
-    for (const health::Replica& replica : seen.all) names.push_back(replica.name);
+    for (const wire::ReplicaHealth& replica : seen.all) names.push_back(replica.name);
     return fail(Code::usage, "the node has no replica " + printable(name) +
                                  "; its replicas are: " + joined_or(names, "none"));
   }
@@ -213,21 +215,21 @@ Status check_is_replica(const Replicas& seen, const std::string& name) {
 Result<int> move_database(const Arguments& arguments) {
   const fs::path directory = arguments.directory;
   QUORATE_TRY(const OpenFile files_lock, lock_directory(directory));
-  QUORATE_TRY(const folder::Folder now, folder::load(directory));
+  QUORATE_TRY(const setup::Folder now, setup::load_folder(directory));
   QUORATE_TRY(const config::DatabaseSettings wanted, settings_to_move_to(arguments, now.config));
   // Tried now: once node.db is barred, it is too late to find that node.toml can't take the keys.
   QUORATE_TRY(const std::string text, with_database(now.texts.at("node.toml"), directory, wanted));
-  const folder::Changes changes = {{"node.toml", text}};
-  QUORATE_TRY(const folder::Folder then, folder::load(directory, changes));
+  const setup::Changes changes = {{"node.toml", text}};
+  QUORATE_TRY(const setup::Folder then, setup::load_folder(directory, changes));
   QUORATE_TRY(const std::optional<NodeProcess> running, NodeProcess::find(directory));
   if (running) {
     return fail(Code::usage, "the node is running, as process " + std::to_string(running->pid()) +
                                  ": stop it first");
   }
   QUORATE_TRY(const OpenFile replica_lock, lock_replica_folder(directory));
-  moving::Plan plan;
+  replication::MovePlan plan;
   plan.file = directory / "node.db";
-  plan.origin = record::origin_of(now.config.quorum, now.config.name);
+  plan.origin = ledger::origin_of(now.config.quorum, now.config.name);
   QUORATE_TRY(plan.first, own_replica(directory, then.config));
   plan.now_ms = read_clocks().wall_ms;
   plan.is_configured = now.config.database && now.config.database->replica == wanted.replica;
@@ -237,11 +239,12 @@ Result<int> move_database(const Arguments& arguments) {
     // A move may take hours, and an editor takes no lock.
     QUORATE_TRY(const std::string newest, read_text(directory / "node.toml"));
     QUORATE_TRY(const std::string changed, with_database(newest, directory, wanted));
-    return folder::write(directory, {{"node.toml", changed}});
+    return setup::write(directory, {{"node.toml", changed}});
   };
-  QUORATE_TRY(auto database, store::postgres::open(postgres_settings(directory, wanted)));
+  QUORATE_TRY(auto database, postgres::open(postgres_settings(directory, wanted)));
   SystemEntropy entropy;
-  QUORATE_TRY(const moving::Moved moved, moving::move_to(std::move(database), plan, entropy));
+  QUORATE_TRY(const replication::Moved moved,
+              replication::move_to(std::move(database), plan, entropy));
   print_moved(arguments, plan, moved);
   return 0;
 }
@@ -255,7 +258,7 @@ Result<int> show_database(const Arguments& arguments) {
   }
   if (arguments.as_json) {
     nlohmann::json all = nlohmann::json::array();
-    for (const health::Replica& replica : seen.all) {
+    for (const wire::ReplicaHealth& replica : seen.all) {
       all.push_back({{"name", replica.name},
                      {"state", replica.state},
                      {"release", replica.release},
@@ -281,7 +284,7 @@ Result<int> accept_loss_of_replica(const Arguments& arguments) {
     return fail(Code::usage, config.name + " keeps its data in node.db, and has no replicas");
   }
   QUORATE_TRY(const auto store, open_store(arguments.directory, config));
-  store::Database& database = store->database();
+  sql::Database& database = store->database();
   QUORATE_TRY(const Replicas seen, read_replicas(database));
   QUORATE_CHECK(check_is_replica(seen, arguments.replica));
   const std::string& name = arguments.replica;
@@ -299,7 +302,7 @@ Result<int> accept_loss_of_replica(const Arguments& arguments) {
     if (!agrees) return exit_refused;
   }
   // Only now: no replica waits for a person's answer.
-  QUORATE_TRY(const store::Server::Locked locked, database.server()->lock(timeout_for_replicas));
+  QUORATE_TRY(const sql::Server::Locked locked, database.server()->lock(timeout_for_replicas));
   if (locked.run != seen.run) {
     database.server()->unlock();
     return fail(Code::io,
@@ -307,7 +310,7 @@ Result<int> accept_loss_of_replica(const Arguments& arguments) {
                 "read, so nobody was struck off: make sure that it has lost no commit, and run "
                 "this command again");
   }
-  const Status struck = replicas::strike_off(database, name, locked.time_ms);
+  const Status struck = replication::strike_off(database, name, locked.time_ms);
   database.server()->unlock();
   QUORATE_CHECK(struck);
   std::cout << name << " is struck off: the others no longer wait for it.\n";

@@ -28,8 +28,9 @@ Result<changes::RootId> root_to_follow(const std::vector<EpochRecord>& roots,
                                        const std::string& typed) {
   const auto id = from_hex_exactly<32>(typed);
   if (id && roots.empty()) return *id;
-  const auto root = std::ranges::find_if(
-      roots, [&](const EpochRecord& candidate) { return id ? candidate.root_id() == *id : candidate.root == typed; });
+  const auto root = std::ranges::find_if(roots, [&](const EpochRecord& candidate) {
+    return id ? candidate.root_id() == *id : candidate.root == typed;
+  });
   if (root == roots.end() || root->purpose != "bundle")
     return fail(Code::usage, "this node has no root `" + printable_lines(typed) +
                                  "` with the purpose bundle. Name one with --root; after an "
@@ -44,11 +45,11 @@ Result<changes::RootId> root_to_follow(const std::vector<EpochRecord>& roots,
 
 // The first card is that of the node's own operator.
 Result<std::string> admit_operators(const std::string& directory,
-                                    const std::vector<card::PersonCard>& cards,
-                                    folder::Changes& changes) {
+                                    const std::vector<wire::PersonCard>& cards,
+                                    setup::Changes& changes) {
   std::string screen;
-  for (const card::PersonCard& person_card : cards) {
-    QUORATE_TRY(const folder::Folder now, folder::load(directory, changes));
+  for (const wire::PersonCard& person_card : cards) {
+    QUORATE_TRY(const setup::Folder now, setup::load_folder(directory, changes));
     setup::Grants grants{{changes::operators_group},
                          {},
                          {config::ClientRole::operator_, config::ClientRole::auditor}};
@@ -61,7 +62,7 @@ Result<std::string> admit_operators(const std::string& directory,
   return screen;
 }
 
-std::string format_authorities(const folder::Folder& files, const std::vector<EpochRecord>& roots) {
+std::string format_authorities(const setup::Folder& files, const std::vector<EpochRecord>& roots) {
   std::vector<std::string> operators;
   std::vector<std::string> administrators;
   for (const std::string& name : files.config.people.names())
@@ -83,12 +84,12 @@ std::string format_authorities(const folder::Folder& files, const std::vector<Ep
          "operators.\n`quorate trust show` and `quorate status` name them.\n";
 }
 
-Result<Plan> plan_following(const Arguments& arguments, const std::vector<card::PersonCard>& cards,
-                            const folder::Folder& now) {
+Result<Plan> plan_following(const Arguments& arguments, const std::vector<wire::PersonCard>& cards,
+                            const setup::Folder& now) {
   if (cards.empty() && now.config.people.count(PersonRole::operator_) == 0)
     return fail(Code::usage, "give the cards of all operators, your own first");
   std::vector<EpochRecord> roots;
-  for (const std::string& hex : folder::read_known(arguments.directory).records) {
+  for (const std::string& hex : setup::read_known(arguments.directory).records) {
     QUORATE_TRY(EpochRecord record, ceremony::decode_epoch_record(from_hex(hex).value_or(Bytes())));
     roots.push_back(std::move(record));
   }
@@ -103,21 +104,21 @@ Result<Plan> plan_following(const Arguments& arguments, const std::vector<card::
                                   settings::in_quotes(to_hex(root))));
   if (!cards.empty() && now.policy.policy.contents().group(changes::operators_group) == nullptr)
     plan.changes["policy.d/operators.toml"] =
-        "version = 1\n\n" + setup::group_section(changes::operators_group);
+        "version = 1\n\n" + policy::group_section(changes::operators_group);
   QUORATE_TRY(const std::string screen, admit_operators(arguments.directory, cards, plan.changes));
-  plan.words = [screen, roots](const folder::Folder& then) {
+  plan.words = [screen, roots](const setup::Folder& then) {
     return screen + format_authorities(then, roots);
   };
   plan.question = "have " + now.config.name + " follow it";
   return plan;
 }
 
-Plan plan_tidying(const Arguments& arguments, const folder::Folder& now,
+Plan plan_tidying(const Arguments& arguments, const setup::Folder& now,
                   const changes::ChangeSet& set) {
   Plan plan{setup::tidy(now, set), {}, "move them aside"};
-  folder::Changes copies = plan.changes;
+  setup::Changes copies = plan.changes;
   std::erase_if(copies, [](const auto& change) { return !change.first.ends_with(".old"); });
-  plan.words = [count = copies.size(), before = now.config.people](const folder::Folder& then) {
+  plan.words = [count = copies.size(), before = now.config.people](const setup::Folder& then) {
     std::string text = "Local files that hide shared people or sections, and become FILE.old: " +
                        std::to_string(count) + "\n";
     for (const std::string& name : before.names()) {
@@ -126,29 +127,29 @@ Plan plan_tidying(const Arguments& arguments, const folder::Folder& now,
     return text;
   };
   // No file is removed before its copy is durable.
-  plan.prepare = [&arguments, copies] { return folder::write(arguments.directory, copies); };
+  plan.prepare = [&arguments, copies] { return setup::write(arguments.directory, copies); };
   for (const auto& copy : copies) plan.changes.erase(copy.first);
   return plan;
 }
 
-Result<Plan> plan_stopping(const Arguments& arguments, const folder::Folder& now,
+Result<Plan> plan_stopping(const Arguments& arguments, const setup::Folder& now,
                            const changes::ChangeSet& set) {
   Plan plan{{}, {}, "stop following"};
   QUORATE_TRY(plan.changes, setup::stop_following(now, set));
-  plan.words = [](const folder::Folder& then) {
+  plan.words = [](const setup::Folder& then) {
     return then.config.name +
            " will keep the shared people and policy in its own files, and take no more "
            "changes.\nWhoever is dismissed from now on must also be dismissed here.\n";
   };
   // `follow` goes last, so that an interrupted command can be repeated.
-  folder::Changes people = plan.changes;
-  std::erase_if(
-      people, [](const auto& change) { return !change.first.starts_with(folder::people_folder); });
-  for (const std::string& name : now.config.people.names()) people.erase(folder::person_path(name));
+  setup::Changes people = plan.changes;
+  std::erase_if(people,
+                [](const auto& change) { return !change.first.starts_with(setup::people_folder); });
+  for (const std::string& name : now.config.people.names()) people.erase(setup::person_path(name));
   plan.prepare = [&arguments, people, policy = plan.changes.at(setup::former_shared_policy)] {
     const Status written =
-        folder::write(arguments.directory, {{setup::former_shared_policy, policy}});
-    return written ? folder::write(arguments.directory, people) : written;
+        setup::write(arguments.directory, {{setup::former_shared_policy, policy}});
+    return written ? setup::write(arguments.directory, people) : written;
   };
   return plan;
 }
@@ -168,12 +169,12 @@ Result<int> move_shared_entries(const Arguments& arguments) {
   if (arguments.tidies && set.size() == 0)
     return fail(Code::usage,
                 config.name + " holds no change yet; `quorate admit --export` proposes the first");
-  QUORATE_TRY(const Reloaded reloaded, change_files(arguments, [&](const folder::Folder& now) {
+  QUORATE_TRY(const Reloaded reloaded, change_files(arguments, [&](const setup::Folder& now) {
                 return arguments.tidies ? plan_tidying(arguments, now, set)
                                         : plan_stopping(arguments, now, set);
               }));
   if (!arguments.tidies || !reloaded.is_settled()) return exit_of(arguments, reloaded);
-  QUORATE_TRY(const folder::Folder tidied, folder::load(arguments.directory));
+  QUORATE_TRY(const setup::Folder tidied, setup::load_folder(arguments.directory));
   const policy::MergedPolicy merged(tidied.policy.policy, set);
   for (const auto& [name, problem] : merged.problems())
     tell("NOT done: " + changes::display_name(name) + ": " + problem);
@@ -183,32 +184,34 @@ Result<int> move_shared_entries(const Arguments& arguments) {
 }  // namespace
 
 Result<int> follow_root(const Arguments& arguments) {
-  std::vector<card::PersonCard> cards;
+  std::vector<wire::PersonCard> cards;
   for (const std::string& file : arguments.words) {
-    QUORATE_TRY(card::PersonCard person_card, read_person_card(file));
-    if (person_card.kind != card::Kind::person) return fail(Code::usage, file + " is not a person's card");
+    QUORATE_TRY(wire::PersonCard person_card, read_person_card(file));
+    if (person_card.kind != wire::CardKind::person)
+      return fail(Code::usage, file + " is not a person's card");
     cards.push_back(std::move(person_card));
   }
   QUORATE_CHECK(become_owner(arguments.directory));
   if (arguments.tidies || arguments.turns_off) return move_shared_entries(arguments);
-  QUORATE_TRY(const Reloaded reloaded, change_files(arguments, [&](const folder::Folder& now) {
+  QUORATE_TRY(const Reloaded reloaded, change_files(arguments, [&](const setup::Folder& now) {
                 return plan_following(arguments, cards, now);
               }));
   return exit_of(arguments, reloaded);
 }
 
 Result<int> set_operator(const Arguments& arguments) {
-  QUORATE_TRY(const card::PersonCard own, read_person_card(arguments.person));
-  if (own.kind != card::Kind::person) return fail(Code::usage, "an operator needs a person's card");
+  QUORATE_TRY(const wire::PersonCard own, read_person_card(arguments.person));
+  if (own.kind != wire::CardKind::person)
+    return fail(Code::usage, "an operator needs a person's card");
   config::PersonFile person{.name = own.name, .clients = {{own.identity}}};
   for (const ssh::PublicKey& key : own.keys) person.keys.push_back({key});
   QUORATE_CHECK(become_owner(arguments.directory));
-  const auto planner = [&](const folder::Folder& now) -> Result<Plan> {
+  const auto planner = [&](const setup::Folder& now) -> Result<Plan> {
     QUORATE_TRY(const std::string text,
                 setup::with_offer(setup::with_operator(now.texts.at("node.toml"), person),
                                   arguments.offer, arguments.clients));
-    const auto describe = [&](const folder::Folder& then) {
-      std::string screen = own.name + ", with the check code " + card::check_code(own) +
+    const auto describe = [&](const setup::Folder& then) {
+      std::string screen = own.name + ", with the check code " + wire::check_code(own) +
                            ", will approve changes and ceremonies for this node.\n";
       for (const std::string& other : then.config.people.names()) {
         if (other != own.name && then.config.people.has_role(other, PersonRole::operator_))
@@ -216,8 +219,9 @@ Result<int> set_operator(const Arguments& arguments) {
       }
       return screen;
     };
-    return Plan{
-        {{"node.toml", text}}, describe, "make " + own.name + " the operator of " + now.config.name};
+    return Plan{{{"node.toml", text}},
+                describe,
+                "make " + own.name + " the operator of " + now.config.name};
   };
   QUORATE_TRY(const Reloaded reloaded, change_files(arguments, planner));
   return exit_of(arguments, reloaded);

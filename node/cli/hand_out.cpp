@@ -20,8 +20,8 @@ namespace fs = std::filesystem;
 namespace {
 
 // For a stopped node whose card is missing or stale. It takes the HSM.
-Result<std::string> sign_card_anew(const fs::path& directory, const config::NodeConfig& config,
-                                   std::uint64_t issued_s) {
+Result<std::string> sign_card_again(const fs::path& directory, const config::NodeConfig& config,
+                                    std::uint64_t issued_s) {
   custody::pkcs11::use_softhsm_configuration(directory);
   QUORATE_TRY(const auto store, store_of_stopped(directory));
   QUORATE_TRY(const auto backend, open_backend(directory, config.custody, *store, {}));
@@ -43,15 +43,17 @@ Result<std::string> current_card(const fs::path& directory) {
                     directory.string() + " --address HOST:PORT`");
   }
   std::string text =
-      read_text(directory / card_file, Pipes::refused, card::file_limit).value_or("");
+      read_text(directory / card_file, Pipes::refused, wire::card_file_limit).value_or("");
   std::uint64_t issued_s = read_clocks().wall_ms / 1000;
-  if (const Result<card::SignedNodeCard> stored = card::parse_node_card(text)) {
-    const card::NodeCard& stored_card = stored->card;
-    if (implied_card(config, stored_card.identity, stored_card.cosigner, stored_card.issued_s) == stored_card) return text;
+  if (const Result<wire::SignedNodeCard> stored = wire::parse_node_card(text)) {
+    const wire::NodeCard& stored_card = stored->card;
+    if (implied_card(config, stored_card.identity, stored_card.cosigner, stored_card.issued_s) ==
+        stored_card)
+      return text;
     issued_s = std::max(issued_s, stored_card.issued_s + 1);  // of two cards, the later one counts
   }
   QUORATE_TRY(const std::optional<NodeProcess> node, NodeProcess::find(directory));
-  if (!node) return sign_card_anew(directory, config, issued_s);
+  if (!node) return sign_card_again(directory, config, issued_s);
   return fail(Code::configuration,
               "the running node has no card that fits node.toml; run `quorate-node reload " +
                   directory.string() + "`, and restart the node if that says so");
@@ -60,7 +62,7 @@ Result<std::string> current_card(const fs::path& directory) {
 }  // namespace
 
 Result<int> print_card(const Arguments& arguments) {
-  QUORATE_TRY(Deputy output, Deputy::for_output(arguments.directory, arguments.output));
+  QUORATE_TRY(OwnerProcess output, OwnerProcess::for_output(arguments.directory, arguments.output));
   QUORATE_CHECK(become_owner(arguments.directory));
   QUORATE_TRY(const std::string text, current_card(arguments.directory));
   QUORATE_CHECK(output.run(bytes_of(text)));
@@ -68,10 +70,10 @@ Result<int> print_card(const Arguments& arguments) {
 }
 
 Result<int> export_node(const Arguments& arguments) {
-  QUORATE_TRY(Deputy output, Deputy::for_output(arguments.directory, arguments.output));
+  QUORATE_TRY(OwnerProcess output, OwnerProcess::for_output(arguments.directory, arguments.output));
   QUORATE_CHECK(become_owner(arguments.directory));
   QUORATE_TRY(const OpenFile lock, lock_directory(arguments.directory));
-  QUORATE_TRY(const folder::Folder files, folder::load(arguments.directory));
+  QUORATE_TRY(const setup::Folder files, setup::load_folder(arguments.directory));
   if (arguments.is_shared) {
     QUORATE_TRY(setup::SharedDrafts drafts, setup::drafts_of(files));
     for (const std::string& file : drafts.left_out)

@@ -19,24 +19,24 @@ namespace quorate::node {
 
 namespace {
 
-Result<std::vector<card::PersonCard>> read_person_cards(const std::vector<std::string>& files,
-                                                        card::Kind kind) {
-  std::vector<card::PersonCard> cards;
+Result<std::vector<wire::PersonCard>> read_person_cards(const std::vector<std::string>& files,
+                                                        wire::CardKind kind) {
+  std::vector<wire::PersonCard> cards;
   for (const std::string& file : files) {
-    QUORATE_TRY(card::PersonCard person_card, read_person_card(file));
+    QUORATE_TRY(wire::PersonCard person_card, read_person_card(file));
     if (person_card.kind != kind) {
-      const std::string option = kind == card::Kind::timer ? "--timer" : "--admin";
-      return fail(Code::usage, display(file) + " is the card of a " + std::string(name(person_card.kind)) +
-                                   ", and " + option + " takes one from `quorate join NAME " +
-                                   option + "`");
+      const std::string option = kind == wire::CardKind::timer ? "--timer" : "--admin";
+      return fail(Code::usage, display(file) + " is the card of a " +
+                                   std::string(name(person_card.kind)) + ", and " + option +
+                                   " takes one from `quorate join NAME " + option + "`");
     }
     cards.push_back(std::move(person_card));
   }
   return cards;
 }
 
-Result<setup::Beginning> read_beginning(const InitArguments& arguments) {
-  setup::Beginning beginning;
+Result<setup::InitialSettings> read_beginning(const InitArguments& arguments) {
+  setup::InitialSettings beginning;
   if (!arguments.operator_key.empty()) {
     QUORATE_TRY(const std::string text,
                 read_text(arguments.operator_key, Pipes::read, ssh::key_text_limit));
@@ -50,8 +50,8 @@ Result<setup::Beginning> read_beginning(const InitArguments& arguments) {
                 read_text(arguments.adopt, Pipes::read, setup::export_limit));
     QUORATE_TRY(beginning.adopted, setup::parse_export(text, arguments.adopt));
   }
-  QUORATE_TRY(beginning.admins, read_person_cards(arguments.admins, card::Kind::person));
-  QUORATE_TRY(beginning.timers, read_person_cards(arguments.timers, card::Kind::timer));
+  QUORATE_TRY(beginning.admins, read_person_cards(arguments.admins, wire::CardKind::person));
+  QUORATE_TRY(beginning.timers, read_person_cards(arguments.timers, wire::CardKind::timer));
   if (!arguments.web.empty()) {
     QUORATE_TRY(beginning.web, address_in("--web", arguments.web));
   }
@@ -118,7 +118,7 @@ void print_init_text(const InitArguments& arguments, const InitOptions& options,
               << "\n";
   }
   if (!done.note.empty()) std::cout << "  note      " << done.note << "\n";
-  const setup::Beginning& beginning = options.beginning;
+  const setup::InitialSettings& beginning = options.beginning;
   if (beginning.usual_domain)
     std::cout << "  domain    " << *beginning.usual_domain
               << "   (must be the same at every node)\n";
@@ -130,7 +130,7 @@ void print_init_text(const InitArguments& arguments, const InitOptions& options,
   }
   if (!files.cards.empty()) std::cout << "\n" << files.cards;
   for (const auto* cards : {&beginning.admins, &beginning.timers}) {
-    for (const card::PersonCard& person_card : *cards)
+    for (const wire::PersonCard& person_card : *cards)
       std::cout << "\n" << setup::format_rights(files.folder, person_card.name);
   }
   if (arguments.card.empty()) {
@@ -214,7 +214,7 @@ Result<int> run_init(const InitArguments& arguments) {
                 "at which one clients reach it");
   }
   QUORATE_TRY(const setup::FirstFiles files, preview(options));
-  QUORATE_TRY(Deputy output, Deputy::for_output(options.directory, arguments.card));
+  QUORATE_TRY(OwnerProcess output, OwnerProcess::for_output(options.directory, arguments.card));
   if (const auto& adopted = options.beginning.adopted) {
     QUORATE_TRY(const bool agrees, agrees_to_adopt(arguments, *adopted, files));
     if (!agrees) return exit_refused;
@@ -237,8 +237,7 @@ Result<int> run_init(const InitArguments& arguments) {
     print_init_text(arguments, options, done, files);
   }
   const config::NodeConfig& config = files.folder.config;
-  const Result<listener::Endpoint> endpoint =
-      listener::resolve(config.listen_host, config.listen_port);
+  const Result<net::Endpoint> endpoint = net::resolve(config.listen_host, config.listen_port);
   if (const auto warning = endpoint ? endpoint->loopback_warning() : std::nullopt)
     std::cerr << "warning: " << *warning << "\n";
   return 0;

@@ -52,10 +52,10 @@ Result<Opened> open_directory(const fs::path& directory, Use use) {
   QUORATE_TRY(const config::NodeConfig config, read_config(directory));
   QUORATE_TRY(std::unique_ptr<store::Store> store,
               use == Use::change ? store_to_change(directory) : store_of_stopped(directory));
-  store::Server* const server = store->database().server();
+  sql::Server* const server = store->database().server();
   if (server != nullptr && use == Use::read) QUORATE_CHECK(server->read_snapshot());
   QUORATE_TRY(const ed25519::Point identity, public_identity(*store));
-  return Opened{record::origin_of(config.quorum, config.name), identity, std::move(store)};
+  return Opened{ledger::origin_of(config.quorum, config.name), identity, std::move(store)};
 }
 
 // YYYY-MM-DD, its first moment in UTC.
@@ -90,7 +90,7 @@ Result<int> verify_ledger(const Arguments& arguments) {
                 whole.error().message +
                     (may_pass ? " (if a replica has erased texts meanwhile, run this again)" : ""));
   }
-  if (store::Database& database = opened.store->database(); database.server() == nullptr) {
+  if (sql::Database& database = opened.store->database(); database.server() == nullptr) {
     // No hash covers the other tables, and a node needs all of them but the packs.
     constexpr const char* find_damage =
         "SELECT name FROM sqlite_master, pragma_quick_check(name) WHERE type = 'table'"
@@ -176,13 +176,13 @@ Result<int> downgrade_database(const Arguments& arguments) {
     QUORATE_TRY(const Keys keys, open_keys(custody, store));
     QUORATE_TRY(const auto ledger,
                 ledger::Ledger::open(store.database(), opened.origin, keys.identity.public_key()));
-    QUORATE_TRY(verdicts, migration::downgrade(store, *ledger, keys.identity, Reporter()));
+    QUORATE_TRY(verdicts, downgrade_format(store, *ledger, keys.identity, Reporter()));
   }
   QUORATE_TRY(const std::int64_t now, store.layout_number());
   if (arguments.as_json) {
     const json output{{"result", now == before ? "unchanged" : "downgraded"},
-                    {"layout", now},
-                    {"verdicts", verdicts}};
+                      {"layout", now},
+                      {"verdicts", verdicts}};
     print_json_line(output);
   } else if (now == before) {
     std::cout << "the database of " << opened.origin << " has layout " << now

@@ -25,7 +25,6 @@
 
 namespace {
 
-namespace command_line = quorate::command_line;
 using quorate::Code;
 using quorate::Error;
 using quorate::node::as_owner;
@@ -35,10 +34,10 @@ using quorate::node::exit_refused;
 using quorate::node::InitArguments;
 using quorate::node::RunOptions;
 
-using quorate::command_line::exit_internal;
-using quorate::command_line::exit_usage;
+using quorate::cli::exit_internal;
+using quorate::cli::exit_usage;
 
-void complain(const std::string& message) { quorate::command_line::complain("quorate-node", message); }
+void complain(const std::string& message) { quorate::cli::complain("quorate-node", message); }
 
 int report(const Error& error) {
   complain(error.message);
@@ -103,7 +102,8 @@ void add_run(CLI::App& app, RunOptions& options, bool& accept_clock) {
   run->add_option_function<std::vector<std::uint64_t>>(
          "--rude",
          [&options](const std::vector<std::uint64_t>& values) {
-           if (std::any_of(values.begin() + 1, values.end(), [](auto value) { return value > 64; })) {
+           if (std::any_of(values.begin() + 1, values.end(),
+                           [](auto value) { return value > 64; })) {
              throw CLI::ValidationError("--rude", "a quorum has at most 64 nodes");
            }
            options.rude = {values[0], static_cast<std::uint16_t>(values[1]),
@@ -322,7 +322,7 @@ void arrange_help(CLI::App& app) {
       {"follow", "operator", "admit", "dismiss", "people", "allow-login", "notify", "policy"});
   put("Roots", {"accept", "reject", "replace-root"});
   put("Stored data", {"export", "ledger", "database"});
-  command_line::set_group(app, command_line::rarely_needed,
+  quorate::cli::set_group(app, quorate::cli::rarely_needed,
                           {"bundle", "list", "custody", "--rude", "--record", "--record-limit"});
   app.footer(
       "Each command takes the node's directory first.\n"
@@ -335,8 +335,8 @@ void arrange_help(CLI::App& app) {
 }
 
 // For two everyday mistakes, of which the parser knows too little.
-command_line::Ended with_advice(const CLI::App& app, const std::filesystem::path& directory,
-                                command_line::Ended ended) {
+quorate::cli::EarlyExit with_advice(const CLI::App& app, const std::filesystem::path& directory,
+                                    quorate::cli::EarlyExit ended) {
   if (const auto left = app.remaining(); !left.empty() && left.front() == "status") {
     ended.next =
         "`quorate-node check DIR` checks this node, and `quorate status` shows the whole quorum";
@@ -389,8 +389,8 @@ int run_command_line(int argc, char** argv) {
   add_list(app, all);
   add_policy(app, all);
   arrange_help(app);
-  if (const auto ended = command_line::parse(app, argc, argv))
-    return command_line::print_mistake(app.get_name(),
+  if (const auto ended = quorate::cli::parse(app, argc, argv))
+    return quorate::cli::print_mistake(app.get_name(),
                                        with_advice(app, all.arguments.directory, *ended));
   if (app.got_subcommand("notify")) {
     // As they were typed: CLI11 takes a word like "[quorate]" for a list, and drops its brackets.
@@ -399,7 +399,7 @@ int run_command_line(int argc, char** argv) {
     if (directory != end) all.arguments.words.assign(directory + 1, end);
   }
   const auto printed = [&](int exit) {
-    return command_line::exit_after_output(app.get_name(), exit);
+    return quorate::cli::exit_after_output(app.get_name(), exit);
   };
   if (app.got_subcommand("init")) {
     const quorate::Result<int> exit = run_init(init);
@@ -430,5 +430,5 @@ int quorate_node(int argc, char** argv) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  return quorate::command_line::run_program("quorate-node", quorate_node, argc, argv);
+  return quorate::cli::run_program("quorate-node", quorate_node, argc, argv);
 }

@@ -35,7 +35,7 @@ Result<std::optional<pid_t>> lock_holder(const fs::path& locked) {
 Result<std::optional<pid_t>> database_holder(const fs::path& directory) {
   QUORATE_TRY(const std::optional<pid_t> replica, lock_holder(directory / replica_lock_file));
   if (replica) return replica;
-  return lock_holder(store::newest_generation(directory / "node.db"));
+  return lock_holder(sql::newest_generation(directory / "node.db"));
 }
 
 }  // namespace

@@ -24,7 +24,7 @@ void add_change_flags(CLI::App* command, Arguments& arguments, const char* yes_h
 // So that a script can give --yes to every command that changes something.
 void add_flags_of_unasked_change(CLI::App* command, Arguments& arguments) {
   add_change_flags(command, arguments, "Has no effect: this command does not ask");
-  command_line::set_group(*command, command_line::rarely_needed, {"--yes"});
+  cli::set_group(*command, cli::rarely_needed, {"--yes"});
 }
 
 void add_admit(CLI::App& app, Commands& all) {
@@ -120,7 +120,7 @@ void add_follow(CLI::App& app, Commands& all) {
   add_repeated(own, "--founder", arguments.clients, "With --offer: another operator's client")
       ->type_name("IDENTITY")
       ->needs(offer);
-  command_line::set_group(*own, command_line::rarely_needed, {"--offer", "--founder"});
+  cli::set_group(*own, cli::rarely_needed, {"--offer", "--founder"});
   add_change_flags(own, arguments, "Do not ask for confirmation");
   own->footer("Example:\n  quorate-node operator /var/lib/quorate/alpha olga.card");
 }
@@ -160,7 +160,7 @@ void add_hand_outs(CLI::App& app, Commands& all) {
 }
 
 void add_allow_login(CLI::App& app, Commands& all) {
-  setup::LoginSettings& login = all.arguments.login;
+  policy::LoginSettings& login = all.arguments.login;
   CLI::App* allow =
       all.add(&app, "allow-login", "Let people of an identity provider's group use `quorate login`",
               of_node, allow_login);

@@ -37,24 +37,26 @@ struct PathStep {
 };
 
 // Each folder and link that leads to the directory, from the top, as far as they exist.
-struct Way {
+struct ResolvedPath {
   std::vector<PathStep> steps;
   fs::path absent;  // the first that does not
 };
 
-Result<Way> way_to(const fs::path& directory) {
+Result<ResolvedPath> way_to(const fs::path& directory) {
   constexpr int most_links = 40;
   std::error_code failed;
   const fs::path whole = fs::absolute(directory, failed);
   if (failed) return fail(Code::io, "can't find the folder `" + directory.string() + "`");
   std::deque<fs::path> rest(whole.begin(), whole.end());
-  Way walk;
+  ResolvedPath walk;
   fs::path current;
   for (int links = 0; !rest.empty();) {
     const fs::path part = std::move(rest.front());
     rest.pop_front();
     if (part.empty()) continue;
-    const fs::path next = part == "." ? current : part == ".." ? current.parent_path() : current / part;
+    const fs::path next = part == "."    ? current
+                          : part == ".." ? current.parent_path()
+                                         : current / part;
     struct stat status{};
     if (::lstat(next.c_str(), &status) != 0) {
       // It would lead back to folders that were not looked at.
@@ -82,7 +84,7 @@ bool is_shared(const struct stat& status) {
 }
 
 // Whose node it is, where root made it in a folder that was there before.
-bool has_files_of_root(const Way& walk) {
+bool has_files_of_root(const ResolvedPath& walk) {
   const auto is_roots = [&](const char* file) {
     struct stat status{};
     return ::lstat((walk.steps.back().place / file).c_str(), &status) == 0 &&
@@ -98,7 +100,7 @@ bool has_files_of_root(const Way& walk) {
 // and a folder that others can write to.
 Result<std::optional<struct stat>> other_owner(const fs::path& directory) {
   if (::geteuid() != 0) return std::optional<struct stat>();
-  QUORATE_TRY(const Way walk, way_to(directory));
+  QUORATE_TRY(const ResolvedPath walk, way_to(directory));
   const struct stat& folder = walk.steps.back().status;
   const auto refusal = [&](const PathStep& step, const char* cause) {
     return fail(Code::io, "root does not work on " + directory.string() + ", because " +
@@ -120,7 +122,7 @@ Result<std::optional<struct stat>> other_owner(const fs::path& directory) {
 // Where everybody can make the absent folder, somebody else might do so after it was looked for.
 Status claim_if_shared(const fs::path& directory, IfAbsent if_absent) {
   if (::geteuid() != 0) return Done{};
-  QUORATE_TRY(const Way walk, way_to(directory));
+  QUORATE_TRY(const ResolvedPath walk, way_to(directory));
   const struct stat& above = walk.steps.back().status;
   if (walk.absent.empty() || above.st_uid != 0 || !is_shared(above)) return Done{};
   if (if_absent == IfAbsent::fail)
@@ -151,7 +153,7 @@ Result<Bytes> receive_framed(const OpenFile& line) {
   return Bytes(content.begin(), content.end());
 }
 
-[[noreturn]] void serve_once(const OpenFile& line, const Deputy::Job& job) {
+[[noreturn]] void serve_once(const OpenFile& line, const OwnerProcess::Job& job) {
   if (const Result<Bytes> input = receive_framed(line)) {
     const Result<Bytes> output = job(*input);
     if (output) {
@@ -211,9 +213,9 @@ Status become_owner(const fs::path& directory, IfAbsent if_absent) {
   return custody::lock_down_process();
 }
 
-Result<Deputy> Deputy::start(const fs::path& directory, Job job) {
+Result<OwnerProcess> OwnerProcess::start(const fs::path& directory, Job job) {
   QUORATE_TRY(const std::optional<struct stat> folder, other_owner(directory));
-  if (!folder) return Deputy(std::move(job), -1, OpenFile());
+  if (!folder) return OwnerProcess(std::move(job), -1, OpenFile());
   std::array<int, 2> ends{};
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0)
     return cannot("start", "a helper process");
@@ -225,16 +227,16 @@ Result<Deputy> Deputy::start(const fs::path& directory, Job job) {
     parent_end.close_now();
     serve_once(child_end, job);
   }
-  return Deputy({}, child, std::move(parent_end));
+  return OwnerProcess({}, child, std::move(parent_end));
 }
 
-Result<Deputy> Deputy::for_output(const fs::path& directory, const std::string& file) {
+Result<OwnerProcess> OwnerProcess::for_output(const fs::path& directory, const std::string& file) {
   if (file.empty() || file == "-") {
     const auto to_terminal = [](ByteView content) -> Result<Bytes> {
       (void)std::fwrite(content.data(), 1, content.size(), stdout);  // judged at the program's end
       return Bytes();
     };
-    return Deputy(to_terminal, -1, OpenFile());
+    return OwnerProcess(to_terminal, -1, OpenFile());
   }
   std::error_code ignored;
   if (fs::is_directory(file, ignored)) return fail(Code::io, file + " is a folder; name a file");
@@ -247,21 +249,21 @@ Result<Deputy> Deputy::for_output(const fs::path& directory, const std::string& 
   return start(directory, [file](ByteView content) { return write_output(file, content); });
 }
 
-Deputy::Deputy(Job job, pid_t child, OpenFile line)
+OwnerProcess::OwnerProcess(Job job, pid_t child, OpenFile line)
     : job_(std::move(job)), child_(child), line_(std::move(line)) {}
 
-Deputy::Deputy(Deputy&& other) noexcept
+OwnerProcess::OwnerProcess(OwnerProcess&& other) noexcept
     : job_(std::move(other.job_)),
       child_(std::exchange(other.child_, -1)),
       line_(std::move(other.line_)) {}
 
-Deputy::~Deputy() {
+OwnerProcess::~OwnerProcess() {
   if (child_ < 0) return;
   line_.close_now();  // which ends it
-  process::wait_for(child_);
+  os::wait_for(child_);
 }
 
-Result<Bytes> Deputy::run(ByteView input) {
+Result<Bytes> OwnerProcess::run(ByteView input) {
   if (child_ < 0) return job_(input);
   if (!send_framed(line_, is_whole, text_of(input))) return cannot("reach", "the helper process");
   return receive_framed(line_);

@@ -3,7 +3,7 @@
 // lead it to a file that only root may touch.
 //
 //   QUORATE_TRY(text, read_text(input));                  what the command line names comes first
-//   QUORATE_TRY(Deputy output, Deputy::for_output(directory, file));
+//   QUORATE_TRY(Deputy output, OwnerProcess::for_output(directory, file));
 //   QUORATE_CHECK(become_owner(directory));
 //   ...
 //   QUORATE_CHECK(output.run(bytes_of(text)));
@@ -34,25 +34,26 @@ Status become_owner(const std::filesystem::path& directory, IfAbsent if_absent =
 // One job that needs the caller's own rights after become_owner(): signing with root's key, or writing
 // into root's folder. A child process keeps those rights, and can do nothing but that job, once. Where
 // the user does not change there is no child. Start it before any thread.
-class Deputy {
+class OwnerProcess {
  public:
   using Job = std::function<Result<Bytes>(ByteView input)>;
 
-  static Result<Deputy> start(const std::filesystem::path& directory, Job job);
+  static Result<OwnerProcess> start(const std::filesystem::path& directory, Job job);
   // Its job is to put the input into `file`, whole or not at all; an empty name or `-` is standard
   // output. Fails at once where the file's folder can't be written.
-  static Result<Deputy> for_output(const std::filesystem::path& directory, const std::string& file);
+  static Result<OwnerProcess> for_output(const std::filesystem::path& directory,
+                                         const std::string& file);
 
-  Deputy(Deputy&& other) noexcept;
-  Deputy& operator=(Deputy&&) = delete;
-  Deputy(const Deputy&) = delete;
-  Deputy& operator=(const Deputy&) = delete;
-  ~Deputy();
+  OwnerProcess(OwnerProcess&& other) noexcept;
+  OwnerProcess& operator=(OwnerProcess&&) = delete;
+  OwnerProcess(const OwnerProcess&) = delete;
+  OwnerProcess& operator=(const OwnerProcess&) = delete;
+  ~OwnerProcess();
 
   Result<Bytes> run(ByteView input);
 
  private:
-  Deputy(Job job, pid_t child, OpenFile line);
+  OwnerProcess(Job job, pid_t child, OpenFile line);
 
   Job job_;
   pid_t child_;  // -1: there is none

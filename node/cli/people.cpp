@@ -29,22 +29,22 @@ namespace {
 // The last file of somebody who was dismissed. The node passes over hidden files. It tells a second
 // `dismiss` from a mistyped name, and keeps the keys for `quorate revoke`.
 fs::path dismissed_file(const fs::path& directory, const std::string& name) {
-  return directory / folder::people_folder / ("." + name + ".dismissed");
+  return directory / setup::people_folder / ("." + name + ".dismissed");
 }
 
 bool was_dismissed(const fs::path& directory, const std::string& name) {
   std::error_code ignored;
-  return card::is_person_name(name) && fs::exists(dismissed_file(directory, name), ignored);
+  return wire::is_person_name(name) && fs::exists(dismissed_file(directory, name), ignored);
 }
 
-std::string knows_nobody(const folder::Folder& now, const std::string& name) {
+std::string knows_nobody(const setup::Folder& now, const std::string& name) {
   settings::Words names;
   for (const config::PersonFile& person : now.people) names.emplace_back(person.name);
   return now.config.name + " knows nobody called " + printable(name) +
          settings::did_you_mean(name, names);
 }
 
-std::string format_rights(const folder::Folder& files, const folder::Known& known,
+std::string format_rights(const setup::Folder& files, const setup::Known& known,
                           const std::string& name) {
   if (known.is_revoked(name, unix_s())) {
     return setup::format_roles(files, name) + "warning: the name " + name + " is revoked until " +
@@ -60,7 +60,7 @@ std::string format_rights(const folder::Folder& files, const folder::Known& know
 }
 
 // For the operator who forgot --group.
-std::string advice_on_groups(const folder::Folder& then, const std::string& name) {
+std::string advice_on_groups(const setup::Folder& then, const std::string& name) {
   const setup::PersonEntry entry = setup::entry_of(then, name);
   std::vector<std::string> groups;
   for (const policy::Group& group : then.policy.policy.contents().groups)
@@ -70,10 +70,10 @@ std::string advice_on_groups(const folder::Folder& then, const std::string& name
 }
 
 // A card proves no possession, and a node's identity is public.
-Status check_not_the_node(const fs::path& directory, const std::vector<card::PersonCard>& cards) {
-  const Result<card::SignedNodeCard> own = card::parse_node_card(
-      read_text(directory / card_file, Pipes::refused, card::file_limit).value_or(""));
-  for (const card::PersonCard& person_card : cards) {
+Status check_not_the_node(const fs::path& directory, const std::vector<wire::PersonCard>& cards) {
+  const Result<wire::SignedNodeCard> own = wire::parse_node_card(
+      read_text(directory / card_file, Pipes::refused, wire::card_file_limit).value_or(""));
+  for (const wire::PersonCard& person_card : cards) {
     if (own && person_card.identity == own->card.identity)
       return fail(
           Code::usage,
@@ -87,34 +87,36 @@ Status check_not_the_node(const fs::path& directory, const std::vector<card::Per
 using MaybeNames = std::vector<std::pair<std::string, std::string>>;
 
 Result<Plan> plan_gateway(const Arguments& arguments, const setup::Admission& admission,
-                          const setup::GatewayCard& gateway, const folder::Folder& now) {
+                          const policy::GatewayCard& gateway, const setup::Folder& now) {
   if (arguments.words.size() > 1 || !arguments.groups.empty() || !arguments.roles.empty())
     return fail(Code::usage, "admit a gateway's card by itself, without groups or roles");
-  QUORATE_TRY(const setup::GatewaySections generated,
-              setup::gateway_sections(
-                  gateway, now.config.quorum, policy_sections(now),
-                  arguments.allows_new_issuer ? setup::NewIssuer::add : setup::NewIssuer::refuse));
+  QUORATE_TRY(const policy::GatewaySections generated,
+              policy::gateway_sections(gateway, now.config.quorum, policy_sections(now),
+                                       arguments.allows_new_issuer ? policy::NewIssuer::add
+                                                                   : policy::NewIssuer::refuse));
   QUORATE_TRY(setup::Admitted admitted, setup::admit(now, admission));
   const std::string& name = gateway.client.name;
   const auto text_of_file = [&](const std::string& path) {
     return now.texts.contains(path) ? now.texts.at(path) : "version = 1\n";
   };
   const std::string path = "policy.d/gateway-" + name + ".toml";
-  admitted.changes[path] = setup::with_sections(
-      setup::without_sections(text_of_file(path), generated.obsolete), generated.sections);
+  admitted.changes[path] = policy::with_sections(
+      policy::without_sections(text_of_file(path), generated.obsolete), generated.sections);
   if (!generated.issuer.empty()) {
-    const bool is_of_logins = setup::split_sections(generated.issuer).back().title() == "issuer login";
+    const bool is_of_logins =
+        policy::split_sections(generated.issuer).back().title() == "issuer login";
     const std::string issuer_path =
         is_of_logins ? setup::login_path : "policy.d/issuer-" + name + ".toml";
-    admitted.changes[issuer_path] = setup::with_sections(text_of_file(issuer_path), generated.issuer);
+    admitted.changes[issuer_path] =
+        policy::with_sections(text_of_file(issuer_path), generated.issuer);
   }
   return Plan{std::move(admitted.changes),
-              [text = generated.explanation](const folder::Folder&) { return text; },
+              [text = generated.explanation](const setup::Folder&) { return text; },
               "admit " + name + " at " + now.config.name};
 }
 
 Result<Plan> plan_admission(const Arguments& arguments, setup::Admission admission,
-                            const MaybeNames& maybe_names, const folder::Folder& now) {
+                            const MaybeNames& maybe_names, const setup::Folder& now) {
   for (const auto& [name, reason] : maybe_names) {
     if (!setup::entry_of(now, name).is_known())
       return fail(Code::usage, knows_nobody(now, name) + " (and it is no card: " + reason + ")");
@@ -131,7 +133,8 @@ Result<Plan> plan_admission(const Arguments& arguments, setup::Admission admissi
       cards += "warning: somebody called " + name + " was dismissed at this node before\n";
   }
   const auto describe = [cards, people = admitted.people,
-                      known = folder::read_known(arguments.directory)](const folder::Folder& then) {
+                         known =
+                             setup::read_known(arguments.directory)](const setup::Folder& then) {
     std::string text = cards;
     for (const std::string& name : people) {
       text += (text.empty() ? "" : "\n") + format_rights(then, known, name);
@@ -143,8 +146,8 @@ Result<Plan> plan_admission(const Arguments& arguments, setup::Admission admissi
               "admit " + enumerated(admitted.people, " and ") + " at " + now.config.name};
 }
 
-std::string after_dismissal(const setup::Dismissed& dismissed, const folder::Folder& then,
-                            const folder::Known& known) {
+std::string after_dismissal(const setup::Dismissed& dismissed, const setup::Folder& then,
+                            const setup::Known& known) {
   std::string message;
   std::string commands;
   for (const std::string& name : dismissed.gone) {
@@ -157,7 +160,8 @@ std::string after_dismissal(const setup::Dismissed& dismissed, const folder::Fol
   if (!commands.empty()) {
     message += "Certificates that they have stay valid until an admin revokes them:\n" + commands;
     if (!then.policy.policy.logins().empty())
-      message += "They can still use `quorate login`, unless the identity provider shuts them out.\n";
+      message +=
+          "They can still use `quorate login`, unless the identity provider shuts them out.\n";
   }
   if (!dismissed.lost_keys.empty()) {
     message +=
@@ -171,7 +175,7 @@ std::string after_dismissal(const setup::Dismissed& dismissed, const folder::Fol
   return message;
 }
 
-Plan plan_dismissal(const fs::path& directory, const folder::Folder& now,
+Plan plan_dismissal(const fs::path& directory, const setup::Folder& now,
                     const setup::Dismissal& dismissal, std::vector<std::string>& left) {
   setup::Dismissed dismissed = setup::dismiss(now, dismissal);
   left = dismissed.left;
@@ -183,18 +187,18 @@ Plan plan_dismissal(const fs::path& directory, const folder::Folder& now,
     }
   }
   const auto describe = [dismissed, before = now.config.people,
-                      known = folder::read_known(directory)](const folder::Folder& then) {
+                         known = setup::read_known(directory)](const setup::Folder& then) {
     std::string text = dismissed.done + after_dismissal(dismissed, then, known);
     for (const auto role : {config::PersonRole::administrator, config::PersonRole::operator_}) {
       if (before.count(role) == 0 || then.config.people.count(role) > 0) continue;
-      text += "warning: nobody here has the role " + setup::role_word(role) +
+      text += "warning: nobody here has the role " + setup::role_label(role) +
               " any more; give it to somebody with `quorate-node admit`\n";
     }
     return text;
   };
-  folder::Texts last_files;
+  setup::Texts last_files;
   for (const std::string& name : dismissed.gone)
-    last_files[name] = now.texts.at(folder::person_path(name));
+    last_files[name] = now.texts.at(setup::person_path(name));
   const auto keep_last_files = [directory, last_files]() -> Status {
     // A full disk must not keep somebody in, so this may fail.
     for (const auto& [name, text] : last_files) {
@@ -208,14 +212,14 @@ Plan plan_dismissal(const fs::path& directory, const folder::Folder& now,
   return Plan{dismissed.changes, describe, {}, keep_last_files};
 }
 
-nlohmann::json person_json(const folder::Folder& files, const setup::PersonEntry& entry) {
+nlohmann::json person_json(const setup::Folder& files, const setup::PersonEntry& entry) {
   const policy::Rights rights = policy::rights_of(files.policy.policy, entry.name);
   const auto or_null = [](const std::string& text) {
     return text.empty() ? nlohmann::json() : nlohmann::json(text);
   };
   return {{"name", entry.name},       {"kind", or_null(entry.kind)}, {"file", or_null(entry.file)},
           {"groups", entry.groups},   {"roles", entry.roles},        {"keys", entry.keys},
-          {"clients", entry.clients}, {"asks", rights.asks},         {"approves", rights.approves}};
+          {"clients", entry.clients}, {"asks", rights.calls},        {"approves", rights.approves}};
 }
 
 }  // namespace
@@ -226,10 +230,10 @@ Result<int> admit_people(const Arguments& arguments) {
   if (arguments.replaces) admission.second_card = setup::SecondCard::replace;
   admission.allows_system_account = arguments.allows_system_account;
   MaybeNames maybe_names;
-  std::optional<setup::GatewayCard> gateway;
+  std::optional<policy::GatewayCard> gateway;
   for (const std::string& argument : arguments.words) {
-    Result<card::PersonCard> read = read_person_card(argument, &gateway);
-    if (!read && (!card::is_person_name(argument) || argument.ends_with(".card")))
+    Result<wire::PersonCard> read = read_person_card(argument, &gateway);
+    if (!read && (!wire::is_person_name(argument) || argument.ends_with(".card")))
       return Unexpected(read.error());
     if (read) {
       admission.cards.push_back(*std::move(read));
@@ -240,7 +244,7 @@ Result<int> admit_people(const Arguments& arguments) {
   QUORATE_CHECK(become_owner(arguments.directory));
   mention_shared(arguments.directory);
   QUORATE_CHECK(check_not_the_node(arguments.directory, admission.cards));
-  const auto planner = [&](const folder::Folder& now) {
+  const auto planner = [&](const setup::Folder& now) {
     return gateway ? plan_gateway(arguments, admission, *gateway, now)
                    : plan_admission(arguments, admission, maybe_names, now);
   };
@@ -255,7 +259,7 @@ Result<int> dismiss_people(const Arguments& arguments) {
     if (!fingerprint.starts_with("SHA256:")) fingerprint.insert(0, "SHA256:");
   }
   std::vector<std::string> left;
-  const auto planner = [&](const folder::Folder& now) -> Result<Plan> {
+  const auto planner = [&](const setup::Folder& now) -> Result<Plan> {
     QUORATE_TRY(dismissal.grants, setup::grants_as_typed(now, arguments.groups, arguments.roles));
     return plan_dismissal(arguments.directory, now, dismissal, left);
   };
@@ -266,7 +270,7 @@ Result<int> dismiss_people(const Arguments& arguments) {
 
 Result<int> list_people(const Arguments& arguments) {
   mention_shared(arguments.directory);
-  QUORATE_TRY(const folder::Folder files, folder::load(arguments.directory));
+  QUORATE_TRY(const setup::Folder files, setup::load_folder(arguments.directory));
   std::vector<setup::PersonEntry> people = setup::everybody(files);
   if (!arguments.person.empty()) {
     std::erase_if(people, [&](const auto& entry) { return entry.name != arguments.person; });
@@ -282,11 +286,11 @@ Result<int> list_people(const Arguments& arguments) {
     std::cout << setup::people_table(people);
   } else {
     const setup::PersonEntry& entry = people.front();
-    std::cout << format_rights(files, folder::read_known(arguments.directory), entry.name) << "\n";
+    std::cout << format_rights(files, setup::read_known(arguments.directory), entry.name) << "\n";
     for (const std::string& key : entry.keys) std::cout << "key      " << key << "\n";
     for (const std::string& client : entry.clients) std::cout << "client   " << client << "\n";
     if (!entry.file.empty()) std::cout << "file     " << entry.file << "\n";
-    for (const std::string& location : setup::places_by_hand(files, entry.name))
+    for (const std::string& location : setup::manual_locations(files, entry.name))
       std::cout << "by hand  " << location << "\n";
   }
   return 0;

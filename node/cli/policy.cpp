@@ -33,7 +33,7 @@ Result<PolicyFiles> read_from(const fs::path& path) {
   }
   PolicyFiles files;
   if (is_directory) {
-    QUORATE_TRY(files, folder::load_policy(path));
+    QUORATE_TRY(files, setup::load_policy(path));
     oidc::Providers providers;
     QUORATE_CHECK(providers.configure(files.issuers, files.pinned_keys));
     return files;
@@ -99,7 +99,7 @@ Result<int> explain_policy(const Arguments& arguments) {
   QUORATE_TRY(const std::uint64_t at_s, parse_time(arguments.at));
   QUORATE_TRY(const PolicyFiles files, read_from(arguments.directory));
   QUORATE_TRY(const std::string text, read_text(arguments.request, Pipes::read));
-  const Result<request::Request> request = request::decode_armour(text);
+  const Result<statement::Request> request = statement::decode_armoured_request(text);
   if (!request) {
     return fail(Code::configuration,
                 arguments.request + " is not a request file: " + request.error().message);
@@ -115,11 +115,11 @@ Result<int> explain_policy(const Arguments& arguments) {
     print(policy::formatted(explanation));
     return exit;
   }
-  json out{{"decision", policy::word(decision)},        {"rule", decision.rule},
-           {"profile", decision.profile_name},          {"profile_hash", to_hex(decision.profile)},
-           {"requester", explanation.requester},        {"approved_by", explanation.approved_by},
-           {"request", explanation.request_id},         {"at", at_s},
-           {"not_looked_at", explanation.not_looked_at}};
+  json out{{"decision", policy::word(decision)},      {"rule", decision.rule},
+           {"profile", decision.profile_name},        {"profile_hash", to_hex(decision.profile)},
+           {"requester", explanation.requester},      {"approved_by", explanation.approved_by},
+           {"request", explanation.request_id},       {"at", at_s},
+           {"not_looked_at", explanation.not_checked}};
   if (!decision.status) {
     out["code"] = name(decision.status.error().code);
     out["reason"] = decision.status.error().message;

@@ -19,11 +19,11 @@ namespace quorate::node {
 
 namespace {
 
-Plan plan_saying(folder::Changes changes, std::string message) {
-  return {std::move(changes), [text = std::move(message)](const folder::Folder&) { return text; }};
+Plan plan_saying(setup::Changes changes, std::string message) {
+  return {std::move(changes), [text = std::move(message)](const setup::Folder&) { return text; }};
 }
 
-Plan plan_removal(const folder::Folder& now, const std::string& path, const std::string& message) {
+Plan plan_removal(const setup::Folder& now, const std::string& path, const std::string& message) {
   if (!now.texts.contains(path)) return plan_saying({}, "There is no " + path + ".\n");
   return plan_saying({{path, std::nullopt}}, message);
 }
@@ -36,7 +36,7 @@ Result<int> carry_out(const Arguments& arguments, const Planner& planner) {
 // `--off` removes only what the command wrote. What somebody wrote by hand must not pass for gone.
 Result<Plan> unless_by_hand(Plan plan, const Arguments& arguments, const std::string& subject,
                             const std::function<bool(const policy::Policy&)>& stays) {
-  QUORATE_TRY(const folder::Folder then, folder::load(arguments.directory, plan.changes));
+  QUORATE_TRY(const setup::Folder then, setup::load_folder(arguments.directory, plan.changes));
   if (!plan.changes.empty() || !stays(then.policy.policy)) return plan;
   return fail(Code::usage, subject +
                                " is written by hand, in policy.toml or another file of policy.d. "
@@ -44,41 +44,41 @@ Result<Plan> unless_by_hand(Plan plan, const Arguments& arguments, const std::st
 }
 
 bool has_successor(const policy::Policy& policy, const std::string& root, const std::string& by) {
-  return std::ranges::any_of(policy.successors(), [&](const details::Successor& step) {
+  return std::ranges::any_of(policy.successors(), [&](const wire::Successor& step) {
     return step.root == root && (by.empty() || step.by == by);
   });
 }
 
 Result<Plan> plan_successor(const Arguments& arguments, std::optional<std::uint64_t> renewals_s,
-                            const std::string& path, const folder::Folder& now) {
+                            const std::string& path, const setup::Folder& now) {
   const std::string& root = arguments.root;
   const policy::Policy& policy = now.policy.policy;
   std::vector<std::string> profiles;
   for (const policy::Profile& profile : policy.contents().profiles) {
     if (profile.root == root) profiles.push_back(profile.name);
   }
-  const bool succeeds = std::ranges::count(policy.successors(), root, &details::Successor::by) > 0;
+  const bool succeeds = std::ranges::count(policy.successors(), root, &wire::Successor::by) > 0;
   if (profiles.empty() && !succeeds)
     return fail(Code::usage, "no profile of " + now.config.name + " is for a root called " + root);
   // Running it again without the option must not move renewals back to the old root.
-  for (const details::Successor& step : policy.successors()) {
+  for (const wire::Successor& step : policy.successors()) {
     if (!renewals_s && step.root == root && step.by == arguments.by && step.renewals_from > 0)
       renewals_s = step.renewals_from;
   }
   const std::string by = printable(arguments.by);
   std::string message = "Whoever may ask the root " + root + " for something may ask " + by +
-                      " for the same" +
-                      (profiles.empty() ? "" : " (profiles: " + joined(profiles) + ")") + ".\n";
-  message += renewals_s ? "From " + calendar::utc(*renewals_s) + " on, clients renew under " + by +
-                            ", if a threshold of the nodes says so.\n"
-                      : "Renewals stay with " + root +
-                            ". When everybody trusts both roots, run this again with "
-                            "--renewals-from now.\n";
-  for (const details::Successor& step : policy.successors()) {
+                        " for the same" +
+                        (profiles.empty() ? "" : " (profiles: " + joined(profiles) + ")") + ".\n";
+  message += renewals_s ? "From " + text::utc(*renewals_s) + " on, clients renew under " + by +
+                              ", if a threshold of the nodes says so.\n"
+                        : "Renewals stay with " + root +
+                              ". When everybody trusts both roots, run this again with "
+                              "--renewals-from now.\n";
+  for (const wire::Successor& step : policy.successors()) {
     if (step.root == root && step.by != arguments.by)
       message += "The profiles of " + root + " no longer hold for " + step.by + ".\n";
   }
-  return plan_saying({{path, setup::successor_text(root, arguments.by, renewals_s)}}, message);
+  return plan_saying({{path, policy::successor_text(root, arguments.by, renewals_s)}}, message);
 }
 
 Result<std::string> node_toml_with(const Arguments& arguments, const std::string& text,
@@ -91,37 +91,37 @@ Result<std::string> node_toml_with(const Arguments& arguments, const std::string
 Result<int> allow_login(const Arguments& arguments) {
   if (arguments.turns_off) {
     QUORATE_CHECK(become_owner(arguments.directory));
-    return carry_out(arguments, [&](const folder::Folder& now) {
+    return carry_out(arguments, [&](const setup::Folder& now) {
       Plan plan =
           plan_removal(now, setup::login_path,
                        "Nobody can log in by this provider any more. Certificates from earlier "
                        "logins stay valid until they expire, or an admin revokes them.\n");
       if (now.texts.contains(setup::login_path)) {
-        const std::string rest = setup::without_logins(now.texts.at(setup::login_path),
-                                                       policy_sections(now, setup::login_path));
+        const std::string rest = policy::without_logins(now.texts.at(setup::login_path),
+                                                        policy_sections(now, setup::login_path));
         if (rest.find("[[issuer]]") != rest.npos) plan.changes[setup::login_path] = rest;
       }
       return unless_by_hand(std::move(plan), arguments, "the login",
                             [](const policy::Policy& policy) { return !policy.logins().empty(); });
     });
   }
-  setup::LoginSettings login = arguments.login;
-  folder::Changes changes;
+  policy::LoginSettings login = arguments.login;
+  setup::Changes changes;
   // A copy, because the service can't see the operator's own files.
   login.has_ca_file = !arguments.ca_file.empty();
   if (login.has_ca_file) {
     QUORATE_TRY(const std::string pem,
                 read_text(arguments.ca_file, Pipes::read, oidc::ca_file_limit));
-    QUORATE_TRY(changes[setup::login_ca_path], setup::certificates_in(pem, arguments.ca_file));
+    QUORATE_TRY(changes[policy::login_ca_path], setup::certificates_in(pem, arguments.ca_file));
   }
-  QUORATE_TRY(changes[setup::login_path], setup::login_text(login));
+  QUORATE_TRY(changes[setup::login_path], policy::login_text(login));
   QUORATE_CHECK(become_owner(arguments.directory));
-  return carry_out(arguments, [&](const folder::Folder& now) -> Result<Plan> {
+  return carry_out(arguments, [&](const setup::Folder& now) -> Result<Plan> {
     const auto before = now.texts.find(setup::login_path);
     const bool replaces =
         before != now.texts.end() && changes.at(setup::login_path) != before->second;
     Plan plan =
-        plan_saying(changes, setup::format_login(login) +
+        plan_saying(changes, policy::format_login(login) +
                                  (replaces ? "This replaces the earlier login settings.\n" : ""));
     plan.question = "allow this login at " + now.config.name;
     return plan;
@@ -131,7 +131,7 @@ Result<int> allow_login(const Arguments& arguments) {
 Result<int> replace_root(const Arguments& arguments) {
   QUORATE_TRY(const std::string path, setup::successor_path(arguments.root));
   if (arguments.turns_off) {
-    return carry_out(arguments, [&](const folder::Folder& now) {
+    return carry_out(arguments, [&](const setup::Folder& now) {
       return unless_by_hand(
           plan_removal(now, path,
                        "The profiles of " + arguments.root + " no longer hold for another root.\n"),
@@ -144,9 +144,9 @@ Result<int> replace_root(const Arguments& arguments) {
   std::optional<std::uint64_t> renewals_s;
   if (!arguments.renewals_from.empty()) {
     QUORATE_TRY(renewals_s,
-                setup::time_as_typed(arguments.renewals_from, read_clocks().wall_ms / 1000));
+                policy::time_as_typed(arguments.renewals_from, read_clocks().wall_ms / 1000));
   }
-  return carry_out(arguments, [&](const folder::Folder& now) {
+  return carry_out(arguments, [&](const setup::Folder& now) {
     return plan_successor(arguments, renewals_s, path, now);
   });
 }
@@ -166,10 +166,10 @@ Result<int> set_notification(const Arguments& arguments) {
   std::string message = "The node runs no program when a request waits for approval.\n";
   if (!turns_off) {
     QUORATE_CHECK(check_program(arguments.directory, command.front()));
-    value = setup::toml_list(command);
+    value = policy::toml_list(command);
     message = "When a request waits for approval, the node runs " + utf8::printable(*value) + ".\n";
   }
-  return carry_out(arguments, [&](const folder::Folder& now) -> Result<Plan> {
+  return carry_out(arguments, [&](const setup::Folder& now) -> Result<Plan> {
     QUORATE_TRY(const std::string text,
                 node_toml_with(arguments, now.texts.at("node.toml"), "on_waiting", value));
     return plan_saying({{"node.toml", text}}, message);
@@ -182,7 +182,7 @@ Result<int> move_node(const Arguments& arguments) {
   if (!arguments.listen.empty()) {
     QUORATE_TRY(listen, address_in("--listen", arguments.listen));
   }
-  const auto planner = [&](const folder::Folder& now) -> Result<Plan> {
+  const auto planner = [&](const setup::Folder& now) -> Result<Plan> {
     QUORATE_TRY(std::string text, node_toml_with(arguments, now.texts.at("node.toml"), "address",
                                                  settings::in_quotes(address.text())));
     const settings::Address before{now.config.listen_host, now.config.listen_port};

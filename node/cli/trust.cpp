@@ -11,26 +11,26 @@
 
 namespace quorate::node {
 
-using trust::HeldTrust;
+using revocation::TrustStore;
 
 namespace {
 
-Result<HeldTrust> open_with_roots(store::Store& store) {
-  QUORATE_TRY(HeldTrust held_trust, HeldTrust::open(store.database()));
+Result<TrustStore> open_with_roots(store::Store& store) {
+  QUORATE_TRY(TrustStore held_trust, TrustStore::open(store.database()));
   QUORATE_TRY(const std::vector<store::RootRow> rows, store.roots().all());
-  trust::KnownRoots roots;
+  revocation::KnownRoots roots;
   for (const store::RootRow& row : rows) {
     QUORATE_TRY(const ceremony::EpochRecord record, ceremony::decode_epoch_record(row.record));
-    roots.emplace(row.root_id, trust::KnownRoot{row.name, record.purpose});
+    roots.emplace(row.root_id, revocation::KnownRoot{row.name, record.purpose});
   }
   held_trust.know_roots(std::move(roots));
   return held_trust;
 }
 
 // By its name at this node or in its bundle, or by its id.
-Result<trust::RootId> trusted_root_called(const std::string& argument, store::Store& store,
-                                          HeldTrust& held_trust) {
-  std::optional<trust::RootId> id;
+Result<revocation::RootId> trusted_root_called(const std::string& argument, store::Store& store,
+                                               TrustStore& held_trust) {
+  std::optional<revocation::RootId> id;
   if (const auto bytes = from_hex_exactly<32>(argument)) id = *bytes;
   QUORATE_TRY(const std::vector<statement::TrustRoot> named, held_trust.bundle_roots());
   for (const statement::TrustRoot& root : named) {
@@ -38,7 +38,7 @@ Result<trust::RootId> trusted_root_called(const std::string& argument, store::St
   }
   QUORATE_TRY(const std::optional<store::RootRow> own, store.roots().find(argument));
   if (own) id = own->root_id;
-  QUORATE_TRY(const revocation::ListRoots trusted, held_trust.trusted_list_roots());
+  QUORATE_TRY(const statement::ListRoots trusted, held_trust.trusted_list_roots());
   if (id && trusted.contains(*id)) return *id;
   std::string ids;
   for (const auto& [root_id, key] : trusted) ids += " " + to_hex(root_id);
@@ -51,7 +51,7 @@ Result<trust::RootId> trusted_root_called(const std::string& argument, store::St
 Result<int> free_bundle(const Arguments& arguments) {
   QUORATE_TRY(const auto store, store_to_change(arguments.directory));
   QUORATE_TRY(store::Transaction transaction, store->begin());
-  QUORATE_TRY(HeldTrust held_trust, HeldTrust::open(store->database()));
+  QUORATE_TRY(TrustStore held_trust, TrustStore::open(store->database()));
   QUORATE_TRY(const bool was_bound, held_trust.free_bundle(arguments.version));
   QUORATE_CHECK(transaction.commit());
   QUORATE_CHECK(finish_change(*store));
@@ -66,7 +66,7 @@ Result<int> trust_bundle(const Arguments& arguments) {
   if (!hash) return fail(Code::usage, "SHA256: " + hash.error().message);
   QUORATE_TRY(const auto store, store_to_change(arguments.directory));
   QUORATE_TRY(store::Transaction transaction, store->begin());
-  QUORATE_TRY(HeldTrust held_trust, HeldTrust::open(store->database()));
+  QUORATE_TRY(TrustStore held_trust, TrustStore::open(store->database()));
   QUORATE_CHECK(held_trust.trust_bundle(*hash));
   QUORATE_CHECK(transaction.commit());
   QUORATE_CHECK(finish_change(*store));
@@ -77,8 +77,9 @@ Result<int> trust_bundle(const Arguments& arguments) {
 Result<int> free_list(const Arguments& arguments) {
   QUORATE_TRY(const auto store, store_to_change(arguments.directory));
   QUORATE_TRY(store::Transaction transaction, store->begin());
-  QUORATE_TRY(HeldTrust held_trust, open_with_roots(*store));
-  QUORATE_TRY(const trust::RootId root_id, trusted_root_called(arguments.root, *store, held_trust));
+  QUORATE_TRY(TrustStore held_trust, open_with_roots(*store));
+  QUORATE_TRY(const revocation::RootId root_id,
+              trusted_root_called(arguments.root, *store, held_trust));
   QUORATE_TRY(const std::uint64_t freed, held_trust.free_list(root_id));
   QUORATE_CHECK(transaction.commit());
   QUORATE_CHECK(finish_change(*store));
@@ -93,7 +94,7 @@ Result<int> trust_list(const Arguments& arguments) {
   QUORATE_CHECK(become_owner(arguments.directory));
   QUORATE_TRY(const auto store, store_to_change(arguments.directory));
   QUORATE_TRY(store::Transaction transaction, store->begin());
-  QUORATE_TRY(HeldTrust held_trust, open_with_roots(*store));
+  QUORATE_TRY(TrustStore held_trust, open_with_roots(*store));
   QUORATE_CHECK(held_trust.trust_list_root(*key));
   QUORATE_CHECK(transaction.commit());
   QUORATE_CHECK(finish_change(*store));
@@ -106,8 +107,9 @@ Result<int> trust_list(const Arguments& arguments) {
 Result<int> forget_list(const Arguments& arguments) {
   QUORATE_TRY(const auto store, store_to_change(arguments.directory));
   QUORATE_TRY(store::Transaction transaction, store->begin());
-  QUORATE_TRY(HeldTrust held_trust, open_with_roots(*store));
-  QUORATE_TRY(const trust::RootId root_id, trusted_root_called(arguments.root, *store, held_trust));
+  QUORATE_TRY(TrustStore held_trust, open_with_roots(*store));
+  QUORATE_TRY(const revocation::RootId root_id,
+              trusted_root_called(arguments.root, *store, held_trust));
   QUORATE_CHECK(held_trust.forget_lists(root_id));
   QUORATE_CHECK(transaction.commit());
   QUORATE_CHECK(finish_change(*store));

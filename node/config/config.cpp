@@ -47,7 +47,9 @@ Result<std::vector<std::string>> read_on_waiting(Section& section) {
   if (!section.has(key)) return std::vector<std::string>();
   Result<std::vector<std::string>> arguments = section.texts(key);
   if (const Result<std::string> program = section.text(key)) arguments = std::vector{*program};
-  const auto has_nul = [](const std::string& argument) { return argument.find('\0') != std::string::npos; };
+  const auto has_nul = [](const std::string& argument) {
+    return argument.find('\0') != std::string::npos;
+  };
   if (!arguments || arguments->size() > most_words || std::ranges::any_of(*arguments, has_nul) ||
       (!arguments->empty() && arguments->front().empty())) {
     return section.expected(key,
@@ -136,8 +138,8 @@ Status read_client(Section& section, const std::string& file, NodeConfig& config
     return section.expected("identity", "a key that no other client has");
   }
   QUORATE_TRY(std::string person, section.text_or("person", name));
-  if (!person.empty() && !card::is_person_name(person))
-    return section.expected("person", card::person_name_rule);
+  if (!person.empty() && !wire::is_person_name(person))
+    return section.expected("person", wire::person_name_rule);
   Client client{
       std::move(name), *identity, {}, std::move(person), place_of(section, "identity", file)};
   QUORATE_TRY(const std::vector<std::string> role_names, section.texts("roles"));
@@ -146,7 +148,7 @@ Status read_client(Section& section, const std::string& file, NodeConfig& config
     if (!role) return section.expected("roles", "any of \"operator\", \"auditor\", \"acme\"");
     client.roles.insert(*role);
   }
-  config.client_places.emplace(client.identity, config.clients.size());
+  config.client_indexes.emplace(client.identity, config.clients.size());
   config.clients.push_back(std::move(client));
   return section.finish();
 }
@@ -184,7 +186,7 @@ using ReadSection = Status (*)(Section&, const std::string& file, NodeConfig&);
 
 Status read_each(Section& top, const std::string& file, std::string_view key, ReadSection read,
                  NodeConfig& config) {
-  QUORATE_TRY(std::vector<Section> sections, top.sections(key, settings::most_sections));
+  QUORATE_TRY(std::vector<Section> sections, top.sections(key, settings::max_section_count));
   for (Section& section : sections) QUORATE_CHECK(read(section, file, config));
   return Done{};
 }
@@ -213,21 +215,21 @@ struct LimitKey {
 // The upper bounds keep the counters within some hundred MB, and connections and validations together within
 // the node's 16,384 file descriptors. Below the lower ones a single ask might never pass.
 constexpr std::array<LimitKey, 17> limit_keys = {{
-    {"commits_a_second", &Limits::commits_a_second, 1, 100'000, Takes::reload},
-    {"pairs_a_second", &Limits::pairs_a_second, 1024, 1'000'000, Takes::reload},
-    {"stamps_a_minute", &Limits::stamps_a_minute, 1, 1'000'000, Takes::reload},
-    {"looks_a_minute", &Limits::validations_a_minute, 1, 1'000'000, Takes::reload},
-    {"sightings_a_minute", &Limits::results_a_minute, 1000, 10'000'000, Takes::reload},
-    {"approvals_a_minute", &Limits::approvals_a_minute, 1, 1'000'000, Takes::reload},
+    {"commits_a_second", &Limits::commits_per_second, 1, 100'000, Takes::reload},
+    {"pairs_a_second", &Limits::nonce_pairs_per_second, 1024, 1'000'000, Takes::reload},
+    {"stamps_a_minute", &Limits::stamps_per_minute, 1, 1'000'000, Takes::reload},
+    {"looks_a_minute", &Limits::validations_per_minute, 1, 1'000'000, Takes::reload},
+    {"sightings_a_minute", &Limits::results_per_minute, 1000, 10'000'000, Takes::reload},
+    {"approvals_a_minute", &Limits::approvals_per_minute, 1, 1'000'000, Takes::reload},
     {"looks", &Limits::validations, 1, 2048, Takes::reload},
     {"looks_of_a_client", &Limits::validations_of_a_client, 1, 2048, Takes::reload,
      &Limits::validations},
-    {"probes_of_an_address_a_minute", &Limits::probes_of_an_address_a_minute, 1, 1'000'000,
+    {"probes_of_an_address_a_minute", &Limits::probes_of_an_address_per_minute, 1, 1'000'000,
      Takes::reload},
     {"connections", &Limits::connections, 1, 4096, Takes::restart},
     {"connections_of_a_client", &Limits::connections_of_a_client, 1, 4096, Takes::restart,
      &Limits::connections},
-    {"asks_of_a_connection", &Limits::asks_of_a_connection, 1, 4096, Takes::restart},
+    {"asks_of_a_connection", &Limits::calls_per_connection, 1, 4096, Takes::restart},
     {"queue", &Limits::queue, 1, 16'384, Takes::restart},
     {"queue_of_a_client", &Limits::queue_of_a_client, 1, 16'384, Takes::restart, &Limits::queue},
     {"rsa_queue", &Limits::rsa_queue, 1, 4096, Takes::restart},
@@ -254,27 +256,28 @@ Result<std::vector<T>> read_parsed(settings::Section& section, std::string_view 
   for (const settings::Item& item : items) {
     Result<T> parsed = parse_one(item.text);
     if (!parsed)
-      return section.expected(key, item, std::string(expectation) + " (" + parsed.error().message + ")");
+      return section.expected(key, item,
+                              std::string(expectation) + " (" + parsed.error().message + ")");
     out.push_back(*std::move(parsed));
   }
   return out;
 }
 
-Result<std::vector<probe::Zone>> read_zones(settings::Section& parent) {
-  std::vector<probe::Zone> zones;
+Result<std::vector<prober::Zone>> read_zones(settings::Section& parent) {
+  std::vector<prober::Zone> zones;
   if (!parent.has("zones")) return zones;
   QUORATE_TRY(settings::Section section, parent.section("zones"));
   const std::vector<std::string> keys = section.keys();
-  if (keys.size() > probe::zones_limit)
-    return parent.expected("zones", "at most " + std::to_string(probe::zones_limit) + " zones");
+  if (keys.size() > prober::zones_limit)
+    return parent.expected("zones", "at most " + std::to_string(prober::zones_limit) + " zones");
   for (const std::string& key : keys) {
     Result<std::string> zone = validation::parse_zone(key);
     if (!zone) return section.expected(key, "a zone (" + zone.error().message + ")");
-    if (std::ranges::count(zones, *zone, &probe::Zone::name) > 0)
+    if (std::ranges::count(zones, *zone, &prober::Zone::name) > 0)
       return section.expected(key, "each zone once");
     QUORATE_TRY(
-        std::vector<probe::Endpoint> servers,
-        read_parsed(section, key, "addresses", probe::servers_limit, validation::parse_server));
+        std::vector<prober::Endpoint> servers,
+        read_parsed(section, key, "addresses", prober::servers_limit, validation::parse_server));
     if (servers.empty()) return section.expected(key, "the address of at least one server");
     zones.push_back({*std::move(zone), std::move(servers)});
   }
@@ -321,7 +324,7 @@ Status add_clients(const PersonFile& person, NodeConfig& config) {
                       ": `identity`: expected a key that no other client has: it belongs to " +
                       other->name + " in " + other->place);
     }
-    config.client_places.emplace(client.identity, config.clients.size());
+    config.client_indexes.emplace(client.identity, config.clients.size());
     config.clients.push_back({client.name.empty() ? person.name : client.name, client.identity,
                               client.roles, person.name, person.place(client.line)});
   }
@@ -349,7 +352,7 @@ Status read_database(settings::Section& top, NodeConfig& config) {
   if (password_file && (password_file->empty() || has_control_character(*password_file)))
     return top.expected(password_key, "a path");
   // It becomes a part of a file's name.
-  if (replica && !layout::is_name(*replica)) return top.expected("replica", layout::name_rule);
+  if (replica && !encoding::is_name(*replica)) return top.expected("replica", encoding::name_rule);
   config.database =
       DatabaseSettings{*std::move(url), password_file.value_or(""), replica.value_or("")};
   return Done{};
@@ -364,12 +367,15 @@ Status read_limits(settings::Section& top, const std::string& file, NodeConfig& 
     QUORATE_TRY(limit, section.integer_or(limit_key.key, limit_key.least, limit_key.most, limit));
   }
   for (const LimitKey& limit_key : limit_keys) {
-    if (limit_key.of_all == nullptr || !section.has(limit_key.key) || limits.*limit_key.member <= limits.*limit_key.of_all)
+    if (limit_key.of_all == nullptr || !section.has(limit_key.key) ||
+        limits.*limit_key.member <= limits.*limit_key.of_all)
       continue;
-    const char* const of_all = std::ranges::find(limit_keys, limit_key.of_all, &LimitKey::member)->key;
-    config.warnings.push_back(file + ":" + std::to_string(section.line_of(limit_key.key)) + ": `" +
-                              limit_key.key + "` is above `" + of_all + "`, so one client can take all " +
-                              std::to_string(limits.*limit_key.of_all) + " and no more: raise that too");
+    const char* const of_all =
+        std::ranges::find(limit_keys, limit_key.of_all, &LimitKey::member)->key;
+    config.warnings.push_back(
+        file + ":" + std::to_string(section.line_of(limit_key.key)) + ": `" + limit_key.key +
+        "` is above `" + of_all + "`, so one client can take all " +
+        std::to_string(limits.*limit_key.of_all) + " and no more: raise that too");
   }
   return section.finish();
 }
@@ -392,11 +398,11 @@ Status read_validation(settings::Section& file, NodeConfig& config) {
   QUORATE_TRY(settings::Section section, file.section("validation"));
   validation::Settings read;
   QUORATE_TRY(read.dns.resolvers, read_parsed(section, "resolvers", "addresses",
-                                              probe::servers_limit, validation::parse_server));
+                                              prober::servers_limit, validation::parse_server));
   QUORATE_TRY(read.dns.zones, read_zones(section));
   QUORATE_TRY(config.anchors_file, read_path_or(section, "anchors", ""));
   QUORATE_TRY(read.dns.unsigned_zones, read_parsed(section, "unsigned", "zones",
-                                                   probe::unsigned_limit, validation::parse_zone));
+                                                   prober::unsigned_limit, validation::parse_zone));
   QUORATE_TRY(read.reach,
               read_parsed(section, "reach", "networks", networks_limit, validation::parse_network));
   QUORATE_TRY(read.prober,
@@ -436,8 +442,8 @@ Status add_people(std::span<const PersonFile> people, NodeConfig& config) {
 }  // namespace
 
 const Client* NodeConfig::find_client(const Point& identity) const {
-  const auto found = client_places.find(identity);
-  return found == client_places.end() ? nullptr : &clients[found->second];
+  const auto found = client_indexes.find(identity);
+  return found == client_indexes.end() ? nullptr : &clients[found->second];
 }
 
 Result<NodeConfig> parse(std::string_view text, const std::string& file,
@@ -445,9 +451,10 @@ Result<NodeConfig> parse(std::string_view text, const std::string& file,
   QUORATE_TRY(Section section, Section::parse(text, file));
   NodeConfig config;
   QUORATE_CHECK(section.integer("version", 1, 1));
-  QUORATE_TRY(config.name, section.text("name", layout::is_name, layout::name_rule));
-  QUORATE_TRY(config.quorum, section.text("quorum", layout::is_name, layout::name_rule));
-  QUORATE_TRY(config.operator_name, section.text("operator", layout::is_name, layout::name_rule));
+  QUORATE_TRY(config.name, section.text("name", encoding::is_name, encoding::name_rule));
+  QUORATE_TRY(config.quorum, section.text("quorum", encoding::is_name, encoding::name_rule));
+  QUORATE_TRY(config.operator_name,
+              section.text("operator", encoding::is_name, encoding::name_rule));
   QUORATE_TRY(settings::Address listen,
               section.address("listen", listen_example, settings::Brackets::may_be_missing));
   config.listen_host = std::move(listen.host);
@@ -537,7 +544,7 @@ Result<std::string> initial_text(const InitialConfig& initial) {
 }
 
 Result<std::string> read_person_name(Section& section) {
-  return section.text("name", card::is_person_name, card::person_name_rule);
+  return section.text("name", wire::is_person_name, wire::person_name_rule);
 }
 
 // Which keys of node.toml a running node can take.
@@ -577,7 +584,7 @@ Applied apply_changes(const NodeConfig& running, NodeConfig wanted) {
   next.keep_texts_s = wanted.keep_texts_s;
   next.archive_after_s = wanted.archive_after_s;
   next.clients = std::move(wanted.clients);
-  next.client_places = std::move(wanted.client_places);
+  next.client_indexes = std::move(wanted.client_indexes);
   next.people = std::move(wanted.people);
   next.person_places = std::move(wanted.person_places);
   next.warnings = std::move(wanted.warnings);

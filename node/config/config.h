@@ -38,26 +38,26 @@ struct DatabaseSettings {
 
 struct Limits {
   // Of a client.
-  std::size_t commits_a_second = 200;
+  std::size_t commits_per_second = 200;
   // Twice what a client can ever hold here. Each takes two multiplications of the core's one thread.
-  std::size_t pairs_a_second = 2048;
+  std::size_t nonce_pairs_per_second = 2048;
   // Of an ACME front end.
-  std::size_t stamps_a_minute = 6000;
-  std::size_t validations_a_minute = 6000;
-  std::size_t results_a_minute = 60'000;  // to verify
+  std::size_t stamps_per_minute = 6000;
+  std::size_t validations_per_minute = 6000;
+  std::size_t results_per_minute = 60'000;  // to verify
   // Of a person. Far above what people and build farms ask, and far below what would fill a disk
   // overnight.
-  std::size_t approvals_a_minute = 6000;
+  std::size_t approvals_per_minute = 6000;
 
   // Validations under way (node/acme/challenge_validation.h), and the connections that they make to one address.
   std::size_t validations = 128;
   std::size_t validations_of_a_client = 48;
-  std::size_t probes_of_an_address_a_minute = 600;
+  std::size_t probes_of_an_address_per_minute = 600;
 
   // The rest belongs to the sockets and queues of node/server, and takes a restart.
   std::size_t connections = 1024;
   std::size_t connections_of_a_client = 8;
-  std::size_t asks_of_a_connection = 64;  // that have no answer yet
+  std::size_t calls_per_connection = 64;  // that have no answer yet
   std::size_t queue = 512;                // asks that wait for the core
   std::size_t queue_of_a_client = 128;
   std::size_t rsa_queue = 128;  // asks for an RSA partial that have no answer yet
@@ -116,8 +116,8 @@ struct NodeConfig {
   CustodySettings custody;
   bool requires_memory_lock = false;  // [memory] require_lock: not to start without locked memory
   std::vector<Client> clients;
-  std::map<ed25519::Point, std::size_t> client_places;  // in `clients`
-  People people;                                        // administrators and operators
+  std::map<ed25519::Point, std::size_t> client_indexes;  // in `clients`
+  People people;                                         // administrators and operators
   // Without it the node takes no ACME orders. parse() reads no file: whoever runs the node fills in
   // the anchors from `anchors_file`. That and the prober's path may be relative to its directory.
   std::optional<validation::Settings> validation;

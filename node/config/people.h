@@ -26,7 +26,7 @@ std::string_view name(ClientRole role);
 std::optional<PersonRole> person_role_of(std::string_view text);
 std::optional<ClientRole> client_role_of(std::string_view text);
 
-class People final : public request::People {
+class People final : public statement::People {
  public:
   // False where the key belongs to somebody already: one human must not be two persons.
   [[nodiscard]] bool add(const std::string& person, const ssh::PublicKey& key);
@@ -56,7 +56,7 @@ struct PersonFile {
     std::string comment{};
     std::size_t line = 0;
   };
-  struct Word {
+  struct LocatedText {
     std::string text;
     std::size_t line = 0;
   };
@@ -74,13 +74,13 @@ struct PersonFile {
   };
 
   std::string name;
-  card::Kind kind = card::Kind::person;  // for lists; it allows nothing
-  std::vector<Key> keys{};               // may be empty
-  std::vector<Word> groups{};            // each declared by a [[group]] of the policy
-  std::set<PersonRole> roles{};          // they hold for all of the keys
+  wire::CardKind kind = wire::CardKind::person;  // for lists; it allows nothing
+  std::vector<Key> keys{};                       // may be empty
+  std::vector<LocatedText> groups{};             // each declared by a [[group]] of the policy
+  std::set<PersonRole> roles{};                  // they hold for all of the keys
   std::vector<Client> clients{};
-  std::vector<Subject> subjects{};  // `oidc`
-  std::vector<Word> accounts{};     // `acme`
+  std::vector<Subject> subjects{};      // `oidc`
+  std::vector<LocatedText> accounts{};  // `acme`
 
   std::optional<std::string> own_account{};  // `account`; none: the name
 

@@ -7,7 +7,7 @@
 namespace quorate::node {
 namespace {
 
-Status check_opened(const acme::Terms& terms, std::uint64_t now_s) {
+Status check_opened(const acme::OrderParams& terms, std::uint64_t now_s) {
   const std::uint64_t apart_s = std::max(terms.opened, now_s) - std::min(terms.opened, now_s);
   if (apart_s <= statement::clock_skew_s) return Done{};
   const bool is_ahead = terms.opened > now_s;
@@ -16,17 +16,20 @@ Status check_opened(const acme::Terms& terms, std::uint64_t now_s) {
                   (is_ahead ? "ahead of" : "behind") + " this node's clock");
 }
 
-Result<acme::Method> allowed_method(const Validate& ask, const acme::Terms& terms,
+Result<acme::Method> allowed_method(const Validate& call, const acme::OrderParams& terms,
                                     const policy::AcmeRules& rules) {
-  const std::optional<acme::Method> method = acme::method_of_number(ask.method);
+  const std::optional<acme::Method> method = acme::method_of_number(call.method);
   if (!method)
-    return fail(Code::field_not_allowed, "this node knows no method " + std::to_string(ask.method));
+    return fail(Code::field_not_allowed,
+                "this node knows no method " + std::to_string(call.method));
   const std::string method_name(acme::name(*method));
   if (!acme::has(rules.method_bits(), *method))
-    return fail(Code::field_not_allowed, "profile " + terms.profile + " does not allow " + method_name);
-  const x509::Name& name = terms.names[ask.place];
+    return fail(Code::field_not_allowed,
+                "profile " + terms.profile + " does not allow " + method_name);
+  const x509::Name& name = terms.names[call.place];
   if (!acme::has(acme::methods_for(name), *method))
-    return fail(Code::field_not_allowed, method_name + " can't prove control of " + x509::text(name));
+    return fail(Code::field_not_allowed,
+                method_name + " can't prove control of " + x509::text(name));
   return *method;
 }
 
@@ -42,13 +45,13 @@ Answer answer_of(const EndedValidation& ended) {
   return Validated{*ended.result};
 }
 
-std::optional<Answer> AcmeOrders::answer(const Asked& incoming, const Now& now) {
+std::optional<Answer> AcmeOrders::answer(const ClientCall& incoming, const Now& now) {
   if (!clients_.has_role(incoming.client, config::ClientRole::acme)) {
     return Refused{Refusal{{Code::requester_not_allowed,
                             "this node stamps and looks only for clients with the role \"acme\""}}};
   }
-  if (const auto* const ask = std::get_if<Stamp>(&incoming.ask)) {
-    Answered<Stamped> stamped = stamp(incoming.client, *ask, now);
+  if (const auto* const call = std::get_if<Stamp>(&incoming.call)) {
+    Answered<Stamped> stamped = stamp(incoming.client, *call, now);
     if (!stamped) return as_answer(std::move(stamped).error());
     return *stamped;
   }
@@ -57,51 +60,52 @@ std::optional<Answer> AcmeOrders::answer(const Asked& incoming, const Now& now) 
   return std::nullopt;
 }
 
-Answered<Stamped> AcmeOrders::stamp(const ed25519::Point& client, const Stamp& ask,
+Answered<Stamped> AcmeOrders::stamp(const ed25519::Point& client, const Stamp& call,
                                     const Now& now) {
-  if (!stamps_.count(client.bytes(), config_.limits.stamps_a_minute, ticks(now)))
+  if (!stamps_.count(client.bytes(), config_.limits.stamps_per_minute, ticks(now)))
     return refuse({Code::busy, "this client asks for stamps too often"});
-  QUORATE_TRY(const acme::Terms terms, acme::decode_terms(ask.terms));
+  QUORATE_TRY(const acme::OrderParams terms, acme::decode_terms(call.terms));
   const statement::Statement trial = acme::trial_statement(terms);
   QUORATE_TRY(const Root* const root, root_for_order(trial, now));
   QUORATE_CHECK(check_opened(terms, time_s(journal_, now)));
-  QUORATE_TRY(const policy::AcmeRules* const rules, judge_.judge_order(terms, trial, now));
+  QUORATE_TRY(const policy::AcmeRules* const rules, validator_.validate_order(terms, trial, now));
   const Demand demand = demand_of(*rules, root->record.members);
   return Stamped{acme::make_stamp(identity_, terms).signature, demand.methods, demand.views};
 }
 
-Answered<Done> AcmeOrders::begin_validation(const Asked& incoming, const Now& now) {
-  const Validate& ask = std::get<Validate>(incoming.ask);
-  if (!asked_validations_.count(incoming.client.bytes(), config_.limits.validations_a_minute,
-                                ticks(now)))
+Answered<Done> AcmeOrders::begin_validation(const ClientCall& incoming, const Now& now) {
+  const Validate& call = std::get<Validate>(incoming.call);
+  if (!validation_calls_.count(incoming.client.bytes(), config_.limits.validations_per_minute,
+                               ticks(now)))
     return refuse({Code::busy, "this client asks for looks too often"});
-  QUORATE_TRY(const acme::Order order, acme::decode_order(ask.order));
-  const acme::Terms& terms = order.terms;
-  if (ask.place >= terms.names.size())
-    return refuse(Code::malformed, "the order has no name at place " + std::to_string(ask.place));
+  QUORATE_TRY(const acme::Order order, acme::decode_order(call.order));
+  const acme::OrderParams& terms = order.terms;
+  if (call.place >= terms.names.size())
+    return refuse(Code::malformed, "the order has no name at place " + std::to_string(call.place));
   QUORATE_CHECK(check_own_stamp(order, identity_.public_key()));
   const std::uint64_t now_s = time_s(journal_, now);
   if (now_s >= acme::end_of(terms)) return refuse(Code::expired, "the order has ended");
   const statement::Statement trial = acme::trial_statement(terms);
   QUORATE_TRY(const Root* const root, root_for_order(trial, now));
-  QUORATE_TRY(const policy::AcmeRules* const rules, judge_.judge_order(terms, trial, now));
-  QUORATE_TRY(const acme::Method method, allowed_method(ask, terms, *rules));
-  QUORATE_TRY(x509::Terms root_terms, x509::decode_terms(root->record.terms));
+  QUORATE_TRY(const policy::AcmeRules* const rules, validator_.validate_order(terms, trial, now));
+  QUORATE_TRY(const acme::Method method, allowed_method(call, terms, *rules));
+  QUORATE_TRY(x509::CaConstraints root_terms, x509::decode_terms(root->record.terms));
   const acme::OrderId id = acme::order_id(order);
   validation::Task task{
-      terms.names[ask.place],
+      terms.names[call.place],
       method,
-      acme::token(id, ask.place),
+      acme::token(id, call.place),
       acme::thumb(terms.account),
       std::move(root_terms.scope),
       rules->identity,
       rules->caa_must_pin_account() ? validation::Pinning::caa : validation::Pinning::none,
       now_s};
   const config::Limits& node_limits = config_.limits;
-  QUORATE_CHECK(validations_.begin(
-      {incoming.tag, incoming.client.bytes(), id, ask.place, std::move(task)}, *config_.validation,
-      {now_s, ticks(now)},
-      {node_limits.validations, node_limits.validations_of_a_client, node_limits.probes_of_an_address_a_minute}));
+  QUORATE_CHECK(
+      validations_.begin({incoming.tag, incoming.client.bytes(), id, call.place, std::move(task)},
+                         *config_.validation, {now_s, ticks(now)},
+                         {node_limits.validations, node_limits.validations_of_a_client,
+                          node_limits.probes_of_an_address_per_minute}));
   return Done{};
 }
 
@@ -112,7 +116,7 @@ Answered<const Root*> AcmeOrders::root_for_order(const statement::Statement& tri
   const Bytes no_crl;
   QUORATE_TRY(const Root* const root, roots_.current_signer(trial.root_id, no_crl, now));
   QUORATE_CHECK(check_fits_root(trial, root->record));
-  QUORATE_CHECK(journal_.judging_time_ms(now.wall_ms));
+  QUORATE_CHECK(journal_.validation_time_ms(now.wall_ms));
   if (std::string disk = database_.write_problem(); !disk.empty())
     return refuse(Code::ledger_unavailable, std::move(disk));
   if (const custody::Health keys = custody_.health(); keys.state != custody::State::ready)
@@ -129,22 +133,22 @@ void AcmeOrders::probed(std::uint64_t ticket, const Result<Bytes>& answer, const
   validations_.probed(ticket, answer, {time_s(journal_, now), ticks(now)});
 }
 
-std::optional<health::Fault> AcmeOrders::fault_of_prober() const {
+std::optional<wire::HealthFault> AcmeOrders::fault_of_prober() const {
   const std::string code(name(Code::prober_unavailable));
   if (config_.validation) {
     if (prober_) return std::nullopt;
-    return health::Fault{code, "",
-                         "it can't reach its prober (" + prober_.error().message +
-                             "), so it takes no ACME orders: start quorate-prober, or correct "
-                             "`prober` under [validation] in node.toml"};
+    return wire::HealthFault{code, "",
+                             "it can't reach its prober (" + prober_.error().message +
+                                 "), so it takes no ACME orders: start quorate-prober, or correct "
+                                 "`prober` under [validation] in node.toml"};
   }
   const bool is_needed =
       std::ranges::any_of(policy_.contents().profiles,
                           [](const policy::Profile& profile) { return profile.acme.has_value(); });
   if (!is_needed) return std::nullopt;
-  return health::Fault{code, "",
-                       "its policy.toml has a profile for ACME, but it takes no orders: add "
-                       "[validation] to node.toml, and restart it"};
+  return wire::HealthFault{code, "",
+                           "its policy.toml has a profile for ACME, but it takes no orders: add "
+                           "[validation] to node.toml, and restart it"};
 }
 
 }  // namespace quorate::node

@@ -20,9 +20,9 @@ Answer answer_of(const EndedValidation& ended);
 class AcmeOrders {
  public:
   AcmeOrders(const config::NodeConfig& config, const Clients& clients,
-             const ed25519::SigningKey& identity, store::Database& database,
+             const ed25519::SigningKey& identity, sql::Database& database,
              const custody::Custody& custody, const Journal& journal, const policy::Policy& policy,
-             const Roots& roots, Judge& judge)
+             const Roots& roots, RequestValidator& judge)
       : config_(config),
         clients_(clients),
         identity_(identity),
@@ -31,22 +31,22 @@ class AcmeOrders {
         journal_(journal),
         policy_(policy),
         roots_(roots),
-        judge_(judge) {}
+        validator_(judge) {}
 
   // Handles a `Stamp` or `Validate`. Returns nothing if a validation has started, in which case its
   // result will come from `take_actions()`.
-  std::optional<Answer> answer(const Asked& incoming, const Now& now);
+  std::optional<Answer> answer(const ClientCall& incoming, const Now& now);
 
   // See `Core::take_validation_actions()`, `Core::probed()` and `Core::prober_checked()`.
   ValidationActions take_actions() { return validations_.take_actions(); }
   void probed(std::uint64_t ticket, const Result<Bytes>& answer, const Now& now);
   void prober_checked(Status reached) { prober_ = std::move(reached); }
 
-  std::optional<health::Fault> fault_of_prober() const;
+  std::optional<wire::HealthFault> fault_of_prober() const;
 
  private:
-  Answered<Stamped> stamp(const ed25519::Point& client, const Stamp& ask, const Now& now);
-  Answered<Done> begin_validation(const Asked& incoming, const Now& now);
+  Answered<Stamped> stamp(const ed25519::Point& client, const Stamp& call, const Now& now);
+  Answered<Done> begin_validation(const ClientCall& incoming, const Now& now);
   // Returns the order's root if this node could validate and sign now. `trial` is the statement
   // that the order would lead to.
   Answered<const Root*> root_for_order(const statement::Statement& trial, const Now& now);
@@ -54,16 +54,16 @@ class AcmeOrders {
   const config::NodeConfig& config_;
   const Clients& clients_;
   const ed25519::SigningKey& identity_;
-  store::Database& database_;
+  sql::Database& database_;
   const custody::Custody& custody_;
   const Journal& journal_;
   const policy::Policy& policy_;
   const Roots& roots_;
-  Judge& judge_;
+  RequestValidator& validator_;
   Validations validations_{identity_};
   Status prober_ = Done{};
-  RateLimiter stamps_ = limits::per_minute();  // both limiters are per client
-  RateLimiter asked_validations_ = limits::per_minute();
+  containers::RateLimiter stamps_ = limits::per_minute();  // both limiters are per client
+  containers::RateLimiter validation_calls_ = limits::per_minute();
 };
 
 }  // namespace quorate::node

@@ -20,10 +20,11 @@ class Audit {
         ledger_(ledger),
         roots_(roots) {}
 
-  Result<HistoryAnswer> answer(const ed25519::Point& client, const History& ask);
-  Result<Cosigned> answer(const Cosign& ask, const Now& now);
-  // Returns the stored or archived statement of a release. `ask.root` holds its request id.
-  Result<Holding> held_statement(const ed25519::Point& client, const WantedHolding& ask);
+  Result<HistoryAnswer> answer(const ed25519::Point& client, const History& call);
+  Result<Cosigned> answer(const Cosign& call, const Now& now);
+  // Returns the stored or archived statement of a release. `call.root` holds its request id.
+  Result<TrustDocument> stored_statement(const ed25519::Point& client,
+                                         const TrustDocumentQuery& call);
 
  private:
   Status check_auditor(const ed25519::Point& client) const;

@@ -12,10 +12,10 @@
 
 namespace quorate::node {
 
-class CeremonyAsks {
+class CeremonyCalls {
  public:
-  CeremonyAsks(const Clients& clients, const Journal& journal, PolicyInForce& in_force,
-               Ceremonies& ceremonies, HandOvers& handovers, Roots& roots, Publishing& publishing)
+  CeremonyCalls(const Clients& clients, const Journal& journal, PolicyInForce& in_force,
+                Ceremonies& ceremonies, HandOvers& handovers, Roots& roots, Publishing& publishing)
       : clients_(clients),
         journal_(journal),
         in_force_(in_force),
@@ -25,10 +25,10 @@ class CeremonyAsks {
         publishing_(publishing) {}
 
   // See `Ceremonies::answer()` for `job`.
-  Answered<CeremonyAnswer> answer(const ed25519::Point& client, const CeremonyAsk& ask,
-                                  const Now& now, std::optional<BackgroundJob>* job);
-  Answered<Given> answer(const ed25519::Point& client, const Give& ask, const Now& now);
-  Answered<Lacking> answer(const ed25519::Point& client, const Take& ask, const Now& now);
+  Answered<CeremonyAnswer> answer(const ed25519::Point& client, const CeremonyCall& call,
+                                  const Now& now, std::optional<containers::BackgroundJob>* job);
+  Answered<Given> answer(const ed25519::Point& client, const Give& call, const Now& now);
+  Answered<MissingParts> answer(const ed25519::Point& client, const Take& call, const Now& now);
 
  private:
   const Clients& clients_;
@@ -38,9 +38,9 @@ class CeremonyAsks {
   HandOvers& handovers_;
   Roots& roots_;
   Publishing& publishing_;
-  RateLimiter fetches_ = limits::per_minute();  // all three limiters are per client
-  RateLimiter refused_certificates_ = limits::per_minute();
-  RateLimiter notes_ = limits::per_minute();
+  containers::RateLimiter fetches_ = limits::per_minute();  // all three limiters are per client
+  containers::RateLimiter refused_transcripts_ = limits::per_minute();
+  containers::RateLimiter notes_ = limits::per_minute();
 };
 
 }  // namespace quorate::node

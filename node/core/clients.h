@@ -76,7 +76,7 @@ class Clients {
 enum class Admitted {
   no,
   guest,  // may call `Describe` and `Visit`, and with a pass have one request signed
-  known  // a local or shared client, or an invitation token
+  known   // a local or shared client, or an invitation token
 };
 
 // A snapshot of who may connect, for use outside the core's thread.

@@ -30,12 +30,12 @@ Result<ByteArray<32>> id(const std::string& field, std::string_view label) {
 // Limits on repeated fields, whose elements cost work before the call is authorized. Honest clients
 // stay within them: a quorum has at most 64 members, each sends at most one message per ceremony
 // step, and ceremony evidence consists of a few such messages.
-constexpr int most_commitments = 64;
-constexpr int most_messages = 128;
-constexpr int most_published = 16;
-constexpr int most_hashes = 64;
-constexpr int most_features = 64;
-constexpr int most_brought_cards = 256;
+constexpr int max_commitments = 64;
+constexpr int max_messages = 128;
+constexpr int max_published = 16;
+constexpr int max_hashes = 64;
+constexpr int max_features = 64;
+constexpr int max_brought_cards = 256;
 
 Status check_count(int count, int max_count, std::string_view label) {
   if (count <= max_count) return Done{};
@@ -50,99 +50,99 @@ std::vector<Bytes> list(const google::protobuf::RepeatedPtrField<std::string>& f
 }
 
 template <typename Step>
-Result<CeremonyAsk> decode_messages(const v1::Messages& message) {
-  QUORATE_CHECK(check_count(message.messages_size(), most_messages, "messages"));
+Result<CeremonyCall> decode_messages(const v1::Messages& message) {
+  QUORATE_CHECK(check_count(message.messages_size(), max_messages, "messages"));
   QUORATE_TRY(const ByteArray<32> ceremony, id(message.ceremony(), "a ceremony's id"));
   QUORATE_TRY(std::vector<Signed> messages, wire::decode(message.messages()));
-  return CeremonyAsk(Step{ceremony, std::move(messages)});
+  return CeremonyCall(Step{ceremony, std::move(messages)});
 }
 
 template <typename Step>
-Result<CeremonyAsk> decode_open(const v1::Open& message) {
-  if (message.operator_().size() > ceremony::largest_sshsig) {
+Result<CeremonyCall> decode_open(const v1::Open& message) {
+  if (message.operator_().size() > ceremony::max_sshsig_size) {
     return fail(Code::too_large, "an operator's signature has at most 8 KiB");
   }
   QUORATE_TRY(auto administrators, wire::decode_administrators(message.administrators()));
-  return CeremonyAsk(Step{wire::copied(message.proposal()), std::move(administrators),
-                          wire::copied(message.operator_())});
+  return CeremonyCall(Step{wire::copied(message.proposal()), std::move(administrators),
+                           wire::copied(message.operator_())});
 }
 
-Result<CeremonyAsk> decode_activate(const v1::Activate& message) {
-  QUORATE_TRY(ceremony::Certificate certificate, wire::decode(message));
-  return CeremonyAsk(ceremony::ask::Activate{std::move(certificate)});
+Result<CeremonyCall> decode_activate(const v1::Activate& message) {
+  QUORATE_TRY(ceremony::SignedTranscript certificate, wire::decode(message));
+  return CeremonyCall(ceremony::call::Activate{std::move(certificate)});
 }
 
-Result<CeremonyAsk> decode_reject(const v1::Reject& message) {
+Result<CeremonyCall> decode_reject(const v1::Reject& message) {
   QUORATE_TRY(const ByteArray<32> ceremony, id(message.ceremony(), "a ceremony's id"));
-  return CeremonyAsk(ceremony::ask::Reject{ceremony, wire::copied(message.signature())});
+  return CeremonyCall(ceremony::call::Reject{ceremony, wire::copied(message.signature())});
 }
 
-Result<CeremonyAsk> decode_ceremony(const v1::CeremonyAsk& message) {
+Result<CeremonyCall> decode_ceremony(const v1::CeremonyAsk& message) {
   switch (message.step_case()) {
-    case v1::CeremonyAsk::kOpen: return decode_open<ceremony::ask::Open>(message.open());
-    case v1::CeremonyAsk::kRetire: return decode_open<ceremony::ask::Retire>(message.retire());
-    case v1::CeremonyAsk::kCheck: return decode_messages<ceremony::ask::Check>(message.check());
-    case v1::CeremonyAsk::kHellos: return decode_messages<ceremony::ask::Hellos>(message.hellos());
-    case v1::CeremonyAsk::kDeals: return decode_messages<ceremony::ask::Deals>(message.deals());
+    case v1::CeremonyAsk::kOpen: return decode_open<ceremony::call::Open>(message.open());
+    case v1::CeremonyAsk::kRetire: return decode_open<ceremony::call::Retire>(message.retire());
+    case v1::CeremonyAsk::kCheck: return decode_messages<ceremony::call::Check>(message.check());
+    case v1::CeremonyAsk::kHellos: return decode_messages<ceremony::call::Hellos>(message.hellos());
+    case v1::CeremonyAsk::kDeals: return decode_messages<ceremony::call::Deals>(message.deals());
     case v1::CeremonyAsk::kActivate: return decode_activate(message.activate());
     case v1::CeremonyAsk::kReject: return decode_reject(message.reject());
     case v1::CeremonyAsk::kFetch: {
       QUORATE_TRY(const ByteArray<32> ceremony, id(message.fetch(), "a ceremony's id"));
-      return CeremonyAsk(ceremony::ask::Fetch{ceremony});
+      return CeremonyCall(ceremony::call::Fetch{ceremony});
     }
     case v1::CeremonyAsk::kEvidence:
-      return decode_messages<ceremony::ask::Evidence>(message.evidence());
+      return decode_messages<ceremony::call::Evidence>(message.evidence());
     case v1::CeremonyAsk::STEP_NOT_SET: break;
   }
   return fail(Code::malformed, "a ceremony's ask without a step");
 }
 
-Result<Ask> decode_give(const v1::Give& message) {
-  Give ask{};
-  QUORATE_TRY(ask.root, id(message.root(), "a root id"));
-  QUORATE_TRY(ask.transcript, id(message.transcript(), "a transcript"));
+Result<Call> decode_give(const v1::Give& message) {
+  Give call{};
+  QUORATE_TRY(call.root, id(message.root(), "a root id"));
+  QUORATE_TRY(call.transcript, id(message.transcript(), "a transcript"));
   if (!message.part().empty()) {
-    QUORATE_TRY(ask.part, id(message.part(), "a part's hash"));
+    QUORATE_TRY(call.part, id(message.part(), "a part's hash"));
   }
-  return Ask(ask);
+  return Call(call);
 }
 
-Result<Ask> decode_take(const v1::Take& message) {
-  QUORATE_CHECK(check_count(message.notes_size(), most_messages, "notes"));
-  Take ask{};
-  QUORATE_TRY(ask.root, id(message.root(), "a root id"));
-  QUORATE_TRY(ask.transcript, id(message.transcript(), "a transcript"));
-  QUORATE_TRY(ask.notes, wire::decode(message.notes()));
-  ask.part = wire::copied(message.part());
-  return Ask(std::move(ask));
+Result<Call> decode_take(const v1::Take& message) {
+  QUORATE_CHECK(check_count(message.notes_size(), max_messages, "notes"));
+  Take call{};
+  QUORATE_TRY(call.root, id(message.root(), "a root id"));
+  QUORATE_TRY(call.transcript, id(message.transcript(), "a transcript"));
+  QUORATE_TRY(call.notes, wire::decode(message.notes()));
+  call.part = wire::copied(message.part());
+  return Call(std::move(call));
 }
 
-Result<Ask> decode_describe(const v1::Describe& message) {
-  QUORATE_CHECK(check_count(message.features_size(), most_features, "features"));
+Result<Call> decode_describe(const v1::Describe& message) {
+  QUORATE_CHECK(check_count(message.features_size(), max_features, "features"));
   const auto has_feature = [&](std::string_view feature) {
     return std::count(message.features().begin(), message.features().end(), feature) > 0;
   };
-  return Ask(Describe{.with_details = has_feature(layout::details_feature),
-                      .with_cards = has_feature(layout::cards_feature),
-                      .with_replicas = has_feature(layout::replicas_feature),
-                      .with_accounts = has_feature(layout::accounts_feature),
-                      .with_changes = has_feature(layout::changes_feature),
-                      .with_access_v2 = has_feature(layout::access_v2_feature),
-                      .is_brief = has_feature(layout::brief_feature),
-                      .with_all_roots = has_feature(layout::integrations_feature)});
+  return Call(Describe{.with_details = has_feature(encoding::details_feature),
+                       .with_cards = has_feature(encoding::cards_feature),
+                       .with_replicas = has_feature(encoding::replicas_feature),
+                       .with_accounts = has_feature(encoding::accounts_feature),
+                       .with_changes = has_feature(encoding::changes_feature),
+                       .with_access_v2 = has_feature(encoding::access_v2_feature),
+                       .is_brief = has_feature(encoding::brief_feature),
+                       .with_all_roots = has_feature(encoding::integrations_feature)});
 }
 
-Result<Ask> decode_inbox(const v1::Inbox& message) {
-  InboxAsk ask{wire::copied(message.id()), wire::copied(message.approved())};
+Result<Call> decode_inbox(const v1::Inbox& message) {
+  InboxCall call{wire::copied(message.id()), wire::copied(message.approved())};
   if (message.has_decline())
-    ask.decline = Decline{message.decline().reason(), wire::copied(message.decline().signature())};
-  return Ask(std::move(ask));
+    call.decline = Decline{message.decline().reason(), wire::copied(message.decline().signature())};
+  return Call(std::move(call));
 }
 
-Result<Ask> decode_cards(const v1::Cards& message) {
-  QUORATE_CHECK(check_count(message.cards_size(), most_brought_cards, "cards"));
+Result<Call> decode_cards(const v1::Cards& message) {
+  QUORATE_CHECK(check_count(message.cards_size(), max_brought_cards, "cards"));
   QUORATE_TRY(std::vector<Signed> cards, wire::decode(message.cards()));
-  return Ask(CardsAsk{std::move(cards)});
+  return Call(CardsCall{std::move(cards)});
 }
 
 void put(google::protobuf::RepeatedPtrField<v1::Signed>& field,
@@ -158,8 +158,8 @@ void put(v1::Commitments& message, const Commitments& commitments) {
     wire::put(*message.add_pairs(), frost::encoded(pair));
 }
 
-void put(v1::AccessTerms& message, const AccessTerms& terms) {
-  const trust::References& references = terms.references;
+void put(v1::AccessTerms& message, const AccessConstraints& terms) {
+  const revocation::References& references = terms.references;
   message.set_list(references.list);
   message.set_list_number(references.list_number);
   message.set_bundle_version(references.bundle_version);
@@ -201,13 +201,13 @@ void put(v1::Answer& answer, const Description& description) {
   for (const auto& waiting : description.waiting)
     *message.add_waiting() = wire::message_of(waiting);
   for (const std::string_view feature :
-       {layout::accounts_feature, layout::acme_feature, layout::addresses_feature,
-        layout::batches_feature, layout::brief_feature, layout::cards_feature,
-        layout::details_feature, layout::guests_feature, layout::inbox_feature,
-        layout::integrations_feature, layout::openpgp_rsa_feature, layout::packed_feature,
-        layout::replicas_feature, layout::revocation_feature, layout::softhsm_feature,
-        layout::trials_feature}) {
-    if (feature == layout::softhsm_feature && !description.uses_softhsm) continue;
+       {encoding::accounts_feature, encoding::acme_feature, encoding::addresses_feature,
+        encoding::batches_feature, encoding::brief_feature, encoding::cards_feature,
+        encoding::details_feature, encoding::guests_feature, encoding::inbox_feature,
+        encoding::integrations_feature, encoding::openpgp_rsa_feature, encoding::packed_feature,
+        encoding::replicas_feature, encoding::revocation_feature, encoding::softhsm_feature,
+        encoding::trials_feature}) {
+    if (feature == encoding::softhsm_feature && !description.uses_softhsm) continue;
     message.add_features(std::string(feature));
   }
   *message.mutable_health() = wire::message_of(description.health);
@@ -247,7 +247,7 @@ void put(v1::Answer& answer, const CeremonyAnswer& result) {
   v1::CeremonyAnswer& message = *answer.mutable_ceremony();
   if (const auto* signed_message = std::get_if<Signed>(&result)) {
     *message.mutable_message() = wire::message_of(*signed_message);
-  } else if (const auto* known = std::get_if<ceremony::Certificate>(&result)) {
+  } else if (const auto* known = std::get_if<ceremony::SignedTranscript>(&result)) {
     *message.mutable_known() = wire::message_of(*known);
   } else {
     message.set_state(std::get<std::string>(result));
@@ -266,7 +266,7 @@ void put(v1::Answer& answer, const HistoryAnswer& history) {
     return;
   }
   for (const ByteView leaf : history.leaves) message.add_leaves(wire::field(leaf));
-  for (const record::TextView text : history.texts) {
+  for (const ledger::TextView text : history.texts) {
     v1::Text& line = *message.add_texts();
     line.set_salt(wire::field(text.salt));
     line.set_text(wire::field(text.text));
@@ -284,7 +284,7 @@ void put(v1::Answer& answer, const Cosigned& cosigned) {
   message.set_contradicted(cosigned.contradicted);
 }
 
-void put(v1::Answer& answer, const Holding& holding) {
+void put(v1::Answer& answer, const TrustDocument& holding) {
   v1::Holding& message = *answer.mutable_holding();
   message.set_newest(holding.newest);
   message.set_count(holding.count);
@@ -305,7 +305,7 @@ void put(v1::Answer& answer, const Given& given) {
   }
 }
 
-void put(v1::Answer& answer, const Lacking& lacking) {
+void put(v1::Answer& answer, const MissingParts& lacking) {
   v1::Lacking& message = *answer.mutable_lacking();
   for (const ByteArray<32>& hash : lacking.parts) message.add_parts(wire::field(hash));
   message.set_done(lacking.is_done ? 1 : 0);
@@ -338,63 +338,63 @@ void put(v1::Answer& answer, const Refused& refused) {
 
 }  // namespace
 
-Result<Ask> decode(const v1::Ask& message) {
+Result<Call> decode(const v1::Ask& message) {
   switch (message.body_case()) {
     case v1::Ask::kDescribe: return decode_describe(message.describe());
     case v1::Ask::kCommit: {
       QUORATE_TRY(const RootId root, id(message.commit().root(), "a root id"));
-      return Ask(Commit{root, message.commit().epoch(), message.commit().count()});
+      return Call(Commit{root, message.commit().epoch(), message.commit().count()});
     }
     case v1::Ask::kSign: {
       const v1::SignRequest& sign = message.sign();
-      QUORATE_CHECK(check_count(sign.commitments_size(), most_commitments, "commitments"));
+      QUORATE_CHECK(check_count(sign.commitments_size(), max_commitments, "commitments"));
       if (sign.proof() > 1) return fail(Code::malformed, "`proof` is 0 or 1");
       if (sign.brief() > 1) return fail(Code::malformed, "`brief` is 0 or 1");
       QUORATE_TRY(const RootId root, id(sign.root(), "a root id"));
-      return Ask(SignAsk{wire::copied(sign.request()), root, sign.epoch(),
-                         wire::still_encoded(sign.commitments()), wire::copied(sign.first()),
-                         sign.proof() == 1, sign.brief() == 1});
+      return Call(SignCall{wire::copied(sign.request()), root, sign.epoch(),
+                           wire::still_encoded(sign.commitments()), wire::copied(sign.first()),
+                           sign.proof() == 1, sign.brief() == 1});
     }
     case v1::Ask::kCeremony: {
-      QUORATE_TRY(CeremonyAsk step, decode_ceremony(message.ceremony()));
-      return Ask(std::move(step));
+      QUORATE_TRY(CeremonyCall step, decode_ceremony(message.ceremony()));
+      return Call(std::move(step));
     }
     case v1::Ask::kHistory:
       if (message.history().packed() > 1) return fail(Code::malformed, "`packed` is 0 or 1");
-      return Ask(History{message.history().from(), message.history().count(),
-                         message.history().consistent_with(), message.history().packed() == 1});
+      return Call(History{message.history().from(), message.history().count(),
+                          message.history().consistent_with(), message.history().packed() == 1});
     case v1::Ask::kPublish: {
       const v1::Publish& publish = message.publish();
-      QUORATE_CHECK(check_count(publish.signatures_size(), most_published, "signatures"));
-      return Ask(
+      QUORATE_CHECK(check_count(publish.signatures_size(), max_published, "signatures"));
+      return Call(
           Publish{publish.type(), wire::copied(publish.payload()), list(publish.signatures())});
     }
     case v1::Ask::kCosign: {
       const v1::Cosign& cosign = message.cosign();
-      QUORATE_CHECK(check_count(cosign.consistency_size(), most_hashes, "hashes"));
-      Cosign ask{cosign.checkpoint(), cosign.from(), {}};
+      QUORATE_CHECK(check_count(cosign.consistency_size(), max_hashes, "hashes"));
+      Cosign call{cosign.checkpoint(), cosign.from(), {}};
       for (const std::string& field : cosign.consistency()) {
         QUORATE_TRY(const auto hash, id(field, "a hash"));
-        ask.consistency.push_back(hash);
+        call.consistency.push_back(hash);
       }
-      return Ask(std::move(ask));
+      return Call(std::move(call));
     }
     case v1::Ask::kHeld:
-      return Ask(WantedHolding{message.held().type(), wire::copied(message.held().root()),
-                               message.held().number(), message.held().place()});
+      return Call(TrustDocumentQuery{message.held().type(), wire::copied(message.held().root()),
+                                     message.held().number(), message.held().place()});
     case v1::Ask::kGive: return decode_give(message.give());
     case v1::Ask::kTake: return decode_take(message.take());
-    case v1::Ask::kStamp: return Ask(Stamp{wire::copied(message.stamp().terms())});
+    case v1::Ask::kStamp: return Call(Stamp{wire::copied(message.stamp().terms())});
     case v1::Ask::kLook:
-      return Ask(Validate{wire::copied(message.look().order()), message.look().place(),
-                          message.look().method()});
+      return Call(Validate{wire::copied(message.look().order()), message.look().place(),
+                           message.look().method()});
     case v1::Ask::kInbox: return decode_inbox(message.inbox());
     case v1::Ask::kCards: return decode_cards(message.cards());
-    case v1::Ask::kVisit: return Ask(Visit{wire::copied(message.visit().request())});
+    case v1::Ask::kVisit: return Call(Visit{wire::copied(message.visit().request())});
     case v1::Ask::kTrial: {
       const v1::Trial& trial = message.trial();
       QUORATE_TRY(const RootId root, id(trial.root(), "a root id"));
-      return Ask(
+      return Call(
           Trial{root, trial.kind(), wire::copied(trial.key()), wire::copied(trial.request())});
     }
     case v1::Ask::BODY_NOT_SET: break;

@@ -12,7 +12,7 @@ namespace quorate::node {
 // Converts an untrusted message that has passed strict parsing (proto/wire/decode.h), checking the
 // lengths of ids and the sizes of lists. Fails with the code to send to the client, such as
 // `malformed` or `too_large`.
-Result<Ask> decode(const wire::v1::Ask& message);
+Result<Call> decode(const wire::v1::Ask& message);
 
 wire::v1::Answer encode(const Answer& answer);
 

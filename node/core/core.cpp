@@ -49,32 +49,33 @@ std::optional<Answer> unless_parked(Answered<T> answered) {
 
 }  // namespace
 
-Core::Core(const Parts& parts, std::unique_ptr<ledger::Ledger> ledger, trust::HeldTrust held_trust,
-           std::uint64_t latest_ms)
+Core::Core(const Parts& parts, std::unique_ptr<ledger::Ledger> ledger,
+           revocation::TrustStore held_trust, std::uint64_t latest_ms)
     : config_(parts.config),
       parts_{config_,       parts.identity, parts.cosigner,    parts.store,    parts.custody,
              parts.entropy, parts.spread,   parts.list_limits, parts.segments, parts.replica},
       ledger_(std::move(ledger)),
       journal_(*ledger_, parts.identity, parts.entropy, latest_ms),
-      held_trust_(std::move(held_trust)) {}
+      trust_store_(std::move(held_trust)) {}
 
 Core::~Core() = default;
 
 Result<std::unique_ptr<Core>> Core::start(const Parts& parts, PolicyFiles policy, const Now& now,
-                                          ClockWord clock_confirmation) {
-  store::Database& database = parts.store.database();
+                                          ClockConfirmation clock_confirmation) {
+  sql::Database& database = parts.store.database();
   QUORATE_INVARIANT(parts.replica.has_value() == (database.server() != nullptr));
   std::unique_ptr<Core> core;
   {
     QUORATE_TRY(const LockForStart lock, LockForStart::take(database));
     QUORATE_TRY(
         auto ledger,
-        ledger::Ledger::open(database, record::origin_of(parts.config.quorum, parts.config.name),
+        ledger::Ledger::open(database, ledger::origin_of(parts.config.quorum, parts.config.name),
                              parts.identity.public_key()));
     QUORATE_TRY(const std::uint64_t latest, ledger->last_record_ms());
-    QUORATE_TRY(trust::HeldTrust held_trust, trust::HeldTrust::open(database, parts.list_limits));
+    QUORATE_TRY(revocation::TrustStore held_trust,
+                revocation::TrustStore::open(database, parts.list_limits));
     core.reset(new Core(parts, std::move(ledger), std::move(held_trust),
-                        clock_confirmation == ClockWord::given ? 0 : latest));
+                        clock_confirmation == ClockConfirmation::given ? 0 : latest));
     policy.follow = parts.config.follow;
     QUORATE_CHECK(core->policy_.take_unrecorded(std::move(policy)));
     QUORATE_CHECK(core->policy_.refresh());
@@ -82,35 +83,35 @@ Result<std::unique_ptr<Core>> Core::start(const Parts& parts, PolicyFiles policy
   if (parts.earlier_card) core->cards_.continue_after(*parts.earlier_card, now.wall_ms / 1000);
   core->cards_.describe_self(core->config_, now.wall_ms / 1000);
   if (parts.replica) {
-    QUORATE_TRY(core->sharing_, Sharing::open(*core, clock_confirmation));
-    QUORATE_CHECK(core->sharing_->try_to_start(now));
+    QUORATE_TRY(core->replica_sync_, ReplicaSync::open(*core, clock_confirmation));
+    QUORATE_CHECK(core->replica_sync_->try_to_start(now));
   } else {
     QUORATE_CHECK(core->begin_serving(now, clock_confirmation));
   }
   return core;
 }
 
-Status Core::begin_serving(const Now& now, ClockWord clock_confirmation) {
-  const bool is_vouched = clock_confirmation == ClockWord::given;
+Status Core::begin_serving(const Now& now, ClockConfirmation clock_confirmation) {
+  const bool is_vouched = clock_confirmation == ClockConfirmation::given;
   const Maintenance::Time moment = time_for_maintenance(now);
   QUORATE_TRY(const ledger::Tree found, ledger_->tree());
   QUORATE_TRY(const std::uint64_t latest, ledger_->last_record_ms());
   QUORATE_TRY(const auto horizon_ms, store::Horizon(store_.database()).time_ms());
-  QUORATE_CHECK(
-      maintenance_.load(moment, is_vouched ? Maintenance::Vouched::yes : Maintenance::Vouched::no));
+  QUORATE_CHECK(maintenance_.load(
+      moment, is_vouched ? Maintenance::Confirmed::yes : Maintenance::Confirmed::no));
   journal_.set_horizon_ms(maintenance_.horizon_ms());
   if (!is_vouched) journal_.note_record_of(latest);
-  if (const auto time = journal_.judging_time_ms(now.wall_ms); !time) {
+  if (const auto time = journal_.validation_time_ms(now.wall_ms); !time) {
     return fail(time.error().code,
                 time.error().message + ", or vouch for it once with --accept-clock");
   }
-  held_trust_.set_time(time_s(journal_, now));
+  trust_store_.set_time(time_s(journal_, now));
   ceremonies_.watch_clock(now.wall_ms, now.clocks.monotonic_ms);
   QUORATE_CHECK(ceremonies_.start(now.wall_ms));
   QUORATE_CHECK(pending_.load());
   QUORATE_CHECK(cards_.load());
   QUORATE_TRY(store::Transaction transaction, store_.begin());
-  QUORATE_CHECK(migration::upgrade(store_, found.size, std::min(latest, now.wall_ms)));
+  QUORATE_CHECK(upgrade_format(store_, found.size, std::min(latest, now.wall_ms)));
   QUORATE_CHECK(maintenance_.begin(moment));
   // Rate-limit buckets with a timestamp in the future were used while the clock was wrong. Reset
   // them, because they would not refill until the corrected clock reached that time.
@@ -142,7 +143,7 @@ Status Core::record_start(const Now& now) {
   QUORATE_CHECK(journal_.start(
       {std::string(version), policy_.policy().policies(), found.size, found.root}, now.wall_ms));
   QUORATE_CHECK(policy_.record_at_start(found.size, now));
-  if (sharing_) QUORATE_CHECK(sharing_->set_settings());
+  if (replica_sync_) QUORATE_CHECK(replica_sync_->set_settings());
   return journal_.seal();
 }
 
@@ -151,8 +152,8 @@ Status Core::reload(Result<PolicyFiles> files, const config::NodeConfig& config,
   if (files) files->follow = config.follow;
   if (!files) {
     status = Unexpected(files.error());
-  } else if (sharing_) {
-    status = sharing_->take_policy(*std::move(files), config, now);
+  } else if (replica_sync_) {
+    status = replica_sync_->take_policy(*std::move(files), config, now);
   } else {
     status = policy_.take(*std::move(files), [] { return Status(Done{}); }, now);
   }
@@ -184,13 +185,13 @@ Admission Core::admission() const {
   return out;
 }
 
-health::Health Core::report_health(const Now& now) {
-  if (sharing_) return sharing_->report_health(now);
+wire::Health Core::report_health(const Now& now) {
+  if (replica_sync_) return replica_sync_->report_health(now);
   (void)policy_.refresh();  // a failure appears as a fault in the report
   return health_.report(now);
 }
 
-bool Core::take_replica_changes() { return sharing_ && sharing_->take_replica_changes(); }
+bool Core::take_replica_changes() { return replica_sync_ && replica_sync_->take_replica_changes(); }
 
 std::vector<std::string> Core::take_alarms() {
   std::vector<std::string> alarms = std::exchange(alarms_, {});
@@ -200,7 +201,9 @@ std::vector<std::string> Core::take_alarms() {
   return alarms;
 }
 
-Status Core::stop(const Now& now) { return sharing_ ? sharing_->stop(now) : record_stop(now); }
+Status Core::stop(const Now& now) {
+  return replica_sync_ ? replica_sync_->stop(now) : record_stop(now);
+}
 
 Status Core::record_stop(const Now& now) {
   QUORATE_CHECK(verdict_writer_.record_count(now));
@@ -212,7 +215,7 @@ Status Core::record_stop(const Now& now) {
 }
 
 bool Core::maintain(const Now& now) {
-  return sharing_ ? sharing_->maintain(now) : work_on_maintenance(now);
+  return replica_sync_ ? replica_sync_->maintain(now) : work_on_maintenance(now);
 }
 
 bool Core::work_on_maintenance(const Now& now) {
@@ -222,20 +225,20 @@ bool Core::work_on_maintenance(const Now& now) {
   return is_more_due;
 }
 
-std::optional<Answer> Core::handle_acme(const Asked& incoming, const Now& now) {
-  if (sharing_) return sharing_->handle_acme(incoming, now);
-  held_trust_.set_time(time_s(journal_, now));
+std::optional<Answer> Core::handle_acme(const ClientCall& incoming, const Now& now) {
+  if (replica_sync_) return replica_sync_->handle_acme(incoming, now);
+  trust_store_.set_time(time_s(journal_, now));
   (void)store_.database().recover();  // see `answer_all()`
   if (const Status read = policy_.refresh(); !read) return Refused{refusal(read.error())};
   return acme_.answer(incoming, now);
 }
 
-std::vector<std::optional<Answer>> Core::handle(std::span<const Asked> asks, const Now& now,
+std::vector<std::optional<Answer>> Core::handle(std::span<const ClientCall> calls, const Now& now,
                                                 std::vector<RsaWork>* deferred,
                                                 std::vector<PostponedStep>* postponed) {
-  if (sharing_) return sharing_->handle(asks, now, deferred, postponed);
-  Slots slots = answer_all(asks, now, deferred, postponed);
-  if (health_.note_answers(asks, slots)) store_.verdicts().serials().suspect_packs();
+  if (replica_sync_) return replica_sync_->handle(calls, now, deferred, postponed);
+  Slots slots = answer_all(calls, now, deferred, postponed);
+  if (health_.note_answers(calls, slots)) store_.verdicts().serials().suspect_packs();
   update_packs();
   return slots;
 }
@@ -248,12 +251,12 @@ void Core::update_packs() {
 // Processes the calls in order. Signing requests accumulate in one open transaction, which is
 // committed before any other call that may write, and at the end. `Commit` calls are served last,
 // because a new nonce pair could evict one that a request in this batch still needs.
-Slots Core::answer_all(std::span<const Asked> asks, const Now& now, std::vector<RsaWork>* deferred,
-                       std::vector<PostponedStep>* postponed) {
-  Slots slots(asks.size());
-  maintenance_.count_asks(asks.size());
+Slots Core::answer_all(std::span<const ClientCall> calls, const Now& now,
+                       std::vector<RsaWork>* deferred, std::vector<PostponedStep>* postponed) {
+  Slots slots(calls.size());
+  maintenance_.count_calls(calls.size());
   ceremonies_.watch_clock(now.wall_ms, now.clocks.monotonic_ms);
-  held_trust_.set_time(time_s(journal_, now));
+  trust_store_.set_time(time_s(journal_, now));
   handovers_.tidy(time_s(journal_, now));
   // After a failure the database refuses reads too. Recover first, so that the first call after the
   // disk is fixed succeeds. If recovery fails, the next access reports the error.
@@ -267,29 +270,29 @@ Slots Core::answer_all(std::span<const Asked> asks, const Now& now, std::vector<
   if (disk) {
     expire(now);
     (void)roots_.load(now);  // on failure, `Roots::signer()` refuses every root
-    signing_.decode_commitments(batch, asks);
-    if (sharing_) signing_.read_ahead(batch, asks, guests_, now);
+    signing_.decode_commitments(batch, calls);
+    if (replica_sync_) signing_.read_ahead(batch, calls, guests_, now);
   }
   const std::uint64_t revision = policy_.revision();
   std::vector<std::size_t> commits;
-  for (std::size_t index = 0; index < asks.size(); ++index) {
-    const Asked& incoming = asks[index];
+  for (std::size_t index = 0; index < calls.size(); ++index) {
+    const ClientCall& incoming = calls[index];
     // Refresh for every call, because the previous call may have failed to store its changes.
     const Status ready = disk ? policy_.refresh() : disk;
     if (const Answered<Done> admitted = guests_.admit(incoming, now); !admitted) {
       slots[index] = Refused{admitted.error()};
-    } else if (!ready && !std::holds_alternative<Describe>(incoming.ask)) {
+    } else if (!ready && !std::holds_alternative<Describe>(incoming.call)) {
       slots[index] = Refused{refusal(ready.error())};
-    } else if (std::holds_alternative<Commit>(incoming.ask)) {
+    } else if (std::holds_alternative<Commit>(incoming.call)) {
       commits.push_back(index);
-    } else if (const auto* const ask = std::get_if<SignAsk>(&incoming.ask)) {
-      signing_.begin(batch, index, incoming.client, *ask, now, slots);
+    } else if (const auto* const call = std::get_if<SignCall>(&incoming.call)) {
+      signing_.begin(batch, index, incoming.client, *call, now, slots);
       if (QUORATE_SOMETIMES("core: batch of one")) signing_.commit_batch(batch, now, slots);
     } else {
       // ACME calls and visits write nothing, so the batch's transaction can stay open.
-      if (!is_for_acme(incoming.ask) && !std::holds_alternative<Visit>(incoming.ask))
+      if (!is_for_acme(incoming.call) && !std::holds_alternative<Visit>(incoming.call))
         signing_.commit_batch(batch, now, slots);
-      std::optional<BackgroundJob> job;
+      std::optional<containers::BackgroundJob> job;
       slots[index] = answer(incoming, now, postponed != nullptr ? &job : nullptr);
       if (postponed != nullptr && job) {
         slots[index].reset();
@@ -299,53 +302,53 @@ Slots Core::answer_all(std::span<const Asked> asks, const Now& now, std::vector<
   }
   if (!disk) return slots;
   signing_.commit_batch(batch, now, slots);
-  signing_.answer_commits(asks, commits, now, slots);
+  signing_.answer_commits(calls, commits, now, slots);
   // On failure, obsolete change requests stay in the inbox until the next change or their expiry.
   if (policy_.revision() != revision && !policy_.is_stale())
     (void)pending_.close_changes(*policy_.changes(), now);
-  for (const Asked& incoming : asks) {
+  for (const ClientCall& incoming : calls) {
     if (!clients_.is_guest(incoming.client)) roots_.note_client(incoming, now);
   }
   return slots;
 }
 
-std::optional<Answer> Core::answer(const Asked& incoming, const Now& now,
-                                   std::optional<BackgroundJob>* job) {
+std::optional<Answer> Core::answer(const ClientCall& incoming, const Now& now,
+                                   std::optional<containers::BackgroundJob>* job) {
   const Point& client = incoming.client;
-  const auto route = [&]<typename What>(const What& ask) -> std::optional<Answer> {
+  const auto route = [&]<typename What>(const What& call) -> std::optional<Answer> {
     if constexpr (std::is_same_v<What, Describe>) {
-      Result<Description> described = describer_.answer(client, ask, now);
-      if (described && sharing_ && !clients_.is_guest(client))
-        sharing_->add_health(described->health, ask);
+      Result<Description> described = describer_.answer(client, call, now);
+      if (described && replica_sync_ && !clients_.is_guest(client))
+        replica_sync_->add_health(described->health, call);
       return as_answer(std::move(described));
     } else if constexpr (std::is_same_v<What, Stamp> || std::is_same_v<What, Validate>) {
       return acme_.answer(incoming, now);
     } else if constexpr (std::is_same_v<What, Visit>) {
-      return unless_parked(guests_.answer(client, ask, now));
-    } else if constexpr (std::is_same_v<What, InboxAsk>) {
-      return unless_parked(pending_.answer(client, ask, now));
-    } else if constexpr (std::is_same_v<What, CeremonyAsk>) {
-      return as_answer(ceremony_asks_.answer(client, ask, now, job));
+      return unless_parked(guests_.answer(client, call, now));
+    } else if constexpr (std::is_same_v<What, InboxCall>) {
+      return unless_parked(pending_.answer(client, call, now));
+    } else if constexpr (std::is_same_v<What, CeremonyCall>) {
+      return as_answer(ceremony_calls_.answer(client, call, now, job));
     } else if constexpr (std::is_same_v<What, Give> || std::is_same_v<What, Take>) {
-      return as_answer(ceremony_asks_.answer(client, ask, now));
-    } else if constexpr (std::is_same_v<What, Publish> || std::is_same_v<What, CardsAsk>) {
-      return as_answer(publishing_.answer(client, ask, now));
-    } else if constexpr (std::is_same_v<What, WantedHolding>) {
-      const bool is_audit = ask.type == statement::kept_statement_type;
-      return as_answer(is_audit ? audit_.held_statement(client, ask)
-                                : publishing_.answer(client, ask));
+      return as_answer(ceremony_calls_.answer(client, call, now));
+    } else if constexpr (std::is_same_v<What, Publish> || std::is_same_v<What, CardsCall>) {
+      return as_answer(publishing_.answer(client, call, now));
+    } else if constexpr (std::is_same_v<What, TrustDocumentQuery>) {
+      const bool is_audit = call.type == statement::stored_statement_type;
+      return as_answer(is_audit ? audit_.stored_statement(client, call)
+                                : publishing_.answer(client, call));
     } else if constexpr (std::is_same_v<What, History>) {
-      return as_answer(audit_.answer(client, ask));
+      return as_answer(audit_.answer(client, call));
     } else if constexpr (std::is_same_v<What, Cosign>) {
-      return as_answer(audit_.answer(ask, now));
+      return as_answer(audit_.answer(call, now));
     } else if constexpr (std::is_same_v<What, Trial>) {
-      return as_answer(health_.answer(client, ask, now));
+      return as_answer(health_.answer(client, call, now));
     } else {
-      static_assert(std::is_same_v<What, Commit> || std::is_same_v<What, SignAsk>);
+      static_assert(std::is_same_v<What, Commit> || std::is_same_v<What, SignCall>);
       QUORATE_INVARIANT(false);  // `answer_all()` handles these two itself
     }
   };
-  return std::visit(route, incoming.ask);
+  return std::visit(route, incoming.call);
 }
 
 // Removes expired pending requests and ceremonies, at most once a minute while that succeeds. A

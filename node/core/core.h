@@ -38,7 +38,7 @@ namespace quorate::node {
 // A step of an RSA ceremony that cannot complete until `job` has done its slow arithmetic.
 struct PostponedStep {
   std::size_t place;  // index of the call in the batch
-  BackgroundJob job;
+  containers::BackgroundJob job;
 };
 
 class Core {
@@ -53,7 +53,7 @@ class Core {
   // A replica can also fail with the errors of `Server::lock()`. A replica that may not serve yet
   // still starts. It refuses calls with the reason, and records its start as soon as it may serve.
   static Result<std::unique_ptr<Core>> start(const Parts& parts, PolicyFiles policy, const Now& now,
-                                             ClockWord clock_confirmation);
+                                             ClockConfirmation clock_confirmation);
   ~Core();
   Core(const Core&) = delete;
   Core& operator=(const Core&) = delete;
@@ -75,25 +75,27 @@ class Core {
   //
   // If `deferred` is not null, RSA partial signatures are not computed here. The work is appended
   // to `deferred`, and the slot holds a placeholder `PartialAnswer` with only the verdict.
-  std::vector<std::optional<Answer>> handle(std::span<const Asked> asks, const Now& now,
+  std::vector<std::optional<Answer>> handle(std::span<const ClientCall> calls, const Now& now,
                                             std::vector<RsaWork>* deferred = nullptr,
                                             std::vector<PostponedStep>* postponed = nullptr);
-  // Returns a job that builds the long CRL or KRL that `ask` needs, if any. Running it first saves
+  // Returns a job that builds the long CRL or KRL that `call` needs, if any. Running it first saves
   // `handle()` that work, and does not affect the response.
-  std::optional<BackgroundJob> job_before(const Ask& ask) { return judge_.job_before(ask); }
+  std::optional<containers::BackgroundJob> job_before(const Call& call) {
+    return validator_.job_before(call);
+  }
 
   // Does one short slice of pruning, erasing or archiving, if any is due. Returns true if more is
   // due. Call it after each batch, and at least once a minute.
   bool maintain(const Now& now);
   Result<std::map<std::string, std::uint64_t>> revoked_names() {
-    return held_trust_.revoked_names();
+    return trust_store_.revoked_names();
   }
   Maintenance::Figures storage() { return maintenance_.figures(); }
   std::size_t recent_batch() const { return maintenance_.recent_batch(); }
 
   // Handles a single `Stamp` or `Validate`. Unless the node has replicas, this skips the
   // time-driven work of `handle()`, which may write to disk.
-  std::optional<Answer> handle_acme(const Asked& incoming, const Now& now);
+  std::optional<Answer> handle_acme(const ClientCall& incoming, const Now& now);
   // Returns the ACME probes to send and the validations that have ended. Call it after each
   // `Validate` and each `probed()`. See node/acme/challenge_validation.h.
   ValidationActions take_validation_actions() { return acme_.take_actions(); }
@@ -133,20 +135,20 @@ class Core {
   std::uint64_t changes_revision() const { return policy_.revision(); }
   // Applies the restrictions on guests and invitation tokens as `handle()` would, but without side
   // effects. This lets the program keep such refused calls out of its counters and its recording.
-  Answered<Done> may_ask(const Asked& incoming, const Now& now) const {
+  Answered<Done> may_ask(const ClientCall& incoming, const Now& now) const {
     return guests_.may_ask(incoming, now);
   }
 
   // Returns summaries of the requests that began to wait for approvals since this method was last
   // called. Each is returned once, after it is durable. All strings are printable ASCII.
-  std::vector<inbox::PendingRequest> take_newly_pending() { return pending_.take_new(); }
+  std::vector<wire::PendingRequest> take_newly_pending() { return pending_.take_new(); }
 
   // Returns this node's signed card, or nothing if it cannot make one, for example because it does
   // not know its own address. A reload may change the card.
-  const std::optional<layout::Signed>& own_card() const { return cards_.own(); }
+  const std::optional<encoding::Signed>& own_card() const { return cards_.own(); }
   // Returns the cards of other nodes that clients have delivered. Cards are self-signed, so the
   // name in a card is only that node's claim. Always display the key next to it.
-  std::vector<card::NodeCard> known_cards() const { return cards_.of_others(); }
+  std::vector<wire::NodeCard> known_cards() const { return cards_.of_others(); }
 
   // Returns and clears the warnings for the operator, such as conflicting revocation lists or trust
   // bundles, or a disk failure.
@@ -155,41 +157,41 @@ class Core {
   // Returns the health report that a `Description` contains. A node without replicas neither writes
   // nor contacts the HSM for this. On a replica, the method takes the database lock and doubles as
   // the heartbeat that the other replicas see, so call it every second.
-  health::Health report_health(const Now& now);
+  wire::Health report_health(const Now& now);
   // Returns whether another replica has changed roots, ceremonies, cards or revocation lists since
   // this method was last called.
   bool take_replica_changes();
   // Returns, for the log, the shares that are lost, damaged or waiting for a hand-over. A
   // `Description` reports the same problems in `RootLine::state`.
-  std::vector<health::Fault> faults_of_shares() const { return roots_.faults_of_shares(); }
+  std::vector<wire::HealthFault> faults_of_shares() const { return roots_.faults_of_shares(); }
 
   // Records the shutdown in the ledger. No call may be handled afterwards.
   Status stop(const Now& now);
 
  private:
-  class Sharing;  // replica sync, defined in sharing.h
+  class ReplicaSync;  // replica sync, defined in sharing.h
 
-  Core(const Parts& parts, std::unique_ptr<ledger::Ledger> ledger, trust::HeldTrust held_trust,
-       std::uint64_t latest_ms);
+  Core(const Parts& parts, std::unique_ptr<ledger::Ledger> ledger,
+       revocation::TrustStore held_trust, std::uint64_t latest_ms);
 
   // `begin_serving()` runs the startup sequence. `record_start()` writes the ledger records of a
   // start, and must be called inside a transaction.
-  Status begin_serving(const Now& now, ClockWord clock_confirmation);
+  Status begin_serving(const Now& now, ClockConfirmation clock_confirmation);
   Status record_start(const Now& now);
   void update_packs();
   // These three implement `handle()`, `maintain()` and `stop()`. They require that no other process
   // writes to the database meanwhile.
-  Slots answer_all(std::span<const Asked> asks, const Now& now, std::vector<RsaWork>* deferred,
-                   std::vector<PostponedStep>* postponed);
+  Slots answer_all(std::span<const ClientCall> calls, const Now& now,
+                   std::vector<RsaWork>* deferred, std::vector<PostponedStep>* postponed);
   bool work_on_maintenance(const Now& now);
   Status record_stop(const Now& now);
   // `config` is the configuration that will be in force together with the new policy.
   Status reload(Result<PolicyFiles> files, const config::NodeConfig& config, const Now& now);
 
-  // Routes any call other than `SignAsk` and `Commit`, which are batched, to its component. See
+  // Routes any call other than `SignCall` and `Commit`, which are batched, to its component. See
   // `Ceremonies::answer()` for `job`.
-  std::optional<Answer> answer(const Asked& incoming, const Now& now,
-                               std::optional<BackgroundJob>* job);
+  std::optional<Answer> answer(const ClientCall& incoming, const Now& now,
+                               std::optional<containers::BackgroundJob>* job);
   void expire(const Now& now);
 
   // State that the components share.
@@ -198,7 +200,7 @@ class Core {
   store::Store& store_ = parts_.store;
   std::unique_ptr<ledger::Ledger> ledger_;
   Journal journal_;
-  trust::HeldTrust held_trust_;
+  revocation::TrustStore trust_store_;
   std::vector<std::string> alarms_;
   StoredVerdicts verdicts_{store_, *ledger_, journal_, parts_.identity};
   Maintenance maintenance_{store_, *ledger_, parts_.segments};
@@ -208,41 +210,39 @@ class Core {
       store_,
       parts_.custody,
       journal_,
-      held_trust_,
+      trust_store_,
       [this](const ssh::PublicKey& key) { return policy_.shared_operator(key); }};
-  HandOvers handovers_{parts_.identity, store_, held_trust_, ceremonies_};
+  HandOvers handovers_{parts_.identity, store_, trust_store_, ceremonies_};
   Cards cards_{store_, parts_.identity, parts_.cosigner.public_key()};
   PolicyInForce policy_{store_, *ledger_, journal_};
   Clients clients_{config_, policy_, parts_.identity.public_key()};
-  Roots roots_{config_, store_, parts_.custody, journal_, ceremonies_, held_trust_};
+  Roots roots_{config_, store_, parts_.custody, journal_, ceremonies_, trust_store_};
 
   // The components. Each depends only on members declared before it.
-  Judge judge_{
-      config_, parts_.identity.public_key(), store_, journal_, verdicts_, held_trust_, policy_,
+  RequestValidator validator_{
+      config_, parts_.identity.public_key(), store_, journal_, verdicts_, trust_store_, policy_,
       roots_};
-  VerdictWriter verdict_writer_{store_, journal_, verdicts_, held_trust_, policy_.policy()};
-  Guests guests_{clients_, policy_.policy(), roots_, judge_};
-  PendingRequests pending_{config_,          clients_, store_, journal_,
-                           policy_.policy(), roots_,   judge_, verdict_writer_};
+  VerdictWriter verdict_writer_{store_, journal_, verdicts_, trust_store_, policy_.policy()};
+  Guests guests_{clients_, policy_.policy(), roots_, validator_};
+  PendingRequests pending_{config_,          clients_, store_,     journal_,
+                           policy_.policy(), roots_,   validator_, verdict_writer_};
   Signing signing_{config_.limits, clients_,        parts_.identity, store_,
                    parts_.custody, parts_.spread,   journal_,        roots_,
-                   judge_,         verdict_writer_, pending_};
-  AcmeOrders acme_{config_,           clients_,       parts_.identity,
-                   store_.database(), parts_.custody, journal_,
-                   policy_.policy(),  roots_,         judge_};
-  Publishing publishing_{config_,     clients_, store_, journal_, policy_,
-                         held_trust_, roots_,   cards_, alarms_};
-  CeremonyAsks ceremony_asks_{clients_,   journal_, policy_,    ceremonies_,
-                              handovers_, roots_,   publishing_};
+                   validator_,     verdict_writer_, pending_};
+  AcmeOrders acme_{config_,  clients_,         parts_.identity, store_.database(), parts_.custody,
+                   journal_, policy_.policy(), roots_,          validator_};
+  Publishing publishing_{config_,      clients_, store_, journal_, policy_,
+                         trust_store_, roots_,   cards_, alarms_};
+  CeremonyCalls ceremony_calls_{clients_,   journal_, policy_,    ceremonies_,
+                                handovers_, roots_,   publishing_};
   Audit audit_{clients_, parts_.cosigner, store_, *ledger_, roots_};
-  HealthCheck health_{config_,      clients_,    store_.database(), journal_,
-                      maintenance_, held_trust_, policy_,           roots_,
-                      judge_,       acme_};
-  Describer describer_{parts_,  clients_, *ledger_, journal_, held_trust_, ceremonies_,
+  HealthCheck health_{config_, clients_, store_.database(), journal_, maintenance_, trust_store_,
+                      policy_, roots_,   validator_,        acme_};
+  Describer describer_{parts_,  clients_, *ledger_, journal_, trust_store_, ceremonies_,
                        policy_, roots_,   cards_,   pending_, health_};
 
-  std::uint64_t expired_ms_ = 0;  // when `expire()` last succeeded
-  std::unique_ptr<Sharing> sharing_;  // null unless this process is a replica
+  std::uint64_t expired_ms_ = 0;               // when `expire()` last succeeded
+  std::unique_ptr<ReplicaSync> replica_sync_;  // null unless this process is a replica
 };
 
 }  // namespace quorate::node

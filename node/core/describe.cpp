@@ -12,13 +12,13 @@ namespace {
 
 constexpr std::size_t ceremonies_described = 16;
 
-bool is_described(const Root& root, const Describe& ask) {
-  return ask.with_all_roots || !needs_integrations(root.record);
+bool is_described(const Root& root, const Describe& call) {
+  return call.with_all_roots || !needs_integrations(root.record);
 }
 
 }  // namespace
 
-details::Details Describe::readable(details::Details all) const {
+wire::Details Describe::readable(wire::Details all) const {
   if (!with_changes) {
     all.follows.reset();
     all.operator_keys.clear();
@@ -26,16 +26,16 @@ details::Details Describe::readable(details::Details all) const {
   }
   if (with_accounts) return all;
   all.other_people.clear();
-  for (details::Login& login : all.logins) {
+  for (wire::Login& login : all.logins) {
     login.trusted_email_claim.clear();
     login.account_claim.clear();
   }
   return all;
 }
 
-std::vector<details::Successor> Describer::successors() const {
-  std::vector<details::Successor> all = policy_.successors();
-  for (details::Successor& successor : all) {
+std::vector<wire::Successor> Describer::successors() const {
+  std::vector<wire::Successor> all = policy_.successors();
+  for (wire::Successor& successor : all) {
     for (const auto& [id, root] : roots_.all()) {
       if (root.record.root == successor.by && root.state == Root::State::active) successor.id = id;
     }
@@ -43,8 +43,8 @@ std::vector<details::Successor> Describer::successors() const {
   return all;
 }
 
-details::Details Describer::details_for(const ed25519::Point& client, const Describe& ask) const {
-  details::Details out{
+wire::Details Describer::details_for(const ed25519::Point& client, const Describe& call) const {
+  wire::Details out{
       {parts_.config.name}, policy_.profile_digests(), {}, policy_.logins(), successors()};
   bool sees_members = true;  // the default is for the node's own key
   const config::Client* known = clients_.find(client);
@@ -59,12 +59,12 @@ details::Details Describer::details_for(const ed25519::Point& client, const Desc
     }
     sees_members = clients_.is_operator_or_auditor(client);
   }
-  if (ask.is_brief) {
+  if (call.is_brief) {
     for (const policy::Group& group : policy_.contents().groups)
       out.groups.push_back({group.name, {}});
   } else {
-    for (const details::GroupDigest& group : policy_.group_digests())
-      out.groups.push_back(sees_members ? group : details::GroupDigest{group.name, group.hash});
+    for (const wire::GroupDigest& group : policy_.group_digests())
+      out.groups.push_back(sees_members ? group : wire::GroupDigest{group.name, group.hash});
   }
   const config::NodeConfig& config = parts_.config;
   out.follows = config.follow;
@@ -79,7 +79,7 @@ details::Details Describer::details_for(const ed25519::Point& client, const Desc
   return out;
 }
 
-Description Describer::describe_from_memory(const ed25519::Point& client, const Describe& ask,
+Description Describer::describe_from_memory(const ed25519::Point& client, const Describe& call,
                                             const Now& now) const {
   Description answer{parts_.identity.public_key().bytes(),
                      parts_.cosigner.public_key().bytes(),
@@ -94,17 +94,17 @@ Description Describer::describe_from_memory(const ed25519::Point& client, const 
                      {},
                      {}};
   for (const auto& [id, root] : roots_.all()) {
-    if (is_described(root, ask))
+    if (is_described(root, call))
       answer.roots.push_back(roots_.line_of(root, time_s(journal_, now)));
   }
   answer.refresh_every_s = parts_.config.refresh_every_s;
-  if (ask.with_details) answer.details = ask.readable(details_for(client, ask));
+  if (call.with_details) answer.details = call.readable(details_for(client, call));
   return answer;
 }
 
 // Returns only what a guest needs to log in. Guests are unauthenticated, so this does not read the
 // database, and omits persons, clients, profile digests and health faults.
-Description Describer::describe_to_guest(const Describe& ask, const Now& now) const {
+Description Describer::describe_to_guest(const Describe& call, const Now& now) const {
   Description out{};
   out.identity = parts_.identity.public_key().bytes();
   out.cosigner = parts_.cosigner.public_key().bytes();
@@ -114,7 +114,7 @@ Description Describer::describe_to_guest(const Describe& ask, const Now& now) co
   out.health.time_s = now.wall_ms / 1000;
   std::set<ed25519::Point> members;
   for (const auto& [id, root] : roots_.all()) {
-    if (!is_for_logins(policy_, root.record.root) || !is_described(root, ask)) continue;
+    if (!is_for_logins(policy_, root.record.root) || !is_described(root, call)) continue;
     for (const ceremony::Member& member : root.record.members.members)
       members.insert(member.identity);
     RootLine line = roots_.line_of(root, time_s(journal_, now));
@@ -122,13 +122,13 @@ Description Describer::describe_to_guest(const Describe& ask, const Now& now) co
     line.life.turned_away.clear();
     out.roots.push_back(std::move(line));
   }
-  details::Details guest_details{.caller = {}, .logins = policy_.logins(), .successors = successors()};
-  std::erase_if(guest_details.successors, [this](const details::Successor& successor) {
+  wire::Details guest_details{.caller = {}, .logins = policy_.logins(), .successors = successors()};
+  std::erase_if(guest_details.successors, [this](const wire::Successor& successor) {
     return !is_for_logins(policy_, successor.root);
   });
   guest_details.offer = parts_.config.offer;
-  out.details = ask.readable(std::move(guest_details));
-  if (ask.with_cards) out.cards = cards_.own_and(members);
+  out.details = call.readable(std::move(guest_details));
+  if (call.with_cards) out.cards = cards_.own_and(members);
   return out;
 }
 
@@ -136,30 +136,30 @@ Status Describer::add_certificates(RootLine& line, const Root& root, std::uint64
   const RootId id = root.record.root_id();
   QUORATE_TRY(const Bytes stored, parts_.store.releases().certificate(id));
   const auto own = x509::read_certificate(stored);
-  QUORATE_TRY(const x509::Terms terms, x509::decode_terms(root.record.terms));
+  QUORATE_TRY(const x509::CaConstraints terms, x509::decode_terms(root.record.terms));
   QUORATE_TRY(const auto chain, RootCertificates(parts_.store, roots_).stored_chain(id));
   line.ending =
       x509::ending_of(own ? own->validity.valid_before : 0, terms, root.life.is_imported(), chain);
   QUORATE_TRY(const auto servers, store::server_certificates(parts_.store.database(), id, now_s));
   for (const store::ServerCertificate& server : servers) {
     QUORATE_TRY(const bool revoked,
-                held_trust_.is_revoked(statement::RevocationType::person,
-                                       statement::entry_value(id, server.request_id)));
+                trust_store_.is_revoked(statement::RevocationType::person,
+                                        statement::entry_value(id, server.request_id)));
     if (!revoked)
       line.certificates.push_back({server.name, {server.valid_after, server.valid_before}});
   }
   return Done{};
 }
 
-Result<Description> Describer::answer(const ed25519::Point& client, const Describe& ask,
+Result<Description> Describer::answer(const ed25519::Point& client, const Describe& call,
                                       const Now& now) {
-  if (clients_.is_guest(client)) return describe_to_guest(ask, now);
-  Description answer = describe_from_memory(client, ask, now);
+  if (clients_.is_guest(client)) return describe_to_guest(call, now);
+  Description answer = describe_from_memory(client, call, now);
   auto line = answer.roots.begin();
   for (const auto& [id, root] : roots_.all()) {
-    if (!is_described(root, ask)) continue;
+    if (!is_described(root, call)) continue;
     RootLine& own = *line++;
-    if (ask.with_certificates && !root.record.terms.empty())
+    if (call.with_certificates && !root.record.terms.empty())
       QUORATE_CHECK(add_certificates(own, root, time_s(journal_, now)));
   }
   if (ceremonies_.are_keys_left()) answer.custody += " (keys of old shares are not destroyed yet)";
@@ -174,16 +174,17 @@ Result<Description> Describer::answer(const ed25519::Point& client, const Descri
   for (const store::WaitingRow& row : waiting) {
     if (!row.is_rejected) answer.waiting.push_back({row.id, row.what, row.root, row.not_after});
   }
-  if (ask.with_cards) answer.cards = cards_.all();
-  if (ask.with_pending && clients_.is_self(client)) {
+  if (call.with_cards) answer.cards = cards_.all();
+  if (call.with_pending && clients_.is_self(client)) {
     QUORATE_TRY(answer.pending_requests, pending_.pending_for(client, {}, now));
   }
   std::vector<policy::AccessProfile> profiles = policy_.access_profiles();
-  if (!ask.with_access_v2)
-    std::erase_if(profiles, [](const policy::AccessProfile& profile) { return profile.is_version_2; });
+  if (!call.with_access_v2)
+    std::erase_if(profiles,
+                  [](const policy::AccessProfile& profile) { return profile.is_version_2; });
   if (profiles.empty()) return answer;
-  QUORATE_TRY(trust::References references, held_trust_.references());
-  answer.access = AccessTerms{std::move(references), std::move(profiles)};
+  QUORATE_TRY(revocation::References references, trust_store_.references());
+  answer.access = AccessConstraints{std::move(references), std::move(profiles)};
   return answer;
 }
 

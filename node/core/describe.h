@@ -13,14 +13,14 @@ namespace quorate::node {
 class Describer {
  public:
   Describer(const Parts& parts, const Clients& clients, ledger::Ledger& ledger,
-            const Journal& journal, trust::HeldTrust& held_trust, Ceremonies& ceremonies,
+            const Journal& journal, revocation::TrustStore& held_trust, Ceremonies& ceremonies,
             const PolicyInForce& in_force, const Roots& roots, const Cards& cards,
             PendingRequests& pending, HealthCheck& health)
       : parts_(parts),
         clients_(clients),
         ledger_(ledger),
         journal_(journal),
-        held_trust_(held_trust),
+        trust_store_(held_trust),
         ceremonies_(ceremonies),
         in_force_(in_force),
         roots_(roots),
@@ -28,24 +28,24 @@ class Describer {
         pending_(pending),
         health_(health) {}
 
-  Result<Description> answer(const ed25519::Point& client, const Describe& ask, const Now& now);
+  Result<Description> answer(const ed25519::Point& client, const Describe& call, const Now& now);
   // Returns the part of the description that needs no database. The caller must ensure that
   // `client` is not a guest, because this method gives an unknown key the same view as the node
   // itself.
-  Description describe_from_memory(const ed25519::Point& client, const Describe& ask,
+  Description describe_from_memory(const ed25519::Point& client, const Describe& call,
                                    const Now& now) const;
 
  private:
-  Description describe_to_guest(const Describe& ask, const Now& now) const;
-  details::Details details_for(const ed25519::Point& client, const Describe& ask) const;
-  std::vector<details::Successor> successors() const;
+  Description describe_to_guest(const Describe& call, const Now& now) const;
+  wire::Details details_for(const ed25519::Point& client, const Describe& call) const;
+  std::vector<wire::Successor> successors() const;
   Status add_certificates(RootLine& line, const Root& root, std::uint64_t now_s);
 
   const Parts& parts_;
   const Clients& clients_;
   ledger::Ledger& ledger_;
   const Journal& journal_;
-  trust::HeldTrust& held_trust_;
+  revocation::TrustStore& trust_store_;
   Ceremonies& ceremonies_;
   const PolicyInForce& in_force_;
   const Roots& roots_;

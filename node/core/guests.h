@@ -38,26 +38,26 @@ struct GuestPass {
 // limits of known clients. Times are monotonic milliseconds.
 class Passes {
  public:
-  static constexpr std::uint32_t life_s = 120;
+  static constexpr std::uint32_t ttl_s = 120;
   // The maximum number of passes per person and in total. At either limit, a new pass evicts the
   // person's oldest pass or the oldest overall, respectively.
-  static constexpr std::size_t most_of_a_person = 4;
+  static constexpr std::size_t max_per_person = 4;
   static constexpr std::size_t most = 1'024;
-  static constexpr std::size_t given_a_minute = 20;  // per person
-  static constexpr std::size_t refused_visits_a_minute = 20;  // per key
-  static constexpr std::size_t fetches_a_minute = 240;  // per person
-  static constexpr std::size_t signings_a_minute = 120;  // `SignAsk` calls per person
+  static constexpr std::size_t given_per_minute = 20;           // per person
+  static constexpr std::size_t refused_visits_per_minute = 20;  // per key
+  static constexpr std::size_t fetches_per_minute = 240;        // per person
+  static constexpr std::size_t signings_per_minute = 120;       // `SignCall` calls per person
   // Limits on nonce pairs per call, per person and in total. The last two apply over the lifetime
   // of a nonce pair, so that guests never occupy more than a fifth of the pool.
-  static constexpr std::uint32_t pairs_at_once = 2;
-  static constexpr std::size_t pairs_of_a_person = 128;
-  static constexpr std::size_t pairs_of_all = 2'000;
+  static constexpr std::uint32_t nonce_pairs_at_once = 2;
+  static constexpr std::size_t nonce_pairs_per_person = 128;
+  static constexpr std::size_t total_nonce_pairs = 2'000;
 
   // `pair_life_ms` is how long the node keeps a pair of nonces.
   explicit Passes(std::uint64_t pair_life_ms);
 
   // Stores the pass, replacing any earlier pass of the same key. Returns false if the person has
-  // reached `given_a_minute`.
+  // reached `given_per_minute`.
   [[nodiscard]] bool give(GuestPass pass);
   // Returns the key's unexpired pass, or null. The pointer is valid until the next `give()`.
   const GuestPass* find(const ed25519::Point& key, std::uint64_t now_ms) const;
@@ -65,45 +65,47 @@ class Passes {
   bool may_visit(const ed25519::Point& key, std::uint64_t now_ms) const;
   void count_refused_visit(const ed25519::Point& key, std::uint64_t now_ms);
 
-  // Each method charges one use, or returns false if that would exceed the limit. `count_pairs()`
-  // charges `pairs_at_once` nonce pairs.
-  [[nodiscard]] bool count_pairs(const GuestPass& pass, std::uint64_t now_ms);
+  // Each method charges one use, or returns false if that would exceed the limit. `count_nonce_pairs()`
+  // charges `nonce_pairs_at_once` nonce pairs.
+  [[nodiscard]] bool count_nonce_pairs(const GuestPass& pass, std::uint64_t now_ms);
   [[nodiscard]] bool count_fetch(const GuestPass& pass, std::uint64_t now_ms);
   [[nodiscard]] bool count_signing(const GuestPass& pass, std::uint64_t now_ms);
 
  private:
   std::list<GuestPass> passes_;  // the oldest first
-  RateLimiter given_;
-  RateLimiter refused_;
-  RateLimiter fetches_;
-  RateLimiter signings_;
-  RateLimiter pairs_;
-  RateLimiter all_pairs_;
+  containers::RateLimiter given_;
+  containers::RateLimiter refused_;
+  containers::RateLimiter fetches_;
+  containers::RateLimiter signings_;
+  containers::RateLimiter pairs_;
+  containers::RateLimiter all_nonce_pairs_;
 };
 
 class Guests {
  public:
-  Guests(const Clients& clients, const policy::Policy& policy, const Roots& roots, Judge& judge)
-      : clients_(clients), policy_(policy), roots_(roots), judge_(judge) {}
+  Guests(const Clients& clients, const policy::Policy& policy, const Roots& roots,
+         RequestValidator& judge)
+      : clients_(clients), policy_(policy), roots_(roots), validator_(judge) {}
 
   // Refuses a call that a guest or an invitation token may not make, without side effects. Calls
   // from other clients always pass.
-  Answered<Done> may_ask(const Asked& incoming, const Now& now) const;
+  Answered<Done> may_ask(const ClientCall& incoming, const Now& now) const;
   // Like `may_ask()`, but also charges the call to the limits of the guest's pass. `Core::handle()`
   // runs this check on every call before routing it.
-  Answered<Done> admit(const Asked& incoming, const Now& now);
+  Answered<Done> admit(const ClientCall& incoming, const Now& now);
   // Validates a `Visit` and issues a pass. Fails with `provider_pending` while an OIDC provider's
   // keys are being fetched.
-  Answered<Pass> answer(const ed25519::Point& client, const Visit& ask, const Now& now);
+  Answered<Pass> answer(const ed25519::Point& client, const Visit& call, const Now& now);
 
  private:
-  Answered<GuestPass> judge_visit(const ed25519::Point& client, const Visit& ask, const Now& now);
+  Answered<GuestPass> validate_visit(const ed25519::Point& client, const Visit& call,
+                                     const Now& now);
 
   const Clients& clients_;
   const policy::Policy& policy_;
   const Roots& roots_;
-  Judge& judge_;
-  Passes passes_{signing::pair_life_ms};
+  RequestValidator& validator_;
+  Passes passes_{ceremony::pair_life_ms};
 };
 
 // Returns whether a login in the policy names `root`, or a root that `root` directly or indirectly

@@ -13,15 +13,15 @@ namespace {
 // since. If they have not, the timer's retries renew the fault.
 constexpr std::uint64_t refused_crl_shown_ms = 10 * limits::minute_ms;
 
-health::Fault fault_of_disk(const std::string& reason) {
-  return {std::string(health::disk_unwritable), "",
+wire::HealthFault fault_of_disk(const std::string& reason) {
+  return {std::string(wire::disk_unwritable), "",
           reason +
               ", so it signs nothing: free some space or mend the disk (`df` on its machine); "
               "it goes on by itself",
           true};
 }
 
-health::Fault fault_of_database(const std::string& reason, bool stops_signing = true) {
+wire::HealthFault fault_of_database(const std::string& reason, bool stops_signing = true) {
   return {std::string(name(Code::ledger_unavailable)), "",
           reason + (stops_signing ? ", so it signs nothing" : "") +
               ": stop it, and run `quorate-node ledger verify DIR`",
@@ -29,14 +29,14 @@ health::Fault fault_of_database(const std::string& reason, bool stops_signing = 
 }
 
 // The message omits the entries' names, because the status page requires no authentication.
-health::Fault fault_of_changes(std::size_t count) {
+wire::HealthFault fault_of_changes(std::size_t count) {
   return {"changes_not_applied", "",
           "it does not fully apply " + std::to_string(count) +
               " of the shared entries, because local files hide them or changes disagree: its log "
               "names them"};
 }
 
-health::Fault fault_of_pinned_keys(const std::string& issuer, const std::string& node) {
+wire::HealthFault fault_of_pinned_keys(const std::string& issuer, const std::string& node) {
   return {"pinned_keys_stale", "",
           "it refused an ID token of issuer " + issuer +
               " whose key is not in its keys_file: if the provider has new keys, replace that "
@@ -46,12 +46,12 @@ health::Fault fault_of_pinned_keys(const std::string& issuer, const std::string&
 
 }  // namespace
 
-health::Health HealthCheck::report(const Now& now) {
-  health::Health out{now.wall_ms / 1000};
-  held_trust_.set_time(time_s(journal_, now));
+wire::Health HealthCheck::report(const Now& now) {
+  wire::Health out{now.wall_ms / 1000};
+  trust_store_.set_time(time_s(journal_, now));
   const std::string disk = database_.write_problem();
   if (!disk.empty()) out.faults.push_back(fault_of_disk(disk));
-  if (const auto time = journal_.judging_time_ms(now.wall_ms); !time) {
+  if (const auto time = journal_.validation_time_ms(now.wall_ms); !time) {
     out.faults.push_back({std::string(name(Code::clock_behind)), "",
                           time.error().message +
                               "; if it is right now and was ahead before, start the node once with "
@@ -63,9 +63,9 @@ health::Health HealthCheck::report(const Now& now) {
   if (read && in_force_.is_stale()) read = fail(Code::io, "it can't read its changes");
   if (read && database_.server() == nullptr) read = store::Texts(database_).check_end();
   if (!read && disk.empty()) out.faults.push_back(fault_of_database(read.error().message));
-  if (read && !failed_asks_.empty()) {
+  if (read && !failed_calls_.empty()) {
     const auto refuses = [](const auto& entry) { return entry.second.refuses; };
-    out.faults.push_back(std::ranges::max_element(failed_asks_, {}, refuses)->second);
+    out.faults.push_back(std::ranges::max_element(failed_calls_, {}, refuses)->second);
   }
   for (const std::string& failure : in_force_.failed_fetches(now)) {
     out.faults.push_back({std::string(name(Code::provider_unavailable)), "",
@@ -78,12 +78,12 @@ health::Health HealthCheck::report(const Now& now) {
   for (const std::string& issuer : in_force_.stale_issuers())
     out.faults.push_back(fault_of_pinned_keys(issuer, config_.name));
   const Maintenance::Ages ages{config_.keep_texts_s, config_.archive_after_s};
-  for (health::Fault& fault : maintenance_.faults({now.wall_ms, now.clocks.monotonic_ms}, ages))
+  for (wire::HealthFault& fault : maintenance_.faults({now.wall_ms, now.clocks.monotonic_ms}, ages))
     out.faults.push_back(std::move(fault));
   return out;
 }
 
-bool HealthCheck::note_answers(std::span<const Asked> asks,
+bool HealthCheck::note_answers(std::span<const ClientCall> calls,
                                std::span<const std::optional<Answer>> answers) {
   // Skip a full disk or a failed sync. Those are reported separately, and clear without another
   // call.
@@ -91,23 +91,23 @@ bool HealthCheck::note_answers(std::span<const Asked> asks,
       !database_.write_problem().empty())
     return false;
   bool has_failed = false;
-  for (std::size_t i = 0; i < asks.size(); ++i) {
+  for (std::size_t i = 0; i < calls.size(); ++i) {
     const std::optional<Answer>& response = answers[i];
     if (!response) continue;
     const auto* const refused = std::get_if<Refused>(&*response);
-    if (refused == nullptr && !has_failed) failed_asks_.erase(asks[i].ask.index());
+    if (refused == nullptr && !has_failed) failed_calls_.erase(calls[i].call.index());
     if (refused == nullptr || refused->refusal.error.code != Code::ledger_unavailable) continue;
     has_failed = true;
-    failed_asks_[asks[i].ask.index()] = fault_of_database(
-        refused->refusal.error.message, std::holds_alternative<SignAsk>(asks[i].ask));
+    failed_calls_[calls[i].call.index()] = fault_of_database(
+        refused->refusal.error.message, std::holds_alternative<SignCall>(calls[i].call));
   }
   return has_failed;
 }
 
-Status HealthCheck::add_health_of_roots(health::Health& out, const Now& now) {
+Status HealthCheck::add_health_of_roots(wire::Health& out, const Now& now) {
   const std::uint64_t now_s = time_s(journal_, now);
-  QUORATE_TRY(const trust::BundleState bundle, held_trust_.bundle_state());
-  QUORATE_TRY(const bool is_list_stale, held_trust_.list_is_stale(now_s));
+  QUORATE_TRY(const revocation::BundleState bundle, trust_store_.bundle_state());
+  QUORATE_TRY(const bool is_list_stale, trust_store_.list_is_stale(now_s));
   bool is_in_use = false;
   for (const auto& [id, root] : roots_.all()) {
     if (root.is_given_up()) continue;
@@ -124,91 +124,92 @@ Status HealthCheck::add_health_of_roots(health::Health& out, const Now& now) {
   // This loop includes roots that are turned off, because they still sign CRLs.
   for (const auto& [id, root] : roots_.all()) {
     if (root.is_given_up()) continue;
-    if (health::refusing(out.faults, root.record.root) != nullptr) continue;
+    if (wire::refusing(out.faults, root.record.root) != nullptr) continue;
     if (auto fault = fault_of_crl(root.record, ticks(now))) out.faults.push_back(*std::move(fault));
   }
   return Done{};
 }
 
-std::optional<health::Fault> HealthCheck::fault_of_crl(const ceremony::EpochRecord& record,
-                                                       std::uint64_t now_ms) const {
+std::optional<wire::HealthFault> HealthCheck::fault_of_crl(const ceremony::EpochRecord& record,
+                                                           std::uint64_t now_ms) const {
   if (!fits_purpose(statement::Kind::crl, record.purpose)) return std::nullopt;
   const std::string& root = record.root;
   const bool has_profile =
       std::ranges::any_of(policy_.contents().profiles, [&](const policy::Profile& profile) {
-        return profile.judges_for(root) && profile.kind == statement::Kind::crl;
+        return profile.applies_to_root(root) && profile.kind == statement::Kind::crl;
       });
   if (!has_profile) {
-    return health::Fault{"no_crl_profile", root,
-                         "its policy.toml allows no CRL of root " + root +
-                             ", so it helps to revoke none of its certificates: add a [[profile]] "
-                             "with root = \"" +
-                             root + "\" and statement = \"crl\", and run `systemctl reload " +
-                             "quorate-node@" + config_.name + "`"};
+    return wire::HealthFault{
+        "no_crl_profile", root,
+        "its policy.toml allows no CRL of root " + root +
+            ", so it helps to revoke none of its certificates: add a [[profile]] "
+            "with root = \"" +
+            root + "\" and statement = \"crl\", and run `systemctl reload " + "quorate-node@" +
+            config_.name + "`"};
   }
-  const auto last = judge_.refused_crls().find(record.root_id());
-  if (last == judge_.refused_crls().end() || now_ms - last->second.at_ms > refused_crl_shown_ms)
+  const auto last = validator_.refused_crls().find(record.root_id());
+  if (last == validator_.refused_crls().end() || now_ms - last->second.at_ms > refused_crl_shown_ms)
     return std::nullopt;
   // Report only the code. The reason may name a person, and the status page requires no
   // authentication.
-  return health::Fault{"crl_refused", root,
-                       "it refused the last CRL of root " + root + " (" +
-                           std::string(name(last->second.code)) +
-                           "), so the CRL may lack certificates or run out: `quorate revoke "
-                           "--renew` or `journalctl -u quorate-renew` says why"};
+  return wire::HealthFault{"crl_refused", root,
+                           "it refused the last CRL of root " + root + " (" +
+                               std::string(name(last->second.code)) +
+                               "), so the CRL may lack certificates or run out: `quorate revoke "
+                               "--renew` or `journalctl -u quorate-renew` says why"};
 }
 
-std::optional<health::Fault> HealthCheck::fault_of_root(const ceremony::EpochRecord& record,
-                                                        bool is_list_stale,
-                                                        std::uint64_t split) const {
+std::optional<wire::HealthFault> HealthCheck::fault_of_root(const ceremony::EpochRecord& record,
+                                                            bool is_list_stale,
+                                                            std::uint64_t split) const {
   const std::string& root = record.root;
   bool has_profile = false;
   bool needs_fresh_list = true;
   for (const policy::Profile& profile : policy_.contents().profiles) {
-    if (!profile.judges_for(root) || !fits_purpose(profile.kind, record.purpose)) continue;
+    if (!profile.applies_to_root(root) || !fits_purpose(profile.kind, record.purpose)) continue;
     has_profile = true;
     needs_fresh_list = needs_fresh_list && profile.needs_fresh_list;
   }
   if (!has_profile) {
-    return health::Fault{"no_profile", root,
-                         "its policy.toml has no profile for root " + root +
-                             ": add a [[profile]] with root = \"" + root +
-                             "\", and run `systemctl reload quorate-node@" + config_.name + "`",
-                         true};
+    return wire::HealthFault{"no_profile", root,
+                             "its policy.toml has no profile for root " + root +
+                                 ": add a [[profile]] with root = \"" + root +
+                                 "\", and run `systemctl reload quorate-node@" + config_.name + "`",
+                             true};
   }
   if (split != 0 && (fits_purpose(statement::Kind::access, record.purpose) ||
                      fits_purpose(statement::Kind::bundle, record.purpose))) {
-    return health::Fault{"bundle_split", root,
-                         "it holds two trust bundles of version " + std::to_string(split) +
-                             ", so it signs nothing with root " + root +
-                             ": find out which is right, stop it, and see `quorate-node bundle "
-                             "free --help`",
-                         true};
+    return wire::HealthFault{"bundle_split", root,
+                             "it holds two trust bundles of version " + std::to_string(split) +
+                                 ", so it signs nothing with root " + root +
+                                 ": find out which is right, stop it, and see `quorate-node bundle "
+                                 "free --help`",
+                             true};
   }
   if (!is_list_stale || !needs_fresh_list) return std::nullopt;
-  return health::Fault{"needs_fresh_list", root,
-                       "its revocation list is overdue, and every profile of root " + root +
-                           " needs a fresh one: run `quorate revoke --renew`",
-                       true};
+  return wire::HealthFault{"needs_fresh_list", root,
+                           "its revocation list is overdue, and every profile of root " + root +
+                               " needs a fresh one: run `quorate revoke --renew`",
+                           true};
 }
 
-Status HealthCheck::add_lists(health::Health& out, std::uint64_t now_s) {
-  QUORATE_TRY(const auto lists, held_trust_.newest_lists());
-  QUORATE_TRY(const auto counting, held_trust_.counting_list());
-  for (const trust::NewestList& list : lists) {
+Status HealthCheck::add_lists(wire::Health& out, std::uint64_t now_s) {
+  QUORATE_TRY(const auto lists, trust_store_.newest_lists());
+  QUORATE_TRY(const auto counting, trust_store_.counting_list());
+  for (const revocation::NewestList& list : lists) {
     std::string root_name = to_hex(list.root_id).substr(0, 16);
     if (const Root* const own = roots_.find(list.root_id)) {
       // The last list of a retired or replaced root is bound to expire. It is reported only until
       // another root's list takes over.
       const bool is_replaced =
-          std::ranges::count(policy_.successors(), own->record.root, &details::Successor::root) > 0;
+          std::ranges::count(policy_.successors(), own->record.root, &wire::Successor::root) > 0;
       const bool counts = counting && counting->root_id == list.root_id;
       if ((is_replaced || own->turned_off_by(now_s) != nullptr) && !counts) continue;
       root_name = own->record.root;
     } else {
-      QUORATE_TRY(const auto named, held_trust_.bundle_roots());
+      QUORATE_TRY(const auto named, trust_store_.bundle_roots());
       for (const statement::TrustRoot& root : named) {
-        if (root.root_id() == list.root_id && layout::is_name(root.name)) root_name = root.name;
+        if (root.root_id() == list.root_id && encoding::is_name(root.name)) root_name = root.name;
       }
     }
     out.lists.push_back({root_name, list.number, list.issued, list.next_update, list.bytes});
@@ -218,41 +219,44 @@ Status HealthCheck::add_lists(health::Health& out, std::uint64_t now_s) {
 
 // --- Trials (dry runs)
 
-Answered<Pass> HealthCheck::answer(const ed25519::Point& client, const Trial& ask, const Now& now) {
-  if (!trials_.count(client.bytes(), limits::trials_a_minute, ticks(now)))
+Answered<Pass> HealthCheck::answer(const ed25519::Point& client, const Trial& call,
+                                   const Now& now) {
+  if (!trials_.count(client.bytes(), limits::trials_per_minute, ticks(now)))
     return limits::too_often("asks for trials");
-  const Root* const root = roots_.find(ask.root);
+  const Root* const root = roots_.find(call.root);
   if (root == nullptr) return refuse(Code::unknown_root, "this node has no share of that root");
-  if (ask.kind > UINT8_MAX || (ask.key.empty() && !ask.request.empty()))
+  if (call.kind > UINT8_MAX || (call.key.empty() && !call.request.empty()))
     return refuse(Code::malformed, "a trial has a kind below 256, and a key if it has a request");
   Status status = Done{};
-  if (ask.key.empty()) {
-    status = try_for_anybody(*root, ask.kind == 0
-                                       ? std::nullopt
-                                       : std::optional(static_cast<statement::Kind>(ask.kind)));
+  if (call.key.empty()) {
+    status = try_for_anybody(*root, call.kind == 0
+                                        ? std::nullopt
+                                        : std::optional(static_cast<statement::Kind>(call.kind)));
   } else {
-    QUORATE_TRY(const ssh::PublicKey key, ssh::PublicKey::parse(ask.key));
+    QUORATE_TRY(const ssh::PublicKey key, ssh::PublicKey::parse(call.key));
     // The caller has not proved possession of the key, and the response reveals its owner's
     // permissions. A client that belongs to a person may therefore try only that person's keys. A
     // client without a person, as in node.toml, may try any key.
     const config::Client* const known = clients_.find(client);
     if (known != nullptr && !known->person.empty() && known->person != policy_.person_of(key))
       return refuse(Code::key_unknown, "that key is not of this client's person");
-    status = try_for_key(*root, ask, key, now);
+    status = try_for_key(*root, call, key, now);
   }
   if (status) return Pass{0};
   return refuse({status.error().code, as_reason(status.error().message)});
 }
 
 Status HealthCheck::try_for_anybody(const Root& root, std::optional<statement::Kind> kind) {
-  QUORATE_CHECK(held_trust_.trusted());
-  const auto is_excluded = [this](const std::string& person, const std::optional<ssh::PublicKey>& key) {
-    return judge_.is_revoked(person, key).value_or(true);
+  QUORATE_CHECK(trust_store_.trusted());
+  const auto is_excluded = [this](const std::string& person,
+                                  const std::optional<ssh::PublicKey>& key) {
+    return validator_.is_revoked(person, key).value_or(true);
   };
   if (kind) return policy_.check_somebody_can(root.record.root, kind, is_excluded);
   std::set<std::string> administrators;
   for (const auto& [key, person] : config_.people.keys()) {
-    if (config_.people.has_role(person, config::PersonRole::administrator) && !is_excluded(person, key))
+    if (config_.people.has_role(person, config::PersonRole::administrator) &&
+        !is_excluded(person, key))
       administrators.insert(person);
   }
   if (administrators.size() < config_.administrators_needed)
@@ -260,30 +264,30 @@ Status HealthCheck::try_for_anybody(const Root& root, std::optional<statement::K
                 "too few administrators are left who are not revoked");
   const bool takes_orders =
       std::ranges::any_of(policy_.contents().profiles, [&](const policy::Profile& profile) {
-        return profile.acme && profile.judges_for(root.record.root);
+        return profile.acme && profile.applies_to_root(root.record.root);
       });
   if (const auto fault = acme_.fault_of_prober(); fault && takes_orders)
     return fail(Code::prober_unavailable, fault->words);
   return policy_.check_somebody_can(root.record.root, kind, is_excluded);
 }
 
-Status HealthCheck::try_for_key(const Root& root, const Trial& ask, const ssh::PublicKey& key,
+Status HealthCheck::try_for_key(const Root& root, const Trial& call, const ssh::PublicKey& key,
                                 const Now& now) {
   const std::optional<std::string> person = policy_.person_of(key);
   if (!person) return fail(Code::key_unknown, "this node's policy does not have that key");
-  if (ask.request.empty()) {
-    QUORATE_CHECK(judge_.check_not_revoked(*person, key));
-    if (policy_.has_profile_for(*person, root.record.root, static_cast<statement::Kind>(ask.kind)))
+  if (call.request.empty()) {
+    QUORATE_CHECK(validator_.check_not_revoked(*person, key));
+    if (policy_.has_profile_for(*person, root.record.root, static_cast<statement::Kind>(call.kind)))
       return Done{};
     return fail(Code::requester_not_allowed, "no profile of this node lets that key ask for this");
   }
-  QUORATE_TRY(const request::Request decoded, request::decode(ask.request));
+  QUORATE_TRY(const statement::Request decoded, statement::decode_request(call.request));
   QUORATE_TRY(const statement::Statement stmt, statement::parse(decoded.statement));
   // Trials of other kinds would reveal what was issued or released, and the details of profiles.
   if (!decoded.evidence.empty() || (stmt.kind != statement::Kind::revocation &&
-                                  stmt.kind != statement::Kind::krl && !is_crl(stmt.kind)))
+                                    stmt.kind != statement::Kind::krl && !is_crl(stmt.kind)))
     return fail(Code::unknown_kind, "only a list, a KRL or a CRL can be tried, without evidence");
-  return judge_.judge_trial(*person, key, ask.request, root, now);
+  return validator_.validate_trial(*person, key, call.request, root, now);
 }
 
 }  // namespace quorate::node

@@ -19,29 +19,29 @@
 namespace quorate::node {
 
 // An approval that counted when it arrived. It may have expired or been revoked since.
-struct KeptApproval {
+struct StoredApproval {
   std::string person;
   ssh::PublicKey key;
   std::uint64_t expires;
-  Bytes evidence;  // data of the `request::approval` evidence (type 2)
+  Bytes evidence;  // data of the `statement::approval_evidence` evidence (type 2)
 
-  friend bool operator==(const KeptApproval&, const KeptApproval&) = default;
+  friend bool operator==(const StoredApproval&, const StoredApproval&) = default;
 };
 
 // The metadata of a pending request. Its encoding is private to the node's database.
 struct StoredRequest {
-  static constexpr std::size_t most_senders = 8;
+  static constexpr std::size_t max_senders = 8;
 
   ByteArray<32> id{};
-  inbox::State state = inbox::State::waiting;  // as of the last validation
+  wire::PendingState state = wire::PendingState::waiting;  // as of the last validation
   std::string requester{};
   std::string profile{};  // empty for a change or a root's own certificate
   std::string root{};
   std::string what{};
   std::uint64_t since = 0;
   std::uint64_t not_after = 0;
-  std::vector<KeptApproval> approvals{};
-  std::vector<inbox::Declined> declined{};
+  std::vector<StoredApproval> approvals{};
+  std::vector<wire::Declined> declined{};
   // The keys of the clients that sent the whole request or a valid decline. These clients may see
   // the request. They are tracked by key because node.toml need not link a client to a person.
   std::vector<ByteArray<32>> senders{};
@@ -61,8 +61,8 @@ std::string in_one_line(const statement::Statement& stmt);
 
 class Inbox {
  public:
-  // The quota per requester. The total limit is `inbox::most_pending`.
-  static constexpr std::size_t most_of_a_requester = 32;
+  // The quota per requester. The total limit is `wire::max_pending`.
+  static constexpr std::size_t max_per_requester = 32;
 
   // Identifies the requesters who have priority when the inbox is full.
   using IsOperator = std::function<bool(const std::string& requester)>;

@@ -21,8 +21,8 @@ namespace {
 
 // Returns the requester of an ACME request. ACME evidence (type 5) is always the only evidence in
 // its request, so its index is 0 and there are no approvers.
-request::Judgement subscriber_called(const std::string& person) {
-  return {person, {request::Requester{0, person, std::nullopt, std::nullopt}}, {}};
+statement::VerifiedEvidence subscriber_called(const std::string& person) {
+  return {person, {statement::Requester{0, person, std::nullopt, std::nullopt}}, {}};
 }
 
 bool is_certificate(Kind kind) { return kind == Kind::ssh_user || kind == Kind::ssh_host; }
@@ -45,7 +45,7 @@ bool is_about_approvals(const Status& status) {
 // Maps keys to persons for revocation lists, which may need the approval of an administrator whom
 // the policy does not know. Such an administrator's name gets the suffix `of_node_toml`. It is in
 // no group, so it satisfies none of the policy's rules for requesters or approvers.
-class PeopleOfLists final : public request::People {
+class PeopleOfLists final : public statement::People {
  public:
   PeopleOfLists(const policy::Policy& policy, const config::People& own)
       : policy_(policy), own_(own) {}
@@ -87,7 +87,7 @@ class Buckets final : public policy::Limits {
 // minisign's second signature covers the first signature and a comment. This function verifies that
 // `first` is the root's signature of the file. Without it, a client could have the root sign 64
 // arbitrary bytes followed by a comment.
-Status judge_first_signature(Judged& evaluation, const Root& root, ByteView first) {
+Status validate_first_signature(ValidatedRequest& evaluation, const Root& root, ByteView first) {
   const auto* file = std::get_if<minisign::File>(&evaluation.statement->body);
   if (file == nullptr || first.size() != sizeof(ed25519::Signature))
     return fail(Code::malformed, "`first` has 64 bytes, and is for minisign alone");
@@ -101,7 +101,7 @@ Status judge_first_signature(Judged& evaluation, const Root& root, ByteView firs
 }  // namespace
 
 std::string as_reason(std::string message) {
-  if (message.size() > record::reason_limit) message.resize(record::reason_limit);
+  if (message.size() > ledger::reason_limit) message.resize(ledger::reason_limit);
   std::replace_if(message.begin(), message.end(), [](char c) { return c < 0x20 || c > 0x7e; }, '?');
   return message;
 }
@@ -116,54 +116,58 @@ Status check_fits_root(const Statement& stmt, const ceremony::EpochRecord& root)
   return fail(Code::unknown_root, "this root is called " + root.root + " here, not " + stmt.root);
 }
 
-Demand demand_of(const policy::AcmeRules& rules, const ceremony::Side& members) {
+Demand demand_of(const policy::AcmeRules& rules, const ceremony::MemberSet& members) {
   return {
       rules.method_bits(),
       rules.views_needed(members.threshold, static_cast<std::uint32_t>(members.members.size()))};
 }
 
-bool Judged::lacks_only_approvals() const {
+bool ValidatedRequest::lacks_only_approvals() const {
   return is_about_approvals(status) && !to_be_signed.empty();
 }
 
-Refused Judged::refused() const {
+Refused ValidatedRequest::refused() const {
   Refused answer{Refusal{status.error(), wait_s}};
   if (verdict) {
-    answer.verdict = record::encode(*verdict);
+    answer.verdict = ledger::encode(*verdict);
     answer.salt = reason_salt;
   }
   return answer;
 }
 
-Judged Judge::judge(const Root& root, const ed25519::Point& client, const SignAsk& ask,
-                    const Time& time) {
-  Judged evaluation{};
+ValidatedRequest RequestValidator::judge(const Root& root, const ed25519::Point& client,
+                                         const SignCall& call, const Time& time) {
+  ValidatedRequest evaluation{};
   evaluation.client = client.bytes();
-  evaluation.status = judge_into(evaluation, root, ask, time);
+  evaluation.status = validate_into(evaluation, root, call, time);
   note_crl(evaluation, root, time.monotonic_ms);
-  in_force_.note_pinned_keys(evaluation.request, evaluation.status, evaluation.requester.has_value(),
-                             time.monotonic_ms);
+  in_force_.note_pinned_keys(evaluation.request, evaluation.status,
+                             evaluation.requester.has_value(), time.monotonic_ms);
   return evaluation;
 }
 
-void Judge::note_crl(const Judged& evaluation, const Root& root, std::uint64_t now_ms) {
+void RequestValidator::note_crl(const ValidatedRequest& evaluation, const Root& root,
+                                std::uint64_t now_ms) {
   // Unauthenticated requests are ignored, because their refusal says nothing about the CRL.
   if (!evaluation.requester || !is_crl(evaluation.statement->kind)) return;
-  if (evaluation.outcome() == record::Decision::refuse) {
+  if (evaluation.outcome() == ledger::Decision::refuse) {
     refused_crls_[root.record.root_id()] = {evaluation.status.error().code, now_ms};
   } else {
     refused_crls_.erase(root.record.root_id());
   }
 }
 
-Answered<Judged> Judge::judge_unsigned(const ed25519::Point& client, const Bytes& request,
-                                       const RootId& root_id, const Now& now) {
+Answered<ValidatedRequest> RequestValidator::validate_unsigned(const ed25519::Point& client,
+                                                               const Bytes& request,
+                                                               const RootId& root_id,
+                                                               const Now& now) {
   QUORATE_TRY(const Root* const root, roots_.current_signer(root_id, request, now));
   const std::uint64_t epoch = root->record.members.epoch;
-  QUORATE_TRY(const std::uint64_t time_ms, journal_.judging_time_ms(now.wall_ms));
-  Judged evaluation{};
+  QUORATE_TRY(const std::uint64_t time_ms, journal_.validation_time_ms(now.wall_ms));
+  ValidatedRequest evaluation{};
   evaluation.client = client.bytes();
-  evaluation.status = judge_into(evaluation, *root, {request, root_id, epoch, {}}, {time_ms, ticks(now)});
+  evaluation.status =
+      validate_into(evaluation, *root, {request, root_id, epoch, {}}, {time_ms, ticks(now)});
   if (evaluation.waits_for_provider()) return Unexpected(Refusal{evaluation.status.error()});
   if (!evaluation.status) {
     const Error error = refusal(evaluation.status.error()).error;
@@ -172,56 +176,56 @@ Answered<Judged> Judge::judge_unsigned(const ed25519::Point& client, const Bytes
   return evaluation;
 }
 
-Status Judge::judge_trial(const std::string& person, const ssh::PublicKey& key,
-                          const Bytes& request, const Root& root, const Now& now) {
+Status RequestValidator::validate_trial(const std::string& person, const ssh::PublicKey& key,
+                                        const Bytes& request, const Root& root, const Now& now) {
   const RootId id = root.record.root_id();
   if (const auto signs = roots_.current_signer(id, request, now); !signs)
     return Unexpected(signs.error().error);
-  QUORATE_TRY(const std::uint64_t time_ms, journal_.judging_time_ms(now.wall_ms));
-  Judged evaluation{};
+  QUORATE_TRY(const std::uint64_t time_ms, journal_.validation_time_ms(now.wall_ms));
+  ValidatedRequest evaluation{};
   evaluation.is_trial = true;
   evaluation.requester = {person, {{0, person, key, std::nullopt}}, {}};
-  return judge_into(evaluation, root, {request, id, root.record.members.epoch, {}},
-                    {time_ms, ticks(now)});
+  return validate_into(evaluation, root, {request, id, root.record.members.epoch, {}},
+                       {time_ms, ticks(now)});
 }
 
-Answered<const policy::AcmeRules*> Judge::judge_order(const acme::Terms& terms,
-                                                      const statement::Statement& trial,
-                                                      const Now& now) {
-  Judged evaluation{};
+Answered<const policy::AcmeRules*> RequestValidator::validate_order(
+    const acme::OrderParams& terms, const statement::Statement& trial, const Now& now) {
+  ValidatedRequest evaluation{};
   evaluation.statement = trial;
-  evaluation.way = policy::Way::order;
+  evaluation.way = policy::RequestPath::order;
   evaluation.requester = subscriber_called(policy_.person_of_account(acme::thumb(terms.account)));
   QUORATE_CHECK(check_names({acme::requester_name(terms.account)}));
   QUORATE_CHECK(to_be_signed(evaluation));  // enforces the root's constraints
-  QUORATE_TRY(const std::uint64_t time_ms, journal_.judging_time_ms(now.wall_ms));
-  QUORATE_CHECK(judge_policy(evaluation, time_ms, policy::ListAdds::nothing));
+  QUORATE_TRY(const std::uint64_t time_ms, journal_.validation_time_ms(now.wall_ms));
+  QUORATE_CHECK(validate_policy(evaluation, time_ms, policy::ListAdds::nothing));
   if (!evaluation.decision.status)
-    return Unexpected(Refusal{refusal(evaluation.decision.status.error()).error, evaluation.wait_s});
+    return Unexpected(
+        Refusal{refusal(evaluation.decision.status.error()).error, evaluation.wait_s});
   const policy::AcmeRules* const rules = policy_.acme_rules(terms.root, terms.profile);
   QUORATE_INVARIANT(rules != nullptr);  // only an ACME profile can accept an order
   return rules;
 }
 
 // Parses the request, loads its earlier verdicts, and runs the checks that precede authentication.
-Status Judge::judge_form(Judged& evaluation, const Root& root, const SignAsk& ask,
-                         std::uint64_t time_ms) {
-  QUORATE_TRY(evaluation.request, request::decode(ask.request));
-  if (request::has_acme(evaluation.request)) evaluation.way = policy::Way::finalize;
+Status RequestValidator::validate_format(ValidatedRequest& evaluation, const Root& root,
+                                         const SignCall& call, std::uint64_t time_ms) {
+  QUORATE_TRY(evaluation.request, statement::decode_request(call.request));
+  if (statement::has_acme(evaluation.request)) evaluation.way = policy::RequestPath::finalize;
   QUORATE_TRY(Statement parsed, statement::parse(evaluation.request.statement));
   evaluation.statement_id = statement::request_id(evaluation.request.statement);
   evaluation.request_id = evaluation.statement_id;
   evaluation.statement = std::move(parsed);
   const Statement& stmt = *evaluation.statement;
-  if (stmt.root_id != ask.root) {
+  if (stmt.root_id != call.root) {
     return fail(Code::malformed, "the statement is for another root than the ask");
   }
   QUORATE_CHECK(check_fits_root(stmt, root.record));
   if (stmt.kind == Kind::change) QUORATE_CHECK(in_force_.check_follows(stmt.root_id));
   QUORATE_CHECK(statement::check_time(stmt, time_ms / 1000));
-  QUORATE_CHECK(statement::check_life(stmt));
-  if (!ask.first.empty()) {
-    QUORATE_CHECK(judge_first_signature(evaluation, root, ask.first));
+  QUORATE_CHECK(statement::check_lifetime(stmt));
+  if (!call.first.empty()) {
+    QUORATE_CHECK(validate_first_signature(evaluation, root, call.first));
     QUORATE_TRY(evaluation.earlier_of_first,
                 verdicts_.of_request(stmt.not_after, evaluation.statement_id));
   }
@@ -229,7 +233,8 @@ Status Judge::judge_form(Judged& evaluation, const Root& root, const SignAsk& as
   if (!is_certificate(plain_kind(stmt.kind))) return Done{};
   evaluation.serial = serial_of(stmt, evaluation.request_id);
   if (std::ranges::any_of(evaluation.earlier, &StoredVerdict::is_approval)) return Done{};
-  QUORATE_TRY(const auto holder, store_.verdicts().serials().holder(stmt.root_id, *evaluation.serial));
+  QUORATE_TRY(const auto holder,
+              store_.verdicts().serials().holder(stmt.root_id, *evaluation.serial));
   if (holder && holder->request_id != evaluation.request_id) {
     return fail(Code::serial_taken, std::string("another request has this serial already; ") +
                                         (stmt.chosen ? "choose another" : "ask anew"));
@@ -240,7 +245,7 @@ Status Judge::judge_form(Judged& evaluation, const Root& root, const SignAsk& as
 // Authenticates the requester and the approvers. Invalid evidence fails with a 2xx code. An ID
 // token that an earlier verdict on this request lists is accepted even if it has expired since, so
 // that the request can wait for approvals.
-Status Judge::identify_requester(Judged& evaluation, const Time& time) {
+Status RequestValidator::identify_requester(ValidatedRequest& evaluation, const Time& time) {
   const Statement& stmt = *evaluation.statement;
   const oidc::Verifier tokens(
       in_force_.providers(), {time.wall_ms / 1000, time.monotonic_ms},
@@ -251,28 +256,32 @@ Status Judge::identify_requester(Judged& evaluation, const Time& time) {
         const ListedEvidence wanted{evidence_id(evaluation.statement_id, bytes_of(token)), true};
         return std::ranges::any_of(
             evaluation.first.empty() ? evaluation.earlier : evaluation.earlier_of_first,
-            [&](const StoredVerdict& stored) { return std::ranges::count(stored.listed, wanted) > 0; });
+            [&](const StoredVerdict& stored) {
+              return std::ranges::count(stored.listed, wanted) > 0;
+            });
       });
   if (is_for_operators(stmt.kind))
     return identify_among_operators(evaluation, tokens, time.wall_ms / 1000);
   const PeopleOfLists of_lists(policy_, config_.people);
-  const request::People& people =
-      stmt.kind == Kind::revocation ? static_cast<const request::People&>(of_lists) : policy_;
-  QUORATE_TRY(
-      evaluation.requester,
-      is_root_certificate(stmt.kind)
-          ? request::judge_evidence(evaluation.request, stmt, config_.people, request::NoTokens())
-          : request::judge_evidence(evaluation.request, stmt, people, tokens));
+  const statement::People& people =
+      stmt.kind == Kind::revocation ? static_cast<const statement::People&>(of_lists) : policy_;
+  QUORATE_TRY(evaluation.requester,
+              is_root_certificate(stmt.kind)
+                  ? statement::validate_evidence(evaluation.request, stmt, config_.people,
+                                                 statement::NoTokens())
+                  : statement::validate_evidence(evaluation.request, stmt, people, tokens));
   return Done{};
 }
 
 // Authenticates an ACME request. The order must carry this node's own stamp, enough members must
 // have validated each name, and the statement must match the order.
-Status Judge::identify_subscriber(Judged& evaluation, const Root& root, const Time& time) {
+Status RequestValidator::identify_subscriber(ValidatedRequest& evaluation, const Root& root,
+                                             const Time& time) {
   QUORATE_TRY(const acme::Evidence evidence, acme::evidence_in(evaluation.request));
-  const acme::Terms& terms = evidence.order.terms;
-  if (!validation_results_.count(evaluation.client, config_.limits.results_a_minute, time.monotonic_ms,
-                                 std::max(acme::count_results(evidence), limits::least_results))) {
+  const acme::OrderParams& terms = evidence.order.terms;
+  if (!validation_results_.count(evaluation.client, config_.limits.results_per_minute,
+                                 time.monotonic_ms,
+                                 std::max(acme::count_results(evidence), limits::min_results))) {
     evaluation.wait_s = busy_wait_s;
     return fail(Code::busy, "this client brings too many sightings to verify");
   }
@@ -282,7 +291,7 @@ Status Judge::identify_subscriber(Judged& evaluation, const Root& root, const Ti
   if (time.wall_ms / 1000 >= acme::end_of(terms)) return fail(Code::expired, "the order has ended");
   // If the profile was removed after the order was stamped, default requirements apply here. The
   // policy then refuses the request with a more useful reason.
-  const ceremony::Side& members = root.record.members;
+  const ceremony::MemberSet& members = root.record.members;
   const policy::AcmeRules* const rules = policy_.acme_rules(terms.root, terms.profile);
   QUORATE_CHECK(check_witnesses(evidence, self_, members,
                                 rules != nullptr ? demand_of(*rules, members)
@@ -292,43 +301,48 @@ Status Judge::identify_subscriber(Judged& evaluation, const Root& root, const Ti
   return Done{};
 }
 
-Status Judge::judge_requester(Judged& evaluation, const Root& root, const Time& time) {
+Status RequestValidator::validate_requester(ValidatedRequest& evaluation, const Root& root,
+                                            const Time& time) {
   if (!evaluation.is_trial) {
-    QUORATE_CHECK(evaluation.way == policy::Way::finalize ? identify_subscriber(evaluation, root, time)
-                                                      : identify_requester(evaluation, time));
+    QUORATE_CHECK(evaluation.way == policy::RequestPath::finalize
+                      ? identify_subscriber(evaluation, root, time)
+                      : identify_requester(evaluation, time));
   }
   const Statement& stmt = *evaluation.statement;
   QUORATE_CHECK(statement::check_fields(stmt, root.record.public_key()));
   // Building an X.509 certificate enforces the root's constraints, which no policy can override.
   if (holder_of(stmt) != nullptr) QUORATE_CHECK(to_be_signed(evaluation));
   QUORATE_CHECK(check_requester_not_revoked(evaluation));
-  return held_trust_.check_revoked(stmt, evaluation.statement_id);
+  return trust_store_.check_revoked(stmt, evaluation.statement_id);
 }
 
 // Runs all checks in the order given in judge.h. A reusable earlier approval skips the policy, but
 // never authentication or the requester's revocation check.
-Status Judge::judge_into(Judged& evaluation, const Root& root, const SignAsk& ask, const Time& time) {
-  QUORATE_CHECK(judge_form(evaluation, root, ask, time.wall_ms));
-  QUORATE_CHECK(judge_requester(evaluation, root, time));
+Status RequestValidator::validate_into(ValidatedRequest& evaluation, const Root& root,
+                                       const SignCall& call, const Time& time) {
+  QUORATE_CHECK(validate_format(evaluation, root, call, time.wall_ms));
+  QUORATE_CHECK(validate_requester(evaluation, root, time));
   const Statement& stmt = *evaluation.statement;
-  if (is_root_certificate(stmt.kind)) return judge_self_signature(evaluation, root, time.wall_ms);
-  if (stmt.kind == Kind::change) return judge_change(evaluation, time.wall_ms / 1000);
+  if (is_root_certificate(stmt.kind))
+    return validate_self_signature(evaluation, root, time.wall_ms);
+  if (stmt.kind == Kind::change) return validate_change(evaluation, time.wall_ms / 1000);
   QUORATE_CHECK(find_stored_approval(evaluation, time.wall_ms));
   if (evaluation.stored_approval) {
     evaluation.decision.profile = evaluation.stored_approval->verdict.profile;
-    QUORATE_CHECK(held_trust_.may_sign(stmt, policy_.is_foreign(stmt)));
+    QUORATE_CHECK(trust_store_.may_sign(stmt, policy_.is_foreign(stmt)));
     QUORATE_TRY(evaluation.to_be_signed, to_be_signed(evaluation));
     if (QUORATE_PLANTED(extra_byte)) evaluation.to_be_signed.push_back(0);
     QUORATE_REACHED("core: standing verdict used again");
     return Done{};
   }
   // minisign's two signatures are charged against rate limits only once.
-  evaluation.was_approved = has_approval_for(evaluation.earlier, evaluation.requester->person) ||
-                        has_approval_for(evaluation.earlier_of_first, evaluation.requester->person);
-  if (stmt.kind == Kind::revocation) return judge_list(evaluation, time.wall_ms);
-  QUORATE_CHECK(judge_policy(evaluation, time.wall_ms, policy::ListAdds::nothing));
+  evaluation.was_approved =
+      has_approval_for(evaluation.earlier, evaluation.requester->person) ||
+      has_approval_for(evaluation.earlier_of_first, evaluation.requester->person);
+  if (stmt.kind == Kind::revocation) return validate_list(evaluation, time.wall_ms);
+  QUORATE_CHECK(validate_policy(evaluation, time.wall_ms, policy::ListAdds::nothing));
   if (evaluation.decision.status || is_about_approvals(evaluation.decision.status)) {
-    QUORATE_CHECK(held_trust_.may_sign(stmt, policy_.is_foreign(stmt)));
+    QUORATE_CHECK(trust_store_.may_sign(stmt, policy_.is_foreign(stmt)));
     QUORATE_TRY(evaluation.to_be_signed, to_be_signed(evaluation));
   }
   if (is_about_approvals(evaluation.decision.status)) QUORATE_REACHED("core: approval pending");
@@ -342,10 +356,10 @@ Status Judge::judge_into(Judged& evaluation, const Root& root, const SignAsk& as
 // adds, but the policy's refusals take precedence over errors in the list. The need for an
 // administrator is checked after the policy's approvals, so that the request can become pending and
 // the administrator can be one of its approvers.
-Status Judge::judge_list(Judged& evaluation, std::uint64_t time_ms) {
-  const auto added = held_trust_.check_list(*evaluation.statement);
-  QUORATE_CHECK(
-      judge_policy(evaluation, time_ms, added ? what_is_added(*added) : policy::ListAdds::nothing));
+Status RequestValidator::validate_list(ValidatedRequest& evaluation, std::uint64_t time_ms) {
+  const auto added = trust_store_.check_list(*evaluation.statement);
+  QUORATE_CHECK(validate_policy(evaluation, time_ms,
+                                added ? what_is_added(*added) : policy::ListAdds::nothing));
   const Status& decided = evaluation.decision.status;
   if (!decided && !is_about_approvals(decided)) return decided;
   QUORATE_CHECK(added);
@@ -360,34 +374,36 @@ Status Judge::judge_list(Judged& evaluation, std::uint64_t time_ms) {
               statement::parse_revocation(
                   std::get<statement::RevocationList>(evaluation.statement->body).payload));
   if (list.next_update >= time_ms / 1000 + min_validity_s) return Done{};
-  return check_own_operator(evaluation, "a list that is valid for less than six days", time_ms / 1000);
+  return check_own_operator(evaluation, "a list that is valid for less than six days",
+                            time_ms / 1000);
 }
 
 // Looks for an earlier approving verdict for the same requester that can be reused. It must have
 // been made under the same policy file and revocation lists, and the approvals that it relied on
 // must not have expired.
-Status Judge::find_stored_approval(Judged& evaluation, std::uint64_t time_ms) {
-  QUORATE_TRY(evaluation.lists, held_trust_.trusted());
+Status RequestValidator::find_stored_approval(ValidatedRequest& evaluation, std::uint64_t time_ms) {
+  QUORATE_TRY(evaluation.lists, trust_store_.trusted());
   // Requests that release names are always validated again, because a name may since have been
   // given other content and become final.
   if (has_names(evaluation.statement->kind)) return Done{};
   // So are requests that may need the operator, whose key in node.toml may have changed.
   if (is_for_operators(evaluation.statement->kind)) return Done{};
-  const auto newest =
-      std::find_if(evaluation.earlier.rbegin(), evaluation.earlier.rend(), [&](const StoredVerdict& stored) {
+  const auto newest = std::find_if(
+      evaluation.earlier.rbegin(), evaluation.earlier.rend(), [&](const StoredVerdict& stored) {
         return stored.is_approval() && stored.person == evaluation.requester->person &&
                stored.policy_file == policy_.file_hash() && stored.lists == evaluation.lists &&
                policy_.takes_clients(stored.verdict.profile, *evaluation.requester);
       });
-  if (newest != evaluation.earlier.rend() && newest->stands_until > time_ms / 1000)
+  if (newest != evaluation.earlier.rend() && newest->valid_until > time_ms / 1000)
     evaluation.stored_approval = *newest;
   return Done{};
 }
 
 // Evaluates the policy (3xx codes) and the approvals. Success does not mean that the request is
 // allowed: the outcome is in `evaluation.decision`. The method itself fails only with `io`.
-Status Judge::judge_policy(Judged& evaluation, std::uint64_t time_ms, policy::ListAdds adds) {
-  QUORATE_TRY(const bool is_stale, held_trust_.list_is_stale(time_ms / 1000));
+Status RequestValidator::validate_policy(ValidatedRequest& evaluation, std::uint64_t time_ms,
+                                         policy::ListAdds adds) {
+  QUORATE_TRY(const bool is_stale, trust_store_.list_is_stale(time_ms / 1000));
   std::optional<Error> read_error;
   const policy::Facts facts{*evaluation.statement,
                             *evaluation.requester,
@@ -400,46 +416,49 @@ Status Judge::judge_policy(Judged& evaluation, std::uint64_t time_ms, policy::Li
                               return revoked.value_or(true);
                             },
                             [&](const std::string& name) {
-                              return store_.releases().find_name(evaluation.statement->root_id, name);
+                              return store_.releases().find_name(evaluation.statement->root_id,
+                                                                 name);
                             },
                             adds,
                             evaluation.way};
   const Buckets buckets(store_.buckets(), time_ms);
   const policy::NoLimits no_limits;
-  const policy::Limits& limits = evaluation.was_approved ? static_cast<const policy::Limits&>(no_limits)
-                                                     : static_cast<const policy::Limits&>(buckets);
+  const policy::Limits& limits = evaluation.was_approved
+                                     ? static_cast<const policy::Limits&>(no_limits)
+                                     : static_cast<const policy::Limits&>(buckets);
   evaluation.decision = policy_.judge(facts, limits);
   if (read_error) return Unexpected(*read_error);
-  if (!evaluation.decision.status && evaluation.decision.status.error().code == Code::rate_limited) {
+  if (!evaluation.decision.status &&
+      evaluation.decision.status.error().code == Code::rate_limited) {
     evaluation.wait_s = buckets.wait_s();
   }
   return Done{};
 }
 
-Result<bool> Judge::is_revoked(const std::string& person,
-                               const std::optional<ssh::PublicKey>& key) {
-  QUORATE_TRY(const layout::Hash lists, held_trust_.trusted());
-  if (lists == layout::Hash{}) return false;
+Result<bool> RequestValidator::is_revoked(const std::string& person,
+                                          const std::optional<ssh::PublicKey>& key) {
+  QUORATE_TRY(const encoding::Hash lists, trust_store_.trusted());
+  if (lists == encoding::Hash{}) return false;
   QUORATE_TRY(const bool by_name,
-              held_trust_.is_revoked(statement::RevocationType::person, person));
+              trust_store_.is_revoked(statement::RevocationType::person, person));
   if (by_name || !key) return by_name;
-  return held_trust_.is_revoked(statement::RevocationType::key, key->fingerprint());
+  return trust_store_.is_revoked(statement::RevocationType::key, key->fingerprint());
 }
 
-Status Judge::check_not_revoked(const std::string& person,
-                                const std::optional<ssh::PublicKey>& key) {
+Status RequestValidator::check_not_revoked(const std::string& person,
+                                           const std::optional<ssh::PublicKey>& key) {
   if (QUORATE_PLANTED(revoked_account_orders) && person.starts_with("ACME:")) return Done{};
   QUORATE_TRY(const bool revoked, is_revoked(person, key));
   if (!revoked) return Done{};
   return fail(Code::revoked, person + " is on the revocation list, by name or by key");
 }
 
-Status Judge::check_requester_not_revoked(const Judged& evaluation) {
-  QUORATE_TRY(const layout::Hash lists, held_trust_.trusted());
-  if (lists == layout::Hash{}) return Done{};
+Status RequestValidator::check_requester_not_revoked(const ValidatedRequest& evaluation) {
+  QUORATE_TRY(const encoding::Hash lists, trust_store_.trusted());
+  if (lists == encoding::Hash{}) return Done{};
   // Check the name that the verdict will record, which may come from node.toml.
   QUORATE_CHECK(check_not_revoked(evaluation.requester->person));
-  for (const request::Requester& item : evaluation.requester->requesters) {
+  for (const statement::Requester& item : evaluation.requester->requesters) {
     if (evaluation.is_trial) return check_names({item.key->fingerprint()});
     const auto& [type, data] = evaluation.request.evidence[item.evidence];
     QUORATE_TRY(const requester::Credential credential, requester::read_credential(type, data));
@@ -449,10 +468,10 @@ Status Judge::check_requester_not_revoked(const Judged& evaluation) {
 }
 
 // Fails with `revoked` if any name or key by which the credential can be revoked is on a list.
-Status Judge::check_names(const requester::Credential& credential) {
+Status RequestValidator::check_names(const requester::Credential& credential) {
   if (QUORATE_PLANTED(revoked_account_orders) && credential.id.starts_with("ACME:")) return Done{};
   for (const auto& [type, name] : names_of(credential, policy_.people()).revocable()) {
-    QUORATE_TRY(const bool revoked, held_trust_.is_revoked(type, name));
+    QUORATE_TRY(const bool revoked, trust_store_.is_revoked(type, name));
     if (!revoked) continue;
     return fail(Code::revoked, (type == statement::RevocationType::key ? "the key " : "") + name +
                                    " is on the revocation list");
@@ -460,42 +479,42 @@ Status Judge::check_names(const requester::Credential& credential) {
   return Done{};
 }
 
-Result<Bytes> Judge::to_be_signed(const Judged& evaluation) {
+Result<Bytes> RequestValidator::to_be_signed(const ValidatedRequest& evaluation) {
   const Statement& stmt = *evaluation.statement;
   if (!evaluation.first.empty())
     return minisign::commented(evaluation.first, std::get<minisign::File>(stmt.body).comment);
   if (stmt.kind == Kind::krl) {
-    QUORATE_TRY(const Bytes krl, held_trust_.krl(stmt));
+    QUORATE_TRY(const Bytes krl, trust_store_.krl(stmt));
     return statement::krl_to_be_signed(krl);
   }
   const ceremony::EpochRecord& root = roots_.all().at(stmt.root_id).record;
   if (is_crl(stmt.kind)) {
     QUORATE_TRY(const x509::Issuer issuer, x509::Issuer::of(root.public_key(), root.terms));
-    return held_trust_.crl_to_be_signed(stmt, issuer);
+    return trust_store_.crl_to_be_signed(stmt, issuer);
   }
   return statement::to_be_signed(stmt, root.public_key(), root.terms);
 }
 
-std::optional<BackgroundJob> Judge::job_before(const Ask& ask) {
-  const auto* sign = std::get_if<SignAsk>(&ask);
-  const auto* trial = std::get_if<Trial>(&ask);
+std::optional<containers::BackgroundJob> RequestValidator::job_before(const Call& call) {
+  const auto* sign = std::get_if<SignCall>(&call);
+  const auto* trial = std::get_if<Trial>(&call);
   if (sign == nullptr && trial == nullptr) return std::nullopt;
   const Root* const found = roots_.find(sign != nullptr ? sign->root : trial->root);
   if (found == nullptr) return std::nullopt;
   const ceremony::EpochRecord& root = found->record;
   const bool signs_krls = fits_purpose(statement::Kind::krl, root.purpose);
   const bool signs_crls = fits_purpose(statement::Kind::crl, root.purpose);
-  if ((!signs_krls && !signs_crls) || !held_trust_.has_long_list()) return std::nullopt;
-  const Result<request::Request> decoded =
-      request::decode(sign != nullptr ? sign->request : trial->request);
+  if ((!signs_krls && !signs_crls) || !trust_store_.has_long_list()) return std::nullopt;
+  const Result<statement::Request> decoded =
+      statement::decode_request(sign != nullptr ? sign->request : trial->request);
   if (!decoded) return std::nullopt;
   const Result<statement::Statement> stmt = statement::parse(decoded->statement);
   if (!stmt || stmt->root_id != root.root_id()) return std::nullopt;
-  if (signs_krls && stmt->kind == statement::Kind::krl) return held_trust_.job_for_krl(*stmt);
+  if (signs_krls && stmt->kind == statement::Kind::krl) return trust_store_.job_for_krl(*stmt);
   if (!signs_crls || !is_crl(stmt->kind)) return std::nullopt;
   const Result<x509::Issuer> issuer = x509::Issuer::of(root.public_key(), root.terms);
   if (!issuer) return std::nullopt;
-  return held_trust_.job_for_crl(*stmt, *issuer);
+  return trust_store_.job_for_crl(*stmt, *issuer);
 }
 
 }  // namespace quorate::node

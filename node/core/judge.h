@@ -1,4 +1,4 @@
-// `Judge` decides whether this node agrees to sign a request. It trusts neither the client nor the
+// `RequestValidator` decides whether this node agrees to sign a request. It trusts neither the client nor the
 // other nodes to have checked anything, and it builds the bytes to be signed from the statement
 // itself. The checks run in this order, and the first failure decides the refusal:
 // - Form: the request parses, suits the root, is current, and reuses no SSH serial.
@@ -30,7 +30,7 @@
 namespace quorate::node {
 
 // Sanitizes a refusal reason, which is shown to people and hashed into the verdict. The message is
-// cut to `record::reason_limit`, and each byte that is not printable ASCII becomes '?'.
+// cut to `ledger::reason_limit`, and each byte that is not printable ASCII becomes '?'.
 std::string as_reason(std::string message);
 
 // Fails with `unknown_kind` if the root's purpose does not cover the statement's kind, and with
@@ -39,7 +39,7 @@ Status check_fits_root(const statement::Statement& stmt, const ceremony::EpochRe
 
 // Returns the challenge methods that an ACME profile allows, and how many members must validate
 // each name.
-Demand demand_of(const policy::AcmeRules& rules, const ceremony::Side& members);
+Demand demand_of(const policy::AcmeRules& rules, const ceremony::MemberSet& members);
 
 // The suffix for the name of a person whose key is in node.toml but not in the policy. It keeps
 // that person from matching a member of any policy group.
@@ -47,15 +47,15 @@ inline constexpr std::string_view of_node_toml = " (node.toml)";
 
 // The working state and result of validating one request. The fields are filled in as the checks
 // proceed, so later ones are unset after an early failure.
-struct Judged {
+struct ValidatedRequest {
   ByteArray<32> client{};
   bool is_of_guest = false;
   bool is_trial = false;  // `requester` is unauthenticated, so never sign or record this
-  policy::Way way = policy::Way::direct;
-  request::Request request;
-  layout::Hash statement_id{};  // the id to which evidence is bound
+  policy::RequestPath way = policy::RequestPath::direct;
+  statement::Request request;
+  encoding::Hash statement_id{};  // the id to which evidence is bound
   // The verdict's id. It equals `statement_id`, except for minisign's second signature.
-  layout::Hash request_id{};
+  encoding::Hash request_id{};
   Bytes first;  // minisign's first signature, if the second is requested
   std::optional<statement::Statement> statement;
   // This node's earlier verdicts on the request, for any requester, oldest first. For minisign's
@@ -64,7 +64,7 @@ struct Judged {
   std::vector<StoredVerdict> earlier_of_first;
   std::optional<std::uint64_t> serial;  // SSH certificates only
   // Set once an SSH signature, ID token or ACME evidence (type 1, 3 or 5) has been verified.
-  std::optional<request::Judgement> requester;
+  std::optional<statement::VerifiedEvidence> requester;
   // A claim is a change that redeems an invitation. The node remembers each claim that it signs, in
   // the table of released names, so that it signs only one per invitation.
   struct Claim {
@@ -78,15 +78,15 @@ struct Judged {
   // An earlier approving verdict on this request that is still valid and is being reused.
   std::optional<StoredVerdict> stored_approval{};
   Bytes to_be_signed;  // the message to sign; may be set even if `status` is an error
-  Status status;  // success means that the request is approved
+  Status status;       // success means that the request is approved
 
   bool is_pending() const { return !status && status.error().code == Code::approval_missing; }
   // Returns true if the request is pending, or was refused only because one of its approvals does
   // not count.
   bool lacks_only_approvals() const;
-  record::Decision outcome() const {
-    if (status) return record::Decision::approve;
-    return is_pending() ? record::Decision::pending : record::Decision::refuse;
+  ledger::Decision outcome() const {
+    if (status) return ledger::Decision::approve;
+    return is_pending() ? ledger::Decision::pending : ledger::Decision::refuse;
   }
   std::uint16_t code() const { return status ? std::uint16_t{0} : number(status.error().code); }
 
@@ -97,19 +97,19 @@ struct Judged {
   Refused refused() const;
   std::uint32_t wait_s = 0;  // retry delay for `rate_limited` and `busy`
 
-  layout::Hash lists{};  // hash of the revocation lists in force during validation
+  encoding::Hash lists{};  // hash of the revocation lists in force during validation
 
   // Set by `VerdictWriter` when it writes or reuses a verdict. The signature is all zeros until
   // `Journal::sign()` is called.
-  std::optional<record::SignedVerdict> verdict{};
+  std::optional<ledger::SignedVerdict> verdict{};
   std::uint64_t leaf = 0;
   ByteArray<16> reason_salt{};
 };
 
-class Judge {
+class RequestValidator {
  public:
   struct Time {
-    std::uint64_t wall_ms;  // never earlier than the newest ledger record
+    std::uint64_t wall_ms;       // never earlier than the newest ledger record
     std::uint64_t monotonic_ms;  // for cached provider keys and rate limits
   };
   struct RefusedCrl {
@@ -117,35 +117,36 @@ class Judge {
     std::uint64_t at_ms;
   };
 
-  Judge(const config::NodeConfig& config, const ed25519::Point& self, store::Store& store,
-        const Journal& journal, StoredVerdicts& verdicts, trust::HeldTrust& held_trust,
-        PolicyInForce& in_force, const Roots& roots)
+  RequestValidator(const config::NodeConfig& config, const ed25519::Point& self,
+                   store::Store& store, const Journal& journal, StoredVerdicts& verdicts,
+                   revocation::TrustStore& held_trust, PolicyInForce& in_force, const Roots& roots)
       : config_(config),
         self_(self),
         store_(store),
         journal_(journal),
         verdicts_(verdicts),
-        held_trust_(held_trust),
+        trust_store_(held_trust),
         in_force_(in_force),
         roots_(roots) {}
 
   // Validates a request for signing. It also notes the health faults that only a request can
   // reveal: a refused CRL, and outdated pinned keys.
-  [[nodiscard]] Judged judge(const Root& root, const ed25519::Point& client, const SignAsk& ask,
-                             const Time& time);
+  [[nodiscard]] ValidatedRequest judge(const Root& root, const ed25519::Point& client,
+                                       const SignCall& call, const Time& time);
   // Validates a request as if it were to be signed in the current epoch, without charging the
-  // policy's limits or noting faults. The decision is in `Judged::status`. The method itself fails
+  // policy's limits or noting faults. The decision is in `ValidatedRequest::status`. The method itself fails
   // if the root cannot sign, if the clock is behind, or with `provider_pending`.
-  Answered<Judged> judge_unsigned(const ed25519::Point& client, const Bytes& request,
-                                  const RootId& root_id, const Now& now);
+  Answered<ValidatedRequest> validate_unsigned(const ed25519::Point& client, const Bytes& request,
+                                               const RootId& root_id, const Now& now);
   // Does a dry run of a request without evidence, as if `person` had signed it with `key`.
-  Status judge_trial(const std::string& person, const ssh::PublicKey& key, const Bytes& request,
-                     const Root& root, const Now& now);
+  Status validate_trial(const std::string& person, const ssh::PublicKey& key, const Bytes& request,
+                        const Root& root, const Now& now);
   // Checks an ACME order against revocations, the root's constraints and the policy, and returns
   // its profile's rules. `trial` is the statement that the order would lead to. Control of the
   // names is not checked here.
-  Answered<const policy::AcmeRules*> judge_order(const acme::Terms& terms,
-                                                 const statement::Statement& trial, const Now& now);
+  Answered<const policy::AcmeRules*> validate_order(const acme::OrderParams& terms,
+                                                    const statement::Statement& trial,
+                                                    const Now& now);
 
   // Both methods check the person's name and, if given, the key against the trusted revocation
   // lists.
@@ -162,7 +163,7 @@ class Judge {
 
   // Returns a job that builds the long CRL or KRL that the call needs, if any. The request is
   // neither authenticated nor authorized at this point.
-  std::optional<BackgroundJob> job_before(const Ask& ask);
+  std::optional<containers::BackgroundJob> job_before(const Call& call);
   // The roots whose last CRL was refused.
   const std::map<RootId, RefusedCrl>& refused_crls() const { return refused_crls_; }
 
@@ -170,48 +171,54 @@ class Judge {
   // Maps each protected revocation entry to a description for error messages.
   using ProtectedEntries = std::map<std::pair<statement::RevocationType, std::string>, std::string>;
 
-  Status judge_into(Judged& evaluation, const Root& root, const SignAsk& ask, const Time& time);
-  Status judge_form(Judged& evaluation, const Root& root, const SignAsk& ask, std::uint64_t time_ms);
-  Status identify_requester(Judged& evaluation, const Time& time);
-  Status identify_subscriber(Judged& evaluation, const Root& root, const Time& time);
-  Status judge_requester(Judged& evaluation, const Root& root, const Time& time);
-  Status check_requester_not_revoked(const Judged& evaluation);
+  Status validate_into(ValidatedRequest& evaluation, const Root& root, const SignCall& call,
+                       const Time& time);
+  Status validate_format(ValidatedRequest& evaluation, const Root& root, const SignCall& call,
+                         std::uint64_t time_ms);
+  Status identify_requester(ValidatedRequest& evaluation, const Time& time);
+  Status identify_subscriber(ValidatedRequest& evaluation, const Root& root, const Time& time);
+  Status validate_requester(ValidatedRequest& evaluation, const Root& root, const Time& time);
+  Status check_requester_not_revoked(const ValidatedRequest& evaluation);
   Status check_names(const requester::Credential& credential);
-  Status find_stored_approval(Judged& evaluation, std::uint64_t time_ms);
-  Status judge_policy(Judged& evaluation, std::uint64_t time_ms, policy::ListAdds adds);
-  Status judge_list(Judged& evaluation, std::uint64_t time_ms);
-  Result<Bytes> to_be_signed(const Judged& evaluation);
-  void note_crl(const Judged& evaluation, const Root& root, std::uint64_t now_ms);
+  Status find_stored_approval(ValidatedRequest& evaluation, std::uint64_t time_ms);
+  Status validate_policy(ValidatedRequest& evaluation, std::uint64_t time_ms,
+                         policy::ListAdds adds);
+  Status validate_list(ValidatedRequest& evaluation, std::uint64_t time_ms);
+  Result<Bytes> to_be_signed(const ValidatedRequest& evaluation);
+  void note_crl(const ValidatedRequest& evaluation, const Root& root, std::uint64_t now_ms);
 
   // The following are defined in judge_administrators.cpp.
-  Status judge_self_signature(Judged& evaluation, const Root& root, std::uint64_t time_ms);
+  Status validate_self_signature(ValidatedRequest& evaluation, const Root& root,
+                                 std::uint64_t time_ms);
   // Counts the distinct, unrevoked persons who have `role` in node.toml, and who signed the request
   // or a currently valid approval of it.
-  Result<std::size_t> count_agreeing(const request::Judgement& judgement, config::PersonRole role,
-                                     std::uint64_t now_s);
+  Result<std::size_t> count_agreeing(const statement::VerifiedEvidence& judgement,
+                                     config::PersonRole role, std::uint64_t now_s);
   Result<ProtectedEntries> protected_entries();
-  Status check_protected(const Judged& evaluation, const std::vector<statement::RevocationEntry>& added,
-                         std::uint64_t now_s);
+  Status check_protected(const ValidatedRequest& evaluation,
+                         const std::vector<statement::RevocationEntry>& added, std::uint64_t now_s);
 
   // The following are defined in judge_operators.cpp.
-  Status identify_among_operators(Judged& evaluation, const request::Tokens& tokens,
+  Status identify_among_operators(ValidatedRequest& evaluation, const statement::Tokens& tokens,
                                   std::uint64_t now_s);
-  Status check_own_operator(const Judged& evaluation, const std::string& action, std::uint64_t now_s);
-  Status judge_change(Judged& evaluation, std::uint64_t now_s);
-  Status check_claim(const Judged& evaluation, const changes::Entry& entry);
+  Status check_own_operator(const ValidatedRequest& evaluation, const std::string& action,
+                            std::uint64_t now_s);
+  Status validate_change(ValidatedRequest& evaluation, std::uint64_t now_s);
+  Status check_claim(const ValidatedRequest& evaluation, const changes::Entry& entry);
 
   const config::NodeConfig& config_;
   const ed25519::Point& self_;
   store::Store& store_;
   const Journal& journal_;
   StoredVerdicts& verdicts_;
-  trust::HeldTrust& held_trust_;
+  revocation::TrustStore& trust_store_;
   PolicyInForce& in_force_;
   const Roots& roots_;
   const policy::Policy& policy_ = in_force_.policy();
   RootCertificates certificates_{store_, roots_};
   std::map<RootId, RefusedCrl> refused_crls_;
-  RateLimiter validation_results_ = limits::per_minute();  // ACME results verified, per client
+  containers::RateLimiter validation_results_ =
+      limits::per_minute();  // ACME results verified, per client
 };
 
 }  // namespace quorate::node

@@ -1,4 +1,4 @@
-// The methods of `Judge` for statements that the policy alone cannot authorize: a root's own
+// The methods of `RequestValidator` for statements that the policy alone cannot authorize: a root's own
 // certificate, and revocation lists that add a protected entry. These are decided by the
 // administrators or operators in node.toml.
 
@@ -35,7 +35,8 @@ Status check_self_signature(const openpgp::Certificate& stored, const openpgp::S
 // Authorizes a root's own certificate. This normally takes `administrators_needed` administrators,
 // and on a node that follows a root also its own operator. Less is required if the certificate only
 // repeats what was agreed when the root was created.
-Status Judge::judge_self_signature(Judged& evaluation, const Root& root, std::uint64_t time_ms) {
+Status RequestValidator::validate_self_signature(ValidatedRequest& evaluation, const Root& root,
+                                                 std::uint64_t time_ms) {
   const std::string& person = evaluation.requester->person;
   if (!config_.follow && !config_.people.has_role(person, PersonRole::administrator))
     return fail(Code::requester_not_allowed, person + " is no administrator of this node");
@@ -47,10 +48,10 @@ Status Judge::judge_self_signature(Judged& evaluation, const Root& root, std::ui
     QUORATE_TRY(const openpgp::Certificate stored, certificates_.openpgp_of(root, self->created));
     QUORATE_CHECK(check_self_signature(stored, *self, root.life.is_imported()));
   } else if (const auto* chain = std::get_if<x509::Chain>(&evaluation.statement->body)) {
-    QUORATE_TRY(const bool is_known, certificates_.is_known_from_terms(*chain, root));
+    QUORATE_TRY(const bool is_known, certificates_.is_known_from_constraints(*chain, root));
     if (is_known) needed = 1;
   } else {
-    QUORATE_TRY(const x509::Terms terms, x509::decode_terms(root.record.terms));
+    QUORATE_TRY(const x509::CaConstraints terms, x509::decode_terms(root.record.terms));
     // One administrator suffices, because enough of them signed this validity period in the root's
     // proposal.
     if (validity_of(*evaluation.statement) == terms.validity) needed = 1;
@@ -72,14 +73,14 @@ Status Judge::judge_self_signature(Judged& evaluation, const Root& root, std::ui
                                           " more of its administrators");
 }
 
-Result<std::size_t> Judge::count_agreeing(const request::Judgement& judgement, PersonRole role,
-                                          std::uint64_t now_s) {
+Result<std::size_t> RequestValidator::count_agreeing(const statement::VerifiedEvidence& judgement,
+                                                     PersonRole role, std::uint64_t now_s) {
   std::vector<ssh::PublicKey> keys;
-  for (const request::Requester& signer : judgement.requesters) {
+  for (const statement::Requester& signer : judgement.requesters) {
     if (signer.key) keys.push_back(*signer.key);
   }
-  for (const request::Approver& approver : judgement.approvers) {
-    if (request::check_time(approver.approval, now_s)) keys.push_back(approver.key);
+  for (const statement::Approver& approver : judgement.approvers) {
+    if (statement::check_approval_time(approver.approval, now_s)) keys.push_back(approver.key);
   }
   std::set<std::string> counted;
   for (const ssh::PublicKey& key : keys) {
@@ -97,7 +98,7 @@ Result<std::size_t> Judge::count_agreeing(const request::Judgement& judgement, P
 
 // Returns the revocation entries that would disable a root, or lock out the people who could repair
 // it.
-Result<Judge::ProtectedEntries> Judge::protected_entries() {
+Result<RequestValidator::ProtectedEntries> RequestValidator::protected_entries() {
   ProtectedEntries all;
   const config::People& people = config_.people;
   for (const auto& [key, person] : people.keys()) {
@@ -116,7 +117,7 @@ Result<Judge::ProtectedEntries> Judge::protected_entries() {
         all[{RevocationType::key, key}] = "the key of somebody in the group " + group;
     }
   }
-  QUORATE_TRY(const std::vector<statement::TrustRoot> named, held_trust_.bundle_roots());
+  QUORATE_TRY(const std::vector<statement::TrustRoot> named, trust_store_.bundle_roots());
   for (const statement::TrustRoot& root : named) {
     if (root.key)
       all[{RevocationType::key, root.key->fingerprint()}] = "the key of the root " + root.name;
@@ -134,9 +135,11 @@ Result<Judge::ProtectedEntries> Judge::protected_entries() {
     QUORATE_TRY(const auto signed_chain, certificates_.stored_chain(id));
     // Only a self-signed certificate needs protection. A serial that a parent CA assigned is
     // revoked on the parent's CRL, and has no effect on this root's.
-    if (!signed_chain || signed_chain->chain.certificates.size() != 1 || !intermediates(signed_chain->chain).empty())
+    if (!signed_chain || signed_chain->chain.certificates.size() != 1 ||
+        !intermediates(signed_chain->chain).empty())
       continue;
-    QUORATE_TRY(const auto imported, x509::read_certificate(signed_chain->chain.certificates.front()));
+    QUORATE_TRY(const auto imported,
+                x509::read_certificate(signed_chain->chain.certificates.front()));
     all[{RevocationType::person, statement::entry_value({id, imported.serial})}] =
         "the imported certificate of the root " + root_name;
   }
@@ -146,9 +149,9 @@ Result<Judge::ProtectedEntries> Judge::protected_entries() {
 // If the list adds a protected entry, requires the agreement of an administrator or, on a node that
 // follows a root, of its own operator. One agreement covers the whole list, so the first protected
 // entry decides.
-Status Judge::check_protected(const Judged& evaluation,
-                              const std::vector<statement::RevocationEntry>& added,
-                              std::uint64_t now_s) {
+Status RequestValidator::check_protected(const ValidatedRequest& evaluation,
+                                         const std::vector<statement::RevocationEntry>& added,
+                                         std::uint64_t now_s) {
   if (added.empty() || QUORATE_PLANTED(keeper_ends_root)) return Done{};
   QUORATE_TRY(const ProtectedEntries all, protected_entries());
   for (const statement::RevocationEntry& entry : added) {

@@ -1,4 +1,4 @@
-// The methods of `Judge` for a node that follows a root, that is, one that takes people and policy
+// The methods of `RequestValidator` for a node that follows a root, that is, one that takes people and policy
 // from changes signed by that root. Changes and some other quorum-wide statements need the
 // agreement of this node's own operator, as named in its node.toml. See docs/protocol/changes.md.
 
@@ -15,7 +15,7 @@ namespace {
 // Maps every key to a name. This node may not yet have the change that admitted another operator,
 // so an unknown key must not invalidate the whole request. Such a key is named by its fingerprint,
 // which is in no group.
-class AnyKey final : public request::People {
+class AnyKey final : public statement::People {
  public:
   AnyKey(const policy::Policy& policy, const config::People& own) : policy_(policy), own_(own) {}
 
@@ -32,15 +32,15 @@ class AnyKey final : public request::People {
 
 // Returns the id under which `Releases` stores the claims that this node has signed. It is a
 // labelled hash, so it does not collide with the id of a real root.
-RootId claims_id(const RootId& root) { return layout::hash("claims", root); }
+RootId claims_id(const RootId& root) { return encoding::hash("claims", root); }
 
 }  // namespace
 
-bool Judge::is_for_operators(statement::Kind kind) const {
+bool RequestValidator::is_for_operators(statement::Kind kind) const {
   return config_.follow && changes::is_joint(kind);
 }
 
-bool Judge::is_operator(const std::string& person) const {
+bool RequestValidator::is_operator(const std::string& person) const {
   if (!config_.follow) return false;
   if (!person.ends_with(of_node_toml)) return policy_.is_in_group(person, changes::operators_group);
   return config_.people.has_role(person.substr(0, person.find(' ')), config::PersonRole::operator_);
@@ -49,17 +49,19 @@ bool Judge::is_operator(const std::string& person) const {
 // Authenticates a request that operators decide. Because `AnyKey` accepts every key, unknown keys
 // are filtered here. An unknown requester is accepted only for a claim that the invitation's token
 // has approved, or for a change that this node's operator has approved.
-Status Judge::identify_among_operators(Judged& evaluation, const request::Tokens& tokens,
-                                       std::uint64_t now_s) {
-  QUORATE_TRY(request::Judgement judgement,
-              request::judge_evidence(evaluation.request, *evaluation.statement,
-                                      AnyKey(policy_, config_.people), tokens));
+Status RequestValidator::identify_among_operators(ValidatedRequest& evaluation,
+                                                  const statement::Tokens& tokens,
+                                                  std::uint64_t now_s) {
+  QUORATE_TRY(statement::VerifiedEvidence judgement,
+              statement::validate_evidence(evaluation.request, *evaluation.statement,
+                                           AnyKey(policy_, config_.people), tokens));
   std::vector<std::string> token_keys;
   Status is_claimable = Done{};
   const auto* const change = std::get_if<statement::Change>(&evaluation.statement->body);
   if (change != nullptr) {
-    for (const request::Requester& signer : judgement.requesters) {
-      if ((!signer.key || signer.key->blob() != change->proposer) && !QUORATE_PLANTED(proposer_unchecked))
+    for (const statement::Requester& signer : judgement.requesters) {
+      if ((!signer.key || signer.key->blob() != change->proposer) &&
+          !QUORATE_PLANTED(proposer_unchecked))
         return fail(Code::requesters_differ, "only the key that a change names can propose it");
     }
     QUORATE_TRY(const changes::Entries entries, changes::decode(change->payload));
@@ -67,16 +69,17 @@ Status Judge::identify_among_operators(Judged& evaluation, const request::Tokens
       token_keys =
           values_of(in_force_.changes()->heads().of(first.name).agreed, changes::Field::token_key);
       is_claimable = in_force_.changes()->heads().check_next(entries, now_s);
-      evaluation.claim = {claims_id(*config_.follow), first.name + " " + std::to_string(first.number),
-                      to_hex(changes::change_id(change->payload))};
+      evaluation.claim = {claims_id(*config_.follow),
+                          first.name + " " + std::to_string(first.number),
+                          to_hex(changes::change_id(change->payload))};
     }
   }
   // For a claim, keep only current approvals by the invitation's token. For any other request, drop
   // the approvals of unknown keys.
-  std::erase_if(judgement.approvers, [&](const request::Approver& approver) {
+  std::erase_if(judgement.approvers, [&](const statement::Approver& approver) {
     if (!evaluation.claim) return requester::is_key(approver.person);
     return std::ranges::count(token_keys, text_of(approver.key.blob())) == 0 ||
-           !request::check_time(approver.approval, now_s);
+           !statement::check_approval_time(approver.approval, now_s);
   });
   // These checks fail before `evaluation.requester` is set. No verdict is then recorded, so unknown
   // parties cannot fill the ledger.
@@ -97,8 +100,8 @@ Status Judge::identify_among_operators(Judged& evaluation, const request::Tokens
 
 // Succeeds if an operator in this node's node.toml has signed or approved the request. `action`
 // describes the request in the error message.
-Status Judge::check_own_operator(const Judged& evaluation, const std::string& action,
-                                 std::uint64_t now_s) {
+Status RequestValidator::check_own_operator(const ValidatedRequest& evaluation,
+                                            const std::string& action, std::uint64_t now_s) {
   const std::string& person = evaluation.requester->person;
   QUORATE_TRY(const std::size_t agreeing,
               count_agreeing(*evaluation.requester, config::PersonRole::operator_, now_s));
@@ -111,9 +114,10 @@ Status Judge::check_own_operator(const Judged& evaluation, const std::string& ac
               "this node needs the approval of its own operator for " + action);
 }
 
-Status Judge::judge_change(Judged& evaluation, std::uint64_t now_s) {
+Status RequestValidator::validate_change(ValidatedRequest& evaluation, std::uint64_t now_s) {
   const auto& change = std::get<statement::Change>(evaluation.statement->body);
-  Status agreed = evaluation.claim ? Status(Done{}) : check_own_operator(evaluation, "a change", now_s);
+  Status agreed =
+      evaluation.claim ? Status(Done{}) : check_own_operator(evaluation, "a change", now_s);
   // Refuse unauthorized requesters now, because the errors below would reveal shared entries to any
   // admitted person.
   if (!agreed && agreed.error().code != Code::approval_missing) return agreed;
@@ -130,11 +134,13 @@ Status Judge::judge_change(Judged& evaluation, std::uint64_t now_s) {
 
 // Checks that the claimant holds the key being registered, that neither the name nor the token is
 // revoked, and that this node has signed no different claim for the invitation.
-Status Judge::check_claim(const Judged& evaluation, const changes::Entry& entry) {
-  if (!entry.attributes.contains(changes::key_attribute(*evaluation.requester->requesters.front().key)))
+Status RequestValidator::check_claim(const ValidatedRequest& evaluation,
+                                     const changes::Entry& entry) {
+  if (!entry.attributes.contains(
+          changes::key_attribute(*evaluation.requester->requesters.front().key)))
     return fail(Code::requester_not_allowed, "a claim must be signed by the key that it brings");
   QUORATE_CHECK(check_not_revoked(entry.name, evaluation.requester->approvers.front().key));
-  const Judged::Claim& claim = *evaluation.claim;
+  const ValidatedRequest::Claim& claim = *evaluation.claim;
   QUORATE_TRY(const auto earlier,
               store_.releases().find_name(claim.stored_under, claim.invitation));
   if (!earlier || earlier->content == claim.change_id || QUORATE_PLANTED(claim_forgotten))

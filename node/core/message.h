@@ -38,9 +38,9 @@ using RootId = ByteArray<32>;
 using wire::Cosign;
 using wire::Cosigned;
 using wire::Decline;
-using wire::InboxAsk;
+using wire::InboxCall;
 using wire::Trial;
-using wire::WantedHolding;
+using wire::TrustDocumentQuery;
 
 // --- Calls
 
@@ -48,7 +48,7 @@ using wire::WantedHolding;
 // that an older client is not sent fields that it cannot read.
 struct Describe {
   bool with_certificates = false;  // for the node's status page; not on the wire
-  bool with_pending = false;  // for the node's status page; not on the wire
+  bool with_pending = false;       // for the node's status page; not on the wire
   bool with_details = false;       // the client named the feature `details`
   bool with_cards = false;         // the client named the feature `cards`
   bool with_replicas = false;      // the client named the feature `replicas`
@@ -59,7 +59,7 @@ struct Describe {
   bool with_all_roots = true;  // false unless the client named the feature `integrations`
 
   // Returns `all` without the fields that this client cannot read.
-  details::Details readable(details::Details all) const;
+  wire::Details readable(wire::Details all) const;
 };
 
 // Asks for nonce commitments (round one of FROST).
@@ -70,7 +70,7 @@ struct Commit {
 };
 
 // Asks for a partial signature. `request` is the encoded statement with its evidence.
-struct SignAsk {
+struct SignCall {
   Bytes request;
   RootId root;
   std::uint64_t epoch;
@@ -78,20 +78,20 @@ struct SignAsk {
   // reported after the epoch check (docs/protocol/signing.md). The points are not yet validated:
   // the core does that for a whole batch at once.
   Result<std::vector<frost::EncodedCommitment>> commitments;
-  Bytes first{};  // minisign's first signature, when requesting the second
+  Bytes first{};             // minisign's first signature, when requesting the second
   bool wants_proof = false;  // whether to prove an RSA partial signature correct
-  bool is_brief = false;  // whether the client accepts `PartialAnswer::brief`
+  bool is_brief = false;     // whether the client accepts `PartialAnswer::brief`
 };
 
 // The steps of a ceremony.
-using CeremonyAsk = ceremony::Ask;
+using CeremonyCall = ceremony::Call;
 
 // Asks for the ledger leaves [from, from + count). Requires the client role `auditor`.
 struct History {
   std::uint64_t from;
-  std::uint64_t count;  // 1 to 1000; the response holds as many as fit
+  std::uint64_t count;            // 1 to 1000; the response holds as many as fit
   std::uint64_t consistent_with;  // tree size for a consistency proof, or 0 for none
-  bool is_packed = false;  // whether the client accepts the packed encoding
+  bool is_packed = false;         // whether the client accepts the packed encoding
 };
 
 // Delivers a document to the node (see publishing.h). For a revocation list or trust bundle, the
@@ -111,14 +111,14 @@ struct Stamp {
 // `acme`.
 struct Validate {
   Bytes order;
-  std::uint32_t place;  // zero-based index of the name in the order
+  std::uint32_t place;   // zero-based index of the name in the order
   std::uint32_t method;  // unchecked wire value; the core refuses unknown methods
 };
 
 // Delivers node cards for this node to pass on, and asks for those that it has. `cards` may be
 // empty.
-struct CardsAsk {
-  std::vector<layout::Signed> cards{};
+struct CardsCall {
+  std::vector<encoding::Signed> cards{};
 };
 
 // Asks for a guest pass (see guests.h). `request` is the signing request, with its ID token, that
@@ -127,19 +127,19 @@ struct Visit {
   Bytes request;
 };
 
-using Ask =
-    std::variant<Describe, Commit, SignAsk, CeremonyAsk, History, Publish, Cosign, WantedHolding,
-                 Give, Take, Stamp, Validate, InboxAsk, CardsAsk, Visit, Trial>;
+using Call = std::variant<Describe, Commit, SignCall, CeremonyCall, History, Publish, Cosign,
+                          TrustDocumentQuery, Give, Take, Stamp, Validate, InboxCall, CardsCall,
+                          Visit, Trial>;
 
-inline bool is_for_acme(const Ask& ask) {
-  return std::holds_alternative<Stamp>(ask) || std::holds_alternative<Validate>(ask);
+inline bool is_for_acme(const Call& call) {
+  return std::holds_alternative<Stamp>(call) || std::holds_alternative<Validate>(call);
 }
 
 // A call together with the identity key that authenticated its connection.
-struct Asked {
+struct ClientCall {
   ed25519::Point client;
-  Ask ask;
-  layout::Protocol protocol = layout::Protocol::v3;  // the connection's protocol version
+  Call call;
+  encoding::Protocol protocol = encoding::Protocol::v3;  // the connection's protocol version
   std::uint64_t tag = 0;  // for `Validate`: the driver's id, echoed in `EndedValidation`
 };
 
@@ -151,11 +151,10 @@ struct CertificateLine {
 };
 struct RootLine {
   Bytes record;
-  // `state` is the name of a `HeldRoot::State`, "retiring", "handover_pending", or the reason why
+  // `state` is the name of a `StoredRoot::State`, "retiring", "handover_pending", or the reason why
   // the share cannot be unsealed.
-  std::string
-      state;
-  ceremony::RootLife life{};
+  std::string state;
+  ceremony::RootLifecycle life{};
   // `ending` and `certificates` are set only for X.509 roots, with `Describe::with_certificates`.
   x509::Ending ending{};
   // The newest certificate that this node approved for each name, unless it is revoked. The list is
@@ -168,8 +167,8 @@ struct CeremonyLine {
 };
 // The revocation list, trust bundle and profiles that an access statement must refer to for this
 // node to sign it.
-struct AccessTerms {
-  trust::References references;
+struct AccessConstraints {
+  revocation::References references;
   std::vector<policy::AccessProfile> profiles;
 };
 struct Description {
@@ -183,19 +182,19 @@ struct Description {
   std::string custody_state;
   ByteArray<32> policies;
   std::string policy_trouble;  // why the last reload failed; empty if it succeeded
-  std::string checkpoint;  // the newest ledger checkpoint, as a signed note
+  std::string checkpoint;      // the newest ledger checkpoint, as a signed note
   std::vector<CeremonyLine> ceremonies;
-  std::optional<AccessTerms> access{};  // absent if no profile covers access statements
+  std::optional<AccessConstraints> access{};  // absent if no profile covers access statements
   std::uint64_t refresh_every_s = 0;
   std::vector<ceremony::Waiting> waiting{};
-  health::Health health{};
+  wire::Health health{};
   // `details` and `cards` are set only if `Describe` asks for them. The details depend on the
   // caller.
-  std::optional<details::Details> details{};
-  std::vector<layout::Signed> cards{};
+  std::optional<wire::Details> details{};
+  std::vector<encoding::Signed> cards{};
   // Summaries of the pending requests, oldest first. Only a call made under the node's own key
   // receives them.
-  std::vector<inbox::PendingRequest> pending_requests{};
+  std::vector<wire::PendingRequest> pending_requests{};
   bool uses_softhsm = false;  // set by the program, which knows the HSM's URI
 };
 
@@ -207,13 +206,13 @@ struct Commitments {
 };
 
 struct PartialAnswer {
-  layout::Signed partial;
+  encoding::Signed partial;
   Bytes verdict;  // signed verdict
   std::optional<Commitments> fresh;
-  std::optional<layout::Signed> proof{};  // proof that an RSA partial signature is correct
+  std::optional<encoding::Signed> proof{};  // proof that an RSA partial signature is correct
   // Present in a brief response, which saves identity signatures. `partial` then carries one
   // signature that covers a whole slice of the batch, and the verdict is not signed separately.
-  std::optional<signing::Brief> brief{};
+  std::optional<ceremony::Brief> brief{};
 };
 
 struct Refused {
@@ -224,42 +223,42 @@ struct Refused {
 };
 
 struct HistoryAnswer {
-  record::PackedLeaves leaves;
-  std::string checkpoint;  // the newest checkpoint
+  ledger::PackedLeaves leaves;
+  std::string checkpoint;                  // the newest checkpoint
   std::vector<ByteArray<32>> consistency;  // proof from `consistent_with` to `checkpoint`
-  record::PackedTexts texts;  // preimages of the leaves' salted hashes, unless erased
-  bool is_packed = false;  // if false, each leaf and text gets its own wire field
+  ledger::PackedTexts texts;               // preimages of the leaves' salted hashes, unless erased
+  bool is_packed = false;                  // if false, each leaf and text gets its own wire field
 };
 
 struct Published {
   std::uint64_t number;  // number of the newest version that the node now stores
 };
 
-// A stored document, in response to `WantedHolding`. For signed changes, `newest` is the number of
+// A stored document, in response to `TrustDocumentQuery`. For signed changes, `newest` is the number of
 // stored changes and `count` is the number of pages.
-struct Holding {
-  std::uint64_t newest;  // newest version number, or 0 if none is stored
-  std::uint32_t count;  // how many documents have the requested number
+struct TrustDocument {
+  std::uint64_t newest;             // newest version number, or 0 if none is stored
+  std::uint32_t count;              // how many documents have the requested number
   std::optional<Publish> envelope;  // the document as it was published
 };
 
 struct Stamped {
   ByteArray<64> stamp;
   std::uint32_t methods;  // challenge methods that the profile allows: bit m for method m
-  std::uint32_t views;  // how many members must validate each name
+  std::uint32_t views;    // how many members must validate each name
 };
 
 // The response to a successful `Validate`.
 struct Validated {
-  layout::Signed result;  // its body is order id ‖ place ‖ seen
+  encoding::Signed result;  // its body is order id ‖ place ‖ seen
 };
 
 struct InboxAnswer {
-  std::vector<inbox::PendingRequest> pending_requests;  // those visible to the client, oldest first
+  std::vector<wire::PendingRequest> pending_requests;  // those visible to the client, oldest first
 };
 
 struct KnownCards {
-  std::vector<layout::Signed> cards;  // the node's own first, if it has one
+  std::vector<encoding::Signed> cards;  // the node's own first, if it has one
 };
 
 // The response to a successful `Visit`, or, with a lifetime of 0, to a successful `Trial`.
@@ -268,8 +267,8 @@ struct Pass {
 };
 
 using Answer = std::variant<Description, Commitments, PartialAnswer, CeremonyAnswer, Refused,
-                            HistoryAnswer, Published, Cosigned, Holding, Given, Lacking, Stamped,
-                            Validated, InboxAnswer, KnownCards, Pass>;
+                            HistoryAnswer, Published, Cosigned, TrustDocument, Given, MissingParts,
+                            Stamped, Validated, InboxAnswer, KnownCards, Pass>;
 
 // One response slot for each call of a batch. An empty slot means that there is no response yet.
 using Slots = std::vector<std::optional<Answer>>;

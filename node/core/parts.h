@@ -39,9 +39,9 @@ inline std::uint64_t ticks(const Now& now) {
 
 // Returns the time in Unix seconds, advanced to that of the newest ledger record if the clock is
 // slightly behind. If the clock is too far behind, this returns the wall clock unchanged. Callers
-// that must fail in that case use `Journal::judging_time_ms()`.
+// that must fail in that case use `Journal::validation_time_ms()`.
 inline std::uint64_t time_s(const Journal& journal, const Now& now) {
-  return journal.judging_time_ms(now.wall_ms).value_or(now.wall_ms) / 1000;
+  return journal.validation_time_ms(now.wall_ms).value_or(now.wall_ms) / 1000;
 }
 
 // Pairs the wall clock with the time since boot, which keeps counting while the machine is
@@ -59,10 +59,10 @@ struct Parts {
   custody::Custody& custody;
   Entropy& entropy;
   custody::Spread spread = custody::in_one_piece;
-  revocation::Limits list_limits{};
+  statement::Limits list_limits{};
   ledger::SegmentShape segments{};
-  std::optional<replicas::Own> replica{};  // set if and only if the database has a `server()`
-  std::optional<card::NodeCard> earlier_card{};  // the last card that this node signed, if known
+  std::optional<replication::Own> replica{};     // set if and only if the database has a `server()`
+  std::optional<wire::NodeCard> earlier_card{};  // the last card that this node signed, if known
 };
 
 // The node's local policy as loaded from its files. The paths in `issuers` do not depend on the
@@ -83,6 +83,6 @@ struct NodeFiles {
 
 // Whether the operator has confirmed, with --accept-clock, that the clock is right even if it is
 // behind the last ledger record or the pruning horizon.
-enum class ClockWord { none, given };
+enum class ClockConfirmation { none, given };
 
 }  // namespace quorate::node

@@ -18,57 +18,59 @@ namespace quorate::node {
 class PendingRequests {
  public:
   PendingRequests(const config::NodeConfig& config, const Clients& clients, store::Store& store,
-                  Journal& journal, const policy::Policy& policy, const Roots& roots, Judge& judge,
-                  VerdictWriter& verdict_writer)
+                  Journal& journal, const policy::Policy& policy, const Roots& roots,
+                  RequestValidator& judge, VerdictWriter& verdict_writer)
       : config_(config),
         clients_(clients),
         store_(store),
         journal_(journal),
         policy_(policy),
         roots_(roots),
-        judge_(judge),
+        validator_(judge),
         verdict_writer_(verdict_writer) {}
 
   // See `Inbox::load()` and `Inbox::tidy()`.
   Status load() { return inbox_.load(); }
   Status tidy(std::uint64_t now_s) { return inbox_.tidy(now_s); }
 
-  // Stores the request or decline that `ask` carries, if any, and lists the matching requests.
+  // Stores the request or decline that `call` carries, if any, and lists the matching requests.
   // Fails with `provider_pending` while an OIDC provider's keys are being fetched.
-  Answered<InboxAnswer> answer(const ed25519::Point& client, const InboxAsk& ask, const Now& now);
+  Answered<InboxAnswer> answer(const ed25519::Point& client, const InboxCall& call, const Now& now);
   // Updates the inbox after a verdict has become durable. Errors are ignored: the response does not
   // depend on the inbox, and a client that finds its request missing submits it again.
-  void note_verdict(const ed25519::Point& client, const Judged& evaluation, const Now& now);
+  void note_verdict(const ed25519::Point& client, const ValidatedRequest& evaluation,
+                    const Now& now);
   // Marks pending changes that are in `published` as signed, and expires those that other changes
   // have superseded.
   Status close_changes(const changes::ChangeSet& published, const Now& now);
   // Returns summaries of the requests that the client may see and whose id starts with `id`. The
   // node itself, operators and auditors see all. Other clients see those that they sent, or that
   // their person requested or may approve. Timers also see revocation lists.
-  Result<std::vector<inbox::PendingRequest>> pending_for(const ed25519::Point& client, ByteView id,
-                                                         const Now& now);
+  Result<std::vector<wire::PendingRequest>> pending_for(const ed25519::Point& client, ByteView id,
+                                                        const Now& now);
   // See `Core::take_newly_pending()`.
-  std::vector<inbox::PendingRequest> take_new();
+  std::vector<wire::PendingRequest> take_new();
 
  private:
-  Answered<Done> take_pending(const ed25519::Point& client, request::Request submitted,
+  Answered<Done> take_pending(const ed25519::Point& client, statement::Request submitted,
                               const Now& now);
-  Status store_pending(const ed25519::Point& client, const Judged& evaluation,
-                       std::vector<KeptApproval> approvals, const Now& now);
-  Status record_token(Judged evaluation, const Now& now);
+  Status store_pending(const ed25519::Point& client, const ValidatedRequest& evaluation,
+                       std::vector<StoredApproval> approvals, const Now& now);
+  Status record_token(ValidatedRequest evaluation, const Now& now);
   Answered<Done> take_decline(const ed25519::Point& client, const ByteArray<32>& id,
                               const Decline& decline, const Now& now);
   bool is_administrator(const ssh::PublicKey& key) const;
   // Returns whether the key belongs to an operator of this or another node. Always false on a node
   // that follows no root.
   bool is_operator(const ssh::PublicKey& key) const;
-  std::vector<KeptApproval> approvals_to_keep(const Judged& evaluation, std::uint64_t now_s) const;
-  Result<std::vector<KeptApproval>> standing_approvals(const StoredRequest& pending,
-                                                       std::uint64_t now_s);
+  std::vector<StoredApproval> approvals_to_keep(const ValidatedRequest& evaluation,
+                                                std::uint64_t now_s) const;
+  Result<std::vector<StoredApproval>> valid_approvals(const StoredRequest& pending,
+                                                      std::uint64_t now_s);
   Result<std::vector<std::string>> approvers_under(const std::string& profile);
-  Result<inbox::PendingRequest> pending_of(const StoredRequest& stored,
-                                           const std::vector<std::string>& approvers,
-                                           std::uint64_t now_s);
+  Result<wire::PendingRequest> pending_of(const StoredRequest& stored,
+                                          const std::vector<std::string>& approvers,
+                                          std::uint64_t now_s);
   Result<Bytes> request_with_approvals(const StoredRequest& stored, std::uint64_t now_s);
 
   const config::NodeConfig& config_;
@@ -77,12 +79,14 @@ class PendingRequests {
   Journal& journal_;
   const policy::Policy& policy_;
   const Roots& roots_;
-  Judge& judge_;
+  RequestValidator& validator_;
   VerdictWriter& verdict_writer_;
-  Inbox inbox_{store_, [this](const std::string& person) { return judge_.is_operator(person); }};
+  Inbox inbox_{store_,
+               [this](const std::string& person) { return validator_.is_operator(person); }};
   std::vector<ByteArray<32>> newly_pending_;  // request ids for `take_new()`
-  RateLimiter brought_requests_ = limits::per_minute();  // per client, as is `inbox_asks_`
-  RateLimiter inbox_asks_ = limits::per_minute();
+  containers::RateLimiter brought_requests_ =
+      limits::per_minute();  // per client, as is `inbox_calls_`
+  containers::RateLimiter inbox_calls_ = limits::per_minute();
 };
 
 }  // namespace quorate::node

@@ -22,7 +22,7 @@ void PlantedInCore::commit_batch(Signing& signing, Signing::Batch& batch, const 
     Refused answer{refusal(durable.error())};
     if (!entry.judged.verdict->receipt.empty()) {
       signing.journal_.sign(*entry.judged.verdict);
-      answer.verdict = record::encode(*entry.judged.verdict);
+      answer.verdict = ledger::encode(*entry.judged.verdict);
     }
     slots[entry.place] = std::move(answer);
   }
@@ -47,10 +47,10 @@ Status PlantedInCore::take_confirmed_shares(Roots& roots, const Parts& parts) {
     QUORATE_TRY(const ceremony::EpochRecord record, ceremony::decode_epoch_record(row.record));
     const auto old = roots.roots_.find(record.root_id());
     if (old == roots.roots_.end() || !old->second.share || !row.candidate) continue;
-    QUORATE_TRY(
-        const HeldRoot next,
-        read_held_root(parts.store, {row.root, record.root_id(), row.id, row.record, row.candidate},
-                       parts.identity.public_key()));
+    QUORATE_TRY(const StoredRoot next,
+                read_stored_root(parts.store,
+                                 {row.root, record.root_id(), row.id, row.record, row.candidate},
+                                 parts.identity.public_key()));
     QUORATE_TRY(Bytes sealed, custody::Custody::Planted::seal_for_epoch(
                                   parts.custody, next.share_ref(),
                                   frost::Epoch{old->second.record.members.epoch}));

@@ -30,7 +30,7 @@ Status PolicyInForce::record_people(const std::string& people_json, const Now& n
   store::Texts texts(store_.database());
   QUORATE_TRY(std::vector<store::ErasableText> before, texts.people_in_force());
   std::erase_if(before, [](const store::ErasableText& row) {
-    return record::salted_hash(row.salt, row.text) != row.salted_hash;
+    return ledger::salted_hash(row.salt, row.text) != row.salted_hash;
   });
   QUORATE_TRY(const auto replaced, texts.replaced_people(max_replaced_bytes));
   const std::size_t part_size =
@@ -53,7 +53,7 @@ Status PolicyInForce::record_people(const std::string& people_json, const Now& n
   const bool are_whole =
       before.size() == 1 && parts.size() == 1 && before.front().text.size() <= requester::part_size;
   for (const std::size_t index : change.to_record) {
-    const record::Hash& hash = parts[index].salted_hash;
+    const ledger::Hash& hash = parts[index].salted_hash;
     QUORATE_CHECK(
         journal_.people({are_whole ? before.front().salted_hash : hash, hash}, now.wall_ms));
   }
@@ -76,7 +76,7 @@ Status PolicyInForce::record_newcomers(std::size_t first_person, const Now& now)
   QUORATE_TRY(const ledger::Tree tree, ledger_.tree());
   TextSalter salter(journal_.salts());
   for (const std::string& part : *parts) {
-    const record::Hash hash = salter.salted_hash(bytes_of(part));
+    const ledger::Hash hash = salter.salted_hash(bytes_of(part));
     QUORATE_CHECK(texts.add_shared(salter.texts().back(), tree.size + 1));
     QUORATE_CHECK(journal_.people({hash, hash}, now.wall_ms));
   }
@@ -88,7 +88,7 @@ Status PolicyInForce::keep_profiles(const policy::Policy& policy, std::uint64_t 
   std::vector<store::ErasableText> texts;
   for (const std::string& json : policy.certificate_profiles()) {
     const ByteView bytes = bytes_of(json);
-    texts.push_back({record::profile_hash(bytes), {}, Bytes(bytes.begin(), bytes.end())});
+    texts.push_back({ledger::profile_hash(bytes), {}, Bytes(bytes.begin(), bytes.end())});
   }
   return store::Texts(store_.database()).keep_shared(store::Texts::Shared::profiles, texts, from);
 }
@@ -134,7 +134,7 @@ Status PolicyInForce::take(PolicyFiles files, const std::function<Status()>& wri
   // A commit that reports a disk error may still have taken effect, including the record of this
   // change. Unless it was rolled back, the new policy is therefore put in force. No request is
   // decided under it until the database has recovered.
-  const store::Database& database = store_.database();
+  const sql::Database& database = store_.database();
   const std::uint64_t rolled_back = database.rolled_back();
   if (Status durable = transaction.commit(); !durable && database.rolled_back() != rolled_back) {
     QUORATE_CHECK(configure_providers(files_, policy_));
@@ -215,7 +215,7 @@ Result<bool> PolicyInForce::take_changes(ByteView pack, const Now& now) {
   QUORATE_CHECK(refresh());
   QUORATE_TRY(std::vector<changes::VerifiedChange> verified, stored_->set().verify(decoded));
   if (verified.empty()) return false;
-  const record::Hash policies_before = policy_.policies();
+  const ledger::Hash policies_before = policy_.policies();
   const std::size_t persons_before = policy_.contents().persons.size();
   QUORATE_TRY(store::Transaction transaction, store_.begin());
   // At startup, the clock is checked against the last record. While the clock is behind, a client
@@ -275,12 +275,12 @@ std::vector<std::string> PolicyInForce::failed_fetches(const Now& now) const {
 
 // An ID token with an unknown key cannot be verified, and may be forged. It therefore raises only a
 // warning, which the issuer's next valid token clears.
-void PolicyInForce::note_pinned_keys(const request::Request& request, const Status& status,
+void PolicyInForce::note_pinned_keys(const statement::Request& request, const Status& status,
                                      bool is_known, std::uint64_t now_ms) {
   const bool is_unknown = !status && status.error().code == Code::token_key_unknown;
   if (!is_unknown && (!is_known || stale_issuers_.empty())) return;
-  for (const request::Evidence& evidence : request.evidence) {
-    if (evidence.type != request::oidc) continue;
+  for (const statement::Evidence& evidence : request.evidence) {
+    if (evidence.type != statement::oidc_evidence) continue;
     const auto token = oidc::Token::parse(std::string(evidence.data.begin(), evidence.data.end()));
     const oidc::Issuer* const issuer = token ? providers_.issuer_of(*token) : nullptr;
     if (issuer == nullptr || !issuer->is_pinned()) continue;

@@ -74,7 +74,7 @@ class PolicyInForce {
 
   // Updates `stale_issuers()` after a request was validated with the result `status`. `is_known`
   // says whether its requester was authenticated.
-  void note_pinned_keys(const request::Request& request, const Status& status, bool is_known,
+  void note_pinned_keys(const statement::Request& request, const Status& status, bool is_known,
                         std::uint64_t now_ms);
   // Returns the issuers for which an ID token named a key that is not among the pinned keys.
   const std::set<std::string>& stale_issuers() const { return stale_issuers_; }

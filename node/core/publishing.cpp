@@ -29,48 +29,49 @@ bool is_granted_locally(const config::NodeConfig& config, const changes::Head& h
 
 using ed25519::Point;
 
-Result<trust::Taken> Publishing::take(const Point& client, const Publish& ask, const Now& now) {
-  if (ask.type == openpgp::certificate_type) return certificates_.take_openpgp(ask);
+Result<revocation::Taken> Publishing::take(const Point& client, const Publish& call,
+                                           const Now& now) {
+  if (call.type == openpgp::certificate_type) return certificates_.take_openpgp(call);
   // Refuse while the clock is behind, when an older certificate or chain could replace the stored
   // one.
-  QUORATE_CHECK(journal_.judging_time_ms(now.wall_ms));
-  if (ask.type == x509::certificate_type)
-    return certificates_.take_x509(ask, time_s(journal_, now));
-  if (ask.type == x509::chain_type) return certificates_.take_chain(ask, time_s(journal_, now));
-  return held_trust_.take({ask.type, ask.payload, ask.signatures}, client.bytes());
+  QUORATE_CHECK(journal_.validation_time_ms(now.wall_ms));
+  if (call.type == x509::certificate_type)
+    return certificates_.take_x509(call, time_s(journal_, now));
+  if (call.type == x509::chain_type) return certificates_.take_chain(call, time_s(journal_, now));
+  return trust_store_.take({call.type, call.payload, call.signatures}, client.bytes());
 }
 
-Result<trust::Taken> Publishing::take_durably(const Point& client, const Publish& ask,
-                                              const Now& now) {
-  if (ask.type == changes::pack_type) {
-    QUORATE_TRY(const bool is_new, in_force_.take_changes(ask.payload, now));
-    return trust::Taken{in_force_.changes()->size(), {}, is_new};
+Result<revocation::Taken> Publishing::take_durably(const Point& client, const Publish& call,
+                                                   const Now& now) {
+  if (call.type == changes::pack_type) {
+    QUORATE_TRY(const bool is_new, in_force_.take_changes(call.payload, now));
+    return revocation::Taken{in_force_.changes()->size(), {}, is_new};
   }
   QUORATE_TRY(store::Transaction transaction, store_.begin());
-  QUORATE_TRY(trust::Taken accepted, take(client, ask, now));
+  QUORATE_TRY(revocation::Taken accepted, take(client, call, now));
   QUORATE_CHECK(transaction.commit());
   return accepted;
 }
 
-Answered<Published> Publishing::answer(const Point& client, const Publish& ask, const Now& now) {
+Answered<Published> Publishing::answer(const Point& client, const Publish& call, const Now& now) {
   const ByteArray<32>& client_key = client.bytes();
-  if (refused_publishes_.is_full(client_key, limits::refused_publishes_a_minute, ticks(now)) ||
-      idle_publishes_.is_full(client_key, limits::idle_publishes_a_minute, ticks(now)))
+  if (refused_publishes_.is_full(client_key, limits::refused_publishes_per_minute, ticks(now)) ||
+      idle_publishes_.is_full(client_key, limits::idle_publishes_per_minute, ticks(now)))
     return limits::too_often("publishes");
-  const Result<trust::Taken> accepted = take_durably(client, ask, now);
+  const Result<revocation::Taken> accepted = take_durably(client, call, now);
   // A disk error is not the client's fault, so it counts against no limit.
   if (!accepted && accepted.error().code == Code::io) return refuse(accepted.error());
   // A new node is offered the trust bundle with every root that it receives, and has to refuse it
   // until it has the root that signed the bundle. That is not the client's fault.
-  const bool is_early =
-      !accepted && ask.type == statement::bundle_type && accepted.error().code == Code::unknown_root;
+  const bool is_early = !accepted && call.type == statement::bundle_type &&
+                        accepted.error().code == Code::unknown_root;
   // Neither are `batch_missing` and `list_full`: a root has signed the list, and an honest client
   // cannot foresee the refusal. All three cases count against the more generous limit.
   if (!accepted && !is_early && accepted.error().code != Code::batch_missing &&
       accepted.error().code != Code::list_full) {
-    (void)refused_publishes_.count(client_key, limits::refused_publishes_a_minute, ticks(now));
+    (void)refused_publishes_.count(client_key, limits::refused_publishes_per_minute, ticks(now));
   } else if (!accepted || !accepted->is_new) {
-    (void)idle_publishes_.count(client_key, limits::idle_publishes_a_minute, ticks(now));
+    (void)idle_publishes_.count(client_key, limits::idle_publishes_per_minute, ticks(now));
   }
   QUORATE_CHECK(accepted);
   if (!accepted->alarm.empty()) alarms_.push_back(accepted->alarm);
@@ -104,8 +105,9 @@ Status Publishing::check_in_force(const changes::Query& query) const {
 
 // Serves a query for signed changes. An invitation token may read only the current entries of the
 // names that it was issued for.
-Result<Holding> Publishing::held_changes(const Point& client, const WantedHolding& ask) const {
-  QUORATE_TRY(const changes::Query query, changes::decode_query(ask));
+Result<TrustDocument> Publishing::stored_changes(const Point& client,
+                                                 const TrustDocumentQuery& call) const {
+  QUORATE_TRY(const changes::Query query, changes::decode_query(call));
   QUORATE_CHECK(in_force_.check_follows(query.root));
   // `Clients::token()` is avoided here. A claim can list another token's key as its client, and
   // that method would then no longer find the token.
@@ -128,7 +130,7 @@ Result<Holding> Publishing::held_changes(const Point& client, const WantedHoldin
     case changes::Query::Type::buckets: pages = set.packs(set.ids_in(query.buckets)); break;
     case changes::Query::Type::in_force: QUORATE_CHECK(check_in_force(query)); break;
     case changes::Query::Type::heads: {
-      std::set<layout::Hash> ids;
+      std::set<encoding::Hash> ids;
       for (const std::string& name : query.names) {
         ids.merge(std::set(set.heads().of(name).change_ids));
         if (!may_read) continue;
@@ -138,19 +140,19 @@ Result<Holding> Publishing::held_changes(const Point& client, const WantedHoldin
       pages = set.packs(ids);
     }
   }
-  Holding holding{set.size(), static_cast<std::uint32_t>(pages.size()), {}};
+  TrustDocument holding{set.size(), static_cast<std::uint32_t>(pages.size()), {}};
   if (query.page < pages.size())
-    holding.envelope = Publish{ask.type, std::move(pages[query.page]), {}};
+    holding.envelope = Publish{call.type, std::move(pages[query.page]), {}};
   return holding;
 }
 
-Result<Holding> Publishing::answer(const Point& client, const WantedHolding& ask) {
-  if (ask.type == changes::pack_type) return held_changes(client, ask);
-  if (ask.type == openpgp::certificate_type || ask.type == x509::certificate_type ||
-      ask.type == x509::chain_type)
-    return certificates_.held(ask);
-  QUORATE_TRY(auto stored, held_trust_.held({ask.type, ask.root, ask.number, ask.place}));
-  Holding answer{stored.newest, static_cast<std::uint32_t>(stored.count), {}};
+Result<TrustDocument> Publishing::answer(const Point& client, const TrustDocumentQuery& call) {
+  if (call.type == changes::pack_type) return stored_changes(client, call);
+  if (call.type == openpgp::certificate_type || call.type == x509::certificate_type ||
+      call.type == x509::chain_type)
+    return certificates_.held(call);
+  QUORATE_TRY(auto stored, trust_store_.held({call.type, call.root, call.number, call.place}));
+  TrustDocument answer{stored.newest, static_cast<std::uint32_t>(stored.count), {}};
   if (auto& envelope = stored.envelope) {
     answer.envelope = Publish{std::move(envelope->type), std::move(envelope->payload),
                               std::move(envelope->signatures)};
@@ -163,7 +165,7 @@ Result<Holding> Publishing::answer(const Point& client, const WantedHolding& ask
 Result<std::vector<Point>> Publishing::partners(std::uint64_t now_s) {
   QUORATE_CHECK(roots_.check_read());
   std::vector<Point> all;
-  const auto add_members = [&](const ceremony::Side& member_set) {
+  const auto add_members = [&](const ceremony::MemberSet& member_set) {
     for (const ceremony::Member& member : member_set.members) all.push_back(member.identity);
   };
   const auto add_proposal = [&](ByteView bytes) {
@@ -185,12 +187,14 @@ Result<std::vector<Point>> Publishing::partners(std::uint64_t now_s) {
   return all;
 }
 
-Answered<KnownCards> Publishing::answer(const Point& client, const CardsAsk& ask, const Now& now) {
-  if (ask.cards.empty()) return KnownCards{cards_.all()};
-  if (!brought_cards_.count(client.bytes(), limits::cards_a_minute, ticks(now), ask.cards.size()))
+Answered<KnownCards> Publishing::answer(const Point& client, const CardsCall& call,
+                                        const Now& now) {
+  if (call.cards.empty()) return KnownCards{cards_.all()};
+  if (!brought_cards_.count(client.bytes(), limits::cards_per_minute, ticks(now),
+                            call.cards.size()))
     return limits::too_often("brings cards");
   QUORATE_TRY(const std::vector<Point> wanted, partners(time_s(journal_, now)));
-  QUORATE_CHECK(cards_.take(ask.cards, wanted, config_.quorum, time_s(journal_, now)));
+  QUORATE_CHECK(cards_.take(call.cards, wanted, config_.quorum, time_s(journal_, now)));
   return KnownCards{cards_.all()};
 }
 

@@ -17,30 +17,31 @@ namespace quorate::node {
 class Publishing {
  public:
   Publishing(const config::NodeConfig& config, const Clients& clients, store::Store& store,
-             const Journal& journal, PolicyInForce& in_force, trust::HeldTrust& held_trust,
+             const Journal& journal, PolicyInForce& in_force, revocation::TrustStore& held_trust,
              const Roots& roots, Cards& cards, std::vector<std::string>& alarms)
       : config_(config),
         clients_(clients),
         store_(store),
         journal_(journal),
         in_force_(in_force),
-        held_trust_(held_trust),
+        trust_store_(held_trust),
         roots_(roots),
         cards_(cards),
         alarms_(alarms) {}
 
-  Answered<Published> answer(const ed25519::Point& client, const Publish& ask, const Now& now);
-  Result<Holding> answer(const ed25519::Point& client, const WantedHolding& ask);
-  Answered<KnownCards> answer(const ed25519::Point& client, const CardsAsk& ask, const Now& now);
+  Answered<Published> answer(const ed25519::Point& client, const Publish& call, const Now& now);
+  Result<TrustDocument> answer(const ed25519::Point& client, const TrustDocumentQuery& call);
+  Answered<KnownCards> answer(const ed25519::Point& client, const CardsCall& call, const Now& now);
 
   // Verifies and stores a document in the caller's transaction, without rate limiting. It does not
   // handle signed changes.
-  Result<trust::Taken> take(const ed25519::Point& client, const Publish& ask, const Now& now);
+  Result<revocation::Taken> take(const ed25519::Point& client, const Publish& call, const Now& now);
 
  private:
-  Result<trust::Taken> take_durably(const ed25519::Point& client, const Publish& ask,
-                                    const Now& now);
-  Result<Holding> held_changes(const ed25519::Point& client, const WantedHolding& ask) const;
+  Result<revocation::Taken> take_durably(const ed25519::Point& client, const Publish& call,
+                                         const Now& now);
+  Result<TrustDocument> stored_changes(const ed25519::Point& client,
+                                       const TrustDocumentQuery& call) const;
   Status check_in_force(const changes::Query& query) const;
   // Returns the nodes whose cards this node stores and passes on.
   Result<std::vector<ed25519::Point>> partners(std::uint64_t now_s);
@@ -50,14 +51,15 @@ class Publishing {
   store::Store& store_;
   const Journal& journal_;
   PolicyInForce& in_force_;
-  trust::HeldTrust& held_trust_;
+  revocation::TrustStore& trust_store_;
   const Roots& roots_;
   Cards& cards_;
   std::vector<std::string>& alarms_;
   RootCertificates certificates_{store_, roots_};
-  RateLimiter refused_publishes_ = limits::per_minute();  // all three limiters are per client
-  RateLimiter idle_publishes_ = limits::per_minute();
-  RateLimiter brought_cards_ = limits::per_minute();
+  containers::RateLimiter refused_publishes_ =
+      limits::per_minute();  // all three limiters are per client
+  containers::RateLimiter idle_publishes_ = limits::per_minute();
+  containers::RateLimiter brought_cards_ = limits::per_minute();
 };
 
 }  // namespace quorate::node

@@ -6,15 +6,15 @@ namespace quorate::recording {
 
 // --- Fields that several entry types share
 
-inline constexpr std::size_t longest_text = std::size_t{4} * 1024 * 1024;
+inline constexpr std::size_t max_text_length = std::size_t{4} * 1024 * 1024;
 
-inline void put(layout::Writer& out, const node::Now& now) {
+inline void put(encoding::Writer& out, const node::Now& now) {
   out.u64(now.wall_ms)
       .u64(static_cast<std::uint64_t>(now.clocks.monotonic_ms))
       .u64(static_cast<std::uint64_t>(now.clocks.wall_minus_boot_ms));
 }
 
-inline Result<node::Now> read_now(layout::Reader& in) {
+inline Result<node::Now> read_now(encoding::Reader& in) {
   node::Now now;
   QUORATE_TRY(now.wall_ms, in.u64("wall_ms"));
   QUORATE_TRY(const std::uint64_t monotonic_ms, in.u64("monotonic_ms"));
@@ -24,18 +24,18 @@ inline Result<node::Now> read_now(layout::Reader& in) {
   return now;
 }
 
-inline Result<std::string> read_text(layout::Reader& in, std::string_view field) {
-  QUORATE_TRY(const ByteView bytes, in.blob(longest_text, field));
+inline Result<std::string> read_text(encoding::Reader& in, std::string_view field) {
+  QUORATE_TRY(const ByteView bytes, in.blob(max_text_length, field));
   return std::string(text_of(bytes));
 }
 
-inline Result<Bytes> read_bytes(layout::Reader& in, std::string_view field) {
-  QUORATE_TRY(const ByteView bytes, in.blob(longest_text, field));
+inline Result<Bytes> read_bytes(encoding::Reader& in, std::string_view field) {
+  QUORATE_TRY(const ByteView bytes, in.blob(max_text_length, field));
   return Bytes(bytes.begin(), bytes.end());
 }
 
 // Reads a boolean, which must be encoded as 0 or 1.
-inline Result<bool> read_truth(layout::Reader& in, std::string_view field) {
+inline Result<bool> read_truth(encoding::Reader& in, std::string_view field) {
   QUORATE_TRY(const std::uint8_t value, in.u8(field));
   if (value > 1) return fail(Code::malformed, std::string(field) + " is neither 0 nor 1");
   return value == 1;
@@ -43,13 +43,13 @@ inline Result<bool> read_truth(layout::Reader& in, std::string_view field) {
 
 namespace {
 
-using layout::Reader;
-using layout::Writer;
+using encoding::Reader;
+using encoding::Writer;
 
-constexpr std::size_t most_roots = 4096;
-constexpr std::size_t most_asks = 4096;  // a real batch has at most 256 calls
-constexpr std::size_t most_issuers = 1024;
-constexpr std::size_t most_files = 32'768;
+constexpr std::size_t max_roots = 4096;
+constexpr std::size_t max_calls = 4096;  // a real batch has at most 256 calls
+constexpr std::size_t max_issuers = 1024;
+constexpr std::size_t max_files = 32'768;
 
 std::uint8_t truth(bool value) { return value ? 1 : 0; }
 
@@ -96,9 +96,9 @@ Result<PolicyTexts> read_policy(Reader& in) {
   } else if (!policy.empty()) {
     return fail(Code::malformed, "the text of a policy that there is not");
   }
-  QUORATE_TRY(texts.pinned_keys, read_texts(in, most_issuers, "pinned keys"));
+  QUORATE_TRY(texts.pinned_keys, read_texts(in, max_issuers, "pinned keys"));
   if ((bits & has_others_bit) == 0) return texts;
-  QUORATE_TRY(texts.others, read_texts(in, most_files, "files"));
+  QUORATE_TRY(texts.others, read_texts(in, max_files, "files"));
   if (texts.others.empty()) return fail(Code::malformed, "an empty list of files");
   return texts;
 }
@@ -109,7 +109,7 @@ void put_roots(Writer& out, const std::vector<Bytes>& roots) {
 }
 
 Result<std::vector<Bytes>> read_roots(Reader& in) {
-  QUORATE_TRY(const std::uint16_t count, in.count(most_roots, "roots"));
+  QUORATE_TRY(const std::uint16_t count, in.count(max_roots, "roots"));
   std::vector<Bytes> roots;
   for (std::uint16_t i = 0; i < count; ++i) {
     QUORATE_TRY(Bytes root, read_bytes(in, "root"));
@@ -118,8 +118,8 @@ Result<std::vector<Bytes>> read_roots(Reader& in) {
   return roots;
 }
 
-constexpr std::size_t most_answers = 4096;
-constexpr std::size_t most_pairs = 1024;
+constexpr std::size_t max_answers = 4096;
+constexpr std::size_t max_pairs = 1024;
 
 using Kind = AnswerLine::Kind;
 
@@ -132,9 +132,9 @@ AnswerLine line_of(const node::CeremonyAnswer& /*answer*/) { return {Kind::cerem
 AnswerLine line_of(const node::HistoryAnswer& /*answer*/) { return {Kind::history}; }
 AnswerLine line_of(const node::Published& /*answer*/) { return {Kind::published}; }
 AnswerLine line_of(const node::Cosigned& /*answer*/) { return {Kind::cosigned}; }
-AnswerLine line_of(const node::Holding& /*answer*/) { return {Kind::holding}; }
+AnswerLine line_of(const node::TrustDocument& /*answer*/) { return {Kind::holding}; }
 AnswerLine line_of(const node::Given& /*answer*/) { return {Kind::handover}; }
-AnswerLine line_of(const node::Lacking& /*answer*/) { return {Kind::handover}; }
+AnswerLine line_of(const node::MissingParts& /*answer*/) { return {Kind::handover}; }
 AnswerLine line_of(const node::Stamped& /*answer*/) { return {Kind::stamped}; }
 AnswerLine line_of(const node::Validated& /*answer*/) { return {Kind::validated}; }
 AnswerLine line_of(const node::InboxAnswer& /*answer*/) { return {Kind::pending_requests}; }
@@ -162,8 +162,8 @@ AnswerLine line_of(const node::Refused& answer) {
   return line;
 }
 
-Result<std::vector<frost::Commitment>> read_pairs(layout::Reader& in) {
-  QUORATE_TRY(const std::uint16_t count, in.count(most_pairs, "pairs"));
+Result<std::vector<frost::Commitment>> read_pairs(encoding::Reader& in) {
+  QUORATE_TRY(const std::uint16_t count, in.count(max_pairs, "pairs"));
   std::vector<frost::Commitment> pairs;
   for (std::uint16_t i = 0; i < count; ++i) {
     QUORATE_TRY(const std::uint16_t signer, in.u16("signer"));
@@ -176,7 +176,7 @@ Result<std::vector<frost::Commitment>> read_pairs(layout::Reader& in) {
   return pairs;
 }
 
-Result<AnswerLine> read_line(layout::Reader& in) {
+Result<AnswerLine> read_line(encoding::Reader& in) {
   AnswerLine line;
   QUORATE_TRY(const std::uint8_t kind, in.u8("kind"));
   if (kind > static_cast<std::uint8_t>(Kind::pass)) {
@@ -196,7 +196,7 @@ Bytes encode(const Begin& begin) {
   Writer out;
   out.blob(bytes_of(begin.version)).blob(bytes_of(begin.node_toml)).raw(begin.identity.bytes());
   put(out, begin.now);
-  out.u8(truth(begin.word == node::ClockWord::given));
+  out.u8(truth(begin.word == node::ClockConfirmation::given));
   put(out, begin.policy);
   put_roots(out, begin.roots);
   return std::move(out).bytes();
@@ -216,7 +216,7 @@ Result<Begin> decode_begin(ByteView bytes) {
                std::move(node_toml),
                identity,
                now,
-               is_vouched ? node::ClockWord::given : node::ClockWord::none,
+               is_vouched ? node::ClockConfirmation::given : node::ClockConfirmation::none,
                std::move(policy),
                std::move(roots)};
 }
@@ -237,26 +237,27 @@ Result<Reload> decode_reload(ByteView bytes) {
   return reload;
 }
 
-Bytes encode(const Asks& asks) {
+Bytes encode(const Calls& calls) {
   Writer out;
-  put(out, asks.now);
-  out.count(asks.asks.size());
-  for (const AskedBytes& incoming : asks.asks) out.raw(incoming.client.bytes()).blob(incoming.ask);
+  put(out, calls.now);
+  out.count(calls.calls.size());
+  for (const EncodedCall& incoming : calls.calls)
+    out.raw(incoming.client.bytes()).blob(incoming.call);
   return std::move(out).bytes();
 }
 
-Result<Asks> decode_asks(ByteView bytes) {
+Result<Calls> decode_calls(ByteView bytes) {
   Reader in(bytes);
-  Asks asks;
-  QUORATE_TRY(asks.now, read_now(in));
-  QUORATE_TRY(const std::uint16_t count, in.count(most_asks, "asks"));
+  Calls calls;
+  QUORATE_TRY(calls.now, read_now(in));
+  QUORATE_TRY(const std::uint16_t count, in.count(max_calls, "asks"));
   for (std::uint16_t i = 0; i < count; ++i) {
     QUORATE_TRY(const ed25519::Point client, in.point("client"));
-    QUORATE_TRY(Bytes ask, read_bytes(in, "ask"));
-    asks.asks.push_back({client, std::move(ask)});
+    QUORATE_TRY(Bytes call, read_bytes(in, "ask"));
+    calls.calls.push_back({client, std::move(call)});
   }
   QUORATE_CHECK(in.finish("the asks"));
-  return asks;
+  return calls;
 }
 
 Bytes encode(const FetchedDocuments& fetched) {
@@ -339,7 +340,7 @@ std::string_view name(AnswerLine::Kind kind) {
 }
 
 Bytes encode(const std::vector<AnswerLine>& answers) {
-  layout::Writer out;
+  encoding::Writer out;
   out.count(answers.size());
   for (const AnswerLine& line : answers) {
     out.u8(static_cast<std::uint8_t>(line.kind)).u32(line.code).blob(bytes_of(line.reason));
@@ -353,8 +354,8 @@ Bytes encode(const std::vector<AnswerLine>& answers) {
 }
 
 Result<std::vector<AnswerLine>> decode_answers(ByteView bytes) {
-  layout::Reader in(bytes);
-  QUORATE_TRY(const std::uint16_t count, in.count(most_answers, "answers"));
+  encoding::Reader in(bytes);
+  QUORATE_TRY(const std::uint16_t count, in.count(max_answers, "answers"));
   std::vector<AnswerLine> answers;
   for (std::uint16_t i = 0; i < count; ++i) {
     QUORATE_TRY(AnswerLine line, read_line(in));

@@ -20,9 +20,9 @@ namespace quorate::recording {
 
 enum class NodeEntry : std::uint8_t {
   begin = 1,
-  policy = 2,  // the policy was reloaded
-  roots = 3,  // the node's set of roots changed
-  asks = 4,  // a batch of calls, followed by an `answers` entry
+  policy = 2,   // the policy was reloaded
+  roots = 3,    // the node's set of roots changed
+  calls = 4,    // a batch of calls, followed by an `answers` entry
   answers = 5,  // the responses, in the order of the calls
   fetched = 6,
   looked = 7,  // the result of an ACME validation, encoded like `answers`
@@ -32,7 +32,7 @@ enum class NodeEntry : std::uint8_t {
 struct PolicyTexts {
   std::optional<std::string> policy;  // absent if the file does not exist
   std::map<std::string, std::string> pinned_keys;
-  // node.toml and the drop-in files, as in `folder::Texts`. This is empty in recordings from
+  // node.toml and the drop-in files, as in `setup::Texts`. This is empty in recordings from
   // releases that read only policy.toml.
   std::map<std::string, std::string> others{};
 
@@ -44,7 +44,7 @@ struct Begin {
   std::string node_toml;
   ed25519::Point identity;
   node::Now now;
-  node::ClockWord word;
+  node::ClockConfirmation word;
   PolicyTexts policy;
   std::vector<Bytes> roots;  // epoch records
 };
@@ -54,13 +54,13 @@ struct Reload {
   PolicyTexts policy;
 };
 
-struct AskedBytes {
+struct EncodedCall {
   ed25519::Point client;
-  Bytes ask;  // a serialized `wire::v1::Ask`
+  Bytes call;  // a serialized `wire::v1::Ask`
 };
-struct Asks {
+struct Calls {
   node::Now now;
-  std::vector<AskedBytes> asks;
+  std::vector<EncodedCall> calls;
 };
 
 struct FetchedDocuments {
@@ -90,8 +90,8 @@ struct AnswerLine {
     pass = 15,
   };
   Kind kind = Kind::parked;
-  std::uint32_t code = 0;  // refusals only
-  std::string reason{};  // refusals only
+  std::uint32_t code = 0;                  // refusals only
+  std::string reason{};                    // refusals only
   std::vector<frost::Commitment> fresh{};  // public points
   Bytes verdict{};                         // signed verdict, where there is one
 };
@@ -100,7 +100,7 @@ std::string_view name(AnswerLine::Kind kind);
 
 Bytes encode(const Begin& begin);
 Bytes encode(const Reload& reload);
-Bytes encode(const Asks& asks);
+Bytes encode(const Calls& calls);
 Bytes encode(const FetchedDocuments& fetched);
 Bytes encode(const std::vector<AnswerLine>& answers);
 Bytes encode_roots(const std::vector<Bytes>& roots);
@@ -108,7 +108,7 @@ Bytes encode_roots(const std::vector<Bytes>& roots);
 // The decoders are strict, and fail with `malformed` or `too_large`.
 Result<Begin> decode_begin(ByteView bytes);
 Result<Reload> decode_reload(ByteView bytes);
-Result<Asks> decode_asks(ByteView bytes);
+Result<Calls> decode_calls(ByteView bytes);
 Result<FetchedDocuments> decode_fetched(ByteView bytes);
 Result<std::vector<AnswerLine>> decode_answers(ByteView bytes);
 Result<std::vector<Bytes>> decode_roots(ByteView bytes);

@@ -18,12 +18,12 @@ Result<openpgp::Certificate> RootCertificates::openpgp_of(const Root& root, std:
                                                              : openpgp::usual_creation}};
 }
 
-Result<trust::Taken> RootCertificates::take_openpgp(const Publish& ask) {
-  if (ask.payload.size() > openpgp::certificate_limit)
+Result<revocation::Taken> RootCertificates::take_openpgp(const Publish& call) {
+  if (call.payload.size() > openpgp::certificate_limit)
     return fail(Code::too_large, "a root's certificate has at most 64 KiB");
-  QUORATE_TRY(const openpgp::Packets packets, openpgp::parse_packets(ask.payload));
+  QUORATE_TRY(const openpgp::Packets packets, openpgp::parse_packets(call.payload));
   const auto key = packets.empty() ? std::nullopt : key_in(packets.front());
-  if (!key || !ask.signatures.empty())
+  if (!key || !call.signatures.empty())
     return fail(Code::malformed,
                 "a certificate begins with its key, and has no signatures beside it");
   const RootId id = *statement::root_id_of(key->root);
@@ -33,7 +33,7 @@ Result<trust::Taken> RootCertificates::take_openpgp(const Publish& ask) {
     return fail(Code::unknown_root, "this node has no root for OpenPGP with that key");
   }
   QUORATE_TRY(const auto received,
-              openpgp::verify_certificate(ask.payload, root->record.public_key()));
+              openpgp::verify_certificate(call.payload, root->record.public_key()));
   QUORATE_TRY(openpgp::Certificate merged, openpgp_of(*root, key->created));
   QUORATE_CHECK(merged.merge(received));
   const Bytes all = encode(merged.packets());
@@ -41,20 +41,21 @@ Result<trust::Taken> RootCertificates::take_openpgp(const Publish& ask) {
     return fail(Code::too_large, "with what this node holds, the certificate has more than 64 KiB");
   QUORATE_TRY(const Bytes before, store_.releases().certificate(id));
   if (all != before) QUORATE_CHECK(store_.releases().put_certificate(id, all));
-  return trust::Taken{merged.signatures.size(), {}, all != before};
+  return revocation::Taken{merged.signatures.size(), {}, all != before};
 }
 
-Result<trust::Taken> RootCertificates::take_x509(const Publish& ask, std::uint64_t now_s) {
-  if (!ask.signatures.empty())
+Result<revocation::Taken> RootCertificates::take_x509(const Publish& call, std::uint64_t now_s) {
+  if (!call.signatures.empty())
     return fail(Code::malformed, "a certificate has no signatures beside it");
-  QUORATE_TRY(const x509::Certificate received, x509::read_certificate(ask.payload));
+  QUORATE_TRY(const x509::Certificate received, x509::read_certificate(call.payload));
   const auto root = std::ranges::find_if(roots_.all(), [&](const auto& entry) {
     return !entry.second.record.terms.empty() && entry.second.record.public_key() == received.key;
   });
   if (root == roots_.all().end())
     return fail(Code::unknown_root, "this node has no root for X.509 with that key");
-  QUORATE_TRY(const x509::Issuer issuer, x509::Issuer::of(*received.key, root->second.record.terms));
-  QUORATE_CHECK(verify_root_certificate(ask.payload, issuer));
+  QUORATE_TRY(const x509::Issuer issuer,
+              x509::Issuer::of(*received.key, root->second.record.terms));
+  QUORATE_CHECK(verify_root_certificate(call.payload, issuer));
   QUORATE_TRY(const Bytes stored, store_.releases().certificate(root->first));
   // Prefer a certificate that is valid now, and then the one that expires last. A certificate that
   // is not yet valid thus never replaces one that is in use.
@@ -64,9 +65,10 @@ Result<trust::Taken> RootCertificates::take_x509(const Publish& ask, std::uint64
     return std::pair(is_valid, validity.valid_before);
   };
   const Result<x509::Certificate> current = verify_root_certificate(stored, issuer);
-  if (current && rank(current->validity) >= rank(received.validity)) return trust::Taken{1, {}};
-  QUORATE_CHECK(store_.releases().put_certificate(root->first, ask.payload));
-  return trust::Taken{1, {}, true};
+  if (current && rank(current->validity) >= rank(received.validity))
+    return revocation::Taken{1, {}};
+  QUORATE_CHECK(store_.releases().put_certificate(root->first, call.payload));
+  return revocation::Taken{1, {}, true};
 }
 
 Result<std::optional<x509::SignedChain>> RootCertificates::stored_chain(const RootId& id) {
@@ -79,43 +81,46 @@ Result<std::optional<x509::SignedChain>> RootCertificates::stored_chain(const Ro
 // The root's signature over the chain is sufficient, and the path is not validated again. A
 // threshold of nodes has already done that, and another OpenSSL version might reach a different
 // result.
-Result<trust::Taken> RootCertificates::take_chain(const Publish& ask, std::uint64_t now_s) {
-  if (!ask.signatures.empty()) return fail(Code::malformed, "a chain has no signatures beside it");
-  QUORATE_TRY(const x509::SignedChain received, x509::decode_chain(ask.payload));
+Result<revocation::Taken> RootCertificates::take_chain(const Publish& call, std::uint64_t now_s) {
+  if (!call.signatures.empty()) return fail(Code::malformed, "a chain has no signatures beside it");
+  QUORATE_TRY(const x509::SignedChain received, x509::decode_chain(call.payload));
   const Root* const root = roots_.find(received.root_id);
   if (root == nullptr || root->record.terms.empty())
     return fail(Code::unknown_root, "this node has no root for X.509 with that id");
   const std::uint64_t latest_s = now_s + statement::clock_skew_s;
-  QUORATE_CHECK(x509::verify_chain(ask.payload, root->record.public_key(), latest_s));
+  QUORATE_CHECK(x509::verify_chain(call.payload, root->record.public_key(), latest_s));
   QUORATE_TRY(const auto stored, stored_chain(received.root_id));
   // A stored chain with a future date was accepted under a wrong clock, and may always be replaced.
-  if (stored && stored->issued <= latest_s && !replaces(received, *stored)) return trust::Taken{1, {}};
-  QUORATE_CHECK(store_.releases().put_chain(received.root_id, ask.payload));
-  return trust::Taken{1, {}, true};
+  if (stored && stored->issued <= latest_s && !replaces(received, *stored))
+    return revocation::Taken{1, {}};
+  QUORATE_CHECK(store_.releases().put_chain(received.root_id, call.payload));
+  return revocation::Taken{1, {}, true};
 }
 
-Result<bool> RootCertificates::is_known_from_terms(const x509::Chain& chain, const Root& root) {
-  QUORATE_TRY(const x509::Terms terms, x509::decode_terms(root.record.terms));
+Result<bool> RootCertificates::is_known_from_constraints(const x509::Chain& chain,
+                                                         const Root& root) {
+  QUORATE_TRY(const x509::CaConstraints terms, x509::decode_terms(root.record.terms));
   QUORATE_TRY(const auto stored, stored_chain(root.record.root_id()));
   return !stored && root.life.is_imported() && chain.certificates.size() == 1 &&
          x509::is_self_signed(chain.certificates.front()) &&
          x509::common_validity(chain) == terms.validity;
 }
 
-Result<Holding> RootCertificates::held(const WantedHolding& ask) {
-  layout::Reader in(ask.root);
+Result<TrustDocument> RootCertificates::held(const TrustDocumentQuery& call) {
+  encoding::Reader in(call.root);
   QUORATE_TRY(const RootId id, in.array<32>("the root id"));
   QUORATE_CHECK(in.finish("the root id"));
-  if (ask.type == x509::chain_type) {
+  if (call.type == x509::chain_type) {
     QUORATE_TRY(Bytes chain, store_.releases().chain(id));
-    return chain.empty() ? Holding{} : Holding{1, 1, Publish{ask.type, std::move(chain), {}}};
+    return chain.empty() ? TrustDocument{}
+                         : TrustDocument{1, 1, Publish{call.type, std::move(chain), {}}};
   }
   QUORATE_TRY(Bytes stored, store_.releases().certificate(id));
   // X.509 and OpenPGP certificates share one table. No OpenPGP packet starts with a DER SEQUENCE
   // tag, so the first byte tells them apart.
   const bool is_x509 = der::Reader(stored).is_at(der::Tag::sequence);
-  if (stored.empty() || is_x509 != (ask.type == x509::certificate_type)) return Holding{};
-  return Holding{1, 1, Publish{ask.type, std::move(stored), {}}};
+  if (stored.empty() || is_x509 != (call.type == x509::certificate_type)) return TrustDocument{};
+  return TrustDocument{1, 1, Publish{call.type, std::move(stored), {}}};
 }
 
 }  // namespace quorate::node

@@ -16,11 +16,11 @@ class RootCertificates {
   // Each method verifies a published document, and must run inside a transaction. An OpenPGP
   // certificate is merged with the stored one. An X.509 certificate or chain replaces the stored
   // one only if it is preferable.
-  Result<trust::Taken> take_openpgp(const Publish& ask);
-  Result<trust::Taken> take_x509(const Publish& ask, std::uint64_t now_s);
-  Result<trust::Taken> take_chain(const Publish& ask, std::uint64_t now_s);
+  Result<revocation::Taken> take_openpgp(const Publish& call);
+  Result<revocation::Taken> take_x509(const Publish& call, std::uint64_t now_s);
+  Result<revocation::Taken> take_chain(const Publish& call, std::uint64_t now_s);
 
-  Result<Holding> held(const WantedHolding& ask);
+  Result<TrustDocument> held(const TrustDocumentQuery& call);
   // Returns the root's stored OpenPGP certificate, or one with just the key if none is stored. The
   // creation time `created` is trusted only for an imported key without a stored certificate.
   Result<openpgp::Certificate> openpgp_of(const Root& root, std::uint64_t created);
@@ -28,7 +28,7 @@ class RootCertificates {
   // Returns whether `chain` only repeats what the root's proposal said. It must be the first chain
   // of an imported root, and consist of one self-signed certificate with the proposed validity
   // period.
-  Result<bool> is_known_from_terms(const x509::Chain& chain, const Root& root);
+  Result<bool> is_known_from_constraints(const x509::Chain& chain, const Root& root);
 
  private:
   store::Store& store_;

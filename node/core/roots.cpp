@@ -15,13 +15,13 @@ constexpr std::uint64_t day_s = std::uint64_t{24} * 3600;
 constexpr std::uint64_t old_clients_remembered_s = 30 * day_s;
 constexpr std::uint64_t client_noted_every_s = 3600;
 
-std::string why_turned_off(const std::string& root, const ceremony::TakenRetirement& shutdown) {
+std::string disabled_reason(const std::string& root, const ceremony::TakenRetirement& shutdown) {
   const std::string ends = ceremony::format_minute(shutdown.ends);
   if (shutdown.retirement.what == ceremony::Retirement::What::drill) {
     return "root " + root + " is turned off for a drill until " + ends +
            ": tell its operators that you rely on it";
   }
-  if (shutdown.ends == ceremony::ends_with_operators_word)
+  if (shutdown.ends == ceremony::ends_on_confirmation)
     return "root " + root + " is being retired: if you rely on it, tell its operators now";
   return "root " + root + " is being retired: if you rely on it, tell its operators before " + ends;
 }
@@ -32,7 +32,7 @@ std::string why_turned_off(const std::string& root, const ceremony::TakenRetirem
 bool signs_while_turned_off(const ceremony::EpochRecord& record, const Bytes* request) {
   if (record.terms.empty() || QUORATE_PLANTED(retiring_stops_crl)) return false;
   if (request == nullptr) return true;
-  const Result<request::Request> decoded = request::decode(*request);
+  const Result<statement::Request> decoded = statement::decode_request(*request);
   if (!decoded) return false;
   const Result<statement::Statement> stmt = statement::parse(decoded->statement);
   return stmt && is_crl(stmt->kind);
@@ -56,19 +56,20 @@ Status Roots::load(const Now& now) {
   QUORATE_CHECK(ceremonies_.update_roots(now.wall_ms));
   if (ceremonies_.take_change() || were_old) {
     std::map<RootId, Root> roots;
-    trust::KnownRoots known;
+    revocation::KnownRoots known;
     for (const auto& [root_name, stored] : ceremonies_.roots()) {
       const RootId& id = stored.record.root_id();
       Root root{stored, stored.record.signs_in_sessions() ? std::optional(stored.record.quorum())
-                                                      : std::nullopt};
+                                                          : std::nullopt};
       QUORATE_TRY(const auto seen, store::seen_clients(store_.database(), id));
       for (const SeenClient& client : seen)
         root.seen.emplace(std::pair(client.why, client.identity), client);
       roots.emplace(id, std::move(root));
-      known.emplace(id, trust::KnownRoot{root_name, stored.record.purpose, stored.life.is_imported()});
+      known.emplace(
+          id, revocation::KnownRoot{root_name, stored.record.purpose, stored.life.is_imported()});
     }
     roots_ = std::move(roots);
-    held_trust_.know_roots(std::move(known));
+    trust_store_.know_roots(std::move(known));
   }
   are_old_ = false;
   return Done{};
@@ -95,7 +96,7 @@ Answered<const Root*> Roots::signer(const RootId& id, std::uint64_t epoch, const
   const bool is_removed = root.state == Root::State::removed;
   const auto* shutdown = root.turned_off_by(time_s(journal_, now));
   if (shutdown != nullptr && !is_removed && !signs_while_turned_off(root.record, request)) {
-    return refuse(Code::root_retired, why_turned_off(root.record.root, *shutdown));
+    return refuse(Code::root_retired, disabled_reason(root.record.root, *shutdown));
   }
   const std::uint64_t active = root.record.members.epoch;
   if (epoch > active && epoch == root.life.forgotten_epoch &&
@@ -122,9 +123,9 @@ Answered<const Root*> Roots::current_signer(const RootId& id, const Bytes& reque
   return signer(id, root != nullptr ? root->record.members.epoch : 0, &request, now);
 }
 
-void Roots::note_client(const Asked& incoming, const Now& now) {
-  const auto* commit = std::get_if<Commit>(&incoming.ask);
-  const auto* sign = std::get_if<SignAsk>(&incoming.ask);
+void Roots::note_client(const ClientCall& incoming, const Now& now) {
+  const auto* commit = std::get_if<Commit>(&incoming.call);
+  const auto* sign = std::get_if<SignCall>(&incoming.call);
   if (commit == nullptr && sign == nullptr) return;
   const auto found = roots_.find(commit != nullptr ? commit->root : sign->root);
   if (found == roots_.end()) return;
@@ -134,12 +135,13 @@ void Roots::note_client(const Asked& incoming, const Now& now) {
   if (shutdown != nullptr &&
       signs_while_turned_off(root.record, sign != nullptr ? &sign->request : nullptr))
     return;
-  SeenClient seen{shutdown != nullptr ? SeenClient::Why::turned_away : SeenClient::Why::old_release,
-                  incoming.client.bytes(),
-                  shutdown != nullptr ? shutdown->retirement.from : root.record.members.epoch, now_s};
+  SeenClient seen{
+      shutdown != nullptr ? SeenClient::Cause::turned_away : SeenClient::Cause::old_release,
+      incoming.client.bytes(),
+      shutdown != nullptr ? shutdown->retirement.from : root.record.members.epoch, now_s};
   const auto before = root.seen.find({seen.why, seen.identity});
   const bool is_noted = before != root.seen.end() && before->second.period == seen.period;
-  if (shutdown == nullptr && incoming.protocol != layout::Protocol::v1) {
+  if (shutdown == nullptr && incoming.protocol != encoding::Protocol::v1) {
     // The client has been upgraded. Several machines may share its identity, so the entry is
     // cleared only after a day without a recorded version 1 call.
     if (!is_noted || now_s < before->second.time_s + day_s) return;
@@ -182,12 +184,12 @@ RootLine Roots::line_of(const Root& root, std::uint64_t now_s) const {
 
   if (root.seen.empty()) return line;
   for (const config::Client& client : config_.clients) {
-    const auto old = root.seen.find({SeenClient::Why::old_release, client.identity.bytes()});
+    const auto old = root.seen.find({SeenClient::Cause::old_release, client.identity.bytes()});
     if (old != root.seen.end() && old->second.period == root.record.members.epoch &&
         now_s < old->second.time_s + old_clients_remembered_s) {
       line.life.old_clients.push_back(client.name);
     }
-    const auto away = root.seen.find({SeenClient::Why::turned_away, client.identity.bytes()});
+    const auto away = root.seen.find({SeenClient::Cause::turned_away, client.identity.bytes()});
     if (away != root.seen.end() && away->second.period >= last_began)
       line.life.turned_away.push_back(client.name);
   }
@@ -203,8 +205,8 @@ std::vector<custody::RsaShareRef> Roots::rsa_shares() const {
   return shares;
 }
 
-std::vector<health::Fault> Roots::faults_of_shares() const {
-  std::vector<health::Fault> out;
+std::vector<wire::HealthFault> Roots::faults_of_shares() const {
+  std::vector<wire::HealthFault> out;
   for (const auto& [id, root] : roots_) {
     if (root.is_given_up()) continue;
     Status usable = root.check_share();

@@ -15,9 +15,9 @@
 
 namespace quorate::node {
 
-struct Root : HeldRoot {
+struct Root : StoredRoot {
   std::optional<frost::Quorum> quorum;  // set for FROST roots, not for RSA roots
-  std::map<std::pair<store::SeenClient::Why, ByteArray<32>>, store::SeenClient> seen{};
+  std::map<std::pair<store::SeenClient::Cause, ByteArray<32>>, store::SeenClient> seen{};
 
   bool is_given_up() const { return state == State::removed || state == State::retired; }
 };
@@ -25,13 +25,13 @@ struct Root : HeldRoot {
 class Roots {
  public:
   Roots(const config::NodeConfig& config, store::Store& store, const custody::Custody& custody,
-        const Journal& journal, Ceremonies& ceremonies, trust::HeldTrust& held_trust)
+        const Journal& journal, Ceremonies& ceremonies, revocation::TrustStore& held_trust)
       : config_(config),
         store_(store),
         custody_(custody),
         journal_(journal),
         ceremonies_(ceremonies),
-        held_trust_(held_trust) {}
+        trust_store_(held_trust) {}
 
   // Brings the view up to date. Call it before each batch, and after anything that may have changed
   // a root. After a failure, `are_old()` is true until a later call succeeds.
@@ -56,11 +56,11 @@ class Roots {
 
   // Records that the client uses protocol version 1 or a root that is turned off, if it does. Call
   // it after the call has been handled, outside any transaction, and never for guests.
-  void note_client(const Asked& incoming, const Now& now);
+  void note_client(const ClientCall& incoming, const Now& now);
   RootLine line_of(const Root& root, std::uint64_t now_s) const;
   // See the `Core` methods of the same names.
   std::vector<custody::RsaShareRef> rsa_shares() const;
-  std::vector<health::Fault> faults_of_shares() const;
+  std::vector<wire::HealthFault> faults_of_shares() const;
 
  private:
   friend struct PlantedInCore;
@@ -70,7 +70,7 @@ class Roots {
   const custody::Custody& custody_;
   const Journal& journal_;
   Ceremonies& ceremonies_;
-  trust::HeldTrust& held_trust_;
+  revocation::TrustStore& trust_store_;
   std::map<RootId, Root> roots_;
   bool are_old_ = false;
 };

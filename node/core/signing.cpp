@@ -24,7 +24,7 @@ void sign_as_one_slice(const ed25519::SigningKey& identity,
   std::vector<Bytes> bodies;
   bodies.reserve(answers.size());
   for (PartialAnswer* answer : answers) bodies.push_back(std::move(answer->partial.body));
-  signing::SignedSlice slice = signing::sign_slice(identity, bodies);
+  ceremony::SignedSlice slice = ceremony::sign_slice(identity, bodies);
   for (std::size_t i = 0; i < answers.size(); ++i) {
     answers[i]->partial = {std::move(bodies[i]), slice.signature};
     answers[i]->brief->slice = std::move(slice.places[i]);
@@ -39,12 +39,12 @@ Error as_recorded(const Error& cause) {
 }
 
 // Adds the database keys that validating this request will look up. Malformed requests are skipped.
-void add_keys_of_request(const SignAsk& ask, store::Verdicts::Ahead& ahead) {
-  const Result<request::Request> decoded = request::decode(ask.request);
+void add_keys_of_request(const SignCall& call, store::Verdicts::Ahead& ahead) {
+  const Result<statement::Request> decoded = statement::decode_request(call.request);
   if (!decoded) return;
   const Result<statement::Statement> stmt = statement::parse(decoded->statement);
   if (!stmt) return;
-  const layout::Hash id = statement::request_id(decoded->statement);
+  const encoding::Hash id = statement::request_id(decoded->statement);
   ahead.requests.emplace_back(stmt->not_after, id);
   const statement::Kind kind = plain_kind(stmt->kind);
   if (kind == statement::Kind::ssh_user || kind == statement::Kind::ssh_host)
@@ -56,7 +56,7 @@ void refuse_batch(Signing::Batch& batch, const Refused& answer, Slots& slots) {
   batch.end();  // verdicts that are not durable must not reach a client
 }
 
-signing::RsaContext context_of(const RsaWork& work) {
+ceremony::RsaContext context_of(const RsaWork& work) {
   return {work.share.root, static_cast<std::uint64_t>(work.share.epoch), work.request_id};
 }
 
@@ -67,7 +67,7 @@ Result<std::vector<custody::ProvenPartial>> make_partials(
   if (first.wants_proof) {
     QUORATE_TRY(custody::ProvenPartial proven,
                 first.custody->rsa_prove(first.share, first.to_be_signed,
-                                         signing::proof_context(context_of(first))));
+                                         ceremony::proof_context(context_of(first))));
     results.push_back(std::move(proven));
     return results;
   }
@@ -81,11 +81,11 @@ Result<std::vector<custody::ProvenPartial>> make_partials(
 }
 
 PartialAnswer signed_partial(const RsaWork& work, custody::ProvenPartial proven) {
-  signing::RsaBody body{context_of(work), layout::document(work.to_be_signed), work.share.holder,
-                        std::move(proven.partial)};
-  PartialAnswer answer{signing::sign(*work.identity, body), work.verdict, {}};
+  ceremony::RsaBody body{context_of(work), encoding::document(work.to_be_signed), work.share.holder,
+                         std::move(proven.partial)};
+  PartialAnswer answer{ceremony::sign(*work.identity, body), work.verdict, {}};
   body.proof = std::move(proven.proof);
-  if (body.proof) answer.proof = signing::sign(*work.identity, body);
+  if (body.proof) answer.proof = ceremony::sign(*work.identity, body);
   return answer;
 }
 
@@ -97,24 +97,24 @@ const frost::Commitment& Signing::Entry::own() const {
   return *found;
 }
 
-custody::Clocks Signing::clocks_for_pairs(const Now& now) const {
+custody::Clocks Signing::clocks_for_nonce_pairs(const Now& now) const {
   return {now.clocks.monotonic_ms, now.clocks.wall_minus_boot_ms, time_s(journal_, now)};
 }
 
 // Decoding points in bulk is twice as fast, so it is done for all calls before any is processed.
-void Signing::decode_commitments(Batch& batch, std::span<const Asked> asks) {
+void Signing::decode_commitments(Batch& batch, std::span<const ClientCall> calls) {
   std::vector<custody::EncodedSession> sessions;
   std::vector<std::size_t> indices;
-  batch.commitments.resize(asks.size());
-  batch.entries.reserve(asks.size());
-  for (std::size_t index = 0; index < asks.size(); ++index) {
-    const auto* const ask = std::get_if<SignAsk>(&asks[index].ask);
-    if (ask == nullptr) continue;
-    if (!ask->commitments) {
-      batch.commitments[index] = Unexpected(ask->commitments.error());
-    } else if (!ask->commitments->empty()) {
-      sessions.push_back(
-          {{ask->root, frost::Epoch{ask->epoch}, asks[index].client.bytes()}, *ask->commitments});
+  batch.commitments.resize(calls.size());
+  batch.entries.reserve(calls.size());
+  for (std::size_t index = 0; index < calls.size(); ++index) {
+    const auto* const call = std::get_if<SignCall>(&calls[index].call);
+    if (call == nullptr) continue;
+    if (!call->commitments) {
+      batch.commitments[index] = Unexpected(call->commitments.error());
+    } else if (!call->commitments->empty()) {
+      sessions.push_back({{call->root, frost::Epoch{call->epoch}, calls[index].client.bytes()},
+                          *call->commitments});
       indices.push_back(index);
     }
   }
@@ -126,14 +126,14 @@ void Signing::decode_commitments(Batch& batch, std::span<const Asked> asks) {
   });
 }
 
-void Signing::read_ahead(const Batch& batch, std::span<const Asked> asks, const Guests& guests,
-                         const Now& now) {
+void Signing::read_ahead(const Batch& batch, std::span<const ClientCall> calls,
+                         const Guests& guests, const Now& now) {
   store::Verdicts::Ahead ahead;
-  for (std::size_t index = 0; index < asks.size(); ++index) {
-    const auto* const ask = std::get_if<SignAsk>(&asks[index].ask);
-    const Root* const found = ask != nullptr ? roots_.find(ask->root) : nullptr;
-    if (found == nullptr || !guests.may_ask(asks[index], now)) continue;
-    add_keys_of_request(*ask, ahead);
+  for (std::size_t index = 0; index < calls.size(); ++index) {
+    const auto* const call = std::get_if<SignCall>(&calls[index].call);
+    const Root* const found = call != nullptr ? roots_.find(call->root) : nullptr;
+    if (found == nullptr || !guests.may_ask(calls[index], now)) continue;
+    add_keys_of_request(*call, ahead);
     const Root& root = *found;
     const auto& commitments = batch.commitments[index];
     if (!root.quorum || !root.share || !commitments) continue;
@@ -141,7 +141,7 @@ void Signing::read_ahead(const Batch& batch, std::span<const Asked> asks, const 
         std::ranges::find(*commitments, root.share->holder, &frost::Commitment::signer);
     if (own == commitments->end()) continue;
     const Result<std::uint64_t> made_s = custody_.check_nonce(
-        ask->root, root.quorum->epoch, asks[index].client.bytes(), *own, now.clocks);
+        call->root, root.quorum->epoch, calls[index].client.bytes(), *own, now.clocks);
     if (made_s) ahead.nonces.emplace_back(*made_s, own->hiding.bytes());
   }
   // An error can be ignored: the individual queries will then fail too, and refuse each call.
@@ -174,9 +174,9 @@ Result<Signing::Session> Signing::check_session(const Root& root, const Point& c
   return Session{*std::move(package), *made_s};
 }
 
-void Signing::begin(Batch& batch, std::size_t index, const Point& client, const SignAsk& ask,
+void Signing::begin(Batch& batch, std::size_t index, const Point& client, const SignCall& call,
                     const Now& now, Slots& slots) {
-  const Answered<const Root*> found = roots_.signer(ask.root, ask.epoch, &ask.request, now);
+  const Answered<const Root*> found = roots_.signer(call.root, call.epoch, &call.request, now);
   if (!found) {
     slots[index] = Refused{found.error()};
     return;
@@ -189,23 +189,24 @@ void Signing::begin(Batch& batch, std::size_t index, const Point& client, const 
     slots[index] = std::move(answer);
     return;
   }
-  const Result<std::uint64_t> time_ms = journal_.judging_time_ms(now.wall_ms);
+  const Result<std::uint64_t> time_ms = journal_.validation_time_ms(now.wall_ms);
   if (!time_ms) {
     slots[index] = Refused{refusal(time_ms.error())};
     return;
   }
   // Invalid evidence is free to make but costly to verify, so this limit is checked first.
-  if (strangers_.is_full(client.bytes(), limits::strangers_a_minute, ticks(now))) {
+  if (unknown_evidence_.is_full(client.bytes(), limits::unknown_evidence_per_minute, ticks(now))) {
     QUORATE_REACHED("core: too much evidence of strangers");
     Refusal busy{{Code::busy, "this client brought too much evidence that is nobody's"}};
     busy.wait_s = limits::minute_wait_s;
     slots[index] = Refused{std::move(busy)};
     return;
   }
-  Entry entry{index, client, ask, root, judge_.judge(root, client, ask, {*time_ms, ticks(now)})};
+  Entry entry{index, client, call, root,
+              validator_.judge(root, client, call, {*time_ms, ticks(now)})};
   entry.made_s = session->made_s;
   entry.package = std::move(session->package);
-  Judged& evaluation = entry.judged;
+  ValidatedRequest& evaluation = entry.judged;
   evaluation.is_of_guest = clients_.is_guest(client);
   if (evaluation.waits_for_provider()) {
     QUORATE_REACHED("core: parked until a provider's keys are there");
@@ -220,7 +221,7 @@ void Signing::begin(Batch& batch, std::size_t index, const Point& client, const 
     entry.spends =
         root.record.signs_in_sessions() && custody_.health().state == custody::State::ready;
   } else {
-    count_stranger(entry, now);
+    count_unknown_evidence(entry, now);
     evaluation.status = Unexpected(as_recorded(evaluation.status.error()));
   }
   if (!write_verdict(batch, entry, *time_ms, now, slots)) return;
@@ -234,7 +235,7 @@ void Signing::begin(Batch& batch, std::size_t index, const Point& client, const 
 // error may leave partial writes in the transaction, so the whole batch is rolled back and refused.
 bool Signing::write_verdict(Batch& batch, Entry& entry, std::uint64_t time_ms, const Now& now,
                             Slots& slots) {
-  Judged& evaluation = entry.judged;
+  ValidatedRequest& evaluation = entry.judged;
   std::optional<VerdictWriter::Spent> spent;
   if (entry.spends) spent = {entry.made_s, entry.own().hiding.bytes()};
   if (const Status written =
@@ -260,16 +261,18 @@ bool Signing::write_verdict(Batch& batch, Entry& entry, std::uint64_t time_ms, c
 
 // Counts the request against its client if it failed authentication (codes 200 to 299). The entry
 // must not be an approved one.
-void Signing::count_stranger(const Entry& entry, const Now& now) {
-  const Judged& evaluation = entry.judged;
-  const bool is_unauthenticated = !evaluation.requester && number(evaluation.status.error().code) >= 200 &&
-                           number(evaluation.status.error().code) < 300;
+void Signing::count_unknown_evidence(const Entry& entry, const Now& now) {
+  const ValidatedRequest& evaluation = entry.judged;
+  const bool is_unauthenticated = !evaluation.requester &&
+                                  number(evaluation.status.error().code) >= 200 &&
+                                  number(evaluation.status.error().code) < 300;
   // An ACME front end is exempt, because it acts for many subscribers and one of them must not lock
   // out the rest. `Judge` limits the validation results that it may submit instead.
-  const bool is_subscriber = evaluation.way == policy::Way::finalize &&
+  const bool is_subscriber = evaluation.way == policy::RequestPath::finalize &&
                              clients_.has_role(entry.client, config::ClientRole::acme);
   if (is_unauthenticated && !is_subscriber) {
-    (void)strangers_.count(entry.client.bytes(), limits::strangers_a_minute, ticks(now));
+    (void)unknown_evidence_.count(entry.client.bytes(), limits::unknown_evidence_per_minute,
+                                  ticks(now));
   }
 }
 
@@ -279,7 +282,7 @@ Answered<Done> Signing::check_limits(const Entry& entry, const Now& now) {
   ByteArray<64> session_key;
   std::ranges::copy(entry.judged.request_id, session_key.begin());
   std::ranges::copy(entry.client.bytes(), session_key.begin() + 32);
-  const ceremony::Side& quorum = entry.root.record.members;
+  const ceremony::MemberSet& quorum = entry.root.record.members;
   const std::size_t max_sessions = 5 * quorum.members.size() - quorum.threshold + 1;
   if (!sessions_.count(session_key, max_sessions, ticks(now))) {
     QUORATE_REACHED("core: too many sessions");
@@ -288,7 +291,7 @@ Answered<Done> Signing::check_limits(const Entry& entry, const Now& now) {
                       " sessions for this request within ten minutes; wait, or ask anew");
   }
   const std::string& person = entry.judged.requester->person;
-  if (!approvals_.count(bytes_of(person), limits_.approvals_a_minute, ticks(now))) {
+  if (!approvals_.count(bytes_of(person), limits_.approvals_per_minute, ticks(now))) {
     Refusal limited{{Code::rate_limited, person +
                                              " was given as many signatures as this node gives one"
                                              " person in a minute; ask again later"}};
@@ -321,7 +324,7 @@ void Signing::answer_durable(Batch& batch, const Now& now, Slots& slots) {
   std::vector<Entry*> rsa_entries;
   ledger::Ledger::RangeRoots read;
   for (Entry& entry : batch.entries) {
-    Judged& evaluation = entry.judged;
+    ValidatedRequest& evaluation = entry.judged;
     auto receipt = journal_.receipt(evaluation.leaf, &read);
     if (!receipt) {
       slots[entry.place] = Refused{refusal(receipt.error())};
@@ -337,8 +340,10 @@ void Signing::answer_durable(Batch& batch, const Now& now, Slots& slots) {
           refused_after_approval(entry, {Code::custody_unavailable, custody_.health().advice}, now);
     } else {
       switch (entry.root.record.algorithm()) {
-        case ceremony::Algorithm::ed25519: approved[entry.ask.root].push_back(&entry); break;
-        case ceremony::Algorithm::rsa: journal_.sign(*evaluation.verdict); rsa_entries.push_back(&entry);
+        case ceremony::Algorithm::ed25519: approved[entry.call.root].push_back(&entry); break;
+        case ceremony::Algorithm::rsa:
+          journal_.sign(*evaluation.verdict);
+          rsa_entries.push_back(&entry);
       }
     }
   }
@@ -351,7 +356,7 @@ void Signing::answer_durable(Batch& batch, const Now& now, Slots& slots) {
 Refused Signing::refused_after_approval(Entry& entry, const Error& error, const Now& now) {
   journal_.sign(*entry.judged.verdict);
   Refused answer = Refused{refusal(error)};
-  answer.verdict = record::encode(*entry.judged.verdict);
+  answer.verdict = ledger::encode(*entry.judged.verdict);
   if (answer.refusal.error.code == Code::nonce_unknown)
     answer.fresh = fresh_commitments(entry.root, entry.client, now);
   return answer;
@@ -368,9 +373,10 @@ void Signing::sign_partials(std::span<Entry* const> entries, const Now& now, Slo
     orders.push_back({entry->client.bytes(), *std::exchange(entry->package, std::nullopt),
                       clients_.is_guest(entry->client) || QUORATE_SOMETIMES("core: no fresh pairs")
                           ? 0
-                          : fresh_pairs});
+                          : fresh_nonce_pairs});
   }
-  auto partials = custody_.frost_partials(root.share_ref(), orders, clocks_for_pairs(now), spread_);
+  auto partials =
+      custody_.frost_partials(root.share_ref(), orders, clocks_for_nonce_pairs(now), spread_);
   const ByteArray<16> boot = custody_.nonce_boot_id();
   const RootId root_id = root.record.root_id();
   spread_(entries.size(), [&](std::size_t begin, std::size_t end) {
@@ -380,16 +386,16 @@ void Signing::sign_partials(std::span<Entry* const> entries, const Now& now, Slo
       Entry& entry = *entries[i];
       auto& answer = std::get<PartialAnswer>(slots[entry.place].emplace(PartialAnswer{}));
       answer.partial.body =
-          signing::encode({signing::session(root_id, orders[i].package), partials[i]->partial});
-      if (entry.ask.is_brief) {
-        answer.brief = signing::Brief{{}, partials[i]->group_commitment};
+          ceremony::encode({ceremony::session(root_id, orders[i].package), partials[i]->partial});
+      if (entry.call.is_brief) {
+        answer.brief = ceremony::Brief{{}, partials[i]->group_commitment};
         brief.push_back(&answer);
       } else {
         answer.partial.signature =
-            layout::sign(identity_, signing::partial_label, answer.partial.body);
+            encoding::sign(identity_, ceremony::partial_label, answer.partial.body);
         journal_.sign(*entry.judged.verdict);
       }
-      answer.verdict = record::encode(*entry.judged.verdict);
+      answer.verdict = ledger::encode(*entry.judged.verdict);
       if (!partials[i]->fresh.empty())
         answer.fresh = {root_id, root.record.members.epoch, boot, std::move(partials[i]->fresh)};
     }
@@ -409,13 +415,13 @@ void Signing::sign_rsa(const Batch& batch, std::span<Entry* const> entries, Slot
   for (const Entry* entry : entries) {
     const custody::RsaShareRef share = entry->root.rsa_share();
     all.push_back({entry->place, share, entry->judged.request_id, entry->judged.to_be_signed,
-                   record::encode(*entry->judged.verdict), entry->ask.wants_proof,
+                   ledger::encode(*entry->judged.verdict), entry->call.wants_proof,
                    custody_.is_known_resident(share.key), &custody_, &identity_});
     slots[entry->place] = PartialAnswer{{}, all.back().verdict, {}};
   }
   for (std::size_t next = 0; next < own.size();) {
     std::vector<const RsaWork*> together = {&own[next++]};
-    while (next < own.size() && together.size() < RsaWork::most_together &&
+    while (next < own.size() && together.size() < RsaWork::max_together &&
            together.front()->goes_with(own[next]))
       together.push_back(&own[next++]);
     std::vector<Answer> answers = compute_partials(together);
@@ -431,8 +437,8 @@ std::optional<Commitments> Signing::fresh_commitments(const Root& root, const Po
   if (!root.record.signs_in_sessions() || clients_.is_guest(client) ||
       QUORATE_SOMETIMES("core: no fresh pairs"))
     return std::nullopt;
-  auto pairs = custody_.frost_nonces(root.share_ref(), client.bytes(), fresh_pairs,
-                                     clocks_for_pairs(now), custody::GivesWay::old);
+  auto pairs = custody_.frost_nonces(root.share_ref(), client.bytes(), fresh_nonce_pairs,
+                                     clocks_for_nonce_pairs(now), custody::EvictionPolicy::old);
   // Fresh commitments are optional, since the client can ask for more. A failure here must not
   // replace the response that is already prepared.
   if (!pairs) return std::nullopt;
@@ -440,19 +446,19 @@ std::optional<Commitments> Signing::fresh_commitments(const Root& root, const Po
                      std::move(*pairs)};
 }
 
-Answered<const Root*> Signing::admit_commit(const Point& client, const Commit& ask,
+Answered<const Root*> Signing::admit_commit(const Point& client, const Commit& call,
                                             const Now& now) {
-  const Answered<const Root*> root = roots_.signer(ask.root, ask.epoch, nullptr, now);
+  const Answered<const Root*> root = roots_.signer(call.root, call.epoch, nullptr, now);
   if (!root) return root;
   if (!(*root)->record.signs_in_sessions())
     return refuse(Code::commitments_malformed, "an RSA root signs without commitments");
-  if (ask.count < 1 || ask.count > signing::most_pairs)
+  if (call.count < 1 || call.count > ceremony::max_pairs)
     return refuse(Code::malformed, "a client may ask for 1 to 64 pairs at a time");
-  if (!commits_.count(client.bytes(), limits_.commits_a_second, ticks(now)) ||
+  if (!commits_.count(client.bytes(), limits_.commits_per_second, ticks(now)) ||
       QUORATE_SOMETIMES("core: busy")) {
     return Unexpected(refusal({Code::busy, "this client asks for commitments too often"}));
   }
-  if (!pairs_.count(client.bytes(), limits_.pairs_a_second, ticks(now), ask.count)) {
+  if (!pairs_.count(client.bytes(), limits_.nonce_pairs_per_second, ticks(now), call.count)) {
     return Unexpected(refusal({Code::busy, "this client asks for too many commitments at once"}));
   }
   return root;
@@ -461,38 +467,39 @@ Answered<const Root*> Signing::admit_commit(const Point& client, const Commit& a
 // The calls are grouped so that custody is invoked once per root. A client sends a `Commit` with
 // every request to a node that has been slow. If each cost a disk sync and an unsealing of the
 // share, that node would never catch up.
-void Signing::answer_commits(std::span<const Asked> asks, std::span<const std::size_t> indices,
-                             const Now& now, Slots& slots) {
-  struct OfRoot {
+void Signing::answer_commits(std::span<const ClientCall> calls,
+                             std::span<const std::size_t> indices, const Now& now, Slots& slots) {
+  struct RootBatch {
     const Root* root = nullptr;
     std::vector<std::size_t> places;
     std::vector<custody::NonceOrder> orders;
   };
-  std::map<RootId, OfRoot> admitted;
+  std::map<RootId, RootBatch> admitted;
   for (const std::size_t index : indices) {
-    const Point& client = asks[index].client;
-    const auto& ask = std::get<Commit>(asks[index].ask);
-    const Answered<const Root*> root = admit_commit(client, ask, now);
+    const Point& client = calls[index].client;
+    const auto& call = std::get<Commit>(calls[index].call);
+    const Answered<const Root*> root = admit_commit(client, call, now);
     if (!root) {
       slots[index] = Refused{root.error()};
       continue;
     }
-    OfRoot& of_root = admitted[ask.root];
+    RootBatch& of_root = admitted[call.root];
     of_root.root = *root;
     of_root.places.push_back(index);
-    of_root.orders.push_back({client.bytes(), clients_.is_guest(client)
-                                                  ? std::min(ask.count, Passes::pairs_at_once)
-                                                  : ask.count});
+    of_root.orders.push_back(
+        {client.bytes(), clients_.is_guest(client)
+                             ? std::min(call.count, Passes::nonce_pairs_at_once)
+                             : call.count});
   }
   for (const auto& [id, of_root] : admitted) {
-    auto commitments =
-        custody_.frost_nonces(of_root.root->share_ref(), of_root.orders, clocks_for_pairs(now));
+    auto commitments = custody_.frost_nonces(of_root.root->share_ref(), of_root.orders,
+                                             clocks_for_nonce_pairs(now));
     QUORATE_IF_PLANTED(nonces_on_disk, PlantedInCore::save_nonces(store_, custody_));
     for (std::size_t i = 0; i < commitments.size(); ++i) {
       slots[of_root.places[i]] =
           commitments[i] ? Answer(Commitments{id, of_root.root->record.members.epoch,
-                                       custody_.nonce_boot_id(), *std::move(commitments[i])})
-                  : Answer(Refused{refusal(commitments[i].error())});
+                                              custody_.nonce_boot_id(), *std::move(commitments[i])})
+                         : Answer(Refused{refusal(commitments[i].error())});
     }
   }
 }

@@ -3,7 +3,7 @@
 // would expose its share. Each request therefore takes these steps in order
 // (docs/protocol/signing.md):
 // - The root, the epoch and the session's commitments are checked.
-// - `Judge` validates the request.
+// - `RequestValidator` validates the request.
 // - The verdict is written, and the commitment marked as spent, in one transaction.
 // - The transaction is committed and synced to disk.
 // - Only then does custody use the nonce pair and the share.
@@ -35,7 +35,7 @@ namespace quorate::node {
 struct RsaWork {
   // The maximum size of a group that shares one fault check. A larger group would save little, and
   // every response has to wait for the whole group.
-  static constexpr std::size_t most_together = 32;
+  static constexpr std::size_t max_together = 32;
 
   std::size_t place;  // index of the call in the batch
   custody::RsaShareRef share;
@@ -59,7 +59,7 @@ std::vector<Answer> compute_partials(std::span<const RsaWork* const> together);
 
 class Signing {
  public:
-  static constexpr std::size_t fresh_pairs = 2;  // new commitments attached to a response
+  static constexpr std::size_t fresh_nonce_pairs = 2;  // new commitments attached to a response
 
   // A set of commitments that is valid for the root and includes an unused commitment of this node.
   // It is empty for an RSA root, which signs without nonces.
@@ -72,11 +72,11 @@ class Signing {
   struct Entry {
     std::size_t place;  // index of the call in the batch
     const ed25519::Point& client;
-    const SignAsk& ask;
+    const SignCall& call;
     const Root& root;
-    Judged judged;
-    bool spends = false;  // whether the transaction spends the commitment
-    std::uint64_t made_s = 0;  // when the nonce pair was generated
+    ValidatedRequest judged;
+    bool spends = false;                      // whether the transaction spends the commitment
+    std::uint64_t made_s = 0;                 // when the nonce pair was generated
     std::optional<frost::Package> package{};  // Ed25519 only; moved out by `sign_partials()`
 
     // This node's commitment, whose presence `check_session()` has verified.
@@ -89,7 +89,7 @@ class Signing {
     std::optional<store::Transaction> transaction;
     std::vector<Entry> entries;
     std::vector<RsaWork>* deferred = nullptr;
-    // The decoded commitments of each `SignAsk`, indexed like the calls.
+    // The decoded commitments of each `SignCall`, indexed like the calls.
     std::vector<Result<std::vector<frost::Commitment>>> commitments;
 
     void end() {
@@ -100,8 +100,8 @@ class Signing {
 
   Signing(const config::Limits& limits, const Clients& clients, const ed25519::SigningKey& identity,
           store::Store& store, custody::Custody& custody, const custody::Spread& spread,
-          Journal& journal, const Roots& roots, Judge& judge, VerdictWriter& verdict_writer,
-          PendingRequests& pending)
+          Journal& journal, const Roots& roots, RequestValidator& judge,
+          VerdictWriter& verdict_writer, PendingRequests& pending)
       : limits_(limits),
         clients_(clients),
         identity_(identity),
@@ -110,20 +110,20 @@ class Signing {
         spread_(spread),
         journal_(journal),
         roots_(roots),
-        judge_(judge),
+        validator_(judge),
         verdict_writer_(verdict_writer),
         pending_(pending) {}
 
-  // Decodes and validates the curve points of every `SignAsk` into `batch.commitments`.
-  void decode_commitments(Batch& batch, std::span<const Asked> asks);
+  // Decodes and validates the curve points of every `SignCall` into `batch.commitments`.
+  void decode_commitments(Batch& batch, std::span<const ClientCall> calls);
   // Prefetches the rows that validating the batch will read, to save round trips to a database
   // server. This is only an optimization: a request that is skipped here makes its own query later.
-  void read_ahead(const Batch& batch, std::span<const Asked> asks, const Guests& guests,
+  void read_ahead(const Batch& batch, std::span<const ClientCall> calls, const Guests& guests,
                   const Now& now);
   // Validates one request, and adds it to the batch if it gets a verdict. Otherwise `slots[index]`
   // receives a refusal at once, or stays empty if the request must wait for an OIDC provider's
   // keys.
-  void begin(Batch& batch, std::size_t index, const ed25519::Point& client, const SignAsk& ask,
+  void begin(Batch& batch, std::size_t index, const ed25519::Point& client, const SignCall& call,
              const Now& now, Slots& slots);
   // Writes the entry's verdict to the batch's transaction. Returns false if the call has been
   // refused instead, in which case the entry must not join the batch.
@@ -133,7 +133,7 @@ class Signing {
   // has no entries afterwards, and can be used again.
   void commit_batch(Batch& batch, const Now& now, Slots& slots);
   // Responds to the `Commit` calls at `indices` with new nonce commitments.
-  void answer_commits(std::span<const Asked> asks, std::span<const std::size_t> indices,
+  void answer_commits(std::span<const ClientCall> calls, std::span<const std::size_t> indices,
                       const Now& now, Slots& slots);
 
  private:
@@ -142,15 +142,15 @@ class Signing {
   Result<Session> check_session(const Root& root, const ed25519::Point& client,
                                 Result<std::vector<frost::Commitment>> commitments, const Now& now);
   Answered<Done> check_limits(const Entry& entry, const Now& now);
-  void count_stranger(const Entry& entry, const Now& now);
+  void count_unknown_evidence(const Entry& entry, const Now& now);
   void answer_durable(Batch& batch, const Now& now, Slots& slots);
   Refused refused_after_approval(Entry& entry, const Error& error, const Now& now);
   void sign_partials(std::span<Entry* const> entries, const Now& now, Slots& slots);
   void sign_rsa(const Batch& batch, std::span<Entry* const> entries, Slots& slots) const;
-  custody::Clocks clocks_for_pairs(const Now& now) const;
+  custody::Clocks clocks_for_nonce_pairs(const Now& now) const;
   std::optional<Commitments> fresh_commitments(const Root& root, const ed25519::Point& client,
                                                const Now& now);
-  Answered<const Root*> admit_commit(const ed25519::Point& client, const Commit& ask,
+  Answered<const Root*> admit_commit(const ed25519::Point& client, const Commit& call,
                                      const Now& now);
 
   const config::Limits& limits_;
@@ -161,19 +161,17 @@ class Signing {
   const custody::Spread& spread_;
   Journal& journal_;
   const Roots& roots_;
-  Judge& judge_;
+  RequestValidator& validator_;
   VerdictWriter& verdict_writer_;
   PendingRequests& pending_;
-  RateLimiter sessions_{limits::session_window_ms,
-                        limits::remembered};    // per request id and client
-  RateLimiter commits_ = limits::per_second();  // `Commit` calls, per client
-  RateLimiter pairs_ = limits::per_second();  // commitments requested, per client
+  containers::RateLimiter sessions_{limits::session_window_ms,
+                                    limits::remembered};    // per request id and client
+  containers::RateLimiter commits_ = limits::per_second();  // `Commit` calls, per client
+  containers::RateLimiter pairs_ = limits::per_second();    // commitments requested, per client
   // Counts, per client, the requests whose evidence authenticated nobody.
-  RateLimiter strangers_ =
-      limits::per_minute();
+  containers::RateLimiter unknown_evidence_ = limits::per_minute();
   // Counts approved requests per person, to bound how fast one person can fill the disk.
-  RateLimiter approvals_ =
-      limits::per_minute();
+  containers::RateLimiter approvals_ = limits::per_minute();
 };
 
 }  // namespace quorate::node

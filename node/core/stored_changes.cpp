@@ -18,11 +18,11 @@ Unexpected<Error> damaged_changes(const std::string& reason) {
 }  // namespace
 
 std::string StoredChanges::row_name(std::uint64_t number) const {
-  return "change/" + to_hex(set_.root()) + "/" + to_hex(layout::Writer().u64(number).bytes());
+  return "change/" + to_hex(set_.root()) + "/" + to_hex(encoding::Writer().u64(number).bytes());
 }
 
 void StoredChanges::remember(changes::VerifiedChange verified) {
-  chain_ = layout::hash("change-chain", {chain_, verified.id});
+  chain_ = encoding::hash("change-chain", {chain_, verified.id});
   for (const changes::Entry& entry : verified.entries) changed_names_.insert(entry.name);
   set_.add(std::move(verified));
 }
@@ -31,7 +31,7 @@ Status StoredChanges::read_later_rows() {
   for (std::uint64_t last = set_.size();; last += changes_per_page) {
     QUORATE_TRY(
         const std::vector<Bytes> rows,
-        store_.database().all(store::row_of<Bytes>,
+        store_.database().all(sql::row_of<Bytes>,
                               "SELECT value FROM fact WHERE name > ?1 AND name <= ?2 ORDER BY name",
                               row_name(last), row_name(last + changes_per_page)));
     for (const Bytes& row : rows) {
@@ -63,7 +63,7 @@ Status StoredChanges::read() {
 
 Status StoredChanges::add(std::vector<changes::VerifiedChange> verified) {
   for (changes::VerifiedChange& change : verified) {
-    const layout::Hash id = change.id;
+    const encoding::Hash id = change.id;
     remember(std::move(change));
     QUORATE_CHECK(store_.put_fact(row_name(set_.size()), set_.packs({id}).front()));
   }

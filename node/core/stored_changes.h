@@ -36,7 +36,7 @@ class StoredChanges {
 
   store::Store& store_;
   changes::ChangeSet set_;
-  layout::Hash chain_ = {};
+  encoding::Hash chain_ = {};
   std::set<std::string> changed_names_;
 };
 

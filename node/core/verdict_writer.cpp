@@ -10,30 +10,30 @@
 
 namespace quorate::node {
 
-using record::Decision;
+using ledger::Decision;
 
 namespace {
 
-struct HeldEvidence {
+struct AcceptedEvidence {
   std::size_t place;  // index into the request's evidence
   const std::string* person;
 };
 
 // Returns each verified piece of evidence with the person it identifies, in request order.
-std::vector<HeldEvidence> evidence_that_held(const request::Judgement& judgement) {
-  std::vector<HeldEvidence> verified;
+std::vector<AcceptedEvidence> accepted_evidence(const statement::VerifiedEvidence& judgement) {
+  std::vector<AcceptedEvidence> verified;
   verified.reserve(judgement.requesters.size() + judgement.approvers.size());
   const auto add = [&](const auto& item) {
-    const auto at = std::ranges::lower_bound(verified, item.evidence, {}, &HeldEvidence::place);
+    const auto at = std::ranges::lower_bound(verified, item.evidence, {}, &AcceptedEvidence::place);
     if (at == verified.end() || at->place != item.evidence)
-      verified.insert(at, HeldEvidence{item.evidence, &item.person});
+      verified.insert(at, AcceptedEvidence{item.evidence, &item.person});
   };
-  for (const request::Requester& item : judgement.requesters) add(item);
-  for (const request::Approver& item : judgement.approvers) add(item);
+  for (const statement::Requester& item : judgement.requesters) add(item);
+  for (const statement::Approver& item : judgement.approvers) add(item);
   return verified;
 }
 
-bool is_listed(const std::vector<StoredVerdict>& verdicts, const layout::Hash& id) {
+bool is_listed(const std::vector<StoredVerdict>& verdicts, const encoding::Hash& id) {
   return std::ranges::any_of(verdicts, [&](const StoredVerdict& stored) {
     return std::ranges::count(stored.listed, id, &ListedEvidence::id) > 0;
   });
@@ -41,8 +41,9 @@ bool is_listed(const std::vector<StoredVerdict>& verdicts, const layout::Hash& i
 
 // Returns the time until which an approving verdict may be reused: the earliest expiry among the
 // statement and the approvals that counted.
-std::uint64_t stands_until(const statement::Statement& stmt, const request::Judgement& judgement,
-                           const policy::Decision& decision) {
+std::uint64_t valid_until(const statement::Statement& stmt,
+                          const statement::VerifiedEvidence& judgement,
+                          const policy::Decision& decision) {
   std::uint64_t until = stmt.not_after;
   for (const std::size_t counted : decision.approvals) {
     until = std::min(until, judgement.approvers[counted].approval.expires);
@@ -53,23 +54,25 @@ std::uint64_t stands_until(const statement::Statement& stmt, const request::Judg
 // Returns the newest stored verdict with the same requester, outcome, profile and revocation list
 // number, or null if a new verdict is needed. A pending request also needs a new verdict if it has
 // evidence that no earlier verdict lists.
-const StoredVerdict* written_before(const Judged& evaluation, std::uint64_t revocation) {
+const StoredVerdict* written_before(const ValidatedRequest& evaluation, std::uint64_t revocation) {
   if (evaluation.stored_approval) return &*evaluation.stored_approval;
   if (!evaluation.requester || evaluation.earlier.empty()) return nullptr;
   if (evaluation.is_pending()) {
     // New evidence, such as a further approval, has to be recorded. An ID token that a verdict
     // lists remains acceptable for this request after the token expires.
-    for (const HeldEvidence& verified : evidence_that_held(*evaluation.requester)) {
+    for (const AcceptedEvidence& verified : accepted_evidence(*evaluation.requester)) {
       const Bytes& data = evaluation.request.evidence[verified.place].data;
       if (!is_listed(evaluation.earlier, evidence_id(evaluation.request_id, data))) return nullptr;
     }
   }
   // ACME approvals ignore the list number. A front end can cause new revocation lists, and could
   // otherwise have all its evidence stored again after each one.
-  const bool is_under_any_list = evaluation.status && evaluation.way == policy::Way::finalize;
-  const auto newest =
-      std::find_if(evaluation.earlier.rbegin(), evaluation.earlier.rend(), [&](const StoredVerdict& stored) {
-        return stored.person == evaluation.requester->person && stored.verdict.decision == evaluation.outcome() &&
+  const bool is_under_any_list =
+      evaluation.status && evaluation.way == policy::RequestPath::finalize;
+  const auto newest = std::find_if(
+      evaluation.earlier.rbegin(), evaluation.earlier.rend(), [&](const StoredVerdict& stored) {
+        return stored.person == evaluation.requester->person &&
+               stored.verdict.decision == evaluation.outcome() &&
                stored.verdict.code == evaluation.code() &&
                stored.verdict.profile == evaluation.decision.profile &&
                (is_under_any_list || stored.verdict.revocation == revocation);
@@ -101,11 +104,11 @@ Status withdraw_other_hashes(store::Releases& releases, const statement::Stateme
 }  // namespace
 
 // Decides whether the outcome gets its own ledger record, and charges the limits on such records.
-bool VerdictWriter::may_record(const Judged& evaluation, const Now& now) {
+bool VerdictWriter::may_record(const ValidatedRequest& evaluation, const Now& now) {
   if (evaluation.outcome() == Decision::approve) return true;
   // Anybody can create an ACME account or connect as a guest. Recording their refusals would let
   // them exhaust the quota of refusal records that all requesters share.
-  if (evaluation.way != policy::Way::direct || evaluation.is_of_guest) return false;
+  if (evaluation.way != policy::RequestPath::direct || evaluation.is_of_guest) return false;
   // Unauthenticated requests are not recorded, or anybody who reaches the node could fill its disk.
   // Neither are refusals with a code of 400 or above.
   if (!evaluation.requester || number(evaluation.status.error().code) >= 400) return false;
@@ -115,16 +118,18 @@ bool VerdictWriter::may_record(const Judged& evaluation, const Now& now) {
   if (static_cast<std::size_t>(written) >= limits::unapproved_of_request_and_requester)
     return false;
   if (!unapproved_.count(bytes_of(evaluation.requester->person),
-                         limits::unapproved_a_minute_and_requester, ticks(now))) {
+                         limits::unapproved_per_minute_and_requester, ticks(now))) {
     return false;
   }
-  return evaluation.is_pending() || all_refusals_.count({}, limits::refusals_a_minute, ticks(now));
+  return evaluation.is_pending() ||
+         all_refusals_.count({}, limits::refusals_per_minute, ticks(now));
 }
 
-Status VerdictWriter::write(Judged& evaluation, const Root& root, const std::optional<Spent>& spent,
+Status VerdictWriter::write(ValidatedRequest& evaluation, const Root& root,
+                            const std::optional<Spent>& spent,
                             std::optional<store::Transaction>& transaction, std::uint64_t time_ms,
                             const Now& now) {
-  QUORATE_TRY(const std::uint64_t revocation, held_trust_.revocation());
+  QUORATE_TRY(const std::uint64_t revocation, trust_store_.revocation());
   const StoredVerdict* const before = written_before(evaluation, revocation);
   if (before == nullptr && !may_record(evaluation, now)) return Done{};
   if (before != nullptr) QUORATE_CHECK(verdicts_.check_in_ledger(*before));
@@ -136,8 +141,9 @@ Status VerdictWriter::write(Judged& evaluation, const Root& root, const std::opt
   if (spent) QUORATE_CHECK(store_.verdicts().spend(spent->made_s, spent->hiding));
   if (evaluation.status) QUORATE_CHECK(apply_approval(evaluation, time_ms));
   if (before == nullptr) return write_new_verdict(evaluation, root, revocation, now);
-  if (evaluation.status && !evaluation.stored_approval) QUORATE_CHECK(renew_approval(*before, evaluation));
-  evaluation.verdict = record::SignedVerdict{before->record, {}, {}};
+  if (evaluation.status && !evaluation.stored_approval)
+    QUORATE_CHECK(renew_approval(*before, evaluation));
+  evaluation.verdict = ledger::SignedVerdict{before->record, {}, {}};
   evaluation.leaf = before->leaf;
   evaluation.reason_salt = before->reason_salt;
   return Done{};
@@ -145,14 +151,14 @@ Status VerdictWriter::write(Judged& evaluation, const Root& root, const std::opt
 
 // Appends a new verdict. The evidence, the persons and the refusal reason enter the ledger only as
 // salted hashes. Their plain texts are stored separately, so that they can be erased.
-Status VerdictWriter::write_new_verdict(Judged& evaluation, const Root& root, std::uint64_t revocation,
-                                        const Now& now) {
+Status VerdictWriter::write_new_verdict(ValidatedRequest& evaluation, const Root& root,
+                                        std::uint64_t revocation, const Now& now) {
   const statement::Statement& stmt = *evaluation.statement;
   StoredVerdict stored;
   stored.person = evaluation.requester->person;
   stored.policy_file = policy_.file_hash();
   stored.lists = evaluation.lists;
-  record::Verdict& verdict = stored.verdict;
+  ledger::Verdict& verdict = stored.verdict;
   verdict.request_id = evaluation.request_id;
   verdict.root_id = root.record.root_id();
   verdict.epoch = root.record.members.epoch;
@@ -163,23 +169,23 @@ Status VerdictWriter::write_new_verdict(Judged& evaluation, const Root& root, st
   verdict.revocation = revocation;
   verdict.not_after = stmt.not_after;
   const bool is_refusal = verdict.decision == Decision::refuse;
-  if (!is_refusal) verdict.document = layout::document(evaluation.to_be_signed);
+  if (!is_refusal) verdict.document = encoding::document(evaluation.to_be_signed);
 
   TextSalter salter(journal_.salts());
   if (evaluation.status) {
-    stored.stands_until = stands_until(stmt, *evaluation.requester, evaluation.decision);
+    stored.valid_until = valid_until(stmt, *evaluation.requester, evaluation.decision);
   } else {
     verdict.reason = salter.salted_hash(bytes_of(evaluation.status.error().message));
     stored.reason_salt = salter.texts().back().salt;
   }
-  for (const HeldEvidence& verified : evidence_that_held(*evaluation.requester)) {
-    const request::Evidence& evidence = evaluation.request.evidence[verified.place];
-    const record::Hash data = salter.salted_hash(evidence.data);
-    verdict.evidence.push_back(
-        {record::type_in_verdict(evidence.type), data, salter.salted_hash(bytes_of(*verified.person))});
+  for (const AcceptedEvidence& verified : accepted_evidence(*evaluation.requester)) {
+    const statement::Evidence& evidence = evaluation.request.evidence[verified.place];
+    const ledger::Hash data = salter.salted_hash(evidence.data);
+    verdict.evidence.push_back({ledger::type_in_verdict(evidence.type), data,
+                                salter.salted_hash(bytes_of(*verified.person))});
     if (is_refusal) continue;
-    stored.listed.push_back(
-        {evidence_id(evaluation.request_id, evidence.data), evidence.type == request::oidc});
+    stored.listed.push_back({evidence_id(evaluation.request_id, evidence.data),
+                             evidence.type == statement::oidc_evidence});
   }
   std::vector<store::ErasableText> texts = std::move(salter).take();
 
@@ -193,7 +199,7 @@ Status VerdictWriter::write_new_verdict(Judged& evaluation, const Root& root, st
           store::Serials::Certificate{verdict.root_id, *evaluation.serial, validity->valid_before};
   }
   QUORATE_CHECK(verdicts_.write(stored, texts, certificate, now.wall_ms));
-  evaluation.verdict = record::SignedVerdict{std::move(stored.record), {}, {}};
+  evaluation.verdict = ledger::SignedVerdict{std::move(stored.record), {}, {}};
   evaluation.leaf = stored.leaf;
   evaluation.reason_salt = stored.reason_salt;
   return Done{};
@@ -201,18 +207,19 @@ Status VerdictWriter::write_new_verdict(Judged& evaluation, const Root& root, st
 
 // Updates a stored approval after a full validation has approved the request again, for example
 // under another policy file or other revocation lists. No new ledger record is written.
-Status VerdictWriter::renew_approval(StoredVerdict before, const Judged& evaluation) {
+Status VerdictWriter::renew_approval(StoredVerdict before, const ValidatedRequest& evaluation) {
   QUORATE_REACHED("core: approval came out again under another policy or lists");
   before.policy_file = policy_.file_hash();
   before.lists = evaluation.lists;
-  before.stands_until = stands_until(*evaluation.statement, *evaluation.requester, evaluation.decision);
+  before.valid_until =
+      valid_until(*evaluation.statement, *evaluation.requester, evaluation.decision);
   return verdicts_.renew(before);
 }
 
 // Applies the side effects of an approval. It remembers the list, bundle, release or claim that is
 // being signed. On a request's first approval, it also charges the policy's rate limits.
-Status VerdictWriter::apply_approval(const Judged& evaluation, std::uint64_t time_ms) {
-  QUORATE_CHECK(held_trust_.remember(*evaluation.statement));
+Status VerdictWriter::apply_approval(const ValidatedRequest& evaluation, std::uint64_t time_ms) {
+  QUORATE_CHECK(trust_store_.remember(*evaluation.statement));
   QUORATE_CHECK(remember_release(evaluation, time_ms));
   if (const auto& claim = evaluation.claim) {
     QUORATE_CHECK(store_.releases().put_name(claim->stored_under, claim->invitation,
@@ -226,7 +233,7 @@ Status VerdictWriter::apply_approval(const Judged& evaluation, std::uint64_t tim
   return Done{};
 }
 
-Status VerdictWriter::remember_release(const Judged& evaluation, std::uint64_t time_ms) {
+Status VerdictWriter::remember_release(const ValidatedRequest& evaluation, std::uint64_t time_ms) {
   const statement::Statement& stmt = *evaluation.statement;
   const bool is_cosign = stmt.kind == statement::Kind::cosign;
   if (!(is_release(stmt.kind) || is_cosign) || evaluation.stored_approval) return Done{};
@@ -236,10 +243,10 @@ Status VerdictWriter::remember_release(const Judged& evaluation, std::uint64_t t
   constexpr std::size_t max_kept_size = std::size_t{8} * 1024;
   const bool is_bulky =
       stmt.kind == statement::Kind::rpm || ((stmt.kind == statement::Kind::nix || is_cosign) &&
-                                             evaluation.request.statement.size() > max_kept_size);
+                                            evaluation.request.statement.size() > max_kept_size);
   if (!is_bulky) {
-    QUORATE_CHECK(
-        releases.put_statement(evaluation.request_id, {evaluation.request.statement, evaluation.first}));
+    QUORATE_CHECK(releases.put_statement(evaluation.request_id,
+                                         {evaluation.request.statement, evaluation.first}));
   }
   // Replaying an old request must not restore content that has been replaced since.
   if (evaluation.was_approved) return Done{};
@@ -250,12 +257,12 @@ Status VerdictWriter::remember_release(const Judged& evaluation, std::uint64_t t
 }
 
 // Remembers a server or CA certificate, so that the status page can show when it expires.
-Status VerdictWriter::remember_server(const Judged& evaluation, std::uint64_t now_s) {
+Status VerdictWriter::remember_server(const ValidatedRequest& evaluation, std::uint64_t now_s) {
   const statement::Statement& stmt = *evaluation.statement;
   const x509::Holder* holder = holder_of(stmt);
   // ACME certificates are left out, because subscribers could fill the table. The front end
   // monitors those itself.
-  if (holder == nullptr || evaluation.way != policy::Way::direct) return Done{};
+  if (holder == nullptr || evaluation.way != policy::RequestPath::direct) return Done{};
   std::string display_name = printable(holder->common_name());
   if (const auto* leaf = std::get_if<x509::Leaf>(&stmt.body)) {
     if (!has_server(leaf->usages)) return Done{};

@@ -22,11 +22,11 @@ class VerdictWriter {
   };
 
   VerdictWriter(store::Store& store, Journal& journal, StoredVerdicts& verdicts,
-                trust::HeldTrust& held_trust, const policy::Policy& policy)
+                revocation::TrustStore& held_trust, const policy::Policy& policy)
       : store_(store),
         journal_(journal),
         verdicts_(verdicts),
-        held_trust_(held_trust),
+        trust_store_(held_trust),
         policy_(policy) {}
 
   // Writes or reuses a verdict, and sets `evaluation.verdict`. That field stays empty for an
@@ -35,7 +35,7 @@ class VerdictWriter {
   //
   // Fails with `nonce_spent`, before writing anything, if the commitment was already spent. After
   // any other error the caller must roll back.
-  Status write(Judged& evaluation, const Root& root, const std::optional<Spent>& spent,
+  Status write(ValidatedRequest& evaluation, const Root& root, const std::optional<Spent>& spent,
                std::optional<store::Transaction>& transaction, std::uint64_t time_ms,
                const Now& now);
 
@@ -46,21 +46,22 @@ class VerdictWriter {
   Status record_count(const Now& now);
 
  private:
-  [[nodiscard]] bool may_record(const Judged& evaluation, const Now& now);
-  Status write_new_verdict(Judged& evaluation, const Root& root, std::uint64_t revocation,
+  [[nodiscard]] bool may_record(const ValidatedRequest& evaluation, const Now& now);
+  Status write_new_verdict(ValidatedRequest& evaluation, const Root& root, std::uint64_t revocation,
                            const Now& now);
-  Status renew_approval(StoredVerdict before, const Judged& evaluation);
-  Status apply_approval(const Judged& evaluation, std::uint64_t time_ms);
-  Status remember_release(const Judged& evaluation, std::uint64_t time_ms);
-  Status remember_server(const Judged& evaluation, std::uint64_t now_s);
+  Status renew_approval(StoredVerdict before, const ValidatedRequest& evaluation);
+  Status apply_approval(const ValidatedRequest& evaluation, std::uint64_t time_ms);
+  Status remember_release(const ValidatedRequest& evaluation, std::uint64_t time_ms);
+  Status remember_server(const ValidatedRequest& evaluation, std::uint64_t now_s);
 
   store::Store& store_;
   Journal& journal_;
   StoredVerdicts& verdicts_;
-  trust::HeldTrust& held_trust_;
+  revocation::TrustStore& trust_store_;
   const policy::Policy& policy_;
-  RateLimiter unapproved_ = limits::per_minute();  // refused and pending verdicts, per person
-  RateLimiter all_refusals_{limits::minute_ms, 1};
+  containers::RateLimiter unapproved_ =
+      limits::per_minute();  // refused and pending verdicts, per person
+  containers::RateLimiter all_refusals_{limits::minute_ms, 1};
   std::uint64_t uncounted_refusals_ = 0;
   std::uint64_t uncounted_since_ms_ = 0;
 };

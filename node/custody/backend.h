@@ -41,13 +41,13 @@ KeyId key_of_ceremony(KeyKind kind, const ByteArray<32>& ceremony);
 
 enum class State : std::uint8_t {
   ready,
-  absent,  // no module, slot or token; for the file backend, no `keys` directory
+  absent,       // no module, slot or token; for the file backend, no `keys` directory
   wrong_token,  // a token with the configured label but a different serial
   pin_missing,
   pin_refused,  // a rejected PIN, which is not retried until its source changes
   pin_locked,
   key_missing,  // a token that accepts the login but lacks the seal key
-  suspect,  // errors or missed deadlines, after which the backend reconnects
+  suspect,      // errors or missed deadlines, after which the backend reconnects
 };
 
 std::string_view name(State state);
@@ -56,7 +56,7 @@ Code code_of(State state);
 
 struct Health {
   State state;
-  std::string advice;  // one sentence with the problem and what the operator should do
+  std::string advice;     // one sentence with the problem and what the operator should do
   std::string note = {};  // a warning about a backend that is still `ready`, or empty
 };
 

@@ -87,7 +87,7 @@ BlobContext seed_context(const Backend& backend, Purpose purpose) {
 }
 
 BlobContext share_context(const ShareRef& share) {
-  Bytes context = layout::Writer()
+  Bytes context = encoding::Writer()
                       .raw(share.root)
                       .u64(static_cast<std::uint64_t>(share.epoch))
                       .u16(share.holder.number())

@@ -125,14 +125,14 @@ std::string Custody::share_problem(const KeyId& key) const {
 
 Result<std::vector<Commitment>> Custody::frost_nonces(const ShareRef& share, const PeerKey& peer,
                                                       std::size_t count, const Clocks& clocks,
-                                                      GivesWay eviction) {
+                                                      EvictionPolicy eviction) {
   const NonceOrder order{peer, count};
   return std::move(frost_nonces(share, {&order, 1}, clocks, eviction).front());
 }
 
 std::vector<Result<std::vector<Commitment>>> Custody::frost_nonces(
     const ShareRef& share, std::span<const NonceOrder> orders, const Clocks& clocks,
-    GivesWay eviction) {
+    EvictionPolicy eviction) {
   std::optional<Result<Share>> opened;
   const auto serve = [&](const NonceOrder& order) -> Result<std::vector<Commitment>> {
     const NonceOwner owner{share.root, share.epoch, order.peer};

@@ -91,7 +91,7 @@ struct ShareRef {
 // The X25519 keys to which the dealers of a ceremony encrypt this node's shares.
 struct ReceiveKeys {
   std::map<frost::Identifier, dkg::ReceivePublicKey> public_keys;  // by dealer
-  Bytes sealed;  // the secret keys, as one blob
+  Bytes sealed;                                                    // the secret keys, as one blob
 };
 
 // The input of `frost_deal()` and `rsa_deal()`.
@@ -124,12 +124,12 @@ struct ReceivedDeal {
 // The input of `frost_combine()` and `frost_check()`.
 struct CombineOrder {
   CeremonyId ceremony;
-  frost::Epoch epoch;  // the epoch that the ceremony creates
+  frost::Epoch epoch;        // the epoch that the ceremony creates
   frost::Identifier holder;  // this node
   ByteView sealed_receive_keys;
   std::map<frost::Identifier, ReceivedDeal> deals;  // by dealer; each with equally many commitments
   dkg::Sharing sharing = dkg::Sharing::new_key;
-  dkg::Commitments base{};  // the commitments of the previous epoch
+  dkg::Commitments base{};          // the commitments of the previous epoch
   std::optional<ShareRef> share{};  // the existing share, to which a refresh adds
 };
 
@@ -168,7 +168,7 @@ struct PartialOrder {
   PeerKey peer;
   frost::Package package;
   // The number of new commitments to return with the partial signature, as far as the pool has
-  // capacity under `GivesWay::old`. A peer that is well stocked (`NoncePool::has_plenty()`) gets at
+  // capacity under `EvictionPolicy::old`. A peer that is well stocked (`NoncePool::has_plenty()`) gets at
   // most one.
   std::size_t fresh = 0;
 };
@@ -286,14 +286,14 @@ class Custody {
   // Generates up to `count` nonce pairs for `peer` and returns their commitments. The share is an
   // input to nonce generation, and is unsealed once for all pairs. If the pool has no capacity, the
   // call fails with `busy` before unsealing the share.
-  Result<std::vector<frost::Commitment>> frost_nonces(const ShareRef& share, const PeerKey& peer,
-                                                      std::size_t count, const Clocks& clocks,
-                                                      GivesWay eviction = GivesWay::oldest);
+  Result<std::vector<frost::Commitment>> frost_nonces(
+      const ShareRef& share, const PeerKey& peer, std::size_t count, const Clocks& clocks,
+      EvictionPolicy eviction = EvictionPolicy::oldest);
   // Serves several orders with at most one unsealing. Returns one result for each order, in
   // sequence.
   [[nodiscard]] std::vector<Result<std::vector<frost::Commitment>>> frost_nonces(
       const ShareRef& share, std::span<const NonceOrder> orders, const Clocks& clocks,
-      GivesWay eviction = GivesWay::oldest);
+      EvictionPolicy eviction = EvictionPolicy::oldest);
 
   // Checks that `commitment` exactly matches an unused nonce pair of `peer`, without consuming the
   // pair. This lets the caller reject a request before doing expensive work; `frost_partials()`

@@ -44,13 +44,13 @@ Status make_folder(const std::filesystem::path& path);
 
 namespace {
 
-using layout::Writer;
+using encoding::Writer;
 using std::filesystem::path;
 
 constexpr std::size_t nonce_size = crypto_aead_xchacha20poly1305_ietf_NPUBBYTES;
 constexpr std::size_t boxed_size = nonce_size + 32 + crypto_aead_xchacha20poly1305_ietf_ABYTES;
 constexpr std::size_t key_file_size = 4 + boxed_size;
-constexpr std::size_t largest_header = 1024;
+constexpr std::size_t max_header_size = 1024;
 static_assert(crypto_aead_xchacha20poly1305_ietf_KEYBYTES == 32);
 static_assert(crypto_pwhash_SALTBYTES == 16);
 
@@ -95,7 +95,7 @@ Bytes encode(const Header& header) {
 }
 
 Result<Header> decode(ByteView bytes) {
-  layout::Reader reader(bytes);
+  encoding::Reader reader(bytes);
   Header header{};
   QUORATE_TRY(const ByteView magic, reader.raw(4, "magic"));
   QUORATE_TRY(header.cost.memory_kib, reader.u32("memory"));
@@ -277,12 +277,11 @@ Status initialize(const path& directory, ByteView passphrase, const Argon2Cost& 
   QUORATE_CHECK(backend.create_key(header.seal_key, entropy));
   QUORATE_TRY(header.canary, seal_canary(backend, header.seal_key, entropy));
   // The header is written last, so that `open()` rejects a partly initialized directory.
-  return write_replacing(header_path(directory), encode(header),
-                         0600);
+  return write_replacing(header_path(directory), encode(header), 0600);
 }
 
 Result<std::unique_ptr<Backend>> open(const path& directory, ByteView passphrase) {
-  Result<Bytes> content = read_file(header_path(directory), largest_header);
+  Result<Bytes> content = read_file(header_path(directory), max_header_size);
   if (!content) {
     return fail(Code::configuration, "no file custody in " + directory.string() + ": " +
                                          content.error().message +

@@ -50,15 +50,15 @@ std::size_t NoncePool::held(const NonceOwner& owner) const {
   return own == by_owner_.end() ? 0 : own->second.size();
 }
 
-std::size_t NoncePool::most_for(const NonceOwner& owner) const {
+std::size_t NoncePool::max_for(const NonceOwner& owner) const {
   const std::size_t quota = std::max(limits_.assured, free_slots_.size() / 4);
   return std::max(held(owner), std::min(quota, limits_.per_peer));
 }
 
-std::size_t NoncePool::yielding(const NonceOwner& owner, std::size_t max_count, GivesWay eviction,
-                                const Clocks& clocks) const {
+std::size_t NoncePool::yielding(const NonceOwner& owner, std::size_t max_count,
+                                EvictionPolicy eviction, const Clocks& clocks) const {
   const auto own = by_owner_.find(owner);
-  if (own == by_owner_.end() || eviction == GivesWay::oldest) return held(owner);
+  if (own == by_owner_.end() || eviction == EvictionPolicy::oldest) return held(owner);
   std::size_t old = 0;
   for (const Iterator& entry : own->second) {
     if (old == max_count || clocks.monotonic_ms - entry->made_ms < limits_.youth_ms) break;
@@ -68,18 +68,18 @@ std::size_t NoncePool::yielding(const NonceOwner& owner, std::size_t max_count, 
 }
 
 bool NoncePool::has_plenty(const NonceOwner& owner, const Clocks& clocks) const {
-  constexpr std::size_t plenty = 3 * signing::most_pairs;
+  constexpr std::size_t plenty = 3 * ceremony::max_pairs;
   if (held(owner) < plenty) return false;
   const Iterator& oldest_of_them = *std::prev(by_owner_.at(owner).end(), plenty);
   return clocks.monotonic_ms - oldest_of_them->made_ms < limits_.youth_ms;
 }
 
-Result<std::size_t> NoncePool::room(const NonceOwner& owner, std::size_t wanted, GivesWay eviction,
-                                    const Clocks& clocks) {
+Result<std::size_t> NoncePool::room(const NonceOwner& owner, std::size_t wanted,
+                                    EvictionPolicy eviction, const Clocks& clocks) {
   watch(clocks);
   const std::size_t evictable = yielding(owner, wanted, eviction, clocks);
   const std::size_t count =
-      std::min({wanted, most_for(owner) - held(owner) + evictable, free_slots_.size() + evictable});
+      std::min({wanted, max_for(owner) - held(owner) + evictable, free_slots_.size() + evictable});
   if (count == 0) {
     QUORATE_REACHED("pool: full");
     return fail(Code::busy, held(owner) == 0 ? "this node holds as many unused nonces as it may"
@@ -89,11 +89,12 @@ Result<std::size_t> NoncePool::room(const NonceOwner& owner, std::size_t wanted,
 }
 
 Result<std::vector<Commitment>> NoncePool::fill(const NonceOwner& owner, std::size_t wanted,
-                                                GivesWay eviction, const Clocks& clocks,
+                                                EvictionPolicy eviction, const Clocks& clocks,
                                                 const Make& make) {
   QUORATE_TRY(const std::size_t count, room(owner, wanted, eviction, clocks));
-  const std::size_t limit = most_for(owner);
-  if (yielding(owner, 1, GivesWay::old, clocks) > 0 && QUORATE_SOMETIMES("pool: evicts early")) {
+  const std::size_t limit = max_for(owner);
+  if (yielding(owner, 1, EvictionPolicy::old, clocks) > 0 &&
+      QUORATE_SOMETIMES("pool: evicts early")) {
     erase(by_owner_.at(owner).front());
   }
   while (limit < held(owner) + count || free_slots_.size() < count) {
@@ -120,7 +121,7 @@ Result<NoncePool::Iterator> NoncePool::find(const NonceOwner& owner, const Commi
   if (found == nullptr || (*found)->owner != owner) {
     return fail(Code::nonce_spent, "this nonce was used, has expired, or was never given out");
   }
-  if (pair_in((*found)->slot).commitment() != commitment) {
+  if (nonce_pair_in((*found)->slot).commitment() != commitment) {
     return fail(Code::commitment_mismatch, "the nonce has another binding commitment or signer");
   }
   return *found;
@@ -136,7 +137,7 @@ std::optional<Commitment> NoncePool::recognise(const NonceOwner& owner,
                                                const frost::EncodedCommitment& commitment) {
   const Iterator* const found = by_hiding_.find(commitment.hiding);
   if (found == nullptr || (*found)->owner != owner) return std::nullopt;
-  const Commitment& own = pair_in((*found)->slot).commitment();
+  const Commitment& own = nonce_pair_in((*found)->slot).commitment();
   if (frost::encoded(own) != commitment) return std::nullopt;
   return own;
 }
@@ -145,7 +146,7 @@ Result<NoncePair> NoncePool::take(const NonceOwner& owner, const Commitment& com
                                   const Clocks& clocks) {
   QUORATE_TRY(const Iterator entry, find(owner, commitment, clocks));
   QUORATE_IF_PLANTED(nonce_kept_after_use, return Planted::take_a_copy(*this, commitment, clocks));
-  Result<NoncePair> pair(std::move(pair_in(entry->slot)));
+  Result<NoncePair> pair(std::move(nonce_pair_in(entry->slot)));
   erase(entry);
   return pair;
 }
@@ -167,7 +168,7 @@ std::uint8_t* NoncePool::place_of(std::size_t slot) {
   return slab_.writable().data() + slot * sizeof(NoncePair);
 }
 
-NoncePair& NoncePool::pair_in(std::size_t slot) {
+NoncePair& NoncePool::nonce_pair_in(std::size_t slot) {
   return *std::launder(reinterpret_cast<NoncePair*>(place_of(slot)));
 }
 
@@ -178,7 +179,8 @@ void NoncePool::enter(const NonceOwner& owner, std::int64_t made_ms, std::uint64
       by_age_.insert(after_all_until(made_ms), Entry{slot, owner, made_ms, made_s});
   // A duplicate commitment means that the random generator is repeating itself. Signing would then
   // leak the share, so the process aborts.
-  QUORATE_INVARIANT(by_hiding_.add(pair_in(slot).commitment().hiding.bytes(), entry) != nullptr);
+  QUORATE_INVARIANT(by_hiding_.add(nonce_pair_in(slot).commitment().hiding.bytes(), entry) !=
+                    nullptr);
   by_owner_[owner].push_back(entry);
 }
 
@@ -191,8 +193,8 @@ NoncePool::Iterator NoncePool::after_all_until(std::int64_t made_ms) {
 void NoncePool::erase(Iterator entry) {
   const std::size_t slot = entry->slot;
   // The commitment is still readable after `take()`, because a move takes only the secrets.
-  by_hiding_.erase(pair_in(slot).commitment().hiding.bytes());
-  pair_in(slot).~NoncePair();
+  by_hiding_.erase(nonce_pair_in(slot).commitment().hiding.bytes());
+  nonce_pair_in(slot).~NoncePair();
   sodium_memzero(place_of(slot), sizeof(NoncePair));
   free_slots_.push_back(slot);
 

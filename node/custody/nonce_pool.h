@@ -2,7 +2,7 @@
 // each unused nonce pair, and by removing a pair before it is used. Pairs cannot be serialized, so
 // a restart empties the pool, and an unused pair expires after ten minutes.
 //
-//   auto commitments = pool.fill(owner, 8, GivesWay::oldest, clocks, [&] { return generate(); });
+//   auto commitments = pool.fill(owner, 8, EvictionPolicy::oldest, clocks, [&] { return generate(); });
 //   auto pair = pool.take(owner, commitment, clocks);  // The pool's copy is wiped.
 //
 // All pairs are stored in one slab of guarded memory, which child processes do not inherit. The
@@ -34,9 +34,9 @@ using PeerKey = ByteArray<32>;  // the identity key of the connected client
 
 // Clock readings that were taken at the same moment.
 struct Clocks {
-  std::int64_t monotonic_ms;  // a clock that never goes backwards
+  std::int64_t monotonic_ms;        // a clock that never goes backwards
   std::int64_t wall_minus_boot_ms;  // CLOCK_REALTIME - CLOCK_BOOTTIME
-  std::uint64_t time_s = 0;  // the core's time, which the pool only records with new pairs
+  std::uint64_t time_s = 0;         // the core's time, which the pool only records with new pairs
 };
 
 // The root, epoch and peer for which a nonce pair was generated. No other combination can use it.
@@ -54,15 +54,15 @@ struct NonceLimits {
   // An owner's quota is this number or a quarter of the free slots, whichever is larger, but no
   // more than `per_peer`.
   std::size_t assured = 64;
-  std::int64_t lifetime_ms = signing::pair_life_ms;  // the age at which an unused pair expires
-  std::int64_t youth_ms = 30'000;  // see `GivesWay::old`
-  std::int64_t clock_jump_ms = 2000;  // the tolerance of `NoncePool::watch()`
+  std::int64_t lifetime_ms = ceremony::pair_life_ms;  // the age at which an unused pair expires
+  std::int64_t youth_ms = 30'000;                     // see `EvictionPolicy::old`
+  std::int64_t clock_jump_ms = 2000;                  // the tolerance of `NoncePool::watch()`
 };
 
 // Selects which of an owner's nonce pairs may be evicted, oldest first, to make space for its new
 // pairs. Another owner's pairs are never evicted, so a client cannot invalidate the commitments of
 // other clients.
-enum class GivesWay {
+enum class EvictionPolicy {
   // Evicts only pairs that are at least `youth_ms` (30 s) old. This applies to the commitments that
   // are piggybacked on a response.
   old,
@@ -87,9 +87,9 @@ class NoncePool {
   void watch(const Clocks& clocks);
 
   // Returns how many of the `wanted` pairs `fill()` would generate now, or fails with `busy` if it
-  // would generate none. `wanted` must be at least 1. With `GivesWay::oldest`, the call fails only
+  // would generate none. `wanted` must be at least 1. With `EvictionPolicy::oldest`, the call fails only
   // if other owners occupy the entire pool.
-  Result<std::size_t> room(const NonceOwner& owner, std::size_t wanted, GivesWay eviction,
+  Result<std::size_t> room(const NonceOwner& owner, std::size_t wanted, EvictionPolicy eviction,
                            const Clocks& clocks);
   // Returns whether `owner` has as many recent pairs as a client can use: a full stock, plus one
   // for each call that it may have in flight. The client would discard further commitments.
@@ -97,7 +97,7 @@ class NoncePool {
   // Generates up to `wanted` pairs with `make`, and returns their commitments in order of creation.
   // Fails with `busy` as `room()` does.
   Result<std::vector<frost::Commitment>> fill(const NonceOwner& owner, std::size_t wanted,
-                                              GivesWay eviction, const Clocks& clocks,
+                                              EvictionPolicy eviction, const Clocks& clocks,
                                               const Make& make);
 
   // Checks that `owner` has an unused pair that matches `commitment` exactly, and returns the
@@ -117,7 +117,7 @@ class NoncePool {
   Result<frost::NoncePair> take(const NonceOwner& owner, const frost::Commitment& commitment,
                                 const Clocks& clocks);
 
-  void drop_all();  // Also generates a new boot id.
+  void drop_all();                // Also generates a new boot id.
   void drop(const RootId& root);  // Covers all epochs and peers of the root.
   void drop_of_peer(const PeerKey& peer);
 
@@ -139,17 +139,17 @@ class NoncePool {
     std::int64_t made_ms;
     std::uint64_t made_s;
   };
-  using Hiding = ByteArray<32>;
+  using HidingCommitment = ByteArray<32>;
 
   // Returns the number of pairs that `owner` has.
   std::size_t held(const NonceOwner& owner) const;
   // Returns the owner's current quota, which is never less than it already has.
-  std::size_t most_for(const NonceOwner& owner) const;
-  // Counts the owner's evictable pairs. With `GivesWay::old`, counting stops at `max_count`.
-  std::size_t yielding(const NonceOwner& owner, std::size_t max_count, GivesWay eviction,
+  std::size_t max_for(const NonceOwner& owner) const;
+  // Counts the owner's evictable pairs. With `EvictionPolicy::old`, counting stops at `max_count`.
+  std::size_t yielding(const NonceOwner& owner, std::size_t max_count, EvictionPolicy eviction,
                        const Clocks& clocks) const;
   std::uint8_t* place_of(std::size_t slot);
-  frost::NoncePair& pair_in(std::size_t slot);
+  frost::NoncePair& nonce_pair_in(std::size_t slot);
   // Indexes the pair that the caller has just constructed in `free_slots_.back()`.
   void enter(const NonceOwner& owner, std::int64_t made_ms, std::uint64_t made_s);
   // Returns the position in `by_age_` after all entries created at or before `made_ms`.
@@ -166,7 +166,7 @@ class NoncePool {
   GuardedMemory slab_;
   std::vector<std::size_t> free_slots_;
   std::list<Entry> by_age_;  // oldest first
-  HashTable<Hiding, Iterator> by_hiding_;
+  HashTable<HidingCommitment, Iterator> by_hiding_;
   std::map<NonceOwner, std::vector<Iterator>> by_owner_;  // in order of creation
 };
 

@@ -50,16 +50,16 @@ class OpenShares {
   void forget_all();
 
  private:
-  struct Kept {
+  struct CachedShare {
     GuardedMemory secret;
     std::int64_t opened_ms;
     std::int64_t used_ms;
   };
-  bool is_over(const Kept& cached, std::int64_t now_ms) const;
+  bool is_over(const CachedShare& cached, std::int64_t now_ms) const;
 
   const std::uint64_t idle_ms_;
   std::mutex mutex_;
-  std::map<std::pair<KeyId, ed25519::Point>, Kept> kept_;
+  std::map<std::pair<KeyId, ed25519::Point>, CachedShare> cached_;
 };
 
 }  // namespace quorate::custody

@@ -16,9 +16,9 @@
 namespace quorate::custody {
 namespace {
 
-constexpr std::size_t longest_pin = 255;
+constexpr std::size_t max_pin_length = 255;
 // The buffer holds a byte-order mark, the PIN, CR and LF, and one more byte to detect excess input.
-constexpr std::size_t longest_text = 3 + longest_pin + 2 + 1;
+constexpr std::size_t max_text_length = 3 + max_pin_length + 2 + 1;
 
 Unexpected<Error> missing(const std::string& origin, const std::string& reason) {
   return fail(Code::pin_missing, origin + " " + reason);
@@ -28,11 +28,11 @@ Unexpected<Error> missing(const std::string& origin, const std::string& reason) 
 Result<Pin> finished(Pin pin, std::size_t size, PinText text) {
   std::string_view content = text_of(pin.bytes.expose().first(size));
   if (content.ends_with('\n')) content.remove_suffix(1);
-  const Status encoding = saved::check_encoding(content);
+  const Status encoding = text::check_encoding(content);
   if (!encoding && text == PinText::plain) {
     return missing(pin.origin, "holds no PIN: " + encoding.error().message);
   }
-  const std::string_view unmarked = saved::without_mark(content);
+  const std::string_view unmarked = text::without_bom(content);
   if (!encoding) pin.marks = "the marks of UTF-16";
   if (unmarked.size() != content.size()) pin.marks = "a byte-order mark";
   if (content.ends_with('\r')) {
@@ -43,7 +43,7 @@ Result<Pin> finished(Pin pin, std::size_t size, PinText text) {
     if (content.ends_with('\r')) content.remove_suffix(1);
   }
   if (content.empty()) return missing(pin.origin, "is empty");
-  if (content.size() > longest_pin) return missing(pin.origin, "is longer than 255 bytes");
+  if (content.size() > max_pin_length) return missing(pin.origin, "is longer than 255 bytes");
   std::memmove(pin.bytes.writable().data(), content.data(), content.size());
   pin.bytes.shrink(content.size());
   return pin;
@@ -90,7 +90,7 @@ Result<Pin> read_file(const std::filesystem::path& path, mode_t forbidden_bits, 
                    "may be read by others than its owner: chmod 600 it; if Kubernetes' fsGroup "
                    "changes the mode, move the PIN into a Secret");
   }
-  Pin pin{GuardedMemory(longest_text),
+  Pin pin{GuardedMemory(max_text_length),
           status.st_mtim.tv_sec * std::int64_t{1'000'000'000} + status.st_mtim.tv_nsec, origin};
   std::size_t size = 0;
   while (size < pin.bytes.size()) {
@@ -137,8 +137,8 @@ Result<Pin> read_pin(const PinSource& source, PinText text) {
     return fail(Code::pin_missing,
                 "no PIN: name a pin_file in the configuration, or give systemd's credential `pin`");
   }
-  const std::size_t size = ::strnlen(in_environment, longest_text);
-  Pin pin{GuardedMemory(longest_text), 0, "the environment variable QUORATE_PIN (unsafe)"};
+  const std::size_t size = ::strnlen(in_environment, max_text_length);
+  Pin pin{GuardedMemory(max_text_length), 0, "the environment variable QUORATE_PIN (unsafe)"};
   std::memcpy(pin.bytes.writable().data(), in_environment, size);
   return finished(std::move(pin), size, text);
 }

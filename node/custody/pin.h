@@ -24,14 +24,14 @@ struct PinSource {
 
 // Selects which bytes of the source's text form the PIN.
 enum class PinText {
-  plain,  // everything except a byte-order mark and one final LF, CRLF or CR
+  plain,       // everything except a byte-order mark and one final LF, CRLF or CR
   as_written,  // everything except one final LF
 };
 
 struct Pin {
   GuardedMemory bytes;
   std::int64_t changed_ns;  // the file's modification time; 0 for the environment
-  std::string origin;  // the source's description for messages, such as "the PIN file /path"
+  std::string origin;       // the source's description for messages, such as "the PIN file /path"
   // Describes any byte-order mark, carriage return or sign of UTF-16 in the text, whether or not it
   // was treated as part of the PIN. It is empty if there is none.
   std::string marks = {};

@@ -24,14 +24,14 @@ NoncePair NoncePool::Planted::take_a_copy(NoncePool& pool, const frost::Commitme
   }
   std::uint8_t* address = pool.place_of(entry.slot);
   Bytes bytes(address, address + sizeof(NoncePair));
-  NoncePair pair(std::move(pool.pair_in(entry.slot)));
+  NoncePair pair(std::move(pool.nonce_pair_in(entry.slot)));
   std::copy(bytes.begin(), bytes.end(), address);
   sodium_memzero(bytes.data(), bytes.size());
   return pair;
 }
 
 Bytes NoncePool::Planted::image(NoncePool& pool) {
-  layout::Writer out;
+  encoding::Writer out;
   out.raw(pool.boot_id_).u64(pool.by_hiding_.size());
   for (const Entry& entry : pool.by_age_) {
     const NonceOwner& owner = entry.owner;
@@ -44,7 +44,7 @@ Bytes NoncePool::Planted::image(NoncePool& pool) {
 
 void NoncePool::Planted::restore(NoncePool& pool, ByteView image) {
   pool.drop_all();
-  layout::Reader in(image);
+  encoding::Reader in(image);
   pool.boot_id_ = in.array<16>("boot id").value();
   for (std::uint64_t left = in.u64("pairs").value(); left > 0; --left) {
     NonceOwner owner{};

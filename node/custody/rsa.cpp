@@ -35,7 +35,7 @@ rsa::Share read_share(const RsaShareRef& share, const GuardedMemory& opened) {
 }
 
 // A draft has the context of the final share, but is sealed under the ceremony key.
-BlobContext place_of_draft(const RsaDraft& draft) {
+BlobContext draft_context(const RsaDraft& draft) {
   BlobContext blob_context = rsa_share_context(draft.share);
   blob_context.key = key_of_ceremony(KeyKind::ceremony, draft.ceremony);
   return blob_context;
@@ -108,10 +108,10 @@ Result<RsaDraft> seal_draft(Backend& backend, Entropy& entropy, RsaDraft draft,
                             const rsa::Share& share) {
   GuardedMemory secret((draft.share.sharing.share_bits + 7) / 8);
   share.secret.write(secret.writable());
-  const BlobContext blob_context = place_of_draft(draft);
+  const BlobContext blob_context = draft_context(draft);
   QUORATE_TRY(draft.share.sealed, seal_blob(backend, blob_context, secret.expose(), entropy));
   QUORATE_TRY(const GuardedMemory opened, open_blob(backend, blob_context, draft.share.sealed));
-  if (!rsa::check_kept_share(draft.share.sharing, read_share(draft.share, opened)))
+  if (!rsa::check_stored_share(draft.share.sharing, read_share(draft.share, opened)))
     return miscomputed(draft.share);
   return draft;
 }
@@ -119,7 +119,7 @@ Result<RsaDraft> seal_draft(Backend& backend, Entropy& entropy, RsaDraft draft,
 }  // namespace
 
 BlobContext rsa_share_context(const RsaShareRef& share) {
-  layout::Writer context;
+  encoding::Writer context;
   context.raw(share.root)
       .u64(static_cast<std::uint64_t>(share.epoch))
       .u16(share.holder.number())
@@ -131,7 +131,7 @@ Result<ByteArray<32>> Custody::rsa_random(const CeremonyId& ceremony,
                                           ByteView sealed_receive_keys) {
   QUORATE_TRY(const dkg::ReceiveKey key, only_receive_key(backend_, ceremony, sealed_receive_keys));
   const Bytes input =
-      layout::Writer().raw(bytes_of("quorate/rsa-random/v1")).u8(0).raw(ceremony).bytes();
+      encoding::Writer().raw(bytes_of("quorate/rsa-random/v1")).u8(0).raw(ceremony).bytes();
   ByteArray<32> random;
   QUORATE_INVARIANT(crypto_generichash(random.data(), random.size(), input.data(), input.size(),
                                        key.secret.expose().data(),
@@ -186,7 +186,7 @@ Result<RsaDraft> Custody::rsa_combine(const RsaCombineOrder& order, const rsa::S
     QUORATE_TRY(old_share, open_for_dealing(*order.share));
   }
   const rsa::Share share = rsa::next_share(order.change, opened.by_dealer, old_share.secret);
-  QUORATE_CHECK(rsa::check_kept_share(next, share));
+  QUORATE_CHECK(rsa::check_stored_share(next, share));
   const KeyId share_key = key_of_ceremony(KeyKind::share, order.ceremony);
   // A refresh never makes a share resident. A timer may start it unattended, and a resident share
   // can never be refreshed again.
@@ -199,7 +199,7 @@ Result<RsaDraft> Custody::rsa_combine(const RsaCombineOrder& order, const rsa::S
 
 Result<RsaCandidate> Custody::rsa_keep(const RsaDraft& draft) {
   const auto open_draft = [&] {
-    return open_blob(backend_, place_of_draft(draft), draft.share.sealed);
+    return open_blob(backend_, draft_context(draft), draft.share.sealed);
   };
   QUORATE_TRY(const GuardedMemory secret, open_draft());
   RsaShareRef new_share = draft.share;
@@ -208,10 +208,12 @@ Result<RsaCandidate> Custody::rsa_keep(const RsaDraft& draft) {
   ResidentShares* token = draft.may_be_resident ? backend_.resident_shares() : nullptr;
   if (token != nullptr && token->is_chosen()) {
     const std::size_t size = (read_share(new_share, secret).secret.bits() + 7) / 8;
-    QUORATE_CHECK(token->store(resident_name(new_share), new_share.sharing.modulus, to_seal.last(size)));
+    QUORATE_CHECK(
+        token->store(resident_name(new_share), new_share.sharing.modulus, to_seal.last(size)));
     to_seal = resident_mark;
   }
-  QUORATE_TRY(new_share.sealed, seal_blob(backend_, rsa_share_context(new_share), to_seal, entropy_));
+  QUORATE_TRY(new_share.sealed,
+              seal_blob(backend_, rsa_share_context(new_share), to_seal, entropy_));
   // For a resident share, the first opening runs the known-answer test.
   QUORATE_TRY(const GuardedMemory stored, open_rsa_share(new_share));
   if (!is_resident_mark(stored)) {
@@ -249,7 +251,7 @@ Result<GuardedMemory> Custody::open_rsa_share(const RsaShareRef& share) {
 
 Status Custody::rsa_check(const RsaShareRef& share) {
   QUORATE_TRY(const GuardedMemory opened, open_rsa_share(share));
-  if (is_resident_mark(opened) || rsa::check_kept_share(share.sharing, read_share(share, opened)))
+  if (is_resident_mark(opened) || rsa::check_stored_share(share.sharing, read_share(share, opened)))
     return Done{};
   return miscomputed(share);
 }
@@ -266,7 +268,8 @@ Result<Bytes> Custody::raise_in_token(const RsaShareRef& share, ByteView base) {
     return power;
   }
   QUORATE_TRY(const Bytes repeated, token.raise(name, base));
-  if (repeated != *power || !rsa::can_be_partial(share.sharing, repeated)) return miscomputed(share);
+  if (repeated != *power || !rsa::can_be_partial(share.sharing, repeated))
+    return miscomputed(share);
   return power;
 }
 

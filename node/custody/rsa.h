@@ -88,7 +88,7 @@ BlobContext rsa_share_context(const RsaShareRef& share);
 struct RsaCombineOrder {
   CeremonyId ceremony;
   RootId root;
-  frost::Epoch epoch;  // the epoch that the ceremony creates
+  frost::Epoch epoch;        // the epoch that the ceremony creates
   frost::Identifier holder;  // this node's identifier in that epoch
   Bytes sealed_receive_keys;
   rsa::Change change;

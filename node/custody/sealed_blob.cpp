@@ -10,12 +10,12 @@
 namespace quorate::custody {
 namespace {
 
-using layout::Writer;
+using encoding::Writer;
 
 constexpr std::size_t tag_size = crypto_aead_xchacha20poly1305_ietf_ABYTES;
 constexpr std::size_t nonce_size = crypto_aead_xchacha20poly1305_ietf_NPUBBYTES;
 constexpr std::size_t key_part_size = 4 + 1 + 3 + 16;  // the header through the key id
-constexpr std::size_t largest_wrapped = 544;  // enough for a 4096-bit RSA key
+constexpr std::size_t max_wrapped_size = 544;          // enough for a 4096-bit RSA key
 static_assert(crypto_aead_xchacha20poly1305_ietf_KEYBYTES == 32 && nonce_size == 24);
 
 // A constant nonce is safe, because each data key is used for only one encryption.
@@ -54,14 +54,14 @@ template <typename Secret, typename Make>
 Result<Secret> open_blob_as(DataKeyWrapper& wrapper, const BlobContext& binding, ByteView blob,
                             Make make) {
   const Bytes expected = key_part(wrapper.wrap_mode(), binding.key);
-  if (blob.size() < key_part_size + 2 || blob.size() > largest_blob ||
+  if (blob.size() < key_part_size + 2 || blob.size() > max_blob_size ||
       !std::equal(expected.begin(), expected.end(), blob.begin())) {
     return damaged(binding, "was made for another key or in another wrap mode, or has changed");
   }
   const std::size_t wrapped_size = blob[key_part_size] * 256u + blob[key_part_size + 1];
   const std::size_t header_size = key_part_size + 2 + wrapped_size;
   const std::size_t start = header_size + nonce_size;
-  if (wrapped_size > largest_wrapped || blob.size() <= start + tag_size) {
+  if (wrapped_size > max_wrapped_size || blob.size() <= start + tag_size) {
     return damaged(binding, "is cut short");
   }
   const ByteView nonce = blob.subspan(header_size, nonce_size);
@@ -99,13 +99,13 @@ std::string_view name(Purpose purpose) {
 
 Result<Bytes> seal_blob(DataKeyWrapper& wrapper, const BlobContext& binding, ByteView secret,
                         Entropy& entropy) {
-  QUORATE_INVARIANT(!secret.empty() && secret.size() <= largest_secret);
+  QUORATE_INVARIANT(!secret.empty() && secret.size() <= max_secret_size);
   DataKey data_key;
   entropy.fill(data_key.writable());
 
   Bytes blob = key_part(wrapper.wrap_mode(), binding.key);
   QUORATE_TRY(const Bytes wrapped, wrapper.wrap(binding.key, data_key, blob, entropy));
-  QUORATE_INVARIANT(wrapped.size() <= largest_wrapped);
+  QUORATE_INVARIANT(wrapped.size() <= max_wrapped_size);
   append(blob, Writer().u16(static_cast<std::uint16_t>(wrapped.size())).raw(wrapped).bytes());
   const Bytes aad = associated_data(blob, binding);
 
@@ -118,7 +118,8 @@ Result<Bytes> seal_blob(DataKeyWrapper& wrapper, const BlobContext& binding, Byt
   return blob;
 }
 
-Result<GuardedMemory> open_blob(DataKeyWrapper& wrapper, const BlobContext& binding, ByteView blob) {
+Result<GuardedMemory> open_blob(DataKeyWrapper& wrapper, const BlobContext& binding,
+                                ByteView blob) {
   return open_blob_as<GuardedMemory>(
       wrapper, binding, blob,
       [](std::size_t size) -> Result<GuardedMemory> { return GuardedMemory(size); });

@@ -37,8 +37,8 @@ struct BlobContext {
   Bytes context;  // at most 1024 bytes
 };
 
-inline constexpr std::size_t largest_secret = 65536;
-inline constexpr std::size_t largest_blob = largest_secret + 1024;
+inline constexpr std::size_t max_secret_size = 65536;
+inline constexpr std::size_t max_blob_size = max_secret_size + 1024;
 
 // Encrypts `secret` into a new blob. The caller must ensure that `secret` has 1 to 65,536 bytes;
 // any other size aborts the process. Fails with the backend's error codes.

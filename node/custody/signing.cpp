@@ -18,8 +18,7 @@ namespace {
 Status check_order(Custody& custody, const ShareRef& share, const PartialOrder& order,
                    const Clocks& clocks) {
   // Both keys come from the node's own store, so a client cannot cause a mismatch.
-  QUORATE_INVARIANT(order.package.group_key() ==
-                    share.group_key);
+  QUORATE_INVARIANT(order.package.group_key() == share.group_key);
   if (order.package.epoch() != share.epoch)
     return fail(Code::wrong_epoch, "the package is for another epoch of this root");
   const frost::Commitment* own = order.package.find(share.holder);
@@ -50,19 +49,21 @@ Result<frost::Commitment> replenish(NoncePool& pool, std::mutex& mutex, Entropy&
                                     const frost::Share& share, const NonceOwner& owner,
                                     const Clocks& clocks) {
   std::unique_lock lock(mutex);
-  QUORATE_CHECK(pool.room(owner, 1, GivesWay::old, clocks));
+  QUORATE_CHECK(pool.room(owner, 1, EvictionPolicy::old, clocks));
   lock.unlock();  // Other slices need the pool while this one generates a pair.
   frost::NoncePair pair = frost::NoncePair::generate(share, entropy);
   lock.lock();
   QUORATE_TRY(const auto commitments,
-              pool.fill(owner, 1, GivesWay::old, clocks, [&] { return std::move(pair); }));
+              pool.fill(owner, 1, EvictionPolicy::old, clocks, [&] { return std::move(pair); }));
   return commitments.front();
 }
 
 // Returns the number of nonce pairs to generate for each order. A well-stocked peer gets at most a
 // replacement for the pair that it has just used.
-std::vector<std::size_t> pairs_to_make(NoncePool& pool, std::mutex& mutex, const ShareRef& share,
-                                       std::span<const PartialOrder> orders, const Clocks& clocks) {
+std::vector<std::size_t> nonce_pairs_to_make(NoncePool& pool, std::mutex& mutex,
+                                             const ShareRef& share,
+                                             std::span<const PartialOrder> orders,
+                                             const Clocks& clocks) {
   std::map<PeerKey, bool> has_plenty;
   std::vector<std::size_t> counts;
   counts.reserve(orders.size());
@@ -176,12 +177,14 @@ std::vector<Result<MadePartial>> Custody::frost_partials(const ShareRef& share,
   });
   // New nonce pairs are generated last, because they may evict old pairs that this batch needs.
   // Each round adds one pair per order, so that scarce capacity is divided among the responses.
-  const std::vector<std::size_t> fresh = pairs_to_make(pool_, pool_mutex_, share, orders, clocks);
+  const std::vector<std::size_t> fresh =
+      nonce_pairs_to_make(pool_, pool_mutex_, share, orders, clocks);
   for (std::size_t round = 0; round < std::ranges::max(fresh); ++round) {
     spread(orders.size(), [&](std::size_t begin, std::size_t end) {
       for (std::size_t i = begin; i < end; ++i) {
         if (!out[i] || round >= fresh[i]) continue;
-        if (const auto commitment = replenish(pool_, pool_mutex_, entropy_, *opened, owner_of(i), clocks))
+        if (const auto commitment =
+                replenish(pool_, pool_mutex_, entropy_, *opened, owner_of(i), clocks))
           out[i]->fresh.push_back(*commitment);
       }
     });
@@ -191,11 +194,11 @@ std::vector<Result<MadePartial>> Custody::frost_partials(const ShareRef& share,
 
 std::optional<frost::Share> OpenShares::find(const Name& name, std::int64_t now_ms) {
   const std::lock_guard lock(mutex_);
-  const auto found = kept_.find({name.key, name.verification_share});
-  if (found == kept_.end()) return std::nullopt;
-  Kept& cached = found->second;
+  const auto found = cached_.find({name.key, name.verification_share});
+  if (found == cached_.end()) return std::nullopt;
+  CachedShare& cached = found->second;
   if (is_over(cached, now_ms)) {
-    kept_.erase(found);
+    cached_.erase(found);
     return std::nullopt;
   }
   cached.used_ms = now_ms;
@@ -214,11 +217,11 @@ void OpenShares::keep(const Name& name, const frost::Share& share, std::int64_t 
   std::ranges::copy(share.secret.expose(), secret.writable().begin());
   secret.hide();
   const std::lock_guard lock(mutex_);
-  kept_.insert_or_assign({name.key, name.verification_share},
-                         Kept{std::move(secret), now_ms, now_ms});
+  cached_.insert_or_assign({name.key, name.verification_share},
+                           CachedShare{std::move(secret), now_ms, now_ms});
 }
 
-bool OpenShares::is_over(const Kept& cached, std::int64_t now_ms) const {
+bool OpenShares::is_over(const CachedShare& cached, std::int64_t now_ms) const {
   // If the clock has gone backwards, the difference wraps to a huge value and expires the entry.
   const auto since = [&](std::int64_t then_ms) {
     return static_cast<std::uint64_t>(now_ms - then_ms);
@@ -228,17 +231,17 @@ bool OpenShares::is_over(const Kept& cached, std::int64_t now_ms) const {
 
 void OpenShares::forget_over(std::int64_t now_ms) {
   const std::lock_guard lock(mutex_);
-  std::erase_if(kept_, [&](const auto& entry) { return is_over(entry.second, now_ms); });
+  std::erase_if(cached_, [&](const auto& entry) { return is_over(entry.second, now_ms); });
 }
 
 void OpenShares::forget(const KeyId& key) {
   const std::lock_guard lock(mutex_);
-  std::erase_if(kept_, [&](const auto& entry) { return entry.first.first == key; });
+  std::erase_if(cached_, [&](const auto& entry) { return entry.first.first == key; });
 }
 
 void OpenShares::forget_all() {
   const std::lock_guard lock(mutex_);
-  kept_.clear();
+  cached_.clear();
 }
 
 }  // namespace quorate::custody

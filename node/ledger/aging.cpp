@@ -13,27 +13,27 @@ namespace {
 
 using Mark = store::Texts::Mark;
 
-constexpr std::uint64_t one_day_ms = store::Verdicts::kept_s * 1000;
+constexpr std::uint64_t one_day_ms = store::Verdicts::retention_s * 1000;
 // Rows of `veiled` lie anywhere: each costs a page.
 constexpr std::uint64_t old_texts_of_slice = 64;
 // An answer that pruning has left costs round trips of its own, while other replicas wait.
-constexpr std::uint64_t erased_of_turn = 256;
+constexpr std::uint64_t erased_per_step = 256;
 
 // A clock that is set back by a day may bring it to life again, and it must not be charged twice. A
 // refusal waits too: the request may have been approved later, and needs what is kept of it.
-bool may_come_again(const record::Record& record, std::uint64_t horizon_ms) {
-  const auto* verdict = std::get_if<record::Verdict>(&record.body);
+bool may_come_again(const ledger::Record& record, std::uint64_t horizon_ms) {
+  const auto* verdict = std::get_if<ledger::Verdict>(&record.body);
   if (verdict == nullptr) return false;
   return horizon_ms < one_day_ms || verdict->not_after >= (horizon_ms - one_day_ms) / 1000;
 }
 
 // Others are written also while the clock is far behind, and say nothing of the records before them.
-bool has_checked_time(const record::Record& record) {
-  return std::holds_alternative<record::Verdict>(record.body) ||
-         std::holds_alternative<record::Start>(record.body);
+bool has_checked_time(const ledger::Record& record) {
+  return std::holds_alternative<ledger::Verdict>(record.body) ||
+         std::holds_alternative<Start>(record.body);
 }
 
-Result<bool> is_in_found(store::Database& database, const store::Texts::Found& row) {
+Result<bool> is_in_found(sql::Database& database, const store::Texts::Found& row) {
   return database.has_row("SELECT 1 FROM found WHERE run = ?1 AND id = ?2 AND leaf = ?3",
                           row.leaf / store::Texts::leaves_of_run, row.id, row.leaf);
 }
@@ -46,8 +46,8 @@ Aging::Aging(store::Store& store, Ledger& ledger, SegmentShape shape)
       archive_(ledger.archive()),
       texts_(store.database()),
       shape_(shape) {
-  QUORATE_INVARIANT(shape.level >= archive::least_level && shape.level <= archive::most_level &&
-                    shape.newest_kept > 0);
+  QUORATE_INVARIANT(shape.level >= min_level && shape.level <= max_level &&
+                    shape.newest_retained > 0);
 }
 
 Result<bool> Aging::advance(Frontier& frontier, std::uint64_t from, std::uint64_t to,
@@ -55,13 +55,13 @@ Result<bool> Aging::advance(Frontier& frontier, std::uint64_t from, std::uint64_
   if (frontier.old < from) frontier.old = frontier.next = from;
   if (frontier.old < frontier.next) {
     // It may have been the horizon that was behind, and not the clock ahead.
-    QUORATE_TRY(const record::Leaf passed, ledger_.leaf(frontier.old));
+    QUORATE_TRY(const Leaf passed, ledger_.leaf(frontier.old));
     if (passed.record.time_ms <= horizon_ms + one_day_ms) frontier.next = frontier.old;
   }
   if (frontier.next >= to || horizon_ms <= frontier.age_ms) return false;
   const std::uint64_t end = std::min(to, frontier.next + leaves_of_slice);
   const auto visit_leaf = [&](std::uint64_t index, ByteView /*leaf*/,
-                        const record::Record& record) -> Result<bool> {
+                              const ledger::Record& record) -> Result<bool> {
     if (record.time_ms <= horizon_ms + one_day_ms) {
       const bool is_young = record.time_ms >= horizon_ms - frontier.age_ms;
       if (is_young || may_come_again(record, horizon_ms)) return false;
@@ -117,7 +117,7 @@ Status Aging::sweep_once() {
   QUORATE_CHECK(follow_claim());
   if (is_swept_ || moving_ || rewriting_) return Done{};
   // A folder whose disk is not mounted looks clean.
-  QUORATE_TRY(const archive::Extent archived, archive_.extent());
+  QUORATE_TRY(const ledger::Extent archived, archive_.extent());
   const bool is_there =
       archived.segments == 0 || archive_.check_presence(archived.segments - 1).has_value();
   QUORATE_CHECK(archive_.sweep());
@@ -196,7 +196,7 @@ Result<bool> Aging::erase_rows(std::uint64_t horizon_ms, std::uint64_t keep_ms) 
   if (to_erase_.old <= from) {
     QUORATE_TRY(is_more, advance(to_erase_, from, tree.size, horizon_ms));
   }
-  const std::uint64_t max_leaves = is_shared() ? erased_of_turn : leaves_of_slice;
+  const std::uint64_t max_leaves = is_shared() ? erased_per_step : leaves_of_slice;
   const std::uint64_t to =
       std::min(to_erase_.old, from + (from < old_texts ? old_texts_of_slice : max_leaves));
   if (to <= from) return is_more;
@@ -204,10 +204,10 @@ Result<bool> Aging::erase_rows(std::uint64_t horizon_ms, std::uint64_t keep_ms) 
   Erased erased;
   RowEraser rows(store_, erased);
   const auto erase_one = [&](std::uint64_t index, ByteView /*leaf*/,
-                             const record::Record& record) -> Result<bool> {
+                             const ledger::Record& record) -> Result<bool> {
     if (may_come_again(record, horizon_ms)) {
       // It is dated ahead, perhaps rightly. Its answer stays until it is pruned.
-      const auto& verdict = std::get<record::Verdict>(record.body);
+      const auto& verdict = std::get<ledger::Verdict>(record.body);
       QUORATE_CHECK(rows.erase_statement(verdict.request_id));
       return true;
     }
@@ -255,12 +255,11 @@ Result<bool> Aging::erase_files(std::uint64_t horizon_ms) {
     return Unexpected(written.error());
   }
   QUORATE_TRY(const std::uint64_t mark, texts_.mark(Mark::erased));
-  QUORATE_TRY(const archive::Extent archived, archive_.extent());
+  QUORATE_TRY(const ledger::Extent archived, archive_.extent());
   if (is_shared() && archived.segments > 0) QUORATE_CHECK(find_first_with_texts());
   for (std::uint64_t seen = 0; seen < leaves_of_slice; ++seen, ++first_with_texts_) {
     if (first_with_texts_ >= archived.segments) return false;
-    QUORATE_TRY(const archive::Segment segment,
-                archive_.segment(archived.level, first_with_texts_));
+    QUORATE_TRY(const Segment segment, archive_.segment(archived.level, first_with_texts_));
     QUORATE_TRY(const std::uint64_t erased, archive_.erased(segment.number));
     if (erased >= segment.size()) continue;
     if (mark <= segment.first() + erased) return false;
@@ -272,7 +271,7 @@ Result<bool> Aging::erase_files(std::uint64_t horizon_ms) {
       return true;
     }
     QUORATE_CHECK(claim());
-    QUORATE_TRY(auto writer, archive::TextsWriter::create(archive_.folder(), segment));
+    QUORATE_TRY(auto writer, ledger::TextsWriter::create(archive_.folder(), segment));
     rewriting_.emplace(Rewriting{segment, std::move(writer), mark - segment.first()});
     rewritten_ms_ = horizon_ms;
     break;
@@ -291,10 +290,10 @@ Status Aging::find_first_with_texts() {
   return Done{};
 }
 
-Status Aging::remove_texts(const archive::Segment& segment) {
+Status Aging::remove_texts(const Segment& segment) {
   // Else the file would count as removed while its disk is away. After a failover it may be gone
   // already, and the leaves alone show that the disk is there.
-  QUORATE_CHECK(is_shared() ? archive_.check_presence(segment, archive::Holds::leaves)
+  QUORATE_CHECK(is_shared() ? archive_.check_presence(segment, SegmentContent::leaves)
                             : archive_.check_presence(segment.number));
   QUORATE_CHECK(claim());
   return note_erased(segment, segment.size());
@@ -302,7 +301,7 @@ Status Aging::remove_texts(const archive::Segment& segment) {
 
 Status Aging::rewrite_slice() {
   Rewriting& work = *rewriting_;
-  const archive::Segment segment = work.segment;
+  const Segment segment = work.segment;
   for (const std::uint64_t end = std::min(work.done + leaves_of_slice, segment.size());
        work.done < end; ++work.done) {
     std::vector<store::Text> texts;
@@ -320,7 +319,7 @@ Status Aging::rewrite_slice() {
   return note_erased(segment, erased);
 }
 
-Status Aging::note_erased(const archive::Segment& segment, std::uint64_t leaves) {
+Status Aging::note_erased(const Segment& segment, std::uint64_t leaves) {
   QUORATE_TRY(store::Transaction transaction, store_.begin());
   QUORATE_CHECK(archive_.set_erased(segment.number, leaves));
   QUORATE_CHECK(transaction.commit());
@@ -353,12 +352,12 @@ Result<bool> Aging::archive_some(std::uint64_t horizon_ms, std::uint64_t after_m
 }
 
 Result<bool> Aging::begin_segment(std::uint64_t horizon_ms, std::uint64_t after_ms) {
-  QUORATE_TRY(const archive::Extent archived, archive_.extent());
+  QUORATE_TRY(const ledger::Extent archived, archive_.extent());
   QUORATE_TRY(const Tree tree, ledger_.tree());
   const unsigned level = archived.segments > 0 ? archived.level : shape_.level;
   const std::uint64_t first = archived.leaves();
   const std::uint64_t end = first + (std::uint64_t{1} << level);
-  if (end + shape_.newest_kept > tree.size) return false;
+  if (end + shape_.newest_retained > tree.size) return false;
   if (to_move_.age_ms != after_ms) to_move_ = {first, first, after_ms};
   if (to_move_.old < end) {
     QUORATE_TRY(const bool is_more, advance(to_move_, first, tree.size, horizon_ms));
@@ -367,13 +366,13 @@ Result<bool> Aging::begin_segment(std::uint64_t horizon_ms, std::uint64_t after_
   if (is_shared() && rewriting_) return true;  // one claim at a time
   // Or the archive's disk is not mounted, and the segment would go to the folder under it.
   if (archived.segments > 0) QUORATE_CHECK(archive_.check_presence(archived.segments - 1));
-  const archive::Folder& folder = archive_.folder();
+  const ArchiveFolder& folder = archive_.folder();
   QUORATE_CHECK(folder.files->settle_folder(folder.path));
   QUORATE_CHECK(claim());
-  QUORATE_TRY(const archive::Segment segment, archive_.segment(level, archived.segments));
+  QUORATE_TRY(const Segment segment, archive_.segment(level, archived.segments));
   QUORATE_TRY(const std::uint64_t erased, texts_.mark(store::Texts::Mark::erased));
-  QUORATE_TRY(auto leaves, archive::LeavesWriter::create(folder, segment));
-  QUORATE_TRY(auto texts, archive::TextsWriter::create(folder, segment));
+  QUORATE_TRY(auto leaves, ledger::LeavesWriter::create(folder, segment));
+  QUORATE_TRY(auto texts, ledger::TextsWriter::create(folder, segment));
   moving_.emplace(
       Moving{segment, std::move(leaves), std::move(texts), std::clamp(erased, first, end) - first});
   return true;
@@ -385,7 +384,7 @@ Status Aging::move_slice() {
   const std::uint64_t to = std::min(from + leaves_of_slice, work.segment.end());
   QUORATE_TRY(store::Texts::Range rows, texts_.range(from));
   const auto copy = [&](std::uint64_t index, ByteView leaf,
-                        const record::Record& record) -> Result<bool> {
+                        const ledger::Record& record) -> Result<bool> {
     QUORATE_CHECK(work.leaves.add(leaf));
     QUORATE_TRY(const ByteView stored, rows.of(index));
     QUORATE_TRY(std::vector<store::Text> texts, store::decode_texts(stored));
@@ -400,7 +399,7 @@ Status Aging::move_slice() {
 }
 
 Status Aging::finish_segment() {
-  const archive::Segment segment = moving_->segment;
+  const Segment segment = moving_->segment;
   QUORATE_IF_PLANTED(rows_deleted_first,
                      QUORATE_CHECK(delete_rows(segment.level, segment.first(), segment.end())));
   QUORATE_CHECK(moving_->leaves.finish());
@@ -422,7 +421,7 @@ Result<std::uint64_t> Aging::first_in_database() {
 }
 
 Result<bool> Aging::delete_moved_rows(std::uint64_t seen_by_all) {
-  QUORATE_TRY(const archive::Extent archived, archive_.extent());
+  QUORATE_TRY(const ledger::Extent archived, archive_.extent());
   if (archived.segments == 0) return false;
   QUORATE_TRY(const std::uint64_t from, first_in_database());
   if (from >= archived.leaves()) return false;
@@ -437,7 +436,7 @@ Result<bool> Aging::delete_moved_rows(std::uint64_t seen_by_all) {
 
 Status Aging::delete_rows(unsigned level, std::uint64_t from, std::uint64_t to) {
   QUORATE_TRY(store::Transaction transaction, store_.begin());
-  store::Database& database = store_.database();
+  sql::Database& database = store_.database();
   QUORATE_CHECK(database.run("DELETE FROM leaf WHERE number >= ?1 AND number < ?2", from, to));
   // The hash over the segment is the first of those that stay.
   QUORATE_CHECK(database.run("DELETE FROM subtree WHERE number >= ?1 AND number < ?2",

@@ -27,7 +27,7 @@ namespace quorate::ledger {
 // Tests and the simulator take smaller ones.
 struct SegmentShape {
   unsigned level = 16;  // 2^level leaves, from 2 to 16. An archive keeps that of its first segment.
-  std::uint64_t newest_kept = 2 * Ledger::checked_at_start;  // leaves that stay; at least 1
+  std::uint64_t newest_retained = 2 * Ledger::checked_at_start;  // leaves that stay; at least 1
 };
 
 class Aging {
@@ -69,15 +69,15 @@ class Aging {
     std::vector<store::Texts::Found> rows;
   };
   struct Moving {
-    archive::Segment segment;
-    archive::LeavesWriter leaves;
-    archive::TextsWriter texts;
+    Segment segment;
+    ledger::LeavesWriter leaves;
+    ledger::TextsWriter texts;
     std::uint64_t erased;    // of its first leaves, when it began
     std::uint64_t done = 0;  // leaves
   };
   struct Rewriting {
-    archive::Segment segment;
-    archive::TextsWriter texts;
+    Segment segment;
+    ledger::TextsWriter texts;
     std::uint64_t erased;
     std::uint64_t done = 0;
   };
@@ -96,9 +96,9 @@ class Aging {
   Result<bool> erase_leftovers();
   Result<bool> erase_files(std::uint64_t horizon_ms);
   Status find_first_with_texts();
-  Status remove_texts(const archive::Segment& segment);
+  Status remove_texts(const Segment& segment);
   Status rewrite_slice();
-  Status note_erased(const archive::Segment& segment, std::uint64_t leaves);
+  Status note_erased(const Segment& segment, std::uint64_t leaves);
 
   Result<bool> begin_segment(std::uint64_t horizon_ms, std::uint64_t after_ms);
   Status move_slice();
@@ -109,7 +109,7 @@ class Aging {
 
   store::Store& store_;
   Ledger& ledger_;
-  archive::Archive& archive_;
+  ledger::Archive& archive_;
   store::Texts texts_;
   SegmentShape shape_;
   std::uint64_t claim_ = 0;  // the newest on the archive's folder, when this last looked

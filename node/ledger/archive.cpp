@@ -8,7 +8,7 @@
 #include "proto/encoding/layout.h"
 #include "proto/ledger/merkle_tree.h"
 
-namespace quorate::archive {
+namespace quorate::ledger {
 namespace {
 
 constexpr std::int64_t most_segments = std::int64_t{1} << 40;
@@ -25,20 +25,20 @@ constexpr std::string_view fact_of_complaints = "archive-complaints";
 // A name with a higher number is none of ours, and must not make the count run over.
 constexpr std::uint64_t most_claims = std::uint64_t{1} << 62;
 
-Result<std::uint64_t> read_count(store::Database& database, std::string_view fact) {
+Result<std::uint64_t> read_count(sql::Database& database, std::string_view fact) {
   QUORATE_TRY(const auto stored,
               database.value<ByteArray<8>>("SELECT value FROM fact WHERE name = ?1", fact));
   if (!stored) return std::uint64_t{0};
-  return layout::Reader(*stored).u64("count");
+  return encoding::Reader(*stored).u64("count");
 }
 
-Status put_count(store::Database& database, std::string_view fact, std::uint64_t count) {
+Status put_count(sql::Database& database, std::string_view fact, std::uint64_t count) {
   return database.run(
       "INSERT INTO fact (name, value) VALUES (?1, ?2) ON CONFLICT (name) DO UPDATE SET value = ?2",
-      fact, layout::Writer().u64(count).bytes());
+      fact, encoding::Writer().u64(count).bytes());
 }
 
-Status commit_count(store::Database& database, std::string_view fact, std::uint64_t count) {
+Status commit_count(sql::Database& database, std::string_view fact, std::uint64_t count) {
   QUORATE_CHECK(database.begin());
   Status put = put_count(database, fact, count);
   if (put) return database.commit();
@@ -59,37 +59,37 @@ std::optional<std::uint64_t> claim_in(std::string_view name, std::uint64_t segme
   if (!name.ends_with(unfinished)) return std::nullopt;
   const std::string_view stem = name.substr(0, name.size() - unfinished.size());
   const std::uint64_t claim = number_at_front(stem.substr(stem.rfind('.') + 1)).value_or(0);
-  const bool is_ours = name == unfinished_name_of(segment, Holds::leaves, claim) ||
-                       name == unfinished_name_of(segment, Holds::texts, claim);
+  const bool is_ours = name == unfinished_name_of(segment, SegmentContent::leaves, claim) ||
+                       name == unfinished_name_of(segment, SegmentContent::texts, claim);
   if (!is_ours || claim >= most_claims) return std::nullopt;
   return claim;
 }
 
-constexpr std::uint64_t looks_between_retries = 64;
+constexpr std::uint64_t polls_between_retries = 64;
 constexpr std::uint64_t files_of_a_retry = 64;
 constexpr std::uint64_t files_named = 3;
 
 Error changed() { return {Code::io, "it is not what was written"}; }
 
-Result<std::vector<Hash>> hashes_in(const Folder& folder, const Segment& segment) {
-  QUORATE_TRY(PartReader file, PartReader::open(folder, segment, Holds::leaves));
+Result<std::vector<Hash>> hashes_in(const ArchiveFolder& folder, const Segment& segment) {
+  QUORATE_TRY(PartReader file, PartReader::open(folder, segment, SegmentContent::leaves));
   return file.hashes();
 }
 
-Result<PartReader::Part> part_in(const Folder& folder, const Segment& segment, Holds holds,
-                                 std::size_t part) {
+Result<PartReader::Part> part_in(const ArchiveFolder& folder, const Segment& segment,
+                                 SegmentContent holds, std::size_t part) {
   QUORATE_TRY(PartReader file, PartReader::open(folder, segment, holds));
   return file.read(part);
 }
 
-Status check_frame_of(const Folder& folder, const Segment& segment, Holds holds) {
+Status check_frame_of(const ArchiveFolder& folder, const Segment& segment, SegmentContent holds) {
   QUORATE_TRY(PartReader file, PartReader::open(folder, segment, holds));
   return file.check_frame();
 }
 
 }  // namespace
 
-Archive::Archive(store::Database& database, RootOf root_of)
+Archive::Archive(sql::Database& database, RootOf root_of)
     : database_(database),
       root_of_(std::move(root_of)),
       folder_{&database.files(), database.folder() / "archive"} {}
@@ -101,20 +101,20 @@ void Archive::forget_stored() {
 
 Result<Extent> Archive::extent() {
   if (extent_is_of_ == database_.rolled_back()) return extent_;
-  QUORATE_TRY(store::Query query,
+  QUORATE_TRY(sql::Query query,
               database_.query("SELECT number, level FROM segment ORDER BY number DESC LIMIT 1"));
   QUORATE_TRY(const bool has_row, query.step());
   Extent found;
   if (has_row) {
     const std::int64_t last = query.integer(0);
     const std::int64_t level = query.integer(1);
-    if (last < 0 || last >= most_segments || level < least_level || level > most_level) {
+    if (last < 0 || last >= most_segments || level < min_level || level > max_level) {
       return table_changed();
     }
     found = {static_cast<unsigned>(level), static_cast<std::uint64_t>(last) + 1};
   }
   // A failover may have taken segments back.
-  bad_.erase(bad_.lower_bound({found.segments, Holds::leaves}), bad_.end());
+  bad_.erase(bad_.lower_bound({found.segments, SegmentContent::leaves}), bad_.end());
   extent_ = found;
   extent_is_of_ = database_.rolled_back();
   return extent_;
@@ -153,7 +153,7 @@ Status Archive::set_erased(std::uint64_t segment, std::uint64_t leaves) {
 
 Result<std::vector<std::uint64_t>> Archive::segments_with_texts() {
   QUORATE_TRY(const Extent all, extent());
-  return database_.all(store::row_of<std::uint64_t>,
+  return database_.all(sql::row_of<std::uint64_t>,
                        "SELECT number FROM segment WHERE erased < ?1 ORDER BY number DESC",
                        std::int64_t{1} << all.level);
 }
@@ -171,7 +171,7 @@ Status Archive::remove_for_good(const std::vector<std::string>& names) {
   for (const std::string& name : names) {
     const std::filesystem::path file = folder_.path / name;
     folder_.files->remove(file);
-    if (folder_.files->open(file, store::Files::Access::read)) {
+    if (folder_.files->open(file, sql::Files::Access::read)) {
       return fail(Code::io, "can't remove " + file.string());
     }
   }
@@ -179,7 +179,7 @@ Status Archive::remove_for_good(const std::vector<std::string>& names) {
 }
 
 Status Archive::remove_texts(std::uint64_t segment) {
-  return remove_for_good({name_of(segment, Holds::texts)});
+  return remove_for_good({name_of(segment, SegmentContent::texts)});
 }
 
 Status Archive::sweep() {
@@ -193,8 +193,8 @@ Status Archive::sweep() {
     std::uint64_t number = 0;
     const auto read = std::from_chars(name.data(), name.data() + name.size(), number);
     if (read.ec != std::errc() || number > all.segments) continue;
-    for (const Holds holds : {Holds::leaves, Holds::texts}) {
-      const bool is_noted = holds == Holds::leaves
+    for (const SegmentContent holds : {SegmentContent::leaves, SegmentContent::texts}) {
+      const bool is_noted = holds == SegmentContent::leaves
                                 ? number < all.segments
                                 : std::ranges::binary_search(with_texts, number, std::greater());
       if (name == unfinished_name_of(number, holds, 0) ||
@@ -239,9 +239,9 @@ Result<Archive::LeftOver> Archive::find_left_over() {
       found.highest_claim = std::max(found.highest_claim, *its_claim);
       found.names.push_back(name);
     }
-    if (*number > all.segments || name != name_of(*number, Holds::texts)) continue;
+    if (*number > all.segments || name != name_of(*number, SegmentContent::texts)) continue;
     if (*number == all.segments) {
-      const auto file = folder_.files->open(folder_.path / name, store::Files::Access::read);
+      const auto file = folder_.files->open(folder_.path / name, sql::Files::Access::read);
       if (!file || (*file)->size() > 0) found.unnoted = number;
     } else if (!std::ranges::binary_search(with_texts, *number, std::greater())) {
       found.names.push_back(name);
@@ -282,24 +282,26 @@ Status Archive::sweep_shared() {
 
 Status Archive::empty_texts(std::uint64_t segment) {
   const std::filesystem::path empty =
-      folder_.path / unfinished_name_of(segment, Holds::texts, folder_.claim);
+      folder_.path / unfinished_name_of(segment, SegmentContent::texts, folder_.claim);
   QUORATE_CHECK(folder_.files->create_private(empty));
   Status done = check_claim();
   if (done)
-    done = folder_.files->name_durably(empty, folder_.path / name_of(segment, Holds::texts));
+    done =
+        folder_.files->name_durably(empty, folder_.path / name_of(segment, SegmentContent::texts));
   if (!done) folder_.files->remove(empty);
   return done;
 }
 
 // Reading the segments that are noted, and remembering which could not be read.
 
-Unexpected<Error> Archive::bad(const Segment& segment, Holds holds, std::size_t part,
+Unexpected<Error> Archive::bad(const Segment& segment, SegmentContent holds, std::size_t part,
                                const Error& error) {
   QUORATE_REACHED("archive: a file is missing or damaged");
   const std::string name = name_of(segment.number, holds);
   // Clients are told of it, and the path is none of their business.
   const std::string path = (folder_.path / name).string() + ": ";
-  const std::string reason = error.message.substr(error.message.starts_with(path) ? path.size() : 0);
+  const std::string reason =
+      error.message.substr(error.message.starts_with(path) ? path.size() : 0);
   const std::string message = "archive/" + name + " is missing or damaged (" + reason + ")";
   bad_.insert_or_assign({segment.number, holds}, Bad{part, message});
   return fail(Code::io, message);
@@ -308,8 +310,9 @@ Unexpected<Error> Archive::bad(const Segment& segment, Holds holds, std::size_t 
 Status Archive::read_head(const Segment& segment) {
   if (head_is_of_ == segment.number) return Done{};
   Result<std::vector<Hash>> hashes = hashes_in(folder_, segment);
-  if (!hashes) return bad(segment, Holds::leaves, 0, hashes.error());
-  if (record::tree_root(*hashes) != segment.root) return bad(segment, Holds::leaves, 0, changed());
+  if (!hashes) return bad(segment, SegmentContent::leaves, 0, hashes.error());
+  if (ledger::tree_root(*hashes) != segment.root)
+    return bad(segment, SegmentContent::leaves, 0, changed());
   head_ = *std::move(hashes);
   head_is_of_ = segment.number;
   return Done{};
@@ -321,15 +324,15 @@ Status Archive::read_leaves(std::uint64_t index) {
   QUORATE_TRY(const Segment segment, noted(index >> all.level));
   QUORATE_CHECK(read_head(segment));
   const std::size_t part = (index - segment.first()) >> segment.block_level();
-  const auto read = part_in(folder_, segment, Holds::leaves, part);
-  if (!read) return bad(segment, Holds::leaves, part, read.error());
+  const auto read = part_in(folder_, segment, SegmentContent::leaves, part);
+  if (!read) return bad(segment, SegmentContent::leaves, part, read.error());
   auto leaves = items_of(read->content, segment.block_size());
-  if (!leaves) return bad(segment, Holds::leaves, part, leaves.error());
+  if (!leaves) return bad(segment, SegmentContent::leaves, part, leaves.error());
   Block block{index - index % segment.block_size(), *std::move(leaves), {}};
   block.hashes.reserve(block.items.size());
-  for (const Bytes& leaf : block.items) block.hashes.push_back(record::leaf_hash(leaf));
-  if (record::tree_root(block.hashes) != head_[part]) {
-    return bad(segment, Holds::leaves, part, changed());
+  for (const Bytes& leaf : block.items) block.hashes.push_back(leaf_hash(leaf));
+  if (ledger::tree_root(block.hashes) != head_[part]) {
+    return bad(segment, SegmentContent::leaves, part, changed());
   }
   QUORATE_REACHED("archive: leaves read");
   leaves_ = std::move(block);
@@ -348,20 +351,20 @@ Result<Hash> Archive::subtree(unsigned level, std::uint64_t number) {
   QUORATE_TRY(const Segment segment, noted(first >> all.level));
   if (level < segment.block_level()) {
     QUORATE_CHECK(read_leaves(first));
-    return record::tree_root(
+    return ledger::tree_root(
         std::span(leaves_.hashes).subspan(first - leaves_.first, std::size_t{1} << level));
   }
   QUORATE_CHECK(read_head(segment));
   const std::size_t block = (first - segment.first()) >> segment.block_level();
   const std::size_t blocks = std::size_t{1} << (level - segment.block_level());
-  return record::tree_root(std::span(head_).subspan(block, blocks));
+  return ledger::tree_root(std::span(head_).subspan(block, blocks));
 }
 
 Result<Bytes> Archive::part_of_texts(const Segment& segment, std::size_t part) {
-  auto read = part_in(folder_, segment, Holds::texts, part);
-  if (!read) return bad(segment, Holds::texts, part, read.error());
-  if (read->hash != checksum(segment, part, read->content)) {
-    return bad(segment, Holds::texts, part, changed());
+  auto read = part_in(folder_, segment, SegmentContent::texts, part);
+  if (!read) return bad(segment, SegmentContent::texts, part, read.error());
+  if (read->hash != segment_checksum(segment, part, read->content)) {
+    return bad(segment, SegmentContent::texts, part, changed());
   }
   return std::move(read->content);
 }
@@ -376,7 +379,7 @@ Status Archive::read_texts(std::uint64_t index) {
     const std::size_t part = (index - segment.first()) >> segment.block_level();
     QUORATE_TRY(const Bytes content, part_of_texts(segment, part));
     auto rows = items_of(content, segment.block_size());
-    if (!rows) return bad(segment, Holds::texts, part, rows.error());
+    if (!rows) return bad(segment, SegmentContent::texts, part, rows.error());
     block.items = *std::move(rows);
   }
   texts_ = std::move(block);
@@ -393,40 +396,40 @@ Result<std::vector<store::Text>> Archive::texts(std::uint64_t index) {
 Unexpected<Error> Archive::wrong_text(std::uint64_t index) {
   const Segment segment{extent_.level, index >> extent_.level, {}};
   texts_ = {};
-  return bad(segment, Holds::texts, (index - segment.first()) >> segment.block_level(),
+  return bad(segment, SegmentContent::texts, (index - segment.first()) >> segment.block_level(),
              {Code::io, "a text of leaf " + std::to_string(index) + " is not what was veiled"});
 }
 
-Result<std::vector<std::uint64_t>> Archive::places_of(const Hash& request_id,
-                                                      std::uint64_t number) {
+Result<std::vector<std::uint64_t>> Archive::indexes_of(const Hash& request_id,
+                                                       std::uint64_t number) {
   QUORATE_TRY(const Segment segment, noted(number));
-  const std::size_t part = segment.part_of_places(request_id);
+  const std::size_t part = segment.index_part_of(request_id);
   QUORATE_TRY(const Bytes content, part_of_texts(segment, part));
   const auto wanted = static_cast<std::uint64_t>(store::short_id(request_id));
   std::vector<std::uint64_t> indexes;
-  for (layout::Reader in(content); in.left() > 0;) {
+  for (encoding::Reader in(content); in.left() > 0;) {
     const auto id = in.u64("id");
     const auto position = in.u32("place");
     if (!id || !position || *position >= segment.size()) {
-      return bad(segment, Holds::texts, part, changed());
+      return bad(segment, SegmentContent::texts, part, changed());
     }
     if (*id == wanted) indexes.push_back(segment.first() + *position);
   }
   return indexes;
 }
 
-Status Archive::check_places(std::uint64_t number) {
+Status Archive::check_indexes(std::uint64_t number) {
   QUORATE_TRY(const Segment segment, noted(number));
   QUORATE_TRY(const std::uint64_t erased_count, erased(number));
   if (erased_count >= segment.size()) return Done{};
-  for (std::size_t part = segment.blocks(); part < segment.parts(Holds::texts); ++part) {
+  for (std::size_t part = segment.blocks(); part < segment.parts(SegmentContent::texts); ++part) {
     QUORATE_CHECK(part_of_texts(segment, part));
   }
   return Done{};
 }
 
-Status Archive::check_presence(const Segment& segment, Holds holds) {
-  if (holds == Holds::texts) {
+Status Archive::check_presence(const Segment& segment, SegmentContent holds) {
+  if (holds == SegmentContent::texts) {
     QUORATE_TRY(const std::uint64_t erased_count, erased(segment.number));
     if (erased_count >= segment.size()) return Done{};
   }
@@ -438,8 +441,8 @@ Status Archive::check_presence(const Segment& segment, Holds holds) {
 Status Archive::check_presence(std::uint64_t number) {
   QUORATE_TRY(const Segment segment, noted(number));
   // Both, so that state() names both.
-  const Status leaves = check_presence(segment, Holds::leaves);
-  const Status texts = check_presence(segment, Holds::texts);
+  const Status leaves = check_presence(segment, SegmentContent::leaves);
+  const Status texts = check_presence(segment, SegmentContent::texts);
   return leaves ? texts : leaves;
 }
 
@@ -449,11 +452,12 @@ void Archive::forget_read() {
   texts_ = {};
 }
 
-Status Archive::read_again(std::uint64_t number, Holds holds, std::size_t part) {
+Status Archive::read_again(std::uint64_t number, SegmentContent holds, std::size_t part) {
   QUORATE_TRY(const Segment segment, noted(number));
   QUORATE_CHECK(check_presence(segment, holds));
   forget_read();
-  if (holds == Holds::leaves) return read_leaves(segment.first() + part * segment.block_size());
+  if (holds == SegmentContent::leaves)
+    return read_leaves(segment.first() + part * segment.block_size());
   QUORATE_TRY(const std::uint64_t erased_count, erased(number));
   if (erased_count < segment.size()) QUORATE_CHECK(part_of_texts(segment, part));
   return Done{};
@@ -462,9 +466,9 @@ Status Archive::read_again(std::uint64_t number, Holds holds, std::size_t part) 
 void Archive::look() {
   const Result<Extent> all = extent();
   if (!all || all->segments == 0) return;
-  if (next_look_ >= all->segments) next_look_ = 0;
+  if (next_poll_ >= all->segments) next_poll_ = 0;
   // Bad files are not read at every look. Those that are well again make room for the next.
-  auto it = next_look_ % looks_between_retries == 0 ? bad_.begin() : bad_.end();
+  auto it = next_poll_ % polls_between_retries == 0 ? bad_.begin() : bad_.end();
   for (std::uint64_t failed = 0, seen = 0;
        it != bad_.end() && failed < files_named && seen < files_of_a_retry; ++seen) {
     const auto [number, holds] = it->first;
@@ -475,16 +479,16 @@ void Archive::look() {
       ++it;
     }
   }
-  (void)check_presence(next_look_++);  // state() has what came of it
+  (void)check_presence(next_poll_++);  // state() has what came of it
 }
 
-State Archive::state() {
+ArchiveState Archive::state() {
   (void)extent();
   return last_state();
 }
 
-State Archive::last_state() const {
-  State state{extent_.segments, extent_.leaves(), bad_.size(), {}};
+ArchiveState Archive::last_state() const {
+  ArchiveState state{extent_.segments, extent_.leaves(), bad_.size(), {}};
   std::uint64_t named = 0;
   for (const auto& [file, trouble] : bad_) {
     if (named == files_named) {
@@ -496,4 +500,4 @@ State Archive::last_state() const {
   return state;
 }
 
-}  // namespace quorate::archive
+}  // namespace quorate::ledger

@@ -36,7 +36,7 @@
 #include "node/store/erasable_texts.h"
 #include "platform/sql/database.h"
 
-namespace quorate::archive {
+namespace quorate::ledger {
 
 // The segments that are noted.
 struct Extent {
@@ -47,7 +47,7 @@ struct Extent {
 };
 
 // For `status`.
-struct State {
+struct ArchiveState {
   std::uint64_t segments = 0;
   std::uint64_t leaves = 0;
   std::uint64_t bad_files = 0;  // known to be missing or damaged
@@ -60,16 +60,16 @@ class Archive {
   using RootOf = std::function<Result<Hash>(unsigned level, std::uint64_t number)>;
 
   // In the folder `archive` beside the database's file. `database` outlives the archive.
-  Archive(store::Database& database, RootOf root_of);
+  Archive(sql::Database& database, RootOf root_of);
 
   // After another process has committed: nothing that was read of the table or the files is kept.
   void forget_stored();
 
   Result<Extent> extent();
   // Reads no file. As it was last known, where the database can't be read.
-  State state();
+  ArchiveState state();
   // Does not ask the database either.
-  State last_state() const;
+  ArchiveState last_state() const;
   // Sees whether the files of the next segment are there and have their size, and at every 64th
   // whether those that were bad are well again. So state() learns of a loss before any ask does.
   void look();
@@ -82,14 +82,14 @@ class Archive {
   // None where they were erased.
   Result<std::vector<store::Text>> texts(std::uint64_t index);
   // The leaves that may have this request's statement, in this segment.
-  Result<std::vector<std::uint64_t>> places_of(const Hash& request_id, std::uint64_t segment);
+  Result<std::vector<std::uint64_t>> indexes_of(const Hash& request_id, std::uint64_t segment);
   // For a text that is not what its salted hash covers.
   Unexpected<Error> wrong_text(std::uint64_t index);
-  // Reads all that places_of() may read.
-  Status check_places(std::uint64_t segment);
+  // Reads all that indexes_of() may read.
+  Status check_indexes(std::uint64_t segment);
   // Whether both files are there and have their size.
   Status check_presence(std::uint64_t segment);
-  Status check_presence(const Segment& segment, Holds holds);
+  Status check_presence(const Segment& segment, SegmentContent holds);
 
   // --- the table; writes are inside a transaction of the caller's
 
@@ -107,7 +107,7 @@ class Archive {
 
   // Any segment whose leaves the ledger has, noted or not.
   Result<Segment> segment(unsigned level, std::uint64_t number);
-  const Folder& folder() const { return folder_; }
+  const ArchiveFolder& folder() const { return folder_; }
   // After a file of texts was replaced.
   void forget_read();
   // For good, once set_erased() of all its leaves is committed.
@@ -155,17 +155,18 @@ class Archive {
   Status read_leaves(std::uint64_t index);
   Status read_texts(std::uint64_t index);
   Result<Bytes> part_of_texts(const Segment& segment, std::size_t part);
-  Unexpected<Error> bad(const Segment& segment, Holds holds, std::size_t part, const Error& error);
-  Status read_again(std::uint64_t number, Holds holds, std::size_t part);
+  Unexpected<Error> bad(const Segment& segment, SegmentContent holds, std::size_t part,
+                        const Error& error);
+  Status read_again(std::uint64_t number, SegmentContent holds, std::size_t part);
   Status remove_for_good(const std::vector<std::string>& names);
   Result<LeftOver> find_left_over();
   Status claim_and_sweep(const LeftOver& left_over);
   Status sweep_shared();
   Status empty_texts(std::uint64_t segment);
 
-  store::Database& database_;
+  sql::Database& database_;
   RootOf root_of_;
-  Folder folder_;
+  ArchiveFolder folder_;
   Extent extent_;
   std::optional<std::uint64_t>
       extent_is_of_;  // the database's count of roll-backs when it was read
@@ -176,8 +177,8 @@ class Archive {
   Block leaves_;
   Block texts_;
 
-  std::map<std::pair<std::uint64_t, Holds>, Bad> bad_;
-  std::uint64_t next_look_ = 0;
+  std::map<std::pair<std::uint64_t, SegmentContent>, Bad> bad_;
+  std::uint64_t next_poll_ = 0;
 };
 
-}  // namespace quorate::archive
+}  // namespace quorate::ledger

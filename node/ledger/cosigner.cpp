@@ -13,8 +13,8 @@ namespace {
 Result<std::string> origin_in(std::string_view note) {
   const std::string_view line = note.substr(0, note.find('\n'));
   const std::size_t slash = line.find('/');
-  if (slash == std::string_view::npos || !layout::is_name(line.substr(0, slash)) ||
-      !layout::is_name(line.substr(slash + 1))) {
+  if (slash == std::string_view::npos || !encoding::is_name(line.substr(0, slash)) ||
+      !encoding::is_name(line.substr(slash + 1))) {
     return fail(Code::malformed, "a checkpoint begins with a quorum's and a node's name");
   }
   return std::string(line);
@@ -22,13 +22,13 @@ Result<std::string> origin_in(std::string_view note) {
 
 struct Opened {
   ed25519::Point identity;
-  record::Checkpoint checkpoint;
+  Checkpoint checkpoint;
 };
 
 Result<Opened> open_as_a_members(const std::string& note, const std::set<ed25519::Point>& members) {
   QUORATE_TRY(const std::string origin, origin_in(note));
   for (const ed25519::Point& member : members) {
-    auto checkpoint = record::open_note(note, origin, member);
+    auto checkpoint = open_note(note, origin, member);
     if (checkpoint) return Opened{member, std::move(*checkpoint)};
     if (checkpoint.error().code != Code::signature_invalid) {
       return Unexpected(checkpoint.error());
@@ -40,18 +40,18 @@ Result<Opened> open_as_a_members(const std::string& note, const std::set<ed25519
 
 }  // namespace
 
-Result<Cosigner::Answer> Cosigner::cosign(const Asked& incoming,
+Result<Cosigner::Answer> Cosigner::cosign(const CosignInput& incoming,
                                           const std::set<ed25519::Point>& members,
                                           const ed25519::SigningKey& cosigner,
                                           std::uint64_t time_s) {
   QUORATE_TRY(const Opened opened, open_as_a_members(incoming.note, members));
-  const record::Checkpoint& now = opened.checkpoint;
+  const Checkpoint& now = opened.checkpoint;
   if (now.tree.size == 0) return fail(Code::malformed, "an empty ledger has nothing to cosign");
-  QUORATE_TRY(const std::optional<Held> before, held(opened.identity));
+  QUORATE_TRY(const std::optional<StoredCheckpoint> before, held(opened.identity));
 
   Answer answer;
   if (before) {
-    const record::Checkpoint& then = before->checkpoint;
+    const Checkpoint& then = before->checkpoint;
     if (then.origin != now.origin) {
       return fail(Code::message_differs,
                   "that node's ledger was called " + then.origin + " here, and not " + now.origin);
@@ -64,8 +64,8 @@ Result<Cosigner::Answer> Cosigner::cosign(const Asked& incoming,
     }
     const bool is_larger = now.tree.size > then.tree.size;
     if (is_larger && incoming.from != then.tree.size) return answer;
-    const std::vector<record::Hash> none;
-    if (!record::extends(now.tree, then.tree, is_larger ? incoming.consistency : none)) {
+    const std::vector<ledger::Hash> none;
+    if (!extends(now.tree, then.tree, is_larger ? incoming.consistency : none)) {
       QUORATE_REACHED("cosigner: contradiction");
       answer.contradicted = before->note;
       return answer;
@@ -74,24 +74,24 @@ Result<Cosigner::Answer> Cosigner::cosign(const Asked& incoming,
   if (!before || before->checkpoint != now) {
     QUORATE_CHECK(remember(opened.identity, now.origin, incoming.note));
   }
-  answer.cosignature = record::sign_cosignature(now, origin_, cosigner, time_s);
+  answer.cosignature = sign_cosignature(now, origin_, cosigner, time_s);
   return answer;
 }
 
-Result<std::optional<Cosigner::Held>> Cosigner::held(const ed25519::Point& identity) {
-  QUORATE_TRY(store::Query query,
+Result<std::optional<Cosigner::StoredCheckpoint>> Cosigner::held(const ed25519::Point& identity) {
+  QUORATE_TRY(sql::Query query,
               store_.database().select("SELECT origin, note FROM cosigned WHERE identity = ?1",
                                        identity.bytes()));
   QUORATE_TRY(const bool has_row, query.step());
-  if (!has_row) return std::optional<Held>();
-  Held stored{{}, query.text(1)};
-  auto checkpoint = record::open_note(stored.note, query.text(0), identity);
+  if (!has_row) return std::optional<StoredCheckpoint>();
+  StoredCheckpoint stored{{}, query.text(1)};
+  auto checkpoint = open_note(stored.note, query.text(0), identity);
   if (!checkpoint) {
     return rewritten("what it cosigned of node " + to_hex(identity.bytes()) +
                      " is not signed by that node: " + checkpoint.error().message);
   }
   stored.checkpoint = std::move(*checkpoint);
-  return std::optional<Held>(std::move(stored));
+  return std::optional<StoredCheckpoint>(std::move(stored));
 }
 
 Status Cosigner::remember(const ed25519::Point& identity, const std::string& origin,
@@ -106,7 +106,7 @@ Status Cosigner::remember(const ed25519::Point& identity, const std::string& ori
 }
 
 Result<std::vector<std::pair<Bytes, std::string>>> cosigned_origins(store::Store& store) {
-  return store.database().all(store::row_of<std::pair<Bytes, std::string>, Bytes, std::string>,
+  return store.database().all(sql::row_of<std::pair<Bytes, std::string>, Bytes, std::string>,
                               "SELECT identity, origin FROM cosigned ORDER BY identity");
 }
 

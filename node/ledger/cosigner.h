@@ -29,10 +29,10 @@ class Cosigner {
   // `origin` is this node's own, and the name of its cosigner key. `store` outlives the cosigner.
   Cosigner(store::Store& store, std::string origin) : store_(store), origin_(std::move(origin)) {}
 
-  struct Asked {
+  struct CosignInput {
     const std::string& note;  // of another node's ledger
     std::uint64_t from;       // where the proof begins, 0 for none
-    const std::vector<record::Hash>& consistency;
+    const std::vector<ledger::Hash>& consistency;
   };
   struct Answer {
     std::uint64_t size = 0;     // of the largest tree of that ledger cosigned before, 0 for none
@@ -50,15 +50,15 @@ class Cosigner {
   //   message_differs        its signer was cosigned under another origin before: a ledger has one
   //                          origin for life
   //   ledger_rewritten       what is remembered of that node was changed
-  Result<Answer> cosign(const Asked& incoming, const std::set<ed25519::Point>& members,
+  Result<Answer> cosign(const CosignInput& incoming, const std::set<ed25519::Point>& members,
                         const ed25519::SigningKey& cosigner, std::uint64_t time_s);
 
  private:
-  struct Held {
-    record::Checkpoint checkpoint;
+  struct StoredCheckpoint {
+    Checkpoint checkpoint;
     std::string note;
   };
-  Result<std::optional<Held>> held(const ed25519::Point& identity);
+  Result<std::optional<StoredCheckpoint>> held(const ed25519::Point& identity);
   Status remember(const ed25519::Point& identity, const std::string& origin,
                   const std::string& note);
 

@@ -13,8 +13,8 @@ namespace {
 constexpr std::uint64_t leaves_of_transaction = 65'536;
 
 // Stored answers, and tokens that stood for them, are needed while the statement can come again.
-bool is_over(const record::Record& record, std::uint64_t now_ms) {
-  const auto* verdict = std::get_if<record::Verdict>(&record.body);
+bool is_over(const ledger::Record& record, std::uint64_t now_ms) {
+  const auto* verdict = std::get_if<ledger::Verdict>(&record.body);
   return verdict == nullptr || verdict->not_after <= now_ms / 1000;
 }
 
@@ -40,7 +40,7 @@ class Eraser {
     }
     QUORATE_CHECK(archive_.claim());
     for (std::uint64_t number = 0; number < archived_.segments; ++number) {
-      QUORATE_TRY(const archive::Segment segment, archive_.segment(archived_.level, number));
+      QUORATE_TRY(const Segment segment, archive_.segment(archived_.level, number));
       QUORATE_TRY(const std::vector<bool> goes, erase_rows(segment.first(), segment.end()));
       QUORATE_CHECK(erase_in_file(segment, goes));
       progress(segment.end(), tree.size);
@@ -63,7 +63,7 @@ class Eraser {
   }
 
  private:
-  struct Stretch {
+  struct LeafRange {
     std::uint64_t from;
     std::uint64_t to;
   };
@@ -73,14 +73,14 @@ class Eraser {
     std::vector<bool> goes;
     RowEraser rows(store_, erased_);
     const auto visit = [&](std::uint64_t index, ByteView /*leaf*/,
-                           const record::Record& record) -> Result<bool> {
+                           const ledger::Record& record) -> Result<bool> {
       const bool is_old = record.time_ms < before_ms_ && is_over(record, now_ms_);
       if (is_old) QUORATE_CHECK(erase_one(rows, index, record));
       if (!is_old && record.time_ms < before_ms_) ++erased_.still_valid;
       goes.push_back(is_old || index < erased_before_);
       if (goes.back()) return true;
-      if (kept_.empty() || kept_.back().to != index) kept_.push_back({index, index});
-      ++kept_.back().to;
+      if (retained_.empty() || retained_.back().to != index) retained_.push_back({index, index});
+      ++retained_.back().to;
       return true;
     };
     QUORATE_TRY(store::Transaction transaction, store_.begin());
@@ -90,9 +90,9 @@ class Eraser {
     return goes;
   }
 
-  Status erase_one(RowEraser& rows, std::uint64_t index, const record::Record& record) const {
+  Status erase_one(RowEraser& rows, std::uint64_t index, const ledger::Record& record) const {
     QUORATE_CHECK(rows.erase_beside(index, record, index < old_texts_));
-    const auto* verdict = std::get_if<record::Verdict>(&record.body);
+    const auto* verdict = std::get_if<ledger::Verdict>(&record.body);
     if (verdict == nullptr) return Done{};
     // Rows that were copied to the archive are counted there.
     using Counted = RowEraser::Counted;
@@ -102,7 +102,7 @@ class Eraser {
     return rows.erase_old_text(verdict->profile);
   }
 
-  Status erase_in_file(const archive::Segment& segment, const std::vector<bool>& goes) {
+  Status erase_in_file(const Segment& segment, const std::vector<bool>& goes) {
     bool has_some = false;
     for (std::uint64_t index = segment.first(); index < segment.end(); ++index) {
       if (!goes[index - segment.first()]) continue;
@@ -111,7 +111,7 @@ class Eraser {
       if (index >= erased_before_) erased_.texts += texts.size();
     }
     if (!has_some) return Done{};
-    QUORATE_TRY(auto writer, archive::TextsWriter::create(archive_.folder(), segment));
+    QUORATE_TRY(auto writer, ledger::TextsWriter::create(archive_.folder(), segment));
     const Status written = write_without(segment, goes, writer);
     archive_.forget_read();
     if (!written) writer.abandon();
@@ -122,8 +122,8 @@ class Eraser {
     return archive_.remove_texts(segment.number);
   }
 
-  Status write_without(const archive::Segment& segment, const std::vector<bool>& goes,
-                       archive::TextsWriter& writer) {
+  Status write_without(const Segment& segment, const std::vector<bool>& goes,
+                       ledger::TextsWriter& writer) {
     QUORATE_CHECK(archive_.check_claim());
     for (std::uint64_t index = segment.first(); index < segment.end(); ++index) {
       std::vector<store::Text> texts;
@@ -149,8 +149,8 @@ class Eraser {
     QUORATE_TRY(const std::vector<store::Texts::InForce> shared, texts_.shared());
     for (const store::Texts::InForce& text : shared) {
       if (!text.until && store_.database().server() != nullptr) continue;
-      const auto retained = std::ranges::upper_bound(kept_, text.since, {}, &Stretch::to);
-      if (retained != kept_.end() && retained->from < text.until.value_or(size)) continue;
+      const auto retained = std::ranges::upper_bound(retained_, text.since, {}, &LeafRange::to);
+      if (retained != retained_.end() && retained->from < text.until.value_or(size)) continue;
       QUORATE_CHECK(texts_.erase_shared(text.hash));
       ++erased_.texts;
     }
@@ -159,14 +159,14 @@ class Eraser {
 
   store::Store& store_;
   Ledger& ledger_;
-  archive::Archive& archive_;
+  ledger::Archive& archive_;
   store::Texts texts_;
   std::uint64_t before_ms_;
   std::uint64_t now_ms_;
-  archive::Extent archived_;
+  ledger::Extent archived_;
   std::uint64_t old_texts_ = 0;
   std::uint64_t erased_before_ = 0;
-  std::vector<Stretch> kept_;  // of leaves that keep their texts, ascending
+  std::vector<LeafRange> retained_;  // of leaves that keep their texts, ascending
   Erased erased_;
 };
 
@@ -179,7 +179,7 @@ Result<Erased> erase(store::Store& store, Ledger& ledger, std::uint64_t before_m
   return Eraser(store, ledger, before_ms, now_ms).run(progress);
 }
 
-Status rewrite_file(store::Database& database) {
+Status rewrite_file(sql::Database& database) {
   if (database.server() != nullptr) return Done{};
   // The copy goes beside the file: it has the sealed shares, and may not fit into memory.
   std::string pragma = "PRAGMA temp_store_directory = '";
@@ -190,15 +190,15 @@ Status rewrite_file(store::Database& database) {
   return database.empty_log(0);
 }
 
-Status RowEraser::erase_beside(std::uint64_t index, const record::Record& record,
+Status RowEraser::erase_beside(std::uint64_t index, const ledger::Record& record,
                                bool may_be_old_text) {
   if (may_be_old_text) {
     for (const Hash& salted_hash : salted_hashes(record))
       QUORATE_CHECK(erase_old_text(salted_hash));
   }
-  if (const auto* verdict = std::get_if<record::Verdict>(&record.body)) {
+  if (const auto* verdict = std::get_if<ledger::Verdict>(&record.body)) {
     // It is kept for an approval, which may be younger than the request's other verdicts.
-    if (verdict->decision == record::Decision::approve) {
+    if (verdict->decision == ledger::Decision::approve) {
       QUORATE_CHECK(erase_statement(verdict->request_id));
     }
     QUORATE_TRY(const std::size_t rows, store_.verdicts().erase_of_leaf(index));
@@ -243,11 +243,11 @@ Status RowEraser::finish() {
   QUORATE_CHECK(erase_by_hashes("DELETE FROM veiled WHERE veil IN " + list, salted_hashes_));
   QUORATE_CHECK(
       erase_by_hashes("DELETE FROM kept_statement WHERE request_id IN " + list, statements_));
-  for (const Stretch& stretch : stretches_) QUORATE_CHECK(erase_stretch(stretch));
+  for (const LeafRange& stretch : stretches_) QUORATE_CHECK(erase_stretch(stretch));
   return Done{};
 }
 
-Status RowEraser::erase_stretch(const Stretch& stretch) {
+Status RowEraser::erase_stretch(const LeafRange& stretch) {
   QUORATE_TRY(const std::uint64_t texts, store_.texts().erase(stretch.from, stretch.to));
   if (stretch.counted == Counted::yes) erased_.texts += texts;
   return Done{};
@@ -255,7 +255,7 @@ Status RowEraser::erase_stretch(const Stretch& stretch) {
 
 Status RowEraser::erase_by_hashes(const std::string& sql, const std::set<Hash>& hashes) {
   for (auto next = hashes.begin(); next != hashes.end();) {
-    QUORATE_TRY(store::Query query, store_.database().query(sql.c_str()));
+    QUORATE_TRY(sql::Query query, store_.database().query(sql.c_str()));
     // Parameters that are left over repeat the last hash.
     for (int parameter = 1; parameter <= hashes_of_delete; ++parameter) {
       query.bind(parameter, next != hashes.end() ? *next++ : *hashes.rbegin());
@@ -266,37 +266,37 @@ Status RowEraser::erase_by_hashes(const std::string& sql, const std::set<Hash>& 
   return Done{};
 }
 
-std::vector<record::Hash> salted_hashes(const record::Record& record) {
-  std::vector<record::Hash> found;
-  const auto add = [&](const record::Hash& salted_hash) {
-    const bool is_none = salted_hash == record::Hash{};
+std::vector<ledger::Hash> salted_hashes(const ledger::Record& record) {
+  std::vector<ledger::Hash> found;
+  const auto add = [&](const ledger::Hash& salted_hash) {
+    const bool is_none = salted_hash == ledger::Hash{};
     if (!is_none && std::find(found.begin(), found.end(), salted_hash) == found.end()) {
       found.push_back(salted_hash);
     }
   };
-  if (const auto* verdict = std::get_if<record::Verdict>(&record.body)) {
+  if (const auto* verdict = std::get_if<ledger::Verdict>(&record.body)) {
     add(verdict->reason);
-    for (const record::SeenEvidence& seen : verdict->evidence) {
+    for (const SeenEvidence& seen : verdict->evidence) {
       add(seen.data);
       add(seen.person);
     }
     // Last: what stands behind salted hashes is what everybody looks for.
-    if (verdict->decision == record::Decision::approve) add(verdict->request_id);
-  } else if (const auto* people = std::get_if<record::People>(&record.body)) {
+    if (verdict->decision == ledger::Decision::approve) add(verdict->request_id);
+  } else if (const auto* people = std::get_if<People>(&record.body)) {
     add(people->before);
     add(people->now);
   }
   return found;
 }
 
-record::Hash salted_hash_of(const store::Text& text) {
-  if (text.salt == record::Salt{}) return statement::request_id(text.text);
-  return record::salted_hash(text.salt, text.text);
+ledger::Hash salted_hash_of(const store::Text& text) {
+  if (text.salt == Salt{}) return statement::request_id(text.text);
+  return ledger::salted_hash(text.salt, text.text);
 }
 
-std::size_t drop_strange_texts(const record::Record& record, std::vector<store::Text>& texts) {
+std::size_t drop_strange_texts(const ledger::Record& record, std::vector<store::Text>& texts) {
   if (texts.empty()) return 0;
-  const std::vector<record::Hash> known = salted_hashes(record);
+  const std::vector<ledger::Hash> known = salted_hashes(record);
   return std::erase_if(texts, [&](const store::Text& text) {
     return std::ranges::find(known, salted_hash_of(text)) == known.end();
   });

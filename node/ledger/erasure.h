@@ -40,7 +40,7 @@ Result<Erased> erase(store::Store& store, Ledger& ledger, std::uint64_t before_m
 
 // SQLite zeroes a deleted row, but not the copies that it left when it moved that row between pages.
 // This writes the whole file anew, and needs room for two more of its size. Close the database next.
-Status rewrite_file(store::Database& database);
+Status rewrite_file(sql::Database& database);
 
 // Erases the rows that stand for records, within one transaction of the caller's. In a file each goes at
 // once. On a server texts are gathered, since a round trip for each would keep the other replicas
@@ -54,7 +54,7 @@ class RowEraser {
 
   // What stands for one record in other tables than `text`, but for its profile. `may_be_old_text`: it is
   // from before layout 4. The leaves ascend from call to call.
-  Status erase_beside(std::uint64_t index, const record::Record& record, bool may_be_old_text);
+  Status erase_beside(std::uint64_t index, const ledger::Record& record, bool may_be_old_text);
   Status erase_statement(const Hash& request_id);
   Status erase_old_text(const Hash& salted_hash);
   // A leaf's row of `text`.
@@ -65,13 +65,13 @@ class RowEraser {
   Status finish();
 
  private:
-  struct Stretch {
+  struct LeafRange {
     std::uint64_t from;
     std::uint64_t to;
     Counted counted;
   };
 
-  Status erase_stretch(const Stretch& stretch);
+  Status erase_stretch(const LeafRange& stretch);
   Status erase_by_hashes(const std::string& sql, const std::set<Hash>& hashes);
 
   store::Store& store_;
@@ -79,19 +79,19 @@ class RowEraser {
   bool gathers_;
   std::set<Hash> statements_;
   std::set<Hash> salted_hashes_;
-  std::vector<Stretch> stretches_;
+  std::vector<LeafRange> stretches_;
 };
 
 // Which texts stand beside a record: by their salted hashes, and the statement that was approved by
 // its request id, which is its hash. Inside node/ledger only.
 
 // Each once, in the record's order.
-std::vector<record::Hash> salted_hashes(const record::Record& record);
+std::vector<ledger::Hash> salted_hashes(const ledger::Record& record);
 
 // Of a verdict's own text: its salted hash, or the request id of a statement.
-record::Hash salted_hash_of(const store::Text& text);
+ledger::Hash salted_hash_of(const store::Text& text);
 
 // Takes away the texts that the record does not stand for, and says how many they were.
-std::size_t drop_strange_texts(const record::Record& record, std::vector<store::Text>& texts);
+std::size_t drop_strange_texts(const ledger::Record& record, std::vector<store::Text>& texts);
 
 }  // namespace quorate::ledger

@@ -39,15 +39,15 @@ class Capacity {
   std::size_t fields_ = Ledger::history_fields;
 };
 
-bool take_text(Capacity& capacity, const record::TextView& text) {
+bool take_text(Capacity& capacity, const TextView& text) {
   return capacity.take(text.salt.size() + text.text.size(), fields_of_text);
 }
 
 // Whole, or not at all.
-bool take_leaf(Capacity& capacity, ByteView leaf, const record::PackedTexts& texts) {
+bool take_leaf(Capacity& capacity, ByteView leaf, const PackedTexts& texts) {
   Capacity trial = capacity;
   if (!trial.take(leaf.size(), 1)) return false;
-  for (const record::TextView text : texts) {
+  for (const TextView text : texts) {
     if (!take_text(trial, text)) return false;
   }
   capacity = trial;
@@ -55,7 +55,7 @@ bool take_leaf(Capacity& capacity, ByteView leaf, const record::PackedTexts& tex
 }
 
 Result<bool> visit_decoded(std::uint64_t index, ByteView leaf, const Ledger::Visit& visit) {
-  const Result<record::Record> decoded = record::decode(record_in(leaf));
+  const Result<ledger::Record> decoded = decode_record(record_in(leaf));
   if (!decoded) return rewritten(leaves_named(0, index) + " is not a record of this node");
   return visit(index, leaf, *decoded);
 }
@@ -69,7 +69,7 @@ class Ledger::TextsOf {
     store::Texts texts(ledger.database_);
     QUORATE_TRY(store::Texts::Range rows, texts.range(first));
     TextsOf reader(ledger, std::move(rows));
-    QUORATE_TRY(const archive::Extent archived, ledger.archive_.extent());
+    QUORATE_TRY(const ledger::Extent archived, ledger.archive_.extent());
     reader.archived_ = archived.leaves();
     QUORATE_TRY(reader.old_texts_, texts.mark(store::Texts::Mark::old_texts));
     QUORATE_TRY(reader.erased_, texts.mark(store::Texts::Mark::erased));
@@ -79,12 +79,12 @@ class Ledger::TextsOf {
   bool may_be_old_text(std::uint64_t index) const { return index < old_texts_; }
 
   // Valid until the next call.
-  Result<const record::PackedTexts*> next(std::uint64_t index, const record::Record& record) {
+  Result<const PackedTexts*> next(std::uint64_t index, const ledger::Record& record) {
     texts_.keep_first(0);
-    if (const auto* people = std::get_if<record::People>(&record.body)) {
+    if (const auto* people = std::get_if<People>(&record.body)) {
       QUORATE_CHECK(add_once(people->before));
       QUORATE_CHECK(add_once(people->now));
-    } else if (const auto* verdict = std::get_if<record::Verdict>(&record.body)) {
+    } else if (const auto* verdict = std::get_if<ledger::Verdict>(&record.body)) {
       QUORATE_CHECK(add_own(index, record));
       QUORATE_CHECK(add_once(verdict->profile));
     }
@@ -94,7 +94,7 @@ class Ledger::TextsOf {
  private:
   TextsOf(Ledger& ledger, store::Texts::Range rows) : ledger_(ledger), rows_(std::move(rows)) {}
 
-  Status add_own(std::uint64_t index, const record::Record& record) {
+  Status add_own(std::uint64_t index, const ledger::Record& record) {
     // A file of the archive may have them for another day.
     if (index < erased_) return Done{};
     if (index < archived_) {
@@ -127,11 +127,11 @@ class Ledger::TextsOf {
   std::uint64_t old_texts_ = 0;
   std::uint64_t erased_ = 0;
   std::set<Hash> shared_;
-  record::PackedTexts texts_;  // of one leaf
+  PackedTexts texts_;  // of one leaf
 };
 
 Status Ledger::read(std::uint64_t from, std::uint64_t to, const Visit& visit) {
-  QUORATE_TRY(const archive::Extent archived, archive_.extent());
+  QUORATE_TRY(const ledger::Extent archived, archive_.extent());
   std::uint64_t index = from;
   for (; index < std::min(to, archived.leaves()); ++index) {
     QUORATE_TRY(const ByteView leaf, archive_.leaf(index));
@@ -152,7 +152,7 @@ Status Ledger::read(std::uint64_t from, std::uint64_t to, const Visit& visit) {
 }
 
 Result<std::vector<store::Text>> Ledger::archived_texts(std::uint64_t index,
-                                                        const record::Record& record) {
+                                                        const ledger::Record& record) {
   QUORATE_TRY(std::vector<store::Text> texts, archive_.texts(index));
   if (drop_strange_texts(record, texts) > 0) return archive_.wrong_text(index);
   return texts;
@@ -161,12 +161,12 @@ Result<std::vector<store::Text>> Ledger::archived_texts(std::uint64_t index,
 Result<std::optional<Bytes>> Ledger::archived_statement(const Hash& request_id) {
   QUORATE_TRY(const std::uint64_t erased, store::Texts(database_).mark(store::Texts::Mark::erased));
   const auto look_in = [&](std::uint64_t segment) -> Result<std::optional<Bytes>> {
-    QUORATE_TRY(const std::vector<std::uint64_t> indexes, archive_.places_of(request_id, segment));
+    QUORATE_TRY(const std::vector<std::uint64_t> indexes, archive_.indexes_of(request_id, segment));
     for (const std::uint64_t index : indexes) {
       if (index < erased) continue;
       QUORATE_TRY(std::vector<store::Text> texts, archive_.texts(index));
       for (store::Text& text : texts) {
-        if (text.salt == record::Salt{} && salted_hash_of(text) == request_id) {
+        if (text.salt == Salt{} && salted_hash_of(text) == request_id) {
           return std::optional<Bytes>(std::move(text.text));
         }
       }
@@ -208,15 +208,15 @@ Result<History> Ledger::history(std::uint64_t from, std::uint64_t count,
   history.leaves.reserve((to - first) * usual_leaf);
   history.texts.reserve((to - first) * usual_texts);
   const auto add_leaf = [&](std::uint64_t index, ByteView leaf,
-                        const record::Record& record) -> Result<bool> {
-    QUORATE_TRY(const record::PackedTexts* const texts, texts_of.next(index, record));
+                            const ledger::Record& record) -> Result<bool> {
+    QUORATE_TRY(const PackedTexts* const texts, texts_of.next(index, record));
     if (take_leaf(capacity, leaf, *texts)) {
       history.texts.add_all(*texts);
     } else {
       if (!history.leaves.empty()) return false;
       // Alone it would be asked for again for ever: what is too long stays behind its salted hash.
       QUORATE_INVARIANT(capacity.take(leaf.size(), 1));
-      for (const record::TextView text : *texts) {
+      for (const TextView text : *texts) {
         if (take_text(capacity, text)) history.texts.add(text);
       }
     }

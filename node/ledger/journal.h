@@ -74,10 +74,10 @@ class TextSalter {
  public:
   explicit TextSalter(Entropy& entropy) : entropy_(entropy) {}
 
-  record::Hash salted_hash(ByteView text) {
-    record::Salt salt;
+  ledger::Hash salted_hash(ByteView text) {
+    ledger::Salt salt;
     entropy_.fill(salt);
-    const record::Hash hash = record::salted_hash(salt, text);
+    const ledger::Hash hash = ledger::salted_hash(salt, text);
     texts_.push_back({hash, salt, Bytes(text.begin(), text.end())});
     return hash;
   }
@@ -92,7 +92,7 @@ class TextSalter {
 class Journal {
  public:
   // How far the clock may lag behind the latest record before the node refuses to judge.
-  static constexpr std::uint64_t largest_lag_ms = statement::clock_skew_s * 1000;
+  static constexpr std::uint64_t max_lag_ms = statement::clock_skew_s * 1000;
 
   // All three outlive the journal. `latest_ms` is the ledger's last_record_ms(), or 0 where the
   // operator vouched for an earlier clock.
@@ -108,22 +108,22 @@ class Journal {
   void note_record_of(std::uint64_t time_ms) { latest_ms_ = std::max(latest_ms_, time_ms); }
 
   // The time to judge by. Fails with `clock_behind`.
-  Result<std::uint64_t> judging_time_ms(std::uint64_t clock_ms) const;
+  Result<std::uint64_t> validation_time_ms(std::uint64_t clock_ms) const;
 
   // All of these inside a transaction of the caller's; they count when it commits.
-  Status ceremony(const record::Ceremony& event, std::uint64_t clock_ms);
-  Status policy_change(const record::PolicyChange& change, std::uint64_t clock_ms);
-  Status start(const record::Start& start, std::uint64_t clock_ms);
+  Status ceremony(const ledger::Ceremony& event, std::uint64_t clock_ms);
+  Status policy_change(const ledger::PolicyChange& change, std::uint64_t clock_ms);
+  Status start(const ledger::Start& start, std::uint64_t clock_ms);
   Status stop(std::uint64_t clock_ms);
-  Status refusals(const record::Refusals& refusals, std::uint64_t clock_ms);
-  Status people(const record::People& people, std::uint64_t clock_ms);
+  Status refusals(const ledger::Refusals& refusals, std::uint64_t clock_ms);
+  Status people(const ledger::People& people, std::uint64_t clock_ms);
 
   // What is logged is what is signed later.
   struct Written {
     Bytes record;
     std::uint64_t leaf;  // its index, for receipt(); a verdict found again has it in its row
   };
-  Result<Written> verdict(const record::Verdict& verdict, std::uint64_t clock_ms);
+  Result<Written> verdict(const ledger::Verdict& verdict, std::uint64_t clock_ms);
 
   // Once before each commit of a transaction that any of these wrote into: one signature over all
   // of them. Nothing where nothing was written.
@@ -134,15 +134,15 @@ class Journal {
   // For the salted hashes of a record that is about to be written.
   Entropy& salts() { return salts_; }
 
-  // An encoded record::Receipt. After the commit only: what is not durable does not leave.
+  // An encoded ledger::Receipt. After the commit only: what is not durable does not leave.
   Result<Bytes> receipt(std::uint64_t leaf, ledger::Ledger::RangeRoots* read = nullptr);
   // Signs a verdict that is about to be answered. It has its receipt: the node signs only what it found
   // to lead to its checkpoint. May run on any thread.
-  void sign(record::SignedVerdict& verdict) const;
+  void sign(ledger::SignedVerdict& verdict) const;
 
  private:
   Result<std::uint64_t> append(ByteView record, std::uint64_t clock_ms);
-  Status write(record::Body body, std::uint64_t clock_ms);
+  Status write(ledger::Body body, std::uint64_t clock_ms);
 
   ledger::Ledger& ledger_;
   const ed25519::SigningKey& identity_;

@@ -12,7 +12,7 @@ namespace quorate::ledger {
 namespace {
 
 // A transaction with more leaves keeps the hashes of its last ones.
-constexpr std::size_t most_newest_leaves = 4096;
+constexpr std::size_t max_newest_leaves = 4096;
 
 }  // namespace
 
@@ -21,9 +21,9 @@ Hash Ledger::Edge::root(std::array<Hash, 64>* tails) const {
   for (unsigned level = 0; level < peaks.size() && (size >> level) != 0; ++level) {
     if (tails != nullptr && reached) (*tails)[level] = *reached;
     if (((size >> level) & 1) == 0) continue;
-    reached = reached ? record::node_hash(peaks[level], *reached) : peaks[level];
+    reached = reached ? node_hash(peaks[level], *reached) : peaks[level];
   }
-  return reached ? *reached : record::tree_root({});
+  return reached ? *reached : ledger::tree_root({});
 }
 
 Ledger::RangeRoots Ledger::Edge::roots_of_peaks() const {
@@ -65,14 +65,14 @@ std::vector<Hash> Ledger::Newest::path(std::uint64_t index) const {
   return siblings;
 }
 
-Ledger::Ledger(store::Database& database, std::string origin, const ed25519::Point& identity)
+Ledger::Ledger(sql::Database& database, std::string origin, const ed25519::Point& identity)
     : database_(database),
       origin_(std::move(origin)),
       identity_(identity),
       archive_(database,
                [this](unsigned level, std::uint64_t number) { return subtree(level, number); }) {}
 
-Result<std::unique_ptr<Ledger>> Ledger::open(store::Database& database, std::string origin,
+Result<std::unique_ptr<Ledger>> Ledger::open(sql::Database& database, std::string origin,
                                              const ed25519::Point& identity) {
   std::unique_ptr<Ledger> ledger(new Ledger(database, std::move(origin), identity));
   QUORATE_TRY(const Memory* memory, ledger->memory_now());
@@ -81,7 +81,7 @@ Result<std::unique_ptr<Ledger>> Ledger::open(store::Database& database, std::str
   const std::uint64_t from = size <= checked_at_start
                                  ? 0
                                  : (size - checked_at_start) / checked_at_start * checked_at_start;
-  QUORATE_TRY(const archive::Extent archived, ledger->archive_.extent());
+  QUORATE_TRY(const ledger::Extent archived, ledger->archive_.extent());
   if (archived.segments > 0 && archived.leaves() >= size) {
     return rewritten("its archive has " + std::to_string(archived.leaves()) +
                      " leaves, and the last checkpoint is over " + std::to_string(size));
@@ -113,7 +113,7 @@ Result<Ledger::Memory> Ledger::load() {
   Memory memory;
   if (!note) return memory;
   memory.note = *std::move(note);
-  const auto checkpoint = record::open_note(memory.note, origin_, identity_);
+  const auto checkpoint = open_note(memory.note, origin_, identity_);
   if (!checkpoint) {
     return rewritten("its checkpoint is not one of " + origin_ +
                      " by this node's key: " + checkpoint.error().message);
@@ -138,8 +138,8 @@ Result<Ledger::Memory*> Ledger::memory_now() {
   return &*memory_;
 }
 
-Result<std::uint64_t> Ledger::append(const record::Salt& salt, ByteView record) {
-  QUORATE_INVARIANT(database_.is_in_transaction() && record.size() <= record::record_limit);
+Result<std::uint64_t> Ledger::append(const Salt& salt, ByteView record) {
+  QUORATE_INVARIANT(database_.is_in_transaction() && record.size() <= record_limit);
   QUORATE_TRY(Memory * memory, memory_now());
   const std::uint64_t index = memory->edge.size;
   // Or a transaction was committed with leaves that no checkpoint covers.
@@ -147,23 +147,23 @@ Result<std::uint64_t> Ledger::append(const record::Salt& salt, ByteView record) 
   unsealed_is_of_ = database_.begun();
 
   Newest& newest = memory->newest;
-  if (memory->sealed == index || newest.leaves.size() >= most_newest_leaves) {
+  if (memory->sealed == index || newest.leaves.size() >= max_newest_leaves) {
     newest.begin_at(memory->edge);
   }
   // An append that failed may have left some.
   newest.subtrees.resize(subtrees_of(index) - subtrees_of(newest.before.size));
 
-  const Bytes data = record::leaf(salt, record);
-  QUORATE_TRY(store::Query insert,
+  const Bytes data = ledger::leaf(salt, record);
+  QUORATE_TRY(sql::Query insert,
               database_.query("INSERT INTO leaf (number, data) VALUES (?1, ?2)"));
   QUORATE_CHECK(insert.bind(1, index).bind_view(2, data).run());
-  const Hash of_leaf = record::leaf_hash(data);
+  const Hash of_leaf = leaf_hash(data);
   Hash hash = of_leaf;
   unsigned level = 0;
   for (; ((index >> level) & 1) != 0; ++level) {
-    hash = record::node_hash(memory->edge.peaks[level], hash);
+    hash = node_hash(memory->edge.peaks[level], hash);
     const std::uint64_t row = row_of(level + 1, index >> (level + 1));
-    QUORATE_TRY(store::Query insert_subtree,
+    QUORATE_TRY(sql::Query insert_subtree,
                 database_.query("INSERT INTO subtree (number, hash) VALUES (?1, ?2)"));
     QUORATE_CHECK(insert_subtree.bind(1, row).bind_view(2, hash).run());
     newest.subtrees.push_back(hash);
@@ -180,7 +180,7 @@ Status Ledger::seal(const ed25519::SigningKey& identity) {
   QUORATE_TRY(Memory * memory, memory_now());
   if (memory->sealed == memory->edge.size) return Done{};
   const Hash root = memory->edge.root(&memory->newest.tails);
-  std::string note = record::sign_note({origin_, {memory->edge.size, root}}, identity);
+  std::string note = sign_note({origin_, {memory->edge.size, root}}, identity);
   QUORATE_CHECK(
       database_.run("INSERT INTO checkpoint (number, note) VALUES (1, ?1) ON CONFLICT (number) DO "
                     "UPDATE SET note = ?1",
@@ -195,9 +195,9 @@ Result<Tree> Ledger::tree() {
   return Tree{memory->edge.size, memory->edge.root()};
 }
 
-Result<record::Leaf> Ledger::leaf(std::uint64_t index) {
+Result<Leaf> Ledger::leaf(std::uint64_t index) {
   QUORATE_TRY(const Bytes bytes, leaf_bytes(index));
-  auto leaf = record::decode_leaf(bytes);
+  auto leaf = decode_leaf(bytes);
   if (!leaf) return rewritten(leaves_named(0, index) + " is not a record of this node");
   return std::move(*leaf);
 }
@@ -205,7 +205,7 @@ Result<record::Leaf> Ledger::leaf(std::uint64_t index) {
 Result<std::uint64_t> Ledger::last_record_ms() {
   QUORATE_TRY(const Memory* memory, memory_now());
   if (memory->edge.size == 0) return std::uint64_t{0};
-  QUORATE_TRY(const record::Leaf last, leaf(memory->edge.size - 1));
+  QUORATE_TRY(const Leaf last, leaf(memory->edge.size - 1));
   return last.record.time_ms;
 }
 
@@ -219,21 +219,21 @@ Result<std::string> Ledger::note() {
   return memory->note;
 }
 
-Result<record::Receipt> Ledger::receipt(std::uint64_t index, RangeRoots* read) {
+Result<Receipt> Ledger::receipt(std::uint64_t index, RangeRoots* read) {
   QUORATE_INVARIANT(may_show());
   QUORATE_TRY(const Memory* memory, memory_now());
   QUORATE_INVARIANT(index < memory->sealed && memory->sealed == memory->edge.size);
   if (const Newest& newest = memory->newest; newest.has(index)) {
-    return record::Receipt{newest.salts[index - newest.before.size], index, memory->sealed,
-                           newest.path(index), memory->note};
+    return Receipt{newest.salts[index - newest.before.size], index, memory->sealed,
+                   newest.path(index), memory->note};
   }
   QUORATE_TRY(const Bytes bytes, leaf_bytes(index));
   QUORATE_TRY(std::vector<Hash> path, inclusion_path(index, memory->sealed, read));
   const Tree tree{memory->sealed, memory->edge.root()};
-  if (!record::includes(tree, index, record::leaf_hash(bytes), path)) {
+  if (!includes(tree, index, leaf_hash(bytes), path)) {
     return rewritten(leaves_named(0, index) + " does not lead to the last checkpoint");
   }
-  record::Receipt receipt{{}, index, memory->sealed, std::move(path), memory->note};
+  Receipt receipt{{}, index, memory->sealed, std::move(path), memory->note};
   std::copy_n(bytes.begin(), receipt.salt.size(), receipt.salt.begin());
   return receipt;
 }
@@ -255,7 +255,7 @@ Status Ledger::read_again() {
 
 // Whatever fails here is left to load(), which reads all peaks and says what is wrong.
 std::optional<Ledger::Memory> Ledger::grown_from(const Memory& before, const std::string& note) {
-  const auto checkpoint = record::open_note(note, origin_, identity_);
+  const auto checkpoint = open_note(note, origin_, identity_);
   const Tree earlier{before.edge.size, before.edge.root()};
   if (!checkpoint || earlier.size == 0 || checkpoint->tree.size <= earlier.size) {
     return std::nullopt;
@@ -270,7 +270,7 @@ std::optional<Ledger::Memory> Ledger::grown_from(const Memory& before, const std
   Result<Leaves> leaves = read_together(wanted, read);
   if (!leaves) return std::nullopt;
   const Result<std::vector<Hash>> path = consistency_path(earlier.size, tree.size, &read);
-  if (!path || !record::extends(tree, earlier, *path)) return std::nullopt;
+  if (!path || !extends(tree, earlier, *path)) return std::nullopt;
   const Result<Edge> edge = load_edge(tree.size, std::move(read));
   if (!edge || edge->root() != tree.root) return std::nullopt;
   return Memory{*edge, {}, note, tree.size, earlier, *std::move(leaves)};
@@ -280,7 +280,7 @@ Result<std::optional<Hash>> Ledger::root_at(std::uint64_t size) {
   using Root = std::optional<Hash>;
   QUORATE_TRY(const Memory* memory, memory_now());
   if (size > memory->edge.size) return Root();
-  if (size == 0) return Root(record::tree_root({}));
+  if (size == 0) return Root(ledger::tree_root({}));
   if (memory->earlier && memory->earlier->size == size) return Root(memory->earlier->root);
   const Tree tree{memory->edge.size, memory->edge.root()};
   if (size == tree.size) return Root(tree.root);
@@ -289,7 +289,7 @@ Result<std::optional<Hash>> Ledger::root_at(std::uint64_t size) {
   RangeRoots read = memory->edge.roots_of_peaks();
   QUORATE_TRY(const std::vector<Hash> path, consistency_path(size, tree.size, &read));
   QUORATE_TRY(const Hash root, range_root(0, size, &read));
-  if (!record::extends(tree, {size, root}, path)) {
+  if (!extends(tree, {size, root}, path)) {
     return rewritten("the hashes over its first " + std::to_string(size) +
                      " leaves do not lead to the last checkpoint");
   }

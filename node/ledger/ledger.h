@@ -5,7 +5,7 @@
 //   QUORATE_TRY(const std::uint64_t leaf, ledger.append(salt, record));   // as often as needed
 //   QUORATE_CHECK(ledger.seal(identity));         // once: one signature for the whole batch
 //   QUORATE_CHECK(transaction.commit());          // durable from here on, and not before
-//   QUORATE_TRY(const record::Receipt receipt, ledger.receipt(leaf));
+//   QUORATE_TRY(const ledger::Receipt receipt, ledger.receipt(leaf));
 //
 // A node must never sign two checkpoints of which neither is the other's beginning. So a checkpoint
 // is stored by the transaction that stores its leaves, and everything that shows it to others
@@ -49,15 +49,12 @@
 
 namespace quorate::ledger {
 
-using record::Hash;
-using record::Tree;
-
 // A piece of a ledger, as an auditor copies it.
 struct History {
-  record::PackedLeaves leaves;
+  PackedLeaves leaves;
   std::string note;               // the newest checkpoint
   std::vector<Hash> consistency;  // to it, from the size that was asked for
-  record::PackedTexts texts;      // behind the salted hashes of these leaves, where not erased
+  PackedTexts texts;              // behind the salted hashes of these leaves, where not erased
 };
 
 // How many of how many leaves are checked.
@@ -77,7 +74,7 @@ class Ledger {
   //   ledger_rewritten   the newest leaves, the hashes above them and the checkpoint do not belong
   //                      together; the message says where, and what was expected there
   // `database` outlives the ledger.
-  static Result<std::unique_ptr<Ledger>> open(store::Database& database, std::string origin,
+  static Result<std::unique_ptr<Ledger>> open(sql::Database& database, std::string origin,
                                               const ed25519::Point& identity);
 
   Ledger(const Ledger&) = delete;
@@ -85,13 +82,13 @@ class Ledger {
   ~Ledger() = default;
 
   const std::string& origin() const { return origin_; }
-  archive::Archive& archive() { return archive_; }
+  ledger::Archive& archive() { return archive_; }
 
   // --- writing: inside a transaction of the caller's
 
   // The record's bytes, of record_limit at most; the salt is drawn for this leaf alone. Returns the
   // leaf's index. What is appended must be sealed before its transaction commits.
-  Result<std::uint64_t> append(const record::Salt& salt, ByteView record);
+  Result<std::uint64_t> append(const Salt& salt, ByteView record);
   // Signs the tree as it now is, and stores that. Nothing where nothing was appended since.
   Status seal(const ed25519::SigningKey& identity);
 
@@ -108,11 +105,11 @@ class Ledger {
 
   // Of the leaves appended so far, those of an open transaction among them.
   Result<Tree> tree();
-  Result<record::Leaf> leaf(std::uint64_t index);
+  Result<Leaf> leaf(std::uint64_t index);
   // The leaves [from, to), which exist, in their order, until `visit` says false. It reads no other
   // leaves meanwhile.
   using Visit =
-      std::function<Result<bool>(std::uint64_t index, ByteView leaf, const record::Record& record)>;
+      std::function<Result<bool>(std::uint64_t index, ByteView leaf, const ledger::Record& record)>;
   Status read(std::uint64_t from, std::uint64_t to, const Visit& visit);
   // The statement of an approved certificate whose leaf is in the archive, unless it was erased.
   Result<std::optional<Bytes>> archived_statement(const Hash& request_id);
@@ -130,7 +127,7 @@ class Ledger {
   // That leaf `index` stands in the newest checkpoint. The leaf exists; otherwise that is our own
   // mistake. Fails with `ledger_rewritten` where what is stored does not lead to the checkpoint.
   // For the newest leaves it reads nothing: so it does not vouch for what leaf() has read.
-  Result<record::Receipt> receipt(std::uint64_t index, RangeRoots* read = nullptr);
+  Result<Receipt> receipt(std::uint64_t index, RangeRoots* read = nullptr);
   // Leaves [from, from + count), as many as fit. No proof for a `consistent_with` of 0, nor for one
   // beyond the ledger's end: then the checkpoint itself tells the auditor that leaves are gone.
   Result<History> history(std::uint64_t from, std::uint64_t count, std::uint64_t consistent_with);
@@ -161,7 +158,7 @@ class Ledger {
   // that is every hash of their paths.
   struct Newest {
     Edge before;
-    std::vector<record::Salt> salts;
+    std::vector<Salt> salts;
     std::vector<Hash> leaves;
     std::vector<Hash> subtrees;    // in the order of their rows
     std::array<Hash, 64> tails{};  // when sealed: as Edge::root() gives them
@@ -185,7 +182,7 @@ class Ledger {
   class Check;
   class TextsOf;
 
-  Ledger(store::Database& database, std::string origin, const ed25519::Point& identity);
+  Ledger(sql::Database& database, std::string origin, const ed25519::Point& identity);
 
   // What is not durable does not leave.
   bool may_show() const;
@@ -200,11 +197,11 @@ class Ledger {
   Status check_end(std::uint64_t size);
   Status check_verdicts(std::uint64_t size);
   Status check_cosigned();
-  Status check_segment(const archive::Extent& extent, std::uint64_t number);
+  Status check_segment(const ledger::Extent& extent, std::uint64_t number);
 
   // Each is what a salted hash of the record covers.
   Result<std::vector<store::Text>> archived_texts(std::uint64_t index,
-                                                  const record::Record& record);
+                                                  const ledger::Record& record);
 
   Result<Bytes> leaf_bytes(std::uint64_t index);
   // Root of the complete subtree over the leaves [number << level, (number + 1) << level).
@@ -216,10 +213,10 @@ class Ledger {
   // as a rule, and returns the leaves among them. What it does not find is left to subtree().
   Result<Leaves> read_together(std::span<const Range> ranges, RangeRoots& read);
 
-  store::Database& database_;
+  sql::Database& database_;
   std::string origin_;
   ed25519::Point identity_;
-  archive::Archive archive_;
+  ledger::Archive archive_;
   std::optional<Memory> memory_;
   std::uint64_t memory_is_of_ = 0;    // the database's count of roll-backs when it was read
   std::uint64_t unsealed_is_of_ = 0;  // the transaction that holds leaves without a checkpoint

@@ -12,25 +12,25 @@ constexpr std::uint64_t ms_of_minute = 60'000;
 constexpr std::uint64_t ms_of_hour = 60 * ms_of_minute;
 constexpr std::uint64_t ms_of_day = 24 * ms_of_hour;
 // Each leaves up to four rows.
-constexpr std::size_t asks_of_round = 200;
+constexpr std::size_t calls_per_round = 200;
 // On a server a round costs a turn and its commit, even where it finds nothing to do.
-constexpr std::size_t asks_of_shared_round = 1000;
+constexpr std::size_t calls_per_shared_round = 1000;
 constexpr std::size_t rows_of_slice = 1000;
 constexpr std::int64_t rest_ms = 1000;
 constexpr std::uint64_t segments_of_round = 64;
 
 }  // namespace
 
-Status Maintenance::load(const Time& time, Vouched vouched) {
+Status Maintenance::load(const Time& time, Confirmed vouched) {
   QUORATE_TRY(const auto stored, store::Horizon(store_.database()).time_ms());
   horizon_ms_ = stored.value_or(0);
-  const bool may_lower = vouched == Vouched::yes || QUORATE_PLANTED(horizon_forgotten);
+  const bool may_lower = vouched == Confirmed::yes || QUORATE_PLANTED(horizon_forgotten);
   if (may_lower && horizon_ms_ > time.wall_ms) {
     QUORATE_REACHED("upkeep: horizon lowered");
     lowered_by_ms_ = horizon_ms_ - time.wall_ms;
     horizon_ms_ = time.wall_ms;
   }
-  if (vouched == Vouched::yes) horizon_ms_ = time.wall_ms;
+  if (vouched == Confirmed::yes) horizon_ms_ = time.wall_ms;
   return Done{};
 }
 
@@ -79,27 +79,27 @@ Status Maintenance::read_again() {
   return Done{};
 }
 
-void Maintenance::count_asks(std::size_t asks) {
-  asks_ += asks;
-  recent_batch_ = std::max(asks, recent_batch_ * 7 / 8);
+void Maintenance::count_calls(std::size_t calls) {
+  calls_ += calls;
+  recent_batch_ = std::max(calls, recent_batch_ * 7 / 8);
 }
 
 void Maintenance::mark_due(const Time& time) {
-  const bool were_many_asks = asks_ >= (is_shared() ? asks_of_shared_round : asks_of_round);
-  if (were_many_asks) asks_ = 0;
-  for (Turn& turn : turns_) {
+  const bool were_many_asks = calls_ >= (is_shared() ? calls_per_shared_round : calls_per_round);
+  if (were_many_asks) calls_ = 0;
+  for (ScheduledJob& turn : schedule_) {
     if (time.monotonic_ms - turn.done_at_ms >= turn.every_ms) turn.is_due = true;
-    if (were_many_asks && turn.follows_asks && !turn.failure) turn.is_due = true;
+    if (were_many_asks && turn.follows_calls && !turn.failure) turn.is_due = true;
   }
 }
 
 bool Maintenance::work(const Time& time, const Ages& ages) {
   follow(time);
   mark_due(time);
-  store::Database& database = store_.database();
-  for (std::size_t tried = 0; tried < turns_.size(); ++tried) {
-    Turn& turn = turns_[next_turn_];
-    next_turn_ = (next_turn_ + 1) % turns_.size();
+  sql::Database& database = store_.database();
+  for (std::size_t tried = 0; tried < schedule_.size(); ++tried) {
+    ScheduledJob& turn = schedule_[next_job_];
+    next_job_ = (next_job_ + 1) % schedule_.size();
     if (!turn.is_due) continue;
     const std::uint64_t changes = database.total_changes();
     run_slice(turn, time, ages);
@@ -107,19 +107,20 @@ bool Maintenance::work(const Time& time, const Ages& ages) {
     const bool has_written = !is_shared() && database.total_changes() != changes;
     if (turn.is_due || turn.failure || has_written) break;
   }
-  return std::ranges::any_of(turns_, &Turn::is_due);
+  return std::ranges::any_of(schedule_, &ScheduledJob::is_due);
 }
 
 bool Maintenance::is_due(const Time& time) {
   follow(time);
   mark_due(time);
-  return time.monotonic_ms >= rests_until_ms_ && std::ranges::any_of(turns_, &Turn::is_due);
+  return time.monotonic_ms >= rests_until_ms_ &&
+         std::ranges::any_of(schedule_, &ScheduledJob::is_due);
 }
 
 // The keeper's jobs stay due, so this is called every second, and a new keeper begins at once.
 void Maintenance::watch(const Time& time) {
   mark_due(time);
-  for (Turn& turn : turns_) {
+  for (ScheduledJob& turn : schedule_) {
     if (turn.job == Job::measuring || turn.job == Job::looking) {
       if (turn.is_due) run_slice(turn, time, {});
     } else {
@@ -137,7 +138,7 @@ void Maintenance::stand_by(const Time& time) {
   rests_until_ms_ = time.monotonic_ms + rest_ms;
 }
 
-void Maintenance::run_slice(Turn& turn, const Time& time, const Ages& ages) {
+void Maintenance::run_slice(ScheduledJob& turn, const Time& time, const Ages& ages) {
   const Result<bool> is_more = run(turn.job, time, ages);
   turn.done_at_ms = time.monotonic_ms;
   turn.is_due = is_more.value_or(false);
@@ -198,7 +199,7 @@ Result<bool> Maintenance::archive_some(const Time& time, const Ages& ages) {
 
 // If each replica had a folder of its own, the keeper's disk would have the only copy of those leaves.
 Status Maintenance::hear_complaints(const Time& time) {
-  QUORATE_TRY(const archive::Extent archived, ledger_.archive().extent());
+  QUORATE_TRY(const ledger::Extent archived, ledger_.archive().extent());
   if (archived.segments <= seen_by_all_) {
     seen_by_all_ = archived.segments;
     waiting_.reset();
@@ -221,8 +222,8 @@ Status Maintenance::hear_complaints(const Time& time) {
 }
 
 Status Maintenance::complain_if_unseen() {
-  archive::Archive& files = ledger_.archive();
-  QUORATE_TRY(const archive::Extent archived, files.extent());
+  ledger::Archive& files = ledger_.archive();
+  QUORATE_TRY(const ledger::Extent archived, files.extent());
   if (archived.segments == 0) return Done{};
   QUORATE_TRY(const std::uint64_t first, aging_.first_in_database());
   if (first >= archived.leaves() || files.check_presence(archived.segments - 1)) return Done{};
@@ -232,8 +233,8 @@ Status Maintenance::complain_if_unseen() {
 // One segment a slice, since its files may be cold and their disk slow.
 bool Maintenance::look() {
   ledger_.archive().look();
-  if (++looks_ < std::min(ledger_.archive().state().segments, segments_of_round)) return true;
-  looks_ = 0;
+  if (++polls_ < std::min(ledger_.archive().state().segments, segments_of_round)) return true;
+  polls_ = 0;
   return false;
 }
 
@@ -246,12 +247,12 @@ Result<bool> Maintenance::measure() {
 }
 
 Maintenance::Figures Maintenance::figures() {
-  archive::Archive& files = ledger_.archive();
+  ledger::Archive& files = ledger_.archive();
   return {horizon_ms_, database_bytes_, is_shared() ? files.last_state() : files.state()};
 }
 
-std::vector<health::Fault> Maintenance::faults(const Time& time, const Ages& ages) {
-  std::vector<health::Fault> out;
+std::vector<wire::HealthFault> Maintenance::faults(const Time& time, const Ages& ages) {
+  std::vector<wire::HealthFault> out;
   if (const std::string problem = ledger_.archive().state().problem; !problem.empty()) {
     const char* const way_out =
         is_shared() ? "all replicas must see the same folder `archive`; if this one does, put the "
@@ -262,8 +263,8 @@ std::vector<health::Fault> Maintenance::faults(const Time& time, const Ages& age
          "auditors and cosigners can't read all of its ledger (" + problem + "): " + way_out});
   }
   const auto failed = std::ranges::find_if(
-      turns_, [](const Turn& turn) { return turn.failure && !turn.failure->empty(); });
-  if (failed != turns_.end()) {
+      schedule_, [](const ScheduledJob& turn) { return turn.failure && !turn.failure->empty(); });
+  if (failed != schedule_.end()) {
     out.push_back({"upkeep_failed", "",
                    "it could not prune, erase or archive old records (" +
                        failed->failure.value_or("") +

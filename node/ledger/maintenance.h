@@ -51,11 +51,11 @@ class Maintenance {
     std::uint64_t keep_texts_s = 0;
     std::uint64_t archive_after_s = 0;
   };
-  enum class Vouched { no, yes };  // the operator's word that the clock is right
+  enum class Confirmed { no, yes };  // the operator's word that the clock is right
   struct Figures {
     std::uint64_t horizon_ms = 0;
     std::uint64_t database_bytes = 0;  // in use, up to a minute ago
-    archive::State archive;
+    ledger::ArchiveState archive;
   };
 
   static constexpr std::uint64_t large_database_bytes = 10'000'000'000;
@@ -67,7 +67,7 @@ class Maintenance {
       : store_(store), ledger_(ledger), aging_(store, ledger, shape) {}
 
   // Writes nothing. A clock that is vouched for sets the horizon, either way. All three fail with `io`.
-  Status load(const Time& time, Vouched vouched);
+  Status load(const Time& time, Confirmed vouched);
   Status begin(const Time& time);
   Status keep();
 
@@ -77,7 +77,7 @@ class Maintenance {
   std::optional<std::string> warning_of_lowering() const;
 
   // A busy node does not wait for the next minute, so that its work is spread evenly.
-  void count_asks(std::size_t asks);
+  void count_calls(std::size_t calls);
   // The asks of the largest recent batch. The figure fades with each smaller one.
   std::size_t recent_batch() const { return recent_batch_; }
   // One slice of a few milliseconds, if any is due; not within a transaction. True: more is due.
@@ -100,14 +100,14 @@ class Maintenance {
   // Does not ask a server.
   Figures figures();
   // Warnings, all of them: the node goes on signing.
-  std::vector<health::Fault> faults(const Time& time, const Ages& ages);
+  std::vector<wire::HealthFault> faults(const Time& time, const Ages& ages);
 
  private:
   enum class Job { pruning, indexing, erasing, archiving, looking, measuring };
-  struct Turn {
+  struct ScheduledJob {
     Job job;
     std::int64_t every_ms;
-    bool follows_asks;
+    bool follows_calls;
     bool is_due = true;
     std::int64_t done_at_ms = 0;
     std::optional<std::string>
@@ -124,7 +124,7 @@ class Maintenance {
   bool is_shared() const { return store_.database().server() != nullptr; }
   void follow(const Time& time);
   void mark_due(const Time& time);
-  void run_slice(Turn& turn, const Time& time, const Ages& ages);
+  void run_slice(ScheduledJob& turn, const Time& time, const Ages& ages);
   Result<bool> run(Job job, const Time& time, const Ages& ages);
   Result<bool> prune(const Time& time);
   Result<bool> erase(const Ages& ages);
@@ -143,16 +143,16 @@ class Maintenance {
   std::uint64_t lowered_by_ms_ = 0;
   std::optional<std::int64_t> followed_at_ms_ = 0;  // none: another replica has moved it since
 
-  std::array<Turn, 6> turns_{{{Job::measuring, 60'000, false},
-                              {Job::looking, 10'000, false},
-                              {Job::pruning, 60'000, true},
-                              {Job::indexing, 60'000, true},
-                              {Job::erasing, 60'000, true},
-                              {Job::archiving, 60'000, true}}};
-  std::size_t next_turn_ = 0;
+  std::array<ScheduledJob, 6> schedule_{{{Job::measuring, 60'000, false},
+                                         {Job::looking, 10'000, false},
+                                         {Job::pruning, 60'000, true},
+                                         {Job::indexing, 60'000, true},
+                                         {Job::erasing, 60'000, true},
+                                         {Job::archiving, 60'000, true}}};
+  std::size_t next_job_ = 0;
   std::size_t recent_batch_ = 64;
-  std::size_t asks_ = 0;     // since they last made jobs due
-  std::uint64_t looks_ = 0;  // in the round that goes on
+  std::size_t calls_ = 0;    // since they last made jobs due
+  std::uint64_t polls_ = 0;  // in the round that goes on
   bool has_erased_ = false;
   std::uint64_t database_bytes_ = 0;
 

@@ -48,7 +48,7 @@ void add_wanted_rows(Ledger::Range range, const Ledger::RangeRoots& read, Wanted
 }
 
 // Takes the next rows out of `wanted`. Parameters that are left over name no row.
-WantedRows bind_wanted_rows(store::Query& query, int first, int count, WantedRows& wanted) {
+WantedRows bind_wanted_rows(sql::Query& query, int first, int count, WantedRows& wanted) {
   WantedRows bound;
   for (int parameter = first; parameter < first + count; ++parameter) {
     query.bind(parameter, wanted.empty() ? std::int64_t{-1} : wanted.begin()->first);
@@ -58,14 +58,14 @@ WantedRows bind_wanted_rows(store::Query& query, int first, int count, WantedRow
 }
 
 constexpr std::uint64_t leaves_between_reports = 65'536;
-constexpr std::uint64_t records_of_page = store::Pages::most_rows;
+constexpr std::uint64_t records_of_page = store::Pages::max_row_count;
 
 // The first row that a table may have: a walk from the beginning must meet rows that were slipped
 // in before it, too.
 std::int64_t first_row(std::uint64_t number) { return number == 0 ? INT64_MIN : as_row(number); }
 
 // Fails with `ledger_rewritten` where the column holds no hash.
-Result<Hash> hash_in(const store::Query& row, int column, const std::string& subject) {
+Result<Hash> hash_in(const sql::Query& row, int column, const std::string& subject) {
   const Bytes bytes = row.blob(column);
   Hash hash;
   if (bytes.size() != hash.size()) return rewritten("the hash over " + subject + " is not a hash");
@@ -95,13 +95,12 @@ Result<Bytes> Ledger::leaf_bytes(std::uint64_t index) {
     const auto known = memory_->leaves_read.find(index);
     if (known != memory_->leaves_read.end()) return known->second;
   }
-  QUORATE_TRY(const archive::Extent archived, archive_.extent());
+  QUORATE_TRY(const ledger::Extent archived, archive_.extent());
   if (index < archived.leaves()) {
     QUORATE_TRY(const ByteView leaf, archive_.leaf(index));
     return Bytes(leaf.begin(), leaf.end());
   }
-  QUORATE_TRY(store::Query query,
-              database_.select("SELECT data FROM leaf WHERE number = ?1", index));
+  QUORATE_TRY(sql::Query query, database_.select("SELECT data FROM leaf WHERE number = ?1", index));
   QUORATE_TRY(const bool has_row, query.step());
   if (!has_row) return rewritten(leaves_named(0, index) + " is missing");
   return query.blob(0);
@@ -110,14 +109,14 @@ Result<Bytes> Ledger::leaf_bytes(std::uint64_t index) {
 Result<Hash> Ledger::subtree(unsigned level, std::uint64_t number) {
   if (level == 0) {
     QUORATE_TRY(const Bytes leaf, leaf_bytes(number));
-    return record::leaf_hash(leaf);
+    return leaf_hash(leaf);
   }
-  QUORATE_TRY(const archive::Extent archived, archive_.extent());
+  QUORATE_TRY(const ledger::Extent archived, archive_.extent());
   if (level < archived.level && (number << level) < archived.leaves()) {
     return archive_.subtree(level, number);
   }
-  QUORATE_TRY(store::Query query, database_.select("SELECT hash FROM subtree WHERE number = ?1",
-                                                   row_of(level, number)));
+  QUORATE_TRY(sql::Query query, database_.select("SELECT hash FROM subtree WHERE number = ?1",
+                                                 row_of(level, number)));
   QUORATE_TRY(const bool has_row, query.step());
   if (!has_row) return rewritten("the hash over " + leaves_named(level, number) + " is missing");
   return hash_in(query, 0, leaves_named(level, number));
@@ -136,7 +135,7 @@ Result<Hash> Ledger::range_root(std::uint64_t from, std::uint64_t to, RangeRoots
     const std::uint64_t middle = from + split(leaves);
     QUORATE_TRY(const Hash left, range_root(from, middle, read));
     QUORATE_TRY(const Hash right, range_root(middle, to, read));
-    root = record::node_hash(left, right);
+    root = node_hash(left, right);
   }
   if (read != nullptr) read->emplace(Range(from, to), root);
   return root;
@@ -149,7 +148,7 @@ Result<Ledger::Leaves> Ledger::read_together(std::span<const Range> ranges, Rang
   WantedRows all_leaves;
   for (const Range& range : ranges) add_wanted_rows(range, read, all_hashes, all_leaves);
   while (!all_hashes.empty() || !all_leaves.empty()) {
-    QUORATE_TRY(store::Query query, database_.query(query_of_hashes_and_leaves()));
+    QUORATE_TRY(sql::Query query, database_.query(query_of_hashes_and_leaves()));
     const WantedRows hashes = bind_wanted_rows(query, 1, hashes_of_query, all_hashes);
     const WantedRows leaves =
         bind_wanted_rows(query, 1 + hashes_of_query, leaves_of_query, all_leaves);
@@ -161,7 +160,7 @@ Result<Ledger::Leaves> Ledger::read_together(std::span<const Range> ranges, Rang
       const auto row = wanted_rows.find(query.integer(1));
       if (row == wanted_rows.end()) continue;
       if (is_leaf) {
-        read.emplace(row->second, record::leaf_hash(query.view(2)));
+        read.emplace(row->second, leaf_hash(query.view(2)));
         found.emplace(row->second.first, query.blob(2));
       } else if (const Result<Hash> hash = hash_in(query, 2, {})) {
         read.emplace(row->second, *hash);
@@ -237,14 +236,14 @@ class Ledger::Check {
 
   Status grow(ByteView data) {
     const std::uint64_t index = edge_.size;
-    const auto leaf = record::decode_leaf(data);
+    const auto leaf = decode_leaf(data);
     if (!leaf || leaf->record.node != identity_.bytes()) {
       return rewritten(leaves_named(0, index) + " is not a record of this node");
     }
-    Hash hash = record::leaf_hash(data);
+    Hash hash = leaf_hash(data);
     unsigned level = 0;
     for (; ((index >> level) & 1) != 0; ++level) {
-      hash = record::node_hash(edge_.peaks[level], hash);
+      hash = node_hash(edge_.peaks[level], hash);
       QUORATE_CHECK(compare(level + 1, index >> (level + 1), hash));
     }
     edge_.peaks[level] = hash;
@@ -322,14 +321,14 @@ Status Ledger::check_verdicts(std::uint64_t size) {
   std::uint64_t first = 0;
   std::vector<Bytes> page;
   const auto keep = [&](std::uint64_t /*index*/, ByteView bytes,
-                        const record::Record& /*record*/) -> Result<bool> {
+                        const ledger::Record& /*record*/) -> Result<bool> {
     const ByteView record_bytes = record_in(bytes);
     page.emplace_back(record_bytes.begin(), record_bytes.end());
     return true;
   };
   return store::Verdicts(database_).check_all(size, [&](std::uint64_t index) -> Result<Bytes> {
     if (database_.server() == nullptr || index >= size) {
-      QUORATE_TRY(record::Leaf stored_leaf, leaf(index));
+      QUORATE_TRY(Leaf stored_leaf, leaf(index));
       return std::move(stored_leaf.record_bytes);
     }
     if (index < first || index - first >= page.size()) {
@@ -342,13 +341,13 @@ Status Ledger::check_verdicts(std::uint64_t size) {
 }
 
 Status Ledger::check_cosigned() {
-  QUORATE_TRY(store::Query query,
+  QUORATE_TRY(sql::Query query,
               database_.query("SELECT identity, origin, note FROM cosigned ORDER BY identity"));
   for (;;) {
     QUORATE_TRY(const bool has_row, query.step());
     if (!has_row) return Done{};
     const auto identity = ed25519::Point::parse(query.blob(0));
-    if (!identity || !record::open_note(query.text(2), query.text(1), *identity)) {
+    if (!identity || !open_note(query.text(2), query.text(1), *identity)) {
       return rewritten("a checkpoint of " + printable(query.text(1)) +
                        " that it cosigned is not signed by that node");
     }
@@ -357,10 +356,10 @@ Status Ledger::check_cosigned() {
 
 // The archive compares what it reads with the segment's root. That must lead up to the hashes from
 // which check() goes on.
-Status Ledger::check_segment(const archive::Extent& extent, std::uint64_t number) {
+Status Ledger::check_segment(const ledger::Extent& extent, std::uint64_t number) {
   QUORATE_CHECK(archive_.check_presence(number));
   const auto check_leaf = [&](std::uint64_t index, ByteView /*leaf*/,
-                              const record::Record& record) -> Result<bool> {
+                              const ledger::Record& record) -> Result<bool> {
     if (record.node != identity_.bytes()) {
       return rewritten(leaves_named(0, index) + " is not a record of this node");
     }
@@ -368,12 +367,12 @@ Status Ledger::check_segment(const archive::Extent& extent, std::uint64_t number
     return true;
   };
   QUORATE_CHECK(read(number << extent.level, (number + 1) << extent.level, check_leaf));
-  QUORATE_CHECK(archive_.check_places(number));
+  QUORATE_CHECK(archive_.check_indexes(number));
   for (unsigned level = extent.level; (number & 1) != 0; ++level, number >>= 1) {
     QUORATE_TRY(const Hash left, subtree(level, number - 1));
     QUORATE_TRY(const Hash right, subtree(level, number));
     QUORATE_TRY(const Hash stored, subtree(level + 1, number >> 1));
-    const Hash hash = record::node_hash(left, right);
+    const Hash hash = node_hash(left, right);
     if (stored != hash) {
       return rewritten(leaves_named(level + 1, number >> 1) + " hash to " + to_hex(hash) +
                        ", and " + to_hex(stored) + " was stored when they were written");
@@ -384,7 +383,7 @@ Status Ledger::check_segment(const archive::Extent& extent, std::uint64_t number
 
 Status Ledger::verify_all(const Progress& progress) {
   QUORATE_TRY(const Memory* memory, memory_now());
-  QUORATE_TRY(const archive::Extent archived, archive_.extent());
+  QUORATE_TRY(const ledger::Extent archived, archive_.extent());
   archive_.forget_read();
   for (std::uint64_t number = 0; number < archived.segments; ++number) {
     QUORATE_CHECK(check_segment(archived, number));

@@ -60,7 +60,7 @@ inline std::uint64_t as_number(std::int64_t row) { return static_cast<std::uint6
 
 // What follows a leaf's salt; nothing where the leaf is too short.
 inline ByteView record_in(ByteView leaf) {
-  return leaf.subspan(std::min(leaf.size(), sizeof(record::Salt)));
+  return leaf.subspan(std::min(leaf.size(), sizeof(Salt)));
 }
 
 inline Unexpected<Error> rewritten(const std::string& detail) {

@@ -9,7 +9,7 @@
 #include "proto/ledger/salted_hash.h"
 #include "proto/statement/statement.h"
 
-namespace quorate::archive {
+namespace quorate::ledger {
 namespace {
 
 constexpr std::size_t format_bytes = 16;
@@ -19,34 +19,34 @@ constexpr std::uint64_t bytes_between_syncs = std::uint64_t{1} << 20;
 // Far above what 256 requests can bring.
 constexpr std::uint64_t largest_part = std::uint64_t{1} << 29;
 
-ByteView format_of(Holds holds) {
-  return bytes_of(holds == Holds::leaves ? "quorate leaves 1" : "quorate texts 1\n");
+ByteView format_of(SegmentContent holds) {
+  return bytes_of(holds == SegmentContent::leaves ? "quorate leaves 1" : "quorate texts 1\n");
 }
 
 Unexpected<Error> misshapen() { return fail(Code::io, "it is cut short or was changed"); }
 
 }  // namespace
 
-std::string name_of(std::uint64_t segment, Holds holds) {
-  return std::to_string(segment) + (holds == Holds::leaves ? ".leaves" : ".texts");
+std::string name_of(std::uint64_t segment, SegmentContent holds) {
+  return std::to_string(segment) + (holds == SegmentContent::leaves ? ".leaves" : ".texts");
 }
 
-std::string unfinished_name_of(std::uint64_t segment, Holds holds, std::uint64_t claim) {
+std::string unfinished_name_of(std::uint64_t segment, SegmentContent holds, std::uint64_t claim) {
   std::string name = name_of(segment, holds);
   if (claim > 0) name.append(".").append(std::to_string(claim));
   return name.append(unfinished);
 }
 
-Hash checksum(const Segment& segment, std::size_t part, ByteView content) {
-  layout::Writer position;
+Hash segment_checksum(const Segment& segment, std::size_t part, ByteView content) {
+  encoding::Writer position;
   position.u64(part);
-  return layout::sha256({segment.root, position.bytes(), content});
+  return encoding::sha256({segment.root, position.bytes(), content});
 }
 
 Result<std::vector<Bytes>> items_of(ByteView block, std::size_t count) {
   std::vector<Bytes> items;
   items.reserve(count);
-  layout::Reader in(block);
+  encoding::Reader in(block);
   while (items.size() < count) {
     const Result<ByteView> item = in.blob(block.size(), "item");
     if (!item) return misshapen();
@@ -56,10 +56,11 @@ Result<std::vector<Bytes>> items_of(ByteView block, std::size_t count) {
   return items;
 }
 
-Result<PartReader> PartReader::open(const Folder& folder, const Segment& segment, Holds holds) {
+Result<PartReader> PartReader::open(const ArchiveFolder& folder, const Segment& segment,
+                                    SegmentContent holds) {
   QUORATE_TRY(
-      std::unique_ptr<store::File> file,
-      folder.files->open(folder.path / name_of(segment.number, holds), store::Files::Access::read));
+      std::unique_ptr<sql::File> file,
+      folder.files->open(folder.path / name_of(segment.number, holds), sql::Files::Access::read));
   return PartReader(std::move(file), holds, segment.parts(holds));
 }
 
@@ -67,7 +68,7 @@ Result<std::vector<PartReader::Entry>> PartReader::entries(std::size_t first, st
   QUORATE_INVARIANT(first + count <= parts_);
   Bytes table(count * entry_bytes);
   QUORATE_CHECK(file_->read_at(format_bytes + first * entry_bytes, table));
-  layout::Reader in(table);
+  encoding::Reader in(table);
   std::vector<Entry> all(count);
   for (Entry& entry : all) {
     QUORATE_TRY(entry.offset, in.u64("offset"));
@@ -108,16 +109,18 @@ Status PartReader::check_frame() {
   return Done{};
 }
 
-Result<PartWriter> PartWriter::create(const Folder& folder, const Segment& segment, Holds holds) {
+Result<PartWriter> PartWriter::create(const ArchiveFolder& folder, const Segment& segment,
+                                      SegmentContent holds) {
   PartWriter writer;
   writer.files_ = folder.files;
   writer.name_ = folder.path / name_of(segment.number, holds);
   writer.written_ = folder.path / unfinished_name_of(segment.number, holds, folder.claim);
-  if (QUORATE_PLANTED(segment_not_synced) && holds == Holds::leaves) writer.written_ = writer.name_;
+  if (QUORATE_PLANTED(segment_not_synced) && holds == SegmentContent::leaves)
+    writer.written_ = writer.name_;
   // Never one that is there: a sync of it may have failed.
   folder.files->remove(writer.written_);
   QUORATE_CHECK(folder.files->create_private(writer.written_));
-  QUORATE_TRY(writer.file_, folder.files->open(writer.written_, store::Files::Access::write));
+  QUORATE_TRY(writer.file_, folder.files->open(writer.written_, sql::Files::Access::write));
   if (writer.file_->size() > 0) return fail(Code::io, "can't remove " + writer.written_.string());
   append(writer.head_, format_of(holds));
   writer.parts_ = segment.parts(holds);
@@ -129,7 +132,7 @@ Status PartWriter::add(ByteView content, const Hash& hash) {
   QUORATE_INVARIANT(added_ < parts_);
   if (content.size() > largest_part) return fail(Code::io, name_.string() + " would be too large");
   if (!content.empty()) QUORATE_CHECK(file_->write_at(end_, content));
-  layout::Writer entry;
+  encoding::Writer entry;
   append(head_, entry.u64(end_).u64(content.size()).raw(hash).bytes());
   ++added_;
   end_ += content.size();
@@ -155,44 +158,44 @@ void PartWriter::abandon() {
   files_->remove(written_);
 }
 
-Result<LeavesWriter> LeavesWriter::create(const Folder& folder, const Segment& segment) {
-  QUORATE_TRY(PartWriter parts, PartWriter::create(folder, segment, Holds::leaves));
+Result<LeavesWriter> LeavesWriter::create(const ArchiveFolder& folder, const Segment& segment) {
+  QUORATE_TRY(PartWriter parts, PartWriter::create(folder, segment, SegmentContent::leaves));
   return LeavesWriter(segment, std::move(parts));
 }
 
 Status LeavesWriter::add(ByteView leaf) {
   block_.blob(leaf);
-  in_block_.push_back(record::leaf_hash(leaf));
+  in_block_.push_back(leaf_hash(leaf));
   if (in_block_.size() < segment_.block_size()) return Done{};
-  of_blocks_.push_back(record::tree_root(in_block_));
+  of_blocks_.push_back(ledger::tree_root(in_block_));
   in_block_.clear();
   return parts_.add(std::exchange(block_, {}).bytes(), of_blocks_.back());
 }
 
 Status LeavesWriter::finish() {
-  if (record::tree_root(of_blocks_) == segment_.root) return parts_.finish();
+  if (ledger::tree_root(of_blocks_) == segment_.root) return parts_.finish();
   return fail(Code::ledger_rewritten,
               "this node's ledger was rewritten: the leaves " + std::to_string(segment_.first()) +
                   " to " + std::to_string(segment_.end() - 1) +
                   " do not have the hash that was stored when they were written");
 }
 
-Result<TextsWriter> TextsWriter::create(const Folder& folder, const Segment& segment) {
-  QUORATE_TRY(PartWriter parts, PartWriter::create(folder, segment, Holds::texts));
+Result<TextsWriter> TextsWriter::create(const ArchiveFolder& folder, const Segment& segment) {
+  QUORATE_TRY(PartWriter parts, PartWriter::create(folder, segment, SegmentContent::texts));
   return TextsWriter(segment, std::move(parts));
 }
 
 Status TextsWriter::add_part(ByteView content) {
-  return parts_.add(content, checksum(segment_, parts_.added(), content));
+  return parts_.add(content, segment_checksum(segment_, parts_.added(), content));
 }
 
 Status TextsWriter::add(std::span<const store::Text> texts) {
   block_.blob(store::encode_texts(texts));
   for (const store::Text& text : texts) {
     has_texts_ = true;
-    if (text.salt != record::Salt{}) continue;
+    if (text.salt != Salt{}) continue;
     const Hash request_id = statement::request_id(text.text);
-    places_[segment_.part_of_places(request_id) - segment_.blocks()]
+    indexes_[segment_.index_part_of(request_id) - segment_.blocks()]
         .u64(static_cast<std::uint64_t>(store::short_id(request_id)))
         .u32(added_);
   }
@@ -206,8 +209,8 @@ Status TextsWriter::finish() {
     abandon();
     return Done{};
   }
-  for (const layout::Writer& index_part : places_) QUORATE_CHECK(add_part(index_part.bytes()));
+  for (const encoding::Writer& index_part : indexes_) QUORATE_CHECK(add_part(index_part.bytes()));
   return parts_.finish();
 }
 
-}  // namespace quorate::archive
+}  // namespace quorate::ledger

@@ -10,7 +10,7 @@
 //   N.texts    a part for each block: u32 length ‖ store::encode_texts(), for each leaf. Then as many
 //              parts that say where statements are: u64 store::short_id() ‖ u32 place of the leaf in
 //              the segment, for each request id whose first byte is this part's, modulo their number.
-//              A part's hash is checksum(), so that damage is not taken for an erased text.
+//              A part's hash is segment_checksum(), so that damage is not taken for an erased text.
 
 #pragma once
 
@@ -26,14 +26,14 @@
 #include "proto/encoding/labelled.h"
 #include "proto/encoding/layout.h"
 
-namespace quorate::archive {
+namespace quorate::ledger {
 
-using layout::Hash;
+using encoding::Hash;
 
-inline constexpr unsigned least_level = 2;
-inline constexpr unsigned most_level = 16;
+inline constexpr unsigned min_level = 2;
+inline constexpr unsigned max_level = 16;
 
-enum class Holds { leaves, texts };
+enum class SegmentContent { leaves, texts };
 
 struct Segment {
   unsigned level;
@@ -46,26 +46,28 @@ struct Segment {
   unsigned block_level() const { return level / 2; }
   std::size_t block_size() const { return std::size_t{1} << block_level(); }
   std::size_t blocks() const { return std::size_t{1} << (level - block_level()); }
-  std::size_t parts(Holds holds) const { return holds == Holds::leaves ? blocks() : 2 * blocks(); }
-  std::size_t part_of_places(const Hash& request_id) const {
+  std::size_t parts(SegmentContent holds) const {
+    return holds == SegmentContent::leaves ? blocks() : 2 * blocks();
+  }
+  std::size_t index_part_of(const Hash& request_id) const {
     return blocks() + request_id[0] % blocks();
   }
 };
 
-struct Folder {
-  store::Files* files;
+struct ArchiveFolder {
+  sql::Files* files;
   std::filesystem::path path;
   std::uint64_t claim = 0;  // this process's newest (archive.h); 0 where nobody shares the folder
 };
 
 // `7.leaves`. While it is written, a file has `unfinished` behind that: `7.leaves.part`, or
 // `7.leaves.12.part` under claim 12.
-std::string name_of(std::uint64_t segment, Holds holds);
-std::string unfinished_name_of(std::uint64_t segment, Holds holds, std::uint64_t claim);
+std::string name_of(std::uint64_t segment, SegmentContent holds);
+std::string unfinished_name_of(std::uint64_t segment, SegmentContent holds, std::uint64_t claim);
 inline constexpr std::string_view unfinished = ".part";
 
 // Of a part of N.texts. It binds the part to its place, and to the segment's leaves.
-Hash checksum(const Segment& segment, std::size_t part, ByteView content);
+Hash segment_checksum(const Segment& segment, std::size_t part, ByteView content);
 
 // The items of a block. Fails with `io` unless it has exactly so many.
 Result<std::vector<Bytes>> items_of(ByteView block, std::size_t count);
@@ -73,7 +75,8 @@ Result<std::vector<Bytes>> items_of(ByteView block, std::size_t count);
 // Believes nothing that the file says of sizes. Checks no hash. Fails with `io`.
 class PartReader {
  public:
-  static Result<PartReader> open(const Folder& folder, const Segment& segment, Holds holds);
+  static Result<PartReader> open(const ArchiveFolder& folder, const Segment& segment,
+                                 SegmentContent holds);
 
   struct Part {
     Hash hash;
@@ -90,12 +93,12 @@ class PartReader {
     std::uint64_t size;
     Hash hash;
   };
-  PartReader(std::unique_ptr<store::File> file, Holds holds, std::size_t parts)
+  PartReader(std::unique_ptr<sql::File> file, SegmentContent holds, std::size_t parts)
       : file_(std::move(file)), holds_(holds), parts_(parts) {}
   Result<std::vector<Entry>> entries(std::size_t first, std::size_t count);
 
-  std::unique_ptr<store::File> file_;
-  Holds holds_;
+  std::unique_ptr<sql::File> file_;
+  SegmentContent holds_;
   std::size_t parts_;
 };
 
@@ -104,7 +107,8 @@ class PartReader {
 class PartWriter {
  public:
   // The folder is there.
-  static Result<PartWriter> create(const Folder& folder, const Segment& segment, Holds holds);
+  static Result<PartWriter> create(const ArchiveFolder& folder, const Segment& segment,
+                                   SegmentContent holds);
 
   Status add(ByteView content, const Hash& hash);
   std::size_t added() const { return added_; }
@@ -115,10 +119,10 @@ class PartWriter {
  private:
   PartWriter() = default;
 
-  store::Files* files_ = nullptr;
+  sql::Files* files_ = nullptr;
   std::filesystem::path name_;
   std::filesystem::path written_;
-  std::unique_ptr<store::File> file_;
+  std::unique_ptr<sql::File> file_;
   Bytes head_;
   std::size_t parts_ = 0;
   std::size_t added_ = 0;
@@ -131,7 +135,7 @@ class PartWriter {
 
 class LeavesWriter {
  public:
-  static Result<LeavesWriter> create(const Folder& folder, const Segment& segment);
+  static Result<LeavesWriter> create(const ArchiveFolder& folder, const Segment& segment);
 
   Status add(ByteView leaf);
   // After all leaves. Fails with `ledger_rewritten` unless they have the segment's root.
@@ -144,14 +148,14 @@ class LeavesWriter {
 
   Segment segment_;
   PartWriter parts_;
-  layout::Writer block_;
+  encoding::Writer block_;
   std::vector<Hash> in_block_;
   std::vector<Hash> of_blocks_;
 };
 
 class TextsWriter {
  public:
-  static Result<TextsWriter> create(const Folder& folder, const Segment& segment);
+  static Result<TextsWriter> create(const ArchiveFolder& folder, const Segment& segment);
 
   // For each leaf, also for one that has none.
   Status add(std::span<const store::Text> texts);
@@ -162,15 +166,15 @@ class TextsWriter {
 
  private:
   TextsWriter(const Segment& segment, PartWriter parts)
-      : segment_(segment), parts_(std::move(parts)), places_(segment.blocks()) {}
+      : segment_(segment), parts_(std::move(parts)), indexes_(segment.blocks()) {}
   Status add_part(ByteView content);
 
   Segment segment_;
   PartWriter parts_;
-  layout::Writer block_;
-  std::vector<layout::Writer> places_;
+  encoding::Writer block_;
+  std::vector<encoding::Writer> indexes_;
   std::uint32_t added_ = 0;
   bool has_texts_ = false;
 };
 
-}  // namespace quorate::archive
+}  // namespace quorate::ledger

@@ -13,13 +13,13 @@
 namespace quorate::node {
 
 Result<std::vector<StoredVerdict>> StoredVerdicts::of_request(std::uint64_t not_after,
-                                                              const layout::Hash& request_id) {
+                                                              const encoding::Hash& request_id) {
   QUORATE_TRY(const std::vector<std::uint64_t> leaves,
               store_.verdicts().leaves_of(not_after, request_id));
   std::vector<StoredVerdict> found;
   for (const std::uint64_t leaf : leaves) {
     QUORATE_TRY(store::AnswerRow row, store_.verdicts().answer(leaf));
-    QUORATE_TRY(record::Leaf stored_leaf, ledger_.leaf(leaf));
+    QUORATE_TRY(ledger::Leaf stored_leaf, ledger_.leaf(leaf));
     QUORATE_TRY(StoredVerdict stored, key_.open(leaf, std::move(stored_leaf), std::move(row)));
     if (stored.verdict.request_id == request_id) found.push_back(std::move(stored));
   }
@@ -30,8 +30,8 @@ Status StoredVerdicts::check_in_ledger(const StoredVerdict& stored) {
   QUORATE_TRY(const ledger::Tree tree, ledger_.tree());
   if (stored.leaf < tree.size) {
     QUORATE_TRY(const auto path, ledger_.inclusion_path(stored.leaf, tree.size));
-    const layout::Hash hash = record::leaf_hash(record::leaf(stored.salt, stored.record));
-    if (record::includes(tree, stored.leaf, hash, path)) return Done{};
+    const encoding::Hash hash = ledger::leaf_hash(ledger::leaf(stored.salt, stored.record));
+    if (ledger::includes(tree, stored.leaf, hash, path)) return Done{};
   }
   return fail(Code::ledger_rewritten, "this node's ledger was rewritten: leaf " +
                                           std::to_string(stored.leaf) +
@@ -41,7 +41,7 @@ Status StoredVerdicts::check_in_ledger(const StoredVerdict& stored) {
 Status StoredVerdicts::write(StoredVerdict& stored, std::span<const store::ErasableText> texts,
                              const std::optional<store::Serials::Certificate>& certificate,
                              std::uint64_t clock_ms) {
-  const record::Verdict& verdict = stored.verdict;
+  const ledger::Verdict& verdict = stored.verdict;
   QUORATE_TRY(Journal::Written written, journal_.verdict(verdict, clock_ms));
   stored.leaf = written.leaf;
   stored.record = std::move(written.record);
@@ -79,19 +79,19 @@ ByteArray<n> array_at(const Bytes& bytes, std::size_t index) {
 
 // What layouts 2 and 3 sign of an approval.
 Bytes vouched_body(const StoredVerdict& stored) {
-  const record::Verdict& verdict = stored.verdict;
-  layout::Writer out;
+  const ledger::Verdict& verdict = stored.verdict;
+  encoding::Writer out;
   out.raw(verdict.request_id).u64(stored.leaf).u8(static_cast<std::uint8_t>(verdict.decision));
   out.u16(verdict.code).raw(verdict.profile).u64(verdict.revocation);
-  out.raw(stored.policy_file).raw(stored.lists).u64(stored.stands_until);
+  out.raw(stored.policy_file).raw(stored.lists).u64(stored.valid_until);
   out.blob(bytes_of(stored.person)).blob(stored.record);
   return std::move(out).bytes();
 }
 
 }  // namespace
 
-layout::Hash evidence_id(const layout::Hash& request_id, ByteView data) {
-  return layout::sha256({request_id, data});
+encoding::Hash evidence_id(const encoding::Hash& request_id, ByteView data) {
+  return encoding::sha256({request_id, data});
 }
 
 void put_signatures(store::AnswerRow& row, const RowSignatures& signatures) {
@@ -121,16 +121,16 @@ VerdictKey::VerdictKey(const ed25519::SigningKey& identity) : identity_(identity
 }
 
 // Over a hash of the row, since libsodium's SHA-256 is the slower one.
-layout::Hash VerdictKey::mac_of(const StoredVerdict& stored, ByteView listed) const {
-  const std::array<std::uint64_t, 4> numbers = {stored.leaf, stored.stands_until,
+encoding::Hash VerdictKey::mac_of(const StoredVerdict& stored, ByteView listed) const {
+  const std::array<std::uint64_t, 4> numbers = {stored.leaf, stored.valid_until,
                                                 stored.person.size(), listed.size()};
   ByteArray<32> head{};
   for (std::size_t i = 0; i < head.size(); ++i)
     head[i] = static_cast<std::uint8_t>(numbers[i / 8] >> (56 - 8 * (i % 8)));
-  const layout::Hash digest =
-      layout::hash(answer_label, {head, stored.policy_file, stored.lists, stored.reason_salt,
-                                  bytes_of(stored.person), listed, stored.record});
-  layout::Hash mac;
+  const encoding::Hash digest =
+      encoding::hash(answer_label, {head, stored.policy_file, stored.lists, stored.reason_salt,
+                                    bytes_of(stored.person), listed, stored.record});
+  encoding::Hash mac;
   crypto_auth_hmacsha256(mac.data(), digest.data(), digest.size(), key_.expose().data());
   return mac;
 }
@@ -139,7 +139,7 @@ store::AnswerRow VerdictKey::row_of(const StoredVerdict& stored) const {
   store::AnswerRow row{stored.person,
                        stored.policy_file,
                        stored.lists,
-                       stored.stands_until,
+                       stored.valid_until,
                        stored.reason_salt,
                        {},
                        {}};
@@ -148,7 +148,7 @@ store::AnswerRow VerdictKey::row_of(const StoredVerdict& stored) const {
     append(row.listed, entry.id);
     row.listed.push_back(entry.is_token ? 1 : 0);
   }
-  const layout::Hash mac = mac_of(stored, row.listed);
+  const encoding::Hash mac = mac_of(stored, row.listed);
   row.proof.assign(mac.begin(), mac.end());
   return row;
 }
@@ -157,28 +157,28 @@ store::AnswerRow VerdictKey::row_of(const StoredVerdict& stored) const {
 // signature.
 bool VerdictKey::take_signed(StoredVerdict& stored, const RowSignatures& signatures) const {
   const ed25519::Point& own = identity_.public_key();
-  if (!layout::verifies(own, record::verdict_label, stored.record, signatures.verdict))
+  if (!encoding::verifies(own, ledger::verdict_label, stored.record, signatures.verdict))
     return false;
   if (stored.is_approval() &&
-      !layout::verifies(own, stored_approval_label, vouched_body(stored), signatures.vouched)) {
+      !encoding::verifies(own, stored_approval_label, vouched_body(stored), signatures.vouched)) {
     return false;
   }
   for (const RowSignatures::Listed& entry : signatures.listed) {
     const bool is_token = entry.vouched != ed25519::Signature{} &&
-                          layout::verifies(own, listed_label, entry.id, entry.vouched);
+                          encoding::verifies(own, listed_label, entry.id, entry.vouched);
     stored.listed.push_back({entry.id, is_token});
   }
   return true;
 }
 
-Result<StoredVerdict> VerdictKey::open(std::uint64_t leaf, record::Leaf stored_leaf,
+Result<StoredVerdict> VerdictKey::open(std::uint64_t leaf, ledger::Leaf stored_leaf,
                                        store::AnswerRow row) const {
   const auto forged = [&] {
     return fail(Code::ledger_rewritten,
                 "the verdict that this node's database has in leaf " + std::to_string(leaf) +
                     " is not one that the node wrote; nothing is signed for its request");
   };
-  auto* verdict = std::get_if<record::Verdict>(&stored_leaf.record.body);
+  auto* verdict = std::get_if<ledger::Verdict>(&stored_leaf.record.body);
   if (verdict == nullptr) return forged();
   const std::optional<RowSignatures> signatures = signatures_in(row);
   StoredVerdict stored{leaf,
@@ -188,14 +188,14 @@ Result<StoredVerdict> VerdictKey::open(std::uint64_t leaf, record::Leaf stored_l
                        std::move(row.person),
                        row.policy_file,
                        row.lists,
-                       row.stands_until,
+                       row.valid_until,
                        row.reason_salt,
                        {}};
   if (signatures) {
     if (!take_signed(stored, *signatures)) return forged();
     return stored;
   }
-  const layout::Hash mac = mac_of(stored, row.listed);
+  const encoding::Hash mac = mac_of(stored, row.listed);
   if (row.proof.size() != mac.size() || crypto_verify_32(mac.data(), row.proof.data()) != 0)
     return forged();
   for (std::size_t index = 0; index + listed_size <= row.listed.size(); index += listed_size)
@@ -205,13 +205,13 @@ Result<StoredVerdict> VerdictKey::open(std::uint64_t leaf, record::Leaf stored_l
 
 RowSignatures VerdictKey::sign(const StoredVerdict& stored) const {
   RowSignatures signatures;
-  signatures.verdict = layout::sign(identity_, record::verdict_label, stored.record);
+  signatures.verdict = encoding::sign(identity_, ledger::verdict_label, stored.record);
   if (stored.is_approval())
-    signatures.vouched = layout::sign(identity_, stored_approval_label, vouched_body(stored));
+    signatures.vouched = encoding::sign(identity_, stored_approval_label, vouched_body(stored));
   for (const ListedEvidence& entry : stored.listed) {
     signatures.listed.push_back({entry.id, entry.is_token
-                                             ? layout::sign(identity_, listed_label, entry.id)
-                                             : ed25519::Signature{}});
+                                               ? encoding::sign(identity_, listed_label, entry.id)
+                                               : ed25519::Signature{}});
   }
   return signatures;
 }

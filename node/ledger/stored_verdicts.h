@@ -35,34 +35,34 @@ namespace quorate::node {
 
 // A piece of evidence that a pending or approving verdict lists.
 struct ListedEvidence {
-  layout::Hash id{};      // evidence_id()
+  encoding::Hash id{};    // evidence_id()
   bool is_token = false;  // which is not judged for its time again
 
   friend bool operator==(const ListedEvidence&, const ListedEvidence&) = default;
 };
-layout::Hash evidence_id(const layout::Hash& request_id, ByteView data);
+encoding::Hash evidence_id(const encoding::Hash& request_id, ByteView data);
 
 struct StoredVerdict {
   std::uint64_t leaf = 0;
-  record::Salt salt{};  // of the leaf; only where it was read from there
+  ledger::Salt salt{};  // of the leaf; only where it was read from there
   Bytes record;
-  record::Verdict verdict{};  // the record's body
+  ledger::Verdict verdict{};  // the record's body
 
   // As in store::AnswerRow.
   std::string person;
-  layout::Hash policy_file{};
-  layout::Hash lists{};
-  std::uint64_t stands_until = 0;
-  record::Salt reason_salt{};
+  encoding::Hash policy_file{};
+  encoding::Hash lists{};
+  std::uint64_t valid_until = 0;
+  ledger::Salt reason_salt{};
   std::vector<ListedEvidence> listed;
 
-  bool is_approval() const { return verdict.decision == record::Decision::approve; }
+  bool is_approval() const { return verdict.decision == ledger::Decision::approve; }
 };
 
 // What layouts 2 and 3 have in the place of the MAC.
 struct RowSignatures {
   struct Listed {
-    layout::Hash id{};
+    encoding::Hash id{};
     ed25519::Signature vouched{};  // of a token; else zeros
   };
   ed25519::Signature verdict{};
@@ -81,12 +81,13 @@ class VerdictKey {
   store::AnswerRow row_of(const StoredVerdict& stored) const;
   // `stored_leaf` is what the ledger has at `leaf`. Fails with `ledger_rewritten` unless this node wrote the
   // row for it.
-  Result<StoredVerdict> open(std::uint64_t leaf, record::Leaf stored_leaf, store::AnswerRow row) const;
+  Result<StoredVerdict> open(std::uint64_t leaf, ledger::Leaf stored_leaf,
+                             store::AnswerRow row) const;
   // For the way back to an older layout, of what open() has returned.
   RowSignatures sign(const StoredVerdict& stored) const;
 
  private:
-  layout::Hash mac_of(const StoredVerdict& stored, ByteView listed) const;
+  encoding::Hash mac_of(const StoredVerdict& stored, ByteView listed) const;
   bool take_signed(StoredVerdict& stored, const RowSignatures& signatures) const;
 
   const ed25519::SigningKey& identity_;
@@ -103,7 +104,7 @@ class StoredVerdicts {
   // Of all persons, the oldest first, those of an open transaction among them. One look-up for a new
   // request. Fails with `ledger_rewritten` if one of them is not what this node wrote.
   Result<std::vector<StoredVerdict>> of_request(std::uint64_t not_after,
-                                                const layout::Hash& request_id);
+                                                const encoding::Hash& request_id);
   // Before one of those is given out again: `ledger_rewritten` unless these very bytes lead to the
   // root. A MAC also holds for a row of a transaction that was never committed.
   Status check_in_ledger(const StoredVerdict& stored);

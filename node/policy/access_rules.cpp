@@ -18,7 +18,7 @@ namespace {
 
 constexpr Longest longest_access{statement::longest_access_s,
                                  "1h, or 12h with `requester.client` and `version = 2`"};
-constexpr Longest longest_login{statement::longest_login_s, "12h"};
+constexpr Longest longest_login{statement::max_login_s, "12h"};
 constexpr std::size_t subject_limit = 320;
 constexpr std::size_t text_limit = 1024;
 
@@ -27,7 +27,7 @@ struct AccessRules final : Rules {
   std::vector<std::string> resources;  // one that ends with "/*" stands for a whole last segment
   std::vector<std::string> actions;
   Template subject;
-  std::uint64_t max_life_s = 300;
+  std::uint64_t max_lifetime_s = 300;
   std::uint64_t version = 1;
   bool names_foreign_list = false;  // not in the hash, which both quorums must share
 
@@ -71,7 +71,7 @@ Result<std::vector<std::string>> read_texts(Section& section, std::string_view k
 json AccessRules::to_json() const {
   json out = {{"actions", actions},
               {"audiences", audiences},
-              {"max_life", max_life_s},
+              {"max_life", max_lifetime_s},
               {"resources", resources},
               {"subject", subject.text()}};
   if (version != 1) out["version"] = version;
@@ -81,7 +81,7 @@ json AccessRules::to_json() const {
 std::string AccessRules::describe(const Profile& /*profile*/) const {
   return entry("audiences", listed(audiences)) + entry("resources", listed(resources)) +
          entry("actions", listed(actions)) + entry("subject", subject.text()) +
-         entry("life", "at most " + format_duration(max_life_s)) +
+         entry("life", "at most " + format_duration(max_lifetime_s)) +
          (version == 1 ? "" : entry("version", "2")) +
          (names_foreign_list ? entry("list", "another quorum's") : "");
 }
@@ -121,7 +121,8 @@ Check check_holder(const Case& context, const Template& subject, const AccessPay
       subject.fill(identity_of(context.facts.judgement, context.contents));
   if (!filled) return field(context, "access.subject", "sub.id: " + filled.error().message);
   if (!is_subject(*filled)) {
-    return field(context, "access.subject", "sub.id comes out with characters that it may not have");
+    return field(context, "access.subject",
+                 "sub.id comes out with characters that it may not have");
   }
   if (payload.sub_id != *filled) {
     return field(context, "access.subject",
@@ -130,7 +131,7 @@ Check check_holder(const Case& context, const Template& subject, const AccessPay
   }
   // The provider and its subject may stand beside it, both, and as the token has them.
   if (!payload.sub_idp && !payload.sub_idp_sub) return std::nullopt;
-  for (const request::Requester& requester : context.facts.judgement.requesters) {
+  for (const statement::Requester& requester : context.facts.judgement.requesters) {
     if (!requester.token) continue;
     const oidc::Issuer* issuer = context.contents.issuer(requester.token->issuer);
     if (issuer != nullptr && payload.sub_idp == issuer->identifier &&
@@ -148,7 +149,7 @@ Check check_token_claims(const Case& context, const AccessPayload& payload) {
       *payload.sub_email != identity_of(context.facts.judgement, context.contents).email.text)
     return field(context, "access.subject", "sub.email is not the verified address of the token");
   for (const std::string& group : payload.sub_groups) {
-    const auto claims_it = [&](const request::Requester& requester) {
+    const auto claims_it = [&](const statement::Requester& requester) {
       return requester.token && requester.token->claims.contains("groups") &&
              has(requester.token->claims.at("groups"), group);
     };
@@ -163,7 +164,8 @@ bool AccessRules::allows_resource(const Case& context, const std::string& resour
   return std::ranges::any_of(resources, [&](const std::string& pattern) {
     if (version == 1 || !pattern.ends_with(statement::own_account_segment))
       return statement::covers_resource(pattern, resource);
-    const std::string account = identity_of(context.facts.judgement, context.contents).own_account.text;
+    const std::string account =
+        identity_of(context.facts.judgement, context.contents).own_account.text;
     return !account.empty() && resource == pattern.substr(0, pattern.rfind('/') + 1) + account;
   });
 }
@@ -186,10 +188,11 @@ Check AccessRules::check_before_limits(const Case& context) const {
   const auto payload = access_of(context);
   if (!payload || payload->exp <= payload->iat) return std::nullopt;
   const std::uint64_t lifetime_s = payload->exp - payload->iat;
-  if (lifetime_s <= max_life_s) return std::nullopt;
+  if (lifetime_s <= max_lifetime_s) return std::nullopt;
   return breach(context, "access.max_life", Code::validity_not_allowed,
-                "profile " + context.profile.name + " allows at most " + format_duration(max_life_s) +
-                    "; this asks for " + format_duration(lifetime_s));
+                "profile " + context.profile.name + " allows at most " +
+                    format_duration(max_lifetime_s) + "; this asks for " +
+                    format_duration(lifetime_s));
 }
 
 Check AccessRules::check_after_limits(const Case& context) const {
@@ -237,7 +240,7 @@ Result<RulesPointer> read_access(Section& section, const Profile& profile) {
   rules.subject = subject ? *subject : *Template::parse("{person}");
   if (section.has("max_life")) {
     QUORATE_TRY(
-        rules.max_life_s,
+        rules.max_lifetime_s,
         read_duration(section, "max_life",
                       profile.client && rules.version == 2 ? longest_login : longest_access));
   }

@@ -10,7 +10,7 @@ namespace {
 
 using Accounts = AcmeRules::Accounts;
 
-constexpr std::array<std::string_view, 3> account_words = {"any", "caa", "listed"};
+constexpr std::array<std::string_view, 3> account_keywords = {"any", "caa", "listed"};
 
 std::vector<std::string> method_names(const AcmeRules& rules) {
   std::vector<std::string> names;
@@ -28,7 +28,7 @@ Status read_methods(Section& section, AcmeRules& rules) {
   QUORATE_TRY(const std::vector<Item> items, read_list(section, "methods", "one method"));
   for (const Item& item : items) {
     const std::optional<acme::Method> method = acme::method_named(item.text);
-    if (!method) return section.expected_word("methods", item, names);
+    if (!method) return section.expected_keyword("methods", item, names);
     if (method == acme::Method::dns_persist_01 && rules.identity.empty())
       return section.expected("methods", item, "`identity` beside " + item.text);
     rules.methods.push_back(*method);
@@ -56,10 +56,10 @@ Status read_acme(Section& file, Profile& profile) {
   AcmeRules& rules = profile.acme.emplace();
   if (!section.has("accounts")) return section.expected("accounts", "any, caa or listed");
   QUORATE_TRY(const std::string accounts, section.text("accounts"));
-  const auto* found = std::ranges::find(account_words, accounts);
-  if (found == account_words.end())
-    return section.expected_word("accounts", accounts, {"any", "caa", "listed"});
-  rules.accounts = static_cast<Accounts>(found - account_words.begin());
+  const auto* found = std::ranges::find(account_keywords, accounts);
+  if (found == account_keywords.end())
+    return section.expected_keyword("accounts", accounts, {"any", "caa", "listed"});
+  rules.accounts = static_cast<Accounts>(found - account_keywords.begin());
   QUORATE_TRY(rules.identity, section.text_or("identity", ""));
   if (section.has("identity") && !x509::is_host(rules.identity))
     return section.expected("identity", "a domain in lower case, as in ca.corp.example");
@@ -90,7 +90,7 @@ Status check_fits_acme(Section& file, const Profile& profile) {
 
 nlohmann::json acme_json(const AcmeRules& rules) {
   nlohmann::json out = {
-      {"accounts", account_words.at(static_cast<std::size_t>(rules.accounts))},
+      {"accounts", account_keywords.at(static_cast<std::size_t>(rules.accounts))},
       {"identity", nullptr},
       {"methods", method_names(rules)},
       {"per_name", {{"count", rules.per_name.count}, {"seconds", rules.per_name.seconds}}},
@@ -120,8 +120,9 @@ Check check_acme_names(const Case& context) {
   for (const x509::Name& name : std::get<x509::Leaf>(context.facts.statement.body).names) {
     if (name.type == x509::NameType::host) continue;
     return breach(context, "acme.accounts", Code::name_not_allowed,
-                  "profile " + context.profile.name + " needs a CAA record that names the account, " +
-                      "and the address " + x509::text(name) + " can't have one");
+                  "profile " + context.profile.name +
+                      " needs a CAA record that names the account, " + "and the address " +
+                      x509::text(name) + " can't have one");
   }
   return std::nullopt;
 }

@@ -11,7 +11,7 @@
 
 namespace quorate::policy {
 
-using request::Approver;
+using statement::Approver;
 
 namespace {
 
@@ -20,7 +20,7 @@ namespace {
 std::vector<std::string> only_known_to(const Case& context) {
   std::vector<std::string> issuers;
   if (context.contents.person(context.facts.judgement.person) != nullptr) return issuers;
-  for (const request::Requester& requester : context.facts.judgement.requesters) {
+  for (const statement::Requester& requester : context.facts.judgement.requesters) {
     if (requester.token && context.contents.names_people(requester.token->issuer)) {
       issuers.push_back(requester.token->issuer);
     }
@@ -57,7 +57,8 @@ Verdict judge(const Approver& approver, const ApprovalRule& rule, const Case& co
 // Why an approval serves no rule at all; none where it may.
 std::optional<Error> ruled_out(const Approver& approver, const Case& context) {
   const std::string by = reasons::of_an_approval + approver.person;
-  if (const Status on_time = request::check_time(approver.approval, context.facts.now_s); !on_time) {
+  if (const Status on_time = statement::check_approval_time(approver.approval, context.facts.now_s);
+      !on_time) {
     return Error{Code::approval_expired, by + ": " + on_time.error().message};
   }
   if (approver.person == context.facts.judgement.person) {
@@ -147,13 +148,13 @@ std::string still_needed(const Case& context, const std::vector<Candidate>& cand
 class Matching {
  public:
   Matching(const std::vector<std::vector<std::size_t>>& fits, std::vector<std::size_t> indexes)
-      : fits_(fits), places_(std::move(indexes)), place_of_(fits.size()) {}
+      : fits_(fits), places_(std::move(indexes)), index_of_(fits.size()) {}
 
   bool fill(std::size_t index) {
     std::vector<bool> visited(fits_.size());
     return fill(index, visited);
   }
-  const std::vector<std::optional<std::size_t>>& place_of() const { return place_of_; }
+  const std::vector<std::optional<std::size_t>>& place_of() const { return index_of_; }
 
  private:
   bool fill(std::size_t index, std::vector<bool>& visited) {
@@ -163,8 +164,8 @@ class Matching {
         continue;
       }
       visited[person] = true;
-      if (!place_of_[person] || fill(*place_of_[person], visited)) {
-        place_of_[person] = index;
+      if (!index_of_[person] || fill(*index_of_[person], visited)) {
+        index_of_[person] = index;
         return true;
       }
     }
@@ -173,7 +174,7 @@ class Matching {
 
   const std::vector<std::vector<std::size_t>>& fits_;
   std::vector<std::size_t> places_;  // the rule that each place belongs to
-  std::vector<std::optional<std::size_t>> place_of_;
+  std::vector<std::optional<std::size_t>> index_of_;
 };
 
 }  // namespace

@@ -13,7 +13,7 @@ namespace {
 constexpr std::string_view before_policy = "before any policy is asked";
 
 // Verifies the tokens whose keys are at hand, and believes the others.
-class BelievingTokens final : public request::Tokens {
+class BelievingTokens final : public statement::Tokens {
  public:
   BelievingTokens(const Policy& policy, oidc::Providers& providers, std::uint64_t now_s)
       : policy_(policy),
@@ -25,8 +25,9 @@ class BelievingTokens final : public request::Tokens {
             },
             [](std::string_view /*token*/) { return false; }) {}
 
-  Result<request::TokenFacts> judge(std::string_view token, std::string_view nonce) const override {
-    Result<request::TokenFacts> facts = verifier_.judge(token, nonce);
+  Result<statement::TokenFacts> judge(std::string_view token,
+                                      std::string_view nonce) const override {
+    Result<statement::TokenFacts> facts = verifier_.judge(token, nonce);
     if (facts || facts.error().code != Code::provider_pending) return facts;
     QUORATE_TRY(oidc::Token parsed, oidc::Token::parse(token));
     const oidc::Issuer* issuer = providers_.issuer_of(parsed);
@@ -45,48 +46,48 @@ class BelievingTokens final : public request::Tokens {
   mutable std::string believed_;
 };
 
-Status explain_order(Explanation& out, const Policy& policy, const request::Request& request,
+Status explain_order(Explanation& out, const Policy& policy, const statement::Request& request,
                      const statement::Statement& statement, std::uint64_t now_s) {
-  out.not_looked_at.emplace_back(
+  out.not_checked.emplace_back(
       "whether this node stamped the order and saw its proofs, and which witnesses count");
   QUORATE_TRY(const acme::Evidence evidence, acme::evidence_in(request));
   QUORATE_CHECK(acme::verify_validation_results(evidence));
   QUORATE_CHECK(acme::check_request(evidence, request.statement));
   out.requester = policy.person_of_account(acme::thumb(evidence.order.terms.account));
   QUORATE_CHECK(statement::decode(request.statement));
-  const request::Judgement judgement{out.requester, {}, {}};
+  const statement::VerifiedEvidence judgement{out.requester, {}, {}};
   Facts facts{statement, judgement, now_s};
-  facts.way = Way::finalize;
+  facts.way = RequestPath::finalize;
   out.decision = policy.judge(facts, NoLimits());
   return Done{};
 }
 
 Status explain_into(Explanation& out, const Policy& policy,
                     const std::map<std::string, std::string>& pinned,
-                    const request::Request& request, std::uint64_t now_s) {
+                    const statement::Request& request, std::uint64_t now_s) {
   QUORATE_TRY(const statement::Statement statement, statement::parse(request.statement));
   out.request_id = to_hex(statement::request_id(request.statement));
   QUORATE_CHECK(statement::check_time(statement, now_s));
-  QUORATE_CHECK(statement::check_life(statement));
+  QUORATE_CHECK(statement::check_lifetime(statement));
   if (is_root_certificate(statement.kind)) {
     return fail(
         Code::profile_unknown,
         "no profile decides this: the running node signs it for the administrators of node.toml");
   }
   if (has_names(statement.kind))
-    out.not_looked_at.emplace_back("which names were released before (final_after)");
+    out.not_checked.emplace_back("which names were released before (final_after)");
   if (holder_of(statement) != nullptr)
-    out.not_looked_at.emplace_back(
+    out.not_checked.emplace_back(
         "the root's terms: its scope, its subject, whether it has issuing CAs");
-  if (request::has_acme(request)) return explain_order(out, policy, request, statement, now_s);
+  if (statement::has_acme(request)) return explain_order(out, policy, request, statement, now_s);
   oidc::Providers providers;
   QUORATE_CHECK(providers.configure(policy.issuers(), pinned));
   const BelievingTokens tokens(policy, providers, now_s);
-  const Result<request::Judgement> judgement =
-      request::judge_evidence(request, statement, policy, tokens);
+  const Result<statement::VerifiedEvidence> judgement =
+      statement::validate_evidence(request, statement, policy, tokens);
   if (!tokens.believed().empty()) {
-    out.not_looked_at.push_back("the token's signature: the keys of " + tokens.believed() +
-                                " are fetched by the running node only");
+    out.not_checked.push_back("the token's signature: the keys of " + tokens.believed() +
+                              " are fetched by the running node only");
   }
   if (!judgement) return Unexpected(judgement.error());
   out.requester = judgement->person;
@@ -107,11 +108,11 @@ std::string line(const std::string& label, const std::string& text) {
 }  // namespace
 
 Explanation explain(const Policy& policy, const std::map<std::string, std::string>& pinned,
-                    const request::Request& request, std::uint64_t now_s) {
+                    const statement::Request& request, std::uint64_t now_s) {
   Explanation out;
-  out.not_looked_at = {"the node's roots, and whether another request has the serial",
-                       "how often the profile was used (rates)",
-                       "the revocation lists and bundles that the node holds"};
+  out.not_checked = {"the node's roots, and whether another request has the serial",
+                     "how often the profile was used (rates)",
+                     "the revocation lists and bundles that the node holds"};
   if (const Status status = explain_into(out, policy, pinned, request, now_s); !status) {
     out.decision.status = Unexpected(status.error());
     out.decision.rule = before_policy;
@@ -139,7 +140,7 @@ std::string formatted(const Explanation& explanation) {
   if (!explanation.requester.empty()) out += line("requester", explanation.requester);
   for (const std::string& person : explanation.approved_by) out += line("approved by", person);
   if (!explanation.request_id.empty()) out += line("request", explanation.request_id);
-  for (const std::string& item : explanation.not_looked_at) out += line("not looked at", item);
+  for (const std::string& item : explanation.not_checked) out += line("not looked at", item);
   return out;
 }
 

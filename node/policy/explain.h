@@ -17,16 +17,16 @@ struct Explanation {
   // As judge() gives it; where the request fails before its turn comes, with that code, and `rule`
   // says that no policy was asked.
   Decision decision;
-  std::string request_id;                  // in hex; empty where the request can't be read
-  std::string requester;                   // empty where nobody is known to ask
-  std::vector<std::string> approved_by;    // whose approvals counted
-  std::vector<std::string> not_looked_at;  // what the running node judges besides
+  std::string request_id;                // in hex; empty where the request can't be read
+  std::string requester;                 // empty where nobody is known to ask
+  std::vector<std::string> approved_by;  // whose approvals counted
+  std::vector<std::string> not_checked;  // what the running node judges besides
 };
 
 // `pinned` has the texts of the issuers' key files, by their names. Tokens of other issuers are
 // taken at their word, and not_looked_at says so.
 Explanation explain(const Policy& policy, const std::map<std::string, std::string>& pinned,
-                    const request::Request& request, std::uint64_t now_s);
+                    const statement::Request& request, std::uint64_t now_s);
 
 // "approve", "pending", "refuse".
 std::string word(const Decision& decision);

@@ -35,7 +35,8 @@ std::string FileRules::describe(const Profile& /*profile*/) const {
 }
 
 Check FileRules::check_before_limits(const Case& context) const {
-  const std::string& name_space = std::get<statement::File>(context.facts.statement.body).name_space;
+  const std::string& name_space =
+      std::get<statement::File>(context.facts.statement.body).name_space;
   if (std::ranges::find(namespaces, name_space) != namespaces.end()) return std::nullopt;
   return breach(context, "file.namespaces", Code::namespace_not_allowed,
                 "namespace " + name_space + " is not in profile " + context.profile.name +

@@ -110,7 +110,7 @@ std::string format_profile(const Profile& profile, const Contents& contents) {
   if (!profile.later_roots.empty()) out += entry("also under", listed(profile.later_roots));
   if (profile.rules) out += profile.rules->describe(profile);
   out += profile.acme ? describe_acme(*profile.acme)
-                      : entry("requests", "live at most " + format_duration(profile.life_s));
+                      : entry("requests", "live at most " + format_duration(profile.ttl_s));
   if (profile.needs_fresh_list)
     out += entry("revocation", "needs a list that is not past its time");
   return out + format_limits(profile) + entry("hash", to_hex(profile.hash));
@@ -182,7 +182,8 @@ bool gives_nothing(const std::string& label, const std::string& text) {
   if (label == "extensions" || label == "organizations") return text == "none";
   if (label == "common name")
     return text.starts_with("none, ") && text.find(';') == std::string::npos;
-  return (label == "command" && text == "forbidden") || (label == "source" && text == "may be named");
+  return (label == "command" && text == "forbidden") ||
+         (label == "source" && text == "may be named");
 }
 
 // The profile's description, without the lines that say nothing about what somebody gets.
@@ -212,8 +213,8 @@ std::string subject_of(const Profile& profile) {
          " (profile " + profile.name + ")";
 }
 
-std::string ask_as_text(const Profile& profile, const std::string& person,
-                        const Contents& contents) {
+std::string request_as_text(const Profile& profile, const std::string& person,
+                            const Contents& contents) {
   std::vector<std::string> terms = terms_of(profile);
   if (profile.acme) terms.emplace_back("only by ACME");
   if (!is_member(person, profile.groups, contents)) {
@@ -234,15 +235,15 @@ std::string ask_as_text(const Profile& profile, const std::string& person,
 
 using ByteSet = std::set<Bytes>;
 
-void write_set(layout::Writer& out, const ByteSet& items) {
+void write_set(encoding::Writer& out, const ByteSet& items) {
   out.u32(static_cast<std::uint32_t>(items.size()));
   for (const Bytes& item : items) out.blob(item);
 }
 
 // By its URL, since each operator chooses his own name for it.
-layout::Writer begin_with_issuer(const std::string& name, const Contents& contents) {
+encoding::Writer begin_with_issuer(const std::string& name, const Contents& contents) {
   const oidc::Issuer& issuer = *contents.issuer(name);
-  layout::Writer out;
+  encoding::Writer out;
   out.blob(bytes_of(issuer.identifier)).u8(issuer.binding == oidc::Binding::audience ? 1 : 0);
   return out;
 }
@@ -252,10 +253,11 @@ Bytes member_bytes(const Person& person, const Contents& contents) {
   for (const ssh::PublicKey& key : person.keys) keys.insert(key.blob());
   ByteSet subjects;
   for (const Subject& subject : person.subjects)
-    subjects.insert(begin_with_issuer(subject.issuer, contents).blob(bytes_of(subject.subject)).bytes());
+    subjects.insert(
+        begin_with_issuer(subject.issuer, contents).blob(bytes_of(subject.subject)).bytes());
   ByteSet accounts;
   for (const std::string& thumb : person.accounts) accounts.emplace(thumb.begin(), thumb.end());
-  layout::Writer out;
+  encoding::Writer out;
   out.str(person.name);
   write_set(out, keys);
   write_set(out, subjects);
@@ -269,26 +271,26 @@ Bytes rule_bytes(const ClaimRule& rule, const Contents& contents) {
     // A pattern without a star means the same as an exact value.
     const bool is_pattern =
         test.match == ClaimTest::Match::as_pattern && test.value.find('*') != std::string::npos;
-    layout::Writer encoded;
+    encoding::Writer encoded;
     encoded.blob(bytes_of(test.claim)).blob(bytes_of(test.value)).u8(is_pattern ? 1 : 0);
     tests.insert(std::move(encoded).bytes());
   }
-  layout::Writer out = begin_with_issuer(rule.issuer, contents);
+  encoding::Writer out = begin_with_issuer(rule.issuer, contents);
   write_set(out, tests);
   return std::move(out).bytes();
 }
 
-details::GroupDigest digest_of(const Group& group, const Contents& contents) {
+wire::GroupDigest digest_of(const Group& group, const Contents& contents) {
   ByteSet members;
   for (const std::string& member : group.members)
     members.insert(member_bytes(*contents.person(member), contents));
   ByteSet rules;
   for (const ClaimRule& rule : group.claims) rules.insert(rule_bytes(rule, contents));
-  layout::Writer out;
+  encoding::Writer out;
   write_set(out, members);
   write_set(out, rules);
   return {group.name,
-          layout::hash("group", out.bytes()),
+          encoding::hash("group", out.bytes()),
           {group.member_set.begin(), group.member_set.end()}};
 }
 
@@ -306,11 +308,11 @@ std::string formatted(const Policy& policy) {
            (login.admits_guests ? "; clients that nobody admitted may connect for it.\n"
                                 : "; only admitted clients may connect.\n");
   }
-  for (const details::Successor& successor : contents.successors) {
+  for (const wire::Successor& successor : contents.successors) {
     out += "\nThe root " + successor.by + " replaces " + successor.root +
            (successor.renewals_from == 0
                 ? "; no date is set for renewals to move over.\n"
-                : "; renewals move over from " + calendar::utc(successor.renewals_from) + ".\n");
+                : "; renewals move over from " + text::utc(successor.renewals_from) + ".\n");
   }
   return out;
 }
@@ -343,7 +345,7 @@ Rights rights_of(const Policy& policy, const std::string& person) {
   if (contents.person(person) == nullptr) return rights;
   for (const Profile& profile : contents.profiles) {
     if (is_member(person, profile.groups, contents) || could_take(profile, person, contents))
-      rights.asks.push_back(ask_as_text(profile, person, contents));
+      rights.calls.push_back(request_as_text(profile, person, contents));
     const auto has_say = [&](const ApprovalRule& rule) {
       return is_member(person, rule.groups, contents);
     };
@@ -372,8 +374,8 @@ std::vector<std::string> accounts_by_name(const Policy& policy, const std::strin
 
 std::string formatted(const Rights& rights, const std::string& person) {
   std::string out =
-      person + (rights.asks.empty() ? " could ask for nothing.\n" : " could ask for:\n");
-  for (const std::string& line : rights.asks) out += "  " + line + "\n";
+      person + (rights.calls.empty() ? " could ask for nothing.\n" : " could ask for:\n");
+  for (const std::string& line : rights.calls) out += "  " + line + "\n";
   if (!rights.approves.empty()) out += person + " could approve:\n";
   for (const std::string& line : rights.approves) out += "  " + line + "\n";
   return out;
@@ -420,15 +422,15 @@ void compute_digests(Contents& contents) {
   contents.group_digests.reset();
   for (const Profile& profile : contents.profiles)
     contents.profile_digests.push_back({profile.name, profile.root, profile.hash});
-  std::ranges::sort(contents.profile_digests, {}, &details::ProfileDigest::name);
-  contents.profile_digests.resize(std::min(contents.profile_digests.size(), details::most_digests));
+  std::ranges::sort(contents.profile_digests, {}, &wire::ProfileDigest::name);
+  contents.profile_digests.resize(std::min(contents.profile_digests.size(), wire::max_digests));
 }
 
-const std::vector<details::GroupDigest>& Policy::group_digests() const {
+const std::vector<wire::GroupDigest>& Policy::group_digests() const {
   if (contents_->group_digests) return *contents_->group_digests;
-  std::vector<details::GroupDigest>& digests = contents_->group_digests.emplace();
-  for (const auto& [name, index] : contents_->group_places) {
-    if (digests.size() == details::most_digests) break;
+  std::vector<wire::GroupDigest>& digests = contents_->group_digests.emplace();
+  for (const auto& [name, index] : contents_->group_indexes) {
+    if (digests.size() == wire::max_digests) break;
     digests.push_back(digest_of(contents_->groups[index], *contents_));
   }
   return digests;

@@ -29,7 +29,7 @@ std::vector<std::string> differences(const Policy& before, const Policy& after);
 // person's name in place of {person}. Both are empty for an unknown person.
 struct Rights {
   // "SSH user certificate of the root ssh-users (profile engineers): principals bob; ..."
-  std::vector<std::string> asks;
+  std::vector<std::string> calls;
   // "file signature of the root releases (profile releases)"
   std::vector<std::string> approves;
 

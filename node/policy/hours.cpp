@@ -16,7 +16,9 @@ constexpr std::array<std::string_view, 7> day_names = {"Sun", "Mon", "Tue", "Wed
 constexpr std::string_view form = "hours like \"Mon-Fri 07:00-19:00 Europe/Berlin\"";
 constexpr std::uint32_t whole_day = 24 * 60;
 
-Unexpected<Error> wrong(std::string message) { return fail(Code::configuration, std::move(message)); }
+Unexpected<Error> wrong(std::string message) {
+  return fail(Code::configuration, std::move(message));
+}
 
 std::optional<std::size_t> day_of(std::string_view name) {
   const auto* found = std::find(day_names.begin(), day_names.end(), name);

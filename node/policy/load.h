@@ -20,10 +20,11 @@ Status read_group(Section& section, const std::string& file, Contents& contents)
 // load_people.cpp. Each claim_...() notes that something stands at `location`, and gives it to the
 // person. If it is taken or malformed, it returns what was expected instead.
 [[nodiscard]] std::optional<std::string> claim_name(const std::string& noun,
-                                                    const std::string& name, const Location& location,
-                                                    Contents& contents);
-[[nodiscard]] std::optional<std::string> claim_key(const ssh::PublicKey& key, const Location& location,
-                                                   Person& person, Contents& contents);
+                                                    const std::string& name,
+                                                    const Location& location, Contents& contents);
+[[nodiscard]] std::optional<std::string> claim_key(const ssh::PublicKey& key,
+                                                   const Location& location, Person& person,
+                                                   Contents& contents);
 [[nodiscard]] std::optional<std::string> claim_subject(const Subject& subject,
                                                        const Location& location, Person& person,
                                                        Contents& contents);
@@ -34,7 +35,7 @@ Status read_group(Section& section, const std::string& file, Contents& contents)
 Status add_person(const config::PersonFile& file, Contents& contents);
 Status join_groups(const config::PersonFile& file, Contents& contents);
 // Policy::file_hash() where there are drop-ins.
-record::Hash hash_of_files(std::string_view text, const DropIns& drop_ins,
+ledger::Hash hash_of_files(std::string_view text, const DropIns& drop_ins,
                            const Contents& contents);
 
 // load_people.cpp and load_profile.cpp: settle_...() once all profiles are read. They can be repeated.
@@ -81,7 +82,8 @@ Result<std::string> read_new_name(Section& section, const std::string& file,
                                   const std::string& noun, Contents& contents);
 
 // A list that is not empty, none of it twice. `expectation` is what messages call one: "a principal".
-Result<std::vector<Item>> read_list(Section& section, std::string_view key, std::string_view expectation);
+Result<std::vector<Item>> read_list(Section& section, std::string_view key,
+                                    std::string_view expectation);
 
 // A duration up to `most`, which messages call `words`.
 struct Longest {

@@ -157,8 +157,8 @@ Status read_naming(Section& section, oidc::Issuer& issuer) {
   }
   QUORATE_TRY(const std::vector<Item> accounts, section.items("system_accounts"));
   for (const Item& account : accounts) {
-    if (!layout::is_name(account.text))
-      return section.expected("system_accounts", account, layout::name_rule);
+    if (!encoding::is_name(account.text))
+      return section.expected("system_accounts", account, encoding::name_rule);
     issuer.system_accounts.insert(account.text);
   }
   return Done{};
@@ -202,7 +202,7 @@ Status read_members(Section& section, const std::string& file, Group& group, Con
     if (contents.person(member.text) != nullptr) {
       group.members.push_back(member.text);
       group.member_set.insert(member.text);
-    } else if (contents.has_people_folder && card::is_person_name(member.text)) {
+    } else if (contents.has_people_folder && wire::is_person_name(member.text)) {
       contents.warnings.push_back(Location{file, member.line}.text() + ": the group " + group.name +
                                   " names " + member.text +
                                   ", whom no file defines: remove the name, or whoever is admitted "
@@ -230,11 +230,11 @@ Status add_identifiers(const PersonFile& file, Person& person, Contents& content
       return expected_at(file, subject.line, "issuer",
                          "the name of an [[issuer]], not `" + printable(subject.issuer) + "`");
     }
-    if (const auto conflict =
-            claim_subject({subject.issuer, subject.subject}, {file.file, subject.line}, person, contents))
+    if (const auto conflict = claim_subject({subject.issuer, subject.subject},
+                                            {file.file, subject.line}, person, contents))
       return expected_at(file, subject.line, "subject", *conflict);
   }
-  for (const PersonFile::Word& thumb : file.accounts) {
+  for (const PersonFile::LocatedText& thumb : file.accounts) {
     if (const auto conflict = claim_account(thumb.text, {file.file, thumb.line}, person, contents))
       return expected_at(file, thumb.line, "acme", *conflict);
   }
@@ -242,7 +242,8 @@ Status add_identifiers(const PersonFile& file, Person& person, Contents& content
 }
 
 // Null if `key` is new; it is then noted as standing at `location`.
-const Location* earlier_place(const std::string& key, const Location& location, Contents& contents) {
+const Location* earlier_location(const std::string& key, const Location& location,
+                                 Contents& contents) {
   const auto [found, is_new] = contents.places.emplace(key, location);
   return is_new ? nullptr : &found->second;
 }
@@ -255,7 +256,7 @@ std::string taken_by(const std::string& noun, const std::string& which, const st
   return "each " + noun + " only once: " + which + " belongs to " + owner + " in " + first.text();
 }
 
-constexpr std::size_t most_scopes = 16;
+constexpr std::size_t max_scopes = 16;
 constexpr std::size_t scope_limit = 255;
 
 // RFC 6749 section 3.3.
@@ -272,8 +273,8 @@ Status read_scopes(Section& section, LoginRule& login) {
                               "one scope in each item, as in [\"email\", \"groups\"]");
     if (item.text != "openid") login.scopes.insert(item.text);
   }
-  if (login.scopes.size() > most_scopes)
-    return section.expected("scopes", "at most " + std::to_string(most_scopes) + " scopes");
+  if (login.scopes.size() > max_scopes)
+    return section.expected("scopes", "at most " + std::to_string(max_scopes) + " scopes");
   return Done{};
 }
 
@@ -288,22 +289,22 @@ bool takes_tokens_of(const Profile& profile, const std::string& issuer, const Co
   });
 }
 
-details::Login offer_of(const LoginRule& login, const oidc::Issuer& issuer,
-                        const Profile& profile) {
+wire::Login offer_of(const LoginRule& login, const oidc::Issuer& issuer, const Profile& profile) {
   const nlohmann::json ssh = profile.rules->to_json();
-  details::Login offer{issuer.identifier,
-                       issuer.audience,
-                       {login.scopes.begin(), login.scopes.end()},
-                       profile.root,
-                       profile.name,
-                       ssh.at("principals").at(0).get<std::string>(),
-                       ssh.at("key_id").is_null() ? "" : ssh.at("key_id").get<std::string>(),
-                       ssh.at("max_validity").get<std::uint64_t>(),
-                       ssh.at("extensions").get<std::vector<std::string>>(),
-                       issuer.trusted_email_claim,
-                       issuer.account_claim};
+  wire::Login offer{issuer.identifier,
+                    issuer.audience,
+                    {login.scopes.begin(), login.scopes.end()},
+                    profile.root,
+                    profile.name,
+                    ssh.at("principals").at(0).get<std::string>(),
+                    ssh.at("key_id").is_null() ? "" : ssh.at("key_id").get<std::string>(),
+                    ssh.at("max_validity").get<std::uint64_t>(),
+                    ssh.at("extensions").get<std::vector<std::string>>(),
+                    issuer.trusted_email_claim,
+                    issuer.account_claim};
   // These allow any value, and so name none that a login could ask for.
-  std::erase_if(offer.extensions, [](const std::string& extension) { return extension.ends_with("=*"); });
+  std::erase_if(offer.extensions,
+                [](const std::string& extension) { return extension.ends_with("=*"); });
   std::ranges::sort(offer.extensions);
   return offer;
 }
@@ -311,7 +312,7 @@ details::Login offer_of(const LoginRule& login, const oidc::Issuer& issuer,
 }  // namespace
 
 Result<std::string> read_name(Section& section, std::string_view key) {
-  return section.text(key, layout::is_name, layout::name_rule);
+  return section.text(key, encoding::is_name, encoding::name_rule);
 }
 
 Result<std::string> read_new_name(Section& section, const std::string& file,
@@ -323,7 +324,8 @@ Result<std::string> read_new_name(Section& section, const std::string& file,
   return name;
 }
 
-Result<std::vector<Item>> read_list(Section& section, std::string_view key, std::string_view expectation) {
+Result<std::vector<Item>> read_list(Section& section, std::string_view key,
+                                    std::string_view expectation) {
   QUORATE_TRY(std::vector<Item> items, section.items(key));
   if (items.empty()) return section.expected(key, "at least " + std::string(expectation));
   std::set<std::string_view> seen;
@@ -398,7 +400,7 @@ Status read_group(Section& section, const std::string& file, Contents& contents)
     group.claims.push_back(std::move(rule));
   }
   QUORATE_CHECK(section.finish());
-  contents.group_places.emplace(group.name, contents.groups.size());
+  contents.group_indexes.emplace(group.name, contents.groups.size());
   contents.groups.push_back(std::move(group));
   return Done{};
 }
@@ -408,7 +410,7 @@ Status read_group(Section& section, const std::string& file, Contents& contents)
 
 std::optional<std::string> claim_name(const std::string& noun, const std::string& name,
                                       const Location& location, Contents& contents) {
-  const Location* first = earlier_place(noun + " " + name, location, contents);
+  const Location* first = earlier_location(noun + " " + name, location, contents);
   if (first == nullptr) return std::nullopt;
   return "a name that no other " + noun + " has" +
          (first->file == location.file ? "" : ": " + name + " is in " + first->text() + " too");
@@ -417,7 +419,7 @@ std::optional<std::string> claim_name(const std::string& noun, const std::string
 std::optional<std::string> claim_key(const ssh::PublicKey& key, const Location& location,
                                      Person& person, Contents& contents) {
   const std::string fingerprint = key.fingerprint();
-  if (const Location* first = earlier_place("key " + fingerprint, location, contents))
+  if (const Location* first = earlier_location("key " + fingerprint, location, contents))
     return taken_by("key", fingerprint, contents.keys.at(key), *first, location);
   contents.keys.emplace(key, person.name);
   contents.owners.emplace(fingerprint, person.name);
@@ -428,7 +430,7 @@ std::optional<std::string> claim_key(const ssh::PublicKey& key, const Location& 
 std::optional<std::string> claim_subject(const Subject& subject, const Location& location,
                                          Person& person, Contents& contents) {
   const std::string name = subject.issuer + ":" + subject.subject;
-  if (const Location* first = earlier_place("subject " + name, location, contents))
+  if (const Location* first = earlier_location("subject " + name, location, contents))
     return taken_by("subject", "this one", contents.owners.at(name), *first, location);
   contents.owners.emplace(name, person.name);
   person.subjects.push_back(subject);
@@ -440,7 +442,7 @@ std::optional<std::string> claim_account(const std::string& thumb, const Locatio
   if (!acme::account_of_thumb(thumb))
     return "thumbprints of account keys, as `quorate acme account` prints them";
   const std::string name = std::string(acme::requester_prefix) + thumb;
-  if (const Location* first = earlier_place("account " + thumb, location, contents))
+  if (const Location* first = earlier_location("account " + thumb, location, contents))
     return taken_by("account", "this one", contents.owners.at(name), *first, location);
   contents.owners.emplace(name, person.name);
   person.accounts.push_back(thumb);
@@ -459,9 +461,9 @@ Status add_person(const PersonFile& file, Contents& contents) {
 }
 
 Status join_groups(const PersonFile& file, Contents& contents) {
-  for (const PersonFile::Word& name : file.groups) {
-    const auto found = contents.group_places.find(name.text);
-    if (found == contents.group_places.end()) {
+  for (const PersonFile::LocatedText& name : file.groups) {
+    const auto found = contents.group_indexes.find(name.text);
+    if (found == contents.group_indexes.end()) {
       settings::Words known;
       for (const Group& group : contents.groups) known.emplace_back(group.name);
       return expected_at(file, name.line, "groups",
@@ -474,14 +476,14 @@ Status join_groups(const PersonFile& file, Contents& contents) {
   return Done{};
 }
 
-record::Hash hash_of_files(std::string_view text, const DropIns& drop_ins,
+ledger::Hash hash_of_files(std::string_view text, const DropIns& drop_ins,
                            const Contents& contents) {
-  layout::Writer out;
+  encoding::Writer out;
   out.blob(bytes_of(text)).u32(static_cast<std::uint32_t>(drop_ins.policies.size()));
   for (const Source& source : drop_ins.policies) out.blob(bytes_of(source.text));
   // All that people.d adds to a policy is in there.
   out.blob(bytes_of(contents.people_json));
-  return layout::hash("policy-files", out.bytes());
+  return encoding::hash("policy-files", out.bytes());
 }
 
 Result<std::string> read_claim_text(Section& section, std::string_view key) {
@@ -509,9 +511,9 @@ Status read_login(Section& section, const std::string& file, const oidc::Issuer&
                             "no such key beside `binding = \"audience\"`: people log in with the "
                             "binding \"nonce\"");
   }
-  if (contents.login_rules.size() == details::most_logins) {
+  if (contents.login_rules.size() == wire::max_logins) {
     return section.expected(
-        "login", "at most " + std::to_string(details::most_logins) + " issuers with a login");
+        "login", "at most " + std::to_string(wire::max_logins) + " issuers with a login");
   }
   QUORATE_TRY(Section inner, section.section("login"));
   QUORATE_TRY(login.profile, read_name(inner, "profile"));
@@ -554,7 +556,7 @@ Status settle_logins(Contents& contents) {
     }
     contents.logins.push_back(offer_of(login, *contents.issuer(issuer), *profile));
   }
-  std::ranges::sort(contents.logins, {}, &details::Login::issuer);
+  std::ranges::sort(contents.logins, {}, &wire::Login::issuer);
   return Done{};
 }
 

@@ -16,13 +16,13 @@ using statement::Kind;
 
 namespace {
 
-constexpr Longest longest_life{statement::longest_life_s, "7d"};
-constexpr Longest longest_approval{request::longest_approval_s, "7d"};
+constexpr Longest max_lifetime{statement::longest_life_s, "7d"};
+constexpr Longest longest_approval{statement::longest_approval_s, "7d"};
 // A node keeps each, or builds a CRL of each, and one may have 768 KiB.
 constexpr Rate usual_rate_of_texts{100, 86'400};
 constexpr Rate usual_rate_of_orders{5000, 86'400};
 // One place of a request's evidence is the requester's.
-constexpr std::int64_t most_approvals = request::evidence_limit - 1;
+constexpr std::int64_t max_approvals = statement::evidence_limit - 1;
 
 constexpr std::array<Evidence, 5> all_evidence = {Evidence::key, Evidence::key_touch,
                                                   Evidence::key_verified, Evidence::oidc,
@@ -33,8 +33,8 @@ Result<Evidence> read_evidence(Section& section) {
   for (const Evidence evidence : all_evidence) {
     if (name(evidence) == text) return evidence;
   }
-  return section.expected_word("evidence", text,
-                               {"key", "key-touch", "key-verified", "oidc", "key+oidc"});
+  return section.expected_keyword("evidence", text,
+                                  {"key", "key-touch", "key-verified", "oidc", "key+oidc"});
 }
 
 Result<std::vector<std::string>> read_groups(Section& section, const Contents& contents) {
@@ -92,7 +92,7 @@ Status read_requester(Section& file, Profile& profile, Contents& contents) {
 Status read_approval(Section& section, Profile& profile, const Contents& contents) {
   ApprovalRule rule{};
   rule.line = section.line();
-  QUORATE_TRY(rule.count, section.integer<std::uint64_t>("count", 1, most_approvals));
+  QUORATE_TRY(rule.count, section.integer<std::uint64_t>("count", 1, max_approvals));
   QUORATE_TRY(rule.groups, read_groups(section, contents));
   rule.within_s = longest_approval.seconds;
   if (section.has("within")) {
@@ -153,12 +153,12 @@ Status read_head(Section& section, Profile& profile, Contents& contents) {
   QUORATE_TRY(const std::string kind, section.text("statement"));
   const auto* known = std::ranges::find(statement::kinds, kind, &statement::KindInfo::name);
   if (kind.empty() || known == statement::kinds.end())
-    return section.expected_word("statement", kind, kind_names());
+    return section.expected_keyword("statement", kind, kind_names());
   profile.kind = known->kind;
   QUORATE_CHECK(check_root(section, profile, contents));
-  profile.life_s = longest_life.seconds;
+  profile.ttl_s = max_lifetime.seconds;
   if (section.has("life")) {
-    QUORATE_TRY(profile.life_s, read_duration(section, "life", longest_life));
+    QUORATE_TRY(profile.ttl_s, read_duration(section, "life", max_lifetime));
   }
   QUORATE_TRY(profile.needs_fresh_list,
               section.truth_or("needs_fresh_list", profile.kind == Kind::access));
@@ -180,8 +180,8 @@ Status read_limits(Section& section, Profile& profile) {
 }
 
 // Null at the end of a chain.
-const details::Successor* successor_of(const std::string& root, const Contents& contents) {
-  const auto found = std::ranges::find(contents.successors, root, &details::Successor::root);
+const wire::Successor* successor_of(const std::string& root, const Contents& contents) {
+  const auto found = std::ranges::find(contents.successors, root, &wire::Successor::root);
   return found == contents.successors.end() ? nullptr : &*found;
 }
 
@@ -189,7 +189,7 @@ Result<std::uint64_t> read_renewals_from(Section& section) {
   if (!section.has("renewals_from")) return std::uint64_t{0};
   std::string text = section.text("renewals_from").value_or("");
   if (text.size() == std::string_view("2027-01-31").size()) text += "T00:00:00Z";
-  const std::uint64_t seconds = calendar::from_rfc3339(text).value_or(0);
+  const std::uint64_t seconds = text::from_rfc3339(text).value_or(0);
   if (seconds != 0) return seconds;
   return section.expected(
       "renewals_from", "a date or time in quotes, like \"2027-01-31\" or \"2027-01-31T12:00:00Z\"");
@@ -207,7 +207,7 @@ void note_lines(const Section& section, const std::string& prefix, const setting
 Result<std::optional<Rate>> read_rate(Section& section, std::string_view key) {
   if (!section.has(key)) return std::optional<Rate>();
   QUORATE_TRY(const settings::Rate rate, section.rate(key));
-  if (rate.count > Rate::most_count || rate.seconds > Rate::longest_s) {
+  if (rate.count > Rate::max_count || rate.seconds > Rate::longest_s) {
     return section.expected(key, "at most 1000000 in at most 31d");
   }
   return std::optional<Rate>(Rate{rate.count, rate.seconds});
@@ -254,7 +254,8 @@ Status read_profile(Section& section, const std::string& file, Contents& content
   }
   const bool is_bulky = has_lines(profile.kind) || profile.kind == Kind::crl;
   if (is_bulky && !profile.per_requester) profile.per_requester = usual_rate_of_texts;
-  if (profile.rules && !profile.per_requester) profile.per_requester = profile.rules->usual_rate();
+  if (profile.rules && !profile.per_requester)
+    profile.per_requester = profile.rules->default_rate();
   if (profile.acme && !profile.per_profile) profile.per_profile = usual_rate_of_orders;
   if (profile.acme) QUORATE_CHECK(check_fits_acme(section, profile));
   QUORATE_CHECK(section.finish());
@@ -264,7 +265,7 @@ Status read_profile(Section& section, const std::string& file, Contents& content
         "certificates without the quorum");
   }
   QUORATE_CHECK(check_sound(section, profile, contents));
-  profile.hash = record::profile_hash(bytes_of(canonical_json(profile)));
+  profile.hash = ledger::profile_hash(bytes_of(canonical_json(profile)));
   contents.profiles.push_back(std::move(profile));
   return Done{};
 }
@@ -272,7 +273,7 @@ Status read_profile(Section& section, const std::string& file, Contents& content
 // [[successor]]: one root replaces another, and the old root's profiles judge for both.
 
 Status read_successor(Section& section, const std::string& file, Contents& contents) {
-  details::Successor successor{};
+  wire::Successor successor{};
   QUORATE_TRY(successor.root, read_name(section, "root"));
   QUORATE_TRY(successor.by, read_name(section, "by"));
   QUORATE_TRY(successor.renewals_from, read_renewals_from(section));
@@ -283,13 +284,13 @@ Status read_successor(Section& section, const std::string& file, Contents& conte
     return section.expected("root", "one successor for each root: " + successor.root +
                                         " has one in " + first->second.text());
   }
-  if (contents.successors.size() == details::most_successors) {
-    return section.wrong("a policy has at most " + std::to_string(details::most_successors) +
+  if (contents.successors.size() == wire::max_successors) {
+    return section.wrong("a policy has at most " + std::to_string(wire::max_successors) +
                          " [[successor]] sections");
   }
   std::string chain = successor.root + " -> " + successor.by;
   for (std::string last = successor.by; last != successor.root;) {
-    const details::Successor* next = successor_of(last, contents);
+    const wire::Successor* next = successor_of(last, contents);
     if (next == nullptr) {
       contents.successors.push_back(std::move(successor));
       return Done{};
@@ -301,12 +302,12 @@ Status read_successor(Section& section, const std::string& file, Contents& conte
 }
 
 Status settle_successors(Contents& contents) {
-  std::ranges::sort(contents.successors, {}, &details::Successor::root);
+  std::ranges::sort(contents.successors, {}, &wire::Successor::root);
   std::map<std::string, const Profile*> first_of;  // a profile that judges for each root
   for (const Profile& profile : contents.profiles) first_of.emplace(profile.root, &profile);
   for (Profile& profile : contents.profiles) {
     profile.later_roots.clear();
-    for (const details::Successor* step = successor_of(profile.root, contents); step != nullptr;
+    for (const wire::Successor* step = successor_of(profile.root, contents); step != nullptr;
          step = successor_of(step->by, contents)) {
       profile.later_roots.push_back(step->by);
       const Profile& other = *first_of.emplace(step->by, &profile).first->second;
@@ -320,9 +321,9 @@ Status settle_successors(Contents& contents) {
     }
   }
   // The old root's profiles may have been moved to the new one, while clients still follow.
-  for (const details::Successor& successor : contents.successors) {
+  for (const wire::Successor& successor : contents.successors) {
     bool has_profile = first_of.contains(successor.root);
-    for (const details::Successor* step = &successor; step != nullptr && !has_profile;
+    for (const wire::Successor* step = &successor; step != nullptr && !has_profile;
          step = successor_of(step->by, contents)) {
       has_profile = first_of.contains(step->by);
     }

@@ -109,7 +109,7 @@ bool MergedPolicy::add_attribute(const changes::Attribute& attribute, Person& pe
   const std::string& value = attribute.value;
   const Location location{"shared people"};
   switch (attribute.field) {
-    case Field::kind: return card::kind_of(value).has_value();
+    case Field::kind: return wire::card_kind(value).has_value();
     case Field::key: {
       const Result<ssh::PublicKey> key = ssh::PublicKey::parse(bytes_of(value));
       return key && !claim_key(*key, location, person, *contents_);
@@ -130,8 +130,8 @@ bool MergedPolicy::add_attribute(const changes::Attribute& attribute, Person& pe
       return role.has_value();
     }
     case Field::group: {
-      const auto found = contents_->group_places.find(value);
-      if (found == contents_->group_places.end()) return true;
+      const auto found = contents_->group_indexes.find(value);
+      if (found == contents_->group_indexes.end()) return true;
       contents_->groups[found->second].members.push_back(person.name);
       contents_->groups[found->second].member_set.insert(person.name);
       return true;
@@ -154,9 +154,9 @@ bool MergedPolicy::add_attribute(const changes::Attribute& attribute, Person& pe
 
 void MergedPolicy::update_hashes(const changes::ChangeSet& set) {
   compute_digests(*contents_);
-  const layout::Hash digest = set.digest();
+  const encoding::Hash digest = set.digest();
   if (set.size() > 0) contents_->changes_digest = digest;
-  contents_->file_hash = layout::hash("with-changes", {local_.file_hash(), digest});
+  contents_->file_hash = encoding::hash("with-changes", {local_.file_hash(), digest});
 }
 
 Status check_applies(const changes::Entries& entries) {

@@ -41,13 +41,15 @@ Status read_each(std::vector<ParsedFile>& files, const std::string& key, ReadSec
                  Contents& contents) {
   // Each issuer and each profile is compared with all before it.
   const bool is_people = key == "person" || key == "group";
-  const std::size_t max_sections = is_people ? settings::most_sections : settings::usual_sections;
+  const std::size_t max_sections =
+      is_people ? settings::max_section_count : settings::usual_sections;
   std::size_t count = 0;
   for (ParsedFile& file : files) {
     QUORATE_TRY(std::vector<Section> sections, file.top.sections(key, max_sections));
     count += sections.size();
     if (count > max_sections)
-      return file.top.expected(key, "at most " + std::to_string(max_sections) + " sections in all files");
+      return file.top.expected(
+          key, "at most " + std::to_string(max_sections) + " sections in all files");
     for (Section& section : sections) QUORATE_CHECK(read(section, file.name, contents));
   }
   return Done{};
@@ -77,7 +79,7 @@ Status read_files(std::vector<ParsedFile>& files, std::span<const config::Person
 // policy refuse alike.
 Check first_breach(const Case& context) {
   const Rules* rules = context.profile.rules.get();
-  Check violation = check_life(context);
+  Check violation = check_lifetime(context);
   if (!violation) violation = check_evidence(context);
   if (!violation && rules != nullptr) violation = rules->check_before_limits(context);
   if (!violation) violation = check_limits(context);
@@ -110,7 +112,7 @@ Result<Policy> Policy::load(std::string_view text, const std::string& file,
   compute_digests(*contents);
   contents->people_json = canonical_people(*contents);
   contents->file_hash = drop_ins.policies.empty() && drop_ins.people.empty()
-                            ? layout::sha256({bytes_of(text)})
+                            ? encoding::sha256({bytes_of(text)})
                             : hash_of_files(text, drop_ins, *contents);
   return Policy(std::move(contents));
 }
@@ -142,7 +144,8 @@ requester::People Policy::people() const {
           contents_->issuers};
 }
 
-bool Policy::takes_clients(const record::Hash& profile, const request::Judgement& judgement) const {
+bool Policy::takes_clients(const ledger::Hash& profile,
+                           const statement::VerifiedEvidence& judgement) const {
   const auto found = std::ranges::find(contents_->profiles, profile, &Profile::hash);
   return found != contents_->profiles.end() && check_clients(*found, judgement, *contents_);
 }
@@ -154,7 +157,7 @@ const AcmeRules* Policy::acme_rules(std::string_view root, std::string_view prof
 
 const std::vector<oidc::Issuer>& Policy::issuers() const { return contents_->issuers; }
 const std::string& Policy::people_json() const { return contents_->people_json; }
-const record::Hash& Policy::file_hash() const { return contents_->file_hash; }
+const ledger::Hash& Policy::file_hash() const { return contents_->file_hash; }
 
 bool Policy::has_person(const std::string& person) const {
   return contents_->person(person) != nullptr;
@@ -167,7 +170,7 @@ bool Policy::is_in_group(const std::string& person, const std::string& group) co
 
 std::vector<std::string> Policy::groups_of(const std::string& person) const {
   std::vector<std::string> names;
-  for (const auto& [group, index] : contents_->group_places) {
+  for (const auto& [group, index] : contents_->group_indexes) {
     if (contents_->groups[index].has_member(person)) names.push_back(group);
   }
   return names;
@@ -182,11 +185,11 @@ std::vector<std::string> Policy::keys_of(const std::string& person) const {
   return fingerprints;
 }
 
-const std::vector<details::ProfileDigest>& Policy::profile_digests() const {
+const std::vector<wire::ProfileDigest>& Policy::profile_digests() const {
   return contents_->profile_digests;
 }
-const std::vector<details::Login>& Policy::logins() const { return contents_->logins; }
-const std::vector<details::Successor>& Policy::successors() const { return contents_->successors; }
+const std::vector<wire::Login>& Policy::logins() const { return contents_->logins; }
+const std::vector<wire::Successor>& Policy::successors() const { return contents_->successors; }
 
 bool Policy::admits_guests() const {
   return std::ranges::any_of(contents_->login_rules,
@@ -295,14 +298,14 @@ std::vector<std::string> Policy::certificate_profiles() const {
   return out;
 }
 
-record::Hash Policy::policies() const {
-  std::vector<std::pair<std::string, record::Hash>> hashes;
+ledger::Hash Policy::policies() const {
+  std::vector<std::pair<std::string, ledger::Hash>> hashes;
   for (const Profile& profile : contents_->profiles) {
     hashes.emplace_back(profile.name, profile.hash);
   }
-  const record::Hash of_profiles = record::policies_hash(std::move(hashes));
+  const ledger::Hash of_profiles = ledger::policies_hash(std::move(hashes));
   if (!contents_->changes_digest) return of_profiles;
-  return layout::hash("with-changes", {of_profiles, *contents_->changes_digest});
+  return encoding::hash("with-changes", {of_profiles, *contents_->changes_digest});
 }
 
 }  // namespace quorate::policy

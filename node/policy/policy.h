@@ -2,7 +2,7 @@
 // the operator's page.
 //
 //   QUORATE_TRY(Policy policy, Policy::load(text, "policy.toml"));
-//   judge_evidence(request, statement, policy, tokens)   2xx; a Policy is the node's list of people
+//   validate_evidence(request, statement, policy, tokens)   2xx; a Policy is the node's list of people
 //   Decision decision = policy.judge(facts, limits);     200, 205, 3xx, and last of all 22x, 231
 //
 // What no profile allows is refused. A decision comes with the file's line that settled it, so that
@@ -42,7 +42,7 @@ enum class ListState { fresh, stale };
 enum class ListAdds { nothing, x509, all };
 
 // How the statement came. A profile with [profile.acme] judges the last two, and no other does.
-enum class Way {
+enum class RequestPath {
   direct,   // with a requester's key or token
   order,    // it would follow from an ACME order: its key is not known yet, and is not looked at
   finalize  // with evidence 5
@@ -51,7 +51,7 @@ enum class Way {
 // What is judged: a statement that check_fields() accepts, and evidence that holds.
 struct Facts {
   const statement::Statement& statement;
-  const request::Judgement& judgement;
+  const statement::VerifiedEvidence& judgement;
   std::uint64_t now_s;
   ListState list = ListState::fresh;
   // Whether an approver stands on the newest list this node holds. Nobody does where it is empty.
@@ -59,11 +59,11 @@ struct Facts {
   // What this node approved under a name of the statement's root. Nothing, where it is empty.
   std::function<Result<std::optional<store::ReleasedName>>(const std::string& name)> released{};
   ListAdds adds = ListAdds::nothing;  // of a revocation list
-  Way way = Way::direct;
+  RequestPath way = RequestPath::direct;
 };
 
 struct Decision {
-  record::Hash profile{};    // its hash, for the verdict; zeros where no profile fitted
+  ledger::Hash profile{};    // its hash, for the verdict; zeros where no profile fitted
   std::string profile_name;  // empty where none fitted
   // Done, or the first rule that fails, with a reason for a person:
   //   requester_not_allowed, profile_unknown
@@ -111,7 +111,7 @@ struct DropIns {
   bool has_people_folder = false;
 };
 
-class Policy final : public request::People {
+class Policy final : public statement::People {
  public:
   // `configuration`, with the file as the caller calls it, the line and what was expected.
   static Result<Policy> load(std::string_view text, const std::string& file,
@@ -127,7 +127,8 @@ class Policy final : public request::People {
   // For requester::names_of(). It points into this Policy.
   requester::People people() const;
   // Whether the profile of this hash takes tokens of the requester's OAuth clients.
-  bool takes_clients(const record::Hash& profile, const request::Judgement& judgement) const;
+  bool takes_clients(const ledger::Hash& profile,
+                     const statement::VerifiedEvidence& judgement) const;
   // Null unless this root has such a profile, with [profile.acme]: judge() then says what is wrong.
   // It lives as long as this Policy.
   const AcmeRules* acme_rules(std::string_view root, std::string_view profile) const;
@@ -143,14 +144,14 @@ class Policy final : public request::People {
 
   // For a node's details, in the order and within the limits of proto/wire.
   // A profile is listed once, with the root that it names.
-  const std::vector<details::ProfileDigest>& profile_digests() const;
+  const std::vector<wire::ProfileDigest>& profile_digests() const;
   // With `members`, which not every client may see. The hash covers the members, their keys, subjects
   // and accounts, and the claims, with issuers by URL. Order and file make no difference to it.
   // The first call computes them, so only one thread may ask.
-  const std::vector<details::GroupDigest>& group_digests() const;
-  const std::vector<details::Login>& logins() const;
+  const std::vector<wire::GroupDigest>& group_digests() const;
+  const std::vector<wire::Login>& logins() const;
   // Without `id`, which only the node's store knows. Of a chain, each step is listed.
-  const std::vector<details::Successor>& successors() const;
+  const std::vector<wire::Successor>& successors() const;
   // Whether any issuer has `guests = true`, and whether the one with this name has.
   bool admits_guests() const;
   bool admits_guests_of(const std::string& issuer) const;
@@ -176,7 +177,7 @@ class Policy final : public request::People {
                        statement::Kind kind) const;
 
   // hash("policies", ...) over all profiles, and over the changes if there are any: records of type 3 and 4.
-  record::Hash policies() const;
+  ledger::Hash policies() const;
   // Those for access statements, in the file's order; of very many the first.
   std::vector<AccessProfile> access_profiles() const;
   // Whether the statement names a profile under which `rev` is another quorum's list.
@@ -188,7 +189,7 @@ class Policy final : public request::People {
   const std::string& people_json() const;
   // SHA-256 of the text, or a hash of it and the drop-ins if there are any: a stored approval stands
   // under these very files only. Zeros for none().
-  const record::Hash& file_hash() const;
+  const ledger::Hash& file_hash() const;
 
   // What the file says, for node/policy.
   const Contents& contents() const { return *contents_; }

@@ -69,7 +69,7 @@ std::vector<std::string_view> kind_names() {
   return names;
 }
 
-bool Profile::judges_for(std::string_view root_name) const {
+bool Profile::applies_to_root(std::string_view root_name) const {
   return root == root_name || std::ranges::find(later_roots, root_name) != later_roots.end();
 }
 
@@ -83,8 +83,8 @@ const Person* Contents::person(const std::string& wanted) const {
   return found == person_places.end() ? nullptr : &persons[found->second];
 }
 const Group* Contents::group(const std::string& wanted) const {
-  const auto found = group_places.find(wanted);
-  return found == group_places.end() ? nullptr : &groups[found->second];
+  const auto found = group_indexes.find(wanted);
+  return found == group_indexes.end() ? nullptr : &groups[found->second];
 }
 const oidc::Issuer* Contents::issuer(const std::string& wanted) const {
   const auto found = std::ranges::find(issuers, wanted, &oidc::Issuer::name);
@@ -92,7 +92,7 @@ const oidc::Issuer* Contents::issuer(const std::string& wanted) const {
 }
 const Profile* Contents::profile(std::string_view root, std::string_view wanted) const {
   const auto found = std::ranges::find(profiles, wanted, &Profile::name);
-  return found == profiles.end() || !found->judges_for(root) ? nullptr : &*found;
+  return found == profiles.end() || !found->applies_to_root(root) ? nullptr : &*found;
 }
 
 bool Contents::names_people(const std::string& issuer_name) const {
@@ -106,7 +106,7 @@ std::string canonical_json(const Profile& profile) {
   json hours = json::array();
   for (const WeeklyHours& window : profile.hours) hours.push_back(window.text());
   json out = {{"approval", approvals},
-              {"life", profile.life_s},
+              {"life", profile.ttl_s},
               {"limits",
                {{"hours", hours},
                 {"per_profile", json_of(profile.per_profile)},
@@ -180,9 +180,10 @@ std::string canonical_people(const Contents& contents, std::size_t first_person)
                                {"scopes", login->second.scopes}};
   }
   json out = {{"groups", groups}, {"issuers", issuers}, {"persons", persons}};
-  for (const details::Successor& successor : contents.successors) {
-    out["successors"].push_back(
-        json{{"by", successor.by}, {"name", successor.root}, {"renewals_from", successor.renewals_from}});
+  for (const wire::Successor& successor : contents.successors) {
+    out["successors"].push_back(json{{"by", successor.by},
+                                     {"name", successor.root},
+                                     {"renewals_from", successor.renewals_from}});
   }
   return statement::canonical(out);
 }

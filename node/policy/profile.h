@@ -60,8 +60,8 @@ struct AcmeRules {
   }
 };
 
-using subject::Identity;
-using subject::Template;
+using statement::Identity;
+using statement::Template;
 
 // Where something stands.
 struct Location {
@@ -151,7 +151,7 @@ struct Profile {
   std::string root;
   std::vector<std::string> later_roots;  // that replace `root`, the nearest first
   statement::Kind kind;
-  std::uint64_t life_s;
+  std::uint64_t ttl_s;
   bool needs_fresh_list;
   std::vector<std::string> groups;  // of requesters; none where any ACME account may ask
   Evidence evidence;
@@ -167,10 +167,10 @@ struct Profile {
   std::string file;                          // that has it
   std::size_t line;                          // of [[profile]]
   std::map<std::string, std::size_t> lines;  // of its keys: "life", "ssh.principals"
-  record::Hash hash;
+  ledger::Hash hash;
 
   // Whether this is its root, or one that replaces its root.
-  bool judges_for(std::string_view root_name) const;
+  bool applies_to_root(std::string_view root_name) const;
   // Where the key stands, or the profile that leaves it to the default.
   std::size_t line_of(const std::string& key) const;
 };
@@ -191,20 +191,20 @@ struct Contents {
   std::vector<Profile> profiles;
   std::map<ssh::PublicKey, std::string> keys;  // to their persons
   std::map<std::string, std::string> owners;   // by requester::Names::credential
-  std::map<std::string, std::size_t> person_places, group_places;  // by name
-  std::map<std::string, LoginRule> login_rules;                    // by the issuer's name
-  std::vector<details::Login> logins;
-  std::vector<details::Successor> successors;
-  std::vector<details::ProfileDigest> profile_digests;
-  mutable std::optional<std::vector<details::GroupDigest>> group_digests{
+  std::map<std::string, std::size_t> person_places, group_indexes;  // by name
+  std::map<std::string, LoginRule> login_rules;                     // by the issuer's name
+  std::vector<wire::Login> logins;
+  std::vector<wire::Successor> successors;
+  std::vector<wire::ProfileDigest> profile_digests;
+  mutable std::optional<std::vector<wire::GroupDigest>> group_digests{
       std::in_place};  // none: outdated
   // Of all that must be unique: "group admins", "key SHA256:..."
   std::map<std::string, Location> places;
   std::vector<std::string> warnings;  // what loading found: a sentence each
   bool has_people_folder = false;
   std::string people_json;
-  record::Hash file_hash{};
-  std::optional<record::Hash> changes_digest;  // of the changes that are merged in
+  ledger::Hash file_hash{};
+  std::optional<ledger::Hash> changes_digest;  // of the changes that are merged in
 
   const Person* person(const std::string& name) const;
   const Group* group(const std::string& name) const;

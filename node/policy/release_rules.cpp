@@ -174,7 +174,8 @@ Check check_apt(const Case& context, const ReleaseRules& rules, const release::A
 std::string how_to_replace(const Case& context) {
   for (const Profile& other : context.contents.profiles) {
     const auto* rules = dynamic_cast<const ReleaseRules*>(other.rules.get());
-    if (other.judges_for(context.facts.statement.root) && rules != nullptr && !rules->final_after_s)
+    if (other.applies_to_root(context.facts.statement.root) && rules != nullptr &&
+        !rules->final_after_s)
       return "profile " + other.name + " can replace it";
   }
   return "only a profile with final_after = \"never\" could replace it";
@@ -239,7 +240,8 @@ Check ReleaseRules::check_after_limits(const Case& context) const {
   if (!final_after_s || !context.facts.released) return std::nullopt;
   if (context.facts.statement.kind != statement::Kind::sums) {
     for (const auto& [name, content] : released_names(context.facts.statement)) {
-      if (Check violation = check_final(context, *final_after_s, name, {name}, content)) return violation;
+      if (Check violation = check_final(context, *final_after_s, name, {name}, content))
+        return violation;
     }
     return std::nullopt;
   }
@@ -249,7 +251,8 @@ Check ReleaseRules::check_after_limits(const Case& context) const {
     const std::vector<std::string> names = {
         remembered_name(file.name, file.function),
         remembered_name(file.name, file.function == sha256 ? sha512 : sha256)};
-    if (Check violation = check_final(context, *final_after_s, file.name, names, file.hash)) return violation;
+    if (Check violation = check_final(context, *final_after_s, file.name, names, file.hash))
+      return violation;
   }
   return std::nullopt;
 }

@@ -21,7 +21,7 @@ struct RevocationRules final : Rules {
                                                    : "nothing: it can only renew the list");
   }
   // A timer needs a few lists a week, and each makes every node store and verify one.
-  std::optional<Rate> usual_rate() const override { return Rate{100, std::uint64_t{24} * 3600}; }
+  std::optional<Rate> default_rate() const override { return Rate{100, std::uint64_t{24} * 3600}; }
 
   Check check_after_limits(const Case& context) const override {
     if (context.facts.adds <= adds || QUORATE_PLANTED(timer_adds)) return std::nullopt;

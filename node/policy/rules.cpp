@@ -10,8 +10,8 @@
 
 namespace quorate::policy {
 
-using request::Requester;
-using request::TokenFacts;
+using statement::Requester;
+using statement::TokenFacts;
 
 namespace {
 
@@ -51,7 +51,7 @@ Miss miss_of(const TokenFacts& token, const ClaimRule& rule) {
   return out;
 }
 
-std::string said_of(const Miss& miss) {
+std::string describe_miss(const Miss& miss) {
   const ClaimTest& test = *miss.first;
   const std::string wanted = oidc::shown(test.value);
   if (miss.token->left_out.contains(test.claim)) {
@@ -72,8 +72,8 @@ Check needs(const Case& context, Code code, const std::string& detail) {
 
 std::string format_wait(std::uint64_t wait_ms) { return format_duration((wait_ms + 999) / 1000); }
 
-constexpr std::uint32_t least_rsa_bits = 2048;
-constexpr std::uint32_t most_rsa_bits = 8192;  // what proto/ssh reads
+constexpr std::uint32_t min_rsa_bits = 2048;
+constexpr std::uint32_t max_rsa_bits = 8192;  // what proto/ssh reads
 
 std::optional<SubjectKey> parse_subject_key(std::string_view text) {
   for (const ssh::KeyKind kind :
@@ -84,7 +84,7 @@ std::optional<SubjectKey> parse_subject_key(std::string_view text) {
   if (!text.starts_with("rsa-")) return std::nullopt;
   text.remove_prefix(4);
   const std::uint32_t bits = whole_number<std::uint32_t>(text).value_or(0);
-  if (bits < least_rsa_bits || bits > most_rsa_bits) return std::nullopt;
+  if (bits < min_rsa_bits || bits > max_rsa_bits) return std::nullopt;
   return SubjectKey{ssh::KeyKind::rsa, bits};
 }
 
@@ -101,7 +101,7 @@ bool allows(const SubjectKey& rule, const ssh::PublicKey& key) {
   if (rule.kind != key.kind()) return false;
   if (rule.kind != ssh::KeyKind::rsa) return true;
   const Result<ssh::KeyFields> fields = ssh::read_key_fields(key.blob());
-  return fields && bits_of(fields->modulus) >= rule.least_bits;
+  return fields && bits_of(fields->modulus) >= rule.min_bits;
 }
 
 }  // namespace
@@ -153,20 +153,23 @@ bool is_member(const std::string& person, const std::vector<std::string>& groups
       groups, [&](const std::string& name) { return contents.group(name)->has_member(person); });
 }
 
-bool is_in(const std::vector<std::string>& groups, const request::Judgement& judgement,
+bool is_in(const std::vector<std::string>& groups, const statement::VerifiedEvidence& judgement,
            const Contents& contents) {
   return std::any_of(groups.begin(), groups.end(), [&](const std::string& name) {
     const Group& group = *contents.group(name);
     if (group.has_member(judgement.person)) return true;
     return std::any_of(group.claims.begin(), group.claims.end(), [&](const ClaimRule& rule) {
       return std::any_of(judgement.requesters.begin(), judgement.requesters.end(),
-                         [&](const Requester& requester) { return requester.token && fits(*requester.token, rule); });
+                         [&](const Requester& requester) {
+                           return requester.token && fits(*requester.token, rule);
+                         });
     });
   });
 }
 
 std::string claim_that_is_off(const std::vector<std::string>& groups,
-                              const request::Judgement& judgement, const Contents& contents) {
+                              const statement::VerifiedEvidence& judgement,
+                              const Contents& contents) {
   Miss nearest;
   for (const std::string& name : groups) {
     for (const ClaimRule& rule : contents.group(name)->claims) {
@@ -178,39 +181,40 @@ std::string claim_that_is_off(const std::vector<std::string>& groups,
       }
     }
   }
-  return nearest.first == nullptr ? "" : said_of(nearest);
+  return nearest.first == nullptr ? "" : describe_miss(nearest);
 }
 
-Identity identity_of(const request::Judgement& judgement, const Contents& contents) {
-  const subject::Naming none;
+Identity identity_of(const statement::VerifiedEvidence& judgement, const Contents& contents) {
+  const statement::Naming none;
   const auto bearer = std::ranges::find_if(
       judgement.requesters, [](const Requester& requester) { return requester.token.has_value(); });
   const auto* const token = bearer == judgement.requesters.end() ? nullptr : &*bearer->token;
   const oidc::Issuer* const issuer = token == nullptr ? nullptr : contents.issuer(token->issuer);
   Identity identity =
-      subject::identity_of(judgement.person, token, issuer == nullptr ? none : issuer->naming());
+      statement::identity_of(judgement.person, token, issuer == nullptr ? none : issuer->naming());
   const Person* const person = contents.person(judgement.person);
   identity.own_account = {person == nullptr ? "" : person->own_account, "no account"};
   return identity;
 }
 
-Check check_life(const Case& context) {
+Check check_lifetime(const Case& context) {
   const statement::Statement& statement = context.facts.statement;
   const std::uint64_t lifetime_s = statement.not_after - statement.not_before;
-  if (lifetime_s <= context.profile.life_s) return std::nullopt;
+  if (lifetime_s <= context.profile.ttl_s) return std::nullopt;
   return breach(context, "life", Code::life,
-                "profile " + context.profile.name + " allows requests that" + reasons::longest_life +
-                    format_duration(context.profile.life_s) + "; this one lives " +
-                    format_duration(lifetime_s));
+                "profile " + context.profile.name + " allows requests that" +
+                    reasons::max_lifetime + format_duration(context.profile.ttl_s) +
+                    "; this one lives " + format_duration(lifetime_s));
 }
 
-Status check_clients(const Profile& profile, const request::Judgement& judgement,
+Status check_clients(const Profile& profile, const statement::VerifiedEvidence& judgement,
                      const Contents& contents) {
   for (const Requester& requester : judgement.requesters) {
     if (!requester.token) continue;
     std::optional<OAuthClient> client;
     if (!requester.token->named_client.empty())
-      client = {contents.issuer(requester.token->issuer)->identifier, requester.token->named_client};
+      client = {contents.issuer(requester.token->issuer)->identifier,
+                requester.token->named_client};
     if (client == profile.client) continue;
     return fail(
         Code::token_audience,
@@ -225,19 +229,23 @@ Status check_clients(const Profile& profile, const request::Judgement& judgement
 Check check_evidence(const Case& context) {
   if (context.profile.acme) return std::nullopt;  // select() saw that it came by ACME
   // Also where a key is enough, since a token's claims may have put the requester in the group.
-  if (Status fits = check_clients(context.profile, context.facts.judgement, context.contents); !fits)
+  if (Status fits = check_clients(context.profile, context.facts.judgement, context.contents);
+      !fits)
     return breach(context, "requester", fits.error().code, fits.error().message);
   const Evidence evidence = context.profile.evidence;
   const auto& requesters = context.facts.judgement.requesters;
   const auto any = [&](auto&& is) { return std::any_of(requesters.begin(), requesters.end(), is); };
-  if (takes_key(evidence) && !any([](const Requester& requester) { return requester.key.has_value(); })) {
+  if (takes_key(evidence) &&
+      !any([](const Requester& requester) { return requester.key.has_value(); })) {
     return needs(context, Code::evidence_missing, "the requester's own SSH signature is missing");
   }
-  if (takes_token(evidence) && !any([](const Requester& requester) { return requester.token.has_value(); })) {
+  if (takes_token(evidence) &&
+      !any([](const Requester& requester) { return requester.token.has_value(); })) {
     return needs(context, Code::evidence_missing, "an ID token is missing");
   }
-  if (evidence == Evidence::key_touch &&
-      !any([](const Requester& requester) { return requester.fido && requester.fido->touched(); })) {
+  if (evidence == Evidence::key_touch && !any([](const Requester& requester) {
+        return requester.fido && requester.fido->touched();
+      })) {
     return needs(context, Code::touch_required, "a FIDO key (sk-) that was touched");
   }
   if (evidence == Evidence::key_verified && !any([](const Requester& requester) {
@@ -279,9 +287,9 @@ Check check_limits(const Case& context) {
     if (*wait_ms <= longest_ms) continue;
     longest_ms = *wait_ms;
     violation = breach(context, key, Code::rate_limited,
-                   "profile " + profile.name + " allows " + std::to_string(charge.rate.count) +
-                       " in " + format_duration(charge.rate.seconds) + scope + "; ask again in " +
-                       format_wait(*wait_ms));
+                       "profile " + profile.name + " allows " + std::to_string(charge.rate.count) +
+                           " in " + format_duration(charge.rate.seconds) + scope +
+                           "; ask again in " + format_wait(*wait_ms));
     // ACME clients come back by themselves when they are told to, so they get the longest wait.
     if (!profile.acme) break;
   }
@@ -293,7 +301,8 @@ Check check_hours(const Case& context) {
   std::vector<std::string> windows;
   for (const WeeklyHours& hours : context.profile.hours) {
     const Result<bool> inside = hours.contains(context.facts.now_s);
-    if (!inside) return breach(context, "limits.hours", Code::outside_hours, inside.error().message);
+    if (!inside)
+      return breach(context, "limits.hours", Code::outside_hours, inside.error().message);
     if (*inside) return std::nullopt;
     windows.push_back(hours.text());
   }
@@ -302,7 +311,8 @@ Check check_hours(const Case& context) {
 }
 
 Check check_fresh_list(const Case& context) {
-  if (!context.profile.needs_fresh_list || context.facts.list == ListState::fresh) return std::nullopt;
+  if (!context.profile.needs_fresh_list || context.facts.list == ListState::fresh)
+    return std::nullopt;
   return breach(context, "needs_fresh_list", Code::field_not_allowed,
                 "profile " + context.profile.name +
                     " needs a fresh revocation list, and the newest one that this node holds is "
@@ -317,7 +327,7 @@ std::string SubjectKey::text() const {
     case ssh::KeyKind::ecdsa: return "ecdsa-p256";
     case ssh::KeyKind::ecdsa_p384: return "ecdsa-p384";
     case ssh::KeyKind::ecdsa_p521: return "ecdsa-p521";
-    case ssh::KeyKind::rsa: return "rsa-" + std::to_string(least_bits);
+    case ssh::KeyKind::rsa: return "rsa-" + std::to_string(min_bits);
   }
   return {};
 }

@@ -43,7 +43,7 @@ class Rules {
   // What the profile allows that its author may not have meant.
   virtual std::optional<std::string> warning(const Profile& /*profile*/) const { return {}; }
   // `per_requester`, where the profile leaves that out.
-  virtual std::optional<Rate> usual_rate() const { return {}; }
+  virtual std::optional<Rate> default_rate() const { return {}; }
   // Of [profile.access]. A profile of version 2 takes only requests that name it.
   virtual bool is_version_2() const { return false; }
   virtual bool is_foreign() const { return false; }
@@ -83,20 +83,21 @@ std::string format_duration(std::uint64_t seconds);
 bool is_member(const std::string& person, const std::vector<std::string>& groups,
                const Contents& contents);
 // Whether the requester belongs to one of the groups, by name or by what his token says.
-bool is_in(const std::vector<std::string>& groups, const request::Judgement& judgement,
+bool is_in(const std::vector<std::string>& groups, const statement::VerifiedEvidence& judgement,
            const Contents& contents);
 // Why a token did not put the requester into one of the groups: the claim that is off, with what it
 // says and what it must be. Empty where no token could have, or all is well.
 std::string claim_that_is_off(const std::vector<std::string>& groups,
-                              const request::Judgement& judgement, const Contents& contents);
-Identity identity_of(const request::Judgement& judgement, const Contents& contents);
+                              const statement::VerifiedEvidence& judgement,
+                              const Contents& contents);
+Identity identity_of(const statement::VerifiedEvidence& judgement, const Contents& contents);
 
 // `token_audience` unless every token is of the profile's OAuthClient, or of none if it names none.
-Status check_clients(const Profile& profile, const request::Judgement& judgement,
+Status check_clients(const Profile& profile, const statement::VerifiedEvidence& judgement,
                      const Contents& contents);
 
 // rules.cpp, in the order of the codes
-Check check_life(const Case& context);        // 106
+Check check_lifetime(const Case& context);    // 106
 Check check_evidence(const Case& context);    // 200, 205
 Check check_limits(const Case& context);      // 307
 Check check_hours(const Case& context);       // 308
@@ -166,11 +167,11 @@ inline const std::vector<RuleSection>& rule_sections() {
 
 // The rules that SSH and X.509 certificates share. Inside node/policy only.
 
-inline constexpr Longest longest_validity{x509::longest_validity_s, "366d"};
+inline constexpr Longest longest_validity{x509::validity_limit_s, "366d"};
 
 struct SubjectKey {
   ssh::KeyKind kind;
-  std::uint32_t least_bits = 0;  // RSA
+  std::uint32_t min_bits = 0;  // RSA
 
   // `ed25519`, `sk-ed25519`, `sk-ecdsa`, `ecdsa-p256`, `ecdsa-p384`, `ecdsa-p521`, `rsa-N`.
   std::string text() const;

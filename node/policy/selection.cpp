@@ -61,7 +61,8 @@ Selection select_for_acme(const Facts& facts, const Profile* named, const std::s
   const std::string& name = facts.statement.profile;
   const std::string& person = facts.judgement.person;
   if (named == nullptr)
-    return none_of(Code::profile_unknown, "this node has no profile " + name + " for the " + subject);
+    return none_of(Code::profile_unknown,
+                   "this node has no profile " + name + " for the " + subject);
   if (!named->acme || plain_kind(facts.statement.kind) != statement::Kind::x509)
     return none_of(Code::requester_not_allowed, "profile " + name + " takes no orders by ACME",
                    {named->file, named->line});
@@ -100,9 +101,10 @@ bool is_for_login(const Profile& profile, const Contents& contents) {
 Selection select(const Contents& contents, const Facts& facts) {
   const statement::Statement& statement = facts.statement;
   const std::string& person = facts.judgement.person;
-  const std::string subject = std::string(statement::title(statement.kind)) + " of root " + statement.root;
+  const std::string subject =
+      std::string(statement::title(statement.kind)) + " of root " + statement.root;
   const Profile* named = contents.profile(statement.root, statement.profile);
-  if (facts.way != Way::direct) return select_for_acme(facts, named, subject, contents);
+  if (facts.way != RequestPath::direct) return select_for_acme(facts, named, subject, contents);
   if (named != nullptr && named->acme) {
     return none_of(Code::requester_not_allowed,
                    "profile " + named->name + " takes only orders by ACME",
@@ -112,7 +114,8 @@ Selection select(const Contents& contents, const Facts& facts) {
   Profiles candidates;
   Profiles fitting;  // all of them candidates
   for (const Profile& profile : contents.profiles) {
-    if (!profile.judges_for(statement.root) || profile.kind != plain_kind(statement.kind) || profile.acme)
+    if (!profile.applies_to_root(statement.root) || profile.kind != plain_kind(statement.kind) ||
+        profile.acme)
       continue;
     if (profile.rules && profile.rules->is_version_2() && &profile != named) continue;
     profiles.push_back(&profile);
@@ -128,7 +131,8 @@ Selection select(const Contents& contents, const Facts& facts) {
   }
   if (candidates.size() == 1) return {fitting.front()};
   Profiles others = candidates;
-  std::erase_if(others, [&](const Profile* candidate) { return is_for_login(*candidate, contents); });
+  std::erase_if(others,
+                [&](const Profile* candidate) { return is_for_login(*candidate, contents); });
   if (others.size() == 1 && std::ranges::count(fitting, others.front()) > 0)
     return {others.front()};
   return none_of(Code::profile_unknown,

@@ -9,8 +9,6 @@
 namespace quorate::policy {
 namespace {
 
-using setup::SectionText;
-
 constexpr const char* shared_file = "shared policy";
 constexpr std::size_t max_shared_sections = 1000;
 // Each section is parsed behind as many empty lines as stand before it.
@@ -68,7 +66,7 @@ Status add_section(const SectionText& text, Contents& contents) {
 Status check_no_former_section_is_local(const changes::Head& head, const Contents& contents) {
   std::set<std::string_view> seen;
   for (const changes::Attribute& policy : head.ever) {
-    for (const SectionText& text : setup::split_sections(policy.value)) {
+    for (const SectionText& text : split_sections(policy.value)) {
       if (!seen.insert(text.text).second) continue;
       Result<Section> section = parse_section({text.type, 1, text.text});
       if (section && !is_declared_locally(text.type, *section, contents))
@@ -86,7 +84,7 @@ std::vector<std::string> add_shared_sections(const changes::Head& head, Contents
     if (!status) problems.push_back(status.error().message);
     return status.has_value();
   };
-  std::vector<SectionText> sections = setup::agreed_sections(head);
+  std::vector<SectionText> sections = agreed_sections(head);
   if (sections.size() > 1 + max_shared_sections ||
       (!sections.empty() && sections.back().line > max_section_line)) {
     problems.emplace_back(
@@ -100,13 +98,13 @@ std::vector<std::string> add_shared_sections(const changes::Head& head, Contents
   };
   for (const char* type : {"", "person", "issuer", "group"}) add_all(type);
   for (const char* name : {changes::operators_group, changes::timers_group}) {
-    if (contents.group_places.emplace(name, contents.groups.size()).second)
+    if (contents.group_indexes.emplace(name, contents.groups.size()).second)
       contents.groups.push_back({name, {}, {}, {}});
   }
   add_all("profile");
 
   // Successors form chains, so they stand or fall together.
-  const std::vector<details::Successor> local_successors = contents.successors;
+  const std::vector<wire::Successor> local_successors = contents.successors;
   add_all("successor");
   if (!holds(settle_successors(contents))) {
     contents.successors = local_successors;

@@ -66,14 +66,14 @@ struct SshRules final : Rules {
 constexpr std::size_t command_limit = 1024;
 
 // Whoever writes one of these as a `force_command` means a rule, and no program of that name.
-constexpr std::array<std::string_view, 20> rule_words = {
+constexpr std::array<std::string_view, 20> rule_keywords = {
     "*",       "always",   "any",  "all",    "deny",      "denied",  "disabled",
     "enabled", "disallow", "must", "never",  "none",      "no",      "off",
     "on",      "optional", "yes",  "permit", "permitted", "required"};
 
 // What is allowed where a profile does not say. It stays as it is: another list would change what
 // operators agreed to, and their profiles' hashes. New kinds are named by those who want them.
-const std::vector<SubjectKey>& usual_subject_keys() {
+const std::vector<SubjectKey>& default_subject_keys() {
   static const std::vector<SubjectKey> keys = {{ssh::KeyKind::ed25519},
                                                {ssh::KeyKind::fido_ed25519},
                                                {ssh::KeyKind::fido_ecdsa},
@@ -104,7 +104,8 @@ Result<std::vector<OptionRule>> read_options(Section& section, std::string_view 
     } else if (has_value) {
       QUORATE_TRY(rule.value, parse_template(section, key, {value, item.line}));
     }
-    if (std::ranges::any_of(out, [&](const OptionRule& existing) { return existing.text() == item.text; })) {
+    if (std::ranges::any_of(
+            out, [&](const OptionRule& existing) { return existing.text() == item.text; })) {
       return section.expected(key, item, "each item only once; `" + item.text + "` is there twice");
     }
     out.push_back(std::move(rule));
@@ -131,10 +132,12 @@ Status read_source_address(Section& section, SshRules& rules) {
 // "Forbidden", "allow", "none": a rule that was written otherwise, and not the name of a program.
 std::string misread_rule(const std::string& text) {
   const std::string lowered = in_lower_case(text);
-  const bool is_known = std::find(rule_words.begin(), rule_words.end(), lowered) != rule_words.end();
+  const bool is_known =
+      std::find(rule_keywords.begin(), rule_keywords.end(), lowered) != rule_keywords.end();
   const std::string suggestion = settings::did_you_mean(text, {"forbidden", "allowed"});
   if (!is_known && suggestion.empty()) return {};
-  return ", not `" + text + "`" + suggestion + " (if you mean a command of that name, write its path)";
+  return ", not `" + text + "`" + suggestion +
+         " (if you mean a command of that name, write its path)";
 }
 
 Status read_force_command(Section& section, SshRules& rules) {
@@ -252,7 +255,8 @@ Check option_not_allowed(const Case& context, const std::string& key, const std:
   return breach(context, key, Code::option_not_allowed, reason);
 }
 
-bool is_one_of(const std::vector<OptionRule>& rules, const ssh::Option& option, const Case& context) {
+bool is_one_of(const std::vector<OptionRule>& rules, const ssh::Option& option,
+               const Case& context) {
   const Identity identity = identity_of(context.facts.judgement, context.contents);
   return std::any_of(rules.begin(), rules.end(),
                      [&](const OptionRule& rule) { return rule.allows(option, identity); });
@@ -294,7 +298,8 @@ Check check_force_command(const Case& context, const SshRules& rules, const std:
   return std::nullopt;
 }
 
-Check check_critical(const Case& context, const SshRules& rules, const SshCertificate& certificate) {
+Check check_critical(const Case& context, const SshRules& rules,
+                     const SshCertificate& certificate) {
   const std::string* source_address = nullptr;
   const std::string* force_command = nullptr;
   for (const ssh::Option& option : certificate.critical) {
@@ -319,12 +324,14 @@ Check check_critical(const Case& context, const SshRules& rules, const SshCertif
 
 // Whoever can take the address root@ must not become root by it.
 bool lacks_consent(const Case& context, const std::string& account) {
-  if (context.profile.kind != statement::Kind::ssh_user || !subject::is_system_account(account))
+  if (context.profile.kind != statement::Kind::ssh_user || !statement::is_system_account(account))
     return false;
-  return std::ranges::any_of(context.facts.judgement.requesters, [&](const request::Requester& requester) {
-    const oidc::Issuer* issuer = requester.token ? context.contents.issuer(requester.token->issuer) : nullptr;
-    return issuer != nullptr && !issuer->system_accounts.contains(in_lower_case(account));
-  });
+  return std::ranges::any_of(
+      context.facts.judgement.requesters, [&](const statement::Requester& requester) {
+        const oidc::Issuer* issuer =
+            requester.token ? context.contents.issuer(requester.token->issuer) : nullptr;
+        return issuer != nullptr && !issuer->system_accounts.contains(in_lower_case(account));
+      });
 }
 
 Check check_principals(const Case& context, const SshRules& rules,
@@ -337,8 +344,8 @@ Check check_principals(const Case& context, const SshRules& rules,
     const std::optional<AllowedPrincipal> candidate =
         filled ? allowed_principal(principal, *filled) : std::nullopt;
     if (candidate && principal.needs_token() && lacks_consent(context, candidate->text)) {
-      unfilled +=
-          "; " + candidate->text + " is a system account, and not in the issuer's `system_accounts`";
+      unfilled += "; " + candidate->text +
+                  " is a system account, and not in the issuer's `system_accounts`";
     } else if (candidate) {
       allowed.push_back(*candidate);
       if (!principal.needs_token()) continue;
@@ -352,8 +359,9 @@ Check check_principals(const Case& context, const SshRules& rules,
     }
   }
   for (const std::string& principal : certificate.principals) {
-    if (std::any_of(allowed.begin(), allowed.end(),
-                    [&](const AllowedPrincipal& candidate) { return candidate.covers(principal); })) {
+    if (std::any_of(allowed.begin(), allowed.end(), [&](const AllowedPrincipal& candidate) {
+          return candidate.covers(principal);
+        })) {
       continue;
     }
     std::vector<std::string> texts;
@@ -387,7 +395,7 @@ Check check_key_id(const Case& context, const SshRules& rules, const SshCertific
   if (!filled) return refuse(filled.error().message);
   if (filled->size() > ssh::key_id_limit || !is_printable(*filled)) {
     return refuse("`" + rules.key_id->text() +
-                 "` comes out with characters that no key id may have, or too many");
+                  "` comes out with characters that no key id may have, or too many");
   }
   if (*filled == certificate.key_id) return std::nullopt;
   return refuse("the key id must be `" + *filled + "`, by profile " + context.profile.name);
@@ -406,7 +414,8 @@ Check SshRules::check_before_limits(const Case& context) const {
   if (Check violation = check_principals(context, *this, certificate)) return violation;
   if (Check violation = check_max_validity(context, certificate.valid_before, max_validity_s))
     return violation;
-  if (Check violation = check_subject_key(context, certificate.subject, subject_keys)) return violation;
+  if (Check violation = check_subject_key(context, certificate.subject, subject_keys))
+    return violation;
   return check_options(context, *this, certificate);
 }
 
@@ -426,7 +435,7 @@ Result<RulesPointer> read_ssh(Section& section, const Profile& profile) {
     rules.principals.push_back(std::move(principal));
   }
   QUORATE_TRY(rules.max_validity_s, read_duration(section, "max_validity", longest_validity));
-  QUORATE_TRY(rules.subject_keys, read_subject_keys(section, usual_subject_keys()));
+  QUORATE_TRY(rules.subject_keys, read_subject_keys(section, default_subject_keys()));
   QUORATE_TRY(rules.key_id, read_template(section, "key_id"));
   if (profile.kind == statement::Kind::ssh_host) QUORATE_CHECK(refuse_user_options(section));
   QUORATE_TRY(rules.extensions,

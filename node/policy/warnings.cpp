@@ -24,7 +24,7 @@ bool allows_usages(const Profile& profile, x509::Usages usages) {
   return rules == nullptr || rules->allows(usages);
 }
 
-constexpr std::uint32_t least_threshold = 2;
+constexpr std::uint32_t min_threshold = 2;
 
 const X509Rules& x509_rules_of(const Profile& profile) {
   return static_cast<const X509Rules&>(*profile.rules);
@@ -40,7 +40,7 @@ std::vector<std::string> host_entries(const Profile& profile, const Contents& co
     }
     for (const Person& person : contents.persons) {
       if (person.accounts.empty() || !is_member(person.name, profile.groups, contents)) continue;
-      out.push_back(rule.fill(subject::identity_of(person.name, nullptr, {})).value_or(""));
+      out.push_back(rule.fill(statement::identity_of(person.name, nullptr, {})).value_or(""));
     }
   }
   return out;
@@ -67,7 +67,7 @@ std::vector<std::string> acme_warnings(const Profile& profile, const Contents& c
   std::vector<std::string> out;
   const std::string it = "profile " + profile.name;
   // The file does not say what the root's threshold is.
-  if (const std::uint32_t views = profile.acme->views.value_or(0); views > least_threshold) {
+  if (const std::uint32_t views = profile.acme->views.value_or(0); views > min_threshold) {
     out.push_back(it + " needs the views of " +
                   (views == AcmeRules::all_views ? "all" : std::to_string(views)) +
                   " members: where that is above the threshold of root " + profile.root +
@@ -80,7 +80,7 @@ std::vector<std::string> acme_warnings(const Profile& profile, const Contents& c
                 "accounts by `accounts = \"caa\"` or \"listed\" where that is not enough");
   std::vector<std::string> for_clients;
   for (const Profile& other : contents.profiles) {
-    if ((other.judges_for(profile.root) || profile.judges_for(other.root)) &&
+    if ((other.applies_to_root(profile.root) || profile.applies_to_root(other.root)) &&
         other.kind == statement::Kind::x509 && allows_usages(other, x509::Usages::client))
       for_clients.push_back(other.name);
     if (!other.acme || other.acme->accounts == AcmeRules::Accounts::any) continue;
@@ -118,7 +118,8 @@ std::vector<std::string> must_be_named(const Contents& contents) {
   }
   std::vector<std::string> out;
   for (const auto& [root_and_kind, profiles] : by_root_and_kind) {
-    std::map<std::vector<std::string>, std::vector<std::string>> requesters;  // by names of profiles
+    std::map<std::vector<std::string>, std::vector<std::string>>
+        requesters;  // by names of profiles
     for (const auto& [person, called] : everybody(contents)) {
       std::vector<std::string> candidates;
       std::size_t for_servers = 0;
@@ -141,8 +142,8 @@ std::vector<std::string> must_be_named(const Contents& contents) {
         continue;
       }
       out.push_back(either(people) + " must always name the profile for " +
-                    std::string(word(root_and_kind.second)) + " under the root " + root_and_kind.first +
-                    ": --profile " + either(names));
+                    std::string(word(root_and_kind.second)) + " under the root " +
+                    root_and_kind.first + ": --profile " + either(names));
     }
   }
   return out;
@@ -151,7 +152,7 @@ std::vector<std::string> must_be_named(const Contents& contents) {
 // A login asks for one principal and the profile's extensions, and for no critical option.
 std::vector<std::string> login_warnings(const Contents& contents) {
   std::vector<std::string> out;
-  for (const details::Login& login : contents.logins) {
+  for (const wire::Login& login : contents.logins) {
     const nlohmann::json ssh = contents.profile(login.root, login.profile)->rules->to_json();
     const auto command = ssh.at("force_command").get<std::string>();
     const bool needs_source = ssh.at("source_address").at("required").get<bool>();
@@ -257,13 +258,13 @@ bool somebody_can_be_approved(const Profile& profile, const Contents& contents,
     return can_be_met(profile, contents, is_out,
                       [&](const Person& person) { return &person != requester; });
   };
-  const auto told_apart = [&](const std::string& issuer) {
+  const auto disambiguated_name = [&](const std::string& issuer) {
     return can_be_met(profile, contents, is_out, [&](const Person& person) {
       return !contents.names_people(issuer) || person.is_known_to(issuer);
     });
   };
   return std::ranges::any_of(requesters.persons, without) ||
-         std::ranges::any_of(requesters.open_issuers, told_apart);
+         std::ranges::any_of(requesters.open_issuers, disambiguated_name);
 }
 
 // Why nobody can get anything under the profile at present; empty if somebody can.
@@ -294,7 +295,7 @@ std::string what_is_lacking(const Profile& profile, const Contents& contents, co
   // Of more requesters than a request has approvals, one is not needed as an approver.
   if (!profile.acme)
     return what_is_lacking(profile, contents,
-                           requesters_of(profile, contents, is_out, request::evidence_limit),
+                           requesters_of(profile, contents, is_out, statement::evidence_limit),
                            is_out);
   const auto can_order = [&](const Person& person) {
     return !person.accounts.empty() && is_member(person.name, profile.groups, contents) &&
@@ -307,9 +308,9 @@ std::string what_is_lacking(const Profile& profile, const Contents& contents, co
 Status check_total(const Section& section, const Profile& profile) {
   std::uint64_t total = 0;
   for (const ApprovalRule& rule : profile.approvals) total += rule.count;
-  if (total < request::evidence_limit) return Done{};
+  if (total < statement::evidence_limit) return Done{};
   return section.expected("count", Item{"", profile.approvals.front().line},
-                          "at most " + std::to_string(request::evidence_limit - 1) +
+                          "at most " + std::to_string(statement::evidence_limit - 1) +
                               " approvals in total: a request can't hold more");
 }
 
@@ -326,7 +327,7 @@ std::vector<std::string> cosign_warnings(const Contents& contents) {
     if (profile.kind != statement::Kind::cosign) continue;
     const auto first = std::ranges::find_if(contents.profiles, [&](const Profile& other) {
       return other.kind == profile.kind &&
-             (other.judges_for(profile.root) || profile.judges_for(other.root));
+             (other.applies_to_root(profile.root) || profile.applies_to_root(other.root));
     });
     if (approvals_of(*first) == approvals_of(profile)) continue;
     out.push_back("profiles " + first->name + " and " + profile.name +
@@ -343,7 +344,7 @@ std::vector<std::string> erasure_warnings(const Policy& policy, std::uint64_t ke
   std::vector<std::string> out;
   for (const Profile& profile : policy.contents().profiles) {
     const auto* const rules = dynamic_cast<const X509Rules*>(profile.rules.get());
-    if (rules == nullptr || rules->max_validity_s <= x509::longest_validity_s) continue;
+    if (rules == nullptr || rules->max_validity_s <= x509::validity_limit_s) continue;
     const std::uint64_t days =
         (rules->max_validity_s + x509::day_s - 1) / x509::day_s + request_days;
     if (keep_texts_s == 0 || keep_texts_s >= days * x509::day_s) continue;
@@ -438,7 +439,7 @@ Status Policy::check_somebody_can(std::string_view root, std::optional<statement
   Error error{Code::requester_not_allowed, "its policy has no profile for that"};
   for (const Profile& profile : contents_->profiles) {
     // A root that signs only CRLs signs for nobody. A profile for lists has rules only to add less.
-    if (!profile.judges_for(root) ||
+    if (!profile.applies_to_root(root) ||
         (kind ? profile.kind != *kind : profile.kind == statement::Kind::crl) ||
         (kind == statement::Kind::revocation && profile.rules))
       continue;
@@ -456,7 +457,7 @@ Status Policy::check_somebody_can(std::string_view root, std::optional<statement
 bool Policy::has_profile_for(const std::string& person, std::string_view root,
                              statement::Kind kind) const {
   return std::ranges::any_of(contents_->profiles, [&](const Profile& profile) {
-    return profile.judges_for(root) && profile.kind == kind &&
+    return profile.applies_to_root(root) && profile.kind == kind &&
            could_take(profile, person, *contents_);
   });
 }

@@ -16,7 +16,7 @@ using nlohmann::json;
 
 namespace {
 
-// With room below x509::longest_leaf_validity_s for a start that is backdated.
+// With room below x509::max_leaf_validity_s for a start that is backdated.
 constexpr Longest longest_for_leaves{3'650 * x509::day_s, "3650d"};
 
 bool is_name_of_type(std::string_view text, x509::NameType type) {
@@ -163,7 +163,7 @@ Result<x509::Usages> read_usages(Section& section) {
               read_list(section, "usages", "one of server and client"));
   for (const Item& item : items) {
     if (item.text != "server" && item.text != "client")
-      return section.expected_word("usages", item.text, {"server", "client"});
+      return section.expected_keyword("usages", item.text, {"server", "client"});
   }
   if (items.size() == 2) return x509::Usages::both;
   return items.front().text == "server" ? x509::Usages::server : x509::Usages::client;
@@ -212,7 +212,7 @@ Status read_issuing_rules(Section& section, X509Rules& rules) {
 }
 
 // How many X.509 certificates one requester can have at a time. None: the profile sets no rate.
-std::optional<std::uint64_t> most_at_once(const Profile& profile, const X509Rules& rules) {
+std::optional<std::uint64_t> max_concurrent(const Profile& profile, const X509Rules& rules) {
   std::optional<std::uint64_t> max_count;
   // Where no group is asked for, whoever wants more makes another ACME account.
   const std::optional<Rate> own = profile.groups.empty() ? std::nullopt : profile.per_requester;
@@ -403,7 +403,9 @@ Check check_common_name(const Case& context, const X509Rules& rules, const x509:
   if (as_name && has_server(leaf->usages)) {
     if (Check violation = check_x509_name(context, rules, *as_name)) return violation;
   }
-  const auto fits = [&](const std::string& pattern) { return fits_pattern(common_name, pattern, "."); };
+  const auto fits = [&](const std::string& pattern) {
+    return fits_pattern(common_name, pattern, ".");
+  };
   if (!common_name.empty() && std::ranges::any_of(rules.common_names, fits)) return std::nullopt;
   if (rules.common_name) {
     const Filled wanted = fill_in(context, rules, "common_name", {*rules.common_name});
@@ -479,14 +481,14 @@ std::string X509Rules::describe(const Profile& profile) const {
   std::string called =
       common_name ? common_name->text() : "none, or of a server alone one of its hosts";
   if (!common_names.empty()) called += "; or, for whoever asks, " + listed(common_names);
-  const std::optional<std::uint64_t> max_count = most_at_once(profile, *this);
+  const std::optional<std::uint64_t> max_count = max_concurrent(profile, *this);
   return out + entry("common name", called) +
          entry("organizations", listed(texts_of(organizations))) +
          entry("validity", "at most " + format_duration(max_validity_s)) +
          entry("subject keys", listed(texts_of(subject_keys))) +
          entry("one person",
                max_count ? "can hold " + std::to_string(*max_count) + " of them"
-                    : "can hold more than can be revoked: there is no `per_requester`");
+                         : "can hold more than can be revoked: there is no `per_requester`");
 }
 
 std::optional<std::string> X509Rules::warning(const Profile& profile) const {
@@ -501,7 +503,7 @@ std::optional<std::string> X509Rules::warning(const Profile& profile) const {
   }
   // Without batches a list has room for some 4,500, and SSH's certificates need it, too.
   constexpr std::uint64_t most_revocable = 2000;
-  const std::optional<std::uint64_t> limited = most_at_once(profile, *this);
+  const std::optional<std::uint64_t> limited = max_concurrent(profile, *this);
   if (!limited && profile.kind == statement::Kind::x509) {
     return "profile " + profile.name +
            " has no `per_requester` in [profile.limits]: one requester can get more certificates "
@@ -574,7 +576,7 @@ Check X509Rules::check_before_limits(const Case& context) const {
   const statement::Statement& statement = context.facts.statement;
   const std::uint64_t end = validity_of(statement)->valid_before;
   if (Check violation = check_max_validity(context, end, max_validity_s)) return violation;
-  if (context.facts.way != Way::order) {
+  if (context.facts.way != RequestPath::order) {
     if (Check violation = check_subject_key(context, holder_of(statement)->key, subject_keys))
       return violation;
   }

@@ -26,7 +26,9 @@ struct X509Rules final : Rules {
   std::uint64_t max_validity_s = 0;
   std::vector<SubjectKey> subject_keys;
 
-  bool allows(x509::Usages requested) const { return usages == x509::Usages::both || usages == requested; }
+  bool allows(x509::Usages requested) const {
+    return usages == x509::Usages::both || usages == requested;
+  }
 
   nlohmann::json to_json() const override;
   std::string describe(const Profile& profile) const override;

@@ -45,12 +45,12 @@ Status set_dns_option(ub_ctx* context, const char* option, const std::string& va
   return accepted(ub_ctx_set_option(context, option, value.c_str()), option);
 }
 
-std::string server_text(const probe::Endpoint& server) {
-  return probe::address_text(server.address) + "@" + std::to_string(server.port);
+std::string server_text(const prober::Endpoint& server) {
+  return address_text(server.address) + "@" + std::to_string(server.port);
 }
 
-Status set_servers(ub_ctx* context, const probe::Query& query) {
-  for (const probe::Endpoint& resolver : query.dns.resolvers)
+Status set_servers(ub_ctx* context, const prober::Query& query) {
+  for (const prober::Endpoint& resolver : query.dns.resolvers)
     QUORATE_CHECK(accepted(ub_ctx_set_fwd(context, server_text(resolver).c_str()), "a resolver"));
   if (query.dns.resolvers.empty()) {
     // Without a forwarder it would ask the root servers, for instance where a CNAME leads out of
@@ -59,8 +59,8 @@ Status set_servers(ub_ctx* context, const probe::Query& query) {
     QUORATE_CHECK(accepted(ub_ctx_set_fwd(context, nobody), "a resolver"));
     QUORATE_CHECK(set_dns_option(context, "do-not-query-address:", nobody));
   }
-  for (const probe::Zone& zone : query.dns.zones) {
-    for (const probe::Endpoint& server : zone.servers) {
+  for (const Zone& zone : query.dns.zones) {
+    for (const prober::Endpoint& server : zone.servers) {
       QUORATE_CHECK(accepted(
           ub_ctx_set_stub(context, zone.name.c_str(), server_text(server).c_str(), 0), "a zone"));
     }
@@ -70,7 +70,7 @@ Status set_servers(ub_ctx* context, const probe::Query& query) {
   return Done{};
 }
 
-Status set_anchors(ub_ctx* context, const probe::DnsSettings& dns) {
+Status set_anchors(ub_ctx* context, const DnsSettings& dns) {
   if (dns.anchors.empty()) return set_dns_option(context, "module-config:", "iterator");
   for (const std::string_view line : split(dns.anchors, '\n')) {
     if (line.empty()) continue;
@@ -90,7 +90,7 @@ Status remove_built_in_zones(ub_ctx* context, std::string_view name) {
   return Done{};
 }
 
-Status make_context(const probe::Query& query, DnsContext& owned_context) {
+Status make_context(const prober::Query& query, DnsContext& owned_context) {
   static constexpr std::array<std::pair<const char*, const char*>, 10> options{{
       {"do-not-query-localhost:", "no"},  // the probe says what is closed
       {"qname-minimisation:", "no"},
@@ -113,10 +113,10 @@ Status make_context(const probe::Query& query, DnsContext& owned_context) {
   for (const auto& [option, value] : options) QUORATE_CHECK(set_dns_option(context, option, value));
   // A new context gives a server 376 ms, and drops what comes later. That is right only where there is
   // another to ask.
-  const bool has_spare = query.dns.resolvers.size() > 1 ||
-                         std::ranges::any_of(query.dns.zones, [](const probe::Zone& zone) {
-                           return zone.servers.size() > 1;
-                         });
+  const bool has_spare =
+      query.dns.resolvers.size() > 1 || std::ranges::any_of(query.dns.zones, [](const Zone& zone) {
+        return zone.servers.size() > 1;
+      });
   QUORATE_CHECK(set_dns_option(context, "infra-cache-min-rtt:", has_spare ? "50" : "3000"));
   QUORATE_CHECK(set_servers(context, query));
   QUORATE_CHECK(set_anchors(context, query.dns));
@@ -142,23 +142,23 @@ bool is_referral(const ub_result& result) {
 }
 
 struct Resolving {
-  probe::RecordType type;
-  std::optional<probe::Answer> answer{};
+  RecordType type;
+  std::optional<prober::Answer> answer{};
 };
 
 void take_result(void* argument, int error, ub_result* raw_result) {
   Resolving& resolving = *static_cast<Resolving*>(argument);
   const Owned<ub_result, ub_resolve_free> result(raw_result);
   if (error == 0 && result->bogus != 0) {
-    resolving.answer = probe::Failure::bogus;
+    resolving.answer = prober::Failure::bogus;
   } else if (error != 0 || (result->rcode != no_error && result->rcode != no_such_name) ||
              is_referral(*result)) {
-    resolving.answer = probe::Failure::dns;
+    resolving.answer = prober::Failure::dns;
   } else {
     std::vector<ByteView> records;
     for (std::size_t i = 0; result->data != nullptr && result->data[i] != nullptr; ++i)
       records.push_back(bytes_of({result->data[i], static_cast<std::size_t>(result->len[i])}));
-    resolving.answer = probe::answer_of_records(resolving.type, records);
+    resolving.answer = answer_of_records(resolving.type, records);
   }
 }
 
@@ -167,14 +167,14 @@ constexpr std::uint16_t recursion_desired = 0x0100;
 constexpr std::uint32_t reply_timeout_ms = 376;
 
 // Without EDNS, so that no answer comes in fragments.
-Bytes packet_of(const probe::Query& query, std::uint16_t id, std::uint16_t flags) {
-  layout::Writer out;
+Bytes packet_of(const prober::Query& query, std::uint16_t id, std::uint16_t flags) {
+  encoding::Writer out;
   out.u16(id).u16(flags).u16(1).u16(0).u16(0).u16(0);
   for (const std::string_view label : split(query.name, '.')) out.str(label);
   return out.u8(0).u16(static_cast<std::uint16_t>(query.type)).u16(ns_c_in).bytes();
 }
 
-std::optional<probe::Answer> answer_in(ns_msg& reply, const probe::Query& query) {
+std::optional<prober::Answer> answer_in(ns_msg& reply, const prober::Query& query) {
   ns_rr record{};
   const auto is_as_asked = [&](ns_sect section, int index) {
     return ns_parserr(&reply, section, index, &record) == 0 && record.rr_class == ns_c_in &&
@@ -193,25 +193,25 @@ std::optional<probe::Answer> answer_in(ns_msg& reply, const probe::Query& query)
   // An empty answer without its zone's SOA may be a referral, and is left to libunbound.
   const bool is_denial = records.empty() && ns_parserr(&reply, ns_s_ns, 0, &record) == 0 &&
                          record.type == ns_t_soa &&
-                         probe::is_within(query.name, in_lower_case(record.name));
+                         is_within(query.name, in_lower_case(record.name));
   const int code = ns_msg_getflag(reply, ns_f_rcode);
   const bool is_plain =
       code == ns_r_noerror ? is_denial || !records.empty() : code == ns_r_nxdomain && is_denial;
   if (!is_plain) return std::nullopt;
-  return probe::answer_of_records(query.type, records);
+  return answer_of_records(query.type, records);
 }
 
 // The records, or that there are none. Everything else is left to libunbound, by giving no answer: DNSSEC,
 // aliases, delegations, truncation, errors, silence, and a packet that does not parse.
-std::optional<probe::Answer> ask_plainly(const probe::Query& query, const Deadline& deadline) {
-  const probe::Zone* zone = nullptr;
-  for (const probe::Zone& candidate : query.dns.zones) {
-    if (probe::is_within(query.name, candidate.name) &&
-        (zone == nullptr || probe::is_within(candidate.name, zone->name)))
+std::optional<prober::Answer> query_plainly(const prober::Query& query, const Deadline& deadline) {
+  const Zone* zone = nullptr;
+  for (const Zone& candidate : query.dns.zones) {
+    if (is_within(query.name, candidate.name) &&
+        (zone == nullptr || is_within(candidate.name, zone->name)))
       zone = &candidate;
   }
   const auto& servers = zone != nullptr ? zone->servers : query.dns.resolvers;
-  if (servers.empty() || !query.dns.anchors.empty() || probe::is_within(query.name, "localhost"))
+  if (servers.empty() || !query.dns.anchors.empty() || is_within(query.name, "localhost"))
     return std::nullopt;
   const auto& server = servers[randombytes_uniform(static_cast<std::uint32_t>(servers.size()))];
   const auto id = static_cast<std::uint16_t>(randombytes_random());
@@ -236,9 +236,9 @@ std::optional<probe::Answer> ask_plainly(const probe::Query& query, const Deadli
 
 }  // namespace
 
-Result<probe::Answer> perform(const probe::Query& query, const Deadline& deadline) {
-  if (auto answer = ask_plainly(query, deadline)) return *std::move(answer);
-  if (deadline.is_over()) return probe::Answer(probe::Failure::timeout);
+Result<prober::Answer> perform(const prober::Query& query, const Deadline& deadline) {
+  if (auto answer = query_plainly(query, deadline)) return *std::move(answer);
+  if (deadline.is_over()) return prober::Answer(prober::Failure::timeout);
   Resolving resolving{query.type};
   DnsContext context;
   QUORATE_CHECK(make_context(query, context));
@@ -247,7 +247,8 @@ Result<probe::Answer> perform(const probe::Query& query, const Deadline& deadlin
                                 class_in, &resolving, take_result, nullptr),
                "the query"));
   while (!resolving.answer) {
-    if (!deadline.wait(ub_fd(context.get()), POLLIN)) return probe::Answer(probe::Failure::timeout);
+    if (!deadline.wait(ub_fd(context.get()), POLLIN))
+      return prober::Answer(prober::Failure::timeout);
     QUORATE_CHECK(accepted(ub_process(context.get()), "to give its answer"));
   }
   return *std::move(resolving.answer);

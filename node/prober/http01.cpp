@@ -13,13 +13,13 @@ namespace {
 struct Fetching {
   CURL* curl;
   const Deadline* deadline;
-  probe::Page page{};
+  prober::Page page{};
   std::size_t header_bytes = 0;
-  std::optional<probe::Answer> answer{};  // where we end the transfer ourselves
+  std::optional<prober::Answer> answer{};  // where we end the transfer ourselves
 };
 
 // Returns what makes libcurl stop.
-std::size_t end_with(Fetching& fetching, probe::Answer answer) {
+std::size_t end_with(Fetching& fetching, prober::Answer answer) {
   fetching.answer = std::move(answer);
   return 0;
 }
@@ -33,8 +33,7 @@ std::string_view trimmed(std::string_view text) {
 std::size_t take_header(char* data, std::size_t /*one*/, std::size_t size, void* argument) {
   Fetching& fetching = *static_cast<Fetching*>(argument);
   fetching.header_bytes += size;
-  if (fetching.header_bytes > probe::header_limit)
-    return end_with(fetching, probe::Failure::long_header);
+  if (fetching.header_bytes > header_limit) return end_with(fetching, prober::Failure::long_header);
   const std::string_view line(data, size);
   constexpr std::string_view location = "location:";
   if (in_lower_case(line.substr(0, location.size())) == location)
@@ -44,7 +43,7 @@ std::size_t take_header(char* data, std::size_t /*one*/, std::size_t size, void*
   long status = 0;
   if (curl_easy_getinfo(fetching.curl, CURLINFO_RESPONSE_CODE, &status) != CURLE_OK ||
       status < 100 || status > 999)
-    return end_with(fetching, probe::Failure::malformed);
+    return end_with(fetching, prober::Failure::malformed);
   fetching.page.status = static_cast<std::uint16_t>(status);
   if (status > 200 || status == 101) return end_with(fetching, fetching.page);
   fetching.page.location.clear();
@@ -53,9 +52,9 @@ std::size_t take_header(char* data, std::size_t /*one*/, std::size_t size, void*
 
 std::size_t take_body(char* data, std::size_t /*one*/, std::size_t size, void* argument) {
   Fetching& fetching = *static_cast<Fetching*>(argument);
-  if (fetching.page.status != 200) return end_with(fetching, probe::Failure::malformed);
-  if (fetching.page.body.size() + size > probe::body_limit)
-    return end_with(fetching, probe::Failure::too_large);
+  if (fetching.page.status != 200) return end_with(fetching, prober::Failure::malformed);
+  if (fetching.page.body.size() + size > body_limit)
+    return end_with(fetching, prober::Failure::too_large);
   fetching.page.body.append(data, size);
   return size;
 }
@@ -64,32 +63,33 @@ int is_given_up(void* argument, curl_off_t, curl_off_t, curl_off_t, curl_off_t) 
   return static_cast<Fetching*>(argument)->deadline->is_over() ? 1 : 0;
 }
 
-probe::Failure failure_of(CURLcode code, CURL* curl) {
+prober::Failure failure_of(CURLcode code, CURL* curl) {
   long sent = 0;
   const bool has_asked =
       curl_easy_getinfo(curl, CURLINFO_REQUEST_SIZE, &sent) == CURLE_OK && sent > 0;
   if (code == CURLE_OPERATION_TIMEDOUT || code == CURLE_ABORTED_BY_CALLBACK)
-    return has_asked ? probe::Failure::timeout : probe::Failure::not_connected;
-  if (code == CURLE_COULDNT_CONNECT) return probe::Failure::not_connected;
+    return has_asked ? prober::Failure::timeout : prober::Failure::not_connected;
+  if (code == CURLE_COULDNT_CONNECT) return prober::Failure::not_connected;
   if (code == CURLE_SSL_CONNECT_ERROR || code == CURLE_PEER_FAILED_VERIFICATION)
-    return probe::Failure::tls;
+    return prober::Failure::tls;
   if (code == CURLE_GOT_NOTHING || code == CURLE_PARTIAL_FILE || code == CURLE_SEND_ERROR ||
       code == CURLE_RECV_ERROR)
-    return probe::Failure::closed;
+    return prober::Failure::closed;
   // What libcurl says of one line above 100 KiB: the second is CURLE_TOO_LARGE of later versions.
   if (code == CURLE_OUT_OF_MEMORY || static_cast<int>(code) == 100)
-    return probe::Failure::long_header;
-  return probe::Failure::malformed;
+    return prober::Failure::long_header;
+  return prober::Failure::malformed;
 }
 
 }  // namespace
 
-Result<probe::Answer> perform(const probe::Get& get, const Deadline& deadline) {
+Result<prober::Answer> perform(const Get& get, const Deadline& deadline) {
   // The URL has no port, so that Host is the name alone. Where to connect is said apart from it.
   const std::string url = (get.is_tls ? "https://" : "http://") + get.host + get.path;
-  const std::string address = probe::address_text(get.to.address);
-  const std::string connect_rule = (get.to.address.size() == 16 ? "::[" + address + "]" : "::" + address) +
-                            ":" + std::to_string(get.to.port);
+  const std::string address = address_text(get.to.address);
+  const std::string connect_rule =
+      (get.to.address.size() == 16 ? "::[" + address + "]" : "::" + address) + ":" +
+      std::to_string(get.to.port);
   const Owned<curl_slist, curl_slist_free_all> connect_to(
       curl_slist_append(nullptr, connect_rule.c_str()));
   const Owned<CURL, curl_easy_cleanup> curl(curl_easy_init());
@@ -112,7 +112,7 @@ Result<probe::Answer> perform(const probe::Get& get, const Deadline& deadline) {
   set(CURLOPT_SSL_VERIFYHOST, 0L);
   set(CURLOPT_CAINFO, static_cast<const char*>(nullptr));
   set(CURLOPT_CAPATH, static_cast<const char*>(nullptr));
-  set(CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(probe::connect_timeout_ms));
+  set(CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(connect_timeout_ms));
   set(CURLOPT_TIMEOUT_MS, std::max<long>(deadline.left_ms(), 1));  // 0 would be no limit
   set(CURLOPT_HEADERFUNCTION, &take_header);
   set(CURLOPT_HEADERDATA, &fetching);
@@ -125,9 +125,9 @@ Result<probe::Answer> perform(const probe::Get& get, const Deadline& deadline) {
 
   const CURLcode code = curl_easy_perform(curl.get());
   if (fetching.answer) return *std::move(fetching.answer);
-  if (code != CURLE_OK) return probe::Answer(failure_of(code, curl.get()));
-  if (fetching.page.status != 200) return probe::Answer(probe::Failure::closed);
-  return probe::Answer(std::move(fetching.page));
+  if (code != CURLE_OK) return prober::Answer(failure_of(code, curl.get()));
+  if (fetching.page.status != 200) return prober::Answer(prober::Failure::closed);
+  return prober::Answer(std::move(fetching.page));
 }
 
 }  // namespace quorate::prober

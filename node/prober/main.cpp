@@ -18,11 +18,11 @@
 
 namespace {
 
-using quorate::command_line::exit_internal;
-using quorate::command_line::exit_usage;
+using quorate::cli::exit_internal;
+using quorate::cli::exit_usage;
 
 int report(const std::string& message, int exit) {
-  quorate::command_line::complain("quorate-prober", message);
+  quorate::cli::complain("quorate-prober", message);
   return exit;
 }
 
@@ -36,13 +36,13 @@ int run(const std::string& path, unsigned mode) {
   static_cast<void>(std::signal(SIGPIPE, SIG_IGN));
 
   const auto socket =
-      path.empty() ? quorate::prober::inherited_socket() : quorate::listener::listen_at(path, mode);
+      path.empty() ? quorate::prober::inherited_socket() : quorate::net::listen_at(path, mode);
   if (!socket) return report(socket.error().message, exit_usage);
   if (const auto serving = quorate::prober::serve(socket->number()); !serving)
     return report(serving.error().message, exit_internal);
   std::printf("quorate-prober is ready on %s\n", path.empty() ? "systemd's socket" : path.c_str());
   static_cast<void>(std::fflush(stdout));
-  quorate::tell_systemd("READY=1");
+  quorate::notify_systemd("READY=1");
 
   int signal = 0;
   sigwait(&stopping, &signal);
@@ -73,12 +73,12 @@ int quorate_prober(int argc, char** argv) {
       "It has no settings and no files: each probe brings what it needs. Whoever can open the\n"
       "socket can make it connect anywhere, so keep that to the node. SIGTERM stops it.\n"
       "Example:\n  quorate-prober --socket /run/quorate-prober/alpha.sock");
-  if (const auto exit = quorate::command_line::parse_or_explain(app, argc, argv)) return *exit;
+  if (const auto exit = quorate::cli::parse_or_explain(app, argc, argv)) return *exit;
   return run(path, quorate::whole_number<unsigned>(mode, 8).value_or(0600));
 }
 
 }  // namespace
 
 int main(int argc, char** argv) {
-  return quorate::command_line::run_program("quorate-prober", quorate_prober, argc, argv);
+  return quorate::cli::run_program("quorate-prober", quorate_prober, argc, argv);
 }

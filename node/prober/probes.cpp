@@ -43,7 +43,7 @@ Result<OpenFile> inherited_socket() {
   return OpenFile(first);
 }
 
-bool connect_in_time(int socket, const probe::Endpoint& to, const Deadline& deadline) {
+bool connect_in_time(int socket, const prober::Endpoint& to, const Deadline& deadline) {
   int result = 0;
   if (to.address.size() == 16) {
     sockaddr_in6 address{AF_INET6, htons(to.port), 0, {}, 0};
@@ -57,7 +57,7 @@ bool connect_in_time(int socket, const probe::Endpoint& to, const Deadline& dead
   if (result != 0 && errno != EINPROGRESS) return false;
   int error = 0;
   socklen_t size = sizeof error;
-  return deadline.within(probe::connect_timeout_ms).wait(socket, POLLOUT) &&
+  return deadline.within(connect_timeout_ms).wait(socket, POLLOUT) &&
          getsockopt(socket, SOL_SOCKET, SO_ERROR, &error, &size) == 0 && error == 0;
 }
 

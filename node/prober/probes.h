@@ -40,13 +40,14 @@ class Deadline {
 Result<OpenFile> inherited_socket();
 
 // The socket does not block, and is of the address's family.
-[[nodiscard]] bool connect_in_time(int socket, const probe::Endpoint& to, const Deadline& deadline);
+[[nodiscard]] bool connect_in_time(int socket, const prober::Endpoint& to,
+                                   const Deadline& deadline);
 
-// By ask_plainly(), or else with a new context of libunbound, so without a cache. It never asks the
+// By query_plainly(), or else with a new context of libunbound, so without a cache. It never asks the
 // system's resolvers or the root servers.
-Result<probe::Answer> perform(const probe::Query& query, const Deadline& deadline);
+Result<prober::Answer> perform(const prober::Query& query, const Deadline& deadline);
 // Without a proxy, and without looking any name up.
-Result<probe::Answer> perform(const probe::Get& get, const Deadline& deadline);
-Result<probe::Answer> perform(const probe::Handshake& handshake, const Deadline& deadline);
+Result<prober::Answer> perform(const Get& get, const Deadline& deadline);
+Result<prober::Answer> perform(const Handshake& handshake, const Deadline& deadline);
 
 }  // namespace quorate::prober

@@ -24,7 +24,7 @@ namespace quorate::prober {
 namespace {
 
 // A node has 128 validations under way, and each may ask for A and AAAA.
-constexpr rlim_t most_threads = 256;
+constexpr rlim_t max_thread_count = 256;
 // libunbound's pipes and sockets. Its event library ends the process if it gets none.
 constexpr rlim_t files_of_a_probe = 32;
 // For the node to send its probe, and to take the answer.
@@ -37,14 +37,15 @@ void complain(const std::string& message) {
 bool receive(int node, Bytes& into, const Deadline& deadline) {
   for (std::size_t has = 0; has < into.size();) {
     const ssize_t bytes_read = recv(node, into.data() + has, into.size() - has, 0);
-    if (bytes_read == 0 || (bytes_read < 0 && (errno != EAGAIN || !deadline.wait(node, POLLIN)))) return false;
+    if (bytes_read == 0 || (bytes_read < 0 && (errno != EAGAIN || !deadline.wait(node, POLLIN))))
+      return false;
     if (bytes_read > 0) has += static_cast<std::size_t>(bytes_read);
   }
   return true;
 }
 
-void send_answer(int node, const probe::Answer& answer) {
-  const Bytes framed = layout::Writer().blob(probe::encode(answer)).bytes();
+void send_answer(int node, const prober::Answer& answer) {
+  const Bytes framed = encoding::Writer().blob(encode(answer)).bytes();
   const Deadline deadline(node, node_timeout_ms);
   for (ByteView rest = framed; !rest.empty();) {
     const ssize_t sent = send(node, rest.data(), rest.size(), MSG_NOSIGNAL);
@@ -53,11 +54,12 @@ void send_answer(int node, const probe::Answer& answer) {
   }
 }
 
-Result<probe::Answer> answer_to(ByteView bytes, int node) {
-  const Result<probe::Probe> decoded = probe::decode_probe(bytes);
+Result<prober::Answer> answer_to(ByteView bytes, int node) {
+  const Result<Probe> decoded = decode_probe(bytes);
   if (!decoded) return fail(decoded.error().code, "can't read a probe: " + decoded.error().message);
   const Deadline deadline(node, decoded->timeout_ms);
-  return std::visit([&deadline](const auto& alternative) { return perform(alternative, deadline); }, decoded->what);
+  return std::visit([&deadline](const auto& alternative) { return perform(alternative, deadline); },
+                    decoded->what);
 }
 
 // A node that only wants to know whether the prober is there connects, and sends nothing.
@@ -65,25 +67,25 @@ void serve_connection(int node) {
   const Deadline deadline(node, node_timeout_ms);
   Bytes bytes(4);
   if (!receive(node, bytes, deadline)) return;
-  const std::uint32_t size = layout::Reader(bytes).u32("the length").value_or(0);
-  if (size > probe::message_limit) return;
+  const std::uint32_t size = encoding::Reader(bytes).u32("the length").value_or(0);
+  if (size > message_limit) return;
   bytes.resize(size);
   if (!receive(node, bytes, deadline)) return;
-  const Result<probe::Answer> answer = answer_to(bytes, node);
+  const Result<prober::Answer> answer = answer_to(bytes, node);
   if (!answer) complain(answer.error().message);
-  send_answer(node, answer.value_or(probe::Failure::prober));
+  send_answer(node, answer.value_or(prober::Failure::prober));
 }
 
 // Idle threads wait in accept(). The one that takes the last place there starts another.
 class Threads {
  public:
-  Threads(int listening, rlim_t max_threads) : listening_(listening), most_(max_threads) {}
+  Threads(int listening, rlim_t max_threads) : listening_(listening), max_(max_threads) {}
 
   // False if no thread is idle, and none could be added.
   bool keep_one_idle() {
     const std::lock_guard lock(mutex_);
     if (busy_ < all_) return true;
-    if (all_ == most_) return false;
+    if (all_ == max_) return false;
     try {
       std::thread([this] { work(); }).detach();
     } catch (const std::system_error& error) {
@@ -116,7 +118,7 @@ class Threads {
   }
 
   int listening_;
-  rlim_t most_;
+  rlim_t max_;
   std::mutex mutex_;
   rlim_t all_ = 0;
   rlim_t busy_ = 0;
@@ -128,7 +130,7 @@ rlim_t affordable_threads() {
   if (getrlimit(RLIMIT_NOFILE, &files) != 0) return 1;
   const rlimit raised{files.rlim_max, files.rlim_max};
   if (setrlimit(RLIMIT_NOFILE, &raised) == 0) files = raised;
-  return std::clamp<rlim_t>(files.rlim_cur / files_of_a_probe, 1, most_threads);
+  return std::clamp<rlim_t>(files.rlim_cur / files_of_a_probe, 1, max_thread_count);
 }
 
 }  // namespace

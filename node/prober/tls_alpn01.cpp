@@ -36,7 +36,7 @@ Bytes content_of(const ASN1_STRING* string) {
 }
 
 // False where the extension is there twice, or can't be read.
-bool read_alt_names(const X509* certificate, probe::Presented& presented) {
+bool read_alt_names(const X509* certificate, Presented& presented) {
   int found = 0;
   const Owned<GENERAL_NAMES, GENERAL_NAMES_free> names(static_cast<GENERAL_NAMES*>(
       X509_get_ext_d2i(certificate, NID_subject_alt_name, &found, nullptr)));
@@ -53,7 +53,7 @@ bool read_alt_names(const X509* certificate, probe::Presented& presented) {
 }
 
 // False where it is there twice.
-bool read_acme_extension(const X509* certificate, probe::Presented& presented) {
+bool read_acme_extension(const X509* certificate, Presented& presented) {
   // 1.3.6.1.5.5.7.1.31
   constexpr ByteArray<8> acme_identifier{0x2b, 6, 1, 5, 5, 7, 1, 31};
   for (int i = 0; i < X509_get_ext_count(certificate); ++i) {
@@ -61,14 +61,14 @@ bool read_acme_extension(const X509* certificate, probe::Presented& presented) {
     const ASN1_OBJECT* const id = X509_EXTENSION_get_object(extension);
     if (!std::ranges::equal(ByteView(OBJ_get0_data(id), OBJ_length(id)), acme_identifier)) continue;
     if (presented.extension) return false;
-    presented.extension = probe::AcmeExtension{X509_EXTENSION_get_critical(extension) == 1,
-                                               content_of(X509_EXTENSION_get_data(extension))};
+    presented.extension = AcmeExtension{X509_EXTENSION_get_critical(extension) == 1,
+                                        content_of(X509_EXTENSION_get_data(extension))};
   }
   return true;
 }
 
-probe::Answer what_was_presented(const SSL* tls) {
-  probe::Presented presented;
+prober::Answer what_was_presented(const SSL* tls) {
+  Presented presented;
   const unsigned char* protocol = nullptr;
   unsigned size = 0;
   SSL_get0_alpn_selected(tls, &protocol, &size);
@@ -76,11 +76,11 @@ probe::Answer what_was_presented(const SSL* tls) {
   const X509* const certificate = SSL_get0_peer_certificate(tls);
   if (certificate == nullptr || !read_alt_names(certificate, presented) ||
       !read_acme_extension(certificate, presented))
-    return probe::Failure::malformed;
+    return prober::Failure::malformed;
   return presented;
 }
 
-probe::Answer shake_hands(SSL* tls, int socket, const Deadline& deadline) {
+prober::Answer shake_hands(SSL* tls, int socket, const Deadline& deadline) {
   for (;;) {
     ERR_clear_error();
     const int returned = SSL_connect(tls);
@@ -88,10 +88,10 @@ probe::Answer shake_hands(SSL* tls, int socket, const Deadline& deadline) {
     const int error = SSL_get_error(tls, returned);
     if (error == SSL_ERROR_SYSCALL ||
         ERR_GET_REASON(ERR_peek_error()) == SSL_R_UNEXPECTED_EOF_WHILE_READING)
-      return probe::Failure::closed;
-    if (error != SSL_ERROR_WANT_READ && error != SSL_ERROR_WANT_WRITE) return probe::Failure::tls;
+      return prober::Failure::closed;
+    if (error != SSL_ERROR_WANT_READ && error != SSL_ERROR_WANT_WRITE) return prober::Failure::tls;
     if (!deadline.wait(socket, error == SSL_ERROR_WANT_READ ? POLLIN : POLLOUT))
-      return probe::Failure::timeout;
+      return prober::Failure::timeout;
   }
   SSL_shutdown(tls);
   return what_was_presented(tls);
@@ -106,12 +106,12 @@ long refuse_after_deadline(BIO* bio, int operation, const char*, std::size_t, in
 
 }  // namespace
 
-Result<probe::Answer> perform(const probe::Handshake& handshake, const Deadline& deadline) {
+Result<prober::Answer> perform(const Handshake& handshake, const Deadline& deadline) {
   const OpenFile socket(::socket(handshake.to.address.size() == 16 ? AF_INET6 : AF_INET,
                                  SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
   if (socket.number() < 0 && errno != EAFNOSUPPORT) return cannot("open", "a socket");
   if (socket.number() < 0 || !connect_in_time(socket.number(), handshake.to, deadline))
-    return probe::Answer(probe::Failure::not_connected);
+    return prober::Answer(prober::Failure::not_connected);
   const int on = 1;
   setsockopt(socket.number(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
 
@@ -123,10 +123,10 @@ Result<probe::Answer> perform(const probe::Handshake& handshake, const Deadline&
     return fail(Code::io, "OpenSSL can't begin a handshake");
   BIO_set_callback_arg(SSL_get_rbio(tls.get()), reinterpret_cast<char*>(&for_reads));
   BIO_set_callback_ex(SSL_get_rbio(tls.get()), refuse_after_deadline);
-  probe::Answer answer = shake_hands(tls.get(), socket.number(), deadline);
+  prober::Answer answer = shake_hands(tls.get(), socket.number(), deadline);
   ERR_clear_error();
-  if (std::holds_alternative<probe::Failure>(answer) && deadline.is_over())
-    answer = probe::Failure::timeout;
+  if (std::holds_alternative<prober::Failure>(answer) && deadline.is_over())
+    answer = prober::Failure::timeout;
   return answer;
 }
 

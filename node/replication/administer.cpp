@@ -7,11 +7,11 @@
 #include "node/replication/rows.h"
 #include "platform/text/strings.h"
 
-namespace quorate::replicas {
+namespace quorate::replication {
 namespace {
 
 // The file is there before the row is, so that a row never stands for a replica that can't prove.
-Result<Row> make_first_replica(store::Database& database, ledger::Ledger& ledger, Entropy& entropy,
+Result<Row> make_first_replica(sql::Database& database, ledger::Ledger& ledger, Entropy& entropy,
                                const Own& first, const Change& newest) {
   QUORATE_TRY(ProofFile file, ProofFile::open(database.files(), first, ledger.origin(), entropy));
   Proof proof = file.proof();
@@ -29,7 +29,7 @@ Result<Row> make_first_replica(store::Database& database, ledger::Ledger& ledger
   return Row{.id = proof.id, .name = first.name, .release = first.release};
 }
 
-Status check_own_proof(store::Database& database, const View& view, ledger::Ledger& ledger,
+Status check_own_proof(sql::Database& database, const View& view, ledger::Ledger& ledger,
                        const Own& own) {
   QUORATE_TRY(const std::optional<Proof> proof,
               ProofFile::read(database.files(), own, ledger.origin()));
@@ -79,21 +79,20 @@ Result<std::vector<Id>> dead_of_name(const View& view, const std::string& name,
 
 }  // namespace
 
-Status create_tables(store::Database& database, const std::string& origin, const CopyId& copy) {
+Status create_tables(sql::Database& database, const std::string& origin, const CopyId& copy) {
   return create_rows(database, origin, copy);
 }
 
-Status drop_tables(store::Database& database) { return drop_rows(database); }
+Status drop_tables(sql::Database& database) { return drop_rows(database); }
 
-Result<std::optional<Origin>> origin_of(store::Database& database) {
+Result<std::optional<Origin>> origin_of(sql::Database& database) {
   QUORATE_TRY(const bool has_tables, has_head(database));
   if (!has_tables) return std::optional<Origin>();
   QUORATE_TRY(const View view, read_view(database));
   return std::optional(Origin{view.head.origin, view.head.copy, view.head.is_enabled});
 }
 
-Status enable(store::Database& database, ledger::Ledger& ledger, Entropy& entropy,
-              const Own& first) {
+Status enable(sql::Database& database, ledger::Ledger& ledger, Entropy& entropy, const Own& first) {
   QUORATE_TRY(const View view, read_view(database));
   std::optional<Row> row;
   if (!view.head.is_enabled) {
@@ -107,18 +106,18 @@ Status enable(store::Database& database, ledger::Ledger& ledger, Entropy& entrop
   });
 }
 
-Result<std::vector<health::Replica>> list(store::Database& database, const Bytes& run,
-                                          std::uint64_t server_ms) {
+Result<std::vector<wire::ReplicaHealth>> list(sql::Database& database, const Bytes& run,
+                                              std::uint64_t server_ms) {
   QUORATE_TRY(const View view, read_view(database));
   return replicas_in(view, run, server_ms, std::nullopt);
 }
 
-Result<Listing> list(store::Database& database, const store::Server::Locked& locked) {
-  QUORATE_TRY(std::vector<health::Replica> all, list(database, locked.run, locked.time_ms));
+Result<Listing> list(sql::Database& database, const sql::Server::Locked& locked) {
+  QUORATE_TRY(std::vector<wire::ReplicaHealth> all, list(database, locked.run, locked.time_ms));
   return Listing{std::move(all), locked.run};
 }
 
-Status check_proved(store::Database& database, const Bytes& run, ledger::Ledger& ledger,
+Status check_proved(sql::Database& database, const Bytes& run, ledger::Ledger& ledger,
                     const Own& own) {
   QUORATE_TRY(const View view, read_view(database));
   if (const auto refusal = refusal_of_all(view, run)) return Unexpected(refusal->error);
@@ -130,7 +129,7 @@ Status check_proved(store::Database& database, const Bytes& run, ledger::Ledger&
   return check_own_proof(database, view, ledger, own);
 }
 
-Status strike_off(store::Database& database, const std::string& name, std::uint64_t server_ms) {
+Status strike_off(sql::Database& database, const std::string& name, std::uint64_t server_ms) {
   QUORATE_TRY(const View view, read_view(database));
   QUORATE_TRY(const std::vector<Id> dead, dead_of_name(view, name, server_ms));
   return in_transaction(database, [&]() -> Status {
@@ -139,7 +138,7 @@ Status strike_off(store::Database& database, const std::string& name, std::uint6
   });
 }
 
-Status note_change(store::Database& database, Entropy& entropy) {
+Status note_change(sql::Database& database, Entropy& entropy) {
   QUORATE_TRY(const View view, read_view(database));
   return in_transaction(database, [&]() -> Status {
     QUORATE_CHECK(add_change(database, {view.change.number + 1, draw_id(entropy)}, all_topics));
@@ -147,4 +146,4 @@ Status note_change(store::Database& database, Entropy& entropy) {
   });
 }
 
-}  // namespace quorate::replicas
+}  // namespace quorate::replication

@@ -19,20 +19,20 @@
 #include "platform/sql/sqlite.h"
 #include "platform/text/strings.h"
 
-namespace quorate::moving {
+namespace quorate::replication {
 
 // What a move keeps in node.db, and what it leaves of it.
 
 // Each attempt has an id of its own, so the copy that an earlier one left in another database can
 // never be taken for the one that node.db was barred for. It is noted here, durably, before the
 // database hears of it. The newest 64 are kept.
-Status note_attempt(store::Store& file, const replicas::CopyId& copy);
-Result<bool> was_attempted(store::Store& file, const replicas::CopyId& copy);
+Status note_attempt(store::Store& file, const CopyId& copy);
+Result<bool> was_attempted(store::Store& file, const CopyId& copy);
 
 // Of a file that is barred and closed: removes all its generations and their logs, and leaves under
 // its name a barred file without data. At every moment the newest generation is a barred one, so it
 // may be interrupted and repeated. Fails with `io`.
-Status leave_empty(const std::filesystem::path& file, ByteView copy_id, store::Files& files);
+Status leave_empty(const std::filesystem::path& file, ByteView copy_id, sql::Files& files);
 
 // All rows of a node's tables (node/store/tables.h), from its file to another database. Memory does
 // not grow with the tables. The facts that the file keeps about the move itself are left out.
@@ -41,15 +41,15 @@ using RowProgress = std::function<void(std::uint64_t done, std::uint64_t all)>;
 
 namespace {
 
+using sql::Database;
+using sql::Query;
 using store::Column;
-using store::Database;
-using store::Query;
 using store::Store;
 using store::Table;
 
 // The server hears nothing while the file is migrated or the archive is read. A process that is killed
 // gives the lock back at once all the same.
-constexpr store::Server::Timeouts timeouts_of_move{.wait_ms = 10'000, .idle_ms = 6 * 3'600'000ULL};
+constexpr sql::Server::Timeouts timeouts_of_move{.wait_ms = 10'000, .idle_ms = 6 * 3'600'000ULL};
 
 constexpr const char* use_empty_database =
     ". Each node needs an empty database of its own: make one with `createdb`, and name it in --to";
@@ -65,9 +65,9 @@ constexpr std::size_t page_bytes = std::size_t{8} << 20;
 
 using Value = std::variant<std::monostate, std::int64_t, Bytes>;
 
-using Row = std::vector<Value>;
+using CopiedRow = std::vector<Value>;
 
-using Page = std::vector<Row>;
+using Page = std::vector<CopiedRow>;
 
 std::string names_of(std::span<const Column> columns) {
   std::string out;
@@ -87,8 +87,8 @@ std::string select_of(const Table& table, const std::string& where = {}) {
          " ORDER BY " + names_of(table.key());
 }
 
-Row row_at(const Query& query, const Table& table) {
-  Row row;
+CopiedRow row_at(const Query& query, const Table& table) {
+  CopiedRow row;
   row.reserve(table.columns.size());
   for (const Column& column : table.columns) {
     const int index = static_cast<int>(row.size());
@@ -104,7 +104,7 @@ Row row_at(const Query& query, const Table& table) {
 }
 
 // The row's first values, one for each of `columns`.
-void bind_row(Query& query, std::span<const Column> columns, const Row& row) {
+void bind_row(Query& query, std::span<const Column> columns, const CopiedRow& row) {
   for (std::size_t i = 0; i < columns.size(); ++i) {
     const int parameter = static_cast<int>(i) + 1;
     if (const auto* const number = std::get_if<std::int64_t>(&row[i])) {
@@ -125,7 +125,7 @@ void bind_row(Query& query, std::span<const Column> columns, const Row& row) {
 // Such facts stay behind.
 bool is_fact_of_move(std::string_view name) { return name == attempts_fact || name == bar_fact; }
 
-bool is_about_move(const Table& table, const Row& row) {
+bool is_about_move(const Table& table, const CopiedRow& row) {
   const auto* const name = std::get_if<Bytes>(&row.front());
   return table.name == "fact" && name != nullptr && is_fact_of_move(text_of(*name));
 }
@@ -137,7 +137,7 @@ Result<Page> next_page(Query& rows, const Table& table, bool& has_ended) {
     QUORATE_TRY(const bool has_row, rows.step());
     has_ended = !has_row;
     if (has_ended) break;
-    Row row = row_at(rows, table);
+    CopiedRow row = row_at(rows, table);
     if (is_about_move(table, row)) continue;
     for (const Value& value : row) {
       if (const auto* const blob = std::get_if<Bytes>(&value)) bytes += blob->size();
@@ -182,7 +182,7 @@ Status insert_page(Database& copy, const Table& table, const Page& page) {
                           names_of(table.columns) + ") VALUES (" +
                           parameters_up_to(table.columns.size()) + ")";
   QUORATE_TRY(Query insert, copy.query(sql.c_str()));
-  for (const Row& row : page) {
+  for (const CopiedRow& row : page) {
     bind_row(insert, table.columns, row);
     QUORATE_CHECK(insert.run());
     insert.reset();
@@ -208,7 +208,8 @@ Status copy_tables(Database& file, Database& copy, const RowProgress& progress) 
 }
 
 // Whether these are the copy's next rows. Of an empty page: whether it has no more.
-Result<bool> has_page(Database& copy, const Table& table, const Row* after, const Page& page) {
+Result<bool> has_page(Database& copy, const Table& table, const CopiedRow* after,
+                      const Page& page) {
   const std::size_t bound = after == nullptr ? 0 : table.key_columns;
   const std::string where =
       " WHERE (" + names_of(table.key()) + ") > (" + parameters_up_to(bound) + ")";
@@ -218,7 +219,7 @@ Result<bool> has_page(Database& copy, const Table& table, const Row* after, cons
   if (after != nullptr) bind_row(rows, table.key(), *after);
   rows.bind(static_cast<int>(bound) + 1,
             static_cast<std::int64_t>(std::max<std::size_t>(page.size(), 1)));
-  for (const Row& row : page) {
+  for (const CopiedRow& row : page) {
     QUORATE_TRY(const bool has_row, rows.step());
     if (!has_row || row_at(rows, table) != row) return false;
   }
@@ -228,14 +229,14 @@ Result<bool> has_page(Database& copy, const Table& table, const Row* after, cons
 
 // Value by value. Fails with `io`, naming the table, where a row differs, is missing or is too many.
 Status compare_tables(Database& file, Database& copy, const RowProgress& progress) {
-  Row last;  // of the table's page before; empty at its first
+  CopiedRow last;  // of the table's page before; empty at its first
   return for_each_page(file, progress, [&](const Table& table, const Page& page) -> Status {
     QUORATE_TRY(const bool is_same, has_page(copy, table, last.empty() ? nullptr : &last, page));
     if (!is_same) {
       return fail(Code::io, "the table " + std::string(table.name) +
                                 " of the database is not the same as that of node.db");
     }
-    last = page.empty() ? Row() : page.back();
+    last = page.empty() ? CopiedRow() : page.back();
     return Done{};
   });
 }
@@ -243,7 +244,7 @@ Status compare_tables(Database& file, Database& copy, const RowProgress& progres
 // One call of move_to().
 class Mover {
  public:
-  Mover(std::unique_ptr<Database> database, const Plan& plan, Entropy& entropy)
+  Mover(std::unique_ptr<Database> database, const MovePlan& plan, Entropy& entropy)
       : unopened_(std::move(database)),
         database_(*unopened_),
         files_(database_.files()),
@@ -254,14 +255,14 @@ class Mover {
     QUORATE_CHECK(check_file_is_there());
     QUORATE_TRY(std::optional<Bytes> barred_for, Store::moved_to(plan_.file, files_));
     if (!barred_for) QUORATE_CHECK(check_is_no_backup());
-    stand_ = barred_for ? Stand::barred : Stand::live;
+    copy_state_ = barred_for ? CopyState::barred : CopyState::live;
     if (barred_for) {
       QUORATE_CHECK(take_up_copy(*barred_for));
     } else {
       QUORATE_TRY(barred_for, copy_and_bar());
     }
     const bool was_done = is_enabled_ && plan_.is_configured;
-    if (!was_done) QUORATE_CHECK(replicas::enable(database_, *ledger_, entropy_, plan_.first));
+    if (!was_done) QUORATE_CHECK(replication::enable(database_, *ledger_, entropy_, plan_.first));
     QUORATE_TRY(const ledger::Tree tree, ledger_->tree());
     QUORATE_CHECK(plan_.write_settings());
     // The server's settings too: from here on it has the only copy.
@@ -273,21 +274,21 @@ class Mover {
 
   // What an error adds.
   std::string way_on() const {
-    switch (stand_) {
-      case Stand::live: return "The node has not moved, and can still run on node.db";
-      case Stand::barred:
+    switch (copy_state_) {
+      case CopyState::live: return "The node has not moved, and can still run on node.db";
+      case CopyState::barred:
         return "The node no longer runs on node.db. Remove the cause, and run this command again "
                "with the database that the move began with";
-      case Stand::unknown: break;
+      case CopyState::unknown: break;
     }
     return "Nothing was changed";
   }
 
  private:
-  enum class Stand { unknown, live, barred };
+  enum class CopyState { unknown, live, barred };
 
   Status check_file_is_there() const {
-    const std::filesystem::path newest = store::newest_generation(plan_.file, files_);
+    const std::filesystem::path newest = sql::newest_generation(plan_.file, files_);
     const auto names = files_.names_in(std::filesystem::absolute(newest).parent_path());
     if (std::ranges::count(names, newest.filename().string()) > 0) return Done{};
     return fail(Code::configuration, "there is no " + plan_.file.string() + " to move");
@@ -296,7 +297,7 @@ class Mover {
   // A proof file is made only after node.db was barred. A move to an empty database must not be a way
   // to run a file from before that.
   Status check_is_no_backup() const {
-    const std::optional<std::string> proof = replicas::proof_file_in(files_, plan_.first.folder);
+    const std::optional<std::string> proof = proof_file_in(files_, plan_.first.folder);
     if (!proof) return Done{};
     return fail(Code::configuration,
                 printable(*proof) +
@@ -304,7 +305,7 @@ class Mover {
                     "must never run: remove it, and set `database` in node.toml");
   }
 
-  RowProgress progress_of(Stage stage) const { return std::bind_front(plan_.progress, stage); }
+  RowProgress progress_of(MoveStage stage) const { return std::bind_front(plan_.progress, stage); }
 
   // Steps 1 to 3. The file stays open throughout, which keeps the node from starting.
   Result<Bytes> copy_and_bar() {
@@ -313,24 +314,24 @@ class Mover {
     QUORATE_CHECK(database_.server()->lock(timeouts_of_move));
     QUORATE_TRY(const bool has_earlier_copy, holds_earlier_copy(*file));
     QUORATE_CHECK(bring_up_to_date(*file, identity));
-    replicas::CopyId id{};
+    CopyId id{};
     entropy_.fill(id);
     QUORATE_CHECK(note_attempt(*file, id));
-    const auto make_room = [&](Database& database) -> Status {
+    const auto free_capacity = [&](Database& database) -> Status {
       if (has_earlier_copy) {
         QUORATE_CHECK(Store::drop_tables(database));
-        QUORATE_CHECK(replicas::drop_tables(database));
+        QUORATE_CHECK(replication::drop_tables(database));
       }
-      return replicas::create_tables(database, plan_.origin, id);
+      return replication::create_tables(database, plan_.origin, id);
     };
-    QUORATE_TRY(copy_, Store::create(std::move(unopened_), make_room));
-    QUORATE_CHECK(copy_tables(file->database(), database_, progress_of(Stage::copying)));
-    QUORATE_CHECK(compare_tables(file->database(), database_, progress_of(Stage::comparing)));
+    QUORATE_TRY(copy_, Store::create(std::move(unopened_), free_capacity));
+    QUORATE_CHECK(copy_tables(file->database(), database_, progress_of(MoveStage::copying)));
+    QUORATE_CHECK(compare_tables(file->database(), database_, progress_of(MoveStage::comparing)));
     QUORATE_CHECK(open_ledger());
-    plan_.progress(Stage::verifying, 0, 0);
-    QUORATE_CHECK(ledger_->verify_all(progress_of(Stage::verifying)));
+    plan_.progress(MoveStage::verifying, 0, 0);
+    QUORATE_CHECK(ledger_->verify_all(progress_of(MoveStage::verifying)));
     QUORATE_CHECK(database_.server()->check_lock());
-    stand_ = Stand::barred;  // a commit that fails may stand
+    copy_state_ = CopyState::barred;  // a commit that fails may stand
     QUORATE_CHECK(file->bar_all_releases(id));
     return Bytes(id.begin(), id.end());
   }
@@ -340,7 +341,7 @@ class Mover {
     QUORATE_TRY(const std::set<std::string> tables, store::tables_in(database_));
     if (tables.empty()) return false;
     // Another program's table may be called as ours is.
-    const auto found = replicas::origin_of(database_).value_or(std::nullopt);
+    const auto found = origin_of(database_).value_or(std::nullopt);
     if (!found) {
       return fail(Code::configuration, "the database is not empty: it has the table " +
                                            printable(*tables.begin()) + use_empty_database);
@@ -350,7 +351,7 @@ class Mover {
                                            printable(found->origin) + use_empty_database);
     }
     if (found->is_enabled) {
-      stand_ = Stand::unknown;
+      copy_state_ = CopyState::unknown;
       return fail(Code::configuration,
                   "the database holds a node of this name that has moved already. If that is this "
                   "node, then this node.db is an old copy and must never run: remove it, and set "
@@ -370,14 +371,14 @@ class Mover {
     QUORATE_TRY(const std::uint64_t latest_ms, ledger->last_record_ms());
     QUORATE_TRY(store::Transaction transaction, file.begin());
     QUORATE_CHECK(store::add_tables_of_trust(file.database()));
-    QUORATE_CHECK(node::migration::upgrade(file, tree.size, std::min(latest_ms, plan_.now_ms)));
+    QUORATE_CHECK(node::upgrade_format(file, tree.size, std::min(latest_ms, plan_.now_ms)));
     return transaction.commit();
   }
 
   // After step 3 of an earlier attempt.
   Status take_up_copy(const Bytes& barred_for) {
-    QUORATE_TRY(const store::Server::Locked locked, database_.server()->lock(timeouts_of_move));
-    QUORATE_TRY(const std::optional<replicas::Origin> found, replicas::origin_of(database_));
+    QUORATE_TRY(const sql::Server::Locked locked, database_.server()->lock(timeouts_of_move));
+    QUORATE_TRY(const std::optional<Origin> found, origin_of(database_));
     if (!found || found->origin != plan_.origin || !std::ranges::equal(found->copy, barred_for)) {
       return fail(Code::configuration,
                   "this database does not have the copy that the node has moved to");
@@ -392,7 +393,7 @@ class Mover {
   // A dump or a standby may have the copy's id, and only a part of its rows. Once the file is empty the
   // node may have signed, and no database that is still to be enabled compares equal.
   Status compare_with_barred() {
-    QUORATE_TRY(const auto file, store::Sqlite::open(plan_.file, files_));
+    QUORATE_TRY(const auto file, sql::Sqlite::open(plan_.file, files_));
     QUORATE_TRY(const std::set<std::string> existing, store::tables_in(*file));
     // Our SQL must not meet a file without one of its tables, and the empty one lacks some.
     for (const store::Table& table : store::all_tables()) {
@@ -401,21 +402,22 @@ class Mover {
                   "node.db was emptied when the move ended, but this database is from before that. "
                   "Was the database restored, or a standby promoted?");
     }
-    const Status same = compare_tables(*file, database_, progress_of(Stage::comparing));
+    const Status same = compare_tables(*file, database_, progress_of(MoveStage::comparing));
     if (same) return Done{};
     return fail(same.error().code,
                 same.error().message + ". Was the database restored, or a standby promoted?");
   }
 
   // Under a second name the first would be a replica that all wait for, and that never comes.
-  Status check_name(const store::Server::Locked& locked) {
-    QUORATE_TRY(const std::vector<health::Replica> known,
-                replicas::list(database_, locked.run, locked.time_ms));
-    if (known.empty() || std::ranges::count(known, plan_.first.name, &health::Replica::name) > 0)
+  Status check_name(const sql::Server::Locked& locked) {
+    QUORATE_TRY(const std::vector<wire::ReplicaHealth> known,
+                replication::list(database_, locked.run, locked.time_ms));
+    if (known.empty() ||
+        std::ranges::count(known, plan_.first.name, &wire::ReplicaHealth::name) > 0)
       return Done{};
     std::vector<std::string> names;
     names.reserve(known.size());
-    for (const health::Replica& replica : known) names.push_back(printable(replica.name));
+    for (const wire::ReplicaHealth& replica : known) names.push_back(printable(replica.name));
     return fail(Code::configuration, "the move has given this folder another name than " +
                                          plan_.first.name + ": add --replica " +
                                          enumerated(names, " or "));
@@ -429,22 +431,22 @@ class Mover {
 
   std::unique_ptr<Database> unopened_;  // until `copy_` owns it
   Database& database_;
-  store::Files& files_;
-  const Plan& plan_;
+  sql::Files& files_;
+  const MovePlan& plan_;
   Entropy& entropy_;
   std::unique_ptr<Store> copy_;
   std::unique_ptr<ledger::Ledger> ledger_;  // of the copy
-  Stand stand_ = Stand::unknown;
+  CopyState copy_state_ = CopyState::unknown;
   bool is_enabled_ = false;  // by an earlier attempt
 };
-constexpr std::size_t id_bytes = std::tuple_size_v<replicas::CopyId>;
-constexpr std::size_t most_attempts = 64;
+constexpr std::size_t id_bytes = std::tuple_size_v<CopyId>;
+constexpr std::size_t max_attempts = 64;
 
 constexpr std::array endings_of_sqlite = {"", "-wal", "-shm", "-journal"};
 
 }  // namespace
 
-Result<Moved> move_to(std::unique_ptr<Database> database, const Plan& plan, Entropy& entropy) {
+Result<Moved> move_to(std::unique_ptr<Database> database, const MovePlan& plan, Entropy& entropy) {
   Mover mover(std::move(database), plan, entropy);
   Result<Moved> moved = mover.run();
   if (moved) return moved;
@@ -456,7 +458,7 @@ namespace fs = std::filesystem;
 
 namespace {
 
-Status write_barred(const fs::path& file, ByteView copy_id, store::Files& files) {
+Status write_barred(const fs::path& file, ByteView copy_id, sql::Files& files) {
   QUORATE_TRY(const std::unique_ptr<store::Store> empty, store::Store::open(file, files));
   QUORATE_CHECK(empty->bar_all_releases(copy_id));
   return empty->database().empty_log(0);  // the log would not follow the file to its new name
@@ -464,7 +466,7 @@ Status write_barred(const fs::path& file, ByteView copy_id, store::Files& files)
 
 // Files::remove() does not say whether it did.
 Status remove_all_of(const std::vector<fs::path>& databases, const fs::path& folder,
-                     store::Files& files) {
+                     sql::Files& files) {
   std::set<std::string> names;
   for (const fs::path& database : databases) {
     for (const char* const ending : endings_of_sqlite)
@@ -481,17 +483,17 @@ Status remove_all_of(const std::vector<fs::path>& databases, const fs::path& fol
 
 }  // namespace
 
-Status note_attempt(store::Store& file, const replicas::CopyId& copy) {
+Status note_attempt(store::Store& file, const CopyId& copy) {
   QUORATE_TRY(const std::optional<Bytes> earlier, file.fact(attempts_fact));
   Bytes ids(copy.begin(), copy.end());
   if (earlier) ids.insert(ids.end(), earlier->begin(), earlier->end());
-  ids.resize(std::min(ids.size(), most_attempts * id_bytes));
+  ids.resize(std::min(ids.size(), max_attempts * id_bytes));
   QUORATE_TRY(store::Transaction transaction, file.begin());
   QUORATE_CHECK(file.put_fact(attempts_fact, ids));
   return transaction.commit();
 }
 
-Result<bool> was_attempted(store::Store& file, const replicas::CopyId& copy) {
+Result<bool> was_attempted(store::Store& file, const CopyId& copy) {
   QUORATE_TRY(const std::optional<Bytes>& stored, file.fact(attempts_fact));
   const ByteView ids = stored ? ByteView(*stored) : ByteView();
   for (std::size_t at = 0; at + id_bytes <= ids.size(); at += id_bytes) {
@@ -501,15 +503,15 @@ Result<bool> was_attempted(store::Store& file, const replicas::CopyId& copy) {
 }
 
 // By way of a new generation: a file that took the old one's name at once would inherit its log.
-Status leave_empty(const fs::path& file, ByteView copy_id, store::Files& files) {
+Status leave_empty(const fs::path& file, ByteView copy_id, sql::Files& files) {
   const fs::path folder = fs::absolute(file).parent_path();
-  const fs::path next = store::next_generation(file, files);
+  const fs::path next = sql::next_generation(file, files);
   const fs::path unnamed = next.string() + ".part";
   QUORATE_CHECK(remove_all_of({unnamed, next}, folder, files));
   QUORATE_CHECK(write_barred(unnamed, copy_id, files));
   QUORATE_CHECK(files.name_durably(unnamed, next));
-  QUORATE_CHECK(remove_all_of(store::older_generations(file, files), folder, files));
+  QUORATE_CHECK(remove_all_of(sql::older_generations(file, files), folder, files));
   return files.name_durably(next, file);
 }
 
-}  // namespace quorate::moving
+}  // namespace quorate::replication

@@ -25,14 +25,14 @@
 #include "node/replication/replica.h"
 #include "node/store/store.h"
 
-namespace quorate::moving {
+namespace quorate::replication {
 
-enum class Stage { copying, comparing, verifying };
+enum class MoveStage { copying, comparing, verifying };
 
-struct Plan {
+struct MovePlan {
   std::filesystem::path file;  // node.db, reached through the database's files()
   std::string origin;          // of the node's ledger
-  replicas::Own first;         // the replica that this folder becomes
+  Own first;                   // the replica that this folder becomes
   std::uint64_t now_ms = 0;
   // The settings name this database and this replica already: the node may have run there.
   bool is_configured = false;
@@ -42,7 +42,7 @@ struct Plan {
   // Step 5; durable when it returns. It is called again by each later attempt.
   std::function<Status()> write_settings;
   // In rows, and in leaves while it verifies. Each stage begins with `done` = 0.
-  std::function<void(Stage, std::uint64_t done, std::uint64_t all)> progress;
+  std::function<void(MoveStage, std::uint64_t done, std::uint64_t all)> progress;
 };
 
 struct Moved {
@@ -57,7 +57,7 @@ struct Moved {
 //   ledger_rewritten   the ledger does not verify
 //   busy               another process keeps the server's lock
 //   io                 the disk or the server; the node runs
-Result<Moved> move_to(std::unique_ptr<store::Database> database, const Plan& plan,
+Result<Moved> move_to(std::unique_ptr<sql::Database> database, const MovePlan& plan,
                       Entropy& entropy);
 
-}  // namespace quorate::moving
+}  // namespace quorate::replication

@@ -6,10 +6,10 @@
 #include "proto/encoding/layout.h"
 #include "proto/encoding/sha256.h"
 
-namespace quorate::replicas {
+namespace quorate::replication {
 
-Result<std::string> missing_of(const Proof& proof, store::Database& database,
-                               ledger::Ledger& ledger, const Change& newest) {
+Result<std::string> missing_of(const Proof& proof, sql::Database& database, ledger::Ledger& ledger,
+                               const Change& newest) {
   QUORATE_TRY(const ledger::Tree tree, ledger.tree());
   if (tree.size < proof.tree.size) {
     return "the ledger has " + std::to_string(tree.size) + " of " +
@@ -41,7 +41,7 @@ constexpr std::string_view slot_magic = "quorate-proof\n";
 constexpr std::uint8_t slot_version = 1;
 // Twice as many as may be active, since those that were struck off stay until this replica next serves.
 // With the longest names they fill two thirds of a slot.
-constexpr std::size_t most_others = 2 * health::most_replicas;
+constexpr std::size_t max_others = 2 * wire::max_replicas;
 
 struct Slot {
   std::uint64_t sequence;
@@ -49,21 +49,21 @@ struct Slot {
 };
 
 Bytes encode_slot(std::uint64_t sequence, ByteView body) {
-  layout::Writer out;
+  encoding::Writer out;
   out.raw(bytes_of(slot_magic)).u64(sequence).blob(body);
-  const auto checksum = layout::sha256({out.bytes()});
+  const auto checksum = encoding::sha256({out.bytes()});
   out.raw(checksum);
   return std::move(out).bytes();
 }
 
 Result<Slot> decode_slot(ByteView bytes) {
-  layout::Reader in(bytes);
+  encoding::Reader in(bytes);
   QUORATE_TRY(const ByteView magic, in.raw(slot_magic.size(), "magic"));
   QUORATE_TRY(const std::uint64_t sequence, in.u64("sequence"));
   QUORATE_TRY(const ByteView body, in.blob(ProofFile::slot_bytes, "body"));
   const ByteView covered = bytes.first(bytes.size() - in.left());
   QUORATE_TRY(const auto checksum, in.array<32>("checksum"));
-  if (text_of(magic) != slot_magic || checksum != layout::sha256({covered})) {
+  if (text_of(magic) != slot_magic || checksum != encoding::sha256({covered})) {
     return fail(Code::malformed, "the checksum is wrong");
   }
   return Slot{sequence, body};
@@ -76,7 +76,7 @@ struct Body {
 };
 
 Bytes encode_body(const std::string& origin, const std::string& name, const Proof& proof) {
-  layout::Writer out;
+  encoding::Writer out;
   out.u8(slot_version).blob(bytes_of(origin)).str(name).raw(proof.id).u64(proof.start);
   out.u64(proof.round.number).raw(proof.round.id).u64(proof.tree.size).raw(proof.tree.root);
   out.u64(proof.change.number).raw(proof.change.id).count(proof.others.size());
@@ -87,7 +87,7 @@ Bytes encode_body(const std::string& origin, const std::string& name, const Proo
 }
 
 Result<Body> decode_body(ByteView bytes) {
-  layout::Reader in(bytes);
+  encoding::Reader in(bytes);
   QUORATE_TRY(const std::uint8_t version, in.u8("version"));
   if (version != slot_version) return fail(Code::malformed, "its version is unknown");
   Body body;
@@ -103,12 +103,12 @@ Result<Body> decode_body(ByteView bytes) {
   QUORATE_TRY(proof.tree.root, in.array<32>("root"));
   QUORATE_TRY(proof.change.number, in.u64("change"));
   QUORATE_TRY(proof.change.id, in.array<16>("change id"));
-  QUORATE_TRY(const std::size_t others, in.count(most_others, "others"));
+  QUORATE_TRY(const std::size_t others, in.count(max_others, "others"));
   for (std::size_t i = 0; i < others; ++i) {
     QUORATE_TRY(const Id id, in.array<16>("other's id"));
     QUORATE_TRY(proof.others[id], in.name("other's name"));
   }
-  QUORATE_TRY(const std::size_t former, in.count(Proof::most_former_ids, "former ids"));
+  QUORATE_TRY(const std::size_t former, in.count(Proof::max_former_ids, "former ids"));
   for (std::size_t i = 0; i < former; ++i) {
     QUORATE_TRY(const Id id, in.array<16>("former id"));
     proof.former_ids.push_back(id);
@@ -117,7 +117,7 @@ Result<Body> decode_body(ByteView bytes) {
   return body;
 }
 
-bool is_listed(store::Files& files, const std::filesystem::path& file) {
+bool is_listed(sql::Files& files, const std::filesystem::path& file) {
   const std::vector<std::string> names =
       files.names_in(file.has_parent_path() ? file.parent_path() : ".");
   return std::ranges::find(names, file.filename().string()) != names.end();
@@ -129,19 +129,19 @@ std::filesystem::path proof_file_of(const Own& own) {
   return own.folder / std::string(proof_prefix).append(own.name).append(proof_suffix);
 }
 
-std::optional<std::string> proof_file_in(store::Files& files, const std::filesystem::path& folder) {
+std::optional<std::string> proof_file_in(sql::Files& files, const std::filesystem::path& folder) {
   for (const std::string& name : files.names_in(folder)) {
     if (name.starts_with(proof_prefix) && name.ends_with(proof_suffix)) return name;
   }
   return std::nullopt;
 }
 
-ProofFile::ProofFile(store::Files& files, const Own& own, std::string origin)
+ProofFile::ProofFile(sql::Files& files, const Own& own, std::string origin)
     : files_(&files), path_(proof_file_of(own)), origin_(std::move(origin)), name_(own.name) {}
 
-Result<ProofFile> ProofFile::open(store::Files& files, const Own& own, const std::string& origin,
+Result<ProofFile> ProofFile::open(sql::Files& files, const Own& own, const std::string& origin,
                                   Entropy& entropy) {
-  if (!layout::is_name(own.name)) {
+  if (!encoding::is_name(own.name)) {
     return fail(Code::configuration, "\"" + printable(own.name) +
                                          "\" can't be a replica's name: use up to 63 lower-case "
                                          "letters, digits and hyphens");
@@ -151,7 +151,7 @@ Result<ProofFile> ProofFile::open(store::Files& files, const Own& own, const std
   return file;
 }
 
-Result<std::optional<Proof>> ProofFile::read(store::Files& files, const Own& own,
+Result<std::optional<Proof>> ProofFile::read(sql::Files& files, const Own& own,
                                              const std::string& origin) {
   ProofFile file(files, own, origin);
   if (!is_listed(files, file.path_)) return std::optional<Proof>();
@@ -160,7 +160,7 @@ Result<std::optional<Proof>> ProofFile::read(store::Files& files, const Own& own
 }
 
 Status ProofFile::load() {
-  QUORATE_TRY(const auto file, files_->open(path_, store::Files::Access::read));
+  QUORATE_TRY(const auto file, files_->open(path_, sql::Files::Access::read));
   Bytes bytes(std::min<std::uint64_t>(file->size(), 2 * slot_bytes));
   QUORATE_CHECK(file->read_at(0, bytes));
   bytes.resize(2 * slot_bytes);
@@ -208,13 +208,13 @@ Status ProofFile::create(Entropy& entropy) {
 
 Status ProofFile::save(const Proof& proof) {
   if (file_ && proof == proof_) return Done{};
-  if (proof.others.size() > most_others) {
+  if (proof.others.size() > max_others) {
     return fail(Code::io, path_.string() + " has no room for " +
                               std::to_string(proof.others.size()) + " other replicas");
   }
   const Bytes slot = encode_slot(++sequence_, encode_body(origin_, name_, proof));
   if (slot.size() > slot_bytes) return fail(Code::io, path_.string() + " has no room for a proof");
-  if (!file_ || !write_in_place(slot)) QUORATE_CHECK(write_anew(slot));
+  if (!file_ || !write_in_place(slot)) QUORATE_CHECK(rewrite_file(slot));
   proof_ = proof;
   return Done{};
 }
@@ -226,7 +226,7 @@ Status ProofFile::write_in_place(ByteView slot) {
   return file_->write_at(next_slot_ * slot_bytes, slot);
 }
 
-Status ProofFile::write_anew(ByteView slot) {
+Status ProofFile::rewrite_file(ByteView slot) {
   file_.reset();
   // All of its blocks are written now, so that later saves need no room on the disk.
   Bytes bytes(2 * slot_bytes);
@@ -235,15 +235,15 @@ Status ProofFile::write_anew(ByteView slot) {
   files_->remove(draft());
   QUORATE_CHECK(files_->create_private(draft()));
   {
-    QUORATE_TRY(const auto written, files_->open(draft(), store::Files::Access::write));
+    QUORATE_TRY(const auto written, files_->open(draft(), sql::Files::Access::write));
     QUORATE_CHECK(written->write_at(0, bytes));
     QUORATE_CHECK(written->sync());
   }
   QUORATE_CHECK(files_->name_durably(draft(), path_));
-  QUORATE_TRY(file_, files_->open(path_, store::Files::Access::write));
+  QUORATE_TRY(file_, files_->open(path_, sql::Files::Access::write));
   return Done{};
 }
 
 std::filesystem::path ProofFile::draft() const { return path_.string() + ".new"; }
 
-}  // namespace quorate::replicas
+}  // namespace quorate::replication

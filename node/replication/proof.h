@@ -14,7 +14,7 @@
 #include "node/replication/rows.h"
 #include "platform/sql/files.h"
 
-namespace quorate::replicas {
+namespace quorate::replication {
 
 struct Proof {
   Id id{};
@@ -29,15 +29,15 @@ struct Proof {
   // still waits for them.
   std::vector<Id> former_ids;
 
-  static constexpr std::size_t most_former_ids = 16;
+  static constexpr std::size_t max_former_ids = 16;
 
   friend bool operator==(const Proof&, const Proof&) = default;
 };
 
 // What the database lacks of it, in words; empty: nothing. The ledger has been read again, and `newest`
 // is the database's. Fails with `io`, and with `ledger_rewritten`.
-Result<std::string> missing_of(const Proof& proof, store::Database& database,
-                               ledger::Ledger& ledger, const Change& newest);
+Result<std::string> missing_of(const Proof& proof, sql::Database& database, ledger::Ledger& ledger,
+                               const Change& newest);
 
 // A replica's Proof on its own disk.
 //
@@ -74,7 +74,7 @@ Result<std::string> missing_of(const Proof& proof, store::Database& database,
 // Where this replica keeps its proof.
 std::filesystem::path proof_file_of(const Own& own);
 // The name of a proof file in this folder, of whichever replica. Only a node that has moved to PostgreSQL has one.
-std::optional<std::string> proof_file_in(store::Files& files, const std::filesystem::path& folder);
+std::optional<std::string> proof_file_in(sql::Files& files, const std::filesystem::path& folder);
 
 class ProofFile {
  public:
@@ -83,10 +83,10 @@ class ProofFile {
   // Where there is no file it makes one, with a new id. Fails with `io`, and with `configuration` for
   // what no second try mends: a bad name, or a file that is damaged, of a later release, or of another
   // node or replica. `files` outlives it.
-  static Result<ProofFile> open(store::Files& files, const Own& own, const std::string& origin,
+  static Result<ProofFile> open(sql::Files& files, const Own& own, const std::string& origin,
                                 Entropy& entropy);
   // Writes nothing. None: there is no file. Fails as open() does for a file.
-  static Result<std::optional<Proof>> read(store::Files& files, const Own& own,
+  static Result<std::optional<Proof>> read(sql::Files& files, const Own& own,
                                            const std::string& origin);
 
   const std::filesystem::path& path() const { return path_; }
@@ -97,22 +97,22 @@ class ProofFile {
   Status save(const Proof& proof);
 
  private:
-  ProofFile(store::Files& files, const Own& own, std::string origin);
+  ProofFile(sql::Files& files, const Own& own, std::string origin);
 
   Status load();
   Status create(Entropy& entropy);
   Status write_in_place(ByteView slot);
-  Status write_anew(ByteView slot);
+  Status rewrite_file(ByteView slot);
   std::filesystem::path draft() const;
 
-  store::Files* files_;
+  sql::Files* files_;
   std::filesystem::path path_;
   std::string origin_;
   std::string name_;
   Proof proof_;
   std::uint64_t sequence_ = 0;
-  std::unique_ptr<store::File> file_;  // null: the next save writes a new one
-  std::size_t next_slot_ = 0;          // the other one is durable
+  std::unique_ptr<sql::File> file_;  // null: the next save writes a new one
+  std::size_t next_slot_ = 0;        // the other one is durable
 };
 
-}  // namespace quorate::replicas
+}  // namespace quorate::replication

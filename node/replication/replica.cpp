@@ -6,7 +6,7 @@
 
 #include "node/replication/turns.h"
 
-namespace quorate::replicas {
+namespace quorate::replication {
 
 Stale& Stale::operator|=(const Stale& other) {
   ledger = ledger || other.ledger;
@@ -17,31 +17,32 @@ Stale& Stale::operator|=(const Stale& other) {
   return *this;
 }
 
-Result<std::unique_ptr<Replica>> Replica::open(store::Database& database, ledger::Ledger& ledger,
+Result<std::unique_ptr<Replica>> Replica::open(sql::Database& database, ledger::Ledger& ledger,
                                                Entropy& entropy, Own own) {
   QUORATE_TRY(ProofFile file, ProofFile::open(database.files(), own, ledger.origin(), entropy));
-  auto turns = std::make_unique<Turns>(database, ledger, entropy, std::move(own), std::move(file));
+  auto turns = std::make_unique<LockedTransactions>(database, ledger, entropy, std::move(own),
+                                                    std::move(file));
   return std::unique_ptr<Replica>(new Replica(std::move(turns)));
 }
 
-Replica::Replica(std::unique_ptr<Turns> turns) : turns_(std::move(turns)) {}
+Replica::Replica(std::unique_ptr<LockedTransactions> turns) : transactions_(std::move(turns)) {}
 
 Replica::~Replica() = default;
 
-Result<Replica::Turn> Replica::begin(const ledger::Hash& settings, Length length,
-                                     std::uint64_t clock_ms) {
-  return turns_->begin(settings, length, clock_ms);
+Result<Replica::LockedTransaction> Replica::begin(const ledger::Hash& settings, Length length,
+                                                  std::uint64_t clock_ms) {
+  return transactions_->begin(settings, length, clock_ms);
 }
 
 Status Replica::set_settings(const ledger::Hash& settings) {
-  return turns_->set_settings(settings);
+  return transactions_->set_settings(settings);
 }
 
-Status Replica::end() { return turns_->end(); }
+Status Replica::end() { return transactions_->end(); }
 
-std::vector<health::Fault> Replica::faults() const { return turns_->faults(); }
+std::vector<wire::HealthFault> Replica::faults() const { return transactions_->faults(); }
 
-std::vector<health::Replica> Replica::all() const { return turns_->all(); }
+std::vector<wire::ReplicaHealth> Replica::all() const { return transactions_->all(); }
 
 namespace {
 
@@ -105,4 +106,4 @@ Stale stale_after(Topics topics) {
           .cards = (topics & topic_cards) != 0};
 }
 
-}  // namespace quorate::replicas
+}  // namespace quorate::replication

@@ -2,7 +2,7 @@
 // server's lock, and none serves from a database that lacks a commit which any of them has acted on.
 // docs/protocol/replicas.md has the rules and their reasons.
 //
-//   QUORATE_TRY(const Replica::Turn turn, replica->begin(settings, Length::usual, clock_ms));
+//   QUORATE_TRY(const Replica::LockedTransaction turn, replica->begin(settings, Length::usual, clock_ms));
 //   ...                                // read again what is stale; any number of transactions
 //   QUORATE_CHECK(replica->end());     // only now may anything of the turn leave the process
 //
@@ -18,7 +18,7 @@
 // after the limit has refilled, so that a fast clock does not refill it for a slow one. A replica
 // that was away until the ledger's end that it knows was archived may need the archive to prove.
 //
-// Turn::may_set_settings is narrow for two reasons. The others may have been locked out together
+// LockedTransaction::may_set_settings is narrow for two reasons. The others may have been locked out together
 // with this replica. And one that was refused for old files must not put them in force when the
 // others next fall silent.
 //
@@ -42,10 +42,10 @@
 #include "platform/sql/database.h"
 #include "proto/wire/health.h"
 
-namespace quorate::replicas {
+namespace quorate::replication {
 
 struct Own {
-  std::string name;     // among the node's replicas: layout::is_name()
+  std::string name;     // among the node's replicas: encoding::is_name()
   std::string release;  // of this program
   // Where its proof file is, `replica-NAME.proof`: reached through the database's files().
   std::filesystem::path folder;
@@ -72,18 +72,18 @@ class Replica {
   // A replica that has had no turn for so long counts as silent.
   static constexpr std::uint64_t silent_ms = 10'000;
   // From the server's clock, so two replicas may be twice as far apart.
-  static constexpr std::uint64_t largest_clock_difference_ms = 60'000;
+  static constexpr std::uint64_t max_clock_difference_ms = 60'000;
 
   // Reads the proof file, or makes one. Does not ask the server. Fails with `io`, and with
   // `configuration` for a bad name, or a file that is damaged or another replica's. The first three
   // outlive the replica, and `database` has a server().
-  static Result<std::unique_ptr<Replica>> open(store::Database& database, ledger::Ledger& ledger,
+  static Result<std::unique_ptr<Replica>> open(sql::Database& database, ledger::Ledger& ledger,
                                                Entropy& entropy, Own own);
   ~Replica();
   Replica(const Replica&) = delete;
   Replica& operator=(const Replica&) = delete;
 
-  struct Turn {
+  struct LockedTransaction {
     // Since the last turn that was given. Everything at the first, after one that failed, and on a new
     // connection.
     Stale stale;
@@ -102,7 +102,8 @@ class Replica {
   //                        to note this one; another replica has its name, or a later process its place
   //   rolled_back          a replica knows a commit that the database lacks
   //   busy                 another replica keeps the lock; or the clock is not the server's
-  Result<Turn> begin(const ledger::Hash& settings, Length length, std::uint64_t clock_ms);
+  Result<LockedTransaction> begin(const ledger::Hash& settings, Length length,
+                                  std::uint64_t clock_ms);
   // Makes these the node's settings, within a transaction of the caller's.
   Status set_settings(const ledger::Hash& settings);
   // Gives the lock back. If the turn has committed nothing it commits first: what it read may come from
@@ -111,13 +112,13 @@ class Replica {
 
   // As the last begin() and end() found things; neither asks the server. The reason why this replica
   // refuses, if any, and warnings about others.
-  std::vector<health::Fault> faults() const;
-  std::vector<health::Replica> all() const;
+  std::vector<wire::HealthFault> faults() const;
+  std::vector<wire::ReplicaHealth> all() const;
 
  private:
-  class Turns;
-  explicit Replica(std::unique_ptr<Turns> turns);
-  std::unique_ptr<Turns> turns_;
+  class LockedTransactions;
+  explicit Replica(std::unique_ptr<LockedTransactions> turns);
+  std::unique_ptr<LockedTransactions> transactions_;
 };
 
 // What a commit means to the other replicas, by the tables that it changed.
@@ -139,4 +140,4 @@ std::optional<Topics> topics_of(const std::set<std::string>& tables);
 // A topic that is not known here makes everything stale.
 Stale stale_after(Topics topics);
 
-}  // namespace quorate::replicas
+}  // namespace quorate::replication

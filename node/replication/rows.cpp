@@ -8,11 +8,11 @@
 #include "platform/text/strings.h"
 #include "proto/encoding/layout.h"
 
-namespace quorate::replicas {
+namespace quorate::replication {
 namespace {
 
-using store::Database;
-using store::Query;
+using sql::Database;
+using sql::Query;
 
 constexpr const char* sqlite_tables[] = {
     "CREATE TABLE head (number INTEGER PRIMARY KEY CHECK (number = 1), origin TEXT NOT NULL,"
@@ -38,10 +38,10 @@ constexpr const char* postgres_tables[] = {
     "CREATE TABLE change (number bigint PRIMARY KEY, id bytea NOT NULL, topics bigint NOT NULL)"};
 
 // A replica, and as many others as its proof file has room for.
-constexpr std::size_t most_rows = 2 * health::most_replicas + 1;
+constexpr std::size_t max_row_count = 2 * wire::max_replicas + 1;
 // A server sends all rows at once, so the query bounds them. It asks for one row more than may be there,
 // and for one byte more of each id, hash and list of ids, so that too much is noticed.
-static_assert(most_rows == 129 && Row::longest_text == 300);
+static_assert(max_row_count == 129 && Row::max_text_length == 300);
 constexpr const char* query_of_view =
     "SELECT substr(h.origin, 1, 300), substr(h.copy_id, 1, 17), h.enabled, h.turn,"
     " substr(h.settings, 1, 33), h.round, substr(h.round_id, 1, 17), substr(h.run, 1, 512),"
@@ -73,7 +73,8 @@ class Columns {
   ByteView bytes() { return query_.view(next_++); }
   std::int64_t integer() { return query_.integer(next_++); }
   std::string text() {
-    return printable(text_of(bytes()).substr(0, Row::longest_text)).substr(0, Row::longest_text);
+    return printable(text_of(bytes()).substr(0, Row::max_text_length))
+        .substr(0, Row::max_text_length);
   }
   // Leaves room to count on.
   std::uint64_t count() {
@@ -127,11 +128,11 @@ Result<Row> replica_in(const Query& query) {
   Row row;
   columns.fill(row.id);
   row.name = columns.text();
-  columns.require(layout::is_name(row.name));
+  columns.require(encoding::is_name(row.name));
   row.release = columns.text();
   columns.fill(row.process);
   row.start = columns.count();
-  row.heard_ms = columns.count();
+  row.last_seen_ms = columns.count();
   columns.fill(row.proved);
   row.missing = columns.text();
   columns.fill(row.settings);
@@ -147,10 +148,10 @@ Result<Row> replica_in(const Query& query) {
 
 // `replica a`, `replicas a and b`. A message has no room for dozens.
 std::string replicas_named(std::vector<std::string> names) {
-  constexpr std::size_t most_named = 4;
-  if (names.size() > most_named + 1) {
-    const std::size_t more = names.size() - most_named;
-    names.resize(most_named);
+  constexpr std::size_t max_named = 4;
+  if (names.size() > max_named + 1) {
+    const std::size_t more = names.size() - max_named;
+    names.resize(max_named);
     names.push_back(std::to_string(more) + " more");
   }
   return (names.size() == 1 ? "replica " : "replicas ") + enumerated(names, " and ");
@@ -185,21 +186,21 @@ void View::add(Row row) {
 
 Result<bool> has_head(Database& database) {
   const char* const sql =
-      database.dialect() == store::Dialect::sqlite
+      database.dialect() == sql::Dialect::sqlite
           ? "SELECT name FROM sqlite_master WHERE type = 'table' AND name = 'head'"
           : "SELECT 1::bigint WHERE to_regclass('head') IS NOT NULL";
   return database.has_row(sql);
 }
 
 Status create_rows(Database& database, const std::string& origin, const Id& copy) {
-  const bool is_sqlite = database.dialect() == store::Dialect::sqlite;
+  const bool is_sqlite = database.dialect() == sql::Dialect::sqlite;
   for (const char* table : is_sqlite ? sqlite_tables : postgres_tables) {
     QUORATE_CHECK(database.run(table));
   }
   return database.run(
       "INSERT INTO head (number, origin, copy_id, enabled, turn, settings, round, round_id, run) "
       "VALUES (1, ?1, ?2, 0, 0, ?3, 0, ?4, ?4)",
-      origin, copy, layout::Hash{}, Id{});
+      origin, copy, encoding::Hash{}, Id{});
 }
 
 Status drop_rows(Database& database) {
@@ -216,7 +217,7 @@ Result<View> read_view(Database& database) {
   QUORATE_TRY(view.head, head_in(query));
   QUORATE_TRY(view.change, change_in(query));
   while (has_row && !query.is_null(starts_of_replica)) {
-    if (view.rows.size() == most_rows) return damaged_table("replica");
+    if (view.rows.size() == max_row_count) return damaged_table("replica");
     QUORATE_TRY(Row row, replica_in(query));
     view.add(std::move(row));
     QUORATE_TRY(has_row, query.step());
@@ -235,7 +236,7 @@ Result<bool> has_change(Database& database, const Change& change) {
 
 Result<Topics> topics_after(Database& database, std::uint64_t change) {
   QUORATE_TRY(const auto topic_sets,
-              database.all(store::row_of<Topics>,
+              database.all(sql::row_of<Topics>,
                            "SELECT DISTINCT topics FROM change WHERE number > ?1", change));
   Topics topics = 0;
   for (const Topics row_topics : topic_sets) topics |= row_topics;
@@ -250,7 +251,7 @@ Status put_enabled(Database& database) {
   return database.run("UPDATE head SET enabled = 1 WHERE number = 1");
 }
 
-Status put_settings(Database& database, const layout::Hash& settings) {
+Status put_settings(Database& database, const encoding::Hash& settings) {
   return database.run("UPDATE head SET settings = ?1 WHERE number = 1", settings);
 }
 
@@ -267,8 +268,8 @@ Status put_row(Database& database, const Row& row) {
       "settings, clock_offset, noted, struck_off) VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, "
       "?11, 0) ON CONFLICT (id) DO UPDATE SET name = ?2, release_name = ?3, process = ?4, starts = "
       "?5, heard = ?6, proved = ?7, missing = ?8, settings = ?9, clock_offset = ?10, noted = ?11",
-      row.id, row.name, row.release, row.process, row.start, row.heard_ms, row.proved, row.missing,
-      row.settings, row.clock_offset_ms, noted);
+      row.id, row.name, row.release, row.process, row.start, row.last_seen_ms, row.proved,
+      row.missing, row.settings, row.clock_offset_ms, noted);
 }
 
 Status put_struck_off(Database& database, const Id& replica) {
@@ -283,12 +284,12 @@ Status add_change(Database& database, const Change& change, Topics topics) {
 std::optional<Refusal> refusal_of_head(const Head& head, const std::string& origin) {
   if (head.origin != origin) {
     return Refusal{
-        health::database_unavailable,
+        wire::database_unavailable,
         {Code::ledger_unavailable, "the database belongs to another node, " + head.origin +
                                        ": let `database` in node.toml lead to this node's own"}};
   }
   if (!head.is_enabled) {
-    return Refusal{health::database_unavailable,
+    return Refusal{wire::database_unavailable,
                    {Code::ledger_unavailable,
                     "the move to this database is not finished: run `quorate-node database move` "
                     "again, or bring back the database that the node has used since"}};
@@ -302,7 +303,7 @@ std::optional<Refusal> refusal_of_all(const View& view, const Bytes& run) {
   for (const Row& row : view.rows) {
     if (!row.missing.empty()) {
       return Refusal{
-          health::database_rolled_back,
+          wire::database_rolled_back,
           {Code::rolled_back,
            "the database lacks commits that replica " + row.name + " has seen: " + row.missing +
                ". The node signs nothing until the database that has them is back: "
@@ -311,7 +312,7 @@ std::optional<Refusal> refusal_of_all(const View& view, const Bytes& run) {
     if (!is_round_begun || row.proved != view.head.round.id) unproved.push_back(row.name);
   }
   if (unproved.empty() || QUORATE_PLANTED(serves_before_proofs)) return std::nullopt;
-  return Refusal{health::proofs_missing,
+  return Refusal{wire::proofs_missing,
                  {Code::ledger_unavailable,
                   "the database's server has been started or replaced, and the node waits for the "
                   "proof of " +
@@ -342,11 +343,11 @@ bool is_long_ago(std::uint64_t time_ms, std::uint64_t server_ms) {
 }
 
 bool is_silent(const Row& row, std::uint64_t server_ms) {
-  return is_long_ago(row.heard_ms, server_ms);
+  return is_long_ago(row.last_seen_ms, server_ms);
 }
 
 bool is_clock_off(std::int64_t offset_ms) {
-  constexpr auto largest = static_cast<std::int64_t>(Replica::largest_clock_difference_ms);
+  constexpr auto largest = static_cast<std::int64_t>(Replica::max_clock_difference_ms);
   return offset_ms > largest || offset_ms < -largest;
 }
 
@@ -359,7 +360,7 @@ State state_of(const Row& row, const View& view, const Bytes& run, std::uint64_t
   return row.settings == view.head.settings ? State::serving : State::other_settings;
 }
 
-std::string word_for(State state) {
+std::string label_for(State state) {
   switch (state) {
     case State::serving: return "serving";
     case State::silent: return "silent";
@@ -372,12 +373,13 @@ std::string word_for(State state) {
   return "unknown";
 }
 
-std::vector<health::Replica> replicas_in(const View& view, const Bytes& run,
-                                         std::uint64_t server_ms, const std::optional<Id>& self) {
-  std::vector<health::Replica> all;
+std::vector<wire::ReplicaHealth> replicas_in(const View& view, const Bytes& run,
+                                             std::uint64_t server_ms,
+                                             const std::optional<Id>& self) {
+  std::vector<wire::ReplicaHealth> all;
   for (const Row& row : view.rows) {
-    health::Replica replica{row.name, word_for(state_of(row, view, run, server_ms)), row.release,
-                        row.heard_ms / 1000, row.id == self};
+    wire::ReplicaHealth replica{row.name, label_for(state_of(row, view, run, server_ms)),
+                                row.release, row.last_seen_ms / 1000, row.id == self};
     if (all.empty() || all.back().name != replica.name) {
       all.push_back(std::move(replica));
     } else if (replica.is_self || (!all.back().is_self && replica.heard_s > all.back().heard_s)) {
@@ -387,10 +389,10 @@ std::vector<health::Replica> replicas_in(const View& view, const Bytes& run,
   return all;
 }
 
-std::optional<health::Fault> warning_about(const Row& row, State state) {
+std::optional<wire::HealthFault> warning_about(const Row& row, State state) {
   const auto warning = [&](const std::string& detail) {
-    return health::Fault{std::string(health::replica_down), "", "replica " + row.name + detail,
-                         false};
+    return wire::HealthFault{std::string(wire::replica_down), "", "replica " + row.name + detail,
+                             false};
   };
   switch (state) {
     case State::serving:
@@ -416,4 +418,4 @@ std::optional<health::Fault> warning_about(const Row& row, State state) {
   return std::nullopt;
 }
 
-}  // namespace quorate::replicas
+}  // namespace quorate::replication

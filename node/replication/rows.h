@@ -22,7 +22,7 @@
 #include "proto/encoding/labelled.h"
 #include "proto/wire/health.h"
 
-namespace quorate::replicas {
+namespace quorate::replication {
 
 using Id = ByteArray<16>;  // random
 Id draw_id(Entropy& entropy);
@@ -48,8 +48,8 @@ struct Head {
   std::string origin;
   Id copy{};
   bool is_enabled = false;
-  std::uint64_t turn = 0;   // counts commits
-  layout::Hash settings{};  // zeros: none were ever set
+  std::uint64_t turn = 0;     // counts commits
+  encoding::Hash settings{};  // zeros: none were ever set
   Round round;
   Bytes run;  // of the server, for which the round was begun
 };
@@ -57,17 +57,17 @@ struct Head {
 // Of one replica.
 struct Row {
   // Texts are read as printable, and cut so that a refusal which quotes one still fits a message.
-  static constexpr std::size_t longest_text = 300;
+  static constexpr std::size_t max_text_length = 300;
 
   Id id{};
   std::string name{};
   std::string release{};
   Id process{};
-  std::uint64_t start = 0;     // the number of that process among those of the replica
-  std::uint64_t heard_ms = 0;  // by the server's clock; 0: never
-  Id proved{};                 // the round's id; zeros: none
-  std::string missing{};       // empty, unless its proof has failed
-  layout::Hash settings{};
+  std::uint64_t start = 0;         // the number of that process among those of the replica
+  std::uint64_t last_seen_ms = 0;  // by the server's clock; 0: never
+  Id proved{};                     // the round's id; zeros: none
+  std::string missing{};           // empty, unless its proof has failed
+  encoding::Hash settings{};
   std::int64_t clock_offset_ms = 0;  // its clock less the server's
   std::set<Id> noted{};              // the others that are in its proof file
 
@@ -85,24 +85,24 @@ struct View {
   void add(Row row);
 };
 
-Result<bool> has_head(store::Database& database);
-Status create_rows(store::Database& database, const std::string& origin, const Id& copy);
-Status drop_rows(store::Database& database);
+Result<bool> has_head(sql::Database& database);
+Status create_rows(sql::Database& database, const std::string& origin, const Id& copy);
+Status drop_rows(sql::Database& database);
 
 // One query.
-Result<View> read_view(store::Database& database);
-Result<bool> is_struck_off(store::Database& database, const Id& replica);
-Result<bool> has_change(store::Database& database, const Change& change);
-Result<Topics> topics_after(store::Database& database, std::uint64_t change);
+Result<View> read_view(sql::Database& database);
+Result<bool> is_struck_off(sql::Database& database, const Id& replica);
+Result<bool> has_change(sql::Database& database, const Change& change);
+Result<Topics> topics_after(sql::Database& database, std::uint64_t change);
 
-Status count_commit(store::Database& database);
-Status put_enabled(store::Database& database);
-Status put_settings(store::Database& database, const layout::Hash& settings);
-Status put_round(store::Database& database, const Round& round, ByteView run);
+Status count_commit(sql::Database& database);
+Status put_enabled(sql::Database& database);
+Status put_settings(sql::Database& database, const encoding::Hash& settings);
+Status put_round(sql::Database& database, const Round& round, ByteView run);
 // Adds it, or replaces that of its id.
-Status put_row(store::Database& database, const Row& row);
-Status put_struck_off(store::Database& database, const Id& replica);
-Status add_change(store::Database& database, const Change& change, Topics topics);
+Status put_row(sql::Database& database, const Row& row);
+Status put_struck_off(sql::Database& database, const Id& replica);
+Status add_change(sql::Database& database, const Change& change, Topics topics);
 
 // Which replicas may serve, and why the others may not: from the rows alone, so that every replica and
 // every command comes to the same answer.
@@ -126,16 +126,17 @@ bool is_long_ago(std::uint64_t time_ms, std::uint64_t server_ms);
 bool is_silent(const Row& row, std::uint64_t server_ms);
 bool is_clock_off(std::int64_t offset_ms);
 
-// health::Replica::state has their words.
+// wire::ReplicaHealth::state has their words.
 enum class State { serving, silent, joining, waiting, halted, other_settings, clock_off };
 // The first that applies of halted, silent, waiting, joining, clock_off, other_settings, serving.
 State state_of(const Row& row, const View& view, const Bytes& run, std::uint64_t server_ms);
-std::string word_for(State state);
+std::string label_for(State state);
 
 // By name. Of two rows with one name, that of `self`, or else the one that was heard last.
-std::vector<health::Replica> replicas_in(const View& view, const Bytes& run,
-                                         std::uint64_t server_ms, const std::optional<Id>& self);
+std::vector<wire::ReplicaHealth> replicas_in(const View& view, const Bytes& run,
+                                             std::uint64_t server_ms,
+                                             const std::optional<Id>& self);
 // About another replica. None where it serves, or waits as all do.
-std::optional<health::Fault> warning_about(const Row& row, State state);
+std::optional<wire::HealthFault> warning_about(const Row& row, State state);
 
-}  // namespace quorate::replicas
+}  // namespace quorate::replication

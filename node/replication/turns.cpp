@@ -8,19 +8,19 @@
 #include "crypto/base/printable.h"
 #include "node/replication/planted.h"
 
-namespace quorate::replicas {
+namespace quorate::replication {
 namespace {
 
 // Reading everything again verifies all revocation lists. If that outlasted the usual time, the turn
 // would fail and leave everything stale, for ever.
-store::Server::Timeouts timeouts_for(Length length, const Stale& stale) {
+sql::Server::Timeouts timeouts_for(Length length, const Stale& stale) {
   const bool is_all_stale =
       stale.ledger && stale.roots && stale.trust && stale.inbox && stale.cards;
   const bool is_long = length == Length::ceremony || is_all_stale;
   return {.wait_ms = 2000, .idle_ms = is_long ? 120'000U : 10'000U};
 }
 
-store::Server& server_of(store::Database& database) {
+sql::Server& server_of(sql::Database& database) {
   QUORATE_INVARIANT(database.server() != nullptr);
   return *database.server();
 }
@@ -39,7 +39,7 @@ std::uint64_t distance_ms(std::uint64_t time_ms, std::uint64_t other) {
   return std::max(time_ms, other) - std::min(time_ms, other);
 }
 
-Result<std::string> read_again_and_prove(const Proof& proof, store::Database& database,
+Result<std::string> read_again_and_prove(const Proof& proof, sql::Database& database,
                                          ledger::Ledger& ledger, const Change& newest) {
   QUORATE_CHECK(ledger.read_again());
   if (QUORATE_PLANTED(unproved_connection)) return std::string();
@@ -48,8 +48,8 @@ Result<std::string> read_again_and_prove(const Proof& proof, store::Database& da
 
 }  // namespace
 
-Replica::Turns::Turns(store::Database& database, ledger::Ledger& ledger, Entropy& entropy, Own own,
-                      ProofFile file)
+Replica::LockedTransactions::LockedTransactions(sql::Database& database, ledger::Ledger& ledger,
+                                                Entropy& entropy, Own own, ProofFile file)
     : database_(database),
       server_(server_of(database)),
       ledger_(ledger),
@@ -60,55 +60,57 @@ Replica::Turns::Turns(store::Database& database, ledger::Ledger& ledger, Entropy
   database_.watch_commits(this);
 }
 
-Replica::Turns::~Turns() {
+Replica::LockedTransactions::~LockedTransactions() {
   database_.watch_commits(nullptr);
   if (has_lock_ && !database_.is_in_transaction()) server_.unlock();
 }
 
-Result<Replica::Turn> Replica::Turns::begin(const ledger::Hash& settings, Length length,
-                                            std::uint64_t clock_ms) {
+Result<Replica::LockedTransaction> Replica::LockedTransactions::begin(const ledger::Hash& settings,
+                                                                      Length length,
+                                                                      std::uint64_t clock_ms) {
   QUORATE_INVARIANT(phase_ == Phase::outside && !database_.is_in_transaction());
   settings_ = settings;
   clock_ms_ = clock_ms;
-  Result<Turn> turn = enter(length);
+  Result<LockedTransaction> turn = enter(length);
   QUORATE_IF_PLANTED(hello_outside_turn, Planted::give_lock_back(*this, length));
   return turn;
 }
 
-Result<Replica::Turn> Replica::Turns::enter(Length length) {
+Result<Replica::LockedTransaction> Replica::LockedTransactions::enter(Length length) {
   refusal_.reset();
   has_failed_ = false;
   has_committed_ = false;
-  Result<store::Server::Locked> locked = server_.lock(timeouts_for(length, stale_));
+  Result<sql::Server::Locked> locked = server_.lock(timeouts_for(length, stale_));
   if (!locked) {
     was_locked_out_ = true;
-    if (locked.error().code != Code::busy) return fail_turn(unavailable(locked.error()));
-    return refuse({health::database_unavailable, locked.error()});
+    if (locked.error().code != Code::busy) return fail_transaction(unavailable(locked.error()));
+    return refuse({wire::database_unavailable, locked.error()});
   }
   locked_ = std::move(*locked);
   clock_at_lock_ms_ = clock_ms_;
   if (std::exchange(was_locked_out_, false)) let_in_ms_ = locked_.time_ms;
   has_lock_ = true;
   phase_ = Phase::admitting;
-  Result<Turn> turn = admit();
+  Result<LockedTransaction> turn = admit();
   if (turn) return turn;
   leave();
   // Admission ended early, and the ledger in memory is no longer that of `left_`.
   if (left_ != position()) is_proved_ = false;
   if (refusal_) return Unexpected(refusal_->error);
-  return fail_turn(unavailable(turn.error()));
+  return fail_transaction(unavailable(turn.error()));
 }
 
-Result<Replica::Turn> Replica::Turns::admit() {
+Result<Replica::LockedTransaction> Replica::LockedTransactions::admit() {
   QUORATE_TRY(View view, read_view(database_));
-  if (auto foreign = refusal_of_head(view.head, ledger_.origin())) return fail_turn(*foreign);
+  if (auto foreign = refusal_of_head(view.head, ledger_.origin()))
+    return fail_transaction(*foreign);
   view_ = std::move(view);
   watch_settings_in_force();
   QUORATE_CHECK(prove());
 
   Proof next = file_.proof();
   Due due;
-  QUORATE_CHECK(find_place(next, due));
+  QUORATE_CHECK(find_position(next, due));
   QUORATE_CHECK(note_others(next, due));
   settle_round(next, due);
   update_own_row(next, due);
@@ -124,10 +126,10 @@ Result<Replica::Turn> Replica::Turns::admit() {
   // The caller may destroy keys on what it reads next, and can't take that back if its commit fails.
   if (due.any() || must_confirm_ || view_.change != next.change) QUORATE_CHECK(commit_own(due));
   must_confirm_ = false;
-  return give_turn();
+  return grant_transaction();
 }
 
-Replica::Turn Replica::Turns::give_turn() {
+Replica::LockedTransaction Replica::LockedTransactions::grant_transaction() {
   return {.stale = std::exchange(stale_, {}),
           .settings = view_.head.settings,
           .may_set_settings = may_set_settings(),
@@ -136,28 +138,28 @@ Replica::Turn Replica::Turns::give_turn() {
 
 // A replica that was refused for old files must not put them in force days later, when the other
 // happens to be silent.
-void Replica::Turns::watch_settings_in_force() {
-  const std::uint64_t first_ms = first_turn_ms_.value_or(locked_.time_ms);
-  first_turn_ms_ = first_ms;
+void Replica::LockedTransactions::watch_settings_in_force() {
+  const std::uint64_t first_ms = first_transaction_ms_.value_or(locked_.time_ms);
+  first_transaction_ms_ = first_ms;
   for (const Row& row : view_.rows) {
     if (row.id == file_.proof().id || row.settings != view_.head.settings) continue;
-    if (row.heard_ms > first_ms) has_heard_settings_in_force_ = true;
+    if (row.last_seen_ms > first_ms) has_seen_settings_in_force_ = true;
   }
 }
 
-bool Replica::Turns::may_set_settings() const {
-  if (has_heard_settings_in_force_) return false;
+bool Replica::LockedTransactions::may_set_settings() const {
+  if (has_seen_settings_in_force_) return false;
   // What has kept this replica from the lock may have silenced the others, too. Whoever is let in first
   // afterwards must not take the node over with the wrong policy.
   const bool can_tell_silence = is_long_ago(let_in_ms_, locked_.time_ms);
   return std::ranges::none_of(view_.rows, [&](const Row& row) {
-    if (row.id == file_.proof().id || row.heard_ms == 0) return false;
+    if (row.id == file_.proof().id || row.last_seen_ms == 0) return false;
     return row.settings == view_.head.settings &&
-           !(can_tell_silence && is_long_ago(row.heard_ms, locked_.time_ms));
+           !(can_tell_silence && is_long_ago(row.last_seen_ms, locked_.time_ms));
   });
 }
 
-bool Replica::Turns::is_keeper() const {
+bool Replica::LockedTransactions::is_keeper() const {
   for (const Row& row : view_.rows) {
     if (state_of(row, view_, locked_.run, locked_.time_ms) != State::serving) continue;
     return row.id == file_.proof().id;
@@ -165,7 +167,7 @@ bool Replica::Turns::is_keeper() const {
   return false;
 }
 
-Status Replica::Turns::end() {
+Status Replica::LockedTransactions::end() {
   QUORATE_INVARIANT(phase_ == Phase::serving && !database_.is_in_transaction());
   if (!has_failed_ && !has_committed_ && !QUORATE_PLANTED(shows_without_turn)) {
     (void)commit_own({});  // a failure is the turn's
@@ -175,19 +177,19 @@ Status Replica::Turns::end() {
   return Done{};
 }
 
-void Replica::Turns::leave() {
+void Replica::LockedTransactions::leave() {
   server_.unlock();
   has_lock_ = false;
   phase_ = Phase::outside;
 }
 
-Unexpected<Error> Replica::Turns::refuse(Refusal refusal) {
+Unexpected<Error> Replica::LockedTransactions::refuse(Refusal refusal) {
   refusal.error.message = printable(refusal.error.message);
   refusal_ = std::move(refusal);
   return Unexpected(refusal_->error);
 }
 
-Unexpected<Error> Replica::Turns::fail_turn(Refusal refusal) {
+Unexpected<Error> Replica::LockedTransactions::fail_transaction(Refusal refusal) {
   // What fails after the first failure follows from it.
   if (std::exchange(has_failed_, true)) return Unexpected(refusal_->error);
   is_proved_ = false;
@@ -196,19 +198,19 @@ Unexpected<Error> Replica::Turns::fail_turn(Refusal refusal) {
   return refuse(std::move(refusal));
 }
 
-Refusal Replica::Turns::unavailable(const Error& cause) {
-  return {health::database_unavailable, {Code::ledger_unavailable, cause.message}};
+Refusal Replica::LockedTransactions::unavailable(const Error& cause) {
+  return {wire::database_unavailable, {Code::ledger_unavailable, cause.message}};
 }
 
-std::vector<health::Fault> Replica::Turns::faults() const {
-  std::vector<health::Fault> faults;
+std::vector<wire::HealthFault> Replica::LockedTransactions::faults() const {
+  std::vector<wire::HealthFault> faults;
   const Row* const own = view_.find(file_.proof().id);
   if (refusal_) {
     faults.push_back({std::string(refusal_->fault), "", refusal_->error.message, true});
     // What is known of the others may be old, or is the reason itself.
-    if (refusal_->fault != health::clock_off) return faults;
+    if (refusal_->fault != wire::clock_off) return faults;
   } else if (own != nullptr && own->settings != view_.head.settings) {
-    faults.push_back({std::string(health::settings_differ), "",
+    faults.push_back({std::string(wire::settings_differ), "",
                       "the policy, clients or `address` of replica " + own_.name +
                           " are not those in force at the node: give all replicas the same files, "
                           "and reload each",
@@ -222,19 +224,20 @@ std::vector<health::Fault> Replica::Turns::faults() const {
   return faults;
 }
 
-std::vector<health::Replica> Replica::Turns::all() const {
+std::vector<wire::ReplicaHealth> Replica::LockedTransactions::all() const {
   // While the server is away the view grows old, and the others must not be shown as serving for ever.
   const std::uint64_t server_ms =
       locked_.time_ms + (clock_ms_ - std::min(clock_ms_, clock_at_lock_ms_));
-  std::vector<health::Replica> known = replicas_in(view_, locked_.run, server_ms, file_.proof().id);
-  auto self = std::ranges::lower_bound(known, own_.name, {}, &health::Replica::name);
+  std::vector<wire::ReplicaHealth> known =
+      replicas_in(view_, locked_.run, server_ms, file_.proof().id);
+  auto self = std::ranges::lower_bound(known, own_.name, {}, &wire::ReplicaHealth::name);
   if (self == known.end() || self->name != own_.name) self = known.emplace(self);
   if (!self->is_self) *self = {own_.name, "", own_.release, locked_.time_ms / 1000, true};
-  self->state = word_for(own_state());
+  self->state = label_for(own_state());
   return known;
 }
 
-State Replica::Turns::own_state() const {
+State Replica::LockedTransactions::own_state() const {
   if (!missing_.empty()) return State::halted;
   if (has_failed_) return State::waiting;
   const Row* const row = view_.find(file_.proof().id);
@@ -247,11 +250,11 @@ State Replica::Turns::own_state() const {
 // Rules 1 and 2, at the beginning of a turn. Nothing here writes: it changes the view and the next proof,
 // and says what is due.
 
-Replica::Turns::Position Replica::Turns::position() const {
+Replica::LockedTransactions::Position Replica::LockedTransactions::position() const {
   return {locked_.connection, locked_.run, view_.head.round, view_.head.turn};
 }
 
-Status Replica::Turns::prove() {
+Status Replica::LockedTransactions::prove() {
   const Proof& proof = file_.proof();
   if (is_proved_ && left_ == position() && view_.change == proof.change) return Done{};
   is_proved_ = false;
@@ -266,7 +269,7 @@ Status Replica::Turns::prove() {
   if (missing) {
     missing_ = std::move(*missing);
   } else if (missing.error().code == Code::ledger_rewritten) {
-    missing_ = printable(missing.error().message).substr(0, Row::longest_text);
+    missing_ = printable(missing.error().message).substr(0, Row::max_text_length);
   } else {
     return Unexpected(missing.error());
   }
@@ -276,14 +279,14 @@ Status Replica::Turns::prove() {
 }
 
 // Afterwards the view has a row for `next.id`.
-Status Replica::Turns::find_place(Proof& next, Due& due) {
+Status Replica::LockedTransactions::find_position(Proof& next, Due& due) {
   const Row* const row = view_.find(next.id);
   if (start_ == 0) start_ = std::max(next.start, row != nullptr ? row->start : 0) + 1;
   next.start = start_;
   // An earlier process is still in the row where a failover has lost this one's start.
   if (row != nullptr && row->process != process_ && row->start >= start_) is_replaced_ = true;
   if (is_replaced_) {
-    return refuse({health::database_unavailable,
+    return refuse({wire::database_unavailable,
                    {Code::ledger_unavailable,
                     "another process has started as replica " + own_.name +
                         " and taken this one's place: stop this one. Each replica needs a name "
@@ -293,7 +296,7 @@ Status Replica::Turns::find_place(Proof& next, Due& due) {
     QUORATE_TRY(const bool was_struck_off, is_struck_off(database_, next.id));
     if (was_struck_off && !is_proved_) {
       // The operator has accepted the loss, so the others go on.
-      return refuse({health::database_rolled_back,
+      return refuse({wire::database_rolled_back,
                      {Code::rolled_back,
                       "replica " + own_.name +
                           " was struck off, and the database lacks commits that it has seen: " +
@@ -304,7 +307,7 @@ Status Replica::Turns::find_place(Proof& next, Due& due) {
     // One that misses commits must be heard, whoever has its name.
     if (is_proved_) QUORATE_CHECK(check_vacancy(next));
     if (was_struck_off) {
-      if (next.former_ids.size() == Proof::most_former_ids) {
+      if (next.former_ids.size() == Proof::max_former_ids) {
         next.former_ids.erase(next.former_ids.begin());
       }
       next.former_ids.push_back(next.id);
@@ -321,14 +324,14 @@ Status Replica::Turns::find_place(Proof& next, Due& due) {
   return Done{};
 }
 
-Status Replica::Turns::check_vacancy(const Proof& next) {
+Status Replica::LockedTransactions::check_vacancy(const Proof& next) {
   std::size_t others = 0;
   for (const Row& row : view_.rows) {
     if (is_former(next, row.id)) continue;
     ++others;
     if (row.name != own_.name) continue;
     return refuse(
-        {health::proofs_missing,
+        {wire::proofs_missing,
          {Code::ledger_unavailable,
           "the node has a replica named " + own_.name +
               " already, with another proof file. Give this one a name of its own with `replica` "
@@ -336,15 +339,15 @@ Status Replica::Turns::check_vacancy(const Proof& next) {
               "accept DIR " +
               own_.name + "`"}});
   }
-  if (others < health::most_replicas) return Done{};
-  return refuse({health::proofs_missing,
+  if (others < wire::max_replicas) return Done{};
+  return refuse({wire::proofs_missing,
                  {Code::ledger_unavailable,
                   "the node has " + std::to_string(others) +
                       " replicas, and can have no more: strike off one that is gone with "
                       "`quorate-node database accept DIR NAME`"}});
 }
 
-Status Replica::Turns::note_others(Proof& next, Due& due) {
+Status Replica::LockedTransactions::note_others(Proof& next, Due& due) {
   for (const auto& [id, name] : next.others) {
     if (view_.find(id) != nullptr) continue;
     QUORATE_TRY(const bool was_struck_off, is_struck_off(database_, id));
@@ -361,7 +364,7 @@ Status Replica::Turns::note_others(Proof& next, Due& due) {
 
 // Rounds are ordered like ballots. A replica that has proved in one never serves in a lower one, and
 // a round needs the proofs of all: so of two copies of the database at most one is served from.
-void Replica::Turns::settle_round(Proof& next, Due& due) {
+void Replica::LockedTransactions::settle_round(Proof& next, Due& due) {
   Head& head = view_.head;
   const bool is_new_run = head.round.number == 0 || head.run != locked_.run;
   const bool is_outdated = head.round != next.round && head.round.number <= next.round.number;
@@ -375,14 +378,14 @@ void Replica::Turns::settle_round(Proof& next, Due& due) {
   next.round = head.round;
 }
 
-void Replica::Turns::update_own_row(const Proof& next, Due& due) {
+void Replica::LockedTransactions::update_own_row(const Proof& next, Due& due) {
   Row& row = *view_.find(next.id);
   Row wanted{.id = next.id,
              .name = own_.name,
-             .release = printable(own_.release).substr(0, Row::longest_text),
+             .release = printable(own_.release).substr(0, Row::max_text_length),
              .process = process_,
              .start = start_,
-             .heard_ms = row.heard_ms,
+             .last_seen_ms = row.last_seen_ms,
              .proved = is_proved_ ? next.round.id : Id{},
              .missing = missing_,
              .settings = settings_,
@@ -392,26 +395,26 @@ void Replica::Turns::update_own_row(const Proof& next, Due& due) {
   }
   const std::int64_t offset_ms = offset_of(clock_ms_, locked_.time_ms);
   due.own_row = wanted != row || is_clock_off(offset_ms) != is_clock_off(row.clock_offset_ms);
-  is_row_unwritten_ = due.own_row || distance_ms(row.heard_ms, locked_.time_ms) >= heartbeat_ms;
+  is_row_unwritten_ = due.own_row || distance_ms(row.last_seen_ms, locked_.time_ms) >= heartbeat_ms;
   if (!is_row_unwritten_) return;
   row = std::move(wanted);
-  row.heard_ms = locked_.time_ms;
+  row.last_seen_ms = locked_.time_ms;
   row.clock_offset_ms = offset_ms;
 }
 
-std::optional<Refusal> Replica::Turns::reason_not_to_serve() const {
+std::optional<Refusal> Replica::LockedTransactions::reason_not_to_serve() const {
   if (auto of_all = refusal_of_all(view_, locked_.run)) return of_all;
   if (const auto unaware = unaware_of(view_, file_.proof().id); !unaware.empty()) {
     return Refusal{
-        health::proofs_missing,
+        wire::proofs_missing,
         {Code::ledger_unavailable,
          "replica " + own_.name + " is new, and serves once all other replicas have noted it. " +
              start_or_strike_off(unaware)}};
   }
   if (is_clock_off(offset_of(clock_ms_, locked_.time_ms))) {
-    return Refusal{health::clock_off,
+    return Refusal{wire::clock_off,
                    {Code::busy, "the clock of replica " + own_.name + " is more than " +
-                                    std::to_string(largest_clock_difference_ms / 1000) + " s " +
+                                    std::to_string(max_clock_difference_ms / 1000) + " s " +
                                     (clock_ms_ > locked_.time_ms ? "ahead of" : "behind") +
                                     " that of the database's server: set the one that is wrong"}};
   }
@@ -419,7 +422,7 @@ std::optional<Refusal> Replica::Turns::reason_not_to_serve() const {
 }
 
 // The file's change is that of the last turn which served, unless everything is stale anyway.
-Status Replica::Turns::find_stale() {
+Status Replica::LockedTransactions::find_stale() {
   const Change& known = file_.proof().change;
   if (view_.change == known || must_confirm_) return Done{};
   QUORATE_TRY(const Topics topics, topics_after(database_, known.number));
@@ -429,22 +432,22 @@ Status Replica::Turns::find_stale() {
 
 // Rules 1 and 3, in each transaction of a turn.
 
-Status Replica::Turns::save(const Proof& proof) {
+Status Replica::LockedTransactions::save(const Proof& proof) {
   const Status saved = file_.save(proof);
   if (saved) return Done{};
-  return fail_turn({health::disk_unwritable,
-                    {Code::ledger_unavailable,
-                     "replica " + own_.name + " can't write its proof file (" +
-                         saved.error().message + "): make room on its disk, or repair it"}});
+  return fail_transaction({wire::disk_unwritable,
+                           {Code::ledger_unavailable,
+                            "replica " + own_.name + " can't write its proof file (" +
+                                saved.error().message + "): make room on its disk, or repair it"}});
 }
 
-Status Replica::Turns::commit_own(const Due& due) {
+Status Replica::LockedTransactions::commit_own(const Due& due) {
   const Status committed = in_transaction(database_, [&] { return write_due(due); });
   if (committed) return Done{};
-  return fail_turn(unavailable(committed.error()));
+  return fail_transaction(unavailable(committed.error()));
 }
 
-Status Replica::Turns::write_due(const Due& due) {
+Status Replica::LockedTransactions::write_due(const Due& due) {
   pending_.is_own = true;
   if (due.round) QUORATE_CHECK(put_round(database_, view_.head.round, view_.head.run));
   for (const Id& id : due.added) QUORATE_CHECK(put_row(database_, *view_.find(id)));
@@ -452,7 +455,7 @@ Status Replica::Turns::write_due(const Due& due) {
   return Done{};
 }
 
-Status Replica::Turns::set_settings(const ledger::Hash& settings) {
+Status Replica::LockedTransactions::set_settings(const ledger::Hash& settings) {
   QUORATE_INVARIANT(phase_ == Phase::serving && database_.is_in_transaction());
   QUORATE_CHECK(put_settings(database_, settings));
   pending_.settings = settings;
@@ -460,7 +463,7 @@ Status Replica::Turns::set_settings(const ledger::Hash& settings) {
 }
 
 // The caller of a Database knows its failures as `io`.
-Status Replica::Turns::before_begin() {
+Status Replica::LockedTransactions::before_begin() {
   QUORATE_IF_PLANTED(hello_outside_turn, Planted::take_lock_again(*this));
   if (phase_ == Phase::outside) return fail(Code::io, "a replica writes only in its turn");
   if (has_failed_) return fail(Code::io, refusal_->error.message);
@@ -468,13 +471,13 @@ Status Replica::Turns::before_begin() {
   return Done{};
 }
 
-Status Replica::Turns::before_commit() {
+Status Replica::LockedTransactions::before_commit() {
   const Status completed = complete_transaction();
   if (completed) return Done{};
-  return fail(Code::io, fail_turn(unavailable(completed.error())).value().message);
+  return fail(Code::io, fail_transaction(unavailable(completed.error())).value().message);
 }
 
-Status Replica::Turns::complete_transaction() {
+Status Replica::LockedTransactions::complete_transaction() {
   const Proof& proof = file_.proof();
   if (!pending_.is_own) {
     QUORATE_TRY(const std::set<std::string> tables, server_.changed_tables());
@@ -500,7 +503,7 @@ Status Replica::Turns::complete_transaction() {
   return count_commit(database_);
 }
 
-Status Replica::Turns::after_commit() {
+Status Replica::LockedTransactions::after_commit() {
   Proof next = file_.proof();
   left_->turn = ++view_.head.turn;
   is_row_unwritten_ = false;
@@ -519,6 +522,8 @@ Status Replica::Turns::after_commit() {
   return Done{};
 }
 
-void Replica::Turns::commit_failed(const Error& error) { (void)fail_turn(unavailable(error)); }
+void Replica::LockedTransactions::commit_failed(const Error& error) {
+  (void)fail_transaction(unavailable(error));
+}
 
-}  // namespace quorate::replicas
+}  // namespace quorate::replication

@@ -18,22 +18,23 @@
 #include "node/replication/rows.h"
 #include "platform/sql/database.h"
 
-namespace quorate::replicas {
+namespace quorate::replication {
 
-class Replica::Turns final : private store::CommitWatch {
+class Replica::LockedTransactions final : private sql::CommitWatch {
  public:
-  Turns(store::Database& database, ledger::Ledger& ledger, Entropy& entropy, Own own,
-        ProofFile file);
-  ~Turns() override;
-  Turns(const Turns&) = delete;
-  Turns& operator=(const Turns&) = delete;
+  LockedTransactions(sql::Database& database, ledger::Ledger& ledger, Entropy& entropy, Own own,
+                     ProofFile file);
+  ~LockedTransactions() override;
+  LockedTransactions(const LockedTransactions&) = delete;
+  LockedTransactions& operator=(const LockedTransactions&) = delete;
 
-  Result<Turn> begin(const ledger::Hash& settings, Length length, std::uint64_t clock_ms);
+  Result<LockedTransaction> begin(const ledger::Hash& settings, Length length,
+                                  std::uint64_t clock_ms);
   Status set_settings(const ledger::Hash& settings);
   Status end();
 
-  std::vector<health::Fault> faults() const;
-  std::vector<health::Replica> all() const;
+  std::vector<wire::HealthFault> faults() const;
+  std::vector<wire::ReplicaHealth> all() const;
 
  private:
   struct Planted;  // planted.h
@@ -70,9 +71,9 @@ class Replica::Turns final : private store::CommitWatch {
   };
 
   // --- turns.cpp
-  Result<Turn> enter(Length length);
-  Result<Turn> admit();
-  Turn give_turn();
+  Result<LockedTransaction> enter(Length length);
+  Result<LockedTransaction> admit();
+  LockedTransaction grant_transaction();
   void watch_settings_in_force();
   bool may_set_settings() const;
   bool is_keeper() const;
@@ -81,13 +82,13 @@ class Replica::Turns final : private store::CommitWatch {
   // Both make it the reason why this replica refuses. After the second, nothing in memory is trusted,
   // and no transaction of this turn begins.
   Unexpected<Error> refuse(Refusal refusal);
-  Unexpected<Error> fail_turn(Refusal refusal);
+  Unexpected<Error> fail_transaction(Refusal refusal);
   static Refusal unavailable(const Error& cause);
 
   // --- turns.cpp
   Position position() const;
   Status prove();
-  Status find_place(Proof& next, Due& due);
+  Status find_position(Proof& next, Due& due);
   Status check_vacancy(const Proof& next);
   Status note_others(Proof& next, Due& due);
   void settle_round(Proof& next, Due& due);
@@ -105,8 +106,8 @@ class Replica::Turns final : private store::CommitWatch {
   Status after_commit() override;
   void commit_failed(const Error& error) override;
 
-  store::Database& database_;
-  store::Server& server_;
+  sql::Database& database_;
+  sql::Server& server_;
   ledger::Ledger& ledger_;
   Entropy& entropy_;
   Own own_;
@@ -123,14 +124,14 @@ class Replica::Turns final : private store::CommitWatch {
   bool must_confirm_ = true;     // the next turn that serves begins with a commit
   bool was_locked_out_ = false;  // the last try for the lock has failed
   std::uint64_t let_in_ms_ = 0;  // when that last ended, by the server's clock; 0: never
-  std::optional<std::uint64_t> first_turn_ms_;  // by the server's clock
-  bool has_heard_settings_in_force_ = false;    // from another replica, since then
+  std::optional<std::uint64_t> first_transaction_ms_;  // by the server's clock
+  bool has_seen_settings_in_force_ = false;            // from another replica, since then
 
   // Of the newest turn. The view has this replica's own changes.
   Phase phase_ = Phase::outside;
   ledger::Hash settings_{};
   std::uint64_t clock_ms_ = 0;
-  store::Server::Locked locked_;
+  sql::Server::Locked locked_;
   std::uint64_t clock_at_lock_ms_ = 0;
   bool has_lock_ = false;
   View view_;
@@ -141,4 +142,4 @@ class Replica::Turns final : private store::CommitWatch {
   Pending pending_;
 };
 
-}  // namespace quorate::replicas
+}  // namespace quorate::replication

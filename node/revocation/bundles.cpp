@@ -10,7 +10,7 @@
 #include "node/revocation/verify.h"
 #include "proto/statement/access_payload.h"
 
-namespace quorate::node::trust {
+namespace quorate::revocation {
 
 using statement::BundleContents;
 using statement::Kind;
@@ -31,7 +31,7 @@ Status check_no_split(Rows& rows) {
                      " were published; the operator decides with `quorate-node bundle free`");
 }
 
-Status check_access(HeldTrust& held_trust, Rows& rows, const Statement& statement) {
+Status check_access(TrustStore& held_trust, Rows& rows, const Statement& statement) {
   QUORATE_TRY(const statement::AccessPayload payload,
               statement::parse_access(std::get<statement::Access>(statement.body).payload));
   QUORATE_CHECK(check_no_split(rows));
@@ -57,7 +57,7 @@ Status check_access(HeldTrust& held_trust, Rows& rows, const Statement& statemen
 }
 
 // Where in the chain it would stand.
-Status check_place(Rows& rows, const BundleContents& proposed, const Hash& hash) {
+Status check_position(Rows& rows, const BundleContents& proposed, const Hash& hash) {
   const std::string version = std::to_string(proposed.version);
   QUORATE_TRY(const std::optional<BundleRow> same, rows.bundle(proposed.version));
   if (same) {
@@ -94,7 +94,7 @@ Status check_bundle(Rows& rows, const KnownRoots& own, const Statement& statemen
   QUORATE_TRY(const BundleContents proposed, statement::parse_bundle(payload));
   QUORATE_CHECK(check_no_split(rows));
   const Hash hash = statement::bundle_hash(payload);
-  QUORATE_CHECK(check_place(rows, proposed, hash));
+  QUORATE_CHECK(check_position(rows, proposed, hash));
   QUORATE_CHECK(check_imported(own, proposed));
   if (proposed.issued > statement.not_before) {
     return not_allowed("issued: later than the statement's not_before");
@@ -239,7 +239,7 @@ class BundleTaker {
 
 }  // namespace
 
-Status HeldTrust::may_sign(const Statement& statement, bool is_foreign) {
+Status TrustStore::may_sign(const Statement& statement, bool is_foreign) {
   Rows rows(*database_);
   switch (statement.kind) {
     case Kind::ssh_user:
@@ -278,7 +278,7 @@ Status HeldTrust::may_sign(const Statement& statement, bool is_foreign) {
   return Done{};
 }
 
-Status HeldTrust::remember(const Statement& statement) {
+Status TrustStore::remember(const Statement& statement) {
   Rows rows(*database_);
   if (const auto* bundle = std::get_if<statement::Bundle>(&statement.body)) {
     QUORATE_TRY(const BundleContents contents, statement::parse_bundle(bundle->payload));
@@ -299,7 +299,7 @@ Status HeldTrust::remember(const Statement& statement) {
 
 // The bundles that clients bring, and the operator's word about them.
 
-Result<Taken> HeldTrust::take(const Envelope& envelope, const ByteArray<32>& client) {
+Result<Taken> TrustStore::take(const Envelope& envelope, const ByteArray<32>& client) {
   QUORATE_CHECK(check_form(envelope));
   if (envelope.type == statement::revocation_type) return take_list(envelope, nullptr);
   if (envelope.type == statement::batch_type) return take_batch(envelope, client);
@@ -308,7 +308,7 @@ Result<Taken> HeldTrust::take(const Envelope& envelope, const ByteArray<32>& cli
   return BundleTaker(rows, roots_).take(envelope);
 }
 
-Result<bool> HeldTrust::free_bundle(std::uint64_t version) {
+Result<bool> TrustStore::free_bundle(std::uint64_t version) {
   forget_index();
   Rows rows(*database_);
   QUORATE_TRY(const std::optional<std::uint64_t> split, rows.split());
@@ -325,7 +325,7 @@ Result<bool> HeldTrust::free_bundle(std::uint64_t version) {
   return true;
 }
 
-Status HeldTrust::trust_bundle(const Hash& sha256) {
+Status TrustStore::trust_bundle(const Hash& sha256) {
   Rows rows(*database_);
   QUORATE_TRY(const std::vector<std::uint64_t> versions, rows.bundle_versions());
   if (!versions.empty()) {
@@ -337,7 +337,7 @@ Status HeldTrust::trust_bundle(const Hash& sha256) {
   return rows.put_trusted_bundle(sha256);
 }
 
-Result<std::optional<Hash>> HeldTrust::first_bundle() {
+Result<std::optional<Hash>> TrustStore::first_bundle() {
   Rows rows(*database_);
   QUORATE_TRY(const std::vector<std::uint64_t> versions, rows.bundle_versions());
   if (versions.empty()) return rows.trusted_bundle();
@@ -346,4 +346,4 @@ Result<std::optional<Hash>> HeldTrust::first_bundle() {
   return std::optional(first->hash);
 }
 
-}  // namespace quorate::node::trust
+}  // namespace quorate::revocation

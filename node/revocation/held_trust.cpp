@@ -14,7 +14,7 @@
 #include "proto/statement/root_id.h"
 #include "proto/statement/x509.h"
 
-namespace quorate::node::trust {
+namespace quorate::revocation {
 namespace {
 
 std::optional<NewestList> newest_of(const ListIndex& index, const RootId& root_id) {
@@ -29,8 +29,8 @@ std::optional<NewestList> newest_of(const ListIndex& index, const RootId& root_i
                     bytes};
 }
 
-Hash hash_of_lists(const ListIndex& index, const revocation::ListRoots& trusted) {
-  layout::Writer all;
+Hash hash_of_lists(const ListIndex& index, const statement::ListRoots& trusted) {
+  encoding::Writer all;
   for (const auto& [root_id, key] : trusted) {
     const RootLists& lists = index.of(root_id);
     std::set<Hash> documents;
@@ -40,7 +40,7 @@ Hash hash_of_lists(const ListIndex& index, const revocation::ListRoots& trusted)
     all.raw(root_id).u64(lists.number()).count(documents.size());
     for (const Hash& document : documents) all.raw(document);
   }
-  return all.bytes().empty() ? Hash{} : layout::hash("heeded", all.bytes());
+  return all.bytes().empty() ? Hash{} : encoding::hash("heeded", all.bytes());
 }
 
 // The older lists with an entry in force.
@@ -61,8 +61,9 @@ Envelope envelope_of(BundleRow row) {
   return {std::string(statement::bundle_type), std::move(row.payload), std::move(row.signatures)};
 }
 
-Result<HeldTrust::Held> held_lists(Rows rows, const ListIndex& index, std::uint64_t now_s,
-                                   const RootId& root_id, const HeldTrust::Wanted& wanted) {
+Result<TrustStore::StoredDocument> stored_lists(Rows rows, const ListIndex& index,
+                                                std::uint64_t now_s, const RootId& root_id,
+                                                const TrustStore::Wanted& wanted) {
   const RootLists& lists = index.of(root_id);
   std::vector<const IndexedList*> candidates;
   if (wanted.number == 0) {
@@ -70,20 +71,20 @@ Result<HeldTrust::Held> held_lists(Rows rows, const ListIndex& index, std::uint6
   } else {
     candidates = binding_older(lists, now_s);
   }
-  HeldTrust::Held holding{lists.number(), candidates.size()};
+  TrustStore::StoredDocument holding{lists.number(), candidates.size()};
   if (wanted.place >= candidates.size()) return holding;
   QUORATE_TRY(ListRow row, rows.list(root_id, candidates[wanted.place]->document));
   holding.envelope = envelope_of(std::move(row));
   return holding;
 }
 
-Result<HeldTrust::Held> held_bundles(Rows rows, const HeldTrust::Wanted& wanted) {
+Result<TrustStore::StoredDocument> stored_bundles(Rows rows, const TrustStore::Wanted& wanted) {
   QUORATE_TRY(const std::optional<BundleRow> newest, rows.newest_bundle());
-  if (!newest) return HeldTrust::Held{};
+  if (!newest) return TrustStore::StoredDocument{};
   const std::uint64_t version = wanted.number == 0 ? newest->version : wanted.number;
   QUORATE_TRY(std::optional<BundleRow> first, rows.bundle(version));
   QUORATE_TRY(std::optional<BundleRow> other, rows.split_bundle(version));
-  HeldTrust::Held holding{newest->version};
+  TrustStore::StoredDocument holding{newest->version};
   for (std::optional<BundleRow>* row : {&first, &other}) {
     if (*row && holding.count++ == wanted.place) holding.envelope = envelope_of(std::move(**row));
   }
@@ -131,35 +132,35 @@ Status read_counting_list(Rows rows, const KnownRoots& roots, const ListIndex& i
 
 }  // namespace
 
-Result<HeldTrust> HeldTrust::open(store::Database& database, const revocation::Limits& limits) {
+Result<TrustStore> TrustStore::open(sql::Database& database, const statement::Limits& limits) {
   Rows rows(database);
   QUORATE_CHECK(rows.create_tables());
   QUORATE_CHECK(verify(rows));
   // A disk that is full must not keep the node from starting, and nothing here reads those rows.
   if (!QUORATE_PLANTED(approval_binds)) (void)rows.drop_approved_entries();
-  return HeldTrust(database, limits);
+  return TrustStore(database, limits);
 }
 
-void HeldTrust::begin_change() {
+void TrustStore::begin_change() {
   built_.forget_all();
   summary_.reset();
   change_ = Change{database_->begun(), database_->rolled_back()};
 }
 
-void HeldTrust::forget_index() {
+void TrustStore::forget_index() {
   begin_change();
   index_.reset();
 }
 
-void HeldTrust::read_again() {
+void TrustStore::read_again() {
   forget_index();
   is_verified_ = false;
   damage_.reset();
-  built_ =
+  built_ = containers::
       BackgroundJobs();  // those of a failed turn were never run, and nothing may wait for them
 }
 
-Status HeldTrust::verify_if_due() {
+Status TrustStore::verify_if_due() {
   if (is_verified_) return Done{};
   if (damage_) return Unexpected(*damage_);
   Rows rows(*database_);
@@ -171,7 +172,7 @@ Status HeldTrust::verify_if_due() {
   return Unexpected(*damage_);
 }
 
-Result<const Summary*> HeldTrust::summary() {
+Result<const Summary*> TrustStore::summary() {
   if (change_ && change_->rolled_back != database_->rolled_back()) {
     index_.reset();
     change_.reset();
@@ -195,17 +196,17 @@ Result<const Summary*> HeldTrust::summary() {
   return &*summary_;
 }
 
-Result<revocation::ListRoots> HeldTrust::trusted_list_roots() {
+Result<statement::ListRoots> TrustStore::trusted_list_roots() {
   QUORATE_TRY(const Summary* const known, summary());
   return known->trusted_list_roots;
 }
 
-Result<revocation::ListRoots> HeldTrust::forgotten_roots() {
+Result<statement::ListRoots> TrustStore::forgotten_roots() {
   QUORATE_TRY(const Summary* const known, summary());
   return known->forgotten_roots;
 }
 
-Result<std::vector<NewestList>> HeldTrust::newest_lists() {
+Result<std::vector<NewestList>> TrustStore::newest_lists() {
   QUORATE_TRY(const Summary* const known, summary());
   std::vector<NewestList> out;
   for (const auto& [root_id, key] : known->trusted_list_roots) {
@@ -214,17 +215,17 @@ Result<std::vector<NewestList>> HeldTrust::newest_lists() {
   return out;
 }
 
-Result<std::optional<NewestList>> HeldTrust::counting_list() {
+Result<std::optional<NewestList>> TrustStore::counting_list() {
   QUORATE_TRY(const Summary* const known, summary());
   return known->counting;
 }
 
-Result<std::uint64_t> HeldTrust::revocation() {
+Result<std::uint64_t> TrustStore::revocation() {
   QUORATE_TRY(const Summary* const known, summary());
   return known->counting ? known->counting->number : 0;
 }
 
-Result<References> HeldTrust::references() {
+Result<References> TrustStore::references() {
   QUORATE_TRY(const std::optional<NewestList> list, counting_list());
   QUORATE_TRY(const std::optional<BundleRow> bundle, Rows(*database_).newest_bundle());
   References out;
@@ -240,26 +241,26 @@ Result<References> HeldTrust::references() {
   return out;
 }
 
-Result<bool> HeldTrust::list_is_stale(std::uint64_t now_s) {
+Result<bool> TrustStore::list_is_stale(std::uint64_t now_s) {
   QUORATE_TRY(const Summary* const known, summary());
   return known->counting && now_s >= known->counting->next_update;
 }
 
-Result<bool> HeldTrust::is_revoked(RevocationType type, std::string_view value) {
+Result<bool> TrustStore::is_revoked(RevocationType type, std::string_view value) {
   QUORATE_TRY(const Summary* const known, summary());
   return std::ranges::any_of(known->trusted_list_roots, [&](const auto& root) {
     const RootLists& lists = index_->of(root.first);
-    const revocation::Ends ends = lists.entries.find(type, value);
+    const statement::EntryExpiry ends = lists.entries.find(type, value);
     return now_s_ < ends.until || (ends.on_newest > 0 && now_s_ < lists.next_update());
   });
 }
 
-Result<std::map<std::string, std::uint64_t>> HeldTrust::revoked_names() {
+Result<std::map<std::string, std::uint64_t>> TrustStore::revoked_names() {
   QUORATE_TRY(const Summary* const known, summary());
   std::map<std::string, std::uint64_t> names;
   const auto add = [&](const IndexedList& list) {
     for (const RevocationEntry& entry : list.contents.entries) {
-      if (!revocation::is_certificate_entry(entry))
+      if (!statement::is_certificate_entry(entry))
         names[entry.value] = std::max(names[entry.value], entry.until);
     }
   };
@@ -270,19 +271,19 @@ Result<std::map<std::string, std::uint64_t>> HeldTrust::revoked_names() {
   return names;
 }
 
-Result<Hash> HeldTrust::trusted() {
+Result<Hash> TrustStore::trusted() {
   QUORATE_TRY(const Summary* const known, summary());
   return known->trusted;
 }
 
-Result<std::vector<statement::TrustRoot>> HeldTrust::bundle_roots() {
+Result<std::vector<statement::TrustRoot>> TrustStore::bundle_roots() {
   QUORATE_TRY(const std::optional<BundleRow> row, Rows(*database_).newest_bundle());
   if (!row) return std::vector<statement::TrustRoot>();
   QUORATE_TRY(statement::BundleContents bundle, statement::parse_bundle(row->payload));
   return std::move(bundle.roots);
 }
 
-Result<BundleState> HeldTrust::bundle_state() {
+Result<BundleState> TrustStore::bundle_state() {
   Rows rows(*database_);
   QUORATE_TRY(const std::optional<BundleRow> newest, rows.newest_bundle());
   if (!newest) return BundleState{};
@@ -290,8 +291,8 @@ Result<BundleState> HeldTrust::bundle_state() {
   return BundleState{newest->version, newest->expires, split.value_or(0)};
 }
 
-Status HeldTrust::check_revoked(const Statement& statement,
-                                const statement::RequestId& request_id) {
+Status TrustStore::check_revoked(const Statement& statement,
+                                 const statement::RequestId& request_id) {
   QUORATE_TRY(const Hash lists, trusted());
   if (lists == Hash{}) return Done{};
   struct Mentioned {
@@ -335,10 +336,10 @@ Status HeldTrust::check_revoked(const Statement& statement,
   return Done{};
 }
 
-Result<HeldTrust::Held> HeldTrust::held(const Wanted& wanted) {
+Result<TrustStore::StoredDocument> TrustStore::held(const Wanted& wanted) {
   if (wanted.type == statement::bundle_type) {
     if (!wanted.root.empty()) return fail(Code::malformed, "bundles are of no root");
-    return held_bundles(Rows(*database_), wanted);
+    return stored_bundles(Rows(*database_), wanted);
   }
   const bool is_batch = wanted.type == statement::batch_type;
   if (wanted.type != statement::revocation_type && !is_batch)
@@ -351,14 +352,14 @@ Result<HeldTrust::Held> HeldTrust::held(const Wanted& wanted) {
   }
   std::copy(wanted.root.begin(), wanted.root.end(), id.begin());
   QUORATE_CHECK(summary());
-  if (!is_batch) return held_lists(Rows(*database_), *index_, now_s_, id, wanted);
-  if (!index_->batches().contains(id)) return Held{};
-  if (wanted.place > 0) return Held{1, 1};
+  if (!is_batch) return stored_lists(Rows(*database_), *index_, now_s_, id, wanted);
+  if (!index_->batches().contains(id)) return StoredDocument{};
+  if (wanted.place > 0) return StoredDocument{1, 1};
   QUORATE_TRY(std::optional<Bytes> batch, Rows(*database_).batch(id));
-  return Held{1, 1, Envelope{wanted.type, std::move(batch).value_or(Bytes()), {}}};
+  return StoredDocument{1, 1, Envelope{wanted.type, std::move(batch).value_or(Bytes()), {}}};
 }
 
-Result<std::vector<Envelope>> HeldTrust::all_that_binds() {
+Result<std::vector<Envelope>> TrustStore::all_that_binds() {
   Rows rows(*database_);
   std::vector<Envelope> out;
   QUORATE_TRY(const std::vector<std::uint64_t> versions, rows.bundle_versions());
@@ -389,4 +390,4 @@ Result<std::vector<Envelope>> HeldTrust::all_that_binds() {
   return out;
 }
 
-}  // namespace quorate::node::trust
+}  // namespace quorate::revocation

@@ -1,7 +1,7 @@
 // What this node holds of revocation lists and trust bundles, and what it may sign of them:
 // docs/protocol/lists-and-bundles.md.
 //
-//   QUORATE_TRY(HeldTrust held, HeldTrust::open(database));
+//   QUORATE_TRY(TrustStore held, TrustStore::open(database));
 //   held.know_roots(...);        // at the start, and when a root becomes active
 //   held.set_time(now_s);        // before each ask
 //
@@ -39,7 +39,7 @@
 #include "proto/statement/statement.h"
 #include "proto/statement/trust_bundle.h"
 
-namespace quorate::node::trust {
+namespace quorate::revocation {
 
 using statement::RevocationEntry;
 using statement::RevocationType;
@@ -99,8 +99,8 @@ struct BundleState {
 // lists, bundles or roots resets it.
 struct Summary {
   std::uint64_t rolled_back = 0;  // the database's count when it was read
-  revocation::ListRoots trusted_list_roots;
-  revocation::ListRoots forgotten_roots;
+  statement::ListRoots trusted_list_roots;
+  statement::ListRoots forgotten_roots;
   std::optional<NewestList> counting;
   statement::Hash trusted{};
 };
@@ -109,14 +109,14 @@ inline constexpr std::size_t signature_count_limit = 16;
 inline constexpr std::size_t signature_size_limit = 8192;
 // Lists of one number that one root signed: as many keepers asked at once.
 inline constexpr std::size_t lists_of_one_number_limit = 16;
-inline constexpr std::size_t most_trusted_roots = 64;
+inline constexpr std::size_t max_trusted_roots = 64;
 
-class HeldTrust {
+class TrustStore {
  public:
   // Makes its tables where there are none. The database outlives this. Believes none of its rows:
   // reads every held list and bundle again, with its signatures. `ledger_rewritten` says what this
   // node can't have written; `io`.
-  static Result<HeldTrust> open(store::Database& database, const revocation::Limits& limits = {});
+  static Result<TrustStore> open(sql::Database& database, const statement::Limits& limits = {});
 
   void know_roots(KnownRoots roots) {
     roots_ = std::move(roots);
@@ -133,8 +133,8 @@ class HeldTrust {
 
   // The revocation roots whose lists bind this node: those that it is or was a member of, that one
   // of its bundles names, and that trust_list_root() was given; without the forgotten ones.
-  Result<revocation::ListRoots> trusted_list_roots();
-  Result<revocation::ListRoots> forgotten_roots();
+  Result<statement::ListRoots> trusted_list_roots();
+  Result<statement::ListRoots> forgotten_roots();
   // Of the trusted roots that have a list, by their ids.
   Result<std::vector<NewestList>> newest_lists();
 
@@ -197,8 +197,9 @@ class HeldTrust {
   // Builds ahead what krl() or crl_to_be_signed() would, which still judge all else. None where it is
   // built, or the statement names no held list. Each is kept until the lists change, so whoever asks
   // for it, it is built once.
-  std::optional<BackgroundJob> job_for_krl(const Statement& statement);
-  std::optional<BackgroundJob> job_for_crl(const Statement& statement, const x509::Issuer& issuer);
+  std::optional<containers::BackgroundJob> job_for_krl(const Statement& statement);
+  std::optional<containers::BackgroundJob> job_for_crl(const Statement& statement,
+                                                       const x509::Issuer& issuer);
 
   // Kinds 5 and 6, when approved: in the transaction that writes the verdict, and after may_sign()
   // said yes. Of a list only its name is remembered.
@@ -232,13 +233,13 @@ class HeldTrust {
     std::uint64_t number;
     std::uint32_t place = 0;
   };
-  struct Held {
+  struct StoredDocument {
     std::uint64_t newest = 0;  // 0: none
     std::size_t count = 0;     // of the number asked for
     std::optional<Envelope> envelope{};
   };
   // `unknown_kind`, `malformed`, `io`.
-  Result<Held> held(const Wanted& wanted);
+  Result<StoredDocument> held(const Wanted& wanted);
   // For a hand-over: the bundles, and then each list that binds, after its batches.
   Result<std::vector<Envelope>> all_that_binds();
 
@@ -262,7 +263,7 @@ class HeldTrust {
   Result<std::uint64_t> free_list(const RootId& root_id);
 
  private:
-  HeldTrust(store::Database& database, const revocation::Limits& limits)
+  TrustStore(sql::Database& database, const statement::Limits& limits)
       : database_(&database), limits_(limits) {}
 
   // Also makes sure that `index_` is what the database holds.
@@ -284,8 +285,8 @@ class HeldTrust {
     std::uint64_t rolled_back;
   };
 
-  store::Database* database_;
-  revocation::Limits limits_;
+  sql::Database* database_;
+  statement::Limits limits_;
   KnownRoots roots_;
   std::uint64_t now_s_ = 0;
   std::optional<Summary> summary_;
@@ -294,7 +295,7 @@ class HeldTrust {
   bool is_verified_ = true;
   std::optional<Error> damage_;  // found since read_again(): looking again may take seconds
   OfferedBatches offered_;
-  BackgroundJobs built_;  // CRLs and KRLs
+  containers::BackgroundJobs built_;  // CRLs and KRLs
 };
 
-}  // namespace quorate::node::trust
+}  // namespace quorate::revocation

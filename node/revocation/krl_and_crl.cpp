@@ -10,14 +10,14 @@
 #include "proto/statement/build_krl.h"
 #include "proto/statement/x509.h"
 
-namespace quorate::node::trust {
+namespace quorate::revocation {
 
 using Build = std::function<Result<Bytes>()>;
 
 // `key` is a hash of all that the result depends on. Any client can have a recipe made, so only
 // `prepare` reads the list. It is called on the core's thread, while the statement is still there.
 struct Recipe {
-  BackgroundJobs::Key key;
+  containers::BackgroundJobs::Key key;
   std::function<Result<Build>()> prepare;
 };
 
@@ -26,7 +26,8 @@ namespace {
 // In bytes. Reading a list takes about a millisecond for each 50 KiB.
 constexpr std::size_t longest_quick_list = std::size_t{64} * 1024;
 
-Status check_is_only_newest(const std::vector<IndexedList>& stored, const statement::Crl& requested) {
+Status check_is_only_newest(const std::vector<IndexedList>& stored,
+                            const statement::Crl& requested) {
   if (stored.empty())
     return fail(Code::field_not_allowed,
                 "this node holds no revocation list of root " + to_hex(requested.list_root) +
@@ -35,7 +36,8 @@ Status check_is_only_newest(const std::vector<IndexedList>& stored, const statem
   if (stored.size() > 1)
     return fail(Code::field_not_allowed, "this node holds two lists of number " + number +
                                              ": `quorate revoke --renew` makes one of both");
-  if (stored.front().contents.number != requested.number || stored.front().document != requested.list_document)
+  if (stored.front().contents.number != requested.number ||
+      stored.front().document != requested.list_document)
     return fail(Code::field_not_allowed,
                 "this node's newest list is " + number + ", and the statement names another");
   return Done{};
@@ -45,8 +47,8 @@ using Matters = std::function<bool(const RevocationEntry&)>;
 
 // Else the revoked would be back with the first list of a second revocation root, or with a list
 // that was signed beside another. `listed` are the entries of a list that was issued at `issued`.
-Status check_lacks_nothing(const revocation::Entries& listed, std::uint64_t issued,
-                           const ListIndex& index, const revocation::ListRoots& trusted,
+Status check_lacks_nothing(const statement::Entries& listed, std::uint64_t issued,
+                           const ListIndex& index, const statement::ListRoots& trusted,
                            std::uint64_t now_s, const Matters& matters) {
   for (const auto& [root_id, key] : trusted) {
     // A CRL leaves out those of its batches that had ended when the list was issued.
@@ -67,13 +69,14 @@ Status check_lacks_nothing(const revocation::Entries& listed, std::uint64_t issu
   return Done{};
 }
 
-Result<Bytes> built_by(const BackgroundJobs& jobs, const Recipe& recipe) {
+Result<Bytes> built_by(const containers::BackgroundJobs& jobs, const Recipe& recipe) {
   if (const auto* built = jobs.find<Result<Bytes>>(recipe.key)) return *built;
   QUORATE_TRY(const Build build, recipe.prepare());
   return build();
 }
 
-std::optional<BackgroundJob> job_for(BackgroundJobs& jobs, const Result<Recipe>& recipe) {
+std::optional<containers::BackgroundJob> job_for(containers::BackgroundJobs& jobs,
+                                                 const Result<Recipe>& recipe) {
   if (!recipe || jobs.find<Result<Bytes>>(recipe->key) != nullptr) return std::nullopt;
   const Result<Build> build = recipe->prepare();
   if (!build) return std::nullopt;
@@ -82,7 +85,7 @@ std::optional<BackgroundJob> job_for(BackgroundJobs& jobs, const Result<Recipe>&
 
 }  // namespace
 
-Result<Recipe> HeldTrust::crl_recipe(const Statement& statement, const x509::Issuer& issuer) {
+Result<Recipe> TrustStore::crl_recipe(const Statement& statement, const x509::Issuer& issuer) {
   const auto& requested = std::get<statement::Crl>(statement.body);
   QUORATE_CHECK(summary());
   QUORATE_CHECK(check_is_only_newest(index_->of(requested.list_root).newest, requested));
@@ -90,7 +93,7 @@ Result<Recipe> HeldTrust::crl_recipe(const Statement& statement, const x509::Iss
   QUORATE_CHECK(check_fresh(newest.contents, now_s_));
   // Of its time nothing else counts, which may therefore stay out of the key.
   QUORATE_CHECK(check_fresh(newest.contents, statement.not_before));
-  layout::Writer inputs;
+  encoding::Writer inputs;
   inputs.u8(static_cast<std::uint8_t>(statement.kind)).raw(newest.document).raw(statement.root_id);
   inputs.blob(bytes_of(issuer.key.fingerprint())).blob(x509::encode(issuer.terms));
   for (const auto& [hash, batch] : index_->batches()) inputs.raw(hash);
@@ -101,29 +104,30 @@ Result<Recipe> HeldTrust::crl_recipe(const Statement& statement, const x509::Iss
           return statement::crl_to_be_signed(statement, issuer, payload, batches);
         });
   };
-  return Recipe{layout::sha256({inputs.bytes()}), prepare};
+  return Recipe{encoding::sha256({inputs.bytes()}), prepare};
 }
 
-Result<Recipe> HeldTrust::krl_recipe(const Statement& statement) {
+Result<Recipe> TrustStore::krl_recipe(const Statement& statement) {
   const auto& requested = std::get<statement::Krl>(statement.body);
   QUORATE_CHECK(summary());
   const std::vector<IndexedList>& stored = index_->of(statement.root_id).newest;
   const auto list = std::find_if(stored.begin(), stored.end(), [&](const IndexedList& candidate) {
-    return candidate.contents.number == requested.number && candidate.document == requested.list_document;
+    return candidate.contents.number == requested.number &&
+           candidate.document == requested.list_document;
   });
   if (list == stored.end()) {
     return fail(Code::field_not_allowed,
                 stored.empty() ? "number: this node holds no list of this root"
-                             : "number: this node's newest list is " +
-                                   std::to_string(stored.front().contents.number) +
-                                   ", and of that number it holds no list with this document");
+                               : "number: this node's newest list is " +
+                                     std::to_string(stored.front().contents.number) +
+                                     ", and of that number it holds no list with this document");
   }
   statement::RootKeys keys;
   QUORATE_TRY(const std::vector<statement::TrustRoot> named, bundle_roots());
   for (const statement::TrustRoot& root : named) {
     if (const auto root_id = root.root_id()) keys.emplace(*root_id, *root.key);
   }
-  layout::Writer inputs;
+  encoding::Writer inputs;
   inputs.u8(static_cast<std::uint8_t>(statement.kind)).raw(requested.list_document);
   for (const auto& [root_id, key] : keys) inputs.raw(root_id);  // which follows from the key
   const auto prepare = [this, &statement, &requested, keys]() -> Result<Build> {
@@ -132,10 +136,10 @@ Result<Recipe> HeldTrust::krl_recipe(const Statement& statement) {
       return statement::krl_of(statement, payload, keys);
     });
   };
-  return Recipe{layout::sha256({inputs.bytes()}), prepare};
+  return Recipe{encoding::sha256({inputs.bytes()}), prepare};
 }
 
-bool HeldTrust::has_long_list() {
+bool TrustStore::has_long_list() {
   if (!summary()) return false;
   for (const auto& [root_id, lists] : index_->roots()) {
     for (const IndexedList& list : lists.newest) {
@@ -145,16 +149,16 @@ bool HeldTrust::has_long_list() {
   return false;
 }
 
-std::optional<BackgroundJob> HeldTrust::job_for_crl(const Statement& statement,
-                                                    const x509::Issuer& issuer) {
+std::optional<containers::BackgroundJob> TrustStore::job_for_crl(const Statement& statement,
+                                                                 const x509::Issuer& issuer) {
   return job_for(built_, crl_recipe(statement, issuer));
 }
 
-std::optional<BackgroundJob> HeldTrust::job_for_krl(const Statement& statement) {
+std::optional<containers::BackgroundJob> TrustStore::job_for_krl(const Statement& statement) {
   return job_for(built_, krl_recipe(statement));
 }
 
-Result<Bytes> HeldTrust::crl_to_be_signed(const Statement& statement, const x509::Issuer& issuer) {
+Result<Bytes> TrustStore::crl_to_be_signed(const Statement& statement, const x509::Issuer& issuer) {
   QUORATE_TRY(const Recipe recipe, crl_recipe(statement, issuer));
   QUORATE_TRY(const Summary* const known, summary());
   const RootLists& own = index_->of(std::get<statement::Crl>(statement.body).list_root);
@@ -169,15 +173,15 @@ Result<Bytes> HeldTrust::crl_to_be_signed(const Statement& statement, const x509
   return built_by(built_, recipe);
 }
 
-Result<Bytes> HeldTrust::krl(const Statement& statement) {
+Result<Bytes> TrustStore::krl(const Statement& statement) {
   QUORATE_TRY(const Recipe recipe, krl_recipe(statement));
   QUORATE_TRY(const Summary* const known, summary());
   const RootLists& own = index_->of(statement.root_id);
   const Hash& document = std::get<statement::Krl>(statement.body).list_document;
   const auto& list = std::ranges::find(own.newest, document, &IndexedList::document)->contents;
-  revocation::Entries of_one;
+  statement::Entries of_one;
   if (own.newest.size() > 1)
-    of_one.add(list.entries, index_->batches(), revocation::Entries::Age::newest);
+    of_one.add(list.entries, index_->batches(), statement::Entries::Age::newest);
   const auto is_for_sshd = [](const RevocationEntry& entry) {
     return entry.type == RevocationType::key || entry.type == RevocationType::serial;
   };
@@ -186,4 +190,4 @@ Result<Bytes> HeldTrust::krl(const Statement& statement) {
   return built_by(built_, recipe);
 }
 
-}  // namespace quorate::node::trust
+}  // namespace quorate::revocation

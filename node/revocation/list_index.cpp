@@ -4,10 +4,10 @@
 
 #include "crypto/base/plant.h"
 
-namespace quorate::node::trust {
+namespace quorate::revocation {
 namespace {
 
-using Age = revocation::Entries::Age;
+using Age = statement::Entries::Age;
 
 IndexedList indexed(const ListRow& row, statement::RevocationContents contents) {
   std::vector<statement::BatchName> batches = batches_named(contents);
@@ -66,7 +66,7 @@ Result<ListIndex> ListIndex::read(Rows& rows) {
     RootLists& lists = index.roots_[root_id];
     QUORATE_TRY(const std::vector<ListRow> newest, rows.lists(root_id));
     QUORATE_CHECK(read_lists(newest, lists.newest));
-    QUORATE_TRY(const std::vector<ListRow> older_rows, rows.kept_lists(root_id));
+    QUORATE_TRY(const std::vector<ListRow> older_rows, rows.retained_lists(root_id));
     QUORATE_CHECK(read_lists(older_rows, lists.kept));
     index.sum_up(lists);
   }
@@ -114,7 +114,7 @@ Status ListIndex::put_list(Rows& rows, const ListRow& row, statement::Revocation
                            std::uint64_t now_s) {
   RootLists& lists = roots_[row.root_id];
   if (row.number < lists.number()) {
-    QUORATE_CHECK(rows.put_kept_list(row));
+    QUORATE_CHECK(rows.put_retained_list(row));
     lists.kept.push_back(indexed(row, std::move(contents)));
   } else {
     if (row.number > lists.number()) {
@@ -133,13 +133,13 @@ Status ListIndex::drop_unneeded(Rows& rows, const RootId& root_id, std::uint64_t
   RootLists& lists = roots_.at(root_id);
   std::vector<IndexedList> all = std::exchange(lists.kept, {});
   std::ranges::stable_sort(all, std::greater<>(), &IndexedList::lost_until);
-  std::size_t capacity = QUORATE_PLANTED(clock_drops_entries) ? 0 : ended_lists_kept;
+  std::size_t capacity = QUORATE_PLANTED(clock_drops_entries) ? 0 : ended_lists_retained;
   bool has_forgotten = false;
   for (IndexedList& list : all) {
     const bool has_ended = list.lost_until <= now_s;
     if (list.lost_until == 0 || (has_ended && capacity == 0)) {
       has_forgotten = has_forgotten || list.lost_until > 0;
-      QUORATE_CHECK(rows.drop_kept_list(root_id, list.document));
+      QUORATE_CHECK(rows.drop_retained_list(root_id, list.document));
       continue;
     }
     if (has_ended) --capacity;
@@ -156,19 +156,21 @@ Status ListIndex::drop_unneeded(Rows& rows, const RootId& root_id, std::uint64_t
 }
 
 bool OfferedBatches::is_awaited(const statement::Hash& hash) const {
-  return std::ranges::any_of(awaited_, [&](const auto& entry) { return entry.second.contains(hash); });
+  return std::ranges::any_of(awaited_,
+                             [&](const auto& entry) { return entry.second.contains(hash); });
 }
 
 void OfferedBatches::put(const ByteArray<32>& client, const statement::Hash& hash, Bytes batch) {
-  constexpr std::size_t most_of_all_clients = 8 * revocation::most_offered_batches;
+  constexpr std::size_t most_of_all_clients = 8 * statement::max_offered_batches;
   erase(hash);
   offers_.push_back({client, hash, std::move(batch)});
   const auto keep_at_most = [&](std::size_t max_count, const auto& counts) {
     while (static_cast<std::size_t>(std::ranges::count_if(offers_, counts)) > max_count)
       offers_.erase(std::ranges::find_if(offers_, counts));
   };
-  keep_at_most(revocation::most_offered_batches,
-               [&](const Offer& offer) { return offer.client == client && !is_awaited(offer.hash); });
+  keep_at_most(statement::max_offered_batches, [&](const Offer& offer) {
+    return offer.client == client && !is_awaited(offer.hash);
+  });
   keep_at_most(most_of_all_clients, [&](const Offer& offer) { return !is_awaited(offer.hash); });
 }
 
@@ -181,4 +183,4 @@ void OfferedBatches::erase(const statement::Hash& hash) {
   std::erase_if(offers_, [&](const Offer& offer) { return offer.hash == hash; });
 }
 
-}  // namespace quorate::node::trust
+}  // namespace quorate::revocation

@@ -12,10 +12,10 @@
 #include "proto/statement/revocation_entries.h"
 #include "proto/statement/revocation_list.h"
 
-namespace quorate::node::trust {
+namespace quorate::revocation {
 
 // Of the older lists whose lost entries have all ended. They come back if that was by a wrong clock.
-inline constexpr std::size_t ended_lists_kept = 64;
+inline constexpr std::size_t ended_lists_retained = 64;
 
 struct IndexedList {
   Hash document{};
@@ -29,7 +29,7 @@ struct IndexedList {
 struct RootLists {
   std::vector<IndexedList> newest;  // of one number
   std::vector<IndexedList> kept;    // older ones with a lost entry
-  revocation::Entries entries;      // of them all
+  statement::Entries entries;       // of them all
 
   std::uint64_t number() const { return newest.empty() ? 0 : newest.front().contents.number; }
   std::uint64_t issued() const;       // the latest of the newest
@@ -93,4 +93,4 @@ class OfferedBatches {
   std::map<statement::RootId, std::set<statement::Hash>> awaited_;
 };
 
-}  // namespace quorate::node::trust
+}  // namespace quorate::revocation

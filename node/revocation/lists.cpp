@@ -10,16 +10,17 @@
 #include "proto/statement/root_id.h"
 #include "proto/statement/x509.h"
 
-namespace quorate::node::trust {
+namespace quorate::revocation {
 
-using revocation::Ends;
-using revocation::Entries;
+using statement::Entries;
+using statement::EntryExpiry;
 using statement::RevocationContents;
 
 namespace {
 
 // Whether an older list has anything that the held ones lack, and that would be kept.
-bool is_worth_keeping(const RootLists& stored, const RevocationContents& list, std::uint64_t now_s) {
+bool is_worth_keeping(const RootLists& stored, const RevocationContents& list,
+                      std::uint64_t now_s) {
   std::uint64_t lost_until = 0;
   for (const RevocationEntry& entry : list.entries) {
     const auto batch = batch_in(entry);
@@ -30,12 +31,12 @@ bool is_worth_keeping(const RootLists& stored, const RevocationContents& list, s
   const auto is_preferred = [&](const IndexedList& older) {
     return older.lost_until >= lost_until && older.lost_until <= now_s;
   };
-  return lost_until > 0 && static_cast<std::size_t>(
-                               std::ranges::count_if(stored.kept, is_preferred)) < ended_lists_kept;
+  return lost_until > 0 && static_cast<std::size_t>(std::ranges::count_if(
+                               stored.kept, is_preferred)) < ended_lists_retained;
 }
 
 Status check_capacity_for(const RootLists& stored, const RevocationContents& list) {
-  constexpr std::size_t most_kept = 256 + ended_lists_kept;
+  constexpr std::size_t most_kept = 256 + ended_lists_retained;
   if (list.number == stored.number() && stored.newest.size() >= lists_of_one_number_limit)
     return fail(Code::list_full, "number: too many lists of one number");
   if (list.number < stored.number() && stored.kept.size() >= most_kept)
@@ -54,11 +55,11 @@ Status check_list_name(Rows rows, const KnownRoots& roots, const RootId& root_id
   return Done{};
 }
 
-Result<revocation::Author> author_of(const Summary& known, const Envelope& envelope) {
+Result<statement::Author> author_of(const Summary& known, const Envelope& envelope) {
   auto author =
-      revocation::find_author(known.trusted_list_roots, envelope.payload, envelope.signatures);
+      statement::find_author(known.trusted_list_roots, envelope.payload, envelope.signatures);
   if (!author) {
-    if (revocation::find_author(known.forgotten_roots, envelope.payload, envelope.signatures))
+    if (statement::find_author(known.forgotten_roots, envelope.payload, envelope.signatures))
       return fail(Code::unknown_root,
                   "this node's operator has told it to forget this root's lists");
     if (known.trusted_list_roots.empty())
@@ -83,12 +84,13 @@ Status check_follows_newest(const RootLists& own, const RevocationContents& prop
   const std::uint64_t stored_number = own.number();
   if (proposed.number != stored_number + 1) {
     return wrong_list("number: this node holds list " + std::to_string(stored_number) +
-                      (proposed.number > stored_number ? "; bring those between first"
-                                           : "; the next one is " + std::to_string(stored_number + 1)));
+                      (proposed.number > stored_number
+                           ? "; bring those between first"
+                           : "; the next one is " + std::to_string(stored_number + 1)));
   }
   for (const IndexedList& before : own.newest) {
-    const bool is_ahead = before.contents.issued > now_s + revocation::ahead_s &&
-                          !QUORATE_PLANTED(clock_blocks_lists);
+    const bool is_ahead =
+        before.contents.issued > now_s + statement::ahead_s && !QUORATE_PLANTED(clock_blocks_lists);
     if (proposed.issued < before.contents.issued && !is_ahead)
       return wrong_list("issued: before that of list " + std::to_string(stored_number));
   }
@@ -96,8 +98,8 @@ Status check_follows_newest(const RootLists& own, const RevocationContents& prop
 }
 
 Status check_nothing_is_lost(const Entries& stored, const Entries& proposed, std::uint64_t issued) {
-  const auto lost = stored.select(proposed, [&](Ends before, Ends now) {
-    return before.until > issued && now.until < revocation::until_on_list(before.until, issued);
+  const auto lost = stored.select(proposed, [&](EntryExpiry before, EntryExpiry now) {
+    return before.until > issued && now.until < statement::until_on_list(before.until, issued);
   });
   if (lost.empty()) return Done{};
   const RevocationEntry& entry = lost.front();
@@ -111,7 +113,7 @@ Status check_nothing_is_lost(const Entries& stored, const Entries& proposed, std
 
 // The bytes of the payload count here, so the name of a batch is an entry and its certificates are none.
 Status check_capacity(const RootLists& own, const RevocationContents& proposed, std::size_t bytes,
-                      const revocation::Limits& limits) {
+                      const statement::Limits& limits) {
   std::set<std::pair<RevocationType, std::string_view>> stored;
   for (const auto* lists : {&own.newest, &own.kept}) {
     for (const IndexedList& list : *lists) {
@@ -122,9 +124,9 @@ Status check_capacity(const RootLists& own, const RevocationContents& proposed, 
   std::size_t added = 0;
   for (const RevocationEntry& entry : proposed.entries) {
     if (stored.contains({entry.type, entry.value}) || is_clock_mark(entry)) continue;
-    added += revocation::size_on_list(entry);
+    added += statement::size_on_list(entry);
     const bool is_certificate =
-        revocation::is_certificate_entry(entry) && !QUORATE_PLANTED(no_room_for_people);
+        statement::is_certificate_entry(entry) && !QUORATE_PLANTED(no_room_for_people);
     const std::size_t capacity =
         is_certificate ? limits.bytes_with_certificates : limits.bytes_with_others;
     if (bytes <= capacity) continue;
@@ -139,7 +141,7 @@ Status check_capacity(const RootLists& own, const RevocationContents& proposed, 
 }
 
 Status check_counts(const Entries& proposed, const std::vector<RevocationEntry>& added,
-                    std::uint64_t now_s, const revocation::Limits& limits) {
+                    std::uint64_t now_s, const statement::Limits& limits) {
   std::set<RootId> growing;
   for (const RevocationEntry& entry : added) {
     if (const auto certificate = certificate_in(entry)) growing.insert(certificate->root_id);
@@ -149,8 +151,8 @@ Status check_counts(const Entries& proposed, const std::vector<RevocationEntry>&
   for (const auto& [root_id, of_root] : proposed.certificates()) of_all_roots += of_root.size();
   const std::size_t max_total = roots_that_fit * limits.certificates_of_a_root;
   if (!growing.empty() && of_all_roots > max_total) {
-    return fail(Code::list_full,
-                "a list and its batches have at most " + std::to_string(max_total) + " certificates");
+    return fail(Code::list_full, "a list and its batches have at most " +
+                                     std::to_string(max_total) + " certificates");
   }
   for (const RootId& root_id : growing) {
     if (proposed.count_certificates(root_id, now_s) <= limits.certificates_of_a_root) continue;
@@ -178,7 +180,7 @@ Result<statement::Batches> batches_of(const ListIndex& index, const OfferedBatch
   for (const RevocationEntry& entry : proposed.entries) {
     const auto name = batch_in(entry);
     if (!name) continue;
-    if (++count > revocation::most_batches_of_a_list)
+    if (++count > statement::max_batches_per_list)
       return fail(Code::list_full, "a revocation list names at most 256 batches");
     std::shared_ptr<const statement::Batch> batch;
     if (const auto stored = index.batches().find(name->hash); stored != index.batches().end()) {
@@ -202,7 +204,7 @@ Result<statement::Batches> batches_of(const ListIndex& index, const OfferedBatch
 // While a held list is ahead of the clock, the mark must end a second after that list was issued.
 // At no other time may a list bring it: it would raise the numbers of CRLs at will.
 Status check_clock_mark(const ListIndex& index, std::uint64_t now_s,
-                        const revocation::ListRoots& trusted, const Entries& proposed, bool is_new) {
+                        const statement::ListRoots& trusted, const Entries& proposed, bool is_new) {
   std::uint64_t ahead = 0;
   for (const auto& [root_id, key] : trusted) {
     const RootLists& lists = index.of(root_id);
@@ -211,7 +213,7 @@ Status check_clock_mark(const ListIndex& index, std::uint64_t now_s,
     }
   }
   const std::uint64_t until = proposed.find(RevocationType::person, statement::clock_mark).until;
-  if (ahead <= now_s + revocation::ahead_s) {
+  if (ahead <= now_s + statement::ahead_s) {
     if (!is_new) return Done{};
     return wrong_list("entries: X509:CLOCK is new, and this node holds no list of a wrong clock");
   }
@@ -222,10 +224,10 @@ Status check_clock_mark(const ListIndex& index, std::uint64_t now_s,
 
 }  // namespace
 
-Result<Taken> HeldTrust::take_list(const Envelope& envelope, const HandedBatches* handed) {
+Result<Taken> TrustStore::take_list(const Envelope& envelope, const HandedBatches* handed) {
   QUORATE_TRY(RevocationContents list, statement::parse_revocation(envelope.payload));
   QUORATE_TRY(const Summary* const known, summary());
-  QUORATE_TRY(const revocation::Author author, author_of(*known, envelope));
+  QUORATE_TRY(const statement::Author author, author_of(*known, envelope));
   const RootLists& stored = index_->of(author.root_id);
   // The givers are bound by this list, so its name counts for more than one that was only expected.
   if (handed == nullptr || !stored.newest.empty())
@@ -234,7 +236,8 @@ Result<Taken> HeldTrust::take_list(const Envelope& envelope, const HandedBatches
   QUORATE_CHECK(statement::check_times(list));
   const Hash document = statement::list_document(envelope.payload);
   Taken result{std::max(stored.number(), list.number), {}};
-  if (stored.has(document) || (list.number < stored.number() && !is_worth_keeping(stored, list, now_s_)))
+  if (stored.has(document) ||
+      (list.number < stored.number() && !is_worth_keeping(stored, list, now_s_)))
     return result;
   Rows rows(*database_);
   QUORATE_TRY(const std::uint64_t freed, rows.freed_up_to(author.root_id));
@@ -247,9 +250,9 @@ Result<Taken> HeldTrust::take_list(const Envelope& envelope, const HandedBatches
   if (handed == nullptr) QUORATE_CHECK(check_capacity_for(stored, list));
   if (list.number == stored.number()) {
     result.alarm = "root " + to_hex(author.root_id) + " signed two lists of number " +
-                  std::to_string(list.number) + ", documents " +
-                  to_hex(stored.newest.front().document) + " and " + to_hex(document) +
-                  "; the entries of both are revoked, and the next number heals it";
+                   std::to_string(list.number) + ", documents " +
+                   to_hex(stored.newest.front().document) + " and " + to_hex(document) +
+                   "; the entries of both are revoked, and the next number heals it";
   }
 
   std::map<Hash, const Bytes*> incoming;
@@ -259,7 +262,7 @@ Result<Taken> HeldTrust::take_list(const Envelope& envelope, const HandedBatches
     const bool is_handed = handed != nullptr && handed->contains(name.hash);
     const Bytes* bytes = is_handed ? &handed->at(name.hash) : offered_.find(name.hash);
     if (bytes != nullptr || !stored.names(name.hash)) incoming.emplace(name.hash, bytes);
-    if (unstored.size() < revocation::most_batches_of_a_list) unstored.insert(name.hash);
+    if (unstored.size() < statement::max_batches_per_list) unstored.insert(name.hash);
   }
   for (const auto& [hash, bytes] : incoming) {
     if (bytes != nullptr) continue;
@@ -288,7 +291,7 @@ Result<Taken> HeldTrust::take_list(const Envelope& envelope, const HandedBatches
   return result;
 }
 
-Result<Taken> HeldTrust::take_batch(const Envelope& envelope, const ByteArray<32>& client) {
+Result<Taken> TrustStore::take_batch(const Envelope& envelope, const ByteArray<32>& client) {
   if (!envelope.signatures.empty())
     return fail(Code::malformed, "a batch has no signatures beside it");
   QUORATE_CHECK(statement::decode_batch(envelope.payload));
@@ -307,7 +310,7 @@ Result<Taken> HeldTrust::take_batch(const Envelope& envelope, const ByteArray<32
   return Taken{1, {}, true};
 }
 
-Status HeldTrust::trust_list_root(const ssh::PublicKey& list_root) {
+Status TrustStore::trust_list_root(const ssh::PublicKey& list_root) {
   const std::optional<RootId> root_id = statement::root_id_of(list_root);
   if (!root_id) return fail(Code::key_not_allowed, "a revocation root has an Ed25519 or RSA key");
   QUORATE_TRY(const Summary* const known, summary());
@@ -315,13 +318,13 @@ Status HeldTrust::trust_list_root(const ssh::PublicKey& list_root) {
     return fail(Code::field_not_allowed, "this node has forgotten that root's lists for good");
   // Also one that is trusted already gets its row: `bundle free` may drop the bundle that names it.
   if (!known->trusted_list_roots.contains(*root_id) &&
-      known->trusted_list_roots.size() >= most_trusted_roots)
+      known->trusted_list_roots.size() >= max_trusted_roots)
     return fail(Code::too_large, "a node heeds at most 64 revocation roots");
   summary_.reset();
   return Rows(*database_).put_trusted({*root_id, list_root.blob(), false});
 }
 
-Result<bool> HeldTrust::forget_lists(const RootId& root_id) {
+Result<bool> TrustStore::forget_lists(const RootId& root_id) {
   QUORATE_TRY(const Summary* const known, summary());
   const auto trusted = known->trusted_list_roots.find(root_id);
   if (trusted == known->trusted_list_roots.end()) return false;
@@ -332,11 +335,11 @@ Result<bool> HeldTrust::forget_lists(const RootId& root_id) {
   return true;
 }
 
-Result<std::uint64_t> HeldTrust::free_list(const RootId& root_id) {
+Result<std::uint64_t> TrustStore::free_list(const RootId& root_id) {
   forget_index();
   Rows rows(*database_);
   QUORATE_TRY(const std::vector<ListRow> newest, rows.lists(root_id));
-  QUORATE_TRY(const std::vector<ListRow> older_rows, rows.kept_lists(root_id));
+  QUORATE_TRY(const std::vector<ListRow> older_rows, rows.retained_lists(root_id));
   QUORATE_TRY(const std::optional<std::string> name, rows.list_name(root_id));
   QUORATE_CHECK(rows.drop_lists(root_id));
   if (newest.empty()) return name ? 1U : 0U;
@@ -346,13 +349,14 @@ Result<std::uint64_t> HeldTrust::free_list(const RootId& root_id) {
   QUORATE_CHECK(rows.put_list_name(root_id, row.list));
   QUORATE_CHECK(rows.put_list(row, list.entries));
   // The dropped ones stay validly signed, and any client could bring them again.
-  if (newest.size() + older_rows.size() > 1) QUORATE_CHECK(rows.put_freed_up_to(root_id, row.number));
+  if (newest.size() + older_rows.size() > 1)
+    QUORATE_CHECK(rows.put_freed_up_to(root_id, row.number));
   return newest.size() - 1 + older_rows.size();
 }
 
 // Which revocation list this node signs next: docs/protocol/lists-and-bundles.md.
 
-Result<std::vector<RevocationEntry>> HeldTrust::check_list(const Statement& statement) {
+Result<std::vector<RevocationEntry>> TrustStore::check_list(const Statement& statement) {
   const Bytes& payload = std::get<statement::RevocationList>(statement.body).payload;
   QUORATE_TRY(const RevocationContents list, statement::parse_revocation(payload));
   Rows rows(*database_);
@@ -375,9 +379,9 @@ Result<std::vector<RevocationEntry>> HeldTrust::check_list(const Statement& stat
   // An entry that has ended is in force again as long as it stands on the newest list.
   // `issued` is the requester's word, so this node's clock has a say too.
   const std::uint64_t ended_s =
-      std::max(list.issued, now_s_ - std::min(now_s_, revocation::ahead_s));
+      std::max(list.issued, now_s_ - std::min(now_s_, statement::ahead_s));
   const bool is_overdue = now_s_ >= own.next_update();
-  const auto is_new = [&](Ends wanted, Ends stored) {
+  const auto is_new = [&](EntryExpiry wanted, EntryExpiry stored) {
     return wanted.until > stored.until ||
            (wanted.until <= ended_s && (stored.on_newest == 0 || is_overdue));
   };
@@ -386,7 +390,8 @@ Result<std::vector<RevocationEntry>> HeldTrust::check_list(const Statement& stat
     if (root_id == statement.root_id) continue;
     const Entries& root_entries = index_->of(root_id).entries;
     std::erase_if(added, [&](const RevocationEntry& entry) {
-      return entry.until > ended_s && root_entries.find(entry.type, entry.value).until >= entry.until;
+      return entry.until > ended_s &&
+             root_entries.find(entry.type, entry.value).until >= entry.until;
     });
   }
   QUORATE_CHECK(check_clock_mark(*index_, now_s_, known->trusted_list_roots, proposed,
@@ -396,4 +401,4 @@ Result<std::vector<RevocationEntry>> HeldTrust::check_list(const Statement& stat
   return added;
 }
 
-}  // namespace quorate::node::trust
+}  // namespace quorate::revocation

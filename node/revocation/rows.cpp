@@ -4,22 +4,22 @@
 #include "node/store/tables.h"
 #include "proto/encoding/layout.h"
 
-namespace quorate::node::trust {
+namespace quorate::revocation {
 
-using store::Query;
-using store::row_of;
+using sql::Query;
+using sql::row_of;
 
 namespace {
 
 Bytes encode(const std::vector<Bytes>& signatures) {
-  layout::Writer writer;
+  encoding::Writer writer;
   writer.count(signatures.size());
   for (const Bytes& signature : signatures) writer.blob(signature);
   return std::move(writer).bytes();
 }
 
 Result<std::vector<Bytes>> decode(ByteView bytes) {
-  layout::Reader reader(bytes);
+  encoding::Reader reader(bytes);
   QUORATE_TRY(const std::uint16_t count, reader.count(signature_count_limit, "signatures"));
   std::vector<Bytes> out;
   for (std::uint16_t i = 0; i < count; ++i) {
@@ -48,13 +48,13 @@ Result<BundleRow> read_split_bundle(const Query& from) {
 constexpr auto read_list = row_of<ListRow, RootId, std::uint64_t, Hash, std::string, std::uint64_t,
                                   std::uint64_t, Bytes, Bytes>;
 
-Status write_list(store::Database& database, const char* sql, const ListRow& row) {
+Status write_list(sql::Database& database, const char* sql, const ListRow& row) {
   return database.run(sql, row.root_id, row.number, row.document, row.list, row.issued,
                       row.next_update, row.payload, row.signature);
 }
 
 // The statement that writes these rows over the kept ones of the same documents.
-std::string kept_list_from(const std::string& rows) {
+std::string retained_list_from(const std::string& rows) {
   return "INSERT INTO holding_list_kept (root_id, number, document, list, issued, next_update,"
          " payload, signature) " +
          rows +
@@ -167,7 +167,7 @@ Result<std::vector<ListRow>> Rows::lists(const RootId& root_id) {
                        root_id);
 }
 
-Result<std::vector<ListRow>> Rows::kept_lists(const RootId& root_id) {
+Result<std::vector<ListRow>> Rows::retained_lists(const RootId& root_id) {
   return database_.all(read_list,
                        "SELECT root_id, number, document, list, issued, next_update, payload, "
                        "signature FROM holding_list_kept WHERE root_id = ?1 ORDER BY document",
@@ -196,13 +196,13 @@ Status Rows::put_list(const ListRow& row, const std::vector<RevocationEntry>& en
   return put_entries(row.root_id, entries, row.number);
 }
 
-Status Rows::put_kept_list(const ListRow& row) {
-  static const std::string sql = kept_list_from("VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)");
+Status Rows::put_retained_list(const ListRow& row) {
+  static const std::string sql = retained_list_from("VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)");
   return write_list(database_, sql.c_str(), row);
 }
 
 Status Rows::keep_older_lists(const RootId& root_id, std::uint64_t number) {
-  static const std::string keep = kept_list_from(
+  static const std::string keep = retained_list_from(
       "SELECT root_id, number, document, list, issued, next_update, payload, signature"
       " FROM holding_list WHERE root_id = ?1 AND number < ?2");
   for (const char* sql :
@@ -213,7 +213,7 @@ Status Rows::keep_older_lists(const RootId& root_id, std::uint64_t number) {
   return Done{};
 }
 
-Status Rows::drop_kept_list(const RootId& root_id, const Hash& document) {
+Status Rows::drop_retained_list(const RootId& root_id, const Hash& document) {
   return database_.run("DELETE FROM holding_list_kept WHERE root_id = ?1 AND document = ?2",
                        root_id, document);
 }
@@ -312,4 +312,4 @@ Status Rows::put_trusted(const TrustedRootRow& row) {
       row.root_id, row.key, row.is_forgotten);
 }
 
-}  // namespace quorate::node::trust
+}  // namespace quorate::revocation

@@ -11,7 +11,7 @@
 #include "proto/statement/statement.h"
 #include "proto/statement/trust_bundle.h"
 
-namespace quorate::node::trust {
+namespace quorate::revocation {
 
 using statement::Hash;
 using statement::RevocationEntry;
@@ -53,7 +53,7 @@ struct EntryRow {
 
 class Rows {
  public:
-  explicit Rows(store::Database& database) : database_(database) {}
+  explicit Rows(sql::Database& database) : database_(database) {}
 
   Status create_tables();
 
@@ -63,13 +63,13 @@ class Rows {
   Result<std::vector<RootId>> list_roots();
   // Those of the root's newest number, and the older ones that are kept.
   Result<std::vector<ListRow>> lists(const RootId& root_id);
-  Result<std::vector<ListRow>> kept_lists(const RootId& root_id);
+  Result<std::vector<ListRow>> retained_lists(const RootId& root_id);
   Result<ListRow> list(const RootId& root_id, const Hash& document);  // of either
   Status put_list(const ListRow& row, const std::vector<RevocationEntry>& entries);
-  Status put_kept_list(const ListRow& row);
+  Status put_retained_list(const ListRow& row);
   // Moves the lists that this number has overtaken to the kept ones.
   Status keep_older_lists(const RootId& root_id, std::uint64_t number);
-  Status drop_kept_list(const RootId& root_id, const Hash& document);
+  Status drop_retained_list(const RootId& root_id, const Hash& document);
   Status drop_lists(const RootId& root_id);  // all, and their name
 
   // The name of a root's list 1, once there was one.
@@ -120,7 +120,7 @@ class Rows {
   Status put_trusted_bundle(const Hash& hash);
 
  private:
-  store::Database& database_;
+  sql::Database& database_;
 };
 
-}  // namespace quorate::node::trust
+}  // namespace quorate::revocation

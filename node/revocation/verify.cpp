@@ -9,7 +9,7 @@
 #include "proto/statement/revocation_list.h"
 #include "proto/statement/root_id.h"
 
-namespace quorate::node::trust {
+namespace quorate::revocation {
 
 using statement::BundleContents;
 using statement::RevocationContents;
@@ -17,7 +17,7 @@ using statement::TrustRoot;
 
 namespace {
 
-using TrustRoots = revocation::ListRoots;
+using TrustRoots = statement::ListRoots;
 
 Unexpected<Error> rewritten(const std::string& detail) {
   return fail(Code::ledger_rewritten, "this node's holdings were rewritten: " + detail);
@@ -103,17 +103,18 @@ bool is_signed(const ListRow& row, const TrustRoots& named) {
   const auto found = named.find(row.root_id);
   const Result<ssh::PublicKey> key =
       found != named.end() ? found->second : statement::ed25519_root(row.root_id);
-  return key && revocation::find_author({{row.root_id, *key}}, row.payload, {&row.signature, 1});
+  return key && statement::find_author({{row.root_id, *key}}, row.payload, {&row.signature, 1});
 }
 
 Result<RevocationContents> read(const ListRow& row, const TrustRoots& named) {
-  const std::string label = "list " + std::to_string(row.number) + " of root " + to_hex(row.root_id);
+  const std::string label =
+      "list " + std::to_string(row.number) + " of root " + to_hex(row.root_id);
   auto list = statement::parse_revocation(row.payload);
   if (!list) return rewritten(label + " is invalid: " + list.error().message);
   if (!is_signed(row, named)) return rewritten(label + " is not signed by its root");
   const Bytes message = statement::pae(statement::revocation_type, row.payload);
   if (list->number != row.number || list->list != row.list || list->issued != row.issued ||
-      list->next_update != row.next_update || layout::document(message) != row.document) {
+      list->next_update != row.next_update || encoding::document(message) != row.document) {
     return rewritten(label + ": its payload says otherwise");
   }
   return list;
@@ -150,7 +151,7 @@ Status check_lists(Rows& rows, const RootId& root_id, const TrustRoots& named) {
     QUORATE_CHECK(check_entries(list, root_id, entries));
     for (const RevocationEntry& entry : list.entries) on_list[{entry.type, entry.value}] = true;
   }
-  QUORATE_TRY(const std::vector<ListRow> older_rows, rows.kept_lists(root_id));
+  QUORATE_TRY(const std::vector<ListRow> older_rows, rows.retained_lists(root_id));
   for (const ListRow& row : older_rows) {
     QUORATE_CHECK(read(row, named));
     if (row.number >= number)
@@ -193,4 +194,4 @@ Status drop_orphaned_lists(Rows& rows) {
   return Done{};
 }
 
-}  // namespace quorate::node::trust
+}  // namespace quorate::revocation

@@ -4,7 +4,7 @@
 
 #include "node/revocation/rows.h"
 
-namespace quorate::node::trust {
+namespace quorate::revocation {
 
 // `ledger_rewritten` says which row this node can't have written. Two things can't be told: whether
 // rows are missing together with all that refers to them, and what was only approved, since no
@@ -15,4 +15,4 @@ Status verify(Rows& rows);
 // roots that are not Ed25519, since those alone are their own keys.
 Status drop_orphaned_lists(Rows& rows);
 
-}  // namespace quorate::node::trust
+}  // namespace quorate::revocation

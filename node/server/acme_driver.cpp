@@ -72,16 +72,17 @@ void AcmeDriver::check_prober(const Now& now) {
   core_->prober_checked(std::move(reached));
 }
 
-bool AcmeDriver::takes(const server::Worker::Asked& raw, const Ask& ask, std::size_t index) {
-  if (std::holds_alternative<Describe>(ask)) check_prober(read_clocks());
-  if (!is_for_acme(ask)) return false;
+bool AcmeDriver::takes(const server::Worker::IncomingCall& raw, const Call& call,
+                       std::size_t index) {
+  if (std::holds_alternative<Describe>(call)) check_prober(read_clocks());
+  if (!is_for_acme(call)) return false;
   const Now now = read_clocks();
   check_prober(now);
-  recorder_.asks(std::array{&raw}, now);
+  recorder_.calls(std::array{&raw}, now);
   const std::uint64_t tag = ++last_tag_;
   const std::optional<Answer> answer =
       stalled_ && !raw.is_guest ? stalled_
-                                : core_->handle_acme({raw.client, ask, raw.protocol, tag}, now);
+                                : core_->handle_acme({raw.client, call, raw.protocol, tag}, now);
   if (is_replica_ && answer && has_waited_in_vain(*answer, ticks(read_clocks()) - ticks(now)))
     stalled_ = answer;
   recorder_.answers({&answer, 1}, now);
@@ -90,7 +91,7 @@ bool AcmeDriver::takes(const server::Worker::Asked& raw, const Ask& ask, std::si
     act(now);
     return true;
   }
-  if (const auto* const at_node = std::get_if<Validate>(&ask))
+  if (const auto* const at_node = std::get_if<Validate>(&call))
     page_.count_validation(acme::method_of_number(at_node->method), *answer);
   worker_->take_reply(index)(encode(*answer));
   return true;
@@ -99,7 +100,8 @@ bool AcmeDriver::takes(const server::Worker::Asked& raw, const Ask& ask, std::si
 void AcmeDriver::act(const Now& now) {
   const ValidationActions actions = core_->take_validation_actions();
   for (const ProbeToSend& outgoing : actions.probes)
-    prober_->send(outgoing.ticket, probe::encode(outgoing.probe), std::chrono::milliseconds(outgoing.wait_ms));
+    prober_->send(outgoing.ticket, prober::encode(outgoing.probe),
+                  std::chrono::milliseconds(outgoing.wait_ms));
   for (const std::uint64_t ticket : actions.dropped) prober_->drop(ticket);
   for (const EndedValidation& ended : actions.ended) {
     const Answer answer = answer_of(ended);
@@ -127,7 +129,7 @@ struct Prober::Exchange {
 };
 
 Result<std::unique_ptr<Prober>> Prober::open(boost::asio::io_context& io, std::string path,
-                                             Tell on_response) {
+                                             ProbeCallback on_response) {
   constexpr std::size_t longest_path = sizeof(sockaddr_un::sun_path) - 1;
   if (path.size() > longest_path) {
     return fail(Code::configuration, "the path of the prober's socket may have " +
@@ -151,7 +153,7 @@ Status Prober::check() const {
 void Prober::send(std::uint64_t ticket, Bytes probe, std::chrono::milliseconds wait) {
   boost::asio::post(io_, [this, ticket, message = std::move(probe), wait] {
     const auto exchange = std::make_shared<Exchange>(io_, ticket);
-    layout::Writer out;
+    encoding::Writer out;
     out.blob(message);
     exchange->buffer = std::move(out).bytes();
     open_.emplace(ticket, exchange);
@@ -186,13 +188,13 @@ void Prober::read_length(const Shared& exchange) {
   boost::asio::async_read(exchange->socket, boost::asio::buffer(exchange->buffer),
                           [this, exchange](const boost::system::error_code& failed, std::size_t) {
                             if (!goes_on(exchange, failed)) return;
-                            layout::Reader in(exchange->buffer);
+                            encoding::Reader in(exchange->buffer);
                             read_answer(exchange, in.u32("length").value_or(0));
                           });
 }
 
 void Prober::read_answer(const Shared& exchange, std::size_t length) {
-  if (length > probe::message_limit)
+  if (length > prober::message_limit)
     return finish(exchange->ticket, fail(Code::unreachable, "the prober's answer is too long"));
   exchange->buffer.resize(length);
   boost::asio::async_read(exchange->socket, boost::asio::buffer(exchange->buffer),

@@ -26,7 +26,7 @@ namespace quorate::server {
 // bytes, and reads nothing but their length.
 //
 //   QUORATE_TRY(auto prober, Prober::open(io, path, tell));
-//   prober->send(ticket, probe::encode(probe), wait);
+//   prober->send(ticket, prober::encode(probe), wait);
 //   prober->drop(ticket);
 //
 // All calls may come from any thread, and none of them waits. Destroy it after io.run() has returned.
@@ -35,11 +35,11 @@ class Prober {
  public:
   // Called on the thread of `io`, once for each probe that was not dropped before: with the answer,
   // with `expired`, or with `unreachable` if the prober is not there, hangs up or sends too much.
-  using Tell = std::function<void(std::uint64_t ticket, Result<Bytes> answer)>;
+  using ProbeCallback = std::function<void(std::uint64_t ticket, Result<Bytes> answer)>;
 
   // Connects to nothing yet. `configuration`: the path is too long for a socket.
   static Result<std::unique_ptr<Prober>> open(boost::asio::io_context& io, std::string path,
-                                              Tell on_response);
+                                              ProbeCallback on_response);
 
   // Connects and hangs up, which the kernel does without the prober's help. `unreachable`.
   Status check() const;
@@ -52,7 +52,7 @@ class Prober {
   struct Exchange;
   using Shared = std::shared_ptr<Exchange>;
 
-  Prober(boost::asio::io_context& io, std::string path, Tell on_response)
+  Prober(boost::asio::io_context& io, std::string path, ProbeCallback on_response)
       : io_(io), path_(std::move(path)), tell_(std::move(on_response)) {}
   void connect(const Shared& exchange);
   void write(const Shared& exchange);
@@ -64,7 +64,7 @@ class Prober {
 
   boost::asio::io_context& io_;
   const std::string path_;
-  const Tell tell_;
+  const ProbeCallback tell_;
   std::map<std::uint64_t, Shared> open_;  // by ticket; on the thread of `io`
 };
 
@@ -80,9 +80,9 @@ class AcmeDriver {
   // Before anybody can ask. From then on it checks the prober every second, for as long as `io` runs.
   Status start(const config::NodeConfig& config, Core& core, server::Worker& worker);
 
-  // From the worker's Handle. True if `ask`, which is `raw` decoded, is a stamp or a validation:
+  // From the worker's Handle. True if `call`, which is `raw` decoded, is a stamp or a validation:
   // then its reply has been taken from the worker.
-  bool takes(const server::Worker::Asked& raw, const Ask& ask, std::size_t index);
+  bool takes(const server::Worker::IncomingCall& raw, const Call& call, std::size_t index);
   // Before the first of a batch. On a replica each is a turn: where one has waited for the database in
   // vain, the rest of its batch get the same refusal at once.
   void begin_batch() { stalled_.reset(); }

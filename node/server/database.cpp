@@ -26,7 +26,7 @@ namespace {
 
 bool has_node_db(const fs::path& directory) {
   std::error_code unseen;
-  return fs::exists(store::newest_generation(directory / "node.db"), unseen);
+  return fs::exists(sql::newest_generation(directory / "node.db"), unseen);
 }
 
 Result<std::unique_ptr<store::Store>> open_unless_running(const fs::path& file) {
@@ -42,7 +42,7 @@ Result<std::unique_ptr<store::Store>> open_unless_running(const fs::path& file) 
 // backup, and would sign other records under numbers that the replicas have used.
 Result<std::unique_ptr<store::Store>> open_node_db(const fs::path& directory) {
   const fs::path file = directory / "node.db";
-  if (!replicas::proof_file_in(store::real_files(), directory)) return open_unless_running(file);
+  if (!replication::proof_file_in(sql::real_files(), directory)) return open_unless_running(file);
   if (has_node_db(directory)) QUORATE_CHECK(store::Store::open(file));  // it may know better why
   return fail(
       Code::configuration,
@@ -76,15 +76,15 @@ Result<std::optional<Bytes>> copy_that_node_db_names(const fs::path& directory) 
           "moved and this file is from before, delete it");
 }
 
-Status check_whose(store::Database& database, const config::NodeConfig& config,
+Status check_whose(sql::Database& database, const config::NodeConfig& config,
                    const std::optional<Bytes>& copy) {
-  QUORATE_TRY(const std::optional<replicas::Origin> found, replicas::origin_of(database));
+  QUORATE_TRY(const std::optional<replication::Origin> found, replication::origin_of(database));
   if (!found) {
     return fail(Code::configuration,
                 "the database that node.toml names is empty. Correct `database`, or restore the "
                 "node's data there; `quorate-node database move` fills a new one from node.db");
   }
-  const std::string own = record::origin_of(config.quorum, config.name);
+  const std::string own = ledger::origin_of(config.quorum, config.name);
   if (found->origin != own) {
     return fail(Code::configuration, "the database that node.toml names belongs to another node, " +
                                          printable(found->origin) + ", and this is " + own +
@@ -116,24 +116,24 @@ Result<std::unique_ptr<store::Store>> open_store(const fs::path& directory,
                                                  const config::NodeConfig& config) {
   if (!config.database) return open_node_db(directory);
   QUORATE_TRY(const std::optional<Bytes> copy, copy_that_node_db_names(directory));
-  QUORATE_TRY(std::unique_ptr<store::Database> database,
-              store::postgres::open(postgres_settings(directory, *config.database)));
+  QUORATE_TRY(std::unique_ptr<sql::Database> database,
+              postgres::open(postgres_settings(directory, *config.database)));
   QUORATE_CHECK(database->server()->connect());
   QUORATE_CHECK(check_whose(*database, config, copy));
   return store::Store::open(std::move(database));
 }
 
-store::postgres::Settings postgres_settings(const fs::path& directory,
-                                            const config::DatabaseSettings& settings) {
+postgres::Settings postgres_settings(const fs::path& directory,
+                                     const config::DatabaseSettings& settings) {
   const Result<std::string> replica = name_of_replica(settings);
   return {settings.url,
           settings.password_file.empty() ? fs::path() : directory / settings.password_file,
           directory, replica ? "quorate-node " + *replica : "quorate-node"};
 }
 
-Result<replicas::Own> own_replica(const fs::path& directory, const config::NodeConfig& config) {
+Result<replication::Own> own_replica(const fs::path& directory, const config::NodeConfig& config) {
   QUORATE_TRY(std::string name, name_of_replica(config.database));
-  return replicas::Own{std::move(name), std::string(version), directory};
+  return replication::Own{std::move(name), std::string(version), directory};
 }
 
 // Without the domain, which a machine has or lacks depending on its network.
@@ -143,7 +143,7 @@ Result<std::string> replica_name_of_host(std::string_view host) {
     if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
     if (c == '_') c = '-';
   }
-  if (layout::is_name(name)) return name;
+  if (encoding::is_name(name)) return name;
   return fail(Code::configuration,
               "this machine's name, \"" + printable(host) +
                   "\", can't be that of a replica: set `replica` in node.toml, "

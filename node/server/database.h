@@ -23,13 +23,13 @@ namespace quorate::node {
 Result<std::unique_ptr<store::Store>> open_store(const std::filesystem::path& directory,
                                                  const config::NodeConfig& config);
 
-store::postgres::Settings postgres_settings(const std::filesystem::path& directory,
-                                            const config::DatabaseSettings& settings);
+postgres::Settings postgres_settings(const std::filesystem::path& directory,
+                                     const config::DatabaseSettings& settings);
 
 // The replica that runs in this folder: named by `replica`, or else after the machine. Fails with
 // `configuration` where the machine's name gives none.
-Result<replicas::Own> own_replica(const std::filesystem::path& directory,
-                                  const config::NodeConfig& config);
+Result<replication::Own> own_replica(const std::filesystem::path& directory,
+                                     const config::NodeConfig& config);
 // A host's name up to its first dot, in lower case and with - for _. Fails as own_replica().
 Result<std::string> replica_name_of_host(std::string_view host);
 

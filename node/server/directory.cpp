@@ -97,19 +97,19 @@ bool names_database(const std::filesystem::path& directory) {
 
 Result<std::string> read_text(const std::filesystem::path& file, Pipes pipes, std::size_t limit) {
   Result<std::string> text = read_path(file, limit, pipes);
-  return text ? std::move(text) : folder::unreadable(file, text.error());
+  return text ? std::move(text) : setup::unreadable(file, text.error());
 }
 
 Result<config::NodeConfig> read_config(const std::filesystem::path& directory) {
   const std::string file = (directory / "node.toml").string();
   QUORATE_TRY(const std::string text, read_text(file));
   // A mistake in the policy must not keep an operator from the ledger, or from a ceremony.
-  QUORATE_TRY(const folder::Texts texts, folder::read_texts(directory));
+  QUORATE_TRY(const setup::Texts texts, setup::read_texts(directory));
   std::vector<config::PersonFile> people;
   for (const auto& [path, content] : texts) {
-    if (!path.starts_with(folder::people_folder) || path == folder::people_folder) continue;
+    if (!path.starts_with(setup::people_folder) || path == setup::people_folder) continue;
     QUORATE_TRY(config::PersonFile person,
-                folder::parse_person(content, (directory / path).string()));
+                setup::parse_person(content, (directory / path).string()));
     people.push_back(std::move(person));
   }
   return config::parse(text, file, people);
@@ -174,7 +174,7 @@ Result<std::unique_ptr<store::Store>> store_of_stopped(const std::filesystem::pa
     return open_store(directory, config);
   }
   std::error_code error;
-  if (!std::filesystem::exists(store::newest_generation(directory / "node.db"), error)) {
+  if (!std::filesystem::exists(sql::newest_generation(directory / "node.db"), error)) {
     return fail(Code::configuration, directory.string() + " has no node.db");
   }
   auto store = open_store(directory, config::NodeConfig());
@@ -194,11 +194,11 @@ Result<ed25519::Point> public_identity(store::Store& store) {
 
 Result<std::string> signed_card_text(const config::NodeConfig& config, const Keys& keys,
                                      std::uint64_t issued_s) {
-  const std::optional<card::NodeCard> own =
+  const std::optional<wire::NodeCard> own =
       implied_card(config, keys.identity.public_key(), keys.cosigner.public_key(), issued_s);
   if (!own) return std::string();
-  QUORATE_TRY(const layout::Signed signed_card, card::sign(*own, keys.identity));
-  return card::format(signed_card);
+  QUORATE_TRY(const encoding::Signed signed_card, wire::sign_card(*own, keys.identity));
+  return wire::format_card(signed_card);
 }
 
 }  // namespace quorate::node

@@ -78,7 +78,7 @@ Result<ed25519::Point> public_identity(store::Store& store);
 
 inline constexpr const char* card_file = "card";
 
-// The text of implied_card(), signed now; empty where there is none. Fails as card::sign().
+// The text of implied_card(), signed now; empty where there is none. Fails as wire::sign_card().
 Result<std::string> signed_card_text(const config::NodeConfig& config, const Keys& keys,
                                      std::uint64_t issued_s);
 

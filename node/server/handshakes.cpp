@@ -23,8 +23,8 @@ struct Handshakes::Waiting {
   std::list<std::shared_ptr<Waiting>>::iterator place{};
 };
 
-Handshakes::Handshakes(boost::asio::io_context& io, channel::Context context,
-                       HandshakeLimits limits, channel::Deadlines deadlines, Calls calls)
+Handshakes::Handshakes(boost::asio::io_context& io, io::TlsContext context, HandshakeLimits limits,
+                       io::Deadlines deadlines, Calls calls)
     : io_(io),
       context_(std::move(context)),
       limits_(limits),
@@ -67,8 +67,8 @@ void Handshakes::remove(Lane& lane, Waiting& waiting) {
 void Handshakes::know(const Address& address) {
   known_networks_.insert_or_assign(network_of(address), Clock::now());
   if (known_networks_.size() <= limits_.known_networks) return;
-  known_networks_.erase(
-      std::ranges::min_element(known_networks_, {}, [](const auto& entry) { return entry.second; }));
+  known_networks_.erase(std::ranges::min_element(known_networks_, {},
+                                                 [](const auto& entry) { return entry.second; }));
 }
 
 void Handshakes::close_all(const Error& error) {
@@ -116,11 +116,11 @@ bool Handshakes::begin_one(Lane& lane) {
     Waiting& next = **it;
     if (!next.has_sent || full.contains(next.network)) continue;
     if (lane.running_counts.of(next.network) >= limits_.per_network &&
-        !make_room(lane, &next.network)) {
+        !free_capacity(lane, &next.network)) {
       full.insert(next.network);
       continue;
     }
-    if (lane.running.size() >= limits_.running && !make_room(lane, nullptr)) return false;
+    if (lane.running.size() >= limits_.running && !free_capacity(lane, nullptr)) return false;
     begin(lane, next);
     return true;
   }
@@ -128,12 +128,13 @@ bool Handshakes::begin_one(Lane& lane) {
 }
 
 // Among the handshakes of one network, or with null among all.
-bool Handshakes::make_room(Lane& lane, const Network* within) {
+bool Handshakes::free_capacity(Lane& lane, const Network* within) {
   const auto counts = [&](const Running& handshake) {
     return within == nullptr || handshake.network == *within;
   };
-  auto leaving = std::ranges::find_if(
-      lane.running, [&](const Running& handshake) { return counts(handshake) && *handshake.is_refused; });
+  auto leaving = std::ranges::find_if(lane.running, [&](const Running& handshake) {
+    return counts(handshake) && *handshake.is_refused;
+  });
   if (leaving == lane.running.end()) {
     leaving = std::ranges::find_if(lane.running, counts);
     if (leaving == lane.running.end() || Clock::now() - leaving->since < limits_.grace)
@@ -147,19 +148,20 @@ bool Handshakes::make_room(Lane& lane, const Network* within) {
 
 void Handshakes::begin(Lane& lane, Waiting& waiting) {
   const auto is_refused = std::make_shared<bool>(false);
-  const auto stream = channel::Stream::make(std::move(waiting.socket), context_, deadlines_,
-                                            [this, is_refused](const ed25519::Point& key) {
-                                              Status verdict = calls_.check(key);
-                                              *is_refused = !verdict;
-                                              return verdict;
-                                            });
+  const auto stream = io::TlsStream::make(std::move(waiting.socket), context_, deadlines_,
+                                          [this, is_refused](const ed25519::Point& key) {
+                                            Status verdict = calls_.check(key);
+                                            *is_refused = !verdict;
+                                            return verdict;
+                                          });
   lane.running.push_back({waiting.network, Clock::now(), stream, is_refused});
   lane.running_counts.add(waiting.network);
   ++unended_;
   stream->handshake([this, &lane, stream, address = waiting.address](const Status& done) {
     --unended_;
     // Gone already, if it had to make room for another.
-    if (lane.running.remove_if([&](const Running& handshake) { return handshake.stream == stream; }) > 0)
+    if (lane.running.remove_if(
+            [&](const Running& handshake) { return handshake.stream == stream; }) > 0)
       lane.running_counts.remove(network_of(address));
     schedule();
     calls_.ended(stream, address, done);
@@ -169,7 +171,7 @@ void Handshakes::begin(Lane& lane, Waiting& waiting) {
 
 void Guests::add(const std::shared_ptr<Connection>& connection) {
   const Network network = network_of(connection->address());
-  make_room_for(connection->client(), network);
+  free_capacity_for(connection->client(), network);
   guests_.push_back(
       std::make_shared<Guest>(Guest{connection, network, boost::asio::steady_timer(io_)}));
   counts_.add(network);
@@ -177,8 +179,8 @@ void Guests::add(const std::shared_ptr<Connection>& connection) {
 }
 
 void Guests::remove(const std::shared_ptr<Connection>& connection) {
-  const auto found =
-      std::ranges::find_if(guests_, [&](const auto& entry) { return entry->connection == connection; });
+  const auto found = std::ranges::find_if(
+      guests_, [&](const auto& entry) { return entry->connection == connection; });
   if (found == guests_.end()) return;
   counts_.remove((*found)->network);
   guests_.erase(found);
@@ -187,7 +189,8 @@ void Guests::remove(const std::shared_ptr<Connection>& connection) {
 void Guests::note_pass(const ed25519::Point& key, std::chrono::seconds lasts) {
   passes_.insert_or_assign(key, Clock::now() + lasts);
   if (passes_.size() <= limits_.passes) return;
-  passes_.erase(std::ranges::min_element(passes_, {}, [](const auto& entry) { return entry.second; }));
+  passes_.erase(
+      std::ranges::min_element(passes_, {}, [](const auto& entry) { return entry.second; }));
 }
 
 bool Guests::has_pass(const ed25519::Point& key) const {
@@ -195,7 +198,7 @@ bool Guests::has_pass(const ed25519::Point& key) const {
   return pass != passes_.end() && pass->second > Clock::now();
 }
 
-void Guests::make_room_for(const ed25519::Point& key, const Network& network) {
+void Guests::free_capacity_for(const ed25519::Point& key, const Network& network) {
   const auto has_key = [&](const auto& entry) { return entry->connection->client() == key; };
   const bool is_key_full =
       static_cast<std::size_t>(std::ranges::count_if(guests_, has_key)) >= limits_.per_key;
@@ -215,7 +218,7 @@ void Guests::make_room_for(const ed25519::Point& key, const Network& network) {
   leaving->close({Code::busy, "this guest had to make room for a newer one"});
   remove(leaving);
   ++displaced_;
-  make_room_for(key, network);  // the key may have too many still
+  free_capacity_for(key, network);  // the key may have too many still
 }
 
 // The list is the guest's only owner, so where it is still there, this object is too.

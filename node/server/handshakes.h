@@ -83,14 +83,13 @@ class Handshakes {
  public:
   using Address = boost::asio::ip::address;
   struct Calls {
-    channel::PeerCheck check;
+    io::PeerCheck check;
     // Once for each handshake that began.
-    std::function<void(const std::shared_ptr<channel::Stream>&, const Address&, const Status&)>
-        ended;
+    std::function<void(const std::shared_ptr<io::TlsStream>&, const Address&, const Status&)> ended;
   };
 
-  Handshakes(boost::asio::io_context& io, channel::Context context, HandshakeLimits limits,
-             channel::Deadlines deadlines, Calls calls);
+  Handshakes(boost::asio::io_context& io, io::TlsContext context, HandshakeLimits limits,
+             io::Deadlines deadlines, Calls calls);
   ~Handshakes() = default;
   Handshakes(const Handshakes&) = delete;
   Handshakes& operator=(const Handshakes&) = delete;
@@ -110,7 +109,7 @@ class Handshakes {
   struct Running {
     Network network;
     Clock::time_point since;
-    std::shared_ptr<channel::Stream> stream;
+    std::shared_ptr<io::TlsStream> stream;
     std::shared_ptr<bool> is_refused;
   };
   struct Lane {
@@ -126,13 +125,13 @@ class Handshakes {
   void schedule();
   void take_turn();
   bool begin_one(Lane& lane);
-  bool make_room(Lane& lane, const Network* within);
+  bool free_capacity(Lane& lane, const Network* within);
   void begin(Lane& lane, Waiting& waiting);
 
   boost::asio::io_context& io_;
-  const channel::Context context_;
+  const io::TlsContext context_;
   const HandshakeLimits limits_;
-  const channel::Deadlines deadlines_;
+  const io::Deadlines deadlines_;
   const Calls calls_;
   std::array<Lane, 2> lanes_;
   std::map<Network, Clock::time_point> known_networks_;  // and when each was heard of last
@@ -153,7 +152,7 @@ struct GuestLimits {
   std::size_t connections = 256;
   std::size_t per_network = 64;  // a whole office may have one address
   std::size_t per_key = 4;
-  std::size_t asks_in_flight = 2;
+  std::size_t calls_in_flight = 2;
   std::size_t frame = std::size_t{64} * 1024;  // room for a request with a large ID token
   std::size_t passes = 1'024;                  // beyond, the one that ends first is forgotten
   std::chrono::milliseconds life = std::chrono::seconds(30);  // or until its key's pass ends
@@ -183,7 +182,7 @@ class Guests {
   };
 
   bool has_pass(const ed25519::Point& key) const;
-  void make_room_for(const ed25519::Point& key, const Network& network);
+  void free_capacity_for(const ed25519::Point& key, const Network& network);
   void close_at(const std::shared_ptr<Guest>& guest, Clock::time_point end);
 
   boost::asio::io_context& io_;

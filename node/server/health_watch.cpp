@@ -14,8 +14,8 @@
 namespace quorate::node {
 
 // The next look is due only after this one, so that looks do not pile up behind a token that hangs.
-void HealthWatch::keep_looking(server::Worker& worker, Core& core, store::Database& database,
-                               const Afterwards& afterwards) {
+void HealthWatch::keep_looking(server::Worker& worker, Core& core, sql::Database& database,
+                               const AfterCallback& afterwards) {
   const auto again = [this, &worker, &core, &database,
                       afterwards](const boost::system::error_code& cancelled) {
     if (!cancelled) keep_looking(worker, core, database, afterwards);
@@ -29,45 +29,45 @@ void HealthWatch::keep_looking(server::Worker& worker, Core& core, store::Databa
   });
 }
 
-void HealthWatch::before(std::span<const server::Worker::Asked> asks, store::Database& database,
-                         const Now& now) {
+void HealthWatch::before(std::span<const server::Worker::IncomingCall> calls,
+                         sql::Database& database, const Now& now) {
   bool has_describe = false;
-  for (const server::Worker::Asked& incoming : asks) {
-    if (!incoming.ask.has_describe() || incoming.is_guest) continue;
+  for (const server::Worker::IncomingCall& incoming : calls) {
+    if (!incoming.call.has_describe() || incoming.is_guest) continue;
     has_describe = true;
-    clocks_.hear(incoming.client, incoming.ask.describe().time_s(), now);
+    clocks_.hear(incoming.client, incoming.call.describe().time_s(), now);
   }
-  if (has_describe) database.look_at_disk();
+  if (has_describe) database.inspect_disk();
 }
 
-void HealthWatch::add_clock(health::Health& own, const Now& now) const {
+void HealthWatch::add_clock(wire::Health& own, const Now& now) const {
   if (auto fault = clocks_.fault(now)) own.faults.insert(own.faults.begin(), *std::move(fault));
 }
 
-void HealthWatch::add_warnings(health::Health& own) const {
+void HealthWatch::add_warnings(wire::Health& own) const {
   if (!needs_restart_.empty()) {
-    own.faults.push_back({std::string(health::restart_needed), "",
+    own.faults.push_back({std::string(wire::restart_needed), "",
                           "node.toml changes " + joined(needs_restart_) +
                               ", which takes a restart: `systemctl restart quorate-node@NAME`"});
   }
   if (const std::string failure = notifier_.failure(); !failure.empty()) {
-    own.faults.push_back({std::string(health::on_waiting_failed), "",
+    own.faults.push_back({std::string(wire::on_waiting_failed), "",
                           "its on_waiting program " + failure +
                               ", so approvers may not have been told: see the node's log and "
                               "`quorate request list`; a reload clears this warning"});
   }
 }
 
-bool HealthWatch::look(Core& core, store::Database& database, const Now& now) {
-  database.look_at_disk();
-  health::Health own = core.report_health(now);
+bool HealthWatch::look(Core& core, sql::Database& database, const Now& now) {
+  database.inspect_disk();
+  wire::Health own = core.report_health(now);
   readiness_.note(own.faults, std::chrono::steady_clock::now());
-  const bool serves = health::refusing(own.faults, "") == nullptr;
+  const bool serves = wire::refusing(own.faults, "") == nullptr;
   add_clock(own, now);
   add_warnings(own);
-  for (health::Fault& fault : core.faults_of_shares()) own.faults.push_back(std::move(fault));
-  const FaultLog::News changes = log_.update(status::faults_of(own, now.wall_ms / 1000));
-  for (const health::Fault& fault : changes.begun) {
+  for (wire::HealthFault& fault : core.faults_of_shares()) own.faults.push_back(std::move(fault));
+  const FaultLog::FaultChanges changes = log_.update(status::faults_of(own, now.wall_ms / 1000));
+  for (const wire::HealthFault& fault : changes.begun) {
     spdlog::log(fault.refuses ? spdlog::level::err : spdlog::level::warn, "{}: {}", fault.code,
                 printable(fault.words));
   }
@@ -85,8 +85,8 @@ constexpr std::chrono::milliseconds between_glances(500);
 }  // namespace
 
 // One `describe`, which is answered by whoever is first.
-struct StandIn::Asked {
-  Asked(boost::asio::io_context& io, Reply to) : timer(io), reply(std::move(to)) {}
+struct FallbackService::PendingDescribe {
+  PendingDescribe(boost::asio::io_context& io, Reply to) : timer(io), reply(std::move(to)) {}
 
   void answer(wire::v1::Answer answer) {
     if (!reply) return;
@@ -98,27 +98,31 @@ struct StandIn::Asked {
   Reply reply;  // none: it is answered
 };
 
-StandIn::StandIn(boost::asio::io_context& io, Service& behind, Look poll)
-    : io_(io), behind_(behind), look_(std::move(poll)), alive_(std::make_shared<StandIn*>(this)) {}
+FallbackService::FallbackService(boost::asio::io_context& io, Service& behind, PollKeys poll)
+    : io_(io),
+      behind_(behind),
+      look_(std::move(poll)),
+      alive_(std::make_shared<FallbackService*>(this)) {}
 
-void StandIn::ask(const Caller& caller, wire::v1::Ask ask, Reply reply) {
-  if (!ask.has_describe() || caller.is_guest) {
-    behind_.ask(caller, std::move(ask), std::move(reply));
+void FallbackService::call(const Caller& caller, wire::v1::Ask call, Reply reply) {
+  if (!call.has_describe() || caller.is_guest) {
+    behind_.call(caller, std::move(call), std::move(reply));
     return;
   }
-  const auto incoming = std::make_shared<Asked>(io_, std::move(reply));
-  behind_.ask(caller, std::move(ask),
-              [incoming, executor = io_.get_executor(),
-               weak = std::weak_ptr<StandIn*>(alive_)](wire::v1::Answer answer) {
-                boost::asio::post(executor, [incoming, weak, answer = std::move(answer)]() mutable {
-                  if (const auto self = weak.lock()) (*self)->remember(answer);
-                  incoming->answer(std::move(answer));
-                });
-              });
+  const auto incoming = std::make_shared<PendingDescribe>(io_, std::move(reply));
+  behind_.call(caller, std::move(call),
+               [incoming, executor = io_.get_executor(),
+                weak = std::weak_ptr<FallbackService*>(alive_)](wire::v1::Answer answer) {
+                 boost::asio::post(executor,
+                                   [incoming, weak, answer = std::move(answer)]() mutable {
+                                     if (const auto self = weak.lock()) (*self)->remember(answer);
+                                     incoming->answer(std::move(answer));
+                                   });
+               });
   wait(incoming);
 }
 
-void StandIn::remember(const wire::v1::Answer& answer) {
+void FallbackService::remember(const wire::v1::Answer& answer) {
   if (!answer.has_description()) return;
   last_ = answer;
   // They were for the client that asked then, and an older client can't read them.
@@ -128,16 +132,16 @@ void StandIn::remember(const wire::v1::Answer& answer) {
     last_->mutable_description()->mutable_health()->clear_replicas();
 }
 
-void StandIn::wait(const std::shared_ptr<Asked>& incoming) {
+void FallbackService::wait(const std::shared_ptr<PendingDescribe>& incoming) {
   incoming->timer.expires_after(between_glances);
-  incoming->timer.async_wait(
-      [incoming, weak = std::weak_ptr<StandIn*>(alive_)](const boost::system::error_code& cancelled) {
-        const auto self = weak.lock();
-        if (!cancelled && self && incoming->reply) (*self)->look(incoming);
-      });
+  incoming->timer.async_wait([incoming, weak = std::weak_ptr<FallbackService*>(alive_)](
+                                 const boost::system::error_code& cancelled) {
+    const auto self = weak.lock();
+    if (!cancelled && self && incoming->reply) (*self)->look(incoming);
+  });
 }
 
-void StandIn::look(const std::shared_ptr<Asked>& incoming) {
+void FallbackService::look(const std::shared_ptr<PendingDescribe>& incoming) {
   Keys keys = look_();
   if (keys.are_well || !last_) {
     wait(incoming);

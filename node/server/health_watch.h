@@ -22,36 +22,36 @@ namespace quorate::node {
 
 class HealthWatch {
  public:
-  HealthWatch(boost::asio::io_context& io, const notify::Notifier& notifier)
+  HealthWatch(boost::asio::io_context& io, const server::Notifier& notifier)
       : io_(io), notifier_(notifier), timer_(io) {}
 
   // Looks now, and then every second for as long as `io` runs. From any thread. For a replica each
   // look is a turn, by which the others know that it lives. `afterwards` is told whether the core serves.
-  using Afterwards = std::function<void(bool serves)>;
-  void keep_looking(server::Worker& worker, Core& core, store::Database& database,
-                    const Afterwards& afterwards);
+  using AfterCallback = std::function<void(bool serves)>;
+  void keep_looking(server::Worker& worker, Core& core, sql::Database& database,
+                    const AfterCallback& afterwards);
 
   // As of the last look. From any thread.
   const Readiness& readiness() const { return readiness_; }
 
   // Before the core handles these: a `describe` brings its client's time, and is to be answered with
   // the disk as it is now.
-  void before(std::span<const server::Worker::Asked> asks, store::Database& database,
+  void before(std::span<const server::Worker::IncomingCall> calls, sql::Database& database,
               const Now& now);
 
   // For the node's own page. Clients compare the clocks themselves.
-  void add_clock(health::Health& own, const Now& now) const;
+  void add_clock(wire::Health& own, const Now& now) const;
   // What the core can't know: a restart is due, or `on_waiting` failed.
-  void add_warnings(health::Health& own) const;
+  void add_warnings(wire::Health& own) const;
   // The keys of node.toml whose change is not in force; after each load.
   void note_restart(std::vector<std::string> keys) { needs_restart_ = std::move(keys); }
 
  private:
   // Whether the core serves.
-  bool look(Core& core, store::Database& database, const Now& now);
+  bool look(Core& core, sql::Database& database, const Now& now);
 
   boost::asio::io_context& io_;
-  const notify::Notifier& notifier_;
+  const server::Notifier& notifier_;
   boost::asio::steady_timer timer_;
   std::vector<std::string> needs_restart_;
   ClientClocks clocks_;
@@ -66,7 +66,7 @@ namespace quorate::server {
 // Says how a node is while its core waits for a token that is slow or gone: whoever asks is to hear
 // that now, and not when the token lets go of the core.
 //
-//   StandIn stand_in(io, worker, look);
+//   FallbackService stand_in(io, worker, look);
 //   server = Server::open(…, stand_in);
 //
 // Every ask goes on to the service behind. Where a `describe` has no answer after half a second, and
@@ -74,7 +74,7 @@ namespace quorate::server {
 // its keys as it is now, and neither checkpoint nor time, since both have moved on. Guests are
 // told less than clients, so they wait for the core.
 
-class StandIn final : public Service {
+class FallbackService final : public Service {
  public:
   // The first two as a description has them. A token may be ready, and slow: then it is not well.
   struct Keys {
@@ -83,30 +83,30 @@ class StandIn final : public Service {
     bool are_well;
   };
   // Called on the server's thread: it must not wait for the token.
-  using Look = std::function<Keys()>;
+  using PollKeys = std::function<Keys()>;
 
   // `io` runs the server, and outlives this; so does `behind`.
-  StandIn(boost::asio::io_context& io, Service& behind, Look poll);
-  StandIn(const StandIn&) = delete;
-  StandIn& operator=(const StandIn&) = delete;
-  ~StandIn() override = default;
+  FallbackService(boost::asio::io_context& io, Service& behind, PollKeys poll);
+  FallbackService(const FallbackService&) = delete;
+  FallbackService& operator=(const FallbackService&) = delete;
+  ~FallbackService() override = default;
 
-  void ask(const Caller& caller, wire::v1::Ask ask, Reply reply) override;
+  void call(const Caller& caller, wire::v1::Ask call, Reply reply) override;
 
   // What the node said of itself, so that there is something before anybody asked. On the server's
   // thread.
   void remember(const wire::v1::Answer& answer);
 
  private:
-  struct Asked;
-  void wait(const std::shared_ptr<Asked>& incoming);
-  void look(const std::shared_ptr<Asked>& incoming);
+  struct PendingDescribe;
+  void wait(const std::shared_ptr<PendingDescribe>& incoming);
+  void look(const std::shared_ptr<PendingDescribe>& incoming);
 
   boost::asio::io_context& io_;
   Service& behind_;
-  Look look_;
+  PollKeys look_;
   std::optional<wire::v1::Answer> last_;
-  std::shared_ptr<StandIn*> alive_;  // callbacks may come after its end
+  std::shared_ptr<FallbackService*> alive_;  // callbacks may come after its end
 };
 
 }  // namespace quorate::server

@@ -17,7 +17,7 @@ namespace fs = std::filesystem;
 
 namespace {
 
-constexpr std::size_t longest_label = 255;
+constexpr std::size_t max_label_length = 255;
 
 Status make_directory(const fs::path& directory) {
   std::error_code error;
@@ -63,7 +63,7 @@ Result<custody::pkcs11::Params> params_of(const InitOptions& options) {
     return fail(Code::configuration,
                 "--existing-key needs --uri, to name the PKCS#11 token that holds the key");
   }
-  if (params.existing_key.size() > longest_label) {
+  if (params.existing_key.size() > max_label_length) {
     return fail(Code::configuration, "the label of an existing key has at most 255 bytes");
   }
   return params;
@@ -103,7 +103,7 @@ Result<Made> make_token(const InitOptions& options, store::Store& store, Entropy
 
 Result<Made> make_passphrase(const InitOptions& options, Entropy& entropy) {
   Made created{{CustodySettings::Kind::file, {}, options.pin_file},
-            "file custody is a passphrase, not an HSM"};
+               "file custody is a passphrase, not an HSM"};
   custody::file::Argon2Cost cost;
   if (options.pin_file.empty()) {
     // Nobody can guess 192 random bits, so making each guess slow would only slow the node's start.
@@ -117,7 +117,8 @@ Result<Made> make_passphrase(const InitOptions& options, Entropy& entropy) {
                       sodium_base64_VARIANT_URLSAFE_NO_PADDING);
     QUORATE_CHECK(write_new(options.directory / "passphrase", bytes_of(characters), 0600));
   }
-  const custody::PinSource source{custody::pin_file_in(options.directory, created.settings.pin_file)};
+  const custody::PinSource source{
+      custody::pin_file_in(options.directory, created.settings.pin_file)};
   QUORATE_TRY(const custody::Pin passphrase, custody::read_pin(source));
   QUORATE_CHECK(
       custody::file::initialize(options.directory, passphrase.bytes.expose(), cost, entropy));
@@ -125,7 +126,7 @@ Result<Made> make_passphrase(const InitOptions& options, Entropy& entropy) {
 }
 
 Result<setup::FirstFiles> files_with(const InitOptions& options, const CustodySettings& custody) {
-  setup::Beginning beginning = options.beginning;
+  setup::InitialSettings beginning = options.beginning;
   if (options.address != options.listen) beginning.address = options.address;
   return setup::first_files(
       {options.name, options.quorum, options.operator_name, options.listen, custody}, beginning);
@@ -133,19 +134,19 @@ Result<setup::FirstFiles> files_with(const InitOptions& options, const CustodySe
 
 // node.toml comes last: without it no command and no service takes the directory for a node.
 Status write_first_files(const fs::path& directory, const setup::FirstFiles& files) {
-  for (const folder::Texts* texts : {&files.issuer_files, &files.folder.texts}) {
+  for (const setup::Texts* texts : {&files.issuer_files, &files.folder.texts}) {
     for (const auto& [path, text] : *texts) {
       if (path == "node.toml") continue;
       std::error_code ignored;  // writing into it says what is wrong
       fs::create_directories((directory / path).parent_path(), ignored);
-      if (path != folder::people_folder)
+      if (path != setup::people_folder)
         QUORATE_CHECK(write_new(directory / path, bytes_of(text), 0644));
     }
   }
   QUORATE_CHECK(
       write_replacing(directory / "node.toml", bytes_of(files.folder.texts.at("node.toml")), 0644));
   // An adopted policy may name files that this machine lacks.
-  QUORATE_CHECK(folder::load(directory));
+  QUORATE_CHECK(setup::load_folder(directory));
   return Done{};
 }
 
@@ -158,8 +159,8 @@ Result<Initialized> init_in(const InitOptions& options, std::optional<SealKey>& 
   QUORATE_TRY(const std::unique_ptr<store::Store> store,
               store::Store::open(options.directory / "node.db"));
   QUORATE_TRY(const Made created, options.custody == "pkcs11"
-                                   ? make_token(options, *store, entropy, seal_key)
-                                   : make_passphrase(options, entropy));
+                                      ? make_token(options, *store, entropy, seal_key)
+                                      : make_passphrase(options, entropy));
   QUORATE_TRY(const std::unique_ptr<custody::Backend> backend,
               open_backend(options.directory, created.settings, *store, {}));
   custody::Custody custody(*backend, entropy);
@@ -171,7 +172,7 @@ Result<Initialized> init_in(const InitOptions& options, std::optional<SealKey>& 
   if (!card_text.empty())
     QUORATE_CHECK(write_new(options.directory / card_file, bytes_of(card_text), 0644));
   QUORATE_CHECK(write_first_files(options.directory, files));
-  return Initialized{keys,      custody.description(), created.mode,       created.passed_over,
+  return Initialized{keys,         custody.description(), created.mode,    created.passed_over,
                      created.note, options.listen,        options.address, card_text};
 }
 

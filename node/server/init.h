@@ -25,7 +25,7 @@ struct InitOptions {
   std::string pin_file;  // with `uri`: of its PIN; with file: of the passphrase; empty: generated
   std::string mode;      // pkcs11: gcm, gcm-device-iv, cbc, rsa-oaep; empty: the first that works
   std::string existing_key;  // with `uri`: the label of a key to be the seal key; empty: a new one
-  setup::Beginning beginning{};  // its `address` follows from the two above
+  setup::InitialSettings beginning{};  // its `address` follows from the two above
 };
 
 struct Initialized {

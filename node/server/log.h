@@ -33,7 +33,7 @@ class Complaint {
     last_ = message;
     spdlog::warn("{}; waiting", utf8::printable(message));
     // A boot must not wait with it, and a start that timed out would try a wrong PIN again.
-    tell_systemd("READY=1\nSTATUS=waiting: " + utf8::printable(message));
+    notify_systemd("READY=1\nSTATUS=waiting: " + utf8::printable(message));
   }
 
  private:

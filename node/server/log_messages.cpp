@@ -10,15 +10,15 @@
 namespace quorate::node {
 namespace {
 
-constexpr std::size_t most_named = 40;  // in a line
+constexpr std::size_t max_named = 40;  // in a line
 
 void add_line(std::vector<std::string>& lines, const std::string& verb,
               std::vector<std::string> names) {
   if (names.empty()) return;
   std::string rest;
-  if (names.size() > most_named) {
-    rest = " and " + std::to_string(names.size() - most_named) + " more";
-    names.resize(most_named);
+  if (names.size() > max_named) {
+    rest = " and " + std::to_string(names.size() - max_named) + " more";
+    names.resize(max_named);
   }
   lines.push_back(verb + ": " + printable(joined(names)) + rest);
 }
@@ -42,7 +42,8 @@ Inventory inventory_of(const config::NodeConfig& config, const policy::Policy& p
     all["profile " + profile.name] = to_hex(profile.hash);
   for (const auto& group : policy.group_digests()) all["group " + group.name] = to_hex(group.hash);
   for (const auto& successor : policy.successors())
-    all["successor of root " + successor.root] = successor.by + " " + std::to_string(successor.renewals_from);
+    all["successor of root " + successor.root] =
+        successor.by + " " + std::to_string(successor.renewals_from);
   for (const auto& login : policy.logins()) all["login with " + login.issuer] = login.profile;
   if (policy.admits_guests()) all["guests"] = "";
   if (!config.on_waiting.empty()) all["on_waiting"] = joined(config.on_waiting);
@@ -76,23 +77,24 @@ std::vector<std::string> format_changes(const Inventory& before, const Inventory
   return lines;
 }
 
-FaultLog::News FaultLog::update(const std::vector<health::Fault>& faults) {
-  News changes;
-  const auto before = std::exchange(said_, {});
-  for (const health::Fault& fault : faults) {
-    const auto [key, is_first] = said_.emplace(fault.code, fault.root);
+FaultLog::FaultChanges FaultLog::update(const std::vector<wire::HealthFault>& faults) {
+  FaultChanges changes;
+  const auto before = std::exchange(reported_, {});
+  for (const wire::HealthFault& fault : faults) {
+    const auto [key, is_first] = reported_.emplace(fault.code, fault.root);
     if (is_first && !before.contains(*key)) changes.begun.push_back(fault);
   }
   for (const auto& [code, root] : before) {
-    if (!said_.contains({code, root}))
+    if (!reported_.contains({code, root}))
       changes.over.push_back(code + (root.empty() ? "" : " of root " + root) + " is over");
   }
   return changes;
 }
 
-std::optional<std::string> StrangerLog::filter(const ed25519::Point& key, std::string line,
-                                               std::uint64_t now_ms) {
-  std::erase_if(logged_ms_, [&](const auto& entry) { return now_ms - entry.second >= key_pause_ms; });
+std::optional<std::string> UnknownClientLog::filter(const ed25519::Point& key, std::string line,
+                                                    std::uint64_t now_ms) {
+  std::erase_if(logged_ms_,
+                [&](const auto& entry) { return now_ms - entry.second >= key_pause_ms; });
   if (logged_ms_.contains(key)) return std::nullopt;
   const auto lately = std::ranges::count_if(
       logged_ms_, [&](const auto& entry) { return now_ms - entry.second < 60'000; });
@@ -106,10 +108,10 @@ std::optional<std::string> StrangerLog::filter(const ed25519::Point& key, std::s
 }
 
 void ClientClocks::hear(const ed25519::Point& client, std::uint64_t time_s, const Now& now) {
-  if (time_s != 0) heard_.insert_or_assign(client, Heard{time_s, ticks(now)});
+  if (time_s != 0) heard_.insert_or_assign(client, ClockSample{time_s, ticks(now)});
 }
 
-std::optional<health::Fault> ClientClocks::fault(const Now& now) const {
+std::optional<wire::HealthFault> ClientClocks::fault(const Now& now) const {
   std::vector<std::uint64_t> times_s;
   for (const auto& [client, last_seen] : heard_) {
     const std::uint64_t since_ms = ticks(now) - last_seen.at_ms;
@@ -120,10 +122,10 @@ std::optional<health::Fault> ClientClocks::fault(const Now& now) const {
   if (times_s.empty()) return std::nullopt;
   const std::string error = status::format_clock_error(own_s, status::median_time(times_s, own_s));
   if (error.empty()) return std::nullopt;
-  return health::Fault{std::string(health::clock_off), "",
-                       "its clock is " + error +
-                           " that of its clients, so it may refuse their requests: check "
-                           "`timedatectl` on its machine and theirs"};
+  return wire::HealthFault{std::string(wire::clock_off), "",
+                           "its clock is " + error +
+                               " that of its clients, so it may refuse their requests: check "
+                               "`timedatectl` on its machine and theirs"};
 }
 
 }  // namespace quorate::node

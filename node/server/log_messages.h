@@ -32,21 +32,21 @@ std::vector<std::string> format_changes(const Inventory& before, const Inventory
 
 class FaultLog {
  public:
-  struct News {
-    std::vector<health::Fault> begun;
+  struct FaultChanges {
+    std::vector<wire::HealthFault> begun;
     std::vector<std::string> over;  // lines
   };
   // `faults`: all that there are now. One is the same as long as its code and root are.
-  News update(const std::vector<health::Fault>& faults);
+  FaultChanges update(const std::vector<wire::HealthFault>& faults);
 
  private:
-  std::set<std::pair<std::string, std::string>> said_;
+  std::set<std::pair<std::string, std::string>> reported_;
 };
 
 // Which lines about strangers go into the log. Anybody who reaches the node can cause one, so each
 // key gets one in ten minutes, and all keys together ten a minute.
 
-class StrangerLog {
+class UnknownClientLog {
  public:
   static constexpr std::uint64_t key_pause_ms = std::uint64_t{10} * 60'000;
   static constexpr std::size_t lines_per_minute = 10;
@@ -71,14 +71,14 @@ class ClientClocks {
   void hear(const ed25519::Point& client, std::uint64_t time_s, const Now& now);
 
   // Where more than half of the clients that were heard lately are ahead of this node, or behind it.
-  std::optional<health::Fault> fault(const Now& now) const;
+  std::optional<wire::HealthFault> fault(const Now& now) const;
 
  private:
-  struct Heard {
+  struct ClockSample {
     std::uint64_t time_s;
     std::uint64_t at_ms;  // of the clock that is never set
   };
-  std::map<ed25519::Point, Heard> heard_;
+  std::map<ed25519::Point, ClockSample> heard_;
 };
 
 }  // namespace quorate::node

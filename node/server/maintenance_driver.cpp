@@ -12,34 +12,34 @@ namespace {
 
 constexpr std::int64_t maintenance_tick_us = 1'000'000;
 // A large batch leaves more rows behind than one slice takes, and its asks have waited anyway.
-constexpr std::size_t asks_of_slice = 64;
-constexpr std::size_t max_asks_between_slices = 32;
+constexpr std::size_t calls_per_slice = 64;
+constexpr std::size_t max_calls_between_slices = 32;
 // A replica's slice that took so long has waited for the server or its lock, and so would the next.
 constexpr std::int64_t stalled_slice_us = 1'000'000;
 constexpr std::int64_t rest_after_stall_us = 10'000'000;
 
 }  // namespace
 
-void MaintenanceDriver::start(server::Worker& worker, Core& core, store::Database& database,
-                              std::function<void()> say_alarms) {
+void MaintenanceDriver::start(server::Worker& worker, Core& core, sql::Database& database,
+                              std::function<void()> log_alarms) {
   worker_ = &worker;
   core_ = &core;
   database_ = &database;
-  say_alarms_ = std::move(say_alarms);
+  log_alarms_ = std::move(log_alarms);
   worker.post([this] {
     database_->postpone_emptying();
     tick();
   });
 }
 
-void MaintenanceDriver::after_batch(std::size_t asks) {
+void MaintenanceDriver::after_batch(std::size_t calls) {
   served_at_us_ = read_clock_us(CLOCK_MONOTONIC);
-  asks_since_slice_ += asks;
-  work(1 + asks / asks_of_slice);
+  calls_since_slice_ += calls;
+  work(1 + calls / calls_per_slice);
   // Each emptying costs two syncs. But asks that come one by one would notice that of a long log.
-  const int pages = store::Database::long_log_pages;
-  empty_log(worker_->do_asks_wait() ? pages : pages / (core_->recent_batch() < 4 ? 5 : 2));
-  say_alarms_();
+  const int pages = sql::Database::long_log_pages;
+  empty_log(worker_->has_waiting_calls() ? pages : pages / (core_->recent_batch() < 4 ? 5 : 2));
+  log_alarms_();
 }
 
 // The next tick goes by way of the other thread, and asks get their turn meanwhile.
@@ -47,9 +47,9 @@ void MaintenanceDriver::tick() {
   work(1);
   const std::int64_t now_us = read_clock_us(CLOCK_MONOTONIC);
   const bool is_quiet = !is_more_due_ && now_us - served_at_us_ >= maintenance_tick_us;
-  const int pages = store::Database::long_log_pages;
+  const int pages = sql::Database::long_log_pages;
   empty_log(is_quiet ? pages / 4 : pages);
-  say_alarms_();
+  log_alarms_();
   const std::chrono::microseconds pause(
       is_more_due_ ? std::max<std::int64_t>(rests_until_us_ - now_us, 1000) : maintenance_tick_us);
   boost::asio::post(io_, [this, pause] {
@@ -73,10 +73,10 @@ void MaintenanceDriver::work(std::size_t most_slices) {
   const std::int64_t began_us = read_clock_us(CLOCK_MONOTONIC);
   if (began_us < rests_until_us_) return;
   // Slow asks must not put it off for long either.
-  const bool can_wait = asks_since_slice_ < max_asks_between_slices &&
+  const bool can_wait = calls_since_slice_ < max_calls_between_slices &&
                         began_us - rests_until_us_ < maintenance_tick_us;
-  if (can_wait && worker_->do_asks_wait()) return;
-  asks_since_slice_ = 0;
+  if (can_wait && worker_->has_waiting_calls()) return;
+  calls_since_slice_ = 0;
   do {
     is_more_due_ = core_->maintain(read_clocks());
   } while (is_more_due_ && --most_slices > 0);

@@ -24,10 +24,10 @@ class MaintenanceDriver {
  public:
   explicit MaintenanceDriver(boost::asio::io_context& io) : io_(io), timer_(io) {}
 
-  // Before the worker gets its first ask. `say_alarms` is called after all that may have written.
-  void start(server::Worker& worker, Core& core, store::Database& database,
-             std::function<void()> say_alarms);
-  void after_batch(std::size_t asks);
+  // Before the worker gets its first ask. `log_alarms` is called after all that may have written.
+  void start(server::Worker& worker, Core& core, sql::Database& database,
+             std::function<void()> log_alarms);
+  void after_batch(std::size_t calls);
 
  private:
   void tick();
@@ -38,10 +38,10 @@ class MaintenanceDriver {
   boost::asio::steady_timer timer_;
   server::Worker* worker_ = nullptr;
   Core* core_ = nullptr;
-  store::Database* database_ = nullptr;
-  std::function<void()> say_alarms_;
+  sql::Database* database_ = nullptr;
+  std::function<void()> log_alarms_;
   bool is_more_due_ = false;
-  std::size_t asks_since_slice_ = 0;
+  std::size_t calls_since_slice_ = 0;
   std::int64_t served_at_us_ = 0;  // on the monotonic clock, as the next
   std::int64_t rests_until_us_ = 0;
 };

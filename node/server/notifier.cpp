@@ -18,7 +18,7 @@
 #include "platform/text/strings.h"
 #include "platform/text/utf8.h"
 
-namespace quorate::notify {
+namespace quorate::server {
 
 Notifier::Notifier(std::filesystem::path directory, Limits limits, Report report)
     : directory_(std::move(directory)), limits_(limits), report_(std::move(report)) {}
@@ -39,11 +39,11 @@ void Notifier::use(std::vector<std::string> arguments) {
   if (words_.empty()) queue_.clear();
 }
 
-void Notifier::send(Event event) {
+void Notifier::send(Notification event) {
   std::unique_lock lock(mutex_);
   if (words_.empty()) return;
   if (queue_.size() >= limits_.queue) {
-    const Outcome dropped{"was not run, because too many notifications wait"};
+    const NotifyOutcome dropped{"was not run, because too many notifications wait"};
     failure_ = dropped.failure;
     lock.unlock();
     report_(event, dropped);
@@ -70,11 +70,12 @@ void Notifier::run() {
     changed_.wait(lock, [this] { return is_stopping_ || !queue_.empty(); });
     if (is_stopping_) return;
     paid_until = std::max(paid_until, Clock::now()) + limits_.pause;
-    const Event event = std::move(queue_.front());
+    const Notification event = std::move(queue_.front());
     queue_.pop_front();
-    Program program{words_, directory_, variables_of(event), json_of(event), limits_.time_limit};
+    NotifyProgram program{words_, directory_, variables_of(event), json_of(event),
+                          limits_.time_limit};
     lock.unlock();
-    const Outcome outcome = run_program(std::move(program), is_stopping_);
+    const NotifyOutcome outcome = run_program(std::move(program), is_stopping_);
     lock.lock();
     if (!outcome.failure.empty() || queue_.empty()) failure_ = outcome.failure;
     lock.unlock();
@@ -85,7 +86,8 @@ void Notifier::run() {
 namespace {
 
 std::string as_text(std::string_view raw) {
-  return utf8::printable(raw.substr(0, longest_text)) + (raw.size() > longest_text ? "..." : "");
+  return utf8::printable(raw.substr(0, max_text_length)) +
+         (raw.size() > max_text_length ? "..." : "");
 }
 
 struct Fact {
@@ -94,34 +96,34 @@ struct Fact {
   std::string text;
 };
 
-std::vector<Fact> facts_of(const Event& event) {
-  return {
-      {"event", "QUORATE_EVENT", event.kind == Event::Kind::approval ? "approval" : "ceremony"},
-      {"quorum", "QUORATE_QUORUM", as_text(event.quorum)},
-      {"node", "QUORATE_NODE", as_text(event.node)},
-      {"id", "QUORATE_ID", as_text(event.id)},
-      {"requester", "QUORATE_REQUESTER", as_text(event.requester)},
-      {"what", "QUORATE_WHAT", as_text(event.what)},
-      {"root", "QUORATE_ROOT", as_text(event.root)},
-      {"until", "QUORATE_UNTIL", calendar::rfc3339(std::min(event.until_s, calendar::last_second))},
-      {"command", "QUORATE_COMMAND", as_text(event.command)}};
+std::vector<Fact> facts_of(const Notification& event) {
+  return {{"event", "QUORATE_EVENT",
+           event.kind == Notification::Kind::approval ? "approval" : "ceremony"},
+          {"quorum", "QUORATE_QUORUM", as_text(event.quorum)},
+          {"node", "QUORATE_NODE", as_text(event.node)},
+          {"id", "QUORATE_ID", as_text(event.id)},
+          {"requester", "QUORATE_REQUESTER", as_text(event.requester)},
+          {"what", "QUORATE_WHAT", as_text(event.what)},
+          {"root", "QUORATE_ROOT", as_text(event.root)},
+          {"until", "QUORATE_UNTIL", text::rfc3339(std::min(event.until_s, text::last_second))},
+          {"command", "QUORATE_COMMAND", as_text(event.command)}};
 }
 
-std::vector<std::string> approvers_of(const Event& event) {
+std::vector<std::string> approvers_of(const Notification& event) {
   std::vector<std::string> names;
   for (const std::string& name : event.may_approve) {
-    if (names.size() == most_approvers) break;
+    if (names.size() == max_approvers) break;
     names.push_back(as_text(name));
   }
   return names;
 }
 
-constexpr std::size_t output_kept = 512;
-constexpr int between_looks_ms = 20;
+constexpr std::size_t max_output_size = 512;
+constexpr int poll_interval_ms = 20;
 
 // 0, or why it did not start.
-int spawn(Program& program, const OpenFile& input, const OpenFile& output, pid_t& child) {
-  process::Spawning spawning;
+int spawn(NotifyProgram& program, const OpenFile& input, const OpenFile& output, pid_t& child) {
+  os::Spawning spawning;
   spawning.give(input, STDIN_FILENO);
   spawning.give(output, STDOUT_FILENO);
   spawning.give(output, STDERR_FILENO);
@@ -140,7 +142,8 @@ void take_output(OpenFile& pipe, std::string& output, int wait_ms) {
   const ssize_t size = ::read(pipe.number(), chunk.data(), chunk.size());
   if (size == 0) pipe.close_now();
   if (size <= 0) return;
-  output.append(chunk.data(), std::min(static_cast<std::size_t>(size), output_kept - output.size()));
+  output.append(chunk.data(),
+                std::min(static_cast<std::size_t>(size), max_output_size - output.size()));
 }
 
 std::string failure_of(int status) {
@@ -148,26 +151,26 @@ std::string failure_of(int status) {
   return WEXITSTATUS(status) == 0 ? "" : "ended with status " + std::to_string(WEXITSTATUS(status));
 }
 
-Outcome not_started(int error) {
+NotifyOutcome not_started(int error) {
   return {"did not start: " + std::generic_category().message(error)};
 }
 
 }  // namespace
 
-std::string json_of(const Event& event) {
+std::string json_of(const Notification& event) {
   nlohmann::json object;
   for (const Fact& fact : facts_of(event)) object[fact.key] = fact.text;
   object["may_approve"] = approvers_of(event);
   return object.dump(-1, ' ', true, nlohmann::json::error_handler_t::replace) + "\n";
 }
 
-std::vector<std::string> variables_of(const Event& event) {
+std::vector<std::string> variables_of(const Notification& event) {
   std::vector<std::string> variables = {"QUORATE_MAY_APPROVE=" + joined(approvers_of(event))};
   for (const Fact& fact : facts_of(event)) variables.push_back(fact.variable + ("=" + fact.text));
   return variables;
 }
 
-Outcome run_program(Program program, const std::atomic<bool>& is_stopping) {
+NotifyOutcome run_program(NotifyProgram program, const std::atomic<bool>& is_stopping) {
   const Result<OpenFile> input = temporary_file(bytes_of(program.input));
   std::array<int, 2> ends{};
   if (!input || ::pipe2(ends.data(), O_CLOEXEC) != 0) return not_started(errno);
@@ -187,7 +190,7 @@ Outcome run_program(Program program, const std::atomic<bool>& is_stopping) {
       failure =
           is_stopping ? "was killed, because the node stops" : "took too long, and was killed";
     }
-    take_output(printed, output, between_looks_ms);
+    take_output(printed, output, poll_interval_ms);
   }
   take_output(printed, output, 0);
   if (failure.empty()) failure = ended == child ? failure_of(status) : "ended unnoticed";
@@ -195,4 +198,4 @@ Outcome run_program(Program program, const std::atomic<bool>& is_stopping) {
   return {failure, utf8::printable(output)};
 }
 
-}  // namespace quorate::notify
+}  // namespace quorate::server

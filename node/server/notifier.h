@@ -22,18 +22,18 @@
 #include <thread>
 #include <vector>
 
-namespace quorate::notify {
+namespace quorate::server {
 
 // What the operator's program is told: docs/reference/files.md.
 //
-// Requesters choose some of these texts. So each is cut at `longest_text` bytes, and control
+// Requesters choose some of these texts. So each is cut at `max_text_length` bytes, and control
 // characters, invisible ones and bytes that are not UTF-8 are written as \x1b. What is left may still
 // be markup to a chat or syntax to a shell: the program must treat it as data.
 
-inline constexpr std::size_t longest_text = 512;
-inline constexpr std::size_t most_approvers = 32;  // that are named
+inline constexpr std::size_t max_text_length = 512;
+inline constexpr std::size_t max_approvers = 32;  // that are named
 
-struct Event {
+struct Notification {
   enum class Kind {
     approval,  // a request waits for approvers
     ceremony   // a ceremony or a retirement waits for this node's operator
@@ -51,14 +51,14 @@ struct Event {
 };
 
 // One object on one line, with its line feed.
-std::string json_of(const Event& event);
+std::string json_of(const Notification& event);
 // The same facts as `QUORATE_WHAT=...`.
-std::vector<std::string> variables_of(const Event& event);
+std::vector<std::string> variables_of(const Notification& event);
 
 // Runs one program of the operator's and waits for it. No shell reads its arguments. It has a session
 // of its own, the usual signals, and nothing of the node's environment or descriptors.
 
-struct Program {
+struct NotifyProgram {
   std::vector<std::string> words;  // a first word without a slash is looked for in the node's PATH
   std::filesystem::path directory;
   std::vector<std::string> variables;  // beside PATH and LANG
@@ -66,13 +66,13 @@ struct Program {
   std::chrono::milliseconds time_limit;
 };
 
-struct Outcome {
+struct NotifyOutcome {
   std::string failure;   // "ended with status 1"; empty: it ended with 0
   std::string output{};  // the beginning of what it printed, as one printable line
 };
 
 // When the time is over, or `is_stopping` becomes true, it is killed with all that it started.
-Outcome run_program(Program program, const std::atomic<bool>& is_stopping);
+NotifyOutcome run_program(NotifyProgram program, const std::atomic<bool>& is_stopping);
 
 class Notifier {
  public:
@@ -83,7 +83,7 @@ class Notifier {
     std::chrono::milliseconds time_limit = std::chrono::seconds(30);
   };
   // After each run, on the notifier's thread; and from send(), for an event that is dropped.
-  using Report = std::function<void(const Event&, const Outcome&)>;
+  using Report = std::function<void(const Notification&, const NotifyOutcome&)>;
 
   // The program runs in `directory`, so relative paths begin there.
   Notifier(std::filesystem::path directory, Limits limits, Report report);
@@ -94,7 +94,7 @@ class Notifier {
 
   // The program and its arguments; empty: events are ignored. Forgets the last failure.
   void use(std::vector<std::string> arguments);
-  void send(Event event);
+  void send(Notification event);
 
   // The last Outcome::failure, until a run succeeds with no event left in the queue; else empty.
   std::string failure() const;
@@ -109,9 +109,9 @@ class Notifier {
   mutable std::mutex mutex_;  // guards what follows
   std::condition_variable changed_;
   std::vector<std::string> words_;
-  std::deque<Event> queue_;
+  std::deque<Notification> queue_;
   std::string failure_;
   std::thread thread_;  // from the first event on
 };
 
-}  // namespace quorate::notify
+}  // namespace quorate::server

@@ -37,7 +37,7 @@ class Readiness {
   // The core is asked each second.
   static constexpr std::chrono::seconds longest_silence{10};
 
-  void note(const std::vector<health::Fault>& faults, Time now);
+  void note(const std::vector<wire::HealthFault>& faults, Time now);
   // The code of a fault for which it refuses every request, `starting` or `stalled`. Empty: none.
   std::string obstacle(Time now) const;
 
@@ -47,26 +47,26 @@ class Readiness {
   std::string refusing_;
 };
 
-class ReadyRoute final : public web::Service {
+class ReadyRoute final : public net::Service {
  public:
   // Empty: ready. Called on the server's thread, so it must not wait.
-  using Obstacle = std::function<std::string()>;
+  using ReadinessCheck = std::function<std::string()>;
 
   // Until start(), it answers everything but /live with 503 `starting`.
-  explicit ReadyRoute(status::Endpoint::For whom) : whom_(whom) {}
+  explicit ReadyRoute(io::Endpoint::For whom) : whom_(whom) {}
 
   // `page` answers every other request, and outlives this.
-  void start(web::Service& page, Obstacle obstacle) {
+  void start(net::Service& page, ReadinessCheck obstacle) {
     page_ = &page;
     obstacle_ = std::move(obstacle);
   }
 
-  void answer(web::Request request, Reply reply) override;
+  void answer(net::Request request, Reply reply) override;
 
  private:
-  web::Service* page_ = nullptr;
-  status::Endpoint::For whom_;
-  Obstacle obstacle_;
+  net::Service* page_ = nullptr;
+  io::Endpoint::For whom_;
+  ReadinessCheck obstacle_;
 };
 
 class PageServer {
@@ -80,26 +80,26 @@ class PageServer {
   // For a node that serves.
   // Tries at once, and then for as long as `io` runs and `startup_wait` allows. Calls `give_up` when
   // that ends, when the port is taken, or when the address is not loopback and not `public`.
-  void open(status::Endpoint::Look poll, ReadyRoute::Obstacle obstacle, StartupWait startup_wait,
-            GiveUp give_up);
+  void open(io::Endpoint::PollOverview poll, ReadyRoute::ReadinessCheck obstacle,
+            StartupWait startup_wait, GiveUp give_up);
 
  private:
-  void take(const Result<listener::Endpoint>& endpoint);
+  void take(const Result<net::Endpoint>& endpoint);
   void try_again_after(const Error& error);
-  bool is_allowed(const listener::Endpoint& endpoint) const;
-  Status listen(const listener::Endpoint& endpoint);
+  bool is_allowed(const net::Endpoint& endpoint) const;
+  Status listen(const net::Endpoint& endpoint);
   void serve();
 
   boost::asio::io_context& io_;
   quorate::settings::Web settings_;
-  status::Endpoint::Look look_;
-  ReadyRoute::Obstacle obstacle_;
+  io::Endpoint::PollOverview look_;
+  ReadyRoute::ReadinessCheck obstacle_;
   StartupWait startup_wait_{std::nullopt};
   GiveUp give_up_;
-  listener::Endpoint place_;  // of `server_`
-  std::unique_ptr<status::Endpoint> endpoint_;
+  net::Endpoint listen_endpoint_;  // of `server_`
+  std::unique_ptr<io::Endpoint> endpoint_;
   std::unique_ptr<ReadyRoute> route_;
-  std::unique_ptr<web::Server> server_;
+  std::unique_ptr<net::Server> server_;
   boost::asio::steady_timer pause_;
   // A silent name server must not hold up the node's sockets. Last, so that it is joined first.
   std::optional<boost::asio::thread_pool> lookups_;

@@ -25,13 +25,13 @@ void Recorder::reload(const recording::Reload& reload) {
   append(NodeEntry::policy, reload.now, recording::encode(reload));
 }
 
-void Recorder::asks(std::span<const server::Worker::Asked* const> asks, const Now& now) {
+void Recorder::calls(std::span<const server::Worker::IncomingCall* const> calls, const Now& now) {
   if (!is_on()) return;
-  recording::Asks entry{now, {}};
-  for (const server::Worker::Asked* incoming : asks) {
-    entry.asks.push_back({incoming->client, wire::encode(incoming->ask)});
+  recording::Calls entry{now, {}};
+  for (const server::Worker::IncomingCall* incoming : calls) {
+    entry.calls.push_back({incoming->client, wire::encode(incoming->call)});
   }
-  append(NodeEntry::asks, now, recording::encode(entry));
+  append(NodeEntry::calls, now, recording::encode(entry));
 }
 
 void Recorder::answers(std::span<const std::optional<Answer>> answers, const Now& now) {
@@ -68,11 +68,11 @@ void Recorder::append(NodeEntry kind, const Now& now, Bytes body) {
 }
 
 recording::PolicyTexts texts_of(const std::filesystem::path& directory,
-                                const Result<folder::Folder>& read) {
+                                const Result<setup::Folder>& read) {
   recording::PolicyTexts texts;
   // Files that can't be read fail in a replay as an empty node.toml does.
   texts.others =
-      read ? read->texts : folder::read_texts(directory).value_or(folder::Texts{{"node.toml", ""}});
+      read ? read->texts : setup::read_texts(directory).value_or(setup::Texts{{"node.toml", ""}});
   if (auto policy = texts.others.extract("policy.toml")) texts.policy = std::move(policy.mapped());
   if (read) texts.pinned_keys = read->policy.pinned_keys;
   return texts;

@@ -26,7 +26,7 @@ class Recorder {
   void begin(const recording::Begin& begin);
   void reload(const recording::Reload& reload);
   // Before and after the core had them.
-  void asks(std::span<const server::Worker::Asked* const> asks, const Now& now);
+  void calls(std::span<const server::Worker::IncomingCall* const> calls, const Now& now);
   void answers(std::span<const std::optional<Answer>> answers, const Now& now);
   void fetched(std::uint64_t ticket, const Result<oidc::Documents>& answer, const Now& now);
   void looked(const Answer& answer, const Now& now);
@@ -43,6 +43,6 @@ class Recorder {
 
 // The node's files as they lie there, and the pinned keys as they were read with them.
 recording::PolicyTexts texts_of(const std::filesystem::path& directory,
-                                const Result<folder::Folder>& read);
+                                const Result<setup::Folder>& read);
 
 }  // namespace quorate::node

@@ -31,15 +31,15 @@ wire::v1::Answer busy_answer(std::string reason) {
 
 }  // namespace
 
-void RsaQueue::ask(const Caller& caller, wire::v1::Ask ask, Reply reply) {
-  if (!ask.has_sign() || ask.sign().commitments_size() > 0) {
-    behind_.ask(caller, std::move(ask), std::move(reply));
+void RsaQueue::call(const Caller& caller, wire::v1::Ask call, Reply reply) {
+  if (!call.has_sign() || call.sign().commitments_size() > 0) {
+    behind_.call(caller, std::move(call), std::move(reply));
   } else if (admit(caller)) {
-    behind_.ask(caller, std::move(ask),
-                [this, caller, reply = std::move(reply)](wire::v1::Answer answer) {
-                  release(caller);
-                  reply(std::move(answer));
-                });
+    behind_.call(caller, std::move(call),
+                 [this, caller, reply = std::move(reply)](wire::v1::Answer answer) {
+                   release(caller);
+                   reply(std::move(answer));
+                 });
   } else {
     reply(busy_answer("too many RSA signatures wait here"));
   }
@@ -53,7 +53,7 @@ void RsaQueue::post(std::function<void()> work) {
   });
 }
 
-void RsaQueue::post_job(std::function<void()> work, const Caller& caller, wire::v1::Ask ask,
+void RsaQueue::post_job(std::function<void()> work, const Caller& caller, wire::v1::Ask call,
                         Reply reply) {
   if (!jobs_) jobs_.emplace(std::size_t{1});
   const bool may_wait = begin_waiting(caller);
@@ -63,9 +63,9 @@ void RsaQueue::post_job(std::function<void()> work, const Caller& caller, wire::
     return;
   }
   boost::asio::post(*jobs_,
-                    [this, caller, ask = std::move(ask), reply = std::move(reply)]() mutable {
+                    [this, caller, call = std::move(call), reply = std::move(reply)]() mutable {
                       end_waiting(caller);
-                      behind_.ask(caller, std::move(ask), std::move(reply));
+                      behind_.call(caller, std::move(call), std::move(reply));
                     });
 }
 
@@ -90,7 +90,7 @@ bool RsaQueue::admit(const Caller& caller) {
     ++guests_;
     return true;
   }
-  if (admitted_.size() >= limits_.asks || admitted_.count(caller.identity) >= limits_.per_client)
+  if (admitted_.size() >= limits_.calls || admitted_.count(caller.identity) >= limits_.per_client)
     return false;
   admitted_.insert(caller.identity);
   return true;
@@ -110,10 +110,10 @@ void RsaQueue::release(const Caller& caller) {
 namespace quorate::node {
 namespace {
 
-void pay_partials(const std::vector<OwedPartial>& owed) {
+void pay_partials(const std::vector<PendingPartial>& owed) {
   std::vector<const RsaWork*> together;
   together.reserve(owed.size());
-  for (const OwedPartial& partial : owed) together.push_back(&partial.work);
+  for (const PendingPartial& partial : owed) together.push_back(&partial.work);
   const std::vector<Answer> answers = compute_partials(together);
   if (const auto* refused = std::get_if<Refused>(&answers.front()))
     spdlog::warn("approved, but not signed: {}", refused->refusal.error.message);
@@ -125,7 +125,7 @@ void pay_partials(const std::vector<OwedPartial>& owed) {
 server::RsaQueue::Limits rsa_limits(const config::NodeConfig& config, std::size_t threads) {
   const bool has_token = config.custody.kind == config::CustodySettings::Kind::pkcs11;
   return {.threads = has_token ? std::min(threads, config.limits.token_sessions - 1) : threads,
-          .asks = config.limits.rsa_queue,
+          .calls = config.limits.rsa_queue,
           .per_client = config.limits.rsa_queue_of_a_client};
 }
 
@@ -138,18 +138,20 @@ void check_rsa_shares(server::RsaQueue& queue, const Core& core, custody::Custod
   }
 }
 
-void answer_later(server::RsaQueue& queue, OwedPartials& backlog, std::vector<OwedPartial> owed) {
+void answer_later(server::RsaQueue& queue, PendingPartials& backlog,
+                  std::vector<PendingPartial> owed) {
   const std::size_t count = owed.size();
   backlog.add(std::move(owed));
   for (std::size_t i = 0; i < count; ++i)
     queue.post([&backlog] { backlog.work_off(pay_partials); });
 }
 
-void ask_again_after(server::RsaQueue& queue, server::Worker& worker, BackgroundJob job,
-                     const server::Worker::Asked& incoming, server::Service::Reply reply) {
+void retry_after_job(server::RsaQueue& queue, server::Worker& worker, containers::BackgroundJob job,
+                     const server::Worker::IncomingCall& incoming, server::Service::Reply reply) {
   // The worker runs tasks before asks, so the ask finds the result.
   queue.post_job([&worker, job = std::move(job)] { worker.post(job()); },
-                 {incoming.client, incoming.protocol, incoming.is_guest}, incoming.ask, std::move(reply));
+                 {incoming.client, incoming.protocol, incoming.is_guest}, incoming.call,
+                 std::move(reply));
 }
 
 }  // namespace quorate::node

@@ -27,9 +27,9 @@ class RsaQueue : public Service {
  public:
   struct Limits {
     std::size_t threads = 1;
-    std::size_t asks = 128;  // that have no answer yet, of all clients together
+    std::size_t calls = 128;  // that have no answer yet, of all clients together
     std::size_t per_client = 32;
-    std::size_t guests = 8;    // beside `asks`, of all guests together
+    std::size_t guests = 8;    // beside `calls`, of all guests together
     std::size_t waiting = 64;  // for a background job, of all clients together
     std::size_t waiting_per_client = 8;
   };
@@ -38,7 +38,7 @@ class RsaQueue : public Service {
   RsaQueue(Service& behind, Limits limits) : behind_(behind), limits_(limits) {}
 
   // An RSA root is asked to sign without commitments. Everything else passes uncounted.
-  void ask(const Caller& caller, wire::v1::Ask ask, Reply reply) override;
+  void call(const Caller& caller, wire::v1::Ask call, Reply reply) override;
 
   // From one thread at a time. A node without an RSA root starts no thread for it.
   void post(std::function<void()> work);
@@ -47,7 +47,7 @@ class RsaQueue : public Service {
   // of usual priority, so that a flood of partials holds up no refresh and no revocation.
   // Afterwards the ask goes to `behind` anew. Where too many wait it gets `busy` at once, and the work
   // is done all the same: others may need it.
-  void post_job(std::function<void()> work, const Caller& caller, wire::v1::Ask ask, Reply reply);
+  void post_job(std::function<void()> work, const Caller& caller, wire::v1::Ask call, Reply reply);
 
   // Lets the work in hand end, and drops the rest.
   void stop() {
@@ -140,19 +140,20 @@ server::RsaQueue::Limits rsa_limits(const config::NodeConfig& config, std::size_
 // At the start: each share must give its known answer. The log and `status` name one that does not.
 void check_rsa_shares(server::RsaQueue& queue, const Core& core, custody::Custody& custody);
 
-struct OwedPartial {
+struct PendingPartial {
   RsaWork work;
   server::Service::Reply reply;
 
-  bool goes_with(const OwedPartial& other) const { return work.goes_with(other.work); }
+  bool goes_with(const PendingPartial& other) const { return work.goes_with(other.work); }
 };
-using OwedPartials = server::Backlog<OwedPartial>;
+using PendingPartials = server::Backlog<PendingPartial>;
 
 // `backlog` outlives the queue's threads.
-void answer_later(server::RsaQueue& queue, OwedPartials& backlog, std::vector<OwedPartial> owed);
+void answer_later(server::RsaQueue& queue, PendingPartials& backlog,
+                  std::vector<PendingPartial> owed);
 
 // Runs the background job, and then hands the ask to the worker anew.
-void ask_again_after(server::RsaQueue& queue, server::Worker& worker, BackgroundJob job,
-                     const server::Worker::Asked& incoming, server::Service::Reply reply);
+void retry_after_job(server::RsaQueue& queue, server::Worker& worker, containers::BackgroundJob job,
+                     const server::Worker::IncomingCall& incoming, server::Service::Reply reply);
 
 }  // namespace quorate::node

@@ -32,12 +32,12 @@ bool is_chosen(const Rudeness& rudeness, std::uint64_t turn) {
 // One ask in so many, and never two in a row.
 constexpr std::uint64_t refused_one_in = 4;
 
-bool wants_to_refuse(const Rudeness& rudeness, AskKind kind, std::uint64_t count) {
+bool wants_to_refuse(const Rudeness& rudeness, CallKind kind, std::uint64_t count) {
   const std::uint64_t about = static_cast<std::uint64_t>(kind) * 1000 + rudeness.seat;
   return draw(rudeness, Matter::refuse, about, count) % refused_one_in == 0;
 }
 
-bool refuses(const Rudeness& rudeness, AskKind kind, std::uint64_t count) {
+bool refuses(const Rudeness& rudeness, CallKind kind, std::uint64_t count) {
   return count % 2 == 1 && wants_to_refuse(rudeness, kind, count / 2);
 }
 
@@ -49,28 +49,28 @@ Outage spell_at(const Rudeness& rudeness, std::uint64_t time_ms) {
   const std::uint64_t into = time_ms % turn_ms;
   const std::uint64_t kind = draw(rudeness, Matter::which_spell, turn, rudeness.seat) % 4;
   if (kind == 0) return Outage::well;  // a day without trouble is part of it
-  if (kind == 1) return into < longest_away_ms ? Outage::away : Outage::well;
+  if (kind == 1) return into < max_away_ms ? Outage::away : Outage::well;
   return into < custody_gone_ms ? Outage::no_custody : Outage::well;
 }
 
-RudeAction action(const Rudeness& rudeness, std::uint64_t time_ms, AskKind kind,
+RudeAction action(const Rudeness& rudeness, std::uint64_t time_ms, CallKind kind,
                   std::uint64_t count) {
   using What = RudeAction::What;
   const std::uint64_t about = static_cast<std::uint64_t>(kind) * 1000 + rudeness.seat;
   const std::uint64_t how = draw(rudeness, Matter::how, about, count);
   const std::uint64_t delay = draw(rudeness, Matter::delay, about, count);
   // Ceremonies, descriptions and ledgers: nobody has to be tried by those.
-  if (kind == AskKind::other) {
-    return {What::pass, static_cast<std::uint32_t>(how % 4 == 0 ? delay % longest_delay_ms : 0)};
+  if (kind == CallKind::other) {
+    return {What::pass, static_cast<std::uint32_t>(how % 4 == 0 ? delay % max_delay_ms : 0)};
   }
   if (spell_at(rudeness, time_ms) == Outage::no_custody) return {What::no_custody, 0};
   if (refuses(rudeness, kind, count)) {
-    const bool forgets = kind == AskKind::sign && how % 4 != 0;
+    const bool forgets = kind == CallKind::sign && how % 4 != 0;
     return {forgets ? What::nonce_unknown : What::busy, 0};
   }
   switch (how % 6) {
     case 0:
-    case 1: return {What::pass, static_cast<std::uint32_t>(delay % longest_delay_ms)};
+    case 1: return {What::pass, static_cast<std::uint32_t>(delay % max_delay_ms)};
     case 2: return {What::hold, 0};
     default: return {What::pass, 0};
   }

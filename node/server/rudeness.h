@@ -23,7 +23,7 @@ struct Rudeness {
   std::uint16_t unwell = 0;  // n - t: how many may be unwell at the same time
 };
 
-enum class AskKind { commit, sign, other };
+enum class CallKind { commit, sign, other };
 
 // For as long as a turn's trouble lasts.
 enum class Outage { well, away, no_custody };
@@ -43,17 +43,17 @@ struct RudeAction {
 };
 
 inline constexpr std::uint64_t turn_ms = 4000;
-inline constexpr std::uint64_t longest_away_ms = 1500;
+inline constexpr std::uint64_t max_away_ms = 1500;
 inline constexpr std::uint64_t custody_gone_ms = 1000;
-inline constexpr std::uint32_t longest_delay_ms = 400;
-inline constexpr std::uint32_t longest_hold_ms = 250;
+inline constexpr std::uint32_t max_delay_ms = 400;
+inline constexpr std::uint32_t max_hold_ms = 250;
 
 // What befalls this node at that time (milliseconds of a clock that all nodes share).
 Outage spell_at(const Rudeness& rudeness, std::uint64_t time_ms);
 
 // What to do with the `count`-th ask of this kind, from 0, while the node is well or without
 // custody. Two neighbouring asks are never refused: what comes again, passes.
-RudeAction action(const Rudeness& rudeness, std::uint64_t time_ms, AskKind kind,
+RudeAction action(const Rudeness& rudeness, std::uint64_t time_ms, CallKind kind,
                   std::uint64_t count);
 
 }  // namespace quorate::server

@@ -47,11 +47,11 @@ void allow_enough_sockets() {
 
 // A node that waits reads its files again when it starts, but keeps what only a restart changes.
 void report_while_waiting(const fs::path& directory, const config::NodeConfig& first) {
-  const Result<folder::Folder> read = folder::load(directory);
+  const Result<setup::Folder> read = setup::load_folder(directory);
   if (!read) return;
-  (void)folder::write_reload_report(directory,
-                                    {folder::this_process(), 0, 0, read->digest, "",
-                                     config::apply_changes(first, read->config).needs_restart});
+  (void)setup::write_reload_report(directory,
+                                   {setup::this_process(), 0, 0, read->digest, "",
+                                    config::apply_changes(first, read->config).needs_restart});
 }
 
 // What a replica meets where its server is away, or its lock is kept.
@@ -69,7 +69,7 @@ RunningNode::RunningNode(const RunOptions& options)
 
 Status RunningNode::run() {
   const fs::path& directory = options_.directory;
-  QUORATE_TRY(folder::Folder first, folder::load(directory));
+  QUORATE_TRY(setup::Folder first, setup::load_folder(directory));
   config_ = std::move(first.config);
   QUORATE_CHECK(complete_validation(config_, directory));
   if (config_.requires_memory_lock) QUORATE_CHECK(custody::check_memory_lock());
@@ -83,7 +83,7 @@ Status RunningNode::run() {
   if (!replica_) QUORATE_CHECK(open());  // which locks the folder, too
   const PidFile pid(directory / "pid");
   // Tells commands that the files are yet to be read. If it can't be written, the next report says so.
-  (void)folder::write_reload_report(directory, {folder::this_process(), 0, 0, first.digest});
+  (void)setup::write_reload_report(directory, {setup::this_process(), 0, 0, first.digest});
   watch_signals();
   if (config_.web) page_server_.emplace(io_, *config_.web);
   if (replica_) QUORATE_CHECK(await_database(open));
@@ -100,7 +100,7 @@ Status RunningNode::run() {
   io_.restart();
   if (server_) {
     open_status_page();
-    if (!is_stopping_) tell_systemd("READY=1\nSTATUS=listening");
+    if (!is_stopping_) notify_systemd("READY=1\nSTATUS=listening");
     io_.run();
   }
   fetcher_.reset();  // it calls the worker
@@ -202,14 +202,15 @@ Status RunningNode::start_core() {
   Parts parts{config_, keys_->identity, keys_->cosigner, *store_, *custody_, entropy_, spread};
   parts.replica = replica_;
   const Result<std::string> card_text =
-      read_text(options_.directory / card_file, Pipes::refused, card::file_limit);
-  if (const auto stored = card::parse_node_card(card_text.value_or("")))
+      read_text(options_.directory / card_file, Pipes::refused, wire::card_file_limit);
+  if (const auto stored = wire::parse_node_card(card_text.value_or("")))
     parts.earlier_card = stored->card;
-  if (options_.has_small_segments) parts.segments = {.level = 4, .newest_kept = 16};
-  const ClockWord confirmation =
-      options_.accept_clock == AcceptClock::yes ? ClockWord::given : ClockWord::none;
+  if (options_.has_small_segments) parts.segments = {.level = 4, .newest_retained = 16};
+  const ClockConfirmation confirmation = options_.accept_clock == AcceptClock::yes
+                                             ? ClockConfirmation::given
+                                             : ClockConfirmation::none;
   // Once more: the node may have waited long for its token or its clock.
-  const Result<folder::Folder> read = folder::load(options_.directory);
+  const Result<setup::Folder> read = setup::load_folder(options_.directory);
   if (!read) return Unexpected(read.error());
   config::Applied applied = config::apply_changes(config_, read->config);
   config_ = std::move(applied.config);
@@ -228,7 +229,7 @@ Status RunningNode::start_core() {
                              root_records()};
   }
   QUORATE_TRY(core_, Core::start(parts, read->policy, now, confirmation));
-  say_alarms();
+  log_alarms();
   if (begin) recorder_.begin(*begin);  // of the attempt that succeeded
   Loaded loaded = note_loaded(*read, std::move(applied.needs_restart), now);
   publish(loaded);
@@ -243,15 +244,15 @@ Status RunningNode::start_worker() {
   // The operator has heard of those from the process before.
   for (const ceremony::Id& id : WaitingFolder(options_.directory).ids()) notified_.insert(id);
   worker_ = std::make_unique<server::Worker>(
-      [this](std::span<const server::Worker::Asked> asks) { return answer(asks); },
+      [this](std::span<const server::Worker::IncomingCall> calls) { return answer(calls); },
       server::Worker::Limits{.queue = config_.limits.queue,
                              .per_client = config_.limits.queue_of_a_client},
-      [this](std::size_t asks) { maintenance_.after_batch(asks); });
+      [this](std::size_t calls) { maintenance_.after_batch(calls); });
   const server::RsaQueue::Limits of_rsa = rsa_limits(config_, threads_->count());
-  owed_partials_.emplace(OwedPartials::Limits{of_rsa.threads, RsaWork::most_together});
+  owed_partials_.emplace(PendingPartials::Limits{of_rsa.threads, RsaWork::max_together});
   rsa_.emplace(*worker_, of_rsa);
   if (!replica_) check_rsa_shares(*rsa_, *core_, *custody_);
-  fetcher_ = std::make_unique<oidc::Fetcher>(
+  fetcher_ = std::make_unique<io::Fetcher>(
       [this](std::uint64_t ticket, const Result<oidc::Documents>& answer) {
         worker_->post([this, ticket, answer] { on_fetched(ticket, answer); });
       },
@@ -260,34 +261,35 @@ Status RunningNode::start_worker() {
 }
 
 server::Service& RunningNode::service() {
-  stand_in_ = std::make_unique<server::StandIn>(io_, *rsa_, [this] {
+  fallback_ = std::make_unique<server::FallbackService>(io_, *rsa_, [this] {
     const custody::Health health = custody_->health();
     const bool are_well = health.state == custody::State::ready && health.note.empty();
-    return server::StandIn::Keys{custody_->description(), custody::formatted(health), are_well};
+    return server::FallbackService::Keys{custody_->description(), custody::formatted(health),
+                                         are_well};
   });
   worker_->post([this] {
-    const Answer self = ask_self(Describe{}, read_clocks());
-    asio::post(io_, [this, answer = encode(self)] { stand_in_->remember(answer); });
+    const Answer self = call_self(Describe{}, read_clocks());
+    asio::post(io_, [this, answer = encode(self)] { fallback_->remember(answer); });
   });
-  if (!options_.rude) return *stand_in_;
-  rude_ = std::make_unique<server::RudeService>(io_, *options_.rude, *stand_in_);
+  if (!options_.rude) return *fallback_;
+  rude_ = std::make_unique<server::RudeService>(io_, *options_.rude, *fallback_);
   return *rude_;
 }
 
 Status RunningNode::listen() {
-  listener::Endpoint endpoint;
+  net::Endpoint endpoint;
   QUORATE_CHECK(wait_out(Code::io, [&]() -> Status {
-    QUORATE_TRY(endpoint, listener::resolve(config_.listen_host, config_.listen_port));
-    return listener::check_is_up(endpoint);
+    QUORATE_TRY(endpoint, net::resolve(config_.listen_host, config_.listen_port));
+    return net::check_is_up(endpoint);
   }));
   if (is_stopping_) return Done{};
-  maintenance_.start(*worker_, *core_, store_->database(), [this] { say_alarms(); });
+  maintenance_.start(*worker_, *core_, store_->database(), [this] { log_alarms(); });
   server::Settings settings;
   settings.listen = endpoint.address;
   settings.limits.connections = config_.limits.connections;
   settings.limits.connections_per_client = config_.limits.connections_of_a_client;
-  settings.limits.asks_in_flight = config_.limits.asks_of_a_connection;
-  settings.met_stranger = std::bind_front(&RunningNode::log_stranger, this);
+  settings.limits.calls_in_flight = config_.limits.calls_per_connection;
+  settings.met_stranger = std::bind_front(&RunningNode::log_unknown_client, this);
   QUORATE_TRY(server_, server::Server::open(
                            io_, keys_->identity, settings,
                            [this](const ed25519::Point& client) {
@@ -332,7 +334,7 @@ void RunningNode::keep_time() {
       core_->handle({}, read_clocks());
       follow_replicas();
       show_waiting();
-      say_alarms();
+      log_alarms();
     });
     keep_time();
   });
@@ -369,7 +371,7 @@ void RunningNode::stop() {
 
 Status RunningNode::stop_core() {
   Status stopped = core_->stop(read_clocks());
-  say_alarms();
+  log_alarms();
   if (!stopped && replica_) {  // to the others it is as if the machine had gone
     spdlog::warn("the stop may not be recorded: {}", stopped.error().message);
     stopped = Done{};

@@ -40,31 +40,32 @@ void RunningNode::note_roots(const Now& now) {
 
 namespace {
 
-bool is_for_guests(const wire::v1::Ask& ask) {
-  return ask.has_describe() || ask.has_visit() || ask.has_commit() || ask.has_sign() ||
-         ask.ceremony().has_fetch();
+bool is_for_guests(const wire::v1::Ask& call) {
+  return call.has_describe() || call.has_visit() || call.has_commit() || call.has_sign() ||
+         call.ceremony().has_fetch();
 }
 
-std::optional<wire::v1::Answer> refusal_of_guest(Core& core, const server::Worker::Asked& incoming,
-                                                 const Ask& ask) {
+std::optional<wire::v1::Answer> refusal_of_guest(Core& core,
+                                                 const server::Worker::IncomingCall& incoming,
+                                                 const Call& call) {
   if (!incoming.is_guest) return std::nullopt;
-  Answered<Done> allowed = core.may_ask({incoming.client, ask, incoming.protocol}, read_clocks());
+  Answered<Done> allowed = core.may_ask({incoming.client, call, incoming.protocol}, read_clocks());
   if (allowed) return std::nullopt;
   return encode(Answer(Refused{std::move(allowed).error()}));
 }
 
-Status keep_card_file(const std::filesystem::path& file, const layout::Signed& own) {
-  QUORATE_TRY(const std::string text, card::format(own));
+Status keep_card_file(const std::filesystem::path& file, const encoding::Signed& own) {
+  QUORATE_TRY(const std::string text, wire::format_card(own));
   if (const Result<std::string> before = read_text(file); before && *before == text) return Done{};
   return write_replacing(file, bytes_of(text), 0644);
 }
 
-void log_what_was_read(const folder::Folder& read) {
+void log_what_was_read(const setup::Folder& read) {
   for (const oidc::Issuer& issuer : read.policy.issuers) {
     const auto keys = read.policy.pinned_keys.find(issuer.name);
     if (keys == read.policy.pinned_keys.end()) continue;
     spdlog::info("provider {}: keys pinned in {}, SHA-256 {}", issuer.name, issuer.keys_file,
-                 to_hex(layout::sha256({bytes_of(keys->second)})));
+                 to_hex(encoding::sha256({bytes_of(keys->second)})));
   }
   for (const std::string& warning : read.warnings) spdlog::warn("{}", printable(warning));
 }
@@ -73,80 +74,82 @@ void log_what_was_read(const folder::Folder& read) {
 
 // On the worker's thread, like everything that touches the core.
 std::vector<std::optional<wire::v1::Answer>> RunningNode::answer(
-    std::span<const server::Worker::Asked> asks) {
-  std::vector<std::optional<wire::v1::Answer>> answers(asks.size());
-  std::vector<Asked> decoded;
-  std::vector<const server::Worker::Asked*> formatted;  // of the wire
+    std::span<const server::Worker::IncomingCall> calls) {
+  std::vector<std::optional<wire::v1::Answer>> answers(calls.size());
+  std::vector<ClientCall> decoded;
+  std::vector<const server::Worker::IncomingCall*> formatted;  // of the wire
   std::vector<std::size_t> indexes;
   bool has_ceremony = false;
   bool has_cards = false;
-  decoded.reserve(asks.size());
+  decoded.reserve(calls.size());
   acme_.begin_batch();
-  for (std::size_t i = 0; i < asks.size(); ++i) {
+  for (std::size_t i = 0; i < calls.size(); ++i) {
     // It is not decoded. An ask that no guest may make stands in for it.
-    if (!is_for_guests(asks[i].ask)) answers[i] = refusal_of_guest(*core_, asks[i], Publish{});
+    if (!is_for_guests(calls[i].call)) answers[i] = refusal_of_guest(*core_, calls[i], Publish{});
     if (answers[i]) continue;
-    Result<Ask> ask = decode(asks[i].ask);
-    if (ask) answers[i] = refusal_of_guest(*core_, asks[i], *ask);
+    Result<Call> call = decode(calls[i].call);
+    if (call) answers[i] = refusal_of_guest(*core_, calls[i], *call);
     if (answers[i]) continue;
-    if (ask && acme_.takes(asks[i], *ask, i)) continue;
+    if (call && acme_.takes(calls[i], *call, i)) continue;
     // Before the recording, which then has the ask once.
-    if (auto job = ask && !asks[i].is_guest ? core_->job_before(*ask) : std::nullopt) {
-      ask_again_after(*rsa_, *worker_, *std::move(job), asks[i], worker_->take_reply(i));
+    if (auto job = call && !calls[i].is_guest ? core_->job_before(*call) : std::nullopt) {
+      retry_after_job(*rsa_, *worker_, *std::move(job), calls[i], worker_->take_reply(i));
       continue;
     }
-    if (ask) {
-      if (!asks[i].is_guest && std::holds_alternative<CeremonyAsk>(*ask)) has_ceremony = true;
-      const auto* const cards_call = std::get_if<CardsAsk>(&*ask);
+    if (call) {
+      if (!calls[i].is_guest && std::holds_alternative<CeremonyCall>(*call)) has_ceremony = true;
+      const auto* const cards_call = std::get_if<CardsCall>(&*call);
       if (cards_call != nullptr && !cards_call->cards.empty()) has_cards = true;
-      decoded.push_back({asks[i].client, *std::move(ask), asks[i].protocol});
-      formatted.push_back(&asks[i]);
+      decoded.push_back({calls[i].client, *std::move(call), calls[i].protocol});
+      formatted.push_back(&calls[i]);
       indexes.push_back(i);
     } else {
-      answers[i] = server::refusal(ask.error());
+      answers[i] = server::refusal(call.error());
     }
   }
   if (decoded.empty()) return answers;
   const Now now = read_clocks();
-  health_.before(asks, store_->database(), now);
-  recorder_.asks(formatted, now);
+  health_.before(calls, store_->database(), now);
+  recorder_.calls(formatted, now);
   const std::int64_t began_us = read_clock_us(CLOCK_MONOTONIC);
   std::vector<RsaWork> deferred;
   std::vector<PostponedStep> postponed;
   auto responses = core_->handle(decoded, now, &deferred, &postponed);
-  std::vector<OwedPartial> owed;
+  std::vector<PendingPartial> owed;
   for (RsaWork& work : deferred) {
     server::Service::Reply reply = worker_->take_reply(indexes[work.place]);
     owed.push_back({std::move(work), std::move(reply)});
   }
   if (!owed.empty()) answer_later(*rsa_, *owed_partials_, std::move(owed));
   for (PostponedStep& step : postponed) {
-    ask_again_after(*rsa_, *worker_, std::move(step.job), *formatted[step.place],
+    retry_after_job(*rsa_, *worker_, std::move(step.job), *formatted[step.place],
                     worker_->take_reply(indexes[step.place]));
   }
   recorder_.answers(responses, now);
   // A newcomer's card comes after the proposal, and gives `accept` its name.
   if (has_ceremony || has_cards) show_waiting();
   if (has_ceremony) note_roots(now);
-  if (std::ranges::any_of(formatted, [](const auto* incoming) { return incoming->ask.has_publish(); }))
+  if (std::ranges::any_of(formatted,
+                          [](const auto* incoming) { return incoming->call.has_publish(); }))
     update_known_file();
   admit_shared_clients();
   follow_replicas();
   const auto took_us = static_cast<std::uint64_t>(read_clock_us(CLOCK_MONOTONIC) - began_us);
   for (std::size_t i = 0; i < indexes.size(); ++i) {
-    if (responses[i]) answers[indexes[i]] = send_off(*formatted[i], *std::move(responses[i]), now, took_us);
+    if (responses[i])
+      answers[indexes[i]] = send_off(*formatted[i], *std::move(responses[i]), now, took_us);
   }
   notify_of_pending();
-  say_alarms();
+  log_alarms();
   for (const oidc::Fetch& fetch : core_->take_fetches()) fetcher_->start(fetch);
   return answers;
 }
 
 // Counts and logs an answer, and adds what only the process knows.
-wire::v1::Answer RunningNode::send_off(const server::Worker::Asked& incoming, Answer response,
-                                       const Now& now, std::uint64_t took_us) {
-  if (incoming.ask.has_sign()) status_page_.count(response, now.wall_ms, took_us);
-  if (incoming.ask.has_sign() || incoming.ask.has_visit()) {
+wire::v1::Answer RunningNode::send_off(const server::Worker::IncomingCall& incoming,
+                                       Answer response, const Now& now, std::uint64_t took_us) {
+  if (incoming.call.has_sign()) status_page_.count(response, now.wall_ms, took_us);
+  if (incoming.call.has_sign() || incoming.call.has_visit()) {
     std::optional<std::string> line = format_refused_token(response);
     if (line && incoming.is_guest) line = guest_log_.filter(incoming.client, *line, ticks(now));
     if (line) spdlog::warn("{}", *line);
@@ -159,7 +162,7 @@ wire::v1::Answer RunningNode::send_off(const server::Worker::Asked& incoming, An
   return encode(response);
 }
 
-void RunningNode::say_alarms() {
+void RunningNode::log_alarms() {
   for (const std::string& alarm : core_->take_alarms()) spdlog::error("{}", utf8::printable(alarm));
 }
 
@@ -173,9 +176,9 @@ void RunningNode::on_fetched(std::uint64_t ticket, const Result<oidc::Documents>
 }
 
 // On the worker's thread.
-Answer RunningNode::ask_self(Ask body, const Now& now) {
-  const Asked ask{keys_->identity.public_key(), std::move(body)};
-  return *core_->handle({&ask, 1}, now).front();
+Answer RunningNode::call_self(Call body, const Now& now) {
+  const ClientCall call{keys_->identity.public_key(), std::move(body)};
+  return *core_->handle({&call, 1}, now).front();
 }
 
 // After listen(), so that a status page always belongs to a node that is serving.
@@ -183,7 +186,7 @@ void RunningNode::open_status_page() {
   if (!config_.web || !page_server_) return;
   const ShowNames names = config_.web->is_public ? ShowNames::no : ShowNames::yes;
   const std::uint64_t started_ms = read_clocks().wall_ms;
-  const auto poll = [this, started_ms, names](status::Endpoint::Tell respond) {
+  const auto poll = [this, started_ms, names](io::Endpoint::OverviewCallback respond) {
     const status::Connections connections{.clients = server_->connections(),
                                           .guests = server_->guests().size(),
                                           .guests_admitted = server_->guests_admitted(),
@@ -191,10 +194,10 @@ void RunningNode::open_status_page() {
                                           .turned_away = server_->turned_away()};
     worker_->post_chore([this, started_ms, names, connections, respond = std::move(respond)] {
       const Now now = read_clocks();
-      store_->database().look_at_disk();
+      store_->database().inspect_disk();
       Describe everything{.with_certificates = true, .with_pending = true};
       everything.with_replicas = true;
-      Answer self = ask_self(everything, now);
+      Answer self = call_self(everything, now);
       if (auto* const description = std::get_if<Description>(&self)) {
         health_.add_clock(description->health, now);
         health_.add_warnings(description->health);
@@ -206,7 +209,7 @@ void RunningNode::open_status_page() {
       // A core whose disk fails can't describe itself.
       seen.disk_problem = store_->database().problem();
       respond(std::move(seen));
-      say_alarms();
+      log_alarms();
     });
   };
   page_server_->open(
@@ -225,20 +228,23 @@ std::string RunningNode::obstacle() const {
   return health_.readiness().obstacle(std::chrono::steady_clock::now());
 }
 
-void RunningNode::log_stranger(const ed25519::Point& key, const boost::asio::ip::address& from,
-                               server::Stranger stranger) {
-  const bool is_guest = stranger == server::Stranger::guest;
+void RunningNode::log_unknown_client(const ed25519::Point& key,
+                                     const boost::asio::ip::address& from,
+                                     server::UnknownClient stranger) {
+  const bool is_guest = stranger == server::UnknownClient::guest;
   const std::string client_text =
       "an unknown client from " + from.to_string() + " with the key " + to_hex(key.bytes());
-  const auto line = stranger_log_.filter(
+  const auto line = unknown_client_log_.filter(
       key,
-      is_guest ? client_text + " connected as a guest"
-               : "turned away " + client_text + "; if it is a newcomer, the operators admit their card",
+      is_guest
+          ? client_text + " connected as a guest"
+          : "turned away " + client_text + "; if it is a newcomer, the operators admit their card",
       ticks(read_clocks()));
   if (line) spdlog::log(is_guest ? spdlog::level::info : spdlog::level::warn, "{}", *line);
 }
 
-void RunningNode::log_notification(const notify::Event& event, const notify::Outcome& outcome) {
+void RunningNode::log_notification(const server::Notification& event,
+                                   const server::NotifyOutcome& outcome) {
   if (outcome.failure.empty()) {
     spdlog::info("on_waiting ran for {}", event.id);
   } else {
@@ -251,7 +257,7 @@ void RunningNode::update_known_file() {
   if (replica_ && !is_serving_) return;
   auto revoked = core_->revoked_names();
   if (!revoked) return;
-  folder::Known known{{}, *std::move(revoked)};
+  setup::Known known{{}, *std::move(revoked)};
   const auto rows = store_->roots().all();
   if (!rows) return;
   for (const store::RootRow& row : *rows) {
@@ -259,17 +265,18 @@ void RunningNode::update_known_file() {
     if (row.share) known.records.insert(to_hex(row.record));
   }
   // After a failure, which the node's health reports, the next call tries again.
-  if (known != known_ && folder::write_known(options_.directory, known)) known_ = std::move(known);
+  if (known != known_ && setup::write_known(options_.directory, known)) known_ = std::move(known);
 }
 
 void RunningNode::take_decisions() {
-  const Status applied = WaitingFolder(options_.directory).take_decisions([this](ceremony::Ask step) {
-    return ask_self(std::move(step), read_clocks());
-  });
+  const Status applied =
+      WaitingFolder(options_.directory).take_decisions([this](ceremony::Call step) {
+        return call_self(std::move(step), read_clocks());
+      });
   if (!applied) spdlog::warn("{}", applied.error().message);
   show_waiting();
   update_known_file();
-  say_alarms();
+  log_alarms();
 }
 
 void RunningNode::show_waiting(Notify of_new) {
@@ -289,7 +296,7 @@ void RunningNode::show_waiting(Notify of_new) {
 void RunningNode::follow_database(bool serves) {
   admit_shared_clients();
   if (!replica_) return;
-  say_alarms();
+  log_alarms();
   const bool has_returned = !std::exchange(is_serving_, serves) && serves;
   if (!has_returned) return follow_replicas();
   (void)core_->take_replica_changes();
@@ -315,9 +322,9 @@ void RunningNode::follow_replicas() {
 }
 
 void RunningNode::notify_of_pending() {
-  for (const inbox::PendingRequest& pending : core_->take_newly_pending()) {
+  for (const wire::PendingRequest& pending : core_->take_newly_pending()) {
     const status::Waiting waiting = waiting_of(pending, ShowNames::yes);
-    notifier_.send({.kind = notify::Event::Kind::approval,
+    notifier_.send({.kind = server::Notification::Kind::approval,
                     .quorum = config_.quorum,
                     .node = config_.name,
                     .id = waiting.request,
@@ -334,16 +341,16 @@ void RunningNode::notify_of_pending() {
 void RunningNode::notify_of_ceremonies(const std::vector<ceremony::Id>& ids) {
   const std::set<ceremony::Id> before = std::exchange(notified_, {ids.begin(), ids.end()});
   if (core_->config().on_waiting.empty() || std::ranges::includes(before, notified_)) return;
-  const Answer self = ask_self(Describe{}, read_clocks());
+  const Answer self = call_self(Describe{}, read_clocks());
   const auto* const description = std::get_if<Description>(&self);
   if (description == nullptr) return;
   std::error_code ignored;  // the path as it was typed is the next best
   const std::filesystem::path whole = std::filesystem::canonical(options_.directory, ignored);
-  const std::string directory = shell_word(whole.empty() ? options_.directory : whole);
+  const std::string directory = shell_argument(whole.empty() ? options_.directory : whole);
   for (const ceremony::Waiting& waiting : description->waiting) {
     if (before.contains(waiting.id) || !notified_.contains(waiting.id)) continue;
     const std::string id = ceremony::short_id(waiting.id);
-    notifier_.send({.kind = notify::Event::Kind::ceremony,
+    notifier_.send({.kind = server::Notification::Kind::ceremony,
                     .quorum = config_.quorum,
                     .node = config_.name,
                     .id = id,
@@ -380,7 +387,7 @@ void RunningNode::reload() {
     boost::asio::post(files_, std::bind_front(finish, loaded));
   };
   boost::asio::post(files_, [this, at_sockets] {
-    Result<folder::Folder> read = folder::load(options_.directory);
+    Result<setup::Folder> read = setup::load_folder(options_.directory);
     recording::PolicyTexts texts;
     if (options_.record) texts = texts_of(options_.directory, read);
     worker_->post([this, at_sockets, read = std::move(read), texts = std::move(texts)]() mutable {
@@ -397,7 +404,7 @@ void RunningNode::reload() {
   });
 }
 
-RunningNode::Loaded RunningNode::hand_to_core(Result<folder::Folder> read,
+RunningNode::Loaded RunningNode::hand_to_core(Result<setup::Folder> read,
                                               const recording::PolicyTexts& texts) {
   const Now now = read_clocks();
   if (recorder_.is_on()) recorder_.reload({now, texts});
@@ -414,17 +421,17 @@ RunningNode::Loaded RunningNode::hand_to_core(Result<folder::Folder> read,
 }
 
 // Once the core has taken the files, at the start too.
-RunningNode::Loaded RunningNode::note_loaded(const folder::Folder& read,
+RunningNode::Loaded RunningNode::note_loaded(const setup::Folder& read,
                                              std::vector<std::string> needs_restart,
                                              const Now& now) {
   log_what_was_read(read);
   health_.note_restart(needs_restart);
   notifier_.use(core_->config().on_waiting);
-  report_ = {folder::this_process(),  report_.count + 1, now.wall_ms, read.digest, "",
+  report_ = {setup::this_process(),   report_.count + 1, now.wall_ms, read.digest, "",
              std::move(needs_restart)};
   Loaded loaded{report_, core_->admission(), core_->own_card()};
   for (const auto& [path, text] : read.texts) {
-    if (path.find('/') != std::string::npos && path != folder::people_folder) ++loaded.drop_ins;
+    if (path.find('/') != std::string::npos && path != setup::people_folder) ++loaded.drop_ins;
   }
   const Inventory before =
       std::exchange(inventory_, inventory_of(core_->config(), read.policy.policy));
@@ -446,7 +453,7 @@ void RunningNode::publish(const Loaded& loaded) const {
     if (const Status written = keep_card_file(options_.directory / "card", *loaded.card); !written)
       spdlog::warn("can't update the node's card: {}", written.error().message);
   }
-  if (const Status written = folder::write_reload_report(options_.directory, loaded.report);
+  if (const Status written = setup::write_reload_report(options_.directory, loaded.report);
       !written) {
     spdlog::warn("can't write the report of this load: {}", written.error().message);
   }

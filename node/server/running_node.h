@@ -45,9 +45,9 @@ class RunningNode {
  private:
   // What came of loading the files, on its way from the core to the sockets and to the folder.
   struct Loaded {
-    folder::ReloadReport report;
+    setup::ReloadReport report;
     Admission admission;
-    std::optional<layout::Signed> card;
+    std::optional<encoding::Signed> card;
     std::size_t drop_ins = 0;
     std::vector<std::string> changes{};
   };
@@ -70,29 +70,31 @@ class RunningNode {
   Status stop_core();
 
   // running_node.cpp: answers and the status page.
-  std::vector<std::optional<wire::v1::Answer>> answer(std::span<const server::Worker::Asked> asks);
-  wire::v1::Answer send_off(const server::Worker::Asked& incoming, Answer response, const Now& now,
-                            std::uint64_t took_us);
-  Answer ask_self(Ask body, const Now& now);
+  std::vector<std::optional<wire::v1::Answer>> answer(
+      std::span<const server::Worker::IncomingCall> calls);
+  wire::v1::Answer send_off(const server::Worker::IncomingCall& incoming, Answer response,
+                            const Now& now, std::uint64_t took_us);
+  Answer call_self(Call body, const Now& now);
   std::vector<Bytes> root_records();
   void note_roots(const Now& now);
-  void say_alarms();
+  void log_alarms();
   void on_fetched(std::uint64_t ticket, const Result<oidc::Documents>& answer);
-  void log_stranger(const ed25519::Point& key, const boost::asio::ip::address& from,
-                    server::Stranger stranger);
+  void log_unknown_client(const ed25519::Point& key, const boost::asio::ip::address& from,
+                          server::UnknownClient stranger);
   void open_status_page();
   std::string obstacle() const;
 
   // running_node.cpp, in the order of a reload.
   void reload();
-  Loaded hand_to_core(Result<folder::Folder> read, const recording::PolicyTexts& texts);
-  Loaded note_loaded(const folder::Folder& read, std::vector<std::string> needs_restart,
+  Loaded hand_to_core(Result<setup::Folder> read, const recording::PolicyTexts& texts);
+  Loaded note_loaded(const setup::Folder& read, std::vector<std::string> needs_restart,
                      const Now& now);
   void admit(Admission admission);
   void publish(const Loaded& loaded) const;
 
   // running_node.cpp: what waits for people.
-  static void log_notification(const notify::Event& event, const notify::Outcome& outcome);
+  static void log_notification(const server::Notification& event,
+                               const server::NotifyOutcome& outcome);
   void update_known_file();
   void take_decisions();
   enum class Notify { no, yes };
@@ -107,16 +109,16 @@ class RunningNode {
   boost::asio::io_context io_;
   boost::asio::signal_set signals_;
   SystemEntropy entropy_;
-  config::NodeConfig config_;             // as at the start; the core has the one in force
-  std::optional<replicas::Own> replica_;  // none on SQLite
-  OpenFile folder_lock_;                  // of a replica
+  config::NodeConfig config_;                // as at the start; the core has the one in force
+  std::optional<replication::Own> replica_;  // none on SQLite
+  OpenFile folder_lock_;                     // of a replica
   std::unique_ptr<store::Store> store_;
   std::unique_ptr<custody::Backend> backend_;
   std::unique_ptr<custody::Custody> custody_;
   std::optional<Keys> keys_;
   std::optional<server::BatchThreads> threads_;
   std::unique_ptr<Core> core_;
-  notify::Notifier notifier_;
+  server::Notifier notifier_;
 
   // On the worker's thread, as the core is.
   Recorder recorder_;
@@ -124,27 +126,27 @@ class RunningNode {
   MaintenanceDriver maintenance_{io_};
   StatusPage status_page_;
   AcmeDriver acme_{io_, recorder_, status_page_};
-  folder::ReloadReport report_;
-  folder::Known known_ = folder::read_known(options_.directory);
+  setup::ReloadReport report_;
+  setup::Known known_ = setup::read_known(options_.directory);
   Inventory inventory_;
   std::set<ceremony::Id> notified_;
-  StrangerLog guest_log_;                // of their refused ID tokens
+  UnknownClientLog guest_log_;           // of their refused ID tokens
   std::uint64_t admitted_revision_ = 0;  // Core::changes_revision() that the sockets know
   bool is_serving_ = false;              // of a replica: at the last look at its health
   bool has_served_ = false;              // at any
 
-  std::optional<OwedPartials> owed_partials_;
+  std::optional<PendingPartials> owed_partials_;
   std::optional<server::RsaQueue> rsa_;  // outlives the worker, whose replies come through it
   std::unique_ptr<server::Worker> worker_;
-  std::unique_ptr<oidc::Fetcher> fetcher_;
+  std::unique_ptr<io::Fetcher> fetcher_;
   boost::asio::thread_pool files_{1};
 
   // On the thread of `io_`.
   boost::asio::steady_timer closing_{io_};  // of shares
   boost::asio::steady_timer idle_{io_};
   Admission admission_;
-  StrangerLog stranger_log_;
-  std::unique_ptr<server::StandIn> stand_in_;
+  UnknownClientLog unknown_client_log_;
+  std::unique_ptr<server::FallbackService> fallback_;
   std::unique_ptr<server::RudeService> rude_;  // almost always none
   std::unique_ptr<server::Server> server_;
   std::optional<PageServer> page_server_;

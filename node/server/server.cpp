@@ -18,7 +18,7 @@ namespace {
 // accept() fails when the process has no file descriptors left; they come back.
 constexpr auto accept_again_after = std::chrono::milliseconds(100);
 
-ed25519::Point key_of(const channel::Stream& stream) {
+ed25519::Point key_of(const io::TlsStream& stream) {
   QUORATE_INVARIANT(stream.peer_key().has_value());  // the handshake has succeeded
   return *stream.peer_key();
 }
@@ -27,12 +27,12 @@ const Error stopping{Code::stopping, "this node is stopping"};
 
 // Answers are small, but of a history: nothing stops 64 of those once they are asked for, so an ask
 // counts beforehand for the longest that it may bring.
-std::size_t size_of_answer_to(const wire::v1::Ask& ask) {
-  return ask.has_history() || ask.has_give() ? wire::longest_message : 0;
+std::size_t size_of_answer_to(const wire::v1::Ask& call) {
+  return call.has_history() || call.has_give() ? wire::max_message_length : 0;
 }
 
 // Says why with an answer of id 0, lets the client take it, and closes.
-void dismiss(channel::Stream& stream, const Error& error) {
+void dismiss(io::TlsStream& stream, const Error& error) {
   // An error here means that the connection has ended already: there is nobody to tell.
   const Status queued = stream.write_frame(wire::encode(refusal(error)));
   if (queued) stream.close_after_writing(error);
@@ -43,15 +43,15 @@ void dismiss(channel::Stream& stream, const Error& error) {
 Result<std::unique_ptr<Server>> Server::open(boost::asio::io_context& io,
                                              const ed25519::SigningKey& identity, Settings settings,
                                              Allowed allowed, Service& service) {
-  QUORATE_TRY(channel::Context context, channel::Context::make(channel::Side::node, identity));
+  QUORATE_TRY(io::TlsContext context, io::TlsContext::make(io::TlsRole::node, identity));
   std::unique_ptr<Server> server(
       new Server(io, std::move(context), std::move(settings), std::move(allowed), service));
-  QUORATE_TRY(server->port_, listener::listen(server->acceptor_, server->settings_.listen));
+  QUORATE_TRY(server->port_, net::listen(server->acceptor_, server->settings_.listen));
   server->accept();
   return server;
 }
 
-Server::Server(boost::asio::io_context& io, channel::Context context, Settings settings,
+Server::Server(boost::asio::io_context& io, io::TlsContext context, Settings settings,
                Allowed allowed, Service& service)
     : io_(io),
       settings_(std::move(settings)),
@@ -94,19 +94,19 @@ Status Server::check(const ed25519::Point& key) const {
   return fail(Code::not_pinned, "no client with the key " + to_hex(key.bytes()));
 }
 
-void Server::on_handshake(const std::shared_ptr<channel::Stream>& stream,
+void Server::on_handshake(const std::shared_ptr<io::TlsStream>& stream,
                           const boost::asio::ip::address& address, const Status& done) {
   if (done) {
     welcome(stream, address);
   } else if (stream->peer_key() && !check(*stream->peer_key())) {
     ++turned_away_;
     if (settings_.met_stranger)
-      settings_.met_stranger(*stream->peer_key(), address, Stranger::turned_away);
+      settings_.met_stranger(*stream->peer_key(), address, UnknownClient::turned_away);
   }
   if (is_stopping_) finish_stopping();
 }
 
-void Server::welcome(const std::shared_ptr<channel::Stream>& stream,
+void Server::welcome(const std::shared_ptr<io::TlsStream>& stream,
                      const boost::asio::ip::address& address) {
   const auto connection = std::make_shared<Connection>(stream, address, io_, service_);
   const ed25519::Point client = connection->client();
@@ -119,7 +119,7 @@ void Server::welcome(const std::shared_ptr<channel::Stream>& stream,
     return;
   }
   if (connection->is_guest() && settings_.met_stranger)
-    settings_.met_stranger(client, address, Stranger::guest);
+    settings_.met_stranger(client, address, UnknownClient::guest);
   open_.insert(connection);
   connection->start(
       [this, connection] { forget(connection); },
@@ -134,8 +134,8 @@ Status Server::place(const std::shared_ptr<Connection>& connection) {
     guests_.add(connection);
     ++guests_admitted_;
     connection->allow({.is_guest = true,
-                       .asks_in_flight = limits.guests.asks_in_flight,
-                       .bytes_in_flight = limits.guests.asks_in_flight * limits.guests.frame,
+                       .calls_in_flight = limits.guests.calls_in_flight,
+                       .bytes_in_flight = limits.guests.calls_in_flight * limits.guests.frame,
                        .frame = limits.guests.frame});
     return Done{};
   }
@@ -152,7 +152,7 @@ Status Server::place(const std::shared_ptr<Connection>& connection) {
   ++per_client_[client];
   connections_.insert(connection);
   connection->allow(
-      {.asks_in_flight = limits.asks_in_flight, .bytes_in_flight = limits.bytes_in_flight});
+      {.calls_in_flight = limits.calls_in_flight, .bytes_in_flight = limits.bytes_in_flight});
   return Done{};
 }
 
@@ -219,7 +219,7 @@ void Server::finish_stopping() {
   std::exchange(stopped_, {})();
 }
 
-Connection::Connection(std::shared_ptr<channel::Stream> stream, boost::asio::ip::address address,
+Connection::Connection(std::shared_ptr<io::TlsStream> stream, boost::asio::ip::address address,
                        boost::asio::io_context& io, Service& service)
     : stream_(std::move(stream)),
       io_(io),
@@ -242,16 +242,16 @@ void Connection::start(std::function<void()> ended, Passed passed) {
 
 void Connection::finish() {
   is_finishing_ = true;
-  if (asks_in_flight_ == 0) stream_->close_after_writing(stopping);
+  if (calls_in_flight_ == 0) stream_->close_after_writing(stopping);
 }
 
-bool Connection::has_room() const {
-  return asks_in_flight_ < allowance_.asks_in_flight &&
+bool Connection::has_capacity() const {
+  return calls_in_flight_ < allowance_.calls_in_flight &&
          bytes_in_flight_ < allowance_.bytes_in_flight;
 }
 
 void Connection::read() {
-  if (is_reading_ || is_finishing_ || !has_room() || !stream_->is_open()) return;
+  if (is_reading_ || is_finishing_ || !has_capacity() || !stream_->is_open()) return;
   is_reading_ = true;
   stream_->read_frame(
       [self = shared_from_this()](const Result<Bytes>& frame) { self->on_frame(frame); });
@@ -264,32 +264,32 @@ void Connection::on_frame(const Result<Bytes>& frame) {
     dismiss(*stream_, frame.error());
     return;
   }
-  Result<wire::v1::Ask> ask = wire::decode_ask(*frame);
-  if (!ask) {
-    dismiss(*stream_, ask.error());
+  Result<wire::v1::Ask> call = wire::decode_call(*frame);
+  if (!call) {
+    dismiss(*stream_, call.error());
     return;
   }
-  if (open_.contains(ask->id())) {
-    dismiss(*stream_, {Code::malformed, "two open asks with the id " + std::to_string(ask->id())});
+  if (open_.contains(call->id())) {
+    dismiss(*stream_, {Code::malformed, "two open asks with the id " + std::to_string(call->id())});
     return;
   }
-  hand_over(*std::move(ask), frame->size());
+  hand_over(*std::move(call), frame->size());
   read();
 }
 
-void Connection::hand_over(wire::v1::Ask ask, std::size_t size) {
-  const std::uint64_t id = ask.id();
-  const std::size_t counted = size + size_of_answer_to(ask);
+void Connection::hand_over(wire::v1::Ask call, std::size_t size) {
+  const std::uint64_t id = call.id();
+  const std::size_t counted = size + size_of_answer_to(call);
   open_.emplace(id, counted);
-  ++asks_in_flight_;
+  ++calls_in_flight_;
   bytes_in_flight_ += counted;
   if (is_finishing_) {
     on_answer(id, refusal(stopping));
     return;
   }
-  wire::downgrade(ask, stream_->protocol());
-  service_.ask(
-      {client_, stream_->protocol(), is_guest()}, std::move(ask),
+  wire::downgrade(call, stream_->protocol());
+  service_.call(
+      {client_, stream_->protocol(), is_guest()}, std::move(call),
       [weak = weak_from_this(), executor = io_.get_executor(), id](wire::v1::Answer answer) {
         boost::asio::post(executor, [weak, id, answer = std::move(answer)]() mutable {
           if (const auto self = weak.lock()) self->on_answer(id, std::move(answer));
@@ -324,7 +324,7 @@ Status Connection::write(const wire::v1::Answer& answer) {
 }
 
 void Connection::on_written(std::size_t size) {
-  --asks_in_flight_;
+  --calls_in_flight_;
   bytes_in_flight_ -= size;
   if (is_finishing_) {
     finish();

@@ -35,7 +35,7 @@ namespace quorate::server {
 struct Limits {
   std::size_t connections = 1'024;
   std::size_t connections_per_client = 8;
-  std::size_t asks_in_flight = 64;  // per connection; beyond, nothing more is read from it
+  std::size_t calls_in_flight = 64;  // per connection; beyond, nothing more is read from it
   // Of asks in flight and of answers that have not left, likewise; a `history` counts as a whole
   // frame until it is answered.
   std::size_t bytes_in_flight = 8 << 20;
@@ -43,15 +43,16 @@ struct Limits {
   GuestLimits guests{};
 };
 
-enum class Stranger { turned_away, guest };
+enum class UnknownClient { turned_away, guest };
 
 struct Settings {
   boost::asio::ip::tcp::endpoint listen;  // port 0: any free one, see port()
   Limits limits;
-  channel::Deadlines deadlines;
+  io::Deadlines deadlines;
   std::chrono::milliseconds stop = std::chrono::seconds(3);  // what stop() gives asks in flight
   // Told of each key that is not allowed. One that is turned away has not proved to be the peer's.
-  std::function<void(const ed25519::Point& key, const boost::asio::ip::address& from, Stranger)>
+  std::function<void(const ed25519::Point& key, const boost::asio::ip::address& from,
+                     UnknownClient)>
       met_stranger{};
 };
 
@@ -100,14 +101,14 @@ class Server {
   using Tcp = boost::asio::ip::tcp;
   using ErrorCode = boost::system::error_code;
 
-  Server(boost::asio::io_context& io, channel::Context context, Settings settings, Allowed allowed,
+  Server(boost::asio::io_context& io, io::TlsContext context, Settings settings, Allowed allowed,
          Service& service);
   void accept();
   void on_accept(ErrorCode failed, Tcp::socket socket);
   Status check(const ed25519::Point& key) const;
-  void on_handshake(const std::shared_ptr<channel::Stream>& stream,
+  void on_handshake(const std::shared_ptr<io::TlsStream>& stream,
                     const boost::asio::ip::address& address, const Status& done);
-  void welcome(const std::shared_ptr<channel::Stream>& stream,
+  void welcome(const std::shared_ptr<io::TlsStream>& stream,
                const boost::asio::ip::address& address);
   Status place(const std::shared_ptr<Connection>& connection);
   void unplace(const std::shared_ptr<Connection>& connection);
@@ -142,13 +143,13 @@ class Connection : public std::enable_shared_from_this<Connection> {
  public:
   struct Allowance {
     bool is_guest = false;
-    std::size_t asks_in_flight = 0;  // as in Limits
+    std::size_t calls_in_flight = 0;  // as in Limits
     std::size_t bytes_in_flight = 0;
-    std::size_t frame = wire::longest_message;
+    std::size_t frame = wire::max_message_length;
   };
   using Passed = std::function<void(std::chrono::seconds lasts)>;
 
-  Connection(std::shared_ptr<channel::Stream> stream, boost::asio::ip::address address,
+  Connection(std::shared_ptr<io::TlsStream> stream, boost::asio::ip::address address,
              boost::asio::io_context& io, Service& service);
 
   const ed25519::Point& client() const { return client_; }
@@ -168,13 +169,13 @@ class Connection : public std::enable_shared_from_this<Connection> {
  private:
   void read();
   void on_frame(const Result<Bytes>& frame);
-  void hand_over(wire::v1::Ask ask, std::size_t size);
+  void hand_over(wire::v1::Ask call, std::size_t size);
   void on_answer(std::uint64_t id, wire::v1::Answer answer);
   Status write(const wire::v1::Answer& answer);
   void on_written(std::size_t size);
-  bool has_room() const;
+  bool has_capacity() const;
 
-  std::shared_ptr<channel::Stream> stream_;
+  std::shared_ptr<io::TlsStream> stream_;
   boost::asio::io_context& io_;
   const boost::asio::ip::address address_;
   Allowance allowance_;
@@ -184,7 +185,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   std::map<std::uint64_t, std::size_t> open_;  // what each ask without an answer counts for, by id
   // Asks whose answer has not left yet, so that a client that does not read fills no queue; and
   // what they count for in bytes: first what `open_` says, then what is written.
-  std::size_t asks_in_flight_ = 0;
+  std::size_t calls_in_flight_ = 0;
   std::size_t bytes_in_flight_ = 0;
   bool is_reading_ = false;
   bool is_finishing_ = false;

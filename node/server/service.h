@@ -14,7 +14,7 @@ namespace quorate::server {
 // The channel that an ask came in on.
 struct Caller {
   ed25519::Point identity;
-  layout::Protocol protocol = layout::Protocol::v3;
+  encoding::Protocol protocol = encoding::Protocol::v3;
   bool is_guest = false;  // for queues and limits; what a guest may ask, the core decides
 };
 
@@ -28,7 +28,7 @@ class Service {
   // (worker.h).  `reply` may be called once,
   // from any thread, also after the client has gone, as long as the server's io_context lives. It
   // sets the answer's id.
-  virtual void ask(const Caller& caller, wire::v1::Ask ask, Reply reply) = 0;
+  virtual void call(const Caller& caller, wire::v1::Ask call, Reply reply) = 0;
 };
 
 // What the server itself refuses, before or instead of the core.

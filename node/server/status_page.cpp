@@ -12,8 +12,8 @@
 namespace quorate::node {
 namespace {
 
-using record::Decision;
-using record::Verdict;
+using ledger::Decision;
+using ledger::Verdict;
 using status::Outcome;
 
 constexpr std::size_t shown_digits = 16;  // of a request's id, as in the names of saved requests
@@ -32,8 +32,8 @@ std::string code_name(std::uint16_t number) {
   return code ? std::string(name(*code)) : std::string();
 }
 
-std::string about(const std::map<record::Hash, std::string>& roots, std::uint8_t kind,
-                  const record::Hash& root_id) {
+std::string about(const std::map<ledger::Hash, std::string>& roots, std::uint8_t kind,
+                  const ledger::Hash& root_id) {
   const auto root = roots.find(root_id);
   return std::string(statement::title(static_cast<statement::Kind>(kind))) + " under " +
          (root == roots.end() ? "another root" : root->second);
@@ -41,7 +41,7 @@ std::string about(const std::map<record::Hash, std::string>& roots, std::uint8_t
 
 // The verdict that an answer carries, and when it was written; none where it was only counted.
 std::optional<Verdict> verdict_in(ByteView signed_bytes) {
-  Result<Verdict> verdict = record::peek_verdict(signed_bytes);
+  Result<Verdict> verdict = ledger::peek_verdict(signed_bytes);
   return verdict ? std::optional(*std::move(verdict)) : std::nullopt;
 }
 
@@ -55,7 +55,7 @@ status::Root root_of(const RootLine& line, const ceremony::EpochRecord& record,
                     {}};
   if (line.state != "active") {
     root.missing.push_back({self.name, line.state});
-  } else if (const health::Fault* fault = health::refusing(self.health.faults, record.root)) {
+  } else if (const wire::HealthFault* fault = wire::refusing(self.health.faults, record.root)) {
     root.missing.push_back({self.name, fault->code});
   } else if (self.custody_state != "ready") {
     root.missing.push_back({self.name, self.custody_state});
@@ -67,7 +67,8 @@ status::Root root_of(const RootLine& line, const ceremony::EpochRecord& record,
   if (record.terms.empty() || !root.life.is_in_use()) return root;
   status::add_certificate_end(root.life, record.root, line.ending, now_s);
   for (const auto& certificate : line.certificates)
-    root.issued.push_back({certificate.name, certificate.validity.valid_after, certificate.validity.valid_before});
+    root.issued.push_back(
+        {certificate.name, certificate.validity.valid_after, certificate.validity.valid_before});
   return root;
 }
 
@@ -88,7 +89,7 @@ status::Node self_of(const Description& self, const std::string& quorum, ShowNam
   const auto identity = ed25519::Point::parse(self.identity);
   if (!identity) return node;
   const auto checkpoint =
-      record::open_note(self.checkpoint, record::origin_of(quorum, self.name), *identity);
+      ledger::open_note(self.checkpoint, ledger::origin_of(quorum, self.name), *identity);
   if (checkpoint) {
     node.ledger = status::Ledger{checkpoint->tree.size, to_hex(checkpoint->tree.root), {}};
   }
@@ -97,7 +98,7 @@ status::Node self_of(const Description& self, const std::string& quorum, ShowNam
 
 }  // namespace
 
-status::Waiting waiting_of(const inbox::PendingRequest& pending_request, ShowNames names) {
+status::Waiting waiting_of(const wire::PendingRequest& pending_request, ShowNames names) {
   status::Waiting waiting{to_hex(pending_request.id).substr(0, shown_digits),
                           "a request under " + pending_request.root, pending_request.not_after,
                           pending_request.since};
@@ -106,7 +107,7 @@ status::Waiting waiting_of(const inbox::PendingRequest& pending_request, ShowNam
   waiting.requester = pending_request.requester;
   waiting.approved_by = pending_request.approved_by;
   waiting.may_approve = pending_request.may_approve;
-  for (const inbox::Declined& declined : pending_request.declined)
+  for (const wire::Declined& declined : pending_request.declined)
     waiting.declined_by.push_back(declined.person);
   return waiting;
 }
@@ -159,8 +160,8 @@ status::Overview StatusPage::overview(const Answer& answer, const std::string& q
     overview.nodes.back().faults = status::faults_of(self->health, now_ms / 1000);
     overview.nodes.back().unaccepted =
         status::unaccepted_at(self->name, self->waiting, now_ms / 1000);
-    for (const inbox::PendingRequest& pending_request : self->pending_requests) {
-      if (pending_request.state == inbox::State::waiting &&
+    for (const wire::PendingRequest& pending_request : self->pending_requests) {
+      if (pending_request.state == wire::PendingState::waiting &&
           pending_request.not_after > now_ms / 1000)
         overview.waiting.push_back(waiting_of(pending_request, names));
     }
@@ -187,7 +188,7 @@ status::Extras extras_of_storage(const Maintenance::Figures& figures, std::uint6
   extras.title = "Storage";
   const std::uint64_t megabytes = (figures.database_bytes + 999'999) / 1'000'000;
   extras.facts.emplace_back("database", std::to_string(megabytes) + " MB in use");
-  const archive::State& archived = figures.archive;
+  const ledger::ArchiveState& archived = figures.archive;
   extras.facts.emplace_back(
       "archive", archived.segments == 0 ? "empty" : std::to_string(archived.leaves) + " records");
   const std::uint64_t lag_s = (now_ms - std::min(now_ms, figures.horizon_ms)) / 1000;

@@ -20,7 +20,7 @@ namespace quorate::node {
 // No for a page that others than the node's operator may read.
 enum class ShowNames { no, yes };
 
-status::Waiting waiting_of(const inbox::PendingRequest& pending, ShowNames names);
+status::Waiting waiting_of(const wire::PendingRequest& pending, ShowNames names);
 
 class StatusPage {
  public:
@@ -40,7 +40,7 @@ class StatusPage {
  private:
   status::Tally tally_;
   status::ValidationCounts validations_;
-  std::map<record::Hash, std::string> roots_;
+  std::map<ledger::Hash, std::string> roots_;
 };
 
 // What the status page and the metrics say of a node's database and archive.

@@ -14,9 +14,10 @@ namespace quorate::node {
 
 Status begin_test_modes(const RunOptions& options, const std::string& host) {
   const auto check_address = [&](const std::string& subject) -> Status {
-    QUORATE_TRY(const listener::Endpoint endpoint, listener::resolve(host, 0));
+    QUORATE_TRY(const net::Endpoint endpoint, net::resolve(host, 0));
     if (endpoint.address.address().is_loopback()) return Done{};
-    return fail(Code::configuration, subject + " listens on a loopback address only, not on " + host);
+    return fail(Code::configuration,
+                subject + " listens on a loopback address only, not on " + host);
   };
 #if QUORATE_PLANT
   if (options.planted != plant::Bug::none) {
@@ -57,18 +58,18 @@ void start_rudeness(server::RudeService& rude, server::Server& listening, std::u
 namespace quorate::server {
 namespace {
 
-constexpr std::chrono::milliseconds between_looks(50);
+constexpr std::chrono::milliseconds poll_interval(50);
 
-AskKind kind_of(const wire::v1::Ask& ask) {
-  if (ask.has_commit()) return AskKind::commit;
-  return ask.has_sign() ? AskKind::sign : AskKind::other;
+CallKind kind_of(const wire::v1::Ask& call) {
+  if (call.has_commit()) return CallKind::commit;
+  return call.has_sign() ? CallKind::sign : CallKind::other;
 }
 
 }  // namespace
 
 // An answer that lets another one of its client go first.
-struct RudeService::Held {
-  Held(boost::asio::io_context& io, Answer response, Reply to)
+struct RudeService::DelayedAnswer {
+  DelayedAnswer(boost::asio::io_context& io, Answer response, Reply to)
       : timer(io), answer(std::move(response)), reply(std::move(to)) {}
   boost::asio::steady_timer timer;
   Answer answer;
@@ -84,12 +85,12 @@ RudeService::RudeService(boost::asio::io_context& io, const Rudeness& rudeness, 
 
 RudeService::~RudeService() = default;
 
-void RudeService::ask(const Caller& caller, wire::v1::Ask ask, Reply reply) {
-  const AskKind kind = kind_of(ask);
-  is_in_use_ = is_in_use_ || kind != AskKind::other;
+void RudeService::call(const Caller& caller, wire::v1::Ask call, Reply reply) {
+  const CallKind kind = kind_of(call);
+  is_in_use_ = is_in_use_ || kind != CallKind::other;
   RudeAction rude_action = action(rudeness_, steady_ms(), kind, counts_[kind]++);
   // An RSA root has no nonce to forget.
-  if (rude_action.what == RudeAction::What::nonce_unknown && ask.sign().commitments().empty())
+  if (rude_action.what == RudeAction::What::nonce_unknown && call.sign().commitments().empty())
     rude_action.what = RudeAction::What::pass;
   ++deeds_[rude_action.what];
   switch (rude_action.what) {
@@ -97,7 +98,9 @@ void RudeService::ask(const Caller& caller, wire::v1::Ask ask, Reply reply) {
     case RudeAction::What::busy:
     case RudeAction::What::no_custody: refuse(rude_action, reply); return;
     case RudeAction::What::pass:
-    case RudeAction::What::hold: pass(rude_action, caller, std::move(ask), std::move(reply)); return;
+    case RudeAction::What::hold:
+      pass(rude_action, caller, std::move(call), std::move(reply));
+      return;
   }
 }
 
@@ -117,10 +120,10 @@ void RudeService::refuse(const RudeAction& action, const Reply& reply) {
   reply(std::move(answer));
 }
 
-void RudeService::pass(const RudeAction& action, const Caller& caller, wire::v1::Ask ask,
+void RudeService::pass(const RudeAction& action, const Caller& caller, wire::v1::Ask call,
                        Reply reply) {
-  behind_.ask(
-      caller, std::move(ask),
+  behind_.call(
+      caller, std::move(call),
       [action, client = caller.identity, reply = std::move(reply), executor = io_.get_executor(),
        weak = std::weak_ptr<RudeService*>(alive_)](Answer answer) {
         boost::asio::post(executor, [=, answer = std::move(answer)]() mutable {
@@ -137,7 +140,7 @@ void RudeService::on_answer(const RudeAction& action, const ed25519::Point& clie
   if (action.delay_ms > 0) {
     ++late_;
     send_later(action.delay_ms, std::move(answer), reply);
-  } else if (action.what == RudeAction::What::hold && !held_.contains(client)) {
+  } else if (action.what == RudeAction::What::hold && !delayed_.contains(client)) {
     hold(client, std::move(answer), reply);
   } else {
     reply(std::move(answer));
@@ -153,21 +156,21 @@ void RudeService::send_later(std::uint32_t delay_ms, Answer answer, const Reply&
 }
 
 void RudeService::hold(const ed25519::Point& client, Answer answer, const Reply& reply) {
-  const auto delayed = std::make_shared<Held>(io_, std::move(answer), reply);
-  held_.emplace(client, delayed);
-  delayed->timer.expires_after(std::chrono::milliseconds(longest_hold_ms));
+  const auto delayed = std::make_shared<DelayedAnswer>(io_, std::move(answer), reply);
+  delayed_.emplace(client, delayed);
+  delayed->timer.expires_after(std::chrono::milliseconds(max_hold_ms));
   delayed->timer.async_wait([weak = std::weak_ptr<RudeService*>(alive_), client,
-                          delayed](const boost::system::error_code& cancelled) {
+                             delayed](const boost::system::error_code& cancelled) {
     const auto self = weak.lock();
     if (!cancelled && self) (*self)->release(client);
   });
 }
 
 void RudeService::release(const ed25519::Point& client) {
-  const auto found = held_.find(client);
-  if (found == held_.end()) return;
-  const std::shared_ptr<Held> delayed = found->second;
-  held_.erase(found);
+  const auto found = delayed_.find(client);
+  if (found == delayed_.end()) return;
+  const std::shared_ptr<DelayedAnswer> delayed = found->second;
+  delayed_.erase(found);
   delayed->timer.cancel();
   delayed->reply(std::move(delayed->answer));
 }
@@ -190,7 +193,7 @@ void RudeService::look() {
     if (is_away) ++absences_;
     changed_(is_away ? Presence::away : Presence::back);
   }
-  looking_.expires_after(between_looks);
+  looking_.expires_after(poll_interval);
   looking_.async_wait(
       [weak = std::weak_ptr<RudeService*>(alive_)](const boost::system::error_code& cancelled) {
         const auto self = weak.lock();

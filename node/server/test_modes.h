@@ -34,7 +34,7 @@ class RudeService : public Service {
   RudeService(const RudeService&) = delete;
   RudeService& operator=(const RudeService&) = delete;
 
-  void ask(const Caller& caller, wire::v1::Ask ask, Reply reply) override;
+  void call(const Caller& caller, wire::v1::Ask call, Reply reply) override;
 
   enum class Presence { away, back };
   // Tells whenever the node goes away and comes back, from now on until stop().
@@ -45,11 +45,11 @@ class RudeService : public Service {
   std::string summary() const;
 
  private:
-  struct Held;
+  struct DelayedAnswer;
   using Answer = wire::v1::Answer;
 
   void refuse(const RudeAction& action, const Reply& reply);
-  void pass(const RudeAction& action, const Caller& caller, wire::v1::Ask ask, Reply reply);
+  void pass(const RudeAction& action, const Caller& caller, wire::v1::Ask call, Reply reply);
   void on_answer(const RudeAction& action, const ed25519::Point& client, Answer answer,
                  const Reply& reply);
   void send_later(std::uint32_t delay_ms, Answer answer, const Reply& reply);
@@ -64,12 +64,12 @@ class RudeService : public Service {
   std::function<void(Presence)> changed_;
   bool is_away_ = false;
   bool is_in_use_ = false;  // somebody has asked for a signature: until then roots are being made
-  std::map<AskKind, std::uint64_t> counts_;
+  std::map<CallKind, std::uint64_t> counts_;
   std::map<RudeAction::What, std::uint64_t> deeds_;
   std::uint64_t late_ = 0;
   std::uint64_t absences_ = 0;
-  std::map<ed25519::Point, std::shared_ptr<Held>> held_;  // at most one for each client
-  std::shared_ptr<RudeService*> alive_;                   // callbacks may come after its end
+  std::map<ed25519::Point, std::shared_ptr<DelayedAnswer>> delayed_;  // at most one for each client
+  std::shared_ptr<RudeService*> alive_;  // callbacks may come after its end
 };
 
 }  // namespace quorate::server

@@ -16,8 +16,8 @@ namespace fs = std::filesystem;
 
 namespace {
 
-std::string_view suffix_of(WaitingFolder::Word decision) {
-  return decision == WaitingFolder::Word::accept ? ".word" : ".reject";
+std::string_view suffix_of(WaitingFolder::OperatorDecision decision) {
+  return decision == WaitingFolder::OperatorDecision::accept ? ".word" : ".reject";
 }
 
 void discard(const fs::path& file) {
@@ -47,25 +47,26 @@ Result<std::string> name_lines(store::Store& store, const ed25519::Point& identi
   std::map<std::string, std::string> claimed;
   std::map<std::string, int> claimants = {{name, 1}};
   QUORATE_TRY(const auto cards, read_cards(store));
-  for (const card::NodeCard& node_card : cards) {
+  for (const wire::NodeCard& node_card : cards) {
     if (node_card.identity != identity) ++claimants[node_card.name];
   }
-  for (const card::NodeCard& node_card : cards) {
+  for (const wire::NodeCard& node_card : cards) {
     claimed[to_hex(node_card.identity.bytes())] =
-        node_card.name + (claimants[node_card.name] > 1 ? " (ANOTHER KEY claims this name too)" : "");
+        node_card.name +
+        (claimants[node_card.name] > 1 ? " (ANOTHER KEY claims this name too)" : "");
   }
-  const auto call = [&](const std::string& key, const std::string& otherwise) {
+  const auto add_name = [&](const std::string& key, const std::string& otherwise) {
     partners.emplace(key, claimed.contains(key) ? claimed.at(key) : otherwise);
   };
   QUORATE_TRY(const auto origins, ledger::cosigned_origins(store));
-  for (const auto& [key, origin] : origins) call(to_hex(key), printable(origin));
+  for (const auto& [key, origin] : origins) add_name(to_hex(key), printable(origin));
   std::string lines;
   QUORATE_TRY(const auto roots, store.roots().all());
   for (const store::RootRow& root : roots) {
     lines += "root " + to_hex(root.root_id) + " " + root.name + "\n";
     QUORATE_TRY(const auto record, ceremony::decode_epoch_record(root.record));
     for (const ceremony::Member& member : record.members.members)
-      call(to_hex(member.identity.bytes()), "a partner in " + root.name);
+      add_name(to_hex(member.identity.bytes()), "a partner in " + root.name);
   }
   for (const auto& [key, called] : partners) lines += "node " + key + " " + called + "\n";
   for (const auto& [key, called] : claimed) {
@@ -111,16 +112,16 @@ Status WaitingFolder::show(store::Store& store, const ed25519::Point& identity,
   return Done{};
 }
 
-Status WaitingFolder::take_decisions(const std::function<Answer(ceremony::Ask)>& ask) const {
+Status WaitingFolder::take_decisions(const std::function<Answer(ceremony::Call)>& call) const {
   for (const ceremony::Id& id : ids()) {
-    for (const Word decision : {Word::reject, Word::accept}) {
+    for (const OperatorDecision decision : {OperatorDecision::reject, OperatorDecision::accept}) {
       const Result<std::string> blob = read_text(file(id, suffix_of(decision)));
       if (!blob) continue;
       QUORATE_TRY(ceremony::WaitingFile waiting, read(id));
       waiting.operator_word.assign(blob->begin(), blob->end());
-      const Answer answer =
-          ask(decision == Word::accept ? ask_of(waiting)
-                                   : ceremony::ask::Reject{id, waiting.operator_word});
+      const Answer answer = call(decision == OperatorDecision::accept
+                                     ? call_of(waiting)
+                                     : ceremony::call::Reject{id, waiting.operator_word});
       const auto* refused = std::get_if<Refused>(&answer);
       discard(file(id, suffix_of(decision)));
       QUORATE_CHECK(
@@ -132,8 +133,8 @@ Status WaitingFolder::take_decisions(const std::function<Answer(ceremony::Ask)>&
 
 bool WaitingFolder::has_decisions() const {
   return std::ranges::any_of(ids(), [this](const ceremony::Id& id) {
-    return read_text(file(id, suffix_of(Word::accept))).has_value() ||
-           read_text(file(id, suffix_of(Word::reject))).has_value();
+    return read_text(file(id, suffix_of(OperatorDecision::accept))).has_value() ||
+           read_text(file(id, suffix_of(OperatorDecision::reject))).has_value();
   });
 }
 
@@ -170,7 +171,8 @@ std::map<std::string, std::string> WaitingFolder::claims() const {
   return claims;
 }
 
-Status WaitingFolder::leave(const ceremony::Id& id, Word decision, ByteView signature) const {
+Status WaitingFolder::leave(const ceremony::Id& id, OperatorDecision decision,
+                            ByteView signature) const {
   discard(file(id, ".answer"));
   return hand_over(file(id, suffix_of(decision)), text_of(signature));
 }

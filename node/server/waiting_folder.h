@@ -26,7 +26,7 @@ class WaitingFolder {
 
   // The node's side. show() makes the folder say what the store does.
   Status show(store::Store& store, const ed25519::Point& identity, const std::string& name) const;
-  Status take_decisions(const std::function<Answer(ceremony::Ask)>& ask) const;
+  Status take_decisions(const std::function<Answer(ceremony::Call)>& call) const;
   bool has_decisions() const;
 
   // The command's side.
@@ -36,8 +36,8 @@ class WaitingFolder {
   ceremony::Names names() const;
   // What the others call themselves, by their identities in hex.
   std::map<std::string, std::string> claims() const;
-  enum class Word { accept, reject };
-  Status leave(const ceremony::Id& id, Word decision, ByteView signature) const;
+  enum class OperatorDecision { accept, reject };
+  Status leave(const ceremony::Id& id, OperatorDecision decision, ByteView signature) const;
   std::optional<std::string> take_answer(const ceremony::Id& id) const;
 
  private:

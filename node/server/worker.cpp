@@ -14,14 +14,14 @@ namespace quorate::server {
 namespace {
 
 // For a statement that it does not have, a node searches its newest texts and every segment.
-bool is_search_for_statement(const wire::v1::Ask& ask) {
-  return ask.has_held() && ask.held().type() == statement::kept_statement_type;
+bool is_search_for_statement(const wire::v1::Ask& call) {
+  return call.has_held() && call.held().type() == statement::stored_statement_type;
 }
 
 // Waking a thread costs as much as one or two of them.
 constexpr std::size_t smallest_slice = 4;
 
-std::size_t usual_threads() {
+std::size_t default_threads() {
   cpu_set_t usable;
   if (::sched_getaffinity(0, sizeof usable, &usable) != 0) return 1;
   return static_cast<std::size_t>(std::clamp(CPU_COUNT(&usable) - 1, 1, 8));
@@ -29,19 +29,19 @@ std::size_t usual_threads() {
 
 }  // namespace
 
-Worker::Worker(Handle handle, Limits limits, Afterwards afterwards)
+Worker::Worker(Handle handle, Limits limits, AfterCallback afterwards)
     : handle_(std::move(handle)), limits_(limits), afterwards_(std::move(afterwards)) {
   thread_ = std::thread([this] { run(); });  // last: it sees all members
 }
 
 Worker::~Worker() { stop(); }
 
-void Worker::ask(const Caller& caller, wire::v1::Ask ask, Reply reply) {
+void Worker::call(const Caller& caller, wire::v1::Ask call, Reply reply) {
   {
     std::unique_lock lock(mutex_);
-    if (!is_stopping_ && has_room_for(caller)) {
+    if (!is_stopping_ && has_capacity_for(caller)) {
       (caller.is_guest ? guests_ : queue_of(caller.identity))
-          .push_back({{caller.identity, std::move(ask), caller.protocol, caller.is_guest},
+          .push_back({{caller.identity, std::move(call), caller.protocol, caller.is_guest},
                       std::move(reply)});
       if (!caller.is_guest) ++waiting_;
       lock.unlock();  // else the worker would wake only to wait for the lock
@@ -109,39 +109,39 @@ void Worker::run() {
     is_batch_next = false;
     std::vector<Waiting> batch = take_batch();
     lock.unlock();
-    const std::size_t asks = batch.size();
+    const std::size_t calls = batch.size();
     serve(std::move(batch));
-    if (afterwards_) afterwards_(asks);
+    if (afterwards_) afterwards_(calls);
   }
   // Nobody adds to the queues any more.
-  const auto refuse = [](const std::deque<Waiting>& asks) {
-    for (const Waiting& waiting : asks) {
+  const auto refuse = [](const std::deque<Waiting>& calls) {
+    for (const Waiting& waiting : calls) {
       waiting.reply(refusal({Code::stopping, "this node is stopping"}));
     }
   };
-  for (const auto& [client, asks] : queues_) refuse(asks);
+  for (const auto& [client, calls] : queues_) refuse(calls);
   refuse(guests_);
   refuse(parked_);
   guests_.clear();
   queues_.clear();
-  turns_.clear();
+  round_robin_.clear();
   waiting_ = 0;
   parked_.clear();
 }
 
-bool Worker::do_asks_wait() {
+bool Worker::has_waiting_calls() {
   const std::lock_guard lock(mutex_);
   return waiting_ > 0 || !guests_.empty();
 }
 
-bool Worker::has_room_for(const Caller& caller) const {
+bool Worker::has_capacity_for(const Caller& caller) const {
   if (caller.is_guest) return guests_.size() < limits_.guest_queue;
   const auto queue = queues_.find(caller.identity);
   return waiting_ < limits_.queue &&
          (queue == queues_.end() || queue->second.size() < limits_.per_client);
 }
 
-bool Worker::can_park(const Asked& incoming) const {
+bool Worker::can_park(const IncomingCall& incoming) const {
   std::size_t alike = 0;
   std::size_t of_client = 0;
   for (const Waiting& waiting : parked_) {
@@ -155,7 +155,7 @@ bool Worker::can_park(const Asked& incoming) const {
 // For somebody who adds to it at once: a client without asks gets a turn here.
 std::deque<Worker::Waiting>& Worker::queue_of(const ed25519::Point& client) {
   const auto [queue, is_new] = queues_.try_emplace(client);
-  if (is_new) turns_.push_back(client);
+  if (is_new) round_robin_.push_back(client);
   return queue->second;
 }
 
@@ -165,29 +165,29 @@ std::vector<Worker::Waiting> Worker::take_batch() {
   std::size_t histories = 0;
   std::size_t searches = 0;
   std::vector<ed25519::Point> passed_over;  // they are the first of the next batch
-  while (!turns_.empty() && batch.size() < limits_.batch) {
-    const auto queue = queues_.find(turns_.front());
+  while (!round_robin_.empty() && batch.size() < limits_.batch) {
+    const auto queue = queues_.find(round_robin_.front());
     QUORATE_INVARIANT(queue != queues_.end() && !queue->second.empty());
     Waiting& next = queue->second.front();
-    const wire::v1::Ask& ask = next.asked.ask;
-    const bool is_one_too_many = (ask.has_history() && histories++ >= limits_.histories) ||
-                                 (is_search_for_statement(ask) && searches++ > 0);
+    const wire::v1::Ask& call = next.asked.call;
+    const bool is_one_too_many = (call.has_history() && histories++ >= limits_.histories) ||
+                                 (is_search_for_statement(call) && searches++ > 0);
     if (is_one_too_many) {  // with all that its client has asked since
       passed_over.push_back(queue->first);
-      turns_.pop_front();
+      round_robin_.pop_front();
       continue;
     }
     batch.push_back(std::move(next));
     queue->second.pop_front();
     --waiting_;
-    turns_.pop_front();
+    round_robin_.pop_front();
     if (queue->second.empty()) {
       queues_.erase(queue);
     } else {
-      turns_.push_back(queue->first);
+      round_robin_.push_back(queue->first);
     }
   }
-  turns_.insert(turns_.begin(), passed_over.begin(), passed_over.end());
+  round_robin_.insert(round_robin_.begin(), passed_over.begin(), passed_over.end());
   for (std::size_t i = 0; i < limits_.guests_per_batch && !guests_.empty(); ++i) {
     batch.push_back(std::move(guests_.front()));
     guests_.pop_front();
@@ -196,23 +196,23 @@ std::vector<Worker::Waiting> Worker::take_batch() {
 }
 
 void Worker::serve(std::vector<Waiting> batch) {
-  std::vector<Asked> asks;
-  asks.reserve(batch.size());
-  for (Waiting& waiting : batch) asks.push_back(std::move(waiting.asked));
+  std::vector<IncomingCall> calls;
+  calls.reserve(batch.size());
+  for (Waiting& waiting : batch) calls.push_back(std::move(waiting.asked));
   in_hand_ = batch;
-  auto answers = handle_(asks);
+  auto answers = handle_(calls);
   in_hand_ = {};
-  QUORATE_INVARIANT(answers.size() == asks.size());
-  for (std::size_t i = 0; i < asks.size(); ++i) {
+  QUORATE_INVARIANT(answers.size() == calls.size());
+  for (std::size_t i = 0; i < calls.size(); ++i) {
     if (!batch[i].reply) continue;
     if (answers[i]) {
       batch[i].reply(*std::move(answers[i]));
-      wire::recycle(std::move(asks[i].ask));
+      wire::recycle(std::move(calls[i].call));
       continue;
     }
     const std::lock_guard lock(mutex_);
-    if (can_park(asks[i])) {
-      parked_.push_back({std::move(asks[i]), std::move(batch[i].reply)});
+    if (can_park(calls[i])) {
+      parked_.push_back({std::move(calls[i]), std::move(batch[i].reply)});
     } else {
       batch[i].reply(come_again(Code::provider_unavailable,
                                 "too many requests wait for this provider's keys"));
@@ -228,7 +228,7 @@ wire::v1::Answer Worker::come_again(Code code, const std::string& reason) const 
 }
 
 BatchThreads::BatchThreads(std::size_t threads)
-    : threads_(threads == 0 ? usual_threads() : threads) {}
+    : threads_(threads == 0 ? default_threads() : threads) {}
 
 void BatchThreads::spread(std::size_t count,
                           const std::function<void(std::size_t, std::size_t)>& work) {

@@ -45,21 +45,21 @@ namespace quorate::server {
 
 class Worker : public Service {
  public:
-  struct Asked {
+  struct IncomingCall {
     ed25519::Point client;
-    wire::v1::Ask ask;
-    layout::Protocol protocol = layout::Protocol::v3;
+    wire::v1::Ask call;
+    encoding::Protocol protocol = encoding::Protocol::v3;
     bool is_guest = false;
   };
   // Called on the worker's thread with what waits, the asks of one client in order of arrival;
   // gives one answer each. Nothing in an answer's place: the ask is parked until retry_parked(),
   // and then comes again.
-  using Handle =
-      std::function<std::vector<std::optional<wire::v1::Answer>>(std::span<const Asked> asks)>;
+  using Handle = std::function<std::vector<std::optional<wire::v1::Answer>>(
+      std::span<const IncomingCall> calls)>;
   using Task = std::function<void()>;
   // Called on the worker's thread once the answers of a batch are on their way: for work that they
   // should not wait for. The next batch waits for it.
-  using Afterwards = std::function<void(std::size_t asks)>;
+  using AfterCallback = std::function<void(std::size_t calls)>;
   struct Limits {
     std::size_t queue = 512;       // asks that wait, of all clients together
     std::size_t per_client = 128;  // of one
@@ -73,14 +73,14 @@ class Worker : public Service {
     std::size_t guests_per_batch = 4;  // beside `batch`
   };
 
-  Worker(Handle handle, Limits limits, Afterwards afterwards = {});
+  Worker(Handle handle, Limits limits, AfterCallback afterwards = {});
   ~Worker() override;
   Worker(const Worker&) = delete;
   Worker& operator=(const Worker&) = delete;
 
   // From any thread.
-  void ask(const Caller& caller, wire::v1::Ask ask, Reply reply) override;
-  bool do_asks_wait();
+  void call(const Caller& caller, wire::v1::Ask call, Reply reply) override;
+  bool has_waiting_calls();
 
   // Has the task run on the worker's thread, before asks that wait. From any thread. Once the
   // worker is stopping it is dropped.
@@ -103,12 +103,12 @@ class Worker : public Service {
 
  private:
   struct Waiting {
-    Asked asked;
+    IncomingCall asked;
     Reply reply;
   };
   void run();
-  bool has_room_for(const Caller& caller) const;
-  bool can_park(const Asked& incoming) const;
+  bool has_capacity_for(const Caller& caller) const;
+  bool can_park(const IncomingCall& incoming) const;
   std::deque<Waiting>& queue_of(const ed25519::Point& client);
   std::vector<Waiting> take_batch();
   void serve(std::vector<Waiting> batch);
@@ -116,14 +116,14 @@ class Worker : public Service {
 
   const Handle handle_;
   const Limits limits_;
-  const Afterwards afterwards_;
+  const AfterCallback afterwards_;
   std::span<Waiting> in_hand_;  // while Handle runs
   std::mutex mutex_;            // guards what follows
   std::condition_variable changed_;
   std::deque<Task> tasks_;
   std::deque<Task> chores_;
   std::map<ed25519::Point, std::deque<Waiting>> queues_;  // per client, none of them empty
-  std::deque<ed25519::Point> turns_;                      // whose queue is next; each client once
+  std::deque<ed25519::Point> round_robin_;                // whose queue is next; each client once
   std::size_t waiting_ = 0;                               // in all queues together
   std::deque<Waiting> guests_;
   std::deque<Waiting> parked_;

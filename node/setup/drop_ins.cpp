@@ -28,7 +28,7 @@ struct Extent {
 std::optional<Extent> extent_of(std::string_view text, const settings::Section& top,
                                 std::string_view key) {
   constexpr int most_lines = 1000;
-  std::size_t begin = text.size() - saved::without_mark(text).size();
+  std::size_t begin = text.size() - text::without_bom(text).size();
   for (std::size_t line = 1; line < top.line_of(key); ++line) begin = next_line(text, begin);
   std::size_t end = begin;
   for (int lines = 0; lines < most_lines && end < text.size(); ++lines) {
@@ -61,7 +61,7 @@ Result<std::string> certificates_in(std::string_view pem, const std::string& fil
 }
 
 Result<std::string> successor_path(const std::string& root) {
-  if (!layout::is_name(root))
+  if (!encoding::is_name(root))
     return fail(Code::usage, "`" + printable(root) + "` is not the name of a root");
   return "policy.d/replace-" + root + ".toml";
 }

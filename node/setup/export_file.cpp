@@ -47,7 +47,7 @@ std::string in_long_quotes(std::string_view text) {
   return out + "\"\"\"";
 }
 
-std::string sections_by_hand(const folder::Folder& folder) {
+std::string sections_by_hand(const setup::Folder& folder) {
   std::string text;
   for (const config::Client& client : folder.config.clients) {
     if (!is_by_hand(folder, client)) continue;
@@ -55,7 +55,7 @@ std::string sections_by_hand(const folder::Folder& folder) {
     for (const config::ClientRole role : client.roles) roles.emplace_back(name(role));
     text += "\n[[client]]\nname = " + in_quotes(client.name) +
             "\nidentity = " + in_quotes(to_hex(client.identity.bytes())) +
-            "\nroles = " + toml_list(roles) + "\n";
+            "\nroles = " + policy::toml_list(roles) + "\n";
     if (client.person != client.name) text += "person = " + in_quotes(client.person) + "\n";
   }
   const config::People& people = folder.config.people;
@@ -69,7 +69,7 @@ std::string sections_by_hand(const folder::Folder& folder) {
       keys.push_back(key.line(person));
       std::erase(keys.back(), '\n');
     }
-    text += "\n[[person]]\nname = " + in_quotes(person) + "\nkeys = " + toml_list(keys) +
+    text += "\n[[person]]\nname = " + in_quotes(person) + "\nkeys = " + policy::toml_list(keys) +
             "\nroles = [\"administrator\"]\n";
   }
   return text;
@@ -103,7 +103,7 @@ bool is_free_for_issuer(std::string_view path) {
 
 Status read_texts_into(Section& top, std::string_view sections, std::string_view key,
                        std::map<std::string, std::string>& texts) {
-  QUORATE_TRY(std::vector<Section> entries, top.sections(sections, settings::most_sections));
+  QUORATE_TRY(std::vector<Section> entries, top.sections(sections, settings::max_section_count));
   for (Section& entry : entries) {
     QUORATE_TRY(const std::string name, entry.text(key));
     if (key == "path" && !is_exported_path(name))
@@ -117,13 +117,13 @@ Status read_texts_into(Section& top, std::string_view sections, std::string_view
 
 Result<std::string> read_export_name(Section& top, std::string_view key) {
   QUORATE_TRY(std::string name, top.text(key));
-  if (!layout::is_name(name)) return top.expected(key, "a name");
+  if (!encoding::is_name(name)) return top.expected(key, "a name");
   return name;
 }
 
 }  // namespace
 
-Result<Export> export_of(const folder::Folder& folder, const ByIssuer& ca_files) {
+Result<Export> export_of(const setup::Folder& folder, const ByIssuer& ca_files) {
   const config::NodeConfig& config = folder.config;
   Export out{config.quorum,
              config.name,
@@ -135,18 +135,18 @@ Result<Export> export_of(const folder::Folder& folder, const ByIssuer& ca_files)
              folder.policy.pinned_keys,
              {}};
   for (const auto& [path, text] : folder.texts) {
-    if (path == "node.toml" || path == folder::people_folder) continue;
+    if (path == "node.toml" || path == people_folder) continue;
     if (!is_exported_path(path))
       return fail(Code::configuration, "give " + printable(path) + " a name in ASCII first");
-    std::string& plain = out.texts[path] = saved::without_mark(text);
+    std::string& plain = out.texts[path] = text::without_bom(text);
     if (plain.find('\n') != std::string::npos) std::erase(plain, '\r');
   }
   for (config::PersonFile person : folder.people) {
     if (person.roles.erase(config::PersonRole::operator_) == 0) continue;
     const bool is_only_operator = person.roles.empty() && person.clients.empty() &&
                                   folder.policy.policy.groups_of(person.name).empty();
-    out.texts.erase(folder::person_path(person.name));
-    if (!is_only_operator) out.texts[folder::person_path(person.name)] = folder::format(person);
+    out.texts.erase(person_path(person.name));
+    if (!is_only_operator) out.texts[person_path(person.name)] = setup::format(person);
   }
   for (const auto& [issuer, keys] : out.pinned_keys) {
     // RFC 7518, 6: the members that hold the private part of a key.
@@ -208,10 +208,10 @@ Result<Export> parse_export(std::string_view text, const std::string& file) {
   QUORATE_CHECK(top.finish());
 
   // Exporting what was read keeps only what an export may hold.
-  folder::Texts texts = read.texts;
-  texts[folder::people_folder];
+  setup::Texts texts = read.texts;
+  texts[people_folder];
   QUORATE_TRY(texts["node.toml"], with_shared_settings(std::string(any_node_toml), read));
-  const Result<folder::Folder> loaded = folder::parse(std::move(texts), read.pinned_keys);
+  const Result<setup::Folder> loaded = parse_folder(std::move(texts), read.pinned_keys);
   if (!loaded) return fail(Code::configuration, file + ": " + loaded.error().message);
   QUORATE_TRY(Export exported, export_of(*loaded, read.certificates));
   exported.quorum = read.quorum;
@@ -233,8 +233,8 @@ Result<std::string> with_shared_settings(std::string node_toml, const Export& ex
   return node_toml + exported.sections;
 }
 
-Result<folder::Texts> issuer_files(const Export& exported, const policy::Policy& policy) {
-  folder::Texts files;
+Result<setup::Texts> issuer_files(const Export& exported, const policy::Policy& policy) {
+  setup::Texts files;
   for (const oidc::Issuer& issuer : policy.issuers()) {
     std::string path = issuer.is_pinned() ? issuer.keys_file : issuer.ca_file;
     if (path.empty() || path.starts_with('/')) continue;
@@ -252,7 +252,7 @@ Result<folder::Texts> issuer_files(const Export& exported, const policy::Policy&
   return files;
 }
 
-std::string format_adoption(const folder::Folder& folder, const Export& exported) {
+std::string format_adoption(const setup::Folder& folder, const Export& exported) {
   const policy::Policy& policy = folder.policy.policy;
   const std::vector<PersonEntry> people = everybody(folder);
   std::string text = policy::formatted(policy) + "\n" + people_table(people) + "\n";
@@ -269,7 +269,7 @@ std::string format_adoption(const folder::Folder& folder, const Export& exported
       "them.\n\n";
   for (const oidc::Issuer& issuer : policy.issuers()) {
     text += "The node believes ID tokens from " + printable(issuer.identifier) + " (" +
-             issuer.name + ")";
+            issuer.name + ")";
     if (issuer.is_pinned()) text += ", by the keys in " + printable(issuer.keys_file);
     if (!issuer.ca_file.empty()) text += ", under the CAs in " + printable(issuer.ca_file);
     if (policy.admits_guests_of(issuer.name)) text += ", and lets ANY client connect to log in";
@@ -278,19 +278,19 @@ std::string format_adoption(const folder::Folder& folder, const Export& exported
       const auto file = files->find(issuer.name);
       if (file == files->end()) continue;
       text += std::string("  SHA-256 of the ") +
-               (files == &exported.pinned_keys ? "keys  " : "CAs  ") +
-               to_hex(layout::sha256({bytes_of(file->second)})) + "\n";
+              (files == &exported.pinned_keys ? "keys  " : "CAs  ") +
+              to_hex(encoding::sha256({bytes_of(file->second)})) + "\n";
     }
   }
-  for (const details::Successor& step : policy.successors())
+  for (const wire::Successor& step : policy.successors())
     text += "Every profile of the root " + step.root + " also holds for " + step.by + ".\n";
   const config::NodeConfig& config = folder.config;
   text += "A ceremony takes " + std::to_string(config.administrators_needed) +
-           " of the administrators. A retired share is kept for " +
-           duration_text(config.retire_wait_s) + " at least.\n";
+          " of the administrators. A retired share is kept for " +
+          duration_text(config.retire_wait_s) + " at least.\n";
   if (config.refresh_every_s > 0) {
     text += "Shares are refreshed without an administrator after " +
-             duration_text(config.refresh_every_s) + ".\n";
+            duration_text(config.refresh_every_s) + ".\n";
   }
   for (const PersonEntry& entry : people) {
     if (const auto account = system_account(folder, entry.name, entry.groups))

@@ -36,7 +36,7 @@ struct Export {
   std::uint64_t refresh_every_s = 0;
   std::uint64_t retire_wait_s = 0;
   std::string sections;
-  folder::Texts texts;  // policy.toml, policy.d and people.d
+  setup::Texts texts;  // policy.toml, policy.d and people.d
   ByIssuer pinned_keys;
   ByIssuer certificates;  // of `ca_file`
 
@@ -45,7 +45,7 @@ struct Export {
 
 // `ca_files` has the text of each issuer's `ca_file`. Fails with `configuration` if a pinned key set
 // has a private key, and as certificates_in().
-Result<Export> export_of(const folder::Folder& folder, const ByIssuer& ca_files);
+Result<Export> export_of(const setup::Folder& folder, const ByIssuer& ca_files);
 std::string format(const Export& exported);
 // Fails with `configuration`, also if what it holds would not load.
 Result<Export> parse_export(std::string_view text, const std::string& file);
@@ -55,9 +55,9 @@ Result<std::string> with_shared_settings(std::string node_toml, const Export& ex
 // The issuers' files, by the relative paths at which the policy wants them. A file with an absolute
 // path is the machine's own, and is left out. Fails with `configuration` for a path at which a node
 // keeps something else, or that leaves its directory.
-Result<folder::Texts> issuer_files(const Export& exported, const policy::Policy& policy);
+Result<setup::Texts> issuer_files(const Export& exported, const policy::Policy& policy);
 
 // All that a node with these files would sign, and for whom: whole lines.
-std::string format_adoption(const folder::Folder& folder, const Export& exported);
+std::string format_adoption(const setup::Folder& folder, const Export& exported);
 
 }  // namespace quorate::setup

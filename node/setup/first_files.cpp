@@ -17,11 +17,12 @@ bool is_loopback_host(const std::string& host) {
   return host == "localhost" || host == "::1" || (is_number && host.starts_with("127."));
 }
 
-Result<std::string> first_node_toml(const config::InitialConfig& node, const Beginning& beginning) {
+Result<std::string> first_node_toml(const config::InitialConfig& node,
+                                    const InitialSettings& beginning) {
   QUORATE_TRY(std::string text, config::initial_text(node));
   if (!beginning.on_waiting.empty()) {
     QUORATE_TRY(text, with_top_key(text, "node.toml", "on_waiting",
-                                   toml_list(beginning.on_waiting) +
+                                   policy::toml_list(beginning.on_waiting) +
                                        "   # runs when a request waits for approval"));
   }
   if (!beginning.address.empty()) {
@@ -42,16 +43,16 @@ Result<std::string> first_node_toml(const config::InitialConfig& node, const Beg
 
 // The files so far, loaded again after each change.
 struct Draft {
-  folder::Folder folder;
+  setup::Folder folder;
   ByIssuer pinned_keys;
 
-  Status change(const folder::Changes& changes) {
-    folder::Texts texts = folder.texts;
+  Status change(const setup::Changes& changes) {
+    setup::Texts texts = folder.texts;
     for (const auto& [path, text] : changes) {
-      if (path.starts_with(folder::people_folder)) texts[folder::people_folder];
+      if (path.starts_with(people_folder)) texts[people_folder];
       if (text) texts[path] = *text;
     }
-    QUORATE_TRY(folder, folder::parse(std::move(texts), pinned_keys));
+    QUORATE_TRY(folder, parse_folder(std::move(texts), pinned_keys));
     return Done{};
   }
 
@@ -59,7 +60,7 @@ struct Draft {
     return folder.policy.policy.contents().group(std::string(group)) != nullptr;
   }
 
-  Result<std::string> take(const std::vector<card::PersonCard>& cards, Grants grants) {
+  Result<std::string> take(const std::vector<wire::PersonCard>& cards, Grants grants) {
     QUORATE_TRY(Admitted admitted, admit(folder, {cards, {}, std::move(grants)}));
     QUORATE_CHECK(change(admitted.changes));
     return std::move(admitted.cards);
@@ -69,7 +70,7 @@ struct Draft {
 // The role holds for all of a person's keys. So it goes to somebody whom a card or an export brought
 // only if that person has the operator's key and no other.
 Status name_operator(Draft& draft, const std::string& name, const ssh::PublicKey& key) {
-  const folder::Folder& now = draft.folder;
+  const setup::Folder& now = draft.folder;
   const std::string holder =
       now.policy.policy.person_of(key).value_or(now.config.people.person_of(key).value_or(name));
   const config::PersonFile* known = now.person(holder);
@@ -89,27 +90,29 @@ Status name_operator(Draft& draft, const std::string& name, const ssh::PublicKey
     // A name can't be both in people.d and in policy.toml, but node.toml has its own persons.
     std::string line = key.line(holder);
     std::erase(line, '\n');
-    return draft.change({{"node.toml", now.texts.at("node.toml") + "\n[[person]]\nname = " +
-                                           settings::in_quotes(holder) + "\nkeys = " +
-                                           toml_list({line}) + "\nroles = [\"operator\"]\n"}});
+    return draft.change(
+        {{"node.toml",
+          now.texts.at("node.toml") + "\n[[person]]\nname = " + settings::in_quotes(holder) +
+              "\nkeys = " + policy::toml_list({line}) + "\nroles = [\"operator\"]\n"}});
   }
   config::PersonFile person = known != nullptr ? *known : config::PersonFile{holder};
   if (known == nullptr) person.keys.push_back({key});
   person.roles.insert(config::PersonRole::operator_);
-  return draft.change({{folder::person_path(holder), folder::format(person)}});
+  return draft.change({{person_path(holder), setup::format(person)}});
 }
 
 }  // namespace
 
-Result<FirstFiles> first_files(const config::InitialConfig& node, const Beginning& beginning) {
+Result<FirstFiles> first_files(const config::InitialConfig& node,
+                               const InitialSettings& beginning) {
   Draft draft;
-  folder::Changes first;
+  setup::Changes first;
   if (beginning.adopted) {
     draft.pinned_keys = beginning.adopted->pinned_keys;
     draft.folder.texts = beginning.adopted->texts;
-    draft.folder.texts[folder::people_folder];
+    draft.folder.texts[people_folder];
   } else if (beginning.usual_domain) {
-    QUORATE_TRY(first["policy.toml"], usual_policy(*beginning.usual_domain));
+    QUORATE_TRY(first["policy.toml"], policy::usual_policy(*beginning.usual_domain));
   }
   draft.folder.texts.emplace("policy.toml", policy::initial_text());
   QUORATE_TRY(first["node.toml"], first_node_toml(node, beginning));
@@ -135,7 +138,7 @@ Result<FirstFiles> first_files(const config::InitialConfig& node, const Beginnin
   if (beginning.operator_key)
     QUORATE_CHECK(name_operator(draft, node.operator_name, *beginning.operator_key));
 
-  folder::Texts of_issuers;
+  setup::Texts of_issuers;
   if (beginning.adopted) {
     QUORATE_TRY(of_issuers, issuer_files(*beginning.adopted, draft.folder.policy.policy));
   }

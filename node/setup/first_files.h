@@ -16,25 +16,25 @@
 namespace quorate::setup {
 
 // What the operator asks for beside names and custody. With none of it the node serves nobody.
-struct Beginning {
+struct InitialSettings {
   std::string address{};  // HOST:PORT, where that is not `listen`
   std::optional<settings::Address> web{};
   std::vector<std::string> on_waiting{};
   std::optional<ssh::PublicKey> operator_key{};
   std::optional<std::string> usual_domain{};  // the usual profiles; not together with `adopted`
   std::optional<Export> adopted{};
-  std::vector<card::PersonCard> admins{};
-  std::vector<card::PersonCard> timers{};
+  std::vector<wire::PersonCard> admins{};
+  std::vector<wire::PersonCard> timers{};
 };
 
 struct FirstFiles {
-  folder::Folder folder;       // as it will load; `texts` is what to write
-  folder::Texts issuer_files;  // to write as well
-  std::string cards;           // those of admins and timers, with check codes: whole lines
+  setup::Folder folder;       // as it will load; `texts` is what to write
+  setup::Texts issuer_files;  // to write as well
+  std::string cards;          // those of admins and timers, with check codes: whole lines
 };
 
 // Fails with `configuration` or `usage`, and never gives files that would not load.
-Result<FirstFiles> first_files(const config::InitialConfig& node, const Beginning& beginning);
+Result<FirstFiles> first_files(const config::InitialConfig& node, const InitialSettings& beginning);
 
 // Groups of the usual policy.
 inline constexpr std::string_view admins_group = "admins";

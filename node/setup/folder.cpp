@@ -25,7 +25,7 @@
 #include "proto/encoding/layout.h"
 #include "proto/oidc/provider_keys.h"
 
-namespace quorate::folder {
+namespace quorate::setup {
 
 using nlohmann::json;
 
@@ -82,13 +82,13 @@ Result<std::vector<policy::Source>> sources_in(const Texts& texts, const std::st
     sources.push_back({called(directory, at->first), at->second});
   }
   if (sources.size() <= max_files) return sources;
-  return fail(Code::configuration, called(directory, folder) + " has " +
-                                       std::to_string(sources.size()) +
-                                       " files, and a node reads at most " + std::to_string(max_files));
+  return fail(Code::configuration,
+              called(directory, folder) + " has " + std::to_string(sources.size()) +
+                  " files, and a node reads at most " + std::to_string(max_files));
 }
 
 Result<std::vector<PersonFile>> people_in(const Texts& texts, const fs::path& directory) {
-  QUORATE_TRY(const auto sources, sources_in(texts, people_folder, most_people, directory));
+  QUORATE_TRY(const auto sources, sources_in(texts, people_folder, max_people, directory));
   std::vector<PersonFile> people;
   people.reserve(sources.size());
   for (const policy::Source& source : sources) {
@@ -107,7 +107,7 @@ Result<node::PolicyFiles> policy_in(const Texts& texts, std::span<const PersonFi
   const auto text = texts.find(policy_file);
   if (text == texts.end()) return files;
   policy::DropIns drop_ins{{}, people, texts.contains(people_folder) || !people.empty()};
-  QUORATE_TRY(drop_ins.policies, sources_in(texts, policy_folder, most_policy_files, directory));
+  QUORATE_TRY(drop_ins.policies, sources_in(texts, policy_folder, max_policy_files, directory));
   QUORATE_TRY(files.policy,
               policy::Policy::load(text->second, called(directory, policy_file), drop_ins));
   files.issuers = files.policy.issuers();
@@ -138,13 +138,13 @@ Status read_issuers_files(const fs::path& directory, const Changes& trial,
 }
 
 Digest digest_of(const Folder& folder) {
-  layout::Writer out;
+  encoding::Writer out;
   for (const auto* texts : {&folder.texts, &folder.policy.pinned_keys}) {
     out.u64(texts->size());
     for (const auto& [name, text] : *texts)
-      out.blob(bytes_of(name)).raw(layout::hash("node-file", bytes_of(text)));
+      out.blob(bytes_of(name)).raw(encoding::hash("node-file", bytes_of(text)));
   }
-  return layout::hash("node-files", out.bytes());
+  return encoding::hash("node-files", out.bytes());
 }
 
 // All but the pinned key sets and the digest.
@@ -193,7 +193,7 @@ Result<Texts> read_all_texts(const fs::path& directory, const Changes& trial,
 }
 
 // Beside the drop-ins, a folder may hold this many other files.
-constexpr std::size_t most_other_files = 100'000;
+constexpr std::size_t max_other_files = 100'000;
 
 }  // namespace
 
@@ -207,7 +207,7 @@ Result<Texts> read_texts(const fs::path& directory) {
   return read_all_texts(directory, {}, warnings);
 }
 
-Result<Folder> load(const fs::path& directory, const Changes& trial) {
+Result<Folder> load_folder(const fs::path& directory, const Changes& trial) {
   std::vector<std::string> warnings;
   QUORATE_TRY(Texts texts, read_all_texts(directory, trial, warnings));
   QUORATE_TRY(Folder folder, folder_of(std::move(texts), directory, std::move(warnings)));
@@ -225,7 +225,7 @@ Result<node::PolicyFiles> load_policy(const fs::path& directory) {
   return files;
 }
 
-Result<Folder> parse(Texts texts, const PinnedKeys& pinned_keys) {
+Result<Folder> parse_folder(Texts texts, const PinnedKeys& pinned_keys) {
   QUORATE_TRY(Folder folder, folder_of(std::move(texts), {}, {}));
   folder.policy.pinned_keys = pinned_keys;
   folder.digest = digest_of(folder);
@@ -255,7 +255,7 @@ Result<std::set<std::string>> names_in(const fs::path& folder) {
   for (fs::directory_iterator entry(folder, failed), end; !failed && entry != end;
        entry.increment(failed)) {
     names.insert(entry->path().filename().string());
-    if (names.size() > most_people + most_other_files)
+    if (names.size() > max_people + max_other_files)
       return fail(Code::configuration, folder.string() + " has too many files");
   }
   if (failed)
@@ -315,7 +315,7 @@ constexpr std::size_t report_limit = std::size_t{64} * 1024;
 constexpr std::size_t error_limit = 4096;
 
 std::optional<std::uint64_t> start_of(pid_t id) {
-  const std::optional<process::Info> info = process::info_of(id);
+  const std::optional<os::ProcessInfo> info = os::process_info(id);
   return info ? std::optional(info->start_time) : std::nullopt;
 }
 
@@ -327,7 +327,7 @@ Unexpected<Error> unreadable(const fs::path& file, const Error& cause) {
   const std::string typed = file.parent_path();
   return fail(Code::configuration,
               cause.message + "; give the node's directory, which is usually /var/lib/quorate/" +
-                  (layout::is_name(typed) ? typed : "NAME") +
+                  (encoding::is_name(typed) ? typed : "NAME") +
                   ". `quorate-node init` makes a new one");
 }
 
@@ -439,4 +439,4 @@ Result<std::optional<ReloadReport>> read_reload_report(const std::filesystem::pa
   return std::optional(*std::move(report));
 }
 
-}  // namespace quorate::folder
+}  // namespace quorate::setup

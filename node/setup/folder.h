@@ -2,10 +2,10 @@
 //
 //   node.toml    policy.toml    policy.d/*.toml    people.d/NAME.toml    the key sets that issuers pin
 //
-//   QUORATE_TRY(Folder now, folder::load(directory));
+//   QUORATE_TRY(Folder now, setup::load_folder(directory));
 //   const Changes changes = {{person_path("bob"), format(bob)}};
-//   QUORATE_TRY(Folder then, folder::load(directory, changes));     // a trial: nothing is written
-//   QUORATE_CHECK(folder::write(directory, changes));
+//   QUORATE_TRY(Folder then, setup::load_folder(directory, changes));     // a trial: nothing is written
+//   QUORATE_CHECK(setup::write(directory, changes));
 //
 // Errors are `configuration` and name the file and line; where two files clash, they name both.
 // In the two folders, hidden files and what editors leave behind are passed over, and any other file
@@ -27,10 +27,10 @@
 #include "node/core/core.h"
 #include "node/setup/person_file.h"
 
-namespace quorate::folder {
+namespace quorate::setup {
 
-inline constexpr std::size_t most_people = 20'000;       // files in people.d
-inline constexpr std::size_t most_policy_files = 1'000;  // in policy.d
+inline constexpr std::size_t max_people = 20'000;       // files in people.d
+inline constexpr std::size_t max_policy_files = 1'000;  // in policy.d
 inline constexpr std::size_t drop_ins_size_limit = std::size_t{64} * 1024 * 1024;  // all of those
 
 using Digest = ByteArray<32>;
@@ -56,7 +56,7 @@ struct Folder {
   const PersonFile* person(std::string_view name) const;
 };
 
-Result<Folder> load(const std::filesystem::path& directory, const Changes& trial = {});
+Result<Folder> load_folder(const std::filesystem::path& directory, const Changes& trial = {});
 
 // `configuration`. For a missing node.toml it adds where a node's directory usually is.
 Unexpected<Error> unreadable(const std::filesystem::path& file, const Error& cause);
@@ -67,9 +67,10 @@ Result<node::PolicyFiles> load_policy(const std::filesystem::path& directory);
 // The files without judging them, for a recording of a load that failed.
 Result<Texts> read_texts(const std::filesystem::path& directory);
 
-// As load(), of texts from elsewhere, such as a recording or an export. It reads no file: the pinned
+// As load_folder(), of texts from elsewhere, such as a recording or an export. It reads no file: the pinned
 // key sets are given by the issuers' names, and messages call the files by their relative paths.
-Result<Folder> parse(Texts texts, const std::map<std::string, std::string>& pinned_keys = {});
+Result<Folder> parse_folder(Texts texts,
+                            const std::map<std::string, std::string>& pinned_keys = {});
 // The same for the policy alone: `texts` needs no node.toml.
 Result<node::PolicyFiles> parse_policy(const Texts& texts,
                                        const std::map<std::string, std::string>& pinned_keys = {});
@@ -83,7 +84,7 @@ Status write(const std::filesystem::path& directory, const Changes& changes);
 //
 // The node writes it after each. A command that changed files reads it, sends SIGHUP to `process` if
 // that is_running(), and reads it again until `count` has grown. The change is in force once
-// `digest` is that of folder::load().
+// `digest` is that of setup::load_folder().
 
 // A process id alone may belong to another program by now.
 struct Process {
@@ -118,4 +119,4 @@ Status write_reload_report(const std::filesystem::path& directory, const ReloadR
 // None: no node has run here, or only a release that writes no report.
 Result<std::optional<ReloadReport>> read_reload_report(const std::filesystem::path& directory);
 
-}  // namespace quorate::folder
+}  // namespace quorate::setup

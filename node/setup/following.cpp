@@ -34,24 +34,24 @@ std::string with_block(std::string text, const std::string& title, const std::st
 std::string client_section(const std::string& name, const std::string& identity,
                            const std::vector<std::string>& roles) {
   return "\n[[client]]\nname = " + in_quotes(name) + "\nidentity = " + in_quotes(identity) +
-         "\nroles = " + toml_list(roles);
+         "\nroles = " + policy::toml_list(roles);
 }
 
-folder::Texts policy_texts(const folder::Folder& files) {
-  folder::Texts texts;
+setup::Texts policy_texts(const setup::Folder& files) {
+  setup::Texts texts;
   for (const auto& [path, text] : files.texts) {
-    if (path.starts_with("policy")) texts[path] = with_line_feeds(text);
+    if (path.starts_with("policy")) texts[path] = policy::with_line_feeds(text);
   }
   return texts;
 }
 
-bool names_local_file(const SectionText& text) {
+bool names_local_file(const policy::SectionText& text) {
   const Result<settings::Section> section = text.parse();
   return section && (section->has("keys_file") || section->has("ca_file"));
 }
 
 // Also finds sections in a form that split_sections() does not see, such as `profile = [{...}]`.
-Result<std::string> shared_form(const SectionText& section, const std::string& file) {
+Result<std::string> shared_form(const policy::SectionText& section, const std::string& file) {
   if (section.type == "person") return std::string();
   if (section.type.empty()) {
     QUORATE_TRY(const settings::Section top, settings::Section::parse(section.text, file));
@@ -67,11 +67,11 @@ Result<std::string> shared_form(const SectionText& section, const std::string& f
   return "\n[[group]]\n" + rest;
 }
 
-changes::Attributes attributes_of(const policy::Person& person, const folder::Folder& files) {
+changes::Attributes attributes_of(const policy::Person& person, const setup::Folder& files) {
   const PersonFile* const file = files.person(person.name);
-  const card::Kind kind = file != nullptr ? file->kind : card::Kind::person;
+  const wire::CardKind kind = file != nullptr ? file->kind : wire::CardKind::person;
   changes::Attributes all = {{Field::kind, std::string(name(kind))}};
-  if (kind == card::Kind::person && !person.own_account.empty())
+  if (kind == wire::CardKind::person && !person.own_account.empty())
     all.insert({Field::account, person.own_account});
   for (const ssh::PublicKey& key : person.keys) all.insert(changes::key_attribute(key));
   for (const policy::Subject& subject : person.subjects)
@@ -86,9 +86,9 @@ PersonFile file_of(const policy::Person& person, const policy::Policy& merged,
                    const changes::Head& head) {
   PersonFile file{person.name};
   for (const std::string& kind : values_of(head.agreed, Field::kind))
-    file.kind = card::kind_of(kind).value_or(file.kind);
+    file.kind = wire::card_kind(kind).value_or(file.kind);
   if (person.own_account != person.name &&
-      (file.kind == card::Kind::person || !person.own_account.empty()))
+      (file.kind == wire::CardKind::person || !person.own_account.empty()))
     file.own_account = person.own_account;
   for (const ssh::PublicKey& key : person.keys) file.keys.push_back({key});
   for (const policy::Subject& subject : person.subjects)
@@ -142,14 +142,15 @@ std::string applied_sections(const policy::Contents& local, const policy::Conten
   for (const oidc::Issuer& issuer : merged.issuers) titles.insert("issuer " + issuer.name);
   for (const policy::Group& group : merged.groups) titles.insert("group " + group.name);
   for (const policy::Profile& profile : merged.profiles) titles.insert("profile " + profile.name);
-  for (const details::Successor& successor : merged.successors) titles.insert("successor " + successor.root);
+  for (const wire::Successor& successor : merged.successors)
+    titles.insert("successor " + successor.root);
   std::erase_if(titles, [&](const std::string& title) { return local.places.contains(title); });
   std::string text;
-  for (const SectionText& section : agreed_sections(head)) {
+  for (const policy::SectionText& section : policy::agreed_sections(head)) {
     if (titles.erase(section.title()) > 0) text.append("\n").append(section.text) += '\n';
   }
   for (const std::string group : {changes::operators_group, changes::timers_group}) {
-    if (titles.contains("group " + group)) text += "\n" + group_section(group);
+    if (titles.contains("group " + group)) text += "\n" + policy::group_section(group);
   }
   return text;
 }
@@ -160,8 +161,8 @@ std::string with_operator(const std::string& node_toml, const PersonFile& person
   std::vector<std::string> keys;
   for (const PersonFile::Key& key : person.keys) keys.push_back(key.key.line(""));
   std::string block = "\n[[person]]\nname = " + in_quotes(person.name) +
-                      "\nkeys = " + toml_list(keys) +
-                      "\nroles = " + toml_list({"administrator", "operator"});
+                      "\nkeys = " + policy::toml_list(keys) +
+                      "\nroles = " + policy::toml_list({"administrator", "operator"});
   for (const PersonFile::Client& client : person.clients)
     block += client_section(person.name, to_hex(client.identity.bytes()), {"auditor", "operator"});
   return with_block(node_toml, operator_block, block);
@@ -177,11 +178,11 @@ Result<std::string> with_offer(const std::string& node_toml, const std::string& 
                       offer.empty() ? std::nullopt : std::optional(in_quotes(offer)));
 }
 
-Result<SharedDrafts> drafts_of(const folder::Folder& files) {
+Result<SharedDrafts> drafts_of(const setup::Folder& files) {
   SharedDrafts drafts;
   std::string policy = "version = 1\n";
   for (const auto& [path, text] : policy_texts(files)) {
-    const std::vector<SectionText> sections = split_sections(text);
+    const std::vector<policy::SectionText> sections = policy::split_sections(text);
     if (std::ranges::any_of(sections, names_local_file)) {
       if (path == "policy.toml")
         return fail(Code::field_not_allowed,
@@ -190,7 +191,7 @@ Result<SharedDrafts> drafts_of(const folder::Folder& files) {
       drafts.left_out.push_back(path);
       continue;
     }
-    for (const SectionText& section : sections) {
+    for (const policy::SectionText& section : sections) {
       QUORATE_TRY(const std::string shared, shared_form(section, path));
       policy += shared;
     }
@@ -219,8 +220,8 @@ Result<SharedDrafts> drafts_of(const folder::Folder& files) {
   return drafts;
 }
 
-folder::Changes tidy(const folder::Folder& files, const changes::ChangeSet& set) {
-  folder::Changes changes;
+setup::Changes tidy(const setup::Folder& files, const changes::ChangeSet& set) {
+  setup::Changes changes;
   const auto move_aside = [&](const std::string& path) {
     changes[path] = std::nullopt;
     changes[path + ".old"] = files.texts.at(path);
@@ -228,11 +229,12 @@ folder::Changes tidy(const folder::Folder& files, const changes::ChangeSet& set)
   std::set<std::string> shared = {"", "group operators", "group timers"};
   for (const auto& [name, head] : set.heads().all()) shared.insert("person " + name);
   for (const changes::Attribute& policy : set.heads().of(changes::policy_name).ever) {
-    for (const SectionText& section : split_sections(policy.value)) shared.insert(section.title());
+    for (const policy::SectionText& section : policy::split_sections(policy.value))
+      shared.insert(section.title());
   }
   for (const PersonFile& person : files.people) {
     if (!shared.contains("person " + person.name)) continue;
-    move_aside(folder::person_path(person.name));
+    move_aside(person_path(person.name));
     if (person.roles.contains(PersonRole::operator_) &&
         set.heads().of(person.name).agreed.contains({Field::group, changes::operators_group}))
       changes["node.toml"] = with_operator(files.texts.at("node.toml"), person);
@@ -243,12 +245,12 @@ folder::Changes tidy(const folder::Folder& files, const changes::ChangeSet& set)
         "# The policy is shared: `quorate policy show`. What stands here hides its "
         "sections.\nversion = 1\n";
     bool is_shared = true;
-    for (const SectionText& text_of_section : split_sections(text)) {
+    for (const policy::SectionText& text_of_section : policy::split_sections(text)) {
       is_shared = is_shared && shared.contains(text_of_section.title()) &&
                   shared_form(text_of_section, path);
       Result<settings::Section> section = text_of_section.parse();
       if (text_of_section.type == "group" && section && !section->has("oidc"))
-        rest += "\n" + group_section(section->text("name").value_or(""));
+        rest += "\n" + policy::group_section(section->text("name").value_or(""));
     }
     if (!is_shared || rest == text) continue;
     move_aside(path);
@@ -257,7 +259,7 @@ folder::Changes tidy(const folder::Folder& files, const changes::ChangeSet& set)
   return changes;
 }
 
-Result<folder::Changes> stop_following(const folder::Folder& files, const changes::ChangeSet& set) {
+Result<setup::Changes> stop_following(const setup::Folder& files, const changes::ChangeSet& set) {
   const policy::MergedPolicy merged(files.policy.policy, set);
   const policy::Policy all = merged.policy();
   const policy::Contents& local = files.policy.policy.contents();
@@ -284,13 +286,12 @@ Result<folder::Changes> stop_following(const folder::Folder& files, const change
       std::ranges::none_of(people, has_account, &decltype(people)::value_type::second))
     replace_all(sections, "{account}", "{person}");
   const auto earlier = files.texts.find(former_shared_policy);
-  folder::Changes changes = {
+  setup::Changes changes = {
       {"node.toml", node_toml},
       {former_shared_policy,
        (earlier == files.texts.end() ? "version = 1\n" : earlier->second) + sections}};
   if (!files.texts.contains("policy.toml")) changes["policy.toml"] = "version = 1\n";
-  for (const auto& [name, person] : people)
-    changes[folder::person_path(name)] = folder::format(person);
+  for (const auto& [name, person] : people) changes[person_path(name)] = setup::format(person);
   return changes;
 }
 

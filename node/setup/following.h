@@ -22,14 +22,14 @@ struct SharedDrafts {
 };
 // The local people and policy as entries, without anybody's roles at this node. Fails with
 // `field_not_allowed` if a node could not apply them.
-Result<SharedDrafts> drafts_of(const folder::Folder& files);
+Result<SharedDrafts> drafts_of(const setup::Folder& files);
 
 // Renames to FILE.old each file all of whose people and sections are shared. A shared operator who has
 // the role node-operator here moves to node.toml.
-folder::Changes tidy(const folder::Folder& files, const changes::ChangeSet& set);
+setup::Changes tidy(const setup::Folder& files, const changes::ChangeSet& set);
 
 // Writes out what the node applies of `set`, and removes `follow`.
-Result<folder::Changes> stop_following(const folder::Folder& files, const changes::ChangeSet& set);
+Result<setup::Changes> stop_following(const setup::Folder& files, const changes::ChangeSet& set);
 inline constexpr const char* former_shared_policy = "policy.d/shared.toml";
 
 }  // namespace quorate::setup

@@ -6,7 +6,7 @@
 #include "platform/os/open_file.h"
 #include "platform/text/json_depth.h"
 
-namespace quorate::folder {
+namespace quorate::setup {
 
 bool Known::is_revoked(const std::string& name, std::uint64_t now_s) const {
   const auto found = revoked.find(name);
@@ -34,4 +34,4 @@ Known read_known(const std::filesystem::path& directory) {
   }
 }
 
-}  // namespace quorate::folder
+}  // namespace quorate::setup

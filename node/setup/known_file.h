@@ -11,7 +11,7 @@
 
 #include "crypto/base/result.h"
 
-namespace quorate::folder {
+namespace quorate::setup {
 
 struct Known {
   std::set<std::string> roots;
@@ -30,4 +30,4 @@ Status write_known(const std::filesystem::path& directory, const Known& known);
 // Empty if the file is missing or damaged.
 Known read_known(const std::filesystem::path& directory);
 
-}  // namespace quorate::folder
+}  // namespace quorate::setup

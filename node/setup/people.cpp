@@ -54,30 +54,31 @@ bool came_with(const PersonFile::Key& key, const PersonFile::Client& client) {
   return key.comment.find(client_mark(client.identity)) != std::string::npos;
 }
 
-bool brings_nothing_new(const card::PersonCard& card, const PersonFile& person) {
+bool brings_nothing_new(const wire::PersonCard& card, const PersonFile& person) {
   return std::ranges::count(person.clients, card.identity, &PersonFile::Client::identity) > 0 &&
          std::ranges::all_of(card.keys, [&](const ssh::PublicKey& key) {
            return std::ranges::count(person.keys, key, &PersonFile::Key::key) > 0;
          });
 }
 
-std::vector<std::string> person_sections(const folder::Folder& now, const std::string& name) {
+std::vector<std::string> person_sections(const setup::Folder& now, const std::string& name) {
   std::vector<std::string> locations;
   for (const auto& [path, text] : now.texts) {
-    if (path.starts_with(folder::people_folder)) continue;
+    if (path.starts_with(people_folder)) continue;
     Result<settings::Section> file = settings::Section::parse(text, path);
     if (!file) continue;
     Result<std::vector<settings::Section>> persons =
-        file->sections("person", settings::most_sections);
+        file->sections("person", settings::max_section_count);
     if (!persons) continue;
     for (settings::Section& person : *persons) {
-      if (person.text("name") == name) locations.push_back(path + ":" + std::to_string(person.line()));
+      if (person.text("name") == name)
+        locations.push_back(path + ":" + std::to_string(person.line()));
     }
   }
   return locations;
 }
 
-Status check_not_by_hand(const folder::Folder& now, const std::string& name) {
+Status check_not_by_hand(const setup::Folder& now, const std::string& name) {
   const bool may_be = now.policy.policy.has_person(name) || now.config.people.has(name);
   if (now.person(name) != nullptr || !may_be) return Done{};
   return fail(Code::usage, name + " is written by hand at " + joined(person_sections(now, name)) +
@@ -85,14 +86,16 @@ Status check_not_by_hand(const folder::Folder& now, const std::string& name) {
                                "there and admit their card");
 }
 
-void take_card(const card::PersonCard& card, SecondCard second, PersonFile& person) {
+void take_card(const wire::PersonCard& card, SecondCard second, PersonFile& person) {
   std::set<config::ClientRole> roles;
   for (const PersonFile::Client& client : person.clients)
     roles.insert(client.roles.begin(), client.roles.end());
   if (second == SecondCard::replace) {
-    std::erase_if(person.keys,
-                  [&](const auto& existing) { return std::ranges::count(card.keys, existing.key) == 0; });
-    std::erase_if(person.clients, [&](const auto& existing) { return existing.identity != card.identity; });
+    std::erase_if(person.keys, [&](const auto& existing) {
+      return std::ranges::count(card.keys, existing.key) == 0;
+    });
+    std::erase_if(person.clients,
+                  [&](const auto& existing) { return existing.identity != card.identity; });
   }
   if (std::ranges::count(person.clients, card.identity, &PersonFile::Client::identity) == 0)
     person.clients.push_back({card.identity, roles});
@@ -107,15 +110,15 @@ void take_card(const card::PersonCard& card, SecondCard second, PersonFile& pers
   }
 }
 
-std::string card_lines(const card::PersonCard& card) {
+std::string card_lines(const wire::PersonCard& card) {
   std::string lines = "The card of " + card.name + ", a " + std::string(name(card.kind)) +
-                      "\n  check code  " + card::check_code(card) +
+                      "\n  check code  " + wire::check_code(card) +
                       "   (ask the sender to read it out to you)\n";
   for (const ssh::PublicKey& key : card.keys) lines += "  key         " + key.fingerprint() + "\n";
   return lines;
 }
 
-std::string second_card_lines(const folder::Folder& now, const PersonFile& person,
+std::string second_card_lines(const setup::Folder& now, const PersonFile& person,
                               SecondCard second) {
   std::string lines = "  WARNING     This is a SECOND card under the name " + person.name +
                       ". Whoever made it gets ALL rights of " + person.name + ":\n              " +
@@ -125,7 +128,7 @@ std::string second_card_lines(const folder::Folder& now, const PersonFile& perso
 }
 
 // What `--replace` takes away.
-std::string replaced_lines(const card::PersonCard& card, const PersonFile& person) {
+std::string replaced_lines(const wire::PersonCard& card, const PersonFile& person) {
   std::string lines;
   for (const PersonFile::Key& existing : person.keys) {
     if (std::ranges::count(card.keys, existing.key) > 0) continue;
@@ -146,7 +149,7 @@ Status grant(const Grants& grants, PersonFile& person) {
                                  "admit the card that `quorate join` prints");
   }
   for (const std::string& group : grants.groups) {
-    if (std::ranges::count(person.groups, group, &PersonFile::Word::text) == 0)
+    if (std::ranges::count(person.groups, group, &PersonFile::LocatedText::text) == 0)
       person.groups.push_back({group});
   }
   person.roles.insert(grants.person_roles.begin(), grants.person_roles.end());
@@ -156,9 +159,9 @@ Status grant(const Grants& grants, PersonFile& person) {
 }
 
 // A card's author chooses its name. A second card gets the account too.
-Status check_account(const folder::Folder& now, const PersonFile& person) {
+Status check_account(const setup::Folder& now, const PersonFile& person) {
   std::vector<std::string> groups = now.policy.policy.groups_of(person.name);
-  for (const PersonFile::Word& group : person.groups) groups.push_back(group.text);
+  for (const PersonFile::LocatedText& group : person.groups) groups.push_back(group.text);
   const std::optional<std::string> account = system_account(now, person.name, groups);
   if (!account) return Done{};
   return fail(Code::usage, "under the name " + person.name +
@@ -168,14 +171,14 @@ Status check_account(const folder::Folder& now, const PersonFile& person) {
 }
 
 // Each person has a file. After a crash between two of them, the key would be in both.
-Status check_nothing_moves(const folder::Folder& now, const std::vector<card::PersonCard>& cards) {
-  for (const card::PersonCard& other : cards) {
+Status check_nothing_moves(const setup::Folder& now, const std::vector<wire::PersonCard>& cards) {
+  for (const wire::PersonCard& other : cards) {
     const PersonFile* holder = now.person(other.name);
     if (holder == nullptr) continue;
     const auto is_held = [&](const ssh::PublicKey& key) {
       return std::ranges::count(holder->keys, key, &PersonFile::Key::key) > 0;
     };
-    for (const card::PersonCard& card : cards) {
+    for (const wire::PersonCard& card : cards) {
       if (card.name == other.name) continue;
       if (std::ranges::any_of(card.keys, is_held) ||
           std::ranges::count(holder->clients, card.identity, &PersonFile::Client::identity) > 0) {
@@ -189,16 +192,18 @@ Status check_nothing_moves(const folder::Folder& now, const std::vector<card::Pe
 }
 
 // An unchanged person keeps the file, with the comments that somebody wrote into it.
-void note_change(const folder::Folder& now, const PersonFile& person, folder::Changes& changes) {
+void note_change(const setup::Folder& now, const PersonFile& person, setup::Changes& changes) {
   const PersonFile* before = now.person(person.name);
-  std::string text = folder::format(person);
-  if (before == nullptr || folder::format(*before) != text)
-    changes[folder::person_path(person.name)] = std::move(text);
+  std::string text = setup::format(person);
+  if (before == nullptr || setup::format(*before) != text)
+    changes[person_path(person.name)] = std::move(text);
 }
 
 void take_away(const Dismissal& dismissal, PersonFile& person, std::set<std::string>& found,
                Dismissed& out) {
-  const auto report = [&](const std::string& change) { out.done += person.name + " " + change + ".\n"; };
+  const auto report = [&](const std::string& change) {
+    out.done += person.name + " " + change + ".\n";
+  };
   std::vector<PersonFile::Key> lost;
   std::erase_if(person.keys, [&](const PersonFile::Key& key) {
     const std::string fingerprint = key.key.fingerprint();
@@ -221,13 +226,13 @@ void take_away(const Dismissal& dismissal, PersonFile& person, std::set<std::str
     return goes;
   });
   const Grants& grants = dismissal.grants;
-  std::erase_if(person.groups, [&](const PersonFile::Word& group) {
+  std::erase_if(person.groups, [&](const PersonFile::LocatedText& group) {
     const bool goes = std::ranges::count(grants.groups, group.text) > 0;
     if (goes) report("leaves the group " + group.text);
     return goes;
   });
   for (const config::PersonRole role : grants.person_roles) {
-    if (person.roles.erase(role) > 0) report("loses the role " + role_word(role));
+    if (person.roles.erase(role) > 0) report("loses the role " + role_label(role));
   }
   for (const config::ClientRole role : grants.client_roles) {
     std::size_t erased = 0;
@@ -237,7 +242,7 @@ void take_away(const Dismissal& dismissal, PersonFile& person, std::set<std::str
 }
 
 // "policy.toml:30" where the group's own `members` name the person.
-std::optional<std::string> member_by_hand(const folder::Folder& now, const std::string& group,
+std::optional<std::string> member_by_hand(const setup::Folder& now, const std::string& group,
                                           const std::string& name) {
   for (const auto& [path, text] : now.texts) {
     if (!path.starts_with("policy")) continue;
@@ -256,7 +261,7 @@ std::optional<std::string> member_by_hand(const folder::Folder& now, const std::
 }
 
 // What a partial dismissal names and can't take away, because a file outside people.d gives it.
-void note_what_stays(const folder::Folder& now, const Grants& grants, const std::string& person,
+void note_what_stays(const setup::Folder& now, const Grants& grants, const std::string& person,
                      std::vector<std::string>& left) {
   const std::string advice = ". Edit that, and run `quorate-node reload DIR`";
   for (const std::string& group : grants.groups) {
@@ -281,7 +286,7 @@ struct Configured {
 };
 
 // Of `only`, or of everybody if that is null.
-std::map<std::string, Configured> configured_people(const folder::Folder& folder,
+std::map<std::string, Configured> configured_people(const setup::Folder& folder,
                                                     const std::string* only) {
   std::map<std::string, Configured> people;
   for (const auto& [key, person] : folder.config.people.keys()) {
@@ -293,7 +298,7 @@ std::map<std::string, Configured> configured_people(const folder::Folder& folder
   return people;
 }
 
-PersonEntry make_entry(const folder::Folder& folder, const std::string& name,
+PersonEntry make_entry(const setup::Folder& folder, const std::string& name,
                        const Configured& configured) {
   const policy::Policy& policy = folder.policy.policy;
   PersonEntry entry;
@@ -303,15 +308,15 @@ PersonEntry make_entry(const folder::Folder& folder, const std::string& name,
   std::set<std::string> roles;
   for (const std::string& key : policy.keys_of(name)) keys.insert(key);
   for (const auto role : {config::PersonRole::administrator, config::PersonRole::operator_}) {
-    if (folder.config.people.has_role(name, role)) roles.insert(role_word(role));
+    if (folder.config.people.has_role(name, role)) roles.insert(role_label(role));
   }
   for (const config::Client* client : configured.clients) {
     entry.clients.push_back(to_hex(client->identity.bytes()));
     for (const config::ClientRole role : client->roles) roles.emplace(config::name(role));
   }
   if (const config::PersonFile* person = folder.person(name)) {
-    entry.kind = card::name(person->kind);
-    entry.file = folder::person_path(name);
+    entry.kind = wire::name(person->kind);
+    entry.file = person_path(name);
   }
   entry.keys.assign(keys.begin(), keys.end());
   entry.roles.assign(roles.begin(), roles.end());
@@ -320,11 +325,11 @@ PersonEntry make_entry(const folder::Folder& folder, const std::string& name,
 
 }  // namespace
 
-PersonEntry entry_of(const folder::Folder& folder, const std::string& name) {
+PersonEntry entry_of(const setup::Folder& folder, const std::string& name) {
   return make_entry(folder, name, configured_people(folder, &name)[name]);
 }
 
-std::vector<PersonEntry> everybody(const folder::Folder& folder) {
+std::vector<PersonEntry> everybody(const setup::Folder& folder) {
   std::set<std::string> names = folder.config.people.names();
   for (const config::PersonFile& person : folder.people) names.insert(person.name);
   for (const policy::Person& person : folder.policy.policy.contents().persons)
@@ -340,17 +345,17 @@ std::vector<PersonEntry> everybody(const folder::Folder& folder) {
   return entries;
 }
 
-bool is_by_hand(const folder::Folder& folder, const config::Client& client) {
+bool is_by_hand(const setup::Folder& folder, const config::Client& client) {
   const config::PersonFile* person = folder.person(client.person);
   return person == nullptr || std::ranges::count(person->clients, client.identity,
                                                  &config::PersonFile::Client::identity) == 0;
 }
 
-std::string role_word(config::PersonRole role) {
+std::string role_label(config::PersonRole role) {
   return role == config::PersonRole::operator_ ? "node-operator" : std::string(config::name(role));
 }
 
-std::string format_roles(const folder::Folder& folder, const std::string& name) {
+std::string format_roles(const setup::Folder& folder, const std::string& name) {
   const PersonEntry entry = entry_of(folder, name);
   std::string text = name + " has " + groups_and_roles(entry) + ".\n";
   for (const RoleMeaning& role : role_meanings) {
@@ -360,20 +365,20 @@ std::string format_roles(const folder::Folder& folder, const std::string& name) 
   return text;
 }
 
-std::string format_rights(const folder::Folder& folder, const std::string& name) {
+std::string format_rights(const setup::Folder& folder, const std::string& name) {
   return format_roles(folder, name) +
          policy::formatted(policy::rights_of(folder.policy.policy, name), name);
 }
 
-std::optional<std::string> system_account(const folder::Folder& folder, const std::string& name,
+std::optional<std::string> system_account(const setup::Folder& folder, const std::string& name,
                                           const std::vector<std::string>& groups) {
   for (const std::string& account : policy::accounts_by_name(folder.policy.policy, name, groups)) {
-    if (subject::is_system_account(account)) return account;
+    if (statement::is_system_account(account)) return account;
   }
   return std::nullopt;
 }
 
-std::string format_proofs(const folder::Folder& folder, const PersonEntry& entry) {
+std::string format_proofs(const setup::Folder& folder, const PersonEntry& entry) {
   std::string text = entry.name + "\n";
   for (const std::string& key : entry.keys) text += "  key      " + key + "\n";
   for (const std::string& client : entry.clients) text += "  client   " + client + "\n";
@@ -407,7 +412,7 @@ std::string people_table(const std::vector<PersonEntry>& people) {
   return table;
 }
 
-Result<Grants> grants_as_typed(const folder::Folder& now, const std::vector<std::string>& groups,
+Result<Grants> grants_as_typed(const setup::Folder& now, const std::vector<std::string>& groups,
                                const std::vector<std::string>& roles) {
   Grants grants{groups};
   settings::Words known;
@@ -424,9 +429,9 @@ Result<Grants> grants_as_typed(const folder::Folder& now, const std::vector<std:
   for (const std::string& role : roles) {
     if (const auto of_client = config::client_role_of(role)) {
       grants.client_roles.insert(*of_client);
-    } else if (role == role_word(config::PersonRole::administrator)) {
+    } else if (role == role_label(config::PersonRole::administrator)) {
       grants.person_roles.insert(config::PersonRole::administrator);
-    } else if (role == role_word(config::PersonRole::operator_)) {
+    } else if (role == role_label(config::PersonRole::operator_)) {
       grants.person_roles.insert(config::PersonRole::operator_);
     } else {
       return fail(Code::usage, "there is no role `" + printable(role) +
@@ -437,12 +442,12 @@ Result<Grants> grants_as_typed(const folder::Folder& now, const std::vector<std:
   return grants;
 }
 
-Result<Admitted> admit(const folder::Folder& now, const Admission& admission) {
+Result<Admitted> admit(const setup::Folder& now, const Admission& admission) {
   QUORATE_CHECK(check_nothing_moves(now, admission.cards));
   Admitted out;
   std::map<std::string, PersonFile> people;
-  std::map<std::string, const card::PersonCard*> seen;
-  for (const card::PersonCard& card : admission.cards) {
+  std::map<std::string, const wire::PersonCard*> seen;
+  for (const wire::PersonCard& card : admission.cards) {
     QUORATE_CHECK(check_not_by_hand(now, card.name));
     if (const auto [first, is_new] = seen.emplace(card.name, &card); !is_new) {
       if (*first->second == card) continue;
@@ -464,13 +469,13 @@ Result<Admitted> admit(const folder::Folder& now, const Admission& admission) {
     if (known != nullptr && admission.second_card == SecondCard::replace)
       lines += replaced_lines(card, *known);
     const auto administrator = config::PersonRole::administrator;
-    if (card.asks_to_administer && !person.roles.contains(administrator) &&
+    if (card.requests_admin_role && !person.roles.contains(administrator) &&
         !admission.grants.person_roles.contains(administrator)) {
       lines +=
           "  note        It asks for the role administrator, and does not get it. That takes\n"
           "              --role administrator --role operator\n";
     }
-    if (card.kind != card::Kind::person && !admission.grants.person_roles.empty())
+    if (card.kind != wire::CardKind::person && !admission.grants.person_roles.empty())
       lines +=
           "  WARNING     Its key has no passphrase, and gets a role that is meant for people.\n";
     take_card(card, admission.second_card, person);
@@ -487,19 +492,19 @@ Result<Admitted> admit(const folder::Folder& now, const Admission& admission) {
   for (auto& [name, person] : people) {
     QUORATE_CHECK(grant(admission.grants, person));
     note_change(now, person, out.changes);
-    if (!admission.allows_system_account && out.changes.contains(folder::person_path(name)))
+    if (!admission.allows_system_account && out.changes.contains(person_path(name)))
       QUORATE_CHECK(check_account(now, person));
     out.people.push_back(name);
   }
   return out;
 }
 
-Dismissed dismiss(const folder::Folder& now, const Dismissal& dismissal) {
+Dismissed dismiss(const setup::Folder& now, const Dismissal& dismissal) {
   Dismissed out;
   std::set<std::string> found;
   for (const std::string& name : std::set(dismissal.names.begin(), dismissal.names.end())) {
     const PersonFile* known = now.person(name);
-    const std::vector<std::string> locations = places_by_hand(now, name);
+    const std::vector<std::string> locations = manual_locations(now, name);
     if (!locations.empty() && (known == nullptr || !dismissal.is_partial())) {
       out.left.push_back(name + " is written by hand at " + joined(locations) +
                          ". Edit that, and run `quorate-node reload DIR`");
@@ -510,11 +515,11 @@ Dismissed dismiss(const folder::Folder& now, const Dismissal& dismissal) {
       PersonFile person = *known;
       take_away(dismissal, person, found, out);
       note_change(now, person, out.changes);
-      if (!out.changes.contains(folder::person_path(name)))
-        out.done += name + " has nothing of that in " + folder::person_path(name) + ".\n";
+      if (!out.changes.contains(person_path(name)))
+        out.done += name + " has nothing of that in " + person_path(name) + ".\n";
       note_what_stays(now, dismissal.grants, name, out.left);
     } else {
-      out.changes[folder::person_path(name)] = std::nullopt;
+      out.changes[person_path(name)] = std::nullopt;
       out.gone.push_back(name);
       out.done += name + " is dismissed, and had " + groups_and_roles(entry_of(now, name)) + ".\n";
     }
@@ -530,7 +535,7 @@ Dismissed dismiss(const folder::Folder& now, const Dismissal& dismissal) {
   return out;
 }
 
-std::vector<std::string> places_by_hand(const folder::Folder& now, const std::string& name) {
+std::vector<std::string> manual_locations(const setup::Folder& now, const std::string& name) {
   std::vector<std::string> locations;
   if (now.person(name) == nullptr) locations = person_sections(now, name);
   for (const config::Client& client : now.config.clients) {

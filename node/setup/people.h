@@ -25,24 +25,24 @@ struct PersonEntry {
   bool is_known() const { return !file.empty() || !keys.empty() || !clients.empty(); }
 };
 
-PersonEntry entry_of(const folder::Folder& folder, const std::string& name);
+PersonEntry entry_of(const setup::Folder& folder, const std::string& name);
 // Ascending by name.
-std::vector<PersonEntry> everybody(const folder::Folder& folder);
+std::vector<PersonEntry> everybody(const setup::Folder& folder);
 
 // Whether the client stands in node.toml.
-bool is_by_hand(const folder::Folder& folder, const config::Client& client);
+bool is_by_hand(const setup::Folder& folder, const config::Client& client);
 
 // `operator` is a client's role on the command line, so a person's is `node-operator`.
-std::string role_word(config::PersonRole role);
+std::string role_label(config::PersonRole role);
 // Groups, what each role means, and what the person could ask for and approve: whole lines.
-std::string format_rights(const folder::Folder& folder, const std::string& name);
+std::string format_rights(const setup::Folder& folder, const std::string& name);
 // Its first part: the groups and roles.
-std::string format_roles(const folder::Folder& folder, const std::string& name);
+std::string format_roles(const setup::Folder& folder, const std::string& name);
 // The usual account of a system, such as root, that this name gives a member of the groups.
-std::optional<std::string> system_account(const folder::Folder& folder, const std::string& name,
+std::optional<std::string> system_account(const setup::Folder& folder, const std::string& name,
                                           const std::vector<std::string>& groups);
 // All that proves somebody to be this person, in full: whole lines.
-std::string format_proofs(const folder::Folder& folder, const PersonEntry& entry);
+std::string format_proofs(const setup::Folder& folder, const PersonEntry& entry);
 // A heading, and a line for each.
 std::string people_table(const std::vector<PersonEntry>& people);
 
@@ -58,14 +58,14 @@ struct Grants {
 };
 // The roles are administrator and node-operator, of a person; and operator, auditor and acme, of a
 // person's clients. Fails with `usage`, also for a group that the policy does not have.
-Result<Grants> grants_as_typed(const folder::Folder& now, const std::vector<std::string>& groups,
+Result<Grants> grants_as_typed(const setup::Folder& now, const std::vector<std::string>& groups,
                                const std::vector<std::string>& roles);
 
 // What is done with a card that brings a new key or client under a name that the node knows.
 enum class SecondCard { refuse, add, replace };
 
 struct Admission {
-  std::vector<card::PersonCard> cards{};
+  std::vector<wire::PersonCard> cards{};
   std::vector<std::string> names{};  // of people who were admitted before
   Grants grants{};
   SecondCard second_card = SecondCard::refuse;
@@ -73,7 +73,7 @@ struct Admission {
 };
 
 struct Admitted {
-  folder::Changes changes;  // only the files that differ
+  setup::Changes changes;  // only the files that differ
   std::vector<std::string> people;
   std::string cards;  // each card with its check code, and what to trust: whole lines
 };
@@ -81,7 +81,7 @@ struct Admitted {
 // Nobody gets a group or role but those in `grants`, whatever a card asks for. A second card shares
 // those that its person has. Doing it twice changes nothing more. Fails with `usage`. The caller
 // still has to load the result: only that finds a key that two people claim.
-Result<Admitted> admit(const folder::Folder& now, const Admission& admission);
+Result<Admitted> admit(const setup::Folder& now, const Admission& admission);
 
 struct Dismissal {
   std::vector<std::string> names{};
@@ -94,7 +94,7 @@ struct Dismissal {
 };
 
 struct Dismissed {
-  folder::Changes changes;
+  setup::Changes changes;
   std::vector<std::string> gone;       // whose files are removed
   std::vector<std::string> unknown;    // names that no file has
   std::vector<std::string> lost_keys;  // as OpenSSH lines, of people who stay
@@ -103,9 +103,9 @@ struct Dismissed {
 };
 
 // Takes away all that it can: a mistyped name must not keep the others in.
-Dismissed dismiss(const folder::Folder& now, const Dismissal& dismissal);
+Dismissed dismiss(const setup::Folder& now, const Dismissal& dismissal);
 
 // "policy.toml:12" for each [[person]] and [[client]] section that is this person's.
-std::vector<std::string> places_by_hand(const folder::Folder& now, const std::string& name);
+std::vector<std::string> manual_locations(const setup::Folder& now, const std::string& name);
 
 }  // namespace quorate::setup

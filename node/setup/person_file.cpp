@@ -11,7 +11,7 @@
 #include "proto/ssh/key_text.h"
 #include "proto/wire/cards.h"
 
-namespace quorate::folder {
+namespace quorate::setup {
 
 using settings::in_quotes;
 using settings::Item;
@@ -24,7 +24,7 @@ constexpr std::size_t subject_limit = 255;
 Status read_head(Section& top, PersonFile& person) {
   QUORATE_CHECK(top.integer("version", 1, 1));
   QUORATE_TRY(person.name, top.text("name"));
-  if (!card::is_person_name(person.name)) return top.expected("name", card::person_name_rule);
+  if (!wire::is_person_name(person.name)) return top.expected("name", wire::person_name_rule);
   // Otherwise removing NAME.toml would not remove the person.
   if (!("/" + person.file).ends_with("/" + person.name + ".toml")) {
     return top.expected(
@@ -32,13 +32,13 @@ Status read_head(Section& top, PersonFile& person) {
   }
   person.line = top.line_of("name");
   QUORATE_TRY(const std::string kind_name, top.text_or("kind", "person"));
-  const std::optional<card::Kind> kind = card::kind_of(kind_name);
-  if (!kind) return top.expected_word("kind", kind_name, {"person", "server", "timer"});
+  const std::optional<wire::CardKind> kind = wire::card_kind(kind_name);
+  if (!kind) return top.expected_keyword("kind", kind_name, {"person", "server", "timer"});
   person.kind = *kind;
   QUORATE_TRY(person.own_account, top.text_if_present("account"));
   if (const std::string account = person.own_account.value_or("");
-      !account.empty() && !card::is_person_name(account))
-    return top.expected("account", card::person_name_rule);
+      !account.empty() && !wire::is_person_name(account))
+    return top.expected("account", wire::person_name_rule);
   return Done{};
 }
 
@@ -59,9 +59,9 @@ Status read_keys(Section& top, PersonFile& person) {
   return Done{};
 }
 
-Result<std::vector<PersonFile::Word>> read_words(Section& top, std::string_view key) {
+Result<std::vector<PersonFile::LocatedText>> read_words(Section& top, std::string_view key) {
   QUORATE_TRY(const std::vector<Item> items, top.items(key));
-  std::vector<PersonFile::Word> words;
+  std::vector<PersonFile::LocatedText> words;
   std::set<std::string_view> seen;
   for (const Item& item : items) {
     if (!seen.insert(item.text).second) {
@@ -82,7 +82,7 @@ Status read_roles(Section& top, PersonFile& person) {
       return top.expected("roles", item,
                           "administrator or operator; `" + item.text + "` belongs in a [[client]]");
     } else {
-      return top.expected_word("roles", item, {"administrator", "operator"});
+      return top.expected_keyword("roles", item, {"administrator", "operator"});
     }
   }
   return Done{};
@@ -108,12 +108,12 @@ Result<PersonFile::Client> read_client(Section& section) {
     return section.expected("identity", "64 hex digits: the client's Ed25519 identity key");
   PersonFile::Client client{*identity, {}, {}, section.line_of("identity")};
   QUORATE_TRY(client.name, section.text_or("name", ""));
-  if (section.has("name") && !card::is_person_name(client.name))
-    return section.expected("name", card::person_name_rule);
+  if (section.has("name") && !wire::is_person_name(client.name))
+    return section.expected("name", wire::person_name_rule);
   QUORATE_TRY(const std::vector<Item> items, section.items("roles"));
   for (const Item& item : items) {
     const std::optional<config::ClientRole> role = config::client_role_of(item.text);
-    if (!role) return section.expected_word("roles", item, {"operator", "auditor", "acme"});
+    if (!role) return section.expected_keyword("roles", item, {"operator", "auditor", "acme"});
     client.roles.insert(*role);
   }
   QUORATE_CHECK(section.finish());
@@ -164,14 +164,14 @@ Result<PersonFile> parse_person(std::string_view text, const std::string& file) 
 }
 
 std::string format(const PersonFile& person) {
-  const auto to_text = [](const PersonFile::Word& item) { return item.text; };
+  const auto to_text = [](const PersonFile::LocatedText& item) { return item.text; };
   const auto role = [](auto item) { return config::name(item); };
   std::string text =
       "# `quorate-node admit` and `dismiss` write this file anew. After editing it, run\n"
       "# `quorate-node reload`.\n"
       "version = 1\n";
   text += "name = " + in_quotes(person.name) + "\n";
-  text += "kind = " + in_quotes(card::name(person.kind)) + "\n";
+  text += "kind = " + in_quotes(wire::name(person.kind)) + "\n";
   if (person.own_account) text += "account = " + in_quotes(*person.own_account) + "\n";
   text += list_line("groups", person.groups, to_text);
   if (!person.roles.empty()) text += list_line("roles", person.roles, role);
@@ -181,8 +181,8 @@ std::string format(const PersonFile& person) {
   if (!person.subjects.empty()) {
     text += "oidc = [\n";
     for (const PersonFile::Subject& subject : person.subjects) {
-      text += "  { issuer = " + in_quotes(subject.issuer) + ", subject = " + in_quotes(subject.subject) +
-              " },\n";
+      text += "  { issuer = " + in_quotes(subject.issuer) +
+              ", subject = " + in_quotes(subject.subject) + " },\n";
     }
     text += "]\n";
   }
@@ -196,4 +196,4 @@ std::string format(const PersonFile& person) {
   return text;
 }
 
-}  // namespace quorate::folder
+}  // namespace quorate::setup

@@ -19,7 +19,7 @@
 #include "crypto/base/result.h"
 #include "node/config/people.h"
 
-namespace quorate::folder {
+namespace quorate::setup {
 
 using config::PersonFile;
 
@@ -35,4 +35,4 @@ Result<PersonFile> parse_person(std::string_view text, const std::string& file);
 // parse_person() reads the same person from it. The comments of a file that was read are not kept.
 std::string format(const PersonFile& person);
 
-}  // namespace quorate::folder
+}  // namespace quorate::setup

@@ -11,7 +11,7 @@ constexpr const char* columns =
     " record, candidate_key, candidate, confirms FROM ceremony ";
 
 Bytes encode(const std::vector<Signed>& messages) {
-  layout::Writer writer;
+  encoding::Writer writer;
   writer.count(messages.size());
   for (const Signed& message : messages) writer.blob(message.body).raw(message.signature);
   return std::move(writer).bytes();
@@ -22,7 +22,7 @@ Bytes encode(const std::optional<Signed>& message) {
 }
 
 Result<std::vector<Signed>> decode(ByteView bytes) {
-  layout::Reader reader(bytes);
+  encoding::Reader reader(bytes);
   QUORATE_TRY(const std::uint16_t count, reader.count(64, "messages"));
   std::vector<Signed> messages;
   for (std::uint16_t i = 0; i < count; ++i) {
@@ -42,9 +42,9 @@ Result<std::optional<Signed>> decode_one(ByteView bytes) {
 
 // Decodes a row selected with `columns`. Callers dereference `deal` and `answer` depending on the
 // state, so a row that lacks the message for its state is rejected as damaged.
-Result<CeremonyRow> read(const Query& row) {
+Result<CeremonyRow> read(const sql::Query& row) {
   CeremonyRow ceremony;
-  QUORATE_TRY(ceremony.id, exactly<32>(row.view(0)));
+  QUORATE_TRY(ceremony.id, sql::exactly<32>(row.view(0)));
   ceremony.proposal = row.blob(1);
   ceremony.root = row.text(2);
   ceremony.not_after = row.number(3);
@@ -59,7 +59,7 @@ Result<CeremonyRow> read(const Query& row) {
   QUORATE_TRY(ceremony.answer, decode_one(row.view(10)));
   ceremony.record = row.blob(11);
   if (!row.is_null(12)) {
-    QUORATE_TRY(const auto key_id, exactly<16>(row.view(12)));
+    QUORATE_TRY(const auto key_id, sql::exactly<16>(row.view(12)));
     ceremony.candidate = SealedShare{key_id, row.blob(13)};
   }
   QUORATE_TRY(ceremony.confirms, decode(row.view(14)));
@@ -73,11 +73,11 @@ Result<CeremonyRow> read(const Query& row) {
   return ceremony;
 }
 
-Result<HandOverRow> read_handover(const Query& row) {
+Result<HandOverRow> read_handover(const sql::Query& row) {
   if (row.integer(5) < 0 || row.integer(5) > static_cast<int>(HandOverRow::State::done))
     return fail(Code::io, "a stored hand-over is damaged");
-  return row_of<HandOverRow, Hash, Hash, std::uint64_t, Bytes, std::uint64_t, HandOverRow::State>(
-      row);
+  return sql::row_of<HandOverRow, Hash, Hash, std::uint64_t, Bytes, std::uint64_t,
+                     HandOverRow::State>(row);
 }
 
 }  // namespace
@@ -106,7 +106,7 @@ Result<std::optional<CeremonyRow>> Ceremonies::certified(const Hash& transcript)
   static const std::string on_postgres =
       std::string(columns) +
       "WHERE substr(record, length(record) - 31) = ?1 AND +state = 4 ORDER BY number";
-  const std::string& sql = database_.dialect() == Dialect::sqlite ? on_sqlite : on_postgres;
+  const std::string& sql = database_.dialect() == sql::Dialect::sqlite ? on_sqlite : on_postgres;
   return database_.first(read, sql.c_str(), transcript);
 }
 
@@ -131,7 +131,7 @@ Result<std::vector<CeremonyRow>> Ceremonies::of_state(CeremonyState state) {
 }
 
 Result<Ceremonies::Open> Ceremonies::count_open(const std::string& root) {
-  const auto read_open = row_of<Open, std::size_t, std::size_t>;
+  const auto read_open = sql::row_of<Open, std::size_t, std::size_t>;
   QUORATE_TRY(const auto open, database_.first(read_open,
                                                "SELECT count(CASE WHEN root = ?1 THEN 1 END), "
                                                "count(*) FROM ceremony WHERE state IN (1, 2)",
@@ -165,7 +165,7 @@ Status Ceremonies::put(const CeremonyRow& row) {
 
 Result<std::vector<MarkRow>> Marks::all(Mark mark) {
   return database_.all(
-      row_of<MarkRow, Mark, Hash, std::string, std::uint64_t>,
+      sql::row_of<MarkRow, Mark, Hash, std::string, std::uint64_t>,
       "SELECT mark, ceremony, root, number FROM mark WHERE mark = ?1 ORDER BY ceremony", mark);
 }
 
@@ -175,7 +175,7 @@ Result<std::vector<MarkRow>> Marks::of_root(Mark mark, const std::string& root) 
   return rows;
 }
 
-Result<bool> Marks::has(Mark mark, const layout::Hash& ceremony) {
+Result<bool> Marks::has(Mark mark, const encoding::Hash& ceremony) {
   return database_.has_row("SELECT 1 FROM mark WHERE mark = ?1 AND ceremony = ?2", mark, ceremony);
 }
 
@@ -186,11 +186,11 @@ Status Marks::put(const MarkRow& row) {
       row.mark, row.ceremony, row.root, row.number);
 }
 
-Status Marks::remove(Mark mark, const layout::Hash& ceremony) {
+Status Marks::remove(Mark mark, const encoding::Hash& ceremony) {
   return database_.run("DELETE FROM mark WHERE mark = ?1 AND ceremony = ?2", mark, ceremony);
 }
 
-Status Consents::put(const layout::Hash& id, const std::vector<Consent>& consents) {
+Status Consents::put(const encoding::Hash& id, const std::vector<Consent>& consents) {
   QUORATE_CHECK(database_.run("DELETE FROM consent WHERE id = ?1", id));
   std::int64_t index = 0;
   for (const Consent& consent : consents) {
@@ -201,23 +201,24 @@ Status Consents::put(const layout::Hash& id, const std::vector<Consent>& consent
   return Done{};
 }
 
-Result<std::vector<Bytes>> Consents::administrators(const layout::Hash& id) {
-  return database_.all(
-      row_of<Bytes>, "SELECT signature FROM consent WHERE id = ?1 AND role = 1 ORDER BY place", id);
+Result<std::vector<Bytes>> Consents::administrators(const encoding::Hash& id) {
+  return database_.all(sql::row_of<Bytes>,
+                       "SELECT signature FROM consent WHERE id = ?1 AND role = 1 ORDER BY place",
+                       id);
 }
 
-Result<std::vector<std::string>> Consents::persons(const layout::Hash& id) {
-  return database_.all(row_of<std::string>,
+Result<std::vector<std::string>> Consents::persons(const encoding::Hash& id) {
+  return database_.all(sql::row_of<std::string>,
                        "SELECT person FROM consent WHERE id = ?1 ORDER BY place", id);
 }
 
 Result<std::vector<WaitingRow>> Consents::waiting() {
   return database_.all(
-      row_of<WaitingRow, Hash, std::string, std::string, Bytes, std::uint64_t, bool>,
+      sql::row_of<WaitingRow, Hash, std::string, std::string, Bytes, std::uint64_t, bool>,
       "SELECT id, what, root, body, not_after, rejected FROM waiting ORDER BY not_after, id");
 }
 
-Result<std::optional<WaitingRow>> Consents::waiting(const layout::Hash& id) {
+Result<std::optional<WaitingRow>> Consents::waiting(const encoding::Hash& id) {
   QUORATE_TRY(std::vector<WaitingRow> rows, waiting());
   for (WaitingRow& row : rows) {
     if (row.id == id) return std::optional(std::move(row));
@@ -233,7 +234,7 @@ Status Consents::put(const WaitingRow& row) {
       row.id, row.what, row.root, row.body, row.not_after, row.is_rejected);
 }
 
-Status Consents::forget_waiting(const layout::Hash& id) {
+Status Consents::forget_waiting(const encoding::Hash& id) {
   QUORATE_CHECK(database_.run("DELETE FROM waiting WHERE id = ?1", id));
   return put(id, {});
 }
@@ -261,7 +262,7 @@ Status HandOvers::end_waiting(const ByteArray<32>& root_id, std::uint64_t epoch,
 
 Result<std::vector<RetirementRow>> Retirements::of_root(const ByteArray<32>& root_id) {
   return database_.all(
-      row_of<RetirementRow, Hash, Bytes, std::uint64_t, bool>,
+      sql::row_of<RetirementRow, Hash, Bytes, std::uint64_t, bool>,
       "SELECT root_id, body, ends, done FROM retirement WHERE root_id = ?1 ORDER BY body", root_id);
 }
 

@@ -21,8 +21,8 @@
 
 namespace quorate::store {
 
-using layout::Hash;
-using layout::Signed;
+using encoding::Hash;
+using encoding::Signed;
 
 // The numeric values are stored in the database and must not change.
 enum class CeremonyState : std::uint8_t {
@@ -56,19 +56,19 @@ struct CeremonyRow {
   std::uint64_t not_after = 0;  // The proposal's expiry, in Unix seconds.
   CeremonyState state = CeremonyState::hello_sent;
   std::optional<Signed> hello;  // This node's hello. Absent if it receives no share.
-  Bytes receive_keys;  // Sealed secret keys. Cleared on confirm or abort.
-  std::vector<Signed> hellos;  // The hellos on which this node based its deal or confirm.
+  Bytes receive_keys;           // Sealed secret keys. Cleared on confirm or abort.
+  std::vector<Signed> hellos;   // The hellos on which this node based its deal or confirm.
   std::optional<Signed> deal;
-  std::vector<Signed> deals;  // The deals that this node has responded to, if any.
-  std::optional<Signed> answer;  // This node's confirm, complaint or abort.
-  Bytes record;  // The encoded epoch record, from `confirmed` on.
+  std::vector<Signed> deals;             // The deals that this node has responded to, if any.
+  std::optional<Signed> answer;          // This node's confirm, complaint or abort.
+  Bytes record;                          // The encoded epoch record, from `confirmed` on.
   std::optional<SealedShare> candidate;  // The new share, until the node gives it up.
-  std::vector<Signed> confirms;  // All members' confirms, from `active` on.
+  std::vector<Signed> confirms;          // All members' confirms, from `active` on.
 };
 
 class Ceremonies {
  public:
-  explicit Ceremonies(Database& database) : database_(database) {}
+  explicit Ceremonies(sql::Database& database) : database_(database) {}
 
   Result<std::optional<CeremonyRow>> find(const Hash& id);
   Result<std::vector<CeremonyRow>> of_state(CeremonyState state);
@@ -94,7 +94,7 @@ class Ceremonies {
   Status put(const CeremonyRow& row);
 
  private:
-  Database& database_;
+  sql::Database& database_;
 };
 
 // A mark is a durable flag on a ceremony, in addition to its state. Marks have their own table
@@ -122,23 +122,23 @@ enum class Mark : std::uint8_t {
 
 struct MarkRow {
   Mark mark;
-  layout::Hash ceremony;
+  encoding::Hash ceremony;
   std::string root;
   std::uint64_t number = 0;
 };
 
 class Marks {
  public:
-  explicit Marks(Database& database) : database_(database) {}
+  explicit Marks(sql::Database& database) : database_(database) {}
 
   Result<std::vector<MarkRow>> all(Mark mark);
   Result<std::vector<MarkRow>> of_root(Mark mark, const std::string& root);
-  Result<bool> has(Mark mark, const layout::Hash& ceremony);
+  Result<bool> has(Mark mark, const encoding::Hash& ceremony);
   Status put(const MarkRow& row);
-  Status remove(Mark mark, const layout::Hash& ceremony);
+  Status remove(Mark mark, const encoding::Hash& ceremony);
 
  private:
-  Database& database_;
+  sql::Database& database_;
 };
 
 // One person's signature that approves a proposal or a retirement.
@@ -151,7 +151,7 @@ struct Consent {
 
 // A proposal or retirement that still needs the approval of this node's operator.
 struct WaitingRow {
-  layout::Hash id{};
+  encoding::Hash id{};
   std::string what;  // The kind of ceremony, or "retire" or "drill".
   std::string root;
   Bytes body;  // The encoded proposal or retirement.
@@ -161,22 +161,22 @@ struct WaitingRow {
 
 class Consents {
  public:
-  explicit Consents(Database& database) : database_(database) {}
+  explicit Consents(sql::Database& database) : database_(database) {}
 
   // Replaces all consents that are stored under `id`.
-  Status put(const layout::Hash& id, const std::vector<Consent>& consents);
+  Status put(const encoding::Hash& id, const std::vector<Consent>& consents);
   // Returns the signatures that were stored under `id` with the role `administrator`.
-  Result<std::vector<Bytes>> administrators(const layout::Hash& id);
-  Result<std::vector<std::string>> persons(const layout::Hash& id);
+  Result<std::vector<Bytes>> administrators(const encoding::Hash& id);
+  Result<std::vector<std::string>> persons(const encoding::Hash& id);
 
   Result<std::vector<WaitingRow>> waiting();  // Includes rejected rows.
-  Result<std::optional<WaitingRow>> waiting(const layout::Hash& id);
+  Result<std::optional<WaitingRow>> waiting(const encoding::Hash& id);
   Status put(const WaitingRow& row);
   // Deletes the waiting row and all consents that are stored under `id`.
-  Status forget_waiting(const layout::Hash& id);
+  Status forget_waiting(const encoding::Hash& id);
 
  private:
-  Database& database_;
+  sql::Database& database_;
 };
 
 // A reshare with a hand-over whose signed transcript this node has verified. The node does not sign
@@ -200,7 +200,7 @@ struct HandOverRow {
 
 class HandOvers {
  public:
-  explicit HandOvers(Database& database) : database_(database) {}
+  explicit HandOvers(sql::Database& database) : database_(database) {}
 
   // Returns the root's hand-overs, newest first.
   Result<std::vector<HandOverRow>> of_root(const ByteArray<32>& root_id);
@@ -210,7 +210,7 @@ class HandOvers {
   Status end_waiting(const ByteArray<32>& root_id, std::uint64_t epoch, HandOverRow::State state);
 
  private:
-  Database& database_;
+  sql::Database& database_;
 };
 
 // A retirement, drill or take-back (a cancellation of either) that the node has accepted. Rows are
@@ -219,19 +219,19 @@ struct RetirementRow {
   ByteArray<32> root_id{};
   Bytes body;
   std::uint64_t ends = 0;  // When a drill ends or the share is destroyed, in Unix seconds.
-  bool is_done = false;  // Whether the retirement has been carried out.
+  bool is_done = false;    // Whether the retirement has been carried out.
 };
 
 class Retirements {
  public:
-  explicit Retirements(Database& database) : database_(database) {}
+  explicit Retirements(sql::Database& database) : database_(database) {}
 
   Result<std::vector<RetirementRow>> of_root(const ByteArray<32>& root_id);
   // Inserts the row, or updates the row with the same root and body.
   Status put(const RetirementRow& row);
 
  private:
-  Database& database_;
+  sql::Database& database_;
 };
 
 }  // namespace quorate::store

@@ -13,11 +13,11 @@ constexpr ByteArray<16> without_salt{};
 constexpr std::uint64_t beyond_all_leaves = std::numeric_limits<std::int64_t>::max();
 
 template <typename AnyText>
-record::PackedTexts stored_form(std::span<const AnyText> texts) {
+ledger::PackedTexts stored_form(std::span<const AnyText> texts) {
   std::size_t size = 0;
   for (const AnyText& text : texts)
     size += text.salt.size() + sizeof(std::uint32_t) + text.text.size();
-  record::PackedTexts packed;
+  ledger::PackedTexts packed;
   packed.reserve(size);
   for (const AnyText& text : texts) packed.add({text.salt, text.text});
   return packed;
@@ -35,7 +35,7 @@ Result<std::optional<Bytes>> statement_among(ByteView stored) {
 }
 
 // Returns the first statement in the query's rows. Column 0 must be packed texts or NULL.
-Result<std::optional<Bytes>> first_statement_in_rows(Query& query) {
+Result<std::optional<Bytes>> first_statement_in_rows(sql::Query& query) {
   for (;;) {
     QUORATE_TRY(const bool has_row, query.step());
     if (!has_row) return std::optional<Bytes>();
@@ -45,17 +45,17 @@ Result<std::optional<Bytes>> first_statement_in_rows(Query& query) {
   }
 }
 
-Result<ErasableText> read_without_text(const Query& row) {
+Result<ErasableText> read_without_text(const sql::Query& row) {
   ErasableText text{};
   QUORATE_CHECK(row.read(text.salted_hash, text.salt));
   return text;
 }
 
 // Deletes the texts of the leaves [from, to) with one SQL statement, and returns their number.
-Result<std::uint64_t> erase_texts_at_once(Database& database, std::uint64_t from,
+Result<std::uint64_t> erase_texts_at_once(sql::Database& database, std::uint64_t from,
                                           std::uint64_t to) {
   QUORATE_TRY(
-      Query query,
+      sql::Query query,
       database.select("DELETE FROM text WHERE leaf >= ?1 AND leaf < ?2 RETURNING texts", from, to));
   std::uint64_t erased = 0;
   for (;;) {
@@ -67,11 +67,11 @@ Result<std::uint64_t> erase_texts_at_once(Database& database, std::uint64_t from
   }
 }
 
-Result<std::uint64_t> first_run_of_found(Database& database) {
+Result<std::uint64_t> first_run_of_found(sql::Database& database) {
   return database.value_or(beyond_all_leaves, "SELECT min(run) FROM found");
 }
 
-Result<std::uint64_t> first_run_of_texts(Database& database) {
+Result<std::uint64_t> first_run_of_texts(sql::Database& database) {
   QUORATE_TRY(const std::uint64_t leaf,
               database.value_or(beyond_all_leaves, "SELECT min(leaf) FROM text"));
   return leaf / Texts::leaves_of_run;
@@ -83,13 +83,13 @@ Bytes encode_texts(std::span<const Text> texts) { return stored_form(texts).byte
 
 Result<std::vector<Text>> decode_texts(ByteView stored) {
   std::vector<Text> texts;
-  while (const auto entry = record::PackedTexts::take_first(stored))
+  while (const auto entry = ledger::PackedTexts::take_first(stored))
     texts.push_back({entry->salt, {entry->text.begin(), entry->text.end()}});
   if (stored.empty()) return texts;
   return damaged_texts();
 }
 
-Status add_stored_texts(ByteView stored, record::PackedTexts& texts) {
+Status add_stored_texts(ByteView stored, ledger::PackedTexts& texts) {
   if (texts.add_encoded(stored)) return Done{};
   return damaged_texts();
 }
@@ -105,8 +105,8 @@ Status Texts::keep(std::uint64_t leaf, std::span<const ErasableText> texts) {
   const auto statement = std::ranges::find(texts, without_salt, &ErasableText::salt);
   const ByteView request_id =
       statement == texts.end() ? ByteView() : ByteView(statement->salted_hash);
-  const record::PackedTexts stored = stored_form(texts);
-  QUORATE_TRY(Query query,
+  const ledger::PackedTexts stored = stored_form(texts);
+  QUORATE_TRY(sql::Query query,
               database_.query("INSERT INTO text (leaf, request_id, texts) VALUES (?1, ?2, ?3)"));
   return query.bind(1, leaf).bind_view(2, request_id).bind_view(3, stored.bytes()).run();
 }
@@ -132,7 +132,7 @@ Result<std::uint64_t> Texts::erase(std::uint64_t from, std::uint64_t to) {
   // A server returns all deleted rows at once, so the range is split to bound memory use.
   std::uint64_t erased = 0;
   while (from < to) {
-    const std::uint64_t end = from + std::min<std::uint64_t>(to - from, Pages::most_rows);
+    const std::uint64_t end = from + std::min<std::uint64_t>(to - from, Pages::max_row_count);
     QUORATE_TRY(const std::uint64_t erased_in_page, erase_texts_at_once(database_, from, end));
     erased += erased_in_page;
     from = end;
@@ -160,24 +160,25 @@ Status Texts::keep_shared(Shared kind, std::span<const ErasableText> texts, std:
 }
 
 Status Texts::add_shared(const ErasableText& text, std::uint64_t from) {
-  QUORATE_TRY(Query put, database_.query("INSERT INTO shared_text (number, hash, since, salt, text)"
-                                         " VALUES ((SELECT coalesce(max(number), 0) + 1"
-                                         " FROM shared_text), ?1, ?2, ?3, ?4) ON CONFLICT (hash)"
-                                         " DO UPDATE SET until = NULL"));
+  QUORATE_TRY(sql::Query put,
+              database_.query("INSERT INTO shared_text (number, hash, since, salt, text)"
+                              " VALUES ((SELECT coalesce(max(number), 0) + 1"
+                              " FROM shared_text), ?1, ?2, ?3, ?4) ON CONFLICT (hash)"
+                              " DO UPDATE SET until = NULL"));
   put.bind(1, text.salted_hash).bind(2, from > 0 ? from - 1 : 0);
   return put.bind(3, text.salt).bind_view(4, text.text).run();
 }
 
 Result<std::optional<Texts::NewestPeople>> Texts::newest_people() {
   return database_.first(
-      row_of<NewestPeople, std::uint64_t, Bytes>,
+      sql::row_of<NewestPeople, std::uint64_t, Bytes>,
       "SELECT total, text FROM (SELECT count(*) AS total, max(number) AS newest FROM shared_text"
       " WHERE until IS NULL AND salt <> ?1) AS in_force JOIN shared_text ON number = newest",
       without_salt);
 }
 
 Result<std::vector<ErasableText>> Texts::people_in_force() {
-  return database_.all(row_of<ErasableText, Hash, ByteArray<16>, Bytes>,
+  return database_.all(sql::row_of<ErasableText, Hash, ByteArray<16>, Bytes>,
                        "SELECT hash, salt, text FROM shared_text WHERE until IS NULL AND salt <> ?1"
                        " ORDER BY number",
                        without_salt);
@@ -185,7 +186,7 @@ Result<std::vector<ErasableText>> Texts::people_in_force() {
 
 Result<std::vector<ErasableText>> Texts::replaced_people(std::uint64_t max_bytes) {
   return database_.all(
-      row_of<ErasableText, Hash, ByteArray<16>, Bytes>,
+      sql::row_of<ErasableText, Hash, ByteArray<16>, Bytes>,
       "SELECT hash, salt, text FROM shared_text WHERE number IN (SELECT number FROM (SELECT number,"
       " sum(length(text)) OVER (ORDER BY until DESC, number) AS total FROM shared_text"
       " WHERE until IS NOT NULL AND salt <> ?1) AS newest WHERE total <= ?2) ORDER BY number",
@@ -193,14 +194,14 @@ Result<std::vector<ErasableText>> Texts::replaced_people(std::uint64_t max_bytes
 }
 
 Result<std::optional<Text>> Texts::find(const Hash& salted_hash) {
-  return database_.first(row_of<Text, ByteArray<16>, Bytes>,
+  return database_.first(sql::row_of<Text, ByteArray<16>, Bytes>,
                          "SELECT salt, text FROM shared_text WHERE hash = ?1 UNION ALL SELECT "
                          "salt, text FROM veiled WHERE veil = ?1",
                          salted_hash);
 }
 
 Result<std::vector<Texts::InForce>> Texts::shared() {
-  return database_.all(row_of<InForce, Hash, std::uint64_t, std::optional<std::uint64_t>>,
+  return database_.all(sql::row_of<InForce, Hash, std::uint64_t, std::optional<std::uint64_t>>,
                        "SELECT hash, since, until FROM shared_text ORDER BY number");
 }
 
@@ -214,7 +215,7 @@ Result<std::optional<Bytes>> Texts::statement(const Hash& request_id) {
   if (const std::uint64_t runs = covered / leaves_of_run; runs > first_run) {
     // The index key begins with the run, so the query probes each run in turn, newest first.
     QUORATE_TRY(
-        Query indexed,
+        sql::Query indexed,
         database_.select(
             "WITH RECURSIVE runs (n) AS (SELECT CAST(?1 AS bigint) UNION ALL SELECT n - 1 FROM "
             "runs WHERE n > ?2) SELECT (SELECT texts FROM found CROSS JOIN text WHERE run = n AND "
@@ -223,14 +224,14 @@ Result<std::optional<Bytes>> Texts::statement(const Hash& request_id) {
     QUORATE_TRY(auto statement, first_statement_in_rows(indexed));
     if (statement) return statement;
   }
-  QUORATE_TRY(Query newer, database_.query("SELECT texts FROM text WHERE leaf >= ?1 AND"
-                                           " request_id = ?2 ORDER BY leaf DESC LIMIT 1"));
+  QUORATE_TRY(sql::Query newer, database_.query("SELECT texts FROM text WHERE leaf >= ?1 AND"
+                                                " request_id = ?2 ORDER BY leaf DESC LIMIT 1"));
   return first_statement_in_rows(newer.bind(1, covered).bind(2, request_id));
 }
 
 Result<std::vector<Texts::Found>> Texts::statements_in(std::uint64_t from, std::uint64_t to) {
-  const auto read = +[](const Query& row) -> Result<Found> {
-    QUORATE_TRY(const Hash request_id, exactly<32>(row.view(0)));
+  const auto read = +[](const sql::Query& row) -> Result<Found> {
+    QUORATE_TRY(const Hash request_id, sql::exactly<32>(row.view(0)));
     return Found{short_id(request_id), row.number(1)};
   };
   return database_.all(read,
@@ -258,7 +259,7 @@ Result<bool> Texts::has_idle_found() {
 Status Texts::drop_idle_found(std::uint64_t max_rows) {
   QUORATE_TRY(const std::uint64_t first_needed, first_run_of_texts(database_));
   using Key = std::array<std::int64_t, 3>;
-  const auto read_key = row_of<Key, std::int64_t, std::int64_t, std::int64_t>;
+  const auto read_key = sql::row_of<Key, std::int64_t, std::int64_t, std::int64_t>;
   // The last key to delete is selected separately. If this query were a subquery of the DELETE,
   // SQLite would scan the whole run.
   QUORATE_TRY(
@@ -303,16 +304,17 @@ Status Texts::erase_any_old_text(std::uint64_t max_rows) {
 Status Texts::begin_at(std::uint64_t ledger_size) { return set_mark(Mark::old_texts, ledger_size); }
 
 Status Texts::put_old_text(const Hash& salted_hash, const Text& text) {
-  QUORATE_TRY(Query query, database_.query("INSERT INTO veiled (veil, salt, text) VALUES (?1, ?2,"
-                                           " ?3) ON CONFLICT (veil) DO NOTHING"));
+  QUORATE_TRY(sql::Query query,
+              database_.query("INSERT INTO veiled (veil, salt, text) VALUES (?1, ?2,"
+                              " ?3) ON CONFLICT (veil) DO NOTHING"));
   return query.bind(1, salted_hash).bind(2, text.salt).bind_view(3, text.text).run();
 }
 
 Status Texts::write_back() {
   QUORATE_TRY(const std::uint64_t segment,
               database_.value_or(beyond_all_leaves, "SELECT min(number) FROM segment"));
-  if (segment != beyond_all_leaves) return fail(Code::usage, why_archive_bars_way_back);
-  QUORATE_TRY(Query rows, database_.query("SELECT request_id, texts FROM text"));
+  if (segment != beyond_all_leaves) return fail(Code::usage, archive_downgrade_error);
+  QUORATE_TRY(sql::Query rows, database_.query("SELECT request_id, texts FROM text"));
   for (;;) {
     QUORATE_TRY(const bool has_row, rows.step());
     if (!has_row) break;
@@ -320,8 +322,8 @@ Status Texts::write_back() {
     for (const Text& text : texts) {
       QUORATE_TRY(const Hash salted_hash,
                   text.salt == without_salt
-                      ? exactly<32>(rows.blob(0))
-                      : Result<Hash>(record::salted_hash(text.salt, text.text)));
+                      ? sql::exactly<32>(rows.blob(0))
+                      : Result<Hash>(ledger::salted_hash(text.salt, text.text)));
       QUORATE_CHECK(put_old_text(salted_hash, text));
     }
   }

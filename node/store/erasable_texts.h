@@ -32,7 +32,7 @@
 
 namespace quorate::store {
 
-using layout::Hash;
+using encoding::Hash;
 
 // The SQLite schema, for `Store::create_tables`. The table `segment` belongs to node/ledger.
 inline constexpr const char* tables_of_texts = R"(
@@ -47,7 +47,7 @@ CREATE TABLE segment (
   number INTEGER PRIMARY KEY, level INTEGER NOT NULL, erased INTEGER NOT NULL) STRICT;
 )";
 
-using record::Text;
+using ledger::Text;
 
 // A text, together with the hash that represents it in a record. An all-zero `salt` denotes an
 // unsalted text, for which `salted_hash` holds the text's own hash.
@@ -60,7 +60,7 @@ struct ErasableText {
 // These convert one leaf's texts to and from the packed encoding in which they are stored.
 Bytes encode_texts(std::span<const Text> texts);
 Result<std::vector<Text>> decode_texts(ByteView stored);
-Status add_stored_texts(ByteView stored, record::PackedTexts& texts);
+Status add_stored_texts(ByteView stored, ledger::PackedTexts& texts);
 
 // Returns the first 8 bytes of a request id, as a compact index key. Two requests can have the same
 // short id, so a caller must also compare the full id.
@@ -70,7 +70,7 @@ class Texts {
  public:
   static constexpr std::uint64_t leaves_of_run = 65'536;
 
-  explicit Texts(Database& database) : database_(database) {}
+  explicit Texts(sql::Database& database) : database_(database) {}
 
   // --- The texts of one verdict
 
@@ -153,8 +153,8 @@ class Texts {
 
   enum class Mark {
     old_texts = 1,  // Texts may be in `veiled`. Before the migration, this covers all leaves.
-    found = 2,  // The leaves are indexed in `found`.
-    erased = 3,  // The texts have been erased under the setting `keep_texts`.
+    found = 2,      // The leaves are indexed in `found`.
+    erased = 3,     // The texts have been erased under the setting `keep_texts`.
   };
   Result<std::uint64_t> mark(Mark mark);
   Status set_mark(Mark mark, std::uint64_t leaf);
@@ -171,13 +171,13 @@ class Texts {
   // Prepares a downgrade: moves all texts to `veiled`, and empties the other text tables. Fails
   // with `usage` if the archive has a segment, because older releases can't read the archive.
   Status write_back();
-  static constexpr const char* why_archive_bars_way_back =
+  static constexpr const char* archive_downgrade_error =
       "this node has moved records to its archive, which older releases can't read";
 
  private:
   Status put_old_text(const Hash& salted_hash, const Text& text);
 
-  Database& database_;
+  sql::Database& database_;
 };
 
 }  // namespace quorate::store

@@ -11,8 +11,8 @@ constexpr std::int64_t rows_of_first_page = 64;
 
 }  // namespace
 
-Result<Pages> Pages::from(Database& database, const char* sql, std::int64_t first) {
-  QUORATE_TRY(Query query, database.query(sql));
+Result<Pages> Pages::from(sql::Database& database, const char* sql, std::int64_t first) {
+  QUORATE_TRY(sql::Query query, database.query(sql));
   const std::int64_t limit = database.server() == nullptr ? highest_number : rows_of_first_page;
   query.bind(1, first).bind(2, limit);
   return Pages(std::move(query), limit);
@@ -21,7 +21,7 @@ Result<Pages> Pages::from(Database& database, const char* sql, std::int64_t firs
 Result<bool> Pages::step() {
   if (read_ == limit_) {
     if (last_ == highest_number) return false;
-    limit_ = std::min(4 * limit_, most_rows);
+    limit_ = std::min(4 * limit_, max_row_count);
     read_ = 0;
     query_.reset();
     query_.bind(1, last_ + 1).bind(2, limit_);

@@ -18,22 +18,22 @@ namespace quorate::store {
 
 class Pages {
  public:
-  static constexpr std::int64_t most_rows = 1024;
+  static constexpr std::int64_t max_row_count = 1024;
   static constexpr std::int64_t lowest = std::numeric_limits<std::int64_t>::min();
 
   // Starts at the key `first`. `sql` must have the form shown above. Its first column must be the
   // key, and must be unique, or rows could be skipped between pages.
-  static Result<Pages> from(Database& database, const char* sql, std::int64_t first);
+  static Result<Pages> from(sql::Database& database, const char* sql, std::int64_t first);
 
   // Advances to the next row, like `Query::step()`. Must not be called after it has returned false.
   Result<bool> step();
-  const Query& row() const { return query_; }
+  const sql::Query& row() const { return query_; }
 
  private:
-  Pages(Query query, std::int64_t limit) : query_(std::move(query)), limit_(limit) {}
+  Pages(sql::Query query, std::int64_t limit) : query_(std::move(query)), limit_(limit) {}
 
-  Query query_;
-  std::int64_t limit_;  // The maximum number of rows in the current page.
+  sql::Query query_;
+  std::int64_t limit_;     // The maximum number of rows in the current page.
   std::int64_t read_ = 0;  // The number of rows read from the current page.
   std::int64_t last_ = 0;  // The key of the last row read.
 };

@@ -12,12 +12,13 @@
 namespace quorate::store {
 
 // Returns the `notes` of every pending request, in order of arrival.
-Result<std::vector<Bytes>> pending_notes(Database& database);
-Result<std::optional<Bytes>> pending_request_bytes(Database& database, const ByteArray<32>& id);
+Result<std::vector<Bytes>> pending_notes(sql::Database& database);
+Result<std::optional<Bytes>> pending_request_bytes(sql::Database& database,
+                                                   const ByteArray<32>& id);
 // Inserts a pending request, or replaces the one with the same id.
-Status put_pending(Database& database, const ByteArray<32>& id, std::uint64_t not_after,
+Status put_pending(sql::Database& database, const ByteArray<32>& id, std::uint64_t not_after,
                    ByteView notes, ByteView request);
-Status remove_pending(Database& database, const ByteArray<32>& id);
-Status remove_expired_pending(Database& database, std::uint64_t now_s);
+Status remove_pending(sql::Database& database, const ByteArray<32>& id);
+Status remove_expired_pending(sql::Database& database, std::uint64_t now_s);
 
 }  // namespace quorate::store

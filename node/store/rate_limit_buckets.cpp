@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::int64_t forgotten_at_once = 4;
 // The most by which two replicas' clocks may differ. It must be twice
-// `Replica::largest_clock_difference_ms`, whose header this module can't include.
+// `Replica::max_clock_difference_ms`, whose header this module can't include.
 constexpr std::int64_t replicas_apart_ms = 120'000;
 
 // Returns the cost of one token in internal units: one unit for each millisecond of the rate's
@@ -31,7 +31,7 @@ struct Buckets::Row {
   std::uint64_t updated_ms;
 };
 
-Status Buckets::create(Database& database) {
+Status Buckets::create(sql::Database& database) {
   QUORATE_CHECK(
       database.run("CREATE TABLE IF NOT EXISTS bucket (name TEXT PRIMARY KEY, "
                    "owed INTEGER NOT NULL, seconds INTEGER NOT NULL, "
@@ -44,28 +44,28 @@ void Buckets::hold_back() {
   if (database_.server() != nullptr) holds_in_ = database_.begun();
 }
 
-Status Buckets::write_held_back() {
+Status Buckets::write_deferred() {
   if (!std::exchange(holds_in_, std::nullopt)) return Done{};
-  for (const auto& [name, update] : std::exchange(held_back_.get(), {}))
+  for (const auto& [name, update] : std::exchange(deferred_.get(), {}))
     QUORATE_CHECK(write(name, update));
   return Done{};
 }
 
 // Drops only the read cache. Deferred writes end with their transaction's commit or rollback.
-void Buckets::forget_turn() {
+void Buckets::forget_transaction() {
   if (!QUORATE_PLANTED(bucket_cached)) known_.forget();
 }
 
 Result<std::optional<Buckets::Stored>> Buckets::find(const std::string& name) {
   const bool is_shared = database_.server() != nullptr;
   if (is_shared) {
-    const auto& deferred = held_back_.get();
+    const auto& deferred = deferred_.get();
     if (const auto update = deferred.find(name); update != deferred.end())
       return std::optional<Stored>(update->second.stored);
     const auto& known = known_.get();
     if (const auto row = known.find(name); row != known.end()) return row->second;
   }
-  const auto read_row = row_of<Stored, std::uint64_t, std::uint64_t, std::uint64_t>;
+  const auto read_row = sql::row_of<Stored, std::uint64_t, std::uint64_t, std::uint64_t>;
   QUORATE_TRY(const std::optional<Stored> stored,
               database_.first(
                   read_row, "SELECT owed, seconds, updated_ms FROM bucket WHERE name = ?1", name));
@@ -84,12 +84,12 @@ Status Buckets::write(const std::string& name, const Taken& update) {
 
 Result<Buckets::Row> Buckets::read(const std::string& name, const Rate& rate,
                                    std::uint64_t now_ms) {
-  QUORATE_INVARIANT(rate.count >= 1 && rate.count <= Rate::most_count);
+  QUORATE_INVARIANT(rate.count >= 1 && rate.count <= Rate::max_count);
   QUORATE_INVARIANT(rate.seconds >= 1 && rate.seconds <= Rate::longest_s);
   QUORATE_TRY(const std::optional<Stored> stored, find(name));
   if (!stored) return Row{0, now_ms};
   const auto [owed, seconds, updated_ms] = *stored;
-  if (seconds == 0 || seconds > Rate::longest_s || owed > Rate::most_count * seconds * 1000) {
+  if (seconds == 0 || seconds > Rate::longest_s || owed > Rate::max_count * seconds * 1000) {
     return fail(Code::io, "the bucket " + name + " in the node's database is damaged");
   }
   // The row may have been written under another period, and hence another price. The debt is
@@ -115,9 +115,9 @@ Status Buckets::take(const std::string& name, const Rate& rate, std::uint64_t no
   QUORATE_TRY(const Row row, read(name, rate, now_ms));
   const std::uint64_t owed = std::min(row.owed + price(rate), rate.count * price(rate));
   const Taken update{{owed, rate.seconds, row.updated_ms},
-                    row.updated_ms + (owed + rate.count - 1) / rate.count};
+                     row.updated_ms + (owed + rate.count - 1) / rate.count};
   if (holds_in_ == database_.begun() && database_.is_in_transaction()) {
-    held_back_.get().insert_or_assign(name, update);
+    deferred_.get().insert_or_assign(name, update);
   } else {
     QUORATE_CHECK(write(name, update));
   }
@@ -142,7 +142,7 @@ Status Buckets::forget_full(std::uint64_t now_ms) {
   const std::int64_t full_by_ms =
       static_cast<std::int64_t>(now_ms) - (database_.server() != nullptr ? replicas_apart_ms : 0);
   // PostgreSQL may plan IN as a join that scans the whole table. ANY (ARRAY(...)) avoids that.
-  return database_.run(database_.dialect() == Dialect::sqlite
+  return database_.run(database_.dialect() == sql::Dialect::sqlite
                            ? "DELETE FROM bucket WHERE name IN (SELECT name FROM bucket WHERE "
                              "full_ms <= ?1 LIMIT ?2)"
                            : "DELETE FROM bucket WHERE name = ANY (ARRAY(SELECT name FROM bucket "

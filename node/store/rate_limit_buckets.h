@@ -22,10 +22,10 @@
 namespace quorate::store {
 
 struct Rate {
-  std::uint64_t count;  // 1 to `most_count`. This is also the burst size.
+  std::uint64_t count;    // 1 to `max_count`. This is also the burst size.
   std::uint64_t seconds;  // 1 to `longest_s`.
 
-  static constexpr std::uint64_t most_count = 1'000'000;
+  static constexpr std::uint64_t max_count = 1'000'000;
   static constexpr std::uint64_t longest_s = std::uint64_t{31} * 24 * 60 * 60;
 
   friend bool operator==(const Rate&, const Rate&) = default;
@@ -33,10 +33,10 @@ struct Rate {
 
 class Buckets {
  public:
-  explicit Buckets(Database& database) : database_(database) {}
+  explicit Buckets(sql::Database& database) : database_(database) {}
 
   // Creates the table and its index in a SQLite database, unless they exist.
-  static Status create(Database& database);
+  static Status create(sql::Database& database);
 
   // Returns the milliseconds until the named bucket has a token, or 0 if it has one now. If `rate`
   // has changed since the last use, the tokens already consumed still count.
@@ -55,11 +55,11 @@ class Buckets {
   friend class Store;
   friend class Transaction;
   // On a shared database, defers the writes of the transaction that has just begun.
-  // `write_held_back()` must then be called before the commit. In any other transaction, `take()`
+  // `write_deferred()` must then be called before the commit. In any other transaction, `take()`
   // writes immediately.
   void hold_back();
-  Status write_held_back();
-  void forget_turn();
+  Status write_deferred();
+  void forget_transaction();
 
   struct Stored {
     std::uint64_t owed;  // The tokens consumed, in the units that `price()` defines.
@@ -77,13 +77,13 @@ class Buckets {
   Status write(const std::string& name, const Taken& update);
   Status forget_full(std::uint64_t now_ms);
 
-  Database& database_;
+  sql::Database& database_;
   std::int64_t to_forget_ = 0;
   std::optional<std::uint64_t> forgot_in_;  // `Database::begun()` at the last cleanup.
-  std::optional<std::uint64_t> holds_in_;  // `Database::begun()` at `hold_back()`.
+  std::optional<std::uint64_t> holds_in_;   // `Database::begun()` at `hold_back()`.
   // The read cache and the deferred writes. Both are used only with a shared database.
   Remembered<std::map<std::string, std::optional<Stored>>> known_{database_};
-  Remembered<std::map<std::string, Taken>> held_back_{database_};
+  Remembered<std::map<std::string, Taken>> deferred_{database_};
 };
 
 }  // namespace quorate::store

@@ -7,7 +7,7 @@
 namespace quorate::store {
 
 Result<std::optional<ReleasedName>> Releases::find_name(const Id& root, const std::string& name) {
-  return database_.first(row_of<ReleasedName, std::string, std::uint64_t>,
+  return database_.first(sql::row_of<ReleasedName, std::string, std::uint64_t>,
                          "SELECT content, since FROM released WHERE root_id = ?1 AND name = ?2",
                          root, name);
 }
@@ -29,10 +29,10 @@ Status Releases::merge_name(const Id& root, const std::string& name, const Relea
 }
 
 Result<std::vector<std::pair<std::string, ReleasedName>>> Releases::names(const Id& root) {
-  QUORATE_TRY(Query query,
+  QUORATE_TRY(sql::Query query,
               database_.query("SELECT name, content, since FROM released"
                               " WHERE root_id = ?1 AND name >= ?2 ORDER BY name LIMIT ?3"));
-  query.bind(1, root).bind(3, Pages::most_rows);
+  query.bind(1, root).bind(3, Pages::max_row_count);
   std::vector<std::pair<std::string, ReleasedName>> all;
   // The query's lower bound is inclusive, so each later page repeats one name, which is skipped.
   for (std::string last;; last = all.back().first) {
@@ -44,25 +44,25 @@ Result<std::vector<std::pair<std::string, ReleasedName>>> Releases::names(const 
       if (rows == 0 && !all.empty() && query.text(0) == last) continue;
       all.emplace_back(query.text(0), ReleasedName{query.text(1), query.number(2)});
     }
-    if (rows < Pages::most_rows) return all;
+    if (rows < Pages::max_row_count) return all;
     query.reset();
   }
 }
 
-Result<std::optional<KeptStatement>> Releases::find_statement(const Id& request) {
+Result<std::optional<StoredStatement>> Releases::find_statement(const Id& request) {
   QUORATE_TRY(
       auto stored,
-      database_.first(row_of<KeptStatement, Bytes, Bytes>,
+      database_.first(sql::row_of<StoredStatement, Bytes, Bytes>,
                       "SELECT statement, first FROM kept_statement WHERE request_id = ?1 UNION ALL "
                       "SELECT text, NULL FROM veiled WHERE veil = ?1 AND salt = ?2",
                       request, ByteArray<16>{}));
   if (stored) return stored;
   QUORATE_TRY(std::optional<Bytes> statement, Texts(database_).statement(request));
   if (!statement) return std::nullopt;
-  return KeptStatement{*std::move(statement), {}};
+  return StoredStatement{*std::move(statement), {}};
 }
 
-Status Releases::put_statement(const Id& request, const KeptStatement& stored) {
+Status Releases::put_statement(const Id& request, const StoredStatement& stored) {
   return database_.run(
       "INSERT INTO kept_statement (request_id, first, statement) VALUES (?1, ?2, ?3) ON CONFLICT "
       "DO NOTHING",
@@ -90,11 +90,11 @@ Status Releases::put_certificate(const Id& root, ByteView certificate) {
 // A chain is stored in `root_certificate`, under a derived id that no root has. This keeps the
 // schema compatible with earlier releases.
 Result<Bytes> Releases::chain(const Id& root) {
-  return certificate(layout::hash("x509-chain", root));
+  return certificate(encoding::hash("x509-chain", root));
 }
 
 Status Releases::put_chain(const Id& root, ByteView chain) {
-  return put_certificate(layout::hash("x509-chain", root), chain);
+  return put_certificate(encoding::hash("x509-chain", root), chain);
 }
 
 }  // namespace quorate::store

@@ -15,11 +15,11 @@
 namespace quorate::store {
 
 struct ReleasedName {
-  std::string content;  // Identifies the most recently approved content.
+  std::string content;    // Identifies the most recently approved content.
   std::uint64_t since_s;  // When the name was first approved, with any content.
 };
 
-struct KeptStatement {
+struct StoredStatement {
   Bytes statement;
   // For a request to sign a minisign trusted comment, the first signature, which covers the file.
   Bytes first;
@@ -28,7 +28,7 @@ struct KeptStatement {
 class Releases {
  public:
   using Id = ByteArray<32>;
-  explicit Releases(Database& database) : database_(database) {}
+  explicit Releases(sql::Database& database) : database_(database) {}
 
   Result<std::optional<ReleasedName>> find_name(const Id& root, const std::string& name);
   // Sets the content of a name. An existing name keeps its original `since_s`.
@@ -41,8 +41,8 @@ class Releases {
 
   // Looks up an approved statement by request id. This also finds the statements of certificates,
   // which `Texts` stores, but does not search the archive.
-  Result<std::optional<KeptStatement>> find_statement(const Id& request);
-  Status put_statement(const Id& request, const KeptStatement& stored);
+  Result<std::optional<StoredStatement>> find_statement(const Id& request);
+  Status put_statement(const Id& request, const StoredStatement& stored);
   // Erases a statement that `put_statement()` stored. Returns true if it existed.
   Result<bool> erase_statement(const Id& request);
 
@@ -54,7 +54,7 @@ class Releases {
   Status put_chain(const Id& root, ByteView chain);
 
  private:
-  Database& database_;
+  sql::Database& database_;
 };
 
 }  // namespace quorate::store

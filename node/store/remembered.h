@@ -13,7 +13,7 @@ namespace quorate::store {
 template <typename Rows>
 class Remembered {
  public:
-  explicit Remembered(const Database& database)
+  explicit Remembered(const sql::Database& database)
       : database_(database), rolled_back_(database.rolled_back()) {}
 
   Rows& get() {
@@ -26,7 +26,7 @@ class Remembered {
   }
 
  private:
-  const Database& database_;
+  const sql::Database& database_;
   std::uint64_t rolled_back_;
   Rows rows_{};
 };

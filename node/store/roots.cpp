@@ -9,7 +9,7 @@ namespace {
 
 // Rejects control characters, because root names end up in messages and line-based files. No
 // release stores such a name, so it can only come from a modified database.
-Result<std::string> read_root_name(const Query& row) {
+Result<std::string> read_root_name(const sql::Query& row) {
   std::string name = row.text(0);
   if (std::ranges::none_of(name, [](unsigned char c) { return c < 0x20 || c == 0x7f; }))
     return name;
@@ -18,14 +18,14 @@ Result<std::string> read_root_name(const Query& row) {
                             ": if the table `root` was changed, undo that");
 }
 
-Result<RootRow> read_root(const Query& row) {
+Result<RootRow> read_root(const sql::Query& row) {
   RootRow root;
   QUORATE_TRY(root.name, read_root_name(row));
-  QUORATE_TRY(root.root_id, exactly<32>(row.blob(1)));
-  QUORATE_TRY(root.ceremony, exactly<32>(row.blob(2)));
+  QUORATE_TRY(root.root_id, sql::exactly<32>(row.blob(1)));
+  QUORATE_TRY(root.ceremony, sql::exactly<32>(row.blob(2)));
   root.record = row.blob(3);
   if (!row.is_null(4)) {
-    QUORATE_TRY(const auto key_id, exactly<16>(row.blob(4)));
+    QUORATE_TRY(const auto key_id, sql::exactly<16>(row.blob(4)));
     root.share = SealedShare{key_id, row.blob(5)};
   }
   return root;
@@ -61,32 +61,34 @@ Status Roots::put(const RootRow& row) {
       row.name, row.root_id, row.ceremony, row.record, key_of(row.share), blob_of(row.share));
 }
 
-Result<std::vector<SeenClient>> seen_clients(Database& database, const ByteArray<32>& root_id) {
+Result<std::vector<SeenClient>> seen_clients(sql::Database& database,
+                                             const ByteArray<32>& root_id) {
   return database.all(
-      row_of<SeenClient, SeenClient::Why, ByteArray<32>, std::uint64_t, std::uint64_t>,
+      sql::row_of<SeenClient, SeenClient::Cause, ByteArray<32>, std::uint64_t, std::uint64_t>,
       "SELECT why, identity, period, time FROM seen_client WHERE root_id = ?1 ORDER BY why, "
       "identity",
       root_id);
 }
 
-Status put_seen_client(Database& database, const ByteArray<32>& root_id, const SeenClient& client) {
+Status put_seen_client(sql::Database& database, const ByteArray<32>& root_id,
+                       const SeenClient& client) {
   return database.run(
       "INSERT INTO seen_client (root_id, why, identity, period, time) VALUES (?1, ?2, ?3, ?4, ?5) "
       "ON CONFLICT (root_id, why, identity) DO UPDATE SET period = ?4, time = ?5",
       root_id, client.why, client.identity, client.period, client.time_s);
 }
 
-Result<std::vector<ServerCertificate>> server_certificates(Database& database,
+Result<std::vector<ServerCertificate>> server_certificates(sql::Database& database,
                                                            const ByteArray<32>& root_id,
                                                            std::uint64_t now_s) {
   return database.all(
-      row_of<ServerCertificate, std::string, ByteArray<32>, std::uint64_t, std::uint64_t>,
+      sql::row_of<ServerCertificate, std::string, ByteArray<32>, std::uint64_t, std::uint64_t>,
       "SELECT name, request_id, valid_after, valid_before FROM server_certificate WHERE root_id = "
       "?1 AND valid_before > ?2 ORDER BY valid_before, name LIMIT 1000",
       root_id, a_week_before(now_s));
 }
 
-Status put_server_certificate(Database& database, const ByteArray<32>& root_id,
+Status put_server_certificate(sql::Database& database, const ByteArray<32>& root_id,
                               const ServerCertificate& certificate, std::uint64_t now_s) {
   QUORATE_CHECK(
       database.run("DELETE FROM server_certificate WHERE root_id = ?1 AND valid_before <= ?2",
@@ -99,18 +101,18 @@ Status put_server_certificate(Database& database, const ByteArray<32>& root_id,
       certificate.valid_before);
 }
 
-Result<std::vector<layout::Signed>> node_cards(Database& database) {
-  const auto read = +[](const Query& row) -> Result<layout::Signed> {
+Result<std::vector<encoding::Signed>> node_cards(sql::Database& database) {
+  const auto read = +[](const sql::Query& row) -> Result<encoding::Signed> {
     // A signature of the wrong size becomes all zeros, which the caller's verification rejects.
-    return layout::Signed{row.blob(0), exactly<64>(row.blob(1)).value_or(ByteArray<64>{})};
+    return encoding::Signed{row.blob(0), sql::exactly<64>(row.blob(1)).value_or(ByteArray<64>{})};
   };
   return database.all(read, "SELECT body, signature FROM node_card ORDER BY rowid");
 }
 
-Status put_node_cards(Database& database, const std::vector<layout::Signed>& cards) {
+Status put_node_cards(sql::Database& database, const std::vector<encoding::Signed>& cards) {
   QUORATE_CHECK(database.run("DELETE FROM node_card"));
   std::int64_t index = 0;
-  for (const layout::Signed& card : cards) {
+  for (const encoding::Signed& card : cards) {
     QUORATE_CHECK(database.run("INSERT INTO node_card (rowid, body, signature) VALUES (?1, ?2, ?3)",
                                ++index, card.body, card.signature));
   }

@@ -31,8 +31,8 @@ enum class From { packs, rows };
 
 namespace {
 
-constexpr std::size_t least_rows = 65'536;
-constexpr std::size_t most_in_pack = 8192;
+constexpr std::size_t min_rows = 65'536;
+constexpr std::size_t max_in_pack = 8192;
 
 // The column `entries` has a u32 expiry and a u64 serial for each certificate, both big-endian.
 // `due` is the median expiry: once pruning has passed it, the pack is worth compacting. The last
@@ -61,26 +61,27 @@ std::uint32_t as_end(std::int64_t time_s) {
 
 ByteArray<entry_size> checksum_entry(const RootId& root_id, ByteView entries) {
   ByteArray<entry_size> entry{};
-  std::copy_n(layout::sha256({root_id, entries}).begin(), sizeof(std::uint64_t),
+  std::copy_n(encoding::sha256({root_id, entries}).begin(), sizeof(std::uint64_t),
               entry.begin() + sizeof(std::uint32_t));
   return entry;
 }
 
-Status run_all(Database& database, std::span<const char* const> statements) {
+Status run_all(sql::Database& database, std::span<const char* const> statements) {
   for (const char* sql : statements) QUORATE_CHECK(database.run(sql));
   return Done{};
 }
 
 struct State {
-  bool has_packs;  // Both tables and the trigger exist.
-  bool has_remains;  // At least one of the three exists.
+  bool has_packs;           // Both tables and the trigger exist.
+  bool has_remains;         // At least one of the three exists.
   std::uint32_t first_end;  // The earliest expiry in `live`. Earlier entries were pruned.
 };
 
-Result<State> state_of(Database& database) {
-  QUORATE_TRY(Query query, database.query("SELECT count(*), (SELECT min(valid_before) FROM live)"
-                                          " FROM sqlite_master WHERE name IN"
-                                          " ('live_new', 'live_pack', 'live_added')"));
+Result<State> state_of(sql::Database& database) {
+  QUORATE_TRY(sql::Query query,
+              database.query("SELECT count(*), (SELECT min(valid_before) FROM live)"
+                             " FROM sqlite_master WHERE name IN"
+                             " ('live_new', 'live_pack', 'live_added')"));
   QUORATE_CHECK(query.step());
   return State{query.integer(0) == 3, query.integer(0) > 0,
                as_end(query.is_null(1) ? INT64_MAX : query.integer(1))};
@@ -90,11 +91,11 @@ Result<State> state_of(Database& database) {
 // either (root id, serial, expiry) or (root id, packed entries, NULL). Fails with `io` if a pack's
 // checksum is wrong.
 template <typename Take>
-Status scan(Query& query, std::uint32_t first, Take on_entries) {
+Status scan(sql::Query& query, std::uint32_t first, Take on_entries) {
   for (std::vector<Entry> entries;; entries.clear()) {
     QUORATE_TRY(const bool has_row, query.step());
     if (!has_row) return Done{};
-    QUORATE_TRY(const RootId root_id, exactly<32>(query.view(0)));
+    QUORATE_TRY(const RootId root_id, sql::exactly<32>(query.view(0)));
     if (!query.is_null(2)) entries.emplace_back(as_end(query.integer(2)), query.integer(1));
     const ByteView pack = entries.empty() ? query.view(1) : ByteView();
     ByteView rest = pack.first(pack.size() - std::min(pack.size(), entry_size));
@@ -112,10 +113,10 @@ Status scan(Query& query, std::uint32_t first, Take on_entries) {
   }
 }
 
-Status put(Database& database, const RootId& root_id, std::vector<Entry> entries) {
+Status put(sql::Database& database, const RootId& root_id, std::vector<Entry> entries) {
   if (entries.empty()) return Done{};
   std::ranges::nth_element(entries, entries.begin() + std::ssize(entries) / 2);
-  layout::Writer out;
+  encoding::Writer out;
   for (const auto& [end, serial] : entries) out.u32(end).u64(serial);
   out.raw(checksum_entry(root_id, out.bytes()));
   return database.run("INSERT INTO live_pack VALUES (?1, ?2, ?3)",
@@ -126,7 +127,7 @@ constexpr const char* all_rows = "SELECT root_id, serial, valid_before FROM live
 constexpr const char* all_packs =
     "SELECT * FROM live_new UNION ALL SELECT root_id, entries, NULL FROM live_pack";
 
-Status write_packs(Database& database, const State& state) {
+Status write_packs(sql::Database& database, const State& state) {
   const auto [has_packs, has_remains, first] = state;
   if (!has_packs) {
     QUORATE_CHECK(run_all(database, drop_all));
@@ -138,14 +139,14 @@ Status write_packs(Database& database, const State& state) {
   const std::string due =
       " WHERE rowid IN (SELECT rowid FROM live_pack WHERE due < ?1 ORDER BY due"
       " LIMIT (SELECT 3 + count(DISTINCT root_id) FROM live_new))";
-  QUORATE_TRY(Query query, database.query(has_packs ? (all_packs + due).c_str() : all_rows));
+  QUORATE_TRY(sql::Query query, database.query(has_packs ? (all_packs + due).c_str() : all_rows));
   if (has_packs) query.bind(1, std::int64_t{first});
   std::map<RootId, std::vector<Entry>> packs;
   QUORATE_CHECK(scan(query, first, [&](const RootId& root_id, const std::vector<Entry>& entries) {
     std::vector<Entry>& pack = packs[root_id];
     pack.insert(pack.end(), entries.begin(), entries.end());
-    return pack.size() < most_in_pack ? Status(Done{})
-                                      : put(database, root_id, std::exchange(pack, {}));
+    return pack.size() < max_in_pack ? Status(Done{})
+                                     : put(database, root_id, std::exchange(pack, {}));
   }));
   for (auto& [root_id, pack] : packs) QUORATE_CHECK(put(database, root_id, std::move(pack)));
   QUORATE_CHECK(database.run(("DELETE FROM live_pack" + due).c_str(), first));
@@ -156,9 +157,9 @@ Status write_packs(Database& database, const State& state) {
 
 // Returns every serial in `live`. When read from the packs, the result may also contain pruned
 // serials that expire no earlier than some row of `live`.
-Result<Parts> read(Database& database, From from) {
+Result<Parts> read(sql::Database& database, From from) {
   QUORATE_TRY(const State state, state_of(database));
-  QUORATE_TRY(Query query,
+  QUORATE_TRY(sql::Query query,
               database.query(state.has_packs && from == From::packs ? all_packs : all_rows));
   Parts all;
   QUORATE_CHECK(scan(query, state.first_end, [&](const RootId& root_id, const auto& entries) {
@@ -171,22 +172,22 @@ Result<Parts> read(Database& database, From from) {
 
 // Packs the new serials, and compacts a few packs that are at least half pruned. Runs its own
 // transaction.
-Status update(Database& database, std::size_t live_rows) {
+Status update(sql::Database& database, std::size_t live_rows) {
   QUORATE_TRY(const State state, state_of(database));
-  if (!state.has_remains && live_rows < least_rows) return Done{};
+  if (!state.has_remains && live_rows < min_rows) return Done{};
   // The first packs are written to both the write-ahead log and the database file, and must leave
   // disk space for verdicts.
   if (!state.has_packs)
     QUORATE_CHECK(
         database.files().check_capacity(database.folder() / ".", 4 * entry_size * live_rows));
-  return in_transaction(database, [&] { return write_packs(database, state); });
+  return sql::in_transaction(database, [&] { return write_packs(database, state); });
 }
 
 // Removes the cache, even if it is damaged. Runs its own transactions.
-Status remove(Database& database) {
-  Status removed = in_transaction(database, [&] { return run_all(database, drop_all); });
+Status remove(sql::Database& database) {
+  Status removed = sql::in_transaction(database, [&] { return run_all(database, drop_all); });
   if (removed || !database.write_problem().empty()) return removed;
-  removed = in_transaction(database, [&] { return run_all(database, forget_all); });
+  removed = sql::in_transaction(database, [&] { return run_all(database, forget_all); });
   QUORATE_CHECK(database.run("PRAGMA writable_schema=RESET"));
   return removed;
 }
@@ -298,8 +299,8 @@ Status Serials::settle() {
   const bool was_rolled_back = rolled_back_ != database_.rolled_back();
   if (was_rolled_back && !unsure_.empty() && !QUORATE_PLANTED(serials_survive_rollback)) {
     QUORATE_REACHED("serials: read again after a roll-back");
-    QUORATE_TRY(Query query, database_.query("SELECT 1 FROM live WHERE valid_before = ?1 AND"
-                                             " leaf = ?2 AND root_id = ?3 AND serial = ?4"));
+    QUORATE_TRY(sql::Query query, database_.query("SELECT 1 FROM live WHERE valid_before = ?1 AND"
+                                                  " leaf = ?2 AND root_id = ?3 AND serial = ?4"));
     // All affected serials are removed before any is restored, because one serial can appear in two
     // rows if it was freed and then reserved again.
     for (const Row& row : unsure_) set_live(row, false);
@@ -324,7 +325,7 @@ Serials::Taken* Serials::known(const Id& root_id, std::uint64_t serial) {
 
 Result<Serials::Taken> Serials::look_up(const Id& root_id, std::uint64_t serial) {
   if (const Taken* const usage = known(root_id, serial)) return *usage;
-  QUORATE_TRY(Query query,
+  QUORATE_TRY(sql::Query query,
               database_.select("SELECT request_id FROM serial WHERE root_id = ?1 AND serial = ?2 "
                                "UNION ALL SELECT NULL FROM live WHERE root_id = ?1 AND serial = ?2",
                                root_id, serial));
@@ -334,7 +335,7 @@ Result<Serials::Taken> Serials::look_up(const Id& root_id, std::uint64_t serial)
     if (query.is_null(0)) {
       usage.is_live = true;
     } else {
-      QUORATE_TRY(usage.for_ever_by, exactly<32>(query.view(0)));
+      QUORATE_TRY(usage.for_ever_by, sql::exactly<32>(query.view(0)));
     }
   }
 }
@@ -370,7 +371,7 @@ Status Serials::take_shared(const Certificate& certificate, const Id& request_id
   QUORATE_TRY(const Taken before, look_up(root_id, serial));
   if (before.is_live || before.for_ever_by) return Done{};
   QUORATE_CHECK(
-      put_live({as_time(valid_before), static_cast<std::int64_t>(leaf), root_id, serial}));
+      put_live({sql::as_time(valid_before), static_cast<std::int64_t>(leaf), root_id, serial}));
   if (Taken* const usage = known(root_id, serial)) usage->is_live = true;
   return Done{};
 }
@@ -379,9 +380,9 @@ Status Serials::take(const Certificate& certificate, const Id& request_id, std::
   if (database_.server() != nullptr) return take_shared(certificate, request_id, leaf);
   QUORATE_CHECK(settle());
   if (is_live(certificate.root_id, certificate.serial)) return Done{};
-  if (certificate.serial < first_derived || size_ >= most_in_memory_)
+  if (certificate.serial < first_derived || size_ >= max_in_memory_)
     return take_for_ever(certificate.root_id, certificate.serial, request_id);
-  const Row row{as_time(certificate.valid_before), static_cast<std::int64_t>(leaf),
+  const Row row{sql::as_time(certificate.valid_before), static_cast<std::int64_t>(leaf),
                 certificate.root_id, certificate.serial};
   QUORATE_CHECK(put_live(row));
   unsure_.push_back(row);
@@ -402,15 +403,15 @@ Status Serials::take_for_ever(const Id& root_id, std::uint64_t serial, const Id&
 }
 
 Result<std::size_t> Serials::prune(std::uint64_t horizon_s, std::size_t max_rows) {
-  if (horizon_s <= kept_s) return std::size_t{0};
+  if (horizon_s <= retention_s) return std::size_t{0};
   const bool is_shared = database_.server() != nullptr;
   if (!is_shared) QUORATE_CHECK(settle());
-  const auto read = row_of<Row, std::int64_t, std::int64_t, Id, std::uint64_t>;
+  const auto read = sql::row_of<Row, std::int64_t, std::int64_t, Id, std::uint64_t>;
   QUORATE_TRY(const std::vector<Row> rows,
               database_.all(read,
                             "SELECT valid_before, leaf, root_id, serial FROM live WHERE "
                             "valid_before < ?1 ORDER BY valid_before, leaf LIMIT ?2",
-                            as_time(horizon_s - kept_s), as_time(max_rows)));
+                            sql::as_time(horizon_s - retention_s), sql::as_time(max_rows)));
   if (rows.empty()) return std::size_t{0};
   QUORATE_CHECK(database_.run("DELETE FROM live WHERE (valid_before, leaf) <= (?1, ?2)",
                               rows.back().valid_before, rows.back().leaf));

@@ -7,7 +7,7 @@
 // - Serials below 2^48, which a requester can choose, go into the table `serial` with their request
 //   id, and stay there permanently. So do all serials from before layout 4.
 // - Derived serials go into the table `live`, which is ordered by certificate expiry, and are
-//   pruned `kept_s` after that expiry. Lookups use an in-memory set, at about seven bytes per
+//   pruned `retention_s` after that expiry. Lookups use an in-memory set, at about seven bytes per
 //   serial.
 //
 // The set holds at most 10.5 million serials. While it is full, derived serials also go into
@@ -47,11 +47,11 @@ class Serials {
   using Id = ByteArray<32>;
   // How long a row of `live` is retained after its certificate expires. This exceeds the time in
   // which the request can be replayed.
-  static constexpr std::uint64_t kept_s = std::uint64_t{8} * 86'400;
+  static constexpr std::uint64_t retention_s = std::uint64_t{8} * 86'400;
   static constexpr std::uint64_t first_derived = std::uint64_t{1} << 48;
 
-  explicit Serials(Database& database, std::size_t most_in_memory = 10'500'000)
-      : database_(database), most_in_memory_(most_in_memory) {}
+  explicit Serials(sql::Database& database, std::size_t most_in_memory = 10'500'000)
+      : database_(database), max_in_memory_(most_in_memory) {}
 
   // Builds the in-memory set now. Without this call, the set is built on first use.
   Status load();
@@ -77,7 +77,7 @@ class Serials {
   Status take(const Certificate& certificate, const Id& request_id, std::uint64_t leaf);
   Status take_for_ever(const Id& root_id, std::uint64_t serial, const Id& request_id);
 
-  // Frees up to `max_rows` serials in `live` whose certificates expired more than `kept_s` before
+  // Frees up to `max_rows` serials in `live` whose certificates expired more than `retention_s` before
   // the horizon. Returns the number freed.
   Result<std::size_t> prune(std::uint64_t horizon_s, std::size_t max_rows);
 
@@ -114,13 +114,13 @@ class Serials {
   // Must be called before every use of the set.
   Status settle();
 
-  Database& database_;
-  std::size_t most_in_memory_;
+  sql::Database& database_;
+  std::size_t max_in_memory_;
   bool is_loaded_ = false;
   bool are_packs_due_ = false;
-  Status packs_ = Done{};  // The error from reading or updating the packs, if any.
+  Status packs_ = Done{};              // The error from reading or updating the packs, if any.
   bool has_derived_for_ever_ = false;  // If false, derived serials skip the query of `serial`.
-  std::map<Id, Set> live_;  // The in-memory sets, by root id.
+  std::map<Id, Set> live_;             // The in-memory sets, by root id.
   std::size_t size_ = 0;
   // The rows inserted or deleted by a transaction that is not yet known to have committed. Only
   // these are read again after a rollback. A full reload would take seconds, and clients can cause

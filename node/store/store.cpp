@@ -164,7 +164,7 @@ constexpr std::array later_tables = {
 
 // Returns true if every expected table and index exists unaltered. This is the fast path of a
 // normal start, and takes one pass over the schema.
-Result<bool> has_all_tables(Database& database) {
+Result<bool> has_all_tables(sql::Database& database) {
   static const std::vector<std::string> expected = [] {
     std::string sql = std::string(tables) + tables_of_epochs;
     for (const char* later : later_tables) sql += later;
@@ -173,7 +173,7 @@ Result<bool> has_all_tables(Database& database) {
     return all;
   }();
   std::vector<bool> is_there(expected.size());
-  QUORATE_TRY(Query query, database.query("SELECT sql FROM sqlite_master"));
+  QUORATE_TRY(sql::Query query, database.query("SELECT sql FROM sqlite_master"));
   for (;;) {
     QUORATE_TRY(const bool has_row, query.step());
     if (!has_row) return std::find(is_there.begin(), is_there.end(), false) == is_there.end();
@@ -184,7 +184,7 @@ Result<bool> has_all_tables(Database& database) {
   }
 }
 
-Status run_each(Database& database, std::string_view sql) {
+Status run_each(sql::Database& database, std::string_view sql) {
   for (const std::string& statement : statements(sql))
     QUORATE_CHECK(database.run(statement.c_str()));
   return Done{};
@@ -204,44 +204,44 @@ Transaction::~Transaction() {
 
 Status Transaction::commit() {
   QUORATE_INVARIANT(database_ != nullptr);
-  Database& database = *std::exchange(database_, nullptr);
-  if (Status written = buckets_->write_held_back(); !written) {
+  sql::Database& database = *std::exchange(database_, nullptr);
+  if (Status written = buckets_->write_deferred(); !written) {
     database.roll_back();
     return written;
   }
   return database.commit();
 }
 
-Store::Store(std::unique_ptr<Database> database)
+Store::Store(std::unique_ptr<sql::Database> database)
     : database_(std::move(database)),
       ceremonies_(*database_),
       roots_(*database_),
       verdicts_(*database_),
       buckets_(*database_) {}
 
-Result<std::unique_ptr<Store>> Store::open(const std::filesystem::path& file, Files& files) {
-  QUORATE_TRY(std::unique_ptr<Database> database, Sqlite::open(file, files));
+Result<std::unique_ptr<Store>> Store::open(const std::filesystem::path& file, sql::Files& files) {
+  QUORATE_TRY(std::unique_ptr<sql::Database> database, sql::Sqlite::open(file, files));
   std::unique_ptr<Store> store(new Store(std::move(database)));
   if (const Status created = store->create_tables(); !created) {
     return fail(created.error().code, file.string() + ": " + created.error().message);
   }
   // Older generations are database files that were abandoned after a disk failure. They are no
   // longer needed, and would retain personal data that is later erased from the current file.
-  for (const std::filesystem::path& older : older_generations(file, files)) {
+  for (const std::filesystem::path& older : sql::older_generations(file, files)) {
     files.remove(older);
   }
   return store;
 }
 
-Result<std::unique_ptr<Store>> Store::open(std::unique_ptr<Database> database) {
-  if (Server* const server = database->server()) QUORATE_CHECK(server->connect());
+Result<std::unique_ptr<Store>> Store::open(std::unique_ptr<sql::Database> database) {
+  if (sql::Server* const server = database->server()) QUORATE_CHECK(server->connect());
   std::unique_ptr<Store> store(new Store(std::move(database)));
   QUORATE_CHECK(store->check_shared());
   return store;
 }
 
 Status Store::check_shared() {
-  const bool is_postgres = database_->dialect() == Dialect::postgres;
+  const bool is_postgres = database_->dialect() == sql::Dialect::postgres;
   QUORATE_TRY(const std::set<std::string> table_names, tables_in(*database_));
   if (!table_names.contains(is_postgres ? postgres_layout_table : "fact")) return has_no_tables();
   QUORATE_TRY(const std::int64_t version, layout_number());
@@ -260,10 +260,11 @@ Status Store::check_shared() {
   return Done{};
 }
 
-Result<std::unique_ptr<Store>> Store::create(std::unique_ptr<Database> database, const Also& also) {
+Result<std::unique_ptr<Store>> Store::create(std::unique_ptr<sql::Database> database,
+                                             const ExtraSetup& also) {
   std::unique_ptr<Store> store(new Store(std::move(database)));
-  Database& empty = *store->database_;
-  const bool is_postgres = empty.dialect() == Dialect::postgres;
+  sql::Database& empty = *store->database_;
+  const bool is_postgres = empty.dialect() == sql::Dialect::postgres;
   if (is_postgres) QUORATE_CHECK(check_right_to_make_tables(empty));
   QUORATE_TRY(Transaction transaction, store->begin());
   if (also) QUORATE_CHECK(also(empty));
@@ -279,12 +280,12 @@ Result<std::unique_ptr<Store>> Store::create(std::unique_ptr<Database> database,
   return store;
 }
 
-Status Store::drop_tables(Database& database) {
+Status Store::drop_tables(sql::Database& database) {
   const auto drop = [&](std::string_view name) {
     return database.run(("DROP TABLE IF EXISTS " + std::string(name)).c_str());
   };
   for (const Table& table : all_tables()) QUORATE_CHECK(drop(table.name));
-  if (database.dialect() == Dialect::postgres) return drop(postgres_layout_table);
+  if (database.dialect() == sql::Dialect::postgres) return drop(postgres_layout_table);
   return database.run("PRAGMA user_version = 0");
 }
 
@@ -345,13 +346,13 @@ Status Store::add_tables(std::string_view sql) {
 }
 
 Result<std::int64_t> Store::layout_number() {
-  const bool is_file = database_->dialect() == Dialect::sqlite;
+  const bool is_file = database_->dialect() == sql::Dialect::sqlite;
   return database_->value_or(std::int64_t{0},
                              is_file ? "PRAGMA user_version" : "SELECT max(number) FROM layout");
 }
 
 Status Store::bar_all_releases(ByteView copy_id) {
-  QUORATE_INVARIANT(database_->dialect() == Dialect::sqlite);
+  QUORATE_INVARIANT(database_->dialect() == sql::Dialect::sqlite);
   static_assert(layout_of_moved == -1);
   QUORATE_TRY(Transaction transaction, begin());
   QUORATE_CHECK(put_fact(moved_fact, copy_id));
@@ -359,11 +360,11 @@ Status Store::bar_all_releases(ByteView copy_id) {
   return transaction.commit();
 }
 
-Result<std::optional<Bytes>> Store::moved_to(const std::filesystem::path& file, Files& files) {
-  const std::filesystem::path newest = newest_generation(file, files);
+Result<std::optional<Bytes>> Store::moved_to(const std::filesystem::path& file, sql::Files& files) {
+  const std::filesystem::path newest = sql::newest_generation(file, files);
   const auto names = files.names_in(std::filesystem::absolute(newest).parent_path());
   if (std::ranges::count(names, newest.filename().string()) == 0) return std::optional<Bytes>();
-  QUORATE_TRY(std::unique_ptr<Database> database, Sqlite::open(file, files));
+  QUORATE_TRY(std::unique_ptr<sql::Database> database, sql::Sqlite::open(file, files));
   Store store(std::move(database));
   QUORATE_TRY(const std::int64_t version, store.layout_number());
   if (version != layout_of_moved) return std::optional<Bytes>();
@@ -384,14 +385,14 @@ Status Store::bar_older_releases() {
 }
 
 Status Store::enter_newest_layout() {
-  if (database_->dialect() == Dialect::postgres) return Done{};
+  if (database_->dialect() == sql::Dialect::postgres) return Done{};
   QUORATE_TRY(const std::int64_t version, layout_number());
   if (version == layout_with_epochs) QUORATE_CHECK(put_fact(barred_fact, {}));
   return database_->run("PRAGMA user_version = 4");
 }
 
 Status Store::leave_newest_layout() {
-  QUORATE_INVARIANT(database_->dialect() == Dialect::sqlite);
+  QUORATE_INVARIANT(database_->dialect() == sql::Dialect::sqlite);
   QUORATE_TRY(const std::optional<Bytes> is_barred, fact(barred_fact));
   return database_->run(is_barred ? "PRAGMA user_version = 3" : "PRAGMA user_version = 2");
 }
@@ -399,7 +400,7 @@ Status Store::leave_newest_layout() {
 // Checks that each statement of `sql` appears verbatim in `sqlite_master`, where SQLite keeps the
 // definition of every table and index. The store's queries rely on exactly these definitions.
 Status Store::check_tables(std::string_view sql) {
-  QUORATE_TRY(Query query, database_->query("SELECT 1 FROM sqlite_master WHERE sql = ?1"));
+  QUORATE_TRY(sql::Query query, database_->query("SELECT 1 FROM sqlite_master WHERE sql = ?1"));
   for (const std::string& statement : statements(sql)) {
     QUORATE_TRY(const bool is_there, query.bind(1, statement).step());
     if (!is_there) {
@@ -417,9 +418,9 @@ Result<Transaction> Store::begin() {
   return Transaction(*database_, buckets_);
 }
 
-void Store::forget_turn() {
-  verdicts_.forget_turn();
-  buckets_.forget_turn();
+void Store::forget_transaction() {
+  verdicts_.forget_transaction();
+  buckets_.forget_transaction();
 }
 
 Result<std::optional<Bytes>> Store::fact(std::string_view name) {
@@ -436,7 +437,7 @@ Result<std::optional<std::uint64_t>> Horizon::time_ms() {
   QUORATE_TRY(const auto big_endian,
               database_.value<ByteArray<8>>("SELECT value FROM fact WHERE name = 'horizon'"));
   if (!big_endian) return std::optional<std::uint64_t>();
-  QUORATE_TRY(const std::uint64_t time, layout::Reader(*big_endian).u64("the horizon"));
+  QUORATE_TRY(const std::uint64_t time, encoding::Reader(*big_endian).u64("the horizon"));
   return std::optional(time);
 }
 
@@ -451,7 +452,7 @@ Status Horizon::put(std::uint64_t at_ms) {
   return database_.run(
       "INSERT INTO fact (name, value) VALUES ('horizon', ?1) ON CONFLICT (name) DO UPDATE SET "
       "value = ?1",
-      layout::Writer().u64(at_ms).bytes());
+      encoding::Writer().u64(at_ms).bytes());
 }
 
 // This reads the ledger's leaves, because rows of `answer` are pruned. The newest leaves are never
@@ -459,8 +460,9 @@ Status Horizon::put(std::uint64_t at_ms) {
 Result<std::vector<Bytes>> newest_verdicts(Store& store, std::size_t max_records) {
   constexpr int max_leaves = 8192;
   constexpr int leaves_of_page = 256;
-  QUORATE_TRY(Query query, store.database().query("SELECT number, data FROM leaf WHERE number < ?1"
-                                                  " ORDER BY number DESC LIMIT ?2"));
+  QUORATE_TRY(sql::Query query,
+              store.database().query("SELECT number, data FROM leaf WHERE number < ?1"
+                                     " ORDER BY number DESC LIMIT ?2"));
   query.bind(2, std::int64_t{leaves_of_page});
   std::vector<Bytes> records;
   std::int64_t below = INT64_MAX;
@@ -472,8 +474,8 @@ Result<std::vector<Bytes>> newest_verdicts(Store& store, std::size_t max_records
     QUORATE_TRY(const bool has_row, query.step());
     if (!has_row) break;
     below = query.integer(0);
-    auto leaf = record::decode_leaf(query.view(1));
-    if (leaf && std::holds_alternative<record::Verdict>(leaf->record.body))
+    auto leaf = ledger::decode_leaf(query.view(1));
+    if (leaf && std::holds_alternative<ledger::Verdict>(leaf->record.body))
       records.push_back(std::move(leaf->record_bytes));
   }
   std::ranges::reverse(records);

@@ -48,8 +48,9 @@ class Transaction {
 
  private:
   friend class Store;
-  Transaction(Database& database, Buckets& buckets) : database_(&database), buckets_(&buckets) {}
-  Database* database_;
+  Transaction(sql::Database& database, Buckets& buckets)
+      : database_(&database), buckets_(&buckets) {}
+  sql::Database* database_;
   Buckets* buckets_;
 };
 
@@ -59,29 +60,29 @@ class Store {
   // with `io` and the file's name if the file is unusable or another process has it open, and with
   // `configuration` if the node has moved to a server.
   static Result<std::unique_ptr<Store>> open(const std::filesystem::path& file,
-                                             Files& files = real_files());
+                                             sql::Files& files = sql::real_files());
 
   // Connects to a shared database of either SQL dialect and checks its schema, without writing.
   // Fails as `Server::connect()` does, with `configuration` if the database has no node tables or a
   // newer layout, and with `io` if a table was altered.
-  static Result<std::unique_ptr<Store>> open(std::unique_ptr<Database> database);
+  static Result<std::unique_ptr<Store>> open(std::unique_ptr<sql::Database> database);
 
   // Creates all tables, empty and in the newest layout, in a connected database that has none of
   // them. This is one transaction. `also` runs first within it, and may call `drop_tables()` or
   // create further tables. Fails with `configuration` if the database role may not create tables,
   // and otherwise with `io`.
-  using Also = std::function<Status(Database&)>;
-  static Result<std::unique_ptr<Store>> create(std::unique_ptr<Database> database,
-                                               const Also& also = {});
+  using ExtraSetup = std::function<Status(sql::Database&)>;
+  static Result<std::unique_ptr<Store>> create(std::unique_ptr<sql::Database> database,
+                                               const ExtraSetup& also = {});
   // Drops those tables of `create()` that exist. Must run inside the caller's transaction.
-  static Status drop_tables(Database& database);
+  static Status drop_tables(sql::Database& database);
 
   Result<Transaction> begin();
 
   // Drops the rows that `verdicts()` and `buckets()` have cached from a shared database. They are
   // valid only while this replica holds the server's lock, so this must be called between one
   // locked transaction and the next. A rollback drops them too.
-  void forget_turn();
+  void forget_transaction();
 
   Ceremonies& ceremonies() { return ceremonies_; }
   Roots& roots() { return roots_; }
@@ -119,7 +120,7 @@ class Store {
   // was not disabled. Creates no file and changes no row. Fails with `io`, for example if another
   // store has the file open.
   static Result<std::optional<Bytes>> moved_to(const std::filesystem::path& file,
-                                               Files& files = real_files());
+                                               sql::Files& files = sql::real_files());
 
   // Facts are named values. They include what `init` writes, such as the sealed identity key, as
   // well as the signed changes and the horizon. `put_fact()` overwrites an existing value.
@@ -127,10 +128,10 @@ class Store {
   Status put_fact(std::string_view name, ByteView value);
 
   // Gives access to modules that keep their own tables in this database and share its transactions.
-  Database& database() { return *database_; }
+  sql::Database& database() { return *database_; }
 
  private:
-  explicit Store(std::unique_ptr<Database> database);
+  explicit Store(std::unique_ptr<sql::Database> database);
   Status create_tables();
   Status add_first_tables();
   Status check_shared();
@@ -139,7 +140,7 @@ class Store {
   Status add_tables(std::string_view sql);  // Only checks them if any already exists.
   Status check_tables(std::string_view sql);
 
-  std::unique_ptr<Database> database_;
+  std::unique_ptr<sql::Database> database_;
   Ceremonies ceremonies_;
   Roots roots_;
   Verdicts verdicts_;
@@ -156,7 +157,7 @@ class Store {
 // transaction.
 class Horizon {
  public:
-  explicit Horizon(Database& database) : database_(database) {}
+  explicit Horizon(sql::Database& database) : database_(database) {}
 
   // Returns the horizon in Unix milliseconds, or nothing before the node's first start.
   Result<std::optional<std::uint64_t>> time_ms();
@@ -165,7 +166,7 @@ class Horizon {
   Status put(std::uint64_t at_ms);
 
  private:
-  Database& database_;
+  sql::Database& database_;
 };
 
 // Returns the records of up to `max_records` recent verdicts, oldest first, for the status page.

@@ -291,8 +291,8 @@ struct TableOnServer {
 };
 using TablesOnServer = std::map<std::string, TableOnServer, std::less<>>;
 
-Result<TablesOnServer> read_catalog(Database& database) {
-  QUORATE_TRY(Query query,
+Result<TablesOnServer> read_catalog(sql::Database& database) {
+  QUORATE_TRY(sql::Query query,
               database.query("SELECT convert_to(relname, 'UTF8'), convert_to(attname, 'UTF8'),"
                              " convert_to(format_type(atttypid, NULL), 'UTF8'),"
                              " CASE relpersistence WHEN 'p' THEN 1 ELSE 0 END"
@@ -325,9 +325,9 @@ std::span<const Table> all_tables() {
   return all;
 }
 
-Result<std::set<std::string>> tables_in(Database& database) {
+Result<std::set<std::string>> tables_in(sql::Database& database) {
   const char* const sql =
-      database.dialect() == Dialect::sqlite
+      database.dialect() == sql::Dialect::sqlite
           ? "SELECT name FROM sqlite_master WHERE type = 'table'"
             " AND substr(name, 1, 7) <> 'sqlite_'"
           : "SELECT convert_to(relname, 'UTF8') FROM pg_class WHERE relkind IN ('r', 'p')"
@@ -335,7 +335,7 @@ Result<std::set<std::string>> tables_in(Database& database) {
             // Hosted databases come with extensions, whose tables must not be counted.
             " AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = pg_class.tableoid"
             " AND objid = pg_class.oid AND deptype = 'e')";
-  QUORATE_TRY(Query query, database.query(sql));
+  QUORATE_TRY(sql::Query query, database.query(sql));
   std::set<std::string> names;
   for (;;) {
     QUORATE_TRY(const bool has_row, query.step());
@@ -344,17 +344,17 @@ Result<std::set<std::string>> tables_in(Database& database) {
   }
 }
 
-Status add_tables_of_trust(Database& database) {
-  if (database.dialect() == Dialect::postgres) return Done{};
+Status add_tables_of_trust(sql::Database& database) {
+  if (database.dialect() == sql::Dialect::postgres) return Done{};
   for (const char* table : tables_of_trust) QUORATE_CHECK(database.run(table));
   return Done{};
 }
 
 const char* postgres_schema() { return schema_on_postgres; }
 
-Status check_right_to_make_tables(Database& database) {
+Status check_right_to_make_tables(sql::Database& database) {
   QUORATE_TRY(
-      Query query,
+      sql::Query query,
       database.query("SELECT convert_to(format('%I TO %I', coalesce(current_schema(), 'public'),"
                      " current_user), 'UTF8')"
                      " WHERE has_schema_privilege(current_schema(), 'CREATE') IS NOT TRUE"));
@@ -366,7 +366,7 @@ Status check_right_to_make_tables(Database& database) {
                   printable(query.text(0)));
 }
 
-Status check_postgres_tables(Database& database) {
+Status check_postgres_tables(sql::Database& database) {
   QUORATE_TRY(const TablesOnServer found, read_catalog(database));
   for (const Table& table : all_tables()) {
     const auto actual = found.find(table.name);

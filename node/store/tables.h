@@ -43,11 +43,11 @@ std::span<const Table> all_tables();
 
 // Returns the names of all tables that are visible to a query, whoever created them. System tables
 // and those of PostgreSQL extensions are omitted.
-Result<std::set<std::string>> tables_in(Database& database);
+Result<std::set<std::string>> tables_in(sql::Database& database);
 
 // Creates node/revocation's `holding_*` tables, which a SQLite file lacks until its node first
 // runs. Does nothing if they exist, as they always do on PostgreSQL.
-Status add_tables_of_trust(Database& database);
+Status add_tables_of_trust(sql::Database& database);
 
 // --- The PostgreSQL schema, for store.cpp
 
@@ -59,10 +59,10 @@ inline constexpr const char* postgres_layout_table = "layout";
 const char* postgres_schema();
 
 // Fails with `configuration` if the role may not create tables. The message gives the GRANT to run.
-Status check_right_to_make_tables(Database& database);
+Status check_right_to_make_tables(sql::Database& database);
 // Checks that each of `all_tables()` has the expected columns and types, and is logged, since a
 // crash empties an unlogged table. Extra columns and tables are allowed. Keys and indexes are not
 // checked. Fails with `io`.
-Status check_postgres_tables(Database& database);
+Status check_postgres_tables(sql::Database& database);
 
 }  // namespace quorate::store

@@ -20,13 +20,13 @@ Unexpected<Error> answer_rewritten(std::uint64_t leaf, const char* problem) {
                   std::to_string(leaf) + " " + problem);
 }
 
-Query& bind_answer(Query& query, std::uint64_t leaf, const AnswerRow& row) {
+sql::Query& bind_answer(sql::Query& query, std::uint64_t leaf, const AnswerRow& row) {
   query.bind_all(leaf, row.person).bind_view(3, row.policy_file).bind_view(4, row.lists);
-  query.bind(5, row.stands_until).bind_view(6, row.reason_salt);
+  query.bind(5, row.valid_until).bind_view(6, row.reason_salt);
   return query.bind_view(7, row.listed).bind_view(8, row.proof);
 }
 
-Status check_old_verdicts(Database& database, std::uint64_t size,
+Status check_old_verdicts(sql::Database& database, std::uint64_t size,
                           const Verdicts::RecordOf& record_of) {
   QUORATE_TRY(Pages old, Pages::from(database,
                                      "SELECT leaf, record FROM verdict WHERE leaf >= ?1"
@@ -102,27 +102,27 @@ class ByIndex {
 
 Result<std::vector<std::uint64_t>> Verdicts::leaves_of(std::uint64_t not_after,
                                                        const Hash& request_id) {
-  const Asked key{as_time(not_after), short_id(request_id)};
+  const RequestIndexKey key{sql::as_time(not_after), short_id(request_id)};
   const auto& known = known_.get().leaves;
   if (const auto found = known.find(key); found != known.end()) return found->second;
   return query_leaves(key);
 }
 
-Result<std::vector<std::uint64_t>> Verdicts::query_leaves(const Asked& key) {
-  return database_.all(row_of<std::uint64_t>,
+Result<std::vector<std::uint64_t>> Verdicts::query_leaves(const RequestIndexKey& key) {
+  return database_.all(sql::row_of<std::uint64_t>,
                        "SELECT leaf FROM asked WHERE not_after = ?1 AND request = ?2 ORDER BY leaf",
                        key.first, key.second);
 }
 
 Result<AnswerRow> Verdicts::answer(std::uint64_t leaf) {
-  QUORATE_TRY(Query query,
+  QUORATE_TRY(sql::Query query,
               database_.select("SELECT person, policy_file, lists, stands_until, reason_salt, "
                                "listed, proof FROM answer WHERE leaf = ?1",
                                leaf));
   QUORATE_TRY(const bool has_row, query.step());
   if (!has_row) return answer_rewritten(leaf, "is missing");
   AnswerRow row;
-  if (!query.read(row.person, row.policy_file, row.lists, row.stands_until, row.reason_salt,
+  if (!query.read(row.person, row.policy_file, row.lists, row.valid_until, row.reason_salt,
                   row.listed, row.proof))
     return answer_rewritten(leaf, "has a column of a wrong size");
   return row;
@@ -130,7 +130,7 @@ Result<AnswerRow> Verdicts::answer(std::uint64_t leaf) {
 
 Status Verdicts::put(std::uint64_t not_after, const Hash& request_id, std::uint64_t leaf,
                      const AnswerRow& row) {
-  const Asked key{as_time(not_after), short_id(request_id)};
+  const RequestIndexKey key{sql::as_time(not_after), short_id(request_id)};
   QUORATE_CHECK(database_.run("INSERT INTO asked (not_after, request, leaf) VALUES (?1, ?2, ?3)",
                               key.first, key.second, leaf));
   known_.get().unanswered = {};
@@ -138,23 +138,23 @@ Status Verdicts::put(std::uint64_t not_after, const Hash& request_id, std::uint6
   if (const auto found = known.find(key); found != known.end())
     found->second.insert(std::ranges::upper_bound(found->second, leaf), leaf);
   QUORATE_TRY(
-      Query query,
+      sql::Query query,
       database_.query("INSERT INTO answer (leaf, person, policy_file, lists, stands_until,"
                       " reason_salt, listed, proof) VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)"));
   return bind_answer(query, leaf, row).run();
 }
 
 Status Verdicts::renew(std::uint64_t leaf, const AnswerRow& row) {
-  QUORATE_TRY(Query query, database_.query("UPDATE answer SET person = ?2, policy_file = ?3,"
-                                           " lists = ?4, stands_until = ?5, reason_salt = ?6,"
-                                           " listed = ?7, proof = ?8 WHERE leaf = ?1"));
+  QUORATE_TRY(sql::Query query, database_.query("UPDATE answer SET person = ?2, policy_file = ?3,"
+                                                " lists = ?4, stands_until = ?5, reason_salt = ?6,"
+                                                " listed = ?7, proof = ?8 WHERE leaf = ?1"));
   return bind_answer(query, leaf, row).run();
 }
 
 Status Verdicts::spend(std::uint64_t made_s, const ByteArray<32>& hiding) {
   // The simulator plants these two bugs in the nonce pool. This check would mask them.
   if (QUORATE_PLANTED(nonce_kept_after_use) || QUORATE_PLANTED(nonces_on_disk)) return Done{};
-  const Nonce key{as_time(made_s), hiding};
+  const Nonce key{sql::as_time(made_s), hiding};
   auto& known = known_.get().is_spent;
   const auto found = known.find(key);
   if (found == known.end()) {
@@ -181,12 +181,12 @@ Status Verdicts::note_pruned(std::int64_t leaf) {
       leaf);
 }
 
-Result<std::vector<Verdicts::AskedRow>> Verdicts::oldest_asked(std::uint64_t before_s,
-                                                               std::size_t count) {
-  return database_.all(row_of<AskedRow, std::int64_t, std::int64_t, std::int64_t>,
+Result<std::vector<Verdicts::RequestIndexRow>> Verdicts::oldest_requests(std::uint64_t before_s,
+                                                                         std::size_t count) {
+  return database_.all(sql::row_of<RequestIndexRow, std::int64_t, std::int64_t, std::int64_t>,
                        "SELECT not_after, request, leaf FROM asked WHERE not_after < ?1 ORDER "
                        "BY not_after, request, leaf LIMIT ?2",
-                       as_time(before_s), as_time(count));
+                       sql::as_time(before_s), sql::as_time(count));
 }
 
 // Prunes a local file. Within one second of `not_after`, `asked` is in random order, and deleting
@@ -199,16 +199,16 @@ Result<std::size_t> Verdicts::prune_answers_by_leaf(std::uint64_t before_s, std:
   while (count < max_rows) {
     // The time is checked again, because the horizon may have been lowered since the queue was
     // read.
-    if (to_prune_.empty() || to_prune_.back()[0] >= as_time(before_s)) {
-      QUORATE_TRY(to_prune_, oldest_asked(before_s, sorted_rows));
+    if (to_prune_.empty() || to_prune_.back()[0] >= sql::as_time(before_s)) {
+      QUORATE_TRY(to_prune_, oldest_requests(before_s, sorted_rows));
       if (to_prune_.empty()) break;
       // The limit may have cut off some rows of the last second. That second is left for the next
       // refill, so that its pages are not written twice.
       if (const std::int64_t last_s = to_prune_.back()[0];
           to_prune_.size() == sorted_rows && to_prune_.front()[0] < last_s)
-        std::erase_if(to_prune_, [&](const AskedRow& row) { return row[0] == last_s; });
+        std::erase_if(to_prune_, [&](const RequestIndexRow& row) { return row[0] == last_s; });
       std::ranges::sort(to_prune_, std::greater(),
-                        [](const AskedRow& row) { return std::pair(row[0], row[2]); });
+                        [](const RequestIndexRow& row) { return std::pair(row[0], row[2]); });
     }
     const auto [not_after, request, leaf] = to_prune_.back();
     to_prune_.pop_back();
@@ -229,14 +229,14 @@ Result<std::size_t> Verdicts::prune_answers_by_leaf(std::uint64_t before_s, std:
 // On a server, each statement costs a round trip, so the rows are deleted as one range.
 Result<std::size_t> Verdicts::prune_answers(std::uint64_t before_s, std::size_t max_rows) {
   if (database_.server() == nullptr) return prune_answers_by_leaf(before_s, max_rows);
-  QUORATE_TRY(const std::vector<AskedRow> keys, oldest_asked(before_s, max_rows));
+  QUORATE_TRY(const std::vector<RequestIndexRow> keys, oldest_requests(before_s, max_rows));
   if (keys.empty()) return std::size_t{0};
   known_.forget();
-  const AskedRow& last = keys.back();
+  const RequestIndexRow& last = keys.back();
   // PostgreSQL may plan IN as a join that scans the whole table. ANY (ARRAY(...)) avoids that.
   QUORATE_TRY(
-      Query answers,
-      database_.select(database_.dialect() == Dialect::sqlite
+      sql::Query answers,
+      database_.select(database_.dialect() == sql::Dialect::sqlite
                            ? "DELETE FROM answer WHERE leaf IN (SELECT leaf FROM asked WHERE "
                              "(not_after, request, leaf) <= (?1, ?2, ?3)) RETURNING leaf"
                            : "DELETE FROM answer WHERE leaf = ANY (ARRAY(SELECT leaf FROM asked "
@@ -256,18 +256,18 @@ Result<std::size_t> Verdicts::prune_answers(std::uint64_t before_s, std::size_t 
 
 Result<std::size_t> Verdicts::prune_nonces(std::uint64_t before_s, std::size_t max_rows) {
   using Key = std::pair<std::int64_t, Bytes>;
-  const auto read = row_of<Key, std::int64_t, Bytes>;
+  const auto read = sql::row_of<Key, std::int64_t, Bytes>;
   QUORATE_TRY(const bool has_any,
               database_.has_row("SELECT 1 FROM spent_nonce WHERE made < ?1 ORDER BY made LIMIT 1",
-                                as_time(before_s)));
+                                sql::as_time(before_s)));
   if (!has_any) return std::size_t{0};
   QUORATE_TRY(const std::optional<Key> first_kept,
               database_.first(read,
                               "SELECT made, hiding FROM spent_nonce WHERE made < ?1 ORDER BY made, "
                               "hiding LIMIT 1 OFFSET ?2",
-                              as_time(before_s), as_time(max_rows)));
+                              sql::as_time(before_s), sql::as_time(max_rows)));
   known_.forget();
-  const auto [made_s, hiding] = first_kept.value_or(Key{as_time(before_s), {}});
+  const auto [made_s, hiding] = first_kept.value_or(Key{sql::as_time(before_s), {}});
   QUORATE_TRY(const std::uint64_t count,
               database_.run_and_count("DELETE FROM spent_nonce WHERE (made, hiding) < (?1, ?2)",
                                       made_s, hiding));
@@ -284,7 +284,7 @@ Result<bool> Verdicts::prune_old_tables(std::size_t max_rows) {
         database_.run("DELETE FROM spent WHERE hiding <= (SELECT hiding FROM (SELECT hiding"
                       " FROM spent ORDER BY hiding LIMIT ?1) AS slice"
                       " ORDER BY hiding DESC LIMIT 1)",
-                      as_time(max_rows)));
+                      sql::as_time(max_rows)));
     return true;
   }
   QUORATE_TRY(const bool has_listed, database_.has_row("SELECT 1 FROM listed LIMIT 1"));
@@ -294,14 +294,14 @@ Result<bool> Verdicts::prune_old_tables(std::size_t max_rows) {
                       " WHERE (request_id, evidence) <= (SELECT request_id, evidence"
                       " FROM (SELECT request_id, evidence FROM listed"
                       " ORDER BY 1, 2 LIMIT ?1) AS slice ORDER BY 1 DESC, 2 DESC LIMIT 1)",
-                      as_time(max_rows)));
+                      sql::as_time(max_rows)));
     return true;
   }
   QUORATE_TRY(
       const auto highest,
       database_.value<std::int64_t>(
           "SELECT max(leaf) FROM (SELECT leaf FROM verdict ORDER BY leaf LIMIT ?1) AS oldest",
-          as_time(max_rows / weight_of_old_verdict + 1)));
+          sql::as_time(max_rows / weight_of_old_verdict + 1)));
   if (!highest) return false;
   QUORATE_CHECK(database_.run("DELETE FROM verdict WHERE leaf <= ?1", *highest));
   QUORATE_CHECK(note_pruned(*highest));
@@ -312,7 +312,7 @@ Result<bool> Verdicts::prune_old_tables(std::size_t max_rows) {
 // starve the others. The old tables get what is left.
 Result<bool> Verdicts::prune(std::uint64_t horizon_s, std::size_t max_rows) {
   const std::size_t max_per_table = std::max<std::size_t>(max_rows / 3, 1);
-  const std::uint64_t before_s = horizon_s - std::min(horizon_s, kept_s);
+  const std::uint64_t before_s = horizon_s - std::min(horizon_s, retention_s);
   QUORATE_TRY(const std::size_t answers, prune_answers(before_s, max_per_table));
   QUORATE_TRY(const std::size_t nonces, prune_nonces(before_s, max_per_table));
   QUORATE_TRY(const std::size_t freed, serials_.prune(horizon_s, max_per_table));
@@ -352,15 +352,16 @@ Result<std::size_t> Verdicts::erase_of_leaf(std::uint64_t leaf) {
 
   // The key of the row in `asked` comes from the leaf's record. If the leaf has been archived, its
   // request expired long ago, and pruning deletes that row.
-  QUORATE_TRY(Query leaf_query, database_.select("SELECT data FROM leaf WHERE number = ?1", number));
+  QUORATE_TRY(sql::Query leaf_query,
+              database_.select("SELECT data FROM leaf WHERE number = ?1", number));
   QUORATE_TRY(const bool has_leaf, leaf_query.step());
   if (!has_leaf) return erased;
-  const auto decoded = record::decode_leaf(leaf_query.view(0));
-  const auto* verdict = decoded ? std::get_if<record::Verdict>(&decoded->record.body) : nullptr;
+  const auto decoded = ledger::decode_leaf(leaf_query.view(0));
+  const auto* verdict = decoded ? std::get_if<ledger::Verdict>(&decoded->record.body) : nullptr;
   if (verdict == nullptr) return erased;
   QUORATE_CHECK(
       database_.run("DELETE FROM asked WHERE not_after = ?1 AND request = ?2 AND leaf = ?3",
-                    as_time(verdict->not_after), short_id(verdict->request_id), number));
+                    sql::as_time(verdict->not_after), short_id(verdict->request_id), number));
   return erased;
 }
 
@@ -387,7 +388,7 @@ Status Verdicts::check_all(std::uint64_t size, const RecordOf& record_of) {
                                          "SELECT leaf FROM answer WHERE leaf >= ?1"
                                          " ORDER BY leaf LIMIT ?2",
                                          Pages::lowest));
-  const std::int64_t batch_size = database_.server() == nullptr ? 1 : Pages::most_rows;
+  const std::int64_t batch_size = database_.server() == nullptr ? 1 : Pages::max_row_count;
   Ahead requests;
   std::vector<std::uint64_t> leaves;
   const auto check_gathered = [&] {
@@ -404,8 +405,8 @@ Status Verdicts::check_all(std::uint64_t size, const RecordOf& record_of) {
     const auto leaf = answers.row().number(0);
     if (leaf >= size) return answer_rewritten(leaf, "names no leaf");
     QUORATE_TRY(const Bytes ledger_record, record_of(leaf));
-    const auto decoded = record::decode(ledger_record);
-    const auto* verdict = decoded ? std::get_if<record::Verdict>(&decoded->body) : nullptr;
+    const auto decoded = ledger::decode_record(ledger_record);
+    const auto* verdict = decoded ? std::get_if<ledger::Verdict>(&decoded->body) : nullptr;
     if (verdict == nullptr) return answer_rewritten(leaf, "is not the one that stands there");
     requests.requests.emplace_back(verdict->not_after, verdict->request_id);
     leaves.push_back(leaf);
@@ -418,23 +419,23 @@ Status Verdicts::read_ahead(const Ahead& ahead) {
   Known known;
   Serials::Known serials;
   for (const auto& [not_after, request_id] : ahead.requests)
-    known.leaves.try_emplace(Asked{as_time(not_after), short_id(request_id)});
+    known.leaves.try_emplace(RequestIndexKey{sql::as_time(not_after), short_id(request_id)});
   for (const auto& key : ahead.serials) serials.try_emplace(key);
   for (const auto& [made_s, hiding] : ahead.nonces)
-    known.is_spent.try_emplace(Nonce{as_time(made_s), hiding}, false);
+    known.is_spent.try_emplace(Nonce{sql::as_time(made_s), hiding}, false);
   if (known.leaves.empty() && serials.empty() && known.is_spent.empty()) return Done{};
 
   // The results enter the caches only on success. After a partial read, the remaining keys would
   // wrongly appear unused.
-  QUORATE_CHECK(database_.dialect() == Dialect::postgres ? read_at_once(known, serials)
-                                                         : read_one_by_one(known, serials));
+  QUORATE_CHECK(database_.dialect() == sql::Dialect::postgres ? read_at_once(known, serials)
+                                                              : read_one_by_one(known, serials));
   known_.get().leaves.merge(known.leaves);
   known_.get().is_spent.merge(known.is_spent);
   serials_.known_.get().merge(serials);
   return Done{};
 }
 
-void Verdicts::forget_turn() {
+void Verdicts::forget_transaction() {
   known_.forget();
   serials_.known_.forget();
 }
@@ -443,7 +444,7 @@ Status Verdicts::read_at_once(Known& known, Serials::Known& serials) {
   const auto first = [](const auto& key) { return key.first; };
   const auto second = [](const auto& key) { return key.second; };
   QUORATE_TRY(
-      Query query,
+      sql::Query query,
       database_.select(
           keys_of_batch, array_of_keys(known.leaves, first), array_of_keys(known.leaves, second),
           array_of_keys(serials,
@@ -464,7 +465,7 @@ Status Verdicts::read_at_once(Known& known, Serials::Known& serials) {
       leaves->push_back(query.number(2));
     } else if (table == in_serial) {
       QUORATE_TRY(auto* const usage, usage_at.at(index));
-      QUORATE_TRY(usage->for_ever_by, exactly<32>(query.view(3)));
+      QUORATE_TRY(usage->for_ever_by, sql::exactly<32>(query.view(3)));
     } else if (table == in_live) {
       QUORATE_TRY(auto* const usage, usage_at.at(index));
       usage->is_live = true;
@@ -485,7 +486,7 @@ Status Verdicts::read_one_by_one(Known& known, Serials::Known& serials) {
   for (auto& [key, usage] : serials) {
     QUORATE_TRY(usage, serials_.look_up(key.first, key.second));
   }
-  QUORATE_TRY(Query query,
+  QUORATE_TRY(sql::Query query,
               database_.query("SELECT 1 FROM spent_nonce WHERE made = ?1 AND hiding = ?2"));
   for (auto& [key, is_spent] : known.is_spent) {
     QUORATE_TRY(is_spent, query.bind(1, key.first).bind(2, key.second).step());

@@ -34,7 +34,7 @@
 
 namespace quorate::store {
 
-using layout::Hash;
+using encoding::Hash;
 
 // The SQLite schema. Like the table in serials.h, these are created in every layout.
 inline constexpr const char* tables_of_verdicts = R"(
@@ -57,7 +57,7 @@ struct AnswerRow {
   // These two limit the reuse of an approval: they identify the revocation lists under which it was
   // given, and the time until which it is valid (Unix seconds).
   Hash lists{};
-  std::uint64_t stands_until = 0;
+  std::uint64_t valid_until = 0;
   ByteArray<16> reason_salt{};
   Bytes listed;  // The evidence that a pending or approving verdict lists.
   // A MAC that binds this row to the leaf's record. A migrated row has its original signatures
@@ -68,9 +68,9 @@ struct AnswerRow {
 class Verdicts {
  public:
   // How long rows are retained after their request expires, or after their nonce pair was created.
-  static constexpr std::uint64_t kept_s = 86'400;
+  static constexpr std::uint64_t retention_s = 86'400;
 
-  explicit Verdicts(Database& database) : database_(database), serials_(database) {}
+  explicit Verdicts(sql::Database& database) : database_(database), serials_(database) {}
 
   Serials& serials() { return serials_; }
 
@@ -83,11 +83,11 @@ class Verdicts {
   // Prefetches the keys in one round trip. The caller must hold the server's lock. Does nothing on
   // a local file.
   //
-  // Until `forget_turn()` or a rollback, `leaves_of()`, `spend()`, `Serials::holder()` and
+  // Until `forget_transaction()` or a rollback, `leaves_of()`, `spend()`, `Serials::holder()` and
   // `Serials::take()` look these keys up in the cache, which also reflects writes made through this
   // object. Other keys are queried as usual. Duplicate and unused keys are allowed.
   Status read_ahead(const Ahead& ahead);
-  void forget_turn();
+  void forget_transaction();
 
   // Returns the leaves of the request's verdicts, oldest first. Only 8 bytes of the id are
   // compared, so the caller must check that each leaf's record is for this request.
@@ -131,8 +131,8 @@ class Verdicts {
   Status check_all(std::uint64_t size, const RecordOf& record_of);
 
  private:
-  using AskedRow = std::array<std::int64_t, 3>;  // not_after, request, leaf
-  Result<std::vector<AskedRow>> oldest_asked(std::uint64_t before_s, std::size_t count);
+  using RequestIndexRow = std::array<std::int64_t, 3>;  // not_after, request, leaf
+  Result<std::vector<RequestIndexRow>> oldest_requests(std::uint64_t before_s, std::size_t count);
   // These three return the number of rows that count against `max_rows`.
   Result<std::size_t> prune_answers_by_leaf(std::uint64_t before_s, std::size_t max_rows);
   Result<std::size_t> prune_answers(std::uint64_t before_s, std::size_t max_rows);
@@ -140,28 +140,29 @@ class Verdicts {
   Result<bool> prune_old_tables(std::size_t max_rows);  // Returns true if more may remain.
   Status note_pruned(std::int64_t leaf);
 
-  using Asked = std::pair<std::int64_t, std::int64_t>;  // not_after and request, as in `asked`
+  using RequestIndexKey =
+      std::pair<std::int64_t, std::int64_t>;  // not_after and request, as in `asked`
   using Nonce = std::pair<std::int64_t, ByteArray<32>>;
   struct Known {
-    std::map<Asked, std::vector<std::uint64_t>> leaves;
+    std::map<RequestIndexKey, std::vector<std::uint64_t>> leaves;
     std::map<Nonce, bool> is_spent;
     // A half-open range of leaves that are known to have no stored verdict.
     std::pair<std::int64_t, std::int64_t> unanswered{};
   };
   Result<bool> is_unanswered(std::int64_t leaf);
-  Result<std::vector<std::uint64_t>> query_leaves(const Asked& key);
+  Result<std::vector<std::uint64_t>> query_leaves(const RequestIndexKey& key);
   // The two implementations of `read_ahead()`. Each fills in the values for the keys in the maps.
   Status read_at_once(Known& known, Serials::Known& serials);
   Status read_one_by_one(Known& known, Serials::Known& serials);
   // Checks that looking up the i-th request finds `leaves[i]`.
   Status check_found(const Ahead& requests, const std::vector<std::uint64_t>& leaves);
 
-  Database& database_;
+  sql::Database& database_;
   Serials serials_;
   Remembered<Known> known_{database_};
   // The queue of rows to prune, consumed from the back in order of `not_after` and leaf. Rows that
   // a rollback restores are found again when the queue is refilled.
-  std::vector<AskedRow> to_prune_;
+  std::vector<RequestIndexRow> to_prune_;
 };
 
 }  // namespace quorate::store

@@ -9,7 +9,7 @@
 
 #include "platform/text/strings.h"
 
-namespace quorate::command_line {
+namespace quorate::cli {
 namespace {
 
 // CLI11 has what an option takes in one text: its value's name, and what each check says of itself,
@@ -58,7 +58,7 @@ Option describe_option(const CLI::Option& source) {
   option.is_required = source.get_required();
   option.group = source.get_group();
   const int argument_count = source.get_allow_extra_args() ? source.get_items_expected_max()
-                                                  : source.get_items_expected_min();
+                                                           : source.get_items_expected_min();
   option.words = static_cast<std::size_t>(std::max(argument_count, 0));
   if (option.words == 0) return option;
   read_type(source.get_type_name(), option);
@@ -121,7 +121,8 @@ std::string meaning_of(const Option& option) {
   if (option.is_repeatable && !is_named("repeat")) facts.emplace_back("may be repeated");
   if (facts.empty()) return option.what;
   const std::string& description = option.what;
-  const bool has_default = description.ends_with(')') && description.find("(default") == description.rfind('(');
+  const bool has_default =
+      description.ends_with(')') && description.find("(default") == description.rfind('(');
   return (has_default ? description.substr(0, description.size() - 1) + "; " : description + " (") +
          joined(facts, "; ") + ")";
 }
@@ -150,4 +151,4 @@ const Command* find_command(const Command& command, std::string_view name) {
   return found == command.commands.end() ? nullptr : &*found;
 }
 
-}  // namespace quorate::command_line
+}  // namespace quorate::cli

@@ -13,7 +13,7 @@ namespace CLI {
 class App;
 }
 
-namespace quorate::command_line {
+namespace quorate::cli {
 
 // Groups are the headings of --help. Options stand in this order, and commands as they were added.
 inline constexpr const char* own_options = "Options";
@@ -61,4 +61,4 @@ std::string usage_of(const Command& command);
 const Option* find_option(const Command& command, std::string_view name);
 const Command* find_command(const Command& command, std::string_view name);
 
-}  // namespace quorate::command_line
+}  // namespace quorate::cli

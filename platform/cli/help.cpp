@@ -9,7 +9,7 @@
 
 #include "platform/text/strings.h"
 
-namespace quorate::command_line {
+namespace quorate::cli {
 namespace {
 
 constexpr std::size_t help_width = 100;
@@ -339,4 +339,4 @@ std::optional<std::vector<Candidate>> complete(const Command& program,
   return values_of(command.places[std::min(position.place, command.places.size() - 1)], prefix, "");
 }
 
-}  // namespace quorate::command_line
+}  // namespace quorate::cli

@@ -8,7 +8,7 @@
 
 #include "platform/cli/command.h"
 
-namespace quorate::command_line {
+namespace quorate::cli {
 
 // What --help prints, and the same as data for the manual.
 
@@ -45,4 +45,4 @@ struct Candidate {
 std::optional<std::vector<Candidate>> complete(const Command& program,
                                                const std::vector<std::string>& arguments);
 
-}  // namespace quorate::command_line
+}  // namespace quorate::cli

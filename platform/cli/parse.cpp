@@ -14,7 +14,7 @@
 #include "platform/cli/help.h"
 #include "platform/text/strings.h"
 
-namespace quorate::command_line {
+namespace quorate::cli {
 namespace {
 
 constexpr int exit_any_text = 1;
@@ -35,13 +35,13 @@ std::vector<Level> levels_of(const CLI::App& program) {
 }
 
 std::string did_you_mean(const std::string& argument, const std::vector<std::string>& known) {
-  const std::string suggestion = spelling::nearest(argument, known);
+  const std::string suggestion = text::nearest_spelling(argument, known);
   return suggestion.empty() ? "" : "; did you mean `" + suggestion + "`?";
 }
 
 // `argument` is one that the level's command did not know what to do with; `last` is the command that
 // the line came to.
-Ended explain(const Level& level, const Level& last, const std::string& argument) {
+EarlyExit explain(const Level& level, const Level& last, const std::string& argument) {
   const Command command = describe(*level.app);
   std::vector<std::string> known;
   if (argument.size() > 1 && argument.starts_with('-')) {
@@ -66,7 +66,7 @@ Ended explain(const Level& level, const Level& last, const std::string& argument
           "`" + level.name + " --help` lists its commands"};
 }
 
-Ended explain(const CLI::App& program, const CLI::ParseError& error) {
+EarlyExit explain(const CLI::App& program, const CLI::ParseError& error) {
   const std::vector<Level> levels = levels_of(program);
   const Level& last = levels.back();
   // Something is missing or left over. What was left over says more: a mistyped --root is why
@@ -88,7 +88,7 @@ Ended explain(const CLI::App& program, const CLI::ParseError& error) {
           "`" + last.name + " --help` shows what it takes, with an example"};
 }
 
-Ended print_candidates(const CLI::App& program, const std::vector<std::string>& arguments) {
+EarlyExit print_candidates(const CLI::App& program, const std::vector<std::string>& arguments) {
   const auto candidates = complete(describe(program), arguments);
   if (!candidates) return {exit_any_text};
   for (const Candidate& candidate : *candidates) {
@@ -97,22 +97,22 @@ Ended print_candidates(const CLI::App& program, const std::vector<std::string>& 
   return {0};
 }
 
-Ended print_answer(const CLI::App& program, const std::string& text) {
+EarlyExit print_answer(const CLI::App& program, const std::string& text) {
   std::cout << text;
   return {exit_after_output(program.get_name(), 0)};
 }
 
-Ended print_help(const CLI::App& program, const Level& level, Shown detail) {
+EarlyExit print_help(const CLI::App& program, const Level& level, Shown detail) {
   return print_answer(program, help_text(describe(*level.app), level.name, detail));
 }
 
 // `arguments` follow `help` on the line.
-Ended print_help_on(const CLI::App& program, const std::vector<std::string>& arguments) {
+EarlyExit print_help_on(const CLI::App& program, const std::vector<std::string>& arguments) {
   Level level{&program, program.get_name()};
   for (const std::string& argument : arguments) {
     if (argument.starts_with('-')) break;
-    const auto below =
-        level.app->get_subcommands([&](const CLI::App* app) { return app->get_name() == argument; });
+    const auto below = level.app->get_subcommands(
+        [&](const CLI::App* app) { return app->get_name() == argument; });
     if (below.empty()) return explain(level, level, argument);
     level = {below.front(), level.name + " " + argument};
   }
@@ -126,7 +126,7 @@ void add_help_all(CLI::App& command) {
 
 }  // namespace
 
-std::optional<Ended> parse(CLI::App& program, int argc, const char* const* argv) {
+std::optional<EarlyExit> parse(CLI::App& program, int argc, const char* const* argv) {
   const std::string_view first = argc > 1 ? argv[1] : "";
   if (first == "--complete") return print_candidates(program, {argv + 2, argv + argc});
   if (first == "--man-page" && argc == 3)
@@ -149,14 +149,14 @@ std::optional<Ended> parse(CLI::App& program, int argc, const char* const* argv)
   }
 }
 
-int print_mistake(std::string_view program, const Ended& ended) {
+int print_mistake(std::string_view program, const EarlyExit& ended) {
   if (!ended.mistake.empty())
     std::cerr << program << ": " << ended.mistake << "\n  next: " << ended.next << "\n";
   return ended.exit;
 }
 
 std::optional<int> parse_or_explain(CLI::App& program, int argc, const char* const* argv) {
-  const std::optional<Ended> ended = parse(program, argc, argv);
+  const std::optional<EarlyExit> ended = parse(program, argc, argv);
   if (!ended) return std::nullopt;
   return print_mistake(program.get_name(), *ended);
 }
@@ -183,4 +183,4 @@ int exit_after_output(std::string_view program, int exit) {
   return exit == 0 ? exit_usage : exit;
 }
 
-}  // namespace quorate::command_line
+}  // namespace quorate::cli

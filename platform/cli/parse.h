@@ -3,7 +3,7 @@
 //   CLI::App app("What it is for.", "quorate-node");
 //   app.require_subcommand(1);
 //   ...                                                       options, commands, --version
-//   if (const auto exit = command_line::parse_or_explain(app, argc, argv)) return *exit;
+//   if (const auto exit = cli::parse_or_explain(app, argc, argv)) return *exit;
 //   ...                                                       do what the line says
 //
 // A line without a command gets the help; a mistyped command or option, the name of the nearest
@@ -25,7 +25,7 @@ namespace CLI {
 class App;
 }
 
-namespace quorate::command_line {
+namespace quorate::cli {
 
 inline constexpr int exit_usage = 2;  // a mistake in the command line or a file
 inline constexpr int exit_internal = 70;
@@ -39,16 +39,16 @@ void complain(std::string_view program, std::string_view message);
                               char** argv);
 
 // A line after which there is nothing to run.
-struct Ended {
+struct EarlyExit {
   int exit;                  // 0, as after --help; 2: the line is wrong
   std::string mistake = {};  // what is wrong with it; empty where all has been said
   std::string next = {};     // what to do about it
 };
 
-[[nodiscard]] std::optional<Ended> parse(CLI::App& program, int argc, const char* const* argv);
+[[nodiscard]] std::optional<EarlyExit> parse(CLI::App& program, int argc, const char* const* argv);
 
 // Prints the mistake, if there is one, on standard error. Returns the exit code.
-[[nodiscard]] int print_mistake(std::string_view program, const Ended& ended);
+[[nodiscard]] int print_mistake(std::string_view program, const EarlyExit& ended);
 
 // Both in one. The exit code, where there is nothing to run.
 [[nodiscard]] std::optional<int> parse_or_explain(CLI::App& program, int argc,
@@ -58,4 +58,4 @@ struct Ended {
 // printed, as on a full disk. A reader that has gone away is no failure.
 [[nodiscard]] int exit_after_output(std::string_view program, int exit);
 
-}  // namespace quorate::command_line
+}  // namespace quorate::cli

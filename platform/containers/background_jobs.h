@@ -23,7 +23,7 @@
 
 #include "crypto/base/bytes.h"
 
-namespace quorate::node {
+namespace quorate::containers {
 
 using Finish = std::function<void()>;
 // The driver runs and finishes each one, in the order in which it got them.
@@ -32,8 +32,8 @@ using BackgroundJob = std::function<Finish()>;
 class BackgroundJobs {
  public:
   using Key = ByteArray<32>;
-  static constexpr std::size_t most_under_way = 4;
-  static constexpr std::size_t most_results = 16;  // the oldest goes first
+  static constexpr std::size_t max_in_progress = 4;
+  static constexpr std::size_t max_results = 16;  // the oldest goes first
 
   // Null: there is none. It stays until the next call or Finish.
   template <typename T>
@@ -64,4 +64,4 @@ class BackgroundJobs {
   std::shared_ptr<State> state_ = std::make_shared<State>();
 };
 
-}  // namespace quorate::node
+}  // namespace quorate::containers

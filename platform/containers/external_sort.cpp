@@ -7,7 +7,7 @@
 #include <cstdlib>
 #include <cstring>
 
-namespace quorate::spill {
+namespace quorate::containers {
 namespace {
 
 constexpr std::size_t largest_buffer = std::size_t{256} * 1024;
@@ -68,13 +68,13 @@ class RunReader {
 }  // namespace
 
 Sorter::Sorter(Capacity capacity)
-    : room_(std::move(capacity)),
-      state_{ScratchFile(Capacity{room_.folder, std::min(room_.memory, largest_buffer)})} {}
+    : capacity_(std::move(capacity)),
+      state_{ScratchFile(Capacity{capacity_.folder, std::min(capacity_.memory, largest_buffer)})} {}
 
 void Sorter::add(ByteView row) {
   ++size_;
   const std::size_t used = state_.rows.size() + state_.places.size() * sizeof(Position);
-  if (!room_.folder.empty() && used + row.size() > room_.memory) write_run();
+  if (!capacity_.folder.empty() && used + row.size() > capacity_.memory) write_run();
   if (state_.failure) return;
   state_.places.push_back({prefix_of(row), state_.rows.size(), row.size()});
   state_.rows.insert(state_.rows.end(), row.begin(), row.end());
@@ -115,7 +115,7 @@ void Sorter::write_run() const {
 
 Status Sorter::merge(const std::function<Status(ByteView row)>& callback) const {
   const std::size_t buffer_size =
-      std::clamp<std::size_t>(room_.memory / state_.ends.size(), 64, largest_buffer);
+      std::clamp<std::size_t>(capacity_.memory / state_.ends.size(), 64, largest_buffer);
   std::vector<RunReader> runs;
   runs.reserve(state_.ends.size());
   std::vector<RunReader*> heap;
@@ -157,20 +157,21 @@ Status Sorter::each(const std::function<Status(ByteView row)>& callback) const {
 }
 
 Status ScratchFile::create() {
-  file_ = nameless_file(room_.folder);
+  file_ = nameless_file(capacity_.folder);
   if (file_.number() < 0 && (errno == EACCES || errno == EROFS)) {
-    room_.folder = "/var/tmp";
-    file_ = nameless_file(room_.folder);
+    capacity_.folder = "/var/tmp";
+    file_ = nameless_file(capacity_.folder);
   }
-  if (file_.number() < 0) return cannot("make a temporary file in", room_.folder);
+  if (file_.number() < 0) return cannot("make a temporary file in", capacity_.folder);
   return Done{};
 }
 
 Status ScratchFile::append(ByteView bytes) {
   newest_.insert(newest_.end(), bytes.begin(), bytes.end());
-  if (room_.folder.empty() || newest_.size() <= room_.memory) return Done{};
+  if (capacity_.folder.empty() || newest_.size() <= capacity_.memory) return Done{};
   if (file_.number() < 0) QUORATE_CHECK(create());
-  if (!write_all(file_.number(), newest_)) return cannot("write a temporary file in", room_.folder);
+  if (!write_all(file_.number(), newest_))
+    return cannot("write a temporary file in", capacity_.folder);
   written_ += newest_.size();
   newest_.clear();
   return Done{};
@@ -180,10 +181,11 @@ Status ScratchFile::read(std::uint64_t offset, std::span<std::uint8_t> out) cons
   QUORATE_INVARIANT(offset + out.size() <= size());
   while (!out.empty() && offset < written_) {
     const std::size_t wanted = std::min<std::uint64_t>(out.size(), written_ - offset);
-    const ssize_t bytes_read = ::pread(file_.number(), out.data(), wanted, static_cast<off_t>(offset));
+    const ssize_t bytes_read =
+        ::pread(file_.number(), out.data(), wanted, static_cast<off_t>(offset));
     if (bytes_read < 0 && errno == EINTR) continue;
     if (bytes_read == 0) errno = EIO;
-    if (bytes_read <= 0) return cannot("read a temporary file in", room_.folder);
+    if (bytes_read <= 0) return cannot("read a temporary file in", capacity_.folder);
     offset += static_cast<std::uint64_t>(bytes_read);
     out = out.subspan(static_cast<std::size_t>(bytes_read));
   }
@@ -192,4 +194,4 @@ Status ScratchFile::read(std::uint64_t offset, std::span<std::uint8_t> out) cons
   return Done{};
 }
 
-}  // namespace quorate::spill
+}  // namespace quorate::containers

@@ -18,8 +18,7 @@
 #include "crypto/base/result.h"
 #include "platform/os/open_file.h"
 
-namespace quorate::spill {
-
+namespace quorate::containers {
 
 // Where things go that don't fit in memory.
 struct Capacity {
@@ -37,7 +36,7 @@ struct Capacity {
 // process ends.
 class ScratchFile {
  public:
-  explicit ScratchFile(Capacity capacity = {}) : room_(std::move(capacity)) {}
+  explicit ScratchFile(Capacity capacity = {}) : capacity_(std::move(capacity)) {}
 
   // Both fail with `io`, in words that name the folder.
   Status append(ByteView bytes);
@@ -49,12 +48,11 @@ class ScratchFile {
  private:
   Status create();
 
-  Capacity room_;
+  Capacity capacity_;
   OpenFile file_;
   std::uint64_t written_ = 0;
   Bytes newest_;  // what follows the file's bytes
 };
-
 
 // Sorts rows of bytes in `memcmp()` order. Rows that exceed `Capacity::memory` go to a scratch file
 // in sorted runs, which are merged whenever the rows are read.
@@ -91,7 +89,7 @@ class Sorter {
   void write_run() const;
   Status merge(const std::function<Status(ByteView row)>& callback) const;
 
-  Capacity room_;
+  Capacity capacity_;
   mutable State state_;
   std::uint64_t size_ = 0;
 };
@@ -258,4 +256,4 @@ class Sorted {
   std::size_t shared_size_ = 0;  // the key's first bytes, which are also the value's
 };
 
-}  // namespace quorate::spill
+}  // namespace quorate::containers

@@ -1,6 +1,6 @@
 #include "platform/containers/rate_limiter.h"
 
-namespace quorate::node {
+namespace quorate::containers {
 
 bool RateLimiter::count(ByteView key, std::size_t limit, std::uint64_t now_ms, std::size_t amount) {
   if (amount > limit) return false;
@@ -32,7 +32,7 @@ bool RateLimiter::is_full(ByteView key, std::size_t limit, std::uint64_t now_ms)
 }
 
 RateLimiter::Iterator RateLimiter::remember(ByteView key) {
-  if (!by_latest_.empty() && by_latest_.size() >= most_keys_) {
+  if (!by_latest_.empty() && by_latest_.size() >= max_keys_) {
     by_key_.erase(by_latest_.front().key);
     by_latest_.splice(by_latest_.end(), by_latest_, by_latest_.begin());  // with its buffers
   } else {
@@ -47,4 +47,4 @@ RateLimiter::Iterator RateLimiter::remember(ByteView key) {
   return entry;
 }
 
-}  // namespace quorate::node
+}  // namespace quorate::containers

@@ -10,14 +10,14 @@
 #include "crypto/base/bytes.h"
 #include "crypto/base/hash_table.h"
 
-namespace quorate::node {
+namespace quorate::containers {
 
 class RateLimiter {
  public:
-  // At most `most_keys` keys are remembered; beyond that the one that was quiet longest is
+  // At most `max_keys` keys are remembered; beyond that the one that was quiet longest is
   // forgotten.
-  RateLimiter(std::uint64_t window_ms, std::size_t most_keys)
-      : window_ms_(window_ms), most_keys_(most_keys) {}
+  RateLimiter(std::uint64_t window_ms, std::size_t max_keys)
+      : window_ms_(window_ms), max_keys_(max_keys) {}
   RateLimiter(const RateLimiter&) = delete;
   RateLimiter& operator=(const RateLimiter&) = delete;
   RateLimiter(RateLimiter&&) = default;
@@ -48,9 +48,9 @@ class RateLimiter {
   Iterator remember(ByteView key);
 
   std::uint64_t window_ms_;
-  std::size_t most_keys_;
+  std::size_t max_keys_;
   std::list<Recent> by_latest_;                   // whoever was quiet longest comes first
   HashTable<std::string_view, Iterator> by_key_;  // the keys lie in the list
 };
 
-}  // namespace quorate::node
+}  // namespace quorate::containers

@@ -17,7 +17,7 @@
 #include "platform/http/message.h"
 #include "platform/text/strings.h"
 
-namespace quorate::web {
+namespace quorate::net {
 
 namespace asio = boost::asio;
 namespace beast = boost::beast;
@@ -26,7 +26,7 @@ namespace {
 
 constexpr std::size_t first_read = 4096;
 constexpr std::size_t usual_head_bytes = 256;
-constexpr std::size_t kept_buffer = 16384;  // by a connection that idles
+constexpr std::size_t idle_buffer_size = 16384;  // by a connection that idles
 // A client that still sends while we close would lose the answer to a reset.
 constexpr auto linger_for = std::chrono::seconds(1);
 constexpr std::size_t linger_limit = std::size_t{1} << 20;
@@ -230,7 +230,7 @@ void Connection::abandon() {
 void Connection::wait() {
   request_ = {};
   if (buffer_.size() > 0) return read_header();  // pipelined
-  if (buffer_.capacity() > kept_buffer) buffer_.shrink_to_fit();
+  if (buffer_.capacity() > idle_buffer_size) buffer_.shrink_to_fit();
   idle_since_ = Clock::now();
   close_after(limits_.idle);
   transport_.async_read_some(buffer_.prepare(first_read),
@@ -275,7 +275,8 @@ void Connection::parse_header() {
   parser_.emplace();
   parser_->header_limit(static_cast<std::uint32_t>(limits_.header_bytes));
   parser_->body_limit(limits_.body_bytes);
-  static auto check_extensions = [](std::uint64_t, beast::string_view text, ErrorCode& parse_error) {
+  static auto check_extensions = [](std::uint64_t, beast::string_view text,
+                                    ErrorCode& parse_error) {
     if (text.find('\n') != text.npos) parse_error = beast::http::error::bad_chunk_extension;
   };
   parser_->on_chunk_header(check_extensions);
@@ -425,4 +426,4 @@ void Connection::end() {
   if (ended_) std::exchange(ended_, {})();
 }
 
-}  // namespace quorate::web
+}  // namespace quorate::net

@@ -18,7 +18,7 @@
 
 #include "platform/net/server.h"
 
-namespace quorate::web {
+namespace quorate::net {
 
 // A connection's bytes, in the clear or in TLS, as one stream for Beast. Inside platform/net only.
 
@@ -131,4 +131,4 @@ class Connection : public std::enable_shared_from_this<Connection> {
   bool is_finishing_ = false;
 };
 
-}  // namespace quorate::web
+}  // namespace quorate::net

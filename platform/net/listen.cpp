@@ -8,11 +8,10 @@
 #include <cerrno>
 #include <sstream>
 
-namespace quorate::listener {
+namespace quorate::net {
 namespace {
 
 using Local = boost::asio::local::stream_protocol;
-using ErrorCode = boost::system::error_code;
 namespace fs = std::filesystem;
 
 bool is_ours_alone(const fs::path& folder) {
@@ -25,7 +24,7 @@ bool is_ours_alone(const fs::path& folder) {
 void remove_abandoned(const fs::path& file) {
   boost::asio::io_context io;
   Local::socket socket(io);
-  ErrorCode failed;
+  boost::system::error_code failed;
   socket.connect(file.string(), failed);
   std::error_code stays;  // bind() then says what is wrong
   if (failed == boost::asio::error::connection_refused && fs::is_socket(file, stays)) {
@@ -73,7 +72,7 @@ Status listen(Local::acceptor& acceptor, const fs::path& file, unsigned mode) {
                                          ", or it is not there: a socket there could be anybody's");
   }
   remove_abandoned(file);
-  ErrorCode failed;
+  boost::system::error_code failed;
   const auto step = [&failed](auto&& action) {
     if (!failed) action();
   };
@@ -125,4 +124,4 @@ Status check_is_up(const Endpoint& endpoint) {
   return fail(Code::io, "cannot listen on " + endpoint.text() + ": no interface has that address");
 }
 
-}  // namespace quorate::listener
+}  // namespace quorate::net

@@ -11,7 +11,7 @@
 
 #include "crypto/base/result.h"
 
-namespace quorate::listener {
+namespace quorate::net {
 
 // Opens `acceptor` on this address, and says on which port: with port 0 it is any free one. `io`
 // where the address is taken or not ours.
@@ -45,4 +45,4 @@ Result<Endpoint> resolve(const std::string& host, std::uint16_t port);
 // are left to listen().
 Status check_is_up(const Endpoint& endpoint);
 
-}  // namespace quorate::listener
+}  // namespace quorate::net

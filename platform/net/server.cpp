@@ -10,7 +10,7 @@
 #include "platform/net/connection.h"
 #include "platform/net/listen.h"
 
-namespace quorate::web {
+namespace quorate::net {
 namespace {
 
 using ErrorCode = boost::system::error_code;
@@ -37,11 +37,11 @@ Server::~Server() = default;
 Status Server::listen() {
   if (settings_.socket.empty()) {
     boost::asio::ip::tcp::acceptor acceptor(io_);
-    QUORATE_TRY(port_, listener::listen(acceptor, settings_.listen));
+    QUORATE_TRY(port_, net::listen(acceptor, settings_.listen));
     acceptor_ = std::move(acceptor);
   } else {
     boost::asio::local::stream_protocol::acceptor acceptor(io_);
-    QUORATE_CHECK(listener::listen(acceptor, settings_.socket));
+    QUORATE_CHECK(net::listen(acceptor, settings_.socket));
     acceptor_ = std::move(acceptor);
   }
   ErrorCode failed;
@@ -83,14 +83,14 @@ void Server::accept_waiting() {
 
 void Server::welcome(Stream::socket socket) {
   const auto connection = std::make_shared<Connection>(std::move(socket), settings_, service_);
-  const bool has_room =
-      connections_.size() < settings_.limits.connections || make_room(connection->network());
-  if (!has_room && dismissed_.size() >= dismissed_limit) return;
+  const bool has_capacity =
+      connections_.size() < settings_.limits.connections || free_capacity(connection->network());
+  if (!has_capacity && dismissed_.size() >= dismissed_limit) return;
   if (settings_.tls) {
-    make_room_for_handshake();
+    free_handshake_capacity();
     shaking_.push_back(connection);
   }
-  if (has_room) return start(connection);
+  if (has_capacity) return start(connection);
   dismissed_.insert(connection);
   Answer full = service_.refusal(503, "too many connections");
   full.headers.emplace_back("Retry-After", "1");
@@ -103,7 +103,7 @@ void Server::welcome(Stream::socket socket) {
 
 // Whoever holds connections open must not keep others out. So nobody loses one to a network that has
 // more, and a request is cut off only for a network that has fewer: never for its own proxy.
-bool Server::make_room(const std::string& network) {
+bool Server::free_capacity(const std::string& network) {
   std::map<std::string_view, std::size_t> connection_counts;
   for (const auto& connection : connections_) ++connection_counts[connection->network()];
   const std::size_t own = connection_counts[network];
@@ -127,7 +127,7 @@ bool Server::make_room(const std::string& network) {
 }
 
 // Whoever begins handshakes and never ends them loses only his own.
-void Server::make_room_for_handshake() {
+void Server::free_handshake_capacity() {
   std::erase_if(shaking_, [](const std::weak_ptr<Connection>& weak) {
     const auto connection = weak.lock();
     return !connection || !connection->is_shaking_hands();
@@ -179,4 +179,4 @@ void Server::finish_stopping() {
   std::exchange(stopped_, {})();
 }
 
-}  // namespace quorate::web
+}  // namespace quorate::net

@@ -36,7 +36,7 @@
 #include "platform/net/service.h"
 #include "platform/net/tls.h"
 
-namespace quorate::web {
+namespace quorate::net {
 
 struct Limits {
   // Of more, the network (an IPv4 address, or a /64) that has the most loses the one that has been
@@ -90,8 +90,8 @@ class Server {
   void accept();
   void accept_waiting();
   void welcome(Stream::socket socket);
-  bool make_room(const std::string& network);
-  void make_room_for_handshake();
+  bool free_capacity(const std::string& network);
+  void free_handshake_capacity();
   void start(const std::shared_ptr<Connection>& connection);
   void finish_stopping();
   // For handlers that may still wait when this server is gone: it may end once it said `stopped`.
@@ -112,4 +112,4 @@ class Server {
   std::function<void()> stopped_;
 };
 
-}  // namespace quorate::web
+}  // namespace quorate::net

@@ -7,7 +7,7 @@
 
 #include "platform/http/message.h"
 
-namespace quorate::web {
+namespace quorate::net {
 
 using http::Answer;
 using http::Request;
@@ -29,4 +29,4 @@ class Service {
   }
 };
 
-}  // namespace quorate::web
+}  // namespace quorate::net

@@ -10,7 +10,7 @@
 
 namespace quorate {
 
-void tell_systemd(std::string_view state) {
+void notify_systemd(std::string_view state) {
   // NOLINTNEXTLINE(concurrency-mt-unsafe): nothing here changes the environment
   const char* const variable = std::getenv("NOTIFY_SOCKET");
   const std::string_view socket_path = variable == nullptr ? "" : variable;

@@ -6,6 +6,6 @@
 namespace quorate {
 
 // `READY=1`, `STATUS=...`. Does nothing unless systemd waits for it. If it is lost, the start times out.
-void tell_systemd(std::string_view state);
+void notify_systemd(std::string_view state);
 
 }  // namespace quorate

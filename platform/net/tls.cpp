@@ -4,7 +4,7 @@
 #include <openssl/ssl.h>
 #include <boost/asio/ssl/context.hpp>
 
-namespace quorate::web {
+namespace quorate::net {
 namespace {
 
 Unexpected<Error> unusable(const std::string& message) {
@@ -39,4 +39,4 @@ Result<Tls> Tls::make(Pem pem) {
   return Tls(std::move(context));
 }
 
-}  // namespace quorate::web
+}  // namespace quorate::net

@@ -12,7 +12,7 @@ namespace boost::asio::ssl {
 class context;
 }
 
-namespace quorate::web {
+namespace quorate::net {
 
 class Tls {
  public:
@@ -32,4 +32,4 @@ class Tls {
   std::shared_ptr<boost::asio::ssl::context> context_;
 };
 
-}  // namespace quorate::web
+}  // namespace quorate::net

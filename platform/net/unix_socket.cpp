@@ -4,7 +4,7 @@
 
 #include "platform/net/listen.h"
 
-namespace quorate::listener {
+namespace quorate::net {
 
 Result<OpenFile> listen_at(const std::filesystem::path& file, unsigned mode) {
   boost::asio::io_context io;
@@ -15,4 +15,4 @@ Result<OpenFile> listen_at(const std::filesystem::path& file, unsigned mode) {
   return socket;
 }
 
-}  // namespace quorate::listener
+}  // namespace quorate::net

@@ -7,9 +7,9 @@
 #include "crypto/base/result.h"
 #include "platform/os/open_file.h"
 
-namespace quorate::listener {
+namespace quorate::net {
 
 // It blocks, and other programs don't inherit it. Fails as listen() of listen.h.
 Result<OpenFile> listen_at(const std::filesystem::path& file, unsigned mode);
 
-}  // namespace quorate::listener
+}  // namespace quorate::net

@@ -4,7 +4,7 @@
 
 #include <cstdlib>
 
-namespace quorate::desktop {
+namespace quorate::os {
 
 inline bool is_set(const char* variable) {
   const char* const value = std::getenv(variable);  // NOLINT(concurrency-mt-unsafe): never set
@@ -22,4 +22,4 @@ inline constexpr const char* opener = "xdg-open";
 inline bool has_screen() { return is_set("DISPLAY") || is_set("WAYLAND_DISPLAY"); }
 #endif
 
-}  // namespace quorate::desktop
+}  // namespace quorate::os

@@ -11,7 +11,7 @@
 
 extern char** environ;  // NOLINT(readability-redundant-declaration): POSIX has it in no header
 
-namespace quorate::process {
+namespace quorate::os {
 namespace {
 
 std::vector<char*> pointers_to(std::vector<std::string>& texts) {
@@ -74,8 +74,8 @@ void Spawning::start_own_session() {
                              POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSID);
 }
 
-int Spawning::start(const char* program, std::vector<std::string>& arguments, char* const* environment,
-                    pid_t& child) {
+int Spawning::start(const char* program, std::vector<std::string>& arguments,
+                    char* const* environment, pid_t& child) {
   if (error_ != 0) return error_;
   return ::posix_spawnp(&child, program, &actions_, &attributes_, pointers_to(arguments).data(),
                         environment);
@@ -114,4 +114,4 @@ std::vector<std::string> environment_without(std::initializer_list<std::string_v
   return variables;
 }
 
-}  // namespace quorate::process
+}  // namespace quorate::os

@@ -16,7 +16,7 @@
 
 #include "platform/os/open_file.h"
 
-namespace quorate::process {
+namespace quorate::os {
 
 class Spawning {
  public:
@@ -62,4 +62,4 @@ std::optional<int> wait_for(pid_t child);
 // Our environment without these variables, for Spawning::run().
 std::vector<std::string> environment_without(std::initializer_list<std::string_view> names);
 
-}  // namespace quorate::process
+}  // namespace quorate::os

@@ -15,7 +15,7 @@
 #include "platform/os/clock.h"
 #include "platform/text/strings.h"
 
-namespace quorate::process {
+namespace quorate::os {
 namespace {
 
 std::string proc_path(pid_t process, const char* file) {
@@ -30,15 +30,15 @@ std::string proc_text(pid_t process, const char* file) {
 
 #ifdef __APPLE__
 
-std::optional<Info> info_of(pid_t process) {
+std::optional<ProcessInfo> process_info(pid_t process) {
   proc_bsdinfo info{};
   if (::proc_pidinfo(process, PROC_PIDTBSDINFO, 0, &info, sizeof info) != sizeof info)
     return std::nullopt;
   const auto terminal = static_cast<dev_t>(info.e_tdev);
-  return Info{std::string(info.pbi_comm, ::strnlen(info.pbi_comm, sizeof info.pbi_comm)),
-              terminal == -1 ? 0 : terminal,
-              info.pbi_start_tvsec * 1'000'000 + info.pbi_start_tvusec,
-              static_cast<std::int64_t>(unix_s() - info.pbi_start_tvsec)};
+  return ProcessInfo{std::string(info.pbi_comm, ::strnlen(info.pbi_comm, sizeof info.pbi_comm)),
+                     terminal == -1 ? 0 : terminal,
+                     info.pbi_start_tvsec * 1'000'000 + info.pbi_start_tvusec,
+                     static_cast<std::int64_t>(unix_s() - info.pbi_start_tvsec)};
 }
 
 std::optional<Peer> peer_of(const OpenFile& socket) {
@@ -54,7 +54,7 @@ std::optional<Peer> peer_of(const OpenFile& socket) {
 #else
 
 // proc(5) counts the fields from 1. The second is the name in parentheses, which may hold anything.
-std::optional<Info> info_of(pid_t process) {
+std::optional<ProcessInfo> process_info(pid_t process) {
   const std::string text = proc_text(process, "stat");
   const std::size_t name_begin = text.find('(') + 1;
   const std::size_t name_end = text.rfind(") ");
@@ -68,8 +68,8 @@ std::optional<Info> info_of(pid_t process) {
   // The state is the first thread's. Until the others have ended too, files and locks stay open.
   if ((fields[0] == "Z" || fields[0] == "X") && number(threads) <= 1) return std::nullopt;
   const auto start_s = static_cast<std::int64_t>(number(start_time)) / ::sysconf(_SC_CLK_TCK);
-  return Info{text.substr(name_begin, name_end - name_begin), number(terminal), number(start_time),
-              read_clock_us(CLOCK_BOOTTIME) / 1'000'000 - start_s};
+  return ProcessInfo{text.substr(name_begin, name_end - name_begin), number(terminal),
+                     number(start_time), read_clock_us(CLOCK_BOOTTIME) / 1'000'000 - start_s};
 }
 
 std::optional<Peer> peer_of(const OpenFile& socket) {
@@ -108,4 +108,4 @@ std::filesystem::path terminal_file(dev_t terminal) {
   return {};
 }
 
-}  // namespace quorate::process
+}  // namespace quorate::os

@@ -13,9 +13,9 @@
 
 #include "platform/os/open_file.h"
 
-namespace quorate::process {
+namespace quorate::os {
 
-struct Info {
+struct ProcessInfo {
   std::string name;          // of its program; a long one is cut
   dev_t terminal;            // its controlling terminal; 0 for none
   std::uint64_t start_time;  // in the system's unit; tells it from a later process with its number
@@ -23,7 +23,7 @@ struct Info {
 };
 
 // None if the process has ended, even where its parent has not waited for it yet, or is hidden.
-std::optional<Info> info_of(pid_t process);
+std::optional<ProcessInfo> process_info(pid_t process);
 
 // Empty if unknown. They only serve to recognise our servers, so macOS, which has none, never knows.
 std::vector<std::string> command_line_of(pid_t process);
@@ -40,4 +40,4 @@ struct Peer {
 // Who has connected to this Unix socket.
 std::optional<Peer> peer_of(const OpenFile& socket);
 
-}  // namespace quorate::process
+}  // namespace quorate::os

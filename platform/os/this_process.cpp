@@ -21,7 +21,7 @@ extern "C" int ptrace(int request, pid_t process, char* address, int data);
 
 #include "platform/text/strings.h"
 
-namespace quorate::process {
+namespace quorate::os {
 namespace {
 
 // For the signal handler, which has no other way to get them.
@@ -111,4 +111,4 @@ Result<OpenFile> catch_stop_signals() {
   return readable;
 }
 
-}  // namespace quorate::process
+}  // namespace quorate::os

@@ -7,7 +7,7 @@
 
 #include "platform/os/open_file.h"
 
-namespace quorate::process {
+namespace quorate::os {
 
 // The file of this program, with symbolic links resolved. Empty if the system does not tell.
 std::filesystem::path own_program();
@@ -27,4 +27,4 @@ bool has_swap();
 // child. Call it once. Fails with `io`.
 Result<OpenFile> catch_stop_signals();
 
-}  // namespace quorate::process
+}  // namespace quorate::os

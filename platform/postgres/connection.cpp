@@ -15,7 +15,7 @@
 #include "crypto/base/printable.h"
 #include "platform/text/strings.h"
 
-namespace quorate::store::postgres {
+namespace quorate::postgres {
 namespace {
 
 constexpr int binary_format = 1;
@@ -116,7 +116,7 @@ std::string last_reason(std::string_view report) {
 }
 
 // Before it is logged in, libpq tells the server's SQLSTATE only as a part of its report.
-Unexpected<Error> why_not_connected(const PGconn* handle, const Host& host) {
+Unexpected<Error> connection_error(const PGconn* handle, const Host& host) {
   const std::string_view report = PQerrorMessage(handle);
   const auto mentions = [&](std::string_view phrase) {
     return report.find(phrase) != std::string_view::npos;
@@ -130,8 +130,10 @@ Unexpected<Error> why_not_connected(const PGconn* handle, const Host& host) {
         "put the password into a file, and name that in `database_password_file` (for `database "
         "move`: --password-file)");
   }
-  if (mentions(" 28P01: ")) return refused("correct the password in its file, or the user in the URL");
-  if (mentions(" 28000: ")) return refused("correct the user in the URL, or the server's pg_hba.conf");
+  if (mentions(" 28P01: "))
+    return refused("correct the password in its file, or the user in the URL");
+  if (mentions(" 28000: "))
+    return refused("correct the user in the URL, or the server's pg_hba.conf");
   if (mentions(" 3D000: ")) return refused("create the database, or correct its name in the URL");
   if (mentions(" 42501: ")) return refused("make the user the owner of the database");
   if (mentions(" 42704: ") || mentions(" 42601: ") || mentions(" 22023: "))
@@ -168,7 +170,7 @@ Result<Handle> log_in(const std::string& options, const Host& host, const Passwo
   PostgresPollingStatusType state = PGRES_POLLING_WRITING;
   while (state != PGRES_POLLING_OK) {
     if (state == PGRES_POLLING_FAILED || PQstatus(handle.get()) == CONNECTION_BAD)
-      return why_not_connected(handle.get(), host);
+      return connection_error(handle.get(), host);
     const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - steady_clock::now());
     pollfd socket{PQsocket(handle.get()), POLLOUT, 0};
     if (state == PGRES_POLLING_READING) socket.events = POLLIN;
@@ -180,7 +182,8 @@ Result<Handle> log_in(const std::string& options, const Host& host, const Passwo
   }
   // libpq keeps it only for PQreset(), which we never call.
   char* const stored_password = PQpass(handle.get());
-  if (stored_password != nullptr && *stored_password != '\0') sodium_memzero(stored_password, std::strlen(stored_password));
+  if (stored_password != nullptr && *stored_password != '\0')
+    sodium_memzero(stored_password, std::strlen(stored_password));
   return handle;
 }
 
@@ -323,7 +326,8 @@ Result<std::unique_ptr<Connection>> start_session_at(const Url& url, const Host&
   return connection;
 }
 
-Result<Server::Locked> give_up_waiting(Connection& connection, const Server::Timeouts& timeouts) {
+Result<sql::Server::Locked> give_up_waiting(Connection& connection,
+                                            const sql::Server::Timeouts& timeouts) {
   // The lock may have come just as the time ran out.
   give_lock_back(connection);
   // Where the role may not do that, the answer is the same.
@@ -366,8 +370,8 @@ Result<std::vector<Rows>> Connection::exchange(const std::vector<Command>& comma
                                                std::uint64_t silence_ms) {
   failed_state_.clear();
   silence_ = std::chrono::milliseconds(silence_ms);
-  QUORATE_TRY(const Owed owed, send(commands));
-  for (const Owed& earlier : std::exchange(posted_, {})) {
+  QUORATE_TRY(const PendingResults owed, send(commands));
+  for (const PendingResults& earlier : std::exchange(posted_, {})) {
     const Result<std::vector<Rows>> answers = receive(earlier);
     if (!answers) return lose(answers.error().message);
   }
@@ -379,13 +383,13 @@ Result<std::vector<Rows>> Connection::exchange(const std::vector<Command>& comma
 
 void Connection::post(Command command) {
   silence_ = std::chrono::milliseconds(prompt_ms);
-  Result<Owed> owed = send({std::move(command)});
+  Result<PendingResults> owed = send({std::move(command)});
   if (owed) posted_.push_back(std::move(*owed));
 }
 
-Result<Connection::Owed> Connection::send(const std::vector<Command>& commands) {
+Result<Connection::PendingResults> Connection::send(const std::vector<Command>& commands) {
   if (!is_open()) return Unexpected(loss_);
-  Owed owed;
+  PendingResults owed;
   for (const Command& command : commands) QUORATE_CHECK(send_one(command, owed));
   if (PQpipelineSync(handle_.get()) != 1) return lose();
   began_ = std::chrono::steady_clock::now();
@@ -399,7 +403,7 @@ Result<Connection::Owed> Connection::send(const std::vector<Command>& commands) 
   }
 }
 
-Status Connection::send_one(const Command& command, Owed& owed) {
+Status Connection::send_one(const Command& command, PendingResults& owed) {
   const int count = static_cast<int>(command.values.size());
   const auto [named, is_new] = names_.try_emplace(Key(command.sql, command.types));
   if (is_new) {
@@ -428,7 +432,7 @@ Status Connection::send_one(const Command& command, Owed& owed) {
   return Done{};
 }
 
-Result<std::vector<Rows>> Connection::receive(const Owed& owed) {
+Result<std::vector<Rows>> Connection::receive(const PendingResults& owed) {
   std::vector<Rows> answers;
   std::optional<Error> failure;
   for (const std::optional<Names::iterator>& prepared : owed) {
@@ -513,8 +517,8 @@ Result<std::unique_ptr<Connection>> start_session(const Url& url, const Settings
   return Unexpected(std::move(all));
 }
 
-Result<Server::Locked> take_lock(Connection& connection, const Server::Timeouts& timeouts,
-                                 std::uint64_t silence_ms) {
+Result<sql::Server::Locked> take_lock(Connection& connection, const sql::Server::Timeouts& timeouts,
+                                      std::uint64_t silence_ms) {
   // The idle time is committed first. An error after the lock has come would undo it, but not the lock.
   const Result<std::vector<Rows>> answers = connection.exchange(
       {Command("BEGIN"), with_milliseconds(set_idle_time, timeouts.idle_ms), Command("COMMIT"),
@@ -526,8 +530,8 @@ Result<Server::Locked> take_lock(Connection& connection, const Server::Timeouts&
   const Rows& facts = answers->back();
   QUORATE_CHECK(check_facts(facts, connection));
   const ByteView run = facts.view(0, fact_run);
-  return Server::Locked{.run = Bytes(run.begin(), run.end()),
-                        .time_ms = static_cast<std::uint64_t>(facts.integer(0, fact_time_ms))};
+  return sql::Server::Locked{.run = Bytes(run.begin(), run.end()),
+                             .time_ms = static_cast<std::uint64_t>(facts.integer(0, fact_time_ms))};
 }
 
 Status check_session(Connection& connection, std::uint64_t silence_ms) {
@@ -538,4 +542,4 @@ Status check_session(Connection& connection, std::uint64_t silence_ms) {
 
 void give_lock_back(Connection& connection) { connection.post(Command(release_lock)); }
 
-}  // namespace quorate::store::postgres
+}  // namespace quorate::postgres

@@ -21,7 +21,7 @@
 #include "platform/postgres/url.h"
 #include "platform/sql/database.h"
 
-namespace quorate::store::postgres {
+namespace quorate::postgres {
 
 // Makes a connection to one host, within a fixed time.
 
@@ -68,11 +68,11 @@ class Connection {
   using Key = std::pair<std::string, std::vector<Oid>>;
   using Names = std::map<Key, std::string>;
   // For each answer that the server owes before a Sync: the statement, if it is to preparing one.
-  using Owed = std::vector<std::optional<Names::iterator>>;
+  using PendingResults = std::vector<std::optional<Names::iterator>>;
 
-  Result<Owed> send(const std::vector<Command>& commands);
-  Status send_one(const Command& command, Owed& owed);
-  Result<std::vector<Rows>> receive(const Owed& owed);
+  Result<PendingResults> send(const std::vector<Command>& commands);
+  Status send_one(const Command& command, PendingResults& owed);
+  Result<std::vector<Rows>> receive(const PendingResults& owed);
   Result<Owned<PGresult, PQclear>> next_result();
   Status wait(short events);
   Error refusal(const PGresult* result);
@@ -85,7 +85,7 @@ class Connection {
   Error loss_{Code::io, {}};
   Names names_;  // of prepared statements
   std::uint64_t named_ = 0;
-  std::vector<Owed> posted_;
+  std::vector<PendingResults> posted_;
   std::chrono::milliseconds silence_{prompt_ms};
   std::chrono::steady_clock::time_point began_;  // of the last send()
   std::chrono::steady_clock::time_point heard_;
@@ -101,11 +101,11 @@ Result<std::unique_ptr<Connection>> start_session(const Url& url, const Settings
 
 // One round trip. Fails as Server::lock(); after any failure but `busy` the connection must be closed.
 // Leaves `connection` of the answer to the caller.
-Result<Server::Locked> take_lock(Connection& connection, const Server::Timeouts& timeouts,
-                                 std::uint64_t silence_ms);
+Result<sql::Server::Locked> take_lock(Connection& connection, const sql::Server::Timeouts& timeouts,
+                                      std::uint64_t silence_ms);
 // Whether the server still takes writes and keeps its commits. Not within a transaction.
 Status check_session(Connection& connection, std::uint64_t silence_ms);
 // Does not wait.
 void give_lock_back(Connection& connection);
 
-}  // namespace quorate::store::postgres
+}  // namespace quorate::postgres

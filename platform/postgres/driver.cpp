@@ -4,7 +4,7 @@
 
 #include "crypto/base/invariant.h"
 
-namespace quorate::store::postgres {
+namespace quorate::postgres {
 namespace {
 
 constexpr std::size_t most_pending_bytes = std::size_t{2} << 20;
@@ -16,9 +16,10 @@ Unexpected<Error> only_a_snapshot() {
 
 }  // namespace
 
-Result<std::unique_ptr<Database>> open(Settings settings) {
+Result<std::unique_ptr<sql::Database>> open(Settings settings) {
   QUORATE_TRY(Url url, Url::parse(settings.url));
-  return std::unique_ptr<Database>(std::make_unique<Driver>(std::move(settings), std::move(url)));
+  return std::unique_ptr<sql::Database>(
+      std::make_unique<Driver>(std::move(settings), std::move(url)));
 }
 
 Status Driver::connect() {
@@ -45,7 +46,7 @@ Unexpected<Error> Driver::pause(const Error& reason) {
   return Unexpected(absence_);
 }
 
-Result<Server::Locked> Driver::lock(const Timeouts& timeouts) {
+Result<sql::Server::Locked> Driver::lock(const Timeouts& timeouts) {
   QUORATE_INVARIANT(!lock_ && !is_in_transaction());
   if (is_connected() && is_snapshot_) return only_a_snapshot();
   for (;;) {
@@ -108,7 +109,7 @@ Status Driver::check_usable() const {
   return fail(Code::io, connection_ ? connection_->loss().message : absence_.message);
 }
 
-Result<Query> Driver::query(const char* sql) {
+Result<sql::Query> Driver::query(const char* sql) {
   QUORATE_CHECK(check_usable());
   auto known = texts_.find(std::string_view(sql));
   if (known == texts_.end()) known = texts_.try_emplace(sql, *this, sql).first;
@@ -124,7 +125,7 @@ Status Driver::admit(const SqlText& text) {
   return Done{};
 }
 
-Result<Rows> Driver::ask(const SqlText& text, std::span<const Parameter> parameters) {
+Result<Rows> Driver::call(const SqlText& text, std::span<const Parameter> parameters) {
   QUORATE_CHECK(admit(text));
   pending_.add(text, parameters);
   QUORATE_TRY(Rows rows, round_trip());
@@ -135,7 +136,7 @@ Result<Rows> Driver::ask(const SqlText& text, std::span<const Parameter> paramet
 
 Status Driver::tell(const SqlText& text, std::span<const Parameter> parameters) {
   if (!is_in_transaction()) {
-    QUORATE_CHECK(ask(text, parameters));
+    QUORATE_CHECK(call(text, parameters));
     return Done{};
   }
   QUORATE_CHECK(admit(text));
@@ -219,7 +220,7 @@ std::uint64_t Driver::total_changes() {
 
 Result<std::uint64_t> Driver::size_bytes() {
   QUORATE_CHECK(send_all());
-  QUORATE_TRY(Query size,
+  QUORATE_TRY(sql::Query size,
               query("SELECT sum(pg_total_relation_size(oid)) FROM pg_catalog.pg_class"
                     " WHERE relkind = 'r' AND relnamespace <> 'pg_catalog'::regnamespace"
                     " AND pg_table_is_visible(oid)"));
@@ -227,4 +228,4 @@ Result<std::uint64_t> Driver::size_bytes() {
   return static_cast<std::uint64_t>(size.integer(0));
 }
 
-}  // namespace quorate::store::postgres
+}  // namespace quorate::postgres

@@ -16,17 +16,17 @@
 #include "platform/postgres/url.h"
 #include "platform/sql/database.h"
 
-namespace quorate::store::postgres {
+namespace quorate::postgres {
 
-class Driver final : public Database, public Server {
+class Driver final : public sql::Database, public sql::Server {
  public:
   Driver(Settings settings, Url url) : settings_(std::move(settings)), url_(std::move(url)) {}
 
-  Dialect dialect() const override { return Dialect::postgres; }
-  Server* server() override { return this; }
-  Files& files() const override { return real_files(); }
+  sql::Dialect dialect() const override { return sql::Dialect::postgres; }
+  sql::Server* server() override { return this; }
+  sql::Files& files() const override { return sql::real_files(); }
   std::filesystem::path folder() const override { return settings_.folder; }
-  Result<Query> query(const char* sql) override;
+  Result<sql::Query> query(const char* sql) override;
   std::uint64_t total_changes() override;
   Result<std::uint64_t> size_bytes() override;
 
@@ -38,7 +38,7 @@ class Driver final : public Database, public Server {
   Status read_snapshot() override;
 
   // For statements. The first waits for the answer, the second only outside of a transaction.
-  Result<Rows> ask(const SqlText& text, std::span<const Parameter> parameters);
+  Result<Rows> call(const SqlText& text, std::span<const Parameter> parameters);
   Status tell(const SqlText& text, std::span<const Parameter> parameters);
 
  private:
@@ -77,4 +77,4 @@ class Driver final : public Database, public Server {
   std::uint64_t total_changes_ = 0;
 };
 
-}  // namespace quorate::store::postgres
+}  // namespace quorate::postgres

@@ -25,7 +25,7 @@
 #include "crypto/base/result.h"
 #include "platform/sql/database.h"
 
-namespace quorate::store::postgres {
+namespace quorate::postgres {
 
 struct Settings {
   std::string url;
@@ -44,6 +44,6 @@ struct Settings {
 Status check_url(const std::string& url);
 
 // Does not connect yet. Fails as check_url() does.
-Result<std::unique_ptr<Database>> open(Settings settings);
+Result<std::unique_ptr<sql::Database>> open(Settings settings);
 
-}  // namespace quorate::store::postgres
+}  // namespace quorate::postgres

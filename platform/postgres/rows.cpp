@@ -5,7 +5,7 @@
 #include "crypto/base/printable.h"
 #include "platform/text/strings.h"
 
-namespace quorate::store::postgres {
+namespace quorate::postgres {
 namespace {
 
 enum class Encoding { bytes, signed_integer, unsigned_integer, numeric, other };
@@ -119,4 +119,4 @@ ByteView Rows::view(int row, int column) const {
   return bytes_of(digits_[column] = std::to_string(integer(row, column)));
 }
 
-}  // namespace quorate::store::postgres
+}  // namespace quorate::postgres

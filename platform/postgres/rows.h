@@ -12,7 +12,7 @@
 #include "crypto/base/owned.h"
 #include "crypto/base/result.h"
 
-namespace quorate::store::postgres {
+namespace quorate::postgres {
 
 // The numbers of pg_type, which never change. `unknown` lets the server choose.
 enum class Type : Oid { unknown = 0, bytea = 17, bigint = 20, byteas = 1001, bigints = 1016 };
@@ -51,4 +51,4 @@ class Rows {
   mutable std::map<int, std::string> digits_;  // by column
 };
 
-}  // namespace quorate::store::postgres
+}  // namespace quorate::postgres

@@ -8,9 +8,9 @@
 #include "platform/postgres/driver.h"
 #include "platform/text/strings.h"
 
-namespace quorate::store::postgres {
+namespace quorate::postgres {
 
-class KnownText::Bound final : public Statement {
+class KnownText::Bound final : public sql::Statement {
  public:
   Bound(Driver& driver, const SqlText& text)
       : driver_(driver),
@@ -21,15 +21,15 @@ class KnownText::Bound final : public Statement {
   // Whether it was free.
   bool take() { return !std::exchange(is_in_use_, true); }
 
-  void bind_blob(int parameter, ByteView blob, Keeping keeping) override {
+  void bind_blob(int parameter, ByteView blob, BindMode keeping) override {
     bind(parameter, {Type::bytea, false, blob}, keeping);
   }
   void bind_text(int parameter, std::string_view text) override {
-    bind(parameter, {Type::bytea, false, bytes_of(text)}, Keeping::copy);
+    bind(parameter, {Type::bytea, false, bytes_of(text)}, BindMode::copy);
   }
   void bind_integer(int parameter, std::int64_t integer) override {
     const ByteArray<8> bytes = as_bigint(integer);
-    bind(parameter, {Type::bigint, false, bytes}, Keeping::copy);
+    bind(parameter, {Type::bigint, false, bytes}, BindMode::copy);
   }
   void bind_null(int parameter) override {
     if (const auto index = place_of(parameter)) clear(*index);
@@ -37,7 +37,7 @@ class KnownText::Bound final : public Statement {
 
   Result<bool> step() override {
     if (!rows_) {
-      QUORATE_TRY(Rows rows, driver_.ask(text_, parameters_));
+      QUORATE_TRY(Rows rows, driver_.call(text_, parameters_));
       QUORATE_CHECK(rows.check_types());
       rows_ = std::move(rows);
     }
@@ -51,7 +51,7 @@ class KnownText::Bound final : public Statement {
   }
   Result<std::uint64_t> run_and_count() override {
     reset();
-    QUORATE_TRY(const Rows rows, driver_.ask(text_, parameters_));
+    QUORATE_TRY(const Rows rows, driver_.call(text_, parameters_));
     return rows.changed();
   }
   void reset() override {
@@ -81,10 +81,10 @@ class KnownText::Bound final : public Statement {
     return static_cast<std::size_t>(found - text_.parameters.begin());
   }
 
-  void bind(int parameter, Parameter value, Keeping keeping) {
+  void bind(int parameter, Parameter value, BindMode keeping) {
     const std::optional<std::size_t> index = place_of(parameter);
     if (!index) return;
-    if (keeping == Keeping::copy) {
+    if (keeping == BindMode::copy) {
       copies_[*index].assign(value.bytes.begin(), value.bytes.end());
       value.bytes = copies_[*index];
     }
@@ -98,10 +98,10 @@ class KnownText::Bound final : public Statement {
     Bytes& copy = copies_[index];
     if (!copy.empty()) sodium_memzero(copy.data(), copy.size());
     copy.clear();
-    if (copy.capacity() > most_kept_bytes) copy.shrink_to_fit();
+    if (copy.capacity() > max_retained_bytes) copy.shrink_to_fit();
   }
 
-  static constexpr std::size_t most_kept_bytes = 4096;
+  static constexpr std::size_t max_retained_bytes = 4096;
 
   Driver& driver_;
   const SqlText& text_;
@@ -117,13 +117,13 @@ KnownText::KnownText(Driver& driver, std::string_view sql)
 
 KnownText::~KnownText() = default;
 
-Query KnownText::use() {
+sql::Query KnownText::use() {
   for (const std::unique_ptr<Bound>& statement : statements_) {
-    if (statement->take()) return Query(*statement);
+    if (statement->take()) return sql::Query(*statement);
   }
   statements_.push_back(std::make_unique<Bound>(driver_, text_));
   statements_.back()->take();
-  return Query(*statements_.back());
+  return sql::Query(*statements_.back());
 }
 
 namespace {
@@ -196,8 +196,8 @@ class Tokens {
   std::size_t size() const { return all_.size(); }
   const Token& operator[](std::size_t i) const { return i < all_.size() ? all_[i] : none_; }
   bool has(std::size_t i, std::initializer_list<std::string_view> texts) const {
-    return std::ranges::all_of(texts,
-                               [&](std::string_view expected) { return (*this)[i++].text == expected; });
+    return std::ranges::all_of(
+        texts, [&](std::string_view expected) { return (*this)[i++].text == expected; });
   }
   // What follows a list in brackets that has no brackets inside; `i` itself where none begins there.
   std::size_t after_list(std::size_t i) const {
@@ -254,7 +254,8 @@ std::optional<PlainInsert> plain_insert_in(std::string_view sql, const Tokens& t
 
 }  // namespace
 
-bool Pending::Held::takes(const SqlText& other, std::span<const Parameter> parameters) const {
+bool Pending::BufferedInsert::takes(const SqlText& other,
+                                    std::span<const Parameter> parameters) const {
   if (&other != text) return false;
   for (std::size_t i = 0; i < columns.size(); ++i) {
     const Parameter& value = parameters[text->plain->places[i]];
@@ -265,7 +266,7 @@ bool Pending::Held::takes(const SqlText& other, std::span<const Parameter> param
 }
 
 // INSERT INTO t (a, b) SELECT unnest($1), unnest($2), which goes through the arrays side by side.
-Command Pending::Held::command() const {
+Command Pending::BufferedInsert::command() const {
   Command insert(text->plain->before_values + "SELECT");
   const char* separator = " ";
   for (const Column& column : columns) {
@@ -291,7 +292,7 @@ Command Pending::Held::command() const {
 }
 
 void Pending::add(const SqlText& text, std::span<const Parameter> parameters) {
-  for (auto entry = held_.begin(); entry != held_.end();) {
+  for (auto entry = buffered_.begin(); entry != buffered_.end();) {
     const bool is_concerned = text.is_definition || text.words.contains(entry->first);
     entry = is_concerned ? release(entry) : std::next(entry);
   }
@@ -305,10 +306,10 @@ void Pending::add_or_hold(const SqlText& text, std::span<const Parameter> parame
     return;
   }
   const std::string& table = text.targets.front();
-  const auto earlier = held_.find(table);
-  if (earlier != held_.end() && !earlier->second.takes(text, parameters)) release(earlier);
+  const auto earlier = buffered_.find(table);
+  if (earlier != buffered_.end() && !earlier->second.takes(text, parameters)) release(earlier);
 
-  Held& buffered = held_[table];
+  BufferedInsert& buffered = buffered_[table];
   buffered.text = &text;
   buffered.columns.resize(text.plain->places.size());
   ++buffered.rows;
@@ -324,7 +325,7 @@ void Pending::add_or_hold(const SqlText& text, std::span<const Parameter> parame
       append(column.elements, value.bytes);
     }
     buffered.bytes += 4 + value.bytes.size();
-    held_bytes_ += 4 + value.bytes.size();
+    buffered_bytes_ += 4 + value.bytes.size();
   }
 }
 
@@ -334,7 +335,7 @@ void Pending::add_last(Command command) {
 }
 
 void Pending::release_all() {
-  while (!held_.empty()) release(held_.begin());
+  while (!buffered_.empty()) release(buffered_.begin());
 }
 
 std::vector<Command> Pending::take() {
@@ -347,7 +348,7 @@ std::set<std::string> Pending::perhaps_changed() const {
   for (const Command& command : queue_) {
     if (!command.target.empty()) tables.insert(command.target);
   }
-  for (const auto& [table, buffered] : held_) tables.insert(table);
+  for (const auto& [table, buffered] : buffered_) tables.insert(table);
   return tables;
 }
 
@@ -362,8 +363,8 @@ void Pending::enqueue(Command command, const SqlText* text) {
 
 Pending::ByTable::iterator Pending::release(ByTable::iterator entry) {
   enqueue(entry->second.command(), entry->second.text);
-  held_bytes_ -= entry->second.bytes;
-  return held_.erase(entry);
+  buffered_bytes_ -= entry->second.bytes;
+  return buffered_.erase(entry);
 }
 
 SqlText SqlText::read(std::string_view sql) {
@@ -379,4 +380,4 @@ SqlText SqlText::read(std::string_view sql) {
   return text;
 }
 
-}  // namespace quorate::store::postgres
+}  // namespace quorate::postgres

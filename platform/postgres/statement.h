@@ -15,7 +15,7 @@
 #include "platform/postgres/rows.h"
 #include "platform/sql/database.h"
 
-namespace quorate::store::postgres {
+namespace quorate::postgres {
 
 // What the driver must know of a statement's text. It reads only words and marks, and where it is in
 // doubt it assumes what costs a round trip.
@@ -55,7 +55,7 @@ class KnownText {
   KnownText& operator=(const KnownText&) = delete;
   ~KnownText();
 
-  Query use();
+  sql::Query use();
 
  private:
   class Bound;
@@ -81,7 +81,7 @@ class Pending {
   // In their order; rows that are still held stay.
   std::vector<Command> take();
   // Roughly, held rows included.
-  std::size_t size_bytes() const { return queued_bytes_ + held_bytes_; }
+  std::size_t size_bytes() const { return queued_bytes_ + buffered_bytes_; }
   // The tables in which these statements may change rows.
   std::set<std::string> perhaps_changed() const;
 
@@ -91,7 +91,7 @@ class Pending {
     bool has_null = false;
     Bytes elements;
   };
-  struct Held {
+  struct BufferedInsert {
     const SqlText* text = nullptr;
     std::vector<Column> columns;
     std::size_t rows = 0;
@@ -100,15 +100,15 @@ class Pending {
     bool takes(const SqlText& other, std::span<const Parameter> parameters) const;
     Command command() const;
   };
-  using ByTable = std::map<std::string, Held>;
+  using ByTable = std::map<std::string, BufferedInsert>;
 
   void enqueue(Command command, const SqlText* text);
   ByTable::iterator release(ByTable::iterator entry);
 
   std::vector<Command> queue_;
-  ByTable held_;
+  ByTable buffered_;
   std::size_t queued_bytes_ = 0;
-  std::size_t held_bytes_ = 0;
+  std::size_t buffered_bytes_ = 0;
 };
 
-}  // namespace quorate::store::postgres
+}  // namespace quorate::postgres

@@ -15,7 +15,7 @@
 #include "platform/text/strings.h"
 #include "platform/text/utf8.h"
 
-namespace quorate::store::postgres {
+namespace quorate::postgres {
 namespace {
 
 using Options = std::map<std::string, std::string>;
@@ -184,8 +184,8 @@ std::string quoted_for_libpq(std::string_view value) {
 }
 
 Result<Password> password_in(std::string_view text) {
-  QUORATE_CHECK(saved::check_encoding(text));
-  text = saved::without_mark(text);
+  QUORATE_CHECK(text::check_encoding(text));
+  text = text::without_bom(text);
   while (text.ends_with('\n') || text.ends_with('\r')) text.remove_suffix(1);
   if (text.empty()) return fail(Code::malformed, "it is empty; write the password into it");
   if (text.find_first_of(std::string_view("\n\r\0", 3)) != std::string_view::npos)
@@ -258,14 +258,14 @@ Status check_url(const std::string& url) {
 
 Result<Password> read_password(const std::filesystem::path& file) {
   if (file.empty()) return Password();
-  Result<std::string> text = read_path(file.string(), longest_password_file, Pipes::refused);
+  Result<std::string> text = read_path(file.string(), max_password_file_length, Pipes::refused);
   if (!text) return fail(Code::configuration, "the database's password: " + text.error().message);
   Result<Password> password = password_in(*text);
   sodium_memzero(text->data(), text->size());
-  sodium_stackzero(4 * longest_password_file);  // where the reader had its buffer
+  sodium_stackzero(4 * max_password_file_length);  // where the reader had its buffer
   if (password) return password;
   return fail(Code::configuration,
               "the database's password file " + file.string() + ": " + password.error().message);
 }
 
-}  // namespace quorate::store::postgres
+}  // namespace quorate::postgres

@@ -10,7 +10,7 @@
 #include "crypto/base/result.h"
 #include "crypto/base/secret_bytes.h"
 
-namespace quorate::store::postgres {
+namespace quorate::postgres {
 
 struct Host {
   std::string name;     // `host`; empty: the default Unix socket, unless there is an address
@@ -38,12 +38,12 @@ struct Url {
 
 // The database's password, from a file as editors and `echo` save it.
 
-inline constexpr std::size_t longest_password_file = 4096;
+inline constexpr std::size_t max_password_file_length = 4096;
 // Ends with a zero byte, as libpq wants it.
-using Password = SecretBytes<longest_password_file + 1>;
+using Password = SecretBytes<max_password_file_length + 1>;
 
 // The file's one line, without a byte-order mark and the line's end; blanks belong to the password.
 // No file name gives an empty one. Fails with `configuration`.
 Result<Password> read_password(const std::filesystem::path& file);
 
-}  // namespace quorate::store::postgres
+}  // namespace quorate::postgres

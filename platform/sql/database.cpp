@@ -1,6 +1,6 @@
 #include "platform/sql/database.h"
 
-namespace quorate::store {
+namespace quorate::sql {
 
 Bytes Query::blob(int column) const {
   const ByteView bytes = view(column);
@@ -42,4 +42,4 @@ void Database::roll_back() {
   roll_back_transaction();
 }
 
-}  // namespace quorate::store
+}  // namespace quorate::sql

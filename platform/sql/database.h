@@ -23,7 +23,7 @@
 #include "crypto/base/result.h"
 #include "platform/sql/files.h"
 
-namespace quorate::store {
+namespace quorate::sql {
 
 class Server;
 
@@ -48,8 +48,8 @@ concept Number = std::is_integral_v<T> || std::is_enum_v<T>;
 // A driver's side of a Query, which describes these calls.
 class Statement {
  public:
-  enum class Keeping { copy, view };
-  virtual void bind_blob(int parameter, ByteView blob, Keeping keeping) = 0;
+  enum class BindMode { copy, view };
+  virtual void bind_blob(int parameter, ByteView blob, BindMode keeping) = 0;
   virtual void bind_text(int parameter, std::string_view text) = 0;
   virtual void bind_integer(int parameter, std::int64_t integer) = 0;
   virtual void bind_null(int parameter) = 0;
@@ -83,7 +83,7 @@ class Query {
   }
 
   Query& bind(int parameter, ByteView blob) {
-    statement_->bind_blob(parameter, blob, Statement::Keeping::copy);
+    statement_->bind_blob(parameter, blob, Statement::BindMode::copy);
     return *this;
   }
   Query& bind(int parameter, std::string_view text) {
@@ -112,7 +112,7 @@ class Query {
   // Without a copy, which is worth it from some hundred bytes on. The bytes must stay as they are
   // until the last step() or run() with them has returned.
   Query& bind_view(int parameter, ByteView blob) {
-    statement_->bind_blob(parameter, blob, Statement::Keeping::view);
+    statement_->bind_blob(parameter, blob, Statement::BindMode::view);
     return *this;
   }
   Query& bind_view(int parameter, Bytes&& blob) = delete;
@@ -318,11 +318,11 @@ class Database {
   // The newest of them, as long as this database is open; empty: the disk never failed.
   virtual std::string problem() const { return {}; }
   // Why a transaction would fail now, as far as is known: the file is poisoned, a write has failed,
-  // or look_at_disk() found no room. Empty: nothing is known against it.
+  // or inspect_disk() found no room. Empty: nothing is known against it.
   virtual std::string write_problem() const { return {}; }
   // Brings write_problem() up to date while nobody writes. Writes only after a write has failed, to
   // see whether that is over. Not within a transaction.
-  virtual void look_at_disk() {}
+  virtual void inspect_disk() {}
 
  protected:
   // A driver's part of the three calls above, which do the counting and call the watch.
@@ -397,4 +397,4 @@ Status in_transaction(Database& database, const Write& write) {
   return database.commit();
 }
 
-}  // namespace quorate::store
+}  // namespace quorate::sql

@@ -11,7 +11,7 @@
 
 #include "platform/text/strings.h"
 
-namespace quorate::store {
+namespace quorate::sql {
 namespace {
 
 namespace fs = std::filesystem;
@@ -49,7 +49,8 @@ class RealFile final : public File {
 
   Status read_at(std::uint64_t offset, std::span<std::uint8_t> out) override {
     while (!out.empty()) {
-      const ssize_t bytes_read = ::pread(descriptor_, out.data(), out.size(), static_cast<off_t>(offset));
+      const ssize_t bytes_read =
+          ::pread(descriptor_, out.data(), out.size(), static_cast<off_t>(offset));
       if (bytes_read < 0 && errno == EINTR) continue;
       if (bytes_read < 0) return failed_on(path_);
       if (bytes_read == 0) return fail(Code::io, path_.string() + ": it ends early");
@@ -204,4 +205,4 @@ std::vector<fs::path> older_generations(const fs::path& file, Files& files) {
   return older;
 }
 
-}  // namespace quorate::store
+}  // namespace quorate::sql

@@ -13,7 +13,7 @@
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
 
-namespace quorate::store {
+namespace quorate::sql {
 
 // A plain file that is open. Everything fails with `io`.
 class File {
@@ -79,4 +79,4 @@ std::filesystem::path next_generation(const std::filesystem::path& file,
 std::vector<std::filesystem::path> older_generations(const std::filesystem::path& file,
                                                      Files& files = real_files());
 
-}  // namespace quorate::store
+}  // namespace quorate::sql

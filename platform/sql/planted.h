@@ -9,7 +9,7 @@
 #include "platform/sql/sqlite.h"
 
 #if QUORATE_PLANT
-namespace quorate::store {
+namespace quorate::sql {
 
 struct Sqlite::Planted {
   // reopen_after_failed_sync: as a daemon does that is killed after an error, and started again.
@@ -27,5 +27,5 @@ struct Sqlite::Planted {
   }
 };
 
-}  // namespace quorate::store
+}  // namespace quorate::sql
 #endif

@@ -10,7 +10,7 @@
 #include "crypto/base/probe.h"
 #include "platform/sql/planted.h"
 
-namespace quorate::store {
+namespace quorate::sql {
 namespace {
 
 Unexpected<Error> failed(sqlite3* database, std::string_view operation) {
@@ -67,11 +67,12 @@ class Sqlite::Prepared final : public Statement {
     return Query(*this);
   }
 
-  void bind_blob(int parameter, ByteView blob, Keeping keeping) override {
+  void bind_blob(int parameter, ByteView blob, BindMode keeping) override {
     // A null pointer would bind NULL, and an empty blob is not NULL.
     static constexpr std::uint8_t nothing = 0;
     const void* data = blob.empty() ? &nothing : blob.data();
-    const sqlite3_destructor_type how = keeping == Keeping::copy ? SQLITE_TRANSIENT : SQLITE_STATIC;
+    const sqlite3_destructor_type how =
+        keeping == BindMode::copy ? SQLITE_TRANSIENT : SQLITE_STATIC;
     QUORATE_INVARIANT(sqlite3_bind_blob64(statement_, parameter, data, blob.size(), how) ==
                       SQLITE_OK);
   }
@@ -172,7 +173,7 @@ void Sqlite::watch_log() { sqlite3_wal_hook(handle_, on_commit, this); }
 int Sqlite::on_commit(void* database, sqlite3* /*handle*/, const char* /*schema*/, int pages) {
   Sqlite& self = *static_cast<Sqlite*>(database);
   self.pages_in_log_ = pages;
-  if (pages >= self.most_pages_in_log_) self.move_log_into_file();
+  if (pages >= self.max_pages_in_log_) self.move_log_into_file();
   return SQLITE_OK;
 }
 
@@ -327,15 +328,15 @@ Status Sqlite::after_transaction() {
 }
 
 std::string Sqlite::write_problem() const {
-  if (poison_) return "a write to the disk failed (" + why_ + ")";
-  return no_room_.empty() ? failed_write_ : no_room_;
+  if (poison_) return "a write to the disk failed (" + reason_ + ")";
+  return disk_full_message_.empty() ? failed_write_ : disk_full_message_;
 }
 
-void Sqlite::look_at_disk() {
+void Sqlite::inspect_disk() {
   std::error_code ignored;
-  const Status disk_space = files_.check_capacity(std::filesystem::absolute(file_, ignored).parent_path(),
-                                            least_room_bytes);
-  no_room_ = disk_space ? "" : disk_space.error().message;
+  const Status disk_space = files_.check_capacity(
+      std::filesystem::absolute(file_, ignored).parent_path(), least_room_bytes);
+  disk_full_message_ = disk_space ? "" : disk_space.error().message;
   // Leaving a poisoned file copies all of it, which is no work for every second.
   if (!disk_space || poison_ || failed_write_.empty()) return;
   if (try_to_write()) failed_write_.clear();
@@ -355,7 +356,7 @@ Status Sqlite::try_to_write() {
 void Sqlite::poison(const std::string& reason) {
   if (poison_) return;
   QUORATE_REACHED("database: poisoned");
-  why_ = reason;
+  reason_ = reason;
   poison_ = "a write to the disk failed (" + reason +
             "); nothing is done until the database is copied to a new file";
   alarm(*poison_);
@@ -392,7 +393,7 @@ Status Sqlite::move() {
   close();
   take_over(*moved);
   QUORATE_REACHED("database: moved to a new generation");
-  alarm("a write to the disk failed (" + why_ + "); all was copied, and it goes on in " +
+  alarm("a write to the disk failed (" + reason_ + "); all was copied, and it goes on in " +
         next.string() + ": check the disk");
   poison_.reset();
   failed_write_.clear();
@@ -404,4 +405,4 @@ void Sqlite::roll_back_transaction() {
   sqlite3_exec(handle_, "ROLLBACK", nullptr, nullptr, nullptr);
 }
 
-}  // namespace quorate::store
+}  // namespace quorate::sql

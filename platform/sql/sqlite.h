@@ -30,7 +30,7 @@
 
 struct sqlite3;
 
-namespace quorate::store {
+namespace quorate::sql {
 
 class Sqlite final : public Database {
  public:
@@ -56,7 +56,7 @@ class Sqlite final : public Database {
   // The file may be larger: it never shrinks.
   Result<std::uint64_t> size_bytes() override;
 
-  void postpone_emptying() override { most_pages_in_log_ = 4 * long_log_pages; }
+  void postpone_emptying() override { max_pages_in_log_ = 4 * long_log_pages; }
   Status empty_log(int least_pages) override;
 
   // A commit that failed while writing to the disk poisons the file: then all of it is copied to a
@@ -68,7 +68,7 @@ class Sqlite final : public Database {
   std::optional<std::string> take_alarm() override { return std::exchange(alarm_, std::nullopt); }
   std::string problem() const override { return problem_; }
   std::string write_problem() const override;
-  void look_at_disk() override;
+  void inspect_disk() override;
 
  private:
   class Prepared;
@@ -111,13 +111,13 @@ class Sqlite final : public Database {
   // By the address of the text, which nearly always is a literal. Only a hint: texts are compared.
   std::array<Idle::value_type*, 509> recent_{};
   int pages_in_log_ = 0;
-  int most_pages_in_log_ = long_log_pages;
+  int max_pages_in_log_ = long_log_pages;
   std::optional<std::string> poison_;
-  std::string why_;  // it was poisoned last
+  std::string reason_;  // it was poisoned last
   std::optional<std::string> alarm_;
   std::string problem_;
-  std::string no_room_;
+  std::string disk_full_message_;
   std::string failed_write_;
 };
 
-}  // namespace quorate::store
+}  // namespace quorate::sql

@@ -7,7 +7,7 @@
 namespace quorate::settings {
 namespace {
 
-constexpr std::size_t longest_host = 255;
+constexpr std::size_t max_host_length = 255;
 constexpr std::string_view scheme = "tcp://";
 constexpr const char* expected = "expected HOST:PORT, as in 127.0.0.1:7201 or [::1]:7201";
 
@@ -21,7 +21,7 @@ bool is_ip(std::string_view host, Binary& binary) {
 bool is_name(std::string_view host) { return is_made_of(host, Letters::any_case, ".-_"); }
 
 bool is_host(std::string_view host) {
-  if (host.empty() || host.size() > longest_host) return false;
+  if (host.empty() || host.size() > max_host_length) return false;
   in6_addr binary{};
   const std::size_t percent = host.find('%');
   const bool has_interface = percent != std::string_view::npos;

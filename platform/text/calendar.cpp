@@ -5,7 +5,7 @@
 
 #include "platform/text/strings.h"
 
-namespace quorate::calendar {
+namespace quorate::text {
 
 namespace {
 
@@ -109,4 +109,4 @@ std::string format_span(std::uint64_t seconds) {
   return std::to_string(seconds / 86'400) + " days";
 }
 
-}  // namespace quorate::calendar
+}  // namespace quorate::text

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-namespace quorate::calendar {
+namespace quorate::text {
 
 inline constexpr std::uint64_t last_second = 253'402'300'799;  // of the year 9999
 
@@ -22,4 +22,4 @@ std::optional<std::uint64_t> from_rfc3339(std::string_view text);
 // `3 min`, `2 h 5 min`, `4 days`
 std::string format_span(std::uint64_t seconds);
 
-}  // namespace quorate::calendar
+}  // namespace quorate::text

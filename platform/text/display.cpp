@@ -7,7 +7,7 @@ namespace quorate {
 
 std::string display(const std::filesystem::path& path) { return utf8::printable(path.native()); }
 
-std::string shell_word(const std::string& text) {
+std::string shell_argument(const std::string& text) {
   if (!text.empty() && is_made_of(text, Letters::any_case, "-_./@:+=,%")) return text;
   const bool needs_escapes = !utf8::is_printable(text);
   std::string inner;

@@ -11,6 +11,6 @@ namespace quorate {
 std::string display(const std::filesystem::path& path);
 
 // One word of a command that somebody may paste into a shell. It is quoted only if necessary.
-std::string shell_word(const std::string& text);
+std::string shell_argument(const std::string& text);
 
 }  // namespace quorate

@@ -10,7 +10,7 @@
 
 namespace quorate {
 
-inline constexpr std::size_t most_json_levels = 64;
+inline constexpr std::size_t max_json_levels = 64;
 
 // The text; or an empty one, which is not JSON, where arrays and objects nest deeper than that.
 inline std::string_view unless_too_deep(std::string_view text) {
@@ -23,7 +23,7 @@ inline std::string_view unless_too_deep(std::string_view text) {
     } else if (is_in_string) {
       if (c == '\\') ++i;
     } else if (c == '[' || c == '{') {
-      if (++levels > most_json_levels) return text.substr(0, 0);
+      if (++levels > max_json_levels) return text.substr(0, 0);
     } else if ((c == ']' || c == '}') && levels > 0) {
       --levels;
     }

@@ -16,10 +16,10 @@ namespace quorate::settings {
 // Between a file that people write and the parser of TOML.
 
 // The parser makes a table for each part of `a.b.c`, and walks tables and lists by recursion.
-inline constexpr std::size_t most_key_parts = 16;
-inline constexpr std::size_t most_toml_levels = 16;
+inline constexpr std::size_t max_key_parts = 16;
+inline constexpr std::size_t max_toml_levels = 16;
 // It needs up to 200 bytes for a value, which the text can say in two.
-inline constexpr std::size_t most_values = 500'000;
+inline constexpr std::size_t max_values = 500'000;
 
 struct Excess {
   std::size_t line;
@@ -92,9 +92,10 @@ std::optional<std::size_t> slips(std::string_view written, std::string_view cand
   const std::string lower_written = in_lower_case(written);
   const std::string lower_candidate = in_lower_case(candidate);
   if (lower_written.size() > 2 && lower_candidate.starts_with(lower_written))
-    return std::min<std::size_t>(spelling::slips_between(lower_written, lower_candidate), 2);
-  const std::size_t count = spelling::slips_between(lower_written, lower_candidate);
-  const bool is_close = lower_written.front() == lower_candidate.front() && count <= (lower_candidate.size() > 4 ? 2 : 1);
+    return std::min<std::size_t>(text::edit_distance(lower_written, lower_candidate), 2);
+  const std::size_t count = text::edit_distance(lower_written, lower_candidate);
+  const bool is_close = lower_written.front() == lower_candidate.front() &&
+                        count <= (lower_candidate.size() > 4 ? 2 : 1);
   return is_close ? std::optional(count) : std::nullopt;
 }
 
@@ -179,22 +180,22 @@ class Extent {
     if (c == '\n' || c == '=' || c == ',') dots_ = 0;
     if (c == '\n' || c == '=') is_behind_key_ = c == '=';
     if ((c == ']' || c == '}') && levels_ > 0) --levels_;
-    if (c == '.' && ++dots_ == most_key_parts) {
-      return "a key or a section's name has at most " + std::to_string(most_key_parts) +
+    if (c == '.' && ++dots_ == max_key_parts) {
+      return "a key or a section's name has at most " + std::to_string(max_key_parts) +
              " parts between dots; a text with dots needs quotes";
     }
     // The parser searches a list of all these tables whenever it meets one of them again.
     const bool begins_header = opens && levels_ == 0 && !is_behind_key_;
-    if ((c == '.' || begins_header) && ++sections_ > most_sections) {
-      return "a file has at most " + std::to_string(most_sections) +
+    if ((c == '.' || begins_header) && ++sections_ > max_section_count) {
+      return "a file has at most " + std::to_string(max_section_count) +
              " sections, and each dot in a name counts as one";
     }
-    if (opens && ++levels_ > most_toml_levels) {
-      return "lists and tables are nested at most " + std::to_string(most_toml_levels) +
+    if (opens && ++levels_ > max_toml_levels) {
+      return "lists and tables are nested at most " + std::to_string(max_toml_levels) +
              " levels deep";
     }
-    if ((opens || c == '=' || c == ',') && ++values_ > most_values)
-      return "a file has at most " + std::to_string(most_values) + " values";
+    if ((opens || c == '=' || c == ',') && ++values_ > max_values)
+      return "a file has at most " + std::to_string(max_values) + " values";
     return std::nullopt;
   }
 
@@ -247,8 +248,8 @@ std::string without_paste_marks(std::string_view text) {
 // nothing else does, as on old Macs; CR CR LF is one end. `malformed`: UTF-16, and any other CR: a
 // line that only some programs see could hide behind a comment.
 Result<std::string> toml_text(std::string_view text) {
-  QUORATE_CHECK(saved::check_encoding(text));
-  std::string all(saved::without_mark(text));
+  QUORATE_CHECK(text::check_encoding(text));
+  std::string all(text::without_bom(text));
   if (all.find('\n') == std::string::npos) {
     std::replace(all.begin(), all.end(), '\r', '\n');
     return all;
@@ -273,7 +274,7 @@ Result<std::string> toml_text(std::string_view text) {
   return out;
 }
 
-// Where the text first goes beyond these limits, or `most_sections`. `text` is from toml_text().
+// Where the text first goes beyond these limits, or `max_section_count`. `text` is from toml_text().
 std::optional<Excess> first_excess(std::string_view text) {
   Extent extent;
   for (std::size_t i = 0; i < text.size(); i += size_of_token(text.substr(i))) {
@@ -287,11 +288,14 @@ std::optional<Excess> first_excess(std::string_view text) {
 
 // What the parser said of `text`, and what to do about it where people often stumble: backslashes,
 // typographic quotes, blanks that are none, other encodings.
-std::string with_remedy(std::string_view description, std::string_view text, LineAndColumn position) {
+std::string with_remedy(std::string_view description, std::string_view text,
+                        LineAndColumn position) {
   const std::string_view here = text_from(text, position);
-  const auto* const found = std::find_if(remedies.begin(), remedies.end(), [&](const Remedy& remedy) {
-    return description.find(remedy.problem) != std::string_view::npos || here.starts_with(remedy.problem);
-  });
+  const auto* const found =
+      std::find_if(remedies.begin(), remedies.end(), [&](const Remedy& remedy) {
+        return description.find(remedy.problem) != std::string_view::npos ||
+               here.starts_with(remedy.problem);
+      });
   std::string out(description);
   if (found != remedies.end()) out.append("; ").append(found->words);
   return out;
@@ -320,7 +324,7 @@ struct Section::Position {
   std::set<std::string, std::less<>> known = {};          // keys that may stand here, for advice
   std::set<std::string, std::less<>> known_outside = {};  // in the section that this one is in
 
-  const toml::node* ask(std::string_view key) {
+  const toml::node* call(std::string_view key) {
     asked.emplace(key);
     known.emplace(key);
     return table->get(key);
@@ -423,8 +427,8 @@ std::size_t Section::line_of(std::string_view key) const {
 Unexpected<Error> Section::expected(std::string_view key, std::string_view expectation) const {
   const std::string where = place(position_->file, line_of(key));
   if (!has(key)) {
-    return mistake(where + in_backquotes(key) + " is missing: expected " + std::string(expectation) +
-                   position_->misspelt(key));
+    return mistake(where + in_backquotes(key) + " is missing: expected " +
+                   std::string(expectation) + position_->misspelt(key));
   }
   return mistake(where + in_backquotes(key) + ": expected " + std::string(expectation));
 }
@@ -435,16 +439,16 @@ Unexpected<Error> Section::expected(std::string_view key, const Item& item,
                  std::string(expectation));
 }
 
-Unexpected<Error> Section::expected_word(std::string_view key, const Item& written,
-                                         const Words& choices) const {
+Unexpected<Error> Section::expected_keyword(std::string_view key, const Item& written,
+                                            const Words& choices) const {
   return expected(key, written,
                   enumerated(choices, " or ") + ", not " + in_backquotes(printable(written.text)) +
                       did_you_mean(written.text, choices));
 }
 
-Unexpected<Error> Section::expected_word(std::string_view key, const std::string& written,
-                                         const Words& choices) const {
-  return expected_word(key, Item{written, line_of(key)}, choices);
+Unexpected<Error> Section::expected_keyword(std::string_view key, const std::string& written,
+                                            const Words& choices) const {
+  return expected_keyword(key, Item{written, line_of(key)}, choices);
 }
 
 Unexpected<Error> Section::wrong(std::string_view problem) const {
@@ -452,14 +456,14 @@ Unexpected<Error> Section::wrong(std::string_view problem) const {
 }
 
 Result<std::string> Section::text(std::string_view key) {
-  const toml::node* node = position_->ask(key);
+  const toml::node* node = position_->call(key);
   const auto* value = node == nullptr ? nullptr : node->as_string();
   if (value == nullptr) return expected(key, "a text in quotes");
   return value->get();
 }
 
 Result<std::string> Section::text_or(std::string_view key, std::string_view otherwise) {
-  if (position_->ask(key) == nullptr) return std::string(otherwise);
+  if (position_->call(key) == nullptr) return std::string(otherwise);
   return text(key);
 }
 
@@ -490,23 +494,24 @@ Result<std::optional<Web>> read_web(Section& file, std::string_view example, Bra
 
 Result<std::int64_t> Section::integer_between(std::string_view key, std::int64_t min_value,
                                               std::int64_t max_value) {
-  const toml::node* node = position_->ask(key);
+  const toml::node* node = position_->call(key);
   const auto* value = node == nullptr ? nullptr : node->as_integer();
   if (value == nullptr || value->get() < min_value || value->get() > max_value) {
     if (min_value == max_value) return expected(key, "the number " + std::to_string(min_value));
-    return expected(key, "a number from " + std::to_string(min_value) + " to " + std::to_string(max_value));
+    return expected(
+        key, "a number from " + std::to_string(min_value) + " to " + std::to_string(max_value));
   }
   return value->get();
 }
 
 Result<std::optional<std::string>> Section::text_if_present(std::string_view key) {
-  if (position_->ask(key) == nullptr) return std::optional<std::string>();
+  if (position_->call(key) == nullptr) return std::optional<std::string>();
   QUORATE_TRY(std::string value, text(key));
   return std::optional<std::string>(std::move(value));
 }
 
 Result<std::optional<bool>> Section::truth_if_present(std::string_view key) {
-  const toml::node* node = position_->ask(key);
+  const toml::node* node = position_->call(key);
   if (node == nullptr) return std::optional<bool>();
   const auto* value = node->as_boolean();
   if (value == nullptr) return expected(key, "true or false, without quotes");
@@ -520,7 +525,7 @@ Result<bool> Section::truth_or(std::string_view key, bool otherwise) {
 
 Result<std::vector<std::int64_t>> Section::integers(std::string_view key, std::int64_t min_value,
                                                     std::int64_t max_value) {
-  const toml::node* node = position_->ask(key);
+  const toml::node* node = position_->call(key);
   std::vector<std::int64_t> numbers;
   if (node == nullptr) return numbers;
   const std::string rule =
@@ -528,14 +533,15 @@ Result<std::vector<std::int64_t>> Section::integers(std::string_view key, std::i
   if (!node->is_array()) return expected(key, rule);
   for (const toml::node& item : *node->as_array()) {
     const auto* value = item.as_integer();
-    if (value == nullptr || value->get() < min_value || value->get() > max_value) return expected(key, rule);
+    if (value == nullptr || value->get() < min_value || value->get() > max_value)
+      return expected(key, rule);
     numbers.push_back(value->get());
   }
   return numbers;
 }
 
 Result<std::vector<Item>> Section::items(std::string_view key) {
-  const toml::node* node = position_->ask(key);
+  const toml::node* node = position_->call(key);
   std::vector<Item> items;
   if (node == nullptr) return items;
   const toml::array* array = node->as_array();
@@ -556,19 +562,20 @@ Result<std::vector<std::string>> Section::texts(std::string_view key) {
 }
 
 Result<Section> Section::section(std::string_view key) {
-  const toml::node* node = position_->ask(key);
+  const toml::node* node = position_->call(key);
   const toml::table* table = node == nullptr ? nullptr : node->as_table();
   if (table == nullptr) return expected(key, "a section " + position_->header(key));
   return Section(position_->inside(table, key));
 }
 
 Result<std::vector<Section>> Section::sections(std::string_view key, std::size_t max_count) {
-  const toml::node* node = position_->ask(key);
+  const toml::node* node = position_->call(key);
   std::vector<Section> sections;
   if (node == nullptr) return sections;
   const toml::array* array = node->as_array();
   if (array == nullptr) return expected(key, "sections [" + position_->header(key) + "]");
-  if (array->size() > max_count) return expected(key, "at most " + std::to_string(max_count) + " sections");
+  if (array->size() > max_count)
+    return expected(key, "at most " + std::to_string(max_count) + " sections");
   for (const toml::node& item : *array) {
     const toml::table* table = item.as_table();
     if (table == nullptr) return expected(key, "sections [" + position_->header(key) + "]");
@@ -578,7 +585,7 @@ Result<std::vector<Section>> Section::sections(std::string_view key, std::size_t
 }
 
 Result<std::uint64_t> Section::duration_s(std::string_view key) {
-  const toml::node* node = position_->ask(key);
+  const toml::node* node = position_->call(key);
   const auto* value = node == nullptr ? nullptr : node->as_string();
   const std::optional<std::uint64_t> seconds =
       value == nullptr ? std::nullopt : parse_positive_duration(value->get());
@@ -587,7 +594,7 @@ Result<std::uint64_t> Section::duration_s(std::string_view key) {
 }
 
 Result<std::uint64_t> Section::duration_s_or(std::string_view key, std::uint64_t otherwise) {
-  if (position_->ask(key) == nullptr) return otherwise;
+  if (position_->call(key) == nullptr) return otherwise;
   return duration_s(key);
 }
 

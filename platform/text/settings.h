@@ -53,7 +53,7 @@ std::string pasted_toml(std::string_view text);
 // The most that a program reads of such a file.
 inline constexpr std::size_t file_limit = std::size_t{16} * 1024 * 1024;
 // In all of a file.
-inline constexpr std::size_t most_sections = 100'000;
+inline constexpr std::size_t max_section_count = 100'000;
 // Of one name. Their readers may compare each with all before it.
 inline constexpr std::size_t usual_sections = 10'000;
 
@@ -85,7 +85,8 @@ class Section {
     return static_cast<T>(value);
   }
   template <typename T>
-  Result<T> integer_or(std::string_view key, std::int64_t min_value, std::int64_t max_value, T otherwise) {
+  Result<T> integer_or(std::string_view key, std::int64_t min_value, std::int64_t max_value,
+                       T otherwise) {
     if (!has(key)) return otherwise;
     return integer<T>(key, min_value, max_value);
   }
@@ -107,7 +108,8 @@ class Section {
   Result<Section> section(std::string_view key);
   // [[key]], or `key = [{ … }, …]`; none where the key is absent. More than `usual_sections` are
   // for a caller whose work grows no faster than their number.
-  Result<std::vector<Section>> sections(std::string_view key, std::size_t max_count = usual_sections);
+  Result<std::vector<Section>> sections(std::string_view key,
+                                        std::size_t max_count = usual_sections);
   // "90s", "30m", "24h", "7d": in seconds.
   Result<std::uint64_t> duration_s(std::string_view key);
   Result<std::uint64_t> duration_s_or(std::string_view key, std::uint64_t otherwise);
@@ -120,16 +122,17 @@ class Section {
   Status finish() const;
 
   // For rules of the caller's own about the value of `key`, or about the section itself.
-  [[nodiscard]] Unexpected<Error> expected(std::string_view key, std::string_view expectation) const;
+  [[nodiscard]] Unexpected<Error> expected(std::string_view key,
+                                           std::string_view expectation) const;
   // The same about one item of a list, which may stand lines below the key.
   [[nodiscard]] Unexpected<Error> expected(std::string_view key, const Item& item,
                                            std::string_view expectation) const;
   // For a text that must be one of these words: "expected key, oidc or key+oidc, not `Oidc`; did you
   // mean `oidc`?"
-  [[nodiscard]] Unexpected<Error> expected_word(std::string_view key, const Item& written,
-                                                const Words& choices) const;
-  [[nodiscard]] Unexpected<Error> expected_word(std::string_view key, const std::string& written,
-                                                const Words& choices) const;
+  [[nodiscard]] Unexpected<Error> expected_keyword(std::string_view key, const Item& written,
+                                                   const Words& choices) const;
+  [[nodiscard]] Unexpected<Error> expected_keyword(std::string_view key, const std::string& written,
+                                                   const Words& choices) const;
   [[nodiscard]] Unexpected<Error> wrong(std::string_view problem) const;
   // Where the key stands, or the section that lacks it.
   std::size_t line_of(std::string_view key) const;
@@ -138,7 +141,8 @@ class Section {
  private:
   struct Position;
   explicit Section(std::unique_ptr<Position> position);
-  Result<std::int64_t> integer_between(std::string_view key, std::int64_t min_value, std::int64_t max_value);
+  Result<std::int64_t> integer_between(std::string_view key, std::int64_t min_value,
+                                       std::int64_t max_value);
   std::unique_ptr<Position> position_;
 };
 

@@ -2,7 +2,7 @@
 
 #include <cstddef>
 
-namespace quorate::spelling {
+namespace quorate::text {
 namespace {
 
 // Dashes are not what tells options apart: -root is close to --root.
@@ -12,7 +12,7 @@ std::string_view without_dashes(std::string_view word) {
 
 }  // namespace
 
-std::size_t slips_between(std::string_view a, std::string_view b) {
+std::size_t edit_distance(std::string_view a, std::string_view b) {
   std::vector<std::size_t> before_last;
   std::vector<std::size_t> last(b.size() + 1);
   for (std::size_t j = 0; j <= b.size(); ++j) last[j] = j;
@@ -31,14 +31,14 @@ std::size_t slips_between(std::string_view a, std::string_view b) {
   return last.back();
 }
 
-std::string nearest(std::string_view word, const std::vector<std::string>& known) {
+std::string nearest_spelling(std::string_view word, const std::vector<std::string>& known) {
   const std::string_view misspelled = without_dashes(word);
   std::string closest;
   std::size_t fewest = std::max<std::size_t>(1, misspelled.size() / 3) + 1;
   for (const std::string& name : known) {
     const std::string_view right = without_dashes(name);
     const bool is_begun = misspelled.size() > 1 && right.starts_with(misspelled);
-    const std::size_t slips = is_begun ? 1 : slips_between(misspelled, right);
+    const std::size_t slips = is_begun ? 1 : edit_distance(misspelled, right);
     // Of a single letter everything else is one slip away.
     if (slips >= fewest || slips >= right.size()) continue;
     fewest = slips;
@@ -47,4 +47,4 @@ std::string nearest(std::string_view word, const std::vector<std::string>& known
   return closest;
 }
 
-}  // namespace quorate::spelling
+}  // namespace quorate::text

@@ -95,7 +95,7 @@ std::size_t length(std::string_view text) {
 
 }  // namespace quorate::utf8
 
-namespace quorate::saved {
+namespace quorate::text {
 namespace {
 
 constexpr std::string_view mark = "\xef\xbb\xbf";
@@ -156,7 +156,7 @@ std::string narrowed(std::string_view text) {
   return out;
 }
 
-std::string_view without_mark(std::string_view text) {
+std::string_view without_bom(std::string_view text) {
   if (text.starts_with(mark)) text.remove_prefix(mark.size());
   return text;
 }
@@ -177,4 +177,4 @@ Result<std::string> tidied(std::string_view text) {
   return out;
 }
 
-}  // namespace quorate::saved
+}  // namespace quorate::text

@@ -27,7 +27,7 @@ std::size_t length(std::string_view text);
 
 }  // namespace quorate::utf8
 
-namespace quorate::saved {
+namespace quorate::text {
 
 // Text as people's programs save it and send it on: with a byte-order mark, in UTF-16, with the line
 // ends of Windows, with blanks and marks that nobody sees. For readers of keys, armour and settings.
@@ -40,10 +40,10 @@ Status check_encoding(std::string_view text);
 std::string narrowed(std::string_view text);
 
 // Without the byte-order mark of UTF-8, where the text begins with one.
-std::string_view without_mark(std::string_view text);
+std::string_view without_bom(std::string_view text);
 
 // For texts in which blanks and line ends only separate. Every line ends in a line feed; tabs and
 // no-break spaces are blanks; characters without a width are gone. Fails as check_encoding().
 Result<std::string> tidied(std::string_view text);
 
-}  // namespace quorate::saved
+}  // namespace quorate::text

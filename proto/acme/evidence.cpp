@@ -9,18 +9,18 @@
 namespace quorate::acme {
 namespace {
 
-static_assert(record::type_in_verdict(request::acme) == request::oidc);
+static_assert(ledger::type_in_verdict(statement::acme_evidence) == statement::oidc_evidence);
 // The evidence begins with the order's length in four bytes, and so with the 00 that auditors go by.
 static_assert(order_limit < std::size_t{1} << 24);
 
-Result<Witness> read_witness(layout::Reader& in, const Terms& terms) {
-  Witness out{};
+Result<NodeValidation> read_node_validation(encoding::Reader& in, const OrderParams& terms) {
+  NodeValidation out{};
   QUORATE_TRY(out.node, in.array<32>("a witness"));
   for (const x509::Name& ordered_name : terms.names) {
     QUORATE_TRY(ValidationResult result, read_validation_result(in));
     if (!has(methods_for(ordered_name), result.seen.method)) {
-      return fail(Code::malformed,
-                  std::string(name(result.seen.method)) + " can't prove `" + x509::text(ordered_name) + "`");
+      return fail(Code::malformed, std::string(name(result.seen.method)) + " can't prove `" +
+                                       x509::text(ordered_name) + "`");
     }
     out.results.push_back(std::move(result));
   }
@@ -28,8 +28,8 @@ Result<Witness> read_witness(layout::Reader& in, const Terms& terms) {
 }
 
 Result<Evidence> read_evidence(ByteView bytes) {
-  if (bytes.size() > request::acme_limit) return fail(Code::too_large, "it has more than 96 KiB");
-  layout::Reader in(bytes);
+  if (bytes.size() > statement::acme_limit) return fail(Code::too_large, "it has more than 96 KiB");
+  encoding::Reader in(bytes);
   Evidence out;
   QUORATE_TRY(const ByteView order, in.blob(order_limit, "the order"));
   QUORATE_TRY(out.order, decode_order(order));
@@ -41,7 +41,7 @@ Result<Evidence> read_evidence(ByteView bytes) {
   if (count * out.order.terms.names.size() > results_limit)
     return fail(Code::too_large, "it has more than 400 sightings");
   for (std::uint16_t i = 0; i < count; ++i) {
-    QUORATE_TRY(Witness witness, read_witness(in, out.order.terms));
+    QUORATE_TRY(NodeValidation witness, read_node_validation(in, out.order.terms));
     if (i > 0 && witness.node <= out.witnesses.back().node && !QUORATE_PLANTED(witness_twice))
       return fail(Code::malformed, "the witnesses ascend by their keys, each once");
     out.witnesses.push_back(std::move(witness));
@@ -52,11 +52,11 @@ Result<Evidence> read_evidence(ByteView bytes) {
 
 constexpr std::string_view seen_label = "acme-seen";
 
-void write_seen(layout::Writer& out, const Seen& seen) {
+void write_seen(encoding::Writer& out, const Seen& seen) {
   out.u8(static_cast<std::uint8_t>(seen.method)).u64(seen.time_s).blob(seen.address);
 }
 
-Result<Seen> read_seen(layout::Reader& in) {
+Result<Seen> read_seen(encoding::Reader& in) {
   QUORATE_TRY(const std::uint8_t code, in.u8("a sighting's method"));
   const std::optional<Method> method = method_of_number(code);
   if (!method) return fail(Code::malformed, "there is no method " + std::to_string(code));
@@ -69,16 +69,17 @@ Result<Seen> read_seen(layout::Reader& in) {
 
 bool is_validation_result(const ed25519::Point& node, const OrderId& id, std::size_t index,
                           const ValidationResult& result) {
-  return layout::verifies(node, seen_label, result_body(id, index, result.seen), result.signature);
+  return encoding::verifies(node, seen_label, result_body(id, index, result.seen),
+                            result.signature);
 }
 
 }  // namespace
 
 Bytes encode(const Evidence& evidence) {
-  layout::Writer out;
+  encoding::Writer out;
   out.blob(encode(evidence.order)).blob(bytes_of(evidence.jwk)).blob(bytes_of(evidence.jws));
   out.count(evidence.witnesses.size());
-  for (const Witness& witness : evidence.witnesses) {
+  for (const NodeValidation& witness : evidence.witnesses) {
     out.raw(witness.node);
     for (const ValidationResult& result : witness.results) write(out, result);
   }
@@ -91,15 +92,17 @@ Result<Evidence> decode_evidence(ByteView bytes) {
   return read;
 }
 
-Result<request::Request> request_for(const statement::Statement& statement, Evidence evidence) {
-  std::stable_sort(evidence.witnesses.begin(), evidence.witnesses.end(),
-                   [](const Witness& a, const Witness& b) { return a.node < b.node; });
-  request::Request out{statement::encode(statement), {{request::acme, encode(evidence)}}};
+Result<statement::Request> request_for(const statement::Statement& statement, Evidence evidence) {
+  std::stable_sort(
+      evidence.witnesses.begin(), evidence.witnesses.end(),
+      [](const NodeValidation& a, const NodeValidation& b) { return a.node < b.node; });
+  statement::Request out{statement::encode(statement),
+                         {{statement::acme_evidence, encode(evidence)}}};
   QUORATE_CHECK(evidence_in(out));
   return out;
 }
 
-Result<Evidence> evidence_in(const request::Request& request) {
+Result<Evidence> evidence_in(const statement::Request& request) {
   const bool is_leaf = request.statement.size() > 1 &&
                        plain_kind(statement::Kind{request.statement[1]}) == statement::Kind::x509;
   if (!is_leaf || request.evidence.size() != 1 || !has_acme(request)) {
@@ -110,7 +113,7 @@ Result<Evidence> evidence_in(const request::Request& request) {
 }
 
 std::optional<Evidence> evidence_behind(std::uint8_t type, ByteView text) {
-  if (record::type_in_request(type, text) != request::acme) return std::nullopt;
+  if (ledger::type_in_request(type, text) != statement::acme_evidence) return std::nullopt;
   Result<Evidence> read = decode_evidence(text);
   if (!read) return std::nullopt;
   return *std::move(read);
@@ -122,7 +125,7 @@ std::size_t count_results(const Evidence& evidence) {
 
 Status verify_validation_results(const Evidence& evidence) {
   const OrderId id = order_id(evidence.order);
-  for (const Witness& witness : evidence.witnesses) {
+  for (const NodeValidation& witness : evidence.witnesses) {
     const Result<ed25519::Point> node = ed25519::Point::parse(witness.node);
     for (std::size_t index = 0; index < witness.results.size(); ++index) {
       if (node && is_validation_result(*node, id, index, witness.results[index])) continue;
@@ -134,14 +137,14 @@ Status verify_validation_results(const Evidence& evidence) {
   return Done{};
 }
 
-std::vector<Identity> counted_witnesses(const Evidence& evidence,
-                                        const std::function<bool(const Identity&)>& is_member,
-                                        Methods allowed) {
+std::vector<Identity> counted_validators(const Evidence& evidence,
+                                         const std::function<bool(const Identity&)>& is_member,
+                                         Methods allowed) {
   const auto is_allowed = [&](const ValidationResult& result) {
     return has(allowed, result.seen.method);
   };
   std::vector<Identity> out;
-  for (const Witness& witness : evidence.witnesses) {
+  for (const NodeValidation& witness : evidence.witnesses) {
     if (is_member(witness.node) && std::ranges::all_of(witness.results, is_allowed))
       out.push_back(witness.node);
   }
@@ -149,9 +152,9 @@ std::vector<Identity> counted_witnesses(const Evidence& evidence,
 }
 
 Bytes result_body(const OrderId& id, std::size_t index, const Seen& seen) {
-  layout::Writer out;
+  encoding::Writer out;
   out.raw(id).u8(static_cast<std::uint8_t>(index));
-  if (QUORATE_PLANTED(sighting_unbound)) out = layout::Writer().raw(ByteArray<33>{});
+  if (QUORATE_PLANTED(sighting_unbound)) out = encoding::Writer().raw(ByteArray<33>{});
   write_seen(out, seen);
   return std::move(out).bytes();
 }
@@ -161,17 +164,17 @@ ValidationResult make_validation_result(const ed25519::SigningKey& identity, con
   return {seen, sign_validation_result(identity, id, index, seen).signature};
 }
 
-layout::Signed sign_validation_result(const ed25519::SigningKey& identity, const OrderId& id,
-                                      std::size_t index, const Seen& seen) {
+encoding::Signed sign_validation_result(const ed25519::SigningKey& identity, const OrderId& id,
+                                        std::size_t index, const Seen& seen) {
   Bytes body = result_body(id, index, seen);
-  const ed25519::Signature signature = layout::sign(identity, seen_label, body);
+  const ed25519::Signature signature = encoding::sign(identity, seen_label, body);
   return {std::move(body), signature};
 }
 
-Result<ValidationResult> verify_validation_result(const layout::Signed& answer,
+Result<ValidationResult> verify_validation_result(const encoding::Signed& answer,
                                                   const ed25519::Point& node, const OrderId& id,
                                                   std::size_t index) {
-  layout::Reader in(answer.body);
+  encoding::Reader in(answer.body);
   QUORATE_CHECK(in.raw(id.size() + 1, "a sighting's order and place"));
   ValidationResult out{{}, answer.signature};
   QUORATE_TRY(out.seen, read_seen(in));
@@ -182,12 +185,12 @@ Result<ValidationResult> verify_validation_result(const layout::Signed& answer,
   return out;
 }
 
-void write(layout::Writer& out, const ValidationResult& result) {
+void write(encoding::Writer& out, const ValidationResult& result) {
   write_seen(out, result.seen);
   out.raw(result.signature);
 }
 
-Result<ValidationResult> read_validation_result(layout::Reader& in) {
+Result<ValidationResult> read_validation_result(encoding::Reader& in) {
   ValidationResult out;
   QUORATE_TRY(out.seen, read_seen(in));
   QUORATE_TRY(out.signature, in.array<64>("a sighting's signature"));
@@ -195,13 +198,13 @@ Result<ValidationResult> read_validation_result(layout::Reader& in) {
 }
 
 Bytes encode(const ValidationResult& result) {
-  layout::Writer out;
+  encoding::Writer out;
   write(out, result);
   return std::move(out).bytes();
 }
 
 Result<ValidationResult> decode_result(ByteView bytes) {
-  layout::Reader in(bytes);
+  encoding::Reader in(bytes);
   QUORATE_TRY(ValidationResult out, read_validation_result(in));
   QUORATE_CHECK(in.finish("the sighting"));
   return out;

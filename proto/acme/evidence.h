@@ -8,7 +8,7 @@
 //   evidence_in(request)              201
 //   has_stamp_of(order, itself)       217, the node's own question
 //   verify_validation_results()                202
-//   counted_witnesses()               218 unless they are enough, and the node is one of them
+//   counted_validators()               218 unless they are enough, and the node is one of them
 //   check_request()                   217, 202: finalize.h
 
 #pragma once
@@ -51,34 +51,34 @@ ValidationResult make_validation_result(const ed25519::SigningKey& identity, con
                                         std::size_t index, const Seen& seen);
 
 // A node's answer to `look`.
-layout::Signed sign_validation_result(const ed25519::SigningKey& identity, const OrderId& id,
-                                      std::size_t index, const Seen& seen);
+encoding::Signed sign_validation_result(const ed25519::SigningKey& identity, const OrderId& id,
+                                        std::size_t index, const Seen& seen);
 // Reads such an answer. `malformed`; `signature_invalid` unless this node signed it for this order and
 // place. The caller compares the method with the one that it asked for.
-Result<ValidationResult> verify_validation_result(const layout::Signed& answer,
+Result<ValidationResult> verify_validation_result(const encoding::Signed& answer,
                                                   const ed25519::Point& node, const OrderId& id,
                                                   std::size_t index);
 
 // For evidence, and for storing one. The readers verify nothing: `malformed`, `too_large`.
-void write(layout::Writer& out, const ValidationResult& result);
-Result<ValidationResult> read_validation_result(layout::Reader& in);
+void write(encoding::Writer& out, const ValidationResult& result);
+Result<ValidationResult> read_validation_result(encoding::Reader& in);
 Bytes encode(const ValidationResult& result);
 Result<ValidationResult> decode_result(ByteView bytes);
 
 inline constexpr std::size_t results_limit = 400;  // of all witnesses together
 
-struct Witness {
+struct NodeValidation {
   Identity node;
   std::vector<ValidationResult> results;  // one for each name of the terms
 
-  friend bool operator==(const Witness&, const Witness&) = default;
+  friend bool operator==(const NodeValidation&, const NodeValidation&) = default;
 };
 
 struct Evidence {
   Order order;
-  std::string jwk;                 // AccountKey::jwk()
-  std::string jws;                 // jose::Jws::text of the finalize request
-  std::vector<Witness> witnesses;  // up to 64, ascending by node, each once
+  std::string jwk;                        // AccountKey::jwk()
+  std::string jws;                        // jose::Jws::text of the finalize request
+  std::vector<NodeValidation> witnesses;  // up to 64, ascending by node, each once
 
   friend bool operator==(const Evidence&, const Evidence&) = default;
 };
@@ -91,12 +91,12 @@ Result<Evidence> decode_evidence(ByteView bytes);
 
 // For the front end: the request for this statement, with the witnesses put into their order.
 // `evidence_malformed` where a node would say so.
-Result<request::Request> request_for(const statement::Statement& statement, Evidence evidence);
-// For a request of which request::has_acme() holds. `evidence_malformed`, also if the request has other
+Result<statement::Request> request_for(const statement::Statement& statement, Evidence evidence);
+// For a request of which statement::has_acme() holds. `evidence_malformed`, also if the request has other
 // evidence, or its statement is of no X.509 leaf.
-Result<Evidence> evidence_in(const request::Request& request);
+Result<Evidence> evidence_in(const statement::Request& request);
 
-// For an auditor: `type` is that of a record::SeenEvidence, and `text` stood behind its `data`. Nothing
+// For an auditor: `type` is that of a ledger::SeenEvidence, and `text` stood behind its `data`. Nothing
 // if that is other evidence, or does not decode.
 std::optional<Evidence> evidence_behind(std::uint8_t type, ByteView text);
 
@@ -105,8 +105,8 @@ std::size_t count_results(const Evidence& evidence);
 // Those of every witness, whether he is a member or not. `signature_invalid`.
 Status verify_validation_results(const Evidence& evidence);
 // The members among the witnesses that used no other methods than these.
-std::vector<Identity> counted_witnesses(const Evidence& evidence,
-                                        const std::function<bool(const Identity&)>& is_member,
-                                        Methods allowed);
+std::vector<Identity> counted_validators(const Evidence& evidence,
+                                         const std::function<bool(const Identity&)>& is_member,
+                                         Methods allowed);
 
 }  // namespace quorate::acme

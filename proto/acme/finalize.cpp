@@ -12,9 +12,11 @@
 namespace quorate::acme {
 namespace {
 
-constexpr std::size_t longest_shown_name = 100;
+constexpr std::size_t max_shown_name_length = 100;
 
-Unexpected<Error> misfit(std::string reason) { return fail(Code::order_invalid, std::move(reason)); }
+Unexpected<Error> misfit(std::string reason) {
+  return fail(Code::order_invalid, std::move(reason));
+}
 
 template <typename T>
 Result<T> as_misfit(Result<T> result, const std::string& before = "") {
@@ -24,7 +26,7 @@ Result<T> as_misfit(Result<T> result, const std::string& before = "") {
 
 // Nodes store the JWS, so it has little room for padding. With two RSA keys of 8,192 bits it takes
 // some 7 KiB without names. A name has up to 4 bytes of DER before it, and base64url twice makes 16 of 9.
-std::size_t room_for_jws(const Terms& terms) {
+std::size_t jws_capacity(const OrderParams& terms) {
   std::size_t max_size = std::size_t{10} * 1024;
   for (const x509::Name& name : terms.names) max_size += 2 * (name.value.size() + 4);
   return max_size;
@@ -42,7 +44,7 @@ Result<Bytes> csr_in_payload(std::string_view payload) {
 }
 
 // In lower case; empty if there is none.
-Result<std::string> common_name_in(const x509::SaidFields& fields) {
+Result<std::string> common_name_in(const x509::DeclaredFields& fields) {
   constexpr auto type = x509::AttributeType::common_name;
   if (std::ranges::count(fields.subject, type, &x509::Attribute::type) > 1)
     return misfit("the CSR has more than one common name");
@@ -50,7 +52,7 @@ Result<std::string> common_name_in(const x509::SaidFields& fields) {
   return found == fields.subject.end() ? std::string() : in_lower_case(found->value);
 }
 
-Status check_csr_names(const x509::SaidFields& fields, const std::string& common_name,
+Status check_csr_names(const x509::DeclaredFields& fields, const std::string& common_name,
                        const std::vector<x509::Name>& ordered) {
   const auto is_extra = [](const std::string& description) {
     return misfit("the CSR has " + description + ", which the order does not have");
@@ -67,7 +69,7 @@ Status check_csr_names(const x509::SaidFields& fields, const std::string& common
       if (read && read->type == x509::NameType::address) name = *read;
     }
     if (std::ranges::count(ordered, name) == 0)
-      return is_extra("the name `" + x509::text(name).substr(0, longest_shown_name) + "`");
+      return is_extra("the name `" + x509::text(name).substr(0, max_shown_name_length) + "`");
   }
   if (QUORATE_PLANTED(csr_subset)) return Done{};
   for (const x509::Name& name : ordered) {
@@ -84,7 +86,7 @@ Result<statement::Statement> check_finalize(const Order& order, std::string_view
   QUORATE_TRY(const AccountKey key, as_misfit(AccountKey::decode(jwk)));
   if (key.account() != order.terms.account && !QUORATE_PLANTED(jwk_unchecked))
     return misfit("the key that finalizes is not that of the account that ordered");
-  if (const std::size_t max_size = room_for_jws(order.terms); jws.size() > max_size) {
+  if (const std::size_t max_size = jws_capacity(order.terms); jws.size() > max_size) {
     return misfit("the finalize request has more than the " + std::to_string(max_size) +
                   " bytes that this order allows: leave out what the CSR has beside key and names");
   }

@@ -20,9 +20,9 @@ using x509::NameType;
 constexpr std::string_view stamp_label = "acme-stamp";
 
 constexpr std::size_t common_name_limit = 64;
-constexpr std::size_t longest_identifier = 253;
+constexpr std::size_t max_identifier_length = 253;
 
-bool stands_before(const Name& a, const Name& b) {
+bool sorts_before(const Name& a, const Name& b) {
   return std::tuple(a.type, text_of(a.value)) < std::tuple(b.type, text_of(b.value));
 }
 
@@ -42,7 +42,7 @@ std::string_view usual_mistake(std::string_view value) {
   return value.ends_with('.') ? "an identifier has no dot at its end" : "";
 }
 
-std::string common_name_for(const Terms& terms, const std::string& of_csr) {
+std::string common_name_for(const OrderParams& terms, const std::string& of_csr) {
   // To whoever lets a client in, the common name says who it is, and no proof was about that.
   if (!terms.has_common_name && terms.usages != x509::Usages::server) return {};
   std::string first;
@@ -56,29 +56,29 @@ std::string common_name_for(const Terms& terms, const std::string& of_csr) {
 
 }  // namespace
 
-Stamp make_stamp(const ed25519::SigningKey& identity, const Terms& terms) {
-  return {identity.public_key().bytes(), layout::sign(identity, stamp_label, encode(terms))};
+Stamp make_stamp(const ed25519::SigningKey& identity, const OrderParams& terms) {
+  return {identity.public_key().bytes(), encoding::sign(identity, stamp_label, encode(terms))};
 }
 
-bool is_stamp(const ed25519::Point& node, const Terms& terms, ByteView signature) {
-  return layout::verifies(node, stamp_label, encode(terms), signature);
+bool is_stamp(const ed25519::Point& node, const OrderParams& terms, ByteView signature) {
+  return encoding::verifies(node, stamp_label, encode(terms), signature);
 }
 
-Order make_order(Terms terms, std::vector<Stamp> stamps) {
+Order make_order(OrderParams terms, std::vector<Stamp> stamps) {
   std::sort(stamps.begin(), stamps.end(),
             [](const Stamp& a, const Stamp& b) { return a.node < b.node; });
   return {std::move(terms), std::move(stamps)};
 }
 
 Bytes encode(const Order& order) {
-  layout::Writer out;
+  encoding::Writer out;
   out.blob(encode(order.terms)).count(order.stamps.size());
   for (const Stamp& stamp : order.stamps) out.raw(stamp.node).raw(stamp.signature);
   return std::move(out).bytes();
 }
 
 Result<Order> decode_order(ByteView bytes) {
-  layout::Reader in(bytes);
+  encoding::Reader in(bytes);
   Order out;
   QUORATE_TRY(const ByteView terms, in.blob(terms_limit, "the terms"));
   QUORATE_TRY(out.terms, decode_terms(terms));
@@ -101,7 +101,7 @@ bool has_stamp_of(const Order& order, const ed25519::Point& node) {
   return own != order.stamps.end() && is_stamp(node, order.terms, own->signature);
 }
 
-OrderId order_id(const Order& order) { return layout::hash("acme-order", encode(order)); }
+OrderId order_id(const Order& order) { return encoding::hash("acme-order", encode(order)); }
 
 std::string id_text(const OrderId& id) { return to_base64url(id); }
 
@@ -110,19 +110,19 @@ std::optional<OrderId> id_of_text(std::string_view text) { return account_of_thu
 
 std::string token(const OrderId& id, std::size_t index) {
   const ByteArray<1> number{static_cast<std::uint8_t>(index)};
-  return to_base64url(layout::hash("acme-token", {ByteView(id), ByteView(number)}));
+  return to_base64url(encoding::hash("acme-token", {ByteView(id), ByteView(number)}));
 }
 
 std::string proof(const OrderId& id, std::size_t index, const Account& account) {
   return token(id, index) + "." + thumb(account);
 }
 
-ByteArray<32> proof_digest(std::string_view proof) { return layout::sha256({bytes_of(proof)}); }
+ByteArray<32> proof_digest(std::string_view proof) { return encoding::sha256({bytes_of(proof)}); }
 
 Result<Name> name_of_identifier(std::string_view type, std::string_view value) {
   if (type != "dns" && type != "ip")
     return fail(Code::unknown_kind, "an identifier has the type `dns` or `ip`");
-  if (value.size() > longest_identifier)
+  if (value.size() > max_identifier_length)
     return fail(Code::name_not_allowed, "an identifier has at most 253 characters");
   const auto breaks = [&](std::string_view rule) {
     return fail(Code::name_not_allowed, "`" + printable(value) + "`: " + std::string(rule));
@@ -141,7 +141,7 @@ Result<Name> name_of_identifier(std::string_view type, std::string_view value) {
 }
 
 std::vector<Name> in_order(std::vector<Name> names) {
-  std::sort(names.begin(), names.end(), stands_before);
+  std::sort(names.begin(), names.end(), sorts_before);
   names.erase(std::unique(names.begin(), names.end()), names.end());
   return names;
 }
@@ -157,13 +157,13 @@ Status check_names(const std::vector<Name>& names) {
   }
   if (size > names_size_limit)
     return fail(Code::too_large, "the names of an order have at most 12,000 bytes together");
-  if (!std::is_sorted(names.begin(), names.end(), stands_before))
+  if (!std::is_sorted(names.begin(), names.end(), sorts_before))
     return fail(Code::malformed, "the names of an order ascend by tag and bytes");
   return Done{};
 }
 
-Status check_form(const Terms& terms) {
-  if (!layout::is_name(terms.root) || !layout::is_name(terms.profile))
+Status check_form(const OrderParams& terms) {
+  if (!encoding::is_name(terms.root) || !encoding::is_name(terms.profile))
     return fail(Code::malformed, "an order names a root and a profile");
   if (terms.opened < backdating_s || terms.opened > statement::last_second ||
       terms.valid_before > statement::last_second)
@@ -175,13 +175,13 @@ Status check_form(const Terms& terms) {
   return check_names(terms.names);
 }
 
-Result<Terms> decode_terms(ByteView bytes) {
+Result<OrderParams> decode_terms(ByteView bytes) {
   if (bytes.size() > terms_limit) return fail(Code::too_large, "the terms have more than 13 KiB");
-  layout::Reader in(bytes);
+  encoding::Reader in(bytes);
   QUORATE_TRY(const std::uint8_t version, in.u8("the version of the terms"));
   if (version != 1 && version != 2)
     return fail(Code::malformed, "there are no terms of version " + std::to_string(version));
-  Terms out;
+  OrderParams out;
   out.has_common_name = version == 2;
   QUORATE_TRY(out.root_id, in.array<32>("the root id"));
   QUORATE_TRY(out.root, in.name("the root's name"));
@@ -198,8 +198,8 @@ Result<Terms> decode_terms(ByteView bytes) {
   return out;
 }
 
-Bytes encode(const Terms& terms) {
-  layout::Writer out;
+Bytes encode(const OrderParams& terms) {
+  encoding::Writer out;
   out.u8(terms.has_common_name ? 2 : 1).raw(terms.root_id).str(terms.root).str(terms.profile);
   out.raw(terms.account).raw(terms.random).u64(terms.opened).u64(terms.valid_before);
   out.u8(static_cast<std::uint8_t>(terms.usages));
@@ -207,11 +207,12 @@ Bytes encode(const Terms& terms) {
   return std::move(out).bytes();
 }
 
-std::uint64_t end_of(const Terms& terms) {
+std::uint64_t end_of(const OrderParams& terms) {
   return terms.opened + std::min(longest_order_s, (terms.valid_before - terms.opened) / 2);
 }
 
-statement::Statement statement_of(const Terms& terms, Bytes key, const std::string& common_name) {
+statement::Statement statement_of(const OrderParams& terms, Bytes key,
+                                  const std::string& common_name) {
   x509::Leaf leaf{{std::move(key), x509::attributes_of({}, common_name_for(terms, common_name))},
                   terms.names,
                   {terms.opened - backdating_s, terms.valid_before},
@@ -224,10 +225,10 @@ statement::Statement statement_of(const Terms& terms, Bytes key, const std::stri
           nonce, terms.opened,  end_of(terms), std::move(leaf)};
 }
 
-statement::Statement trial_statement(const Terms& terms) {
+statement::Statement trial_statement(const OrderParams& terms) {
   // Derived, and no constant, so that it is a key in the simulator's group too.
   static const Bytes stand_in = [] {
-    ByteArray<32> seed = layout::sha256({bytes_of("the key of no certificate")});
+    ByteArray<32> seed = encoding::sha256({bytes_of("the key of no certificate")});
     return ssh::PublicKey::of(ed25519::SigningKey(SecretBytes<32>(seed)).public_key()).blob();
   }();
   return statement_of(terms, stand_in, "");
@@ -293,7 +294,7 @@ Result<AccountKey> AccountKey::parse(std::string_view jwk) {
   return AccountKey(**std::move(key), *std::move(in_statements));
 }
 
-Account AccountKey::account() const { return layout::sha256({bytes_of(jwk())}); }
+Account AccountKey::account() const { return encoding::sha256({bytes_of(jwk())}); }
 
 jose::Algorithm AccountKey::algorithm() const {
   switch (ssh_key_.kind()) {

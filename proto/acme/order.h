@@ -87,7 +87,7 @@ inline constexpr std::uint64_t shortest_validity_s = 600;  // from `opened` to `
 inline constexpr std::uint64_t longest_order_s = std::uint64_t{8} * 60 * 60;
 inline constexpr std::uint64_t backdating_s = 60;  // a certificate begins before its order
 
-struct Terms {
+struct OrderParams {
   statement::RootId root_id{};
   std::string root;
   std::string profile;  // the nodes'; never empty
@@ -99,7 +99,7 @@ struct Terms {
   std::vector<x509::Name> names;  // 1 to 100 hosts and addresses, as in_order() gives them
   bool has_common_name = false;   // whatever the CSR and the usages are
 
-  friend bool operator==(const Terms&, const Terms&) = default;
+  friend bool operator==(const OrderParams&, const OrderParams&) = default;
 };
 
 // The name for an identifier of RFC 8555 or RFC 8738: a host in lower case, an address as its bytes.
@@ -111,26 +111,27 @@ std::vector<x509::Name> in_order(std::vector<x509::Name> names);
 // The part of check_form() that is about the names. `malformed`, `too_large`.
 Status check_names(const std::vector<x509::Name>& names);
 // `malformed`, `too_large`.
-Status check_form(const Terms& terms);
+Status check_form(const OrderParams& terms);
 // Fails as check_form() does. encode(decode_terms(x)) = x.
-Result<Terms> decode_terms(ByteView bytes);
+Result<OrderParams> decode_terms(ByteView bytes);
 
 // All that follows takes terms that check_form() passed.
 
-Bytes encode(const Terms& terms);
+Bytes encode(const OrderParams& terms);
 
 // 8 hours after `opened`, or halfway to `valid_before` if that is sooner. From this second on the
 // order has ended.
-std::uint64_t end_of(const Terms& terms);
+std::uint64_t end_of(const OrderParams& terms);
 
 // Of kind 8, or 30 with underscores.
 // `key` is the CSR's, as an SSH blob. `common_name` is the CSR's in lower case, or empty; it
 // is left out unless the usage is a server's alone, and it is one of the hosts and short enough.
 // With `has_common_name` the usages don't matter, and the first such host stands in for it.
-statement::Statement statement_of(const Terms& terms, Bytes key, const std::string& common_name);
+statement::Statement statement_of(const OrderParams& terms, Bytes key,
+                                  const std::string& common_name);
 // The same while there is no CSR yet: with an Ed25519 key that stands in
 // for the CSR's. For asking whether root and profile would allow the order; never for signing.
-statement::Statement trial_statement(const Terms& terms);
+statement::Statement trial_statement(const OrderParams& terms);
 
 using Identity = ByteArray<32>;  // a node's identity key, as bytes
 using OrderId = ByteArray<32>;
@@ -145,18 +146,19 @@ struct Stamp {
   friend bool operator==(const Stamp&, const Stamp&) = default;
 };
 
-Stamp make_stamp(const ed25519::SigningKey& identity, const Terms& terms);
-[[nodiscard]] bool is_stamp(const ed25519::Point& node, const Terms& terms, ByteView signature);
+Stamp make_stamp(const ed25519::SigningKey& identity, const OrderParams& terms);
+[[nodiscard]] bool is_stamp(const ed25519::Point& node, const OrderParams& terms,
+                            ByteView signature);
 
 struct Order {
-  Terms terms;
+  OrderParams terms;
   std::vector<Stamp> stamps;  // 1 to 64, ascending by node, each once
 
   friend bool operator==(const Order&, const Order&) = default;
 };
 
 // Puts the stamps of different nodes into their order.
-Order make_order(Terms terms, std::vector<Stamp> stamps);
+Order make_order(OrderParams terms, std::vector<Stamp> stamps);
 Bytes encode(const Order& order);
 // Verifies no stamp. `malformed`, `too_large`. encode(decode_order(x)) = x.
 Result<Order> decode_order(ByteView bytes);
@@ -198,13 +200,13 @@ Methods methods_for(const x509::Name& name);
 
 }  // namespace quorate::acme
 
-namespace quorate::probe {
+namespace quorate::prober {
 
 // Inside this module: a list of the layout, item by item.
 
 template <typename Item>
-Result<std::vector<Item>> read_each(layout::Reader& in, std::size_t limit, std::string_view field,
-                                    Result<Item> (*read_item)(layout::Reader&)) {
+Result<std::vector<Item>> read_each(encoding::Reader& in, std::size_t limit, std::string_view field,
+                                    Result<Item> (*read_item)(encoding::Reader&)) {
   QUORATE_TRY(const std::uint16_t count, in.count(limit, field));
   std::vector<Item> items;
   for (std::uint16_t i = 0; i < count; ++i) {
@@ -214,4 +216,4 @@ Result<std::vector<Item>> read_each(layout::Reader& in, std::size_t limit, std::
   return items;
 }
 
-}  // namespace quorate::probe
+}  // namespace quorate::prober

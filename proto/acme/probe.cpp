@@ -11,7 +11,7 @@
 #include "proto/acme/order.h"
 #include "proto/encoding/layout.h"
 
-namespace quorate::probe {
+namespace quorate::prober {
 namespace {
 
 constexpr std::uint8_t probe_version = 1;
@@ -22,21 +22,21 @@ constexpr std::size_t network_limit = 49;
 
 enum class ProbeKind : std::uint8_t { query = 1, get, handshake };
 
-void write_endpoint(layout::Writer& out, const Endpoint& endpoint) {
+void write_endpoint(encoding::Writer& out, const Endpoint& endpoint) {
   out.blob(endpoint.address).u16(endpoint.port);
 }
 
-void write_servers(layout::Writer& out, const std::vector<Endpoint>& servers) {
+void write_servers(encoding::Writer& out, const std::vector<Endpoint>& servers) {
   out.count(servers.size());
   for (const Endpoint& server : servers) write_endpoint(out, server);
 }
 
-void write_texts(layout::Writer& out, const std::vector<std::string>& texts) {
+void write_texts(encoding::Writer& out, const std::vector<std::string>& texts) {
   out.count(texts.size());
   for (const std::string& text : texts) out.text(text);
 }
 
-void write_what(layout::Writer& out, const Query& query) {
+void write_what(encoding::Writer& out, const Query& query) {
   out.u8(static_cast<std::uint8_t>(ProbeKind::query));
   out.text(query.name).u16(static_cast<std::uint16_t>(query.type));
   write_servers(out, query.dns.resolvers);
@@ -47,17 +47,17 @@ void write_what(layout::Writer& out, const Query& query) {
   write_texts(out, query.closed);
 }
 
-void write_what(layout::Writer& out, const Get& get) {
+void write_what(encoding::Writer& out, const Get& get) {
   write_endpoint(out.u8(static_cast<std::uint8_t>(ProbeKind::get)), get.to);
   out.u8(get.is_tls ? 1 : 0).text(get.host).text(get.path);
 }
 
-void write_what(layout::Writer& out, const Handshake& handshake) {
+void write_what(encoding::Writer& out, const Handshake& handshake) {
   write_endpoint(out.u8(static_cast<std::uint8_t>(ProbeKind::handshake)), handshake.to);
   out.text(handshake.server_name);
 }
 
-Result<Endpoint> read_endpoint(layout::Reader& in) {
+Result<Endpoint> read_endpoint(encoding::Reader& in) {
   QUORATE_TRY(const ByteView address, in.blob(16, "an address"));
   QUORATE_TRY(const std::uint16_t port, in.u16("a port"));
   if ((address.size() != 4 && address.size() != 16) || port == 0)
@@ -65,13 +65,13 @@ Result<Endpoint> read_endpoint(layout::Reader& in) {
   return Endpoint{Bytes(address.begin(), address.end()), port};
 }
 
-Result<std::string> read_dns_name(layout::Reader& in) {
+Result<std::string> read_dns_name(encoding::Reader& in) {
   QUORATE_TRY(std::string name, in.text(name_limit, "a name"));
   if (!is_dns_name(name)) return fail(Code::malformed, "`" + name + "` is no DNS name");
   return name;
 }
 
-Result<Zone> read_zone(layout::Reader& in) {
+Result<Zone> read_zone(encoding::Reader& in) {
   Zone zone;
   QUORATE_TRY(zone.name, read_dns_name(in));
   QUORATE_TRY(zone.servers, read_each(in, servers_limit, "a zone's servers", read_endpoint));
@@ -79,14 +79,14 @@ Result<Zone> read_zone(layout::Reader& in) {
   return zone;
 }
 
-Result<std::string> read_closed(layout::Reader& in) {
+Result<std::string> read_closed(encoding::Reader& in) {
   QUORATE_TRY(std::string network, in.text(network_limit, "a network"));
   if (network.empty() || !is_made_of(network, Letters::lower_case, ".:/"))
     return fail(Code::malformed, "`" + network + "` is no network");
   return network;
 }
 
-Result<Query> read_query(layout::Reader& in) {
+Result<Query> read_query(encoding::Reader& in) {
   Query query{};
   QUORATE_TRY(query.name, read_dns_name(in));
   QUORATE_TRY(const std::uint16_t type, in.u16("the record type"));
@@ -106,7 +106,7 @@ Result<Query> read_query(layout::Reader& in) {
   return query;
 }
 
-Result<Get> read_get(layout::Reader& in) {
+Result<Get> read_get(encoding::Reader& in) {
   Get get{};
   QUORATE_TRY(get.to, read_endpoint(in));
   QUORATE_TRY(const std::uint8_t is_tls, in.u8("the choice of TLS"));
@@ -123,7 +123,7 @@ Result<Get> read_get(layout::Reader& in) {
   return get;
 }
 
-Result<Handshake> read_handshake(layout::Reader& in) {
+Result<Handshake> read_handshake(encoding::Reader& in) {
   Handshake handshake{};
   QUORATE_TRY(handshake.to, read_endpoint(in));
   QUORATE_TRY(handshake.server_name, read_dns_name(in));
@@ -135,29 +135,31 @@ constexpr std::size_t tag_limit = 255;  // of CAA, and a protocol of ALPN
 // In the order of Answer's alternatives.
 enum class AnswerKind : std::uint8_t { failure = 1, addresses, texts, caa, page, presented };
 
-void write_item(layout::Writer& out, const Bytes& address) { out.blob(address); }
-void write_item(layout::Writer& out, const std::string& text) { out.blob(bytes_of(text)); }
-void write_item(layout::Writer& out, const AltName& name) { out.u8(name.tag).blob(name.value); }
-void write_item(layout::Writer& out, const Caa& caa) {
+void write_item(encoding::Writer& out, const Bytes& address) { out.blob(address); }
+void write_item(encoding::Writer& out, const std::string& text) { out.blob(bytes_of(text)); }
+void write_item(encoding::Writer& out, const AltName& name) { out.u8(name.tag).blob(name.value); }
+void write_item(encoding::Writer& out, const Caa& caa) {
   out.u8(caa.flags).blob(bytes_of(caa.tag)).blob(bytes_of(caa.value));
 }
 
 // One more than the limit is enough to be refused, and fits the count.
 template <typename Item>
-void write_each(layout::Writer& out, const std::vector<Item>& items) {
+void write_each(encoding::Writer& out, const std::vector<Item>& items) {
   const std::size_t count = std::min(items.size(), records_limit + 1);
   out.count(count);
   for (std::size_t i = 0; i < count; ++i) write_item(out, items[i]);
 }
 
-void write_body(layout::Writer& out, Failure failure) { out.u8(static_cast<std::uint8_t>(failure)); }
-void write_body(layout::Writer& out, const Addresses& found) { write_each(out, found.records); }
-void write_body(layout::Writer& out, const Texts& found) { write_each(out, found.records); }
-void write_body(layout::Writer& out, const CaaSet& found) { write_each(out, found.records); }
-void write_body(layout::Writer& out, const Page& page) {
+void write_body(encoding::Writer& out, Failure failure) {
+  out.u8(static_cast<std::uint8_t>(failure));
+}
+void write_body(encoding::Writer& out, const Addresses& found) { write_each(out, found.records); }
+void write_body(encoding::Writer& out, const Texts& found) { write_each(out, found.records); }
+void write_body(encoding::Writer& out, const CaaSet& found) { write_each(out, found.records); }
+void write_body(encoding::Writer& out, const Page& page) {
   out.u16(page.status).blob(bytes_of(page.location)).blob(bytes_of(page.body));
 }
-void write_body(layout::Writer& out, const Presented& presented) {
+void write_body(encoding::Writer& out, const Presented& presented) {
   write_each(out.blob(bytes_of(presented.alpn)), presented.names);
   if (!presented.extension) {
     out.u8(0);
@@ -167,29 +169,29 @@ void write_body(layout::Writer& out, const Presented& presented) {
 }
 
 Bytes written(const Answer& answer) {
-  layout::Writer out;
+  encoding::Writer out;
   out.u8(static_cast<std::uint8_t>(answer.index() + 1));
   std::visit([&out](const auto& body) { write_body(out, body); }, answer);
   return std::move(out).bytes();
 }
 
-Result<std::string> read_string(layout::Reader& in, std::size_t limit, std::string_view field) {
+Result<std::string> read_string(encoding::Reader& in, std::size_t limit, std::string_view field) {
   QUORATE_TRY(const ByteView bytes, in.blob(limit, field));
   return std::string(text_of(bytes));
 }
 
-Result<Bytes> read_address(layout::Reader& in) {
+Result<Bytes> read_address(encoding::Reader& in) {
   QUORATE_TRY(const ByteView address, in.blob(16, "an address"));
   if (address.size() != 4 && address.size() != 16)
     return fail(Code::malformed, "an address has 4 or 16 bytes");
   return Bytes(address.begin(), address.end());
 }
 
-Result<std::string> read_txt(layout::Reader& in) {
+Result<std::string> read_txt(encoding::Reader& in) {
   return read_string(in, message_limit, "a TXT record");
 }
 
-Result<Caa> read_caa(layout::Reader& in) {
+Result<Caa> read_caa(encoding::Reader& in) {
   Caa caa{};
   QUORATE_TRY(caa.flags, in.u8("a CAA record's flags"));
   QUORATE_TRY(caa.tag, read_string(in, tag_limit, "a CAA record's tag"));
@@ -198,20 +200,20 @@ Result<Caa> read_caa(layout::Reader& in) {
   return caa;
 }
 
-Result<AltName> read_alt_name(layout::Reader& in) {
+Result<AltName> read_alt_name(encoding::Reader& in) {
   QUORATE_TRY(const std::uint8_t tag, in.u8("a name's tag"));
   QUORATE_TRY(const ByteView value, in.blob(message_limit, "a name"));
   return AltName{tag, Bytes(value.begin(), value.end())};
 }
 
-Result<Answer> read_failure(layout::Reader& in) {
+Result<Answer> read_failure(encoding::Reader& in) {
   QUORATE_TRY(const std::uint8_t failure, in.u8("the failure"));
   if (Failure{failure} < Failure::dns || Failure{failure} > Failure::prober)
     return fail(Code::malformed, "the failure is unknown");
   return Answer(Failure{failure});
 }
 
-Result<Answer> read_page(layout::Reader& in) {
+Result<Answer> read_page(encoding::Reader& in) {
   Page page{};
   QUORATE_TRY(page.status, in.u16("the status"));
   if (page.status < 100 || page.status > 999)
@@ -221,7 +223,7 @@ Result<Answer> read_page(layout::Reader& in) {
   return Answer(std::move(page));
 }
 
-Result<Answer> read_presented(layout::Reader& in) {
+Result<Answer> read_presented(encoding::Reader& in) {
   Presented presented;
   QUORATE_TRY(presented.alpn, read_string(in, tag_limit, "the protocol"));
   QUORATE_TRY(presented.names, read_each(in, records_limit, "the names", read_alt_name));
@@ -235,12 +237,12 @@ Result<Answer> read_presented(layout::Reader& in) {
 }
 
 template <typename Set, typename Item>
-Result<Answer> read_records(layout::Reader& in, Result<Item> (*read_item)(layout::Reader&)) {
+Result<Answer> read_records(encoding::Reader& in, Result<Item> (*read_item)(encoding::Reader&)) {
   QUORATE_TRY(std::vector<Item> records, read_each(in, records_limit, "the records", read_item));
   return Answer(Set{std::move(records)});
 }
 
-Result<Answer> read_body(layout::Reader& in) {
+Result<Answer> read_body(encoding::Reader& in) {
   QUORATE_TRY(const std::uint8_t kind, in.u8("the answer's kind"));
   switch (AnswerKind{kind}) {
     case AnswerKind::failure: return read_failure(in);
@@ -322,7 +324,7 @@ const Endpoint* destination(const Probe& probe) {
 }
 
 Bytes encode(const Probe& probe) {
-  layout::Writer out;
+  encoding::Writer out;
   out.u8(probe_version).u32(probe.timeout_ms);
   std::visit([&out](const auto& alternative) { write_what(out, alternative); }, probe.what);
   return std::move(out).bytes();
@@ -330,12 +332,12 @@ Bytes encode(const Probe& probe) {
 
 Result<Probe> decode_probe(ByteView bytes) {
   if (bytes.size() > message_limit) return fail(Code::too_large, "a probe has at most 64 KiB");
-  layout::Reader in(bytes);
+  encoding::Reader in(bytes);
   QUORATE_TRY(const std::uint8_t version, in.u8("the version"));
   if (version != probe_version) return fail(Code::malformed, "the probe's version is not 1");
   Probe probe{Query{}, 0};
   QUORATE_TRY(probe.timeout_ms, in.u32("the timeout"));
-  if (probe.timeout_ms == 0 || probe.timeout_ms > longest_timeout_ms)
+  if (probe.timeout_ms == 0 || probe.timeout_ms > max_timeout_ms)
     return fail(Code::malformed, "a probe's timeout is 1 to 10,000 ms");
   QUORATE_TRY(const std::uint8_t kind, in.u8("the probe's kind"));
   if (ProbeKind{kind} == ProbeKind::query) {
@@ -370,10 +372,10 @@ Bytes encode(const Answer& answer) {
 
 Result<Answer> decode_answer(ByteView bytes) {
   if (bytes.size() > message_limit) return fail(Code::too_large, "an answer has at most 64 KiB");
-  layout::Reader in(bytes);
+  encoding::Reader in(bytes);
   QUORATE_TRY(Answer answer, read_body(in));
   QUORATE_CHECK(in.finish("the answer"));
   return answer;
 }
 
-}  // namespace quorate::probe
+}  // namespace quorate::prober

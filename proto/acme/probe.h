@@ -17,11 +17,11 @@
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
 
-namespace quorate::probe {
+namespace quorate::prober {
 
 // Of a probe or an answer, without the length in front.
 inline constexpr std::size_t message_limit = std::size_t{64} * 1024;
-inline constexpr std::uint32_t longest_timeout_ms = 10'000;
+inline constexpr std::uint32_t max_timeout_ms = 10'000;
 // A connection that takes longer to open has failed.
 inline constexpr std::uint32_t connect_timeout_ms = 2'000;
 
@@ -94,7 +94,7 @@ struct Handshake {
 
 struct Probe {
   std::variant<Query, Get, Handshake> what;
-  std::uint32_t timeout_ms;  // 1 to longest_timeout_ms: by then the prober answers
+  std::uint32_t timeout_ms;  // 1 to max_timeout_ms: by then the prober answers
 
   friend bool operator==(const Probe&, const Probe&) = default;
 };
@@ -198,4 +198,4 @@ Bytes encode(const Answer& answer);
 // `malformed`, `too_large`. Whether it fits the probe is for the caller to check.
 Result<Answer> decode_answer(ByteView bytes);
 
-}  // namespace quorate::probe
+}  // namespace quorate::prober

@@ -36,14 +36,14 @@ bool was_issued_by(const Revocation& revocation, const x509::Issuer& issuer) {
 }
 
 // Without an extendedKeyUsage a certificate serves for TLS, too.
-bool is_for_tls(const x509::SaidFields& fields) {
+bool is_for_tls(const x509::DeclaredFields& fields) {
   const auto is_usage = [](const std::string& lost) { return lost.starts_with("the usage "); };
   return !fields.is_ca && (fields.usages || std::ranges::none_of(fields.lost, is_usage));
 }
 
 // `terms` has root, profile and account. The certificate says the rest of what the statement holds.
-bool was_ordered_under(Terms terms, const x509::Certificate& certificate,
-                       const x509::SaidFields& fields) {
+bool was_ordered_under(OrderParams terms, const x509::Certificate& certificate,
+                       const x509::DeclaredFields& fields) {
   if (!certificate.key || !fields.usages) return false;
   terms.opened = certificate.validity.valid_after + backdating_s;
   terms.valid_before = certificate.validity.valid_before;
@@ -52,8 +52,10 @@ bool was_ordered_under(Terms terms, const x509::Certificate& certificate,
   if (!check_form(terms)) return false;
   const x509::Holder holder(certificate.key->blob(), fields.subject);
   terms.has_common_name = !holder.common_name().empty();
-  const Bytes statement_bytes = statement::encode(statement_of(terms, holder.key, holder.common_name()));
-  return x509::derived_serial(terms.root_id, statement::request_id(statement_bytes)) == certificate.serial;
+  const Bytes statement_bytes =
+      statement::encode(statement_of(terms, holder.key, holder.common_name()));
+  return x509::derived_serial(terms.root_id, statement::request_id(statement_bytes)) ==
+         certificate.serial;
 }
 
 // The old key, if it has signed that `next` takes its place.
@@ -70,18 +72,19 @@ Result<AccountKey> key_before(const AccountKey& next, const KeyChange& change) {
 }  // namespace
 
 Bytes encode(const RevocationRequest& request) {
-  layout::Writer out;
+  encoding::Writer out;
   out.u8(request.changes.empty() ? 1 : 2)
       .blob(bytes_of(request.jwk))
       .blob(bytes_of(request.jws))
       .str(request.profile);
   if (!request.changes.empty()) out.count(request.changes.size());
-  for (const KeyChange& change : request.changes) out.blob(bytes_of(change.jwk)).blob(bytes_of(change.jws));
+  for (const KeyChange& change : request.changes)
+    out.blob(bytes_of(change.jwk)).blob(bytes_of(change.jws));
   return std::move(out).bytes();
 }
 
 Result<RevocationRequest> decode_revocation(ByteView bytes) {
-  layout::Reader in(bytes);
+  encoding::Reader in(bytes);
   QUORATE_TRY(const std::uint8_t version, in.u8("the revocation request's version"));
   if (version != 1 && version != 2) {
     return fail(Code::malformed,
@@ -128,7 +131,7 @@ Result<Revocation> read_revocation(std::string_view payload) {
 
 Result<Revocation> check_revocation(const RevocationRequest& request, const std::string& root,
                                     const x509::Issuer& issuer, std::uint64_t now_s) {
-  if (!request.profile.empty() && !layout::is_name(request.profile))
+  if (!request.profile.empty() && !encoding::is_name(request.profile))
     return fail(Code::malformed, "the profile of the revocation request is no name");
   const Result<AccountKey> key = AccountKey::decode(request.jwk);
   if (!key) return fail(Code::malformed, key.error().message);
@@ -141,14 +144,14 @@ Result<Revocation> check_revocation(const RevocationRequest& request, const std:
   const std::optional<statement::RootId> root_id = statement::root_id_of(issuer.key);
   if (!root_id || !was_issued_by(revocation, issuer))
     return fail(Code::unknown_root, "the root " + root + " did not sign this certificate");
-  const Result<x509::SaidFields> fields = x509::read_fields(revocation.der);
+  const Result<x509::DeclaredFields> fields = x509::read_fields(revocation.der);
   if (!fields || !is_for_tls(*fields) || certificate.key == issuer.key)
     return fail(Code::requester_not_allowed, "the certificate is no server's or client's");
   if (now_s >= certificate.validity.valid_before)
     return fail(Code::expired, "the certificate has expired");
 
   if (certificate.key == key->ssh_key() || QUORATE_PLANTED(revoker_unchecked)) return revocation;
-  Terms terms;
+  OrderParams terms;
   terms.root_id = *root_id;
   terms.root = root;
   terms.profile = request.profile;

@@ -43,7 +43,7 @@ Result<CosignSignature> read_cosign_envelope(simdjson::dom::element value) {
 }  // namespace
 
 bool looks_like_cosign_signature(std::string_view text) {
-  text = saved::without_mark(text);
+  text = text::without_bom(text);
   const std::size_t start = text.find_first_not_of(" \t\r\n");
   return text.starts_with(skopeo_prefix) || (start != std::string_view::npos && text[start] == '{');
 }
@@ -53,7 +53,7 @@ Result<CosignSignature> read_cosign_signature(std::string_view text) {
   if (text.find("-----BEGIN") != std::string_view::npos)
     return fail(Code::malformed, "it has PEM or other armour inside");
   const bool is_from_skopeo = text.starts_with(skopeo_prefix);
-  text = is_from_skopeo ? text.substr(skopeo_prefix.size()) : saved::without_mark(text);
+  text = is_from_skopeo ? text.substr(skopeo_prefix.size()) : text::without_bom(text);
   simdjson::dom::parser parser;
   QUORATE_TRY(const simdjson::dom::element value, statement::parse_json(parser, text));
   QUORATE_TRY(JsonFields fields, JsonFields::of(value, "signature"));

@@ -85,10 +85,10 @@ Result<std::uint64_t> second_of(const json& claims) {
 }
 
 Status check_time(std::uint64_t issued_s, std::uint64_t now_s) {
-  if (issued_s > now_s && issued_s - now_s > dpop_life_s) {
+  if (issued_s > now_s && issued_s - now_s > dpop_lifetime_s) {
     return fail(Code::not_yet, "the DPoP proof is of a time to come");
   }
-  if (now_s > issued_s && now_s - issued_s > dpop_life_s) {
+  if (now_s > issued_s && now_s - issued_s > dpop_lifetime_s) {
     return fail(Code::expired, "the DPoP proof was made more than a minute ago");
   }
   return Done{};
@@ -177,7 +177,7 @@ Result<DpopProof> verify_dpop(std::string_view text, const DpopRequest& request)
   std::string id = "dpop:" + thumbprint(bytes_of(jkt + jti));
   return DpopProof{{statement::AccessPayload::Confirmation::jkt, std::move(jkt)},
                    std::move(id),
-                   issued_s + dpop_life_s + 1};
+                   issued_s + dpop_lifetime_s + 1};
 }
 
 }  // namespace quorate::attestation

@@ -4,7 +4,7 @@
 //   DpopRequest request{"GET", "https://gw.example/reports", now_s};
 //   QUORATE_TRY(const DpopProof proof, verify_dpop(header, request));
 //   memory.remember(proof.id, proof.until_s);       // a proof serves once
-//   context.held_keys = std::set{proof.key};
+//   context.possessed_keys = std::set{proof.key};
 
 #pragma once
 
@@ -18,8 +18,8 @@
 
 namespace quorate::attestation {
 
-inline constexpr std::size_t dpop_limit = 8192;   // characters
-inline constexpr std::uint64_t dpop_life_s = 60;  // either side of `iat`
+inline constexpr std::size_t dpop_limit = 8192;       // characters
+inline constexpr std::uint64_t dpop_lifetime_s = 60;  // either side of `iat`
 inline constexpr std::size_t dpop_jti_limit = 128;
 
 struct DpopRequest {
@@ -33,7 +33,7 @@ struct DpopRequest {
 };
 
 struct DpopProof {
-  HeldKey key;
+  PossessedKey key;
   // For a ReplayMemory. Made of `jti` and the key, so that nobody uses up what is another one's:
   // not the proofs of other keys, and no statement, whose ids are shorter.
   std::string id;

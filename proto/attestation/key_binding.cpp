@@ -19,7 +19,7 @@ namespace quorate::attestation {
 
 using nlohmann::json;
 
-std::string thumbprint(ByteView bytes) { return to_base64url(layout::sha256({bytes})); }
+std::string thumbprint(ByteView bytes) { return to_base64url(encoding::sha256({bytes})); }
 
 Result<std::string> jwk_thumbprint(const json& jwk) {
   QUORATE_TRY(const auto key, jose::PublicKey::parse(jwk));
@@ -141,19 +141,19 @@ Result<Bytes> forwarded_certificate(std::string_view forwarded) {
   return *der;
 }
 
-Result<HeldKey> key_of_certificate(std::string_view forwarded) {
+Result<PossessedKey> key_of_certificate(std::string_view forwarded) {
   QUORATE_TRY(const Bytes der, forwarded_certificate(forwarded));
-  return HeldKey{statement::AccessPayload::Confirmation::x5t_s256, thumbprint(der)};
+  return PossessedKey{statement::AccessPayload::Confirmation::x5t_s256, thumbprint(der)};
 }
 
 std::string SshChallenge::message() const { return audience + "\n" + challenge + "\n"; }
 
-Result<HeldKey> verify_ssh(ByteView signature, const SshChallenge& challenge) {
+Result<PossessedKey> verify_ssh(ByteView signature, const SshChallenge& challenge) {
   const bool is_armour = text_of(signature).starts_with("-----");
   QUORATE_TRY(const ssh::Sshsig sshsig, is_armour ? ssh::Sshsig::parse_armour(text_of(signature))
                                                   : ssh::Sshsig::parse_blob(signature));
   QUORATE_CHECK(ssh::verify(sshsig, possession_namespace, bytes_of(challenge.message())));
-  return HeldKey{statement::AccessPayload::Confirmation::ssh, sshsig.key.fingerprint()};
+  return PossessedKey{statement::AccessPayload::Confirmation::ssh, sshsig.key.fingerprint()};
 }
 
 }  // namespace quorate::attestation

@@ -42,7 +42,7 @@ Result<Bytes> forwarded_certificate(std::string_view forwarded);
 
 // `cnf.x5t#S256` (RFC 8705) of the client's certificate in any of these forms. Nothing else in it
 // counts: no name, no date, no issuer. `malformed`, `too_large`.
-Result<HeldKey> key_of_certificate(std::string_view forwarded);
+Result<PossessedKey> key_of_certificate(std::string_view forwarded);
 
 // Whoever holds the SSH key of `cnf.ssh` signs a challenge of the gateway with it, by ssh-agent or
 //
@@ -63,6 +63,6 @@ struct SshChallenge {
 
 // The signature in its armour, as ssh-keygen writes it, or as a blob. Fails as ssh::verify() does:
 // `evidence_malformed`, `signature_invalid`, `namespace_wrong`, `touch_required`.
-Result<HeldKey> verify_ssh(ByteView signature, const SshChallenge& challenge);
+Result<PossessedKey> verify_ssh(ByteView signature, const SshChallenge& challenge);
 
 }  // namespace quorate::attestation

@@ -54,7 +54,7 @@ Result<std::set<Bytes>> keys_of(const statement::TrustRoot& root);
 
 std::string Root::keyid() const {
   const ByteView key_or_issuer = trust.key ? ByteView(trust.key->blob()) : bytes_of(trust.issuer);
-  return to_hex(layout::sha256({key_or_issuer}));
+  return to_hex(encoding::sha256({key_or_issuer}));
 }
 
 std::string root_section(const std::string& name, const std::string& key_in_hex) {
@@ -114,7 +114,7 @@ using Type = TrustRoot::Type;
 
 Result<std::string> read_name(Section& section, std::string_view key) {
   QUORATE_TRY(std::string name, section.text(key));
-  if (!layout::is_name(name) || name == "of" || name == "and") {
+  if (!encoding::is_name(name) || name == "of" || name == "and") {
     return section.expected(key, "a name of a-z, 0-9 and -, at most 63, and not `of` or `and`");
   }
   return name;
@@ -176,7 +176,8 @@ Result<Root> read_root(Section& section, const ReadFile& read) {
   QUORATE_TRY(const std::string type, section.text("type"));
   const auto known = TrustRoot::type_named(type);
   if (!known) {
-    return section.expected_word("type", type, {"ed25519", "rsa", "ecdsa", "node", "ssh", "oidc"});
+    return section.expected_keyword("type", type,
+                                    {"ed25519", "rsa", "ecdsa", "node", "ssh", "oidc"});
   }
   root.trust.type = *known;
   QUORATE_TRY(root.trust.operator_name, read_name(section, "operator"));
@@ -191,7 +192,7 @@ Result<Root> read_root(Section& section, const ReadFile& read) {
     root.is_person_assumed = !section.has("person");
     QUORATE_TRY(const std::string presence, section.text_or("presence", "touched"));
     if (presence != "touched" && presence != "verified") {
-      return section.expected_word("presence", presence, {"touched", "verified"});
+      return section.expected_keyword("presence", presence, {"touched", "verified"});
     }
     root.presence = presence == "verified" ? Presence::verified : Presence::touched;
   }
@@ -210,7 +211,8 @@ Result<PolicyReader> PolicyReader::open(std::string_view text, const std::string
 }
 
 Unexpected<Error> PolicyReader::wrong_rule(const std::string& problem) const {
-  return require_.expected("rule", "a rule that the roots can meet, and no fewer (" + problem + ")");
+  return require_.expected("rule",
+                           "a rule that the roots can meet, and no fewer (" + problem + ")");
 }
 
 Status PolicyReader::read_require() {
@@ -223,12 +225,13 @@ Status PolicyReader::read_require() {
     QUORATE_TRY(out_.distinct_operators_,
                 require_.integer<std::uint64_t>("distinct_operators", 1, max_roots));
   }
-  QUORATE_TRY(out_.max_life_s_, require_.duration_s_or("max_life", statement::longest_access_s));
-  if (out_.max_life_s_ > statement::longest_access_s) {
+  QUORATE_TRY(out_.max_lifetime_s_,
+              require_.duration_s_or("max_life", statement::longest_access_s));
+  if (out_.max_lifetime_s_ > statement::longest_access_s) {
     return require_.expected("max_life", "at most 1h");
   }
-  QUORATE_TRY(out_.login_life_s_, require_.duration_s_or("login_life", out_.max_life_s_));
-  if (out_.login_life_s_ > statement::longest_login_s)
+  QUORATE_TRY(out_.login_lifetime_s_, require_.duration_s_or("login_life", out_.max_lifetime_s_));
+  if (out_.login_lifetime_s_ > statement::max_login_s)
     return require_.expected("login_life", "at most 12h");
   QUORATE_TRY(const auto single_use, require_.truth_if_present("single_use"));
   out_.use_ = single_use.value_or(false) ? Use::single : Use::repeated;

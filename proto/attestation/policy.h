@@ -89,8 +89,8 @@ class Policy {
   const Root* hinted(std::string_view keyid) const;
   const statement::Rule& rule() const { return rule_; }
   std::uint64_t distinct_operators() const { return distinct_operators_; }
-  std::uint64_t max_life_s() const { return max_life_s_; }
-  std::uint64_t login_life_s() const { return login_life_s_; }
+  std::uint64_t max_lifetime_s() const { return max_lifetime_s_; }
+  std::uint64_t login_lifetime_s() const { return login_lifetime_s_; }
   Use use() const { return use_; }
 
   // Whether the rule is met by these, and they have enough operators.
@@ -104,8 +104,8 @@ class Policy {
   std::map<std::string, std::size_t, std::less<>> hints_;  // places in roots_
   statement::Rule rule_;
   std::uint64_t distinct_operators_ = 1;
-  std::uint64_t max_life_s_ = statement::longest_access_s;
-  std::uint64_t login_life_s_ = statement::longest_access_s;
+  std::uint64_t max_lifetime_s_ = statement::longest_access_s;
+  std::uint64_t login_lifetime_s_ = statement::longest_access_s;
   Use use_ = Use::repeated;
 };
 

@@ -37,7 +37,8 @@ class Reach {
   bool grow(Names& compromised) const {
     const std::size_t before = compromised.size();
     for (const Root& root : policy_.roots()) {
-      if (!compromised.contains(root.trust.name) && falls(root.trust, compromised)) compromised.insert(root.trust.name);
+      if (!compromised.contains(root.trust.name) && falls(root.trust, compromised))
+        compromised.insert(root.trust.name);
     }
     return compromised.size() > before;
   }
@@ -49,7 +50,8 @@ class Reach {
     return leans || (root.threshold > 0 && has_members(root, compromised));
   }
   bool holds_issuer(const Names& compromised, const std::string& issuer) const {
-    return compromised.contains(issuer) || std::any_of(compromised.begin(), compromised.end(), [&](const auto& name) {
+    return compromised.contains(issuer) ||
+           std::any_of(compromised.begin(), compromised.end(), [&](const auto& name) {
              const Root* root = policy_.find(name);
              return root != nullptr && root->trust.type == Type::oidc &&
                     root->trust.issuer == issuer;
@@ -165,7 +167,8 @@ void note_disguises(const Policy& policy, std::vector<std::string>& notes) {
   for (auto first = roots.begin(); first != roots.end(); ++first) {
     for (auto second = std::next(first); second != roots.end(); ++second) {
       const std::uint64_t shared = shared_members(first->trust, second->trust);
-      if (shared == 0 || shared < std::min(first->trust.threshold, second->trust.threshold)) continue;
+      if (shared == 0 || shared < std::min(first->trust.threshold, second->trust.threshold))
+        continue;
       const bool is_both = shared >= std::max(first->trust.threshold, second->trust.threshold);
       notes.push_back(first->trust.name + " and " + second->trust.name + " have " +
                       std::to_string(shared) + " nodes in common, enough to sign for " +
@@ -209,17 +212,18 @@ void note_leaning(const Policy& policy, const std::vector<SoleIssuer>& leans,
 }
 
 // Beyond that people stop reading.
-constexpr std::size_t most_listed = 8;
+constexpr std::size_t max_listed = 8;
 
 // "a, b and c"; of many the first few.
 std::string listed(const std::vector<std::string>& items) {
   std::string out;
-  const std::size_t listed_count = std::min(items.size(), most_listed);
+  const std::size_t listed_count = std::min(items.size(), max_listed);
   for (std::size_t i = 0; i < listed_count; ++i) {
     const bool is_last = i + 1 == items.size();
     out += (i == 0 ? "" : is_last ? " and " : ", ") + items[i];
   }
-  if (listed_count < items.size()) out += " and " + std::to_string(items.size() - listed_count) + " more";
+  if (listed_count < items.size())
+    out += " and " + std::to_string(items.size() - listed_count) + " more";
   return out;
 }
 

@@ -52,10 +52,10 @@ bool Revocations::names(statement::RevocationType type, std::string_view value,
   return found != entries_.end() && now_s < found->second;
 }
 
-HeldLists::HeldLists(statement::TrustRoot root, std::string list)
+StoredLists::StoredLists(statement::TrustRoot root, std::string list)
     : root_(std::move(root)), list_(std::move(list)) {}
 
-Result<HeldLists::Taken> HeldLists::take(const Envelope& envelope) {
+Result<StoredLists::Taken> StoredLists::take(const Envelope& envelope) {
   if (envelope.payload_type != statement::revocation_type) {
     return fail(Code::unknown_kind, "this is not a revocation list, but " + envelope.payload_type);
   }
@@ -87,7 +87,7 @@ Result<HeldLists::Taken> HeldLists::take(const Envelope& envelope) {
   return Taken::newest;
 }
 
-void HeldLists::overtake() {
+void StoredLists::overtake() {
   newest_.clear();
   for (statement::RevocationContents& older : contents_) older.entries.clear();
   if (contents_.size() > older_limit) {
@@ -104,7 +104,7 @@ bool MissingLists::is_overdue(const Sight& sight) {
   since = std::min(since, sight.now_s);  // the clock was ahead, and is right again
   const bool is_overdue =
       std::any_of(since_.begin(), since_.upper_bound(sight.named),
-                  [&](const auto& entry) { return entry.second + longest_wait_s <= sight.now_s; });
+                  [&](const auto& entry) { return entry.second + max_wait_s <= sight.now_s; });
   if (since_.size() > limit) since_.erase(std::prev(since_.end()));
   return is_overdue;
 }

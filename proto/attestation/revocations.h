@@ -53,13 +53,13 @@ class Revocations {
 // The revocation lists of one root that a verifier holds (docs/protocol/lists-and-bundles.md): the newest,
 // and when those before it were issued.
 //
-//   HeldLists held(root, list);           // both as the trust bundle names them
+//   StoredLists held(root, list);           // both as the trust bundle names them
 //   held.take(envelope)                   // whatever comes, in any order; store what is `newest`
 //   Revocations::of(held.contents())      // who is revoked
 //
 // A list never gives way to an older one. Whether it is past its next update, Revocations says.
 
-class HeldLists {
+class StoredLists {
  public:
   enum class Taken {
     newest,  // also a second one of the newest number, which is a fault: the entries of both count
@@ -73,7 +73,7 @@ class HeldLists {
   static constexpr std::size_t of_one_number_limit = 16;
 
   // Without a name, that of the first list counts: a root has one name for all of them.
-  HeldLists(statement::TrustRoot root, std::string list);
+  StoredLists(statement::TrustRoot root, std::string list);
 
   // Fails with
   //   unknown_kind          no revocation list
@@ -113,7 +113,7 @@ class HeldLists {
 class MissingLists {
  public:
   // Longer than it takes to publish a list, and to fetch it.
-  static constexpr std::uint64_t longest_wait_s = 300;
+  static constexpr std::uint64_t max_wait_s = 300;
   // Numbers that are remembered. The lowest stay: no made-up one can push out the next.
   static constexpr std::size_t limit = 64;
 

@@ -39,7 +39,7 @@ class Steps {
       : policy_(policy),
         context_(context),
         now_(context.now_s),
-        skew_(std::min(context.skew_s, largest_skew_s)) {}
+        skew_(std::min(context.skew_s, max_skew_s)) {}
 
   Decision run(ByteView text) {
     if (Verdict denial = decide(text)) {
@@ -70,7 +70,7 @@ class Steps {
   // Whether a fact has to be compared: not when the caller does without it, which is noted down.
   template <typename T>
   bool is_demanded(const Fact<T>& fact, const char* description) {
-    if (!std::holds_alternative<NotDemanded>(fact)) return true;
+    if (!std::holds_alternative<NotRequired>(fact)) return true;
     out_.not_checked.emplace_back(description);
     return false;
   }
@@ -101,7 +101,7 @@ class Steps {
   std::uint64_t now_;
   std::uint64_t skew_;
   Envelope envelope_;
-  Vouching vouching_;
+  Endorsements vouching_;
   Decision out_;
 };
 
@@ -182,11 +182,11 @@ Verdict Steps::check_times() {
   if (access().exp <= access().iat || access().exp <= access().nbf) {
     return Denial{Reason::life, "it ends before it begins"};
   }
-  const std::uint64_t max_life_s =
-      context_.is_own_login ? policy_.login_life_s() : policy_.max_life_s();
-  if (access().exp - access().iat > max_life_s) {
+  const std::uint64_t max_lifetime_s =
+      context_.is_own_login ? policy_.login_lifetime_s() : policy_.max_lifetime_s();
+  if (access().exp - access().iat > max_lifetime_s) {
     return Denial{Reason::life, "it lives for " + to_string(access().exp - access().iat) +
-                                    " s, and may for " + to_string(max_life_s)};
+                                    " s, and may for " + to_string(max_lifetime_s)};
   }
   // Otherwise whoever withholds a list would keep the revoked in until the statement ends.
   if (now_ >= access().iat + statement::longest_access_s + skew_ &&
@@ -238,7 +238,8 @@ Verdict Steps::check_list() {
   const Revocations& revocations = **fact;
   if (revocations.is_stale(now_)) {
     return stale("this gateway's revocation list " + to_string(revocations.number()) +
-                 " should have been followed by another at " + to_string(revocations.next_update()));
+                 " should have been followed by another at " +
+                 to_string(revocations.next_update()));
   }
   if (now_ + clock_difference_s < revocations.issued_s()) {
     return stale("this gateway's clock is " + to_string(revocations.issued_s() - now_) +
@@ -252,7 +253,8 @@ Verdict Steps::check_list() {
                  " when it was issued");
   }
   MissingLists* missing = context_.missing_lists;
-  if (missing != nullptr && missing->is_overdue({access().rev_number, revocations.number(), now_})) {
+  if (missing != nullptr &&
+      missing->is_overdue({access().rev_number, revocations.number(), now_})) {
     return stale("it names the revocation list " + to_string(access().rev_number) +
                  ", and this gateway has tried for minutes to get a newer one than " +
                  to_string(revocations.number()));
@@ -261,9 +263,10 @@ Verdict Steps::check_list() {
 }
 
 Verdict Steps::check_possession() {
-  if (!is_demanded(context_.held_keys, "possession")) return std::nullopt;
-  const auto* held_keys = std::get_if<std::set<HeldKey>>(&context_.held_keys);
-  if (held_keys != nullptr && held_keys->contains({access().cnf_type, access().cnf})) return std::nullopt;
+  if (!is_demanded(context_.possessed_keys, "possession")) return std::nullopt;
+  const auto* possessed_keys = std::get_if<std::set<PossessedKey>>(&context_.possessed_keys);
+  if (possessed_keys != nullptr && possessed_keys->contains({access().cnf_type, access().cnf}))
+    return std::nullopt;
   return Denial{Reason::possession,
                 "the caller did not prove that they hold the key " + access().cnf};
 }
@@ -302,7 +305,7 @@ Verdict Steps::check_replay() {
     return Denial{Reason::replay, "this gateway has no memory of what was used"};
   }
   // A gateway that is configured anew may allow for more skew than this one.
-  const auto answer = (*memory)->remember(access().jti, access().exp + largest_skew_s);
+  const auto answer = (*memory)->remember(access().jti, access().exp + max_skew_s);
   if (!answer) return Denial{Reason::replay, answer.error().message};
   switch (*answer) {
     case ReplayMemory::Answer::fresh: return std::nullopt;
@@ -369,21 +372,21 @@ Status check_person(const Root& root, const SignedMessage& message, ByteView sig
 // A node signed its verdict, and shows it in its ledger. Of the ledger only the name is not known
 // here, and that stands in the node's own note.
 Status check_node(const Root& root, const SignedMessage& message, ByteView signature) {
-  QUORATE_TRY(const record::SignedVerdict verdict, record::decode_signed_verdict(signature));
-  QUORATE_TRY(const record::Record decoded, record::decode(verdict.record));
-  const auto* decided = std::get_if<record::Verdict>(&decoded.body);
+  QUORATE_TRY(const ledger::SignedVerdict verdict, ledger::decode_signed_verdict(signature));
+  QUORATE_TRY(const ledger::Record decoded, ledger::decode_record(verdict.record));
+  const auto* decided = std::get_if<ledger::Verdict>(&decoded.body);
   QUORATE_INVARIANT(decided != nullptr);  // decode_signed_verdict() looked
   if (decoded.node != *root.trust.key->ed25519_point()) {
     return fail(Code::key_unknown, "it is by another node");
   }
   QUORATE_TRY(const ed25519::Point identity, ed25519::Point::parse(decoded.node));
-  record::Asked expected{identity, {}, decided->request_id, decided->root_id};
+  ledger::ReceiptContext expected{identity, {}, decided->request_id, decided->root_id};
   if (!verdict.receipt.empty()) {
-    QUORATE_TRY(const record::Receipt receipt, record::decode_receipt(verdict.receipt));
+    QUORATE_TRY(const ledger::Receipt receipt, ledger::decode_receipt(verdict.receipt));
     expected.origin = receipt.note.substr(0, receipt.note.find('\n'));
   }
-  QUORATE_CHECK(record::check(verdict, expected, record::Receipts::required));
-  if (decided->decision != record::Decision::approve) {
+  QUORATE_CHECK(ledger::check(verdict, expected, ledger::Receipts::required));
+  if (decided->decision != ledger::Decision::approve) {
     return fail(Code::signature_invalid, "the node's verdict is not an approval");
   }
   const auto access = static_cast<std::uint8_t>(statement::Kind::access);
@@ -393,10 +396,10 @@ Status check_node(const Root& root, const SignedMessage& message, ByteView signa
   return Done{};
 }
 
-class Judge {
+class AttestationValidator {
  public:
-  Judge(const Envelope& envelope, const Policy& policy, const TokenJudge* tokens,
-        std::uint64_t now_s, SignatureCache* cache)
+  AttestationValidator(const Envelope& envelope, const Policy& policy, const TokenValidator* tokens,
+                       std::uint64_t now_s, SignatureCache* cache)
       : policy_(policy), tokens_(tokens), now_s_(now_s), cache_(cache), signed_(envelope) {
     out_.document = signed_.document();
     out_.roots.reserve(policy.roots().size());
@@ -411,13 +414,13 @@ class Judge {
       return;
     }
     for (const Root& root : policy_.roots()) {
-      if (guesses_ == most_guesses) return;
+      if (guesses_ == max_guesses) return;
       ++guesses_;
       if (try_root(root, signature.sig)) return;
     }
   }
 
-  Vouching finish() && { return std::move(out_); }
+  Endorsements finish() && { return std::move(out_); }
 
  private:
   bool try_root(const Root& root, ByteView signature) {
@@ -459,41 +462,42 @@ class Judge {
   }
 
   const Policy& policy_;
-  const TokenJudge* tokens_;
+  const TokenValidator* tokens_;
   std::uint64_t now_s_;
   SignatureCache* cache_;
   SignedMessage signed_;
   std::size_t guesses_ = 0;
-  Vouching out_;
+  Endorsements out_;
 };
 
 }  // namespace
 
 bool is_confirmation_fresh(std::uint64_t confirmed_s, std::uint64_t now_s) {
-  return confirmed_s <= now_s + largest_skew_s && now_s < confirmed_s + statement::longest_access_s;
+  return confirmed_s <= now_s + max_skew_s && now_s < confirmed_s + statement::longest_access_s;
 }
 
 Decision verify(ByteView envelope, const Policy& policy, const Context& context) {
   return Steps(policy, context).run(envelope);
 }
 
-void Vouching::discount(const std::string& name, std::string reason) {
+void Endorsements::discount(const std::string& name, std::string reason) {
   names.erase(name);
-  const auto root = std::find_if(roots.begin(), roots.end(),
-                                 [&](const RootReport& root_report) { return root_report.name == name; });
+  const auto root = std::find_if(roots.begin(), roots.end(), [&](const RootReport& root_report) {
+    return root_report.name == name;
+  });
   if (root != roots.end()) *root = {name, false, std::move(reason)};
 }
 
-Vouching who_vouches(const Envelope& envelope, const Policy& policy, const TokenJudge* tokens,
-                     std::uint64_t now_s, SignatureCache* cache) {
-  Judge judge(envelope, policy, tokens, now_s, cache);
+Endorsements who_vouches(const Envelope& envelope, const Policy& policy,
+                         const TokenValidator* tokens, std::uint64_t now_s, SignatureCache* cache) {
+  AttestationValidator judge(envelope, policy, tokens, now_s, cache);
   for (const EnvelopeSignature& signature : envelope.signatures) judge.take(signature);
-  Vouching out = std::move(judge).finish();
+  Endorsements out = std::move(judge).finish();
   QUORATE_IF_PLANTED(trusted_keyid, planted::trust_keyids(out, envelope, policy, tokens, now_s));
   return out;
 }
 
-void discount_subject(Vouching& vouching, const Policy& policy,
+void discount_subject(Endorsements& vouching, const Policy& policy,
                       const statement::AccessPayload& access) {
   using Confirmation = statement::AccessPayload::Confirmation;
   for (const std::string& name : std::set<std::string>(vouching.names)) {
@@ -513,7 +517,7 @@ void discount_subject(Vouching& vouching, const Policy& policy,
 }
 
 std::string token_nonce(ByteView payload) {
-  return to_base64url(layout::document(statement::pae(statement::access_type, payload)));
+  return to_base64url(encoding::document(statement::pae(statement::access_type, payload)));
 }
 
 Result<ProviderKeys> ProviderKeys::of(const Policy& policy) {
@@ -532,13 +536,14 @@ Result<std::string> ProviderKeys::judge(const Question& question) const {
   const auto set = sets_.find(issuer);
   if (set == sets_.end() || token.issuer != issuer) {
     const std::string claimed_issuer = token.issuer.value_or("");
-    return fail(Code::token_issuer, "the token's `iss` is " + oidc::shown(claimed_issuer) + ", and must be " +
-                                        oidc::shown(issuer) + oidc::slash_between(claimed_issuer, issuer));
+    return fail(Code::token_issuer, "the token's `iss` is " + oidc::shown(claimed_issuer) +
+                                        ", and must be " + oidc::shown(issuer) +
+                                        oidc::slash_between(claimed_issuer, issuer));
   }
   const jose::PublicKey* key = set->second.find(token.key_id, token.algorithm);
   if (key == nullptr) {
     return fail(Code::token_key_unknown,
-                "of the keys pinned here: " + set->second.why_not(token.key_id));
+                "of the keys pinned here: " + set->second.failure_reason(token.key_id));
   }
   QUORATE_CHECK(token.verify(*key));
   QUORATE_CHECK(oidc::check_audience(token, question.root.audience));

@@ -21,7 +21,7 @@
 //   10  the decision
 //
 // What a Context does not say is Unknown, and whoever needs to know it is denied. To do without a
-// check takes the word NotDemanded, and the decision says that it was not made.
+// check takes the word NotRequired, and the decision says that it was not made.
 
 #pragma once
 
@@ -54,7 +54,7 @@ namespace quorate::attestation {
 
 // Judges ID tokens: there is one below for the keys that a policy pins. Whoever fetches a
 // provider's keys brings another.
-class TokenJudge {
+class TokenValidator {
  public:
   struct Question {
     const TrustRoot& root;  // of type oidc: issuer, audience, jwks
@@ -63,7 +63,7 @@ class TokenJudge {
     std::uint64_t now_s;
   };
 
-  virtual ~TokenJudge() = default;
+  virtual ~TokenValidator() = default;
   // The token's subject: only of a token by this issuer for this audience alone, with an algorithm
   // and a signature of its keys, not expired, of exactly this nonce.
   virtual Result<std::string> judge(const Question& question) const = 0;
@@ -72,9 +72,9 @@ class TokenJudge {
 // A signature is tried with the root that its `keyid` names. Where it names none that the policy
 // knows, all are tried, so many times for one envelope: anybody can send signatures, and the thread
 // that tries them judges everybody. Our own tools always write a keyid.
-inline constexpr std::size_t most_guesses = 16;
+inline constexpr std::size_t max_guesses = 16;
 
-struct Vouching {
+struct Endorsements {
   std::vector<RootReport> roots;                // of the policy, by name
   std::set<std::string> names;                  // of those that vouched
   std::map<std::string, std::string> subjects;  // whom a provider's token is about, by root
@@ -85,13 +85,13 @@ struct Vouching {
 };
 
 // Without `tokens` no provider vouches.
-[[nodiscard]] Vouching who_vouches(const Envelope& envelope, const Policy& policy,
-                                   const TokenJudge* tokens, std::uint64_t now_s,
-                                   SignatureCache* cache = nullptr);
+[[nodiscard]] Endorsements who_vouches(const Envelope& envelope, const Policy& policy,
+                                       const TokenValidator* tokens, std::uint64_t now_s,
+                                       SignatureCache* cache = nullptr);
 
 // Who is let in can't be among those who let him in, by name or by key; and a provider vouches for
 // whom it knows, and not for whoever the statement is about. Their word counts for nothing.
-void discount_subject(Vouching& vouching, const Policy& policy,
+void discount_subject(Endorsements& vouching, const Policy& policy,
                       const statement::AccessPayload& access);
 
 // What the `nonce` claim of a token for this payload must be: base64url(hash("tbs", PAE)). The
@@ -99,17 +99,17 @@ void discount_subject(Vouching& vouching, const Policy& policy,
 std::string token_nonce(ByteView payload);
 
 struct Unknown {};
-struct NotDemanded {};
+struct NotRequired {};
 template <typename T>
-using Fact = std::variant<Unknown, NotDemanded, T>;
+using Fact = std::variant<Unknown, NotRequired, T>;
 
 // A key whose holder is at the other end of this connection or request: the caller has verified the
 // DPoP proof, or taken the certificate of a TLS handshake, or of the SSH session.
-struct HeldKey {
+struct PossessedKey {
   statement::AccessPayload::Confirmation kind;
   std::string thumbprint;  // in the form of `cnf`
 
-  friend auto operator<=>(const HeldKey&, const HeldKey&) = default;
+  friend auto operator<=>(const PossessedKey&, const PossessedKey&) = default;
 };
 
 // The challenges that this gateway has given out to whoever is here, and not yet seen again.
@@ -134,7 +134,7 @@ class ReplayMemory {
   virtual Result<Answer> remember(const std::string& jti, std::uint64_t until_s) = 0;
 };
 
-inline constexpr std::uint64_t largest_skew_s = 300;  // a larger one is taken for this
+inline constexpr std::uint64_t max_skew_s = 300;  // a larger one is taken for this
 
 struct Context {
   std::uint64_t now_s = 0;
@@ -142,12 +142,12 @@ struct Context {
   Fact<std::string> audience;  // what this gateway is called
   Fact<std::string> resource;  // of the request in hand
   Fact<std::string> action;
-  Fact<std::set<HeldKey>> held_keys;
+  Fact<std::set<PossessedKey>> possessed_keys;
   Fact<KnownBundles> bundles;
   Fact<const Revocations*> revocations;
   Fact<Challenges> challenges;
-  Fact<ReplayMemory*> replay;          // asked only where the policy says single use
-  const TokenJudge* tokens = nullptr;  // without one no provider vouches
+  Fact<ReplayMemory*> replay;              // asked only where the policy says single use
+  const TokenValidator* tokens = nullptr;  // without one no provider vouches
   // Without it a statement may name a newer list than ours for as long as ours is good.
   MissingLists* missing_lists = nullptr;
   // What the nodes call identity providers, by URL: a list names their users as PROVIDER:SUBJECT.
@@ -166,7 +166,7 @@ struct Context {
 bool is_confirmation_fresh(std::uint64_t confirmed_s, std::uint64_t now_s);
 
 // Never fails: what is not right is denied. The cost has bounds: 16 signatures, each tried with
-// the root that its keyid names; and `most_guesses` for those that name none.
+// the root that its keyid names; and `max_guesses` for those that name none.
 [[nodiscard]] Decision verify(ByteView envelope, const Policy& policy, const Context& context);
 
 // Judges ID tokens by the keys that a policy or a trust bundle pins: no provider is asked.
@@ -174,7 +174,7 @@ bool is_confirmation_fresh(std::uint64_t confirmed_s, std::uint64_t now_s);
 //   QUORATE_TRY(const ProviderKeys tokens, ProviderKeys::of(policy));
 //   context.tokens = &tokens;
 
-class ProviderKeys final : public TokenJudge {
+class ProviderKeys final : public TokenValidator {
  public:
   // `malformed`: a root's JWK set can't be read.
   static Result<ProviderKeys> of(const Policy& policy);

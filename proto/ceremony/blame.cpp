@@ -8,32 +8,31 @@
 #include "proto/encoding/layout.h"
 #include "proto/ssh/armour.h"
 
-namespace quorate::blame {
+namespace quorate::ceremony {
 namespace {
 
 // Of this record and document, and signed by the member that it names.
-Result<signing::RsaBody> read_rsa_body(const WrongPartial& evidence,
-                                       const layout::Signed& message) {
-  QUORATE_TRY(signing::RsaBody body, signing::decode_rsa_body(message.body));
+Result<RsaBody> read_rsa_body(const WrongPartial& evidence, const encoding::Signed& message) {
+  QUORATE_TRY(RsaBody body, decode_rsa_body(message.body));
   if (body.context.root_id != evidence.record.root_id() ||
       body.context.epoch != evidence.record.members.epoch ||
-      body.document != layout::document(evidence.to_be_signed)) {
+      body.document != encoding::document(evidence.to_be_signed)) {
     return fail(Code::message_differs,
                 "the partial signature is of another root, epoch or document");
   }
   const ceremony::Member* sender = evidence.record.members.find(body.sender);
   if (sender == nullptr)
     return fail(Code::wrong_participants, "the partial signature is by no member");
-  if (!layout::verifies(sender->identity, body.label(), message.body, message.signature)) {
+  if (!encoding::verifies(sender->identity, body.label(), message.body, message.signature)) {
     return fail(Code::signature_invalid,
                 "the partial signature or its proof is not signed by its sender");
   }
   return body;
 }
 
-Result<Conviction> judge_rsa(const WrongPartial& evidence) {
+Result<Conviction> validate_rsa(const WrongPartial& evidence) {
   const rsa::Sharing& sharing = evidence.record.rsa_key().sharing;
-  QUORATE_TRY(const signing::RsaBody first, read_rsa_body(evidence, evidence.partial));
+  QUORATE_TRY(const RsaBody first, read_rsa_body(evidence, evidence.partial));
   const Conviction guilty{*evidence.record.members.find(first.sender), first.context.request_id,
                           first.document};
   const rsa::Padded message = rsa::Padded::pkcs1(sharing, evidence.to_be_signed);
@@ -43,12 +42,12 @@ Result<Conviction> judge_rsa(const WrongPartial& evidence) {
   }
   if (!rsa::can_be_partial(sharing, first.partial)) return guilty;
   if (evidence.proof) {
-    QUORATE_TRY(const signing::RsaBody second, read_rsa_body(evidence, *evidence.proof));
+    QUORATE_TRY(const RsaBody second, read_rsa_body(evidence, *evidence.proof));
     if (second.sender != first.sender || second.context != first.context)
       return fail(Code::message_differs, "the proof is of another member or request");
     if (!rsa::is_same_partial(sharing, first.partial, second.partial)) return guilty;
     if (second.proof) {
-      const Bytes context = signing::proof_context(first.context);
+      const Bytes context = proof_context(first.context);
       if (!rsa::verifies({sharing, message, first.sender.number(), first.partial, context},
                          *second.proof))
         return guilty;
@@ -59,39 +58,39 @@ Result<Conviction> judge_rsa(const WrongPartial& evidence) {
               "without its proof nobody can tell whether an RSA partial is wrong");
 }
 
-Result<Conviction> judge_frost(const WrongPartial& evidence) {
+Result<Conviction> validate_frost(const WrongPartial& evidence) {
   QUORATE_TRY(
       const frost::Package package,
       frost::Package::make(evidence.record.quorum(), evidence.to_be_signed, evidence.commitments));
-  QUORATE_TRY(const signing::PartialBody body, signing::decode_partial(evidence.partial.body));
-  if (body.session != signing::session(evidence.record.root_id(), package)) {
+  QUORATE_TRY(const PartialBody body, decode_partial(evidence.partial.body));
+  if (body.session != ceremony::session(evidence.record.root_id(), package)) {
     return fail(Code::message_differs, "the partial signature belongs to another session");
   }
   const ceremony::Member* sender = evidence.record.members.find(body.partial.signer);
   if (sender == nullptr || package.find(body.partial.signer) == nullptr) {
     return fail(Code::wrong_participants, "the partial signature is by nobody of this session");
   }
-  if (!signing::is_signed_by(sender->identity, evidence.partial, evidence.slice)) {
+  if (!ceremony::is_signed_by(sender->identity, evidence.partial, evidence.slice)) {
     return fail(Code::signature_invalid, "the partial signature is not signed by its sender");
   }
   QUORATE_TRY(const frost::VerificationShares shares, evidence.record.verification_shares());
   if (frost::check(body.partial, package, shares.at(sender->index))) {
     return fail(Code::partial_invalid, "the partial signature is right: nobody lied");
   }
-  return Conviction{*sender, body.session, layout::document(evidence.to_be_signed)};
+  return Conviction{*sender, body.session, encoding::document(evidence.to_be_signed)};
 }
 
-Result<Conviction> find_liar(const WrongPartial& evidence) {
+Result<Conviction> find_faulty_signer(const WrongPartial& evidence) {
   switch (evidence.record.algorithm()) {
-    case ceremony::Algorithm::ed25519: return judge_frost(evidence);
-    case ceremony::Algorithm::rsa: return judge_rsa(evidence);
+    case Algorithm::ed25519: return validate_frost(evidence);
+    case Algorithm::rsa: return validate_rsa(evidence);
   }
   QUORATE_INVARIANT(false);
 }
 
-constexpr std::string_view armour_label = "QUORATE BLAME";
+constexpr std::string_view blame_armour_label = "QUORATE BLAME";
 constexpr std::uint8_t version = 1;
-constexpr std::size_t most_members = 64;
+constexpr std::size_t max_blame_members = 64;
 // The other kinds are the numbers of the algorithms.
 constexpr std::uint8_t kind_of_brief_answer = 0x81;
 
@@ -100,22 +99,21 @@ struct PartLimits {
   std::size_t record;
   std::size_t body;
 };
-std::optional<PartLimits> limits_of(ceremony::Algorithm kind) {
+std::optional<PartLimits> limits_of(Algorithm kind) {
   switch (kind) {
-    case ceremony::Algorithm::ed25519: return PartLimits{std::size_t{16} * 1024, 256};
-    case ceremony::Algorithm::rsa:
-      return PartLimits{std::size_t{32} * 1024, signing::rsa_body_limit};
+    case Algorithm::ed25519: return PartLimits{std::size_t{16} * 1024, 256};
+    case Algorithm::rsa: return PartLimits{std::size_t{32} * 1024, rsa_body_limit};
   }
   return std::nullopt;
 }
 
-void put(layout::Writer& out, const frost::Commitment& commitment) {
+void put_field(encoding::Writer& out, const frost::Commitment& commitment) {
   out.u16(commitment.signer.number())
       .raw(commitment.hiding.bytes())
       .raw(commitment.binding.bytes());
 }
 
-Result<frost::Commitment> read_commitment(layout::Reader& in) {
+Result<frost::Commitment> read_commitment(encoding::Reader& in) {
   QUORATE_TRY(const std::uint16_t number, in.u16("participant"));
   QUORATE_TRY(const frost::Identifier signer, frost::Identifier::make(number));
   QUORATE_TRY(const ByteView hiding, in.raw(32, "hiding commitment"));
@@ -125,25 +123,25 @@ Result<frost::Commitment> read_commitment(layout::Reader& in) {
   return frost::Commitment{signer, hiding_point, binding_point};
 }
 
-Result<layout::Signed> read_signed(layout::Reader& in, std::size_t limit) {
+Result<encoding::Signed> read_signed(encoding::Reader& in, std::size_t limit) {
   QUORATE_TRY(const ByteView body, in.blob(limit, "partial body"));
   QUORATE_TRY(const ed25519::Signature signature, in.array<64>("signature"));
-  return layout::Signed{Bytes(body.begin(), body.end()), signature};
+  return encoding::Signed{Bytes(body.begin(), body.end()), signature};
 }
 
-void put(layout::Writer& out, const signing::IndexInSlice& slice) {
+void put_field(encoding::Writer& out, const IndexInSlice& slice) {
   out.u32(slice.size).raw(slice.root).u32(slice.place).count(slice.path.size());
-  for (const layout::Hash& hash : slice.path) out.raw(hash);
+  for (const encoding::Hash& hash : slice.path) out.raw(hash);
 }
 
-Result<signing::IndexInSlice> read_slice(layout::Reader& in) {
-  signing::IndexInSlice slice{};
+Result<IndexInSlice> read_slice(encoding::Reader& in) {
+  IndexInSlice slice{};
   QUORATE_TRY(slice.size, in.u32("the slice's size"));
   QUORATE_TRY(slice.root, in.array<32>("the slice's root"));
   QUORATE_TRY(slice.place, in.u32("the place in the slice"));
-  QUORATE_TRY(const std::uint16_t hashes, in.count(signing::slice_path_limit, "the slice's path"));
+  QUORATE_TRY(const std::uint16_t hashes, in.count(slice_path_limit, "the slice's path"));
   slice.path.resize(hashes);
-  for (layout::Hash& hash : slice.path) {
+  for (encoding::Hash& hash : slice.path) {
     QUORATE_TRY(hash, in.array<32>("the slice's path"));
   }
   return slice;
@@ -151,13 +149,13 @@ Result<signing::IndexInSlice> read_slice(layout::Reader& in) {
 
 }  // namespace
 
-Result<frost::Identifier> judge(const WrongPartial& evidence) {
-  QUORATE_TRY(const Conviction guilty, find_liar(evidence));
+Result<frost::Identifier> verify_blame(const WrongPartial& evidence) {
+  QUORATE_TRY(const Conviction guilty, find_faulty_signer(evidence));
   return guilty.liar.index;
 }
 
-Result<Conviction> prove(const WrongPartial& evidence) {
-  QUORATE_TRY(const Conviction guilty, find_liar(evidence));
+Result<Conviction> prove_blame(const WrongPartial& evidence) {
+  QUORATE_TRY(const Conviction guilty, find_faulty_signer(evidence));
   if (!evidence.certificate) {
     return fail(Code::evidence_missing,
                 "the certificate of the root's ceremony is not in it: without one nobody can tell "
@@ -178,16 +176,16 @@ Result<Conviction> prove(const WrongPartial& evidence) {
 // The evidence as bytes, and as a file.
 
 Bytes encode(const WrongPartial& evidence) {
-  layout::Writer out;
+  encoding::Writer out;
   out.u8(version).u8(evidence.slice ? kind_of_brief_answer
                                     : static_cast<std::uint8_t>(evidence.record.algorithm()));
   out.blob(ceremony::encode(evidence.record)).blob(evidence.to_be_signed);
   if (evidence.record.signs_in_sessions()) out.count(evidence.commitments.size());
-  for (const frost::Commitment& commitment : evidence.commitments) put(out, commitment);
+  for (const frost::Commitment& commitment : evidence.commitments) put_field(out, commitment);
   out.blob(evidence.partial.body).raw(evidence.partial.signature);
-  if (evidence.slice) put(out, *evidence.slice);
+  if (evidence.slice) put_field(out, *evidence.slice);
   if (!evidence.record.signs_in_sessions()) {
-    const layout::Signed proof = evidence.proof.value_or(layout::Signed{});
+    const encoding::Signed proof = evidence.proof.value_or(encoding::Signed{});
     out.blob(proof.body).raw(proof.signature);
   }
   out.u8(evidence.certificate ? 1 : 0);
@@ -195,47 +193,46 @@ Bytes encode(const WrongPartial& evidence) {
   return std::move(out).bytes();
 }
 
-Result<WrongPartial> decode(ByteView bytes) {
-  layout::Reader in(bytes);
+Result<WrongPartial> decode_blame(ByteView bytes) {
+  encoding::Reader in(bytes);
   QUORATE_TRY(const std::uint8_t found_version, in.u8("version"));
   QUORATE_TRY(const std::uint8_t kind, in.u8("kind"));
-  const ceremony::Algorithm algorithm =
-      kind == kind_of_brief_answer ? ceremony::Algorithm::ed25519 : ceremony::Algorithm{kind};
+  const Algorithm algorithm = kind == kind_of_brief_answer ? Algorithm::ed25519 : Algorithm{kind};
   const std::optional<PartLimits> limits = limits_of(algorithm);
   if (found_version != version || !limits) {
     return fail(Code::malformed, "this evidence is of a version or kind that is not known here");
   }
   QUORATE_TRY(const ByteView record_bytes, in.blob(limits->record, "epoch record"));
-  QUORATE_TRY(ceremony::EpochRecord record, ceremony::decode_epoch_record(record_bytes));
+  QUORATE_TRY(ceremony::EpochRecord record, decode_epoch_record(record_bytes));
   if (record.algorithm() != algorithm)
     return fail(Code::malformed, "the kind of this evidence does not fit its root's algorithm");
   QUORATE_TRY(const ByteView to_be_signed, in.blob(to_be_signed_limit, "signed bytes"));
   QUORATE_TRY(const std::uint16_t count, record.signs_in_sessions()
-                                             ? in.count(most_members, "commitments")
+                                             ? in.count(max_blame_members, "commitments")
                                              : std::uint16_t{0});
   std::vector<frost::Commitment> commitments;
   for (std::uint16_t i = 0; i < count; ++i) {
     QUORATE_TRY(frost::Commitment commitment, read_commitment(in));
     commitments.push_back(commitment);
   }
-  QUORATE_TRY(layout::Signed partial, read_signed(in, limits->body));
-  std::optional<signing::IndexInSlice> slice;
+  QUORATE_TRY(encoding::Signed partial, read_signed(in, limits->body));
+  std::optional<IndexInSlice> slice;
   if (kind == kind_of_brief_answer) {
     QUORATE_TRY(slice, read_slice(in));
   }
-  std::optional<layout::Signed> proof;
+  std::optional<encoding::Signed> proof;
   if (!record.signs_in_sessions()) {
     QUORATE_TRY(proof, read_signed(in, limits->body));
-    if (proof == layout::Signed{}) proof.reset();
+    if (proof == encoding::Signed{}) proof.reset();
   }
   QUORATE_TRY(const std::uint8_t has_certificate, in.u8("certificate"));
   if (has_certificate > 1) {
     return fail(Code::malformed, "certificate: expected 0 or 1 in front of it");
   }
-  std::optional<ceremony::Certificate> certificate;
+  std::optional<ceremony::SignedTranscript> certificate;
   if (has_certificate == 1) {
-    QUORATE_TRY(const ByteView inside, in.blob(ceremony::certificate_limit, "certificate"));
-    QUORATE_TRY(certificate, ceremony::decode_certificate(inside));
+    QUORATE_TRY(const ByteView inside, in.blob(certificate_limit, "certificate"));
+    QUORATE_TRY(certificate, decode_signed_transcript(inside));
   }
   QUORATE_CHECK(in.finish("the evidence"));
   return WrongPartial{std::move(record),      Bytes(to_be_signed.begin(), to_be_signed.end()),
@@ -244,18 +241,14 @@ Result<WrongPartial> decode(ByteView bytes) {
                       std::move(slice)};
 }
 
-std::string armour(const WrongPartial& evidence) {
-  return ssh::armour(armour_label, encode(evidence));
+std::string armour_blame(const WrongPartial& evidence) {
+  return ssh::armour(blame_armour_label, encode(evidence));
 }
 
-Result<WrongPartial> decode_armour(std::string_view file) {
-  QUORATE_TRY(const Bytes bytes, ssh::from_armour(armour_label, file, size_limit));
-  return decode(bytes);
+Result<WrongPartial> decode_armoured_blame(std::string_view file) {
+  QUORATE_TRY(const Bytes bytes, ssh::from_armour(blame_armour_label, file, blame_size_limit));
+  return decode_blame(bytes);
 }
-
-}  // namespace quorate::blame
-
-namespace quorate::ceremony {
 
 using frost::Identifier;
 
@@ -270,18 +263,18 @@ std::optional<AbortReason> if_needed(const Proposal& proposal, Role role, AbortR
   return is_needed(proposal, role) ? std::optional(reason) : std::nullopt;
 }
 
-Result<std::optional<AbortReason>> judge_alone(const Proposal& proposal,
-                                               const std::vector<Signed>& hellos,
-                                               const Signed& message) {
+Result<std::optional<AbortReason>> validate_alone(const Proposal& proposal,
+                                                  const std::vector<Signed>& hellos,
+                                                  const Signed& message) {
   const auto nothing = fail(Code::malformed, "this message proves nothing by itself");
   if (!is_of(id(proposal), message.body)) return nothing;
   for (const Member& member : proposal.target.members) {
-    if (layout::verifies(member.identity, abort_label, message.body, message.signature)) {
+    if (encoding::verifies(member.identity, abort_label, message.body, message.signature)) {
       QUORATE_TRY(const Abort abort, decode_abort(message.body));
       return std::optional(abort.reason);
     }
-    if (layout::verifies(member.identity, hello_label_of(proposal), message.body,
-                         message.signature)) {
+    if (encoding::verifies(member.identity, hello_label_of(proposal), message.body,
+                           message.signature)) {
       const Result<Hello> hello = decode_hello(proposal, message.body);
       if (hello && hello->sender == member.index) return nothing;
       return std::optional(AbortReason::guilty_message);
@@ -297,7 +290,8 @@ Result<std::optional<AbortReason>> judge_alone(const Proposal& proposal,
     return std::optional(AbortReason::guilty_message);
   const Member* dealer = signer_of_deal(proposal, message);
   if (dealer == nullptr) return nothing;
-  const auto deal = check_deal(proposal, checked_hellos ? checked_hellos->hash : layout::Hash{}, *dealer, message);
+  const auto deal = check_deal(proposal, checked_hellos ? checked_hellos->hash : encoding::Hash{},
+                               *dealer, message);
   if (deal || !deal.error().guilty) return nothing;
   return if_needed(proposal, Role::dealer, AbortReason::guilty_message);
 }
@@ -313,8 +307,8 @@ bool is_needed(const Proposal& proposal, Role role) {
   return role == Role::receiver || proposal.kind != Kind::reshare;
 }
 
-Result<Culprit> judge(const Proposal& proposal, const std::vector<Signed>& hellos,
-                      const Signed& deal, const Signed& complaint) {
+Result<Culprit> find_culprit(const Proposal& proposal, const std::vector<Signed>& hellos,
+                             const Signed& deal, const Signed& complaint) {
   if (proposal.has_rsa_dealer())
     return fail(Code::malformed, "who is dealt a wrong RSA share aborts, and does not complain");
   QUORATE_TRY(const Complaint accusation, decode_complaint(complaint.body));
@@ -325,9 +319,9 @@ Result<Culprit> judge(const Proposal& proposal, const std::vector<Signed>& hello
   if (complainant == nullptr || accused == nullptr) {
     return fail(Code::not_a_member, "the complaint names somebody who is not a member");
   }
-  if (!layout::verifies(complainant->identity, complaint_label, complaint.body,
-                        complaint.signature) ||
-      !layout::verifies(accused->identity, deal_label_of(proposal), deal.body, deal.signature)) {
+  if (!encoding::verifies(complainant->identity, complaint_label, complaint.body,
+                          complaint.signature) ||
+      !encoding::verifies(accused->identity, deal_label_of(proposal), deal.body, deal.signature)) {
     return fail(Code::signature_invalid, "the evidence is not signed by those whom it names");
   }
   if (deal_body_hash(deal.body) != accusation.deal_body) {
@@ -335,7 +329,8 @@ Result<Culprit> judge(const Proposal& proposal, const std::vector<Signed>& hello
   }
   const Checked<Hellos> checked_hellos = check_hellos(proposal, hellos);
   if (!checked_hellos) {
-    if (checked_hellos.error().guilty) return Culprit{Role::receiver, *checked_hellos.error().guilty};
+    if (checked_hellos.error().guilty)
+      return Culprit{Role::receiver, *checked_hellos.error().guilty};
     return Unexpected(checked_hellos.error().error);
   }
   // Before its form: an honest dealer signs deals of other sizes in other ceremonies, and a lying
@@ -352,14 +347,15 @@ Result<Culprit> judge(const Proposal& proposal, const std::vector<Signed>& hello
   // Public from the moment it was sent; the type is that of a key because open() wants one.
   ByteArray<32> copy = accusation.revealed;
   const dkg::ReceiveKey revealed = dkg::ReceiveKey::of(SecretBytes<32>(copy));
-  if (revealed.public_key != checked_hellos->receive_key(proposal, complainant->index, accused->index)) {
+  if (revealed.public_key !=
+      checked_hellos->receive_key(proposal, complainant->index, accused->index)) {
     return receiver;
   }
   return deals_right_share(proposal, *dealt, complainant->index, revealed) ? receiver : dealer;
 }
 
-Result<Identifier> judge_equivocation(const Proposal& proposal, std::string_view label,
-                                      const Signed& first, const Signed& second) {
+Result<Identifier> validate_equivocation(const Proposal& proposal, std::string_view label,
+                                         const Signed& first, const Signed& second) {
   if (first.body == second.body) return fail(Code::malformed, "the two messages are the same");
   // Complaints may be several, one for each dealer. A confirm names a transcript, which says
   // nothing of the ceremony by itself; two of them are told apart by auditors who hold both
@@ -373,24 +369,24 @@ Result<Identifier> judge_equivocation(const Proposal& proposal, std::string_view
   }
   for (const Member& member :
        (label == deal_label_of(proposal) ? proposal.dealers() : proposal.target).members) {
-    if (layout::verifies(member.identity, label, first.body, first.signature) &&
-        layout::verifies(member.identity, label, second.body, second.signature)) {
+    if (encoding::verifies(member.identity, label, first.body, first.signature) &&
+        encoding::verifies(member.identity, label, second.body, second.signature)) {
       return member.index;
     }
   }
   return fail(Code::signature_invalid, "no member of this ceremony signed both messages");
 }
 
-Result<std::optional<AbortReason>> judge_evidence(const Proposal& proposal,
-                                                  const std::vector<Signed>& hellos,
-                                                  const std::vector<Signed>& evidence) {
-  if (evidence.size() == 1) return judge_alone(proposal, hellos, evidence.front());
+Result<std::optional<AbortReason>> validate_evidence(const Proposal& proposal,
+                                                     const std::vector<Signed>& hellos,
+                                                     const std::vector<Signed>& evidence) {
+  if (evidence.size() == 1) return validate_alone(proposal, hellos, evidence.front());
   for (const Signed& complaint : evidence) {
     for (const Signed& deal : evidence) {
       if (!is_complaint_about(deal, complaint)) continue;
       const std::vector<Signed> supplied(evidence.begin() + 2, evidence.end());
       QUORATE_TRY(const Culprit culprit,
-                  judge(proposal, hellos.empty() ? supplied : hellos, deal, complaint));
+                  find_culprit(proposal, hellos.empty() ? supplied : hellos, deal, complaint));
       return if_needed(proposal, culprit.role, AbortReason::complaint);
     }
   }
@@ -399,10 +395,10 @@ Result<std::optional<AbortReason>> judge_evidence(const Proposal& proposal,
                 "evidence is a complaint with the deal that it is about, or one or"
                 " two messages of one member");
   }
-  if (judge_equivocation(proposal, hello_label_of(proposal), evidence[0], evidence[1])) {
+  if (validate_equivocation(proposal, hello_label_of(proposal), evidence[0], evidence[1])) {
     return std::optional(AbortReason::guilty_message);
   }
-  QUORATE_CHECK(judge_equivocation(proposal, deal_label_of(proposal), evidence[0], evidence[1]));
+  QUORATE_CHECK(validate_equivocation(proposal, deal_label_of(proposal), evidence[0], evidence[1]));
   return if_needed(proposal, Role::dealer, AbortReason::guilty_message);
 }
 

@@ -6,7 +6,7 @@
 //
 // The certificate makes it portable. Every member of the ceremony has signed the record that the
 // verification shares come from, so its liar can't say that it held another share. Against a record
-// whose ceremony never ended an honest node would look guilty: judge(), which takes the record as
+// whose ceremony never ended an honest node would look guilty: verify_blame(), which takes the record as
 // it stands, is for those who trust it already.
 
 #pragma once
@@ -24,19 +24,19 @@
 #include "proto/ceremony/transcript.h"
 #include "proto/encoding/labelled.h"
 
-namespace quorate::blame {
+namespace quorate::ceremony {
 
 struct WrongPartial {
   ceremony::EpochRecord record;
   Bytes to_be_signed;
   std::vector<frost::Commitment> commitments;  // of the session: exactly t, ascending
-  layout::Signed partial;
-  std::optional<ceremony::Certificate> certificate = {};  // of the record's ceremony
+  encoding::Signed partial;
+  std::optional<ceremony::SignedTranscript> certificate = {};  // of the record's ceremony
   // Of an RSA root, which has no commitments: the proof that fails, or a second, different partial.
   // None where `partial` holds a number that can't be one.
-  std::optional<layout::Signed> proof = {};
+  std::optional<encoding::Signed> proof = {};
   // Of a brief answer, which only Ed25519 roots give: `partial` then has this slice's signature.
-  std::optional<signing::IndexInSlice> slice = {};
+  std::optional<IndexInSlice> slice = {};
 
   friend bool operator==(const WrongPartial&, const WrongPartial&) = default;
 };
@@ -46,36 +46,32 @@ struct WrongPartial {
 // `message_differs` (a partial of another session), `signature_invalid` (not signed by that
 // member), and `partial_invalid` where the partial is a right one. Of an RSA root also
 // `too_large`, `evidence_missing` (no proof) and `deal_invalid`.
-Result<frost::Identifier> judge(const WrongPartial& evidence);
+Result<frost::Identifier> verify_blame(const WrongPartial& evidence);
 
 struct Conviction {
   ceremony::Member liar;
-  layout::Hash session;   // of an RSA root: the request id
-  layout::Hash document;  // hash("tbs", to-be-signed bytes), as verdicts have it
+  encoding::Hash session;   // of an RSA root: the request id
+  encoding::Hash document;  // hash("tbs", to-be-signed bytes), as verdicts have it
 };
 
-// What convinces a stranger. Fails as judge() does, and with
+// What convinces a stranger. Fails as verify_blame() does, and with
 //   evidence_missing   there is no certificate
 //   message_differs    it is the certificate of another record
 //   ...                whatever ceremony::verify() says of it
-Result<Conviction> prove(const WrongPartial& evidence);
+Result<Conviction> prove_blame(const WrongPartial& evidence);
 
 inline constexpr std::size_t to_be_signed_limit = std::size_t{10} * 1024 * 1024;  // a CRL
-inline constexpr std::size_t size_limit = to_be_signed_limit + std::size_t{3} * 1024 * 1024;
+inline constexpr std::size_t blame_size_limit = to_be_signed_limit + std::size_t{3} * 1024 * 1024;
 
-// The evidence keeps the limits, as whatever a coordinator or decode() made does.
+// The evidence keeps the limits, as whatever a coordinator or decode_blame() made does.
 Bytes encode(const WrongPartial& evidence);
 // Strict, and without a judgement: `malformed`, `too_large`, and what decode_epoch_record() says.
 // What it accepts, encode() writes again byte for byte.
-Result<WrongPartial> decode(ByteView bytes);
+Result<WrongPartial> decode_blame(ByteView bytes);
 
 // `-----BEGIN QUORATE BLAME-----`, base64 in lines of 70.
-std::string armour(const WrongPartial& evidence);
-Result<WrongPartial> decode_armour(std::string_view file);
-
-}  // namespace quorate::blame
-
-namespace quorate::ceremony {
+std::string armour_blame(const WrongPartial& evidence);
+Result<WrongPartial> decode_armoured_blame(std::string_view file);
 
 // Who broke a ceremony: pure functions of signed bytes, so that anyone can check. Evidence is the
 // proposal and the signed messages named, nothing else. Silence is never blame.
@@ -97,14 +93,14 @@ struct Culprit {
 // Fails where the evidence does not: `signature_invalid`, `ceremony_unknown`, `message_differs`
 // (the complaint is about another deal, the deal about other hellos), `not_a_member`, `malformed`.
 // A deal or hello that is guilty by itself is judged before the complaint: its sender is returned.
-Result<Culprit> judge(const Proposal& proposal, const std::vector<Signed>& hellos,
-                      const Signed& deal, const Signed& complaint);
+Result<Culprit> find_culprit(const Proposal& proposal, const std::vector<Signed>& hellos,
+                             const Signed& deal, const Signed& complaint);
 
 // One member, one ceremony, one step, two different bodies: the member is guilty. `label` is the
 // step's: hello_label_of() or deal_label_of(). Fails with `malformed` (another label, the bodies are equal,
 // or not of this ceremony), `signature_invalid` (no member signed both).
-Result<frost::Identifier> judge_equivocation(const Proposal& proposal, std::string_view label,
-                                             const Signed& first, const Signed& second);
+Result<frost::Identifier> validate_equivocation(const Proposal& proposal, std::string_view label,
+                                                const Signed& first, const Signed& second);
 
 // Why no honest member goes on with the ceremony, by what the ask `evidence` carries:
 //
@@ -112,9 +108,9 @@ Result<frost::Identifier> judge_equivocation(const Proposal& proposal, std::stri
 //   two hellos or two deals of one signer
 //   a hello, opening or deal that is guilty by itself; the abort of a receiver
 //
-// Nothing where it holds against a dealer who is not needed. Fails as judge() does.
-Result<std::optional<AbortReason>> judge_evidence(const Proposal& proposal,
-                                                  const std::vector<Signed>& hellos,
-                                                  const std::vector<Signed>& evidence);
+// Nothing where it holds against a dealer who is not needed. Fails as verify_blame() does.
+Result<std::optional<AbortReason>> validate_evidence(const Proposal& proposal,
+                                                     const std::vector<Signed>& hellos,
+                                                     const std::vector<Signed>& evidence);
 
 }  // namespace quorate::ceremony

@@ -18,8 +18,8 @@ using ed25519::Point;
 
 namespace {
 
-Status read_members(layout::Reader& reader, EpochRecord& record) {
-  QUORATE_TRY(const std::uint16_t count, reader.count(most_members, "members"));
+Status read_members(encoding::Reader& reader, EpochRecord& record) {
+  QUORATE_TRY(const std::uint16_t count, reader.count(max_members, "members"));
   std::set<Point> identities;
   for (std::uint16_t i = 0; i < count; ++i) {
     QUORATE_TRY(const std::uint16_t number, reader.u16("index"));
@@ -36,8 +36,8 @@ Status read_members(layout::Reader& reader, EpochRecord& record) {
   return Done{};
 }
 
-Result<dkg::Commitments> read_commitments(layout::Reader& reader, const Side& members) {
-  QUORATE_TRY(const std::uint16_t count, reader.count(most_members, "commitments"));
+Result<dkg::Commitments> read_commitments(encoding::Reader& reader, const MemberSet& members) {
+  QUORATE_TRY(const std::uint16_t count, reader.count(max_members, "commitments"));
   dkg::Commitments commitments;
   for (std::uint16_t k = 0; k < count; ++k) {
     QUORATE_TRY(const ByteView bytes, reader.raw(32, "commitment"));
@@ -52,7 +52,7 @@ Result<dkg::Commitments> read_commitments(layout::Reader& reader, const Side& me
 
 constexpr std::size_t largest_modulus = 512;  // bytes
 
-Result<Bytes> read_number(layout::Reader& reader, std::string_view field) {
+Result<Bytes> read_number(encoding::Reader& reader, std::string_view field) {
   QUORATE_TRY(const ByteView number, reader.blob(largest_modulus, field));
   if (number.empty() || number.front() == 0)
     return fail(Code::malformed, std::string(field) + " is zero, or begins with one");
@@ -123,7 +123,8 @@ bool is_newer(const EpochRecord& record, const EpochRecord& than) {
 
 bool is_same_root(const EpochRecord& record, const EpochRecord& other) {
   return record.root_id() == other.root_id() && record.algorithm() == other.algorithm() &&
-         record.terms == other.terms && record.root == other.root && record.purpose == other.purpose;
+         record.terms == other.terms && record.root == other.root &&
+         record.purpose == other.purpose;
 }
 
 EpochRecord base_of(const Proposal& proposal) {
@@ -151,7 +152,7 @@ void set_base(Proposal& proposal, const EpochRecord& base) {
 }
 
 Bytes encode(const EpochRecord& record) {
-  layout::Writer writer;
+  encoding::Writer writer;
   // No name is empty, so no version is taken for another.
   if (record.version() > 1) writer.u8(0).u8(record.version());
   writer.str(record.root)
@@ -177,7 +178,7 @@ Bytes encode(const EpochRecord& record) {
 
 Result<EpochRecord> decode_epoch_record(ByteView bytes) {
   const std::uint8_t version = record_version(bytes);
-  layout::Reader reader(bytes.subspan(version > 1 ? 2 : 0));
+  encoding::Reader reader(bytes.subspan(version > 1 ? 2 : 0));
   EpochRecord record;
   QUORATE_TRY(record.root, reader.name("root"));
   QUORATE_TRY(record.purpose, reader.name("purpose"));
@@ -196,7 +197,7 @@ Result<EpochRecord> decode_epoch_record(ByteView bytes) {
   }
 
   // Callers rely on it: a root of any other purpose than these and x509-ca has an Ed25519 key.
-  if (version == 3 && (!is_rsa || !statement::allows_rsa_without_terms(record.purpose)))
+  if (version == 3 && (!is_rsa || !statement::allows_rsa_without_constraints(record.purpose)))
     return fail(Code::malformed, "a record of version 3 is of an RSA root for OpenPGP or cosign");
   if (version == 2) {
     QUORATE_TRY(const ByteView terms, reader.blob(largest_terms, "terms"));
@@ -218,12 +219,12 @@ bool needs_integrations(const EpochRecord& record) {
   if (record.terms.empty())
     return record.algorithm() == Algorithm::rsa &&
            fits_purpose(statement::Kind::cosign, record.purpose);
-  const Result<x509::Terms> terms = x509::decode_terms(record.terms);
+  const Result<x509::CaConstraints> terms = x509::decode_terms(record.terms);
   return terms && terms->issuing == x509::Issuing::mutual_tls;
 }
 
 std::string root_name(ByteView record) {
-  return layout::Reader(record.subspan(record_version(record) > 1 ? 2 : 0))
+  return encoding::Reader(record.subspan(record_version(record) > 1 ? 2 : 0))
       .name("root")
       .value_or("");
 }
@@ -237,14 +238,14 @@ RsaKey RsaKey::of(Origin origin, rsa::Sharing sharing) {
   return {origin, std::move(sharing), id};
 }
 
-Status check_rsa_members(const Side& side) {
+Status check_rsa_members(const MemberSet& side) {
   const std::size_t count = side.members.size();
-  if (count > 0 && count <= rsa::most_members && side.members.back().index.number() == count)
+  if (count > 0 && count <= rsa::max_members && side.members.back().index.number() == count)
     return Done{};
   return fail(Code::limits, "an RSA root has at most 32 members, numbered from 1 without a gap");
 }
 
-void write_rsa_key(layout::Writer& writer, const RsaKey& key) {
+void write_rsa_key(encoding::Writer& writer, const RsaKey& key) {
   const rsa::Sharing& sharing = key.sharing;
   writer.u8(static_cast<std::uint8_t>(key.origin)).blob(sharing.modulus).blob(sharing.scale);
   writer.u32(sharing.share_bits).u32(sharing.refreshes).blob(sharing.base);
@@ -252,7 +253,7 @@ void write_rsa_key(layout::Writer& writer, const RsaKey& key) {
   for (const Bytes& verification_key : sharing.verification_keys) writer.blob(verification_key);
 }
 
-Result<RsaKey> read_rsa_key(layout::Reader& reader, const Side& members) {
+Result<RsaKey> read_rsa_key(encoding::Reader& reader, const MemberSet& members) {
   QUORATE_TRY(const std::uint8_t origin, reader.u8("origin"));
   if (origin != 1 && origin != 2) return fail(Code::malformed, "an RSA key is dealt or imported");
   rsa::Sharing sharing;
@@ -262,7 +263,7 @@ Result<RsaKey> read_rsa_key(layout::Reader& reader, const Side& members) {
   QUORATE_TRY(sharing.share_bits, reader.u32("share bits"));
   QUORATE_TRY(sharing.refreshes, reader.u32("refreshes"));
   QUORATE_TRY(sharing.base, read_number(reader, "the base"));
-  QUORATE_TRY(const std::uint16_t count, reader.count(rsa::most_members, "verification keys"));
+  QUORATE_TRY(const std::uint16_t count, reader.count(rsa::max_members, "verification keys"));
   if (count != members.members.size() || !check_rsa_members(members)) {
     return fail(Code::malformed, "an RSA root has one verification key for each of members 1 to n");
   }

@@ -45,18 +45,18 @@ inline Origin origin_of(const Proposal& proposal) {
 ByteArray<32> rsa_root_id(ByteView modulus);
 
 // `limits`, unless they are at most 32 and numbered from 1 without a gap.
-Status check_rsa_members(const Side& side);
+Status check_rsa_members(const MemberSet& side);
 
-void write_rsa_key(layout::Writer& writer, const RsaKey& key);
+void write_rsa_key(encoding::Writer& writer, const RsaKey& key);
 // Judges sizes and ranges. Whether the numbers fit each other is judged in the ceremony.
-Result<RsaKey> read_rsa_key(layout::Reader& reader, const Side& members);
+Result<RsaKey> read_rsa_key(encoding::Reader& reader, const MemberSet& members);
 
 struct EpochRecord {
   std::string root;
   std::string purpose;
-  Side members;                                // with epoch and threshold
+  MemberSet members;                           // with epoch and threshold
   std::variant<dkg::Commitments, RsaKey> key;  // Ed25519: A'_0 .. A'_(t-1)
-  layout::Hash transcript;
+  encoding::Hash transcript;
   Bytes terms{};  // x509::Terms, encoded: version 2, of X.509 roots alone; else empty
 
   std::uint8_t version() const;  // as Proposal::version()
@@ -69,11 +69,11 @@ struct EpochRecord {
   bool signs_in_sessions() const { return algorithm() == Algorithm::ed25519; }
 
   // Of an RSA root alone.
-  const RsaKey& rsa_key() const { return held_as<RsaKey>(key); }
+  const RsaKey& rsa_key() const { return get_alternative<RsaKey>(key); }
 
   // Of an Ed25519 root alone.
-  const dkg::Commitments& commitments() const { return held_as<dkg::Commitments>(key); }
-  dkg::Commitments& commitments() { return held_as<dkg::Commitments>(key); }
+  const dkg::Commitments& commitments() const { return get_alternative<dkg::Commitments>(key); }
+  dkg::Commitments& commitments() { return get_alternative<dkg::Commitments>(key); }
   const ed25519::Point& group_key() const { return commitments().front(); }
   frost::Quorum quorum() const;
   // Fails with `identity_reached`: such a record never came out of a ceremony of this algorithm.

@@ -23,7 +23,7 @@ std::string line(std::string label, const std::string& text) {
 }
 
 // The members of `side` that `but` does not have.
-std::string format_members(const Side& side, const Side& but, const Names& names) {
+std::string format_members(const MemberSet& side, const MemberSet& but, const Names& names) {
   std::vector<std::string> known;
   std::vector<std::string> unknown;
   for (const Member& member : side.members) {
@@ -41,7 +41,7 @@ std::string format_members(const Side& side, const Side& but, const Names& names
   return joined(known);
 }
 
-std::string format_quorum(const Side& side, const Names& names) {
+std::string format_quorum(const MemberSet& side, const Names& names) {
   return "any " + std::to_string(side.threshold) + " of " + format_members(side, {}, names);
 }
 
@@ -96,7 +96,7 @@ std::string formatted(const Proposal& proposal, const Names& names) {
   if (proposal.kind == Kind::reshare) {
     text += line("leaves", format_members(proposal.base, proposal.target, names));
     text += line("comes", format_members(proposal.target, proposal.base, names));
-    if (!handover::is_part_of(proposal)) {
+    if (!is_part_of(proposal)) {
       text +=
           line("WARNING",
                "there is no hand-over: the new members may forget revocations, released names and "
@@ -142,7 +142,8 @@ Result<Shown> show(ByteView body, const std::vector<Bytes>& administrators, cons
                      line("asked by", format_signers(name_space, body, administrators, names)) +
                      line("ceremony", to_hex(id(document)))};
   };
-  if (const auto retirement = decode_retirement(body)) return format_document(*retirement, retire_namespace);
+  if (const auto retirement = decode_retirement(body))
+    return format_document(*retirement, retire_namespace);
   QUORATE_TRY(const Proposal proposal, decode_proposal(body));
   QUORATE_CHECK(check(proposal));
   return format_document(proposal, proposal_namespace);

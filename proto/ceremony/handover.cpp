@@ -7,7 +7,7 @@
 #include "proto/encoding/layout.h"
 #include "proto/statement/root_id.h"
 
-namespace quorate::handover {
+namespace quorate::ceremony {
 namespace {
 
 constexpr std::string_view nonce_mark = "handover";
@@ -16,7 +16,7 @@ constexpr std::uint8_t published_part = 1;
 constexpr std::uint8_t names_part = 2;
 
 // list(blob), ascending and each once.
-Result<std::set<Bytes>> read_ascending(layout::Reader& in, std::size_t max_count,
+Result<std::set<Bytes>> read_ascending(encoding::Reader& in, std::size_t max_count,
                                        std::string_view field) {
   constexpr std::size_t largest_item = 2304;  // an RSA key of 16,384 bits
   QUORATE_TRY(const std::uint16_t count, in.count(max_count, field));
@@ -31,31 +31,31 @@ Result<std::set<Bytes>> read_ascending(layout::Reader& in, std::size_t max_count
   return items;
 }
 
-Result<Note> decode_note(ByteView body) {
-  layout::Reader in(body);
-  Note note;
+Result<HandoverNote> decode_note(ByteView body) {
+  encoding::Reader in(body);
+  HandoverNote note;
   QUORATE_TRY(note.root_id, in.array<32>("the root id"));
   QUORATE_TRY(note.transcript, in.array<32>("the transcript"));
   QUORATE_TRY(note.giver, in.array<32>("the giver"));
   QUORATE_TRY(const std::uint8_t is_done, in.u8("is done"));
   if (is_done > 1) return fail(Code::malformed, "`is done` is 0 or 1");
   note.is_done = is_done == 1;
-  QUORATE_TRY(const auto keys, read_ascending(in, most_list_roots, "revocation roots"));
+  QUORATE_TRY(const auto keys, read_ascending(in, max_list_roots, "revocation roots"));
   for (const Bytes& blob : keys) {
     const Result<ssh::PublicKey> key = ssh::PublicKey::parse(blob);
     if (!key || !statement::root_id_of(*key))
       return fail(Code::malformed, "a revocation root has an Ed25519 or RSA key");
     note.list_roots.insert(*key);
   }
-  QUORATE_TRY(note.retirements, read_ascending(in, most_retirements, "retirements"));
+  QUORATE_TRY(note.retirements, read_ascending(in, max_retirements, "retirements"));
   for (const Bytes& bytes : note.retirements) {
-    const Result<ceremony::Retirement> retirement = ceremony::decode_retirement(bytes);
+    const Result<Retirement> retirement = decode_retirement(bytes);
     if (!retirement || retirement->root_id != note.root_id ||
-        retirement->what == ceremony::Retirement::What::take_back)
+        retirement->what == Retirement::What::take_back)
       return fail(Code::malformed, "a note has only retirements and drills of its own root");
   }
   QUORATE_TRY(note.first_bundle, in.array<32>("the first bundle"));
-  QUORATE_TRY(const std::uint16_t count, in.count(most_parts, "parts"));
+  QUORATE_TRY(const std::uint16_t count, in.count(max_parts, "parts"));
   for (std::uint16_t i = 0; i < count; ++i) {
     QUORATE_TRY(note.parts.emplace_back(), in.array<32>("a part's hash"));
   }
@@ -63,7 +63,7 @@ Result<Note> decode_note(ByteView body) {
   return note;
 }
 
-Result<Published> read_published(layout::Reader& in) {
+Result<Published> read_published(encoding::Reader& in) {
   constexpr std::size_t longest_type = 128;
   constexpr std::size_t most_signatures = 16;
   constexpr std::size_t largest_signature = 8192;
@@ -79,17 +79,17 @@ Result<Published> read_published(layout::Reader& in) {
   return out;
 }
 
-Result<Names> read_names(layout::Reader& in) {
+Result<HandoverNames> read_names(encoding::Reader& in) {
   if (in.left() >= largest_part_of_names)
     return fail(Code::too_large, "a part with names has at most 768 KiB");
   // Above what any release has. A longer one could grow when it is merged, and then no honest member
   // could hand it on.
-  constexpr std::size_t longest_name = 1024;
+  constexpr std::size_t max_name_length = 1024;
   constexpr std::size_t longest_content = 128;
   QUORATE_TRY(const std::uint16_t count, in.count(UINT16_MAX, "names"));
-  Names names;
+  HandoverNames names;
   for (std::uint16_t i = 0; i < count; ++i) {
-    QUORATE_TRY(const ByteView name, in.blob(longest_name, "a name"));
+    QUORATE_TRY(const ByteView name, in.blob(max_name_length, "a name"));
     QUORATE_TRY(const ByteView content, in.blob(longest_content, "a name's content"));
     QUORATE_TRY(const std::uint64_t since_s, in.u64("since"));
     if (since_s > INT64_MAX) return fail(Code::malformed, "a name's time is out of range");
@@ -102,11 +102,11 @@ Result<Names> read_names(layout::Reader& in) {
 
 // The first of a note's items that is neither known nor named by enough notes.
 template <typename Item>
-const Item* first_unvouched(const Note& note, std::set<Item> Note::* items,
-                            const std::set<Item>& known, std::span<const Note* const> notes,
+const Item* first_unvouched(const HandoverNote& note, std::set<Item> HandoverNote::* items,
+                            const std::set<Item>& known, std::span<const HandoverNote* const> notes,
                             std::size_t threshold) {
   for (const Item& item : note.*items) {
-    const auto names_it = [&](const Note* other) { return (other->*items).contains(item); };
+    const auto names_it = [&](const HandoverNote* other) { return (other->*items).contains(item); };
     const auto named = static_cast<std::size_t>(std::ranges::count_if(notes, names_it));
     if (!known.contains(item) && named < threshold) return &item;
   }
@@ -124,8 +124,8 @@ void add_to(ceremony::Proposal& proposal) {
   std::ranges::copy(bytes_of(nonce_mark), proposal.nonce.begin());
 }
 
-layout::Signed sign(const ed25519::SigningKey& identity, const Note& note) {
-  layout::Writer out;
+encoding::Signed sign(const ed25519::SigningKey& identity, const HandoverNote& note) {
+  encoding::Writer out;
   out.raw(note.root_id).raw(note.transcript).raw(note.giver).u8(note.is_done ? 1 : 0);
   out.count(note.list_roots.size());
   for (const ssh::PublicKey& key : note.list_roots) out.blob(key.blob());
@@ -133,35 +133,35 @@ layout::Signed sign(const ed25519::SigningKey& identity, const Note& note) {
   for (const Bytes& retirement : note.retirements) out.blob(retirement);
   out.raw(note.first_bundle).count(note.parts.size());
   for (const Hash& part : note.parts) out.raw(part);
-  return {out.bytes(), layout::sign(identity, note_label, out.bytes())};
+  return {out.bytes(), encoding::sign(identity, note_label, out.bytes())};
 }
 
-Result<Note> open_note(const layout::Signed& note) {
-  QUORATE_TRY(Note read, decode_note(note.body));
+Result<HandoverNote> open_note(const encoding::Signed& note) {
+  QUORATE_TRY(HandoverNote read, decode_note(note.body));
   const Result<ed25519::Point> giver = ed25519::Point::parse(read.giver);
-  if (!giver || !layout::verifies(*giver, note_label, note.body, note.signature))
+  if (!giver || !encoding::verifies(*giver, note_label, note.body, note.signature))
     return fail(Code::signature_invalid, "the note is not signed by its giver");
   return read;
 }
 
-Bytes encode(const Part& part) {
-  layout::Writer out;
+Bytes encode(const HandoverPart& part) {
+  encoding::Writer out;
   if (const auto* published = std::get_if<Published>(&part)) {
     out.u8(published_part).text(published->type).blob(published->payload);
     out.count(published->signatures.size());
     for (const Bytes& signature : published->signatures) out.blob(signature);
   } else {
-    out.u8(names_part).count(std::get<Names>(part).size());
-    for (const ReleasedName& released : std::get<Names>(part))
+    out.u8(names_part).count(std::get<HandoverNames>(part).size());
+    for (const ReleasedName& released : std::get<HandoverNames>(part))
       out.blob(bytes_of(released.name)).blob(bytes_of(released.content)).u64(released.since_s);
   }
   return std::move(out).bytes();
 }
 
-Result<Part> decode_part(ByteView bytes) {
-  layout::Reader in(bytes);
+Result<HandoverPart> decode_part(ByteView bytes) {
+  encoding::Reader in(bytes);
   QUORATE_TRY(const std::uint8_t kind, in.u8("the kind of part"));
-  Part part;
+  HandoverPart part;
   if (kind == published_part) {
     QUORATE_TRY(part, read_published(in));
   } else if (kind == names_part) {
@@ -173,11 +173,11 @@ Result<Part> decode_part(ByteView bytes) {
   return part;
 }
 
-Hash part_hash(ByteView bytes) { return layout::hash("handover-part", bytes); }
+Hash part_hash(ByteView bytes) { return encoding::hash("handover-part", bytes); }
 
 bool is_part_of_names(ByteView bytes) { return !bytes.empty() && bytes.front() == names_part; }
 
-std::vector<Bytes> parts_of(const Names& names) {
+std::vector<Bytes> parts_of(const HandoverNames& names) {
   constexpr std::size_t head = 3;
   constexpr std::size_t around_a_name = 16;
   std::vector<Bytes> parts;
@@ -187,18 +187,20 @@ std::vector<Bytes> parts_of(const Names& names) {
       size += around_a_name + next->name.size() + next->content.size();
       if (size > largest_part_of_names && next != first) break;
     }
-    parts.push_back(encode(Names(first, next)));
+    parts.push_back(encode(HandoverNames(first, next)));
   }
   return parts;
 }
 
-Choice choose(std::span<const Note* const> notes, std::size_t threshold, const Known& known) {
+HandoverChoice choose_handover(std::span<const HandoverNote* const> notes, std::size_t threshold,
+                               const HandoverState& known) {
   const std::size_t vouchers = QUORATE_PLANTED(one_note_vouches) ? 1 : threshold;
-  Choice choice;
-  for (const Note* note : notes) {
-    const auto* root = first_unvouched(*note, &Note::list_roots, known.list_roots, notes, vouchers);
+  HandoverChoice choice;
+  for (const HandoverNote* note : notes) {
+    const auto* root =
+        first_unvouched(*note, &HandoverNote::list_roots, known.list_roots, notes, vouchers);
     const auto* retirement =
-        first_unvouched(*note, &Note::retirements, known.retirements, notes, vouchers);
+        first_unvouched(*note, &HandoverNote::retirements, known.retirements, notes, vouchers);
     if (root == nullptr && retirement == nullptr) {
       if (choice.taken.size() < threshold) choice.taken.push_back(note);
     } else if (choice.passed_over == nullptr) {
@@ -210,4 +212,4 @@ Choice choose(std::span<const Note* const> notes, std::size_t threshold, const K
   return choice;
 }
 
-}  // namespace quorate::handover
+}  // namespace quorate::ceremony

@@ -17,21 +17,21 @@
 #include "proto/ceremony/proposal.h"
 #include "proto/ssh/ssh_key.h"
 
-namespace quorate::handover {
+namespace quorate::ceremony {
 
-using layout::Hash;
+using encoding::Hash;
 
 // A reshare has a hand-over if its nonce begins with `handover`. Older releases see a random nonce.
 bool is_part_of(const ceremony::Proposal& proposal);
 void add_to(ceremony::Proposal& proposal);
 
-inline constexpr std::size_t most_list_roots = 64;
-inline constexpr std::size_t most_retirements = 64;
-inline constexpr std::size_t most_parts = 1024;
+inline constexpr std::size_t max_list_roots = 64;
+inline constexpr std::size_t max_retirements = 64;
+inline constexpr std::size_t max_parts = 1024;
 inline constexpr std::size_t largest_part_of_names = std::size_t{768} * 1024;
 
 // What one member knows of a root, and of the revocation lists and bundles that it trusts.
-struct Note {
+struct HandoverNote {
   ByteArray<32> root_id{};
   Hash transcript{};  // of the reshare; zeros in a trial note, which nobody takes
   ByteArray<32> giver{};
@@ -44,9 +44,9 @@ struct Note {
   std::vector<Hash> parts{};
 };
 
-layout::Signed sign(const ed25519::SigningKey& identity, const Note& note);
+encoding::Signed sign(const ed25519::SigningKey& identity, const HandoverNote& note);
 // `malformed`, `too_large`, `signature_invalid`.
-Result<Note> open_note(const layout::Signed& note);
+Result<HandoverNote> open_note(const encoding::Signed& note);
 
 // A list, batch, bundle or root certificate, as `publish` carries it.
 struct Published {
@@ -59,32 +59,33 @@ struct ReleasedName {
   std::string content;
   std::uint64_t since_s;
 };
-using Names = std::vector<ReleasedName>;  // ascending by name, each once
-using Part = std::variant<Published, Names>;
+using HandoverNames = std::vector<ReleasedName>;  // ascending by name, each once
+using HandoverPart = std::variant<Published, HandoverNames>;
 
-Bytes encode(const Part& part);
+Bytes encode(const HandoverPart& part);
 // `malformed`, `too_large`.
-Result<Part> decode_part(ByteView bytes);
+Result<HandoverPart> decode_part(ByteView bytes);
 Hash part_hash(ByteView bytes);
 bool is_part_of_names(ByteView bytes);
 // As few parts as hold them all.
-std::vector<Bytes> parts_of(const Names& names);
+std::vector<Bytes> parts_of(const HandoverNames& names);
 
 // What the member that waits knows by itself, also as forgotten or taken back.
-struct Known {
+struct HandoverState {
   std::set<ssh::PublicKey> list_roots{};
   std::set<Bytes> retirements{};
 };
-struct Choice {
-  std::vector<const Note*> taken{};  // the first `threshold` that count, or fewer
+struct HandoverChoice {
+  std::vector<const HandoverNote*> taken{};  // the first `threshold` that count, or fewer
   // The first note that was passed over, and what it names that does not count.
-  const Note* passed_over = nullptr;
+  const HandoverNote* passed_over = nullptr;
   const ssh::PublicKey* list_root = nullptr;
   const Bytes* retirement = nullptr;
 };
 // A revocation root or retirement counts if it is known, or `threshold` notes name it. Else one
 // corrupt member could bring a root of its own, and revoke everybody. The notes are of different
 // members of one side, and outlive the result.
-Choice choose(std::span<const Note* const> notes, std::size_t threshold, const Known& known);
+HandoverChoice choose_handover(std::span<const HandoverNote* const> notes, std::size_t threshold,
+                               const HandoverState& known);
 
-}  // namespace quorate::handover
+}  // namespace quorate::ceremony

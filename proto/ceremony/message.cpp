@@ -8,7 +8,7 @@ using frost::Identifier;
 
 namespace {
 
-Result<Identifier> read_identifier(layout::Reader& reader, std::string_view field) {
+Result<Identifier> read_identifier(encoding::Reader& reader, std::string_view field) {
   QUORATE_TRY(const std::uint16_t number, reader.u16(field));
   return Identifier::make(number);
 }
@@ -16,7 +16,7 @@ Result<Identifier> read_identifier(layout::Reader& reader, std::string_view fiel
 }  // namespace
 
 Bytes encode(const Hello& hello) {
-  layout::Writer writer;
+  encoding::Writer writer;
   writer.raw(hello.ceremony).u16(hello.sender.number());
   for (const dkg::ReceivePublicKey& key : hello.receive_keys) writer.raw(key);
   if (hello.random_hash) writer.raw(*hello.random_hash);
@@ -24,11 +24,11 @@ Bytes encode(const Hello& hello) {
 }
 
 Bytes encode(const Confirm& confirm) {
-  return layout::Writer().raw(confirm.transcript).u16(confirm.sender.number()).bytes();
+  return encoding::Writer().raw(confirm.transcript).u16(confirm.sender.number()).bytes();
 }
 
 Bytes encode(const Abort& abort) {
-  return layout::Writer()
+  return encoding::Writer()
       .raw(abort.ceremony)
       .u16(abort.sender.number())
       .u8(static_cast<std::uint8_t>(abort.reason))
@@ -36,7 +36,7 @@ Bytes encode(const Abort& abort) {
 }
 
 Bytes encode(const Complaint& complaint) {
-  return layout::Writer()
+  return encoding::Writer()
       .raw(complaint.ceremony)
       .u16(complaint.complainant.number())
       .u16(complaint.accused.number())
@@ -46,7 +46,7 @@ Bytes encode(const Complaint& complaint) {
 }
 
 Result<Hello> decode_hello(const Proposal& proposal, ByteView body) {
-  layout::Reader reader(body);
+  encoding::Reader reader(body);
   QUORATE_TRY(const Id ceremony, reader.array<32>("ceremony"));
   QUORATE_TRY(const Identifier sender, read_identifier(reader, "sender"));
   Hello hello{ceremony, sender, {}};
@@ -63,15 +63,15 @@ Result<Hello> decode_hello(const Proposal& proposal, ByteView body) {
 }
 
 Result<Confirm> decode_confirm(ByteView body) {
-  layout::Reader reader(body);
-  QUORATE_TRY(const layout::Hash transcript, reader.array<32>("transcript"));
+  encoding::Reader reader(body);
+  QUORATE_TRY(const encoding::Hash transcript, reader.array<32>("transcript"));
   QUORATE_TRY(const Identifier sender, read_identifier(reader, "sender"));
   QUORATE_CHECK(reader.finish("the confirm"));
   return Confirm{transcript, sender};
 }
 
 Result<Abort> decode_abort(ByteView body) {
-  layout::Reader reader(body);
+  encoding::Reader reader(body);
   QUORATE_TRY(const Id ceremony, reader.array<32>("ceremony"));
   QUORATE_TRY(const Identifier sender, read_identifier(reader, "sender"));
   QUORATE_TRY(const std::uint8_t reason, reader.u8("reason"));
@@ -81,11 +81,11 @@ Result<Abort> decode_abort(ByteView body) {
 }
 
 Result<Complaint> decode_complaint(ByteView body) {
-  layout::Reader reader(body);
+  encoding::Reader reader(body);
   QUORATE_TRY(const Id ceremony, reader.array<32>("ceremony"));
   QUORATE_TRY(const Identifier complainant, read_identifier(reader, "complainant"));
   QUORATE_TRY(const Identifier accused, read_identifier(reader, "accused"));
-  QUORATE_TRY(const layout::Hash deal_body, reader.array<32>("deal body"));
+  QUORATE_TRY(const encoding::Hash deal_body, reader.array<32>("deal body"));
   QUORATE_TRY(const auto revealed, reader.array<32>("receive secret key"));
   QUORATE_CHECK(reader.finish("the complaint"));
   return Complaint{ceremony, complainant, accused, deal_body, revealed};

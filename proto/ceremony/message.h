@@ -42,7 +42,7 @@ struct Hello {
   Id ceremony;
   frost::Identifier sender;
   std::vector<dkg::ReceivePublicKey> receive_keys;
-  std::optional<layout::Hash> random_hash{};  // of an RSA root: rsa.h
+  std::optional<encoding::Hash> random_hash{};  // of an RSA root: rsa.h
 };
 
 // Of an Ed25519 root.
@@ -62,17 +62,17 @@ using Dealt = std::variant<FrostDeal, RsaDeal, rsa::SubDeal>;
 
 struct Deal {
   Id ceremony;
-  layout::Hash hellos;
+  encoding::Hash hellos;
   frost::Identifier sender;
   Dealt dealt;  // the proposal says which; transcript.cpp tells them apart
 
   // Of an Ed25519 root alone.
-  const FrostDeal& frost() const { return held_as<FrostDeal>(dealt); }
-  FrostDeal& frost() { return held_as<FrostDeal>(dealt); }
+  const FrostDeal& frost() const { return get_alternative<FrostDeal>(dealt); }
+  FrostDeal& frost() { return get_alternative<FrostDeal>(dealt); }
 };
 
 struct Confirm {
-  layout::Hash transcript;
+  encoding::Hash transcript;
   frost::Identifier sender;
 };
 
@@ -98,8 +98,8 @@ struct Complaint {
   Id ceremony;
   frost::Identifier complainant;
   frost::Identifier accused;
-  layout::Hash deal_body;  // hash("deal-body", the accused's deal)
-  ByteArray<32> revealed;  // receive secret key: public from here on
+  encoding::Hash deal_body;  // hash("deal-body", the accused's deal)
+  ByteArray<32> revealed;    // receive secret key: public from here on
 };
 
 Bytes encode(const Hello& hello);

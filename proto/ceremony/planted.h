@@ -17,7 +17,7 @@ inline Checked<Done> check_confirms(const EpochRecord& record,
     const Bytes body = encode(Confirm{record.transcript, member.index});
     return std::any_of(confirms.begin(), confirms.end(), [&](const Signed& confirm) {
       return confirm.body == body &&
-             layout::verifies(member.identity, confirm_label, body, confirm.signature);
+             encoding::verifies(member.identity, confirm_label, body, confirm.signature);
     });
   };
   const std::vector<Member>& members = record.members.members;

@@ -16,7 +16,7 @@ using frost::Identifier;
 
 namespace {
 
-void write(layout::Writer& writer, const Side& side) {
+void write(encoding::Writer& writer, const MemberSet& side) {
   writer.u64(side.epoch).u16(side.threshold).count(side.members.size());
   for (const Member& member : side.members) {
     writer.u16(member.index.number()).raw(member.identity.bytes());
@@ -30,11 +30,11 @@ Status check_ascending(const std::vector<Identifier>& indices, std::string_view 
   return Done{};
 }
 
-Result<Side> read_side(layout::Reader& reader) {
-  Side side;
+Result<MemberSet> read_member_set(encoding::Reader& reader) {
+  MemberSet side;
   QUORATE_TRY(side.epoch, reader.u64("epoch"));
   QUORATE_TRY(side.threshold, reader.u16("threshold"));
-  QUORATE_TRY(const std::uint16_t count, reader.count(most_members, "members"));
+  QUORATE_TRY(const std::uint16_t count, reader.count(max_members, "members"));
   std::vector<Identifier> indices;
   std::set<Point> identities;
   for (std::uint16_t i = 0; i < count; ++i) {
@@ -52,9 +52,9 @@ Result<Side> read_side(layout::Reader& reader) {
   return side;
 }
 
-Status read_base(layout::Reader& reader, Proposal& proposal) {
-  QUORATE_TRY(proposal.base, read_side(reader));
-  QUORATE_TRY(const std::uint16_t commitments, reader.count(most_members, "base commitments"));
+Status read_base(encoding::Reader& reader, Proposal& proposal) {
+  QUORATE_TRY(proposal.base, read_member_set(reader));
+  QUORATE_TRY(const std::uint16_t commitments, reader.count(max_members, "base commitments"));
   for (std::uint16_t k = 0; k < commitments; ++k) {
     QUORATE_TRY(const ByteView point, reader.raw(32, "base commitment"));
     QUORATE_TRY(const Point commitment, parse_known_point_vartime(point));
@@ -64,9 +64,9 @@ Status read_base(layout::Reader& reader, Proposal& proposal) {
   return Done{};
 }
 
-Status read_repair(layout::Reader& reader, Proposal& proposal) {
+Status read_repair(encoding::Reader& reader, Proposal& proposal) {
   QUORATE_TRY(proposal.lost, reader.u16("lost index"));
-  QUORATE_TRY(const std::uint16_t helpers, reader.count(most_members, "helpers"));
+  QUORATE_TRY(const std::uint16_t helpers, reader.count(max_members, "helpers"));
   for (std::uint16_t i = 0; i < helpers; ++i) {
     QUORATE_TRY(const std::uint16_t number, reader.u16("helper"));
     QUORATE_TRY(const Identifier helper, Identifier::make(number));
@@ -75,7 +75,7 @@ Status read_repair(layout::Reader& reader, Proposal& proposal) {
   return check_ascending(proposal.helpers, "helpers");
 }
 
-Status read_terms_and_rsa(layout::Reader& reader, Proposal& proposal) {
+Status read_constraints_and_rsa(encoding::Reader& reader, Proposal& proposal) {
   QUORATE_TRY(proposal.modulus_bits, reader.u16("modulus bits"));
   QUORATE_TRY(const auto dealer, reader.array<32>("dealer"));
   QUORATE_TRY(proposal.imported_rsa_id, reader.array<32>("imported key"));
@@ -94,7 +94,7 @@ Status read_terms_and_rsa(layout::Reader& reader, Proposal& proposal) {
     return fail(Code::malformed,
                 "only the deal or import of an RSA key names a dealer and a root id");
   }
-  if (proposal.base != Side{})
+  if (proposal.base != MemberSet{})
     return fail(Code::malformed, "the deal or import of an RSA key has no base");
   QUORATE_TRY(const Identifier index, Identifier::make(holder_index));
   QUORATE_TRY(const Point identity, parse_known_point_vartime(dealer));
@@ -109,26 +109,26 @@ Result<Kind> kind_of(std::uint8_t number) {
   return fail(Code::malformed, "no ceremony of kind " + std::to_string(number));
 }
 
-Status check_quorum(const Side& side) {
+Status check_quorum(const MemberSet& side) {
   const Status sizes = frost::check_sizes(side.threshold, side.members.size());
   if (!sizes) return fail(Code::limits, sizes.error().message);
   return Done{};
 }
 
 Status check_no_base(const Proposal& proposal) {
-  if (proposal.base != Side{} || !proposal.base_commitments.empty() ||
-      proposal.base_transcript != layout::Hash{} || proposal.follows_import) {
+  if (proposal.base != MemberSet{} || !proposal.base_commitments.empty() ||
+      proposal.base_transcript != encoding::Hash{} || proposal.follows_import) {
     return fail(Code::limits, "a proposal to create a root has no base");
   }
   return Done{};
 }
 
 Status check_quorum_of_one(const Proposal& proposal) {
-  const Side& base = proposal.base;
+  const MemberSet& base = proposal.base;
   if (base.epoch != 0 || base.threshold != 1 || base.members.size() != 1 ||
       base.members.front().index.number() != holder_index ||
       proposal.base_commitments != std::vector{base.members.front().identity} ||
-      proposal.base_transcript != layout::Hash{} || proposal.follows_import) {
+      proposal.base_transcript != encoding::Hash{} || proposal.follows_import) {
     return fail(Code::limits, "the base of an import is the key alone, as member 65535 of epoch 0");
   }
   if (proposal.target.find(base.members.front().identity) != nullptr) {
@@ -143,7 +143,7 @@ Status check_quorum_of_one(const Proposal& proposal) {
 }
 
 Status check_rsa_dealer(const Proposal& proposal) {
-  if (!proposal.base_commitments.empty() || proposal.base_transcript != layout::Hash{} ||
+  if (!proposal.base_commitments.empty() || proposal.base_transcript != encoding::Hash{} ||
       proposal.follows_import ||
       proposal.makes_key() != (proposal.imported_rsa_id == ByteArray<32>{})) {
     return fail(Code::limits,
@@ -167,7 +167,7 @@ Status check_base(const Proposal& proposal) {
     return fail(Code::limits, "the index 65535 is that of the holder in an import");
   }
   if (proposal.kind == Kind::import) return check_quorum_of_one(proposal);
-  const Side& base = proposal.base;
+  const MemberSet& base = proposal.base;
   QUORATE_CHECK(check_quorum(base));
   if (base.epoch == 0 ||
       proposal.base_commitments.size() != (proposal.is_rsa() ? 0U : base.threshold)) {
@@ -181,14 +181,14 @@ Status check_base(const Proposal& proposal) {
   return Done{};
 }
 
-Status check_terms(const Proposal& proposal) {
-  const bool allows_rsa = statement::allows_rsa_without_terms(proposal.purpose);
+Status check_constraints(const Proposal& proposal) {
+  const bool allows_rsa = statement::allows_rsa_without_constraints(proposal.purpose);
   if (proposal.terms.empty() && (allows_rsa || !proposal.is_rsa())) return Done{};
   if (proposal.purpose != x509::root_purpose)
     return fail(Code::limits,
                 "only a root of purpose x509-ca has terms, and only it or one for OpenPGP or "
                 "cosign is RSA");
-  const Result<x509::Terms> terms = x509::decode_terms(proposal.terms);
+  const Result<x509::CaConstraints> terms = x509::decode_terms(proposal.terms);
   if (!terms) return fail(Code::limits, terms.error().message);
   return Done{};
 }
@@ -199,7 +199,7 @@ Status check_epoch(const Proposal& proposal) {
   const std::uint64_t epoch = proposal.target.epoch;
   if (base > 0 && epoch <= base) return fail(Code::epoch_used, "the epoch is not above the base's");
   const bool follows_closely =
-      base > 0 && base >= proposal.not_before && epoch - base <= largest_epoch_step;
+      base > 0 && base >= proposal.not_before && epoch - base <= max_epoch_step;
   if (epoch == 0 || (epoch > proposal.not_before && !follows_closely)) {
     return fail(Code::limits, "the epoch must be at least 1 and not above not_before");
   }
@@ -208,20 +208,20 @@ Status check_epoch(const Proposal& proposal) {
 
 }  // namespace
 
-const Member* Side::find(Identifier index) const {
+const Member* MemberSet::find(Identifier index) const {
   const auto found = std::find_if(members.begin(), members.end(),
                                   [&](const Member& member) { return member.index == index; });
   return found == members.end() ? nullptr : &*found;
 }
 
-const Member* Side::find(const Point& identity) const {
+const Member* MemberSet::find(const Point& identity) const {
   const auto found = std::ranges::find_if(
       members, [&](const Member& member) { return member.identity == identity; });
   return found == members.end() ? nullptr : &*found;
 }
 
 Bytes encode(const Proposal& proposal) {
-  layout::Writer writer;
+  encoding::Writer writer;
   writer.u8(proposal.version())
       .u8(proposal.kind_byte())
       .u8(static_cast<std::uint8_t>(proposal.algorithm()))
@@ -230,7 +230,7 @@ Bytes encode(const Proposal& proposal) {
       .str(proposal.purpose)
       .u64(proposal.not_before)
       .u64(proposal.not_after);
-  write(writer, proposal.has_rsa_dealer() ? Side{} : proposal.base);
+  write(writer, proposal.has_rsa_dealer() ? MemberSet{} : proposal.base);
   writer.count(proposal.base_commitments.size());
   for (const Point& commitment : proposal.base_commitments) writer.raw(commitment.bytes());
   writer.raw(proposal.base_transcript);
@@ -253,7 +253,7 @@ Result<Proposal> decode_proposal(ByteView bytes) {
   if (bytes.size() > largest_proposal) {
     return fail(Code::too_large, "a proposal has at most 32 KiB");
   }
-  layout::Reader reader(bytes);
+  encoding::Reader reader(bytes);
   Proposal proposal;
   QUORATE_TRY(const std::uint8_t version, reader.u8("version"));
   QUORATE_TRY(const std::uint8_t kind, reader.u8("kind"));
@@ -269,9 +269,9 @@ Result<Proposal> decode_proposal(ByteView bytes) {
   QUORATE_TRY(proposal.not_before, reader.u64("not_before"));
   QUORATE_TRY(proposal.not_after, reader.u64("not_after"));
   QUORATE_CHECK(read_base(reader, proposal));
-  QUORATE_TRY(proposal.target, read_side(reader));
+  QUORATE_TRY(proposal.target, read_member_set(reader));
   QUORATE_CHECK(read_repair(reader, proposal));
-  if (version > 1) QUORATE_CHECK(read_terms_and_rsa(reader, proposal));
+  if (version > 1) QUORATE_CHECK(read_constraints_and_rsa(reader, proposal));
   if (version != proposal.version())
     return fail(Code::malformed, "version 2 has terms, and version 3 an RSA key without terms");
   if (Algorithm{algorithm} != proposal.algorithm() ||
@@ -282,7 +282,7 @@ Result<Proposal> decode_proposal(ByteView bytes) {
   return proposal;
 }
 
-Id id(const Proposal& proposal) { return layout::hash("proposal", encode(proposal)); }
+Id id(const Proposal& proposal) { return encoding::hash("proposal", encode(proposal)); }
 
 bool is_create(ByteView proposal) {
   return proposal.size() > 1 && proposal[1] == static_cast<std::uint8_t>(Kind::create);
@@ -330,11 +330,11 @@ Status check(const Proposal& proposal) {
   }
   QUORATE_CHECK(check_quorum(proposal.target));
   QUORATE_CHECK(check_base(proposal));
-  QUORATE_CHECK(check_terms(proposal));
+  QUORATE_CHECK(check_constraints(proposal));
   if (proposal.base_sharing) QUORATE_CHECK(check_rsa_change(proposal));
   QUORATE_CHECK(check_epoch(proposal));
   if (proposal.not_after <= proposal.not_before ||
-      proposal.not_after - proposal.not_before > longest_window_s) {
+      proposal.not_after - proposal.not_before > max_window_s) {
     return fail(Code::outside_window, "a proposal is good for at most 30 days");
   }
   return Done{};

@@ -22,7 +22,7 @@
 
 namespace quorate::ceremony {
 
-using Id = layout::Hash;
+using Id = encoding::Hash;
 
 enum class Kind : std::uint8_t { create = 1, refresh = 2, reshare = 3, import = 5, deal = 6 };
 std::string_view name(Kind kind);
@@ -32,7 +32,7 @@ enum class Algorithm : std::uint8_t { ed25519 = 1, rsa = 2 };
 
 // The key or deal of an algorithm that the caller knows. Unlike std::get it does not throw.
 template <typename T, typename Variant>
-auto& held_as(Variant& variant) {
+auto& get_alternative(Variant& variant) {
   auto* const value = std::get_if<T>(&variant);
   QUORATE_INVARIANT(value != nullptr);
   return *value;
@@ -52,14 +52,14 @@ struct Member {
 };
 
 // Who holds the root before (base) and after (target) the ceremony.
-struct Side {
+struct MemberSet {
   std::uint64_t epoch = 0;
   std::uint16_t threshold = 0;
   std::vector<Member> members;  // ascending by index, identities unique
 
   const Member* find(frost::Identifier index) const;
   const Member* find(const ed25519::Point& identity) const;
-  friend bool operator==(const Side&, const Side&) = default;
+  friend bool operator==(const MemberSet&, const MemberSet&) = default;
 };
 
 struct Proposal {
@@ -69,10 +69,10 @@ struct Proposal {
   std::string purpose;
   std::uint64_t not_before = 0;  // unix seconds
   std::uint64_t not_after = 0;
-  Side base;                                       // create: empty
+  MemberSet base;                                  // create: empty
   std::vector<ed25519::Point> base_commitments{};  // create: empty
-  layout::Hash base_transcript{};                  // create: zeros
-  Side target;
+  encoding::Hash base_transcript{};                // create: zeros
+  MemberSet target;
   std::uint16_t lost = 0;  // in the layout and never used: 0, and no helpers
   std::vector<frost::Identifier> helpers{};
   bool follows_import = false;  // `imported_bit`
@@ -94,7 +94,7 @@ struct Proposal {
   std::optional<ByteArray<32>> root_id() const;
 
   // Who may deal. Of a reshare a threshold of them is enough; else all do.
-  const Side& dealers() const { return kind == Kind::create ? target : base; }
+  const MemberSet& dealers() const { return kind == Kind::create ? target : base; }
   dkg::Sharing sharing() const;
   // Whether somebody held the root's whole key once.
   bool is_imported() const { return kind == Kind::import || follows_import; }
@@ -131,37 +131,37 @@ Status check(const Proposal& proposal);
 
 // What the documents of a ceremony have in common.
 
-inline constexpr std::size_t most_members = 64;
-// How long a proposal may stay open; `usual_life_s` of client/ceremony/proposal.h is what `quorate` asks for.
-// How long it waits for the members then is `usual_timeout_s` in client/operations/roots/lead_ceremony.h.
-inline constexpr std::uint64_t longest_window_s = 30ULL * 24 * 3600;
+inline constexpr std::size_t max_members = 64;
+// How long a proposal may stay open; `default_lifetime_s` of client/ceremony/proposal.h is what `quorate` asks for.
+// How long it waits for the members then is `default_timeout_s` in client/operations/roots/lead_ceremony.h.
+inline constexpr std::uint64_t max_window_s = 30ULL * 24 * 3600;
 // A refresh that no administrator signed is good for exactly this long, and a node takes part in one
 // at a time.
 inline constexpr std::uint64_t timed_refresh_window_s = 24ULL * 3600;
-inline constexpr std::uint64_t longest_drill_s = 24ULL * 3600;
+inline constexpr std::uint64_t max_drill_s = 24ULL * 3600;
 
 // An epoch is a time. Where the base's lies ahead, because all clocks were wrong once, the next may
 // be this much above it: else such an hour would freeze a root for years.
-inline constexpr std::uint64_t largest_epoch_step = 1000;
+inline constexpr std::uint64_t max_epoch_step = 1000;
 
 // Signatures of administrators under one proposal.
-inline constexpr std::size_t most_administrators = 16;
-inline constexpr std::size_t largest_sshsig = 8192;
+inline constexpr std::size_t max_administrators = 16;
+inline constexpr std::size_t max_sshsig_size = 8192;
 
 inline constexpr std::size_t largest_terms = std::size_t{10} * 1024;
 
 // list(blob): the signatures of administrators, as they stand in certificates and waiting files.
 
-inline void write_administrators(layout::Writer& out, const std::vector<Bytes>& signatures) {
+inline void write_administrators(encoding::Writer& out, const std::vector<Bytes>& signatures) {
   out.count(signatures.size());
   for (const Bytes& signature : signatures) out.blob(signature);
 }
 
-inline Result<std::vector<Bytes>> read_administrators(layout::Reader& in) {
-  QUORATE_TRY(const std::uint16_t count, in.count(most_administrators, "administrators"));
+inline Result<std::vector<Bytes>> read_administrators(encoding::Reader& in) {
+  QUORATE_TRY(const std::uint16_t count, in.count(max_administrators, "administrators"));
   std::vector<Bytes> signatures(count);
   for (Bytes& signature : signatures) {
-    QUORATE_TRY(const ByteView blob, in.blob(largest_sshsig, "administrator"));
+    QUORATE_TRY(const ByteView blob, in.blob(max_sshsig_size, "administrator"));
     append(signature, blob);
   }
   return signatures;

@@ -16,7 +16,7 @@ std::string_view name(Retirement::What action) {
 }
 
 Bytes encode(const Retirement& retirement) {
-  return layout::Writer()
+  return encoding::Writer()
       .u8(static_cast<std::uint8_t>(retirement.what))
       .raw(retirement.root_id)
       .u64(retirement.from)
@@ -26,7 +26,7 @@ Bytes encode(const Retirement& retirement) {
 
 Result<Retirement> decode_retirement(ByteView bytes) {
   constexpr std::uint64_t year_10000 = 253'402'300'800;
-  layout::Reader reader(bytes);
+  encoding::Reader reader(bytes);
   QUORATE_TRY(const std::uint8_t action, reader.u8("what"));
   QUORATE_TRY(const auto root_id, reader.array<32>("root id"));
   QUORATE_TRY(const std::uint64_t from, reader.u64("from"));
@@ -38,12 +38,12 @@ Result<Retirement> decode_retirement(ByteView bytes) {
     return fail(Code::outside_window,
                 "a retirement ends after it begins, and before the year 10000");
   }
-  if (retirement.what == Retirement::What::drill && until - from > longest_drill_s) {
+  if (retirement.what == Retirement::What::drill && until - from > max_drill_s) {
     return fail(Code::outside_window, "a drill lasts a day at most");
   }
   return retirement;
 }
 
-Id id(const Retirement& retirement) { return layout::sha256({encode(retirement)}); }
+Id id(const Retirement& retirement) { return encoding::sha256({encode(retirement)}); }
 
 }  // namespace quorate::ceremony

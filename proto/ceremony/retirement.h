@@ -52,15 +52,15 @@ struct TakenRetirement {
 
 // `ends` of a retirement that came with a hand-over: the root is turned off, and the share stays until
 // the node's own operator has accepted the retirement.
-inline constexpr std::uint64_t ends_with_operators_word = 253'402'300'799;
+inline constexpr std::uint64_t ends_on_confirmation = 253'402'300'799;
 
 // A reshare after which the node signs nothing until it knows what the old members knew.
 struct PendingHandOver {
-  layout::Hash transcript;
+  encoding::Hash transcript;
   std::uint64_t since;
 };
 
-struct RootLife {
+struct RootLifecycle {
   // Of the ceremony that made the record; zeros on `quorate/1`.
   Id ceremony{};
   std::uint8_t kind = 0;         // with `imported_bit`

@@ -6,7 +6,7 @@
 #include "crypto/rsa/envelope.h"
 #include "proto/ssh/armour.h"
 
-namespace quorate::signing {
+namespace quorate::ceremony {
 namespace {
 
 // At 4096 bits, with shares of twice that.
@@ -16,11 +16,11 @@ constexpr std::size_t response_limit = 1089;
 }  // namespace
 
 Bytes proof_context(const RsaContext& context) {
-  return layout::Writer().raw(context.root_id).u64(context.epoch).raw(context.request_id).bytes();
+  return encoding::Writer().raw(context.root_id).u64(context.epoch).raw(context.request_id).bytes();
 }
 
 Bytes body_bytes(const RsaBody& body) {
-  layout::Writer out;
+  encoding::Writer out;
   out.raw(proof_context(body.context))
       .raw(body.document)
       .u16(body.sender.number())
@@ -29,18 +29,18 @@ Bytes body_bytes(const RsaBody& body) {
   return std::move(out).bytes();
 }
 
-layout::Signed sign(const ed25519::SigningKey& identity, const RsaBody& body) {
+encoding::Signed sign(const ed25519::SigningKey& identity, const RsaBody& body) {
   const Bytes bytes = body_bytes(body);
-  return {bytes, layout::sign(identity, body.label(), bytes)};
+  return {bytes, encoding::sign(identity, body.label(), bytes)};
 }
 
 Result<RsaBody> decode_rsa_body(ByteView bytes) {
-  layout::Reader in(bytes);
+  encoding::Reader in(bytes);
   RsaContext context{};
   QUORATE_TRY(context.root_id, in.array<32>("root id"));
   QUORATE_TRY(context.epoch, in.u64("epoch"));
   QUORATE_TRY(context.request_id, in.array<32>("request id"));
-  QUORATE_TRY(const layout::Hash document, in.array<32>("document"));
+  QUORATE_TRY(const encoding::Hash document, in.array<32>("document"));
   QUORATE_TRY(const std::uint16_t number, in.u16("sender"));
   QUORATE_TRY(const frost::Identifier sender, frost::Identifier::make(number));
   QUORATE_TRY(const ByteView partial, in.blob(rsa_partial_limit, "partial"));
@@ -55,15 +55,12 @@ Result<RsaBody> decode_rsa_body(ByteView bytes) {
   return body;
 }
 
-}  // namespace quorate::signing
-
-namespace quorate::ceremony {
 namespace {
 
 // Of all deals together. The rest of a certificate, and of a message of 1 MiB, takes less than 256 KiB.
 constexpr std::size_t sub_deals_limit = std::size_t{768} * 1024;
 
-Result<std::vector<Bytes>> read_equally_long(layout::Reader& reader, std::size_t count,
+Result<std::vector<Bytes>> read_equally_long(encoding::Reader& reader, std::size_t count,
                                              std::size_t size, std::string_view field) {
   std::vector<Bytes> all(count);
   for (Bytes& value : all) {
@@ -73,7 +70,7 @@ Result<std::vector<Bytes>> read_equally_long(layout::Reader& reader, std::size_t
   return all;
 }
 
-Result<RsaDeal> read_whole_key_deal(layout::Reader& reader, const Proposal& proposal) {
+Result<RsaDeal> read_whole_key_deal(encoding::Reader& reader, const Proposal& proposal) {
   const rsa::Shape shape{proposal.modulus_bits, proposal.target.threshold,
                          proposal.target.members.size()};
   QUORATE_TRY(const ByteView modulus, reader.raw(shape.modulus_bits / 8, "modulus"));
@@ -88,7 +85,7 @@ Result<RsaDeal> read_whole_key_deal(layout::Reader& reader, const Proposal& prop
                  std::move(envelopes)};
 }
 
-Result<rsa::SubDeal> read_sub_deal(layout::Reader& reader, const Proposal& proposal) {
+Result<rsa::SubDeal> read_sub_deal(encoding::Reader& reader, const Proposal& proposal) {
   const rsa::Change change = rsa_change(proposal);
   rsa::SubDeal deal;
   QUORATE_TRY(deal.commitments, read_equally_long(reader, change.threshold - 1U,
@@ -104,7 +101,7 @@ constexpr std::string_view from_dealer_label = "QUORATE DEALT";
 
 Result<ToDealer> decode_carried(std::string_view label, std::string_view text) {
   QUORATE_TRY(const Bytes bytes, ssh::from_armour(label, text, dealer_file_limit));
-  QUORATE_TRY(Certificate parts, decode_certificate(bytes));
+  QUORATE_TRY(SignedTranscript parts, decode_signed_transcript(bytes));
   QUORATE_TRY(Proposal proposal, decode_proposal(parts.proposal));
   QUORATE_CHECK(check(proposal));
   if (proposal.kind != Kind::deal && proposal.kind != Kind::import)
@@ -115,14 +112,14 @@ Result<ToDealer> decode_carried(std::string_view label, std::string_view text) {
 
 }  // namespace
 
-layout::Hash random_hash(const Id& ceremony, frost::Identifier sender,
-                         const ByteArray<32>& random) {
-  return layout::hash("rsa-random",
-                      layout::Writer().raw(ceremony).u16(sender.number()).raw(random).bytes());
+encoding::Hash random_hash(const Id& ceremony, frost::Identifier sender,
+                           const ByteArray<32>& random) {
+  return encoding::hash("rsa-random",
+                        encoding::Writer().raw(ceremony).u16(sender.number()).raw(random).bytes());
 }
 
 Bytes encode(const Opening& opening) {
-  return layout::Writer()
+  return encoding::Writer()
       .raw(opening.ceremony)
       .raw(opening.hellos)
       .u16(opening.sender.number())
@@ -136,10 +133,10 @@ Checked<Opening> check_opening(const Hellos& hellos, const Member& member, const
         Fault{{code, "the opening of member " + std::to_string(member.index.number()) + reason},
               code == Code::guilty ? std::optional(member.index) : std::nullopt});
   };
-  if (!layout::verifies(member.identity, opening_label, message.body, message.signature))
+  if (!encoding::verifies(member.identity, opening_label, message.body, message.signature))
     return refused(Code::signature_invalid, " is not signed by its identity key");
   const Hello& hello = hellos.messages.at(member.index.number() - 1U);
-  layout::Reader reader(message.body);
+  encoding::Reader reader(message.body);
   if (reader.array<32>("ceremony") != hello.ceremony || reader.array<32>("hellos") != hellos.hash)
     return refused(Code::message_differs, " answers other hellos than these");
   const Result<std::uint16_t> sender = reader.u16("sender");
@@ -151,7 +148,7 @@ Checked<Opening> check_opening(const Hellos& hellos, const Member& member, const
   return Opening{hello.ceremony, hellos.hash, member.index, *random};
 }
 
-void write_dealt(layout::Writer& writer, const RsaDeal& deal) {
+void write_dealt(encoding::Writer& writer, const RsaDeal& deal) {
   const rsa::Sharing& sharing = deal.sharing;
   const auto padded = [&](const Bytes& number) {
     writer.raw(rsa::Integer(number).bytes(sharing.modulus.size()));
@@ -162,15 +159,15 @@ void write_dealt(layout::Writer& writer, const RsaDeal& deal) {
   for (const Bytes& envelope : deal.envelopes) writer.raw(envelope);
 }
 
-Result<Dealt> read_rsa_deal(layout::Reader& reader, const Proposal& proposal) {
+Result<Dealt> read_rsa_deal(encoding::Reader& reader, const Proposal& proposal) {
   if (proposal.has_rsa_dealer()) return read_whole_key_deal(reader, proposal);
   return read_sub_deal(reader, proposal);
 }
 
 Status check_rsa_deal(const Proposal& proposal, const Deal& deal) {
   if (!proposal.has_rsa_dealer())
-    return rsa::check_commitments(rsa_change(proposal), held_as<rsa::SubDeal>(deal.dealt));
-  const rsa::Sharing& sharing = held_as<RsaDeal>(deal.dealt).sharing;
+    return rsa::check_commitments(rsa_change(proposal), get_alternative<rsa::SubDeal>(deal.dealt));
+  const rsa::Sharing& sharing = get_alternative<RsaDeal>(deal.dealt).sharing;
   if (!proposal.makes_key() && rsa_root_id(sharing.modulus) != proposal.imported_rsa_id) {
     return fail(Code::deal_invalid, "it dealt another key than the proposal imports");
   }
@@ -180,7 +177,8 @@ Status check_rsa_deal(const Proposal& proposal, const Deal& deal) {
 bool deals_right_rsa_share(const Proposal& proposal, const Deal& deal, frost::Identifier receiver,
                            const dkg::ReceiveKey& key) {
   const rsa::Delivery delivery{deal.ceremony, deal.sender.number(), receiver.number()};
-  return rsa::open_sub_share(rsa_change(proposal), delivery, held_as<rsa::SubDeal>(deal.dealt), key)
+  return rsa::open_sub_share(rsa_change(proposal), delivery,
+                             get_alternative<rsa::SubDeal>(deal.dealt), key)
       .has_value();
 }
 
@@ -192,7 +190,7 @@ rsa::Change rsa_change(const Proposal& proposal) {
 rsa::SubDeals sub_deals_of(const std::vector<Deal>& deals) {
   rsa::SubDeals all;
   for (const Deal& deal : deals)
-    all.emplace(deal.sender.number(), held_as<rsa::SubDeal>(deal.dealt));
+    all.emplace(deal.sender.number(), get_alternative<rsa::SubDeal>(deal.dealt));
   return all;
 }
 
@@ -208,7 +206,7 @@ Status check_rsa_change(const Proposal& proposal) {
               "reshare to fewer");
 }
 
-void write_dealt(layout::Writer& writer, const rsa::SubDeal& deal) {
+void write_dealt(encoding::Writer& writer, const rsa::SubDeal& deal) {
   for (const Bytes& commitment : deal.commitments) writer.raw(commitment);
   for (const Bytes& envelope : deal.envelopes) writer.raw(envelope);
 }
@@ -217,19 +215,19 @@ Result<EpochRecord> conclude_rsa(const Proposal& proposal, const std::vector<Dea
   const Deal& first = deals.front();
   QUORATE_TRY(rsa::Sharing sharing,
               proposal.has_rsa_dealer()
-                  ? held_as<RsaDeal>(first.dealt).sharing
+                  ? get_alternative<RsaDeal>(first.dealt).sharing
                   : rsa::next_sharing(rsa_change(proposal), sub_deals_of(deals)));
   Bytes bodies;
   for (const Deal& deal : deals) append(bodies, encode(deal));
-  const layout::Hash transcript =
-      layout::hash("rsa-transcript", {first.ceremony, first.hellos, layout::hash("deals", bodies)});
+  const encoding::Hash transcript = encoding::hash(
+      "rsa-transcript", {first.ceremony, first.hellos, encoding::hash("deals", bodies)});
   return EpochRecord{proposal.root,   proposal.purpose,
                      proposal.target, RsaKey::of(origin_of(proposal), std::move(sharing)),
                      transcript,      proposal.terms};
 }
 
 std::string armour(const ToDealer& file) {
-  Certificate parts{encode(file.proposal), {}, {}, {}};
+  SignedTranscript parts{encode(file.proposal), {}, {}, {}};
   for (const Signed& message : file.messages) {
     (parts.hellos.size() < file.proposal.target.members.size() ? parts.hellos : parts.deals)
         .push_back(message);
@@ -239,7 +237,7 @@ std::string armour(const ToDealer& file) {
 
 std::string armour(const FromDealer& file) {
   return ssh::armour(from_dealer_label,
-                     encode(Certificate{encode(file.proposal), {}, {file.deal}, {}}));
+                     encode(SignedTranscript{encode(file.proposal), {}, {file.deal}, {}}));
 }
 
 Result<ToDealer> decode_to_dealer(std::string_view text) {

@@ -13,7 +13,7 @@
 #include "proto/encoding/labelled.h"
 #include "proto/encoding/layout.h"
 
-namespace quorate::signing {
+namespace quorate::ceremony {
 
 // What a member of an RSA root signs with its identity key when it answers (docs/protocol/rsa.md):
 //
@@ -26,7 +26,7 @@ inline constexpr std::size_t rsa_body_limit = 2048;
 struct RsaContext {
   ByteArray<32> root_id;
   std::uint64_t epoch;
-  layout::Hash request_id;
+  encoding::Hash request_id;
 
   friend bool operator==(const RsaContext&, const RsaContext&) = default;
 };
@@ -34,7 +34,7 @@ struct RsaContext {
 // Either body.
 struct RsaBody {
   RsaContext context;
-  layout::Hash document;
+  encoding::Hash document;
   frost::Identifier sender;
   Bytes partial;
   std::optional<rsa::Proof> proof{};
@@ -44,14 +44,10 @@ struct RsaBody {
 
 Bytes proof_context(const RsaContext& context);
 Bytes body_bytes(const RsaBody& body);
-layout::Signed sign(const ed25519::SigningKey& identity, const RsaBody& body);
+encoding::Signed sign(const ed25519::SigningKey& identity, const RsaBody& body);
 
 // Judges neither signature nor numbers. Fails with `malformed`, `too_large`, `unknown_participant`.
 Result<RsaBody> decode_rsa_body(ByteView bytes);
-
-}  // namespace quorate::signing
-
-namespace quorate::ceremony {
 
 // What the ceremonies of an RSA root have of their own: docs/protocol/dealing.md.
 //
@@ -78,12 +74,13 @@ namespace quorate::ceremony {
 // it helps against a weak generator only while few know it.
 struct Opening {
   Id ceremony;
-  layout::Hash hellos;
+  encoding::Hash hellos;
   frost::Identifier sender;
   ByteArray<32> random;
 };
 
-layout::Hash random_hash(const Id& ceremony, frost::Identifier sender, const ByteArray<32>& random);
+encoding::Hash random_hash(const Id& ceremony, frost::Identifier sender,
+                           const ByteArray<32>& random);
 Bytes encode(const Opening& opening);
 
 // Faults: `signature_invalid`; `message_differs` (of another ceremony, or other hellos); `guilty`,
@@ -97,9 +94,9 @@ rsa::SubDeals sub_deals_of(const std::vector<Deal>& deals);
 Status check_rsa_change(const Proposal& proposal);
 
 // For transcript.cpp, which others call through message.h and transcript.h.
-void write_dealt(layout::Writer& writer, const RsaDeal& deal);
-void write_dealt(layout::Writer& writer, const rsa::SubDeal& deal);
-Result<Dealt> read_rsa_deal(layout::Reader& reader, const Proposal& proposal);
+void write_dealt(encoding::Writer& writer, const RsaDeal& deal);
+void write_dealt(encoding::Writer& writer, const rsa::SubDeal& deal);
+Result<Dealt> read_rsa_deal(encoding::Reader& reader, const Proposal& proposal);
 // Fails with `deal_invalid`.
 Status check_rsa_deal(const Proposal& proposal, const Deal& deal);
 [[nodiscard]] bool deals_right_rsa_share(const Proposal& proposal, const Deal& deal,

@@ -6,27 +6,28 @@
 #include "proto/encoding/layout.h"
 #include "proto/ledger/merkle_tree.h"
 
-namespace quorate::signing {
+namespace quorate::ceremony {
 
-layout::Hash session(const ByteArray<32>& root_id, const frost::Package& package) {
-  return session(root_id, package.epoch(), layout::document(package.message()),
+encoding::Hash session(const ByteArray<32>& root_id, const frost::Package& package) {
+  return session(root_id, package.epoch(), encoding::document(package.message()),
                  frost::encoded(package.commitments()));
 }
 
-layout::Hash session(const ByteArray<32>& root_id, frost::Epoch epoch, const layout::Hash& document,
-                     std::span<const frost::EncodedCommitment> commitments) {
-  layout::Writer writer;
+encoding::Hash session(const ByteArray<32>& root_id, frost::Epoch epoch,
+                       const encoding::Hash& document,
+                       std::span<const frost::EncodedCommitment> commitments) {
+  encoding::Writer writer;
   writer.raw(root_id)
       .u64(static_cast<std::uint64_t>(epoch))
       .raw(document)
       .count(commitments.size());
   for (const frost::EncodedCommitment& commitment : commitments)
     writer.u16(commitment.signer.number()).raw(commitment.hiding).raw(commitment.binding);
-  return layout::hash("session", writer.bytes());
+  return encoding::hash("session", writer.bytes());
 }
 
 Bytes encode(const PartialBody& body) {
-  return layout::Writer()
+  return encoding::Writer()
       .raw(body.session)
       .u16(body.partial.signer.number())
       .raw(body.partial.value.bytes())
@@ -34,8 +35,8 @@ Bytes encode(const PartialBody& body) {
 }
 
 Result<PartialBody> decode_partial(ByteView bytes) {
-  layout::Reader reader(bytes);
-  QUORATE_TRY(const layout::Hash session, reader.array<32>("session"));
+  encoding::Reader reader(bytes);
+  QUORATE_TRY(const encoding::Hash session, reader.array<32>("session"));
   QUORATE_TRY(const std::uint16_t number, reader.u16("sender"));
   QUORATE_TRY(const ByteView z, reader.raw(32, "z"));
   QUORATE_CHECK(reader.finish("the partial"));
@@ -46,8 +47,8 @@ Result<PartialBody> decode_partial(ByteView bytes) {
 
 namespace {
 
-Bytes slice_body(std::uint32_t size, const layout::Hash& root) {
-  layout::Writer out;
+Bytes slice_body(std::uint32_t size, const encoding::Hash& root) {
+  encoding::Writer out;
   out.u32(size).raw(root);
   return std::move(out).bytes();
 }
@@ -57,11 +58,11 @@ Bytes slice_body(std::uint32_t size, const layout::Hash& root) {
 SignedSlice sign_slice(const ed25519::SigningKey& identity, std::span<const Bytes> bodies) {
   QUORATE_INVARIANT(!bodies.empty());
   const auto size = static_cast<std::uint32_t>(bodies.size());
-  std::vector<layout::Hash> row;
+  std::vector<encoding::Hash> row;
   row.reserve(size);
   std::vector<IndexInSlice> positions(size);
   for (std::uint32_t index = 0; index < size; ++index) {
-    row.push_back(record::leaf_hash(bodies[index]));
+    row.push_back(ledger::leaf_hash(bodies[index]));
     positions[index].size = size;
     positions[index].place = index;
     positions[index].path.reserve(static_cast<unsigned>(std::bit_width(size - 1)));
@@ -73,27 +74,28 @@ SignedSlice sign_slice(const ed25519::SigningKey& identity, std::span<const Byte
       if (sibling < row.size()) position.path.push_back(row[sibling]);
     }
     for (std::size_t i = 0; i < row.size(); i += 2)
-      row[i / 2] = i + 1 < row.size() ? record::node_hash(row[i], row[i + 1]) : row[i];
+      row[i / 2] = i + 1 < row.size() ? ledger::node_hash(row[i], row[i + 1]) : row[i];
     row.resize((row.size() + 1) / 2);
   }
   for (IndexInSlice& position : positions) position.root = row.front();
-  return {layout::sign(identity, slice_label, slice_body(size, row.front())), std::move(positions)};
+  return {encoding::sign(identity, slice_label, slice_body(size, row.front())),
+          std::move(positions)};
 }
 
-bool is_signed_by(const ed25519::Point& identity, const layout::Signed& partial,
+bool is_signed_by(const ed25519::Point& identity, const encoding::Signed& partial,
                   const std::optional<IndexInSlice>& slice) {
-  if (!slice) return layout::verifies(identity, partial_label, partial.body, partial.signature);
+  if (!slice) return encoding::verifies(identity, partial_label, partial.body, partial.signature);
   return is_in_slice(partial.body, *slice) && is_slice_signed(identity, *slice, partial.signature);
 }
 
 bool is_slice_signed(const ed25519::Point& identity, const IndexInSlice& slice,
                      const ed25519::Signature& signature) {
-  return layout::verifies(identity, slice_label, slice_body(slice.size, slice.root), signature);
+  return encoding::verifies(identity, slice_label, slice_body(slice.size, slice.root), signature);
 }
 
 bool is_in_slice(ByteView body, const IndexInSlice& slice) {
-  return record::includes({slice.size, slice.root}, slice.place, record::leaf_hash(body),
+  return ledger::includes({slice.size, slice.root}, slice.place, ledger::leaf_hash(body),
                           slice.path);
 }
 
-}  // namespace quorate::signing
+}  // namespace quorate::ceremony

@@ -23,18 +23,19 @@
 #include "crypto/frost/signer.h"
 #include "proto/encoding/labelled.h"
 
-namespace quorate::signing {
+namespace quorate::ceremony {
 
 inline constexpr std::string_view partial_label = "partial";
 
-layout::Hash session(const ByteArray<32>& root_id, const frost::Package& package);
-// The same without decoding a point. `document` is layout::document() of the signed bytes; the
+encoding::Hash session(const ByteArray<32>& root_id, const frost::Package& package);
+// The same without decoding a point. `document` is encoding::document() of the signed bytes; the
 // commitments are exactly t, ascending.
-layout::Hash session(const ByteArray<32>& root_id, frost::Epoch epoch, const layout::Hash& document,
-                     std::span<const frost::EncodedCommitment> commitments);
+encoding::Hash session(const ByteArray<32>& root_id, frost::Epoch epoch,
+                       const encoding::Hash& document,
+                       std::span<const frost::EncodedCommitment> commitments);
 
 struct PartialBody {
-  layout::Hash session;
+  encoding::Hash session;
   frost::Partial partial;
 
   friend bool operator==(const PartialBody&, const PartialBody&) = default;
@@ -70,9 +71,9 @@ inline constexpr std::size_t slice_path_limit = 32;
 // Where a partial stands in its slice. As it comes from a node, none of it need be true.
 struct IndexInSlice {
   std::uint32_t size;
-  layout::Hash root;
-  std::uint32_t place;             // from 0
-  std::vector<layout::Hash> path;  // from the leaf upwards
+  encoding::Hash root;
+  std::uint32_t place;               // from 0
+  std::vector<encoding::Hash> path;  // from the leaf upwards
 
   friend bool operator==(const IndexInSlice&, const IndexInSlice&) = default;
 };
@@ -94,7 +95,7 @@ SignedSlice sign_slice(const ed25519::SigningKey& identity, std::span<const Byte
 
 // Whether this node signed the body of a FROST partial: by itself where there is no slice, and else as
 // one of that slice, which takes both of the checks below.
-[[nodiscard]] bool is_signed_by(const ed25519::Point& identity, const layout::Signed& partial,
+[[nodiscard]] bool is_signed_by(const ed25519::Point& identity, const encoding::Signed& partial,
                                 const std::optional<IndexInSlice>& slice);
 [[nodiscard]] bool is_slice_signed(const ed25519::Point& identity, const IndexInSlice& slice,
                                    const ed25519::Signature& signature);
@@ -110,6 +111,6 @@ inline constexpr std::uint64_t pair_life_ms = std::uint64_t{10} * 60 * 1000;
 inline constexpr std::uint64_t commitment_life_ms = pair_life_ms - std::uint64_t{2} * 60 * 1000;
 
 // That one ask may want, and one answer hold.
-inline constexpr std::size_t most_pairs = 64;
+inline constexpr std::size_t max_pairs = 64;
 
-}  // namespace quorate::signing
+}  // namespace quorate::ceremony

@@ -26,7 +26,7 @@ std::string name_of(const Member& member) {
 
 // Each message signed by the member at its place. Which member a body claims to come from is looked
 // at later: under somebody else's signature a wrong claim is guilt.
-Checked<Done> check_signatures(const Side& members, std::string_view label,
+Checked<Done> check_signatures(const MemberSet& members, std::string_view label,
                                const std::vector<Signed>& messages) {
   if (messages.size() != members.members.size()) {
     return fault(Code::wrong_participants, "a " + std::string(label) + " of each of the " +
@@ -36,7 +36,7 @@ Checked<Done> check_signatures(const Side& members, std::string_view label,
   }
   for (std::size_t i = 0; i < messages.size(); ++i) {
     const Member& member = members.members[i];
-    if (!layout::verifies(member.identity, label, messages[i].body, messages[i].signature)) {
+    if (!encoding::verifies(member.identity, label, messages[i].body, messages[i].signature)) {
       return fault(Code::signature_invalid, "the " + std::string(label) + " of " + name_of(member) +
                                                 " is not signed by its identity key");
     }
@@ -49,16 +49,16 @@ Unexpected<Fault> signed_nonsense(const Member& member, const std::string& reaso
   return fault(Code::guilty, name_of(member) + ": " + reason, member.index);
 }
 
-layout::Hash hash_of_bodies(std::string_view label, const std::vector<Signed>& messages) {
+encoding::Hash hash_of_bodies(std::string_view label, const std::vector<Signed>& messages) {
   Bytes bodies;
   for (const Signed& message : messages) append(bodies, message.body);
-  return layout::hash(label, bodies);
+  return encoding::hash(label, bodies);
 }
 
 // Who signed each of the deals.
 Checked<std::vector<Member>> dealers_of(const Proposal& proposal,
                                         const std::vector<Signed>& messages) {
-  const Side& all = proposal.dealers();
+  const MemberSet& all = proposal.dealers();
   if (proposal.kind != Kind::reshare) {
     QUORATE_CHECK(check_signatures(all, deal_label_of(proposal), messages));
     return all.members;
@@ -98,7 +98,7 @@ Status check_dealt(const Proposal& proposal, const Deal& deal) {
   QUORATE_INVARIANT(false);
 }
 
-Result<FrostDeal> read_frost_deal(layout::Reader& reader, const Proposal& proposal) {
+Result<FrostDeal> read_frost_deal(encoding::Reader& reader, const Proposal& proposal) {
   const std::size_t members = proposal.target.members.size();
   const bool has_proof = proposal.kind == Kind::create;
   std::size_t count = dkg::commitments_of_a_deal(proposal.sharing(), proposal.target.threshold);
@@ -147,20 +147,20 @@ Result<EpochRecord> conclude_frost(const Proposal& proposal, const std::vector<D
   QUORATE_TRY(const dkg::Outcome outcome,
               dkg::combine(proposal.sharing(), proposal.base_commitments, commitments, members));
 
-  layout::Writer writer;
-  writer.raw(deals.front().ceremony).raw(deals.front().hellos).raw(layout::hash("deals", bodies));
+  encoding::Writer writer;
+  writer.raw(deals.front().ceremony).raw(deals.front().hellos).raw(encoding::hash("deals", bodies));
   for (const ed25519::Point& commitment : outcome.commitments) writer.raw(commitment.bytes());
   Bytes seen = std::move(writer).bytes();
-  if (QUORATE_PLANTED(transcript_without_deals)) seen.resize(2 * sizeof(layout::Hash));
+  if (QUORATE_PLANTED(transcript_without_deals)) seen.resize(2 * sizeof(encoding::Hash));
   return EpochRecord{proposal.root,
                      proposal.purpose,
                      proposal.target,
                      outcome.commitments,
-                     layout::hash("transcript", seen),
+                     encoding::hash("transcript", seen),
                      proposal.terms};
 }
 
-Result<Dealt> read_dealt(layout::Reader& reader, const Proposal& proposal) {
+Result<Dealt> read_dealt(encoding::Reader& reader, const Proposal& proposal) {
   switch (proposal.algorithm()) {
     case Algorithm::ed25519: return read_frost_deal(reader, proposal);
     case Algorithm::rsa: return read_rsa_deal(reader, proposal);
@@ -170,13 +170,13 @@ Result<Dealt> read_dealt(layout::Reader& reader, const Proposal& proposal) {
 
 constexpr std::size_t body_limit = std::size_t{64} * 1024;  // the largest RSA deal has 49 KiB
 
-void put(layout::Writer& out, const std::vector<Signed>& messages) {
+void put(encoding::Writer& out, const std::vector<Signed>& messages) {
   out.count(messages.size());
   for (const Signed& message : messages) out.blob(message.body).raw(message.signature);
 }
 
-Result<std::vector<Signed>> read(layout::Reader& in, std::string_view field) {
-  QUORATE_TRY(const std::uint16_t count, in.count(most_members, field));
+Result<std::vector<Signed>> read(encoding::Reader& in, std::string_view field) {
+  QUORATE_TRY(const std::uint16_t count, in.count(max_members, field));
   std::vector<Signed> messages;
   for (std::uint16_t i = 0; i < count; ++i) {
     QUORATE_TRY(const ByteView body, in.blob(body_limit, field));
@@ -193,7 +193,7 @@ bool is_of(const Id& ceremony, ByteView body) {
          std::equal(ceremony.begin(), ceremony.end(), body.begin());
 }
 
-std::size_t position(const Side& side, Identifier member) {
+std::size_t position(const MemberSet& side, Identifier member) {
   for (std::size_t i = 0; i < side.members.size(); ++i) {
     if (side.members[i].index == member) return i;
   }
@@ -236,8 +236,8 @@ Checked<Hellos> check_hellos(const Proposal& proposal, const std::vector<Signed>
 
 const Member* signer_of_deal(const Proposal& proposal, const Signed& message) {
   const auto has_signed = [&](const Member& dealer) {
-    return layout::verifies(dealer.identity, deal_label_of(proposal), message.body,
-                            message.signature);
+    return encoding::verifies(dealer.identity, deal_label_of(proposal), message.body,
+                              message.signature);
   };
   // First whom it names, behind its two hashes: all but a guilty dealer cost one verification.
   const Bytes& body = message.body;
@@ -250,8 +250,8 @@ const Member* signer_of_deal(const Proposal& proposal, const Signed& message) {
   return nullptr;
 }
 
-Checked<Deal> check_deal(const Proposal& proposal, const layout::Hash& hellos, const Member& dealer,
-                         const Signed& message) {
+Checked<Deal> check_deal(const Proposal& proposal, const encoding::Hash& hellos,
+                         const Member& dealer, const Signed& message) {
   if (!is_of(id(proposal), message.body)) {
     return fault(Code::ceremony_unknown,
                  "the deal of " + name_of(dealer) + " belongs to another ceremony");
@@ -268,7 +268,7 @@ Checked<Deal> check_deal(const Proposal& proposal, const layout::Hash& hellos, c
   return std::move(*deal);
 }
 
-Checked<std::vector<Deal>> check_each_deal(const Proposal& proposal, const layout::Hash& hellos,
+Checked<std::vector<Deal>> check_each_deal(const Proposal& proposal, const encoding::Hash& hellos,
                                            const std::vector<Signed>& messages) {
   QUORATE_TRY(const std::vector<Member> dealers, dealers_of(proposal, messages));
   std::vector<Deal> deals;
@@ -279,7 +279,7 @@ Checked<std::vector<Deal>> check_each_deal(const Proposal& proposal, const layou
   return deals;
 }
 
-Checked<Deals> check_deals(const Proposal& proposal, const layout::Hash& hellos,
+Checked<Deals> check_deals(const Proposal& proposal, const encoding::Hash& hellos,
                            const std::vector<Signed>& messages) {
   QUORATE_TRY(std::vector<Deal> deals, check_each_deal(proposal, hellos, messages));
   Result<EpochRecord> record = conclude(proposal, deals);
@@ -300,20 +300,20 @@ Checked<Done> check_confirms(const EpochRecord& record, const std::vector<Signed
   return Done{};
 }
 
-layout::Hash deal_body_hash(ByteView deal_body) { return layout::hash("deal-body", deal_body); }
+encoding::Hash deal_body_hash(ByteView deal_body) { return encoding::hash("deal-body", deal_body); }
 
 // What a deal holds and what it leads to: the one place where a ceremony's messages depend on the
 // root's algorithm. First the steps of Ed25519; those of RSA are in rsa.h.
 
 // Beside the overloads of rsa.h, which an anonymous namespace would hide.
-static void write_dealt(layout::Writer& writer, const FrostDeal& deal) {
+static void write_dealt(encoding::Writer& writer, const FrostDeal& deal) {
   for (const ed25519::Point& commitment : deal.commitments) writer.raw(commitment.bytes());
   if (deal.proof) writer.raw(deal.proof->bytes());
   for (const dkg::Envelope& envelope : deal.envelopes) writer.raw(envelope);
 }
 
 Bytes encode(const Deal& deal) {
-  layout::Writer writer;
+  encoding::Writer writer;
   writer.raw(deal.ceremony).raw(deal.hellos);
   if (!std::holds_alternative<RsaDeal>(deal.dealt)) writer.u16(deal.sender.number());
   std::visit([&](const auto& dealt) { write_dealt(writer, dealt); }, deal.dealt);
@@ -321,9 +321,9 @@ Bytes encode(const Deal& deal) {
 }
 
 Result<Deal> decode_deal(const Proposal& proposal, ByteView body) {
-  layout::Reader reader(body);
+  encoding::Reader reader(body);
   QUORATE_TRY(const Id ceremony, reader.array<32>("ceremony"));
-  QUORATE_TRY(const layout::Hash hellos, reader.array<32>("hellos"));
+  QUORATE_TRY(const encoding::Hash hellos, reader.array<32>("hellos"));
   // The deal of a whole RSA key does not name its sender: there is only one.
   QUORATE_TRY(const std::uint16_t number, proposal.has_rsa_dealer()
                                               ? proposal.dealers().members.front().index.number()
@@ -351,8 +351,8 @@ Result<EpochRecord> conclude(const Proposal& proposal, const std::vector<Deal>& 
   QUORATE_INVARIANT(false);
 }
 
-Bytes encode(const Certificate& certificate) {
-  layout::Writer out;
+Bytes encode(const SignedTranscript& certificate) {
+  encoding::Writer out;
   out.blob(certificate.proposal);
   put(out, certificate.hellos);
   put(out, certificate.deals);
@@ -361,13 +361,13 @@ Bytes encode(const Certificate& certificate) {
   return std::move(out).bytes();
 }
 
-Result<Certificate> decode_certificate(ByteView bytes) {
+Result<SignedTranscript> decode_signed_transcript(ByteView bytes) {
   if (bytes.size() > certificate_limit) {
     return fail(Code::too_large, "a certificate of a ceremony has at most 2 MiB");
   }
-  layout::Reader in(bytes);
+  encoding::Reader in(bytes);
   QUORATE_TRY(const ByteView proposal, in.blob(body_limit, "proposal"));
-  Certificate certificate{Bytes(proposal.begin(), proposal.end()), {}, {}, {}};
+  SignedTranscript certificate{Bytes(proposal.begin(), proposal.end()), {}, {}, {}};
   QUORATE_TRY(certificate.hellos, read(in, "hellos"));
   QUORATE_TRY(certificate.deals, read(in, "deals"));
   QUORATE_TRY(certificate.confirms, read(in, "confirms"));
@@ -378,7 +378,7 @@ Result<Certificate> decode_certificate(ByteView bytes) {
   return certificate;
 }
 
-Checked<EpochRecord> verify(const Certificate& certificate) {
+Checked<EpochRecord> verify(const SignedTranscript& certificate) {
   const Result<Proposal> proposal = decode_proposal(certificate.proposal);
   if (!proposal) return Unexpected(Fault{proposal.error(), std::nullopt});
   if (const Status form = check(*proposal); !form) {
@@ -387,7 +387,7 @@ Checked<EpochRecord> verify(const Certificate& certificate) {
   return verify(certificate, *proposal);
 }
 
-Checked<EpochRecord> verify(const Certificate& certificate, const Proposal& proposal) {
+Checked<EpochRecord> verify(const SignedTranscript& certificate, const Proposal& proposal) {
   QUORATE_TRY(const Hellos hellos, check_hellos(proposal, certificate.hellos));
   QUORATE_TRY(Deals deals, check_deals(proposal, hellos.hash, certificate.deals));
   QUORATE_CHECK(check_confirms(deals.record, certificate.confirms));

@@ -17,7 +17,7 @@
 
 namespace quorate::ceremony {
 
-using layout::Signed;
+using encoding::Signed;
 
 // Why a message can't be used. `guilty` is set only where the sender's own signature proves it, so
 // never for a bad signature (the relay may have changed the bytes) and never for silence.
@@ -32,7 +32,7 @@ using Checked = Expected<T, Fault>;
 // All hellos of a ceremony, ascending, each signed by its sender.
 struct Hellos {
   std::vector<Hello> messages;
-  layout::Hash hash;
+  encoding::Hash hash;
 
   // The key to which `dealer` seals what it gives `receiver`. Both are members.
   const dkg::ReceivePublicKey& receive_key(const Proposal& proposal, frost::Identifier receiver,
@@ -61,12 +61,12 @@ const Member* signer_of_deal(const Proposal& proposal, const Signed& message);
 // One deal that this dealer has signed. Faults: `ceremony_unknown`, `guilty`, and `message_differs`
 // where it saw other hellos: a relay that mixed two views, or a member that signed two hellos, and
 // nobody's guilt by itself.
-Checked<Deal> check_deal(const Proposal& proposal, const layout::Hash& hellos, const Member& dealer,
-                         const Signed& message);
+Checked<Deal> check_deal(const Proposal& proposal, const encoding::Hash& hellos,
+                         const Member& dealer, const Signed& message);
 
 // The deals of all dealers, in a reshare of a threshold or more, ascending. Faults as of
 // check_hellos() and check_deal().
-Checked<std::vector<Deal>> check_each_deal(const Proposal& proposal, const layout::Hash& hellos,
+Checked<std::vector<Deal>> check_each_deal(const Proposal& proposal, const encoding::Hash& hellos,
                                            const std::vector<Signed>& messages);
 
 // What these deals lead to. `identity_reached` where the sums can't be a root: whoever aimed at
@@ -74,14 +74,14 @@ Checked<std::vector<Deal>> check_each_deal(const Proposal& proposal, const layou
 Result<EpochRecord> conclude(const Proposal& proposal, const std::vector<Deal>& deals);
 
 // check_each_deal(), then conclude().
-Checked<Deals> check_deals(const Proposal& proposal, const layout::Hash& hellos,
+Checked<Deals> check_deals(const Proposal& proposal, const encoding::Hash& hellos,
                            const std::vector<Signed>& messages);
 
 // Every member's signature on the transcript.
 Checked<Done> check_confirms(const EpochRecord& record, const std::vector<Signed>& confirms);
 
 // hash("deal-body", body): how a complaint names the deal that it is about.
-layout::Hash deal_body_hash(ByteView deal_body);
+encoding::Hash deal_body_hash(ByteView deal_body);
 
 // Whether a hello, deal, abort or complaint belongs to this ceremony, whose id is its first field.
 // Asked before its form is judged: an honest member signs for many ceremonies, and a message of
@@ -89,12 +89,12 @@ layout::Hash deal_body_hash(ByteView deal_body);
 [[nodiscard]] bool is_of(const Id& ceremony, ByteView body);
 
 // The place of a member in the ascending list, where its envelope and receive key stand.
-[[nodiscard]] std::size_t position(const Side& side, frost::Identifier member);
+[[nodiscard]] std::size_t position(const MemberSet& side, frost::Identifier member);
 
 // A finished ceremony as it travels and is kept: proposal, transcript, and every member's signature
 // on it. It convinces later, too: whoever brings it, a member that confirmed must take the root on.
 
-struct Certificate {
+struct SignedTranscript {
   Bytes proposal;
   std::vector<Signed> hellos;
   std::vector<Signed> deals;
@@ -102,25 +102,25 @@ struct Certificate {
   // Their SSHSIGs of the proposal, for members that it leaves out. None where a root is created.
   std::vector<Bytes> administrators{};
 
-  friend bool operator==(const Certificate&, const Certificate&) = default;
+  friend bool operator==(const SignedTranscript&, const SignedTranscript&) = default;
 };
 
 // Checks everything public again and returns the record that it certifies. Administrators and time
 // are not judged. It proves who signed, and not that anybody has a share: all points in it are
 // public, so identity keys are enough to make one.
-Checked<EpochRecord> verify(const Certificate& certificate);
+Checked<EpochRecord> verify(const SignedTranscript& certificate);
 // The same for who has decoded and checked its proposal.
-Checked<EpochRecord> verify(const Certificate& certificate, const Proposal& proposal);
+Checked<EpochRecord> verify(const SignedTranscript& certificate, const Proposal& proposal);
 
 inline constexpr std::size_t certificate_limit = std::size_t{2} * 1024 * 1024;
 
 // For files: blob proposal ‖ list(hello) ‖ list(deal) ‖ list(confirm), each of them blob body ‖
 // raw64 signature; then, unless it is of kind `create`, list(blob administrator).
-// decode_certificate() is strict and judges nothing: `malformed`, `too_large`.
-Bytes encode(const Certificate& certificate);
-Result<Certificate> decode_certificate(ByteView bytes);
+// decode_signed_transcript() is strict and judges nothing: `malformed`, `too_large`.
+Bytes encode(const SignedTranscript& certificate);
+Result<SignedTranscript> decode_signed_transcript(ByteView bytes);
 
-namespace ask {
+namespace call {
 
 struct Open {
   Bytes proposal;
@@ -134,20 +134,20 @@ struct Retire {
 };
 struct Hellos {
   Id ceremony;
-  std::vector<layout::Signed> messages;
+  std::vector<encoding::Signed> messages;
 };
 struct Deals {
   Id ceremony;
-  std::vector<layout::Signed> messages;  // in a reshare and an import behind all hellos
+  std::vector<encoding::Signed> messages;  // in a reshare and an import behind all hellos
 };
 // Deals, without the confirm. A receiver confirms one set of dealers only; so a dealer who cheats
 // one of them would stop a reshare, unless all have looked before any confirms.
 struct Check {
   Id ceremony;
-  std::vector<layout::Signed> messages;
+  std::vector<encoding::Signed> messages;
 };
 struct Activate {
-  Certificate certificate;
+  SignedTranscript certificate;
 };
 struct Reject {
   Id ceremony;
@@ -158,10 +158,10 @@ struct Fetch {
 };
 struct Evidence {
   Id ceremony;
-  std::vector<layout::Signed> messages;  // judge_evidence() of blame.h
+  std::vector<encoding::Signed> messages;  // validate_evidence() of blame.h
 };
 
-}  // namespace ask
+}  // namespace call
 
 // What whoever leads a ceremony asks of a member, step by step. Clients write these to the wire
 // (client/rpc/answer.h), and nodes read them from it (node/core/codec.h).
@@ -170,7 +170,7 @@ struct Evidence {
 //   Fetch -> all that the member has;  Evidence, Reject -> abort;  Retire -> state
 //   Check -> state or complaint
 
-using Ask = std::variant<ask::Open, ask::Hellos, ask::Deals, ask::Activate, ask::Reject, ask::Fetch,
-                         ask::Evidence, ask::Check, ask::Retire>;
+using Call = std::variant<call::Open, call::Hellos, call::Deals, call::Activate, call::Reject,
+                          call::Fetch, call::Evidence, call::Check, call::Retire>;
 
 }  // namespace quorate::ceremony

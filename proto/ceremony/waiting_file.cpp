@@ -18,7 +18,7 @@ constexpr std::string_view armour_label = "QUORATE CEREMONY";
 }  // namespace
 
 std::string armour(const WaitingFile& file) {
-  layout::Writer out;
+  encoding::Writer out;
   out.u8(1).blob(file.body);
   write_administrators(out, file.administrators);
   out.blob(file.operator_word);
@@ -27,23 +27,23 @@ std::string armour(const WaitingFile& file) {
 
 Result<WaitingFile> decode_waiting_file(std::string_view text) {
   QUORATE_TRY(const Bytes bytes, ssh::from_armour(armour_label, text, waiting_file_limit));
-  layout::Reader in(bytes);
+  encoding::Reader in(bytes);
   QUORATE_TRY(const std::uint8_t format, in.u8("version"));
   if (format != 1) return fail(Code::malformed, "it was written by a newer release");
   WaitingFile file;
   QUORATE_TRY(const ByteView body, in.blob(largest_proposal, "proposal"));
   append(file.body, body);
   QUORATE_TRY(file.administrators, read_administrators(in));
-  QUORATE_TRY(const ByteView confirmation, in.blob(largest_sshsig, "operator's word"));
+  QUORATE_TRY(const ByteView confirmation, in.blob(max_sshsig_size, "operator's word"));
   append(file.operator_word, confirmation);
   QUORATE_CHECK(in.finish("the ceremony"));
   return file;
 }
 
-Ask ask_of(const WaitingFile& file) {
+Call call_of(const WaitingFile& file) {
   if (decode_retirement(file.body))
-    return ask::Retire{file.body, file.administrators, file.operator_word};
-  return ask::Open{file.body, file.administrators, file.operator_word};
+    return call::Retire{file.body, file.administrators, file.operator_word};
+  return call::Open{file.body, file.administrators, file.operator_word};
 }
 
 Result<Id> id_as_typed(std::string typed, const std::vector<Id>& known) {

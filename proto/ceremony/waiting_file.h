@@ -28,7 +28,7 @@ std::string armour(const WaitingFile& file);
 Result<WaitingFile> decode_waiting_file(std::string_view text);
 
 // `open` or `retire`, as the body says.
-Ask ask_of(const WaitingFile& file);
+Call call_of(const WaitingFile& file);
 
 // The one id that begins as typed, in at least 8 hex digits of either case. Fails with `usage`,
 // `ceremony_unknown`.

@@ -63,13 +63,15 @@ std::vector<Bytes> ChangeSet::packs(const std::set<Hash>& wanted) const {
 
 const BucketHashes& ChangeSet::bucket_hashes() const {
   for (const std::uint8_t bucket : std::exchange(changed_buckets_, {})) {
-    layout::Writer out;
+    encoding::Writer out;
     for (const Hash& id : ids_in(bucket)) out.raw(id);
-    bucket_hashes_[bucket] = layout::hash("change-bucket", out.bytes());
+    bucket_hashes_[bucket] = encoding::hash("change-bucket", out.bytes());
   }
   return bucket_hashes_;
 }
 
-Hash ChangeSet::digest() const { return layout::hash("changes", {root_, encode(bucket_hashes())}); }
+Hash ChangeSet::digest() const {
+  return encoding::hash("changes", {root_, encode(bucket_hashes())});
+}
 
 }  // namespace quorate::changes

@@ -10,9 +10,9 @@ namespace quorate::changes {
 
 Hash Head::hash() const {
   if (entries.empty()) return {};
-  layout::Writer out;
+  encoding::Writer out;
   for (const auto& [entry_hash, entry] : entries) out.raw(entry_hash);
-  return layout::hash("change-head", out.bytes());
+  return encoding::hash("change-head", out.bytes());
 }
 
 bool Head::is_present() const {
@@ -33,11 +33,12 @@ void Heads::add(const Hash& change_id, const Entry& entry) {
   }
   if (entry.number > head.number)
     head = {entry.number, {}, {}, entry.attributes, std::move(head.ever)};
-  head.entries.emplace(layout::hash("change-entry", encode({&entry, 1})), entry);
+  head.entries.emplace(encoding::hash("change-entry", encode({&entry, 1})), entry);
   head.change_ids.insert(change_id);
   // A field of a newer release might restrict the others.
   if (!has_known_form(entry)) head.agreed.clear();
-  std::erase_if(head.agreed, [&](const Attribute& attribute) { return !entry.attributes.contains(attribute); });
+  std::erase_if(head.agreed,
+                [&](const Attribute& attribute) { return !entry.attributes.contains(attribute); });
   for (const Attribute& attribute : head.agreed) {
     if (is_exclusive(attribute.field)) names_by_attribute_[attribute].insert(entry.name);
   }
@@ -57,8 +58,9 @@ const std::set<std::string>& Heads::names_with(const Attribute& attribute) const
 
 bool Heads::is_owner(const std::string& name, const Attribute& attribute) const {
   const auto is_claimed = [&](const std::string& candidate) {
-    return std::ranges::any_of(
-        of(candidate).entries, [](const auto& item) { return item.second.type == EntryType::claim; });
+    return std::ranges::any_of(of(candidate).entries, [](const auto& item) {
+      return item.second.type == EntryType::claim;
+    });
   };
   const std::set<std::string>& names = names_with(attribute);
   return names.contains(name) && std::ranges::all_of(names, [&](const std::string& other) {

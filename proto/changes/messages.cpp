@@ -7,7 +7,7 @@
 
 namespace quorate::changes {
 
-Hash change_id(ByteView payload) { return layout::hash("change", payload); }
+Hash change_id(ByteView payload) { return encoding::hash("change", payload); }
 
 std::vector<Bytes> encode_packs(const RootId& root, std::span<const SignedChange* const> changes) {
   constexpr std::size_t overhead = 4 + sizeof(ed25519::Signature);
@@ -18,7 +18,7 @@ std::vector<Bytes> encode_packs(const RootId& root, std::span<const SignedChange
       size += overhead + changes[count]->payload.size();
       if (size > max_payload_size && count > 0) break;
     }
-    layout::Writer out;
+    encoding::Writer out;
     out.text(pack_type).raw(root).count(count);
     for (const SignedChange* change : changes.first(count))
       out.blob(change->payload).raw(change->signature);
@@ -29,12 +29,12 @@ std::vector<Bytes> encode_packs(const RootId& root, std::span<const SignedChange
 }
 
 bool is_pack(ByteView bytes) {
-  return layout::Reader(bytes).text(pack_type.size(), "the type").value_or("") == pack_type;
+  return encoding::Reader(bytes).text(pack_type.size(), "the type").value_or("") == pack_type;
 }
 
 Result<Pack> decode_pack(ByteView bytes) {
   if (!is_pack(bytes)) return fail(Code::malformed, "this is not a pack of changes");
-  layout::Reader in(bytes.subspan(2 + pack_type.size()));
+  encoding::Reader in(bytes.subspan(2 + pack_type.size()));
   Pack pack{};
   QUORATE_TRY(pack.root, in.array<32>("the root id"));
   QUORATE_TRY(const std::uint16_t count, in.count(UINT16_MAX, "changes"));
@@ -49,14 +49,14 @@ Result<Pack> decode_pack(ByteView bytes) {
 }
 
 Bytes encode(const BucketHashes& hashes) {
-  layout::Writer out;
+  encoding::Writer out;
   out.count(hashes.size());
   for (const auto& [bucket, hash] : hashes) out.u8(bucket).raw(hash);
   return std::move(out).bytes();
 }
 
 Result<BucketHashes> decode_bucket_hashes(ByteView bytes) {
-  layout::Reader in(bytes);
+  encoding::Reader in(bytes);
   QUORATE_TRY(const std::uint16_t count, in.count(256, "buckets"));
   BucketHashes hashes;
   for (std::uint16_t i = 0; i < count; ++i) {
@@ -89,7 +89,7 @@ constexpr std::string_view drafts_label = "QUORATE PEOPLE AND POLICY";
 
 Result<std::string> format_drafts(Entries drafts) {
   const std::vector<Entries> parts = split_into_changes(Heads().next(std::move(drafts)));
-  layout::Writer out;
+  encoding::Writer out;
   out.count(parts.size());
   for (const Entries& part : parts) {
     QUORATE_CHECK(check(part));
@@ -100,7 +100,7 @@ Result<std::string> format_drafts(Entries drafts) {
 
 Result<Entries> parse_drafts(std::string_view text) {
   QUORATE_TRY(const Bytes bytes, ssh::from_armour(drafts_label, text, max_drafts_size));
-  layout::Reader in(bytes);
+  encoding::Reader in(bytes);
   QUORATE_TRY(const std::uint16_t count, in.count(UINT8_MAX, "changes"));
   Entries drafts;
   for (std::uint16_t i = 0; i < count; ++i) {
@@ -113,8 +113,8 @@ Result<Entries> parse_drafts(std::string_view text) {
   return drafts;
 }
 
-wire::WantedHolding encode(const Query& query) {
-  layout::Writer out;
+wire::TrustDocumentQuery encode(const Query& query) {
+  encoding::Writer out;
   out.raw(query.root);
   switch (query.type) {
     case Query::Type::bucket_hashes: break;
@@ -128,10 +128,10 @@ wire::WantedHolding encode(const Query& query) {
           query.page};
 }
 
-Result<Query> decode_query(const wire::WantedHolding& message) {
+Result<Query> decode_query(const wire::TrustDocumentQuery& message) {
   if (message.number > static_cast<std::uint64_t>(Query::Type::in_force))
     return fail(Code::malformed, "a query about changes has a number from 0 to 3");
-  layout::Reader in(message.root);
+  encoding::Reader in(message.root);
   Query query{.type = static_cast<Query::Type>(message.number), .root = {}, .page = message.place};
   QUORATE_TRY(query.root, in.array<32>("the root id"));
   if (query.type == Query::Type::buckets) {

@@ -62,7 +62,7 @@ struct Query {
   Hash id = {};
   std::uint32_t page = 0;  // which of the packs
 };
-wire::WantedHolding encode(const Query& query);
-Result<Query> decode_query(const wire::WantedHolding& message);
+wire::TrustDocumentQuery encode(const Query& query);
+Result<Query> decode_query(const wire::TrustDocumentQuery& message);
 
 }  // namespace quorate::changes

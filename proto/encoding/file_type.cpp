@@ -12,7 +12,7 @@
 #include "crypto/base/bytes.h"
 #include "platform/text/utf8.h"
 
-namespace quorate::file_type {
+namespace quorate::encoding {
 namespace {
 
 // A type of file, by what messages call it.
@@ -132,8 +132,8 @@ std::vector<Type> types_in(std::string_view content) {
   if (content.starts_with("SSHKRL\n")) return {krl};
   if (content.size() >= 12 && content.substr(8, 4) == "KBXf") return {keybox};
   if (is_ca_index(content)) return {ca_index};
-  std::string narrow = saved::narrowed(content);
-  Result<std::string> tidied = saved::tidied(narrow);
+  std::string narrow = text::narrowed(content);
+  Result<std::string> tidied = text::tidied(narrow);
   sodium_memzero(narrow.data(), narrow.size());
   if (!tidied) return {};
   std::string& text = *tidied;
@@ -151,26 +151,26 @@ struct Want {
   std::string_view advice;  // where the file can't be made into one
 };
 
-Want want_of(Wanted wanted) {
+Want want_of(FileType wanted) {
   switch (wanted) {
-    case Wanted::certificate:
+    case FileType::certificate:
       return {"an X.509 certificate", {certificate}, "name the file with BEGIN CERTIFICATE in it"};
-    case Wanted::csr:
+    case FileType::csr:
       return {"a CSR", {csr}, "`openssl req -new -key KEY` makes one where the private key is"};
-    case Wanted::crl:
+    case FileType::crl:
       return {"a CRL", {crl}, "`openssl ca -gencrl` or `easyrsa gen-crl` makes one"};
-    case Wanted::private_key:
+    case FileType::private_key:
       return {"a private key that can be read here",
               {private_pem, private_der, private_ssh, private_openpgp},
               "give the file that you sign with (OpenSSH's has no .pub; GnuPG writes it with `gpg "
               "--export-secret-keys`)"};
-    case Wanted::ssh_key:
+    case FileType::ssh_key:
       return {"an OpenSSH public key", {public_ssh}, "name a file like id_ed25519.pub"};
-    case Wanted::revocable:
+    case FileType::revocable:
       return {"a certificate, an OpenSSH public key or a request",
               {certificate, ssh_certificate, public_ssh, saved_request},
               "name the certificate's own file, or write ROOT:SERIAL"};
-    case Wanted::traceable: break;
+    case FileType::traceable: break;
   }
   return {"a certificate, CRL, signature or request",
           {certificate, crl, ssh_certificate, ssh_signature, openpgp_signature, saved_request},
@@ -179,65 +179,66 @@ Want want_of(Wanted wanted) {
 
 struct Conversion {
   Type from;
-  Wanted to;
+  FileType to;
   std::string_view how;
 };
 constexpr auto conversions = std::to_array<Conversion>({
-    {pkcs12, Wanted::certificate,
+    {pkcs12, FileType::certificate,
      "`openssl pkcs12 -nokeys -in FILE -out NEW` takes its certificates out"},
-    {pkcs7_pem, Wanted::certificate,
+    {pkcs7_pem, FileType::certificate,
      "`openssl pkcs7 -print_certs -in FILE -out NEW` takes its certificates out"},
-    {pkcs7_der, Wanted::certificate,
+    {pkcs7_der, FileType::certificate,
      "`openssl pkcs7 -inform der -print_certs -in FILE -out NEW` takes its certificates out"},
-    {keystore, Wanted::certificate,
+    {keystore, FileType::certificate,
      "`keytool -exportcert -rfc -keystore FILE -alias ALIAS -file NEW` takes one out"},
-    {trusted_certificate, Wanted::certificate,
+    {trusted_certificate, FileType::certificate,
      "`openssl x509 -in FILE -out NEW` writes it without them"},
-    {csr, Wanted::certificate, "name the certificate that was issued for it"},
-    {saved_request, Wanted::certificate, "`quorate request sign FILE` has it signed"},
+    {csr, FileType::certificate, "name the certificate that was issued for it"},
+    {saved_request, FileType::certificate, "`quorate request sign FILE` has it signed"},
 
-    {certificate, Wanted::csr, "--renew-in renews one"},
-    {private_pem, Wanted::csr, "`openssl req -new -key FILE -out NEW` makes one"},
-    {private_der, Wanted::csr, "`openssl req -new -key FILE -out NEW` makes one"},
-    {pkcs12, Wanted::csr, "`openssl req -new -key FILE -out NEW` makes one for its key"},
-    {keystore, Wanted::csr, "`keytool -certreq -keystore FILE -alias ALIAS -file NEW` makes one"},
-    {saved_request, Wanted::csr, "`quorate request sign FILE` has it signed"},
+    {certificate, FileType::csr, "--renew-in renews one"},
+    {private_pem, FileType::csr, "`openssl req -new -key FILE -out NEW` makes one"},
+    {private_der, FileType::csr, "`openssl req -new -key FILE -out NEW` makes one"},
+    {pkcs12, FileType::csr, "`openssl req -new -key FILE -out NEW` makes one for its key"},
+    {keystore, FileType::csr, "`keytool -certreq -keystore FILE -alias ALIAS -file NEW` makes one"},
+    {saved_request, FileType::csr, "`quorate request sign FILE` has it signed"},
 
-    {pkcs7_pem, Wanted::crl, "`openssl pkcs7 -print_certs -in FILE -out NEW` takes its CRLs out"},
-    {pkcs7_der, Wanted::crl,
+    {pkcs7_pem, FileType::crl, "`openssl pkcs7 -print_certs -in FILE -out NEW` takes its CRLs out"},
+    {pkcs7_der, FileType::crl,
      "`openssl pkcs7 -inform der -print_certs -in FILE -out NEW` takes its CRLs out"},
 
-    {pkcs12, Wanted::private_key, "`openssl pkcs12 -nocerts -in FILE -out NEW` takes the key out"},
-    {keystore, Wanted::private_key,
+    {pkcs12, FileType::private_key,
+     "`openssl pkcs12 -nocerts -in FILE -out NEW` takes the key out"},
+    {keystore, FileType::private_key,
      "`keytool -importkeystore -srckeystore FILE -destkeystore NEW -deststoretype pkcs12` converts "
      "it, and `openssl pkcs12 -nocerts` takes the key out of that"},
-    {private_putty, Wanted::private_key, "`puttygen FILE -O private-openssh -o NEW` converts it"},
+    {private_putty, FileType::private_key, "`puttygen FILE -O private-openssh -o NEW` converts it"},
 
-    {private_putty, Wanted::ssh_key, "`puttygen FILE -O public-openssh` prints its public half"},
-    {private_ssh, Wanted::ssh_key, "`ssh-keygen -y -f FILE` prints its public half"},
-    {private_pem, Wanted::ssh_key, "`ssh-keygen -y -f FILE` prints its public half"},
-    {public_rfc4716, Wanted::ssh_key, "`ssh-keygen -i -f FILE` converts it"},
-    {public_pkcs1, Wanted::ssh_key, "`ssh-keygen -i -m PEM -f FILE` converts it"},
-    {public_pem, Wanted::ssh_key, "`ssh-keygen -i -m PKCS8 -f FILE` converts it"},
-    {public_der, Wanted::ssh_key,
+    {private_putty, FileType::ssh_key, "`puttygen FILE -O public-openssh` prints its public half"},
+    {private_ssh, FileType::ssh_key, "`ssh-keygen -y -f FILE` prints its public half"},
+    {private_pem, FileType::ssh_key, "`ssh-keygen -y -f FILE` prints its public half"},
+    {public_rfc4716, FileType::ssh_key, "`ssh-keygen -i -f FILE` converts it"},
+    {public_pkcs1, FileType::ssh_key, "`ssh-keygen -i -m PEM -f FILE` converts it"},
+    {public_pem, FileType::ssh_key, "`ssh-keygen -i -m PKCS8 -f FILE` converts it"},
+    {public_der, FileType::ssh_key,
      "`openssl pkey -pubin -inform der -in FILE | ssh-keygen -i -m PKCS8 -f /dev/stdin` converts "
      "it"},
-    {public_openpgp, Wanted::ssh_key, "`gpg --export-ssh-key ID` prints its authentication key"},
-    {keybox, Wanted::ssh_key, "`gpg --export-ssh-key ID` prints an authentication key"},
+    {public_openpgp, FileType::ssh_key, "`gpg --export-ssh-key ID` prints its authentication key"},
+    {keybox, FileType::ssh_key, "`gpg --export-ssh-key ID` prints an authentication key"},
 
-    {ca_index, Wanted::revocable, "write ROOT:0xSERIAL, with a serial from its fourth column"},
-    {krl, Wanted::traceable, "name its signature, FILE.sig"},
+    {ca_index, FileType::revocable, "write ROOT:0xSERIAL, with a serial from its fourth column"},
+    {krl, FileType::traceable, "name its signature, FILE.sig"},
 });
 
-bool is_served_by(Wanted wanted, Wanted produced) {
-  if (wanted == Wanted::revocable && produced == Wanted::ssh_key) return true;
-  const bool takes_certificates = wanted == Wanted::revocable || wanted == Wanted::traceable;
-  return produced == wanted || (takes_certificates && produced == Wanted::certificate);
+bool is_served_by(FileType wanted, FileType produced) {
+  if (wanted == FileType::revocable && produced == FileType::ssh_key) return true;
+  const bool takes_certificates = wanted == FileType::revocable || wanted == FileType::traceable;
+  return produced == wanted || (takes_certificates && produced == FileType::certificate);
 }
 
 }  // namespace
 
-std::optional<std::string> wrong_file(std::string_view content, Wanted wanted) {
+std::optional<std::string> wrong_file(std::string_view content, FileType wanted) {
   const std::vector<Type> types = types_in(content);
   const Want want = want_of(wanted);
   if (types.empty() || std::ranges::find_first_of(types, want.types) != types.end())
@@ -249,4 +250,4 @@ std::optional<std::string> wrong_file(std::string_view content, Wanted wanted) {
          std::string(conversion == conversions.end() ? want.advice : conversion->how);
 }
 
-}  // namespace quorate::file_type
+}  // namespace quorate::encoding

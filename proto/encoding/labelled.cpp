@@ -2,7 +2,7 @@
 
 #include "proto/encoding/sha256.h"
 
-namespace quorate::layout {
+namespace quorate::encoding {
 namespace {
 
 constexpr std::string_view prefix{"\0quorate/v1/", 12};
@@ -36,4 +36,4 @@ bool verifies(const ed25519::Point& identity, std::string_view label, ByteView b
   return ed25519::verifies(identity, labelled(label, body), signature);
 }
 
-}  // namespace quorate::layout
+}  // namespace quorate::encoding

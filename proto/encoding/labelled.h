@@ -16,7 +16,7 @@
 #include "crypto/ed25519/point.h"
 #include "crypto/ed25519/signing_key.h"
 
-namespace quorate::layout {
+namespace quorate::encoding {
 
 using Hash = ByteArray<32>;
 
@@ -41,4 +41,4 @@ struct Signed {
   friend bool operator==(const Signed&, const Signed&) = default;
 };
 
-}  // namespace quorate::layout
+}  // namespace quorate::encoding

@@ -5,7 +5,7 @@
 #include "crypto/base/invariant.h"
 #include "crypto/base/printable.h"
 
-namespace quorate::layout {
+namespace quorate::encoding {
 namespace {
 
 bool is_lower_alphanumeric(char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9'); }
@@ -157,4 +157,4 @@ Writer& Writer::count(std::size_t items) {
   return u16(static_cast<std::uint16_t>(items));
 }
 
-}  // namespace quorate::layout
+}  // namespace quorate::encoding

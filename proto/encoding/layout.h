@@ -10,7 +10,7 @@
 #include "crypto/base/result.h"
 #include "crypto/ed25519/point.h"
 
-namespace quorate::layout {
+namespace quorate::encoding {
 
 // Reads the layout of docs/protocol/README.md, "One encoding". Cannot look past its field, knows every
 // limit before it reads, and finish() refuses trailing bytes. Views point into the bytes that the
@@ -99,4 +99,4 @@ class Writer {
   Bytes out_;
 };
 
-}  // namespace quorate::layout
+}  // namespace quorate::encoding

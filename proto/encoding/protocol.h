@@ -5,7 +5,7 @@
 
 #include <string_view>
 
-namespace quorate::layout {
+namespace quorate::encoding {
 
 enum class Protocol {
   v1,  // `quorate/1`: roots are created, and stay in their first epoch
@@ -50,7 +50,7 @@ inline constexpr std::string_view integrations_feature = "integrations";
 // The node's token is SoftHSM's.
 inline constexpr std::string_view softhsm_feature = "softhsm";
 
-}  // namespace quorate::layout
+}  // namespace quorate::encoding
 
 namespace quorate::reasons {
 
@@ -63,7 +63,7 @@ inline constexpr const char* unknown_client = "this node does not know this clie
 inline constexpr const char* statement_too_large = "a statement of this kind has at most ";  // 101
 inline constexpr const char* request_too_large = "this request has at most ";                // 101
 inline constexpr const char* unknown_kind = "there is no kind ";                             // 102
-inline constexpr const char* longest_life = " live at most ";           // 106, before a period
+inline constexpr const char* max_lifetime = " live at most ";           // 106, before a period
 inline constexpr const char* of_an_approval = "the approval by ";       // 231
 inline constexpr const char* in_no_group = " is in no group of ";       // 300
 inline constexpr const char* no_common_name = " has no `common_name`";  // 3xx

@@ -20,7 +20,7 @@ inline constexpr std::size_t length_size = 4;
 inline constexpr std::size_t fixed_size = 1 + 8 + check_size;  // of an entry behind its length
 
 inline Bytes check_of(ByteView before, ByteView entry) {
-  const layout::Hash hash = layout::hash("recording", {before, entry});
+  const encoding::Hash hash = encoding::hash("recording", {before, entry});
   return {hash.begin(), hash.begin() + check_size};
 }
 
@@ -49,7 +49,7 @@ Result<std::optional<Entry>> Reader::next() {
     is_cut_ = true;
     return std::optional<Entry>();
   }
-  layout::Reader reader(rest_);
+  encoding::Reader reader(rest_);
   QUORATE_TRY(const std::uint32_t length, reader.u32("length"));
   if (length < fixed_size) return fail(Code::malformed, location + " is shorter than any");
   if (length > largest_body + fixed_size) {
@@ -118,7 +118,7 @@ Status Writer::append(const Entry& entry) {
     close();
     return fail(Code::too_large, "the recording ends here: one entry is longer than any may be");
   }
-  layout::Writer out;
+  encoding::Writer out;
   out.u32(static_cast<std::uint32_t>(entry.body.size() + fixed_size))
       .u8(entry.kind)
       .u64(entry.time_ms)

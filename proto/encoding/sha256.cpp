@@ -6,7 +6,7 @@
 
 #include "crypto/base/invariant.h"
 
-namespace quorate::layout {
+namespace quorate::encoding {
 
 ByteArray<32> sha256(std::initializer_list<ByteView> parts) { return sha256({}, parts); }
 
@@ -22,4 +22,4 @@ ByteArray<32> sha256(std::initializer_list<ByteView> start, std::initializer_lis
   return digest;
 }
 
-}  // namespace quorate::layout
+}  // namespace quorate::encoding

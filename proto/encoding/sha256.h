@@ -6,7 +6,7 @@
 
 #include "crypto/base/bytes.h"
 
-namespace quorate::layout {
+namespace quorate::encoding {
 
 // Of the parts one after the other, for public data. Uses the processor's own instructions where it
 // has some: for a hundred bytes that is twice as fast as libsodium's.
@@ -14,4 +14,4 @@ ByteArray<32> sha256(std::initializer_list<ByteView> parts);
 // Of `start`, and then of the parts.
 ByteArray<32> sha256(std::initializer_list<ByteView> start, std::initializer_list<ByteView> parts);
 
-}  // namespace quorate::layout
+}  // namespace quorate::encoding

@@ -11,7 +11,7 @@
 #include "platform/os/open_file.h"
 #include "proto/oidc/discovery.h"
 
-namespace quorate::oidc {
+namespace quorate::io {
 namespace {
 
 struct Free {
@@ -114,13 +114,15 @@ Connection::Connection(const std::string& ca_file, Clock::time_point deadline,
 Connection::~Connection() = default;
 
 // Sends what was set up, and gives the status.
-Result<unsigned> Connection::perform(const std::string& url, std::string& body, std::size_t max_size) {
+Result<unsigned> Connection::perform(const std::string& url, std::string& body,
+                                     std::size_t max_size) {
   CURL* curl = handle_->curl.get();
   const auto left = std::chrono::duration_cast<std::chrono::milliseconds>(deadline_ - Clock::now());
   if (left.count() <= 0) return unavailable(url, "no time is left for it");
   if (!handle_->ca_file.empty()) {
     // The library would read all of any file, and wait for ever at a pipe.
-    const Result<std::string> fits = read_path(handle_->ca_file, ca_file_limit, Pipes::refused);
+    const Result<std::string> fits =
+        read_path(handle_->ca_file, oidc::ca_file_limit, Pipes::refused);
     if (!fits) return unavailable(url, fits.error().message);
   }
   set(curl, CURLOPT_URL, url.c_str());
@@ -150,7 +152,7 @@ void Connection::trust_also(const std::string& certificates) {
   // What is given here takes the place of the system's file, so it must hold that too.
   std::string all = certificates;
   if (handle_->system_ca_file != nullptr)
-    all += read_path(handle_->system_ca_file, ca_file_limit, Pipes::refused).value_or("");
+    all += read_path(handle_->system_ca_file, oidc::ca_file_limit, Pipes::refused).value_or("");
   curl_blob blob{all.data(), all.size(), CURL_BLOB_COPY};
   set(curl, CURLOPT_CAINFO_BLOB, &blob);
 }
@@ -172,7 +174,7 @@ Result<Page> Connection::get(const std::string& url, std::size_t max_size) {
   }
   curl_header* header = nullptr;
   if (curl_easy_header(curl, "Cache-Control", 0, CURLH_HEADER, -1, &header) == CURLHE_OK) {
-    page.max_age_s = max_age_of(header->value);
+    page.max_age_s = oidc::max_age_of(header->value);
   }
   return page;
 }
@@ -199,8 +201,8 @@ Result<Reply> Connection::post(const std::string& url, const std::string& form,
     set(curl, CURLOPT_USERNAME, id.get());
     set(curl, CURLOPT_PASSWORD, secret.get());
   }
-  QUORATE_TRY(reply.status, perform(url, reply.body, largest_document));
+  QUORATE_TRY(reply.status, perform(url, reply.body, oidc::largest_document));
   return reply;
 }
 
-}  // namespace quorate::oidc
+}  // namespace quorate::io

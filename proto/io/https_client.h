@@ -12,7 +12,7 @@
 #include "crypto/base/result.h"
 #include "proto/oidc/provider_keys.h"
 
-namespace quorate::oidc {
+namespace quorate::io {
 
 struct Page {
   std::string body;
@@ -53,7 +53,7 @@ class Connection {
   void use_proxy_variables();
 
   // `provider_unavailable` says why not: also for a page of more than `max_size` bytes.
-  Result<Page> get(const std::string& url, std::size_t max_size = largest_document);
+  Result<Page> get(const std::string& url, std::size_t max_size = oidc::largest_document);
   // `form` is application/x-www-form-urlencoded. Without a secret no credentials are sent. Fails,
   // as above, only where no answer came.
   Result<Reply> post(const std::string& url, const std::string& form,
@@ -68,4 +68,4 @@ class Connection {
   Clock::time_point deadline_;
 };
 
-}  // namespace quorate::oidc
+}  // namespace quorate::io

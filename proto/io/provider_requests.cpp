@@ -11,19 +11,22 @@
 #include "proto/encoding/sha256.h"
 #include "proto/oidc/discovery.h"
 
-namespace quorate::oidc {
+namespace quorate::io {
 namespace {
 
-std::string digest_of(const std::string& text) { return to_hex(layout::sha256({bytes_of(text)})); }
+std::string digest_of(const std::string& text) {
+  return to_hex(encoding::sha256({bytes_of(text)}));
+}
 
-Result<Documents> fetch_both(const Fetch& fetch, Connection& connection, const Fetcher::Log& log) {
-  QUORATE_TRY(Page discovery, connection.get(discovery_url(fetch.identifier)));
-  QUORATE_TRY(const std::string keys_at, keys_url(discovery.body, fetch.identifier));
+Result<oidc::Documents> fetch_both(const oidc::Fetch& fetch, Connection& connection,
+                                   const Fetcher::Log& log) {
+  QUORATE_TRY(Page discovery, connection.get(oidc::discovery_url(fetch.identifier)));
+  QUORATE_TRY(const std::string keys_at, oidc::keys_url(discovery.body, fetch.identifier));
   QUORATE_TRY(Page keys, connection.get(keys_at));
   log("issuer " + fetch.name + ": fetched the discovery document, sha256 " +
       digest_of(discovery.body) + ", and the keys at " + keys_at + ", sha256 " +
       digest_of(keys.body));
-  return Documents{std::move(keys.body), keys.max_age_s, std::move(discovery.body)};
+  return oidc::Documents{std::move(keys.body), keys.max_age_s, std::move(discovery.body)};
 }
 
 }  // namespace
@@ -34,7 +37,7 @@ Fetcher::Fetcher(Arrived arrived, Log log, Limits limits)
   QUORATE_INVARIANT(curl_global_init(CURL_GLOBAL_DEFAULT) == CURLE_OK);
 }
 
-void Fetcher::start(const Fetch& fetch) {
+void Fetcher::start(const oidc::Fetch& fetch) {
   // Providers sees to it that there is one for each issuer, and a policy names few.
   constexpr std::size_t no_limit = std::numeric_limits<std::size_t>::max();
   calls_.start(
@@ -42,7 +45,7 @@ void Fetcher::start(const Fetch& fetch) {
         const auto deadline =
             Connection::Clock::now() + std::chrono::milliseconds(limits_.milliseconds);
         Connection connection(fetch.ca_file, deadline, is_stopping);
-        const Result<Documents> answer = fetch_both(fetch, connection, log_);
+        const Result<oidc::Documents> answer = fetch_both(fetch, connection, log_);
         if (!is_stopping) arrived_(fetch.ticket, answer);
       },
       no_limit);
@@ -91,4 +94,4 @@ bool BlockingCalls::start(Call call, std::size_t max_running) {
   return true;
 }
 
-}  // namespace quorate::oidc
+}  // namespace quorate::io

@@ -14,7 +14,7 @@
 #include "proto/io/https_client.h"
 #include "proto/oidc/provider_keys.h"
 
-namespace quorate::oidc {
+namespace quorate::io {
 
 // Threads that each run one call and end, for calls that block. Inside proto/io only.
 
@@ -53,7 +53,7 @@ class BlockingCalls {
 //
 // The wiring, in the program:
 //
-//   fetcher_ = std::make_unique<oidc::Fetcher>(
+//   fetcher_ = std::make_unique<io::Fetcher>(
 //       [this](std::uint64_t ticket, const Result<oidc::Documents>& answer) {
 //         worker_->post([this, ticket, answer] {
 //           if (const Status fetched = core_->fetched(ticket, answer, read_clocks()); !fetched) {
@@ -71,7 +71,7 @@ class BlockingCalls {
 class Fetcher {
  public:
   // Both are called on a thread of the fetcher's.
-  using Arrived = std::function<void(std::uint64_t ticket, const Result<Documents>& answer)>;
+  using Arrived = std::function<void(std::uint64_t ticket, const Result<oidc::Documents>& answer)>;
   using Log = std::function<void(const std::string& line)>;
   struct Limits {
     std::uint64_t milliseconds = 5000;  // for both documents together
@@ -85,7 +85,7 @@ class Fetcher {
 
   // A thread of its own for each, so that a provider that is slow holds up none of the others.
   // There is at most one for each issuer: Providers sees to that.
-  void start(const Fetch& fetch);
+  void start(const oidc::Fetch& fetch);
 
   static Limits default_limits() { return {}; }
 
@@ -123,4 +123,4 @@ class CodeExchange {
   BlockingCalls calls_;  // first to go
 };
 
-}  // namespace quorate::oidc
+}  // namespace quorate::io

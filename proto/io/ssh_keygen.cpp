@@ -10,7 +10,7 @@
 
 #include "platform/os/process.h"
 
-namespace quorate::ssh_keygen {
+namespace quorate::io {
 
 namespace {
 
@@ -62,7 +62,7 @@ Status check_key(const std::filesystem::path& key) {
 }
 
 // On a terminal the tool speaks for itself: it asks for a touch there, and must be seen at once.
-Result<OpenFile> listen_to(process::Spawning& spawning) {
+Result<OpenFile> listen_to(os::Spawning& spawning) {
   if (::isatty(STDERR_FILENO) == 1) return OpenFile();
   QUORATE_TRY(OpenFile complaints, temporary_file());
   spawning.give(complaints, STDERR_FILENO);
@@ -87,8 +87,9 @@ Result<ssh::Sshsig> read_signature(const ToSign& to_sign, const std::string& arm
 
 Unexpected<Error> did_not_sign(const std::string& tool, const std::filesystem::path& key,
                                const OpenFile& complaints) {
-  const std::string error_output = complaints.number() >= 0 ? ": " + one_line(content_of(complaints))
-                                                    : "; its own message is above";
+  const std::string error_output = complaints.number() >= 0
+                                       ? ": " + one_line(content_of(complaints))
+                                       : "; its own message is above";
   // The agent's protocol gives no reason. What went to a terminal, we have not seen.
   const bool may_be_agent = complaints.number() >= 0
                                 ? error_output.find("agent refused operation") != std::string::npos
@@ -97,7 +98,8 @@ Unexpected<Error> did_not_sign(const std::string& tool, const std::filesystem::p
       may_be_agent ? "; an agent signs only logins with a key that was added with `ssh-add -h`: if "
                      "this one was, add it without -h, or use another key"
                    : "";
-  return fail(Code::tool_failed, tool + " did not sign with " + key.string() + error_output + advice);
+  return fail(Code::tool_failed,
+              tool + " did not sign with " + key.string() + error_output + advice);
 }
 
 // For what the tool reads and writes by name; gone with all that is in it.
@@ -132,7 +134,7 @@ Result<SshKeygen> SshKeygen::start(ToSign to_sign) {
   QUORATE_CHECK(check_key(to_sign.key));
   QUORATE_TRY(const OpenFile in, temporary_file(to_sign.message));
   QUORATE_TRY(Pipe out, open_pipe());
-  process::Spawning spawning;
+  os::Spawning spawning;
   spawning.give(in, STDIN_FILENO);
   spawning.give(out.writing, STDOUT_FILENO);
   QUORATE_TRY(OpenFile complaints, listen_to(spawning));
@@ -159,7 +161,7 @@ SshKeygen::SshKeygen(SshKeygen&& other) noexcept
 SshKeygen::~SshKeygen() {
   if (child_ < 0) return;
   ::kill(child_, SIGTERM);
-  process::wait_for(child_);
+  os::wait_for(child_);
 }
 
 Result<ssh::Sshsig> SshKeygen::wait() {
@@ -167,28 +169,29 @@ Result<ssh::Sshsig> SshKeygen::wait() {
   ::fcntl(out_.number(), F_SETFL, 0);  // an event loop leaves it non-blocking
   const Result<std::string> armour = read_all(out_, to_sign_.tool, output_limit);
   out_.close_now();
-  const int status = process::wait_for(std::exchange(child_, -1)).value_or(0);
+  const int status = os::wait_for(std::exchange(child_, -1)).value_or(0);
   if (!WIFEXITED(status) || WEXITSTATUS(status) != 0) {
     return did_not_sign(to_sign_.tool, to_sign_.key, complaints_);
   }
   return read_signature(to_sign_, armour.value_or(""));
 }
 
-Result<ssh::Sshsig> sign(ToSign to_sign) {
+Result<ssh::Sshsig> sign_with_ssh_keygen(ToSign to_sign) {
   QUORATE_TRY(SshKeygen signing, SshKeygen::start(std::move(to_sign)));
   return signing.wait();
 }
 
-Result<std::vector<ssh::Sshsig>> sign_each(const std::string& name_space,
-                                           const std::filesystem::path& key,
-                                           const std::vector<Bytes>& messages,
-                                           const std::string& tool) {
+Result<std::vector<ssh::Sshsig>> sign_each_with_ssh_keygen(const std::string& name_space,
+                                                           const std::filesystem::path& key,
+                                                           const std::vector<Bytes>& messages,
+                                                           const std::string& tool) {
   QUORATE_CHECK(check_key(key));
   const ScratchFolder folder;
   if (folder.path().empty()) {
     return fail(Code::io, "can't make a folder for temporary files: " + reason(errno));
   }
-  std::vector<std::string> arguments = {tool, "-q", "-Y", "sign", "-n", name_space, "-f", key.string()};
+  std::vector<std::string> arguments = {tool, "-q",       "-Y", "sign",
+                                        "-n", name_space, "-f", key.string()};
   const std::size_t first = arguments.size();
   for (const Bytes& message : messages) {
     arguments.push_back((folder.path() / std::to_string(arguments.size() - first)).string());
@@ -197,11 +200,12 @@ Result<std::vector<ssh::Sshsig>> sign_each(const std::string& name_space,
     if (file.number() < 0) return fail(Code::io, "can't write " + arguments.back());
     QUORATE_CHECK(fill(file, message));
   }
-  process::Spawning spawning;
+  os::Spawning spawning;
   QUORATE_TRY(const OpenFile complaints, listen_to(spawning));
   pid_t child = -1;
-  if (const int error = spawning.run(arguments, child); error != 0) return does_not_start(tool, error);
-  const int status = process::wait_for(child).value_or(0);
+  if (const int error = spawning.run(arguments, child); error != 0)
+    return does_not_start(tool, error);
+  const int status = os::wait_for(child).value_or(0);
   if (!WIFEXITED(status) || WEXITSTATUS(status) != 0) return did_not_sign(tool, key, complaints);
   std::vector<ssh::Sshsig> signatures;
   for (std::size_t i = 0; i < messages.size(); ++i) {
@@ -212,4 +216,4 @@ Result<std::vector<ssh::Sshsig>> sign_each(const std::string& name_space,
   return signatures;
 }
 
-}  // namespace quorate::ssh_keygen
+}  // namespace quorate::io

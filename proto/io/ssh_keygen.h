@@ -21,12 +21,12 @@
 #include "platform/os/open_file.h"
 #include "proto/ssh/sshsig.h"
 
-namespace quorate::ssh_keygen {
+namespace quorate::io {
 
 inline constexpr std::size_t key_file_limit = std::size_t{1024} * 1024;
 
 struct ToSign {
-  std::string name_space;     // request::requester_namespace, ceremony::proposal_namespace, ...
+  std::string name_space;     // statement::requester_namespace, ceremony::proposal_namespace, ...
   std::filesystem::path key;  // a private key, or a public one whose other half an agent holds
   Bytes message;
   std::string tool = "ssh-keygen";  // looked for in PATH
@@ -64,13 +64,13 @@ class SshKeygen {
 };
 
 // start() and wait() in one.
-Result<ssh::Sshsig> sign(ToSign to_sign);
+Result<ssh::Sshsig> sign_with_ssh_keygen(ToSign to_sign);
 
 // A signature for each of the messages, by one run of the tool: it asks for a passphrase once, and a
 // FIDO key for a touch each time. Fails as start() and wait() do, for all of them.
-Result<std::vector<ssh::Sshsig>> sign_each(const std::string& name_space,
-                                           const std::filesystem::path& key,
-                                           const std::vector<Bytes>& messages,
-                                           const std::string& tool = "ssh-keygen");
+Result<std::vector<ssh::Sshsig>> sign_each_with_ssh_keygen(const std::string& name_space,
+                                                           const std::filesystem::path& key,
+                                                           const std::vector<Bytes>& messages,
+                                                           const std::string& tool = "ssh-keygen");
 
-}  // namespace quorate::ssh_keygen
+}  // namespace quorate::io

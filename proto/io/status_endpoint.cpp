@@ -3,13 +3,13 @@
 #include "proto/status/metrics.h"
 #include "proto/status/page.h"
 
-namespace quorate::status {
+namespace quorate::io {
 namespace {
 
 constexpr std::chrono::milliseconds fresh(500);
 constexpr std::size_t waiting_limit = 256;
 
-web::Answer plain(unsigned status, std::string text) {
+net::Answer plain(unsigned status, std::string text) {
   return {status, "text/plain; charset=utf-8", std::move(text), {}};
 }
 
@@ -27,12 +27,12 @@ bool names_loopback(std::string_view host_header) {
          host.find_first_not_of("0123456789.") == std::string_view::npos;
 }
 
-void Endpoint::answer(web::Request request, Reply reply) {
+void Endpoint::answer(net::Request request, Reply reply) {
   if (whom_ == For::loopback && !names_loopback(request.header("host").value_or(""))) {
     return reply(plain(421, "ask for this page by a loopback address\n"));
   }
   if (request.method != "GET" && request.method != "HEAD") {
-    web::Answer answer = plain(405, "this page can only be read\n");
+    net::Answer answer = plain(405, "this page can only be read\n");
     answer.headers.emplace_back("Allow", "GET, HEAD");
     return reply(std::move(answer));
   }
@@ -42,7 +42,7 @@ void Endpoint::answer(web::Request request, Reply reply) {
   }
   std::unique_lock lock(mutex_);
   if (seen_ && std::chrono::steady_clock::now() - seen_at_ < fresh) {
-    web::Answer answer = show(*seen_, wants_metrics);
+    net::Answer answer = show(*seen_, wants_metrics);
     lock.unlock();
     return reply(std::move(answer));
   }
@@ -53,10 +53,10 @@ void Endpoint::answer(web::Request request, Reply reply) {
   waiting_.push_back({wants_metrics, std::move(reply)});
   const bool is_first = waiting_.size() == 1;  // the others are told with it
   lock.unlock();
-  if (is_first) look_([this](const Overview& overview) { tell(overview); });
+  if (is_first) look_([this](const status::Overview& overview) { tell(overview); });
 }
 
-void Endpoint::tell(const Overview& overview) {
+void Endpoint::tell(const status::Overview& overview) {
   std::vector<Waiting> waiting;
   {
     const std::lock_guard lock(mutex_);
@@ -67,11 +67,11 @@ void Endpoint::tell(const Overview& overview) {
   for (Waiting& waiter : waiting) waiter.reply(show(overview, waiter.wants_metrics));
 }
 
-web::Answer Endpoint::show(const Overview& overview, bool wants_metrics) {
+net::Answer Endpoint::show(const status::Overview& overview, bool wants_metrics) {
   if (wants_metrics) {
-    return {200, std::string(metrics_type), metrics(overview), {}};
+    return {200, std::string(status::metrics_type), status::metrics(overview), {}};
   }
-  return {200, "text/html; charset=utf-8", page(overview), page_headers()};
+  return {200, "text/html; charset=utf-8", status::page(overview), status::page_headers()};
 }
 
-}  // namespace quorate::status
+}  // namespace quorate::io

@@ -5,21 +5,21 @@
 
 #include "crypto/base/invariant.h"
 
-namespace quorate::channel {
+namespace quorate::io {
 namespace {
 
 // In the form of the TLS extension: length, then the name.
 constexpr std::string_view protocols = "\x09quorate/3\x09quorate/2\x09quorate/1";
 
 // A certificate with one Ed25519 key takes some 300 bytes; OpenSSL's own limit is 100 KiB.
-constexpr long longest_certificate_message = 4096;
+constexpr long max_certificate_message_length = 4096;
 
-int judgement_index() {
+int validation_index() {
   static const int index = SSL_get_ex_new_index(0, nullptr, nullptr, nullptr, nullptr);
   return index;
 }
 
-Status judge(X509_STORE_CTX* store, Judgement& judgement) {
+Status judge(X509_STORE_CTX* store, PeerDecision& judgement) {
   const STACK_OF(X509)* const chain = X509_STORE_CTX_get0_untrusted(store);
   if (chain == nullptr || sk_X509_num(chain) != 1) {
     return fail(Code::not_pinned, "the peer presented a chain of certificates instead of one");
@@ -34,7 +34,7 @@ int verify(X509_STORE_CTX* store, void*) {
   auto* const ssl =
       static_cast<SSL*>(X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx()));
   QUORATE_INVARIANT(ssl != nullptr);
-  auto* const judgement = static_cast<Judgement*>(SSL_get_ex_data(ssl, judgement_index()));
+  auto* const judgement = static_cast<PeerDecision*>(SSL_get_ex_data(ssl, validation_index()));
   QUORATE_INVARIANT(judgement != nullptr);
   if (Status verdict = judge(store, *judgement); !verdict) {
     judgement->refusal = std::move(verdict).error();
@@ -49,25 +49,27 @@ int select_protocol(SSL*, const unsigned char** chosen, unsigned char* chosen_si
                     const unsigned char* offered, unsigned int offered_size, void*) {
   const ByteView supported = bytes_of(protocols);
   unsigned char* found = nullptr;
-  if (SSL_select_next_proto(&found, chosen_size, supported.data(), static_cast<unsigned>(supported.size()),
-                            offered, offered_size) != OPENSSL_NPN_NEGOTIATED) {
+  if (SSL_select_next_proto(&found, chosen_size, supported.data(),
+                            static_cast<unsigned>(supported.size()), offered,
+                            offered_size) != OPENSSL_NPN_NEGOTIATED) {
     return SSL_TLSEXT_ERR_ALERT_FATAL;
   }
   *chosen = found;
   return SSL_TLSEXT_ERR_OK;
 }
 
-Status set_up(SSL_CTX* tls, Side side, const ed25519::SigningKey& identity) {
+Status set_up(SSL_CTX* tls, TlsRole side, const ed25519::SigningKey& identity) {
   QUORATE_TRY(const PrivateKey key, private_key(identity));
   QUORATE_TRY(const Certificate certificate, self_signed(identity));
   SSL_CTX_set_options(tls, SSL_OP_NO_TICKET | SSL_OP_NO_COMPRESSION);
   SSL_CTX_set_session_cache_mode(tls, SSL_SESS_CACHE_OFF);
-  SSL_CTX_set_max_cert_list(tls, longest_certificate_message);
+  SSL_CTX_set_max_cert_list(tls, max_certificate_message_length);
   SSL_CTX_set_cert_verify_callback(tls, verify, nullptr);
   SSL_CTX_set_verify(
-      tls, side == Side::node ? SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT : SSL_VERIFY_PEER,
+      tls,
+      side == TlsRole::node ? SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT : SSL_VERIFY_PEER,
       nullptr);
-  if (side == Side::node) SSL_CTX_set_alpn_select_cb(tls, select_protocol, nullptr);
+  if (side == TlsRole::node) SSL_CTX_set_alpn_select_cb(tls, select_protocol, nullptr);
   const ByteView offer = bytes_of(protocols);
   // SSL_CTX_set_alpn_protos is the one that returns 0 for success.
   const bool done =
@@ -79,7 +81,7 @@ Status set_up(SSL_CTX* tls, Side side, const ed25519::SigningKey& identity) {
       SSL_CTX_set1_client_sigalgs_list(tls, "ed25519") == 1 &&
       SSL_CTX_use_certificate(tls, certificate.get()) == 1 &&
       SSL_CTX_use_PrivateKey(tls, key.get()) == 1 &&
-      (side == Side::node ||
+      (side == TlsRole::node ||
        SSL_CTX_set_alpn_protos(tls, offer.data(), static_cast<unsigned>(offer.size())) == 0);
   if (!done) return fail(Code::internal, "OpenSSL does not take our TLS settings");
   return Done{};
@@ -91,29 +93,29 @@ Unexpected<Error> openssl_failed(std::string_view doing) {
 
 }  // namespace
 
-Context::Context(Side side, const ed25519::Point& identity, SSL_CTX* owned)
+TlsContext::TlsContext(TlsRole side, const ed25519::Point& identity, SSL_CTX* owned)
     : side_(side), identity_(identity), tls_(std::make_unique<boost::asio::ssl::context>(owned)) {}
 
-Result<Context> Context::make(Side side, const ed25519::SigningKey& identity) {
+Result<TlsContext> TlsContext::make(TlsRole side, const ed25519::SigningKey& identity) {
   SSL_CTX* const tls = SSL_CTX_new(TLS_method());
   if (tls == nullptr) return fail(Code::internal, "OpenSSL failed to make a TLS context");
-  Context context(side, identity.public_key(), tls);
+  TlsContext context(side, identity.public_key(), tls);
   QUORATE_CHECK(set_up(tls, side, identity));
   return context;
 }
 
-void attach(SSL* connection, Judgement& judgement) {
-  QUORATE_INVARIANT(SSL_set_ex_data(connection, judgement_index(), &judgement) == 1);
+void attach(SSL* connection, PeerDecision& judgement) {
+  QUORATE_INVARIANT(SSL_set_ex_data(connection, validation_index(), &judgement) == 1);
 }
 
-Result<layout::Protocol> agreed_protocol(const SSL* connection) {
+Result<encoding::Protocol> agreed_protocol(const SSL* connection) {
   const unsigned char* chosen = nullptr;
   unsigned int size = 0;
   SSL_get0_alpn_selected(connection, &chosen, &size);
   const auto name = text_of(ByteView(chosen, size));
-  if (name == "quorate/3") return layout::Protocol::v3;
-  if (name == "quorate/2") return layout::Protocol::v2;
-  if (name == "quorate/1") return layout::Protocol::v1;
+  if (name == "quorate/3") return encoding::Protocol::v3;
+  if (name == "quorate/2") return encoding::Protocol::v2;
+  if (name == "quorate/1") return encoding::Protocol::v1;
   return fail(Code::unreachable, "the peer does not speak quorate/1, quorate/2 or quorate/3");
 }
 
@@ -133,14 +135,14 @@ Result<Certificate> self_signed(const ed25519::SigningKey& identity) {
   X509_NAME* const subject = X509_get_subject_name(x);
   const ByteView name = bytes_of("quorate");
   // Fixed dates, so that no clock is read: nobody looks at them. Version 3 is written as 2.
-  const bool succeeded = X509_set_version(x, 2) == 1 &&
-                    ASN1_INTEGER_set(X509_get_serialNumber(x), 1) == 1 &&
-                    X509_NAME_add_entry_by_NID(subject, NID_commonName, MBSTRING_ASC, name.data(),
-                                               static_cast<int>(name.size()), -1, 0) == 1 &&
-                    X509_set_issuer_name(x, subject) == 1 &&
-                    ASN1_TIME_set_string(X509_getm_notBefore(x), "19700101000000Z") == 1 &&
-                    ASN1_TIME_set_string(X509_getm_notAfter(x), "99991231235959Z") == 1 &&
-                    X509_set_pubkey(x, key.get()) == 1 && X509_sign(x, key.get(), nullptr) > 0;
+  const bool succeeded =
+      X509_set_version(x, 2) == 1 && ASN1_INTEGER_set(X509_get_serialNumber(x), 1) == 1 &&
+      X509_NAME_add_entry_by_NID(subject, NID_commonName, MBSTRING_ASC, name.data(),
+                                 static_cast<int>(name.size()), -1, 0) == 1 &&
+      X509_set_issuer_name(x, subject) == 1 &&
+      ASN1_TIME_set_string(X509_getm_notBefore(x), "19700101000000Z") == 1 &&
+      ASN1_TIME_set_string(X509_getm_notAfter(x), "99991231235959Z") == 1 &&
+      X509_set_pubkey(x, key.get()) == 1 && X509_sign(x, key.get(), nullptr) > 0;
   if (!succeeded) return openssl_failed("making a certificate");
   return certificate;
 }
@@ -162,4 +164,4 @@ Result<ed25519::Point> key_of(const X509& certificate) {
   return *point;
 }
 
-}  // namespace quorate::channel
+}  // namespace quorate::io

@@ -21,42 +21,42 @@
 #include "crypto/ed25519/signing_key.h"
 #include "proto/encoding/protocol.h"
 
-namespace quorate::channel {
+namespace quorate::io {
 
-enum class Side { client, node };
+enum class TlsRole { client, node };
 
 // Called during the handshake with the peer's key; Done lets it in. The error (with the code
 // `not_pinned`) becomes the handshake's. The peer learns only the alert `bad_certificate`.
 using PeerCheck = std::function<Status(const ed25519::Point&)>;
 
-class Context {
+class TlsContext {
  public:
   // Fails with `internal` when OpenSSL does. The identity is not kept beyond OpenSSL's own copy.
-  static Result<Context> make(Side side, const ed25519::SigningKey& identity);
+  static Result<TlsContext> make(TlsRole side, const ed25519::SigningKey& identity);
 
-  Side side() const { return side_; }
+  TlsRole side() const { return side_; }
   const ed25519::Point& identity() const { return identity_; }
 
  private:
-  friend class Stream;
-  Context(Side side, const ed25519::Point& identity, SSL_CTX* owned);
+  friend class TlsStream;
+  TlsContext(TlsRole side, const ed25519::Point& identity, SSL_CTX* owned);
 
-  Side side_;
+  TlsRole side_;
   ed25519::Point identity_;
   std::unique_ptr<boost::asio::ssl::context> tls_;
 };
 
 // One connection's judgement of its peer, tied to its SSL for the handshake. Stream owns it.
-struct Judgement {
+struct PeerDecision {
   PeerCheck check;
   std::optional<ed25519::Point> key;  // the peer's, once seen, also when it was refused
   std::optional<Error> refusal;
 };
-void attach(SSL* connection, Judgement& judgement);
+void attach(SSL* connection, PeerDecision& judgement);
 
 // What both sides agreed on. A peer that offers no ALPN at all is found only here:
 // OpenSSL asks the node's callback only when there is an offer.
-Result<layout::Protocol> agreed_protocol(const SSL* connection);
+Result<encoding::Protocol> agreed_protocol(const SSL* connection);
 
 // The X.509 certificate each side presents, because OpenSSL 3.0 knows no raw public keys (RFC
 // 7250). It is an envelope for one Ed25519 key and nothing else: names, dates, extensions and its
@@ -75,4 +75,4 @@ Result<Certificate> self_signed(const ed25519::SigningKey& identity);
 // no Point: a key of small order would make a signature verify for anybody.
 Result<ed25519::Point> key_of(const X509& certificate);
 
-}  // namespace quorate::channel
+}  // namespace quorate::io

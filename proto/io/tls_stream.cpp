@@ -15,7 +15,7 @@
 #include "crypto/base/plant.h"
 #include "proto/encoding/protocol.h"
 
-namespace quorate::channel {
+namespace quorate::io {
 
 namespace asio = boost::asio;
 
@@ -32,49 +32,50 @@ bool is_gone(boost::system::error_code failed) {
 
 }  // namespace
 
-std::shared_ptr<Stream> Stream::make(Tcp::socket socket, const Context& context,
-                                     Deadlines deadlines, PeerCheck check) {
-  return std::shared_ptr<Stream>(
-      new Stream(std::move(socket), context, deadlines, std::move(check)));
+std::shared_ptr<TlsStream> TlsStream::make(Tcp::socket socket, const TlsContext& context,
+                                           Deadlines deadlines, PeerCheck check) {
+  return std::shared_ptr<TlsStream>(
+      new TlsStream(std::move(socket), context, deadlines, std::move(check)));
 }
 
-Stream::Stream(Tcp::socket socket, const Context& context, Deadlines deadlines, PeerCheck check)
+TlsStream::TlsStream(Tcp::socket socket, const TlsContext& context, Deadlines deadlines,
+                     PeerCheck check)
     : side_(context.side()),
       identity_(context.identity()),
       deadlines_(deadlines),
-      judgement_{std::move(check), std::nullopt, std::nullopt},
+      validation_{std::move(check), std::nullopt, std::nullopt},
       tls_(std::move(socket), *context.tls_),
       reading_(tls_.get_executor()),
       writing_(tls_.get_executor()),
       idle_(tls_.get_executor()) {
-  attach(tls_.native_handle(), judgement_);
+  attach(tls_.native_handle(), validation_);
   ErrorCode ignored;  // only speed is lost: a signature is two small messages
   tls_.next_layer().set_option(Tcp::no_delay(true), ignored);
 }
 
 // ---- The handshake
 
-void Stream::handshake(std::function<void(Status)> done) {
-  QUORATE_INVARIANT(!handshake_done_ && !judgement_.key);
+void TlsStream::handshake(std::function<void(Status)> done) {
+  QUORATE_INVARIANT(!handshake_done_ && !validation_.key);
   handshake_done_ = std::move(done);
   arm(reading_, deadlines_.handshake,
       [this] { end({Code::timed_out, "the TLS handshake took too long"}); });
   tls_.async_handshake(
-      side_ == Side::node ? asio::ssl::stream_base::server : asio::ssl::stream_base::client,
+      side_ == TlsRole::node ? asio::ssl::stream_base::server : asio::ssl::stream_base::client,
       [self = shared_from_this()](ErrorCode failed) { self->on_handshake(failed); });
 }
 
-Status Stream::judge_handshake(ErrorCode failed) {
+Status TlsStream::validate_handshake(ErrorCode failed) {
   if (failed) return Unexpected(explain(failed));
-  if (!judgement_.key) return fail(Code::not_pinned, "the peer presented no certificate");
+  if (!validation_.key) return fail(Code::not_pinned, "the peer presented no certificate");
   QUORATE_TRY(protocol_, agreed_protocol(tls_.native_handle()));
   return Done{};
 }
 
-void Stream::on_handshake(ErrorCode failed) {
+void TlsStream::on_handshake(ErrorCode failed) {
   if (end_) return;
   reading_.cancel();
-  if (Status verdict = judge_handshake(failed); !verdict) {
+  if (Status verdict = validate_handshake(failed); !verdict) {
     end_ = verdict.error();
     // The peer must be able to read our alert, and counts as a handshake under way until then.
     closed_ = [done = std::exchange(handshake_done_, {})](const Error& reason) {
@@ -95,7 +96,7 @@ void Stream::on_handshake(ErrorCode failed) {
 
 // ---- Reading
 
-void Stream::read_frame(std::function<void(Result<Bytes>)> done) {
+void TlsStream::read_frame(std::function<void(Result<Bytes>)> done) {
   QUORATE_INVARIANT(!read_done_);
   read_done_ = std::move(done);
   if (end_) {
@@ -110,7 +111,7 @@ void Stream::read_frame(std::function<void(Result<Bytes>)> done) {
   }
 }
 
-Result<std::optional<Bytes>> Stream::next_frame() {
+Result<std::optional<Bytes>> TlsStream::next_frame() {
   QUORATE_TRY(std::optional<Bytes> next, frames_.next());
   const std::size_t framed = next ? length_size + next->size() : undelivered_;
   if (next) undelivered_ -= framed;
@@ -123,7 +124,7 @@ Result<std::optional<Bytes>> Stream::next_frame() {
 
 // All that have come, for as long as the reader asks for the next: those of one TLS record at most.
 // In a loop, so that a peer that sends a thousand frames at once does not nest a thousand calls.
-void Stream::deliver_frames() {
+void TlsStream::deliver_frames() {
   const Clock::time_point now = Clock::now();
   is_delivering_ = true;
   while (read_done_ && !end_) {
@@ -144,12 +145,12 @@ void Stream::deliver_frames() {
 }
 
 // By way of the queue, so that no caller is called back inside its own call.
-void Stream::answer_read(Result<Bytes> result) {
+void TlsStream::answer_read(Result<Bytes> result) {
   asio::post(tls_.get_executor(), [self = shared_from_this(), done = std::exchange(read_done_, {}),
                                    result = std::move(result)] { done(result); });
 }
 
-void Stream::read_some() {
+void TlsStream::read_some() {
   if (frames_.is_inside_frame() && (!is_frame_timed_ || QUORATE_PLANTED(deadline_per_byte))) {
     is_frame_timed_ = true;
     arm(reading_, deadlines_.frame,
@@ -161,7 +162,7 @@ void Stream::read_some() {
                        });
 }
 
-void Stream::on_read(ErrorCode failed, std::size_t size) {
+void TlsStream::on_read(ErrorCode failed, std::size_t size) {
   if (end_) {
     if (failed) close_socket();  // nobody is left to say goodbye to
     return;
@@ -177,7 +178,7 @@ void Stream::on_read(ErrorCode failed, std::size_t size) {
 
 // ---- Writing
 
-Status Stream::write_frame(ByteView message, std::function<void()> written) {
+Status TlsStream::write_frame(ByteView message, std::function<void()> written) {
   if (end_) return Unexpected(*end_);
   if (!outgoing_.empty() &&
       outgoing_.back().frames.size() + length_size + message.size() <= chunk_size) {
@@ -194,11 +195,11 @@ Status Stream::write_frame(ByteView message, std::function<void()> written) {
   return Done{};
 }
 
-void Stream::begin_writing() {
+void TlsStream::begin_writing() {
   if (std::exchange(is_write_posted_, false) && !is_socket_closed_) write_next();
 }
 
-void Stream::write_next() {
+void TlsStream::write_next() {
   is_writing_ = true;
   Outgoing next = std::move(outgoing_.front());
   outgoing_.pop_front();
@@ -211,7 +212,7 @@ void Stream::write_next() {
                         ErrorCode failed, std::size_t) { self->on_written(failed, next); });
 }
 
-void Stream::on_written(ErrorCode failed, const Outgoing& sent) {
+void TlsStream::on_written(ErrorCode failed, const Outgoing& sent) {
   if (is_socket_closed_) return;
   if (failed) {
     // Why the peer hung up may still wait to be read (an alert). So the reader reports, if there
@@ -228,29 +229,29 @@ void Stream::on_written(ErrorCode failed, const Outgoing& sent) {
   if (!outgoing_.empty()) {
     write_next();
   } else if (end_) {
-    say_goodbye();
+    send_shutdown();
   }
   for (const auto& written : sent.written) written();
 }
 
 // ---- The end
 
-void Stream::close(Error reason) {
+void TlsStream::close(Error reason) {
   begin_writing();  // what was queued in this very turn leaves, if the socket takes it at once
   end(std::move(reason));
 }
 
-void Stream::close_after_writing(Error reason) {
+void TlsStream::close_after_writing(Error reason) {
   QUORATE_INVARIANT(!handshake_done_);
   if (end_) return;
   end_ = std::move(reason);
   reading_.cancel();
   idle_.cancel();
   if (read_done_) answer_read(Unexpected(*end_));
-  if (!is_writing_) say_goodbye();
+  if (!is_writing_) send_shutdown();
 }
 
-void Stream::say_goodbye() {
+void TlsStream::send_shutdown() {
   arm(writing_, deadlines_.linger, [this] { close_socket(); });
   tls_.async_shutdown([self = shared_from_this()](ErrorCode failed) {
     if (!failed || is_gone(failed)) {
@@ -264,7 +265,7 @@ void Stream::say_goodbye() {
 // A socket that is closed while the peer still sends answers with a reset, and a reset can
 // overtake our last words. So the peer hears that we are done, and what it had begun to send is
 // read and forgotten, until it closes too or the goodbye's deadline passes.
-void Stream::linger() {
+void TlsStream::linger() {
   if (is_socket_closed_) return;
   ErrorCode ignored;
   tls_.next_layer().shutdown(Tcp::socket::shutdown_send, ignored);
@@ -279,7 +280,7 @@ void Stream::linger() {
 }
 
 // `end_` is set before.
-void Stream::close_socket() {
+void TlsStream::close_socket() {
   if (std::exchange(is_socket_closed_, true)) return;
   reading_.cancel();
   writing_.cancel();
@@ -293,7 +294,7 @@ void Stream::close_socket() {
   }
 }
 
-void Stream::end(Error reason) {
+void TlsStream::end(Error reason) {
   if (!end_) end_ = std::move(reason);
   if (read_done_) answer_read(Unexpected(*end_));
   if (handshake_done_) {
@@ -306,7 +307,7 @@ void Stream::end(Error reason) {
 
 // ---- Deadlines and reasons
 
-void Stream::watch_idleness() {
+void TlsStream::watch_idleness() {
   arm(idle_, last_frame_ + deadlines_.idle - Clock::now(), [this] {
     if (end_) return;
     if (Clock::now() < last_frame_ + deadlines_.idle) return watch_idleness();
@@ -314,7 +315,7 @@ void Stream::watch_idleness() {
   });
 }
 
-void Stream::watch_writing() {
+void TlsStream::watch_writing() {
   is_writing_watched_ = true;
   arm(writing_, write_began_ + deadlines_.frame - Clock::now(), [this] {
     is_writing_watched_ = false;
@@ -324,7 +325,8 @@ void Stream::watch_writing() {
   });
 }
 
-void Stream::arm(asio::steady_timer& timer, Clock::duration after, std::function<void()> expired) {
+void TlsStream::arm(asio::steady_timer& timer, Clock::duration after,
+                    std::function<void()> expired) {
   timer.expires_after(after);
   timer.async_wait(
       [self = shared_from_this(), &timer, expired = std::move(expired)](ErrorCode cancelled) {
@@ -334,14 +336,15 @@ void Stream::arm(asio::steady_timer& timer, Clock::duration after, std::function
       });
 }
 
-Error Stream::explain(ErrorCode failed) const {
-  if (judgement_.refusal) return *judgement_.refusal;
+Error TlsStream::explain(ErrorCode failed) const {
+  if (validation_.refusal) return *validation_.refusal;
   if (failed.category() == asio::error::get_ssl_category() &&
       ERR_GET_REASON(static_cast<unsigned>(failed.value())) == SSL_R_SSLV3_ALERT_BAD_CERTIFICATE) {
     const std::string own_identity = to_hex(identity_.bytes());
-    return {Code::not_pinned, side_ == Side::client
-                                  ? reasons::unknown_client + (", whose identity key is " + own_identity)
-                                  : "the client does not take this node's identity key, " + own_identity};
+    return {Code::not_pinned,
+            side_ == TlsRole::client
+                ? reasons::unknown_client + (", whose identity key is " + own_identity)
+                : "the client does not take this node's identity key, " + own_identity};
   }
   if (failed == asio::error::eof || failed == asio::ssl::error::stream_truncated) {
     return {Code::unreachable, "the peer closed the connection"};
@@ -349,4 +352,4 @@ Error Stream::explain(ErrorCode failed) const {
   return {Code::unreachable, "the connection broke: " + failed.message()};
 }
 
-}  // namespace quorate::channel
+}  // namespace quorate::io

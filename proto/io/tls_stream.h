@@ -40,7 +40,7 @@
 #include "proto/io/tls_pinning.h"
 #include "proto/wire/frame.h"
 
-namespace quorate::channel {
+namespace quorate::io {
 
 struct Deadlines {
   using Duration = std::chrono::milliseconds;
@@ -50,11 +50,12 @@ struct Deadlines {
   Duration linger = std::chrono::seconds(1);     // what a peer has to take our last words
 };
 
-class Stream : public std::enable_shared_from_this<Stream> {
+class TlsStream : public std::enable_shared_from_this<TlsStream> {
  public:
   // The socket is connected, or accepted. The context may go before the Stream does.
-  static std::shared_ptr<Stream> make(boost::asio::ip::tcp::socket socket, const Context& context,
-                                      Deadlines deadlines, PeerCheck check);
+  static std::shared_ptr<TlsStream> make(boost::asio::ip::tcp::socket socket,
+                                         const TlsContext& context, Deadlines deadlines,
+                                         PeerCheck check);
 
   void handshake(std::function<void(Status)> done);
   void read_frame(std::function<void(Result<Bytes>)> done);
@@ -77,8 +78,8 @@ class Stream : public std::enable_shared_from_this<Stream> {
 
   bool is_open() const { return !end_.has_value(); }
   // The peer's key: after a successful handshake always, after a refused one where it was seen.
-  const std::optional<ed25519::Point>& peer_key() const { return judgement_.key; }
-  layout::Protocol protocol() const { return protocol_; }  // after the handshake
+  const std::optional<ed25519::Point>& peer_key() const { return validation_.key; }
+  encoding::Protocol protocol() const { return protocol_; }  // after the handshake
 
  private:
   using Tcp = boost::asio::ip::tcp;
@@ -92,9 +93,9 @@ class Stream : public std::enable_shared_from_this<Stream> {
   // Room for one TLS record.
   static constexpr std::size_t chunk_size = 16'384;
 
-  Stream(Tcp::socket socket, const Context& context, Deadlines deadlines, PeerCheck check);
+  TlsStream(Tcp::socket socket, const TlsContext& context, Deadlines deadlines, PeerCheck check);
 
-  Status judge_handshake(ErrorCode failed);
+  Status validate_handshake(ErrorCode failed);
   void on_handshake(ErrorCode failed);
   Result<std::optional<Bytes>> next_frame();
   void deliver_frames();
@@ -104,7 +105,7 @@ class Stream : public std::enable_shared_from_this<Stream> {
   void begin_writing();
   void write_next();
   void on_written(ErrorCode failed, const Outgoing& sent);
-  void say_goodbye();
+  void send_shutdown();
   void linger();
   void close_socket();
   void end(Error reason);
@@ -113,11 +114,11 @@ class Stream : public std::enable_shared_from_this<Stream> {
   Error explain(ErrorCode failed) const;
   void arm(boost::asio::steady_timer& timer, Clock::duration after, std::function<void()> expired);
 
-  Side side_;
+  TlsRole side_;
   ed25519::Point identity_;
   Deadlines deadlines_;
-  Judgement judgement_;
-  layout::Protocol protocol_ = layout::Protocol::v1;
+  PeerDecision validation_;
+  encoding::Protocol protocol_ = encoding::Protocol::v1;
   boost::asio::ssl::stream<Tcp::socket> tls_;
   boost::asio::steady_timer reading_;  // the deadline of the handshake, then of incoming frames
   boost::asio::steady_timer writing_;  // of outgoing frames, then of the goodbye
@@ -130,7 +131,7 @@ class Stream : public std::enable_shared_from_this<Stream> {
   std::function<void(Status)> handshake_done_;
   std::function<void(Result<Bytes>)> read_done_;
   wire::FrameReader frames_;
-  std::size_t longest_message_ = wire::longest_message;
+  std::size_t longest_message_ = wire::max_message_length;
   std::size_t undelivered_ = 0;  // bytes in `frames_`
   std::array<std::uint8_t, chunk_size> chunk_{};
   bool is_frame_timed_ = false;
@@ -143,4 +144,4 @@ class Stream : public std::enable_shared_from_this<Stream> {
   std::function<void(const Error&)> closed_;
 };
 
-}  // namespace quorate::channel
+}  // namespace quorate::io

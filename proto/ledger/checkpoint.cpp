@@ -10,7 +10,7 @@
 #include "proto/encoding/sha256.h"
 #include "proto/ssh/armour.h"
 
-namespace quorate::record {
+namespace quorate::ledger {
 namespace {
 
 enum class SignatureType : std::uint8_t {
@@ -82,7 +82,7 @@ ByteArray<4> key_id_of(SignatureType type, std::string_view name, const ed25519:
   named.push_back('\n');
   named.push_back(static_cast<std::uint8_t>(type));
   append(named, key.bytes());
-  const ByteArray<32> digest = layout::sha256({named});
+  const ByteArray<32> digest = encoding::sha256({named});
   return {digest[0], digest[1], digest[2], digest[3]};
 }
 
@@ -102,7 +102,7 @@ bool is_line_breaking(char c) { return c == '\n' || is_control(c); }
 }  // namespace
 
 std::string origin_of(std::string_view quorum, std::string_view node) {
-  QUORATE_INVARIANT(layout::is_name(quorum) && layout::is_name(node));
+  QUORATE_INVARIANT(encoding::is_name(quorum) && encoding::is_name(node));
   return std::string(quorum) + "/" + std::string(node);
 }
 
@@ -175,7 +175,7 @@ Result<Checkpoint> open_note(std::string_view note, std::string_view origin,
 std::string sign_cosignature(const Checkpoint& checkpoint, std::string_view name,
                              const ed25519::SigningKey& cosigner, std::uint64_t time_s) {
   const ByteArray<4> key_id = cosigner_key_id(name, cosigner.public_key());
-  layout::Writer line;
+  encoding::Writer line;
   line.raw(key_id).u64(time_s).raw(cosigner.sign(bytes_of(cosigned_text(checkpoint, time_s))));
   return std::string(dash) + std::string(name) + " " + ssh::to_base64(std::move(line).bytes()) +
          "\n";
@@ -187,7 +187,7 @@ Result<std::uint64_t> open_cosignature(std::string_view line, const Checkpoint& 
     return fail(Code::malformed, "a cosignature is one line");
   }
   QUORATE_TRY(const NoteSignature signature, parse_signature(line.substr(0, line.size() - 1)));
-  layout::Reader in(signature.key_id_and_signature);
+  encoding::Reader in(signature.key_id_and_signature);
   QUORATE_TRY(const auto key_id, in.array<key_id_size>("the cosigner's key id"));
   QUORATE_TRY(const std::uint64_t time_s, in.u64("the cosignature's time"));
   QUORATE_TRY(const ed25519::Signature bytes, in.array<64>("the cosignature"));
@@ -200,4 +200,4 @@ Result<std::uint64_t> open_cosignature(std::string_view line, const Checkpoint& 
   return time_s;
 }
 
-}  // namespace quorate::record
+}  // namespace quorate::ledger

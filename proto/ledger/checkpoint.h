@@ -19,7 +19,7 @@
 #include "crypto/ed25519/signing_key.h"
 #include "proto/ledger/merkle_tree.h"
 
-namespace quorate::record {
+namespace quorate::ledger {
 
 inline constexpr std::size_t note_limit = 16'384;
 inline constexpr std::size_t note_signature_limit = 64;  // lines; more are not read
@@ -77,4 +77,4 @@ std::string cosigner_verifier_key(std::string_view name, const ed25519::Point& c
 Result<std::uint64_t> open_cosignature(std::string_view line, const Checkpoint& checkpoint,
                                        std::string_view name, const ed25519::Point& cosigner);
 
-}  // namespace quorate::record
+}  // namespace quorate::ledger

@@ -5,7 +5,7 @@
 #include "crypto/base/invariant.h"
 #include "proto/encoding/sha256.h"
 
-namespace quorate::record {
+namespace quorate::ledger {
 namespace {
 
 constexpr std::uint8_t leaf_prefix[] = {0x00};
@@ -57,14 +57,14 @@ void consistency(std::span<const Hash> leaves, std::size_t size, Part part,
 
 }  // namespace
 
-Hash leaf_hash(ByteView data) { return layout::sha256({leaf_prefix, data}); }
+Hash leaf_hash(ByteView data) { return encoding::sha256({leaf_prefix, data}); }
 
 Hash node_hash(const Hash& left, const Hash& right) {
-  return layout::sha256({node_prefix, left, right});
+  return encoding::sha256({node_prefix, left, right});
 }
 
 Hash tree_root(std::span<const Hash> leaves) {
-  if (leaves.empty()) return layout::sha256({});
+  if (leaves.empty()) return encoding::sha256({});
   if (leaves.size() == 1) return leaves.front();
   const std::size_t left = split(leaves.size());
   return node_hash(tree_root(leaves.first(left)), tree_root(leaves.subspan(left)));
@@ -133,4 +133,4 @@ bool extends(const Tree& later, const Tree& earlier, std::span<const Hash> path)
   return walk.at_root() && of_earlier == earlier.root && of_later == later.root;
 }
 
-}  // namespace quorate::record
+}  // namespace quorate::ledger

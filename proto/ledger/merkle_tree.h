@@ -14,9 +14,9 @@
 #include "crypto/base/bytes.h"
 #include "proto/encoding/labelled.h"
 
-namespace quorate::record {
+namespace quorate::ledger {
 
-using layout::Hash;
+using encoding::Hash;
 
 Hash leaf_hash(ByteView data);
 Hash node_hash(const Hash& left, const Hash& right);
@@ -45,4 +45,4 @@ struct Tree {
 // that proves nothing.
 [[nodiscard]] bool extends(const Tree& later, const Tree& earlier, std::span<const Hash> path);
 
-}  // namespace quorate::record
+}  // namespace quorate::ledger

@@ -6,10 +6,10 @@
 
 #include "crypto/base/invariant.h"
 
-namespace quorate::record {
+namespace quorate::ledger {
 namespace {
 
-// Not with layout::Reader and Writer: this runs several times for each record of a pull, a pack is
+// Not with encoding::Reader and Writer: this runs several times for each record of a pull, a pack is
 // cut and used again, and a stretch of a file may well end in the middle of an item.
 constexpr std::size_t length_size = 4;
 
@@ -104,4 +104,4 @@ std::vector<Text> unpacked(const PackedTexts& texts) {
   return all;
 }
 
-}  // namespace quorate::record
+}  // namespace quorate::ledger

@@ -16,7 +16,7 @@
 #include "crypto/base/result.h"
 #include "proto/ledger/salted_hash.h"
 
-namespace quorate::record {
+namespace quorate::ledger {
 
 struct TextView {
   Salt salt;
@@ -111,4 +111,4 @@ extern template class Packed<TextView>;
 std::vector<Bytes> unpacked(const PackedLeaves& leaves);
 std::vector<Text> unpacked(const PackedTexts& texts);
 
-}  // namespace quorate::record
+}  // namespace quorate::ledger

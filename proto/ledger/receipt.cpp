@@ -5,14 +5,14 @@
 #include "crypto/base/invariant.h"
 #include "proto/encoding/layout.h"
 
-namespace quorate::record {
+namespace quorate::ledger {
 namespace {
 
 // All receipts of a batch have the same note: a node's last few are not verified again. A few,
 // since the answers on several connections overtake each other.
 Result<Checkpoint> open_note_once(const std::string& note, std::string_view origin,
                                   const ed25519::Point& identity) {
-  constexpr std::size_t most_nodes = 256;
+  constexpr std::size_t max_nodes = 256;
   constexpr std::size_t most_notes = 4;
   using Opened = std::vector<std::pair<std::string, Checkpoint>>;  // the newest first
   thread_local std::map<ed25519::Point, Opened> last;
@@ -22,7 +22,7 @@ Result<Checkpoint> open_note_once(const std::string& note, std::string_view orig
     }
   }
   QUORATE_TRY(Checkpoint checkpoint, open_note(note, origin, identity));
-  if (last.size() == most_nodes) last.clear();
+  if (last.size() == max_nodes) last.clear();
   Opened& opened = last[identity];
   if (opened.size() == most_notes) opened.pop_back();
   opened.emplace(opened.begin(), note, checkpoint);
@@ -35,7 +35,7 @@ constexpr std::size_t receipt_size(std::size_t hashes, std::size_t note_size) {
 constexpr std::size_t receipt_limit = receipt_size(path_limit, note_limit);
 
 Result<Record> decode_verdict(ByteView bytes) {
-  QUORATE_TRY(Record record, decode(bytes));
+  QUORATE_TRY(Record record, decode_record(bytes));
   if (!std::holds_alternative<Verdict>(record.body))
     return fail(Code::malformed, "the record is not a verdict");
   return record;
@@ -48,7 +48,7 @@ Result<std::optional<Receipt>> decode_any_receipt(ByteView bytes) {
 }
 
 Result<OpenedVerdict> take_apart(ByteView bytes) {
-  layout::Reader in(bytes);
+  encoding::Reader in(bytes);
   QUORATE_TRY(const ByteView record_bytes, in.blob(record_limit, "the record"));
   QUORATE_TRY(const ed25519::Signature signature, in.array<64>("the signature"));
   QUORATE_TRY(const ByteView receipt_bytes, in.blob(receipt_limit, "the receipt"));
@@ -61,13 +61,13 @@ Result<OpenedVerdict> take_apart(ByteView bytes) {
                        std::move(receipt)};
 }
 
-Status check_record(const SignedVerdict& verdict, const Record& record, const Asked& expected,
-                    Use use) {
+Status check_record(const SignedVerdict& verdict, const Record& record,
+                    const ReceiptContext& expected, Use use) {
   const auto& decided = std::get<Verdict>(record.body);
   const bool receipt_will_do =
       use == Use::kept && decided.decision == Decision::approve && !verdict.receipt.empty();
   if (!receipt_will_do &&
-      !layout::verifies(expected.node, verdict_label, verdict.record, verdict.signature)) {
+      !encoding::verifies(expected.node, verdict_label, verdict.record, verdict.signature)) {
     return fail(Code::signature_invalid, "the verdict is not signed by the node's key");
   }
   if (record.node != expected.node.bytes() || decided.request_id != expected.request_id ||
@@ -78,7 +78,8 @@ Status check_record(const SignedVerdict& verdict, const Record& record, const As
 }
 
 Status check_receipt(const SignedVerdict& verdict, const Record& record,
-                     const std::optional<Receipt>& receipt, const Asked& expected, Receipts receipts) {
+                     const std::optional<Receipt>& receipt, const ReceiptContext& expected,
+                     Receipts receipts) {
   if (receipt) {
     QUORATE_CHECK(check(*receipt, verdict.record, expected.origin, expected.node));
   } else if (receipts == Receipts::required &&
@@ -93,7 +94,7 @@ Status check_receipt(const SignedVerdict& verdict, const Record& record,
 Bytes encode(const Receipt& receipt) {
   QUORATE_INVARIANT(receipt.index < receipt.size && receipt.path.size() <= path_limit &&
                     receipt.note.size() <= note_limit);
-  layout::Writer out(receipt_size(receipt.path.size(), receipt.note.size()));
+  encoding::Writer out(receipt_size(receipt.path.size(), receipt.note.size()));
   out.raw(receipt.salt).u64(receipt.index).u64(receipt.size).count(receipt.path.size());
   for (const Hash& hash : receipt.path) out.raw(hash);
   out.blob(bytes_of(receipt.note));
@@ -101,7 +102,7 @@ Bytes encode(const Receipt& receipt) {
 }
 
 Result<Receipt> decode_receipt(ByteView receipt) {
-  layout::Reader in(receipt);
+  encoding::Reader in(receipt);
   Receipt out;
   QUORATE_TRY(out.salt, in.array<16>("the receipt's salt"));
   QUORATE_TRY(out.index, in.u64("the receipt's index"));
@@ -139,12 +140,12 @@ SignedVerdict sign_verdict(const Record& record, const ed25519::SigningKey& iden
   QUORATE_INVARIANT(std::holds_alternative<Verdict>(record.body));
   QUORATE_INVARIANT(record.node == identity.public_key().bytes());
   Bytes bytes = encode(record);
-  const ed25519::Signature signature = layout::sign(identity, verdict_label, bytes);
+  const ed25519::Signature signature = encoding::sign(identity, verdict_label, bytes);
   return SignedVerdict{std::move(bytes), signature, {}};
 }
 
 Bytes encode(const SignedVerdict& verdict) {
-  layout::Writer out(4 + verdict.record.size() + 64 + 4 + verdict.receipt.size());
+  encoding::Writer out(4 + verdict.record.size() + 64 + 4 + verdict.receipt.size());
   out.blob(verdict.record).raw(verdict.signature).blob(verdict.receipt);
   return std::move(out).bytes();
 }
@@ -155,12 +156,14 @@ Result<SignedVerdict> decode_signed_verdict(ByteView bytes) {
 }
 
 Result<Verdict> peek_verdict(ByteView bytes) {
-  QUORATE_TRY(const ByteView record_bytes, layout::Reader(bytes).blob(record_limit, "the record"));
+  QUORATE_TRY(const ByteView record_bytes,
+              encoding::Reader(bytes).blob(record_limit, "the record"));
   QUORATE_TRY(Record record, decode_verdict(record_bytes));
   return std::get<Verdict>(std::move(record.body));
 }
 
-Result<Verdict> check(const SignedVerdict& verdict, const Asked& expected, Receipts receipts) {
+Result<Verdict> check(const SignedVerdict& verdict, const ReceiptContext& expected,
+                      Receipts receipts) {
   QUORATE_TRY(Record record, decode_verdict(verdict.record));
   QUORATE_CHECK(check_record(verdict, record, expected, Use::handed_on));
   QUORATE_TRY(const std::optional<Receipt> receipt, decode_any_receipt(verdict.receipt));
@@ -168,11 +171,12 @@ Result<Verdict> check(const SignedVerdict& verdict, const Asked& expected, Recei
   return std::get<Verdict>(std::move(record.body));
 }
 
-Result<OpenedVerdict> open_verdict(ByteView bytes, const Asked& expected, Receipts receipts, Use use) {
+Result<OpenedVerdict> open_verdict(ByteView bytes, const ReceiptContext& expected,
+                                   Receipts receipts, Use use) {
   QUORATE_TRY(OpenedVerdict opened, take_apart(bytes));
   QUORATE_CHECK(check_record(opened.as_sent, opened.record, expected, use));
   QUORATE_CHECK(check_receipt(opened.as_sent, opened.record, opened.receipt, expected, receipts));
   return opened;
 }
 
-}  // namespace quorate::record
+}  // namespace quorate::ledger

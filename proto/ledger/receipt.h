@@ -16,7 +16,7 @@
 #include "proto/ledger/record.h"
 #include "proto/ledger/salted_hash.h"
 
-namespace quorate::record {
+namespace quorate::ledger {
 
 inline constexpr std::size_t path_limit = 64;
 
@@ -73,7 +73,7 @@ Result<SignedVerdict> decode_signed_verdict(ByteView bytes);
 Result<Verdict> peek_verdict(ByteView bytes);
 
 // What the client asked, and of whom.
-struct Asked {
+struct ReceiptContext {
   ed25519::Point node;  // the identity that the channel is pinned to
   std::string origin;   // origin_of(quorum, node name)
   Hash request_id;
@@ -89,7 +89,8 @@ enum class Receipts { required, optional };
 //   message_differs    it is about another request or root, or by another node
 //   signature_invalid  the node did not sign it, or not the checkpoint
 //   receipt_invalid    the receipt is missing where it is required, or does not hold
-Result<Verdict> check(const SignedVerdict& verdict, const Asked& expected, Receipts receipts);
+Result<Verdict> check(const SignedVerdict& verdict, const ReceiptContext& expected,
+                      Receipts receipts);
 
 // A receipt proves all that the signature does. So whoever keeps an approval to itself may skip the
 // signature, which a brief answer does not even have. Whoever hands it on may not: others look at it.
@@ -103,6 +104,7 @@ struct OpenedVerdict {
 
 // decode_signed_verdict() and check() in one, with their errors. With Use::kept the signature of an
 // approval that has a receipt is not looked at.
-Result<OpenedVerdict> open_verdict(ByteView bytes, const Asked& expected, Receipts receipts, Use use);
+Result<OpenedVerdict> open_verdict(ByteView bytes, const ReceiptContext& expected,
+                                   Receipts receipts, Use use);
 
-}  // namespace quorate::record
+}  // namespace quorate::ledger

@@ -4,7 +4,7 @@
 #include "crypto/base/invariant.h"
 #include "proto/encoding/layout.h"
 
-namespace quorate::record {
+namespace quorate::ledger {
 
 // What a verdict's decision implies for its other fields. It is checked before a record is written,
 // and after one is read.
@@ -17,8 +17,8 @@ inline constexpr unsigned kind_shift = 56;
 
 namespace {
 
-using layout::Reader;
-using layout::Writer;
+using encoding::Reader;
+using encoding::Writer;
 
 constexpr std::uint8_t last_evidence_type = 3;
 
@@ -199,7 +199,7 @@ Bytes leaf(const Salt& salt, ByteView record) {
   return data;
 }
 
-Result<Record> decode(ByteView record) {
+Result<Record> decode_record(ByteView record) {
   if (record.size() > record_limit) {
     return fail(Code::too_large, "a record has at most " + std::to_string(record_limit) + " bytes");
   }
@@ -226,8 +226,8 @@ Result<Leaf> decode_leaf(ByteView leaf) {
   QUORATE_TRY(out.salt, in.array<16>("the leaf's salt"));
   QUORATE_TRY(const ByteView rest, in.raw(in.left(), "the record"));
   out.record_bytes.assign(rest.begin(), rest.end());
-  QUORATE_TRY(out.record, decode(rest));
+  QUORATE_TRY(out.record, decode_record(rest));
   return out;
 }
 
-}  // namespace quorate::record
+}  // namespace quorate::ledger

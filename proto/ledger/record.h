@@ -18,7 +18,7 @@
 #include "crypto/base/result.h"
 #include "proto/ledger/salted_hash.h"
 
-namespace quorate::record {
+namespace quorate::ledger {
 
 using Identity = ByteArray<32>;  // a node's identity key, as bytes
 
@@ -142,7 +142,7 @@ struct Record {
 Bytes encode(const Record& record);
 
 // Refuses with `malformed` and `too_large`. What it accepts, encode() writes again byte for byte.
-Result<Record> decode(ByteView record);
+Result<Record> decode_record(ByteView record);
 
 // raw16 salt ‖ record: the leaf's data.
 Bytes leaf(const Salt& salt, ByteView record);
@@ -156,4 +156,4 @@ struct Leaf {
 // `malformed`, `too_large`.
 Result<Leaf> decode_leaf(ByteView leaf);
 
-}  // namespace quorate::record
+}  // namespace quorate::ledger

@@ -6,23 +6,23 @@
 #include "proto/encoding/layout.h"
 #include "proto/encoding/sha256.h"
 
-namespace quorate::record {
+namespace quorate::ledger {
 
-Hash salted_hash(const Salt& salt, ByteView text) { return layout::hash("veil", {salt, text}); }
+Hash salted_hash(const Salt& salt, ByteView text) { return encoding::hash("veil", {salt, text}); }
 
-Hash profile_hash(ByteView canonical_json) { return layout::sha256({canonical_json}); }
+Hash profile_hash(ByteView canonical_json) { return encoding::sha256({canonical_json}); }
 
 Hash policies_hash(std::vector<std::pair<std::string, Hash>> profiles) {
   std::sort(profiles.begin(), profiles.end());
-  layout::Writer list;
+  encoding::Writer list;
   list.count(profiles.size());
   std::string_view before;
   for (const auto& [profile, hash] : profiles) {
-    QUORATE_INVARIANT(layout::is_name(profile) && profile != before);
+    QUORATE_INVARIANT(encoding::is_name(profile) && profile != before);
     list.str(profile).raw(hash);
     before = profile;
   }
-  return layout::hash("policies", list.bytes());
+  return encoding::hash("policies", list.bytes());
 }
 
-}  // namespace quorate::record
+}  // namespace quorate::ledger

@@ -9,9 +9,9 @@
 #include "crypto/base/bytes.h"
 #include "proto/encoding/labelled.h"
 
-namespace quorate::record {
+namespace quorate::ledger {
 
-using layout::Hash;
+using encoding::Hash;
 using Salt = ByteArray<16>;
 
 // hash("veil", salt ‖ text). Every text has a salt of its own.
@@ -25,7 +25,7 @@ inline constexpr std::size_t reason_limit = 500;
 Hash profile_hash(ByteView canonical_json);
 
 // hash("policies", list(str profile name ‖ raw32 profile), ascending by name). The names are
-// unique, and names as layout::is_name() says.
+// unique, and names as encoding::is_name() says.
 Hash policies_hash(std::vector<std::pair<std::string, Hash>> profiles);
 
-}  // namespace quorate::record
+}  // namespace quorate::ledger

@@ -47,7 +47,7 @@ bool knows_s256(const json& document) {
           std::find(methods->begin(), methods->end(), "S256") != methods->end());
 }
 
-constexpr std::size_t longest_url = 255;
+constexpr std::size_t max_url_length = 255;
 constexpr std::string_view scheme = "https://";
 
 bool is_of_address(char c) { return hex_value(c) >= 0 || c == ':' || c == '.'; }
@@ -114,7 +114,7 @@ Result<Endpoints> endpoints(std::string_view document, std::string_view issuer) 
 
 Status check_https_url(std::string_view url, Query query) {
   if (!url.starts_with(scheme)) return wrong("begins with https://");
-  if (url.size() > longest_url) return wrong("has at most 255 characters");
+  if (url.size() > max_url_length) return wrong("has at most 255 characters");
   const auto is_harmless = [](char c) {
     return c > ' ' && c < 0x7f && c != '\\' && c != '#' && c != '"' && c != '<' && c != '>';
   };

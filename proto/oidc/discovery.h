@@ -72,12 +72,12 @@ struct Issuer {
   std::uint64_t max_age_s = 300;        // of a token when it is first seen, from `iat`
   std::set<std::string> email_domains;  // whose addresses the provider speaks for
   Binding binding = Binding::nonce;
-  std::string trusted_email_claim = {};  // these two as in subject::Naming
+  std::string trusted_email_claim = {};  // these two as in statement::Naming
   std::string account_claim = {};
   std::set<std::string> system_accounts = {};  // those that its tokens may lead to
   std::set<std::string> named_clients = {};    // the OAuth clients that profiles name
 
-  subject::Naming naming() const { return {email_domains, trusted_email_claim, account_claim}; }
+  statement::Naming naming() const { return {email_domains, trusted_email_claim, account_claim}; }
   bool is_pinned() const { return !keys_file.empty(); }
   bool operator==(const Issuer&) const = default;
 };

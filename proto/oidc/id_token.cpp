@@ -14,7 +14,8 @@ namespace {
 
 using nlohmann::json;
 
-constexpr std::size_t longest_name = 255;  // of `sub`, as OpenID Connect Core has it, and of `kid`
+constexpr std::size_t max_name_length =
+    255;  // of `sub`, as OpenID Connect Core has it, and of `kid`
 constexpr std::uint64_t latest_time = 253'402'300'799;  // the end of the year 9999
 
 // Keys that come with the token, and what makes the signed bytes others than those that we see.
@@ -36,7 +37,7 @@ Result<T> as_invalid(Result<T> result) {
 
 // Blanks stand inside only, where they can be seen: `repo:octo/app:environment:Production EU`.
 bool is_subject(const std::string& text) {
-  return !text.empty() && text.size() <= longest_name && is_printable(text) &&
+  return !text.empty() && text.size() <= max_name_length && is_printable(text) &&
          text.front() != ' ' && text.back() != ' ';
 }
 
@@ -112,7 +113,7 @@ Status read_header(const json& header, Token& token) {
   }
   token.algorithm = *known;
   QUORATE_TRY(token.key_id, text_of_member(header, "kid"));
-  if (token.key_id && (token.key_id->empty() || token.key_id->size() > longest_name))
+  if (token.key_id && (token.key_id->empty() || token.key_id->size() > max_name_length))
     return invalid("its `kid` names no key");
   return Done{};
 }
@@ -140,7 +141,7 @@ Status read_claims(const json& claims, Token& token) {
 
 constexpr std::size_t head_size = 60;
 constexpr std::size_t tail_size = 40;
-constexpr std::size_t most_shown = 3;
+constexpr std::size_t max_shown = 3;
 
 Unexpected<Error> expired(const std::string& reason) {
   return fail(Code::token_expired, "the token " + reason);
@@ -163,9 +164,10 @@ bool is_binding(const std::string& audience) {
 }  // namespace
 
 Result<Token> Token::parse(std::string_view compact) {
-  if (compact.size() > longest_token) {
+  if (compact.size() > max_token_length) {
     return invalid("it has " + std::to_string(compact.size()) + " characters, and at most " +
-                   std::to_string(longest_token) + " are read: have the provider put less into it");
+                   std::to_string(max_token_length) +
+                   " are read: have the provider put less into it");
   }
   Token token;
   QUORATE_TRY(static_cast<Compact&>(token), as_invalid(split(compact)));
@@ -178,7 +180,7 @@ Result<Token> Token::parse(std::string_view compact) {
 
 Result<Token> Token::parse_claims(std::string_view compact) {
   Token token{};
-  QUORATE_TRY(static_cast<Compact&>(token), as_invalid(split(compact.substr(0, longest_token))));
+  QUORATE_TRY(static_cast<Compact&>(token), as_invalid(split(compact.substr(0, max_token_length))));
   // Releases up to 611317e7 accepted anything behind a NUL.
   const auto text = std::string_view(token.payload).substr(0, token.payload.find('\0'));
   QUORATE_TRY(const json claims, as_invalid(jose::parse_object(text, "its claims")));
@@ -200,18 +202,18 @@ std::string shown(std::string_view value) {
 
 std::string shown(const std::vector<std::string>& values) {
   std::string out;
-  for (std::size_t i = 0; i < std::min(values.size(), most_shown); ++i) {
+  for (std::size_t i = 0; i < std::min(values.size(), max_shown); ++i) {
     out += (i == 0 ? "" : ", ") + shown(values[i]);
   }
-  if (values.size() > most_shown) {
-    out += " and " + std::to_string(values.size() - most_shown) + " more";
+  if (values.size() > max_shown) {
+    out += " and " + std::to_string(values.size() - max_shown) + " more";
   }
   return out.empty() ? "nothing" : out;
 }
 
 std::string slash_between(std::string_view claimed, std::string_view wanted) {
   const bool differ_so = claimed.size() > wanted.size() ? claimed == std::string(wanted) + "/"
-                                                     : wanted == std::string(claimed) + "/";
+                                                        : wanted == std::string(claimed) + "/";
   return differ_so ? "; the two differ by the slash at the end: write it here as the provider does"
                    : "";
 }
@@ -222,11 +224,11 @@ Status check_audience(const Token& token, const std::string& audience) {
   const auto party = token.claims.find("azp");
   const bool is_party = party != token.claims.end() && party->second == std::vector{audience};
   if (is_listed && (claimed.size() == 1 || is_party)) return Done{};
-  std::string reason =
-      "the token is for others: its `aud` is " + shown(claimed) + ", and must be " + shown(audience);
+  std::string reason = "the token is for others: its `aud` is " + shown(claimed) +
+                       ", and must be " + shown(audience);
   if (is_listed) {
     reason += " alone, or its `azp` must be that, which is " +
-           (party == token.claims.end() ? "missing" : shown(party->second));
+              (party == token.claims.end() ? "missing" : shown(party->second));
   }
   return fail(Code::token_audience, std::move(reason));
 }
@@ -256,9 +258,10 @@ Status check_nonce(const Token& token, std::string_view nonce) {
 
 Status check_other_audiences(const Token& token, const std::string& audience) {
   const std::vector<std::string>& claimed = audiences_of(token);
-  const bool holds = !claimed.empty() && std::ranges::all_of(claimed, [&](const std::string& entry) {
-    return is_binding(entry) || (!audience.empty() && entry == audience);
-  });
+  const bool holds =
+      !claimed.empty() && std::ranges::all_of(claimed, [&](const std::string& entry) {
+        return is_binding(entry) || (!audience.empty() && entry == audience);
+      });
   if (holds) return Done{};
   return fail(Code::token_audience,
               "the token is for others: its `aud` is " + shown(claimed) + ", and must be " +
@@ -272,8 +275,9 @@ Status check_bound_audience(const Token& token, std::string_view nonce) {
                              [](const std::string& entry) { return !is_binding(entry); }),
               bound.end());
   const std::string wanted = statement::token_audience(nonce);
-  const bool holds = !bound.empty() && std::all_of(bound.begin(), bound.end(),
-                                                   [&](const auto& entry) { return entry == wanted; });
+  const bool holds =
+      !bound.empty() &&
+      std::all_of(bound.begin(), bound.end(), [&](const auto& entry) { return entry == wanted; });
   if (holds) return Done{};
   return fail(Code::token_nonce, "the token was not asked for with this request: its `aud` is " +
                                      shown(audiences_of(token)) + ", and must have " +

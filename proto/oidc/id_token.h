@@ -19,7 +19,7 @@
 
 namespace quorate::oidc {
 
-inline constexpr std::size_t longest_token = request::token_limit;
+inline constexpr std::size_t max_token_length = statement::token_limit;
 
 struct Token : jose::Compact {
   Algorithm algorithm;  // says the header

@@ -71,7 +71,8 @@ Unexpected<Error> unknown_issuer(const Token& token, const std::vector<const Iss
 
 }  // namespace
 
-request::TokenFacts facts_of(Token token, const Issuer& issuer, std::optional<std::string> person) {
+statement::TokenFacts facts_of(Token token, const Issuer& issuer,
+                               std::optional<std::string> person) {
   std::string client = named_client_of(token, issuer);
   return {person ? *std::move(person) : issuer.name + ":" + token.subject,
           issuer.name,
@@ -81,7 +82,7 @@ request::TokenFacts facts_of(Token token, const Issuer& issuer, std::optional<st
           std::move(client)};
 }
 
-Result<request::TokenFacts> Verifier::judge(std::string_view text, std::string_view nonce) const {
+Result<statement::TokenFacts> Verifier::judge(std::string_view text, std::string_view nonce) const {
   QUORATE_TRY(Token token, Token::parse(text));
   const Issuer* issuer = providers_.issuer_of(token);
   if (issuer == nullptr) return unknown_issuer(token, providers_.issuers());
@@ -126,8 +127,8 @@ Status Verifier::check_standing(const Token& token, const Issuer& issuer) const 
     case KeyLookup::pending:
       return fail(Code::provider_pending, "the keys of issuer " + issuer.name + " are fetched");
     case KeyLookup::unknown:
-      return fail(Code::token_key_unknown,
-                  "issuer " + issuer.name + ": " + providers_.why_unknown(issuer, token.key_id));
+      return fail(Code::token_key_unknown, "issuer " + issuer.name + ": " +
+                                               providers_.unknown_key_reason(issuer, token.key_id));
     case KeyLookup::unavailable:
       return fail(Code::provider_unavailable,
                   "the keys of issuer " + issuer.name + " can't be had now");

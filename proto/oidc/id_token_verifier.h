@@ -2,7 +2,7 @@
 //
 //   const oidc::Moment moment{unix_s, steady_ms};
 //   const oidc::Verifier tokens(providers, moment, names, was_listed);
-//   request::judge_evidence(request, statement, people, tokens);
+//   statement::validate_evidence(request, statement, people, tokens);
 //
 // The codes come in the order of docs/protocol/README.md, each as far as it can be known:
 //
@@ -43,9 +43,10 @@ struct Moment {
 };
 
 // What a token says that has held. Without a person it is `ISSUER:SUBJECT`.
-request::TokenFacts facts_of(Token token, const Issuer& issuer, std::optional<std::string> person);
+statement::TokenFacts facts_of(Token token, const Issuer& issuer,
+                               std::optional<std::string> person);
 
-class Verifier final : public request::Tokens {
+class Verifier final : public statement::Tokens {
  public:
   // The person whom the policy knows by this subject of this issuer (by its name), if any.
   using Person = std::function<std::optional<std::string>(const std::string& issuer,
@@ -58,7 +59,8 @@ class Verifier final : public request::Tokens {
         person_(std::move(person)),
         was_listed_(std::move(was_listed)) {}
 
-  Result<request::TokenFacts> judge(std::string_view token, std::string_view nonce) const override;
+  Result<statement::TokenFacts> judge(std::string_view token,
+                                      std::string_view nonce) const override;
 
  private:
   Status check_signature(const Token& token, const Issuer& issuer) const;

@@ -22,10 +22,10 @@ namespace {
 
 using nlohmann::json;
 
-constexpr std::size_t smallest_modulus_bits = 2048;
-constexpr std::size_t largest_modulus_bits = 8192;
+constexpr std::size_t min_modulus_bits = 2048;
+constexpr std::size_t max_modulus_bits = 8192;
 constexpr std::uint64_t smallest_exponent = 65537;
-constexpr std::size_t longest_id = 255;
+constexpr std::size_t max_id_length = 255;
 
 struct Curve {
   std::string_view name;
@@ -38,7 +38,9 @@ constexpr std::array<Curve, 3> curves = {
      {"P-384", 48, Algorithm::es384, ssh::KeyKind::ecdsa_p384},
      {"P-521", 66, Algorithm::es512, ssh::KeyKind::ecdsa_p521}}};
 
-Unexpected<Error> wrong(const std::string& reason) { return fail(Code::malformed, "the key " + reason); }
+Unexpected<Error> wrong(const std::string& reason) {
+  return fail(Code::malformed, "the key " + reason);
+}
 
 Result<std::optional<std::string>> text_if_present(const json& jwk, const char* name) {
   const auto found = jwk.find(name);
@@ -62,7 +64,7 @@ Result<Bytes> parse_rsa(const json& jwk) {
   }
   const std::size_t bits =
       modulus.size() * 8 - static_cast<std::size_t>(std::countl_zero(modulus.front()));
-  if (modulus.size() * 8 > largest_modulus_bits || bits < smallest_modulus_bits) {
+  if (modulus.size() * 8 > max_modulus_bits || bits < min_modulus_bits) {
     return wrong("is RSA of " + std::to_string(bits) + " bits; 2048 to 8192 are accepted");
   }
   if (exponent.size() > sizeof(std::uint64_t)) return wrong("has too large an RSA exponent");
@@ -198,8 +200,9 @@ Result<std::optional<PublicKey>> PublicKey::parse(const json& jwk) {
   QUORATE_TRY(const auto type, text_if_present(jwk, "kty"));
   if (!type) return wrong("has no `kty`");
   QUORATE_TRY(const auto curve_name, text_if_present(jwk, "crv"));
-  const auto curve = std::find_if(curves.begin(), curves.end(),
-                                  [&](const Curve& candidate) { return candidate.name == curve_name; });
+  const auto curve = std::find_if(curves.begin(), curves.end(), [&](const Curve& candidate) {
+    return candidate.name == curve_name;
+  });
   const bool is_rsa = *type == "RSA";
   const bool is_ec = *type == "EC" && curve != curves.end();
   const bool is_ed25519 = *type == "OKP" && curve_name == "Ed25519";
@@ -210,7 +213,7 @@ Result<std::optional<PublicKey>> PublicKey::parse(const json& jwk) {
 
   PublicKey key;
   QUORATE_TRY(key.id_, text_if_present(jwk, "kid"));
-  if (key.id_ && (key.id_->empty() || key.id_->size() > longest_id)) {
+  if (key.id_ && (key.id_->empty() || key.id_->size() > max_id_length)) {
     return wrong("has a `kid` that is empty or longer than 255 characters");
   }
   if (is_ed25519) {
@@ -250,14 +253,14 @@ std::string PublicKey::thumbprint() const { return thumbprint_of(text_); }
 std::string jwk_of(const ssh::PublicKey& key) { return jwk_of_blob(key.blob()); }
 
 std::string thumbprint_of(std::string_view jwk) {
-  return to_base64url(layout::sha256({bytes_of(jwk)}));
+  return to_base64url(encoding::sha256({bytes_of(jwk)}));
 }
 
 Result<std::string> jwk_in_file(ByteView file) {
   if (file.size() > key_file_limit)
     return fail(Code::too_large, "it has more than 64 KiB, which no key needs");
-  std::string text = saved::narrowed(text_of(file));
-  const std::string_view content = saved::without_mark(text);
+  std::string text = text::narrowed(text_of(file));
+  const std::string_view content = text::without_bom(text);
   const std::size_t first = content.find_first_not_of(" \t\r\n");
   const bool is_json = first != std::string_view::npos && content[first] == '{';
   Result<std::string> jwk = is_json ? public_part_of_jwk(content) : public_part_of_pem(content);

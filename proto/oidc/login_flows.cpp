@@ -12,14 +12,14 @@
 #include "proto/oidc/discovery.h"
 #include "proto/oidc/jws.h"
 
-namespace quorate::login {
+namespace quorate::oidc {
 namespace {
 
-constexpr std::size_t longest_value = 4096;
+constexpr std::size_t max_value_length = 4096;
 // nginx hands on headers of 4 KiB in all, where nobody told it otherwise; and servers read request
 // lines of 8 KiB.
-constexpr std::size_t longest_redirect = 3'000;
-constexpr std::size_t longest_link = 8'000;
+constexpr std::size_t max_redirect_length = 3'000;
+constexpr std::size_t max_link_length = 8'000;
 
 // As application/x-www-form-urlencoded.
 std::string write_form(const Form& fields) {
@@ -46,10 +46,10 @@ std::string draw_text(Entropy& entropy) {
   return to_base64url(random);
 }
 
-constexpr std::size_t longest_user_code = 64;
-constexpr std::uint64_t longest_interval_s = 60;
-constexpr std::uint64_t usual_interval_s = 5;  // also the step of `slow_down`: RFC 8628, 3.5
-constexpr std::uint64_t longest_grant_s = 1'800;
+constexpr std::size_t max_user_code_length = 64;
+constexpr std::uint64_t max_interval_s = 60;
+constexpr std::uint64_t default_interval_s = 5;  // also the step of `slow_down`: RFC 8628, 3.5
+constexpr std::uint64_t max_grant_s = 1'800;
 
 std::uint64_t seconds_in(const nlohmann::json& answer, const char* name, std::uint64_t otherwise) {
   const auto found = answer.find(name);
@@ -67,7 +67,7 @@ std::string text_in(const nlohmann::json& answer, const char* name) {
 std::string page_in(const nlohmann::json& answer) {
   for (const char* name : {"verification_uri_complete", "verification_uri", "verification_url"}) {
     std::string url = text_in(answer, name);
-    if (oidc::check_https_url(url, oidc::Query::allowed)) return url;
+    if (check_https_url(url, oidc::Query::allowed)) return url;
   }
   return {};
 }
@@ -102,13 +102,14 @@ std::string authorization_url(const std::string& endpoint, const Client& client,
                  {"code_challenge", flow.challenge()},
                  {"code_challenge_method", "S256"}};
   if (!wanted.prompt.empty()) fields.emplace_back("prompt", wanted.prompt);
-  return with_hint(with_query(endpoint, fields), wanted.id_token_hint, longest_redirect);
+  return with_hint(with_query(endpoint, fields), wanted.id_token_hint, max_redirect_length);
 }
 
 std::string logout_url(const std::string& endpoint, const std::string& client_id,
                        const std::string& id_token_hint) {
   if (endpoint.empty()) return {};
-  return with_hint(with_query(endpoint, {{"client_id", client_id}}), id_token_hint, longest_link);
+  return with_hint(with_query(endpoint, {{"client_id", client_id}}), id_token_hint,
+                   max_link_length);
 }
 
 Result<Returned> parse_return(std::string_view query) {
@@ -133,7 +134,7 @@ Result<Returned> parse_return(std::string_view query) {
                http::percent_decode(description).value_or("")};
   if (fields.contains("iss")) out.issuer = field("iss");
   const bool is_short = std::ranges::all_of(
-      fields, [](const auto& entry) { return entry.second.size() <= longest_value; });
+      fields, [](const auto& entry) { return entry.second.size() <= max_value_length; });
   if (!is_short || out.state.empty() || out.code.empty() == out.error.empty()) {
     return fail(Code::malformed, "this is not what an identity provider answers");
   }
@@ -214,11 +215,11 @@ Result<DeviceGrant> parse_device_grant(unsigned status, std::string_view body) {
   if (!answer) return fail(Code::provider_unavailable, answer.error().message);
   DeviceGrant grant{text_in(*answer, "device_code"), text_in(*answer, "user_code"),
                     page_in(*answer),
-                    std::min(seconds_in(*answer, "expires_in", longest_grant_s), longest_grant_s),
-                    std::clamp<std::uint64_t>(seconds_in(*answer, "interval", usual_interval_s), 1,
-                                              longest_interval_s)};
+                    std::min(seconds_in(*answer, "expires_in", max_grant_s), max_grant_s),
+                    std::clamp<std::uint64_t>(seconds_in(*answer, "interval", default_interval_s),
+                                              1, max_interval_s)};
   if (grant.device_code.empty() || grant.page.empty() || grant.user_code.empty() ||
-      grant.user_code.size() > longest_user_code || !is_printable(grant.user_code)) {
+      grant.user_code.size() > max_user_code_length || !is_printable(grant.user_code)) {
     return fail(
         Code::provider_unavailable,
         "the provider's answer lacks a device code, a printable user code or an https page");
@@ -238,7 +239,7 @@ Result<std::optional<std::string>> read_poll(unsigned status, std::string_view b
   const auto answer = jose::parse_object(body, "the provider's answer");
   const std::string error = answer ? text_in(*answer, "error") : "";
   if (error == "slow_down")
-    grant.interval_s = std::min(grant.interval_s + usual_interval_s, longest_interval_s);
+    grant.interval_s = std::min(grant.interval_s + default_interval_s, max_interval_s);
   if (error == "slow_down" || error == "authorization_pending") return std::nullopt;
   QUORATE_TRY(std::string token, id_token_of(status, body));
   return token;
@@ -251,4 +252,4 @@ bool refuses_client(std::string_view body) {
          error == "unsupported_grant_type";
 }
 
-}  // namespace quorate::login
+}  // namespace quorate::oidc

@@ -14,7 +14,7 @@
 #include "crypto/base/result.h"
 #include "crypto/base/secret_bytes.h"
 
-namespace quorate::login {
+namespace quorate::oidc {
 
 // What is sent to a provider, and what is read from its answers. Inside proto/oidc only.
 
@@ -134,4 +134,4 @@ Result<std::optional<std::string>> read_poll(unsigned status, std::string_view b
 // Whether this answer to either form says that the flow is not for this client.
 bool refuses_client(std::string_view body);
 
-}  // namespace quorate::login
+}  // namespace quorate::oidc

@@ -13,13 +13,13 @@
 #include "proto/ssh/ssh_certificate.h"
 #include "proto/statement/template.h"
 
-namespace quorate::login {
+namespace quorate::oidc {
 namespace {
 
 // The offers of different nodes that say the same.
 using Alike = std::vector<const Offered*>;
 
-auto what_must_agree(const details::Login& login) {
+auto what_must_agree(const wire::Login& login) {
   return std::tie(login.issuer, login.client_id, login.scopes, login.root, login.profile,
                   login.principal, login.key_id, login.trusted_email_claim, login.account_claim);
 }
@@ -53,17 +53,18 @@ std::string format_support(const std::vector<Alike>& all) {
   return out;
 }
 
-details::Login what_a_threshold_allows(const Alike& alike) {
+wire::Login what_a_threshold_allows(const Alike& alike) {
   const std::size_t threshold = alike.front()->threshold;
   std::vector<std::uint64_t> validities;
   std::map<std::string, std::size_t> allowed;
   for (const Offered* offer : alike) {
     validities.push_back(offer->login.validity_s);
     const std::vector<std::string>& extensions = offer->login.extensions;
-    for (const std::string& extension : std::set(extensions.begin(), extensions.end())) ++allowed[extension];
+    for (const std::string& extension : std::set(extensions.begin(), extensions.end()))
+      ++allowed[extension];
   }
   std::ranges::sort(validities, std::greater{});
-  details::Login login = alike.front()->login;
+  wire::Login login = alike.front()->login;
   login.validity_s = validities[threshold - 1];
   login.takes_lower_case = std::cmp_greater_equal(
       std::ranges::count_if(alike,
@@ -76,10 +77,10 @@ details::Login what_a_threshold_allows(const Alike& alike) {
   return login;
 }
 
-Result<std::string> filled(const std::string& rule, const subject::Identity& identity) {
-  const std::optional<subject::Template> parsed = subject::Template::parse(rule);
+Result<std::string> filled(const std::string& rule, const statement::Identity& identity) {
+  const std::optional<statement::Template> parsed = statement::Template::parse(rule);
   if (!parsed) return fail(Code::token_invalid, "the nodes ask for the name " + printable(rule));
-  if (parsed->has(subject::Template::Placeholder::person) && identity.person.empty()) {
+  if (parsed->has(statement::Template::Placeholder::person) && identity.person.empty()) {
     return fail(Code::token_invalid,
                 "the profile for logins has {person}, and the nodes know no name for you");
   }
@@ -90,7 +91,7 @@ Result<std::string> filled(const std::string& rule, const subject::Identity& ide
 
 }  // namespace
 
-Result<details::Login> agreed_offer(const std::vector<Offered>& offers, const std::string& issuer) {
+Result<wire::Login> agreed_offer(const std::vector<Offered>& offers, const std::string& issuer) {
   const std::vector<Alike> all = sorted_by_support(offers);
   if (all.empty()) return fail(Code::configuration, "no node offers a login with a provider");
   std::vector<Alike> agreed;
@@ -121,11 +122,11 @@ std::string agreed_person(const std::vector<std::string>& names, std::size_t thr
   return agreed.size() == 1 ? *agreed.begin() : "";
 }
 
-Result<Names> names_for(const details::Login& offer, std::string_view token,
-                        const std::string& person, const std::string& wanted) {
+Result<Names> names_for(const wire::Login& offer, std::string_view token, const std::string& person,
+                        const std::string& wanted) {
   QUORATE_TRY(oidc::Token parsed, oidc::Token::parse(token));
-  const request::TokenFacts facts{person, offer.issuer, parsed.subject, std::move(parsed.claims),
-                                  std::move(parsed.left_out)};
+  const statement::TokenFacts facts{person, offer.issuer, parsed.subject, std::move(parsed.claims),
+                                    std::move(parsed.left_out)};
   // Only the nodes know for which domains they trust the provider, so any will do here.
   std::set<std::string> domains;
   const std::string& trusted = offer.trusted_email_claim;
@@ -134,8 +135,8 @@ Result<Names> names_for(const details::Login& offer, std::string_view token,
     for (const std::string& email : found->second)
       domains.insert(email.substr(email.rfind('@') + 1));
   }
-  const subject::Identity identity =
-      subject::identity_of(person, &facts, {domains, trusted, offer.account_claim});
+  const statement::Identity identity =
+      statement::identity_of(person, &facts, {domains, trusted, offer.account_claim});
   Names names;
   QUORATE_TRY(names.principal, filled(offer.principal, identity));
   if (offer.takes_lower_case && names.principal != wanted) {
@@ -149,8 +150,9 @@ Result<Names> names_for(const details::Login& offer, std::string_view token,
   return names;
 }
 
-bool are_allowed(const details::Login& offer, const Names& requested, const Names& due) {
-  return requested.principal == due.principal && (offer.key_id.empty() || requested.key_id == due.key_id);
+bool are_allowed(const wire::Login& offer, const Names& requested, const Names& due) {
+  return requested.principal == due.principal &&
+         (offer.key_id.empty() || requested.key_id == due.key_id);
 }
 
-}  // namespace quorate::login
+}  // namespace quorate::oidc

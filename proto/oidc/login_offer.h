@@ -12,12 +12,12 @@
 #include "crypto/base/result.h"
 #include "proto/wire/details.h"
 
-namespace quorate::login {
+namespace quorate::oidc {
 
 // What one node offers, once for each of its providers.
 struct Offered {
   std::string node;
-  details::Login login;
+  wire::Login login;
   // Of the root that the login names, by this client's proven record. 0: the node is no member of it.
   std::size_t threshold;
 };
@@ -28,7 +28,7 @@ struct Offered {
 // nodes behind it, so that a few nodes with a root of their own can't put in theirs.
 //
 // Fails with `configuration`, and says who offers what.
-Result<details::Login> agreed_offer(const std::vector<Offered>& offers, const std::string& issuer);
+Result<wire::Login> agreed_offer(const std::vector<Offered>& offers, const std::string& issuer);
 
 // The name that a threshold of a root's members give the caller; empty if there is no such name, or
 // more than one. `names` has one entry for each member that answered.
@@ -46,10 +46,10 @@ struct Names {
 // the key id, that is the principal. `person` is the caller's name at the nodes, or empty. Fails with
 // `token_invalid`, and says which claim is missing. The address in the principal is in lower case,
 // unless `wanted` has it as the provider writes it.
-Result<Names> names_for(const details::Login& offer, std::string_view token,
-                        const std::string& person, const std::string& wanted = {});
+Result<Names> names_for(const wire::Login& offer, std::string_view token, const std::string& person,
+                        const std::string& wanted = {});
 
 // Whether nodes would take `requested` from somebody for whom they work out `due`.
-bool are_allowed(const details::Login& offer, const Names& requested, const Names& due);
+bool are_allowed(const wire::Login& offer, const Names& requested, const Names& due);
 
-}  // namespace quorate::login
+}  // namespace quorate::oidc

@@ -48,7 +48,7 @@ Status Providers::configure(std::vector<Issuer> issuers,
     if (provider.issuer.is_pinned()) {
       QUORATE_TRY(provider.keys, pinned_keys(provider.issuer.name, pinned));
       provider.expires_ms = never;
-    } else if (const Provider* old = same_place(provider.issuer)) {
+    } else if (const Provider* old = same_location(provider.issuer)) {
       Provider existing = *old;
       existing.issuer = std::move(provider.issuer);
       provider = std::move(existing);
@@ -69,10 +69,10 @@ std::vector<const Issuer*> Providers::issuers() const {
   return out;
 }
 
-std::string Providers::why_unknown(const Issuer& issuer,
-                                   const std::optional<std::string>& key_id) const {
+std::string Providers::unknown_key_reason(const Issuer& issuer,
+                                          const std::optional<std::string>& key_id) const {
   const Provider& provider = providers_[place_of(issuer)];
-  return provider.keys ? provider.keys->why_not(key_id) : "none was fetched yet";
+  return provider.keys ? provider.keys->failure_reason(key_id) : "none was fetched yet";
 }
 
 const jose::PublicKey* Providers::find(const Issuer& issuer,
@@ -129,9 +129,9 @@ Status Providers::take(const Result<Documents>& answer, std::uint64_t now_ms,
   }
   const std::uint64_t life_ms =
       answer->max_age_s
-          ? std::clamp(std::min(*answer->max_age_s, limits_.most_life_ms / 1000) * 1000,
-                       limits_.least_life_ms, limits_.most_life_ms)
-          : limits_.default_life_ms;
+          ? std::clamp(std::min(*answer->max_age_s, limits_.max_lifetime_ms / 1000) * 1000,
+                       limits_.min_lifetime_ms, limits_.max_lifetime_ms)
+          : limits_.default_lifetime_ms;
   provider.keys = *std::move(keys);
   provider.expires_ms = now_ms + life_ms;
   provider.failures = 0;
@@ -140,7 +140,7 @@ Status Providers::take(const Result<Documents>& answer, std::uint64_t now_ms,
 }
 
 // The same page over the same authorities: what was learnt there holds.
-const Providers::Provider* Providers::same_place(const Issuer& issuer) const {
+const Providers::Provider* Providers::same_location(const Issuer& issuer) const {
   const auto found = std::ranges::find_if(providers_, [&](const Provider& provider) {
     return !provider.issuer.is_pinned() && provider.issuer.identifier == issuer.identifier &&
            provider.issuer.ca_file == issuer.ca_file;
@@ -156,12 +156,12 @@ std::size_t Providers::place_of(const Issuer& issuer) const {
 }
 
 bool Providers::is_under_way(const Provider& provider, std::uint64_t now_ms) const {
-  return provider.ticket && now_ms < provider.asked_ms + limits_.lost_ms;
+  return provider.ticket && now_ms < provider.fetch_started_ms + limits_.lost_ms;
 }
 
 void Providers::start_fetch(Provider& provider, std::uint64_t now_ms) {
   provider.ticket = ++last_ticket_;
-  provider.asked_ms = now_ms;
+  provider.fetch_started_ms = now_ms;
   fetches_.push_back({*provider.ticket, provider.issuer.name, provider.issuer.identifier,
                       provider.issuer.ca_file});
 }
@@ -175,7 +175,7 @@ Result<KeySet> KeySet::parse(std::string_view text) {
   if (list == document.end() || !list->is_array()) {
     return fail(Code::malformed, "the provider's key set has no list `keys`");
   }
-  if (list->size() > most_keys) {
+  if (list->size() > max_keys) {
     return fail(Code::malformed, "the provider's key set has more than 64 keys");
   }
   KeySet set;
@@ -191,7 +191,7 @@ Result<KeySet> KeySet::parse(std::string_view text) {
     return fail(Code::malformed,
                 "the provider's key set has no key that can be used: " + set.broken_.front().why);
   }
-  set.sha256_ = layout::sha256({bytes_of(text)});
+  set.sha256_ = encoding::sha256({bytes_of(text)});
   return set;
 }
 
@@ -211,9 +211,9 @@ const jose::PublicKey* KeySet::find(const std::optional<std::string>& id,
   return found.empty() || std::ranges::any_of(found, differs) ? nullptr : found.front();
 }
 
-std::string KeySet::why_not(const std::optional<std::string>& id) const {
+std::string KeySet::failure_reason(const std::optional<std::string>& id) const {
   if (!id) return "the token names no key, and there is not just one that fits";
-  for (const PassedOver& skipped : broken_) {
+  for (const Skipped& skipped : broken_) {
     if (skipped.id == *id) return "the key " + shown(*id) + " can't be used: " + skipped.why;
   }
   std::vector<std::string> ids;

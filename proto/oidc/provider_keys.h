@@ -39,7 +39,7 @@ inline constexpr std::size_t largest_document = std::size_t{256} * 1024;
 
 class KeySet {
  public:
-  static constexpr std::size_t most_keys = 64;
+  static constexpr std::size_t max_keys = 64;
 
   // RFC 7517, section 5: a key that is broken, too weak, private or of a type that we don't know is
   // passed over, and the others serve. `malformed`: no strict JSON, too long, too many keys; or
@@ -55,16 +55,16 @@ class KeySet {
   const jose::PublicKey* find(const std::optional<std::string>& id, Algorithm algorithm) const;
 
   // Why find() gives nothing: which keys there are, or what is wrong with the one of this name.
-  std::string why_not(const std::optional<std::string>& id) const;
+  std::string failure_reason(const std::optional<std::string>& id) const;
 
  private:
-  struct PassedOver {
+  struct Skipped {
     std::string id;  // empty where it has none
     std::string why;
   };
 
   std::vector<jose::PublicKey> keys_;
-  std::vector<PassedOver> broken_;
+  std::vector<Skipped> broken_;
   ByteArray<32> sha256_{};
 };
 
@@ -91,9 +91,9 @@ enum class KeyLookup {
 };
 
 struct ProviderLimits {
-  std::uint64_t default_life_ms = 3'600'000;  // of keys whose provider says nothing
-  std::uint64_t least_life_ms = 300'000;
-  std::uint64_t most_life_ms = 86'400'000;
+  std::uint64_t default_lifetime_ms = 3'600'000;  // of keys whose provider says nothing
+  std::uint64_t min_lifetime_ms = 300'000;
+  std::uint64_t max_lifetime_ms = 86'400'000;
   // Past their life keys still serve while they are fetched anew, or can't be, for so long.
   std::uint64_t grace_ms = 3'600'000;
   std::uint64_t between_unknown_ms = 30'000;
@@ -118,7 +118,8 @@ class Providers {
   std::vector<const Issuer*> issuers() const;
 
   // Why look_up() says `unknown`, with the names of the keys that there are.
-  std::string why_unknown(const Issuer& issuer, const std::optional<std::string>& key_id) const;
+  std::string unknown_key_reason(const Issuer& issuer,
+                                 const std::optional<std::string>& key_id) const;
 
   // The key, if it is at hand. Valid until the next call that is not const.
   const jose::PublicKey* find(const Issuer& issuer, const std::optional<std::string>& key_id,
@@ -141,13 +142,13 @@ class Providers {
     std::optional<KeySet> keys{};
     std::uint64_t expires_ms = 0;  // never, where they are pinned
     std::optional<std::uint64_t> ticket{};
-    std::uint64_t asked_ms = 0;  // when the last fetch began
-    std::uint64_t failures = 0;  // since the last success
+    std::uint64_t fetch_started_ms = 0;  // when the last fetch began
+    std::uint64_t failures = 0;          // since the last success
     std::uint64_t paused_until_ms = 0;
     std::uint64_t next_unknown_ms = 0;  // when an unknown key may lead to a fetch again
   };
 
-  const Provider* same_place(const Issuer& issuer) const;
+  const Provider* same_location(const Issuer& issuer) const;
   std::size_t place_of(const Issuer& issuer) const;
   bool is_under_way(const Provider& provider, std::uint64_t now_ms) const;
   void start_fetch(Provider& provider, std::uint64_t now_ms);

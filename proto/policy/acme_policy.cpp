@@ -2,7 +2,7 @@
 
 #include "proto/policy/sections.h"
 
-namespace quorate::setup {
+namespace quorate::policy {
 
 using settings::in_quotes;
 
@@ -61,4 +61,4 @@ std::vector<std::string> front_ends_in(std::string_view policy) {
   return {all.begin(), all.end()};
 }
 
-}  // namespace quorate::setup
+}  // namespace quorate::policy

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-namespace quorate::setup {
+namespace quorate::policy {
 
 struct AcmeSettings {
   std::string name;  // of the front end, of its group, and of the profile for its own certificate
@@ -25,4 +25,4 @@ std::string renewal_profile(const std::string& root, const std::vector<std::stri
 // The URLs that a policy names in that way.
 std::vector<std::string> front_ends_in(std::string_view policy);
 
-}  // namespace quorate::setup
+}  // namespace quorate::policy

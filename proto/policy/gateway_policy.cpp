@@ -14,7 +14,7 @@
 #include "proto/ssh/armour.h"
 #include "proto/statement/access_payload.h"
 
-namespace quorate::setup {
+namespace quorate::policy {
 namespace {
 
 using attestation::Site;
@@ -32,7 +32,7 @@ std::vector<std::string> site_urls(const GatewayRequest& request) {
 }
 
 Bytes encode_request(const GatewayRequest& request) {
-  layout::Writer out;
+  encoding::Writer out;
   out.u8(1)
       .text(request.first_quorum)
       .text(request.group)
@@ -74,7 +74,8 @@ class GatewayPolicyWriter {
     }
     for (const Site& site : request_.sites) {
       // Not by position, so that the other profiles stay as they are when a site goes.
-      const std::string id = to_hex(layout::hash("gateway-site", bytes_of(site.url))).substr(0, 8);
+      const std::string id =
+          to_hex(encoding::hash("gateway-site", bytes_of(site.url))).substr(0, 8);
       if (!request_.issuer_url.empty() && !site.is_ssh()) {
         QUORATE_CHECK(add_profile(
             name_ + "-web-" + id, site,
@@ -101,7 +102,8 @@ class GatewayPolicyWriter {
                               " already; register a new one for this gateway alone");
     const auto is_our_provider = [&](settings::Section& candidate) {
       return !request_.issuer_url.empty() &&
-             candidate.text(candidate.has("url") ? "url" : "issuer").value_or("") == request_.issuer_url;
+             candidate.text(candidate.has("url") ? "url" : "issuer").value_or("") ==
+                 request_.issuer_url;
     };
     if (text.type == "issuer") {
       if (!is_our_provider(section)) return Done{};
@@ -192,7 +194,7 @@ class GatewayPolicyWriter {
       return fail(Code::usage, "the policy has a " + title +
                                    " already; give `quorate-gateway init` another --name");
     const std::string mark =
-        owner_mark(name_) + to_hex(layout::hash("gateway-section", bytes_of(body))).substr(0, 16);
+        owner_mark(name_) + to_hex(encoding::hash("gateway-section", bytes_of(body))).substr(0, 16);
     const auto before = own_.find(title);
     out_.obsolete.erase(title);
     out_.sections += "\n";
@@ -244,12 +246,12 @@ std::string action_of(const Site& site) { return site.is_ssh() ? "login" : "use"
 
 std::string visitors_group(const std::string& gateway, const GatewayRequest& request) {
   return gateway + "-sso-" +
-         to_hex(layout::hash("gateway-claims", bytes_of(joined(request.claims, "\n"))))
+         to_hex(encoding::hash("gateway-claims", bytes_of(joined(request.claims, "\n"))))
              .substr(0, 8);
 }
 
 Status check_gateway(const std::string& name, const GatewayRequest& request) {
-  if (!layout::is_name(name) || name.size() > max_gateway_name)
+  if (!encoding::is_name(name) || name.size() > max_gateway_name)
     return fail(Code::usage, "--name takes up to 50 of a-z, 0-9 and -");
   for (const auto& list :
        {request.claims,
@@ -285,17 +287,18 @@ Status check_gateway(const std::string& name, const GatewayRequest& request) {
 }
 
 std::string format_gateway_card(const GatewayCard& card) {
-  return card::format(card.client) + ssh::armour(gateway_armour, encode_request(card.request), 64);
+  return wire::format_card(card.client) +
+         ssh::armour(gateway_armour, encode_request(card.request), 64);
 }
 
 bool is_gateway_card(std::string_view text) { return text.find(gateway_armour) != text.npos; }
 
 Result<GatewayCard> parse_gateway_card(std::string_view text) {
-  QUORATE_TRY(card::PersonCard client, card::parse_person_card(text));
-  QUORATE_TRY(const Bytes bytes, ssh::from_armour(gateway_armour, text, card::file_limit));
-  layout::Reader in(bytes);
+  QUORATE_TRY(wire::PersonCard client, wire::parse_person_card(text));
+  QUORATE_TRY(const Bytes bytes, ssh::from_armour(gateway_armour, text, wire::card_file_limit));
+  encoding::Reader in(bytes);
   QUORATE_TRY(const std::uint8_t version, in.u8("the version"));
-  if (version != 1 || client.kind != card::Kind::server || client.asks_to_administer)
+  if (version != 1 || client.kind != wire::CardKind::server || client.requests_admin_role)
     return fail(Code::malformed, "this is no gateway's card that this release can read");
   GatewayRequest request;
   for (std::string* field :
@@ -319,8 +322,8 @@ Result<GatewayCard> parse_gateway_card(std::string_view text) {
 
 std::string gateway_check_code(const GatewayCard& card) {
   Bytes all = encode_request(card.request);
-  append(all, bytes_of(card::check_code(card.client)));
-  return card::check_code(layout::hash("gateway-card", all));
+  append(all, bytes_of(wire::check_code(card.client)));
+  return wire::check_code(encoding::hash("gateway-card", all));
 }
 
 Result<GatewaySections> gateway_sections(const GatewayCard& card, const std::string& quorum,
@@ -333,4 +336,4 @@ Result<GatewaySections> gateway_sections(const GatewayCard& card, const std::str
   return sections;
 }
 
-}  // namespace quorate::setup
+}  // namespace quorate::policy

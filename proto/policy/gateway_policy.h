@@ -11,7 +11,7 @@
 #include "proto/attestation/site.h"
 #include "proto/wire/cards.h"
 
-namespace quorate::setup {
+namespace quorate::policy {
 
 inline constexpr const char* access_root = "access";
 inline constexpr std::size_t max_gateway_sites = 100;
@@ -28,7 +28,7 @@ struct GatewayRequest {
 };
 
 struct GatewayCard {
-  card::PersonCard client;
+  wire::PersonCard client;
   GatewayRequest request;
 };
 
@@ -60,4 +60,4 @@ struct GatewaySections {
 Result<GatewaySections> gateway_sections(const GatewayCard& card, const std::string& quorum,
                                          std::string_view policy, NewIssuer new_issuer);
 
-}  // namespace quorate::setup
+}  // namespace quorate::policy

@@ -8,7 +8,7 @@
 #include "proto/policy/sections.h"
 #include "proto/policy/usual_policy.h"
 
-namespace quorate::setup {
+namespace quorate::policy {
 
 using settings::in_quotes;
 
@@ -61,7 +61,7 @@ Result<std::string> issuer_section(const std::string& name, const LoginSettings&
                      "\nurl = " + in_quotes(login.issuer_url) +
                      "\naudience = " + in_quotes(login.client_id) + "\n";
   if (login.has_ca_file) text += "ca_file = " + in_quotes(login_ca_path) + "\n";
-  text += usual_algorithms;
+  text += default_algorithms;
   if (!domains.empty()) text += "email_domains = " + toml_list(domains) + "\n";
   if (!login.trusted_email_claim.empty())
     text += "trusted_email_claim = " + in_quotes(login.trusted_email_claim) + "\n";
@@ -161,7 +161,7 @@ std::string format_login(const LoginSettings& login) {
   for (const std::string& claim : {login.trusted_email_claim, login.account_claim}) {
     if (claim.empty()) continue;
     explanation += "\nThe claim `" + printable(claim) +
-             "` is believed as it stands, so people must not be able to change theirs.";
+                   "` is believed as it stands, so people must not be able to change theirs.";
   }
   explanation += "\nSystem accounts such as root are refused";
   if (!login.system_accounts.empty())
@@ -172,4 +172,4 @@ std::string format_login(const LoginSettings& login) {
          "http://127.0.0.1:8357/callback.\n";
 }
 
-}  // namespace quorate::setup
+}  // namespace quorate::policy

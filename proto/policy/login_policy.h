@@ -7,10 +7,10 @@
 
 #include "crypto/base/result.h"
 
-namespace quorate::setup {
+namespace quorate::policy {
 
 inline constexpr const char* login_ca_path = "login-ca.pem";
-inline constexpr const char* usual_algorithms =
+inline constexpr const char* default_algorithms =
     R"(algorithms = ["RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "EdDSA"]
 )";
 
@@ -43,4 +43,4 @@ std::string without_logins(std::string_view policy, std::string_view other_files
 // Of settings that login_text() and the policy's reader accept: who gets what. Whole lines.
 std::string format_login(const LoginSettings& login);
 
-}  // namespace quorate::setup
+}  // namespace quorate::policy

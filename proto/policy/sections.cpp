@@ -4,7 +4,7 @@
 
 #include "platform/text/strings.h"
 
-namespace quorate::setup {
+namespace quorate::policy {
 namespace {
 
 using Lines = std::vector<std::string_view>;
@@ -72,7 +72,8 @@ std::vector<SectionText> agreed_sections(const changes::Head& head) {
     const std::vector<SectionText> own = split_sections(entry.attributes.begin()->value);
     if (!agreed) agreed = own;
     const std::set<std::string_view> texts = texts_of(own);
-    std::erase_if(*agreed, [&](const SectionText& candidate) { return !texts.contains(candidate.text); });
+    std::erase_if(*agreed,
+                  [&](const SectionText& candidate) { return !texts.contains(candidate.text); });
   }
   return agreed.value_or(std::vector<SectionText>());
 }
@@ -141,10 +142,10 @@ std::string toml_list(const std::vector<std::string>& texts) {
 }
 
 std::string with_line_feeds(std::string_view text) {
-  std::string plain(saved::without_mark(text));
+  std::string plain(text::without_bom(text));
   replace_all(plain, "\r\n", "\n");
   replace_all(plain, "\r", "\n");
   return plain;
 }
 
-}  // namespace quorate::setup
+}  // namespace quorate::policy

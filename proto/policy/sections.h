@@ -6,7 +6,7 @@
 #include "platform/text/settings.h"
 #include "proto/changes/heads.h"
 
-namespace quorate::setup {
+namespace quorate::policy {
 
 struct SectionText {
   std::string_view type;  // such as `profile`; empty for what stands before the first section
@@ -40,4 +40,4 @@ std::string group_section(const std::string& name);
 // `["a", "b"]`
 std::string toml_list(const std::vector<std::string>& texts);
 
-}  // namespace quorate::setup
+}  // namespace quorate::policy

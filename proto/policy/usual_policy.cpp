@@ -5,11 +5,11 @@
 #include "crypto/base/printable.h"
 #include "platform/text/strings.h"
 
-namespace quorate::setup {
+namespace quorate::policy {
 namespace {
 
 // Leaves room for a server's name, of 63 characters and a dot, in a host name of 253.
-constexpr std::size_t longest_domain = 189;
+constexpr std::size_t max_domain_length = 189;
 
 constexpr std::string_view local_head =
     R"(# This file says what this node signs, and for whom. The node refuses whatever no profile allows.
@@ -156,7 +156,7 @@ bool is_dns_label(std::string_view label) {
 Result<std::string> domain_as_typed(std::string_view typed) {
   std::string domain = in_lower_case(std::string(typed));
   if (domain.ends_with('.')) domain.pop_back();
-  if (domain.size() > longest_domain || !std::ranges::all_of(split(domain, '.'), is_dns_label)) {
+  if (domain.size() > max_domain_length || !std::ranges::all_of(split(domain, '.'), is_dns_label)) {
     return fail(Code::usage, "`" + printable(typed) +
                                  "` is not a domain; expected one like corp.example, in ASCII");
   }
@@ -179,4 +179,4 @@ Result<std::string> usual_policy(std::string_view domain,
   return text;
 }
 
-}  // namespace quorate::setup
+}  // namespace quorate::policy

@@ -8,7 +8,7 @@
 
 #include "crypto/base/result.h"
 
-namespace quorate::setup {
+namespace quorate::policy {
 
 // In lower case and without a final dot. Fails with `usage` unless it is a domain name.
 Result<std::string> domain_as_typed(std::string_view typed);
@@ -19,4 +19,4 @@ Result<std::string> domain_as_typed(std::string_view typed);
 Result<std::string> usual_policy(std::string_view domain,
                                  std::optional<std::size_t> operators_needed = {});
 
-}  // namespace quorate::setup
+}  // namespace quorate::policy

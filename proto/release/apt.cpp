@@ -12,7 +12,7 @@ namespace quorate::release {
 namespace {
 
 // gpgv hashes only the beginning of a very long line, and apt reads all of it.
-constexpr std::size_t longest_line = 4000;
+constexpr std::size_t max_line_length = 4000;
 
 // Of the hashes under this name; 0: it is an ordinary field.
 std::size_t hash_digits(std::string_view upper) {
@@ -121,7 +121,7 @@ Result<AptRelease> read_fields(std::string_view text) {
   bool has_ended = false;
   for (std::size_t i = 0; i < lines.size(); ++i) {
     const std::string_view line = lines[i];
-    if (line.size() > longest_line)
+    if (line.size() > max_line_length)
       return fail(Code::too_large,
                   "line " + std::to_string(i + 1) + " has more than 4,000 characters");
     if (without_blanks(line).empty()) {
@@ -130,7 +130,7 @@ Result<AptRelease> read_fields(std::string_view text) {
     }
     if (has_ended) return wrong_line(i, "follows an empty line, where apt stops reading");
     const Status parsed = line[0] == ' ' || line[0] == '\t' ? reader.take_continuation(line)
-                                                           : reader.take_field(line);
+                                                            : reader.take_field(line);
     if (!parsed) return wrong_line(i, parsed.error().message);
   }
   if (!reader.has_strong_hash)

@@ -12,8 +12,8 @@ Unexpected<Error> wrong_line(std::size_t index, const std::string& problem) {
 
 Result<std::vector<std::string_view>> printable_lines(std::string_view text) {
   if (text.empty()) return fail(Code::malformed, "the text is empty");
-  QUORATE_CHECK(saved::check_encoding(text));
-  if (saved::without_mark(text).size() != text.size())
+  QUORATE_CHECK(text::check_encoding(text));
+  if (text::without_bom(text).size() != text.size())
     return wrong_line(0, "begins with a byte-order mark: save it without one");
   std::vector<std::string_view> lines = split(text, '\n');
   for (std::size_t i = 0; i < lines.size(); ++i) {

@@ -13,13 +13,13 @@ namespace quorate::minisign {
 namespace {
 
 std::string line_of(std::string_view algorithm, ByteView id, ByteView bytes) {
-  return ssh::to_base64(layout::Writer().raw(bytes_of(algorithm)).raw(id).raw(bytes).bytes()) +
+  return ssh::to_base64(encoding::Writer().raw(bytes_of(algorithm)).raw(id).raw(bytes).bytes()) +
          "\n";
 }
 
 // Those behind the untrusted comment.
 std::vector<std::string> lines_in(std::string_view saved_text) {
-  std::string text(saved::without_mark(saved_text));
+  std::string text(text::without_bom(saved_text));
   std::erase(text, '\r');
   text.erase(text.find_last_not_of("\n ") + 1);
   const Bytes inner = ssh::from_base64(text).value_or(Bytes());
@@ -50,12 +50,12 @@ bool is_narrow(const File& file) {
 }
 
 Bytes commented(ByteView first, std::string_view comment) {
-  return layout::Writer().raw(first).raw(bytes_of(comment)).bytes();
+  return encoding::Writer().raw(first).raw(bytes_of(comment)).bytes();
 }
 
 PublicKey derived_key(const ByteArray<32>& key) {
   PublicKey out{{}, key};
-  std::copy_n(layout::hash("minisign", key).begin(), out.id.size(), out.id.begin());
+  std::copy_n(encoding::hash("minisign", key).begin(), out.id.size(), out.id.begin());
   return out;
 }
 
@@ -76,7 +76,7 @@ Result<PublicKey> parse_key(std::string_view text) {
   const Bytes bytes = ssh::from_base64(lines.size() == 1 ? lines[0] : "").value_or(Bytes());
   if (bytes.size() != 42 || !text_of(bytes).starts_with("Ed"))
     return fail(Code::malformed, "this is no public key of minisign");
-  layout::Reader in(ByteView(bytes).subspan(2));
+  encoding::Reader in(ByteView(bytes).subspan(2));
   return PublicKey{*in.array<8>("the id"), *in.array<32>("the key")};
 }
 
@@ -89,9 +89,9 @@ Result<Signature> parse_signature(std::string_view text) {
   const Bytes second = ssh::from_base64(lines[2]).value_or(Bytes());
   if (first.size() != 74 || second.size() != 64 || !release::skip(comment, "trusted comment: "))
     return error;
-  layout::Reader in(ByteView(first).subspan(2));
+  encoding::Reader in(ByteView(first).subspan(2));
   return Signature{*in.array<8>("the id"), *in.array<64>("the signature"), std::string(comment),
-                   *layout::Reader(second).array<64>("the signature")};
+                   *encoding::Reader(second).array<64>("the signature")};
 }
 
 }  // namespace quorate::minisign

@@ -23,7 +23,7 @@ constexpr ByteArray<13> before_point = {0x09, 0x2b, 0x06, 0x01, 0x04, 0x01, 0xda
                                         0x47, 0x0f, 0x01, 0x01, 0x07, 0x40};
 
 // Partial lengths are for streams of data, which neither keys nor signatures are.
-Result<std::size_t> new_length(layout::Reader& in) {
+Result<std::size_t> new_length(encoding::Reader& in) {
   QUORATE_TRY(const std::size_t first, in.u8("a packet's length"));
   if (first < 192) return first;
   if (first == 255) return in.u32("a packet's length");
@@ -31,7 +31,7 @@ Result<std::size_t> new_length(layout::Reader& in) {
   return (first - 192) * 256 + second + 192;
 }
 
-Result<std::size_t> old_length(layout::Reader& in, int form) {
+Result<std::size_t> old_length(encoding::Reader& in, int form) {
   if (form == 0) return in.u8("a packet's length");
   if (form == 1) return in.u16("a packet's length");
   if (form == 2) return in.u32("a packet's length");
@@ -44,7 +44,7 @@ ByteView significant_part(ByteView number) {
 }
 
 // The caller compares the whole packet.
-Result<Key> claimed_key(layout::Reader in) {
+Result<Key> claimed_key(encoding::Reader in) {
   QUORATE_CHECK(in.u8("the version"));
   QUORATE_TRY(const std::uint32_t created, in.u32("the time"));
   QUORATE_TRY(const std::uint8_t algorithm, in.u8("the algorithm"));
@@ -68,7 +68,7 @@ Bytes message_of(Type type, ByteView data, ByteView hashed) {
     data = data.subspan(end + 1);
   }
   append(all, data);
-  append(all, layout::Writer()
+  append(all, encoding::Writer()
                   .raw(hashed)
                   .u8(4)
                   .u8(0xff)
@@ -86,7 +86,7 @@ Bytes with_leading_zeros(ByteView number, std::size_t size) {
   return out;
 }
 
-Status read_value(layout::Reader& in, std::uint8_t algorithm, Bytes& value) {
+Status read_value(encoding::Reader& in, std::uint8_t algorithm, Bytes& value) {
   if (algorithm == rsa_suite.algorithm) {
     QUORATE_TRY(const ByteView number, read_mpi(in));
     append(value, number);
@@ -101,7 +101,7 @@ Status read_value(layout::Reader& in, std::uint8_t algorithm, Bytes& value) {
 
 // Those inside a signature: type and body.
 Result<std::vector<std::pair<std::uint8_t, ByteView>>> parse_subpackets(ByteView bytes) {
-  layout::Reader in(bytes);
+  encoding::Reader in(bytes);
   std::vector<std::pair<std::uint8_t, ByteView>> all;
   while (in.left() > 0) {
     QUORATE_TRY(const std::size_t size, new_length(in));
@@ -112,16 +112,16 @@ Result<std::vector<std::pair<std::uint8_t, ByteView>>> parse_subpackets(ByteView
   return all;
 }
 
-Status read_area(layout::Reader& in, ParsedSignature& out) {
+Status read_area(encoding::Reader& in, ParsedSignature& out) {
   QUORATE_TRY(const std::size_t size, in.u16("the subpackets' length"));
   QUORATE_TRY(const ByteView area, in.raw(size, "the subpackets"));
   // What is broken there says nothing; the signature may hold all the same.
   const auto all = parse_subpackets(area);
   if (!all) return Done{};
   for (const auto& [type, body] : *all) {
-    layout::Reader value(body);
+    encoding::Reader value(body);
     if (type == subpacket::time) out.time = value.u32("the time").value_or(0);
-    if (type == subpacket::key_life) out.key_life_s = value.u32("the expiry").value_or(0);
+    if (type == subpacket::key_lifetime) out.key_lifetime_s = value.u32("the expiry").value_or(0);
     if (type == subpacket::reason) out.reason = value.u8("the reason").value_or(0);
     if (type == subpacket::primary) out.is_primary = value.u8("the flag").value_or(0) != 0;
     if ((type == subpacket::issuer || type == subpacket::issuer_fingerprint) && body.size() >= 8)
@@ -161,7 +161,7 @@ std::string clear_text(std::string_view framed) {
 }  // namespace
 
 Bytes encode(const Packets& packets) {
-  layout::Writer out;
+  encoding::Writer out;
   for (const Packet& packet : packets) {
     const std::size_t size = packet.body.size();
     out.u8(static_cast<std::uint8_t>(0xc0 | static_cast<int>(packet.tag)));
@@ -178,7 +178,7 @@ Bytes encode(const Packets& packets) {
 }
 
 Result<Packets> parse_packets(ByteView bytes) {
-  layout::Reader in(bytes);
+  encoding::Reader in(bytes);
   Packets packets;
   while (in.left() > 0) {
     QUORATE_TRY(const std::uint8_t head, in.u8("a packet"));
@@ -195,10 +195,10 @@ Result<Packets> parse_packets(ByteView bytes) {
 Bytes mpi(ByteView number) {
   number = significant_part(number);
   const auto unused = static_cast<std::size_t>(number.empty() ? 0 : std::countl_zero(number[0]));
-  return layout::Writer().count(number.size() * 8 - unused).raw(number).bytes();
+  return encoding::Writer().count(number.size() * 8 - unused).raw(number).bytes();
 }
 
-Result<ByteView> read_mpi(layout::Reader& in) {
+Result<ByteView> read_mpi(encoding::Reader& in) {
   QUORATE_TRY(const std::size_t bits, in.u16("a number's length"));
   QUORATE_TRY(const ByteView number, in.raw((bits + 7) / 8, "a number"));
   return significant_part(number);
@@ -216,7 +216,7 @@ Suite suite_of(const Packet& signature) {
 Packet Key::packet() const {
   const Result<ssh::KeyFields> fields = ssh::read_key_fields(root.blob());
   QUORATE_INVARIANT(fields.has_value());
-  layout::Writer out;
+  encoding::Writer out;
   out.u8(4).u32(created).u8(suite_of(root).algorithm);
   if (suite_of(root) == rsa_suite) {
     out.raw(mpi(fields->modulus)).raw(mpi(fields->exponent));
@@ -230,13 +230,13 @@ std::string Key::name() const { return in_upper_case(to_hex(fingerprint(packet()
 
 std::optional<Key> key_in(const Packet& packet) {
   if (packet.tag != Tag::key && packet.tag != Tag::subkey) return std::nullopt;
-  Result<Key> key = claimed_key(layout::Reader(packet.body));
+  Result<Key> key = claimed_key(encoding::Reader(packet.body));
   if (!key || key->packet().body != packet.body) return std::nullopt;
   return *std::move(key);
 }
 
 Bytes hashed_key(const Packet& key) {
-  return layout::Writer()
+  return encoding::Writer()
       .u8(0x99)
       .u16(static_cast<std::uint16_t>(key.body.size()))
       .raw(key.body)
@@ -253,7 +253,7 @@ ByteArray<20> fingerprint(const Packet& key) {
 Draft draft_of(const ssh::PublicKey& root, Type type, ByteView data, std::uint32_t time,
                ByteView more) {
   const Suite suite = suite_of(root);
-  layout::Writer hashed;
+  encoding::Writer hashed;
   hashed.u8(4).u8(static_cast<std::uint8_t>(type)).u8(suite.algorithm).u8(suite.hash);
   hashed.count(6 + more.size()).u8(5).u8(subpacket::time).u32(time).raw(more);
   return {hashed.bytes(), message_of(type, data, hashed.bytes())};
@@ -261,13 +261,13 @@ Draft draft_of(const ssh::PublicKey& root, Type type, ByteView data, std::uint32
 
 Packet signature_packet(const Draft& draft, const Key& key, ByteView signature) {
   const ByteArray<20> issuer = fingerprint(key.packet());
-  layout::Writer hints;
+  encoding::Writer hints;
   hints.u8(9).u8(subpacket::issuer).raw(ByteView(issuer).last(8));
   hints.u8(22).u8(subpacket::issuer_fingerprint).u8(4).raw(issuer);
-  layout::Writer out;
+  encoding::Writer out;
   out.raw(draft.hashed).count(hints.bytes().size()).raw(hints.bytes());
   if (suite_of(key.root) == rsa_suite) {
-    const ByteArray<32> digest = layout::sha256({draft.message});
+    const ByteArray<32> digest = encoding::sha256({draft.message});
     out.raw(ByteView(digest).first(2)).raw(mpi(signature));
   } else {
     out.raw(ByteView(draft.message).first(2));
@@ -279,7 +279,7 @@ Packet signature_packet(const Draft& draft, const Key& key, ByteView signature) 
 Bytes ParsedSignature::message(ByteView data) const { return message_of(type, data, hashed); }
 
 Result<ParsedSignature> parse_signature(const Packet& packet) {
-  layout::Reader in(packet.body);
+  encoding::Reader in(packet.body);
   QUORATE_TRY(const ByteView head, in.raw(4, "a signature"));
   if (packet.tag != Tag::signature || head[0] != 4)
     return fail(Code::malformed, "this is no OpenPGP signature of version 4");
@@ -315,7 +315,7 @@ std::string armour(std::string_view label, const Packets& packets) {
   for (std::size_t at = 0; at < digits.size(); at += 64) text += digits.substr(at, 64) + "\n";
   boost::crc_basic<24> crc(0x864cfb, 0xb704ce);
   crc.process_bytes(bytes.data(), bytes.size());
-  const Bytes sum = layout::Writer().u32(crc.checksum()).bytes();
+  const Bytes sum = encoding::Writer().u32(crc.checksum()).bytes();
   return text + "=" + ssh::to_base64(ByteView(sum).last(3)) + "\n" + end_line(label) + "\n";
 }
 
@@ -326,7 +326,7 @@ Result<Packets> read_packets(std::string_view label, std::string_view file) {
   Bytes bytes;
   std::string digits;
   bool is_inside = false;
-  for (std::string_view line : split(saved::without_mark(file), '\n')) {
+  for (std::string_view line : split(text::without_bom(file), '\n')) {
     line = trimmed(line);
     if (!is_inside) {
       is_inside = line.ends_with(begin);

@@ -34,7 +34,7 @@ Result<Packets> parse_packets(ByteView bytes);
 
 // A number as OpenPGP writes it, and reads it: without leading zeros.
 Bytes mpi(ByteView number);
-Result<ByteView> read_mpi(layout::Reader& in);
+Result<ByteView> read_mpi(encoding::Reader& in);
 
 // What follows from a root's algorithm. Nodes pad for RSA with SHA-256, whatever the format.
 struct Suite {
@@ -95,11 +95,11 @@ struct ParsedSignature {
   Type type{};  // or any other number
   Bytes hashed;
   std::uint32_t time = 0;
-  std::uint32_t key_life_s = 0;  // 0: the key does not expire
-  std::uint8_t reason = 0;       // of a revocation
-  bool is_primary = false;       // of a user id
-  Bytes issuer;                  // the key id that it claims
-  Bytes value;                   // empty if no root has its algorithm
+  std::uint32_t key_lifetime_s = 0;  // 0: the key does not expire
+  std::uint8_t reason = 0;           // of a revocation
+  bool is_primary = false;           // of a user id
+  Bytes issuer;                      // the key id that it claims
+  Bytes value;                       // empty if no root has its algorithm
 
   // What a root would have signed, if this is a signature over `data`.
   Bytes message(ByteView data) const;
@@ -117,7 +117,7 @@ namespace subpacket {
 //   const Draft draft = draft_of(key.root, Type::text, release, time);
 //   signature_packet(draft, key, /* the root's signature over */ draft.message)
 
-inline constexpr std::uint8_t time = 2, key_life = 9, issuer = 16, primary = 25, key_flags = 27,
+inline constexpr std::uint8_t time = 2, key_lifetime = 9, issuer = 16, primary = 25, key_flags = 27,
                               reason = 29, issuer_fingerprint = 33;
 
 }  // namespace subpacket

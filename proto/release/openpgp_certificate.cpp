@@ -13,7 +13,7 @@ Result<SelfSignature> self_signature_in(const ParsedSignature& parsed, const Key
                                         const std::string& user_id) {
   SelfSignature self{parsed.time, static_cast<Revoked>(parsed.reason), key.created, 0, user_id};
   self.is_primary = parsed.is_primary;
-  if (parsed.key_life_s != 0) self.expires = self.created + parsed.key_life_s;
+  if (parsed.key_lifetime_s != 0) self.expires = self.created + parsed.key_lifetime_s;
   QUORATE_CHECK(check_form(self));
   return self;
 }
@@ -58,12 +58,13 @@ Status check_form(const SelfSignature& self) {
   return fail(Code::malformed, "a user id has at most 2,048 bytes");
 }
 
-Status check_times(const SelfSignature& self, std::uint64_t asked_s) {
-  if (self.created > self.time || self.time > asked_s) {
+Status check_times(const SelfSignature& self, std::uint64_t requested_s) {
+  if (self.created > self.time || self.time > requested_s) {
     return fail(Code::validity_not_allowed,
                 "a self-signature's time lies between the key's creation and the request");
   }
-  if (self.expires == 0 || (self.expires > asked_s && self.expires - self.created <= UINT32_MAX))
+  if (self.expires == 0 ||
+      (self.expires > requested_s && self.expires - self.created <= UINT32_MAX))
     return Done{};
   return fail(Code::validity_not_allowed,
               "a key expires after the request, and within 136 years of its creation");
@@ -72,9 +73,9 @@ Status check_times(const SelfSignature& self, std::uint64_t asked_s) {
 Draft draft_of(const SelfSignature& self, const ssh::PublicKey& root) {
   constexpr std::uint8_t certifies_and_signs = 3;
   const auto time = static_cast<std::uint32_t>(self.time);
-  layout::Writer data;
+  encoding::Writer data;
   data.raw(hashed_key(Key{root, static_cast<std::uint32_t>(self.created)}.packet()));
-  layout::Writer more;
+  encoding::Writer more;
   if (self.revoked != Revoked::no) {
     more.u8(2).u8(subpacket::reason).u8(static_cast<std::uint8_t>(self.revoked));
     return draft_of(root, Type::revocation, data.bytes(), time, more.bytes());
@@ -82,7 +83,9 @@ Draft draft_of(const SelfSignature& self, const ssh::PublicKey& root) {
 
   more.u8(2).u8(subpacket::key_flags).u8(certifies_and_signs);
   if (self.expires != 0)
-    more.u8(5).u8(subpacket::key_life).u32(static_cast<std::uint32_t>(self.expires - self.created));
+    more.u8(5)
+        .u8(subpacket::key_lifetime)
+        .u32(static_cast<std::uint32_t>(self.expires - self.created));
   if (self.user_id.empty()) return draft_of(root, Type::direct, data.bytes(), time, more.bytes());
   if (self.is_primary) more.u8(2).u8(subpacket::primary).u8(1);
   data.u8(0xb4).blob(bytes_of(self.user_id));
@@ -223,14 +226,14 @@ std::vector<std::string> KeyringEntry::live_user_ids() const {
 }
 
 std::uint64_t KeyringEntry::earliest_end(Tag tag) const {
-  layout::Reader primary(packets_.front().body);
+  encoding::Reader primary(packets_.front().body);
   const std::uint64_t created = tag == Tag::subkey || !primary.u8("the version")
                                     ? key_.created
                                     : primary.u32("the time").value_or(0);
   std::uint64_t end = 0;
   for (const Part& part : parts()) {
-    if (part.packet->tag == tag && part.newest && part.newest->key_life_s != 0)
-      end = earlier_end(end, created + part.newest->key_life_s);
+    if (part.packet->tag == tag && part.newest && part.newest->key_lifetime_s != 0)
+      end = earlier_end(end, created + part.newest->key_lifetime_s);
   }
   return end;
 }
@@ -269,8 +272,9 @@ void KeyringEntry::add(const Certificate& certificate) {
     } else if (packet.tag == Tag::user_id) {
       at = packets_.insert(find_tag(packets_.begin(), packets_.end(), Tag::subkey), packet);
     } else {
-      const auto behind = std::find_if(at + 1, packets_.end(),
-                                       [](const Packet& candidate) { return candidate.tag != Tag::signature; });
+      const auto behind = std::find_if(at + 1, packets_.end(), [](const Packet& candidate) {
+        return candidate.tag != Tag::signature;
+      });
       at = packets_.insert(behind, packet);
     }
   }

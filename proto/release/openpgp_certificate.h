@@ -36,7 +36,7 @@ struct SelfSignature {
 // `malformed`.
 Status check_form(const SelfSignature& self);
 // `validity_not_allowed`, for one that is asked for at that time.
-Status check_times(const SelfSignature& self, std::uint64_t asked_s);
+Status check_times(const SelfSignature& self, std::uint64_t requested_s);
 Draft draft_of(const SelfSignature& self, const ssh::PublicKey& root);
 
 using SelfSignatures = std::map<SelfSignature, Bytes>;  // the oldest first

@@ -16,8 +16,8 @@ namespace {
 constexpr std::uint64_t header_magic = 0x8eade801'00000000;
 constexpr std::size_t lead_size = 96;
 constexpr std::uint32_t entry_size = 16;
-constexpr std::uint32_t most_entries = 1000;
-constexpr std::uint32_t largest_header = 16 * 1024 * 1024;
+constexpr std::uint32_t max_entries = 1000;
+constexpr std::uint32_t max_header_size = 16 * 1024 * 1024;
 
 namespace rpm_type {
 
@@ -42,17 +42,17 @@ struct RpmEntry {
 };
 using RpmEntries = std::map<std::uint32_t, RpmEntry>;
 
-Result<RpmEntries> read_entries(layout::Reader& in, std::uint32_t region) {
+Result<RpmEntries> read_entries(encoding::Reader& in, std::uint32_t region) {
   if (in.u64("the magic").value_or(0) != header_magic)
     return fail(Code::malformed, "this is no rpm header");
   QUORATE_TRY(const std::uint32_t count, in.u32("the number of entries"));
   QUORATE_TRY(const std::uint32_t size, in.u32("the header's size"));
-  if (count > most_entries) return fail(Code::too_large, "an rpm header has at most 1,000 entries");
-  if (size > largest_header) return fail(Code::too_large, "an rpm header has more than 16 MiB");
+  if (count > max_entries) return fail(Code::too_large, "an rpm header has at most 1,000 entries");
+  if (size > max_header_size) return fail(Code::too_large, "an rpm header has more than 16 MiB");
   QUORATE_TRY(const ByteView table,
               in.raw(std::size_t{count} * entry_size, "the header's entries"));
   QUORATE_TRY(const ByteView data, in.raw(size, "the header's data"));
-  layout::Reader index(table);
+  encoding::Reader index(table);
   RpmEntries entries;
   while (index.left() > 0) {
     QUORATE_TRY(const std::uint32_t tag, index.u32("a tag"));
@@ -83,7 +83,7 @@ Result<ByteView> value_of(const RpmEntry& entry) {
       size = std::min(text_of(entry.data).find('\0', size), entry.data.size()) + 1;
     }
   }
-  return layout::Reader(entry.data).raw(size, "a value of the header");
+  return encoding::Reader(entry.data).raw(size, "a value of the header");
 }
 
 // Empty unless the tag has exactly one, of this type.
@@ -122,7 +122,7 @@ std::size_t padding(std::size_t size, std::size_t unit) { return (unit - size % 
 }  // namespace
 
 Result<RpmHeader> parse_rpm_header(ByteView header) {
-  layout::Reader in(header);
+  encoding::Reader in(header);
   QUORATE_TRY(const RpmEntries entries, read_entries(in, rpm_tag::immutable));
   QUORATE_CHECK(in.finish("the rpm header"));
   bool is_narrow = true;
@@ -154,7 +154,7 @@ bool is_rpm(ByteView file) { return text_of(file).starts_with("\xed\xab\xee\xdb"
 
 Result<RpmPackage> split_rpm(ByteView file) {
   if (!is_rpm(file)) return fail(Code::malformed, "this is no rpm package");
-  layout::Reader in(file);
+  encoding::Reader in(file);
   RpmPackage out;
   QUORATE_TRY(out.lead, in.raw(lead_size, "the package's lead"));
   QUORATE_TRY(const RpmEntries signatures, read_entries(in, rpm_tag::signatures));
@@ -169,7 +169,7 @@ Result<RpmPackage> split_rpm(ByteView file) {
 }
 
 Result<Bytes> signed_rpm_start(const RpmPackage& package, ByteView packet) {
-  layout::Reader in(package.signatures);
+  encoding::Reader in(package.signatures);
   QUORATE_TRY(RpmEntries entries, read_entries(in, rpm_tag::signatures));
   for (const auto tag : {rpm_tag::signatures, rpm_tag::eddsa, rpm_tag::rsa, rpm_tag::whole_rsa,
                          rpm_tag::whole_dsa, rpm_tag::whole_pgp5})
@@ -180,11 +180,11 @@ Result<Bytes> signed_rpm_start(const RpmPackage& package, ByteView packet) {
       rpm_type::binary, static_cast<std::uint32_t>(packet.size()), packet};
   const std::string digits = ssh::to_base64(packet) + '\0';
   entries[rpm_tag::openpgp] = {rpm_type::strings, 1, bytes_of(digits)};
-  layout::Writer index;
+  encoding::Writer index;
   Bytes data;
   for (const auto& [tag, entry] : entries) {
     QUORATE_TRY(const ByteView value, value_of(entry));
-    if (data.size() + value.size() > largest_header)  // entries may overlap
+    if (data.size() + value.size() > max_header_size)  // entries may overlap
       return fail(Code::too_large, "the package's signatures have more than 16 MiB");
     data.resize(data.size() + padding(data.size(), width_of(entry)));
     index.u32(tag).u32(entry.type).u32(static_cast<std::uint32_t>(data.size())).u32(entry.count);
@@ -194,7 +194,7 @@ Result<Bytes> signed_rpm_start(const RpmPackage& package, ByteView packet) {
   }
   const auto count = static_cast<std::uint32_t>(entries.size() + 1);
   const auto size = static_cast<std::uint32_t>(data.size());
-  layout::Writer out;
+  encoding::Writer out;
   out.raw(package.lead).u64(header_magic).u32(count).u32(size + entry_size);
   // The region's entry points at one behind the data, which points back over all entries.
   out.u32(rpm_tag::signatures)
@@ -209,7 +209,7 @@ Result<Bytes> signed_rpm_start(const RpmPackage& package, ByteView packet) {
 }
 
 bool looks_like_repomd(std::string_view text) {
-  return without_blanks(saved::without_mark(text)).starts_with('<');
+  return without_blanks(text::without_bom(text)).starts_with('<');
 }
 
 Status check_repomd(std::string_view text) {

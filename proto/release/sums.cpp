@@ -13,7 +13,7 @@ namespace quorate::release {
 namespace {
 
 // With remembered_name()'s prefix it stays within what a hand-over carries.
-constexpr std::size_t longest_listed_name = 1000;
+constexpr std::size_t max_listed_name_length = 1000;
 
 // A line in its parts, whatever the hash function.
 struct SumsLine {
@@ -73,7 +73,7 @@ Result<std::string> listed_name(std::string_view written) {
   std::string name = joined(parts, "/");
   if (name == "-") return line_error("stands for standard input: give sha256sum the file's name");
   if (name.starts_with('*')) return line_error("begins with the mark of binary mode");
-  if (name.size() > longest_listed_name) return line_error("has more than 1,000 bytes");
+  if (name.size() > max_listed_name_length) return line_error("has more than 1,000 bytes");
   return name;
 }
 
@@ -104,8 +104,7 @@ Result<Sums> parse_sums(std::string_view text) {
     out.is_narrow &= is_new && is_hex(line->hash, 64) && line->mark == "  " && name == line->name &&
                      is_path(name, "._+~@/-");
     if (is_new) out.files.push_back({std::move(name), *function, hash});
-    if (out.files.size() > most_sums)
-      return fail(Code::too_large, "a list has at most 1,000 files");
+    if (out.files.size() > max_sums) return fail(Code::too_large, "a list has at most 1,000 files");
   }
   if (out.files.empty()) return fail(Code::malformed, "the list names no file");
   return out;
@@ -118,8 +117,8 @@ std::string sums_text(const std::vector<ListedFile>& files) {
 }
 
 bool looks_like_sums(std::string_view text) {
-  const std::string beginning = saved::narrowed(text.substr(0, 8192));
-  for (std::string_view line : split(saved::without_mark(beginning), '\n')) {
+  const std::string beginning = text::narrowed(text.substr(0, 8192));
+  for (std::string_view line : split(text::without_bom(beginning), '\n')) {
     line = without_blanks(line);
     if (line.empty() || line.starts_with('#')) continue;
     skip(line, "\\");

@@ -9,7 +9,7 @@
 
 namespace quorate::release {
 
-inline constexpr std::size_t most_sums = 1000;
+inline constexpr std::size_t max_sums = 1000;
 
 enum class HashFunction { sha256, sha512 };
 

@@ -10,15 +10,16 @@ namespace quorate::requester {
 using statement::RevocationType;
 
 Result<Credential> read_credential(std::uint8_t type, ByteView data) {
-  if (record::type_in_request(type, data) == request::acme) {
+  if (ledger::type_in_request(type, data) == statement::acme_evidence) {
     QUORATE_TRY(const acme::Evidence evidence, acme::decode_evidence(data));
     return Credential{acme::requester_name(evidence.order.terms.account)};
   }
-  if (type == request::oidc) {
+  if (type == statement::oidc_evidence) {
     QUORATE_TRY(oidc::Token token, oidc::Token::parse_claims(text_of(data)));
     return Credential{token.subject, std::move(token)};
   }
-  if (type == request::approval) data = data.subspan(std::min(data.size(), request::approval_size));
+  if (type == statement::approval_evidence)
+    data = data.subspan(std::min(data.size(), statement::approval_size));
   QUORATE_TRY(const Bytes key, ssh::Sshsig::key_blob(data));
   return Credential{ssh::PublicKey::fingerprint_of_blob(key)};
 }
@@ -28,8 +29,8 @@ Names names_of(const Credential& credential, const People& people) {
   const oidc::Issuer* const issuer = oidc::find_issuer(people.issuers, *credential.token);
   if (issuer == nullptr) return {};
   const std::string subject = issuer->name + ":" + credential.id;
-  const request::TokenFacts facts{"", issuer->name, credential.id, credential.token->claims};
-  const subject::Identity identity = subject::identity_of("", &facts, issuer->naming());
+  const statement::TokenFacts facts{"", issuer->name, credential.id, credential.token->claims};
+  const statement::Identity identity = statement::identity_of("", &facts, issuer->naming());
   return {subject, people.owner_of(subject), identity.email.text,
           in_lower_case(identity.email_local.text), identity.account.text};
 }

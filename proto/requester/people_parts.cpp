@@ -97,7 +97,7 @@ void place_entries(Entries entries, std::vector<json>& bodies, std::size_t max_s
 }
 
 void see_part(RecordedPeople& people, std::string_view text) {
-  people.see(record::salted_hash({}, bytes_of(text)), bytes_of(text));
+  people.see(ledger::salted_hash({}, bytes_of(text)), bytes_of(text));
 }
 
 // Releases up to 611317e7 take each part for a whole policy. If it gives somebody a credential of a

@@ -36,7 +36,7 @@ std::vector<std::string> credentials_in(const Value& person) {
 
 }  // namespace
 
-void RecordedPeople::see(const record::Hash& salted_hash, ByteView text) {
+void RecordedPeople::see(const ledger::Hash& salted_hash, ByteView text) {
   if (std::exchange(last_hash_, salted_hash) == salted_hash && expected_sum_ > 0) return;
   expected_sum_ = 0;
   simdjson::dom::parser parser;

@@ -11,7 +11,7 @@ namespace quorate::requester {
 class RecordedPeople {
  public:
   // Call it for each text in the ledger's order. `text` is empty if it is missing.
-  void see(const record::Hash& salted_hash, ByteView text);
+  void see(const ledger::Hash& salted_hash, ByteView text);
   // Whether no text is missing of the policy that the last record put in force.
   bool is_complete() const { return sum_ > 0 && sum_ == expected_sum_; }
 
@@ -42,7 +42,7 @@ class RecordedPeople {
                   std::uint64_t part);
   void see_issuers(const auto& list);  // `auto` keeps the JSON library out of this header
 
-  record::Hash last_hash_ = {};
+  ledger::Hash last_hash_ = {};
   std::map<std::uint64_t, Part> parts_;
   std::uint64_t sum_ = 0;           // of their revisions
   std::uint64_t expected_sum_ = 0;  // by the last text; 0 if that is missing

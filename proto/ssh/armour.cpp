@@ -83,12 +83,12 @@ std::string armour(std::string_view label, ByteView bytes, std::size_t line_leng
 }
 
 bool has_armour(std::string_view label, std::string_view text) {
-  const Result<std::string> tidied = saved::tidied(text);
+  const Result<std::string> tidied = text::tidied(text);
   return tidied && tidied->find(begin_of(label)) != std::string::npos;
 }
 
 Result<Bytes> from_armour(std::string_view label, std::string_view text, std::size_t limit) {
-  QUORATE_TRY(const std::string tidied, saved::tidied(text));
+  QUORATE_TRY(const std::string tidied, text::tidied(text));
   const std::string begin = begin_of(label);
   const std::size_t start = tidied.find(begin);
   if (start == std::string::npos) {

@@ -37,19 +37,19 @@ bool is_type_name(std::string_view word) {
   return !word.empty() && is_made_of(word, Letters::lower_case, "-@.");
 }
 
-struct Words {
+struct KeyLineFields {
   std::string_view type;
   std::string_view base64;
   std::string_view comment;
 };
 
 // Every blob begins with the length of a short text, whose base64 is AAAA.
-std::optional<Words> key_in(std::string_view line) {
+std::optional<KeyLineFields> key_in(std::string_view line) {
   for (const bool is_last : {false, true}) {
     std::string_view rest = line;
     const std::string_view type = take_word(rest);
     const std::string_view base64 = take_word(rest);
-    if (is_type_name(type) && base64.starts_with("AAAA")) return Words{type, base64, rest};
+    if (is_type_name(type) && base64.starts_with("AAAA")) return KeyLineFields{type, base64, rest};
     if (!is_last) skip_options(line);
   }
   return std::nullopt;
@@ -75,19 +75,19 @@ bool is_control(char c) {
 
 // The one line as ssh-keygen writes it.
 Result<std::string> find_line(std::string_view text) {
-  QUORATE_TRY(std::string tidied, saved::tidied(text));
+  QUORATE_TRY(std::string tidied, text::tidied(text));
   std::replace_if(tidied.begin(), tidied.end(), is_control, ' ');
   const std::vector<std::string_view> lines = lines_of(tidied);
   if (lines.empty()) return no_key("there is nothing in it");
-  std::optional<Words> found;
+  std::optional<KeyLineFields> found;
   for (const std::string_view line : lines) {
-    const std::optional<Words> words = key_in(line);
+    const std::optional<KeyLineFields> words = key_in(line);
     if (words && found) return no_key("there are several keys in it: keep the one that is meant");
     if (words) found = words;
   }
   if (!found) {
     return no_key(
-        file_type::wrong_file(text, file_type::Wanted::ssh_key)
+        encoding::wrong_file(text, encoding::FileType::ssh_key)
             .value_or(
                 "expected one line with the key's type and its base64, as in id_ed25519.pub"));
   }
@@ -142,7 +142,7 @@ Result<ParsedCertificate> read_certificate(std::string_view text) {
   return ParsedCertificate::parse_line(found);
 }
 
-std::optional<std::string> sshd_word(const std::filesystem::path& path) {
+std::optional<std::string> quote_for_sshd(const std::filesystem::path& path) {
   constexpr std::string_view plain =
       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-+@,:";
   std::error_code failed;

@@ -43,6 +43,6 @@ Result<ParsedCertificate> read_certificate(std::string_view text);
 
 // Absolute, since sshd would look for any other from where it was started; and in quotes where it
 // takes them, so that sshd reads one word. None for a path that no line can hold.
-std::optional<std::string> sshd_word(const std::filesystem::path& path);
+std::optional<std::string> quote_for_sshd(const std::filesystem::path& path);
 
 }  // namespace quorate::ssh

@@ -22,16 +22,16 @@ namespace quorate::ssh {
 constexpr std::size_t no_limit = 0xffffffff;
 
 // Integers and strings are those of our own layout. Texts are not: theirs have a longer length.
-class Reader : private layout::Reader {
+class Reader : private encoding::Reader {
  public:
-  explicit Reader(ByteView bytes) : layout::Reader(bytes) {}
+  explicit Reader(ByteView bytes) : encoding::Reader(bytes) {}
 
-  using layout::Reader::finish;
-  using layout::Reader::left;
-  using layout::Reader::raw;
-  using layout::Reader::u32;
-  using layout::Reader::u64;
-  using layout::Reader::u8;
+  using encoding::Reader::finish;
+  using encoding::Reader::left;
+  using encoding::Reader::raw;
+  using encoding::Reader::u32;
+  using encoding::Reader::u64;
+  using encoding::Reader::u8;
 
   // `field` is what the message calls it: "the key id".
   Result<ByteView> string(std::size_t limit, std::string_view field) { return blob(limit, field); }
@@ -59,7 +59,7 @@ class Writer {
   Bytes bytes() && { return std::move(out_).bytes(); }
 
  private:
-  layout::Writer out_;
+  encoding::Writer out_;
 };
 
 }  // namespace quorate::ssh

@@ -41,7 +41,7 @@ std::string_view certificate_name(KeyKind kind) {
 ByteArray<32> derived(std::string_view label, const ByteArray<32>& root_id,
                       const ByteArray<32>& request_id) {
   constexpr ByteArray<5> nul_and_id_length = {0, 0, 0, 0, 32};
-  return layout::sha256({bytes_of(label), nul_and_id_length, root_id, request_id});
+  return encoding::sha256({bytes_of(label), nul_and_id_length, root_id, request_id});
 }
 
 Bytes principals_of(const CertificateFields& fields) {

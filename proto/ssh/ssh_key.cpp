@@ -25,10 +25,10 @@
 namespace quorate::ssh {
 namespace {
 
-constexpr std::size_t rsa_bits_least = 2048;
-constexpr std::size_t rsa_bits_most = 8192;
+constexpr std::size_t rsa_bits_min = 2048;
+constexpr std::size_t rsa_bits_max = 8192;
 // What the widespread programs can hold, none of which makes another exponent than 65537.
-constexpr std::size_t rsa_exponent_bits_most = 32;
+constexpr std::size_t rsa_exponent_bits_max = 32;
 
 constexpr std::array kinds = {KeyKind::ed25519,    KeyKind::rsa,        KeyKind::ecdsa,
                               KeyKind::ecdsa_p384, KeyKind::ecdsa_p521, KeyKind::fido_ed25519,
@@ -65,13 +65,12 @@ std::size_t bits(ByteView magnitude) {
 
 Status check_rsa(ByteView exponent, ByteView modulus) {
   // The upper limits keep a verification below a millisecond, whoever chose the key.
-  if (bits(modulus) < rsa_bits_least || bits(modulus) > rsa_bits_most) {
+  if (bits(modulus) < rsa_bits_min || bits(modulus) > rsa_bits_max) {
     return fail(Code::key_not_allowed, "the RSA key has " + std::to_string(bits(modulus)) +
                                            " bits, 2048 to 8192 are accepted");
   }
   // Odd and of 17 bits or more is 65537 or more: 2^16 itself is even.
-  if (bits(exponent) < 17 || bits(exponent) > rsa_exponent_bits_most ||
-      (exponent.back() & 1) == 0) {
+  if (bits(exponent) < 17 || bits(exponent) > rsa_exponent_bits_max || (exponent.back() & 1) == 0) {
     return fail(Code::key_not_allowed,
                 "the RSA exponent must be odd, at least 65537 and below 2^32");
   }
@@ -219,10 +218,10 @@ Status check_ecdsa(const KeyFields& key, ByteView signature, ByteView message) {
 // PROTOCOL.u2f, "SSH U2F signatures": the authenticator never sees the message, only its hash.
 Bytes signed_by_authenticator(std::string_view application, const Fido& fido, ByteView message) {
   return Writer()
-      .raw(layout::sha256({bytes_of(application)}))
+      .raw(encoding::sha256({bytes_of(application)}))
       .u8(fido.flags)
       .u32(fido.counter)
-      .raw(layout::sha256({message}))
+      .raw(encoding::sha256({message}))
       .bytes();
 }
 
@@ -336,7 +335,7 @@ std::string PublicKey::line(std::string_view comment) const { return to_line(blo
 std::string PublicKey::fingerprint() const { return fingerprint_of_blob(blob_); }
 
 std::string PublicKey::fingerprint_of_blob(ByteView blob) {
-  return "SHA256:" + to_base64_unpadded(layout::sha256({blob}));
+  return "SHA256:" + to_base64_unpadded(encoding::sha256({blob}));
 }
 
 std::optional<ByteArray<32>> PublicKey::ed25519_point() const {

@@ -113,8 +113,8 @@ struct AccessFormat final : PayloadFormat<Access, payload_limit> {
     if (payload.nbf > payload.iat || is_backdated_too_far(payload.nbf, payload.iat)) {
       return fail(Code::validity_not_allowed, "nbf must be iat, or at most 300 s before it");
     }
-    const std::uint64_t max_life_s = payload.version == 1 ? longest_access_s : longest_login_s;
-    if (payload.exp <= payload.iat || payload.exp - payload.iat > max_life_s) {
+    const std::uint64_t max_lifetime_s = payload.version == 1 ? longest_access_s : max_login_s;
+    if (payload.exp <= payload.iat || payload.exp - payload.iat > max_lifetime_s) {
       return fail(Code::validity_not_allowed,
                   "exp must be after iat, and at most an hour after it, or twelve in version 2");
     }
@@ -177,7 +177,7 @@ bool covers_resource(std::string_view pattern, std::string_view resource) {
 Bytes with_req(ByteView payload) {
   json value = json::parse(text_of(payload), nullptr, false);
   QUORATE_INVARIANT(value.is_object() && !value.contains("req"));
-  value["req"] = to_hex(layout::hash("access", payload));
+  value["req"] = to_hex(encoding::hash("access", payload));
   const std::string text = canonical(value);
   return Bytes(text.begin(), text.end());
 }
@@ -202,7 +202,7 @@ Result<SignedAccess> parse_signed_access(ByteView payload) {
   SignedAccess out{};
   QUORATE_TRY(out.req, from_hex_exactly<32>(hex));
   QUORATE_TRY(out.access, parse_access(without));
-  if (out.req != layout::hash("access", without)) {
+  if (out.req != encoding::hash("access", without)) {
     return fail(Code::malformed, "payload.req is not the hash of the payload without it");
   }
   return out;

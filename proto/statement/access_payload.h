@@ -15,12 +15,12 @@
 
 namespace quorate::statement {
 
-using layout::Hash;
+using encoding::Hash;
 
 inline constexpr std::size_t audience_limit = 16;
 inline constexpr std::uint64_t longest_access_s = std::uint64_t{60} * 60;  // exp - iat
 // Of version 2. Only a gateway's own login may use more than longest_access_s.
-inline constexpr std::uint64_t longest_login_s = 12 * longest_access_s;
+inline constexpr std::uint64_t max_login_s = 12 * longest_access_s;
 inline constexpr std::size_t max_permissions = 16;  // resources, and also actions
 inline constexpr std::size_t max_groups = 256;
 

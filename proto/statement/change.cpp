@@ -19,7 +19,7 @@ constexpr auto field_names =
                                 "ACME account", "token key", "token client", "until", "text"});
 
 bool is_subject(std::string_view value) {
-  return layout::is_name(take_until(value, ':')) && !value.empty() &&
+  return encoding::is_name(take_until(value, ':')) && !value.empty() &&
          value.size() <= max_subject_size && is_printable(value);
 }
 
@@ -27,22 +27,22 @@ bool is_valid(const Attribute& attribute, const Entry& entry) {
   const std::string& value = attribute.value;
   switch (attribute.field) {
     case Field::kind:
-    case Field::group: return layout::is_name(value);
+    case Field::group: return encoding::is_name(value);
     case Field::key:
     case Field::token_key: return ssh::PublicKey::parse(bytes_of(value)).has_value();
     case Field::client:
     case Field::token_client: return ed25519::Point::parse(bytes_of(value)).has_value();
     case Field::role: {
       const auto parts = client_and_role(attribute);
-      return parts && layout::is_name(parts->role) &&
+      return parts && encoding::is_name(parts->role) &&
              entry.attributes.contains(client_attribute(parts->client));
     }
-    case Field::account: return layout::is_person_name(value);
+    case Field::account: return encoding::is_person_name(value);
     case Field::subject: return is_subject(value);
     case Field::acme: return value.size() == 43 && is_made_of(value, Letters::any_case, "-_");
     case Field::expires:
       return !value.starts_with('0') &&
-             whole_number(value).value_or(UINT64_MAX) <= calendar::last_second;
+             whole_number(value).value_or(UINT64_MAX) <= text::last_second;
     case Field::text: return printable_lines(value) == value;
   }
   return false;
@@ -53,7 +53,7 @@ Status check_names_and_numbers(std::span<const Entry> entries) {
   for (std::size_t i = 0; i < entries.size(); ++i) {
     const Entry& entry = entries[i];
     if (entry.type == EntryType::policy ? entry.name != policy_name
-                                        : !layout::is_person_name(entry.name))
+                                        : !encoding::is_person_name(entry.name))
       return fail(Code::malformed, "`" + printable(entry.name) + "` is not a name for this entry");
     if (i > 0 && entries[i - 1].name >= entry.name)
       return fail(Code::malformed, "the entries of a change must ascend by name, each once");
@@ -62,7 +62,7 @@ Status check_names_and_numbers(std::span<const Entry> entries) {
   return Done{};
 }
 
-Result<Entry> read_entry(layout::Reader& in) {
+Result<Entry> read_entry(encoding::Reader& in) {
   QUORATE_TRY(const std::uint8_t type, in.u8("an entry's type"));
   Entry entry{EntryType{type}, {}};
   QUORATE_TRY(entry.name, in.text(max_name_size, "an entry's name"));
@@ -99,13 +99,13 @@ void describe_entry(statement::Lines& out, const Entry& entry) {
 struct ChangeFormat final : statement::FormatOf<statement::Change> {
   using Statement = statement::Statement;
 
-  Result<statement::Body> read(layout::Reader& in, statement::Kind /*kind*/) const override {
+  Result<statement::Body> read(encoding::Reader& in, statement::Kind /*kind*/) const override {
     QUORATE_TRY(const ByteView proposer, in.blob(ssh::public_blob_limit, "the proposer"));
     QUORATE_TRY(const ByteView payload, in.blob(max_payload_size, "the payload"));
     return statement::Change{statement::owned(proposer), statement::owned(payload)};
   }
 
-  void write(layout::Writer& out, const Statement& change) const override {
+  void write(encoding::Writer& out, const Statement& change) const override {
     out.blob(body(change).proposer).blob(body(change).payload);
   }
 
@@ -133,7 +133,7 @@ struct ChangeFormat final : statement::FormatOf<statement::Change> {
 }  // namespace
 
 Bytes encode(std::span<const Entry> entries) {
-  layout::Writer out;
+  encoding::Writer out;
   out.count(entries.size());
   for (const Entry& entry : entries) {
     out.u8(static_cast<std::uint8_t>(entry.type)).text(entry.name);
@@ -145,7 +145,7 @@ Bytes encode(std::span<const Entry> entries) {
 }
 
 Result<Entries> decode(ByteView payload) {
-  layout::Reader in(payload);
+  encoding::Reader in(payload);
   QUORATE_TRY(const std::uint16_t count, in.count(max_entries, "entries"));
   Entries entries;
   for (std::uint16_t i = 0; i < count; ++i) {
@@ -192,7 +192,7 @@ bool has_known_form(const Entry& entry) {
       return std::ranges::all_of(attributes, is_of_person) &&
              values_of(attributes, kind).size() <= 1 && values_of(attributes, account).size() <= 1;
     case EntryType::invitation:
-      return layout::is_name(entry.name) && has_exactly({token_key, token_client, expires});
+      return encoding::is_name(entry.name) && has_exactly({token_key, token_client, expires});
     case EntryType::claim:
       return has_exactly({kind, key, client, group}) && attributes.contains({kind, "server"}) &&
              attributes.contains({group, servers_group});
@@ -266,8 +266,8 @@ std::string format(const Attribute& attribute) {
   if (const auto parts = client_and_role(attribute))
     return name + printable(parts->role) + " of client " + to_hex(parts->client.bytes());
   const std::uint64_t time_s = whole_number(value).value_or(UINT64_MAX);
-  const bool is_time = field == Field::expires && time_s <= calendar::last_second;
-  return name + (is_time ? calendar::utc(time_s) : printable(value));
+  const bool is_time = field == Field::expires && time_s <= text::last_second;
+  return name + (is_time ? text::utc(time_s) : printable(value));
 }
 
 std::string display_name(const std::string& name) {

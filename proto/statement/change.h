@@ -18,7 +18,7 @@
 
 namespace quorate::changes {
 
-using layout::Hash;
+using encoding::Hash;
 
 inline constexpr std::string_view change_type = "application/vnd.quorate.change.v1";
 inline constexpr std::size_t max_entries = 1000;

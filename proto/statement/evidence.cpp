@@ -8,7 +8,7 @@
 #include "platform/text/strings.h"
 #include "proto/ssh/sshsig.h"
 
-namespace quorate::request {
+namespace quorate::statement {
 namespace {
 
 // An SSHSIG among the evidence, with what it should be signed over. Points into the request.
@@ -21,7 +21,7 @@ struct Signature {
 };
 
 // Whether an approval of `approved` is one of the request `requested`.
-bool is_bound(const statement::RequestId& approved, const statement::RequestId& requested) {
+bool is_bound(const RequestId& approved, const RequestId& requested) {
   if (QUORATE_PLANTED(truncated_request_id)) return approved.front() == requested.front();
   return approved == requested;
 }
@@ -37,7 +37,7 @@ struct Gathered {
 };
 
 bool names_requester(const Evidence& evidence) {
-  return evidence.type == requester || evidence.type == oidc;
+  return evidence.type == requester_evidence || evidence.type == oidc_evidence;
 }
 
 // 200, and the forms: 201.
@@ -53,16 +53,16 @@ Result<Gathered> gather(const Request& request) {
   for (std::size_t i = 0; i < request.evidence.size(); ++i) {
     const auto& [type, bytes] = request.evidence[i];
     const ByteView data = bytes;
-    if (type == requester) {
+    if (type == requester_evidence) {
       QUORATE_TRY(ssh::Sshsig sshsig, ssh::Sshsig::parse_blob(data));
       out.signatures.push_back({i, requester_namespace, request.statement, std::move(sshsig), {}});
-    } else if (type == approval) {
+    } else if (type == approval_evidence) {
       const std::size_t size = std::min(data.size(), approval_size);
       QUORATE_TRY(const Approval approved, decode_approval(data.first(size)));
       QUORATE_TRY(ssh::Sshsig sshsig, ssh::Sshsig::parse_blob(data.subspan(size)));
       out.signatures.push_back(
           {i, approval_namespace, data.first(size), std::move(sshsig), approved});
-    } else if (type == oidc) {
+    } else if (type == oidc_evidence) {
       out.tokens.push_back({i, text_of(data)});
     } else {
       return fail(Code::evidence_malformed, "there is no evidence of type " + std::to_string(type));
@@ -133,8 +133,8 @@ Status check_one_person(const std::vector<Requester>& requesters) {
 }
 
 // 21x.
-Status judge_tokens(const Gathered& gathered, std::string_view nonce, const Tokens& tokens,
-                    std::vector<Requester>& requesters) {
+Status validate_tokens(const Gathered& gathered, std::string_view nonce, const Tokens& tokens,
+                       std::vector<Requester>& requesters) {
   for (const Token& token : gathered.tokens) {
     const bool is_ascii = std::all_of(token.text.begin(), token.text.end(),
                                       [](char c) { return c > 0x20 && c < 0x7f; });
@@ -151,7 +151,7 @@ Status judge_tokens(const Gathered& gathered, std::string_view nonce, const Toke
 Status check_bindings(const std::vector<Approver>& approvers, const Request& request,
                       const statement::Statement& statement) {
   if (approvers.empty()) return Done{};
-  const statement::RequestId id = statement::request_id(request.statement);
+  const RequestId id = statement::request_id(request.statement);
   for (const Approver& approver : approvers) {
     if (!is_bound(approver.approval.request_id, id) ||
         approver.approval.root_id != statement.root_id) {
@@ -168,14 +168,15 @@ Result<TokenFacts> NoTokens::judge(std::string_view /*token*/, std::string_view 
   return fail(Code::token_issuer, "no identity provider is configured here");
 }
 
-Result<Judgement> judge_evidence(const Request& request, const statement::Statement& statement,
-                                 const People& people, const Tokens& tokens) {
+Result<VerifiedEvidence> validate_evidence(const Request& request,
+                                           const statement::Statement& statement,
+                                           const People& people, const Tokens& tokens) {
   QUORATE_TRY(Gathered gathered, gather(request));
   QUORATE_TRY(const std::vector<ssh::Verification> verified, verify(gathered.signatures));
   QUORATE_TRY(const std::vector<std::string> persons, look_up(gathered.signatures, people));
   QUORATE_CHECK(check_uses(gathered.signatures, verified));
 
-  Judgement out;
+  VerifiedEvidence out;
   for (std::size_t i = 0; i < gathered.signatures.size(); ++i) {
     Signature& signature = gathered.signatures[i];
     ssh::PublicKey& key = signature.sshsig.key;
@@ -187,19 +188,14 @@ Result<Judgement> judge_evidence(const Request& request, const statement::Statem
     }
   }
   QUORATE_CHECK(check_one_person(out.requesters));
-  QUORATE_CHECK(judge_tokens(gathered, statement::token_nonce(statement), tokens, out.requesters));
+  QUORATE_CHECK(validate_tokens(gathered, token_nonce(statement), tokens, out.requesters));
   QUORATE_CHECK(check_one_person(out.requesters));
   QUORATE_CHECK(check_bindings(out.approvers, request, statement));
   out.person = out.requesters.front().person;
   return out;
 }
 
-}  // namespace quorate::request
-
-namespace quorate::subject {
 namespace {
-
-using request::TokenFacts;
 
 // The value of a claim that has just one.
 std::string claim(const TokenFacts& token, const std::string& name) {
@@ -264,7 +260,8 @@ Identity identity_of(const std::string& person, const TokenFacts* token, const N
 }
 
 Identity with_lower_case_address(Identity identity) {
-  for (auto* value : {&identity.email, &identity.email_local}) value->text = in_lower_case(value->text);
+  for (auto* value : {&identity.email, &identity.email_local})
+    value->text = in_lower_case(value->text);
   return identity;
 }
 
@@ -279,4 +276,4 @@ bool is_system_account(std::string_view account) {
   return std::ranges::count(system_accounts, std::string_view(in_lower_case(account))) > 0;
 }
 
-}  // namespace quorate::subject
+}  // namespace quorate::statement

@@ -16,7 +16,7 @@
 //   approval_other_request  an approval of another request, or for another root
 //
 // What is left to the policy, which comes after: whether the requester may ask, whether an approval
-// counts (check_time() of request.h; the approver's group; not the requester; not revoked), and
+// counts (check_approval_time() of request.h; the approver's group; not the requester; not revoked), and
 // FIDO flags beyond the touch.
 
 #pragma once
@@ -32,7 +32,7 @@
 #include "proto/statement/request.h"
 #include "proto/statement/statement.h"
 
-namespace quorate::request {
+namespace quorate::statement {
 
 // Whom a key belongs to, in the caller's own list of people.
 class People {
@@ -87,19 +87,16 @@ struct Approver {
   Approval approval;
 };
 
-struct Judgement {
+struct VerifiedEvidence {
   std::string person;                 // the one who asks
   std::vector<Requester> requesters;  // at least one, all of that person; in the request's order
   std::vector<Approver> approvers;    // whose approvals hold; in the request's order
 };
 
 // `statement` is parse() of request.statement. The codes are above.
-Result<Judgement> judge_evidence(const Request& request, const statement::Statement& statement,
-                                 const People& people, const Tokens& tokens);
-
-}  // namespace quorate::request
-
-namespace quorate::subject {
+Result<VerifiedEvidence> validate_evidence(const Request& request,
+                                           const statement::Statement& statement,
+                                           const People& people, const Tokens& tokens);
 
 // What verified evidence says of who asks.
 
@@ -129,7 +126,7 @@ struct Naming {
 };
 
 // `token` is what the evidence of type 3 said, if there was one.
-Identity identity_of(const std::string& person, const request::TokenFacts* token,
+Identity identity_of(const std::string& person, const statement::TokenFacts* token,
                      const Naming& naming);
 
 // With its address in lower case, as accounts on servers are.
@@ -138,4 +135,4 @@ Identity with_lower_case_address(Identity identity);
 // Of Linux distributions, cloud images and common services. Nobody gets one by choosing a name.
 bool is_system_account(std::string_view account);
 
-}  // namespace quorate::subject
+}  // namespace quorate::statement

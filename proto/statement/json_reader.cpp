@@ -44,7 +44,7 @@ Result<element> parse_json(simdjson::dom::parser& parser, std::string_view text,
                            std::size_t max_depth) {
   if (text.empty()) return fail(Code::malformed, "there is no JSON");  // perhaps a null pointer
   // Only newer versions of simdjson skip the mark, and all nodes must judge a text alike.
-  if (saved::without_mark(text).size() != text.size())
+  if (text::without_bom(text).size() != text.size())
     return fail(Code::malformed, "the JSON begins with a byte-order mark");
   element value;
   // The library's own limit is there so that its work ends early; check() has the exact one.
@@ -102,7 +102,7 @@ Result<std::string> JsonFields::lower_hex(std::size_t digits, const char* field)
 
 Result<std::string> JsonFields::name(const char* field) {
   QUORATE_TRY(std::string value, text(field));
-  if (!layout::is_name(value)) return wrong(field, "must be a name of a-z, 0-9 and -");
+  if (!encoding::is_name(value)) return wrong(field, "must be a name of a-z, 0-9 and -");
   return value;
 }
 

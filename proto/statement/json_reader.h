@@ -29,7 +29,6 @@ inline constexpr std::size_t json_depth_limit = 16;
 Result<simdjson::dom::element> parse_json(simdjson::dom::parser& parser, std::string_view text,
                                           std::size_t max_depth = json_depth_limit);
 
-
 // Parses a JSON object that must be in canonical form, like `parse_canonical()` in
 // canonical_json.h, but without copying it. The result points into `parser`.
 Result<simdjson::dom::element> parse_canonical(simdjson::dom::parser& parser, ByteView text);
@@ -61,7 +60,8 @@ class JsonFields {
   Status finish() const;
 
  private:
-  JsonFields(simdjson::dom::object object, std::string_view subject) : object_(object), what_(subject) {}
+  JsonFields(simdjson::dom::object object, std::string_view subject)
+      : object_(object), what_(subject) {}
 
   Unexpected<Error> wrong(std::string_view field, std::string_view reason) const;
 

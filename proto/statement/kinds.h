@@ -96,9 +96,9 @@ const KindInfo& info_of(Kind kind);
 // What differs between the kinds of statement: how the body is read, written, checked, signed and
 // shown. The functions of statement.h do the rest. Inside proto/statement only.
 
-using calendar::utc;
-using layout::Reader;
-using layout::Writer;
+using encoding::Reader;
+using encoding::Writer;
+using text::utc;
 using Lines = std::vector<std::pair<std::string, std::string>>;
 
 // The root that is asked to sign.
@@ -151,7 +151,7 @@ inline Bytes owned(ByteView bytes) { return {bytes.begin(), bytes.end()}; }
 Status check_text(std::string_view text, std::size_t limit, std::string_view field);
 // Whether `time` is more than 300 s before `reference`, in a form that cannot wrap.
 constexpr bool is_backdated_too_far(std::uint64_t time, std::uint64_t reference) {
-  return time < reference && reference - time > longest_backdating_s;
+  return time < reference && reference - time > max_backdating_s;
 }
 Status check_backdating(std::uint64_t valid_after, const Statement& statement);
 // What to_be_signed() answers for a KRL or CRL.

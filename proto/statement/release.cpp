@@ -97,7 +97,7 @@ struct TextFormat final : FormatOf<ReleaseText> {
     } else {
       out.emplace_back("package", release::parse_rpm_header(bytes_of(text))->full_name());
     }
-    out.emplace_back("SHA-256 of it all", to_hex(layout::sha256({body(statement).text})));
+    out.emplace_back("SHA-256 of it all", to_hex(encoding::sha256({body(statement).text})));
   }
 };
 
@@ -286,7 +286,7 @@ std::map<std::string, std::string> released_names(const Statement& statement) {
   if (!has_names(statement.kind)) return {};
   if (const auto* info = std::get_if<nix::PathInfo>(&statement.body))
     return {{info->hash_part(),
-             to_hex(info->nar_hash) + to_hex(layout::sha256({bytes_of(fingerprint(*info))}))}};
+             to_hex(info->nar_hash) + to_hex(encoding::sha256({bytes_of(fingerprint(*info))}))}};
   const std::string_view text = release_text(statement);
   if (statement.kind == Kind::sums) {
     const release::Sums sums = *release::parse_sums(text);
@@ -297,13 +297,13 @@ std::map<std::string, std::string> released_names(const Statement& statement) {
   }
   if (statement.kind == Kind::rpm)
     return {{release::parse_rpm_header(bytes_of(text))->full_name(),
-             to_hex(layout::sha256({bytes_of(text)}))}};
+             to_hex(encoding::sha256({bytes_of(text)}))}};
   const release::GitTag tag = *release::parse_tag(text);
   return {{tag.name, tag.object}};
 }
 
 RequestId comment_request_id(const RequestId& request, ByteView first) {
-  return layout::hash("comment", {request, first});
+  return encoding::hash("comment", {request, first});
 }
 
 }  // namespace quorate::statement

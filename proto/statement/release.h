@@ -52,6 +52,6 @@ std::map<std::string, std::string> released_names(const Statement& statement);
 RequestId comment_request_id(const RequestId& request, ByteView first);
 
 // The type of `held` under which auditors get the statement of an approved request.
-inline constexpr std::string_view kept_statement_type = "statement";
+inline constexpr std::string_view stored_statement_type = "statement";
 
 }  // namespace quorate::statement

@@ -8,23 +8,23 @@
 #include "proto/encoding/protocol.h"
 #include "proto/ssh/armour.h"
 
-namespace quorate::request {
+namespace quorate::statement {
 namespace {
 
 constexpr std::string_view armour_label = "QUORATE REQUEST";
 constexpr std::size_t sshsig_limit = 4096;
 constexpr std::size_t other_limit = 8192;
-constexpr std::size_t largest_request = statement::largest_statement + size_beyond_statement;
+constexpr std::size_t max_request_size = largest_statement + size_beyond_statement;
 
 // By the kind in the statement's second byte; one that has none is refused when it is parsed.
-std::size_t size_limit(ByteView statement) {
+std::size_t request_size_limit(ByteView statement) {
   const std::uint8_t kind = statement.size() < 2 ? 0 : statement[1];
   return statement::size_limit(kind) + size_beyond_statement;
 }
 
 // The one field of evidence with a form among the codes below 200.
-Status check_times(const Evidence& evidence) {
-  if (evidence.type != approval || evidence.data.size() < approval_size) return Done{};
+Status check_evidence_times(const Evidence& evidence) {
+  if (evidence.type != approval_evidence || evidence.data.size() < approval_size) return Done{};
   QUORATE_CHECK(decode_approval(ByteView(evidence.data).first(approval_size)));
   return Done{};
 }
@@ -42,25 +42,26 @@ Unexpected<Error> too_large(std::size_t limit) {
 // Bytes of one.
 std::size_t data_limit(std::uint8_t type) {
   switch (type) {
-    case requester: return sshsig_limit;
-    case approval: return approval_size + sshsig_limit;
-    case oidc: return token_limit;
-    case acme: return acme_limit;
+    case requester_evidence: return sshsig_limit;
+    case approval_evidence: return approval_size + sshsig_limit;
+    case oidc_evidence: return token_limit;
+    case acme_evidence: return acme_limit;
     default: return other_limit;
   }
 }
 
 }  // namespace
 
-Result<Request> decode(ByteView request) {
-  if (request.size() > largest_request) return too_large(largest_request);
-  layout::Reader in(request);
+Result<Request> decode_request(ByteView request) {
+  if (request.size() > max_request_size) return too_large(max_request_size);
+  encoding::Reader in(request);
   QUORATE_TRY(const std::uint8_t version, in.u8("the request's version"));
   if (version != 1) {
     return fail(Code::malformed, "there is no request version " + std::to_string(version));
   }
-  QUORATE_TRY(const ByteView statement, in.blob(statement::largest_statement, "the statement"));
-  if (request.size() > size_limit(statement)) return too_large(size_limit(statement));
+  QUORATE_TRY(const ByteView statement, in.blob(largest_statement, "the statement"));
+  if (request.size() > request_size_limit(statement))
+    return too_large(request_size_limit(statement));
   Request out;
   out.statement.assign(statement.begin(), statement.end());
   QUORATE_TRY(const std::uint16_t count, in.count(evidence_limit, "the evidence"));
@@ -76,13 +77,13 @@ Result<Request> decode(ByteView request) {
       return fail(Code::malformed, "evidence ascends by type and data, each once");
     }
   }
-  for (const Evidence& evidence : out.evidence) QUORATE_CHECK(check_times(evidence));
+  for (const Evidence& evidence : out.evidence) QUORATE_CHECK(check_evidence_times(evidence));
   return out;
 }
 
 Bytes encode(const Request& request) {
   QUORATE_INVARIANT(request.evidence.size() <= evidence_limit);
-  layout::Writer out;
+  encoding::Writer out;
   out.u8(1).blob(request.statement).count(request.evidence.size());
   const Evidence* before = nullptr;
   for (const Evidence& evidence : request.evidence) {
@@ -94,41 +95,46 @@ Bytes encode(const Request& request) {
   return std::move(out).bytes();
 }
 
-Status add(Request& request, Evidence evidence) {
+Status add_evidence(Request& request, Evidence evidence) {
   if (evidence.data.size() > data_limit(evidence.type)) {
     return fail(Code::too_large, "this evidence has at most " +
                                      std::to_string(data_limit(evidence.type)) + " bytes");
   }
-  QUORATE_CHECK(check_times(evidence));
-  const auto position = std::lower_bound(request.evidence.begin(), request.evidence.end(), evidence);
+  QUORATE_CHECK(check_evidence_times(evidence));
+  const auto position =
+      std::lower_bound(request.evidence.begin(), request.evidence.end(), evidence);
   if (position != request.evidence.end() && *position == evidence) return Done{};
   if (request.evidence.size() == evidence_limit) {
     return fail(Code::too_large, "a request holds at most " + std::to_string(evidence_limit) +
                                      " pieces of evidence");
   }
-  const std::size_t limit = size_limit(request.statement);
+  const std::size_t limit = request_size_limit(request.statement);
   if (encoded_size(request) + 1 + 4 + evidence.data.size() > limit) return too_large(limit);
   request.evidence.insert(position, std::move(evidence));
   return Done{};
 }
 
 bool has_acme(const Request& request) {
-  return std::ranges::count(request.evidence, acme, &Evidence::type) > 0;
+  return std::ranges::count(request.evidence, acme_evidence, &Evidence::type) > 0;
 }
 
-std::string armour(const Request& request) { return ssh::armour(armour_label, encode(request)); }
-
-bool is_armour(std::string_view text) { return ssh::has_armour(armour_label, text); }
-
-Result<Request> decode_armour(std::string_view file) {
-  QUORATE_TRY(const Bytes bytes, ssh::from_armour(armour_label, file, largest_request));
-  return decode(bytes);
+std::string armour_request(const Request& request) {
+  return ssh::armour(armour_label, encode(request));
 }
 
-layout::Hash shown_hash(std::string_view screen) { return layout::hash("shown", bytes_of(screen)); }
+bool is_armoured_request(std::string_view text) { return ssh::has_armour(armour_label, text); }
+
+Result<Request> decode_armoured_request(std::string_view file) {
+  QUORATE_TRY(const Bytes bytes, ssh::from_armour(armour_label, file, max_request_size));
+  return decode_request(bytes);
+}
+
+encoding::Hash shown_hash(std::string_view screen) {
+  return encoding::hash("shown", bytes_of(screen));
+}
 
 ByteArray<approval_size> encode(const Approval& approval) {
-  layout::Writer out;
+  encoding::Writer out;
   out.raw(approval.request_id).raw(approval.root_id).u64(approval.time).u64(approval.expires);
   out.raw(approval.shown);
   ByteArray<approval_size> bytes{};
@@ -142,23 +148,23 @@ Result<Approval> decode_approval(ByteView approval) {
     return fail(Code::evidence_malformed, "an approval has " + std::to_string(approval_size) +
                                               " bytes, not " + std::to_string(approval.size()));
   }
-  layout::Reader in(approval);
+  encoding::Reader in(approval);
   Approval out{};
   QUORATE_TRY(out.request_id, in.array<32>("the request id"));
   QUORATE_TRY(out.root_id, in.array<32>("the root id"));
   QUORATE_TRY(out.time, in.u64("the approval's time"));
   QUORATE_TRY(out.expires, in.u64("the approval's end"));
   QUORATE_TRY(out.shown, in.array<32>("what was shown"));
-  if (out.time > statement::last_second || out.expires > statement::last_second) {
+  if (out.time > last_second || out.expires > last_second) {
     return fail(Code::malformed, "the approval's time is after the year 9999");
   }
   return out;
 }
 
-Status check_time(const Approval& approval, std::uint64_t now_s) {
-  if (now_s < approval.time && approval.time - now_s > statement::clock_skew_s) {
+Status check_approval_time(const Approval& approval, std::uint64_t now_s) {
+  if (now_s < approval.time && approval.time - now_s > clock_skew_s) {
     return fail(Code::approval_expired, "the approval's time has not begun: its maker's clock is " +
-                                            calendar::format_span(approval.time - now_s) +
+                                            text::format_span(approval.time - now_s) +
                                             " ahead of this one");
   }
   if (now_s >= approval.expires) return fail(Code::approval_expired, "the approval has expired");
@@ -169,4 +175,4 @@ Status check_time(const Approval& approval, std::uint64_t now_s) {
   return Done{};
 }
 
-}  // namespace quorate::request
+}  // namespace quorate::statement

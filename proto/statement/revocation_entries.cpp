@@ -6,12 +6,10 @@
 #include "proto/statement/trust_bundle.h"
 #include "proto/statement/x509.h"
 
-namespace quorate::revocation {
+namespace quorate::statement {
 namespace {
 
-using statement::PackedSerial;
-
-std::uint64_t extend(Ends& ends, std::uint64_t until, Entries::Age age) {
+std::uint64_t extend(EntryExpiry& ends, std::uint64_t until, Entries::Age age) {
   until = std::max<std::uint64_t>(until, 1);  // 0 means that it does not stand there
   if (age == Entries::Age::newest) ends.on_newest = std::max(ends.on_newest, until);
   if (until <= ends.until) return 0;
@@ -20,9 +18,9 @@ std::uint64_t extend(Ends& ends, std::uint64_t until, Entries::Age age) {
 }
 
 template <typename Map>
-Ends ends_in(const Map& map, const typename Map::key_type& key) {
+EntryExpiry ends_in(const Map& map, const typename Map::key_type& key) {
   const auto found = map.find(key);
-  return found == map.end() ? Ends{} : found->second;
+  return found == map.end() ? EntryExpiry{} : found->second;
 }
 
 }  // namespace
@@ -30,7 +28,8 @@ Ends ends_in(const Map& map, const typename Map::key_type& key) {
 std::uint64_t Entries::add(const RevocationEntry& entry, const statement::Batches& batches,
                            Age age) {
   if (const auto certificate = certificate_in(entry))
-    return extend(certificates_[certificate->root_id][*PackedSerial::of(certificate->serial)], entry.until, age);
+    return extend(certificates_[certificate->root_id][*PackedSerial::of(certificate->serial)],
+                  entry.until, age);
   const auto name = batch_in(entry);
   const auto batch = name ? batches.find(name->hash) : batches.end();
   if (batch == batches.end()) return extend(named_[{entry.type, entry.value}], entry.until, age);
@@ -52,7 +51,7 @@ std::uint64_t Entries::add(std::span<const RevocationEntry> list, const statemen
   return latest;
 }
 
-Ends Entries::find(RevocationType type, std::string_view value) const {
+EntryExpiry Entries::find(RevocationType type, std::string_view value) const {
   const RevocationEntry entry{type, 0, std::string(value)};
   const auto certificate = certificate_in(entry);
   if (!certificate) return ends_in(named_, {type, entry.value});
@@ -70,15 +69,17 @@ std::vector<RevocationEntry> Entries::select(const Entries& other, const Wanted&
   const Certificates none;
   for (const auto& [root_id, all] : certificates_) {
     const auto other_root = other.certificates_.find(root_id);
-    const Certificates& others = other_root == other.certificates_.end() ? none : other_root->second;
+    const Certificates& others =
+        other_root == other.certificates_.end() ? none : other_root->second;
     // Side by side: a search for each of 200,000 would take ten times as long.
     auto next = others.begin();
     for (const auto& [serial, ends] : all) {
       while (next != others.end() && next->first != serial && next->first < serial) ++next;
-      const Ends other_ends = next != others.end() && next->first == serial ? (next++)->second : Ends{};
+      const EntryExpiry other_ends =
+          next != others.end() && next->first == serial ? (next++)->second : EntryExpiry{};
       if (!is_wanted(ends, other_ends)) continue;
-      out.push_back({RevocationType::person, ends.until,
-                     statement::entry_value({root_id, serial.unpacked()})});
+      out.push_back(
+          {RevocationType::person, ends.until, entry_value({root_id, serial.unpacked()})});
     }
   }
   return out;
@@ -92,7 +93,7 @@ std::size_t Entries::count_certificates(const RootId& root_id, std::uint64_t aft
 }
 
 std::uint64_t until_on_list(std::uint64_t until, std::uint64_t issued) {
-  return std::min(until, issued + statement::longest_entry_life_s);
+  return std::min(until, issued + longest_entry_life_s);
 }
 
 bool is_certificate_entry(const RevocationEntry& entry) {
@@ -110,11 +111,11 @@ std::size_t size_on_list(const RevocationEntry& entry) {
 
 std::optional<Author> find_author(const ListRoots& roots, ByteView payload,
                                   std::span<const Bytes> signatures) {
-  const Bytes message = statement::pae(statement::revocation_type, payload);
+  const Bytes message = statement::pae(revocation_type, payload);
   for (const auto& [root_id, key] : roots) {
-    statement::TrustRoot root;
+    TrustRoot root;
     root.key = key;
-    if (key.kind() == ssh::KeyKind::rsa) root.type = statement::TrustRoot::Type::rsa;
+    if (key.kind() == ssh::KeyKind::rsa) root.type = TrustRoot::Type::rsa;
     for (const Bytes& signature : signatures) {
       if (root.check_signature(message, signature)) return Author{root_id, signature};
     }
@@ -122,4 +123,4 @@ std::optional<Author> find_author(const ListRoots& roots, ByteView payload,
   return std::nullopt;
 }
 
-}  // namespace quorate::revocation
+}  // namespace quorate::statement

@@ -15,14 +15,10 @@
 #include "proto/statement/revocation_list.h"
 #include "proto/statement/statement.h"
 
-namespace quorate::revocation {
-
-using statement::RevocationEntry;
-using statement::RevocationType;
-using statement::RootId;
+namespace quorate::statement {
 
 // When an entry ends; 0 where it does not stand.
-struct Ends {
+struct EntryExpiry {
   std::uint64_t until = 0;
   std::uint64_t on_newest = 0;  // on the lists that were added as `newest`
 };
@@ -30,7 +26,7 @@ struct Ends {
 class Entries {
  public:
   enum class Age { newest, older };
-  using Certificates = std::map<statement::PackedSerial, Ends>;
+  using Certificates = std::map<PackedSerial, EntryExpiry>;
 
   // Returns the latest `until` of what was not here yet for as long, or 0. The name of a batch that
   // `batches` lacks stays an entry itself. Add the newest lists first.
@@ -38,10 +34,10 @@ class Entries {
   std::uint64_t add(std::span<const RevocationEntry> list, const statement::Batches& batches,
                     Age age);
 
-  Ends find(RevocationType type, std::string_view value) const;
+  EntryExpiry find(RevocationType type, std::string_view value) const;
 
   // Those for which `is_wanted` says so, given their ends here and in `other`.
-  using Wanted = std::function<bool(Ends own_ends, Ends other_ends)>;
+  using Wanted = std::function<bool(EntryExpiry own_ends, EntryExpiry other_ends)>;
   std::vector<RevocationEntry> select(const Entries& other, const Wanted& is_wanted) const;
 
   // By their X.509 roots.
@@ -49,7 +45,7 @@ class Entries {
   std::size_t count_certificates(const RootId& root_id, std::uint64_t after_s) const;
 
  private:
-  std::map<std::pair<RevocationType, std::string>, Ends> named_;
+  std::map<std::pair<RevocationType, std::string>, EntryExpiry> named_;
   std::map<RootId, Certificates> certificates_;
   std::set<statement::Hash> batches_;  // whose certificates are here
 };
@@ -74,4 +70,4 @@ struct Author {
 std::optional<Author> find_author(const ListRoots& roots, ByteView payload,
                                   std::span<const Bytes> signatures);
 
-}  // namespace quorate::revocation
+}  // namespace quorate::statement

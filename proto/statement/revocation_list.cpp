@@ -179,7 +179,7 @@ Status check_times(const RevocationContents& list) {
   return Done{};
 }
 
-Hash list_document(ByteView payload) { return layout::document(pae(revocation_type, payload)); }
+Hash list_document(ByteView payload) { return encoding::document(pae(revocation_type, payload)); }
 
 Result<RevocationContents> parse_named_list(ByteView payload, std::uint64_t number,
                                             const Hash& document) {
@@ -203,7 +203,7 @@ bool operator<(const PackedSerial& a, const PackedSerial& b) {
 }
 
 Bytes encode(const Batch& batch) {
-  layout::Writer out;
+  encoding::Writer out;
   out.raw(batch.root_id).count(batch.certificates.size());
   for (const auto& [serial, until] : batch.certificates)
     out.blob(ByteView(serial.bytes).first(serial.size)).u64(until);
@@ -211,10 +211,10 @@ Bytes encode(const Batch& batch) {
 }
 
 Result<Batch> decode_batch(ByteView bytes) {
-  layout::Reader in(bytes);
+  encoding::Reader in(bytes);
   Batch batch{};
   QUORATE_TRY(batch.root_id, in.array<32>("the batch's root"));
-  QUORATE_TRY(const std::uint16_t count, in.count(most_in_a_batch, "a batch"));
+  QUORATE_TRY(const std::uint16_t count, in.count(max_per_batch, "a batch"));
   if (count == 0) return fail(Code::malformed, "a batch has at least one certificate");
   for (std::uint16_t i = 0; i < count; ++i) {
     QUORATE_TRY(const ByteView read, in.blob(x509::serial_limit, "a serial"));
@@ -230,7 +230,7 @@ Result<Batch> decode_batch(ByteView bytes) {
   return batch;
 }
 
-Hash batch_hash(ByteView bytes) { return layout::hash("batch", bytes); }
+Hash batch_hash(ByteView bytes) { return encoding::hash("batch", bytes); }
 
 RevocationEntry entry_of(const Batch& batch, const Hash& hash) {
   return {RevocationType::person,

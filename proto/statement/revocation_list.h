@@ -75,8 +75,8 @@ Result<Hash> parse_fingerprint(std::string_view text);
 //   raw32 root id ‖ list(blob serial ‖ u64 until)      ascending as in a CRL, each once
 
 inline constexpr std::string_view batch_type = "application/vnd.quorate.batch.v1";
-inline constexpr std::size_t most_in_a_batch = 20'000;
-inline constexpr std::size_t largest_batch = 34 + most_in_a_batch * (12 + x509::serial_limit);
+inline constexpr std::size_t max_per_batch = 20'000;
+inline constexpr std::size_t max_batch_size = 34 + max_per_batch * (12 + x509::serial_limit);
 
 // A serial that needs no memory of its own, and compares as the number does.
 struct PackedSerial {
@@ -124,10 +124,6 @@ Unexpected<Error> missing_batch(const Hash& hash);
 inline constexpr std::string_view clock_mark = "X509:CLOCK";
 bool is_clock_mark(const RevocationEntry& entry);
 
-}  // namespace quorate::statement
-
-namespace quorate::revocation {
-
 // How much a revocation list may hold: docs/protocol/lists-and-bundles.md, "Room". The simulator
 // runs with smaller numbers, so that its lists fill up.
 
@@ -140,14 +136,14 @@ struct Limits {
   std::size_t bytes_with_others = std::size_t{767} * 1024;
   // Of X.509 entries on a list that names batches. Beyond it clients move them into a batch.
   std::size_t loose_bytes = std::size_t{256} * 1024;
-  std::size_t in_a_batch = statement::most_in_a_batch;
+  std::size_t in_a_batch = statement::max_per_batch;
   std::size_t certificates_of_a_root = 200'000;  // in force, of one X.509 root
 };
 
-inline constexpr std::size_t most_batches_of_a_list = 256;
+inline constexpr std::size_t max_batches_per_list = 256;
 // That a node keeps in memory for one client until a list names them. So one list brings no more.
-inline constexpr std::size_t most_offered_batches = 16;
+inline constexpr std::size_t max_offered_batches = 16;
 // A list that is issued further ahead of the clock than this was made with a wrong one.
 inline constexpr std::uint64_t ahead_s = 120;
 
-}  // namespace quorate::revocation
+}  // namespace quorate::statement

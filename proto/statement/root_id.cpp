@@ -15,9 +15,9 @@ ByteView without_leading_zeros(ByteView number) {
 }  // namespace
 
 RootId rsa_root_id(ByteView e, ByteView n) {
-  layout::Writer key;
+  encoding::Writer key;
   key.blob(without_leading_zeros(e)).blob(without_leading_zeros(n));
-  return layout::hash("rsa-root", key.bytes());
+  return encoding::hash("rsa-root", key.bytes());
 }
 
 std::optional<RootId> root_id_of(const ssh::PublicKey& key) {

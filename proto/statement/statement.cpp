@@ -17,7 +17,7 @@ namespace quorate::statement {
 namespace {
 
 Status check_name(std::string_view name, std::string_view field) {
-  if (layout::is_name(name)) return Done{};
+  if (encoding::is_name(name)) return Done{};
   return fail(Code::malformed,
               std::string(field) + " must be 1 to 63 of a-z, 0-9 and -, not beginning with -");
 }
@@ -94,7 +94,7 @@ bool fits_purpose(Kind kind, std::string_view root_purpose) {
   return signed_kind && is_openpgp(*signed_kind);
 }
 
-bool allows_rsa_without_terms(std::string_view root_purpose) {
+bool allows_rsa_without_constraints(std::string_view root_purpose) {
   return fits_purpose(Kind::openpgp_certificate, root_purpose) ||
          fits_purpose(Kind::cosign, root_purpose);
 }
@@ -135,18 +135,18 @@ Status check_text(std::string_view text, std::size_t limit, std::string_view fie
 Status check_time(const Statement& statement, std::uint64_t now_s) {
   if (now_s < statement.not_before && statement.not_before - now_s > clock_skew_s) {
     return fail(Code::not_yet, "the statement's time has not begun: its maker's clock is " +
-                                   calendar::format_span(statement.not_before - now_s) +
+                                   text::format_span(statement.not_before - now_s) +
                                    " ahead of this one");
   }
   if (now_s >= statement.not_after)
     return fail(Code::expired,
                 "the statement's time is over: it is " +
-                    calendar::format_span(now_s - std::min(now_s, statement.not_before)) +
+                    text::format_span(now_s - std::min(now_s, statement.not_before)) +
                     " old, or its maker's clock is so far behind this one");
   return Done{};
 }
 
-Status check_life(const Statement& statement) {
+Status check_lifetime(const Statement& statement) {
   if (statement.not_after - statement.not_before > longest_life_s) {
     return fail(Code::life, "a statement's window is at most seven days");
   }
@@ -166,7 +166,7 @@ Status check_fields(const Statement& statement, const ssh::PublicKey& root) {
 Result<Statement> decode(ByteView statement) {
   QUORATE_TRY(Statement out, parse(statement));
   if (is_x509(out.kind)) {
-    QUORATE_CHECK(check_life(out));
+    QUORATE_CHECK(check_lifetime(out));
     QUORATE_CHECK(check_x509_fields(out));
     return out;
   }
@@ -175,7 +175,7 @@ Result<Statement> decode(ByteView statement) {
               is_openpgp(out.kind) || out.kind == Kind::cosign
                   ? Result<ssh::PublicKey>(ssh::PublicKey::of_rsa_root(out.root_id))
                   : ed25519_root(out.root_id));
-  QUORATE_CHECK(check_life(out));
+  QUORATE_CHECK(check_lifetime(out));
   QUORATE_CHECK(check_fields(out, root));
   return out;
 }
@@ -200,7 +200,7 @@ Result<Bytes> compose(const Statement& statement) {
   return bytes;
 }
 
-RequestId request_id(ByteView statement) { return layout::hash("request", statement); }
+RequestId request_id(ByteView statement) { return encoding::hash("request", statement); }
 
 std::string format_key(ByteView blob) {
   const Result<ssh::PublicKey> key = ssh::PublicKey::parse(blob);
@@ -244,7 +244,7 @@ Unexpected<Error> list_is_missing() {
 
 std::string token_nonce(const Statement& statement) {
   if (const auto* access = std::get_if<Access>(&statement.body)) {
-    return to_base64url(layout::document(pae(access_type, with_req(access->payload))));
+    return to_base64url(encoding::document(pae(access_type, with_req(access->payload))));
   }
   return to_base64url(request_id(encode(statement)));
 }

@@ -10,11 +10,11 @@
 //   parse()          100 to 102   the whole layout, then the form of every field
 //                    103          is it a root of ours, under this name: the node's own question
 //   check_time()     104, 105
-//   check_life()     106
+//   check_lifetime()     106
 //                    2xx          the evidence: proto/statement
 //   check_fields()   230, 3xx     what no policy could allow; the node's policy comes after it
 //
-// Everybody else calls decode(): parse(), check_life() and check_fields() in one. kinds.h has the
+// Everybody else calls decode(): parse(), check_lifetime() and check_fields() in one. kinds.h has the
 // table of all kinds, and names the file that implements each.
 
 #pragma once
@@ -40,7 +40,7 @@
 
 namespace quorate::statement {
 
-using layout::Hash;
+using encoding::Hash;
 using RequestId = Hash;
 using RootId = ByteArray<32>;  // root_id.h
 
@@ -210,11 +210,11 @@ inline constexpr std::size_t largest_statement = std::size_t{768} * 1024;
 // One of these two. `kind` as it stands in the bytes, known or not.
 std::size_t size_limit(std::uint8_t kind);
 
-using calendar::last_second;
+using text::last_second;
 inline constexpr std::uint64_t longest_life_s =
     std::uint64_t{7} * 24 * 60 * 60;  // not_after - not_before
 // How long before not_before a certificate may begin.
-inline constexpr std::uint64_t longest_backdating_s = 300;
+inline constexpr std::uint64_t max_backdating_s = 300;
 // How far clocks may be apart before a node refuses, or an auditor says so.
 inline constexpr std::uint64_t clock_skew_s = 120;
 
@@ -225,14 +225,14 @@ Result<Statement> parse(ByteView statement);
 Status check_time(const Statement& statement, std::uint64_t now_s);
 
 // `life`, when not_after - not_before is above seven days.
-Status check_life(const Statement& statement);
+Status check_lifetime(const Statement& statement);
 
 // What may be signed for nobody, in the order of the codes: `subject_is_ca_key`,
 // `validity_not_allowed`, `key_not_allowed`, `option_not_allowed`, `namespace_not_allowed`,
 // `field_not_allowed`. For statements that parse() made; `root` is the key that the root id names.
 Status check_fields(const Statement& statement, const ssh::PublicKey& root);
 
-// parse(), check_life(), check_fields() with the Ed25519 key that the root id is; `unknown_root`
+// parse(), check_lifetime(), check_fields() with the Ed25519 key that the root id is; `unknown_root`
 // where it is not one. The kinds of X.509, OpenPGP and cosign, whose root may be RSA, need no key.
 Result<Statement> decode(ByteView statement);
 
@@ -253,7 +253,7 @@ std::uint64_t serial_of(const Statement& statement, const RequestId& id);
 std::string_view purpose(Kind kind);
 bool fits_purpose(Kind kind, std::string_view root_purpose);
 // Whether a root of this purpose may have an RSA key and no X.509 terms: OpenPGP and cosign.
-bool allows_rsa_without_terms(std::string_view root_purpose);
+bool allows_rsa_without_constraints(std::string_view root_purpose);
 
 // `SSH user certificate`, `file signature`, ...; also for a number that only a newer release knows.
 std::string_view title(Kind kind);
@@ -265,7 +265,7 @@ std::string_view title(Kind kind);
 // For statements that parse() made.
 std::vector<std::pair<std::string, std::string>> describe(const Statement& statement);
 
-using calendar::utc;
+using text::utc;
 
 // The exact bytes that a root's key signs for a statement. Every node builds them by itself, and
 // all must get the same: nothing here looks at anything but its arguments.

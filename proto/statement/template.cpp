@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-namespace quorate::subject {
+namespace quorate::statement {
 namespace {
 
 struct NamedPlaceholder {
@@ -66,7 +66,8 @@ std::string Template::literal() const {
 }
 
 bool Template::has(Placeholder placeholder) const {
-  return std::ranges::any_of(pieces_, [placeholder](const Piece& piece) { return piece.place == placeholder; });
+  return std::ranges::any_of(
+      pieces_, [placeholder](const Piece& piece) { return piece.place == placeholder; });
 }
 
 bool Template::needs_token() const {
@@ -94,4 +95,4 @@ Result<std::string> Template::fill(const Identity& identity) const {
   return out;
 }
 
-}  // namespace quorate::subject
+}  // namespace quorate::statement

@@ -18,7 +18,7 @@
 #include "crypto/base/result.h"
 #include "proto/statement/evidence.h"
 
-namespace quorate::subject {
+namespace quorate::statement {
 
 class Template {
  public:
@@ -46,4 +46,4 @@ class Template {
   std::vector<Piece> pieces_;
 };
 
-}  // namespace quorate::subject
+}  // namespace quorate::statement

@@ -48,7 +48,7 @@ class Rule::Parser {
     // `2` may be a root's name, too; what follows decides.
     const bool is_number = std::all_of(word.begin(), word.end(), is_digit);
     if (is_number && take_word("of")) return counted(word, begin, depth);
-    if (!layout::is_name(word) || word == "of" || word == "and") {
+    if (!encoding::is_name(word) || word == "of" || word == "and") {
       return wrong(begin, "`" + word + "` is not a root's name");
     }
     if (!names_.insert(word).second) return wrong(begin, word + " is in the rule twice");

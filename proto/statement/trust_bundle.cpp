@@ -180,7 +180,7 @@ Result<BundleContents> parse_bundle(ByteView payload) {
   return out;
 }
 
-Hash bundle_hash(ByteView payload) { return layout::sha256({payload}); }
+Hash bundle_hash(ByteView payload) { return encoding::sha256({payload}); }
 
 Status check_follows(const BundleContents& next, const BundleContents& before,
                      ByteView before_payload) {

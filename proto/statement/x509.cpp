@@ -192,7 +192,7 @@ struct ChainFormat final : FormatOf<x509::Chain> {
       out.emplace_back("certificate of", x509::subject_text(certificate->subject));
       out.emplace_back("issued by", x509::subject_text(certificate->issuer));
       out.emplace_back("valid before", utc(certificate->validity.valid_before));
-      out.emplace_back("SHA-256", to_hex(layout::sha256({der})));
+      out.emplace_back("SHA-256", to_hex(encoding::sha256({der})));
     }
   }
 };
@@ -207,7 +207,7 @@ const BodyFormat& crl_format() { return instance<CrlFormat>; }
 Kind kind_for(const x509::Leaf& leaf) {
   const x509::Validity& validity = leaf.validity;
   if (validity.valid_before > validity.valid_after &&
-      validity.valid_before - validity.valid_after > x509::longest_validity_s)
+      validity.valid_before - validity.valid_after > x509::validity_limit_s)
     return Kind::x509_long;
   return form_of(leaf) == x509::Form::plain ? Kind::x509 : Kind::x509_wide;
 }
@@ -247,13 +247,13 @@ Status check_x509_fields(const Statement& statement) {
   const std::optional<x509::Validity> validity = validity_of(statement);
   if (!validity) return Done{};
   const x509::Holder* holder = holder_of(statement);
-  if (holder == nullptr) return check_validity(*validity, x509::longest_root_validity_s);
+  if (holder == nullptr) return check_validity(*validity, x509::max_root_validity_s);
   const Result<ssh::PublicKey> key = x509::certifiable_key(holder->key);
   if (key && root_id_of(*key) == statement.root_id)
     return fail(Code::subject_is_ca_key, "the subject key is the root's own");
   QUORATE_CHECK(check_validity(*validity, statement.kind == Kind::x509_long
-                                              ? x509::longest_leaf_validity_s
-                                              : x509::longest_validity_s));
+                                              ? x509::max_leaf_validity_s
+                                              : x509::validity_limit_s));
   QUORATE_CHECK(check_backdating(validity->valid_after, statement));
   if (!key) return Unexpected(key.error());
   return Done{};
@@ -325,10 +325,10 @@ Result<x509::CrlFields> crl_of(const RootId& root_id, const RevocationContents& 
   std::sort(serials.begin(), serials.end());
   serials.erase(std::unique(serials.begin(), serials.end()), serials.end());
   // The time comes first, so that numbers go on rising when another revocation root begins at 1.
-  layout::Writer number;
+  encoding::Writer number;
   number.u64(numbered_s).u32(static_cast<std::uint32_t>(list.number));
   // nginx refuses everybody while, by its own clock, a CRL's time is still to come.
-  const std::uint64_t this_update = list.issued - std::min(list.issued, longest_backdating_s);
+  const std::uint64_t this_update = list.issued - std::min(list.issued, max_backdating_s);
   x509::CrlFields crl{{}, this_update, list.next_update, std::move(number).bytes()};
   crl.serials.reserve(serials.size());
   for (const PackedSerial& serial : serials) crl.serials.push_back(serial.unpacked());

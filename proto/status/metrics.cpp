@@ -98,7 +98,7 @@ void add_roots(Families& families, const std::vector<Root>& roots) {
   }
 }
 
-void add_lives(Families& families, const std::vector<Root>& roots) {
+void add_lifecycles(Families& families, const std::vector<Root>& roots) {
   families.begin("quorate_root_info", MetricType::Gauge,
                  "1, with the root's state and whether it was imported");
   for (const Root& root : roots) {
@@ -107,23 +107,23 @@ void add_lives(Families& families, const std::vector<Root>& roots) {
                     {"imported", root.life.is_imported ? "true" : "false"}},
                    1);
   }
-  const auto where_known = [&](std::uint64_t Life::* value) {
+  const auto where_known = [&](std::uint64_t Lifecycle::* value) {
     for (const Root& root : roots) {
       if (!root.life.is_in_use() || root.life.*value == 0) continue;
       families.gauge({{"root", root.name}}, static_cast<double>(root.life.*value));
     }
   };
   families.begin("quorate_root_epoch", MetricType::Gauge, "The epoch of the root's shares");
-  where_known(&Life::epoch);
+  where_known(&Lifecycle::epoch);
   families.begin("quorate_root_shares_timestamp_seconds", MetricType::Gauge,
                  "When the ceremony began that made the shares");
-  where_known(&Life::shares_since_s);
+  where_known(&Lifecycle::shares_since_s);
   families.begin("quorate_root_refresh_interval_seconds", MetricType::Gauge,
                  "How often the shares are to be refreshed");
-  where_known(&Life::refresh_every_s);
+  where_known(&Lifecycle::refresh_every_s);
   families.begin("quorate_root_expiry_timestamp_seconds", MetricType::Gauge,
                  "When the own certificate of an X.509 root ends");
-  where_known(&Life::certificate_until_s);
+  where_known(&Lifecycle::certificate_until_s);
   families.begin("quorate_root_missing_from_refresh", MetricType::Gauge,
                  "1 for each member that would hold a refresh up");
   for (const Root& root : roots) {
@@ -146,7 +146,8 @@ void add_issued(Families& families, const std::vector<Root>& roots) {
   const auto add_gauges = [&](std::uint64_t Issued::* time) {
     for (const Root& root : roots) {
       for (const Issued& issued : root.issued)
-        families.gauge({{"root", root.name}, {"name", issued.name}}, static_cast<double>(issued.*time));
+        families.gauge({{"root", root.name}, {"name", issued.name}},
+                       static_cast<double>(issued.*time));
     }
   };
   families.begin("quorate_certificate_start_timestamp_seconds", MetricType::Gauge,
@@ -188,7 +189,7 @@ void add_faults(Families& families, const std::vector<Node>& nodes) {
                  "1 for each reason for which the node refuses, and each warning, by stable code");
   std::set<std::tuple<std::string, std::string, std::string, bool>> once;
   for (const Node& node : nodes) {
-    for (const health::Fault& fault : node.faults)
+    for (const wire::HealthFault& fault : node.faults)
       once.emplace(node.name, fault.code, fault.root, fault.refuses);
   }
   for (const auto& [node, code, root, refuses] : once) {
@@ -202,7 +203,7 @@ void add_replicas(Families& families, const std::vector<Node>& nodes) {
   families.begin("quorate_replica_info", MetricType::Gauge,
                  "1 for each replica of the node, with its state and its release");
   for (const Node& node : nodes) {
-    for (const health::Replica& replica : node.replicas) {
+    for (const wire::ReplicaHealth& replica : node.replicas) {
       families.gauge({{"node", node.name},
                       {"replica", replica.name},
                       {"state", replica.state},
@@ -212,35 +213,35 @@ void add_replicas(Families& families, const std::vector<Node>& nodes) {
   }
   families.begin("quorate_replica_serving", MetricType::Gauge, "Whether the replica serves");
   for (const Node& node : nodes) {
-    for (const health::Replica& replica : node.replicas)
+    for (const wire::ReplicaHealth& replica : node.replicas)
       families.gauge({{"node", node.name}, {"replica", replica.name}}, truth(is_serving(replica)));
   }
   families.begin("quorate_replica_heard_timestamp_seconds", MetricType::Gauge,
                  "When the replica last had its turn, by the clock of the database's server");
   for (const Node& node : nodes) {
-    for (const health::Replica& replica : node.replicas)
+    for (const wire::ReplicaHealth& replica : node.replicas)
       families.gauge({{"node", node.name}, {"replica", replica.name}},
                      static_cast<double>(replica.heard_s));
   }
 }
 
-void add_own_health(Families& families, const std::string& node, const health::Health& own) {
+void add_own_health(Families& families, const std::string& node, const wire::Health& own) {
   families.begin("quorate_own_replica_info", MetricType::Gauge,
                  "1, with the node that this process is a replica of, and its name there");
-  for (const health::Replica& replica : own.replicas) {
+  for (const wire::ReplicaHealth& replica : own.replicas) {
     if (replica.is_self) families.gauge({{"node", node}, {"replica", replica.name}}, 1);
   }
   families.begin("quorate_clock_timestamp_seconds", MetricType::Gauge, "The node's clock");
   if (own.time_s != 0) families.gauge({{"node", node}}, static_cast<double>(own.time_s));
-  const auto add_gauges = [&](std::uint64_t health::List::* value) {
-    for (const health::List& list : own.lists)
+  const auto add_gauges = [&](std::uint64_t wire::ListHealth::* value) {
+    for (const wire::ListHealth& list : own.lists)
       families.gauge({{"root", list.root}}, static_cast<double>(list.*value));
   };
   families.begin("quorate_list_next_update_timestamp_seconds", MetricType::Gauge,
                  "When the node's newest revocation list is overdue, and its CRLs end");
-  add_gauges(&health::List::next_update);
+  add_gauges(&wire::ListHealth::next_update);
   families.begin("quorate_list_bytes", MetricType::Gauge, "The size of that list");
-  add_gauges(&health::List::bytes);
+  add_gauges(&wire::ListHealth::bytes);
   families.begin("quorate_bundle_expiry_timestamp_seconds", MetricType::Gauge,
                  "When the node's newest trust bundle expires");
   if (own.bundle_version != 0) families.gauge({}, static_cast<double>(own.bundle_expires));
@@ -308,9 +309,10 @@ std::string metrics(const Overview& overview) {
   families.gauge({}, static_cast<double>(overview.started_ms) / 1000);
   families.begin("quorate_disk_failed", MetricType::Gauge,
                  "Whether its disk or database fails now, or a sync failed since it was started");
-  const bool is_failing = std::ranges::any_of(overview.own.faults, [](const health::Fault& fault) {
-    return fault.code == health::disk_unwritable || fault.code == name(Code::ledger_unavailable);
-  });
+  const bool is_failing =
+      std::ranges::any_of(overview.own.faults, [](const wire::HealthFault& fault) {
+        return fault.code == wire::disk_unwritable || fault.code == name(Code::ledger_unavailable);
+      });
   families.gauge({}, truth(is_failing || !overview.disk_problem.empty()));
   families.begin("quorate_decisions_total", MetricType::Counter,
                  "Decisions since the start, by outcome and stable code");
@@ -327,7 +329,7 @@ std::string metrics(const Overview& overview) {
   for (const auto& [key, count] : overview.validations)
     families.count({{"method", key.first}, {"code", key.second}}, count);
   add_roots(families, overview.roots);
-  add_lives(families, overview.roots);
+  add_lifecycles(families, overview.roots);
   add_issued(families, overview.roots);
   add_nodes(families, overview.nodes);
   add_faults(families, overview.nodes);

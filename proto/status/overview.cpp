@@ -66,7 +66,7 @@ Problem outage_of(const Node& node, const std::vector<Root>& roots) {
   return outage;
 }
 
-Weight weight_of(const health::Fault& fault) {
+Weight weight_of(const wire::HealthFault& fault) {
   const bool locks_out =
       fault.code == "list_overdue" || fault.code == "list_ahead" || fault.code == "bundle_expired";
   return fault.refuses || locks_out ? Weight::broken : Weight::worn;
@@ -77,8 +77,8 @@ void judge(const std::vector<Root>& roots, const std::vector<Node>& nodes,
   std::vector<Problem> problems;
   std::vector<std::vector<std::string>> names;  // for each of `said`
   const auto add_problem = [&](const Root& root, Weight weight, const std::string& message) {
-    const auto index =
-        static_cast<std::size_t>(std::ranges::find(problems, message, &Problem::words) - problems.begin());
+    const auto index = static_cast<std::size_t>(
+        std::ranges::find(problems, message, &Problem::words) - problems.begin());
     if (index == problems.size()) {
       problems.push_back({weight, message});
       names.emplace_back();
@@ -92,7 +92,7 @@ void judge(const std::vector<Root>& roots, const std::vector<Node>& nodes,
     if (!root.life.is_in_use() || root.usable) continue;
     for (const Missing& missing : root.missing) {
       if (std::ranges::count(root.life.notices, missing.why, &Notice::code) > 0) continue;
-      if (!is_said_of_node(missing, nodes)) add_problem(root, Weight::broken, missing.why);
+      if (!is_reported_for_node(missing, nodes)) add_problem(root, Weight::broken, missing.why);
     }
   }
   for (std::size_t i = 0; i < problems.size(); ++i)
@@ -131,15 +131,16 @@ void judge(const Document& document, std::uint64_t now_s, std::vector<Problem>& 
 constexpr std::uint64_t bundle_warning_s = std::uint64_t{14} * 86'400;
 constexpr std::uint64_t large_list_bytes = std::uint64_t{512} * 1024;
 
-void warn_of_list(const health::List& list, std::uint64_t now_s, std::vector<health::Fault>& out) {
+void warn_of_list(const wire::ListHealth& list, std::uint64_t now_s,
+                  std::vector<wire::HealthFault>& out) {
   const auto warn = [&](const char* code, const std::string& message) {
-    out.push_back(
-        {code, list.root,
-         "revocation list " + std::to_string(list.number) + " of root " + list.root + " " + message});
+    out.push_back({code, list.root,
+                   "revocation list " + std::to_string(list.number) + " of root " + list.root +
+                       " " + message});
   };
   const std::string renew = ": run `quorate revoke --renew`, and check quorate-renew.timer";
   const std::string end = ceremony::format_minute(list.next_update);
-  if (list.issued > now_s + revocation::ahead_s) {
+  if (list.issued > now_s + statement::ahead_s) {
     warn("list_ahead", "is dated ahead, " + ceremony::format_minute(list.issued) +
                            ", so its CRLs are not valid yet: correct the clocks, and run `quorate "
                            "revoke --renew`");
@@ -152,13 +153,13 @@ void warn_of_list(const health::List& list, std::uint64_t now_s, std::vector<hea
   }
   if (list.bytes <= large_list_bytes) return;
   warn("list_large", "has " + std::to_string(list.bytes / 1024) + " KiB, and above " +
-                         std::to_string(revocation::Limits{}.bytes_with_certificates / 1024) +
+                         std::to_string(statement::Limits{}.bytes_with_certificates / 1024) +
                          " KiB takes no more certificates: `quorate revoke --renew --batch` moves "
                          "those of X.509 out of it");
 }
 
-void warn_of_bundle(const health::Health& reported, std::uint64_t now_s,
-                    std::vector<health::Fault>& out) {
+void warn_of_bundle(const wire::Health& reported, std::uint64_t now_s,
+                    std::vector<wire::HealthFault>& out) {
   if (reported.bundle_version == 0 || reported.bundle_expires > now_s + bundle_warning_s) return;
   const bool has_ended = reported.bundle_expires <= now_s;
   const std::string end = ceremony::format_minute(reported.bundle_expires);
@@ -177,27 +178,28 @@ constexpr std::uint64_t minute_ms = 60'000;
 
 }  // namespace
 
-std::string name(Life::State state) {
+std::string name(Lifecycle::State state) {
   switch (state) {
-    case Life::State::active: break;
-    case Life::State::drill: return "drill";
-    case Life::State::retiring: return "retiring";
-    case Life::State::retired: return "retired";
-    case Life::State::removed: return "removed";
+    case Lifecycle::State::active: break;
+    case Lifecycle::State::drill: return "drill";
+    case Lifecycle::State::retiring: return "retiring";
+    case Lifecycle::State::retired: return "retired";
+    case Lifecycle::State::removed: return "removed";
   }
   return "active";
 }
 
-std::string formatted(Life::State state) {
-  if (state == Life::State::drill) return "turned off for a drill";
-  return state == Life::State::removed ? "this node is no member any more" : name(state);
+std::string formatted(Lifecycle::State state) {
+  if (state == Lifecycle::State::drill) return "turned off for a drill";
+  return state == Lifecycle::State::removed ? "this node is no member any more" : name(state);
 }
 
-std::string format_shares(const Life& lifecycle, std::uint64_t now_s) {
+std::string format_shares(const Lifecycle& lifecycle, std::uint64_t now_s) {
   std::string out = "epoch " + std::to_string(lifecycle.epoch);
   if (lifecycle.shares_since_s != 0) {
     out += ", shares " + format_span(now_s - std::min(now_s, lifecycle.shares_since_s)) + " old";
-    if (lifecycle.refresh_every_s != 0) out += ", due every " + format_span(lifecycle.refresh_every_s);
+    if (lifecycle.refresh_every_s != 0)
+      out += ", due every " + format_span(lifecycle.refresh_every_s);
   }
   if (lifecycle.reshares_left.value_or(0) > 0)
     out += ", at least " + counted(*lifecycle.reshares_left, "reshare", "reshares") + " left";
@@ -211,11 +213,11 @@ std::string formatted(const Unaccepted& unaccepted, std::uint64_t now_s) {
          unaccepted.command() + "`";
 }
 
-bool is_said_of_node(const Missing& missing, const std::vector<Node>& nodes) {
+bool is_reported_for_node(const Missing& missing, const std::vector<Node>& nodes) {
   return std::ranges::any_of(nodes, [&](const Node& node) {
     return node.name == missing.node &&
            (!node.is_reachable || node.custody_state == missing.why ||
-            std::ranges::count(node.faults, missing.why, &health::Fault::code) > 0);
+            std::ranges::count(node.faults, missing.why, &wire::HealthFault::code) > 0);
   });
 }
 
@@ -223,7 +225,7 @@ std::vector<Problem> problems_of(const std::vector<Node>& nodes) {
   std::vector<Problem> found;
   std::vector<std::vector<std::string>> names;  // for each of `found`
   for (const Node& node : nodes) {
-    for (const health::Fault& fault : node.faults) {
+    for (const wire::HealthFault& fault : node.faults) {
       const auto index = static_cast<std::size_t>(
           std::ranges::find(found, fault.words, &Problem::words) - found.begin());
       if (index == found.size()) {
@@ -264,9 +266,9 @@ std::vector<Problem> problems_of(const Overview& overview) {
   return found;
 }
 
-std::vector<health::Fault> faults_of(const health::Health& reported, std::uint64_t now_s) {
-  std::vector<health::Fault> out = reported.faults;
-  for (const health::List& list : reported.lists) warn_of_list(list, now_s, out);
+std::vector<wire::HealthFault> faults_of(const wire::Health& reported, std::uint64_t now_s) {
+  std::vector<wire::HealthFault> out = reported.faults;
+  for (const wire::ListHealth& list : reported.lists) warn_of_list(list, now_s, out);
   warn_of_bundle(reported, now_s, out);
   return out;
 }
@@ -285,36 +287,39 @@ std::string format_clock_error(std::uint64_t time_s, std::uint64_t agreed_s) {
   return format_span((apart_s / 30 + 1) / 2 * 60) + (time_s > agreed_s ? " ahead of" : " behind");
 }
 
-std::vector<health::Replica> replicas_of(const health::Health& reported) {
-  std::vector<health::Replica> replicas = reported.replicas;
-  if (std::ranges::count(reported.faults, health::database_unavailable, &health::Fault::code) > 0) {
-    for (health::Replica& replica : replicas) replica.state = "unknown";
+std::vector<wire::ReplicaHealth> replicas_of(const wire::Health& reported) {
+  std::vector<wire::ReplicaHealth> replicas = reported.replicas;
+  if (std::ranges::count(reported.faults, wire::database_unavailable, &wire::HealthFault::code) >
+      0) {
+    for (wire::ReplicaHealth& replica : replicas) replica.state = "unknown";
   }
   return replicas;
 }
 
-bool is_serving(const health::Replica& replica) { return replica.state == "serving"; }
+bool is_serving(const wire::ReplicaHealth& replica) { return replica.state == "serving"; }
 
-std::string format_state(const health::Replica& replica, std::uint64_t server_s) {
+std::string format_state(const wire::ReplicaHealth& replica, std::uint64_t server_s) {
   const std::string& state = replica.state;
   if (state == "silent" && replica.heard_s != 0 && replica.heard_s < server_s)
     return "silent for " + format_span(server_s - replica.heard_s);
   if (state == "waiting") return "waiting for proofs";
   if (state == "halted") return "halted by lost commits";
   if (state == "other_settings") return "refusing with other settings";
-  if (state == health::clock_off) return "refusing with a wrong clock";
+  if (state == wire::clock_off) return "refusing with a wrong clock";
   return state;
 }
 
-std::string format_replicas(const std::vector<health::Replica>& replicas) {
+std::string format_replicas(const std::vector<wire::ReplicaHealth>& replicas) {
   if (replicas.empty()) return {};
   // The one that answers has just had its turn, and no other clock is the server's.
-  const std::uint64_t server_s = std::ranges::max(replicas, {}, &health::Replica::heard_s).heard_s;
-  const bool are_alike = std::ranges::all_of(
-      replicas, [&](const health::Replica& replica) { return replica.release == replicas[0].release; });
+  const std::uint64_t server_s =
+      std::ranges::max(replicas, {}, &wire::ReplicaHealth::heard_s).heard_s;
+  const bool are_alike = std::ranges::all_of(replicas, [&](const wire::ReplicaHealth& replica) {
+    return replica.release == replicas[0].release;
+  });
   std::vector<std::string> parts;
   parts.reserve(replicas.size());
-  for (const health::Replica& replica : replicas) {
+  for (const wire::ReplicaHealth& replica : replicas) {
     parts.push_back(replica.name +
                     (are_alike || replica.release.empty() ? " " : " (" + replica.release + ") ") +
                     format_state(replica, server_s));

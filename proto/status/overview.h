@@ -104,7 +104,7 @@ struct Issued {
 };
 
 // Where a root stands between its first ceremony and its retirement: root_life.h.
-struct Life {
+struct Lifecycle {
   // All but the first are what people decided, and no failure. `removed`: of a node's own share.
   enum class State : std::uint8_t { active, drill, retiring, retired, removed };
   State state = State::active;
@@ -119,10 +119,10 @@ struct Life {
 
   bool is_in_use() const { return state == State::active; }
 };
-std::string name(Life::State state);
-std::string formatted(Life::State state);
+std::string name(Lifecycle::State state);
+std::string formatted(Lifecycle::State state);
 // `epoch 7, shares 3 days old, due every 7 days, at least 12 reshares left`
-std::string format_shares(const Life& lifecycle, std::uint64_t now_s);
+std::string format_shares(const Lifecycle& lifecycle, std::uint64_t now_s);
 
 // A ceremony or a retirement that lacks only the word of a node's operator.
 struct Unaccepted {
@@ -144,7 +144,7 @@ struct Root {
   // How many members can sign now; a node knows of itself alone, and leaves it out.
   std::optional<std::uint32_t> usable;
   std::vector<Missing> missing;  // the others
-  Life life{};
+  Lifecycle life{};
   std::vector<Issued> issued{};  // what ends first stands first
 
   // How many spare nodes it has. Below 0: that many members are missing.
@@ -175,8 +175,8 @@ struct Node {
   std::optional<Ledger> ledger;
   bool is_rewritten = false;  // it showed a smaller ledger than before, or another
   std::vector<Unaccepted> unaccepted{};
-  std::vector<health::Fault> faults{};
-  std::vector<health::Replica> replicas{};  // none on SQLite
+  std::vector<wire::HealthFault> faults{};
+  std::vector<wire::ReplicaHealth> replicas{};  // none on SQLite
 
   bool has_custody() const { return custody_state == "ready"; }
 };
@@ -252,7 +252,7 @@ struct Overview {
   std::uint64_t now_ms = 0;
   std::uint64_t started_ms = 0;  // 0: seen from outside, by a client that decides nothing
   std::string disk_problem;      // a write to its own disk failed since then; empty: none did
-  health::Health own;            // of a node that shows itself
+  wire::Health own;              // of a node that shows itself
   std::vector<Root> roots;
   std::vector<Node> nodes;
   std::vector<Document> documents;
@@ -265,7 +265,7 @@ struct Overview {
 };
 
 // Whether the node's own line among the problems says why it is missing.
-bool is_said_of_node(const Missing& missing, const std::vector<Node>& nodes);
+bool is_reported_for_node(const Missing& missing, const std::vector<Node>& nodes);
 
 // The worst first. A node that is out of service is one problem, which names the roots that it leaves
 // without a spare node or unable to sign; other roots in one state share a line.
@@ -277,21 +277,21 @@ std::vector<Problem> problems_of(const std::vector<Node>& nodes);
 // usable, but signs those requests that its clock still takes for valid.
 std::string outage_headline(const auto& nodes) {
   for (const auto& node : nodes) {
-    for (const health::Fault& fault : node.faults) {
-      if (fault.code == health::clock_off) return "Nothing can be signed reliably.";
+    for (const wire::HealthFault& fault : node.faults) {
+      if (fault.code == wire::clock_off) return "Nothing can be signed reliably.";
     }
   }
   return "Nothing can be signed.";
 }
 
-using calendar::format_span;
+using text::format_span;
 
 // Faults that follow from what a node reports and from the time: the same for its own page, its
 // log, and a client.
 
 // The reported faults, and then warnings of lists and bundles that end soon, have ended, are dated
 // ahead or fill up.
-std::vector<health::Fault> faults_of(const health::Health& reported, std::uint64_t now_s);
+std::vector<wire::HealthFault> faults_of(const wire::Health& reported, std::uint64_t now_s);
 
 // What most of these clocks say; there is at least one. Of two in the middle the one nearer to `own_s`.
 std::uint64_t median_time(std::vector<std::uint64_t> times_s, std::uint64_t own_s);
@@ -303,14 +303,14 @@ std::string format_clock_error(std::uint64_t time_s, std::uint64_t agreed_s);
 
 // Those that it reports. A replica without its database knows only how things were, so then every
 // state is `unknown`.
-std::vector<health::Replica> replicas_of(const health::Health& reported);
+std::vector<wire::ReplicaHealth> replicas_of(const wire::Health& reported);
 
-bool is_serving(const health::Replica& replica);
+bool is_serving(const wire::ReplicaHealth& replica);
 
 // `serving`, `silent for 3 min`, `waiting for proofs`. `server_s` is the clock of the database's server.
-std::string format_state(const health::Replica& replica, std::uint64_t server_s);
+std::string format_state(const wire::ReplicaHealth& replica, std::uint64_t server_s);
 
 // `a serving, b silent for 3 min`, each with its release where those differ.
-std::string format_replicas(const std::vector<health::Replica>& replicas);
+std::string format_replicas(const std::vector<wire::ReplicaHealth>& replicas);
 
 }  // namespace quorate::status

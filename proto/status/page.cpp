@@ -141,7 +141,7 @@ Markup mood_of(const Root& root) {
 }
 
 Html certificates_of(const Root& root, std::uint64_t now_s) {
-  constexpr std::size_t most_shown = 5;
+  constexpr std::size_t max_shown = 5;
   Html out;
   if (root.life.certificate_until_s > now_s)
     out.add("<p class=\"quiet\">its certificate is good for ")
@@ -149,7 +149,7 @@ Html certificates_of(const Root& root, std::uint64_t now_s) {
         .add("</p>");
   if (root.issued.empty()) return out;
   out.add("<p class=\"quiet\">next to end, unless other nodes renewed them:</p>");
-  for (std::size_t i = 0; i < std::min(root.issued.size(), most_shown); ++i) {
+  for (std::size_t i = 0; i < std::min(root.issued.size(), max_shown); ++i) {
     const Issued& issued = root.issued[i];
     out.add("<p>")
         .say(issued.name)
@@ -164,7 +164,7 @@ Html roots_of(const Overview& overview) {
   out.add("<h2>Roots</h2>");
   if (overview.roots.empty()) {
     const bool may_have_some = std::ranges::any_of(overview.nodes, [](const Node& node) {
-      return !node.ledger && health::refusing(node.faults, "") != nullptr;
+      return !node.ledger && wire::refusing(node.faults, "") != nullptr;
     });
     out.add("<p class=\"panel quiet\">");
     return out.add(may_have_some ? Markup("None can be shown now.") : Markup("None yet."))
@@ -183,7 +183,7 @@ Html roots_of(const Overview& overview) {
     for (const Missing& missing : root.missing) {
       if (!root.life.is_in_use()) break;
       out.add("<p class=\"quiet\">without ").say(missing.node);
-      if (!is_said_of_node(missing, overview.nodes)) out.add(": ").say(missing.why);
+      if (!is_reported_for_node(missing, overview.nodes)) out.add(": ").say(missing.why);
       out.add("</p>");
     }
     out.add("</td><td>");
@@ -217,13 +217,13 @@ Html ledger_of(const Ledger& ledger) {
   return out.add("</dd>");
 }
 
-Html replica_facts(const std::vector<health::Replica>& replicas) {
+Html replica_facts(const std::vector<wire::ReplicaHealth>& replicas) {
   Html out;
   if (replicas.empty()) return out;
   out.add("<dt>replicas</dt><dd class=\"");
   out.add(std::ranges::all_of(replicas, is_serving) ? Markup("good") : Markup("worn")).add("\">");
   out.say(format_replicas(replicas)).add("</dd>");
-  const auto self = std::ranges::find_if(replicas, &health::Replica::is_self);
+  const auto self = std::ranges::find_if(replicas, &wire::ReplicaHealth::is_self);
   if (self != replicas.end()) out.add("<dt>answered by</dt><dd>").say(self->name).add("</dd>");
   return out;
 }
@@ -234,7 +234,7 @@ Html nodes_of(const Overview& overview) {
   out.add("<h2>Nodes</h2><ul class=\"cards\">");
   for (const Node& node : overview.nodes) {
     const bool is_well = node.is_reachable && node.has_custody() && node.problem.empty() &&
-                         health::refusing(node.faults, "") == nullptr;
+                         wire::refusing(node.faults, "") == nullptr;
     out.add("<li><div class=\"top\"><h3>").say(node.name).add("</h3><span class=\"");
     out.add(is_well ? Markup("good") : Markup("bad")).add("\">");
     out.add(node.is_reachable ? Markup("answers") : Markup("does not answer"));
@@ -262,7 +262,7 @@ Html end_of(std::uint64_t until_s, std::uint64_t now_s) {
 
 // A gateway has documents, a node its own bundle and lists.
 Html documents_of(const Overview& overview) {
-  const health::Health& own = overview.own;
+  const wire::Health& own = overview.own;
   const std::uint64_t now_s = overview.now_ms / 1000;
   Html out;
   if (overview.documents.empty() && own.lists.empty() && own.bundle_version == 0) return out;
@@ -276,7 +276,7 @@ Html documents_of(const Overview& overview) {
     out.add("<dt>trust bundle</dt><dd>").say(own.bundle_version);
     out.add(end_of(own.bundle_expires, now_s)).add("</dd>");
   }
-  for (const health::List& list : own.lists) {
+  for (const wire::ListHealth& list : own.lists) {
     out.add("<dt>revocation list</dt><dd>").say(list.number).add(" of ").say(list.root);
     out.add(", ").say((list.bytes + 1023) / 1024).add(" KiB");
     out.add(end_of(list.next_update, now_s)).add("</dd>");
@@ -355,12 +355,12 @@ Html people_of(Markup role, const std::vector<std::string>& names) {
 }
 
 Html waiting_of(const Overview& overview) {
-  constexpr std::size_t most_shown = 6;  // the roots must not vanish below them on a phone
+  constexpr std::size_t max_shown = 6;  // the roots must not vanish below them on a phone
   Html out;
   if (overview.waiting.empty()) return out;
   out.add("<h2>Waiting for approval</h2><ol class=\"cards\">");
   const std::uint64_t now_s = overview.now_ms / 1000;
-  for (std::size_t i = 0; i < std::min(overview.waiting.size(), most_shown); ++i) {
+  for (std::size_t i = 0; i < std::min(overview.waiting.size(), max_shown); ++i) {
     const Waiting& waiting = overview.waiting[i];
     out.add("<li><div class=\"top\"><h3>");
     out.say(waiting.requester.empty() ? "Somebody" : waiting.requester);
@@ -373,8 +373,8 @@ Html waiting_of(const Overview& overview) {
     out.add("</dl><code class=\"command\">").say(waiting.command()).add("</code></li>");
   }
   out.add("</ol>");
-  if (overview.waiting.size() <= most_shown) return out;
-  out.add("<p class=\"note quiet\">").say(overview.waiting.size() - most_shown);
+  if (overview.waiting.size() <= max_shown) return out;
+  out.add("<p class=\"note quiet\">").say(overview.waiting.size() - max_shown);
   return out.add(" more: <code>quorate request list</code></p>");
 }
 

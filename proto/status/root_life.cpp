@@ -28,7 +28,7 @@ bool is_drill(const ceremony::TakenRetirement& accepted) {
 
 std::string format_end(const ceremony::TakenRetirement& accepted, const std::string& root) {
   if (is_drill(accepted)) return " until " + format_minute(accepted.ends);
-  if (accepted.ends != ceremony::ends_with_operators_word)
+  if (accepted.ends != ceremony::ends_on_confirmation)
     return ", shares destroyed " + format_minute(accepted.ends);
   return ", as a hand-over said; those shares stay until their operators agree to `quorate root "
          "retire " +
@@ -39,46 +39,47 @@ bool has_lost_share(const Holder& holder) {
   return holder.state == "share_missing" || holder.state == "rolled_back";
 }
 
-class LifeJudge {
+class LifecycleChecker {
  public:
-  LifeJudge(const ceremony::EpochRecord& record, const std::vector<Holder>& holders,
-            std::uint64_t now_s)
+  LifecycleChecker(const ceremony::EpochRecord& record, const std::vector<Holder>& holders,
+                   std::uint64_t now_s)
       : record_(record), holders_(holders), now_s_(now_s) {
     for (const Holder& holder : holders) {
       if (holder.is_member) members_.push_back(&holder);
     }
   }
 
-  Life run(bool is_imported) {
-    life_.epoch = record_.members.epoch;
-    life_.is_imported = is_imported;
-    life_.state = state();
-    if (is_imported) say(Weight::note, "imported", "", std::string(imported_words));
+  Lifecycle run(bool is_imported) {
+    run_state_.epoch = record_.members.epoch;
+    run_state_.is_imported = is_imported;
+    run_state_.state = state();
+    if (is_imported) say(Weight::note, "imported", "", std::string(imported_message));
     if (record_.origin() == ceremony::Origin::dealt)
-      say(Weight::note, "dealt", "", std::string(dealt_words));
-    for (const Holder& holder : holders_) look_at(holder);
-    if (life_.state != Life::State::removed) look_at_retirements();
-    if (life_.state != Life::State::removed && life_.state != Life::State::retired) {
-      look_at_releases();
-      look_at_refresh();
-      look_at_age();
-      look_at_reshares();
+      say(Weight::note, "dealt", "", std::string(dealt_message));
+    for (const Holder& holder : holders_) inspect(holder);
+    if (run_state_.state != Lifecycle::State::removed) inspect_retirements();
+    if (run_state_.state != Lifecycle::State::removed &&
+        run_state_.state != Lifecycle::State::retired) {
+      inspect_releases();
+      inspect_refresh();
+      inspect_age();
+      inspect_reshares();
     }
-    look_at_custody();
-    std::ranges::stable_sort(life_.notices, {}, &Notice::weight);
-    return std::move(life_);
+    inspect_custody();
+    std::ranges::stable_sort(run_state_.notices, {}, &Notice::weight);
+    return std::move(run_state_);
   }
 
  private:
   bool is_one_node() const { return holders_.size() == 1; }
 
   void say(Weight weight, std::string code, std::string node, std::string message) {
-    life_.notices.push_back({weight, std::move(code), std::move(node), std::move(message)});
+    run_state_.notices.push_back({weight, std::move(code), std::move(node), std::move(message)});
   }
 
   // Turned off once the members that are left could not sign.
-  Life::State state() const {
-    if (members_.empty()) return Life::State::removed;
+  Lifecycle::State state() const {
+    if (members_.empty()) return Lifecycle::State::removed;
     const std::size_t spare = is_one_node() ? 0 : members_.size() - record_.members.threshold;
     std::size_t retired = 0;
     std::size_t for_good = 0;
@@ -93,19 +94,20 @@ class LifeJudge {
       if (is_retired) ++retired;
       if (is_retired || std::ranges::any_of(member->life.retirements, is_final)) ++for_good;
     }
-    if (retired > spare) return Life::State::retired;
-    if (for_good > spare) return Life::State::retiring;
-    return off > spare ? Life::State::drill : Life::State::active;
+    if (retired > spare) return Lifecycle::State::retired;
+    if (for_good > spare) return Lifecycle::State::retiring;
+    return off > spare ? Lifecycle::State::drill : Lifecycle::State::active;
   }
 
-  void look_at(const Holder& holder) {
+  void inspect(const Holder& holder) {
     if (!holder.record || holder.state == "retired") return;
     const std::string& node_name = holder.name;
-    const std::string repair = "`quorate root repair " + record_.root + " --lost " + node_name + "`";
+    const std::string repair =
+        "`quorate root repair " + record_.root + " --lost " + node_name + "`";
     if (holder.life.forgotten_epoch != 0) {
       say(Weight::alarm, "forgotten_epoch", node_name,
-          "AN EPOCH WAS CONFIRMED IN THE NAME OF " + node_name + ", WHICH DOES NOT REMEMBER IT (epoch " +
-              std::to_string(holder.life.forgotten_epoch) +
+          "AN EPOCH WAS CONFIRMED IN THE NAME OF " + node_name +
+              ", WHICH DOES NOT REMEMBER IT (epoch " + std::to_string(holder.life.forgotten_epoch) +
               "). If its database was put back from a copy: " + repair +
               ". If not, somebody else has its identity key: reshare without it");
     }
@@ -118,7 +120,7 @@ class LifeJudge {
               record_.root + "`");
     }
     if (has_lost_share(holder)) {
-      if (!holder.is_member || life_.state == Life::State::retired) return;
+      if (!holder.is_member || run_state_.state == Lifecycle::State::retired) return;
       say(is_one_node() ? Weight::broken : Weight::worn, holder.state, node_name,
           node_name +
               (holder.state == "rolled_back" ? " runs on an old copy of its database: "
@@ -132,13 +134,14 @@ class LifeJudge {
               (holder.is_older_release
                    ? ": upgrade it, and it gives the share up"
                    : ": it gives that up only for a reshare that its own administrators signed"));
-    } else if (life_.state == Life::State::retired && holder.is_member &&
+    } else if (run_state_.state == Lifecycle::State::retired && holder.is_member &&
                holder.state == "active") {
-      say(Weight::note, "not_retired", node_name, node_name + " has not retired it, and still has its share");
+      say(Weight::note, "not_retired", node_name,
+          node_name + " has not retired it, and still has its share");
     }
   }
 
-  void look_at_retirements() {
+  void inspect_retirements() {
     std::map<std::pair<std::string, std::string>, NameSet> nodes;  // by code and words
     NameSet turned_away;
     bool has_begun = false;
@@ -146,7 +149,8 @@ class LifeJudge {
       turned_away.insert(member->life.turned_away.begin(), member->life.turned_away.end());
       for (const ceremony::TakenRetirement& accepted : member->life.retirements) {
         has_begun = has_begun || accepted.retirement.from <= now_s_;
-        if (accepted.is_taken_back || accepted.ends <= now_s_ || member->state == "retired") continue;
+        if (accepted.is_taken_back || accepted.ends <= now_s_ || member->state == "retired")
+          continue;
         const std::string message =
             " from " + format_minute(accepted.retirement.from) + format_end(accepted, record_.root);
         nodes[{is_drill(accepted) ? "drill" : "retiring", message}].insert(member->name);
@@ -163,7 +167,7 @@ class LifeJudge {
             (turned_away.empty() ? "nobody" : joined(turned_away)));
   }
 
-  void look_at_releases() {
+  void inspect_releases() {
     NameSet clients;
     for (const Holder* member : members_) {
       clients.insert(member->life.old_clients.begin(), member->life.old_clients.end());
@@ -176,41 +180,44 @@ class LifeJudge {
         "clients of an older release, which a new epoch would leave behind: " + joined(clients));
   }
 
-  void look_at_refresh() {
+  void inspect_refresh() {
     std::vector<std::uint64_t> since;
     std::vector<std::uint64_t> every;
     for (const Holder* member : members_) {
       if (member->record == record_) since.push_back(member->life.not_before);
       every.push_back(member->refresh_every_s);
     }
-    life_.shares_since_s = median(since);
+    run_state_.shares_since_s = median(since);
     // Whatever node.toml says, a node takes part in one timed refresh a day.
     if (const std::uint64_t every_s = median(every); every_s != 0) {
-      life_.refresh_every_s = std::max(every_s, ceremony::timed_refresh_window_s);
+      run_state_.refresh_every_s = std::max(every_s, ceremony::timed_refresh_window_s);
     }
     for (const Holder* member : members_) {
-      std::string reason = why_missing(*member);
-      if (!reason.empty()) life_.missing_from_refresh.push_back({member->name, std::move(reason)});
+      std::string reason = missing_reason(*member);
+      if (!reason.empty())
+        run_state_.missing_from_refresh.push_back({member->name, std::move(reason)});
     }
   }
 
-  std::string why_missing(const Holder& member) const {
+  std::string missing_reason(const Holder& member) const {
     const bool takes_part = member.problem == "retiring" || member.problem == "handover_pending";
     if (!member.problem.empty() && !takes_part) return member.problem;
     if (member.is_older_release) return "of an older release";
-    if (life_.refresh_every_s == 0) return "";
+    if (run_state_.refresh_every_s == 0) return "";
     if (member.refresh_every_s == 0) return "no refresh_every in its node.toml";
-    if (member.refresh_every_s <= life_.refresh_every_s) return "";
+    if (member.refresh_every_s <= run_state_.refresh_every_s) return "";
     return "its refresh_every is " + format_span(member.refresh_every_s);
   }
 
-  void look_at_age() {
-    if (!life_.is_in_use() || life_.shares_since_s == 0 || life_.refresh_every_s == 0) return;
-    if (life_.shares_since_s >= now_s_) return;
-    const std::uint64_t age_s = now_s_ - life_.shares_since_s;
-    const std::uint64_t beyond = (age_s - 1) / life_.refresh_every_s;
+  void inspect_age() {
+    if (!run_state_.is_in_use() || run_state_.shares_since_s == 0 ||
+        run_state_.refresh_every_s == 0)
+      return;
+    if (run_state_.shares_since_s >= now_s_) return;
+    const std::uint64_t age_s = now_s_ - run_state_.shares_since_s;
+    const std::uint64_t beyond = (age_s - 1) / run_state_.refresh_every_s;
     NameSet missing;
-    for (const Missing& absent : life_.missing_from_refresh)
+    for (const Missing& absent : run_state_.missing_from_refresh)
       missing.insert(absent.node + " (" + absent.why + ")");
     const std::string missing_text = "missing from the refresh: " + joined(missing);
     if (beyond == 1 && !missing.empty()) say(Weight::note, "refresh_waits", "", missing_text);
@@ -221,7 +228,8 @@ class LifeJudge {
             : "no member is missing: see to quorate-refresh.timer, or `quorate root refresh " +
                   record_.root + "`";
     say(Weight::worn, "shares_old", "",
-        "shares are " + format_span(age_s) + " old; " + (missing.empty() ? otherwise : missing_text));
+        "shares are " + format_span(age_s) + " old; " +
+            (missing.empty() ? otherwise : missing_text));
     if (beyond >= 3) propose_reshare();
   }
 
@@ -243,14 +251,14 @@ class LifeJudge {
             (staying.size() == threshold ? "; add a node to these, or it has no spare node" : ""));
   }
 
-  void look_at_reshares() {
-    if (!life_.is_in_use()) return;
-    life_.reshares_left = reshares_left(record_);
-    std::string warning = warning_of_reshares(record_.root, life_.reshares_left);
+  void inspect_reshares() {
+    if (!run_state_.is_in_use()) return;
+    run_state_.reshares_left = reshares_left(record_);
+    std::string warning = warning_of_reshares(record_.root, run_state_.reshares_left);
     if (!warning.empty()) say(Weight::worn, "few_reshares_left", "", std::move(warning));
   }
 
-  void look_at_custody() {
+  void inspect_custody() {
     NameSet files;
     for (const Holder& holder : holders_) {
       const bool has_destroyed =
@@ -267,17 +275,17 @@ class LifeJudge {
   const std::vector<Holder>& holders_;
   std::uint64_t now_s_;
   std::vector<const Holder*> members_;
-  Life life_;
+  Lifecycle run_state_;
 };
 
 }  // namespace
 
-Life life_of(const ceremony::EpochRecord& record, bool is_imported,
-             const std::vector<Holder>& holders, std::uint64_t now_s) {
-  return LifeJudge(record, holders, now_s).run(is_imported);
+Lifecycle life_of(const ceremony::EpochRecord& record, bool is_imported,
+                  const std::vector<Holder>& holders, std::uint64_t now_s) {
+  return LifecycleChecker(record, holders, now_s).run(is_imported);
 }
 
-Life life_of(const Holder& self, std::uint64_t now_s) {
+Lifecycle life_of(const Holder& self, std::uint64_t now_s) {
   return life_of(*self.record, self.life.is_imported(), {self}, now_s);
 }
 
@@ -301,12 +309,13 @@ std::vector<Unaccepted> unaccepted_at(const std::string& node,
   std::vector<Unaccepted> out;
   for (const ceremony::Waiting& pending : waiting) {
     if (pending.not_after <= now_s) continue;
-    out.push_back({ceremony::short_id(pending.id), pending.what, pending.root, node, pending.not_after});
+    out.push_back(
+        {ceremony::short_id(pending.id), pending.what, pending.root, node, pending.not_after});
   }
   return out;
 }
 
-void add_certificate_end(Life& lifecycle, const std::string& root, const x509::Ending& ending,
+void add_certificate_end(Lifecycle& lifecycle, const std::string& root, const x509::Ending& ending,
                          std::uint64_t now_s) {
   constexpr std::uint64_t year_s = std::uint64_t{365} * 86'400;
   const std::uint64_t until_s = ending.until_s;
@@ -320,10 +329,10 @@ void add_certificate_end(Life& lifecycle, const std::string& root, const x509::E
     const bool has_ended = until_s <= now_s;
     // Nobody has said whether clients still use a certificate that was not kept.
     const bool is_broken = has_ended && ending.of != x509::Ending::Of::not_kept;
-    lifecycle.notices.push_back({is_broken ? Weight::broken : Weight::worn, "certificate_ends", "",
-                            "its " + std::string(x509::text(ending.of)) +
-                                (has_ended ? " ENDED on " : " ends on ") + format_minute(until_s) +
-                                ": " + x509::how_to_renew(ending.of, root)});
+    lifecycle.notices.push_back(
+        {is_broken ? Weight::broken : Weight::worn, "certificate_ends", "",
+         "its " + std::string(x509::text(ending.of)) + (has_ended ? " ENDED on " : " ends on ") +
+             format_minute(until_s) + ": " + x509::how_to_renew(ending.of, root)});
   }
   std::ranges::stable_sort(lifecycle.notices, {}, &Notice::weight);
 }

@@ -15,9 +15,9 @@
 namespace quorate::status {
 
 // Said wherever such a root is shown.
-inline constexpr std::string_view imported_words =
+inline constexpr std::string_view imported_message =
     "imported: whoever held this key before can still sign alone";
-inline constexpr std::string_view dealt_words =
+inline constexpr std::string_view dealt_message =
     "dealt: this key was whole on one machine once, and nothing proves that it was wiped";
 
 // One node's word on one root.
@@ -27,7 +27,7 @@ struct Holder {
   std::string problem{};                          // why it can't sign in that epoch
   std::optional<ceremony::EpochRecord> record{};  // none: it is away, or does not have the root
   std::string state{};
-  ceremony::RootLife life{};
+  ceremony::RootLifecycle life{};
   std::uint64_t refresh_every_s = 0;
   std::string custody{};
   bool is_older_release = false;
@@ -36,10 +36,10 @@ struct Holder {
 
 // `holders`: every member, and whoever else has the root. Ages and intervals are the members' median,
 // so that one node can't hide that shares are old.
-Life life_of(const ceremony::EpochRecord& record, bool is_imported,
-             const std::vector<Holder>& holders, std::uint64_t now_s);
+Lifecycle life_of(const ceremony::EpochRecord& record, bool is_imported,
+                  const std::vector<Holder>& holders, std::uint64_t now_s);
 // As one node sees it. `self.record` is there.
-Life life_of(const Holder& self, std::uint64_t now_s);
+Lifecycle life_of(const Holder& self, std::uint64_t now_s);
 
 // How many reshares or repairs the root has left at least. None: there is no limit.
 std::optional<std::size_t> reshares_left(const ceremony::EpochRecord& record);
@@ -47,7 +47,7 @@ std::optional<std::size_t> reshares_left(const ceremony::EpochRecord& record);
 std::string warning_of_reshares(const std::string& root, std::optional<std::size_t> left);
 
 // For a root with terms: when what it has signed stops verifying. Adds a notice from a year before.
-void add_certificate_end(Life& lifecycle, const std::string& root, const x509::Ending& ending,
+void add_certificate_end(Lifecycle& lifecycle, const std::string& root, const x509::Ending& ending,
                          std::uint64_t now_s);
 
 // Without those whose time is over.

@@ -14,7 +14,7 @@
 #include "proto/ssh/armour.h"
 #include "proto/ssh/key_text.h"
 
-namespace quorate::card {
+namespace quorate::wire {
 
 // Finds a card's armour in what arrived by chat or mail.
 //
@@ -45,8 +45,8 @@ Status check_address(const settings::Address& address, const std::string& subjec
 }
 
 Status check_node(const NodeCard& card) {
-  if (!layout::is_name(card.quorum) || !layout::is_name(card.name) ||
-      !layout::is_name(card.operator_name)) {
+  if (!encoding::is_name(card.quorum) || !encoding::is_name(card.name) ||
+      !encoding::is_name(card.operator_name)) {
     return fail(Code::malformed, "a name has 1 to 63 of a-z, 0-9 and -, and does not begin with -");
   }
   QUORATE_CHECK(check_address(card.address, "address"));
@@ -56,14 +56,14 @@ Status check_node(const NodeCard& card) {
   return Done{};
 }
 
-Result<settings::Address> read_address(layout::Reader& in, std::string_view field) {
+Result<settings::Address> read_address(encoding::Reader& in, std::string_view field) {
   QUORATE_TRY(std::string host, in.text(host_limit, field));
   QUORATE_TRY(const std::uint16_t port, in.u16(field));
   return settings::Address{std::move(host), port};
 }
 
 Result<NodeCard> read_node_body(ByteView body) {
-  layout::Reader in(body);
+  encoding::Reader in(body);
   QUORATE_TRY(std::string quorum, in.name("quorum"));
   QUORATE_TRY(std::string node, in.name("name"));
   QUORATE_TRY(std::string operator_name, in.name("operator"));
@@ -116,46 +116,46 @@ Status check_entry(std::string_view text, const NodeCard& card) {
 }
 
 constexpr std::uint8_t person_version = 1;
-constexpr std::size_t person_body_limit = 256 + most_keys * (4 + ssh::public_blob_limit);
+constexpr std::size_t person_body_limit = 256 + max_keys * (4 + ssh::public_blob_limit);
 constexpr std::size_t code_bytes = 10;
 
 Bytes body_of(const PersonCard& card) {
-  layout::Writer out;
-  out.u8(person_version).str(card.name).str(name(card.kind)).u8(card.asks_to_administer ? 1 : 0);
+  encoding::Writer out;
+  out.u8(person_version).str(card.name).str(name(card.kind)).u8(card.requests_admin_role ? 1 : 0);
   out.raw(card.identity.bytes()).count(card.keys.size());
   for (const ssh::PublicKey& key : card.keys) out.blob(key.blob());
   return std::move(out).bytes();
 }
 
 Result<PersonCard> read_person_body(ByteView body) {
-  layout::Reader in(body);
+  encoding::Reader in(body);
   QUORATE_TRY(const std::uint8_t version, in.u8("version"));
   if (version != person_version)
     return fail(Code::malformed, "it has a version that this release does not know");
   QUORATE_TRY(const std::uint8_t size, in.u8("name"));
   QUORATE_TRY(const ByteView person, in.raw(size, "name"));
   QUORATE_TRY(const std::string kind_name, in.name("kind"));
-  const std::optional<Kind> kind = kind_of(kind_name);
+  const std::optional<CardKind> kind = card_kind(kind_name);
   if (!kind) return fail(Code::malformed, "it is not of a person, a server or a timer");
   QUORATE_TRY(const std::uint8_t administers, in.u8("administrator"));
   if (administers > 1) return fail(Code::malformed, "administrator: neither 0 nor 1");
   QUORATE_TRY(const ed25519::Point identity, in.point("identity"));
   PersonCard card{std::string(text_of(person)), identity, {}, *kind, administers == 1};
-  QUORATE_TRY(const std::uint16_t count, in.count(most_keys, "keys"));
+  QUORATE_TRY(const std::uint16_t count, in.count(max_keys, "keys"));
   for (std::uint16_t i = 0; i < count; ++i) {
     QUORATE_TRY(const ByteView blob, in.blob(ssh::public_blob_limit, "key"));
     QUORATE_TRY(ssh::PublicKey key, ssh::PublicKey::parse(blob));
     card.keys.push_back(std::move(key));
   }
   QUORATE_CHECK(in.finish("card"));
-  QUORATE_CHECK(check(card));
+  QUORATE_CHECK(check_card(card));
   return card;
 }
 
 // Without blanks, line ends and quoting. Whatever is not ASCII may have been hyphens, and
-// saved::narrowed() writes ? for it, so both become hyphens. Base64 has none of these characters.
+// text::narrowed() writes ? for it, so both become hyphens. Base64 has none of these characters.
 std::string squeezed(std::string_view text) {
-  const std::string tidy = saved::tidied(saved::narrowed(text)).value_or("");
+  const std::string tidy = text::tidied(text::narrowed(text)).value_or("");
   std::string out;
   for (const char c : tidy) {
     if (std::string_view(" \n>|#").find(c) != std::string_view::npos) continue;
@@ -215,35 +215,35 @@ Result<Bytes> card_bytes(std::string_view label, std::string_view text, std::siz
 
 }  // namespace
 
-Result<layout::Signed> sign(const NodeCard& card, const ed25519::SigningKey& identity) {
+Result<encoding::Signed> sign_card(const NodeCard& card, const ed25519::SigningKey& identity) {
   QUORATE_CHECK(check_node(card));
   if (identity.public_key() != card.identity)
     return fail(Code::malformed, "a node's card is signed by the identity that it names");
   const settings::Address web = card.web.value_or(settings::Address{});
-  layout::Writer out;
+  encoding::Writer out;
   out.str(card.quorum).str(card.name).str(card.operator_name);
   out.text(card.address.host).u16(card.address.port).text(web.host).u16(web.port);
   out.raw(card.identity.bytes()).raw(card.cosigner.bytes()).u64(card.issued_s);
-  return layout::Signed{out.bytes(), layout::sign(identity, node_card_label, out.bytes())};
+  return encoding::Signed{out.bytes(), encoding::sign(identity, node_card_label, out.bytes())};
 }
 
-Result<NodeCard> verify(const layout::Signed& signed_card) {
+Result<NodeCard> verify_card(const encoding::Signed& signed_card) {
   if (signed_card.body.size() > node_card_body_limit)
     return fail(Code::too_large, "the node's card is too long");
   Result<NodeCard> card = read_node_body(signed_card.body);
   if (!card) return fail(Code::malformed, "the node's card can't be read: " + card.error().message);
-  if (!layout::verifies(card->identity, node_card_label, signed_card.body, signed_card.signature))
+  if (!encoding::verifies(card->identity, node_card_label, signed_card.body, signed_card.signature))
     return fail(Code::malformed, "the node's card is not signed by the identity that it names");
   return card;
 }
 
-Result<std::string> format(const layout::Signed& signed_card) {
-  QUORATE_TRY(const NodeCard card, verify(signed_card));
+Result<std::string> format_card(const encoding::Signed& signed_card) {
+  QUORATE_TRY(const NodeCard card, verify_card(signed_card));
   std::string text = "# The card of the node " + card.name + " of the quorum " + card.quorum +
                      ", for `quorate roster add`.\n[[node]]\n";
   for (const auto& [key, value] : entry_of(card))
     text += key + " = " + settings::in_quotes(value) + "\n";
-  const Bytes both = layout::Writer().raw(signed_card.body).raw(signed_card.signature).bytes();
+  const Bytes both = encoding::Writer().raw(signed_card.body).raw(signed_card.signature).bytes();
   const std::string armour = ssh::armour(node_armour, both, 64);
   for (std::string_view rest = armour; !rest.empty();)
     text.append("# ").append(take_until(rest, '\n')).append("\n");
@@ -253,7 +253,7 @@ Result<std::string> format(const layout::Signed& signed_card) {
 bool is_node_card(std::string_view text) { return has_card(node_armour, text); }
 
 Result<SignedNodeCard> parse_node_card(std::string_view text) {
-  QUORATE_TRY(const std::string tidy, saved::tidied(saved::narrowed(text)));
+  QUORATE_TRY(const std::string tidy, text::tidied(text::narrowed(text)));
   if (!is_node_card(text)) {
     return fail(
         Code::malformed,
@@ -265,43 +265,43 @@ Result<SignedNodeCard> parse_node_card(std::string_view text) {
               card_bytes(node_armour, text, node_card_body_limit + signature_size));
   if (both.size() <= signature_size) return fail(Code::malformed, "the node's card is too short");
   const auto end = both.end() - static_cast<std::ptrdiff_t>(signature_size);
-  layout::Signed signed_card{Bytes(both.begin(), end), {}};
+  encoding::Signed signed_card{Bytes(both.begin(), end), {}};
   std::copy(end, both.end(), signed_card.signature.begin());
-  QUORATE_TRY(NodeCard card, verify(signed_card));
+  QUORATE_TRY(NodeCard card, verify_card(signed_card));
   QUORATE_CHECK(check_entry(tidy, card));
   return SignedNodeCard{std::move(card), std::move(signed_card)};
 }
 
-std::string_view name(Kind kind) {
+std::string_view name(CardKind kind) {
   switch (kind) {
-    case Kind::person: return "person";
-    case Kind::server: return "server";
-    case Kind::timer: return "timer";
+    case CardKind::person: return "person";
+    case CardKind::server: return "server";
+    case CardKind::timer: return "timer";
   }
   return {};
 }
 
-std::optional<Kind> kind_of(std::string_view kind_name) {
-  for (const Kind kind : {Kind::person, Kind::server, Kind::timer}) {
+std::optional<CardKind> card_kind(std::string_view kind_name) {
+  for (const CardKind kind : {CardKind::person, CardKind::server, CardKind::timer}) {
     if (name(kind) == kind_name) return kind;
   }
   return std::nullopt;
 }
 
-Status check(const PersonCard& card) {
+Status check_card(const PersonCard& card) {
   if (!is_person_name(card.name))
     return fail(Code::malformed, std::string("a name has ") + person_name_rule);
-  if (card.kind != Kind::person && !layout::is_name(card.name))
+  if (card.kind != CardKind::person && !encoding::is_name(card.name))
     return fail(Code::malformed, "only a person's name may have a dot or an underscore");
-  if (card.keys.empty() || card.keys.size() > most_keys)
-    return fail(Code::malformed, "a card has 1 to " + std::to_string(most_keys) + " keys");
+  if (card.keys.empty() || card.keys.size() > max_keys)
+    return fail(Code::malformed, "a card has 1 to " + std::to_string(max_keys) + " keys");
   if (std::set(card.keys.begin(), card.keys.end()).size() != card.keys.size())
     return fail(Code::malformed, "a card has each key only once");
   return Done{};
 }
 
-std::string format(const PersonCard& card) {
-  QUORATE_INVARIANT(check(card).has_value());
+std::string format_card(const PersonCard& card) {
+  QUORATE_INVARIANT(check_card(card).has_value());
   return "The Quorate card of the " + std::string(name(card.kind)) + " " + card.name +
          ". It holds no secret.\nThe operators admit it.\n" +
          ssh::armour(person_armour, body_of(card), 64);
@@ -327,10 +327,10 @@ Result<PersonCard> parse_person_card(std::string_view text) {
 }
 
 std::string check_code(const PersonCard& card) {
-  return check_code(layout::hash("person-card", body_of(card)));
+  return check_code(encoding::hash("person-card", body_of(card)));
 }
 
-std::string check_code(const layout::Hash& hash) {
+std::string check_code(const encoding::Hash& hash) {
   const std::string digits = to_hex(hash);
   std::string code;
   for (std::size_t at = 0; at < 2 * code_bytes; at += 4)
@@ -338,4 +338,4 @@ std::string check_code(const layout::Hash& hash) {
   return code;
 }
 
-}  // namespace quorate::card
+}  // namespace quorate::wire

@@ -110,11 +110,11 @@ Result<std::vector<frost::EncodedCommitment>> still_encoded(
   return out;
 }
 
-Result<signing::Brief> decode(const v1::Brief& message) {
+Result<ceremony::Brief> decode(const v1::Brief& message) {
   const ByteView path = view(message.path());
-  if (path.size() % 32 != 0 || path.size() / 32 > signing::slice_path_limit)
+  if (path.size() % 32 != 0 || path.size() / 32 > ceremony::slice_path_limit)
     return fail(Code::malformed, "a slice's path has at most 32 hashes of 32 bytes");
-  signing::Brief out{{message.size(), {}, message.place(), {}}, {}};
+  ceremony::Brief out{{message.size(), {}, message.place(), {}}, {}};
   QUORATE_TRY(out.slice.root, read_array<32>(message.root(), "a slice's root has 32 bytes"));
   QUORATE_TRY(out.named_r, read_array<32>(message.named_r(), "a named R has 32 bytes"));
   out.slice.path.resize(path.size() / 32);
@@ -123,8 +123,8 @@ Result<signing::Brief> decode(const v1::Brief& message) {
   return out;
 }
 
-Result<layout::Signed> decode(const v1::Signed& message) {
-  layout::Signed out;
+Result<encoding::Signed> decode(const v1::Signed& message) {
+  encoding::Signed out;
   if (message.signature().size() != out.signature.size()) {
     return fail(Code::malformed,
                 "a signature has 64 bytes, this one " + std::to_string(message.signature().size()));
@@ -141,9 +141,9 @@ Result<std::vector<frost::Commitment>> decode(
   return frost::decoded(commitments);
 }
 
-Result<std::vector<layout::Signed>> decode(
+Result<std::vector<encoding::Signed>> decode(
     const google::protobuf::RepeatedPtrField<v1::Signed>& messages) {
-  std::vector<layout::Signed> out;
+  std::vector<encoding::Signed> out;
   for (const v1::Signed& message : messages) {
     QUORATE_TRY(out.emplace_back(), decode(message));
   }
@@ -156,19 +156,19 @@ void put(v1::Commitment& message, const frost::EncodedCommitment& commitment) {
   assign(message.mutable_binding(), commitment.binding);
 }
 
-void put(v1::Signed& message, const layout::Signed& signed_body) {
+void put(v1::Signed& message, const encoding::Signed& signed_body) {
   assign(message.mutable_body(), signed_body.body);
   assign(message.mutable_signature(), signed_body.signature);
 }
 
-void put(v1::Brief& message, const signing::Brief& brief) {
+void put(v1::Brief& message, const ceremony::Brief& brief) {
   message.set_size(brief.slice.size);
   assign(message.mutable_root(), brief.slice.root);
   message.set_place(brief.slice.place);
   std::string& path = *message.mutable_path();
   path.clear();
   path.reserve(32 * brief.slice.path.size());
-  for (const layout::Hash& hash : brief.slice.path) path += text_of(hash);
+  for (const encoding::Hash& hash : brief.slice.path) path += text_of(hash);
   assign(message.mutable_named_r(), brief.named_r);
 }
 
@@ -178,7 +178,7 @@ v1::Commitment message_of(const frost::Commitment& commitment) {
   return out;
 }
 
-v1::Signed message_of(const layout::Signed& signed_body) {
+v1::Signed message_of(const encoding::Signed& signed_body) {
   v1::Signed out;
   put(out, signed_body);
   return out;
@@ -188,7 +188,7 @@ Result<std::vector<Bytes>> decode_administrators(
     const google::protobuf::RepeatedPtrField<std::string>& signatures) {
   std::vector<Bytes> blobs;
   for (const std::string& blob : signatures) {
-    if (blobs.size() == ceremony::most_administrators || blob.size() > ceremony::largest_sshsig) {
+    if (blobs.size() == ceremony::max_administrators || blob.size() > ceremony::max_sshsig_size) {
       return fail(Code::too_large, "at most 16 signatures of administrators, of 8 KiB each");
     }
     append(blobs.emplace_back(), view(blob));
@@ -196,14 +196,14 @@ Result<std::vector<Bytes>> decode_administrators(
   return blobs;
 }
 
-Result<ceremony::Certificate> decode(const v1::Activate& message) {
+Result<ceremony::SignedTranscript> decode(const v1::Activate& message) {
   if (std::max({message.hellos_size(), message.deals_size(), message.confirms_size()}) >
-      static_cast<int>(2 * ceremony::most_members)) {
+      static_cast<int>(2 * ceremony::max_members)) {
     return fail(Code::too_large, "more messages of one step than a ceremony has");
   }
   if (message.proposal().size() > ceremony::largest_proposal)
     return fail(Code::too_large, "a proposal has at most 32 KiB");
-  ceremony::Certificate certificate;
+  ceremony::SignedTranscript certificate;
   append(certificate.proposal, view(message.proposal()));
   QUORATE_TRY(certificate.hellos, decode(message.hellos()));
   QUORATE_TRY(certificate.deals, decode(message.deals()));
@@ -212,14 +212,14 @@ Result<ceremony::Certificate> decode(const v1::Activate& message) {
   return certificate;
 }
 
-Result<ceremony::RootLife> decode(const v1::Root& message) {
+Result<ceremony::RootLifecycle> decode(const v1::Root& message) {
   if (message.kind() > UINT8_MAX) return fail(Code::malformed, "a ceremony's kind is one byte");
-  ceremony::RootLife lifecycle{{},
-                          static_cast<std::uint8_t>(message.kind()),
-                          message.not_before(),
-                          message.refresh_due(),
-                          message.forgotten_epoch(),
-                          message.refuses_before()};
+  ceremony::RootLifecycle lifecycle{{},
+                                    static_cast<std::uint8_t>(message.kind()),
+                                    message.not_before(),
+                                    message.refresh_due(),
+                                    message.forgotten_epoch(),
+                                    message.refuses_before()};
   if (!message.ceremony().empty()) {
     QUORATE_TRY(lifecycle.ceremony, ceremony_id(message.ceremony()));
   }
@@ -229,14 +229,15 @@ Result<ceremony::RootLife> decode(const v1::Root& message) {
     lifecycle.retirements.push_back({*retirement, accepted.ends(), accepted.taken_back() != 0});
   }
   for (const v1::PendingHandOver& pending : message.handovers()) {
-    QUORATE_TRY(const layout::Hash transcript, ceremony_id(pending.transcript()));
+    QUORATE_TRY(const encoding::Hash transcript, ceremony_id(pending.transcript()));
     lifecycle.handovers.push_back({transcript, pending.since()});
   }
   // They end up in a command line that people copy.
   for (const std::string& name : message.old_clients()) {
-    if (card::is_person_name(name)) lifecycle.old_clients.push_back(name);
+    if (is_person_name(name)) lifecycle.old_clients.push_back(name);
   }
-  for (const std::string& name : message.turned_away()) lifecycle.turned_away.push_back(printable(name));
+  for (const std::string& name : message.turned_away())
+    lifecycle.turned_away.push_back(printable(name));
   return lifecycle;
 }
 
@@ -246,7 +247,7 @@ Result<ceremony::Waiting> decode(const v1::Waiting& message) {
                            message.not_after()};
 }
 
-v1::Activate message_of(const ceremony::Certificate& certificate) {
+v1::Activate message_of(const ceremony::SignedTranscript& certificate) {
   v1::Activate message;
   message.set_proposal(field(certificate.proposal));
   for (const auto& hello : certificate.hellos) *message.add_hellos() = message_of(hello);
@@ -256,7 +257,7 @@ v1::Activate message_of(const ceremony::Certificate& certificate) {
   return message;
 }
 
-v1::Root message_of(const ceremony::RootLife& lifecycle) {
+v1::Root message_of(const ceremony::RootLifecycle& lifecycle) {
   v1::Root message;
   message.set_ceremony(field(lifecycle.ceremony));
   message.set_kind(lifecycle.kind);
@@ -289,15 +290,15 @@ v1::Waiting message_of(const ceremony::Waiting& waiting) {
   return message;
 }
 
-void downgrade(v1::Answer& answer, layout::Protocol protocol) {
-  if (protocol < layout::Protocol::v3) downgrade_to_second(answer);
-  if (protocol < layout::Protocol::v2) downgrade_to_first(answer);
+void downgrade(v1::Answer& answer, encoding::Protocol protocol) {
+  if (protocol < encoding::Protocol::v3) downgrade_to_second(answer);
+  if (protocol < encoding::Protocol::v2) downgrade_to_first(answer);
 }
 
-void downgrade(v1::Ask& ask, layout::Protocol protocol) {
-  if (protocol >= layout::Protocol::v3) return;
-  if (ask.has_sign()) ask.mutable_sign()->clear_brief();
-  if (ask.has_history()) ask.mutable_history()->clear_packed();
+void downgrade(v1::Ask& call, encoding::Protocol protocol) {
+  if (protocol >= encoding::Protocol::v3) return;
+  if (call.has_sign()) call.mutable_sign()->clear_brief();
+  if (call.has_history()) call.mutable_history()->clear_packed();
 }
 
 }  // namespace quorate::wire

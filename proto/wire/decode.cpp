@@ -42,7 +42,7 @@ void serialize(const google::protobuf::Message& message, Bytes& out) {
 
 template <typename Message>
 Result<Message> decode_strictly(ByteView bytes, Message message, std::string_view subject) {
-  if (bytes.size() > longest_message) {
+  if (bytes.size() > max_message_length) {
     return fail(Code::too_large, std::string(subject) + " is longer than a frame may be");
   }
   QUORATE_CHECK(check_shape(bytes, *Message::descriptor()));
@@ -118,9 +118,9 @@ Status Walk::through(const Descriptor& type) {
 }
 
 Status Walk::through_field(const Descriptor& type, const FieldDescriptor*& found) {
-  if (++fields_ > most_fields) {
+  if (++fields_ > max_fields) {
     return fail(Code::too_large,
-                "a message with more than " + std::to_string(most_fields) + " fields");
+                "a message with more than " + std::to_string(max_fields) + " fields");
   }
   std::uint32_t tag = 0;
   if (!input_.ReadVarint32(&tag)) return fail(Code::malformed, "a field's number ends early");
@@ -178,7 +178,7 @@ std::size_t count_fields(const google::protobuf::Message& message) {  // NOLINT(
     if (field->cpp_type() != FieldDescriptor::CPPTYPE_MESSAGE) continue;
     for (int i = 0; i < items; ++i) {
       count += count_fields(field->is_repeated() ? mirror.GetRepeatedMessage(message, field, i)
-                                               : mirror.GetMessage(message, field));
+                                                 : mirror.GetMessage(message, field));
     }
   }
   return count;
@@ -186,10 +186,10 @@ std::size_t count_fields(const google::protobuf::Message& message) {  // NOLINT(
 
 }  // namespace
 
-Result<v1::Ask> decode_ask(ByteView message) {
-  QUORATE_TRY(v1::Ask ask, decode_strictly(message, spare_ask(), "the ask"));
-  if (ask.id() == 0) return fail(Code::malformed, "the ask has no id");
-  return ask;
+Result<v1::Ask> decode_call(ByteView message) {
+  QUORATE_TRY(v1::Ask call, decode_strictly(message, spare_call(), "the ask"));
+  if (call.id() == 0) return fail(Code::malformed, "the ask has no id");
+  return call;
 }
 
 Result<v1::Answer> decode_answer(ByteView message) {
@@ -211,8 +211,8 @@ ByteView encode_in_place(const google::protobuf::Message& message) {
 Status check_shape(ByteView message, const Descriptor& type) { return Walk(message).through(type); }
 
 bool fits_frame(const google::protobuf::Message& message) {
-  return message.ByteSizeLong() + spare_bytes <= longest_message &&
-         count_fields(message) + spare_fields <= most_fields;
+  return message.ByteSizeLong() + spare_bytes <= max_message_length &&
+         count_fields(message) + spare_fields <= max_fields;
 }
 
 Result<std::string> read_printable(const std::string& text, std::string_view subject) {
@@ -221,7 +221,7 @@ Result<std::string> read_printable(const std::string& text, std::string_view sub
 }
 
 Result<std::string> read_name(const std::string& text, std::string_view subject) {
-  if (layout::is_name(text)) return text;
+  if (encoding::is_name(text)) return text;
   return fail(Code::malformed, std::string(subject) + " is no name");
 }
 
@@ -229,7 +229,7 @@ Result<ByteArray<32>> read_hash(const std::string& bytes, std::string_view subje
   return read_array<32>(bytes, std::string(subject) + " does not have 32 bytes");
 }
 
-Status check_most(int count, std::size_t max_count, std::string_view subject) {
+Status check_max(int count, std::size_t max_count, std::string_view subject) {
   if (static_cast<std::size_t>(count) <= max_count) return Done{};
   return fail(Code::too_large,
               "it lists more than " + std::to_string(max_count) + " " + std::string(subject));

@@ -6,7 +6,7 @@
 //      unset oneofs
 //   2. protobuf's own decoding, which refuses what is no UTF-8 in a `string`
 //   3. encoding again: the bytes must be the same, so that each message has one form
-// Errors of decode_ask() and decode_answer(): `malformed`, and `too_large` for the count of fields
+// Errors of decode_call() and decode_answer(): `malformed`, and `too_large` for the count of fields
 // and for more bytes than a frame holds. What stands in a `bytes` field is judged by whoever owns
 // its layout; convert.h has the few that several modules share.
 
@@ -26,7 +26,7 @@
 namespace quorate::wire {
 
 // The id is not 0.
-Result<v1::Ask> decode_ask(ByteView message);
+Result<v1::Ask> decode_call(ByteView message);
 // The id may be 0: the node could not read our frame, or would not have this connection at all.
 Result<v1::Answer> decode_answer(ByteView message);
 
@@ -54,10 +54,10 @@ Result<ByteArray<n>> read_array(const std::string& field, std::string_view other
 // The walk over a raw message, before protobuf sees it: along the schema, at every depth, without
 // making a single object. One megabyte of empty submessages would become fifty of objects.
 
-constexpr std::size_t most_fields = 8'192;
+constexpr std::size_t max_fields = 8'192;
 
 // Refuses with
-//   too_large   more than most_fields fields, counted at all depths together
+//   too_large   more than max_fields fields, counted at all depths together
 //   malformed   a field the schema does not know, or with another wire type than its own; a length
 //               that leads out of its message; a oneof with nothing set
 // What it accepts may still not be canonical: see step 3 above.
@@ -73,6 +73,6 @@ Result<std::string> read_printable(const std::string& text, std::string_view sub
 Result<std::string> read_name(const std::string& text, std::string_view subject);
 Result<ByteArray<32>> read_hash(const std::string& bytes, std::string_view subject);
 // `too_large` for a list with more items.
-Status check_most(int count, std::size_t max_count, std::string_view subject);
+Status check_max(int count, std::size_t max_count, std::string_view subject);
 
 }  // namespace quorate::wire

@@ -35,8 +35,8 @@ Result<std::vector<std::string>> read_text_set(const TextFields& texts, std::str
   return out;
 }
 
-Result<details::Caller> read_detail(const v1::Caller& message) {
-  details::Caller out{};
+Result<wire::Caller> read_detail(const v1::Caller& message) {
+  wire::Caller out{};
   QUORATE_TRY(out.client, read_printable(message.client(), "the client's name"));
   QUORATE_TRY(out.roles, read_text_set(message.roles(), "roles"));
   QUORATE_TRY(out.person, read_printable(message.person(), "the person's name"));
@@ -45,24 +45,24 @@ Result<details::Caller> read_detail(const v1::Caller& message) {
   return out;
 }
 
-Result<details::ProfileDigest> read_detail(const v1::ProfileDigest& message) {
-  details::ProfileDigest out{};
+Result<wire::ProfileDigest> read_detail(const v1::ProfileDigest& message) {
+  wire::ProfileDigest out{};
   QUORATE_TRY(out.name, read_name(message.name(), "a profile"));
   QUORATE_TRY(out.root, read_name(message.root(), "a profile's root"));
   QUORATE_TRY(out.hash, read_hash(message.hash(), "a profile's hash"));
   return out;
 }
 
-Result<details::GroupDigest> read_detail(const v1::GroupDigest& message) {
-  details::GroupDigest out{};
+Result<wire::GroupDigest> read_detail(const v1::GroupDigest& message) {
+  wire::GroupDigest out{};
   QUORATE_TRY(out.name, read_printable(message.name(), "a group's name"));
   QUORATE_TRY(out.hash, read_hash(message.hash(), "a group's hash"));
   QUORATE_TRY(out.members, read_text_set(message.members(), "members of a group"));
   return out;
 }
 
-Result<details::Login> read_detail(const v1::Login& message) {
-  details::Login out{};
+Result<wire::Login> read_detail(const v1::Login& message) {
+  wire::Login out{};
   QUORATE_TRY(out.issuer, read_printable(message.issuer(), "an issuer"));
   QUORATE_TRY(out.client_id, read_printable(message.client_id(), "a client id"));
   QUORATE_TRY(out.scopes, read_texts(message.scopes(), "scopes"));
@@ -77,8 +77,8 @@ Result<details::Login> read_detail(const v1::Login& message) {
   return out;
 }
 
-Result<details::Successor> read_detail(const v1::Successor& message) {
-  details::Successor out{};
+Result<wire::Successor> read_detail(const v1::Successor& message) {
+  wire::Successor out{};
   QUORATE_TRY(out.root, read_name(message.root(), "a replaced root"));
   QUORATE_TRY(out.by, read_name(message.by(), "a successor"));
   if (!message.id().empty()) {
@@ -89,9 +89,10 @@ Result<details::Successor> read_detail(const v1::Successor& message) {
 }
 
 template <typename Item, typename Message>
-Result<std::vector<Item>> read_details(const RepeatedPtrField<Message>& messages, std::size_t max_count,
-                                       std::string Item::* key, std::string_view subject) {
-  QUORATE_CHECK(check_most(messages.size(), max_count, subject));
+Result<std::vector<Item>> read_details(const RepeatedPtrField<Message>& messages,
+                                       std::size_t max_count, std::string Item::* key,
+                                       std::string_view subject) {
+  QUORATE_CHECK(check_max(messages.size(), max_count, subject));
   std::vector<Item> out;
   for (const Message& message : messages) {
     QUORATE_TRY(Item item, read_detail(message));
@@ -107,7 +108,7 @@ void write_text_set(TextFields& out, const std::vector<std::string>& texts) {
   for (const std::string& text : sorted) *out.Add() = text;
 }
 
-void write_detail(v1::Caller& out, const details::Caller& caller) {
+void write_detail(v1::Caller& out, const wire::Caller& caller) {
   out.set_client(printable(caller.client));
   write_text_set(*out.mutable_roles(), caller.roles);
   out.set_person(printable(caller.person));
@@ -115,19 +116,19 @@ void write_detail(v1::Caller& out, const details::Caller& caller) {
   write_text_set(*out.mutable_keys(), caller.keys);
 }
 
-void write_detail(v1::ProfileDigest& out, const details::ProfileDigest& profile) {
+void write_detail(v1::ProfileDigest& out, const wire::ProfileDigest& profile) {
   out.set_name(profile.name);
   out.set_root(profile.root);
   out.set_hash(field(profile.hash));
 }
 
-void write_detail(v1::GroupDigest& out, const details::GroupDigest& group) {
+void write_detail(v1::GroupDigest& out, const wire::GroupDigest& group) {
   out.set_name(printable(group.name));
   out.set_hash(field(group.hash));
   write_text_set(*out.mutable_members(), group.members);
 }
 
-void write_detail(v1::Login& out, const details::Login& login) {
+void write_detail(v1::Login& out, const wire::Login& login) {
   out.set_issuer(printable(login.issuer));
   out.set_client_id(printable(login.client_id));
   for (const std::string& scope : login.scopes) out.add_scopes(printable(scope));
@@ -141,7 +142,7 @@ void write_detail(v1::Login& out, const details::Login& login) {
   for (const std::string& extension : login.extensions) out.add_extensions(printable(extension));
 }
 
-void write_detail(v1::Successor& out, const details::Successor& successor) {
+void write_detail(v1::Successor& out, const wire::Successor& successor) {
   out.set_root(successor.root);
   out.set_by(successor.by);
   if (successor.id) out.set_id(field(*successor.id));
@@ -149,8 +150,8 @@ void write_detail(v1::Successor& out, const details::Successor& successor) {
 }
 
 template <typename Item, typename Message>
-void write_details(RepeatedPtrField<Message>& out, const std::vector<Item>& items, std::size_t max_count,
-                   std::string Item::* key) {
+void write_details(RepeatedPtrField<Message>& out, const std::vector<Item>& items,
+                   std::size_t max_count, std::string Item::* key) {
   if (items.size() > max_count) return;
   std::map<std::string, const Item*> sorted;
   for (const Item& item : items) sorted.emplace(printable(item.*key), &item);
@@ -159,17 +160,17 @@ void write_details(RepeatedPtrField<Message>& out, const std::vector<Item>& item
 
 }  // namespace
 
-Result<details::Details> decode(const v1::Details& message) {
-  using namespace details;  // NOLINT(google-build-using-namespace): within this function
+Result<wire::Details> decode(const v1::Details& message) {
+  using namespace wire;  // NOLINT(google-build-using-namespace): within this function
   Details out{};
   QUORATE_TRY(out.caller, read_detail(message.caller()));
   QUORATE_TRY(out.profiles,
-              read_details(message.profiles(), most_digests, &ProfileDigest::name, "profiles"));
+              read_details(message.profiles(), max_digests, &ProfileDigest::name, "profiles"));
   QUORATE_TRY(out.groups,
-              read_details(message.groups(), most_digests, &GroupDigest::name, "groups"));
-  QUORATE_TRY(out.logins, read_details(message.logins(), most_logins, &Login::issuer, "logins"));
+              read_details(message.groups(), max_digests, &GroupDigest::name, "groups"));
+  QUORATE_TRY(out.logins, read_details(message.logins(), max_logins, &Login::issuer, "logins"));
   QUORATE_TRY(out.successors,
-              read_details(message.successors(), most_successors, &Successor::root, "successors"));
+              read_details(message.successors(), max_successors, &Successor::root, "successors"));
   QUORATE_TRY(out.other_people, read_texts(message.other_people(), "other people"));
   if (!message.follows().empty()) {
     QUORATE_TRY(out.follows, read_hash(message.follows(), "the followed root"));
@@ -179,15 +180,17 @@ Result<details::Details> decode(const v1::Details& message) {
   return out;
 }
 
-v1::Details message_of(const details::Details& node_details) {
-  using namespace details;  // NOLINT(google-build-using-namespace): within this function
+v1::Details message_of(const wire::Details& node_details) {
+  using namespace wire;  // NOLINT(google-build-using-namespace): within this function
   v1::Details out;
   write_detail(*out.mutable_caller(), node_details.caller);
-  write_details(*out.mutable_profiles(), node_details.profiles, most_digests, &ProfileDigest::name);
-  write_details(*out.mutable_groups(), node_details.groups, most_digests, &GroupDigest::name);
-  write_details(*out.mutable_logins(), node_details.logins, most_logins, &Login::issuer);
-  write_details(*out.mutable_successors(), node_details.successors, most_successors, &Successor::root);
-  for (const std::string& person : node_details.other_people) out.add_other_people(printable(person));
+  write_details(*out.mutable_profiles(), node_details.profiles, max_digests, &ProfileDigest::name);
+  write_details(*out.mutable_groups(), node_details.groups, max_digests, &GroupDigest::name);
+  write_details(*out.mutable_logins(), node_details.logins, max_logins, &Login::issuer);
+  write_details(*out.mutable_successors(), node_details.successors, max_successors,
+                &Successor::root);
+  for (const std::string& person : node_details.other_people)
+    out.add_other_people(printable(person));
   if (node_details.follows) out.set_follows(field(*node_details.follows));
   write_text_set(*out.mutable_operator_keys(), node_details.operator_keys);
   out.set_offer(printable(node_details.offer));

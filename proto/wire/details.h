@@ -13,11 +13,11 @@
 #include "crypto/base/result.h"
 #include "proto/wire/forward.h"
 
-namespace quorate::details {
+namespace quorate::wire {
 
-inline constexpr std::size_t most_digests = 1'024;
-inline constexpr std::size_t most_logins = 16;
-inline constexpr std::size_t most_successors = 256;
+inline constexpr std::size_t max_digests = 1'024;
+inline constexpr std::size_t max_logins = 16;
+inline constexpr std::size_t max_successors = 256;
 
 struct Caller {
   std::string client;                 // empty: a guest
@@ -57,7 +57,7 @@ struct Login {
   std::string key_id;     // the same; empty: any
   std::uint64_t validity_s;
   std::vector<std::string> extensions;
-  std::string trusted_email_claim = {};  // these two as in subject::Naming
+  std::string trusted_email_claim = {};  // these two as in statement::Naming
   std::string account_claim = {};
   bool takes_lower_case = false;  // not sent: the node has the feature `accounts`
 
@@ -90,21 +90,17 @@ struct Details {
   friend bool operator==(const Details&, const Details&) = default;
 };
 
-}  // namespace quorate::details
-
-namespace quorate::wire {
-
 // A node's details on the wire: what one side writes and the other reads.
 
 // Refuses with `too_large` beyond the limits above, and with `malformed` for a list that does
 // not ascend, a hash of another size, a root or profile that is no name, and a text that is not
 // printable ASCII. So all that it returns may be printed.
-Result<details::Details> decode(const v1::Details& message);
+Result<wire::Details> decode(const v1::Details& message);
 
 // decode() accepts the result, if roots and profiles are names. Lists are sorted and texts made
 // printable. A list beyond its limit is left out whole, since a part of it would look like a
 // difference between nodes.
-v1::Details message_of(const details::Details& node_details);
+v1::Details message_of(const wire::Details& node_details);
 
 // Leaves out of a description what keeps it from fitting a frame, in this order: the groups' members,
 // the digests, the cards, all details.

@@ -21,7 +21,7 @@
 
 namespace quorate::wire {
 
-constexpr std::size_t longest_message = 1'048'576;
+constexpr std::size_t max_message_length = 1'048'576;
 
 class FrameReader {
  public:

@@ -8,69 +8,66 @@
 #include "proto/encoding/layout.h"
 #include "proto/wire/quorate.pb.h"
 
-namespace quorate::health {
+namespace quorate::wire {
 
 namespace {
 
-constexpr std::size_t longest_word = 32;
+constexpr std::size_t max_word_length = 32;
 
 // Of a fault's code, and of a replica's state.
 bool is_word(std::string_view text) {
-  return !text.empty() && text.size() <= longest_word &&
+  return !text.empty() && text.size() <= max_word_length &&
          std::ranges::all_of(text, [](char c) { return c == '_' || (c >= 'a' && c <= 'z'); });
 }
 
 }  // namespace
 
-const Fault* refusing(const std::vector<Fault>& faults, std::string_view root) {
-  for (const Fault& fault : faults) {
+const HealthFault* refusing(const std::vector<HealthFault>& faults, std::string_view root) {
+  for (const HealthFault& fault : faults) {
     if (fault.refuses && (fault.root.empty() || fault.root == root)) return &fault;
   }
   return nullptr;
 }
 
-}  // namespace quorate::health
-
-namespace quorate::wire {
 namespace {
 
-constexpr int most_faults_or_lists = 256;
-constexpr std::size_t longest_fault_words = 1024;
+constexpr int max_faults_or_lists = 256;
+constexpr std::size_t max_fault_text_size = 1024;
 
 }  // namespace
 
-Result<health::Health> decode(const v1::Health& message) {
-  if (std::max(message.faults_size(), message.lists_size()) > most_faults_or_lists)
+Result<Health> decode(const v1::Health& message) {
+  if (std::max(message.faults_size(), message.lists_size()) > max_faults_or_lists)
     return fail(Code::too_large, "it reports more faults or lists than any node has");
-  health::Health out{message.time_s(), {}, {}, message.bundle_version(), message.bundle_expires()};
+  Health out{message.time_s(), {}, {}, message.bundle_version(), message.bundle_expires()};
   for (const v1::Fault& fault : message.faults()) {
-    if (!health::is_word(fault.code()) || !(fault.root().empty() || layout::is_name(fault.root())))
+    if (!wire::is_word(fault.code()) || !(fault.root().empty() || encoding::is_name(fault.root())))
       return fail(Code::malformed, "it reports a fault whose code or root is no name");
     out.faults.push_back({fault.code(), fault.root(),
-                          printable(fault.words().substr(0, longest_fault_words)),
+                          printable(fault.words().substr(0, max_fault_text_size)),
                           fault.refuses() != 0});
   }
   for (const v1::HeldList& list : message.lists()) {
-    if (!layout::is_name(list.root()))
+    if (!encoding::is_name(list.root()))
       return fail(Code::malformed, "it reports a revocation list whose root is no name");
     out.lists.push_back(
         {list.root(), list.number(), list.issued(), list.next_update(), list.size()});
   }
-  QUORATE_TRY(out.replicas, health::decode_replicas(bytes_of(message.replicas())));
+  QUORATE_TRY(out.replicas, wire::decode_replicas(bytes_of(message.replicas())));
   return out;
 }
 
-v1::Health message_of(const health::Health& reported) {
+v1::Health message_of(const Health& reported) {
   v1::Health message;
   message.set_time_s(reported.time_s);
-  for (const health::Fault& fault : reported.faults) {
+  for (const HealthFault& fault : reported.faults) {
     v1::Fault& line = *message.add_faults();
     line.set_code(fault.code);
     line.set_root(fault.root);
     line.set_words(printable(fault.words));  // they may quote a path or a provider
     line.set_refuses(fault.refuses ? 1 : 0);
   }
-  for (const health::List& list : reported.lists) {
+  for (const ListHealth& list : reported.lists) {
     v1::HeldList& line = *message.add_lists();
     line.set_root(list.root);
     line.set_number(list.number);
@@ -80,7 +77,7 @@ v1::Health message_of(const health::Health& reported) {
   }
   message.set_bundle_version(reported.bundle_version);
   message.set_bundle_expires(reported.bundle_expires);
-  const Bytes replicas = health::encode_replicas(reported.replicas);
+  const Bytes replicas = wire::encode_replicas(reported.replicas);
   message.set_replicas(std::string(text_of(replicas)));
   return message;
 }
@@ -93,19 +90,16 @@ const v1::Fault* fault_in_place_of_ledger(const v1::Description& description) {
   return nullptr;
 }
 
-}  // namespace quorate::wire
-
-namespace quorate::health {
 namespace {
 
-constexpr std::size_t longest_name = 255;
+constexpr std::size_t max_name_length = 255;
 
 constexpr std::size_t longest_release = 64;
 
-Result<Replica> read_replica(layout::Reader& reader) {
-  Replica replica;
-  QUORATE_TRY(replica.name, reader.text(longest_name, "a replica's name"));
-  QUORATE_TRY(replica.state, reader.text(longest_word, "a replica's state"));
+Result<ReplicaHealth> read_replica(encoding::Reader& reader) {
+  ReplicaHealth replica;
+  QUORATE_TRY(replica.name, reader.text(max_name_length, "a replica's name"));
+  QUORATE_TRY(replica.state, reader.text(max_word_length, "a replica's state"));
   QUORATE_TRY(replica.release, reader.text(longest_release, "a replica's release"));
   QUORATE_TRY(replica.heard_s, reader.u64("when a replica was heard"));
   QUORATE_TRY(const std::uint8_t is_self, reader.u8("whether a replica is the one that answers"));
@@ -118,15 +112,15 @@ Result<Replica> read_replica(layout::Reader& reader) {
 
 }  // namespace
 
-Bytes encode_replicas(std::vector<Replica> replicas) {
-  std::ranges::stable_sort(replicas, std::greater<>(), &Replica::is_self);
-  std::map<std::string, const Replica*> by_name;
-  for (const Replica& replica : replicas) {
-    if (replica.name.empty() || by_name.size() == most_replicas) continue;
-    by_name.emplace(printable(replica.name).substr(0, longest_name), &replica);
+Bytes encode_replicas(std::vector<ReplicaHealth> replicas) {
+  std::ranges::stable_sort(replicas, std::greater<>(), &ReplicaHealth::is_self);
+  std::map<std::string, const ReplicaHealth*> by_name;
+  for (const ReplicaHealth& replica : replicas) {
+    if (replica.name.empty() || by_name.size() == max_replicas) continue;
+    by_name.emplace(printable(replica.name).substr(0, max_name_length), &replica);
   }
   if (by_name.empty()) return {};
-  layout::Writer writer;
+  encoding::Writer writer;
   writer.count(by_name.size());
   for (const auto& [name, replica] : by_name) {
     writer.text(name).text(is_word(replica->state) ? replica->state : "unknown");
@@ -136,14 +130,14 @@ Bytes encode_replicas(std::vector<Replica> replicas) {
   return std::move(writer).bytes();
 }
 
-Result<std::vector<Replica>> decode_replicas(ByteView bytes) {
-  std::vector<Replica> replicas;
+Result<std::vector<ReplicaHealth>> decode_replicas(ByteView bytes) {
+  std::vector<ReplicaHealth> replicas;
   if (bytes.empty()) return replicas;
-  layout::Reader reader(bytes);
-  QUORATE_TRY(const std::uint16_t count, reader.count(most_replicas, "replicas"));
+  encoding::Reader reader(bytes);
+  QUORATE_TRY(const std::uint16_t count, reader.count(max_replicas, "replicas"));
   if (count == 0) return fail(Code::malformed, "an empty list of replicas is left out");
   while (replicas.size() < count) {
-    QUORATE_TRY(Replica replica, read_replica(reader));
+    QUORATE_TRY(ReplicaHealth replica, read_replica(reader));
     if (!replicas.empty() && replicas.back().name >= replica.name)
       return fail(Code::malformed, "the replicas' names do not ascend");
     replicas.push_back(std::move(replica));
@@ -152,4 +146,4 @@ Result<std::vector<Replica>> decode_replicas(ByteView bytes) {
   return replicas;
 }
 
-}  // namespace quorate::health
+}  // namespace quorate::wire

@@ -15,9 +15,9 @@
 #include "crypto/base/result.h"
 #include "proto/wire/forward.h"
 
-namespace quorate::health {
+namespace quorate::wire {
 
-struct Fault {
+struct HealthFault {
   std::string code;   // stable: proto/status/faults.toml
   std::string root;   // empty: it concerns all roots
   std::string words;  // the cause, then what to do. Whoever shows them puts the node's name first
@@ -40,7 +40,7 @@ inline constexpr std::string_view settings_differ = "settings_differ";
 inline constexpr std::string_view replica_down = "replica_down";
 
 // The newest revocation list that the node holds of a root.
-struct List {
+struct ListHealth {
   std::string root;
   std::uint64_t number = 0;
   std::uint64_t issued = 0;
@@ -49,7 +49,7 @@ struct List {
 };
 
 // One process of a node that keeps its data in PostgreSQL.
-struct Replica {
+struct ReplicaHealth {
   std::string name;
   // serving; silent (not heard for ten seconds); joining (not yet noted by all others); waiting (for
   // its own proof or that of another); halted (it knows commits that the database lacks);
@@ -59,51 +59,43 @@ struct Replica {
   std::uint64_t heard_s = 0;  // its last turn, by the clock of the database's server
   bool is_self = false;       // the one that answers
 
-  friend bool operator==(const Replica&, const Replica&) = default;
+  friend bool operator==(const ReplicaHealth&, const ReplicaHealth&) = default;
 };
-inline constexpr std::size_t most_replicas = 64;
+inline constexpr std::size_t max_replicas = 64;
 
 struct Health {
   std::uint64_t time_s = 0;  // the node's clock; 0: it does not say
-  std::vector<Fault> faults{};
-  std::vector<List> lists{};
+  std::vector<HealthFault> faults{};
+  std::vector<ListHealth> lists{};
   std::uint64_t bundle_version = 0;  // 0: it holds none
   std::uint64_t bundle_expires = 0;
-  std::vector<Replica> replicas{};  // by name; none on SQLite
+  std::vector<ReplicaHealth> replicas{};  // by name; none on SQLite
 };
 
 // The first fault for which the node refuses every request for this root, or null. With an empty
 // `root`: for all roots.
-const Fault* refusing(const std::vector<Fault>& faults, std::string_view root);
-
-}  // namespace quorate::health
-
-namespace quorate::wire {
+const HealthFault* refusing(const std::vector<HealthFault>& faults, std::string_view root);
 
 // A node's health on the wire: what one side writes and the other reads.
 
 // Refuses with `malformed`, `too_large`. Words come out printable; codes and roots are fit to be
 // labels of metrics.
-Result<health::Health> decode(const v1::Health& message);
+Result<wire::Health> decode(const v1::Health& message);
 
-v1::Health message_of(const health::Health& reported);
+v1::Health message_of(const wire::Health& reported);
 
 // A replica that may not serve has not looked into its database, so what its description leaves out is
 // not missing. This is the fault that says why; null for any other description.
 const v1::Fault* fault_in_place_of_ledger(const v1::Description& description);
 
-}  // namespace quorate::wire
-
-namespace quorate::health {
-
 // A node's replicas as they travel in its health: docs/protocol/clients.md, "Replicas".
 
 // No bytes for no replicas. The list comes from a database that others can edit, so it is made to
 // fit: texts become printable and are cut, a state that is no word becomes `unknown`, and of one
-// name, or beyond `most_replicas`, the one that answers is kept before others.
-Bytes encode_replicas(std::vector<Replica> replicas);
+// name, or beyond `max_replicas`, the one that answers is kept before others.
+Bytes encode_replicas(std::vector<ReplicaHealth> replicas);
 
 // Refuses with `malformed`, `too_large`. Names ascend strictly, and all texts are printable.
-Result<std::vector<Replica>> decode_replicas(ByteView bytes);
+Result<std::vector<ReplicaHealth>> decode_replicas(ByteView bytes);
 
-}  // namespace quorate::health
+}  // namespace quorate::wire

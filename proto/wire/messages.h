@@ -25,7 +25,7 @@ struct Cosigned {
 };
 
 // A revocation list or bundle that the node holds, for whoever has an older one.
-struct WantedHolding {
+struct TrustDocumentQuery {
   std::string type;          // of the payload
   Bytes root = {};           // a list's root id, a batch's hash; empty for bundles
   std::uint64_t number = 0;  // 0: the newest. A bundle's version; of lists 1: the older that bind
@@ -35,11 +35,11 @@ struct WantedHolding {
 // An approver's word that they will not approve.
 struct Decline {
   std::string reason;
-  Bytes signature;  // SSHSIG blob over inbox::decline_message()
+  Bytes signature;  // SSHSIG blob over wire::decline_message()
 };
 
 // Which requests wait for approvals. What it brings is taken first, and needs the whole id.
-struct InboxAsk {
+struct InboxCall {
   Bytes id{};        // the beginning of a request id; empty: all, without their bytes
   Bytes approved{};  // that request, with approvals or without; empty: none is brought
   std::optional<Decline> decline{};

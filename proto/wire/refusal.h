@@ -13,10 +13,10 @@ namespace quorate::node {
 inline constexpr std::uint32_t busy_wait_s = 1;
 
 struct Refusal {
-  Error error;                             // a code that travels
-  std::uint32_t wait_s = 0;                // when to ask again: `busy`, `rate_limited`
-  std::uint64_t epoch = 0;                 // the node's own: `epoch_ahead`, `epoch_behind`
-  std::vector<layout::Signed> evidence{};  // of `guilty`; of `ceremony_ended` the own abort
+  Error error;                               // a code that travels
+  std::uint32_t wait_s = 0;                  // when to ask again: `busy`, `rate_limited`
+  std::uint64_t epoch = 0;                   // the node's own: `epoch_ahead`, `epoch_behind`
+  std::vector<encoding::Signed> evidence{};  // of `guilty`; of `ceremony_ended` the own abort
 };
 
 // An error as a refusal that may travel: what is local to this machine (codes below 100) becomes

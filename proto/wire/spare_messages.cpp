@@ -46,16 +46,16 @@ Part* cleared(Part* part) {
 
 }  // namespace
 
-v1::Ask spare_ask() { return Spares<v1::Ask>::instance().take(); }
+v1::Ask spare_call() { return Spares<v1::Ask>::instance().take(); }
 
 v1::Answer spare_answer() { return Spares<v1::Answer>::instance().take(); }
 
-void recycle(v1::Ask ask) {
-  if (!ask.has_sign() || ask.sign().commitments_size() > max_spare_commitments ||
-      ask.ByteSizeLong() > max_spare_size)
+void recycle(v1::Ask call) {
+  if (!call.has_sign() || call.sign().commitments_size() > max_spare_commitments ||
+      call.ByteSizeLong() > max_spare_size)
     return;
   v1::Ask spare;
-  spare.set_allocated_sign(cleared(ask.release_sign()));
+  spare.set_allocated_sign(cleared(call.release_sign()));
   Spares<v1::Ask>::instance().put(std::move(spare));
 }
 

@@ -2,7 +2,7 @@
 // and its arenas save only one of the two, so a new ask and its answer take about fifty allocations
 // on each side. A cleared message keeps its buffers, and takes none.
 //
-//   v1::Ask ask = spare_ask();
+//   v1::Ask ask = spare_call();
 //   assign(ask.mutable_sign()->mutable_request(), request);
 //   ...
 //   recycle(std::move(ask));      // optional, and from any thread
@@ -16,12 +16,12 @@
 namespace quorate::wire {
 
 // It has no values. It may have an empty `sign`.
-v1::Ask spare_ask();
+v1::Ask spare_call();
 // It has no values. It may have a `partial` with an empty `partial`, `fresh` and `brief`, so clear
 // those that must be absent.
 v1::Answer spare_answer();
 
-void recycle(v1::Ask ask);
+void recycle(v1::Ask call);
 void recycle(v1::Answer answer);
 
 }  // namespace quorate::wire

@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::size_t chain_signature_limit = 512;
 
-void write_signed_part(layout::Writer& out, const SignedChain& chain) {
+void write_signed_part(encoding::Writer& out, const SignedChain& chain) {
   out.raw(chain.root_id).u64(chain.issued);
   write(out, chain.chain);
 }
@@ -41,7 +41,9 @@ std::string link_name(const ChainLink& link) {
   return subject_text(encoded<i2d_X509_NAME>(X509_get_subject_name(link.get())));
 }
 
-Unexpected<Error> unfit(std::string reason) { return fail(Code::field_not_allowed, std::move(reason)); }
+Unexpected<Error> unfit(std::string reason) {
+  return fail(Code::field_not_allowed, std::move(reason));
+}
 
 // That it is what the root's certificates and CRLs name as their issuer.
 Status check_first_link(ByteView der, const ChainLink& link, const Issuer& issuer) {
@@ -145,12 +147,12 @@ Status check_usages_under(const ChainLink& ca, const ChainLink& leaf) {
 
 }  // namespace
 
-void write(layout::Writer& out, const Chain& chain) {
+void write(encoding::Writer& out, const Chain& chain) {
   out.count(chain.certificates.size());
   for (const Bytes& certificate : chain.certificates) out.blob(certificate);
 }
 
-Result<Chain> read_chain(layout::Reader& in) {
+Result<Chain> read_chain(encoding::Reader& in) {
   Chain out;
   QUORATE_TRY(const std::uint16_t count, in.count(chain_length_limit, "the chain"));
   for (std::uint16_t i = 0; i < count; ++i) {
@@ -188,21 +190,21 @@ Validity common_validity(const Chain& chain) {
 
 // The first byte is 0, so these bytes are no DER, and never pass for a certificate, CRL or CSR.
 Bytes to_be_signed(const SignedChain& chain) {
-  layout::Writer out;
+  encoding::Writer out;
   out.u8(0).raw(bytes_of("quorate/v1/x509-chain")).u8(0);
   write_signed_part(out, chain);
   return std::move(out).bytes();
 }
 
 Bytes encode(const SignedChain& chain) {
-  layout::Writer out;
+  encoding::Writer out;
   write_signed_part(out, chain);
   out.blob(chain.signature);
   return std::move(out).bytes();
 }
 
 Result<SignedChain> decode_chain(ByteView bytes) {
-  layout::Reader in(bytes);
+  encoding::Reader in(bytes);
   SignedChain out{};
   QUORATE_TRY(out.root_id, in.array<32>("the root id"));
   QUORATE_TRY(out.issued, in.u64("issued"));
@@ -228,7 +230,7 @@ bool replaces(const SignedChain& incoming, const SignedChain& stored) {
   return text_of(to_be_signed(incoming)) > text_of(to_be_signed(stored));
 }
 
-Ending ending_of(std::uint64_t own_until_s, const Terms& terms, bool is_imported,
+Ending ending_of(std::uint64_t own_until_s, const CaConstraints& terms, bool is_imported,
                  const std::optional<SignedChain>& stored) {
   if (stored && !stored->chain.certificates.empty()) {
     return {common_validity(stored->chain).valid_before,

@@ -28,8 +28,8 @@ inline constexpr std::size_t chain_length_limit = 8;
 inline constexpr std::size_t chain_size_limit = std::size_t{48} * 1024;
 
 // list(blob). The reader looks at the layout alone.
-void write(layout::Writer& out, const Chain& chain);
-Result<Chain> read_chain(layout::Reader& in);
+void write(encoding::Writer& out, const Chain& chain);
+Result<Chain> read_chain(encoding::Reader& in);
 // `too_large`; `malformed` unless each is a certificate. What follows takes a chain that passed.
 Status check_form(const Chain& chain);
 
@@ -84,7 +84,7 @@ struct Ending {
   Of of = Of::own;
 };
 // `own_until_s` is of the self-signed certificate that the nodes hold, or 0.
-Ending ending_of(std::uint64_t own_until_s, const Terms& terms, bool is_imported,
+Ending ending_of(std::uint64_t own_until_s, const CaConstraints& terms, bool is_imported,
                  const std::optional<SignedChain>& stored);
 // `own certificate`, `certificate chain`, ...
 std::string_view text(Ending::Of kind);

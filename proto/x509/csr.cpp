@@ -38,7 +38,7 @@ Result<Csr> decode_csr(ByteView der) {
   if (!is_signed_by_own_key(csr.get(), der, key))
     return fail(Code::signature_invalid,
                 "its own signature does not verify: it was changed on the way; have it made again");
-  QUORATE_TRY(SaidFields fields, fields_of(csr.get()));
+  QUORATE_TRY(DeclaredFields fields, fields_of(csr.get()));
   for (const Name& name : fields.names) {
     if (name.type == NameType::address && name.value.size() != 4 && name.value.size() != 16)
       return fail(Code::malformed, "an address in its subjectAltName is damaged");

@@ -43,6 +43,6 @@ std::string object_name(const ASN1_OBJECT* object);
 // `key_not_allowed`, with the key's type and size, where no quorum would certify it.
 Result<ssh::PublicKey> key_in(const X509_PUBKEY* key);
 // As read_fields(), of a CSR that is decoded already.
-Result<SaidFields> fields_of(X509_REQ* csr);
+Result<DeclaredFields> fields_of(X509_REQ* csr);
 
 }  // namespace quorate::x509

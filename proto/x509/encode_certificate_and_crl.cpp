@@ -110,7 +110,7 @@ Bytes root_extensions(const Issuer& issuer) {
   return out;
 }
 
-Bytes crl_points(const Terms& terms) {
+Bytes crl_points(const CaConstraints& terms) {
   if (terms.crl.empty()) return {};
   const Bytes uri = der::value(der::primitive(6), {bytes_of(terms.crl)});
   const Bytes full_name = der::value(der::constructed(0), {uri});
@@ -123,7 +123,7 @@ struct Certified {
   ssh::PublicKey key;
 };
 
-Result<Certified> certified(const Holder& holder, const Terms& terms) {
+Result<Certified> certified(const Holder& holder, const CaConstraints& terms) {
   QUORATE_TRY(ssh::PublicKey key, certifiable_key(holder.key));
   Bytes subject = der_of(holder.subject);
   // Such a certificate is self-issued, and neither name constraints nor path lengths apply to it.
@@ -160,7 +160,7 @@ Status check_common_name_within(const Scope& scope, const Leaf& leaf) {
   const std::optional<Name> name = name_in_common_name(leaf);
   const bool is_within = name && covers(scope, *name);
   const std::string message = "verifiers take the common name `" + common_name +
-                            "` for a host, which is outside the root's scope, " + text(scope);
+                              "` for a host, which is outside the root's scope, " + text(scope);
   // Those that look there despite the names check no constraint on it.
   if (name && !is_within && has_server(leaf.usages))
     return fail(Code::name_not_allowed, message + ": choose one of the server's hosts");
@@ -188,9 +188,9 @@ Bytes tbs_certificate(const Issuer& issuer, ByteView serial, const Validity& val
 }  // namespace
 
 Serial derived_serial(const ByteArray<32>& root_id, const ByteArray<32>& request_id) {
-  layout::Writer input;
+  encoding::Writer input;
   input.raw(bytes_of("quorate/x509-serial/v1")).u8(0).blob(root_id).raw(request_id);
-  ByteArray<32> hash = layout::sha256({input.bytes()});
+  ByteArray<32> hash = encoding::sha256({input.bytes()});
   hash[0] =
       static_cast<std::uint8_t>((hash[0] & 0x3f) | 0x40);  // positive, and always of one length
   return {hash.begin(), hash.begin() + 16};

@@ -43,7 +43,7 @@ bool passes_for_host(const Leaf& leaf) {
           is_made_of(common_name, Letters::any_case, "_*-"));
 }
 
-void write_holder(layout::Writer& out, const Holder& holder, Form form) {
+void write_holder(encoding::Writer& out, const Holder& holder, Form form) {
   out.blob(holder.key);
   if (form == Form::wide) {
     out.count(holder.subject.size());
@@ -57,7 +57,7 @@ void write_holder(layout::Writer& out, const Holder& holder, Form form) {
   out.text(holder.common_name());
 }
 
-Result<Attributes> read_plain_subject(layout::Reader& in) {
+Result<Attributes> read_plain_subject(encoding::Reader& in) {
   QUORATE_TRY(const std::uint16_t count, in.count(plain_organizations_limit, "the organizations"));
   std::vector<std::string> organizations;
   for (std::uint16_t i = 0; i < count; ++i) {
@@ -67,7 +67,7 @@ Result<Attributes> read_plain_subject(layout::Reader& in) {
   return attributes_of(organizations, common_name);
 }
 
-Result<Attributes> read_wide_subject(layout::Reader& in) {
+Result<Attributes> read_wide_subject(encoding::Reader& in) {
   QUORATE_TRY(const std::uint16_t count, in.count(attributes_limit, "the subject"));
   Attributes out;
   for (std::uint16_t i = 0; i < count; ++i) {
@@ -78,7 +78,7 @@ Result<Attributes> read_wide_subject(layout::Reader& in) {
   return out;
 }
 
-Result<Holder> read_holder(layout::Reader& in, Form form) {
+Result<Holder> read_holder(encoding::Reader& in, Form form) {
   Holder out;
   QUORATE_TRY(const ByteView key, in.blob(ssh::public_blob_limit, "the subject key"));
   append(out.key, key);
@@ -191,22 +191,22 @@ Form form_of(const Leaf& leaf) {
 
 Form form_of(const IssuingCa& ca) { return is_plain_holder(ca.holder) ? Form::plain : Form::wide; }
 
-void write(layout::Writer& out, const Leaf& leaf, Form form) {
+void write(encoding::Writer& out, const Leaf& leaf, Form form) {
   write_holder(out, leaf.holder, form);
   write(out, leaf.names);
   write(out, leaf.validity);
   out.u8(static_cast<std::uint8_t>(leaf.usages));
 }
 
-void write(layout::Writer& out, const IssuingCa& ca, Form form) {
+void write(encoding::Writer& out, const IssuingCa& ca, Form form) {
   write_holder(out, ca.holder, form);
   write(out, ca.scope);
   write(out, ca.validity);
 }
 
-void write(layout::Writer& out, const RootCertificate& root) { write(out, root.validity); }
+void write(encoding::Writer& out, const RootCertificate& root) { write(out, root.validity); }
 
-Result<Leaf> read_leaf(layout::Reader& in, Form form) {
+Result<Leaf> read_leaf(encoding::Reader& in, Form form) {
   Leaf out;
   QUORATE_TRY(out.holder, read_holder(in, form));
   QUORATE_TRY(out.names, read_names(in));
@@ -216,7 +216,7 @@ Result<Leaf> read_leaf(layout::Reader& in, Form form) {
   return out;
 }
 
-Result<IssuingCa> read_issuing_ca(layout::Reader& in, Form form) {
+Result<IssuingCa> read_issuing_ca(encoding::Reader& in, Form form) {
   IssuingCa out;
   QUORATE_TRY(out.holder, read_holder(in, form));
   QUORATE_TRY(out.scope, read_scope(in));
@@ -231,16 +231,16 @@ Status check_validity(const Validity& validity, std::uint64_t longest_s) {
     return fail(Code::validity_not_allowed, "such a certificate is valid for at most " +
                                                 std::to_string(longest_s / day_s) + " days");
   }
-  if (validity.valid_before > calendar::last_second)
+  if (validity.valid_before > text::last_second)
     return fail(Code::validity_not_allowed, "the certificate would end after the year 9999");
   return Done{};
 }
 
-void write(layout::Writer& out, const Validity& validity) {
+void write(encoding::Writer& out, const Validity& validity) {
   out.u64(validity.valid_after).u64(validity.valid_before);
 }
 
-Result<Validity> read_validity(layout::Reader& in) {
+Result<Validity> read_validity(encoding::Reader& in) {
   Validity out;
   QUORATE_TRY(out.valid_after, in.u64("valid_after"));
   QUORATE_TRY(out.valid_before, in.u64("valid_before"));
@@ -249,14 +249,14 @@ Result<Validity> read_validity(layout::Reader& in) {
 
 Bytes der_time(std::uint64_t seconds) {
   constexpr std::uint64_t year_2050 = 2'524'608'000;
-  std::string digits = calendar::utc(std::min(seconds, calendar::last_second));
+  std::string digits = text::utc(std::min(seconds, text::last_second));
   std::erase_if(digits, [](char c) { return c < '0' || c > '9'; });
   digits += 'Z';
   if (seconds < year_2050) return der::value(der::Tag::utc_time, {bytes_of(digits).subspan(2)});
   return der::value(der::Tag::generalized_time, {bytes_of(digits)});
 }
 
-Status check_form(const Terms& terms) {
+Status check_form(const CaConstraints& terms) {
   QUORATE_CHECK(check_subject(terms.subject));
   if (terms.key_id.size() > key_id_limit)
     return fail(Code::too_large, "a root's key id has at most 32 bytes");
@@ -268,11 +268,11 @@ Status check_form(const Terms& terms) {
                 "the CRL's address is http://HOST/PATH (not https: a CRL is signed), with the host "
                 "in lower case and a path of letters, digits and ._/~-");
   }
-  return check_validity(terms.validity, longest_root_validity_s);
+  return check_validity(terms.validity, max_root_validity_s);
 }
 
-Bytes encode(const Terms& terms) {
-  layout::Writer out;
+Bytes encode(const CaConstraints& terms) {
+  encoding::Writer out;
   out.blob(terms.subject).blob(terms.key_id);
   write(out, terms.validity);
   out.u8(static_cast<std::uint8_t>(terms.issuing));
@@ -281,9 +281,9 @@ Bytes encode(const Terms& terms) {
   return std::move(out).bytes();
 }
 
-Result<Terms> decode_terms(ByteView bytes) {
-  layout::Reader in(bytes);
-  Terms out;
+Result<CaConstraints> decode_terms(ByteView bytes) {
+  encoding::Reader in(bytes);
+  CaConstraints out;
   QUORATE_TRY(const ByteView subject, in.blob(subject_limit, "the root's subject"));
   append(out.subject, subject);
   QUORATE_TRY(const ByteView key_id, in.blob(key_id_limit, "the root's key id"));
@@ -299,12 +299,12 @@ Result<Terms> decode_terms(ByteView bytes) {
   return out;
 }
 
-std::vector<std::pair<std::string, std::string>> describe(const Terms& terms) {
+std::vector<std::pair<std::string, std::string>> describe(const CaConstraints& terms) {
   std::vector<std::pair<std::string, std::string>> out = {
       {"subject", subject_text(terms.subject)},
       {"scope", text(terms.scope)},
-      {"valid after", calendar::utc(terms.validity.valid_after)},
-      {"valid before", calendar::utc(terms.validity.valid_before)},
+      {"valid after", text::utc(terms.validity.valid_after)},
+      {"valid before", text::utc(terms.validity.valid_before)},
       {"certifies",
        terms.issuing == Issuing::none ? "servers and clients" : "servers and issuing CAs"},
       {"CRL address", terms.crl.empty() ? "none" : terms.crl}};
@@ -321,7 +321,7 @@ Result<Issuer> Issuer::of(const ssh::PublicKey& key, ByteView terms) {
     return fail(Code::unknown_kind,
                 "this root was made without a subject and a scope, and signs nothing of X.509: "
                 "make one with --purpose x509-ca, --subject and --scope");
-  QUORATE_TRY(Terms read, decode_terms(terms));
+  QUORATE_TRY(CaConstraints read, decode_terms(terms));
   return Issuer{key, std::move(read)};
 }
 

@@ -39,16 +39,16 @@ struct Validity {
 };
 
 inline constexpr std::uint64_t day_s = 86'400;
-inline constexpr std::uint64_t longest_validity_s = 366 * day_s;  // of issuing CAs and most leaves
+inline constexpr std::uint64_t validity_limit_s = 366 * day_s;  // of issuing CAs and most leaves
 // Of a leaf of kind 32: ten years, which is as long as an entry stays on a revocation list.
-inline constexpr std::uint64_t longest_leaf_validity_s = 3'653 * day_s;
-inline constexpr std::uint64_t longest_root_validity_s = 9'132 * day_s;  // 25 years
+inline constexpr std::uint64_t max_leaf_validity_s = 3'653 * day_s;
+inline constexpr std::uint64_t max_root_validity_s = 9'132 * day_s;  // 25 years
 
 // `validity_not_allowed`: it has no length, is longer than that, or ends after the year 9999.
 Status check_validity(const Validity& validity, std::uint64_t longest_s);
 
-void write(layout::Writer& out, const Validity& validity);
-Result<Validity> read_validity(layout::Reader& in);
+void write(encoding::Writer& out, const Validity& validity);
+Result<Validity> read_validity(encoding::Reader& in);
 
 // UTCTime, from 2050 on GeneralizedTime. What is after the year 9999 stands as its last second.
 Bytes der_time(std::uint64_t seconds);
@@ -132,11 +132,11 @@ Form form_of(const Leaf& leaf);
 Form form_of(const IssuingCa& ca);
 
 // The writers are for what check_form() passed and the form can say; the readers look at the layout alone.
-void write(layout::Writer& out, const Leaf& leaf, Form form);
-void write(layout::Writer& out, const IssuingCa& ca, Form form);
-void write(layout::Writer& out, const RootCertificate& root);
-Result<Leaf> read_leaf(layout::Reader& in, Form form);
-Result<IssuingCa> read_issuing_ca(layout::Reader& in, Form form);
+void write(encoding::Writer& out, const Leaf& leaf, Form form);
+void write(encoding::Writer& out, const IssuingCa& ca, Form form);
+void write(encoding::Writer& out, const RootCertificate& root);
+Result<Leaf> read_leaf(encoding::Reader& in, Form form);
+Result<IssuingCa> read_issuing_ca(encoding::Reader& in, Form form);
 
 // What all certificates of a root have in common, fixed for ever in its proposal: with them and the root's key, every node
 // and client builds the same bytes. docs/protocol/x509.md.
@@ -149,7 +149,7 @@ inline constexpr std::string_view root_purpose = "x509-ca";
 // A root with issuing CAs signs no client certificates itself.
 enum class Issuing : std::uint8_t { none = 0, servers = 1, mutual_tls = 2 };
 
-struct Terms {
+struct CaConstraints {
   Bytes subject;  // subject.h
   Bytes key_id;   // empty: derived from the key. An imported root keeps its own, of up to 32 bytes
   Validity validity;  // of the root's first certificate
@@ -157,23 +157,23 @@ struct Terms {
   Scope scope;
   std::string crl;  // empty, or the http:// address where the CRL will lie
 
-  friend bool operator==(const Terms&, const Terms&) = default;
+  friend bool operator==(const CaConstraints&, const CaConstraints&) = default;
 };
 
 // `malformed`, `too_large`, `validity_not_allowed`: each names the field.
-Status check_form(const Terms& terms);
+Status check_form(const CaConstraints& terms);
 // For terms that check_form() passed.
-Bytes encode(const Terms& terms);
+Bytes encode(const CaConstraints& terms);
 // Fails as check_form() does. encode(decode_terms(x)) = x.
-Result<Terms> decode_terms(ByteView bytes);
+Result<CaConstraints> decode_terms(ByteView bytes);
 
 // Every field, for whoever signs the proposal: what it is called, and what it says. Printable ASCII.
-std::vector<std::pair<std::string, std::string>> describe(const Terms& terms);
+std::vector<std::pair<std::string, std::string>> describe(const CaConstraints& terms);
 
 // A root, as far as its documents depend on it.
 struct Issuer {
   ssh::PublicKey key;  // Ed25519 or RSA
-  Terms terms;
+  CaConstraints terms;
 
   // What its certificates and CRLs name it by: that of the terms, or the derived one.
   Bytes key_id() const;

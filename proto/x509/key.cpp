@@ -78,7 +78,7 @@ Bytes spki_of(const ssh::PublicKey& key) {
 }
 
 Bytes key_id_of(const ssh::PublicKey& key) {
-  const ByteArray<32> hash = layout::sha256({key_bits(key)});
+  const ByteArray<32> hash = encoding::sha256({key_bits(key)});
   return {hash.begin(), hash.begin() + 20};
 }
 

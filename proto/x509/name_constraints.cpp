@@ -178,13 +178,13 @@ std::string with_commas(const std::vector<Item>& items) {
 }
 
 template <typename Item>
-void write_items(layout::Writer& out, const std::vector<Item>& items) {
+void write_items(encoding::Writer& out, const std::vector<Item>& items) {
   out.count(items.size());
   for (const Item& item : items) out.u8(static_cast<std::uint8_t>(item.type)).blob(item.value);
 }
 
 template <typename Item>
-Result<std::vector<Item>> read_items(layout::Reader& in, std::size_t limit,
+Result<std::vector<Item>> read_items(encoding::Reader& in, std::size_t limit,
                                      std::string_view field) {
   QUORATE_TRY(const std::uint16_t count, in.count(limit, field));
   std::vector<Item> items;
@@ -295,14 +295,14 @@ bool covers(const std::vector<Base>& bases, const Base& inner) {
   return std::ranges::any_of(bases, [&](const Base& outer) { return holds(outer, inner); });
 }
 
-void write(layout::Writer& out, const std::vector<Name>& names) { write_items(out, names); }
-void write(layout::Writer& out, const Scope& scope) { write_items(out, scope); }
+void write(encoding::Writer& out, const std::vector<Name>& names) { write_items(out, names); }
+void write(encoding::Writer& out, const Scope& scope) { write_items(out, scope); }
 
-Result<std::vector<Name>> read_names(layout::Reader& in) {
+Result<std::vector<Name>> read_names(encoding::Reader& in) {
   return read_items<Name>(in, names_limit, "the names");
 }
 
-Result<Scope> read_scope(layout::Reader& in) {
+Result<Scope> read_scope(encoding::Reader& in) {
   return read_items<Base>(in, scope_limit, "the scope");
 }
 

@@ -63,9 +63,9 @@ bool covers(const std::vector<Base>& bases, const Name& name);
 bool covers(const std::vector<Base>& bases, const Base& inner);
 
 // list(u8 tag ‖ blob). The readers look at the layout alone.
-void write(layout::Writer& out, const std::vector<Name>& names);
-void write(layout::Writer& out, const Scope& scope);
-Result<std::vector<Name>> read_names(layout::Reader& in);
-Result<Scope> read_scope(layout::Reader& in);
+void write(encoding::Writer& out, const std::vector<Name>& names);
+void write(encoding::Writer& out, const Scope& scope);
+Result<std::vector<Name>> read_names(encoding::Reader& in);
+Result<Scope> read_scope(encoding::Reader& in);
 
 }  // namespace quorate::x509

@@ -57,7 +57,7 @@ Result<Owned<T, release>> only_extension(const ExtensionStack* all, int nid) {
               "its " + std::string(OBJ_nid2sn(nid)) + " is damaged, or appears twice");
 }
 
-Status take_said_subject(const X509_NAME* subject, SaidFields& out) {
+Status read_declared_subject(const X509_NAME* subject, DeclaredFields& out) {
   int last_set = -1;
   for (int i = 0; i < X509_NAME_entry_count(subject); ++i) {
     const X509_NAME_ENTRY* const entry = X509_NAME_get_entry(subject, i);
@@ -92,7 +92,7 @@ Name with_lower_case_host(NameType type, const ASN1_STRING* string) {
   return {type, Bytes(plain.begin(), plain.end())};
 }
 
-std::optional<Name> said_name(const GENERAL_NAME& name) {
+std::optional<Name> declared_name(const GENERAL_NAME& name) {
   if (name.type == GEN_DNS) return with_lower_case_host(NameType::host, name.d.dNSName);
   if (name.type == GEN_EMAIL) return with_lower_case_host(NameType::mailbox, name.d.rfc822Name);
   if (name.type == GEN_IPADD) return Name{NameType::address, content_of(name.d.iPAddress)};
@@ -111,13 +111,13 @@ std::string type_of_name(const GENERAL_NAME& name) {
   return name.type == GEN_X400 ? "x400Address" : "ediPartyName";
 }
 
-Status take_said_names(const ExtensionStack* extensions, SaidFields& out) {
+Status read_declared_names(const ExtensionStack* extensions, DeclaredFields& out) {
   QUORATE_TRY(const auto all, (only_extension<GENERAL_NAMES, GENERAL_NAMES_free>(
                                   extensions, NID_subject_alt_name)));
   std::set<std::pair<NameType, std::string>> seen;  // a stranger's CSR may have thousands
   for (int i = 0; i < sk_GENERAL_NAME_num(all.get()); ++i) {
     const GENERAL_NAME& general_name = *sk_GENERAL_NAME_value(all.get(), i);
-    std::optional<Name> name = said_name(general_name);
+    std::optional<Name> name = declared_name(general_name);
     if (!name) {
       out.lost.push_back("a name of the type " + type_of_name(general_name));
     } else if (seen.emplace(name->type, std::string(text_of(name->value))).second) {
@@ -127,7 +127,7 @@ Status take_said_names(const ExtensionStack* extensions, SaidFields& out) {
   return Done{};
 }
 
-Status take_said_usages(const ExtensionStack* extensions, SaidFields& out) {
+Status read_declared_usages(const ExtensionStack* extensions, DeclaredFields& out) {
   QUORATE_TRY(const auto all, (only_extension<EXTENDED_KEY_USAGE, EXTENDED_KEY_USAGE_free>(
                                   extensions, NID_ext_key_usage)));
   bool is_server = false;
@@ -145,21 +145,21 @@ Status take_said_usages(const ExtensionStack* extensions, SaidFields& out) {
   return Done{};
 }
 
-Result<SaidFields> said_in(const X509_NAME* subject, const ExtensionStack* extensions) {
-  SaidFields out;
-  QUORATE_CHECK(take_said_subject(subject, out));
-  QUORATE_CHECK(take_said_names(extensions, out));
-  QUORATE_CHECK(take_said_usages(extensions, out));
+Result<DeclaredFields> declared_fields(const X509_NAME* subject, const ExtensionStack* extensions) {
+  DeclaredFields out;
+  QUORATE_CHECK(read_declared_subject(subject, out));
+  QUORATE_CHECK(read_declared_names(extensions, out));
+  QUORATE_CHECK(read_declared_usages(extensions, out));
   QUORATE_TRY(const auto constraints, (only_extension<BASIC_CONSTRAINTS, BASIC_CONSTRAINTS_free>(
                                           extensions, NID_basic_constraints)));
   out.is_ca = constraints && constraints->ca != 0;
   constexpr std::array known_extensions = {NID_authority_key_identifier,
-                               NID_subject_key_identifier,
-                               NID_basic_constraints,
-                               NID_key_usage,
-                               NID_ext_key_usage,
-                               NID_subject_alt_name,
-                               NID_crl_distribution_points};
+                                           NID_subject_key_identifier,
+                                           NID_basic_constraints,
+                                           NID_key_usage,
+                                           NID_ext_key_usage,
+                                           NID_subject_alt_name,
+                                           NID_crl_distribution_points};
   for (int i = 0; i < sk_X509_EXTENSION_num(extensions); ++i) {
     const ASN1_OBJECT* const type =
         X509_EXTENSION_get_object(sk_X509_EXTENSION_value(extensions, i));
@@ -179,7 +179,7 @@ Result<std::vector<Bytes>> documents_in(std::string_view label, ByteView file) {
     if (is_one) documents.emplace_back(file.begin(), file.end());
     return documents;
   }
-  QUORATE_TRY(const std::string tidied, saved::tidied(saved::narrowed(text_of(file))));
+  QUORATE_TRY(const std::string tidied, text::tidied(text::narrowed(text_of(file))));
   const std::string begin = "-----BEGIN " + std::string(label) + "-----";
   for (std::size_t at = tidied.find(begin); at != std::string::npos;) {
     const std::size_t next = tidied.find(begin, at + begin.size());
@@ -244,32 +244,32 @@ Result<Certificate> read_certificate(ByteView der) {
   out.validity.valid_before = not_after + 1;
   if (auto key = key_of(encoded<i2d_X509_PUBKEY>(X509_get_X509_PUBKEY(read.get()))))
     out.key = *std::move(key);
-  if (Result<SaidFields> fields = read_fields(der)) out.names = std::move(fields->names);
+  if (Result<DeclaredFields> fields = read_fields(der)) out.names = std::move(fields->names);
   return out;
 }
 
 Result<Certificate> verify_root_certificate(ByteView der, const Issuer& issuer) {
   QUORATE_TRY(Certificate read, read_certificate(der));
-  QUORATE_CHECK(check_validity(read.validity, longest_root_validity_s));
+  QUORATE_CHECK(check_validity(read.validity, max_root_validity_s));
   QUORATE_CHECK(verify_document(
       der, to_be_signed(RootCertificate{read.validity}, issuer, read.serial), issuer.key));
   return read;
 }
 
-Result<SaidFields> read_fields(ByteView der) {
+Result<DeclaredFields> read_fields(ByteView der) {
   if (der.size() > certificate_limit)
     return fail(Code::too_large, "a certificate or CSR has at most 64 KiB");
   const ErrorQueueEmptied errors;
   if (const auto certificate = decoded<X509, d2i_X509, X509_free>(der)) {
-    return said_in(X509_get_subject_name(certificate.get()),
-                   X509_get0_extensions(certificate.get()));
+    return declared_fields(X509_get_subject_name(certificate.get()),
+                           X509_get0_extensions(certificate.get()));
   }
   const auto csr = decoded<X509_REQ, d2i_X509_REQ, X509_REQ_free>(der);
   if (!csr) return fail(Code::malformed, "it is no X.509 certificate or CSR, or a damaged one");
   return fields_of(csr.get());
 }
 
-Result<SaidFields> fields_of(X509_REQ* csr) {
+Result<DeclaredFields> fields_of(X509_REQ* csr) {
   int requests = 0;
   for (int i = 0; i < X509_REQ_get_attr_count(csr); ++i) {
     X509_ATTRIBUTE* const attribute = X509_REQ_get_attr(csr, i);
@@ -280,7 +280,7 @@ Result<SaidFields> fields_of(X509_REQ* csr) {
       requests == 1 ? X509_REQ_get_extensions(csr) : nullptr);
   if (requests > 0 && !extensions)
     return fail(Code::malformed, "its extensionRequest is damaged, or appears twice");
-  return said_in(X509_REQ_get_subject_name(csr), extensions.get());
+  return declared_fields(X509_REQ_get_subject_name(csr), extensions.get());
 }
 
 }  // namespace quorate::x509

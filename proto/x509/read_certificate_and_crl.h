@@ -53,7 +53,7 @@ Result<Certificate> verify_root_certificate(ByteView der, const Issuer& issuer);
 //
 // if `said.lost` is empty. The values are as they stand there, so check_form() may still refuse them.
 
-struct SaidFields {
+struct DeclaredFields {
   Attributes subject;       // in its order, in UTF-8 whatever the types of its strings were
   std::vector<Name> names;  // each once; hosts, also those of mailboxes, in lower case
   // None without an extendedKeyUsage, which verifiers read as every usage, and where that names
@@ -69,6 +69,6 @@ struct SaidFields {
 
 // Of one certificate or one PKCS#10 request, in DER. Verifies nothing. `too_large` above 64 KiB;
 // `malformed`, also where an extension that matters here is damaged or appears twice.
-Result<SaidFields> read_fields(ByteView der);
+Result<DeclaredFields> read_fields(ByteView der);
 
 }  // namespace quorate::x509

@@ -56,7 +56,7 @@ FAMILIES = (
     Family("Errors of the client", "client/operations/base/errors.toml",
            "These stand in `error.code` under `--json`, or after a node's name.", "From the client",
            (Use("client/operations/**/*.cpp client/cli/**/*.cpp", rf"(?:\brejection\(|Exit::\w+,|\.code =) ?{EITHER}"),
-            Use("client/signing/*.cpp client/ceremony/*.cpp", r'case Conduct::\w+: return "([a-z_ ]+)"'))),
+            Use("client/signing/*.cpp client/ceremony/*.cpp", r'case (?:Signer|Participant)Status::\w+: return "([a-z_ ]+)"'))),
     Family("Faults of a node", "proto/status/faults.toml",
            "`quorate status` shows these under \"needs attention\". The node still signs, unless the entry says otherwise.", "As a fault",
            (Use("proto/wire/health.h", rf"string_view \w+ = {CODE}"),

@@ -116,13 +116,13 @@ class Formula {
     for (std::size_t i = 0; i < rates_.size(); ++i) {
       const OutageKind kind = quorum_->causes[i].kind;
       result.is_exact = result.is_exact && kind != OutageKind::maintenance &&
-                      kind != OutageKind::upgrade && kind != OutageKind::loss;
+                        kind != OutageKind::upgrade && kind != OutageKind::loss;
       if (kind != OutageKind::slow) {
         result.outages_per_hour += rates_[i].per_hour * (able(i, 1) - able(i, 0));
       }
     }
     result.is_exact = result.is_exact && std::none_of(quorum_->nodes.begin(), quorum_->nodes.end(),
-                                                  [](const Node& node) { return node.slow; });
+                                                      [](const Node& node) { return node.slow; });
     if (result.outages_per_hour > 0) {
       result.mean_outage_hours = (1 - result.availability) / result.outages_per_hour;
     }
@@ -147,7 +147,7 @@ double harmonic(unsigned n) {
   return sum;
 }
 
-constexpr std::size_t most_cuts = 2000;
+constexpr std::size_t max_cuts = 2000;
 
 std::uint32_t bit(std::size_t index) { return std::uint32_t{1} << index; }
 
@@ -222,7 +222,8 @@ Cuts::Cuts(const Quorum& quorum) : quorum_(&quorum) {
     Part part{name, name, bit(node), {}};
     for (std::size_t cause = 0; cause < quorum.causes.size(); ++cause) {
       const Cause& definition = quorum.causes[cause];
-      const bool is_own = definition.kind != OutageKind::shared && definition.kind != OutageKind::slow;
+      const bool is_own =
+          definition.kind != OutageKind::shared && definition.kind != OutageKind::slow;
       if (is_own && definition.nodes.front() == node) part.causes.push_back(cause);
     }
     if (!part.causes.empty()) parts_.push_back(std::move(part));
@@ -238,7 +239,7 @@ Cuts::Cuts(const Quorum& quorum) : quorum_(&quorum) {
 }
 
 void Cuts::find(std::size_t size, std::size_t from, std::uint32_t parts) {
-  if (found_.size() >= most_cuts) return;
+  if (found_.size() >= max_cuts) return;
   if (size == 0) {
     const bool is_minimal = std::ranges::none_of(
         found_, [&](const Found& smaller) { return (smaller.parts & parts) == smaller.parts; });

@@ -17,7 +17,8 @@ std::vector<Threshold> choices_of(const Scenario& scenario, const AvailabilityOp
   std::vector<Threshold> choices = {
       {scenario.threshold, static_cast<std::uint16_t>(scenario.nodes.size())}};
   for (const Threshold& choice : options.compare.value_or(scenario.compare)) {
-    if (std::find(choices.begin(), choices.end(), choice) == choices.end()) choices.push_back(choice);
+    if (std::find(choices.begin(), choices.end(), choice) == choices.end())
+      choices.push_back(choice);
   }
   return choices;
 }
@@ -101,9 +102,9 @@ class Story {
     if (lines_ >= options.lines) text_ += "... and so on\n";
     const Time end = lines_ < options.lines ? options.length : timeline.now();
     if (is_down_) down_ += end - down_since_;
-    text_ += "\nIn " + said_hours(in_hours(std::max(end, hour))) + ": signing stopped " +
+    text_ += "\nIn " + format_hours(in_hours(std::max(end, hour))) + ": signing stopped " +
              std::to_string(outages_) + (outages_ == 1 ? " time" : " times") + ", for " +
-             said_hours(in_hours(down_)) + " in all.\n";
+             format_hours(in_hours(down_)) + " in all.\n";
     return std::move(text_);
   }
 
@@ -137,8 +138,8 @@ class Story {
     } else if (is_signed_ && is_down_) {
       is_down_ = false;
       down_ += timeline.now() - down_since_;
-      line(timeline.now(),
-           "** signing again, after " + said_hours(in_hours(timeline.now() - down_since_)) + " **");
+      line(timeline.now(), "** signing again, after " +
+                               format_hours(in_hours(timeline.now() - down_since_)) + " **");
     }
     return Done{};
   }
@@ -150,7 +151,7 @@ class Story {
     const Answered& outcome = answered.front();
     is_signed_ = outcome.is_signed;
     if (!outcome.is_signed) return "fails: " + outcome.why;
-    return "is signed in " + said_hours(in_hours(outcome.took)) +
+    return "is signed in " + format_hours(in_hours(outcome.took)) +
            (outcome.sessions > 1 ? ", in " + std::to_string(outcome.sessions) + " sessions" : "");
   }
 

@@ -23,7 +23,7 @@ double minutes_of(const Quorum& quorum) {
   return (1 - analytic(quorum).availability) * hours_per_year * 60;
 }
 
-std::string minutes(double value) { return said_figure(value) + " minutes a year"; }
+std::string minutes(double value) { return format_figure(value) + " minutes a year"; }
 
 // What the quorum would lose, were there none of one kind of cause.
 double minutes_without(const Quorum& quorum, OutageKind kind) {
@@ -44,8 +44,8 @@ void tell_single_failures(const ChoiceReport& own, std::vector<std::string>& les
     lessons.push_back("One failure alone stops signing: " + single + ".");
   } else if (smallest > 1) {
     lessons.push_back("No single failure stops signing; it takes " + std::to_string(smallest) +
-                   " at once, in one of " + std::to_string(pairs) +
-                   (pairs == 1 ? " way." : " ways."));
+                      " at once, in one of " + std::to_string(pairs) +
+                      (pairs == 1 ? " way." : " ways."));
   } else if (own.cuts.empty()) {
     lessons.push_back("Nothing in this file stops signing.");
   }
@@ -60,12 +60,12 @@ void tell_shared(const Quorum& quorum, std::vector<std::string>& lessons) {
   const double all = minutes_of(quorum);
   const double own = (1 - without_shared(quorum).availability) * hours_per_year * 60;
   if (all - own > own) {
-    lessons.push_back("What the nodes share costs more than all their own failures: without " + names +
-                   " it would be " + minutes(own) + " and not " + said_figure(all) +
-                   ". Another node beside the others doesn't mend that; another site does.");
+    lessons.push_back("What the nodes share costs more than all their own failures: without " +
+                      names + " it would be " + minutes(own) + " and not " + format_figure(all) +
+                      ". Another node beside the others doesn't mend that; another site does.");
   } else {
-    lessons.push_back("What the nodes share (" + names + ") costs " + said_figure(all - own) + " of " +
-                   minutes(all) + ".");
+    lessons.push_back("What the nodes share (" + names + ") costs " + format_figure(all - own) +
+                      " of " + minutes(all) + ".");
   }
 }
 
@@ -81,8 +81,8 @@ void tell_costs(const Quorum& quorum, std::vector<std::string>& lessons) {
         quorum.causes, [wanted](const Cause& cause) { return cause.kind == wanted; });
     if (!is_there) continue;
     const double without = minutes_without(quorum, kind);
-    lessons.push_back(std::string(name) + " cost " + said_figure(all - without) + " of " +
-                   minutes(all) + " by the formula, which lets them come at random.");
+    lessons.push_back(std::string(name) + " cost " + format_figure(all - without) + " of " +
+                      minutes(all) + " by the formula, which lets them come at random.");
   }
 }
 
@@ -104,7 +104,7 @@ void tell_careful(const Scenario& scenario, const ChoiceReport& own,
         "Maintenance is put off while another node is away: " + minutes(own.minutes_down_per_year) +
         ", where the formula, which knows no "
         "such care, says " +
-        said_figure(own.analytic_minutes) + ".");
+        format_figure(own.analytic_minutes) + ".");
   }
 }
 
@@ -112,50 +112,53 @@ void tell_unusual_nodes(const Scenario& scenario, const ChoiceReport& own,
                         std::vector<std::string>& lessons) {
   for (const Node& node : scenario.nodes) {
     if (node.lies) {
-      lessons.push_back(node.name +
-                     " sends wrong partial signatures. It is named with evidence, and "
-                     "no signature is wrong for it; but it counts as a node that is always away.");
+      lessons.push_back(
+          node.name +
+          " sends wrong partial signatures. It is named with evidence, and "
+          "no signature is wrong for it; but it counts as a node that is always away.");
     }
     if (node.slow) {
       lessons.push_back(node.name + " is " + std::to_string(node.slow->factor) + " times slower" +
-                     (node.slow->phases ? " at times" : "") +
-                     ". The others are asked instead: half of the requests take less than " +
-                     printed(own.latency_ms.p50, 0) + " ms, 99 of 100 less than " +
-                     printed(own.latency_ms.p99, 0) + " ms.");
+                        (node.slow->phases ? " at times" : "") +
+                        ". The others are asked instead: half of the requests take less than " +
+                        printed(own.latency_ms.p50, 0) + " ms, 99 of 100 less than " +
+                        printed(own.latency_ms.p99, 0) + " ms.");
     }
   }
 }
 
 void tell_refreshes(const RefreshFigures& refresh, std::vector<std::string>& lessons) {
-  lessons.push_back("A node may be away for " + said_hours(refresh.may_be_away_hours) +
-                 " and raise no alert by itself. After " +
-                 said_hours(alert_age * refresh.every_hours) +
-                 " at the latest the shares are reported as old, and after " +
-                 said_hours(reshare_age * refresh.every_hours) +
-                 " a reshare without it is advised. Signing never waits for a refresh.");
+  lessons.push_back("A node may be away for " + format_hours(refresh.may_be_away_hours) +
+                    " and raise no alert by itself. After " +
+                    format_hours(alert_age * refresh.every_hours) +
+                    " at the latest the shares are reported as old, and after " +
+                    format_hours(reshare_age * refresh.every_hours) +
+                    " a reshare without it is advised. Signing never waits for a refresh.");
 }
 
 void tell_losses(const LossFigures& loss, std::vector<std::string>& lessons) {
   lessons.push_back("By the formula a lost HSM leaves its node without a share for " +
-                 said_hours(loss.mean_hours_without_share.analytic) + ", and such losses cost " +
-                 minutes(loss.minutes_down_per_year.analytic) + ".");
+                    format_hours(loss.mean_hours_without_share.analytic) +
+                    ", and such losses cost " + minutes(loss.minutes_down_per_year.analytic) + ".");
   const double rate = loss.roots_lost_per_year.analytic;
   if (rate == 0) return;
   lessons.push_back(
       "Too few shares are left, and the root is lost for good, " +
-      (rate < 1e-6 ? "less than once in a million" : "once in " + said_figure(1 / rate)) +
+      (rate < 1e-6 ? "less than once in a million" : "once in " + format_figure(1 / rate)) +
       " years by the formula; more often if HSMs can die together. No minute above counts "
       "the time until verifiers trust a new key.");
 }
 
-void tell_one_more(const Scenario& scenario, const Quorum& quorum, std::vector<std::string>& lessons) {
+void tell_one_more(const Scenario& scenario, const Quorum& quorum,
+                   std::vector<std::string>& lessons) {
   const Threshold own = quorum.choice();
   if (own.members >= nodes_limit) return;
   const Threshold more{own.threshold, static_cast<std::uint16_t>(own.members + 1)};
   const double before = minutes_of(quorum);
   const double after = minutes_of(quorum_of(scenario, more));
-  lessons.push_back("One more node, at a site of its own (" + said(more) + "): " + said_figure(after) +
-                 " minutes a year by the formula, and not " + said_figure(before) + ".");
+  lessons.push_back("One more node, at a site of its own (" + said(more) +
+                    "): " + format_figure(after) + " minutes a year by the formula, and not " +
+                    format_figure(before) + ".");
 }
 
 }  // namespace
@@ -164,7 +167,7 @@ std::string said(const Threshold& choice) {
   return std::to_string(choice.threshold) + " of " + std::to_string(choice.members);
 }
 
-std::string said_figure(double value) {
+std::string format_figure(double value) {
   if (value == 0) return "0";
   const double size = std::abs(value);
   if (size < 0.00001) return "0.00000";
@@ -180,10 +183,10 @@ std::string said_figure(double value) {
   return text;
 }
 
-std::string said_hours(double hours) {
+std::string format_hours(double hours) {
   if (hours == 0) return "0";
   const double seconds = hours * 3600;
-  if (seconds < 1) return said_figure(seconds * 1000) + " ms";
+  if (seconds < 1) return format_figure(seconds * 1000) + " ms";
   if (seconds < 90) return printed(seconds, seconds < 10 ? 1 : 0) + " s";
   if (seconds < 90 * 60) return printed(seconds / 60, seconds < 600 ? 1 : 0) + " min";
   if (hours < 72) return printed(hours, hours < 10 ? 1 : 0) + " h";

@@ -20,8 +20,8 @@ std::string answer(const Scenario& scenario, const ChoiceReport& own);
 // "3 of 5"
 std::string said(const Threshold& choice);
 // "4.2 h", "12 min", "35 s", "18 days", "1.5 ms"
-std::string said_hours(double hours);
+std::string format_hours(double hours);
 // "8 669", "159", "0.88", "0.0012"
-std::string said_figure(double value);
+std::string format_figure(double value);
 
 }  // namespace quorate::sim::availability

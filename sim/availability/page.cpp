@@ -14,7 +14,7 @@ namespace quorate::sim::availability::report {
 
 namespace {
 
-constexpr std::size_t most_cuts = 15;
+constexpr std::size_t max_cuts = 15;
 
 constexpr const char* style = R"(<style>
 :root { color-scheme: light dark; --ink: #1d2126; --soft: #5a636e; --page: #fff; --rule: #d9dee4;
@@ -100,7 +100,8 @@ class Grid {
       : columns_(std::move(columns)) {
     text_ = "<div class=\"scroll\"><table class=\"stack\"><caption>" + escaped(caption) +
             "</caption>\n<thead><tr>";
-    for (const std::string& column : columns_) text_ += "<th scope=\"col\">" + escaped(column) + "</th>";
+    for (const std::string& column : columns_)
+      text_ += "<th scope=\"col\">" + escaped(column) + "</th>";
     text_ += "</tr></thead>\n<tbody>\n";
   }
   void add(const std::vector<std::string>& row, const char* last_kind = "") {
@@ -123,10 +124,10 @@ std::string headline(const ChoiceReport& own) {
   };
   return "<ul class=\"headline\">\n" +
          tile(percent(own.availability), "of the time " + said(own.choice) + " can sign") +
-         tile(said_figure(own.minutes_down_per_year) + " min", "a year without signing") +
-         tile(said_hours(own.longest_outage_hours), "the longest outage of all") +
+         tile(format_figure(own.minutes_down_per_year) + " min", "a year without signing") +
+         tile(format_hours(own.longest_outage_hours), "the longest outage of all") +
          tile(milliseconds(own.latency_ms.p50) + " ms",
-             "half of the requests; 99 in 100: " + milliseconds(own.latency_ms.p99) + " ms") +
+              "half of the requests; 99 in 100: " + milliseconds(own.latency_ms.p99) + " ms") +
          "</ul>\n";
 }
 
@@ -144,8 +145,8 @@ std::string survives(const AvailabilityReport& report) {
   for (const ChoiceReport& choice : report.choices) {
     grid.add({said(choice.choice), percent(choice.availability),
               percent(choice.ci95_low) + " – " + percent(choice.ci95_high),
-              said_figure(choice.minutes_down_per_year), said_figure(choice.outages_per_year),
-              said_hours(choice.mean_outage_hours), said_hours(choice.longest_outage_hours)});
+              format_figure(choice.minutes_down_per_year), format_figure(choice.outages_per_year),
+              format_hours(choice.mean_outage_hours), format_hours(choice.longest_outage_hours)});
   }
   return "<h2>What it survives</h2>\n" + grid.text();
 }
@@ -156,10 +157,10 @@ std::string formula(const AvailabilityReport& report) {
              "Asking t", "Simulation"});
   for (const ChoiceReport& choice : report.choices) {
     const std::string mark = !choice.agrees ? "differs" : choice.is_exact ? "agrees" : "";
-    grid.add({said(choice.choice), fixed(choice.analytic, 9), said_figure(choice.analytic_minutes),
-              said_figure(choice.analytic_outages), said_hours(choice.analytic_mean_outage_hours),
-              fixed(choice.all_asked, 4), fixed(choice.exactly_asked, 4),
-              mark.empty() ? "is more exact" : mark},
+    grid.add({said(choice.choice), fixed(choice.analytic, 9),
+              format_figure(choice.analytic_minutes), format_figure(choice.analytic_outages),
+              format_hours(choice.analytic_mean_outage_hours), fixed(choice.all_asked, 4),
+              fixed(choice.exactly_asked, 4), mark.empty() ? "is more exact" : mark},
              mark.c_str());
   }
   return "<h2>The formulas</h2>\n" + grid.text() +
@@ -262,10 +263,10 @@ std::string speed(const AvailabilityReport& report) {
             {"t of n", "p50", "p95", "p99", "p99.9", "A second session", "Failed though able",
              "Requests tried"});
   for (const ChoiceReport& choice : report.choices) {
-    grid.add({said(choice.choice), milliseconds(choice.latency_ms.p50), milliseconds(choice.latency_ms.p95),
-              milliseconds(choice.latency_ms.p99), milliseconds(choice.latency_ms.p999),
-              percent(choice.second_session), percent(choice.failed_while_able),
-              std::to_string(choice.requests)});
+    grid.add({said(choice.choice), milliseconds(choice.latency_ms.p50),
+              milliseconds(choice.latency_ms.p95), milliseconds(choice.latency_ms.p99),
+              milliseconds(choice.latency_ms.p999), percent(choice.second_session),
+              percent(choice.failed_while_able), std::to_string(choice.requests)});
   }
   std::string html = "<h2>How fast it is</h2>\n" + grid.text() +
                      "<figure>\n<figcaption>Share of requests that took longer. A line that falls "
@@ -280,8 +281,8 @@ std::string speed(const AvailabilityReport& report) {
   if (report.choices.front().burst_ms.p50 <= 0) return html;
   Grid burst("Of a burst of requests at once, milliseconds.", {"t of n", "p50", "p95", "p99"});
   for (const ChoiceReport& choice : report.choices) {
-    burst.add({said(choice.choice), milliseconds(choice.burst_ms.p50), milliseconds(choice.burst_ms.p95),
-               milliseconds(choice.burst_ms.p99)});
+    burst.add({said(choice.choice), milliseconds(choice.burst_ms.p50),
+               milliseconds(choice.burst_ms.p95), milliseconds(choice.burst_ms.p99)});
   }
   return html + burst.text();
 }
@@ -293,13 +294,13 @@ std::string stops(const ChoiceReport& own) {
       "The smallest sets of failures that together stop it; fewest failures first, then by "
       "minutes.",
       {"Together", "Failures", "Minutes a year"});
-  for (std::size_t i = 0; i < std::min(own.cuts.size(), most_cuts); ++i) {
+  for (std::size_t i = 0; i < std::min(own.cuts.size(), max_cuts); ++i) {
     const Cut& cut = own.cuts[i];
-    grid.add({cut.text, std::to_string(cut.names.size()), said_figure(cut.minutes_per_year)});
+    grid.add({cut.text, std::to_string(cut.names.size()), format_figure(cut.minutes_per_year)});
   }
   html += grid.text();
-  if (own.cuts.size() > most_cuts) {
-    html += "<p class=\"soft\">And " + std::to_string(own.cuts.size() - most_cuts) + " more.</p>\n";
+  if (own.cuts.size() > max_cuts) {
+    html += "<p class=\"soft\">And " + std::to_string(own.cuts.size() - max_cuts) + " more.</p>\n";
   }
   return html;
 }
@@ -350,13 +351,13 @@ std::string timeline(const ChoiceReport& choice) {
     const Step& current = choice.worst_year[i];
     const double end =
         i + 1 < choice.worst_year.size() ? choice.worst_year[i + 1].day : days_a_year;
-    path += (i == 0 ? "M" : "L") + at(x(current.day)) + " " + at(y(current.able)) + "L" + at(x(end)) + " " +
-            at(y(current.able));
+    path += (i == 0 ? "M" : "L") + at(x(current.day)) + " " + at(y(current.able)) + "L" +
+            at(x(end)) + " " + at(y(current.able));
     if (current.able >= choice.choice.threshold) continue;
     // At least wide enough to be seen.
-    outages += "<rect class=\"bad\" x=\"" + at(x(current.day)) + "\" y=\"" + at(top) + "\" width=\"" +
-               at(std::max(2.0, x(end) - x(current.day))) + "\" height=\"" + at(step * members) +
-               "\"/>\n";
+    outages += "<rect class=\"bad\" x=\"" + at(x(current.day)) + "\" y=\"" + at(top) +
+               "\" width=\"" + at(std::max(2.0, x(end) - x(current.day))) + "\" height=\"" +
+               at(step * members) + "\"/>\n";
   }
   html += outages + "<path class=\"level\" d=\"" + path + "\"/>\n";
   const double needed = y(choice.choice.threshold - 0.5);

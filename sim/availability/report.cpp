@@ -47,30 +47,31 @@ Json loss_json(const LossFigures& figures) {
 Json choice_json(const ChoiceReport& choice) {
   Json cut_minutes = Json::array();
   for (const Cut& cut : choice.cuts) cut_minutes.push_back(cut.minutes_per_year);
-  return {{"t", choice.choice.threshold},
-          {"n", choice.choice.members},
-          {"availability", choice.availability},
-          {"ci95", {choice.ci95_low, choice.ci95_high}},
-          {"analytic", choice.analytic},
-          {"minutes_down_per_year", choice.minutes_down_per_year},
-          {"outages_per_year", choice.outages_per_year},
-          {"latency_ms", latency(choice.latency_ms)},
-          {"nodes", choice.nodes},
-          {"standard_error", choice.standard_error},
-          {"analytic_is_exact", choice.is_exact},
-          {"agrees", choice.agrees},
-          {"analytic_minutes_down_per_year", choice.analytic_minutes},
-          {"analytic_outages_per_year", choice.analytic_outages},
-          {"mean_outage_hours", choice.mean_outage_hours},
-          {"longest_outage_hours", choice.longest_outage_hours},
-          {"second_session_share", choice.second_session},
-          {"failed_while_able_share", choice.failed_while_able},
-          {"burst_latency_ms", latency(choice.burst_ms)},
-          {"exponential_answers", {{"all_n", choice.all_asked}, {"exactly_t", choice.exactly_asked}}},
-          {"requests", choice.requests},
-          {"states", choice.states},
-          {"cuts", cuts_of(choice)},
-          {"cut_minutes_per_year", cut_minutes}};
+  return {
+      {"t", choice.choice.threshold},
+      {"n", choice.choice.members},
+      {"availability", choice.availability},
+      {"ci95", {choice.ci95_low, choice.ci95_high}},
+      {"analytic", choice.analytic},
+      {"minutes_down_per_year", choice.minutes_down_per_year},
+      {"outages_per_year", choice.outages_per_year},
+      {"latency_ms", latency(choice.latency_ms)},
+      {"nodes", choice.nodes},
+      {"standard_error", choice.standard_error},
+      {"analytic_is_exact", choice.is_exact},
+      {"agrees", choice.agrees},
+      {"analytic_minutes_down_per_year", choice.analytic_minutes},
+      {"analytic_outages_per_year", choice.analytic_outages},
+      {"mean_outage_hours", choice.mean_outage_hours},
+      {"longest_outage_hours", choice.longest_outage_hours},
+      {"second_session_share", choice.second_session},
+      {"failed_while_able_share", choice.failed_while_able},
+      {"burst_latency_ms", latency(choice.burst_ms)},
+      {"exponential_answers", {{"all_n", choice.all_asked}, {"exactly_t", choice.exactly_asked}}},
+      {"requests", choice.requests},
+      {"states", choice.states},
+      {"cuts", cuts_of(choice)},
+      {"cut_minutes_per_year", cut_minutes}};
 }
 
 std::string beside(const Compared& figure, std::string (*words)(double)) {
@@ -89,10 +90,10 @@ std::string json(const AvailabilityReport& report) {
     choices.push_back(std::move(object));
   }
   const Json object = {{"choices", std::move(choices)}, {"cuts", cuts_of(report.choices.front())},
-                     {"title", report.title},         {"years", report.years},
-                     {"seeds", report.seeds},         {"holds", report.holds()},
-                     {"answer", report.answer},       {"lessons", report.lessons},
-                     {"notes", report.notes}};
+                       {"title", report.title},         {"years", report.years},
+                       {"seeds", report.seeds},         {"holds", report.holds()},
+                       {"answer", report.answer},       {"lessons", report.lessons},
+                       {"notes", report.notes}};
   // Names are an operator's: what is no UTF-8 is replaced.
   return object.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
 }
@@ -134,23 +135,24 @@ std::vector<ShareTable> share_tables(const AvailabilityReport& report) {
       "What losing an HSM costs",
       "min/year: without signing, only because shares were lost. Roots lost: for good, "
       "in all " +
-          said_figure(years) +
+          format_figure(years) +
           " years. In brackets the formulas, in which no repair waits for a node.",
       {"t of n", "losses/y", "until repaired", "longest", "min/year", "roots lost"}};
   for (const ChoiceReport& choice : report.choices) {
     if (const auto& refresh = choice.shares.refresh) {
       ages.rows.push_back({said(choice.choice), beside(refresh->all_there, percent),
-                           said_hours(refresh->mean_age_hours), said_hours(refresh->oldest_hours),
-                           beside(refresh->alerts_per_year, said_figure),
-                           beside(refresh->reshares_advised_per_year, said_figure)});
+                           format_hours(refresh->mean_age_hours),
+                           format_hours(refresh->oldest_hours),
+                           beside(refresh->alerts_per_year, format_figure),
+                           beside(refresh->reshares_advised_per_year, format_figure)});
     }
     if (const auto& loss = choice.shares.loss) {
-      losses.rows.push_back({said(choice.choice), beside(loss->losses_per_year, said_figure),
-                             beside(loss->mean_hours_without_share, said_hours),
-                             said_hours(loss->longest_hours_without_share),
-                             beside(loss->minutes_down_per_year, said_figure),
+      losses.rows.push_back({said(choice.choice), beside(loss->losses_per_year, format_figure),
+                             beside(loss->mean_hours_without_share, format_hours),
+                             format_hours(loss->longest_hours_without_share),
+                             beside(loss->minutes_down_per_year, format_figure),
                              std::to_string(loss->roots_lost) + " (" +
-                                 said_figure(loss->roots_lost_per_year.analytic * years) + ")"});
+                                 format_figure(loss->roots_lost_per_year.analytic * years) + ")"});
     }
   }
   std::vector<ShareTable> tables = {ages, losses};

@@ -37,20 +37,20 @@ class Cores {
   virtual std::size_t node_of(frost::Identifier member) const = 0;
   // A new request with its evidence, which every node's policy allows.
   virtual Request request(std::uint64_t now_ms) = 0;
-  virtual coordinator::Task task(const Request& request) const = 0;
+  virtual signing::Task task(const Request& request) const = 0;
 
   virtual void set_token(std::size_t node, bool is_there) = 0;
-  virtual coordinator::Event commitments(std::size_t node, std::uint32_t count,
-                                         std::uint64_t now_ms) = 0;
-  // A node that lies adds one to its partial signature.
-  virtual coordinator::Event partial(std::size_t node, const Request& request,
-                                     const std::vector<frost::EncodedCommitment>& session,
+  virtual signing::Event commitments(std::size_t node, std::uint32_t count,
                                      std::uint64_t now_ms) = 0;
+  // A node that lies adds one to its partial signature.
+  virtual signing::Event partial(std::size_t node, const Request& request,
+                                 const std::vector<frost::EncodedCommitment>& session,
+                                 std::uint64_t now_ms) = 0;
 };
 
 namespace {
 
-using coordinator::Coordinator;
+using signing::Coordinator;
 
 constexpr std::uint32_t pairs_kept = 16;
 constexpr Time between_runs = 20 * minute;  // pairs expire, limits of nodes forget
@@ -78,8 +78,8 @@ class Host {
     QUORATE_TRY(config_, config::parse(setting.node_toml(name), "node.toml"));
     return process_.start(setting.policy(), now);
   }
-  node::Answer ask(const ed25519::Point& client, node::Ask rpc, const node::Now& now) {
-    std::optional<node::Answer> answer = process_.ask(client, std::move(rpc), now);
+  node::Answer call(const ed25519::Point& client, node::Call rpc, const node::Now& now) {
+    std::optional<node::Answer> answer = process_.call(client, std::move(rpc), now);
     QUORATE_INVARIANT(answer.has_value());  // nobody here comes with an identity provider's token
     return *std::move(answer);
   }
@@ -119,22 +119,22 @@ class RealCores final : public Cores {
       QUORATE_CHECK(hosts_[i]->start(setting_, setting_.nodes()[i], now_at(now_ms)));
       members.emplace(setting_.nodes()[i], hosts_[i]->identity().public_key());
     }
-    ceremony_leader::Plan plan =
+    ceremony::Plan plan =
         setting_.propose("files", "file", quorum_->threshold, members, now_ms / 1000);
     return lead(std::move(plan), now_ms);
   }
 
   const ceremony::EpochRecord& record() const override { return *record_; }
   frost::Identifier member(std::size_t node) const override { return members_[node]; }
-  std::size_t node_of(frost::Identifier member) const override { return places_.at(member); }
+  std::size_t node_of(frost::Identifier member) const override { return indexes_.at(member); }
 
   Request request(std::uint64_t now_ms) override {
     const std::uint64_t now_s = now_ms / 1000;
     return setting_.request(++requests_, *record_, setting_.file(*record_, now_s),
                             setting_.requester(), 0, now_s);
   }
-  coordinator::Task task(const Request& request) const override {
-    coordinator::Task task{
+  signing::Task task(const Request& request) const override {
+    signing::Task task{
         *record_, "sim", {}, statement::request_id(request.statement), request.to_be_signed};
     for (std::size_t i = 0; i < members_.size(); ++i) {
       task.names.emplace(members_[i], setting_.nodes()[i]);
@@ -146,17 +146,16 @@ class RealCores final : public Cores {
     hosts_[node]->token().fail_until(is_there ? 0 : for_ever, custody::State::absent);
   }
 
-  coordinator::Event commitments(std::size_t node, std::uint32_t count,
-                                 std::uint64_t now_ms) override {
-    return ask(node, node::Commit{record_->root_id(), record_->members.epoch, count}, now_ms);
+  signing::Event commitments(std::size_t node, std::uint32_t count, std::uint64_t now_ms) override {
+    return call(node, node::Commit{record_->root_id(), record_->members.epoch, count}, now_ms);
   }
-  coordinator::Event partial(std::size_t node, const Request& request,
-                             const std::vector<frost::EncodedCommitment>& session,
-                             std::uint64_t now_ms) override {
-    coordinator::Event event =
-        ask(node, node::SignAsk{request.bytes, record_->root_id(), record_->members.epoch, session},
-            now_ms);
-    auto* arrived = std::get_if<coordinator::PartialArrived>(&event);
+  signing::Event partial(std::size_t node, const Request& request,
+                         const std::vector<frost::EncodedCommitment>& session,
+                         std::uint64_t now_ms) override {
+    signing::Event event = call(
+        node, node::SignCall{request.bytes, record_->root_id(), record_->members.epoch, session},
+        now_ms);
+    auto* arrived = std::get_if<signing::PartialArrived>(&event);
     if (arrived != nullptr && quorum_->nodes[node].lies) spoil(*arrived, node);
     return event;
   }
@@ -169,56 +168,56 @@ class RealCores final : public Cores {
     return made;
   }
 
-  Status lead(ceremony_leader::Plan plan, std::uint64_t now_ms) {
+  Status lead(ceremony::Plan plan, std::uint64_t now_ms) {
     std::map<frost::Identifier, std::size_t> indexes;
     for (const auto& [member, name] : plan.names) {
       for (std::size_t i = 0; i < hosts_.size(); ++i) {
         if (setting_.nodes()[i] == name) indexes.emplace(member, i);
       }
     }
-    QUORATE_TRY(ceremony_leader::Leader leader, ceremony_leader::Leader::make(std::move(plan)));
-    std::deque<ceremony_leader::Action> todo;
-    for (ceremony_leader::Action& action : leader.handle(now_ms, ceremony_leader::Start{}))
+    QUORATE_TRY(ceremony::Leader leader, ceremony::Leader::make(std::move(plan)));
+    std::deque<ceremony::Action> todo;
+    for (ceremony::Action& action : leader.handle(now_ms, ceremony::Start{}))
       todo.push_back(action);
     while (!todo.empty()) {
-      const ceremony_leader::Action action = std::move(todo.front());
+      const ceremony::Action action = std::move(todo.front());
       todo.pop_front();
-      if (const auto* finished = std::get_if<ceremony_leader::Finished>(&action)) {
+      if (const auto* finished = std::get_if<ceremony::Finished>(&action)) {
         record_ = finished->record;
-        places_ = std::move(indexes);
-        for (const auto& [member, index] : places_) members_.push_back(member);
-        for (const auto& [member, index] : places_) members_[index] = member;
+        indexes_ = std::move(indexes);
+        for (const auto& [member, index] : indexes_) members_.push_back(member);
+        for (const auto& [member, index] : indexes_) members_[index] = member;
         return Done{};
       }
-      if (const auto* failed = std::get_if<ceremony_leader::Failed>(&action)) {
+      if (const auto* failed = std::get_if<ceremony::Failed>(&action)) {
         Error error = failed->report.error;
         return Unexpected(std::move(error));
       }
-      const auto* send = std::get_if<ceremony_leader::Send>(&action);
+      const auto* send = std::get_if<ceremony::Send>(&action);
       if (send == nullptr) continue;  // progress, and waking up: nobody waits here
       const node::Answer answer =
-          hosts_[indexes.at(send->member)]->ask(client_.public_key(), send->ask, now_at(now_ms));
-      const ceremony_leader::Event event = ceremony_event(send->member, answer);
-      for (ceremony_leader::Action& next : leader.handle(now_ms, event)) {
+          hosts_[indexes.at(send->member)]->call(client_.public_key(), send->call, now_at(now_ms));
+      const ceremony::Event event = ceremony_event(send->member, answer);
+      for (ceremony::Action& next : leader.handle(now_ms, event)) {
         todo.push_back(std::move(next));
       }
     }
     return fail(Code::internal, "the ceremony ended with nothing");
   }
 
-  coordinator::Event ask(std::size_t node, node::Ask rpc, std::uint64_t now_ms) {
+  signing::Event call(std::size_t node, node::Call rpc, std::uint64_t now_ms) {
     const node::Answer answer =
-        hosts_[node]->ask(client_.public_key(), std::move(rpc), now_at(now_ms));
+        hosts_[node]->call(client_.public_key(), std::move(rpc), now_at(now_ms));
     return signing_event(*record_, members_[node], answer);
   }
 
-  void spoil(coordinator::PartialArrived& arrived, std::size_t node) const {
-    Result<signing::PartialBody> body = signing::decode_partial(arrived.partial.body);
+  void spoil(signing::PartialArrived& arrived, std::size_t node) const {
+    Result<ceremony::PartialBody> body = ceremony::decode_partial(arrived.partial.body);
     QUORATE_INVARIANT(body.has_value());
     body->partial.value = body->partial.value + ed25519::Scalar::of(1);
-    const Bytes bytes = signing::encode(*body);
+    const Bytes bytes = ceremony::encode(*body);
     arrived.partial = {bytes,
-                       layout::sign(hosts_[node]->identity(), signing::partial_label, bytes)};
+                       encoding::sign(hosts_[node]->identity(), ceremony::partial_label, bytes)};
   }
 
   const Quorum* quorum_;
@@ -228,7 +227,7 @@ class RealCores final : public Cores {
   std::vector<std::unique_ptr<Host>> hosts_;
   std::optional<ceremony::EpochRecord> record_;
   std::vector<frost::Identifier> members_;  // by node
-  std::map<frost::Identifier, std::size_t> places_;
+  std::map<frost::Identifier, std::size_t> indexes_;
   std::uint64_t requests_ = 0;
 };
 
@@ -262,7 +261,7 @@ class Requests::Stage {
   };
   struct Job {
     Coordinator coordinator;
-    std::unique_ptr<coordinator::Latencies> own_latencies;  // of a command
+    std::unique_ptr<signing::Latencies> own_latencies;  // of a command
     Request request;
     Time began;
     std::size_t place;
@@ -281,11 +280,11 @@ class Requests::Stage {
   void regain(std::size_t node);
   void top_up(std::size_t node);
   void begin(std::size_t index);
-  void tell(const JobRef& job, const coordinator::Event& event);
-  void perform(const JobRef& job, const coordinator::Action& action);
+  void tell(const JobRef& job, const signing::Event& event);
+  void perform(const JobRef& job, const signing::Action& action);
   void send(const JobRef& job, std::size_t node, std::vector<frost::EncodedCommitment> session);
   void serve(std::size_t node);
-  void reply(const JobRef& job, std::size_t node, coordinator::Event event);
+  void reply(const JobRef& job, std::size_t node, signing::Event event);
   void end(const JobRef& job, Answered answered);
   Time slowed(std::size_t node, Time time) const {
     return peers_[node].condition.is_slow ? time * quorum_.nodes[node].slow->factor : time;
@@ -296,8 +295,8 @@ class Requests::Stage {
   std::unique_ptr<Cores> cores_;
   Queue queue_;
   std::vector<Peer> peers_;
-  coordinator::Latencies latencies_;
-  coordinator::CommitmentCache cache_;
+  signing::Latencies latencies_;
+  signing::CommitmentCache cache_;
   std::set<frost::Identifier> blamed_;  // of a gateway: asked last from then on
   std::vector<JobRef> open_;
   std::vector<Answered> answered_;
@@ -364,13 +363,13 @@ void Requests::Stage::turn(const Conditions& conditions) {
 void Requests::Stage::lose(std::size_t node) {
   if (std::exchange(peers_[node].is_lost, true)) return;
   const std::vector<JobRef> jobs = open_;
-  for (const JobRef& job : jobs) tell(job, coordinator::Lost{cores_->member(node), "it is gone"});
+  for (const JobRef& job : jobs) tell(job, signing::Lost{cores_->member(node), "it is gone"});
 }
 
 void Requests::Stage::regain(std::size_t node) {
   peers_[node].is_lost = false;
   const std::vector<JobRef> jobs = open_;
-  for (const JobRef& job : jobs) tell(job, coordinator::Reconnected{cores_->member(node)});
+  for (const JobRef& job : jobs) tell(job, signing::Reconnected{cores_->member(node)});
 }
 
 // A gateway keeps pairs ahead, and asks for more beside its requests.
@@ -382,8 +381,8 @@ void Requests::Stage::top_up(std::size_t node) {
   const ed25519::Point& identity = record.members.find(cores_->member(node))->identity;
   const std::size_t cached = cache_.count(now_ms(), record.root_id(), identity);
   if (cached >= pairs_kept / 2) return;
-  const coordinator::Event response = cores_->commitments(node, pairs_kept, now_ms());
-  if (const auto* fresh = std::get_if<coordinator::CommitmentsArrived>(&response)) {
+  const signing::Event response = cores_->commitments(node, pairs_kept, now_ms());
+  if (const auto* fresh = std::get_if<signing::CommitmentsArrived>(&response)) {
     cache_.put(now_ms(), record.root_id(), record.members.epoch, identity, fresh->fresh);
   }
 }
@@ -391,19 +390,19 @@ void Requests::Stage::top_up(std::size_t node) {
 void Requests::Stage::begin(std::size_t index) {
   ++requests_;
   Request request = cores_->request(now_ms());
-  auto own = std::make_unique<coordinator::Latencies>();
-  coordinator::Task task = cores_->task(request);
+  auto own = std::make_unique<signing::Latencies>();
+  signing::Task task = cores_->task(request);
   if (keeps_connections()) task.blamed = blamed_;
   Result<Coordinator> result =
       Coordinator::make(std::move(task), keeps_connections() ? latencies_ : *own);
   QUORATE_INVARIANT(result.has_value());  // the record came out of a ceremony
-  const JobRef job = std::make_shared<Job>(
-      Job{*std::move(result), std::move(own), std::move(request), queue_.now(), index, 0, false, {}});
+  const JobRef job = std::make_shared<Job>(Job{
+      *std::move(result), std::move(own), std::move(request), queue_.now(), index, 0, false, {}});
   job->is_connected.assign(peers_.size(), keeps_connections());
   open_.push_back(job);
-  queue_.in(quorum_.load.deadline, [this, job] { tell(job, coordinator::Deadline{}); });
+  queue_.in(quorum_.load.deadline, [this, job] { tell(job, signing::Deadline{}); });
 
-  coordinator::Start start;
+  signing::Start start;
   if (keeps_connections()) {
     for (std::size_t node = 0; node < peers_.size(); ++node) top_up(node);
     start.cached = cache_.take(now_ms(), cores_->record());
@@ -413,36 +412,36 @@ void Requests::Stage::begin(std::size_t index) {
   }
   tell(job, start);
   for (std::size_t node = 0; node < peers_.size(); ++node) {
-    if (peers_[node].is_lost) tell(job, coordinator::Lost{cores_->member(node), "it is gone"});
+    if (peers_[node].is_lost) tell(job, signing::Lost{cores_->member(node), "it is gone"});
   }
 }
 
-void Requests::Stage::tell(const JobRef& job, const coordinator::Event& event) {
+void Requests::Stage::tell(const JobRef& job, const signing::Event& event) {
   if (job->is_over) return;
-  for (const coordinator::Action& action : job->coordinator.handle(now_ms(), event)) {
+  for (const signing::Action& action : job->coordinator.handle(now_ms(), event)) {
     perform(job, action);
   }
 }
 
-void Requests::Stage::perform(const JobRef& job, const coordinator::Action& action) {
-  if (const auto* ask = std::get_if<coordinator::AskCommitments>(&action)) {
-    send(job, cores_->node_of(ask->node), {});
-  } else if (const auto* sign = std::get_if<coordinator::AskToSign>(&action)) {
+void Requests::Stage::perform(const JobRef& job, const signing::Action& action) {
+  if (const auto* call = std::get_if<signing::RequestCommitments>(&action)) {
+    send(job, cores_->node_of(call->node), {});
+  } else if (const auto* sign = std::get_if<signing::RequestPartial>(&action)) {
     send(job, cores_->node_of(sign->node), sign->commitments);
-  } else if (const auto* wake = std::get_if<coordinator::WakeAt>(&action)) {
+  } else if (const auto* wake = std::get_if<signing::WakeAt>(&action)) {
     const std::uint64_t number = ++job->wake;
     const Time delay = wake->time_ms > now_ms() ? (wake->time_ms - now_ms()) * millisecond : 0;
     queue_.in(delay, [this, job, number] {
-      if (number == job->wake) tell(job, coordinator::Tick{});
+      if (number == job->wake) tell(job, signing::Tick{});
     });
-  } else if (const auto* finished = std::get_if<coordinator::Finished>(&action)) {
+  } else if (const auto* finished = std::get_if<signing::Finished>(&action)) {
     is_forged_ = is_forged_ || !ed25519::verifies(cores_->record().group_key(),
                                                   job->request.to_be_signed, finished->signature);
-    for (const coordinator::NodeReport& node : finished->nodes) {
-      if (node.conduct == coordinator::Conduct::lied) blamed_.insert(node.node);
+    for (const signing::NodeReport& node : finished->nodes) {
+      if (node.conduct == signing::SignerStatus::lied) blamed_.insert(node.node);
     }
     end(job, {true, queue_.now() - job->began, job->coordinator.sessions()});
-  } else if (const auto* failed = std::get_if<coordinator::Failed>(&action)) {
+  } else if (const auto* failed = std::get_if<signing::Failed>(&action)) {
     end(job,
         {false, queue_.now() - job->began, job->coordinator.sessions(), failed->report.summary()});
   }
@@ -484,11 +483,12 @@ void Requests::Stage::serve(std::size_t node) {
   if (peer.is_busy || peer.waiting.empty()) return;
   peer.is_busy = true;
   const std::vector<Waiting> batch = std::exchange(peer.waiting, {});
-  std::vector<std::pair<JobRef, coordinator::Event>> done;
+  std::vector<std::pair<JobRef, signing::Event>> done;
   Time time = 0;
   for (const Waiting& waiting : batch) {
-    done.emplace_back(waiting.job, cores_->partial(node, waiting.job->request, waiting.session, now_ms()));
-    if (std::holds_alternative<coordinator::PartialArrived>(done.back().second)) {
+    done.emplace_back(waiting.job,
+                      cores_->partial(node, waiting.job->request, waiting.session, now_ms()));
+    if (std::holds_alternative<signing::PartialArrived>(done.back().second)) {
       time += quorum_.nodes[node].sign;
     }
   }
@@ -502,7 +502,7 @@ void Requests::Stage::serve(std::size_t node) {
   });
 }
 
-void Requests::Stage::reply(const JobRef& job, std::size_t node, coordinator::Event event) {
+void Requests::Stage::reply(const JobRef& job, std::size_t node, signing::Event event) {
   Peer& peer = peers_[node];
   const Node& plan = quorum_.nodes[node];
   const Time jitter = plan.jitter == 0 ? 0 : peer.jitter.exponential(plan.jitter);

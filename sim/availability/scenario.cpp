@@ -172,7 +172,7 @@ Result<Breaking> incidents_of(std::string_view text, const std::string& file) {
   const auto wrong = [&](std::size_t line, const std::string& message) {
     return fail(Code::configuration, file + ":" + std::to_string(line) + ": expected " + message);
   };
-  const Result<std::string> tidied = saved::tidied(text);
+  const Result<std::string> tidied = text::tidied(text);
   if (!tidied) return fail(Code::configuration, file + ": " + tidied.error().message);
   text = *tidied;
   Breaking breaking;
@@ -378,7 +378,8 @@ Status read_upgrade(Section& file, Scenario& scenario) {
   QUORATE_TRY(upgrade.lasts, positive(section, "lasts"));
   QUORATE_TRY(upgrade.noticed, positive(section, "noticed"));
   QUORATE_TRY(upgrade.botched_percent, section.integer<std::uint64_t>("botched_percent", 0, 100));
-  const Time longest = upgrade.step * scenario.nodes.size() + std::max(upgrade.lasts, upgrade.noticed);
+  const Time longest =
+      upgrade.step * scenario.nodes.size() + std::max(upgrade.lasts, upgrade.noticed);
   if (upgrade.every < longest) {
     return section.expected("every", "longer than all nodes' steps together, and `noticed`");
   }

@@ -60,7 +60,7 @@ Study::Study(const Quorum& quorum, const Extent& extent, Requests requests)
       extent_(extent),
       requests_(std::move(requests)),
       cuts_(quorum),
-      look_every_(looks(quorum, extent)) {
+      inspect_every_(looks(quorum, extent)) {
   // At least 40 stretches in all, for their spread to say something.
   const std::uint64_t parts = std::max(extent.years, (40 + extent.seeds - 1) / extent.seeds);
   stretch_length_ = extent.years * year / parts;
@@ -91,8 +91,8 @@ Result<Study::State*> Study::state_of(const Conditions& conditions) {
   const auto known = states_.find(key);
   if (known != states_.end()) return &known->second;
   QUORATE_TRY(std::vector<Answered> tried, quiet(conditions, tries));
-  const auto count =
-      std::count_if(tried.begin(), tried.end(), [](const Answered& outcome) { return outcome.is_signed; });
+  const auto count = std::count_if(tried.begin(), tried.end(),
+                                   [](const Answered& outcome) { return outcome.is_signed; });
   const bool is_able = 2 * static_cast<std::size_t>(count) >= tries;
   const bool expected = able_nodes(conditions) >= quorum_.threshold;
   const bool is_slow = std::any_of(conditions.begin(), conditions.end(),
@@ -155,8 +155,8 @@ Status Study::live_through(Seed seed) {
     const Conditions before = timeline.conditions();
     timeline.advance();
     from = to;
-    if (++changes_ % look_every_ == 0 && !extent_.every_request_days) {
-      QUORATE_CHECK(look_closely(before, timeline));
+    if (++changes_ % inspect_every_ == 0 && !extent_.every_request_days) {
+      QUORATE_CHECK(inspect_closely(before, timeline));
     }
   }
   for (const Time down : stretch_down_) {
@@ -171,7 +171,7 @@ Status Study::live_through(Seed seed) {
 }
 
 // Around a change: requests under way when it comes, and those that follow before the client knows.
-Status Study::look_closely(const Conditions& before, const Timeline& timeline) {
+Status Study::inspect_closely(const Conditions& before, const Timeline& timeline) {
   if (before == timeline.conditions()) return Done{};
   const Time window = std::min(close_look, timeline.next() - timeline.now());
   constexpr Time lead = 30 * millisecond;
@@ -182,7 +182,7 @@ Status Study::look_closely(const Conditions& before, const Timeline& timeline) {
   }
   QUORATE_TRY(const std::vector<Answered> answered, requests_.run(plan));
   QUORATE_TRY(State* const state, state_of(timeline.conditions()));
-  const auto each = static_cast<double>(look_every_);
+  const auto each = static_cast<double>(inspect_every_);
   for (std::size_t i = 0; i < answered.size(); ++i) {
     const double share =
         i < just_before ? seconds(lead) / just_before : seconds(window) / close_requests;
@@ -193,7 +193,7 @@ Status Study::look_closely(const Conditions& before, const Timeline& timeline) {
 }
 
 // Quiet time: every state that there was, in proportion.
-Status Study::look_at_states() {
+Status Study::inspect_states() {
   double all = 1;
   for (const auto& [key, state] : states_) all += state.seconds;
   for (auto& [key, state] : states_) {
@@ -210,7 +210,7 @@ Status Study::look_at_states() {
 }
 
 // Every request of so many days, as they come, through one timeline.
-Status Study::look_at_all() {
+Status Study::inspect_all() {
   constexpr Time piece = 10 * minute;
   const Time end = warm_up + *extent_.every_request_days * day;
   Timeline timeline(quorum_, extent_.first_seed);
@@ -235,7 +235,7 @@ Status Study::look_at_all() {
   return Done{};
 }
 
-Status Study::look_at_bursts(ChoiceReport& report) {
+Status Study::inspect_bursts(ChoiceReport& report) {
   if (quorum_.load.burst == 0) return Done{};
   Conditions well(quorum_.nodes.size());
   for (std::size_t node = 0; node < well.size(); ++node) {
@@ -330,12 +330,12 @@ Result<ChoiceReport> Study::run() {
   }
   tell("requests in each of " + std::to_string(states_.size()) + " states");
   if (extent_.every_request_days) {
-    QUORATE_CHECK(look_at_all());
+    QUORATE_CHECK(inspect_all());
   } else {
-    QUORATE_CHECK(look_at_states());
+    QUORATE_CHECK(inspect_states());
   }
   ChoiceReport report;
-  QUORATE_CHECK(look_at_bursts(report));
+  QUORATE_CHECK(inspect_bursts(report));
   finish(report);
   compare(report);
   return report;

@@ -76,10 +76,10 @@ class Study {
     if (extent_.progress) extent_.progress(doing);
   }
   void stretch(Time from, Time to, bool is_able, const Timeline& timeline);
-  Status look_closely(const Conditions& before, const Timeline& timeline);
-  Status look_at_states();
-  Status look_at_all();
-  Status look_at_bursts(ChoiceReport& report);
+  Status inspect_closely(const Conditions& before, const Timeline& timeline);
+  Status inspect_states();
+  Status inspect_all();
+  Status inspect_bursts(ChoiceReport& report);
   void take(const Answered& answered, double weight, bool could_sign);
   unsigned able_nodes(const Conditions& conditions) const;
   std::vector<Step> worst_year() const;
@@ -101,7 +101,7 @@ class Study {
   YearRef worst_{};
   std::vector<Time> year_down_;  // of the seed at hand
   std::uint64_t changes_ = 0;
-  std::uint64_t look_every_;  // so many changes
+  std::uint64_t inspect_every_;  // so many changes
   Latency latency_;
   double weight_ = 0;
   double second_sessions_ = 0;

@@ -11,7 +11,7 @@ namespace quorate::sim::availability::report {
 namespace {
 
 constexpr std::size_t width = 96;
-constexpr std::size_t most_cuts = 12;
+constexpr std::size_t max_cuts = 12;
 
 std::string wrapped(const std::string& text, const std::string& first, const std::string& others) {
   std::string output;
@@ -35,9 +35,10 @@ std::string survives(const AvailabilityReport& report) {
                "mean", "longest"});
   for (const ChoiceReport& choice : report.choices) {
     table.add({said(choice.choice), percent(choice.availability),
-               percent(choice.ci95_low) + " .. " + percent(choice.ci95_high), percent(choice.analytic),
-               said_figure(choice.minutes_down_per_year), said_figure(choice.outages_per_year),
-               said_hours(choice.mean_outage_hours), said_hours(choice.longest_outage_hours)});
+               percent(choice.ci95_low) + " .. " + percent(choice.ci95_high),
+               percent(choice.analytic), format_figure(choice.minutes_down_per_year),
+               format_figure(choice.outages_per_year), format_hours(choice.mean_outage_hours),
+               format_hours(choice.longest_outage_hours)});
   }
   return table.text();
 }
@@ -45,12 +46,13 @@ std::string survives(const AvailabilityReport& report) {
 std::string formula(const AvailabilityReport& report) {
   Table table({"t of n", "Q", "min/year", "outages/y", "mean", "ask n", "ask t", "check"});
   for (const ChoiceReport& choice : report.choices) {
-    table.add({said(choice.choice), fixed(choice.analytic, 9), said_figure(choice.analytic_minutes),
-               said_figure(choice.analytic_outages), said_hours(choice.analytic_mean_outage_hours),
-               fixed(choice.all_asked, 4), fixed(choice.exactly_asked, 4),
+    table.add({said(choice.choice), fixed(choice.analytic, 9),
+               format_figure(choice.analytic_minutes), format_figure(choice.analytic_outages),
+               format_hours(choice.analytic_mean_outage_hours), fixed(choice.all_asked, 4),
+               fixed(choice.exactly_asked, 4),
                !choice.agrees    ? "DIFFERS"
                : choice.is_exact ? "agrees"
-                              : "approximate"});
+                                 : "approximate"});
   }
   return table.text();
 }
@@ -59,17 +61,17 @@ std::string speed(const AvailabilityReport& report) {
   Table table(
       {"t of n", "p50 ms", "p95", "p99", "p99.9", "2nd session", "failed though able", "requests"});
   for (const ChoiceReport& choice : report.choices) {
-    table.add({said(choice.choice), milliseconds(choice.latency_ms.p50), milliseconds(choice.latency_ms.p95),
-               milliseconds(choice.latency_ms.p99), milliseconds(choice.latency_ms.p999),
-               percent(choice.second_session), percent(choice.failed_while_able),
-               std::to_string(choice.requests)});
+    table.add({said(choice.choice), milliseconds(choice.latency_ms.p50),
+               milliseconds(choice.latency_ms.p95), milliseconds(choice.latency_ms.p99),
+               milliseconds(choice.latency_ms.p999), percent(choice.second_session),
+               percent(choice.failed_while_able), std::to_string(choice.requests)});
   }
   std::string text = table.text();
   if (report.choices.front().burst_ms.p50 > 0) {
     Table burst({"a burst", "p50 ms", "p95", "p99"});
     for (const ChoiceReport& choice : report.choices) {
-      burst.add({said(choice.choice), milliseconds(choice.burst_ms.p50), milliseconds(choice.burst_ms.p95),
-                 milliseconds(choice.burst_ms.p99)});
+      burst.add({said(choice.choice), milliseconds(choice.burst_ms.p50),
+                 milliseconds(choice.burst_ms.p95), milliseconds(choice.burst_ms.p99)});
     }
     text += "\n" + burst.text();
   }
@@ -79,13 +81,13 @@ std::string speed(const AvailabilityReport& report) {
 std::string stops(const ChoiceReport& own) {
   if (own.cuts.empty()) return "  nothing in this file\n";
   Table table({"together", "failures", "min/year"});
-  for (std::size_t i = 0; i < std::min(own.cuts.size(), most_cuts); ++i) {
+  for (std::size_t i = 0; i < std::min(own.cuts.size(), max_cuts); ++i) {
     const Cut& cut = own.cuts[i];
-    table.add({cut.text, std::to_string(cut.names.size()), said_figure(cut.minutes_per_year)});
+    table.add({cut.text, std::to_string(cut.names.size()), format_figure(cut.minutes_per_year)});
   }
   std::string text = table.text();
-  if (own.cuts.size() > most_cuts) {
-    text += "  and " + std::to_string(own.cuts.size() - most_cuts) + " more\n";
+  if (own.cuts.size() > max_cuts) {
+    text += "  and " + std::to_string(own.cuts.size() - max_cuts) + " more\n";
   }
   return text;
 }
@@ -111,18 +113,18 @@ std::string percent(double share) {
 
 std::string milliseconds(double value) {
   if (value == 0) return "-";
-  return value < 100 ? fixed(value, 1) : said_figure(std::round(value));
+  return value < 100 ? fixed(value, 1) : format_figure(std::round(value));
 }
 
 std::string text(const AvailabilityReport& report) {
   std::string output = wrapped(report.answer, "", "") + "\n" + report.title + "\n";
   output += wrapped(std::to_string(report.years) + " years, " + std::to_string(report.seeds) +
-                      " times over, for each choice; the file's own choice first.",
-                  "", "");
+                        " times over, for each choice; the file's own choice first.",
+                    "", "");
   output += "\nWhat it survives\n\n" + survives(report);
   output += "\nHow fast it is\n\n" + speed(report);
   output += "\nWhat stops signing (" + said(report.choices.front().choice) + ")\n\n" +
-          stops(report.choices.front());
+            stops(report.choices.front());
   for (const ShareTable& shares : share_tables(report)) {
     Table table(shares.columns);
     for (const auto& row : shares.rows) table.add(row);
@@ -136,8 +138,8 @@ std::string text(const AvailabilityReport& report) {
   if (report.every_request) {
     output += "\n";
     for (const ChoiceReport& choice : report.choices) {
-      output += "  " + said(choice.choice) + ", every request: " + percent(choice.every_request_signed) +
-              " signed\n";
+      output += "  " + said(choice.choice) +
+                ", every request: " + percent(choice.every_request_signed) + " signed\n";
     }
   }
   output += "\nWhat one learns\n\n";

@@ -107,7 +107,8 @@ void Timeline::plan(std::size_t cause) {
     if (running.is_there) {
       running.next = now_ + maintenance.lasts;
     } else {
-      const Time first = maintenance.at.value_or(maintenance.every / quorum_->nodes.size() * definition.turn);
+      const Time first =
+          maintenance.at.value_or(maintenance.every / quorum_->nodes.size() * definition.turn);
       running.next = first + running.round++ * maintenance.every;
     }
   } else {
@@ -158,8 +159,9 @@ bool Timeline::is_up_but_for_loss(std::size_t node) const {
 }
 
 bool Timeline::can_repair(const Cause& cause) const {
-  const auto dealers = std::count_if(conditions_.begin(), conditions_.end(),
-                                     [](const Condition& condition) { return condition.reach == Reach::up; });
+  const auto dealers =
+      std::count_if(conditions_.begin(), conditions_.end(),
+                    [](const Condition& condition) { return condition.reach == Reach::up; });
   return is_up_but_for_loss(cause.nodes.front()) &&
          (dealers >= quorum_->threshold || is_root_lost());
 }
@@ -167,7 +169,8 @@ bool Timeline::can_repair(const Cause& cause) const {
 void Timeline::resume_repairs() {
   for (std::size_t cause = 0; cause < running_.size(); ++cause) {
     const Cause& definition = quorum_->causes[cause];
-    if (definition.kind == OutageKind::loss && running_[cause].next == unplanned && can_repair(definition)) {
+    if (definition.kind == OutageKind::loss && running_[cause].next == unplanned &&
+        can_repair(definition)) {
       running_[cause].next =
           now_ + minute;  // not at once: an outage of no length would count twice
     }

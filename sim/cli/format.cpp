@@ -131,7 +131,8 @@ std::string lines_of_changes(const std::map<std::string, std::uint64_t>& changes
 
 std::string lines_of_counts(const std::map<std::string, std::uint64_t>& counts) {
   std::string text;
-  for (const auto& [counter, count] : counts) text += line(counter, number(static_cast<double>(count)));
+  for (const auto& [counter, count] : counts)
+    text += line(counter, number(static_cast<double>(count)));
   return text;
 }
 
@@ -179,8 +180,8 @@ std::string table_of_overlaps(const SwarmReport& report) {
   return out.str();
 }
 
-constexpr std::size_t most_lines = 24;    // of what it is about
-constexpr std::size_t most_problems = 8;  // before it
+constexpr std::size_t most_lines = 24;   // of what it is about
+constexpr std::size_t max_problems = 8;  // before it
 constexpr std::size_t widest = 100;
 
 struct Line {
@@ -288,12 +289,12 @@ std::string told(const RunPlan& plan, const Violation& violation, const std::vec
                          violation.what.find(line.host) != std::string::npos;
     if (is_problem(line) && is_near) problems.push_back(line);
   }
-  if (problems.size() > most_problems) {
-    problems.erase(problems.begin(), problems.end() - std::ptrdiff_t{most_problems});
+  if (problems.size() > max_problems) {
+    problems.erase(problems.begin(), problems.end() - std::ptrdiff_t{max_problems});
   }
 
   std::string out = "\n" + violation.property + ": " + about_property(violation.property) + "\n\n";
-  if (!problems.empty()) out += "what had gone wrong\n" + told(problems, most_problems) + "\n";
+  if (!problems.empty()) out += "what had gone wrong\n" + told(problems, max_problems) + "\n";
   out += "what is known of " + subject + "\n" + told(about, most_lines);
   out += "=>" + told({{violation.time, "", violation.what}}, 1).substr(2);
   out += told_of_nodes(plan, subject, about);
@@ -385,7 +386,7 @@ std::string json_of(const RunResult& result, Layout layout) {
 
 std::string progress_line(const SwarmReport& report, const SwarmOptions& options) {
   std::string out = number(static_cast<double>(report.seeds));
-  if (options.most_seeds != 0) out += " of " + number(static_cast<double>(options.most_seeds));
+  if (options.max_seeds != 0) out += " of " + number(static_cast<double>(options.max_seeds));
   out += " seeds";
   out += ", " + number(static_cast<double>(report.signatures)) + " signatures, ";
   if (report.failures.empty()) {

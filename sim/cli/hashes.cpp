@@ -62,7 +62,7 @@ struct HashesCommand {
       is_well = is_well && result.violations.empty();
     }
     // One for all, to compare by eye.
-    std::cout << "all " << to_hex(layout::hash("traces", {hashes})) << '\n';
+    std::cout << "all " << to_hex(encoding::hash("traces", {hashes})) << '\n';
     return is_well ? 0 : 1;
   }
 

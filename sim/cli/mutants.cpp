@@ -13,7 +13,7 @@ namespace quorate::sim {
 namespace {
 
 struct MutantsCommand {
-  MutantOptions options{.most_seeds = 2000, .jobs = 0, .without_kinds = {}, .watch = {}};
+  MutantOptions options{.max_seeds = 2000, .jobs = 0, .without_kinds = {}, .watch = {}};
   Progress progress;
   std::vector<std::string> only;
   std::vector<std::string> without;
@@ -24,8 +24,9 @@ struct MutantsCommand {
     options.jobs = jobs_or_all(options.jobs);
     options.without_kinds = {without.begin(), without.end()};
     for (const std::string& kind : without) {
-      const bool is_known = std::any_of(fault_kinds().begin(), fault_kinds().end(),
-                                        [&](const FaultKind& candidate) { return candidate.name == kind; });
+      const bool is_known =
+          std::any_of(fault_kinds().begin(), fault_kinds().end(),
+                      [&](const FaultKind& candidate) { return candidate.name == kind; });
       if (is_known) continue;
       std::cerr << "quorate-sim: there is no fault called " << kind << '\n';
       return 2;
@@ -42,7 +43,7 @@ struct MutantsCommand {
     }
     options.watch = [&](const Mutant& mutant, const SwarmReport& interim) {
       progress.show(std::string(plant::name(mutant.bug)) + ": " + std::to_string(interim.seeds) +
-                    " of " + std::to_string(options.most_seeds) + " seeds, not caught yet");
+                    " of " + std::to_string(options.max_seeds) + " seeds, not caught yet");
     };
     nlohmann::json rows = nlohmann::json::array();
     bool all_caught = true;
@@ -87,7 +88,7 @@ void add_mutants(CLI::App& app, Action& action) {
   CLI::App* command = app.add_subcommand(
       "mutants", "Check that each planted bug is caught by the promise that it breaks");
   auto arguments = std::make_shared<MutantsCommand>();
-  command->add_option("--seeds", arguments->options.most_seeds, "the most seeds to try for one bug")
+  command->add_option("--seeds", arguments->options.max_seeds, "the most seeds to try for one bug")
       ->capture_default_str();
   command
       ->add_option("--jobs", arguments->options.jobs,

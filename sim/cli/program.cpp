@@ -30,7 +30,7 @@ constexpr const char* about =
 // The other program, in this process. It lies beside this one, or where it is installed.
 int run_sibling(const char* name, char** argv) {
   std::error_code error;
-  const auto self = process::own_program();
+  const auto self = os::own_program();
   std::string other = (self.parent_path() / name).string();
   if (!std::filesystem::exists(other, error))
     other = self.parent_path() / "../libexec/quorate" / name;
@@ -118,8 +118,8 @@ int run_program(int argc, char** argv, Mode mode) {
   add_replay(app, action);
   add_hashes(app, action);
   add_list(app, action);
-  if (const auto exit = command_line::parse_or_explain(app, argc, argv)) return *exit;
-  return command_line::exit_after_output("quorate-sim", action());
+  if (const auto exit = cli::parse_or_explain(app, argc, argv)) return *exit;
+  return cli::exit_after_output("quorate-sim", action());
 }
 
 }  // namespace quorate::sim

@@ -99,7 +99,7 @@ struct ReplayCommand {
         Result<std::optional<std::string>> next = read_line(from, name, longest_trace_line);
         if (next && *next && unless_too_deep(**next).size() < (*next)->size()) {
           next = fail(Code::too_large, name + " is nested more than " +
-                                           std::to_string(most_json_levels) + " levels deep");
+                                           std::to_string(max_json_levels) + " levels deep");
         }
         if (next) return *std::move(next);
         trouble = next.error();
@@ -146,7 +146,8 @@ struct ReplayCommand {
     const auto print_line = [&](const std::string& line) {
       if (is_about(telling.subject(), "", line)) std::cout << line << '\n';
     };
-    const Result<replay::Report> report = replay::replay(bytes_of(content), folder->path(), print_line);
+    const Result<replay::Report> report =
+        replay::replay(bytes_of(content), folder->path(), print_line);
     if (!report) return complain(report.error());
     std::cout << text_of_replay(*report);
     return report->difference || report->broken ? 1 : 0;

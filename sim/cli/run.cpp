@@ -57,10 +57,11 @@ std::string event_text(std::string_view event_name, ByteView data) {
          std::to_string(data.size()) + " bytes";
 }
 
-std::string event_json(Time time, std::string_view host, std::string_view event_name, ByteView data) {
+std::string event_json(Time time, std::string_view host, std::string_view event_name,
+                       ByteView data) {
   nlohmann::json line = {{"at", time}, {"host", host}, {"event", event_text(event_name, data)}};
   if (!data.empty()) {
-    const layout::Hash hash = layout::hash("traces", {data});
+    const encoding::Hash hash = encoding::hash("traces", {data});
     line["data"] = to_hex(ByteView(hash).first(8));
   }
   return dump(line);
@@ -95,7 +96,8 @@ struct RunCommand {
   static Recorded record(const RunPlan& plan) {
     Recorded recorded;
     RunOptions options;
-    options.watcher = [&](Time time, std::string_view host, std::string_view event_name, ByteView data) {
+    options.watcher = [&](Time time, std::string_view host, std::string_view event_name,
+                          ByteView data) {
       recorded.events.push_back(event_json(time, host, event_name, data));
     };
     recorded.result = simulate(plan, options);
@@ -168,7 +170,7 @@ struct SwarmCommand {
     prepare_process();
     if (!plant_named(bug)) return 2;
     if (!bug.empty()) options.bug = *plant::bug_named(bug);
-    if (options.most_seeds == 0 && options.minutes <= 0) options.minutes = 1;
+    if (options.max_seeds == 0 && options.minutes <= 0) options.minutes = 1;
     options.jobs = jobs_or_all(options.jobs);
     (void)std::signal(SIGINT, note_interruption);
     (void)std::signal(SIGTERM, note_interruption);
@@ -179,8 +181,9 @@ struct SwarmCommand {
         return 2;
       }
     }
-    const SwarmReport report = swarm(
-        options, [&](const SwarmReport& interim) { progress.show(progress_line(interim, options)); });
+    const SwarmReport report = swarm(options, [&](const SwarmReport& interim) {
+      progress.show(progress_line(interim, options));
+    });
     progress.clear();
     std::cout << (json ? json_of(report) : text_of(report));
     if (!json && !report.failures.empty()) std::cout << how_to_look_at(report.failures.front());
@@ -314,7 +317,7 @@ void add_swarm(CLI::App& app, Action& action) {
       "that were never reached.");
   auto arguments = std::make_shared<SwarmCommand>();
   command->add_option("--minutes", arguments->options.minutes, "how long to run (default: 1)");
-  command->add_option("--seeds", arguments->options.most_seeds, "how many at the most");
+  command->add_option("--seeds", arguments->options.max_seeds, "how many at the most");
   command->add_option("--first", arguments->options.first, "the first seed")->capture_default_str();
   command
       ->add_option("--jobs", arguments->options.jobs,
@@ -381,7 +384,8 @@ RunOptions Telling::options() const {
     }
   };
   if (trace_ == "short") return options;
-  options.watcher = [this](Time time, std::string_view host, std::string_view event_name, ByteView data) {
+  options.watcher = [this](Time time, std::string_view host, std::string_view event_name,
+                           ByteView data) {
     if (!is_about(follow_, host, event_name)) return;
     std::cout << (is_json() ? event_json(time, host, event_name, data) + "\n"
                             : trace_line(time, host, "  " + event_text(event_name, data)))

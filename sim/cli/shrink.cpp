@@ -14,7 +14,7 @@ namespace quorate::sim {
 namespace {
 
 std::string counts(const RunPlan& plan) {
-  return std::to_string(plan.faults.size()) + " faults, " + std::to_string(plan.asks.size()) +
+  return std::to_string(plan.faults.size()) + " faults, " + std::to_string(plan.calls.size()) +
          " requests";
 }
 
@@ -36,7 +36,7 @@ std::string text_of_shrunk(const Shrunk& shrunk) {
   took << std::fixed << std::setprecision(1) << shrunk.seconds << " s, " << shrunk.runs << " runs";
   if (!shrunk.is_minimal) took << "; the time was over before the smallest was found";
   return shrunk.result.note + '\n' + line("faults left", faults) +
-         line("requests left", of(after.asks.size(), before.asks.size())) +
+         line("requests left", of(after.calls.size(), before.calls.size())) +
          line("attacks left", of(after.attacks.size(), before.attacks.size())) +
          line("changes left", of(after.changes.size(), before.changes.size())) +
          line("workloads left",

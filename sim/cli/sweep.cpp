@@ -47,8 +47,8 @@ class SweepCommand {
  private:
   bool one(const std::string& run, const std::string& cut) {
     const auto start_time = std::chrono::steady_clock::now();
-    const Result<SweepReport> report =
-        sweep(run, *cut_named(cut), seed, most, [&](const SweepReport& interim, std::uint64_t runs) {
+    const Result<SweepReport> report = sweep(
+        run, *cut_named(cut), seed, most, [&](const SweepReport& interim, std::uint64_t runs) {
           progress.show(run + ", " + cut + ": " + std::to_string(interim.runs - 1) + " of " +
                         std::to_string(runs) + " crash points" +
                         (interim.is_clean() ? "" : ", SOMETHING IS LOST"));

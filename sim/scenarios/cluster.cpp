@@ -30,18 +30,19 @@ std::vector<ed25519::Point> client_keys(Seed seed, std::size_t clients) {
 
 Bytes request_of(const Person& person, const statement::Statement& statement) {
   const Bytes bytes = statement::encode(statement);
-  return request::encode(
-      {bytes, {{request::requester, person.sshsig(request::requester_namespace, bytes)}}});
+  return statement::encode(
+      {bytes,
+       {{statement::requester_evidence, person.sshsig(statement::requester_namespace, bytes)}}});
 }
 
-request::Evidence approval_by(const Person& person, const request::Request& request,
-                              std::uint64_t now_s) {
-  const auto body = request::encode(request::Approval{
+statement::Evidence approval_by(const Person& person, const statement::Request& request,
+                                std::uint64_t now_s) {
+  const auto body = statement::encode(statement::Approval{
       statement::request_id(request.statement), statement::parse(request.statement).value().root_id,
-      now_s, now_s + 43'200, request::shown_hash("")});
-  Bytes data = person.sshsig(request::approval_namespace, body);
+      now_s, now_s + 43'200, statement::shown_hash("")});
+  Bytes data = person.sshsig(statement::approval_namespace, body);
   data.insert(data.begin(), body.begin(), body.end());
-  return {request::approval, std::move(data)};
+  return {statement::approval_evidence, std::move(data)};
 }
 
 Cluster::Cluster(Seed its_seed, const ClusterShape& its_shape, const std::string& profiles,
@@ -92,7 +93,8 @@ Hosts Cluster::members_of(const EpochRecord& record) const {
 
 const Person& Cluster::person(const std::string& person_name) {
   if (person_name == setting.administrator().name) return setting.administrator();
-  if (!people_.contains(person_name)) people_.emplace(person_name, Person{person_name, key_of(seed, person_name)});
+  if (!people_.contains(person_name))
+    people_.emplace(person_name, Person{person_name, key_of(seed, person_name)});
   return people_.at(person_name);
 }
 
@@ -104,7 +106,8 @@ std::string Cluster::client_tables(const std::vector<std::string>& names) {
 
 std::string Cluster::person_tables(const std::vector<std::string>& people) {
   std::string toml;
-  for (const std::string& person_name : people) toml += person_table({person_name, {person(person_name).line()}});
+  for (const std::string& person_name : people)
+    toml += person_table({person_name, {person(person_name).line()}});
   return toml;
 }
 
@@ -124,7 +127,7 @@ void Cluster::read_files(Host host, NodeHost::Reload reload) {
     all.pinned_keys.insert(part.pinned_keys.begin(), part.pinned_keys.end());
   }
   all.people.insert({{"node.toml", all.settings + all.tables}, {"policy.toml", all.policy}});
-  Result<folder::Folder> read = folder::parse(std::move(all.people), all.pinned_keys);
+  Result<setup::Folder> read = setup::parse_folder(std::move(all.people), all.pinned_keys);
   if (!read) return violate("P5", name_of(host) + " refuses its files: " + read.error().message);
   files_.push_back({std::move(read->config), std::move(read->policy)});
   node(host).change_files(files_.back(), reload);
@@ -138,7 +141,7 @@ void Cluster::start_nodes() {
   }
 }
 
-ceremony_leader::Plan Cluster::propose(const std::string& root, const std::string& purpose) {
+ceremony::Plan Cluster::propose(const std::string& root, const std::string& purpose) {
   std::map<std::string, ed25519::Point> members;
   for (const Host host : first_members()) members.emplace(name_of(host), identity(host));
   return setting.propose(root, purpose, static_cast<std::uint16_t>(shape.threshold), members,
@@ -163,11 +166,11 @@ void Cluster::wait_until(const std::function<bool()>& is_reached) {
 
 // --- asking
 
-void Cluster::send(Host host, const std::string& client, node::Ask rpc,
+void Cluster::send(Host host, const std::string& client, node::Call rpc,
                    NodeHost::Answered answered) {
   // Whether it may be signed is for the workload's own oracle to say.
-  if (const auto* signing = std::get_if<node::SignAsk>(&rpc))
-    observer.may_be_signed(request::decode(signing->request).value().statement);
+  if (const auto* signing = std::get_if<node::SignCall>(&rpc))
+    observer.may_be_signed(statement::decode_request(signing->request).value().statement);
   const auto once = [waiting =
                          std::make_shared<NodeHost::Answered>(std::move(answered))](Reply reply) {
     if (*waiting) std::exchange(*waiting, {})(std::move(reply));
@@ -186,13 +189,13 @@ void Cluster::send(Host host, const std::string& client, node::Ask rpc,
     if (const auto time = world.network.carry(node(host).host(), desk_))
       world.queue.in(*time, [once, reply = std::move(reply)]() mutable { once(std::move(reply)); });
   };
-  node::Asked incoming{person(client).key.public_key(), std::move(rpc)};
+  node::ClientCall incoming{person(client).key.public_key(), std::move(rpc)};
   world.queue.in(*delay, [this, host, back, incoming = std::move(incoming)]() mutable {
-    node(host).call(std::move(incoming), back);
+    node(host).submit_call(std::move(incoming), back);
   });
 }
 
-Cluster::Reply Cluster::ask(Host host, const std::string& client, node::Ask rpc) {
+Cluster::Reply Cluster::call(Host host, const std::string& client, node::Call rpc) {
   Reply reply;
   if (is_over()) return reply;
   world.fibers.wait(answer_timeout + second, [&](const Fibers::Wake& wake) {
@@ -204,24 +207,25 @@ Cluster::Reply Cluster::ask(Host host, const std::string& client, node::Ask rpc)
   return reply;
 }
 
-Expected<Bytes, coordinator::Report> Cluster::sign(const EpochRecord& root, const Bytes& request,
-                                                   Bytes to_be_signed, const Carry& carry,
-                                                   const std::optional<Hosts>& among) {
+Expected<Bytes, signing::Report> Cluster::sign(const EpochRecord& root, const Bytes& request,
+                                               Bytes to_be_signed, const Carry& carry,
+                                               const std::optional<Hosts>& among) {
   const Activities::Span span = world.activities.begin(Activity::signing);
-  const Request told{0, root, request::decode(request).value().statement, request, to_be_signed};
-  coordinator::Task task{
+  const Request told{0, root, statement::decode_request(request).value().statement, request,
+                     to_be_signed};
+  signing::Task task{
       root, "sim", {}, statement::request_id(told.statement), std::move(to_be_signed)};
   for (const ceremony::Member& member : root.members.members) {
     const Host host = host_of(member.identity);
     if (!among || among->contains(host)) task.names.emplace(member.index, name_of(host));
   }
-  coordinator::Latencies latencies;
-  auto core = coordinator::Coordinator::make(std::move(task), latencies).value();
-  std::deque<coordinator::Event> events{coordinator::Start{}};
-  const auto send_to = [&](frost::Identifier index, const node::Ask& rpc) {
+  signing::Latencies latencies;
+  auto core = signing::Coordinator::make(std::move(task), latencies).value();
+  std::deque<signing::Event> events{signing::Start{}};
+  const auto send_to = [&](frost::Identifier index, const node::Call& rpc) {
     const Reply reply = carry(host_of(told.root.members.find(index)->identity), rpc);
     events.push_back(reply ? signing_event(told.root, index, *reply)
-                           : coordinator::Lost{index, "no answer"});
+                           : signing::Lost{index, "no answer"});
   };
   // One ask follows the other, so the core's clock counts only the time that it wants to wait.
   const auto& [root_id, epoch] = std::pair(root.root_id(), root.members.epoch);
@@ -232,20 +236,20 @@ Expected<Bytes, coordinator::Report> Cluster::sign(const EpochRecord& root, cons
       const bool goes_on = std::exchange(wake_ms, {}) && due_ms < signing_deadline_ms;
       if (goes_on) pass((due_ms - time_ms) * millisecond);
       time_ms = due_ms;
-      events.push_back(goes_on ? coordinator::Event(coordinator::Tick{}) : coordinator::Deadline{});
+      events.push_back(goes_on ? signing::Event(signing::Tick{}) : signing::Deadline{});
     }
-    for (const coordinator::Action& action : core.handle(time_ms, events.front())) {
-      if (const auto* commit = std::get_if<coordinator::AskCommitments>(&action))
+    for (const signing::Action& action : core.handle(time_ms, events.front())) {
+      if (const auto* commit = std::get_if<signing::RequestCommitments>(&action))
         send_to(commit->node, node::Commit{root_id, epoch, 1});
-      if (const auto* one = std::get_if<coordinator::AskToSign>(&action))
-        send_to(one->node, node::SignAsk{request, root_id, epoch, one->commitments});
-      if (const auto* wake = std::get_if<coordinator::WakeAt>(&action)) wake_ms = wake->time_ms;
-      if (const auto* done = std::get_if<coordinator::Finished>(&action)) {
+      if (const auto* one = std::get_if<signing::RequestPartial>(&action))
+        send_to(one->node, node::SignCall{request, root_id, epoch, one->commitments});
+      if (const auto* wake = std::get_if<signing::WakeAt>(&action)) wake_ms = wake->time_ms;
+      if (const auto* done = std::get_if<signing::Finished>(&action)) {
         world.trace.event(now(), told.root.root, "signed", done->signature);
         observer.signed_by_quorum(*clients.front(), told, *done, 1);
         return done->signature;
       }
-      if (const auto* failed = std::get_if<coordinator::Failed>(&action)) {
+      if (const auto* failed = std::get_if<signing::Failed>(&action)) {
         observer.gave_up(*clients.front(), told, failed->report);
         return Unexpected(failed->report);
       }
@@ -253,8 +257,8 @@ Expected<Bytes, coordinator::Report> Cluster::sign(const EpochRecord& root, cons
   }
 }
 
-node::SignAsk Cluster::session_for(Host host, const frost::Commitment& own, const EpochRecord& root,
-                                   Bytes request) {
+node::SignCall Cluster::session_for(Host host, const frost::Commitment& own,
+                                    const EpochRecord& root, Bytes request) {
   const auto any_point = [&] { return ed25519::SigningKey::draw(entropy).public_key(); };
   std::vector<frost::Commitment> session;
   std::size_t others = 0;
@@ -270,11 +274,11 @@ node::SignAsk Cluster::session_for(Host host, const frost::Commitment& own, cons
 
 Cluster::Reply Cluster::sign_alone(Host host, const std::string& client, const EpochRecord& root,
                                    Bytes request) {
-  Reply committed = ask(host, client, node::Commit{root.root_id(), root.members.epoch, 1});
+  Reply committed = call(host, client, node::Commit{root.root_id(), root.members.epoch, 1});
   const auto* const own = committed ? std::get_if<node::Commitments>(&*committed) : nullptr;
   if (own == nullptr || own->pairs.empty()) return committed;
   count("requests to one member");
-  return ask(host, client, session_for(host, own->pairs.front(), root, std::move(request)));
+  return call(host, client, session_for(host, own->pairs.front(), root, std::move(request)));
 }
 
 // --- what is wrong, and who is revoked

@@ -30,12 +30,12 @@ inline constexpr Time never = std::numeric_limits<Time>::max();
 inline constexpr Time between_moments = 301 * second;  // at least: no limit of a node counts longer
 
 // A list is full after some 15 certificates, and an archive's segment has 16 leaves.
-inline constexpr revocation::Limits small_limits{.added_bytes = 8192,
-                                                 .bytes_with_certificates = 2400,
-                                                 .bytes_with_others = 6400,
-                                                 .loose_bytes = 900,
-                                                 .in_a_batch = 20,
-                                                 .certificates_of_a_root = 1000};
+inline constexpr statement::Limits small_limits{.added_bytes = 8192,
+                                                .bytes_with_certificates = 2400,
+                                                .bytes_with_others = 6400,
+                                                .loose_bytes = 900,
+                                                .in_a_batch = 20,
+                                                .certificates_of_a_root = 1000};
 inline constexpr ledger::SegmentShape small_segments{4, 16};
 
 // What one workload has in a node's files.
@@ -50,7 +50,7 @@ struct NodeTexts {
 // All that has happened to a workload's root, whoever knows of it.
 struct RootHistory {
   std::vector<EpochRecord> epochs;  // each that has a certificate, oldest first
-  std::vector<ceremony::Certificate> certificates;
+  std::vector<ceremony::SignedTranscript> certificates;
   std::optional<ceremony::Proposal> unfinished;  // the next command takes it up again
   std::optional<ceremony::Retirement> retirement;
   std::size_t leaders = 0;  // that are at work
@@ -97,7 +97,7 @@ class Cluster {
   void write(Host host, const std::string& workload, NodeTexts texts,
              NodeHost::Reload reload = NodeHost::Reload::now);
   void start_nodes();
-  ceremony_leader::Plan propose(const std::string& root, const std::string& purpose);
+  ceremony::Plan propose(const std::string& root, const std::string& purpose);
 
   // --- time
 
@@ -112,19 +112,19 @@ class Cluster {
 
   using Reply = std::optional<node::Answer>;
   // `answered` is called once, by the queue.
-  void send(Host host, const std::string& client, node::Ask rpc, NodeHost::Answered answered);
-  Reply ask(Host host, const std::string& client, node::Ask rpc);
+  void send(Host host, const std::string& client, node::Call rpc, NodeHost::Answered answered);
+  Reply call(Host host, const std::string& client, node::Call rpc);
   // How long a message to this node takes. Nothing: it is lost.
   std::optional<Time> way_to(Host host) { return world.network.carry(desk_, node(host).host()); }
 
   // Runs the real coordinator over the members in `among`, and tells the observer how it ended.
-  using Carry = std::function<Reply(Host host, const node::Ask& rpc)>;
-  Expected<Bytes, coordinator::Report> sign(const EpochRecord& root, const Bytes& request,
-                                            Bytes to_be_signed, const Carry& carry,
-                                            const std::optional<Hosts>& among = {});
+  using Carry = std::function<Reply(Host host, const node::Call& rpc)>;
+  Expected<Bytes, signing::Report> sign(const EpochRecord& root, const Bytes& request,
+                                        Bytes to_be_signed, const Carry& carry,
+                                        const std::optional<Hosts>& among = {});
   // A session of this member's pair and made-up ones, so that the member is judged by itself.
-  node::SignAsk session_for(Host host, const frost::Commitment& own, const EpochRecord& root,
-                            Bytes request);
+  node::SignCall session_for(Host host, const frost::Commitment& own, const EpochRecord& root,
+                             Bytes request);
   // Both rounds of such a session.
   Reply sign_alone(Host host, const std::string& client, const EpochRecord& root, Bytes request);
 
@@ -202,7 +202,7 @@ using Violate = std::function<void(const std::string& property, const std::strin
 
 Bytes request_of(const Person& person, const statement::Statement& statement);
 // With what the approver signs, good for twelve hours.
-request::Evidence approval_by(const Person& person, const request::Request& request,
-                              std::uint64_t now_s);
+statement::Evidence approval_by(const Person& person, const statement::Request& request,
+                                std::uint64_t now_s);
 
 }  // namespace quorate::sim

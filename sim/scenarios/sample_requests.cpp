@@ -26,13 +26,13 @@ const SampleRequest& SampleRequests::add(const std::string& person, const std::s
                                               {},
                                               {}};
   statement::Statement statement{statement::Kind::ssh_user,
-                             cluster_.newest(root_).root_id(),
-                             root_,
-                             profile,
-                             {},
-                             from_s,
-                             from_s + 20 * hour_s,
-                             certificate};
+                                 cluster_.newest(root_).root_id(),
+                                 root_,
+                                 profile,
+                                 {},
+                                 from_s,
+                                 from_s + 20 * hour_s,
+                                 certificate};
   cluster_.entropy.fill(statement.nonce);
   if (serial != 0) {
     statement.kind = statement::Kind::ssh_user_chosen;
@@ -40,10 +40,10 @@ const SampleRequest& SampleRequests::add(const std::string& person, const std::s
     cluster_.entropy.fill(statement.chosen->nonce);
   }
   const Bytes bytes = statement::encode(statement);
-  const record::Hash id = statement::request_id(bytes);
-  return all_.emplace_back(SampleRequest{all_.size() + 1, person, profile,
-                                         statement::serial_of(statement, id), serial != 0, id, bytes,
-                                         request_of(requester, statement), from_s, valid_before});
+  const ledger::Hash id = statement::request_id(bytes);
+  return all_.emplace_back(SampleRequest{
+      all_.size() + 1, person, profile, statement::serial_of(statement, id), serial != 0, id, bytes,
+      request_of(requester, statement), from_s, valid_before});
 }
 
 const SampleRequest* SampleRequests::find(const Bytes& request) const {

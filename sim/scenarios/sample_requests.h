@@ -15,7 +15,7 @@ struct SampleRequest {
   std::string profile;
   std::uint64_t serial;
   bool has_chosen_serial = false;
-  record::Hash id{};
+  ledger::Hash id{};
   Bytes statement{};
   Bytes request{};
   std::uint64_t valid_after = 0;

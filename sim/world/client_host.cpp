@@ -16,10 +16,10 @@ constexpr Time last_pause = 1 * second;
 
 }  // namespace
 
-ceremony_leader::Plan unsigned_plan(const ceremony::Proposal& proposal,
-                                    const std::vector<RosterLine>& roster) {
-  ceremony_leader::Plan plan{ceremony::encode(proposal), {}, {}};
-  for (const ceremony_leader::Party& party : ceremony_leader::parties(proposal)) {
+ceremony::Plan unsigned_plan(const ceremony::Proposal& proposal,
+                             const std::vector<RosterLine>& roster) {
+  ceremony::Plan plan{ceremony::encode(proposal), {}, {}};
+  for (const ceremony::Party& party : ceremony::parties(proposal)) {
     const auto line = std::ranges::find(roster, party.identity, &RosterLine::identity);
     plan.names.emplace(party.number, line == roster.end() ? "holder" : line->name);
   }
@@ -56,26 +56,26 @@ void ClientHost::connect(std::size_t node) {
       world_.network.connect(host_, roster_[node].host, identity_.public_key(), *this);
 }
 
-void ClientHost::ask(std::size_t node, std::uint64_t job, wire::v1::Ask ask, Answered answered,
-                     std::size_t lane) {
+void ClientHost::call(std::size_t node, std::uint64_t job, wire::v1::Ask call, Answered answered,
+                      std::size_t lane) {
   Link& link = links_[node];
   std::erase_if(link.questions, [&](const auto& entry) {
     return entry.second.job == job && entry.second.lane == lane;
   });
   if (link.problem) return;  // dropped: back() makes the core ask again
-  const std::uint64_t id = next_ask_++;
+  const std::uint64_t id = next_call_++;
   link.questions.emplace(id, Question{job, lane, std::move(answered)});
   if (link.is_open) {
-    send(node, id, std::move(ask));
+    send(node, id, std::move(call));
   } else {
-    link.unsent.emplace_back(id, std::move(ask));
+    link.unsent.emplace_back(id, std::move(call));
     connect(node);
   }
 }
 
-void ClientHost::send(std::size_t node, std::uint64_t id, wire::v1::Ask ask) {
-  ask.set_id(id);
-  const Result<Bytes> frame = wire::frame(wire::encode(ask));
+void ClientHost::send(std::size_t node, std::uint64_t id, wire::v1::Ask call) {
+  call.set_id(id);
+  const Result<Bytes> frame = wire::frame(wire::encode(call));
   QUORATE_INVARIANT(frame.has_value());
   world_.network.send(links_[node].connection, Side::client, *frame);
 }
@@ -85,8 +85,8 @@ void ClientHost::opened(ConnectionId connection) {
     Link& link = links_[node];
     if (link.connection != connection) continue;
     link.is_open = true;
-    for (auto& [id, ask] : std::exchange(link.unsent, {})) {
-      if (link.questions.contains(id)) send(node, id, std::move(ask));
+    for (auto& [id, call] : std::exchange(link.unsent, {})) {
+      if (link.questions.contains(id)) send(node, id, std::move(call));
     }
     if (std::exchange(link.problem, std::nullopt)) {
       tell_jobs([node](Job& job) { job.back(node); });
@@ -196,13 +196,13 @@ const ceremony::EpochRecord& ClientHost::pinned(const ceremony::EpochRecord& roo
   return pinned_.try_emplace(root.root_id(), root).first->second;
 }
 
-coordinator::Event signing_event(const ceremony::EpochRecord& record, frost::Identifier node,
-                                 const node::Answer& answer) {
-  return driver::signing_event(record, node, node::encode(answer));
+signing::Event signing_event(const ceremony::EpochRecord& record, frost::Identifier node,
+                             const node::Answer& answer) {
+  return rpc::signing_event(record, node, node::encode(answer));
 }
 
-ceremony_leader::Event ceremony_event(frost::Identifier member, const node::Answer& answer) {
-  return driver::ceremony_event(member, node::encode(answer));
+ceremony::Event ceremony_event(frost::Identifier member, const node::Answer& answer) {
+  return rpc::ceremony_event(member, node::encode(answer));
 }
 
 }  // namespace quorate::sim

@@ -29,15 +29,15 @@ struct RosterLine {
 };
 
 // The plan of a proposal that nobody has signed yet, with the names of its parties.
-ceremony_leader::Plan unsigned_plan(const ceremony::Proposal& proposal,
-                                    const std::vector<RosterLine>& roster);
+ceremony::Plan unsigned_plan(const ceremony::Proposal& proposal,
+                             const std::vector<RosterLine>& roster);
 
-using CeremonyEnd = std::variant<ceremony_leader::Finished, ceremony_leader::Failed>;
+using CeremonyEnd = std::variant<ceremony::Finished, ceremony::Failed>;
 
 // What the program around a leader adds. Each may be empty.
 struct LeaderHooks {
   // The holder's deal in an import, upon these hellos. Nothing: the process has died.
-  std::function<std::optional<layout::Signed>(const std::vector<layout::Signed>&)> holder{};
+  std::function<std::optional<encoding::Signed>(const std::vector<encoding::Signed>&)> holder{};
   // Asked before each message leaves, and before the end is told: whether the process dies there.
   std::function<bool()> dies{};
   // Nothing: it died.
@@ -63,10 +63,9 @@ class ClientHost final : public End {
   // fetched ahead; otherwise as a command, which asks for them.
   void sign(Request request, Time deadline, bool keeps_pairs);
   // One ceremony, from the proposal that the administrators signed.
-  void lead(ceremony_leader::Plan plan, ceremony_leader::Begin begin, Time deadline,
-            LeaderHooks hooks = {});
+  void lead(ceremony::Plan plan, ceremony::Begin begin, Time deadline, LeaderHooks hooks = {});
   // One ask to every node of the roster, again over each new connection, until all have answered.
-  void ask_all(const ceremony::Ask& ask, Time deadline, std::function<void()> then = {});
+  void call_all(const ceremony::Call& call, Time deadline, std::function<void()> then = {});
   // Finds the root's newest epoch, pins it, and brings its certificates to nodes that are behind.
   void catch_up(const ceremony::EpochRecord& root, Time deadline, std::function<void()> then);
 
@@ -74,14 +73,14 @@ class ClientHost final : public End {
   HostId host() const { return host_; }
   const ed25519::SigningKey& identity() const { return identity_; }
   std::size_t jobs() const { return jobs_.size(); }
-  coordinator::HedgeBounds hedge;
+  signing::HedgeBounds hedge;
   std::optional<Asking> asking;  // none: half of its requests briefly, by their ids
 
   // --- for jobs
   using Answered = std::function<void(const wire::v1::Answer&)>;
   // By the node's place in the roster. A job's next question to a node replaces the one before it in its lane.
-  void ask(std::size_t node, std::uint64_t job, wire::v1::Ask ask, Answered answered,
-           std::size_t lane = 0);
+  void call(std::size_t node, std::uint64_t job, wire::v1::Ask call, Answered answered,
+            std::size_t lane = 0);
   const std::optional<std::string>& problem(std::size_t node) const;
   const std::vector<RosterLine>& roster() const { return roster_; }
   std::optional<std::size_t> place_of(const ed25519::Point& identity) const;
@@ -120,10 +119,10 @@ class ClientHost final : public End {
     std::optional<std::string> problem;
     unsigned attempts = 0;
   };
-  void ask(const epochs::Question& question, const ceremony::EpochRecord& root, std::uint64_t job,
-           std::function<void(const epochs::Reply&)> replied);
+  void call(const signing::Question& question, const ceremony::EpochRecord& root, std::uint64_t job,
+            std::function<void(const signing::Reply&)> replied);
   void connect(std::size_t node);
-  void send(std::size_t node, std::uint64_t id, wire::v1::Ask ask);
+  void send(std::size_t node, std::uint64_t id, wire::v1::Ask call);
   std::uint64_t begin(std::unique_ptr<Job> job, Time deadline);
   void sweep_jobs();
   // The first record that it is told of a root is pinned.
@@ -141,17 +140,17 @@ class ClientHost final : public End {
   std::vector<Link> links_;
   std::map<std::uint64_t, std::shared_ptr<Job>> jobs_;
   std::uint64_t next_job_ = 1;
-  std::uint64_t next_ask_ = 1;
-  coordinator::Latencies latencies_;
-  coordinator::CommitmentCache cache_;
+  std::uint64_t next_call_ = 1;
+  signing::Latencies latencies_;
+  signing::CommitmentCache cache_;
   std::map<ByteArray<32>, ceremony::EpochRecord> pinned_;
 };
 
 // What a node's core answered, as the event that the client's core takes: written to the wire's
 // message and read again, by the codecs that both programs use.
 
-coordinator::Event signing_event(const ceremony::EpochRecord& record, frost::Identifier node,
-                                 const node::Answer& answer);
-ceremony_leader::Event ceremony_event(frost::Identifier member, const node::Answer& answer);
+signing::Event signing_event(const ceremony::EpochRecord& record, frost::Identifier node,
+                             const node::Answer& answer);
+ceremony::Event ceremony_event(frost::Identifier member, const node::Answer& answer);
 
 }  // namespace quorate::sim

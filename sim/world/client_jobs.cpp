@@ -19,27 +19,27 @@ class SigningJob final : public ClientHost::Job {
  public:
   SigningJob(ClientHost& host, Request request, bool keeps_pairs)
       : host_(host), request_(std::move(request)), keeps_pairs_(keeps_pairs) {
-    epochs::Names names;
+    signing::Names names;
     for (const RosterLine& line : host_.roster()) names.emplace(line.identity, line.name);
     const ceremony::EpochRecord& root = host_.pinned(request_.root);
-    coordinator::Task task{
+    signing::Task task{
         root,      "sim", {}, statement::request_id(request_.statement), request_.to_be_signed,
         host.hedge};
     constexpr std::array ways = {Asking::to_hand_on, Asking::in_full, Asking::briefly,
                                  Asking::briefly};
     const Asking asking = host.asking.value_or(ways.at(task.request_id[0] % ways.size()));
-    if (asking != Asking::to_hand_on) task.verdicts = record::Use::kept;
+    if (asking != Asking::to_hand_on) task.verdicts = ledger::Use::kept;
     task.wants_brief = asking == Asking::briefly;
     task.spreads_load = task.wants_brief && task.request_id[1] % 2 == 0;
-    auto follower = epochs::Follower::make(epochs::in_epoch(std::move(task), root, names), names,
-                                       host_.latencies_);
+    auto follower = signing::Follower::make(signing::in_epoch(std::move(task), root, names), names,
+                                            host_.latencies_);
     QUORATE_INVARIANT(follower.has_value());  // the record came out of a ceremony
     follower_.emplace(*std::move(follower));
   }
 
   void begin(std::uint64_t id) {
     id_ = id;
-    coordinator::Start start;
+    signing::Start start;
     if (keeps_pairs_) start.cached = host_.cache_.take(host_.now_ms(), follower_->record_of(0));
     tell(start);
     for (std::size_t node = 0; node < host_.roster().size(); ++node) {
@@ -47,24 +47,26 @@ class SigningJob final : public ClientHost::Job {
     }
   }
   void lost(std::size_t node, const std::string& reason) override {
-    tell(epochs::Lost{host_.roster()[node].identity, reason});
+    tell(signing::EpochLost{host_.roster()[node].identity, reason});
   }
-  void back(std::size_t node) override { tell(epochs::Reconnected{host_.roster()[node].identity}); }
-  void deadline() override { tell(coordinator::Deadline{}); }
+  void back(std::size_t node) override {
+    tell(signing::EpochReconnected{host_.roster()[node].identity});
+  }
+  void deadline() override { tell(signing::Deadline{}); }
   bool is_over() const override { return is_over_; }
 
  private:
-  void tell(const epochs::Event& event) {
+  void tell(const signing::EpochEvent& event) {
     if (is_over_) return;
-    for (const epochs::Action& action : follower_->handle(host_.now_ms(), event)) {
+    for (const signing::EpochAction& action : follower_->handle(host_.now_ms(), event)) {
       std::visit([this](const auto& step) { perform(step); }, action);
     }
   }
-  void perform(const epochs::Ask& action) {
+  void perform(const signing::EpochCall& action) {
     if (!may_ask(action.node)) return;
     const ceremony::EpochRecord& record = follower_->record_of(action.attempt);
     const std::size_t index = *host_.place_of(action.node);
-    const auto* sign = std::get_if<coordinator::AskToSign>(&action.what);
+    const auto* sign = std::get_if<signing::RequestPartial>(&action.what);
     if (sign != nullptr) {
       if (std::ranges::count(sessions_, sign->commitments) == 0)
         sessions_.push_back(sign->commitments);
@@ -76,26 +78,26 @@ class SigningJob final : public ClientHost::Job {
     const auto answered =
         [this, attempt = action.attempt,
          member = record.members.find(action.node)->index](const wire::v1::Answer& answer) {
-          tell(epochs::Answered{
-              attempt, driver::signing_event(follower_->record_of(attempt), member, answer)});
+          tell(signing::EpochAnswered{
+              attempt, rpc::signing_event(follower_->record_of(attempt), member, answer)});
         };
-    host_.ask(index, id_,
-              sign != nullptr ? driver::signing_ask(record, request_.bytes, *sign)
-                              : driver::commit_ask(record),
-              answered, action.attempt);
+    host_.call(index, id_,
+               sign != nullptr ? rpc::signing_call(record, request_.bytes, *sign)
+                               : rpc::commit_call(record),
+               answered, action.attempt);
   }
-  void perform(const epochs::Question& question) {
+  void perform(const signing::Question& question) {
     if (!may_ask(question.node)) return;
-    host_.ask(question, request_.root, id_, [this](const epochs::Reply& reply) { tell(reply); });
+    host_.call(question, request_.root, id_, [this](const signing::Reply& reply) { tell(reply); });
   }
-  void perform(const coordinator::WakeAt& action) {
+  void perform(const signing::WakeAt& action) {
     const std::uint64_t wake = ++wake_;
     const Time at = std::max(action.time_ms * millisecond, host_.world().queue.now());
     host_.world().queue.at(at, [this, alive = std::weak_ptr(alive_), wake] {
-      if (alive.lock() && wake == wake_) tell(epochs::Tick{});
+      if (alive.lock() && wake == wake_) tell(signing::EpochTick{});
     });
   }
-  void perform(const coordinator::Finished& end) {
+  void perform(const signing::Finished& end) {
     is_over_ = true;
     span_.reset();
     keep_pairs_and_epoch();
@@ -106,7 +108,7 @@ class SigningJob final : public ClientHost::Job {
     });
     host_.world().witness.signed_by_quorum(host_, request_, end, sessions_.size());
   }
-  void perform(const coordinator::Failed& end) {
+  void perform(const signing::Failed& end) {
     is_over_ = true;
     span_.reset();
     keep_pairs_and_epoch();
@@ -117,8 +119,8 @@ class SigningJob final : public ClientHost::Job {
     host_.world().witness.gave_up(host_, request_, end.report);
   }
   bool may_ask(const ed25519::Point& node) {
-    if (++asks_[node] == many_asks) host_.world().witness.pressed(host_, request_, many_asks);
-    return asks_[node] <= many_asks;  // else the run has failed; it need not go on for ever
+    if (++calls_[node] == many_calls) host_.world().witness.pressed(host_, request_, many_calls);
+    return calls_[node] <= many_calls;  // else the run has failed; it need not go on for ever
   }
   void keep_pairs_and_epoch() {
     if (keeps_pairs_) host_.cache_.give_back(follower_->task().record, follower_->leftovers());
@@ -130,11 +132,11 @@ class SigningJob final : public ClientHost::Job {
   bool keeps_pairs_;
   Activities::Span span_ = host_.world().activities.begin(Activity::signing);
   std::uint64_t id_ = 0;
-  std::optional<epochs::Follower> follower_;
+  std::optional<signing::Follower> follower_;
   std::vector<std::vector<frost::EncodedCommitment>> sessions_;
   // Of one node in one request. Sessions are bounded, and so is the patience of a client.
-  static constexpr std::size_t many_asks = 400;
-  std::map<ed25519::Point, std::size_t> asks_;
+  static constexpr std::size_t many_calls = 400;
+  std::map<ed25519::Point, std::size_t> calls_;
   std::uint64_t wake_ = 0;
   bool is_over_ = false;
   std::shared_ptr<int> alive_ = std::make_shared<int>(0);
@@ -142,41 +144,41 @@ class SigningJob final : public ClientHost::Job {
 
 class CeremonyJob final : public ClientHost::Job {
  public:
-  CeremonyJob(ClientHost& host, ceremony_leader::Leader leader, LeaderHooks hooks)
+  CeremonyJob(ClientHost& host, ceremony::Leader leader, LeaderHooks hooks)
       : host_(host), leader_(std::move(leader)), hooks_(std::move(hooks)) {
-    for (const ceremony_leader::Party& party : ceremony_leader::parties(leader_.proposal())) {
+    for (const ceremony::Party& party : ceremony::parties(leader_.proposal())) {
       if (party.is_holder && hooks_.holder) holder_ = party.number;
       const auto index = host_.place_of(party.identity);
       if (!index) continue;
       nodes_.emplace(*index, party.number);
-      places_.emplace(party.number, *index);
+      indexes_.emplace(party.number, *index);
     }
   }
 
-  void begin(std::uint64_t id, ceremony_leader::Begin how) {
+  void begin(std::uint64_t id, ceremony::Begin how) {
     id_ = id;
-    tell(ceremony_leader::Start{how});
+    tell(ceremony::Start{how});
     for (const auto& [index, member] : nodes_) {
-      if (const auto& problem = host_.problem(index)) tell(ceremony_leader::Lost{member, *problem});
+      if (const auto& problem = host_.problem(index)) tell(ceremony::Lost{member, *problem});
     }
   }
   void lost(std::size_t node, const std::string& reason) override {
     if (const auto member = nodes_.find(node); member != nodes_.end()) {
-      tell(ceremony_leader::Lost{member->second, reason});
+      tell(ceremony::Lost{member->second, reason});
     }
   }
   void back(std::size_t node) override {
     if (const auto member = nodes_.find(node); member != nodes_.end()) {
-      tell(ceremony_leader::Reconnected{member->second});
+      tell(ceremony::Reconnected{member->second});
     }
   }
-  void deadline() override { tell(ceremony_leader::Deadline{}); }
+  void deadline() override { tell(ceremony::Deadline{}); }
   bool is_over() const override { return is_over_; }
 
  private:
-  void tell(const ceremony_leader::Event& event) {
+  void tell(const ceremony::Event& event) {
     if (is_over_) return;
-    for (const ceremony_leader::Action& action : leader_.handle(host_.now_ms(), event)) {
+    for (const ceremony::Action& action : leader_.handle(host_.now_ms(), event)) {
       if (!is_over_) std::visit([this](const auto& step) { perform(step); }, action);
     }
   }
@@ -196,39 +198,39 @@ class CeremonyJob final : public ClientHost::Job {
       ended(end);
     });
   }
-  void ask_holder(const ceremony::ask::Hellos& ask) {
-    const std::optional<layout::Signed> deal = hooks_.holder(ask.messages);
+  void ask_holder(const ceremony::call::Hellos& call) {
+    const std::optional<encoding::Signed> deal = hooks_.holder(call.messages);
     if (!deal) return end_with(std::nullopt);
     host_.world().queue.in(millisecond, [this, alive = std::weak_ptr(alive_), deal] {
-      if (alive.lock()) tell(ceremony_leader::MessageArrived{*holder_, *deal});
+      if (alive.lock()) tell(ceremony::MessageArrived{*holder_, *deal});
     });
   }
-  void perform(const ceremony_leader::Send& action) {
+  void perform(const ceremony::Send& action) {
     if (hooks_.dies && hooks_.dies()) return end_with(std::nullopt);
-    if (action.member == holder_) return ask_holder(std::get<ceremony::ask::Hellos>(action.ask));
-    const auto index = places_.find(action.member);
-    if (index == places_.end()) return;
+    if (action.member == holder_) return ask_holder(std::get<ceremony::call::Hellos>(action.call));
+    const auto index = indexes_.find(action.member);
+    if (index == indexes_.end()) return;
     const std::weak_ptr<int> alive = alive_;
-    host_.ask(index->second, id_, driver::ceremony_ask(action.ask),
-              [this, alive, member = action.member](const wire::v1::Answer& answer) {
-                if (alive.lock()) tell(driver::ceremony_event(member, answer));
-              });
+    host_.call(index->second, id_, rpc::ceremony_call(action.call),
+               [this, alive, member = action.member](const wire::v1::Answer& answer) {
+                 if (alive.lock()) tell(rpc::ceremony_event(member, answer));
+               });
   }
-  void perform(const ceremony_leader::Progress& action) {
+  void perform(const ceremony::Progress& action) {
     // `2 of 5 have dealt their shares; waiting for ...`: once for each step, not for each member.
     if (!host_.world().trace.is_read()) return;
     const std::size_t begin = std::min(action.text.find(" of "), action.text.size());
     const std::string step = action.text.substr(begin, action.text.find(';') - begin);
     if (std::exchange(step_, step) != step) say([&] { return action.text; });
   }
-  void perform(const ceremony_leader::WakeAt& action) {
+  void perform(const ceremony::WakeAt& action) {
     const std::uint64_t wake = ++wake_;
     const Time at = std::max(action.time_ms * millisecond, host_.world().queue.now());
     host_.world().queue.at(at, [this, alive = std::weak_ptr(alive_), wake] {
-      if (alive.lock() && wake == wake_) tell(ceremony_leader::Tick{});
+      if (alive.lock() && wake == wake_) tell(ceremony::Tick{});
     });
   }
-  void perform(const ceremony_leader::Finished& end) {
+  void perform(const ceremony::Finished& end) {
     if (hooks_.dies && hooks_.dies()) return end_with(std::nullopt);
     end_with(end);
     host_.pin_if_newer(end.record);
@@ -241,14 +243,14 @@ class CeremonyJob final : public ClientHost::Job {
     });
     host_.world().witness.created(host_, end);
   }
-  void perform(const ceremony_leader::Failed& end) {
+  void perform(const ceremony::Failed& end) {
     end_with(end);
     host_.world().trace.event(host_.world().queue.now(), host_.name(), "ceremony failed",
                               leader_.id());
     say([&] {
       std::string text = "ceremony failed: " + end.report.error.message;
-      for (const ceremony_leader::MemberReport& member : end.report.members) {
-        text += "; " + ceremony_leader::text(member);
+      for (const ceremony::MemberReport& member : end.report.members) {
+        text += "; " + ceremony::text(member);
       }
       return text;
     });
@@ -256,13 +258,13 @@ class CeremonyJob final : public ClientHost::Job {
   }
 
   ClientHost& host_;
-  ceremony_leader::Leader leader_;
+  ceremony::Leader leader_;
   LeaderHooks hooks_;
   Activities::Span span_ = host_.world().activities.begin(activity_of(leader_.proposal()));
   std::optional<Identifier> holder_;
   std::uint64_t id_ = 0;
   std::map<std::size_t, Identifier> nodes_;
-  std::map<Identifier, std::size_t> places_;
+  std::map<Identifier, std::size_t> indexes_;
   std::uint64_t wake_ = 0;
   std::string step_;
   bool is_over_ = false;
@@ -280,9 +282,8 @@ void ClientHost::sign(Request request, Time deadline, bool keeps_pairs) {
   sweep_jobs();
 }
 
-void ClientHost::lead(ceremony_leader::Plan plan, ceremony_leader::Begin how, Time deadline,
-                      LeaderHooks hooks) {
-  Result<ceremony_leader::Leader> leader = ceremony_leader::Leader::make(std::move(plan));
+void ClientHost::lead(ceremony::Plan plan, ceremony::Begin how, Time deadline, LeaderHooks hooks) {
+  Result<ceremony::Leader> leader = ceremony::Leader::make(std::move(plan));
   QUORATE_INVARIANT(leader.has_value());
   auto job = std::make_unique<CeremonyJob>(*this, *std::move(leader), std::move(hooks));
   CeremonyJob& started_job = *job;
@@ -290,24 +291,26 @@ void ClientHost::lead(ceremony_leader::Plan plan, ceremony_leader::Begin how, Ti
   sweep_jobs();
 }
 
-// Carries the questions of epochs::CatchUp.
+// Carries the questions of signing::CatchUp.
 
 class CatchUpJob final : public ClientHost::Job {
  public:
-  CatchUpJob(ClientHost& host, epochs::Search search, std::function<void()> then)
+  CatchUpJob(ClientHost& host, signing::Search search, std::function<void()> then)
       : host_(host), core_(std::move(search)), then_(std::move(then)) {}
 
   void begin(std::uint64_t id) {
     id_ = id;
-    tell(epochs::Tick{});
+    tell(signing::EpochTick{});
     for (std::size_t node = 0; node < host_.roster().size(); ++node) {
       if (const auto& problem = host_.problem(node)) lost(node, *problem);
     }
   }
   void lost(std::size_t node, const std::string& reason) override {
-    tell(epochs::Lost{host_.roster()[node].identity, reason});
+    tell(signing::EpochLost{host_.roster()[node].identity, reason});
   }
-  void back(std::size_t node) override { tell(epochs::Reconnected{host_.roster()[node].identity}); }
+  void back(std::size_t node) override {
+    tell(signing::EpochReconnected{host_.roster()[node].identity});
+  }
   void deadline() override {
     if (std::exchange(is_over_, true)) return;
     host_.pin_if_newer(core_.newest());
@@ -319,21 +322,22 @@ class CatchUpJob final : public ClientHost::Job {
   bool is_over() const override { return is_over_; }
 
  private:
-  void tell(const epochs::News& event) {
+  void tell(const signing::CatchUpEvent& event) {
     if (is_over_) return;
-    for (const epochs::Question& question : core_.handle(host_.now_ms(), event)) {
-      host_.ask(question, core_.newest(), id_, [this](const epochs::Reply& reply) { tell(reply); });
+    for (const signing::Question& question : core_.handle(host_.now_ms(), event)) {
+      host_.call(question, core_.newest(), id_,
+                 [this](const signing::Reply& reply) { tell(reply); });
     }
     if (core_.is_settled()) return deadline();
     const std::optional<std::uint64_t> due = core_.wake_at();
     if (!due || std::exchange(wake_ms_, *due) == *due) return;
     host_.world().queue.at(*due * millisecond, [this, alive = std::weak_ptr(alive_)] {
-      if (alive.lock()) tell(epochs::Tick{});
+      if (alive.lock()) tell(signing::EpochTick{});
     });
   }
 
   ClientHost& host_;
-  epochs::CatchUp core_;
+  signing::CatchUp core_;
   std::function<void()> then_;
   std::uint64_t id_ = 0;
   std::uint64_t wake_ms_ = 0;
@@ -341,8 +345,8 @@ class CatchUpJob final : public ClientHost::Job {
   std::shared_ptr<int> alive_ = std::make_shared<int>(0);
 };
 
-void ClientHost::ask(const epochs::Question& question, const ceremony::EpochRecord& root,
-                     std::uint64_t job, std::function<void(const epochs::Reply&)> replied) {
+void ClientHost::call(const signing::Question& question, const ceremony::EpochRecord& root,
+                      std::uint64_t job, std::function<void(const signing::Reply&)> replied) {
   constexpr std::size_t lane = std::numeric_limits<std::size_t>::max();  // attempts count from 0
   const std::size_t index = *place_of(question.node);
   const home::RosterNode node{roster_[index].name,
@@ -350,17 +354,17 @@ void ClientHost::ask(const epochs::Question& question, const ceremony::EpochReco
                               {},
                               question.node,
                               key_of(world_.seed, roster_[index].name + "/cosigner").public_key()};
-  ask(
-      index, job, driver::epochs_ask(question),
+  call(
+      index, job, rpc::epochs_call(question),
       [root, node, replied = std::move(replied)](const wire::v1::Answer& answer) {
-        replied(driver::epochs_reply(root, node, layout::Protocol::v2, answer));
+        replied(rpc::epochs_reply(root, node, encoding::Protocol::v2, answer));
       },
       lane);
 }
 
 void ClientHost::catch_up(const ceremony::EpochRecord& root, Time deadline,
                           std::function<void()> then) {
-  epochs::Search search{pinned(root), {}};
+  signing::Search search{pinned(root), {}};
   for (const RosterLine& line : roster_) search.nodes.push_back(line.identity);
   search.roster_size = roster_.size();
   auto job = std::make_unique<CatchUpJob>(*this, std::move(search), std::move(then));
@@ -372,8 +376,8 @@ namespace {
 
 class RoundJob final : public ClientHost::Job {
  public:
-  RoundJob(ClientHost& host, wire::v1::Ask ask, std::function<void()> then)
-      : host_(host), ask_(std::move(ask)), then_(std::move(then)) {}
+  RoundJob(ClientHost& host, wire::v1::Ask call, std::function<void()> then)
+      : host_(host), call_(std::move(call)), then_(std::move(then)) {}
 
   void begin(std::uint64_t id) {
     id_ = id;
@@ -382,7 +386,7 @@ class RoundJob final : public ClientHost::Job {
   void lost(std::size_t /*node*/, const std::string& /*why*/) override {}
   void back(std::size_t node) override {
     if (answered_.contains(node)) return;
-    host_.ask(node, id_, ask_, [this, node](const wire::v1::Answer& /*answer*/) {
+    host_.call(node, id_, call_, [this, node](const wire::v1::Answer& /*answer*/) {
       answered_.insert(node);
       if (answered_.size() == host_.roster().size()) deadline();
     });
@@ -394,7 +398,7 @@ class RoundJob final : public ClientHost::Job {
 
  private:
   ClientHost& host_;
-  wire::v1::Ask ask_;
+  wire::v1::Ask call_;
   std::function<void()> then_;
   std::uint64_t id_ = 0;
   std::set<std::size_t> answered_;
@@ -405,8 +409,8 @@ class RoundJob final : public ClientHost::Job {
 
 // One ask to all nodes. What they answer the witness sees.
 
-void ClientHost::ask_all(const ceremony::Ask& ask, Time deadline, std::function<void()> then) {
-  auto job = std::make_unique<RoundJob>(*this, driver::ceremony_ask(ask), std::move(then));
+void ClientHost::call_all(const ceremony::Call& call, Time deadline, std::function<void()> then) {
+  auto job = std::make_unique<RoundJob>(*this, rpc::ceremony_call(call), std::move(then));
   RoundJob& started_job = *job;
   started_job.begin(begin(std::move(job), deadline));
 }

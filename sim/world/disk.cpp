@@ -156,7 +156,7 @@ Disk::Outcome Disk::write_at(Inode inode, std::uint64_t offset, ByteView data) {
   if (capacity_ && end > file.visible.size() && used() + (end - file.visible.size()) > *capacity_) {
     return Outcome::full;
   }
-  for (const auto& [of, witness] : witnesses_) {
+  for (const auto& [of, witness] : observers_) {
     if (!witness) continue;
     std::string_view known_as;
     for (const auto& [name, named] : state_->names) {
@@ -302,7 +302,7 @@ Status Disk::sync_folder() {
   return Done{};
 }
 
-// --- store::Files
+// --- sql::Files
 
 std::vector<std::string> Disk::names_in(const std::filesystem::path& folder) {
   std::vector<std::string> names;
@@ -330,7 +330,7 @@ Status Disk::name_durably(const std::filesystem::path& written, const std::files
 void Disk::remove(const std::filesystem::path& file) { (void)unlink(file.string()); }
 
 // It is dead once its name is gone or the machine has started again.
-class Disk::PlainFile final : public store::File {
+class Disk::PlainFile final : public sql::File {
  public:
   PlainFile(Disk& disk, std::string name, Inode inode)
       : disk_(disk),
@@ -364,11 +364,11 @@ class Disk::PlainFile final : public store::File {
   std::uint64_t size_;
 };
 
-Result<std::unique_ptr<store::File>> Disk::open(const std::filesystem::path& file,
-                                                Access /*access*/) {
+Result<std::unique_ptr<sql::File>> Disk::open(const std::filesystem::path& file,
+                                              Access /*access*/) {
   const std::optional<Inode> inode = find(file.string());
   if (!inode || is_down_) return failed(file.string());
-  return std::unique_ptr<store::File>(std::make_unique<PlainFile>(*this, file.string(), *inode));
+  return std::unique_ptr<sql::File>(std::make_unique<PlainFile>(*this, file.string(), *inode));
 }
 
 Status Disk::settle_folder(const std::filesystem::path& /*folder*/) { return sync_folder(); }

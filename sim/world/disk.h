@@ -84,7 +84,7 @@ std::optional<Cut> cut_named(std::string_view name);
 
 class SqliteFile;  // vfs.cpp: a file that SQLite has open
 
-class Disk final : public store::Files {
+class Disk final : public sql::Files {
  private:
   struct State;
 
@@ -149,8 +149,8 @@ class Disk final : public store::Files {
   bool is_settled() const;
   // Called with each stretch of bytes that is written: it may become durable at any time from then.
   using Witness = std::function<void(std::string_view file, ByteView bytes)>;
-  void set_witness(Witness witness, const std::string& of = "") {
-    witnesses_[of] = std::move(witness);
+  void set_observer(Witness witness, const std::string& of = "") {
+    observers_[of] = std::move(witness);
   }
 
   // --- plain files, one step at a time; fail with `io`
@@ -163,7 +163,7 @@ class Disk final : public store::Files {
   Status rename(const std::string& from, const std::string& to);
   Status sync_folder();
 
-  // --- store::Files
+  // --- sql::Files
 
   std::vector<std::string> names_in(const std::filesystem::path& folder) override;
   Status create_private(const std::filesystem::path& file) override;
@@ -171,8 +171,8 @@ class Disk final : public store::Files {
                       const std::filesystem::path& file) override;
   void remove(const std::filesystem::path& file) override;
   // A file in another folder than `/` is one with a longer name, and all names are synced together.
-  Result<std::unique_ptr<store::File>> open(const std::filesystem::path& file,
-                                            Access access) override;
+  Result<std::unique_ptr<sql::File>> open(const std::filesystem::path& file,
+                                          Access access) override;
   Status settle_folder(const std::filesystem::path& folder) override;
   const char* sqlite_vfs() const override;
 
@@ -220,7 +220,7 @@ class Disk final : public store::Files {
   bool ignores_flushes_ = false;
   Time sync_time_ = 0;
   Time latency_ = 0;
-  std::map<std::string, Witness> witnesses_;
+  std::map<std::string, Witness> observers_;
 };
 
 // What a disk holds: a value, of which a copy shares all pages.

@@ -11,14 +11,14 @@
 namespace quorate::sim {
 namespace {
 
-constexpr std::size_t most_waiting = 512;  // as node/server has it
-constexpr std::size_t most_in_flight = 64;
+constexpr std::size_t max_waiting = 512;  // as node/server has it
+constexpr std::size_t max_in_flight = 64;
 constexpr std::size_t batch_limit = 256;
-constexpr std::size_t asks_of_slice = 32;  // node/server has 64
-constexpr int usual_log_pages = 200;       // fewer than there, so that short runs come to it
+constexpr std::size_t calls_per_slice = 32;  // node/server has 64
+constexpr int usual_log_pages = 200;         // fewer than there, so that short runs come to it
 
-bool is_signing(const node::Ask& ask) {
-  return std::holds_alternative<node::Commit>(ask) || std::holds_alternative<node::SignAsk>(ask);
+bool is_signing(const node::Call& call) {
+  return std::holds_alternative<node::Commit>(call) || std::holds_alternative<node::SignCall>(call);
 }
 
 }  // namespace
@@ -47,7 +47,7 @@ NodeHost::~NodeHost() {
   process_.kill();
 }
 
-void NodeHost::start(node::ClockWord confirmation) {
+void NodeHost::start(node::ClockConfirmation confirmation) {
   if (is_up()) return;
   stays_down_ = false;
   token.set_now(world_.queue.now());
@@ -86,11 +86,11 @@ void NodeHost::start(node::ClockWord confirmation) {
   try_again(std::min<Time>(plan_.restart * refused_starts_, minute));
 }
 
-Status NodeHost::start_core(node::ClockWord confirmation) {
+Status NodeHost::start_core(node::ClockConfirmation confirmation) {
   // A clock that is right, and yet behind the last record, is vouched for by the operator. One
   // that is ahead, if only by its drift, would move the horizon there.
-  if (refused_starts_ > 0 && !clock.is_wrong()) confirmation = node::ClockWord::given;
-  if (confirmation == node::ClockWord::given) ++vouches_;
+  if (refused_starts_ > 0 && !clock.is_wrong()) confirmation = node::ClockConfirmation::given;
+  if (confirmation == node::ClockConfirmation::given) ++vouches_;
   return process_.start(*plan_.policy, now(), confirmation);
 }
 
@@ -185,13 +185,13 @@ void NodeHost::change_policy(const node::PolicyFiles& policy) {
   }
   world_.trace.say(world_.queue.now(), plan_.name, [&] {
     return result ? std::string("takes its policy in other words")
-                 : "keeps its policy: " + result.error().message;
+                  : "keeps its policy: " + result.error().message;
   });
 }
 
 bool NodeHost::is_behind_its_records() {
   return core().ledger().last_record_ms().value_or(0) > now().wall_ms ||
-         core().storage().horizon_ms > now().wall_ms + store::Verdicts::kept_s * 1000;
+         core().storage().horizon_ms > now().wall_ms + store::Verdicts::retention_s * 1000;
 }
 
 void NodeHost::try_again(Time delay) {
@@ -210,7 +210,7 @@ void NodeHost::crash(Cut cut, bool stays_down) {
   is_on_ = false;
   if (replicas_ != nullptr) replicas_->kill_all();
   disk.power_cut(cut);
-  drop_asks();
+  drop_calls();
   is_busy_ = false;
   paused_until_ = 0;
   world_.network.switch_off(host_, cut == Cut::keep);
@@ -223,7 +223,7 @@ void NodeHost::crash(Cut cut, bool stays_down) {
   if (!stays_down) try_again(plan_.restart);
 }
 
-void NodeHost::drop_asks() {
+void NodeHost::drop_calls() {
   guests_.clear();
   inbox_.clear();
   for (const auto& [id, answered] : std::exchange(calls_, {})) answered(std::nullopt);
@@ -272,30 +272,30 @@ void NodeHost::received(ConnectionId connection, ByteView bytes) {
   while (true) {
     Result<std::optional<Bytes>> message = guest.reader.next();
     if (message && !*message) break;
-    Result<wire::v1::Ask> ask =
-        message ? wire::decode_ask(**message) : Result<wire::v1::Ask>(Unexpected(message.error()));
-    if (!ask || guest.open.contains(ask->id()) || guest.open.size() >= most_in_flight) {
-      refuse(connection, 0, ask ? Error{Code::malformed, "two open asks"} : ask.error());
+    Result<wire::v1::Ask> call =
+        message ? wire::decode_call(**message) : Result<wire::v1::Ask>(Unexpected(message.error()));
+    if (!call || guest.open.contains(call->id()) || guest.open.size() >= max_in_flight) {
+      refuse(connection, 0, call ? Error{Code::malformed, "two open asks"} : call.error());
       guests_.erase(found);
       world_.network.close(connection, Side::server);
       return;
     }
-    if (inbox_.size() >= most_waiting) {
-      refuse(connection, ask->id(), {Code::busy, "too many asks wait here"});
+    if (inbox_.size() >= max_waiting) {
+      refuse(connection, call->id(), {Code::busy, "too many asks wait here"});
       continue;
     }
-    Result<node::Ask> decoded = node::decode(*ask);
+    Result<node::Call> decoded = node::decode(*call);
     if (!decoded) {
-      refuse(connection, ask->id(), decoded.error());
+      refuse(connection, call->id(), decoded.error());
       continue;
     }
-    guest.open.insert(ask->id());
-    inbox_.push_back({connection, ask->id(), {guest.client, *std::move(decoded)}});
+    guest.open.insert(call->id());
+    inbox_.push_back({connection, call->id(), {guest.client, *std::move(decoded)}});
   }
   serve();
 }
 
-void NodeHost::call(node::Asked incoming, Answered answered) {
+void NodeHost::submit_call(node::ClientCall incoming, Answered answered) {
   if (!is_up()) return answered(std::nullopt);
   calls_.emplace(++last_call_, std::move(answered));
   inbox_.push_back({0, last_call_, std::move(incoming)});
@@ -315,41 +315,41 @@ void NodeHost::serve() {
         static_cast<std::size_t>(std::ranges::find_if(inbox_, is_for_another) - inbox_.begin());
   }
   std::vector<Waiting> batch;
-  std::vector<node::Asked> asks;
+  std::vector<node::ClientCall> calls;
   std::vector<std::optional<node::Answer>> answers;
   std::vector<std::string> alarms;
   const auto handle = [&](NodeProcess& process, ProcessId id, const node::Now& now) {
     const std::size_t max_count = QUORATE_SOMETIMES("batch of one") ? 1 : batch_limit;
     for (; waiting > 0 && batch.size() < max_count; --waiting, inbox_.pop_front()) {
-      if (const auto job = process.core().job_before(inbox_.front().asked.ask)) {
-        ask_again_after(*job, inbox_.front(), id);
+      if (const auto job = process.core().job_before(inbox_.front().asked.call)) {
+        retry_after_job(*job, inbox_.front(), id);
       } else {
-        asks.push_back(batch.emplace_back(std::move(inbox_.front())).asked);
+        calls.push_back(batch.emplace_back(std::move(inbox_.front())).asked);
       }
     }
-    store::Database& database = process.store().database();
-    if (!database.write_problem().empty()) database.look_at_disk();  // as node/server does
+    sql::Database& database = process.store().database();
+    if (!database.write_problem().empty()) database.inspect_disk();  // as node/server does
     std::vector<node::PostponedStep> postponed;
-    answers = process.core().handle(asks, now, nullptr, &postponed);
+    answers = process.core().handle(calls, now, nullptr, &postponed);
     for (const node::PostponedStep& step : postponed)
-      ask_again_after(step.job, batch[step.place], id);
+      retry_after_job(step.job, batch[step.place], id);
     alarms = process.core().take_alarms();
   };
   const ProcessId served_by = run(chosen, handle);
   if (served_by == no_process) {  // nothing of what it answered leaves
     if (!is_on_) return;
-    drop_asks();  // as a load balancer does
+    drop_calls();  // as a load balancer does
     world_.network.switch_off(host_, true);
     return world_.network.switch_on(host_);
   }
-  world_.witness.judged(*this, asks, answers);
+  world_.witness.judged(*this, calls, answers);
   for (const std::string& alarm : alarms)
     world_.trace.say(world_.queue.now(), plan_.name, [&] { return alarm; });
   is_busy_ = true;
   const Time elapsed = plan_.compute * batch.size() + disk.take_latency() + token.take_latency();
   busy_until_ = world_.queue.now() + elapsed;
   world_.queue.in(elapsed, [this, generation = generation_, served_by, batch = std::move(batch),
-                          answers = std::move(answers)]() mutable {
+                            answers = std::move(answers)]() mutable {
     if (generation != generation_) return;
     is_busy_ = false;
     finish_batch(batch, std::move(answers), served_by);
@@ -358,7 +358,8 @@ void NodeHost::serve() {
 }
 
 // The core gets the result only after as long as some batches take, and serves others meanwhile.
-void NodeHost::ask_again_after(const node::BackgroundJob& job, const Waiting& waiting, ProcessId at) {
+void NodeHost::retry_after_job(const containers::BackgroundJob& job, const Waiting& waiting,
+                               ProcessId at) {
   constexpr Time batches = 8;
   world_.queue.in(plan_.compute * batches,
                   [this, generation = generation_, finish = job(), waiting, at] {
@@ -382,14 +383,14 @@ void NodeHost::finish_batch(const std::vector<Waiting>& batch,
     if (answers[i]) leave(batch[i], *std::move(answers[i]));
   }
   // What node/server does once a batch's answers have left. Here it takes no time.
-  if (generation == generation_) maintain(1 + batch.size() / asks_of_slice, usual_log_pages, at);
+  if (generation == generation_) maintain(1 + batch.size() / calls_per_slice, usual_log_pages, at);
 }
 
 void NodeHost::leave(const Waiting& waiting, node::Answer answer) {
   world_.witness.leaves(*this, waiting.asked, answer);
   std::optional<Time> held = 0;
   if (behaviour_ != nullptr &&
-      (waiting.connection != 0 || (lies_to_calls && is_signing(waiting.asked.ask))))
+      (waiting.connection != 0 || (lies_to_calls && is_signing(waiting.asked.call))))
     held = behaviour_->leaving(*this, waiting.asked, answer);
   if (!held) return;
   if (*held == 0) return hand_out(waiting, answer);

@@ -27,7 +27,7 @@ class Behaviour {
  public:
   virtual ~Behaviour() = default;
   // May change the answer and say for how long it is held back. Nothing: it is not sent.
-  virtual std::optional<Time> leaving(NodeHost& node, const node::Asked& ask,
+  virtual std::optional<Time> leaving(NodeHost& node, const node::ClientCall& call,
                                       node::Answer& answer) = 0;
 };
 
@@ -63,7 +63,7 @@ struct NodePlan {
   Time sync = 2 * millisecond;       // of the disk
   Time token_call = 1 * millisecond;
   Time restart = 3 * second;  // from a crash to the next attempt to start
-  revocation::Limits list_limits{};
+  statement::Limits list_limits{};
   ledger::SegmentShape segments{};
 };
 
@@ -75,7 +75,7 @@ class NodeHost final : public Listener, public End {
   NodeHost& operator=(const NodeHost&) = delete;
 
   // Now; tried again until it works.
-  void start(node::ClockWord confirmation = node::ClockWord::none);
+  void start(node::ClockConfirmation confirmation = node::ClockConfirmation::none);
   // As at SIGTERM. It stays down until start().
   Status stop();
   // The process dies: killed (Cut::keep), or with the machine's power. Starts again by itself
@@ -138,7 +138,7 @@ class NodeHost final : public Listener, public End {
   // An ask that needs no frame. It shares a batch with the others. `answered` is called at most once,
   // with nothing if the node is down or goes down. The adversary falsifies only signing here.
   using Answered = std::function<void(std::optional<node::Answer>)>;
-  void call(node::Asked incoming, Answered answered);
+  void submit_call(node::ClientCall incoming, Answered answered);
   // Has this process do it, or any with `no_process`. Returns which did. Returns `no_process` if that
   // one is gone or stands still, or if it died meanwhile.
   ProcessId run(ProcessId which, const Work& work);
@@ -172,12 +172,12 @@ class NodeHost final : public Listener, public End {
   struct Waiting {
     ConnectionId connection;  // 0: a call
     std::uint64_t id;
-    node::Asked asked;
+    node::ClientCall asked;
   };
   NodeProcess& process() { return replicas_ == nullptr ? process_ : *replicas_->idle(); }
-  Status start_core(node::ClockWord confirmation);
-  void drop_asks();
-  void ask_again_after(const node::BackgroundJob& job, const Waiting& waiting, ProcessId at);
+  Status start_core(node::ClockConfirmation confirmation);
+  void drop_calls();
+  void retry_after_job(const containers::BackgroundJob& job, const Waiting& waiting, ProcessId at);
   void finish_batch(const std::vector<Waiting>& batch,
                     std::vector<std::optional<node::Answer>> answers, ProcessId at);
   void hand_out(const Waiting& waiting, const node::Answer& answer);

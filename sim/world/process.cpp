@@ -15,13 +15,14 @@ Status NodeProcess::open(const custody::NonceLimits& limits) {
   return Done{};
 }
 
-Status NodeProcess::open(std::unique_ptr<store::Database> database) {
+Status NodeProcess::open(std::unique_ptr<sql::Database> database) {
   QUORATE_TRY(store_, store::Store::open(std::move(database)));
   custody_ = std::make_unique<custody::Custody>(machine_.token, machine_.entropy);
   return Done{};
 }
 
-Status NodeProcess::start(node::PolicyFiles policy, const node::Now& now, node::ClockWord confirmation) {
+Status NodeProcess::start(node::PolicyFiles policy, const node::Now& now,
+                          node::ClockConfirmation confirmation) {
   if (!store_) QUORATE_CHECK(open());
   const node::Parts parts{
       machine_.config,   machine_.identity, machine_.cosigner,     *store_,
@@ -43,9 +44,9 @@ void NodeProcess::kill() {
   store_.reset();
 }
 
-std::optional<node::Answer> NodeProcess::ask(const ed25519::Point& client, node::Ask rpc,
-                                             const node::Now& now) {
-  const node::Asked incoming{client, std::move(rpc)};
+std::optional<node::Answer> NodeProcess::call(const ed25519::Point& client, node::Call rpc,
+                                              const node::Now& now) {
+  const node::ClientCall incoming{client, std::move(rpc)};
   return core_->handle(std::span(&incoming, 1), now).front();
 }
 
@@ -57,7 +58,7 @@ Disk::Snapshot make_new_database() {
   {
     const auto opened = store::Store::open("/node.db", disk);
     QUORATE_INVARIANT(opened.has_value());
-    const Status result = node::trust::Rows((*opened)->database()).create_tables();
+    const Status result = revocation::Rows((*opened)->database()).create_tables();
     QUORATE_INVARIANT(result.has_value());
   }
   const Status synced = disk.sync_folder();

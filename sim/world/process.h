@@ -3,7 +3,7 @@
 //
 //   NodeProcess process({config, "/node.db", disk, token, entropy, identity, cosigner});
 //   QUORATE_CHECK(process.start(policy, now));
-//   process.ask(client, node::Describe{}, now);
+//   process.call(client, node::Describe{}, now);
 //   process.kill();                        // memory is gone; disk and token are as they were
 //   QUORATE_CHECK(process.start(policy, now));
 
@@ -22,14 +22,14 @@ namespace quorate::sim {
 struct Machine {
   const config::NodeConfig& config;
   std::filesystem::path database;
-  store::Files& files;
+  sql::Files& files;
   custody::Backend& token;
   Entropy& entropy;
   const ed25519::SigningKey& identity;
   const ed25519::SigningKey& cosigner;
-  revocation::Limits list_limits{};
+  statement::Limits list_limits{};
   ledger::SegmentShape segments{};
-  std::optional<replicas::Own> replica{};
+  std::optional<replication::Own> replica{};
 };
 
 class NodeProcess {
@@ -39,10 +39,10 @@ class NodeProcess {
   // Store and custody alone, for whoever has something to put in before the core reads it.
   Status open(const custody::NonceLimits& limits = {});
   // The same for a replica, over its connection to the database.
-  Status open(std::unique_ptr<store::Database> database);
+  Status open(std::unique_ptr<sql::Database> database);
   // Opens what is not open. Where it fails, what was opened stays so until kill().
   Status start(node::PolicyFiles policy, const node::Now& now,
-               node::ClockWord confirmation = node::ClockWord::none);
+               node::ClockConfirmation confirmation = node::ClockConfirmation::none);
   // The core ends as it does at SIGTERM; store and custody stay open.
   Status stop(const node::Now& now);
   void kill();
@@ -50,8 +50,8 @@ class NodeProcess {
   bool is_up() const { return core_ != nullptr; }
   // Nothing: it waits for a provider's keys, or is a look that ends in
   // core().take_validation_actions().
-  std::optional<node::Answer> ask(const ed25519::Point& client, node::Ask rpc,
-                                  const node::Now& now);
+  std::optional<node::Answer> call(const ed25519::Point& client, node::Call rpc,
+                                   const node::Now& now);
 
   const Machine& machine() const { return machine_; }
   node::Core& core() { return *core_; }

@@ -150,8 +150,8 @@ class Trace {
   using Reader = std::function<void(Time time, std::string_view host, std::string_view text)>;
 
   // Called for each event, where anybody wants to compare runs event by event.
-  using Watcher =
-      std::function<void(Time time, std::string_view host, std::string_view event_name, ByteView data)>;
+  using Watcher = std::function<void(Time time, std::string_view host, std::string_view event_name,
+                                     ByteView data)>;
 
   explicit Trace(Reader reader = {}, Watcher watcher = {});
 

@@ -46,7 +46,7 @@ Setting::Setting(Seed seed, std::vector<std::string> node_names,
   policy_ = loaded(policy_toml());
 }
 
-const node::PolicyFiles& Setting::policy_in_other_words() {
+const node::PolicyFiles& Setting::reworded_policy() {
   if (!reworded_) reworded_ = loaded("# as before\n" + policy_toml());
   return *reworded_;
 }
@@ -71,15 +71,15 @@ std::string Setting::policy_toml() const {
   return text(file) + more_profiles_;
 }
 
-ceremony_leader::Plan Setting::propose(const std::string& root, const std::string& purpose,
-                                       std::uint16_t threshold,
-                                       const std::map<std::string, ed25519::Point>& members,
-                                       std::uint64_t now_s) {
-  ceremony_leader::NewRoot wanted{root, purpose, threshold, {}};
+ceremony::Plan Setting::propose(const std::string& root, const std::string& purpose,
+                                std::uint16_t threshold,
+                                const std::map<std::string, ed25519::Point>& members,
+                                std::uint64_t now_s) {
+  ceremony::NewRoot wanted{root, purpose, threshold, {}};
   for (const auto& [name, identity] : members) wanted.members.push_back(identity);
-  const auto proposal = ceremony_leader::propose(wanted, now_s, entropy_);
+  const auto proposal = ceremony::propose(wanted, now_s, entropy_);
   QUORATE_INVARIANT(proposal.has_value());
-  ceremony_leader::Plan plan{ceremony::encode(*proposal), {}, {}};
+  ceremony::Plan plan{ceremony::encode(*proposal), {}, {}};
   plan.administrators = {people_[4].sshsig(ceremony::proposal_namespace, plan.proposal)};
   for (const ceremony::Member& member : proposal->target.members) {
     for (const auto& [name, identity] : members) {
@@ -91,13 +91,13 @@ ceremony_leader::Plan Setting::propose(const std::string& root, const std::strin
 
 statement::Statement Setting::file(const ceremony::EpochRecord& root, std::uint64_t now_s) {
   statement::Statement statement{statement::Kind::file,
-                             root.root_id(),
-                             root.root,
-                             "",
-                             {},
-                             now_s - 60,
-                             now_s + statement_life_s,
-                             statement::File{"file", {}, 5, "hello.txt"}};
+                                 root.root_id(),
+                                 root.root,
+                                 "",
+                                 {},
+                                 now_s - 60,
+                                 now_s + statement_life_s,
+                                 statement::File{"file", {}, 5, "hello.txt"}};
   entropy_.fill(statement.nonce);
   return statement;
 }
@@ -124,21 +124,22 @@ Request Setting::request(std::uint64_t number, const ceremony::EpochRecord& root
                          const statement::Statement& to_sign, const Person& requester,
                          std::size_t approvers, std::uint64_t now_s) {
   const Bytes statement = statement::encode(to_sign);
-  request::Request request{statement, {}};
-  QUORATE_INVARIANT(request::add(
-      request, {request::requester, requester.sshsig(request::requester_namespace, statement)}));
+  statement::Request request{statement, {}};
+  QUORATE_INVARIANT(statement::add_evidence(
+      request, {statement::requester_evidence,
+                requester.sshsig(statement::requester_namespace, statement)}));
   for (std::size_t i = 0; i < approvers; ++i) {
     const auto approval =
-        request::encode(request::Approval{statement::request_id(statement), to_sign.root_id, now_s,
-                                          now_s + 3600, request::shown_hash("shown")});
+        statement::encode(statement::Approval{statement::request_id(statement), to_sign.root_id,
+                                              now_s, now_s + 3600, statement::shown_hash("shown")});
     Bytes data(approval.begin(), approval.end());
-    append(data, approver(i).sshsig(request::approval_namespace, approval));
-    QUORATE_INVARIANT(request::add(request, {request::approval, data}));
+    append(data, approver(i).sshsig(statement::approval_namespace, approval));
+    QUORATE_INVARIANT(statement::add_evidence(request, {statement::approval_evidence, data}));
   }
 
   const auto to_be_signed = statement::to_be_signed(to_sign, root.public_key(), root.terms);
   QUORATE_INVARIANT(to_be_signed.has_value());
-  return {number, root, statement, request::encode(request), *to_be_signed};
+  return {number, root, statement, statement::encode(request), *to_be_signed};
 }
 
 Request Setting::request_like(std::uint64_t number, const Request& like, const Person& requester,
@@ -159,13 +160,14 @@ Request Setting::with_approvals_of(std::uint64_t number, const ceremony::EpochRe
                                    const statement::Statement& statement, const Person& requester,
                                    const Request& other) {
   Request new_request = request(number, root, statement, requester, 0, 0);
-  Result<request::Request> own = request::decode(new_request.bytes);
-  const Result<request::Request> decoded = request::decode(other.bytes);
+  Result<statement::Request> own = statement::decode_request(new_request.bytes);
+  const Result<statement::Request> decoded = statement::decode_request(other.bytes);
   QUORATE_INVARIANT(own && decoded);
-  for (const request::Evidence& evidence : decoded->evidence) {
-    if (evidence.type == request::approval) QUORATE_INVARIANT(request::add(*own, evidence));
+  for (const statement::Evidence& evidence : decoded->evidence) {
+    if (evidence.type == statement::approval_evidence)
+      QUORATE_INVARIANT(statement::add_evidence(*own, evidence));
   }
-  new_request.bytes = request::encode(*own);
+  new_request.bytes = statement::encode(*own);
   return new_request;
 }
 

@@ -46,14 +46,13 @@ class Setting {
   std::string node_toml_with_timers(const std::string& name) const;
   // What all honest nodes have in force, and another text that means the same.
   const node::PolicyFiles& policy() const { return policy_; }
-  const node::PolicyFiles& policy_in_other_words();
+  const node::PolicyFiles& reworded_policy();
   std::string policy_toml() const;
 
   // What the administrators sign to create a root.
-  ceremony_leader::Plan propose(const std::string& root, const std::string& purpose,
-                                std::uint16_t threshold,
-                                const std::map<std::string, ed25519::Point>& members,
-                                std::uint64_t now_s);
+  ceremony::Plan propose(const std::string& root, const std::string& purpose,
+                         std::uint16_t threshold,
+                         const std::map<std::string, ed25519::Point>& members, std::uint64_t now_s);
 
   // --- requests. The client builds the to-be-signed bytes itself, as the real one does.
   statement::Statement file(const ceremony::EpochRecord& root, std::uint64_t now_s);
@@ -61,8 +60,8 @@ class Setting {
                                    const std::string& principal = "alice");
   // Signed by the requester, and by `approvers` of those who may approve.
   Request request(std::uint64_t number, const ceremony::EpochRecord& root,
-                  const statement::Statement& statement, const Person& requester, std::size_t approvers,
-                  std::uint64_t now_s);
+                  const statement::Statement& statement, const Person& requester,
+                  std::size_t approvers, std::uint64_t now_s);
   // The same, with another request's approvals in place of its own.
   Request with_approvals_of(std::uint64_t number, const ceremony::EpochRecord& root,
                             const statement::Statement& statement, const Person& requester,

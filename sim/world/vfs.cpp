@@ -12,7 +12,7 @@
 namespace quorate::sim {
 namespace {
 
-constexpr int longest_name = 512;
+constexpr int max_name_length = 512;
 // When SQLite asks for the time, which none of our SQL does: a day in 2027, as it counts.
 constexpr sqlite3_int64 always_ms = 1'800'000'000'000 + 210'866'760'000'000;
 
@@ -261,7 +261,7 @@ sqlite3_vfs file_system(const char* name, Disk* disk) {
   sqlite3_vfs vfs{};
   vfs.iVersion = 2;
   vfs.szOsFile = sizeof(SqliteFile);
-  vfs.mxPathname = longest_name;
+  vfs.mxPathname = max_name_length;
   vfs.zName = name;
   vfs.pAppData = disk;
   vfs.xOpen = SqliteFile::open;

@@ -33,10 +33,10 @@ class Witness {
  public:
   virtual ~Witness() = default;
   // A core was handed these asks and gave these answers, which nobody has seen yet.
-  virtual void judged(NodeHost& /*node*/, std::span<const node::Asked> /*asks*/,
+  virtual void judged(NodeHost& /*node*/, std::span<const node::ClientCall> /*asks*/,
                       std::span<const std::optional<node::Answer>> /*answers*/) {}
   // An answer of the node's core leaves it, just now. What a liar makes of it comes after.
-  virtual void leaves(NodeHost& /*node*/, const node::Asked& /*ask*/,
+  virtual void leaves(NodeHost& /*node*/, const node::ClientCall& /*ask*/,
                       const node::Answer& /*answer*/) {}
   // Bytes on the wire that a node sent, whoever made them.
   virtual void sent(NodeHost& /*node*/, ByteView /*frame*/) {}
@@ -45,15 +45,15 @@ class Witness {
   virtual void failed_to_start(NodeHost& /*node*/, const Error& /*why*/) {}
   virtual void requested(ClientHost& /*client*/, const Request& /*request*/) {}
   virtual void signed_by_quorum(ClientHost& /*client*/, const Request& /*request*/,
-                                const coordinator::Finished& /*end*/, std::size_t /*sessions*/) {}
+                                const signing::Finished& /*end*/, std::size_t /*sessions*/) {}
   virtual void gave_up(ClientHost& /*client*/, const Request& /*request*/,
-                       const coordinator::Report& /*report*/) {}
+                       const signing::Report& /*report*/) {}
   // A client asked one node this often for one request.
   virtual void pressed(ClientHost& /*client*/, const Request& /*request*/, std::size_t /*asks*/) {}
   // A ceremony of any kind is finished.
-  virtual void created(ClientHost& /*client*/, const ceremony_leader::Finished& /*end*/) {}
+  virtual void created(ClientHost& /*client*/, const ceremony::Finished& /*end*/) {}
   virtual void broke_off(ClientHost& /*client*/, const ceremony::Id& /*id*/,
-                         const ceremony_leader::Report& /*report*/) {}
+                         const ceremony::Report& /*report*/) {}
 };
 
 // When a simulation begins, for wall clocks: unix time.

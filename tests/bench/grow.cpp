@@ -58,7 +58,7 @@ class Grower {
       : node_(directory),
         database_(node_.store->database()),
         ledger_(needed(ledger::Ledger::open(
-            database_, record::origin_of(node_.config.quorum, node_.config.name),
+            database_, ledger::origin_of(node_.config.quorum, node_.config.name),
             node_.keys.identity.public_key()))),
         journal_(*ledger_, node_.keys.identity, node_.entropy, 0),
         verdicts_(*node_.store, *ledger_, journal_, node_.keys.identity),
@@ -66,8 +66,8 @@ class Grower {
         people_(testing::load_people(people)) {
     const std::vector<std::string> profiles = node_.files.policy.certificate_profiles();
     QUORATE_INVARIANT(profiles.size() == 1);
-    profile_ = record::profile_hash(bytes_of(profiles.front()));
-    auto held = needed(node::trust::HeldTrust::open(database_, {}));
+    profile_ = ledger::profile_hash(bytes_of(profiles.front()));
+    auto held = needed(revocation::TrustStore::open(database_, {}));
     revocation_ = needed(held.revocation());
     lists_ = needed(held.trusted());
   }
@@ -100,7 +100,7 @@ class Grower {
   store::ErasableText erasable(ByteView text) {
     store::ErasableText out{{}, {}, Bytes(text.begin(), text.end())};
     node_.entropy.fill(out.salt);
-    out.salted_hash = record::salted_hash(out.salt, text);
+    out.salted_hash = ledger::salted_hash(out.salt, text);
     return out;
   }
 
@@ -110,26 +110,26 @@ class Grower {
     const std::uint64_t time_s = time_ms / 1000;
     statement::Statement asked = testing::load_statement(node_.root, who, nonce, time_s);
     asked.not_after = time_s + 2;  // so that its answer and its nonce are pruned together
-    const request::Request request = who.request(statement::encode(asked));
+    const statement::Request request = who.request(statement::encode(asked));
     const Bytes& signature = request.evidence.front().data;
-    const layout::Hash id = statement::request_id(request.statement);
+    const encoding::Hash id = statement::request_id(request.statement);
     const std::string person = "load-" + std::to_string(number);
     QUORATE_TRY(const Bytes message, statement::to_be_signed(asked, root_key_, node_.root.terms));
     const std::vector<store::ErasableText> texts{
         erasable(signature), erasable(bytes_of(person)), {id, {}, request.statement}};
-    const record::Verdict verdict{
+    const ledger::Verdict verdict{
         id,
         asked.root_id,
         node_.root.members.epoch,
         static_cast<std::uint8_t>(asked.kind),
-        record::Decision::approve,
+        ledger::Decision::approve,
         0,
-        layout::document(message),
+        encoding::document(message),
         profile_,
         revocation_,
         asked.not_after,
         {},
-        {{request::requester, texts[0].salted_hash, texts[1].salted_hash}}};
+        {{statement::requester_evidence, texts[0].salted_hash, texts[1].salted_hash}}};
     // A salted hash is as random as a commitment, and as long.
     QUORATE_CHECK(node_.store->verdicts().spend(time_s, texts[0].salted_hash));
     node::StoredVerdict stored;
@@ -137,7 +137,7 @@ class Grower {
     stored.person = person;
     stored.policy_file = node_.files.policy.file_hash();
     stored.lists = lists_;
-    stored.stands_until = asked.not_after;
+    stored.valid_until = asked.not_after;
     stored.listed = {{node::evidence_id(id, signature), false}};
     const store::Serials::Certificate certificate{
         asked.root_id, serial_of(asked, id),
@@ -146,14 +146,14 @@ class Grower {
   }
 
   StoppedNode node_;
-  store::Database& database_;
+  sql::Database& database_;
   std::unique_ptr<ledger::Ledger> ledger_;
   node::Journal journal_;
   node::StoredVerdicts verdicts_;
   ssh::PublicKey root_key_;
   std::vector<testing::LoadPerson> people_;
-  layout::Hash profile_{};
-  layout::Hash lists_{};
+  encoding::Hash profile_{};
+  encoding::Hash lists_{};
   std::uint64_t revocation_ = 0;
 };
 

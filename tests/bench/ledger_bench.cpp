@@ -68,10 +68,10 @@ class Node {
   ledger::Ledger& ledger() { return *ledger_; }
 
   // One batch, from the first verdict to the last receipt.
-  std::size_t decide(std::size_t asks) {
+  std::size_t decide(std::size_t calls) {
     std::vector<std::uint64_t> leaves;
     auto transaction = store_->begin().value();
-    for (std::size_t i = 0; i < asks; ++i) {
+    for (std::size_t i = 0; i < calls; ++i) {
       entropy_.fill(verdict_.request_id);
       leaves.push_back(journal_.verdict(verdict_, ++time_ms_).value().leaf);
     }
@@ -105,11 +105,11 @@ class Node {
   std::unique_ptr<ledger::Ledger> ledger_;
   node::Journal journal_;
   std::uint64_t time_ms_ = 1;
-  record::Verdict verdict_{.request_id = {},
+  ledger::Verdict verdict_{.request_id = {},
                            .root_id = {},
                            .epoch = 1,
                            .kind = 1,
-                           .decision = record::Decision::approve,
+                           .decision = ledger::Decision::approve,
                            .code = 0,
                            .document = {1},
                            .profile = {},
@@ -124,19 +124,19 @@ void durable_verdicts(benchmark::State& state) {
   const TemporaryFolder folder;
   const Disk disk(folder);
   Node node(folder);
-  const auto asks = static_cast<std::size_t>(state.range(0));
+  const auto calls = static_cast<std::size_t>(state.range(0));
   double syncs_per_s = disk.syncs_per_s();
   double total_s = 0;
   for (auto unused : state) {
     static_cast<void>(unused);
     const double from_s = wall_time_s();
-    benchmark::DoNotOptimize(node.decide(asks));
+    benchmark::DoNotOptimize(node.decide(calls));
     const double elapsed_s = wall_time_s() - from_s;
     state.SetIterationTime(elapsed_s);
     total_s += elapsed_s;
   }
   syncs_per_s = (syncs_per_s + disk.syncs_per_s()) / 2;
-  const double appends = static_cast<double>(state.iterations()) * static_cast<double>(asks);
+  const double appends = static_cast<double>(state.iterations()) * static_cast<double>(calls);
   state.counters["appends/s"] = appends / total_s;
   state.counters["syncs/s"] = syncs_per_s;
   state.counters["appends/sync"] = appends / total_s / syncs_per_s;
@@ -191,9 +191,9 @@ void register_ledger() {
     return one->UseManualTime()->Unit(benchmark::kMicrosecond);
   };
   shown(benchmark::RegisterBenchmark("ledger/one_sync_of_this_disk", one_sync));
-  for (const int asks : {1, 16, 256}) {
+  for (const int calls : {1, 16, 256}) {
     shown(benchmark::RegisterBenchmark("ledger/durable_verdicts/waiting", durable_verdicts))
-        ->Arg(asks);
+        ->Arg(calls);
   }
   for (const int size : {10'000, 1'000'000, 10'000'000}) {
     shown(benchmark::RegisterBenchmark("ledger/inclusion/records", inclusion))->Arg(size);

@@ -23,7 +23,7 @@ T needed(Result<T> result) {
 struct StoppedNode {
   explicit StoppedNode(const std::filesystem::path& directory)
       : config(needed(node::read_config(directory))),
-        files(needed(folder::load_policy(directory))),
+        files(needed(setup::load_policy(directory))),
         store(needed(node::store_of_stopped(directory))),
         token(open_token(directory)),
         custody(*token, entropy),

@@ -16,12 +16,12 @@ namespace quorate::testing {
 
 class AcmeNodes : public QuorumFixture, public ::testing::Test {
  public:
-  using Prober = std::function<probe::Answer(const probe::Probe&)>;
+  using Prober = std::function<prober::Answer(const prober::Probe&)>;
   static constexpr std::string_view validation_section =
       "[validation]\nresolvers = ['10.0.0.53']\nreach = ['10.0.0.0/8']\n";
 
   AcmeNodes() : owner(entropy), thief(entropy), server_key(ed25519::SigningKey::draw(entropy)) {
-    x509::Terms of_root;
+    x509::CaConstraints of_root;
     of_root.subject = x509::subject_of({}, "Root");
     of_root.validity = {now_s(), now_s() + 400 * x509::day_s};
     of_root.scope = {x509::parse_base("corp.example").value()};
@@ -55,23 +55,23 @@ acme = { )" + keys + " }\n" + more;
     }
   }
 
-  acme::Terms terms_for(std::string_view host = "web.corp.example") {
-    acme::Terms asked{root.root_id(),
-                      "tls",
-                      "acme",
-                      owner.account(),
-                      {},
-                      now_s(),
-                      now_s() + 30 * x509::day_s,
-                      x509::Usages::server,
-                      {x509::parse_name(host).value()}};
+  acme::OrderParams order_params_for(std::string_view host = "web.corp.example") {
+    acme::OrderParams asked{root.root_id(),
+                            "tls",
+                            "acme",
+                            owner.account(),
+                            {},
+                            now_s(),
+                            now_s() + 30 * x509::day_s,
+                            x509::Usages::server,
+                            {x509::parse_name(host).value()}};
     entropy.fill(asked.random);
     return asked;
   }
-  node::Answer stamp(const acme::Terms& asked, std::size_t host = 0) {
-    return ask(host, node::Stamp{acme::encode(asked)});
+  node::Answer stamp(const acme::OrderParams& asked, std::size_t host = 0) {
+    return call(host, node::Stamp{acme::encode(asked)});
   }
-  acme::Order order_of(const acme::Terms& asked,
+  acme::Order order_of(const acme::OrderParams& asked,
                        const std::vector<std::size_t>& stampers = {0, 1, 2}) {
     std::vector<acme::Stamp> stamps;
     stamps.reserve(stampers.size());
@@ -83,13 +83,13 @@ acme = { )" + keys + " }\n" + more;
   }
 
   // Every name has the address 10.0.3.7, which serves this page.
-  static Prober serving(const probe::Page& page) {
-    return [page](const probe::Probe& asked) -> probe::Answer {
-      const auto* query = std::get_if<probe::Query>(&asked.what);
+  static Prober serving(const prober::Page& page) {
+    return [page](const prober::Probe& asked) -> prober::Answer {
+      const auto* query = std::get_if<prober::Query>(&asked.what);
       if (query == nullptr) return page;
-      if (query->type == probe::RecordType::caa) return probe::CaaSet{};
-      if (query->type == probe::RecordType::aaaa) return probe::Addresses{};
-      return probe::Addresses{{Bytes{10, 0, 3, 7}}};
+      if (query->type == prober::RecordType::caa) return prober::CaaSet{};
+      if (query->type == prober::RecordType::aaaa) return prober::Addresses{};
+      return prober::Addresses{{Bytes{10, 0, 3, 7}}};
     };
   }
   static Prober proving(const acme::Order& order) {
@@ -108,7 +108,7 @@ acme = { )" + keys + " }\n" + more;
       const node::ValidationActions actions = core.take_validation_actions();
       if (actions.probes.empty()) return node::answer_of(actions.ended.at(0));
       for (const node::ProbeToSend& one : actions.probes)
-        core.probed(one.ticket, probe::encode(prober(one.probe)), now());
+        core.probed(one.ticket, prober::encode(prober(one.probe)), now());
     }
   }
 
@@ -133,7 +133,7 @@ acme = { )" + keys + " }\n" + more;
   }
   // At the first node.
   node::Answer finalize(const statement::Statement& asked, const acme::Evidence& evidence) {
-    return sign_with(0, root, request::encode(acme::request_for(asked, evidence).value()));
+    return sign_with(0, root, statement::encode(acme::request_for(asked, evidence).value()));
   }
   node::Answer finalize(const acme::Evidence& evidence) {
     return finalize(statement_for(evidence.order), evidence);

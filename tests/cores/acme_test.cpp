@@ -14,7 +14,7 @@ namespace {
 
 TEST_F(AcmeNodes, AnOrderIsSignedAndOnlyItsApprovalIsWritten) {
   const std::uint64_t before = hosts[0]->records();
-  const acme::Evidence evidence = evidence_for(order_of(terms_for()));
+  const acme::Evidence evidence = evidence_for(order_of(order_params_for()));
   EXPECT_EQ(hosts[0]->records(), before);
   const node::Answer answer = finalize(evidence);
   ASSERT_EQ(outcome(answer), "done");
@@ -22,56 +22,58 @@ TEST_F(AcmeNodes, AnOrderIsSignedAndOnlyItsApprovalIsWritten) {
   EXPECT_EQ(hosts[0]->records(), before + 1);
 
   const Bytes written =
-      record::decode_signed_verdict(std::get<node::PartialAnswer>(answer).verdict).value().record;
-  const auto verdict = std::get<record::Verdict>(record::decode(written).value().body);
+      ledger::decode_signed_verdict(std::get<node::PartialAnswer>(answer).verdict).value().record;
+  const auto verdict = std::get<ledger::Verdict>(ledger::decode_record(written).value().body);
   EXPECT_EQ(verdict.evidence.at(0).type, 3);
-  const auto history = std::get<node::HistoryAnswer>(ask(0, node::History{before, 1, 0}));
+  const auto history = std::get<node::HistoryAnswer>(call(0, node::History{before, 1, 0}));
   std::vector<acme::Evidence> shown;
-  for (const record::TextView text : history.texts) {
+  for (const ledger::TextView text : history.texts) {
     if (auto one = acme::evidence_behind(3, text.text)) shown.push_back(*one);
   }
   ASSERT_EQ(shown.size(), 1U);
   EXPECT_EQ(shown[0].witnesses.at(0).results.at(0).seen,
             (acme::Seen{acme::Method::http_01, now_s(), {10, 0, 3, 7}}));
 
-  const auto self = std::get<node::Description>(ask(0, node::Describe{.with_certificates = true}));
+  const auto self = std::get<node::Description>(call(0, node::Describe{.with_certificates = true}));
   EXPECT_TRUE(self.roots.at(0).certificates.empty());
 }
 
 TEST_F(AcmeNodes, AStampSaysWhatTheProfileDemands) {
-  const auto usual = std::get<node::Stamped>(stamp(terms_for()));
+  const auto usual = std::get<node::Stamped>(stamp(order_params_for()));
   EXPECT_EQ(usual.methods, 0b1110U);
   EXPECT_EQ(usual.views, 2U);
   allow("accounts = 'any', methods = ['dns-01'], views = 'all'");
-  const auto strict = std::get<node::Stamped>(stamp(terms_for()));
+  const auto strict = std::get<node::Stamped>(stamp(order_params_for()));
   EXPECT_EQ(strict.methods, 0b100U);
   EXPECT_EQ(strict.views, 3U);
 }
 
 TEST_F(AcmeNodes, TermsThatWouldNotBeSignedGetNoStamp) {
-  const auto with = [&](const std::function<void(acme::Terms&)>& change) {
-    acme::Terms asked = terms_for();
+  const auto with = [&](const std::function<void(acme::OrderParams&)>& change) {
+    acme::OrderParams asked = order_params_for();
     change(asked);
     return outcome(stamp(asked));
   };
-  EXPECT_EQ(outcome(ask(0, node::Stamp{{1, 2, 3}})), "malformed");
-  EXPECT_EQ(with([](acme::Terms& asked) { asked.root_id[0] ^= 1; }), "unknown_root");
-  EXPECT_EQ(with([](acme::Terms& asked) { asked.root = "other"; }), "unknown_root");
-  EXPECT_EQ(with([](acme::Terms& asked) { asked.opened += 120; }), "done");
-  EXPECT_EQ(with([](acme::Terms& asked) { asked.opened += 121; }), "not_yet");
-  EXPECT_EQ(with([](acme::Terms& asked) { asked.opened -= 120; }), "done");
-  EXPECT_EQ(with([](acme::Terms& asked) { asked.opened -= 121; }), "expired");
-  EXPECT_EQ(with([](acme::Terms& asked) { asked.profile = "other"; }), "profile_unknown");
-  EXPECT_EQ(with([](acme::Terms& asked) { asked.valid_before += 70 * x509::day_s; }),
+  EXPECT_EQ(outcome(call(0, node::Stamp{{1, 2, 3}})), "malformed");
+  EXPECT_EQ(with([](acme::OrderParams& asked) { asked.root_id[0] ^= 1; }), "unknown_root");
+  EXPECT_EQ(with([](acme::OrderParams& asked) { asked.root = "other"; }), "unknown_root");
+  EXPECT_EQ(with([](acme::OrderParams& asked) { asked.opened += 120; }), "done");
+  EXPECT_EQ(with([](acme::OrderParams& asked) { asked.opened += 121; }), "not_yet");
+  EXPECT_EQ(with([](acme::OrderParams& asked) { asked.opened -= 120; }), "done");
+  EXPECT_EQ(with([](acme::OrderParams& asked) { asked.opened -= 121; }), "expired");
+  EXPECT_EQ(with([](acme::OrderParams& asked) { asked.profile = "other"; }), "profile_unknown");
+  EXPECT_EQ(with([](acme::OrderParams& asked) { asked.valid_before += 70 * x509::day_s; }),
             "validity_not_allowed");
-  EXPECT_EQ(outcome(stamp(terms_for("corp.example"))), "name_not_allowed");  // by the profile
-  EXPECT_EQ(outcome(stamp(terms_for("bank.example"))), "name_not_allowed");  // by the root
+  EXPECT_EQ(outcome(stamp(order_params_for("corp.example"))),
+            "name_not_allowed");  // by the profile
+  EXPECT_EQ(outcome(stamp(order_params_for("bank.example"))), "name_not_allowed");  // by the root
   const ceremony::EpochRecord files = create_root("files", "file").value();
-  EXPECT_EQ(with([&](acme::Terms& asked) { asked.root_id = files.root_id(); }), "unknown_kind");
+  EXPECT_EQ(with([&](acme::OrderParams& asked) { asked.root_id = files.root_id(); }),
+            "unknown_kind");
 }
 
 TEST_F(AcmeNodes, OnlyAClientWithTheRoleHasThemStampOrLook) {
-  const acme::Order order = order_of(terms_for());
+  const acme::Order order = order_of(order_params_for());
   configure(0, each(hosts[0]->toml(), ", \"acme\"", ""));
   EXPECT_EQ(outcome(stamp(order.terms)), "requester_not_allowed");
   EXPECT_EQ(outcome(validation(order, proving(order))), "requester_not_allowed");
@@ -80,9 +82,9 @@ TEST_F(AcmeNodes, OnlyAClientWithTheRoleHasThemStampOrLook) {
 TEST_F(AcmeNodes, ANodeWithoutItsProberTakesNoOrderAndSaysSo) {
   const auto warns = [&] {
     return std::ranges::count(hosts[0]->core().report_health(now()).faults, "prober_unavailable",
-                              &health::Fault::code) == 1;
+                              &wire::HealthFault::code) == 1;
   };
-  const acme::Order order = order_of(terms_for());
+  const acme::Order order = order_of(order_params_for());
   hosts[0]->core().prober_checked(fail(Code::unreachable, "no such file"));
   EXPECT_EQ(outcome(stamp(order.terms)), "prober_unavailable");
   EXPECT_EQ(outcome(validation(order, proving(order))), "prober_unavailable");
@@ -97,15 +99,15 @@ TEST_F(AcmeNodes, ANodeWithoutItsProberTakesNoOrderAndSaysSo) {
 
 TEST_F(AcmeNodes, RatesAreChargedAtApprovalAlone) {
   allow("accounts = 'any', per_name = '1/1d'");
-  const acme::Evidence first = evidence_for(order_of(terms_for()));
+  const acme::Evidence first = evidence_for(order_of(order_params_for()));
   clock_ms += 1000;
-  const acme::Evidence second = evidence_for(order_of(terms_for()));
+  const acme::Evidence second = evidence_for(order_of(order_params_for()));
   EXPECT_EQ(outcome(finalize(first)), "done");
   EXPECT_EQ(outcome(finalize(second)), "rate_limited");
-  const node::Answer refused = stamp(terms_for());
+  const node::Answer refused = stamp(order_params_for());
   ASSERT_EQ(outcome(refused), "rate_limited");
   EXPECT_GT(std::get<node::Refused>(refused).refusal.wait_s, 3600U);
-  EXPECT_EQ(outcome(stamp(terms_for("db.corp.example"))), "done");
+  EXPECT_EQ(outcome(stamp(order_params_for("db.corp.example"))), "done");
 }
 
 class AcmeNodesWithLists : public AcmeNodes {
@@ -123,8 +125,8 @@ class AcmeNodesWithLists : public AcmeNodes {
     asked.kind = statement::Kind::revocation;
     asked.not_before = now_s();
     asked.body = statement::RevocationList{payload};
-    const Bytes signature = std::get<coordinator::Finished>(gather(*this, lists, asked)).signature;
-    ASSERT_EQ(outcome(ask(
+    const Bytes signature = std::get<signing::Finished>(gather(*this, lists, asked)).signature;
+    ASSERT_EQ(outcome(call(
                   0, node::Publish{std::string(statement::revocation_type), payload, {signature}})),
               "done");
   }
@@ -132,7 +134,7 @@ class AcmeNodesWithLists : public AcmeNodes {
 
 TEST_F(AcmeNodesWithLists, AnOrderThatComesAgainAfterANewListIsSignedButNotWrittenAgain) {
   allow("accounts = 'any', per_name = '1/1d'");
-  const acme::Evidence evidence = evidence_for(order_of(terms_for()));
+  const acme::Evidence evidence = evidence_for(order_of(order_params_for()));
   ASSERT_EQ(outcome(finalize(evidence)), "done");
   ASSERT_NO_FATAL_FAILURE(revoke(thief));
   const std::uint64_t before = hosts[0]->records();
@@ -144,25 +146,26 @@ TEST_F(AcmeNodesWithLists, AnOrderThatComesAgainAfterANewListIsSignedButNotWritt
 }
 
 TEST_F(AcmeNodesWithLists, ARevokedAccountStaysRevokedUnderAPersonsName) {
-  const acme::Evidence evidence = evidence_for(order_of(terms_for()));
+  const acme::Evidence evidence = evidence_for(order_of(order_params_for()));
   ASSERT_NO_FATAL_FAILURE(revoke(owner));
   for (const std::string& people :
        {std::string(), "[[person]]\nname = 'web'\nacme = ['" + owner.thumb() + "']\n"}) {
     allow("accounts = 'any'", people);
-    EXPECT_EQ(outcome(stamp(terms_for())), "revoked");
+    EXPECT_EQ(outcome(stamp(order_params_for())), "revoked");
     EXPECT_EQ(outcome(validation(evidence.order, proving(evidence.order))), "revoked");
     EXPECT_EQ(outcome(finalize(evidence)), "revoked");
   }
 }
 
 TEST_F(AcmeNodes, NoProbeLeavesForALookThatIsRefused) {
-  const acme::Order order = order_of(terms_for());
+  const acme::Order order = order_of(order_params_for());
   acme::Order altered = order;
   altered.terms.names = {x509::parse_name("db.corp.example").value()};
   EXPECT_EQ(outcome(begin_validation(altered).value()), "order_invalid");
-  EXPECT_EQ(outcome(begin_validation(order_of(terms_for(), {1, 2})).value()), "order_invalid");
-  EXPECT_EQ(outcome(ask(0, node::Validate{acme::encode(order), 1, 1})), "malformed");
-  EXPECT_EQ(outcome(ask(0, node::Validate{{}, 0, 1})), "malformed");
+  EXPECT_EQ(outcome(begin_validation(order_of(order_params_for(), {1, 2})).value()),
+            "order_invalid");
+  EXPECT_EQ(outcome(call(0, node::Validate{acme::encode(order), 1, 1})), "malformed");
+  EXPECT_EQ(outcome(call(0, node::Validate{{}, 0, 1})), "malformed");
   for (const std::uint32_t method : {0U, 4U, 5U, 257U})
     EXPECT_EQ(outcome(begin_validation(order, method).value()), "field_not_allowed") << method;
   clock_ms = acme::end_of(order.terms) * 1000;
@@ -171,7 +174,7 @@ TEST_F(AcmeNodes, NoProbeLeavesForALookThatIsRefused) {
 }
 
 TEST_F(AcmeNodes, ALookGoesByTheOrdersAccountAndTheProfilesPinning) {
-  const acme::Order order = order_of(terms_for());
+  const acme::Order order = order_of(order_params_for());
   const std::string thiefs = acme::proof(acme::order_id(order), 0, thief.account());
   EXPECT_EQ(outcome(validation(order, serving({200, "", thiefs}))), "proof_absent");
   allow("accounts = 'any', identity = 'ca.corp.example'");
@@ -181,11 +184,11 @@ TEST_F(AcmeNodes, ALookGoesByTheOrdersAccountAndTheProfilesPinning) {
 }
 
 TEST_F(AcmeNodes, ALookEndsWithItsTimeOrItsProberAndDropsItsOtherProbes) {
-  const acme::Order order = order_of(terms_for());
+  const acme::Order order = order_of(order_params_for());
   node::Core& core = hosts[0]->core();
   for (const Code why : {Code::expired, Code::unreachable}) {
     const node::Validate asked{acme::encode(order), 0, 1};
-    ASSERT_FALSE(core.handle_acme({desk.public_key(), asked, layout::Protocol::v3, 77}, now()));
+    ASSERT_FALSE(core.handle_acme({desk.public_key(), asked, encoding::Protocol::v3, 77}, now()));
     const std::vector<node::ProbeToSend> probes = core.take_validation_actions().probes;
     ASSERT_EQ(probes.size(), 2U);
     EXPECT_EQ(probes[0].wait_ms, 10'000U);
@@ -200,7 +203,7 @@ TEST_F(AcmeNodes, ALookEndsWithItsTimeOrItsProberAndDropsItsOtherProbes) {
 }
 
 TEST_F(AcmeNodes, AClientHas48LooksUnderWayAndAllTogether128) {
-  const acme::Order order = order_of(terms_for());
+  const acme::Order order = order_of(order_params_for());
   std::string clients = hosts[0]->toml();
   for (const Person* who : {&carol, &dave}) {
     clients += "[[client]]\nname = 'front'\nroles = ['acme']\nidentity = '" +
@@ -224,7 +227,7 @@ TEST_F(AcmeNodes, AClientHas48LooksUnderWayAndAllTogether128) {
 }
 
 TEST_F(AcmeNodes, OneAddressGets600ConnectionsInAMinute) {
-  const acme::Order order = order_of(terms_for());
+  const acme::Order order = order_of(order_params_for());
   const Prober missing = serving({404});
   for (int i = 0; i < 600; ++i) ASSERT_EQ(outcome(validation(order, missing)), "proof_absent");
   EXPECT_EQ(outcome(validation(order, missing)), "busy");
@@ -233,16 +236,16 @@ TEST_F(AcmeNodes, OneAddressGets600ConnectionsInAMinute) {
 }
 
 TEST_F(AcmeNodes, AClientHas6000StampsAndAsManyLooksInAMinute) {
-  for (const node::Ask& what : {node::Ask(node::Stamp{}), node::Ask(node::Validate{})}) {
-    for (int i = 0; i < 6000; ++i) ASSERT_EQ(outcome(ask(0, what)), "malformed");
-    EXPECT_EQ(outcome(ask(0, what)), "busy");
+  for (const node::Call& what : {node::Call(node::Stamp{}), node::Call(node::Validate{})}) {
+    for (int i = 0; i < 6000; ++i) ASSERT_EQ(outcome(call(0, what)), "malformed");
+    EXPECT_EQ(outcome(call(0, what)), "busy");
   }
 }
 
 TEST_F(AcmeNodes, TheKeysOfAllOtherMembersReplaceNeitherItsStampNorItsSighting) {
-  const acme::Evidence unseen = evidence_for(order_of(terms_for()), {1, 2});
+  const acme::Evidence unseen = evidence_for(order_of(order_params_for()), {1, 2});
   EXPECT_EQ(outcome(finalize(unseen)), "control_unproven");
-  acme::Evidence unstamped = evidence_for(order_of(terms_for(), {1, 2}), {1, 2});
+  acme::Evidence unstamped = evidence_for(order_of(order_params_for(), {1, 2}), {1, 2});
   unstamped.witnesses.push_back(witness_of(hosts[0]->signing_key(), unstamped.order));
   EXPECT_EQ(outcome(finalize(unstamped)), "order_invalid");
 #if QUORATE_PLANT
@@ -256,9 +259,9 @@ TEST_F(AcmeNodes, TheKeysOfAllOtherMembersReplaceNeitherItsStampNorItsSighting) 
 }
 
 TEST_F(AcmeNodes, OnlyMembersThatUsedAnAllowedMethodCountAsViews) {
-  const acme::Order order = order_of(terms_for());
+  const acme::Order order = order_of(order_params_for());
   const acme::Evidence alone = evidence_for(order, {0});
-  const auto with = [&](const acme::Witness& other) {
+  const auto with = [&](const acme::NodeValidation& other) {
     acme::Evidence evidence = alone;
     evidence.witnesses.push_back(other);
     return outcome(finalize(evidence));
@@ -267,14 +270,14 @@ TEST_F(AcmeNodes, OnlyMembersThatUsedAnAllowedMethodCountAsViews) {
   EXPECT_EQ(outcome(finalize(alone)), "control_unproven");
   EXPECT_EQ(with(witness_of(thief.key, order)), "control_unproven");
   EXPECT_EQ(with(witness_of(member, order, acme::Method::dns_persist_01)), "control_unproven");
-  EXPECT_EQ(with(witness_of(member, order_of(terms_for()))), "signature_invalid");
+  EXPECT_EQ(with(witness_of(member, order_of(order_params_for()))), "signature_invalid");
   EXPECT_EQ(with(witness_of(member, order)), "done");
   allow("accounts = 'any', views = 'all'");
   EXPECT_EQ(with(witness_of(member, order)), "control_unproven");
 }
 
 TEST_F(AcmeNodes, AFrontEndPutsNoOtherKeyOrNameIntoAnOrder) {
-  const acme::Evidence honest = evidence_for(order_of(terms_for()));
+  const acme::Evidence honest = evidence_for(order_of(order_params_for()));
   const acme::Order& order = honest.order;
   const Bytes thiefs_key = ssh::PublicKey::of(desk.public_key()).blob();
   const statement::Statement for_thief = acme::statement_of(order.terms, thiefs_key, "");
@@ -287,17 +290,17 @@ TEST_F(AcmeNodes, AFrontEndPutsNoOtherKeyOrNameIntoAnOrder) {
   EXPECT_EQ(outcome(finalize(for_thief, forged)), "order_invalid");
 
   acme::Evidence moved = honest;
-  moved.jws = evidence_for(order_of(terms_for()), {}).jws;
+  moved.jws = evidence_for(order_of(order_params_for()), {}).jws;
   EXPECT_EQ(outcome(finalize(moved)), "order_invalid");
 
   statement::Statement renamed = statement_for(order);
   std::get<x509::Leaf>(renamed.body).names = {x509::parse_name("db.corp.example").value()};
   EXPECT_EQ(outcome(finalize(renamed, honest)), "order_invalid");
 
-  request::Request both = acme::request_for(statement_for(order), honest).value();
-  ASSERT_TRUE(request::add(
-      both, {request::requester, requester.sshsig("quorate-request", both.statement)}));
-  EXPECT_EQ(outcome(sign_with(0, root, request::encode(both))), "evidence_malformed");
+  statement::Request both = acme::request_for(statement_for(order), honest).value();
+  ASSERT_TRUE(statement::add_evidence(
+      both, {statement::requester_evidence, requester.sshsig("quorate-request", both.statement)}));
+  EXPECT_EQ(outcome(sign_with(0, root, statement::encode(both))), "evidence_malformed");
   EXPECT_EQ(outcome(sign_with(0, root, request_for(statement_for(order), requester))),
             "requester_not_allowed");
 
@@ -306,13 +309,13 @@ TEST_F(AcmeNodes, AFrontEndPutsNoOtherKeyOrNameIntoAnOrder) {
 }
 
 TEST_F(AcmeNodes, AnOrderThatHasEndedIsRefusedUnderAnyStatement) {
-  const acme::Evidence old = evidence_for(order_of(terms_for()));
+  const acme::Evidence old = evidence_for(order_of(order_params_for()));
   clock_ms = acme::end_of(old.order.terms) * 1000;
-  EXPECT_EQ(outcome(finalize(statement_for({terms_for(), {}}), old)), "expired");
+  EXPECT_EQ(outcome(finalize(statement_for({order_params_for(), {}}), old)), "expired");
 }
 
 TEST_F(AcmeNodes, EvidenceHasAtMostTwiceAsManyWitnessesAsTheRootHasMembers) {
-  acme::Evidence evidence = evidence_for(order_of(terms_for()));
+  acme::Evidence evidence = evidence_for(order_of(order_params_for()));
   const auto with_a_stranger_more = [&] {
     evidence.witnesses.push_back(witness_of(ed25519::SigningKey::draw(entropy), evidence.order));
     return outcome(finalize(evidence));
@@ -322,7 +325,7 @@ TEST_F(AcmeNodes, EvidenceHasAtMostTwiceAsManyWitnessesAsTheRootHasMembers) {
 }
 
 TEST_F(AcmeNodes, EvidenceCountsAsFiveSightingsAtLeastEvenWithoutAStamp) {
-  const acme::Evidence small = evidence_for(order_of(terms_for(), {1, 2}), {});
+  const acme::Evidence small = evidence_for(order_of(order_params_for(), {1, 2}), {});
   acme::Evidence large = small;
   large.order.terms.names.clear();
   for (int i = 100; i < 200; ++i)
@@ -340,9 +343,9 @@ TEST_F(AcmeNodes, EvidenceCountsAsFiveSightingsAtLeastEvenWithoutAStamp) {
 }
 
 TEST_F(AcmeNodes, RefusedSubscribersAreCountedAndCostOthersNothing) {
-  const acme::Evidence good = evidence_for(order_of(terms_for("db.corp.example")));
-  const acme::Evidence unproven = evidence_for(order_of(terms_for()), {0});
-  const acme::Evidence unwanted = evidence_for(order_of(terms_for()));
+  const acme::Evidence good = evidence_for(order_of(order_params_for("db.corp.example")));
+  const acme::Evidence unproven = evidence_for(order_of(order_params_for()), {0});
+  const acme::Evidence unwanted = evidence_for(order_of(order_params_for()));
   const std::string text = hosts[0]->policy();
   ASSERT_TRUE(hosts[0]->reload(each(text, "**.corp.example", "db.corp.example"), now()));
   const std::uint64_t before = hosts[0]->records();
@@ -358,7 +361,7 @@ TEST_F(AcmeNodes, RefusedSubscribersAreCountedAndCostOthersNothing) {
   EXPECT_FALSE(hosts[0]->core().handle_acme(
       {desk.public_key(), node::Validate{acme::encode(good.order), 0, 1}}, now()));
   EXPECT_EQ(hosts[0]->records(), before + 1);
-  ask(0, node::Describe{});
+  call(0, node::Describe{});
   EXPECT_EQ(hosts[0]->records(), before + 2);
 }
 

@@ -28,32 +28,32 @@ class Approvals : public ::testing::Test {
   Bytes request(const statement::Statement& asked, const std::vector<By>& approvers,
                 const Person& requester) const {
     const Bytes bytes = statement::encode(asked);
-    request::Request out{bytes, {}};
-    EXPECT_TRUE(
-        request::add(out, {request::requester, requester.sshsig("quorate-request", bytes)}));
+    statement::Request out{bytes, {}};
+    EXPECT_TRUE(statement::add_evidence(
+        out, {statement::requester_evidence, requester.sshsig("quorate-request", bytes)}));
     for (const By& by : approvers) {
       const std::uint64_t time = world_.now_s() - by.ago_s;
-      const request::Approval approval{statement::request_id(bytes), asked.root_id, time,
-                                       time + by.lasts_s, request::shown_hash("a screen")};
-      const auto encoded = request::encode(approval);
+      const statement::Approval approval{statement::request_id(bytes), asked.root_id, time,
+                                         time + by.lasts_s, statement::shown_hash("a screen")};
+      const auto encoded = statement::encode(approval);
       Bytes data(encoded.begin(), encoded.end());
       append(data, by.person->sshsig("quorate-approval", encoded));
-      EXPECT_TRUE(request::add(out, {request::approval, data}));
+      EXPECT_TRUE(statement::add_evidence(out, {statement::approval_evidence, data}));
     }
-    return request::encode(out);
+    return statement::encode(out);
   }
-  node::Answer ask(const std::vector<By>& approvers) {
+  node::Answer call(const std::vector<By>& approvers) {
     return world_.sign_with(0, *releases_, request(asked_, approvers, world_.requester));
   }
-  record::Verdict verdict_of(const node::Answer& answer) {
+  ledger::Verdict verdict_of(const node::Answer& answer) {
     const auto* refused = std::get_if<node::Refused>(&answer);
     const Bytes& bytes =
         refused == nullptr ? std::get<node::PartialAnswer>(answer).verdict : refused->verdict;
-    const auto verdict = record::decode_signed_verdict(bytes).value();
-    const record::Asked whom{world_.hosts[0]->identity(), "test/alpha",
-                             statement::request_id(statement::encode(asked_)),
-                             releases_->root_id()};
-    return record::check(verdict, whom, record::Receipts::required).value();
+    const auto verdict = ledger::decode_signed_verdict(bytes).value();
+    const ledger::ReceiptContext whom{world_.hosts[0]->identity(), "test/alpha",
+                                      statement::request_id(statement::encode(asked_)),
+                                      releases_->root_id()};
+    return ledger::check(verdict, whom, ledger::Receipts::required).value();
   }
   std::uint64_t records() { return world_.hosts[0]->records(); }
 
@@ -63,39 +63,40 @@ class Approvals : public ::testing::Test {
 };
 
 TEST_F(Approvals, TwoPeopleLetItPass) {
-  EXPECT_TRUE(std::holds_alternative<node::PartialAnswer>(ask({{&world_.carol}, {&world_.dave}})));
+  EXPECT_TRUE(std::holds_alternative<node::PartialAnswer>(call({{&world_.carol}, {&world_.dave}})));
 }
 
 TEST_F(Approvals, WithoutThemTheRequestIsPendingAndSaysWhatWouldBeSigned) {
-  const node::Answer answer = ask({});
+  const node::Answer answer = call({});
   EXPECT_EQ(code_of(answer), Code::approval_missing);
-  const record::Verdict verdict = verdict_of(answer);
-  EXPECT_EQ(verdict.decision, record::Decision::pending);
-  EXPECT_NE(verdict.document, record::Hash{});
+  const ledger::Verdict verdict = verdict_of(answer);
+  EXPECT_EQ(verdict.decision, ledger::Decision::pending);
+  EXPECT_NE(verdict.document, ledger::Hash{});
   EXPECT_EQ(verdict.evidence.size(), 1u);
 }
 
 TEST_F(Approvals, TwoKeysOfOnePersonAreOneApproval) {
-  EXPECT_EQ(code_of(ask({{&world_.carol}, {&world_.second_key_of_carol}})), Code::approval_missing);
+  EXPECT_EQ(code_of(call({{&world_.carol}, {&world_.second_key_of_carol}})),
+            Code::approval_missing);
 }
 
 TEST_F(Approvals, TheRequesterUnderAnotherKeyDoesNotCount) {
-  EXPECT_EQ(code_of(ask({{&world_.carol}, {&world_.second_key_of_requester}})),
+  EXPECT_EQ(code_of(call({{&world_.carol}, {&world_.second_key_of_requester}})),
             Code::approval_by_requester);
 }
 
 TEST_F(Approvals, AnApprovalOfAnotherRequestRefusesTheWhole) {
   const Bytes other =
       request(world_.file_statement(*releases_), {{&world_.carol}}, world_.requester);
-  const auto borrowed = request::decode(other).value().evidence;
-  request::Request mine =
-      request::decode(request(asked_, {{&world_.dave}}, world_.requester)).value();
-  for (const request::Evidence& item : borrowed) {
-    if (item.type == request::approval) {
-      ASSERT_TRUE(request::add(mine, item));
+  const auto borrowed = statement::decode_request(other).value().evidence;
+  statement::Request mine =
+      statement::decode_request(request(asked_, {{&world_.dave}}, world_.requester)).value();
+  for (const statement::Evidence& item : borrowed) {
+    if (item.type == statement::approval_evidence) {
+      ASSERT_TRUE(statement::add_evidence(mine, item));
     }
   }
-  EXPECT_EQ(code_of(world_.sign_with(0, *releases_, request::encode(mine))),
+  EXPECT_EQ(code_of(world_.sign_with(0, *releases_, statement::encode(mine))),
             Code::approval_other_request);
 }
 
@@ -103,24 +104,24 @@ TEST_F(Approvals, OneRequestIsWrittenAsPendingOnly64TimesAndStillPasses) {
   // Each has another time, and so is new evidence.
   const auto is_written = [&] {
     world_.clock_ms += 10'000;
-    const node::Answer answer = ask({{&world_.carol}});
+    const node::Answer answer = call({{&world_.carol}});
     EXPECT_EQ(code_of(answer), Code::approval_missing);
     return !std::get<node::Refused>(answer).verdict.empty();
   };
   for (int i = 0; i < 64; ++i) ASSERT_TRUE(is_written()) << i;
   EXPECT_FALSE(is_written());
-  EXPECT_TRUE(std::holds_alternative<node::PartialAnswer>(ask({{&world_.carol}, {&world_.dave}})));
+  EXPECT_TRUE(std::holds_alternative<node::PartialAnswer>(call({{&world_.carol}, {&world_.dave}})));
 }
 
 TEST_F(Approvals, PendingIsWrittenAgainOnlyWhenMoreEvidenceHasCome) {
   const std::uint64_t before = records();
-  (void)ask({});
-  (void)ask({});
+  (void)call({});
+  (void)call({});
   EXPECT_EQ(records(), before + 1);
-  (void)ask({{&world_.carol}});
-  (void)ask({{&world_.carol}});
+  (void)call({{&world_.carol}});
+  (void)call({{&world_.carol}});
   EXPECT_EQ(records(), before + 2);
-  EXPECT_EQ(verdict_of(ask({{&world_.carol}})).evidence.size(), 2u);
+  EXPECT_EQ(verdict_of(call({{&world_.carol}})).evidence.size(), 2u);
 }
 
 TEST_F(Approvals, ApprovalsAgeAndAStoredVerdictDoesNot) {
@@ -139,47 +140,47 @@ TEST_F(Approvals, ApprovalsAgeAndAStoredVerdictDoesNot) {
 }
 
 TEST_F(Approvals, AStoredApprovalServesWithoutTheApprovalsBesideIt) {
-  ASSERT_TRUE(std::holds_alternative<node::PartialAnswer>(ask({{&world_.carol}, {&world_.dave}})));
+  ASSERT_TRUE(std::holds_alternative<node::PartialAnswer>(call({{&world_.carol}, {&world_.dave}})));
   const std::uint64_t before = records();
-  EXPECT_TRUE(std::holds_alternative<node::PartialAnswer>(ask({})));
+  EXPECT_TRUE(std::holds_alternative<node::PartialAnswer>(call({})));
   EXPECT_EQ(records(), before);
 }
 
 TEST_F(Approvals, AStoredApprovalStandsNoLongerThanWhatItRestsOn) {
   const std::vector<By> brief = {{&world_.carol, 600}, {&world_.dave}};
-  ASSERT_TRUE(std::holds_alternative<node::PartialAnswer>(ask(brief)));
+  ASSERT_TRUE(std::holds_alternative<node::PartialAnswer>(call(brief)));
   world_.clock_ms += 599'000;
-  EXPECT_TRUE(std::holds_alternative<node::PartialAnswer>(ask({})));
+  EXPECT_TRUE(std::holds_alternative<node::PartialAnswer>(call({})));
   world_.clock_ms += 1'000;
-  EXPECT_EQ(code_of(ask({})), Code::approval_missing);
+  EXPECT_EQ(code_of(call({})), Code::approval_missing);
 }
 
 TEST_F(Approvals, AChangedPolicyJudgesAnewAndDoesNotCountTwice) {
-  ASSERT_TRUE(std::holds_alternative<node::PartialAnswer>(ask({{&world_.carol}, {&world_.dave}})));
+  ASSERT_TRUE(std::holds_alternative<node::PartialAnswer>(call({{&world_.carol}, {&world_.dave}})));
   std::string stricter = world_.hosts[0]->policy();
   const std::size_t count = stricter.find("count = 2");
   ASSERT_NE(count, std::string::npos);
   stricter.replace(count, 9, "count = 1");
   ASSERT_TRUE(world_.hosts[0]->reload(stricter, world_.now()).has_value());
-  EXPECT_EQ(code_of(ask({})), Code::approval_missing);
+  EXPECT_EQ(code_of(call({})), Code::approval_missing);
   const std::uint64_t before = records();
-  EXPECT_TRUE(std::holds_alternative<node::PartialAnswer>(ask({{&world_.carol}})));
+  EXPECT_TRUE(std::holds_alternative<node::PartialAnswer>(call({{&world_.carol}})));
   EXPECT_EQ(records(), before + 1);  // another profile: a verdict of its own
 }
 
 TEST_F(Approvals, ExpiredApprovalsDoNotCount) {
-  EXPECT_EQ(code_of(ask({{&world_.carol}, {&world_.dave, 10, 60}})), Code::approval_expired);
+  EXPECT_EQ(code_of(call({{&world_.carol}, {&world_.dave, 10, 60}})), Code::approval_expired);
 }
 
 TEST_F(Approvals, LimitsCountApprovedRequestsOnceAndSurviveARestart) {
   const auto one_more = [&] {
     asked_ = world_.file_statement(*releases_);
-    return ask({{&world_.carol}, {&world_.dave}});
+    return call({{&world_.carol}, {&world_.dave}});
   };
   for (int i = 0; i < 5; ++i) {
     ASSERT_TRUE(std::holds_alternative<node::PartialAnswer>(one_more())) << i;
     ASSERT_TRUE(
-        std::holds_alternative<node::PartialAnswer>(ask({{&world_.carol}, {&world_.dave}})));
+        std::holds_alternative<node::PartialAnswer>(call({{&world_.carol}, {&world_.dave}})));
   }
   world_.hosts[0]->crash();
   world_.start(0);

@@ -18,26 +18,26 @@ class Batches : public ::testing::Test {
     ASSERT_TRUE(made);
     files_ = std::move(made);
   }
-  node::Asked ask(const Bytes& request) {
+  node::ClientCall call(const Bytes& request) {
     return {world_.desk.public_key(),
-            node::SignAsk{request, files_->root_id(), 1,
-                          frost::encoded(world_.commitments(*files_, {0, 1}))}};
+            node::SignCall{request, files_->root_id(), 1,
+                           frost::encoded(world_.commitments(*files_, {0, 1}))}};
   }
-  node::Asked new_ask() {
-    return ask(world_.request_for(world_.file_statement(*files_), world_.requester));
+  node::ClientCall new_call() {
+    return call(world_.request_for(world_.file_statement(*files_), world_.requester));
   }
-  std::vector<std::optional<node::Answer>> hand_over(const std::vector<node::Asked>& asks) {
-    return world_.hosts[0]->core().handle(asks, world_.now());
+  std::vector<std::optional<node::Answer>> hand_over(const std::vector<node::ClientCall>& calls) {
+    return world_.hosts[0]->core().handle(calls, world_.now());
   }
   static bool is_signed(const std::optional<node::Answer>& answer) {
     return answer && std::holds_alternative<node::PartialAnswer>(*answer);
   }
-  static record::Checkpoint checkpoint_of(const node::Answer& answer,
+  static ledger::Checkpoint checkpoint_of(const node::Answer& answer,
                                           const ed25519::Point& identity) {
     const auto verdict =
-        record::decode_signed_verdict(std::get<node::PartialAnswer>(answer).verdict).value();
-    const auto receipt = record::decode_receipt(verdict.receipt).value();
-    return record::check(receipt, verdict.record, "test/alpha", identity).value();
+        ledger::decode_signed_verdict(std::get<node::PartialAnswer>(answer).verdict).value();
+    const auto receipt = ledger::decode_receipt(verdict.receipt).value();
+    return ledger::check(receipt, verdict.record, "test/alpha", identity).value();
   }
 
   QuorumFixture world_;
@@ -45,9 +45,9 @@ class Batches : public ::testing::Test {
 };
 
 TEST_F(Batches, StandUnderOneCheckpoint) {
-  std::vector<node::Asked> asks;
-  for (int i = 0; i < 20; ++i) asks.push_back(new_ask());
-  const auto answers = hand_over(asks);
+  std::vector<node::ClientCall> calls;
+  for (int i = 0; i < 20; ++i) calls.push_back(new_call());
+  const auto answers = hand_over(calls);
   ASSERT_EQ(answers.size(), 20u);
   const ed25519::Point& identity = world_.hosts[0]->identity();
   for (const auto& answer : answers) {
@@ -58,12 +58,12 @@ TEST_F(Batches, StandUnderOneCheckpoint) {
 }
 
 TEST_F(Batches, AnswerInTheirOrderWhateverIsBetweenThem) {
-  std::vector<node::Asked> asks = {new_ask(),
-                                   {world_.desk.public_key(), node::Describe{}},
-                                   ask({1, 2, 3}),
-                                   {world_.desk.public_key(), node::Commit{{}, 1, 1}},
-                                   new_ask()};
-  const auto answers = hand_over(asks);
+  std::vector<node::ClientCall> calls = {new_call(),
+                                         {world_.desk.public_key(), node::Describe{}},
+                                         call({1, 2, 3}),
+                                         {world_.desk.public_key(), node::Commit{{}, 1, 1}},
+                                         new_call()};
+  const auto answers = hand_over(calls);
   EXPECT_TRUE(is_signed(answers[0]));
   EXPECT_TRUE(std::holds_alternative<node::Description>(*answers[1]));
   EXPECT_EQ(code_of(*answers[2]), Code::malformed);
@@ -73,9 +73,10 @@ TEST_F(Batches, AnswerInTheirOrderWhateverIsBetweenThem) {
 
 TEST_F(Batches, AreNotSplitByAsksForCommitments) {
   const auto for_pairs = [this](std::uint32_t count) {
-    return node::Asked{world_.desk.public_key(), node::Commit{files_->root_id(), 1, count}};
+    return node::ClientCall{world_.desk.public_key(), node::Commit{files_->root_id(), 1, count}};
   };
-  const auto answers = hand_over({new_ask(), for_pairs(1), for_pairs(0), for_pairs(3), new_ask()});
+  const auto answers =
+      hand_over({new_call(), for_pairs(1), for_pairs(0), for_pairs(3), new_call()});
   ASSERT_TRUE(is_signed(answers[0]) && is_signed(answers[4]));
   const ed25519::Point& identity = world_.hosts[0]->identity();
   EXPECT_EQ(checkpoint_of(*answers[0], identity), checkpoint_of(*answers[4], identity));
@@ -85,18 +86,18 @@ TEST_F(Batches, AreNotSplitByAsksForCommitments) {
 }
 
 TEST_F(Batches, OneCommitmentServesOneOfThem) {
-  const node::Asked twice = new_ask();
-  const auto answers = hand_over({twice, twice, new_ask()});
+  const node::ClientCall twice = new_call();
+  const auto answers = hand_over({twice, twice, new_call()});
   EXPECT_TRUE(is_signed(answers[0]));
   EXPECT_EQ(code_of(*answers[1]), Code::nonce_unknown);
   EXPECT_TRUE(is_signed(answers[2]));
 }
 
 TEST_F(Batches, APointOutsideTheGroupRefusesOnlyItsOwnAsk) {
-  std::vector<node::Asked> asks = {new_ask(), new_ask(), new_ask(), new_ask()};
-  const node::Asked unspoiled = asks[1];
+  std::vector<node::ClientCall> calls = {new_call(), new_call(), new_call(), new_call()};
+  const node::ClientCall unspoiled = calls[1];
   // Of mixed order: the negative of both coordinates, which adds the point of order 2.
-  ByteArray<32>& foreign = std::get<node::SignAsk>(asks[1].ask).commitments->back().binding;
+  ByteArray<32>& foreign = std::get<node::SignCall>(calls[1].call).commitments->back().binding;
   const unsigned sign = foreign[31] & 0x80U;
   unsigned borrow = 0;
   for (std::size_t i = 0; i < foreign.size(); ++i) {
@@ -105,8 +106,8 @@ TEST_F(Batches, APointOutsideTheGroupRefusesOnlyItsOwnAsk) {
     borrow = rest >> 31;
     foreign[i] = static_cast<std::uint8_t>(i == 31 ? rest | (sign ^ 0x80U) : rest);
   }
-  std::get<node::SignAsk>(asks[2].ask).commitments->front().binding = {1};  // in its own pair
-  const auto answers = hand_over(asks);
+  std::get<node::SignCall>(calls[2].call).commitments->front().binding = {1};  // in its own pair
+  const auto answers = hand_over(calls);
   EXPECT_TRUE(is_signed(answers[0]));
   EXPECT_EQ(code_of(*answers[1]), Code::commitments_malformed);
   EXPECT_EQ(code_of(*answers[2]), Code::commitments_malformed);
@@ -116,27 +117,27 @@ TEST_F(Batches, APointOutsideTheGroupRefusesOnlyItsOwnAsk) {
 
 TEST_F(Batches, BriefAnswersShareOneSignatureAndNameR) {
   const statement::Statement first = world_.file_statement(*files_);
-  std::vector<node::Asked> asks = {ask(world_.request_for(first, world_.requester)), new_ask(),
-                                   new_ask()};
-  for (const std::size_t i : {0U, 2U}) std::get<node::SignAsk>(asks[i].ask).is_brief = true;
+  std::vector<node::ClientCall> calls = {call(world_.request_for(first, world_.requester)),
+                                         new_call(), new_call()};
+  for (const std::size_t i : {0U, 2U}) std::get<node::SignCall>(calls[i].call).is_brief = true;
   std::vector<frost::Partial> partials;
   std::vector<ByteArray<32>> named;
   for (const std::size_t host : {0U, 1U}) {
     const ed25519::Point& identity = world_.hosts[host]->identity();
-    const auto answers = world_.hosts[host]->core().handle(asks, world_.now());
-    for (std::size_t i = 0; i < asks.size(); ++i) {
+    const auto answers = world_.hosts[host]->core().handle(calls, world_.now());
+    for (std::size_t i = 0; i < calls.size(); ++i) {
       ASSERT_TRUE(is_signed(answers[i]));
       const auto& answer = std::get<node::PartialAnswer>(*answers[i]);
       ASSERT_EQ(answer.brief.has_value(), i != 1);
       const auto slice = answer.brief ? std::optional(answer.brief->slice) : std::nullopt;
-      EXPECT_TRUE(signing::is_signed_by(identity, answer.partial, slice));
+      EXPECT_TRUE(ceremony::is_signed_by(identity, answer.partial, slice));
       EXPECT_TRUE(!slice || slice->size == 2);
-      const auto verdict = record::decode_signed_verdict(answer.verdict).value();
+      const auto verdict = ledger::decode_signed_verdict(answer.verdict).value();
       EXPECT_FALSE(verdict.receipt.empty());
       EXPECT_EQ(verdict.signature == ed25519::Signature{}, answer.brief.has_value());
     }
     const auto& answer = std::get<node::PartialAnswer>(*answers[0]);
-    partials.push_back(signing::decode_partial(answer.partial.body)->partial);
+    partials.push_back(ceremony::decode_partial(answer.partial.body)->partial);
     named.push_back(answer.brief->named_r);
   }
   EXPECT_EQ(named[0], named[1]);
@@ -149,18 +150,18 @@ TEST_F(Batches, BriefAnswersShareOneSignatureAndNameR) {
 TEST_F(Batches, ARefusalIsSignedAlsoWhereABriefAnswerWouldDo) {
   statement::Statement asked = world_.file_statement(*files_);
   asked.profile = "unheard-of";
-  node::Asked brief = ask(world_.request_for(asked, world_.requester));
-  std::get<node::SignAsk>(brief.ask).is_brief = true;
+  node::ClientCall brief = call(world_.request_for(asked, world_.requester));
+  std::get<node::SignCall>(brief.call).is_brief = true;
   const auto refused = std::get<node::Refused>(*hand_over({brief})[0]);
-  const auto verdict = record::decode_signed_verdict(refused.verdict).value();
-  EXPECT_TRUE(layout::verifies(world_.hosts[0]->identity(), record::verdict_label, verdict.record,
-                               verdict.signature));
+  const auto verdict = ledger::decode_signed_verdict(refused.verdict).value();
+  EXPECT_TRUE(encoding::verifies(world_.hosts[0]->identity(), ledger::verdict_label, verdict.record,
+                                 verdict.signature));
 }
 
 TEST_F(Batches, TheSameRequestTwiceHasOneVerdict) {
   const Bytes request = world_.request_for(world_.file_statement(*files_), world_.requester);
   const std::uint64_t before = world_.hosts[0]->records();
-  const auto answers = hand_over({ask(request), ask(request)});
+  const auto answers = hand_over({call(request), call(request)});
   EXPECT_TRUE(is_signed(answers[0]));
   EXPECT_TRUE(is_signed(answers[1]));
   EXPECT_EQ(world_.hosts[0]->records(), before + 1);
@@ -172,10 +173,10 @@ TEST_F(Batches, ReloadedPolicyIsRecordedAndABrokenOneLeavesTheOldInForce) {
   const std::string good = alpha.policy();
   EXPECT_FALSE(alpha.reload("version = 1\nprofil = 3\n", world_.now()).has_value());
   EXPECT_EQ(alpha.records(), before);
-  const node::Answer described = world_.ask(0, node::Describe{});
+  const node::Answer described = world_.call(0, node::Describe{});
   EXPECT_NE(std::get<node::Description>(described).policy_trouble.find("profil"),
             std::string::npos);
-  EXPECT_TRUE(is_signed(hand_over({new_ask()})[0]));
+  EXPECT_TRUE(is_signed(hand_over({new_call()})[0]));
 
   std::string other = good;
   const std::string both = "[\"file\", \"git\"]";
@@ -183,15 +184,15 @@ TEST_F(Batches, ReloadedPolicyIsRecordedAndABrokenOneLeavesTheOldInForce) {
   const std::uint64_t signed_one = alpha.records();
   ASSERT_TRUE(alpha.reload(other, world_.now()).has_value());
   EXPECT_EQ(alpha.records(), signed_one + 1);
-  EXPECT_EQ(code_of(*hand_over({new_ask()})[0]), Code::namespace_not_allowed);
-  const node::Answer again = world_.ask(0, node::Describe{});
+  EXPECT_EQ(code_of(*hand_over({new_call()})[0]), Code::namespace_not_allowed);
+  const node::Answer again = world_.call(0, node::Describe{});
   EXPECT_EQ(std::get<node::Description>(again).policy_trouble, "");
 }
 
 TEST_F(Batches, NodeWithoutAPolicySignsNothingAndSaysSo) {
   Host& alpha = *world_.hosts[0];
   ASSERT_TRUE(alpha.reload("version = 1\n", world_.now()).has_value());
-  EXPECT_EQ(code_of(*hand_over({new_ask()})[0]), Code::key_unknown);
+  EXPECT_EQ(code_of(*hand_over({new_call()})[0]), Code::key_unknown);
 }
 
 }  // namespace

@@ -57,9 +57,8 @@ class Following : public ::testing::Test {
   node::Publish sign(const changes::Entries& drafts) {
     const Statement asked = change(own_, drafts);
     changes::SignedChange one{std::get<statement::Change>(asked.body).payload, {}};
-    std::ranges::copy(
-        std::get<coordinator::Finished>(gather(world_, trust_, asked, &own_)).signature,
-        one.signature.begin());
+    std::ranges::copy(std::get<signing::Finished>(gather(world_, trust_, asked, &own_)).signature,
+                      one.signature.begin());
     last_id_ = changes::change_id(one.payload);
     signed_.add(signed_.verify({signed_.root(), {one}}).value().at(0));
     return {std::string(changes::pack_type), signed_.packs({last_id_}).at(0), {}};
@@ -67,15 +66,15 @@ class Following : public ::testing::Test {
   void apply(const changes::Entries& drafts) {
     const node::Publish pack = sign(drafts);
     for (std::size_t i = 0; i < world_.hosts.size(); ++i)
-      ASSERT_EQ(outcome(world_.ask(i, pack)), "ok");
+      ASSERT_EQ(outcome(world_.call(i, pack)), "ok");
   }
   std::string last_is_in_force(const Person& asker) {
     const changes::Query query{
         .type = changes::Query::Type::in_force, .root = signed_.root(), .id = last_id_};
     return outcome(host().handle(asker.key.public_key(), encode(query), world_.now()).value());
   }
-  std::vector<inbox::PendingRequest> inbox() {
-    return std::get<node::InboxAnswer>(world_.ask(0, node::InboxAsk{})).pending_requests;
+  std::vector<wire::PendingRequest> inbox() {
+    return std::get<node::InboxAnswer>(world_.call(0, node::InboxCall{})).pending_requests;
   }
   Status restart() {
     host().crash();
@@ -88,7 +87,7 @@ class Following : public ::testing::Test {
   ceremony::EpochRecord files_ = world_.create_root("files", "file").value();
   std::string follow_ = "follow = \"" + to_hex(trust_.root_id()) + "\"\n";
   changes::ChangeSet signed_{trust_.root_id()};
-  layout::Hash last_id_{};
+  encoding::Hash last_id_{};
   const Person& own_ = world_.administrator;
   Person olga_ = numbered_person(1);
   Person bob_ = numbered_person(2);
@@ -147,7 +146,7 @@ TEST_F(Following, AHiddenChangeIsNotCalledInForce) {
   apply({dismissal("carol")});
   EXPECT_EQ(last_is_in_force(olga_), "field_not_allowed");
   EXPECT_EQ(std::ranges::count(host().core().report_health(world_.now()).faults,
-                               "changes_not_applied", &health::Fault::code),
+                               "changes_not_applied", &wire::HealthFault::code),
             1);
   EXPECT_THAT(host().core().take_alarms(),
               ::testing::Contains(::testing::HasSubstr("keeps its own carol")));
@@ -180,12 +179,11 @@ TEST_F(Following, ListsStopAnOperatorOnlyByTheNameThatAllNodesProtect) {
   };
   EXPECT_EQ(verdict(lists, revoking("olga"), bob_), "approval_missing");
   const Statement list = revoking("me");
-  const Bytes signature =
-      std::get<coordinator::Finished>(gather(world_, lists, list, &bob_)).signature;
+  const Bytes signature = std::get<signing::Finished>(gather(world_, lists, list, &bob_)).signature;
   ASSERT_EQ(
-      outcome(world_.ask(0, node::Publish{std::string(statement::revocation_type),
-                                          std::get<statement::RevocationList>(list.body).payload,
-                                          {signature}})),
+      outcome(world_.call(0, node::Publish{std::string(statement::revocation_type),
+                                           std::get<statement::RevocationList>(list.body).payload,
+                                           {signature}})),
       "ok");
   ASSERT_THAT(
       host().reload_all(host().toml() + person("me", {olga_.line("")}) + "roles = ['operator']\n",
@@ -197,13 +195,13 @@ TEST_F(Following, ListsStopAnOperatorOnlyByTheNameThatAllNodesProtect) {
 TEST_F(Following, AfterAFailedCommitTheNodeJudgesAsItWouldAfterARestart) {
   const node::Publish pack = sign({admission("eve", stranger_, {"users"})});
   disk_.fail_syncs();
-  EXPECT_NE(outcome(world_.ask(0, pack)), "ok");
+  EXPECT_NE(outcome(world_.call(0, pack)), "ok");
   EXPECT_NE(last_is_in_force(olga_), "ok");
   disk_.heal();
   const std::pair before(last_is_in_force(olga_), signs_for(stranger_));
   ASSERT_THAT(restart(), IsOk());
   EXPECT_EQ(std::pair(last_is_in_force(olga_), signs_for(stranger_)), before);
-  EXPECT_EQ(outcome(world_.ask(0, pack)), "ok");
+  EXPECT_EQ(outcome(world_.call(0, pack)), "ok");
   EXPECT_EQ(signs_for(stranger_), "ok");
 }
 
@@ -225,9 +223,9 @@ TEST_F(Following, ProposalsLeaveTheInboxWhenTheyArePublishedOrOutdated) {
   ASSERT_EQ(inbox().size(), 3U);
   apply({dismissal("bob")});
   ASSERT_THAT(restart(), IsOk());
-  std::multiset<inbox::State> states;
-  for (const inbox::PendingRequest& one : inbox()) states.insert(one.state);
-  EXPECT_EQ(states, (std::multiset{inbox::State::waiting, inbox::State::signed_}));
+  std::multiset<wire::PendingState> states;
+  for (const wire::PendingRequest& one : inbox()) states.insert(one.state);
+  EXPECT_EQ(states, (std::multiset{wire::PendingState::waiting, wire::PendingState::signed_}));
 }
 
 TEST_F(Following, AnInvitationIsClaimedOnceWithItsToken) {
@@ -252,17 +250,17 @@ TEST_F(Following, AnInvitationIsClaimedOnceWithItsToken) {
 
 TEST_F(Following, ATokensClientReadsOnlyItsOpenNames) {
   apply({invitation("web", stranger_, world_.now_s() + 3600)});
-  const auto asks = [&](const node::Ask& ask) {
-    return outcome(host().handle(stranger_.key.public_key(), ask, world_.now()).value());
+  const auto calls = [&](const node::Call& call) {
+    return outcome(host().handle(stranger_.key.public_key(), call, world_.now()).value());
   };
   const auto reads = [&](const std::string& name) {
-    return asks(encode(changes::Query{
+    return calls(encode(changes::Query{
         .type = changes::Query::Type::heads, .root = signed_.root(), .names = {name}}));
   };
   EXPECT_EQ(reads("web"), "ok");
   EXPECT_EQ(reads("olga"), "requester_not_allowed");
   EXPECT_EQ(last_is_in_force(stranger_), "requester_not_allowed");
-  EXPECT_EQ(asks(node::InboxAsk{}), "requester_not_allowed");
+  EXPECT_EQ(calls(node::InboxCall{}), "requester_not_allowed");
   EXPECT_TRUE(host().core().admission().clients.contains(stranger_.key.public_key()));
   apply({dismissal("web")});
   EXPECT_FALSE(host().core().admission().clients.contains(stranger_.key.public_key()));
@@ -278,7 +276,7 @@ TEST_F(Following, ANameWithATokensKeyAsItsClientDoesNotDisableThatToken) {
 }
 
 TEST_F(Following, ARootsCertificateNeedsThisNodesOwnOperator) {
-  x509::Terms terms;
+  x509::CaConstraints terms;
   terms.subject = x509::subject_of({}, "Root");
   terms.validity = {world_.now_s(), world_.now_s() + 100 * x509::day_s};
   terms.scope = {x509::parse_base("corp.example").value()};
@@ -307,9 +305,9 @@ TEST_F(Following, TheFollowedRootIsNotRetired) {
     const ceremony::Retirement body{ceremony::Retirement::What::retire, root.root_id(),
                                     world_.now_s() + 1000, world_.now_s() + 4600};
     return outcome(
-        world_.ask(0, ceremony::ask::Retire{encode(body),
-                                            {own_.sshsig("quorate-retire", encode(body))},
-                                            own_.sshsig("quorate-operator", id(body))}));
+        world_.call(0, ceremony::call::Retire{encode(body),
+                                              {own_.sshsig("quorate-retire", encode(body))},
+                                              own_.sshsig("quorate-operator", id(body))}));
   };
   EXPECT_EQ(retire(trust_), "limits");
   EXPECT_EQ(retire(files_), "ok");
@@ -326,7 +324,7 @@ TEST_F(Following, SharedPeopleAreInTheRecordsOfPeople) {
   const auto in_force = [&] {
     return store::Texts(host().store().database()).people_in_force().value();
   };
-  std::set<record::Hash> hashes;
+  std::set<ledger::Hash> hashes;
   requester::RecordedPeople people;
   for (const store::ErasableText& part : in_force()) {
     people.see(part.salted_hash, part.text);

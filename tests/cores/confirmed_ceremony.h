@@ -11,27 +11,27 @@ namespace quorate::testing {
 
 struct ConfirmedCeremony {
   QuorumFixture world;
-  ceremony::Certificate certificate;
+  ceremony::SignedTranscript certificate;
 
   ConfirmedCeremony() {
     const Bytes proposal = world.propose("files", "file", 2);
     const ceremony::Id id = ceremony::id(ceremony::decode_proposal(proposal).value());
     const auto hellos = all(
-        ceremony::ask::Open{proposal, {world.administrator.sshsig("quorate-proposal", proposal)}});
-    const auto deals = all(ceremony::ask::Hellos{id, hellos});
-    certificate = {proposal, hellos, deals, all(ceremony::ask::Deals{id, deals})};
+        ceremony::call::Open{proposal, {world.administrator.sshsig("quorate-proposal", proposal)}});
+    const auto deals = all(ceremony::call::Hellos{id, hellos});
+    certificate = {proposal, hellos, deals, all(ceremony::call::Deals{id, deals})};
   }
-  std::vector<layout::Signed> all(const ceremony::Ask& step) {
-    std::vector<layout::Signed> said;
+  std::vector<encoding::Signed> all(const ceremony::Call& step) {
+    std::vector<encoding::Signed> said;
     for (std::size_t i = 0; i < 3; ++i) {
-      const node::Answer answer = world.ask(i, step);
-      said.push_back(std::get<layout::Signed>(std::get<node::CeremonyAnswer>(answer)));
+      const node::Answer answer = world.call(i, step);
+      said.push_back(std::get<encoding::Signed>(std::get<node::CeremonyAnswer>(answer)));
     }
     return said;
   }
   bool activates() {
     return std::holds_alternative<node::CeremonyAnswer>(
-        world.ask(0, ceremony::ask::Activate{certificate}));
+        world.call(0, ceremony::call::Activate{certificate}));
   }
 };
 

@@ -6,13 +6,13 @@ namespace quorate::testing {
 
 namespace {
 
-namespace asks = ceremony::ask;
+namespace calls = ceremony::call;
 using Consent = EpochsFixture;
 
 TEST_F(Consent, AReshareWaitsForTheOperatorOfWhoDealsAndOfWhoReceives) {
   const Proposal proposal = reshare(root, 2, {3, 4});
   for (const std::size_t host : Hosts{0, 3}) {
-    asks::Open open = opening(proposal);
+    calls::Open open = opening(proposal);
     for (const Bytes& word : {Bytes(), carol.sshsig("quorate-operator", id(proposal)),
                               administrator.sshsig("quorate-reject", id(proposal)),
                               administrator.sshsig("quorate-operator", root.transcript)}) {
@@ -21,7 +21,7 @@ TEST_F(Consent, AReshareWaitsForTheOperatorOfWhoDealsAndOfWhoReceives) {
     }
     restart(host);
     EXPECT_EQ(describe(host).waiting.at(0).id, id(proposal));
-    EXPECT_EQ(step(host, asks::Hellos{id(proposal), {}}), "ceremony_unknown");
+    EXPECT_EQ(step(host, calls::Hellos{id(proposal), {}}), "ceremony_unknown");
   }
   finish(proposal);
   EXPECT_TRUE(describe(3).waiting.empty());
@@ -30,14 +30,14 @@ TEST_F(Consent, AReshareWaitsForTheOperatorOfWhoDealsAndOfWhoReceives) {
 TEST_F(Consent, WhatIsRejectedStaysSoAndMakesRoom) {
   std::vector<Proposal> proposals;
   const auto unaccepted = [&] {
-    asks::Open open = opening(proposals.emplace_back(reshare(root, 2, {0, 3})));
+    calls::Open open = opening(proposals.emplace_back(reshare(root, 2, {0, 3})));
     open.operator_word.clear();
     return step(0, open);
   };
   for (int i = 0; i < 4; ++i) EXPECT_EQ(unaccepted(), "operator_missing");
   EXPECT_EQ(unaccepted(), "busy");
   const ceremony::Id first = id(proposals[0]);
-  EXPECT_EQ(step(0, asks::Reject{first, administrator.sshsig("quorate-reject", first)}),
+  EXPECT_EQ(step(0, calls::Reject{first, administrator.sshsig("quorate-reject", first)}),
             "rejected");
   EXPECT_EQ(step(0, opening(proposals[0])), "ceremony_ended");
   EXPECT_EQ(unaccepted(), "operator_missing");
@@ -55,7 +55,7 @@ TEST_F(Consent, ATimerGetsOneRefreshAWeekWhereTheOperatorAllowsIt) {
   EXPECT_EQ(step(0, opening(backdated)), "administrators_missing");
   Proposal skipping = timed_refresh(root);
   ++skipping.target.epoch;
-  EXPECT_EQ(step(0, asks::Open{encode(skipping), {}}), "administrators_missing");
+  EXPECT_EQ(step(0, calls::Open{encode(skipping), {}}), "administrators_missing");
 
   const Record next = finish(timed_refresh(root)).record;
   clock_ms += 6 * day_ms;
@@ -70,7 +70,7 @@ TEST_F(Consent, WhatPeopleSignedGoesBeforeATimer) {
   const Proposal timed = timed_refresh(root);
   EXPECT_EQ(step(0, opening(timed)), "message");
   EXPECT_EQ(step(0, opening(timed_refresh(root))), "administrators_missing");
-  asks::Open open = opening(reshare(root, 2, {0, 3}));
+  calls::Open open = opening(reshare(root, 2, {0, 3}));
   open.operator_word.clear();
   EXPECT_EQ(step(0, open), "operator_missing");
   EXPECT_EQ(step(0, opening(timed)), "ceremony_ended");
@@ -79,20 +79,20 @@ TEST_F(Consent, WhatPeopleSignedGoesBeforeATimer) {
 }
 
 TEST_F(Consent, OldClientsAreNamedUntilTheyAreUpgradedOrLeftBehind) {
-  const auto named_after = [&](layout::Protocol protocol) {
-    const node::Asked asked{desk.public_key(), node::Commit{root.root_id(), 1, 1}, protocol};
+  const auto named_after = [&](encoding::Protocol protocol) {
+    const node::ClientCall asked{desk.public_key(), node::Commit{root.root_id(), 1, 1}, protocol};
     hosts[0]->core().handle({&asked, 1}, now());
     restart(0);
     return line_at(0).life.old_clients == std::vector<std::string>{"desk"};
   };
-  EXPECT_FALSE(named_after(layout::Protocol::v2));
-  EXPECT_TRUE(named_after(layout::Protocol::v1));
-  EXPECT_TRUE(named_after(layout::Protocol::v2));
+  EXPECT_FALSE(named_after(encoding::Protocol::v2));
+  EXPECT_TRUE(named_after(encoding::Protocol::v1));
+  EXPECT_TRUE(named_after(encoding::Protocol::v2));
   clock_ms += day_ms;
-  EXPECT_FALSE(named_after(layout::Protocol::v2));
-  EXPECT_TRUE(named_after(layout::Protocol::v1));
+  EXPECT_FALSE(named_after(encoding::Protocol::v2));
+  EXPECT_TRUE(named_after(encoding::Protocol::v1));
   finish(refresh(root));
-  EXPECT_FALSE(named_after(layout::Protocol::v1));
+  EXPECT_FALSE(named_after(encoding::Protocol::v1));
 }
 
 }  // namespace

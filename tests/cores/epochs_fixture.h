@@ -19,9 +19,9 @@ class EpochsFixture : public QuorumFixture, public ::testing::Test {
  public:
   using Record = ceremony::EpochRecord;
   using Proposal = ceremony::Proposal;
-  using End = std::variant<ceremony_leader::Finished, ceremony_leader::Failed>;
+  using End = std::variant<ceremony::Finished, ceremony::Failed>;
   // What the leader is told in place of the host's answer; nothing: silence.
-  using Relay = std::function<std::optional<node::Answer>(std::size_t host, const ceremony::Ask&)>;
+  using Relay = std::function<std::optional<node::Answer>(std::size_t host, const ceremony::Call&)>;
 
   EpochsFixture();
 
@@ -33,20 +33,20 @@ class EpochsFixture : public QuorumFixture, public ::testing::Test {
   Proposal import_of(const std::string& name, const Hosts& members,
                      const std::string& purpose = "file");
   // With all signatures that its kind needs.
-  ceremony::ask::Open opening(const Proposal& proposal) const;
+  ceremony::call::Open opening(const Proposal& proposal) const;
 
   End lead(const Proposal& proposal, const Relay& relay = {},
-           ceremony_leader::Begin begin = ceremony_leader::Begin::anew);
+           ceremony::Begin begin = ceremony::Begin::anew);
   // Throws where it fails.
-  ceremony_leader::Finished finish(const Proposal& proposal, const Relay& relay = {},
-                                   ceremony_leader::Begin begin = ceremony_leader::Begin::anew);
+  ceremony::Finished finish(const Proposal& proposal, const Relay& relay = {},
+                            ceremony::Begin begin = ceremony::Begin::anew);
   // All confirm, and nobody is shown the certificate.
-  ceremony::Certificate certify(const Proposal& proposal);
+  ceremony::SignedTranscript certify(const Proposal& proposal);
   // The dealer seals rubbish for the receiver at this place of the target.
   Relay cheating(const Proposal& proposal, std::size_t dealer, std::size_t index);
 
   // The state that it answers with, the name of its refusal's code, or `message`.
-  std::string step(std::size_t host, const ceremony::Ask& what);
+  std::string step(std::size_t host, const ceremony::Call& what);
   node::Description describe(std::size_t host);
   node::RootLine line_at(std::size_t host, const std::string& name = "files");
   // `signed` where these make a signature under the key of `root`; else the first refusal's code.

@@ -16,9 +16,9 @@ class Forgeries : public ::testing::Test {
     files_ = world_.create_root("files", "file");
     ASSERT_TRUE(files_);
     request_ = world_.request_for(world_.file_statement(*releases_), world_.requester);
-    ASSERT_EQ(code_of(ask()), Code::approval_missing);
+    ASSERT_EQ(code_of(call()), Code::approval_missing);
   }
-  node::Answer ask() { return world_.sign_with(0, *releases_, request_); }
+  node::Answer call() { return world_.sign_with(0, *releases_, request_); }
   void edit(const std::string& sql) {
     ASSERT_TRUE(world_.hosts[0]->store().database().run(sql.c_str()).has_value());
   }
@@ -48,13 +48,13 @@ TEST_F(Forgeries, PendingVerdictTurnedIntoAnApproval) {
   edit(
       "REPLACE INTO answer SELECT (SELECT min(leaf) FROM answer), person, policy_file, lists,"
       " stands_until, reason_salt, listed, proof FROM answer ORDER BY leaf DESC LIMIT 1");
-  expect_nothing_signed(ask());
+  expect_nothing_signed(call());
 }
 
 TEST_F(Forgeries, ApprovalMovedToAnotherRequestIsNotTakenForIt) {
   approved_request();
   edit("UPDATE OR IGNORE asked SET leaf = (SELECT max(leaf) FROM answer)");
-  EXPECT_EQ(code_of(ask()), Code::approval_missing);
+  EXPECT_EQ(code_of(call()), Code::approval_missing);
 }
 
 TEST_F(Forgeries, AnyEditedColumnOfAnAnswerYieldsNoSignature) {
@@ -96,9 +96,9 @@ TEST_F(Forgeries, ClientThatBringsNobodysEvidenceIsHeldOff) {
     ASSERT_EQ(code_of(world_.sign(0, *releases_, request, pairs)), Code::key_unknown);
   }
   EXPECT_EQ(code_of(world_.sign(0, *releases_, request, pairs)), Code::busy);
-  EXPECT_EQ(code_of(ask()), Code::busy);  // of this client, whatever it brings
+  EXPECT_EQ(code_of(call()), Code::busy);  // of this client, whatever it brings
   world_.clock_ms += 61'000;
-  EXPECT_EQ(code_of(ask()), Code::approval_missing);
+  EXPECT_EQ(code_of(call()), Code::approval_missing);
 }
 
 }  // namespace

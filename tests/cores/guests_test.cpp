@@ -69,21 +69,21 @@ force_command = "forbidden"
                                    {"groups", nlohmann::json::array({group})}};
     const std::string token =
         provider_.token("EdDSA", R"({"alg":"EdDSA","kid":"k"})", claims.dump());
-    return request::encode(request::Request{statement::encode(asked),
-                                            {{request::oidc, Bytes(token.begin(), token.end())}}});
+    return statement::encode(statement::Request{
+        statement::encode(asked), {{statement::oidc_evidence, Bytes(token.begin(), token.end())}}});
   }
   ed25519::Point new_key() { return ed25519::SigningKey::draw(world_.entropy).public_key(); }
-  node::Answer ask(node::Ask what) {
+  node::Answer call(node::Call what) {
     return host().handle(guest_, std::move(what), world_.now()).value();
   }
   bool visits(const Bytes& bytes) {
-    return std::holds_alternative<node::Pass>(ask(node::Visit{bytes}));
+    return std::holds_alternative<node::Pass>(call(node::Visit{bytes}));
   }
-  node::Answer commit() { return ask(node::Commit{users_->root_id(), 1, 64}); }
+  node::Answer commit() { return call(node::Commit{users_->root_id(), 1, 64}); }
   node::Answer sign(const Bytes& bytes) {
     const std::vector<frost::Commitment> pairs = {std::get<node::Commitments>(commit()).pairs.at(0),
                                                   world_.commitments(*users_, {1}).at(0)};
-    return ask(node::SignAsk{bytes, users_->root_id(), 1, frost::encoded(pairs)});
+    return call(node::SignCall{bytes, users_->root_id(), 1, frost::encoded(pairs)});
   }
   Host& host() { return *world_.hosts[0]; }
 
@@ -106,12 +106,12 @@ TEST_F(Guests, SomebodyInTheGroupHasThatOneRequestSigned) {
 
 TEST_F(Guests, APassIsGoodForNothingElseAndEnds) {
   ASSERT_TRUE(visits(login_by("dana")));
-  for (const node::Ask& other : std::vector<node::Ask>{
-           node::Commit{files_->root_id(), 1, 1}, node::InboxAsk{}, node::CardsAsk{},
-           node::WantedHolding{}, node::Publish{}, node::Cosign{}}) {
-    EXPECT_EQ(code_of(ask(other)), Code::requester_not_allowed) << other.index();
+  for (const node::Call& other : std::vector<node::Call>{
+           node::Commit{files_->root_id(), 1, 1}, node::InboxCall{}, node::CardsCall{},
+           node::TrustDocumentQuery{}, node::Publish{}, node::Cosign{}}) {
+    EXPECT_EQ(code_of(call(other)), Code::requester_not_allowed) << other.index();
   }
-  world_.clock_ms += std::uint64_t{node::Passes::life_s} * 1000;
+  world_.clock_ms += std::uint64_t{node::Passes::ttl_s} * 1000;
   EXPECT_EQ(code_of(commit()), Code::requester_not_allowed);
 }
 
@@ -120,12 +120,12 @@ TEST_F(Guests, NoneAreTakenUnlessThePolicySaysSo) {
   allow_guests("false");
   EXPECT_EQ(host().core().admission().of(guest_), node::Admitted::no);
   EXPECT_EQ(code_of(commit()), Code::requester_not_allowed);
-  EXPECT_EQ(code_of(ask(node::Describe{.with_details = true})), Code::requester_not_allowed);
+  EXPECT_EQ(code_of(call(node::Describe{.with_details = true})), Code::requester_not_allowed);
   EXPECT_FALSE(visits(login_by("dana")));
 }
 
 TEST_F(Guests, LearnOnlyWhatALoginNeeds) {
-  const auto told = std::get<node::Description>(ask(node::Describe{.with_details = true}));
+  const auto told = std::get<node::Description>(call(node::Describe{.with_details = true}));
   ASSERT_EQ(told.roots.size(), 1U);
   EXPECT_EQ(told.roots[0].record, ceremony::encode(*users_));
   ASSERT_TRUE(told.details);
@@ -137,7 +137,7 @@ TEST_F(Guests, LearnOnlyWhatALoginNeeds) {
 
 TEST_F(Guests, ARefusalSaysWhy) {
   const auto reason_for = [&](const Bytes& bytes) {
-    return std::get<node::Refused>(ask(node::Visit{bytes})).refusal.error.message;
+    return std::get<node::Refused>(call(node::Visit{bytes})).refusal.error.message;
   };
   EXPECT_THAT(reason_for(login_by("sam", "sales")), HasSubstr("staff"));
   EXPECT_THAT(reason_for(login_by("dana", "eng", "other")), HasSubstr("the profile login"));
@@ -153,18 +153,18 @@ TEST_F(Guests, StrangersLeaveNoRecordAndKeepNobodyOut) {
     guest_ = new_key();
     const Bytes outsider = login_by("sam", "sales");
     ASSERT_FALSE(visits(outsider));
-    ASSERT_EQ(code_of(ask(node::SignAsk{outsider, users_->root_id(), 1, {}})),
+    ASSERT_EQ(code_of(call(node::SignCall{outsider, users_->root_id(), 1, {}})),
               Code::requester_not_allowed);
   }
   EXPECT_TRUE(visits(login_by("dana")));
   world_.clock_ms += 120'000;
-  world_.ask(0, node::Describe{});  // would write the count of refusals
+  world_.call(0, node::Describe{});  // would write the count of refusals
   EXPECT_EQ(host().records(), before);
 }
 
 TEST_F(Guests, OnePersonGainsNoNoncesByNewKeys) {
   ASSERT_TRUE(visits(login_by("dana")));
-  for (std::size_t pairs = 0; pairs < node::Passes::pairs_of_a_person; world_.clock_ms += 100)
+  for (std::size_t pairs = 0; pairs < node::Passes::nonce_pairs_per_person; world_.clock_ms += 100)
     pairs += std::get<node::Commitments>(commit()).pairs.size();
   guest_ = new_key();
   ASSERT_TRUE(visits(login_by("dana")));
@@ -177,7 +177,7 @@ TEST_F(Guests, WhoeverHasSeenARequestCantVisitWithIt) {
   const Bytes shown = login_by("dana");
   ASSERT_TRUE(visits(shown));
   const ed25519::Point dana = guest_;
-  for (std::size_t i = 0; i < node::Passes::given_a_minute; ++i) {
+  for (std::size_t i = 0; i < node::Passes::given_per_minute; ++i) {
     guest_ = new_key();
     EXPECT_FALSE(visits(shown));
   }
@@ -186,17 +186,17 @@ TEST_F(Guests, WhoeverHasSeenARequestCantVisitWithIt) {
 }
 
 TEST_F(Guests, CantTryWhichSerialsAreTaken) {
-  request::Request shown = request::decode(login_by("dana")).value();
+  statement::Request shown = statement::decode_request(login_by("dana")).value();
   statement::Statement asked = statement::parse(shown.statement).value();
   asked.kind = statement::Kind::ssh_user_chosen;
   asked.chosen = statement::ChosenSerial{{}, 7};
   shown.statement = statement::encode(asked);
-  const node::Answer answer = ask(node::Visit{request::encode(shown)});
+  const node::Answer answer = call(node::Visit{statement::encode(shown)});
   EXPECT_THAT(std::get<node::Refused>(answer).refusal.error.message, HasSubstr("choose a serial"));
 }
 
 TEST_F(Guests, GetNoCardsOfNodesThatTheLoginDoesNotNeed) {
-  const card::NodeCard other{"test",
+  const wire::NodeCard other{"test",
                              "bravo",
                              "bob",
                              {"bravo.example", 7},
@@ -204,10 +204,10 @@ TEST_F(Guests, GetNoCardsOfNodesThatTheLoginDoesNotNeed) {
                              world_.hosts[1]->identity(),
                              world_.desk.public_key(),
                              world_.now_s()};
-  world_.ask(0, node::CardsAsk{{card::sign(other, world_.hosts[1]->signing_key()).value()}});
+  world_.call(0, node::CardsCall{{wire::sign_card(other, world_.hosts[1]->signing_key()).value()}});
   const auto cards = [&] {
     const node::Describe in_full{.with_details = true, .with_cards = true};
-    return std::get<node::Description>(ask(in_full)).cards.size();
+    return std::get<node::Description>(call(in_full)).cards.size();
   };
   EXPECT_EQ(cards(), 2U);
   std::string text = host().policy();
@@ -219,7 +219,7 @@ TEST_F(Guests, GetNoCardsOfNodesThatTheLoginDoesNotNeed) {
 
 TEST_F(Guests, TheProgramLearnsBeforehandWhatNoPassCovers) {
   const Bytes shown = login_by("dana");
-  const node::Asked signing{guest_, node::SignAsk{shown, users_->root_id(), 1, {}}};
+  const node::ClientCall signing{guest_, node::SignCall{shown, users_->root_id(), 1, {}}};
   EXPECT_FALSE(host().core().may_ask(signing, world_.now()));
   ASSERT_TRUE(visits(shown));
   EXPECT_TRUE(host().core().may_ask(signing, world_.now()));

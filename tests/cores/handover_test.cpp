@@ -10,30 +10,30 @@ class HandingOver : public EpochsFixture {
  protected:
   Proposal with_handover(const Record& base, const Hosts& members) {
     Proposal proposal = reshare(base, 2, members);
-    handover::add_to(proposal);
+    ceremony::add_to(proposal);
     return proposal;
   }
-  node::Answer ask_note(std::size_t host, const layout::Hash& transcript) {
-    return ask(host, node::Give{root.root_id(), transcript});
+  node::Answer ask_note(std::size_t host, const encoding::Hash& transcript) {
+    return call(host, node::Give{root.root_id(), transcript});
   }
-  layout::Signed note_of(std::size_t host, const layout::Hash& transcript) {
+  encoding::Signed note_of(std::size_t host, const encoding::Hash& transcript) {
     return std::get<node::Given>(ask_note(host, transcript)).note.value();
   }
   // `done`, `lacking`, or the name of the refusal's code.
   std::string bring(std::size_t host, const Record& record,
-                    const std::vector<layout::Signed>& notes, const Bytes& part = {}) {
+                    const std::vector<encoding::Signed>& notes, const Bytes& part = {}) {
     const node::Answer answer =
-        ask(host, node::Take{root.root_id(), record.transcript, notes, part});
-    if (const auto* lacking = std::get_if<node::Lacking>(&answer))
+        call(host, node::Take{root.root_id(), record.transcript, notes, part});
+    if (const auto* lacking = std::get_if<node::MissingParts>(&answer))
       return lacking->is_done ? "done" : "lacking";
     return std::string(name(code_of(answer)));
   }
   // The host's true note, as it would sign it after that change.
-  layout::Signed lie_of(std::size_t host, const Record& record,
-                        const std::function<void(handover::Note&)>& change) {
-    handover::Note note = handover::open_note(note_of(host, record.transcript)).value();
+  encoding::Signed lie_of(std::size_t host, const Record& record,
+                          const std::function<void(ceremony::HandoverNote&)>& change) {
+    ceremony::HandoverNote note = ceremony::open_note(note_of(host, record.transcript)).value();
     change(note);
-    return handover::sign(hosts[host]->signing_key(), note);
+    return ceremony::sign(hosts[host]->signing_key(), note);
   }
 };
 
@@ -61,28 +61,29 @@ TEST_F(HandingOver, NoNoteIsGivenBeforeTheCertificateOrByANewcomerThatWaits) {
 }
 
 TEST_F(HandingOver, OnlyAThresholdOfTrueNotesEndsTheWait) {
-  const layout::Signed trial = note_of(1, {});
+  const encoding::Signed trial = note_of(1, {});
   const Record moved = finish(with_handover(root, {3, 4})).record;
-  const layout::Signed first = note_of(0, moved.transcript);
-  const layout::Signed of_a_stranger = handover::sign(
+  const encoding::Signed first = note_of(0, moved.transcript);
+  const encoding::Signed from_unknown_person = ceremony::sign(
       hosts[5]->signing_key(),
-      handover::Note{root.root_id(), moved.transcript, hosts[5]->identity().bytes()});
-  const layout::Signed with_own_root = lie_of(1, moved, [&](handover::Note& note) {
+      ceremony::HandoverNote{root.root_id(), moved.transcript, hosts[5]->identity().bytes()});
+  const encoding::Signed with_own_root = lie_of(1, moved, [&](ceremony::HandoverNote& note) {
     note.list_roots.insert(ssh::PublicKey::of(key_in_use.public_key()));
   });
   EXPECT_EQ(bring(3, moved, {first}), "note_invalid");
-  for (const layout::Signed& second : {first, trial, of_a_stranger, with_own_root})
+  for (const encoding::Signed& second : {first, trial, from_unknown_person, with_own_root})
     EXPECT_EQ(bring(3, moved, {first, second}), "note_invalid");
   EXPECT_EQ(signing(moved, {3}), "handover_pending");
   EXPECT_EQ(bring(3, moved, {first, with_own_root, note_of(2, moved.transcript)}), "done");
-  EXPECT_TRUE(handover::open_note(note_of(3, moved.transcript)).value().list_roots.empty());
+  EXPECT_TRUE(ceremony::open_note(note_of(3, moved.transcript)).value().list_roots.empty());
 }
 
 TEST_F(HandingOver, NoNamesAreTakenForARootThatReleasesNone) {
   const Record moved = finish(with_handover(root, {3, 4})).record;
-  const Bytes names = handover::encode(handover::Names{{"v1.0", "content", 1}});
-  const layout::Signed lie = lie_of(
-      1, moved, [&](handover::Note& note) { note.parts.push_back(handover::part_hash(names)); });
+  const Bytes names = ceremony::encode(ceremony::HandoverNames{{"v1.0", "content", 1}});
+  const encoding::Signed lie = lie_of(1, moved, [&](ceremony::HandoverNote& note) {
+    note.parts.push_back(ceremony::part_hash(names));
+  });
   EXPECT_EQ(bring(3, moved, {note_of(0, moved.transcript), lie}, names), "note_invalid");
 }
 
@@ -92,12 +93,13 @@ TEST_F(HandingOver, EveryPartOfANoteMustComeAndBeValid) {
   root = finish(for_releases).record;
   const Record moved = finish(with_handover(root, {3, 4})).record;
   const auto naming = [&](const Bytes& part) {
-    return std::vector{note_of(0, moved.transcript), lie_of(1, moved, [&](handover::Note& note) {
-                         note.parts.push_back(handover::part_hash(part));
+    return std::vector{note_of(0, moved.transcript),
+                       lie_of(1, moved, [&](ceremony::HandoverNote& note) {
+                         note.parts.push_back(ceremony::part_hash(part));
                        })};
   };
   const Bytes rubbish{9};
-  const Bytes names = handover::encode(handover::Names{{"v1.0", "content", 1}});
+  const Bytes names = ceremony::encode(ceremony::HandoverNames{{"v1.0", "content", 1}});
   EXPECT_EQ(bring(3, moved, naming(rubbish)), "lacking");
   EXPECT_EQ(bring(3, moved, {}, names), "lacking") << "no note names it";
   EXPECT_EQ(bring(3, moved, {}, rubbish), "note_invalid");
@@ -116,8 +118,7 @@ TEST_F(HandingOver, MembersThatWaitDealOnlyInAReshareWithoutOne) {
   const Record freed = finish(reshare(moved, 2, {3, 4})).record;
   EXPECT_EQ(signing(freed, {3, 4}), "signed");
   const Record waiting = finish(with_handover(freed, {3, 4})).record;
-  EXPECT_TRUE(
-      std::holds_alternative<ceremony_leader::Failed>(lead(with_handover(waiting, {5, 6}))));
+  EXPECT_TRUE(std::holds_alternative<ceremony::Failed>(lead(with_handover(waiting, {5, 6}))));
 }
 
 }  // namespace

@@ -55,7 +55,7 @@ class Horizon : public ::testing::Test {
 
   std::uint64_t horizon() { return alpha().core().storage().horizon_ms; }
   std::int64_t number_from(const std::string& sql) {
-    store::Query query = alpha().store().database().query(sql.c_str()).value();
+    sql::Query query = alpha().store().database().query(sql.c_str()).value();
     EXPECT_TRUE(query.step().value());
     return query.integer(0);
   }
@@ -64,7 +64,7 @@ class Horizon : public ::testing::Test {
   }
   std::vector<std::string> faults(const node::Now& now) {
     std::vector<std::string> codes;
-    for (const health::Fault& fault : alpha().core().report_health(now).faults)
+    for (const wire::HealthFault& fault : alpha().core().report_health(now).faults)
       codes.push_back(fault.code);
     return codes;
   }
@@ -131,7 +131,8 @@ TEST_F(Horizon, OnlyTheOperatorsWordLowersItAndIsWarnedOf) {
   EXPECT_EQ(started.error().code, Code::clock_behind);
   EXPECT_THAT(started.error().message, ::testing::HasSubstr("--accept-clock"));
 
-  ASSERT_TRUE(alpha().start(with_clock_at(first_start), node::ClockWord::given).has_value());
+  ASSERT_TRUE(
+      alpha().start(with_clock_at(first_start), node::ClockConfirmation::given).has_value());
   EXPECT_THAT(alpha().core().take_alarms(),
               ::testing::ElementsAre(::testing::HasSubstr("charged again")));
   alpha().crash();
@@ -169,7 +170,7 @@ TEST_F(Horizon, ARecordThatIsDatedBackDoesNotEraseTheAnswerToALaterRequest) {
 TEST_F(Horizon, TheOperatorsWordRaisesItAndIsWarnedOf) {
   alpha().crash();
   world_.clock_ms += 1000 * day;
-  ASSERT_TRUE(alpha().start(world_.now(), node::ClockWord::given).has_value());
+  ASSERT_TRUE(alpha().start(world_.now(), node::ClockConfirmation::given).has_value());
   EXPECT_THAT(alpha().core().take_alarms(),
               ::testing::ElementsAre(::testing::HasSubstr("forward")));
   alpha().crash();
@@ -213,7 +214,7 @@ TEST_F(Horizon, ErasedTextsAreInNoFileOfARunningNode) {
 
 TEST_F(Horizon, PruningThatFailsIsAWarningUntilItWorks) {
   ASSERT_TRUE(signs());
-  store::Database& database = alpha().store().database();
+  sql::Database& database = alpha().store().database();
   ASSERT_TRUE(database.run(
       "CREATE TEMP TRIGGER stuck BEFORE DELETE ON answer BEGIN SELECT RAISE(ABORT, 'stuck'); END"));
   pass(26 * hour);

@@ -9,10 +9,10 @@
 namespace quorate::testing {
 namespace {
 
-using inbox::State;
 using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 using ::testing::SizeIs;
+using wire::PendingState;
 
 // Releases need two of carol and dave. `desk` is an auditor.
 class Inboxes : public ::testing::Test {
@@ -25,40 +25,40 @@ class Inboxes : public ::testing::Test {
 
   void next_request() {
     const Bytes bytes = world_.request_for(world_.file_statement(*releases_), world_.requester);
-    bare_ = request::decode(bytes).value();
+    bare_ = statement::decode_request(bytes).value();
     id_ = statement::request_id(bare_.statement);
   }
   Bytes id() const { return {id_.begin(), id_.end()}; }
   Bytes approved_by(const Person& who, std::uint64_t lasts_s = 3000) const {
-    const auto body = request::encode(
-        request::Approval{id_, releases_->root_id(), world_.now_s(), world_.now_s() + lasts_s, {}});
+    const auto body = statement::encode(statement::Approval{
+        id_, releases_->root_id(), world_.now_s(), world_.now_s() + lasts_s, {}});
     Bytes data(body.begin(), body.end());
-    append(data, who.sshsig(request::approval_namespace, body));
-    request::Request out = bare_;
-    EXPECT_TRUE(request::add(out, {request::approval, data}));
-    return request::encode(out);
+    append(data, who.sshsig(statement::approval_namespace, body));
+    statement::Request out = bare_;
+    EXPECT_TRUE(statement::add_evidence(out, {statement::approval_evidence, data}));
+    return statement::encode(out);
   }
-  node::Answer bring(const Bytes& bytes) { return world_.ask(0, node::InboxAsk{id(), bytes}); }
+  node::Answer bring(const Bytes& bytes) { return world_.call(0, node::InboxCall{id(), bytes}); }
   node::Answer decline(const Person& who, const std::string& said, const std::string& signed_over) {
     const Bytes signature =
-        who.sshsig(inbox::decline_namespace, inbox::decline_message(id_, signed_over));
-    return world_.ask(0, node::InboxAsk{id(), {}, node::Decline{said, signature}});
+        who.sshsig(wire::decline_namespace, wire::decline_message(id_, signed_over));
+    return world_.call(0, node::InboxCall{id(), {}, node::Decline{said, signature}});
   }
-  std::vector<inbox::PendingRequest> seen_by(const ed25519::Point& client,
-                                             const Bytes& beginning = {}) {
-    const auto answer = host().handle(client, node::InboxAsk{beginning}, world_.now());
+  std::vector<wire::PendingRequest> seen_by(const ed25519::Point& client,
+                                            const Bytes& beginning = {}) {
+    const auto answer = host().handle(client, node::InboxCall{beginning}, world_.now());
     return std::get<node::InboxAnswer>(answer.value()).pending_requests;
   }
-  inbox::PendingRequest pending() { return seen_by(world_.desk.public_key(), id()).at(0); }
+  wire::PendingRequest pending() { return seen_by(world_.desk.public_key(), id()).at(0); }
   node::Answer sign(const Bytes& bytes) { return world_.sign_with(0, *releases_, bytes); }
   void wait_for_approvals() {
-    ASSERT_EQ(code_of(sign(request::encode(bare_))), Code::approval_missing);
+    ASSERT_EQ(code_of(sign(statement::encode(bare_))), Code::approval_missing);
   }
   Host& host() { return *world_.hosts[0]; }
 
   QuorumFixture world_;
   std::optional<ceremony::EpochRecord> releases_;
-  request::Request bare_;
+  statement::Request bare_;
   statement::RequestId id_{};
 };
 
@@ -71,28 +71,29 @@ TEST_F(Inboxes, ARequestGoesFromWaitingToSignedAcrossARestart) {
   host().crash();
   world_.start(0);
   wait_for_approvals();  // sent again without approvals, which loses none
-  EXPECT_EQ(pending().state, State::waiting);
+  EXPECT_EQ(pending().state, PendingState::waiting);
   EXPECT_THAT(pending().approved_by, ElementsAre("carol"));
   EXPECT_THAT(pending().may_approve, ElementsAre("dave"));
 
   bring(approved_by(world_.dave));
-  EXPECT_EQ(pending().state, State::ready);
+  EXPECT_EQ(pending().state, PendingState::ready);
   EXPECT_TRUE(std::holds_alternative<node::PartialAnswer>(sign(pending().request)));
-  EXPECT_EQ(pending().state, State::signed_);
+  EXPECT_EQ(pending().state, PendingState::signed_);
 }
 
 TEST_F(Inboxes, NobodyCrowdsOutTheApprovalOfAnother) {
   wait_for_approvals();
   bring(approved_by(world_.carol));
-  request::Request full = bare_;
+  statement::Request full = bare_;
   for (std::uint64_t lasts_s = 1000;; ++lasts_s) {
-    const request::Request one = request::decode(approved_by(world_.dave, lasts_s)).value();
+    const statement::Request one =
+        statement::decode_request(approved_by(world_.dave, lasts_s)).value();
     const auto approval =
-        std::ranges::find(one.evidence, request::approval, &request::Evidence::type);
-    if (!request::add(full, *approval)) break;
+        std::ranges::find(one.evidence, statement::approval_evidence, &statement::Evidence::type);
+    if (!statement::add_evidence(full, *approval)) break;
   }
-  EXPECT_EQ(code_of(bring(request::encode(full))), Code::too_large);
-  sign(request::encode(full));
+  EXPECT_EQ(code_of(bring(statement::encode(full))), Code::too_large);
+  sign(statement::encode(full));
   EXPECT_THAT(pending().approved_by, ElementsAre("carol"));
 }
 
@@ -100,8 +101,8 @@ TEST_F(Inboxes, CopiesOfTheRequestersSignatureTakeNoRoom) {
   const Bytes& original = bare_.evidence.at(0).data;
   constexpr std::size_t key_at = 10;
   constexpr std::size_t key_end = key_at + 4 + 51;
-  request::Request full = bare_;
-  for (std::uint8_t nonce = 1; nonce < request::evidence_limit; ++nonce) {
+  statement::Request full = bare_;
+  for (std::uint8_t nonce = 1; nonce < statement::evidence_limit; ++nonce) {
     ssh::Writer wrapped;
     wrapped.text("ssh-ed25519-cert-v01@openssh.com")
         .string(Bytes{nonce})
@@ -110,10 +111,10 @@ TEST_F(Inboxes, CopiesOfTheRequestersSignatureTakeNoRoom) {
     copy.raw(ByteView(original).first(key_at))
         .string(wrapped.bytes())
         .raw(ByteView(original).subspan(key_end));
-    ASSERT_TRUE(request::add(full, {request::requester, copy.bytes()}));
+    ASSERT_TRUE(statement::add_evidence(full, {statement::requester_evidence, copy.bytes()}));
   }
-  bring(request::encode(full));
-  EXPECT_THAT(request::decode(pending().request).value().evidence, SizeIs(1));
+  bring(statement::encode(full));
+  EXPECT_THAT(statement::decode_request(pending().request).value().evidence, SizeIs(1));
 }
 
 TEST_F(Inboxes, AShortApprovalDisplacesNoneThatLasts) {
@@ -162,10 +163,10 @@ TEST_F(Inboxes, AnApprovalThatDoesNotCountIsRefusedAndNotKept) {
   EXPECT_EQ(code_of(bring(approved_by(world_.administrator))), Code::approval_missing);
   EXPECT_EQ(code_of(bring(approved_by({ed25519::SigningKey::draw(world_.entropy)}))),
             Code::key_unknown);
-  request::Request forged = request::decode(approved_by(world_.carol)).value();
-  forged.evidence.back().data.at(request::approval_size - 1) ^= 1U;
-  EXPECT_EQ(code_of(bring(request::encode(forged))), Code::signature_invalid);
-  EXPECT_EQ(pending().request, request::encode(bare_));
+  statement::Request forged = statement::decode_request(approved_by(world_.carol)).value();
+  forged.evidence.back().data.at(statement::approval_size - 1) ^= 1U;
+  EXPECT_EQ(code_of(bring(statement::encode(forged))), Code::signature_invalid);
+  EXPECT_EQ(pending().request, statement::encode(bare_));
 }
 
 TEST_F(Inboxes, ANewerApprovalReplacesTheOlderAndEndsInItsTime) {
@@ -174,9 +175,9 @@ TEST_F(Inboxes, ANewerApprovalReplacesTheOlderAndEndsInItsTime) {
   world_.clock_ms += 10'000;
   bring(approved_by(world_.carol, 200));
   world_.clock_ms += 150'000;
-  EXPECT_EQ(pending().state, State::ready);
+  EXPECT_EQ(pending().state, PendingState::ready);
   world_.clock_ms += 100'000;
-  EXPECT_EQ(pending().state, State::waiting);
+  EXPECT_EQ(pending().state, PendingState::waiting);
   EXPECT_THAT(pending().may_approve, ElementsAre("carol"));
 }
 
@@ -187,7 +188,7 @@ TEST_F(Inboxes, AnApprovalByAKeyThatWasDismissedIsNotPassedOn) {
   text.replace(text.find(line), line.size(),
                Person{ed25519::SigningKey::draw(world_.entropy)}.line("dave"));
   ASSERT_TRUE(host().reload(text, world_.now()));
-  EXPECT_EQ(pending().request, request::encode(bare_));
+  EXPECT_EQ(pending().request, statement::encode(bare_));
   EXPECT_TRUE(std::holds_alternative<node::InboxAnswer>(bring(approved_by(world_.carol))));
 }
 
@@ -196,7 +197,7 @@ TEST_F(Inboxes, OnlyAnApproverDeclinesAndTheirReasonStaysText) {
   EXPECT_EQ(code_of(decline(world_.administrator, "no", "no")), Code::requester_not_allowed);
   EXPECT_EQ(code_of(decline(world_.carol, "never", "no")), Code::signature_invalid);
   decline(world_.carol, "no\n", "no\n");
-  EXPECT_THAT(pending().declined, ElementsAre(inbox::Declined{"carol", "no\\x0a"}));
+  EXPECT_THAT(pending().declined, ElementsAre(wire::Declined{"carol", "no\\x0a"}));
   EXPECT_THAT(pending().may_approve, ElementsAre("dave"));
 
   bring(approved_by(world_.carol));
@@ -205,14 +206,14 @@ TEST_F(Inboxes, OnlyAnApproverDeclinesAndTheirReasonStaysText) {
 }
 
 TEST_F(Inboxes, ARequesterHasAShareUntilTheirLettersExpire) {
-  for (std::size_t i = 0; i < node::Inbox::most_of_a_requester; ++i) {
-    ASSERT_TRUE(std::holds_alternative<node::InboxAnswer>(bring(request::encode(bare_))));
+  for (std::size_t i = 0; i < node::Inbox::max_per_requester; ++i) {
+    ASSERT_TRUE(std::holds_alternative<node::InboxAnswer>(bring(statement::encode(bare_))));
     next_request();
   }
-  EXPECT_EQ(code_of(bring(request::encode(bare_))), Code::rate_limited);
+  EXPECT_EQ(code_of(bring(statement::encode(bare_))), Code::rate_limited);
   world_.clock_ms += 3'600'000;
   next_request();
-  bring(request::encode(bare_));
+  bring(statement::encode(bare_));
   EXPECT_THAT(seen_by(world_.desk.public_key()), SizeIs(1));
 }
 

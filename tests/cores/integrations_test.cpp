@@ -29,7 +29,7 @@ class Integrating : public ::testing::Test {
               profile("clients", "x509",
                       "x509 = { usages = ['client'], common_name = 'CA', max_validity = '1d' }")));
   }
-  x509::Terms terms(x509::Issuing issuing) const {
+  x509::CaConstraints terms(x509::Issuing issuing) const {
     return {x509::subject_of({}, "Root"),        {}, validity_, issuing,
             {x509::parse_base("local").value()}, ""};
   }

@@ -24,33 +24,34 @@ class Ledgers : public ::testing::Test {
   }
   std::string origin(std::size_t host) { return "test/" + world_.hosts[host]->name; }
   // The receipt of the answer's verdict, once it was checked as a client does.
-  record::Receipt receipt(std::size_t host, const statement::Statement& asked,
+  ledger::Receipt receipt(std::size_t host, const statement::Statement& asked,
                           const node::Answer& answer) {
     const auto* partial = std::get_if<node::PartialAnswer>(&answer);
     const Bytes& bytes =
         partial == nullptr ? std::get<node::Refused>(answer).verdict : partial->verdict;
-    const auto verdict = record::decode_signed_verdict(bytes).value();
-    const record::Asked whom{world_.hosts[host]->identity(), origin(host),
-                             statement::request_id(statement::encode(asked)), asked.root_id};
-    const auto held = record::check(verdict, whom, record::Receipts::required);
+    const auto verdict = ledger::decode_signed_verdict(bytes).value();
+    const ledger::ReceiptContext whom{world_.hosts[host]->identity(), origin(host),
+                                      statement::request_id(statement::encode(asked)),
+                                      asked.root_id};
+    const auto held = ledger::check(verdict, whom, ledger::Receipts::required);
     EXPECT_TRUE(held.has_value()) << held.error().message;
-    return record::decode_receipt(verdict.receipt).value();
+    return ledger::decode_receipt(verdict.receipt).value();
   }
   // As a client with the role of an auditor.
   node::HistoryAnswer history(std::size_t host, std::uint64_t from, std::uint64_t with = 0) {
-    return std::get<node::HistoryAnswer>(world_.ask(host, node::History{from, 1000, with}));
+    return std::get<node::HistoryAnswer>(world_.call(host, node::History{from, 1000, with}));
   }
   // All of the first node's ledger, as it arrives at a client.
-  wire::v1::Answer sent_history(driver::HistoryForm form) {
-    const node::Ask ask = node::decode(driver::history_ask({0, 1000, 1}, form)).value();
-    return wire::decode_answer(wire::encode(node::encode(world_.ask(0, ask)))).value();
+  wire::v1::Answer sent_history(rpc::HistoryForm form) {
+    const node::Call call = node::decode(rpc::history_call({0, 1000, 1}, form)).value();
+    return wire::decode_answer(wire::encode(node::encode(world_.call(0, call)))).value();
   }
   void sign_a_file() {
     const statement::Statement asked = world_.file_statement(*files_);
     receipt(0, asked, world_.sign_with(0, *files_, world_.request_for(asked, world_.requester)));
   }
-  record::Tree tree(std::size_t host, const std::string& note) {
-    return record::open_note(note, origin(host), world_.hosts[host]->identity()).value().tree;
+  ledger::Tree tree(std::size_t host, const std::string& note) {
+    return ledger::open_note(note, origin(host), world_.hosts[host]->identity()).value().tree;
   }
 
   QuorumFixture world_;
@@ -60,10 +61,10 @@ class Ledgers : public ::testing::Test {
 TEST_F(Ledgers, ApprovalComesWithAReceiptAndTheSameOneAgainWithANewerOne) {
   const statement::Statement asked = world_.file_statement(*files_);
   const Bytes request = world_.request_for(asked, world_.requester);
-  const record::Receipt first = receipt(0, asked, world_.sign_with(0, *files_, request));
+  const ledger::Receipt first = receipt(0, asked, world_.sign_with(0, *files_, request));
   const statement::Statement other = world_.file_statement(*files_);
   receipt(0, other, world_.sign_with(0, *files_, world_.request_for(other, world_.requester)));
-  const record::Receipt again = receipt(0, asked, world_.sign_with(0, *files_, request));
+  const ledger::Receipt again = receipt(0, asked, world_.sign_with(0, *files_, request));
   EXPECT_EQ(again.index, first.index);
   EXPECT_GT(again.size, first.size);
 }
@@ -71,22 +72,22 @@ TEST_F(Ledgers, ApprovalComesWithAReceiptAndTheSameOneAgainWithANewerOne) {
 TEST_F(Ledgers, AuditorCopiesTheTreeThatTheNodeSigns) {
   const statement::Statement asked = world_.file_statement(*files_);
   const auto copied = history(0, 0);
-  const record::Tree before = tree(0, copied.checkpoint);
+  const ledger::Tree before = tree(0, copied.checkpoint);
   receipt(0, asked, world_.sign_with(0, *files_, world_.request_for(asked, world_.requester)));
   const auto more = history(0, before.size, before.size);
-  std::vector<record::Hash> leaves;
+  std::vector<ledger::Hash> leaves;
   for (const auto* piece : {&copied, &more}) {
-    for (const ByteView leaf : piece->leaves) leaves.push_back(record::leaf_hash(leaf));
+    for (const ByteView leaf : piece->leaves) leaves.push_back(ledger::leaf_hash(leaf));
   }
-  const record::Tree after = tree(0, more.checkpoint);
-  EXPECT_EQ(after, (record::Tree{leaves.size(), record::tree_root(leaves)}));
-  EXPECT_TRUE(record::extends(after, before, more.consistency));
+  const ledger::Tree after = tree(0, more.checkpoint);
+  EXPECT_EQ(after, (ledger::Tree{leaves.size(), ledger::tree_root(leaves)}));
+  EXPECT_TRUE(ledger::extends(after, before, more.consistency));
   // Who asked stands behind a salted hash; the text came along.
-  const auto leaf = record::decode_leaf(record::unpacked(more.leaves).back()).value();
-  const auto& verdict = std::get<record::Verdict>(leaf.record.body);
+  const auto leaf = ledger::decode_leaf(ledger::unpacked(more.leaves).back()).value();
+  const auto& verdict = std::get<ledger::Verdict>(leaf.record.body);
   bool names_requester = false;
-  for (const record::TextView text : more.texts) {
-    if (record::salted_hash(text.salt, text.text) != verdict.evidence.at(0).person) continue;
+  for (const ledger::TextView text : more.texts) {
+    if (ledger::salted_hash(text.salt, text.text) != verdict.evidence.at(0).person) continue;
     names_requester = text_of(text.text) == "requester";
   }
   EXPECT_TRUE(names_requester);
@@ -99,28 +100,28 @@ TEST_F(Ledgers, OfACertificateTheAuditorGetsTheStatementAndTheProfile) {
   const std::uint64_t before = tree(0, history(0, 0).checkpoint).size;
   receipt(0, asked, world_.sign_with(0, *root, world_.request_for(asked, world_.requester)));
   const auto page = history(0, before);
-  const auto leaf = record::decode_leaf(record::unpacked(page.leaves).back()).value();
-  const auto& verdict = std::get<record::Verdict>(leaf.record.body);
-  const std::vector<record::Text> texts = record::unpacked(page.texts);
-  const auto found = std::ranges::find_if(texts, [&](const record::TextView text) {
+  const auto leaf = ledger::decode_leaf(ledger::unpacked(page.leaves).back()).value();
+  const auto& verdict = std::get<ledger::Verdict>(leaf.record.body);
+  const std::vector<ledger::Text> texts = ledger::unpacked(page.texts);
+  const auto found = std::ranges::find_if(texts, [&](const ledger::TextView text) {
     return statement::request_id(text.text) == verdict.request_id;
   });
   ASSERT_NE(found, texts.end());
-  EXPECT_EQ(found->salt, record::Salt{});
+  EXPECT_EQ(found->salt, ledger::Salt{});
   EXPECT_EQ(statement::parse(found->text).value(), asked);
-  EXPECT_TRUE(std::ranges::any_of(page.texts, [&](const record::TextView text) {
-    return record::profile_hash(text.text) == verdict.profile;
+  EXPECT_TRUE(std::ranges::any_of(page.texts, [&](const ledger::TextView text) {
+    return ledger::profile_hash(text.text) == verdict.profile;
   })) << "by which others can tell how long any certificate of it lasts";
 }
 
 TEST_F(Ledgers, PackedAndPlainAnswersGiveTheSameCopyAndOlderClientsGetNoNewField) {
   sign_a_file();
-  const wire::v1::Answer plain = sent_history(driver::HistoryForm::plain);
-  const wire::v1::Answer packed = sent_history(driver::HistoryForm::packed);
+  const wire::v1::Answer plain = sent_history(rpc::HistoryForm::plain);
+  const wire::v1::Answer packed = sent_history(rpc::HistoryForm::packed);
   EXPECT_EQ(plain.history().packed_leaves() + plain.history().packed_texts(), "");
   EXPECT_EQ(packed.history().leaves_size() + packed.history().texts_size(), 0);
-  const audit::Page expected = driver::decode_history(plain).value();
-  const audit::Page page = driver::decode_history(packed).value();
+  const audit::Page expected = rpc::decode_history(plain).value();
+  const audit::Page page = rpc::decode_history(packed).value();
   EXPECT_EQ(page.leaves.size(), world_.hosts[0]->records());
   EXPECT_FALSE(page.texts.empty() || page.consistency.empty());
   EXPECT_EQ(page.leaves, expected.leaves);
@@ -131,25 +132,25 @@ TEST_F(Ledgers, PackedAndPlainAnswersGiveTheSameCopyAndOlderClientsGetNoNewField
 
 TEST_F(Ledgers, AuditorRefusesPacksThatAreCutMixedOrCrowded) {
   sign_a_file();
-  std::vector<wire::v1::Answer> wrong(4, sent_history(driver::HistoryForm::packed));
+  std::vector<wire::v1::Answer> wrong(4, sent_history(rpc::HistoryForm::packed));
   wrong[0].mutable_history()->mutable_packed_leaves()->pop_back();
   wrong[1].mutable_history()->mutable_packed_texts()->push_back('x');
   wrong[2].mutable_history()->add_leaves("leaf");
   wrong[3].mutable_history()->add_texts()->set_salt(std::string(16, 's'));
   for (const wire::v1::Answer& one : wrong)
-    EXPECT_EQ(driver::decode_history(one).error().code, Code::malformed);
+    EXPECT_EQ(rpc::decode_history(one).error().code, Code::malformed);
   wire::v1::Answer crowded;
-  crowded.mutable_history()->set_packed_leaves(std::string(4 * (wire::most_fields + 1), '\0'));
-  EXPECT_EQ(driver::decode_history(crowded).error().code, Code::too_large);
+  crowded.mutable_history()->set_packed_leaves(std::string(4 * (wire::max_fields + 1), '\0'));
+  EXPECT_EQ(rpc::decode_history(crowded).error().code, Code::too_large);
 }
 
 TEST_F(Ledgers, NodeNamesItsPackingAndKnowsOnlyOne) {
-  const auto features = node::encode(world_.ask(0, node::Describe{})).description().features();
+  const auto features = node::encode(world_.call(0, node::Describe{})).description().features();
   EXPECT_EQ(std::count(features.begin(), features.end(), "packed"), 1);
   EXPECT_TRUE(std::is_sorted(features.begin(), features.end()));
-  wire::v1::Ask ask = driver::history_ask({0, 1, 0});
-  ask.mutable_history()->set_packed(2);
-  EXPECT_EQ(node::decode(ask).error().code, Code::malformed);
+  wire::v1::Ask call = rpc::history_call({0, 1, 0});
+  call.mutable_history()->set_packed(2);
+  EXPECT_EQ(node::decode(call).error().code, Code::malformed);
 }
 
 TEST_F(Ledgers, OnlyAuditorsAreShownTheLedger) {
@@ -159,40 +160,41 @@ TEST_F(Ledgers, OnlyAuditorsAreShownTheLedger) {
 }
 
 TEST_F(Ledgers, BeginsAgainWithARecordOfWhatItFound) {
-  const record::Tree before = tree(1, history(1, 0).checkpoint);
+  const ledger::Tree before = tree(1, history(1, 0).checkpoint);
   world_.hosts[1]->crash();
   world_.start(1);
   const auto after = history(1, before.size, before.size);
-  const auto leaf = record::decode_leaf(record::unpacked(after.leaves).at(0)).value();
-  const auto& start = std::get<record::Start>(leaf.record.body);
-  EXPECT_EQ((record::Tree{start.tree_size, start.tree_root}), before);
+  const auto leaf = ledger::decode_leaf(ledger::unpacked(after.leaves).at(0)).value();
+  const auto& start = std::get<ledger::Start>(leaf.record.body);
+  EXPECT_EQ((ledger::Tree{start.tree_size, start.tree_root}), before);
 }
 
 TEST_F(Ledgers, NodesOfOneRootCosignEachOther) {
   const std::string note = history(0, 0).checkpoint;
-  const auto cosigned = std::get<node::Cosigned>(world_.ask(1, node::Cosign{note, 0, {}}));
-  const record::Checkpoint checkpoint =
-      record::open_note(note, origin(0), world_.hosts[0]->identity()).value();
-  const auto description = std::get<node::Description>(world_.ask(1, node::Describe{}));
+  const auto cosigned = std::get<node::Cosigned>(world_.call(1, node::Cosign{note, 0, {}}));
+  const ledger::Checkpoint checkpoint =
+      ledger::open_note(note, origin(0), world_.hosts[0]->identity()).value();
+  const auto description = std::get<node::Description>(world_.call(1, node::Describe{}));
   const auto key = ed25519::Point::parse(description.cosigner).value();
-  EXPECT_EQ(record::open_cosignature(cosigned.cosignature, checkpoint, origin(1), key).value(),
+  EXPECT_EQ(ledger::open_cosignature(cosigned.cosignature, checkpoint, origin(1), key).value(),
             world_.now_s());
   // The carrier is told where its proof must begin.
   const statement::Statement asked = world_.file_statement(*files_);
   receipt(0, asked, world_.sign_with(0, *files_, world_.request_for(asked, world_.requester)));
   const std::string newer = history(0, 0).checkpoint;
-  const auto size = std::get<node::Cosigned>(world_.ask(1, node::Cosign{newer, 0, {}}));
+  const auto size = std::get<node::Cosigned>(world_.call(1, node::Cosign{newer, 0, {}}));
   EXPECT_EQ(size.size, checkpoint.tree.size);
   EXPECT_TRUE(size.cosignature.empty());
   const auto proof = history(0, 0, size.size).consistency;
-  const auto again = std::get<node::Cosigned>(world_.ask(1, node::Cosign{newer, size.size, proof}));
+  const auto again =
+      std::get<node::Cosigned>(world_.call(1, node::Cosign{newer, size.size, proof}));
   EXPECT_FALSE(again.cosignature.empty());
 }
 
 TEST_F(Ledgers, NobodyCosignsAStranger) {
   const auto stranger = ed25519::SigningKey::draw(world_.entropy);
-  const std::string note = record::sign_note({"test/alpha", {7, {}}}, stranger);
-  EXPECT_EQ(code_of(world_.ask(1, node::Cosign{note, 0, {}})), Code::signature_invalid);
+  const std::string note = ledger::sign_note({"test/alpha", {7, {}}}, stranger);
+  EXPECT_EQ(code_of(world_.call(1, node::Cosign{note, 0, {}})), Code::signature_invalid);
 }
 
 TEST_F(Ledgers, NodeRefusesToStartOnALedgerThatWasRewritten) {
@@ -210,17 +212,17 @@ TEST_F(Ledgers, StartsShareOneVeilOfThePeopleUntilItsTextIsErased) {
     host.crash();
     world_.start(0);
     const node::HistoryAnswer all = history(0, 0);
-    std::set<record::Hash> salted_hashes;
-    record::Hash last{};
+    std::set<ledger::Hash> salted_hashes;
+    ledger::Hash last{};
     for (const ByteView leaf : all.leaves) {
-      const record::Record record = record::decode_leaf(leaf).value().record;
-      if (const auto* people = std::get_if<record::People>(&record.body)) {
+      const ledger::Record record = ledger::decode_leaf(leaf).value().record;
+      if (const auto* people = std::get_if<ledger::People>(&record.body)) {
         salted_hashes.insert({people->before, people->now});
         last = people->now;
       }
     }
-    const auto is_last = [&](const record::TextView text) {
-      return record::salted_hash(text.salt, text.text) == last;
+    const auto is_last = [&](const ledger::TextView text) {
+      return ledger::salted_hash(text.salt, text.text) == last;
     };
     EXPECT_EQ(std::ranges::count_if(all.texts, is_last), 1);
     return salted_hashes.size();
@@ -246,7 +248,7 @@ TEST_F(Ledgers, ALostSegmentRefusesPullsAndStopsNoSigning) {
   ASSERT_TRUE(std::filesystem::remove(world_.folder / host.name / "archive" / "0.leaves"));
   world_.start(0);
   sign_a_file();
-  EXPECT_EQ(code_of(world_.ask(0, node::History{0, 1000, 0})), Code::ledger_unavailable);
+  EXPECT_EQ(code_of(world_.call(0, node::History{0, 1000, 0})), Code::ledger_unavailable);
 }
 
 }  // namespace

@@ -29,7 +29,7 @@ class SetLimits : public AcmeNodes {
     return most;
   }
   std::string begin_new_look() {
-    const std::optional<node::Answer> refused = begin_validation(order_of(terms_for(), {0}));
+    const std::optional<node::Answer> refused = begin_validation(order_of(order_params_for(), {0}));
     return refused ? outcome(*refused) : "done";
   }
 
@@ -39,19 +39,19 @@ class SetLimits : public AcmeNodes {
 
 TEST_F(SetLimits, Commits) {
   set("commits_a_second = 3");
-  EXPECT_EQ(taken(9, [&] { return outcome(ask(0, node::Commit{root.root_id(), 1, 1})); }), 3);
+  EXPECT_EQ(taken(9, [&] { return outcome(call(0, node::Commit{root.root_id(), 1, 1})); }), 3);
 }
 
 TEST_F(SetLimits, Pairs) {
   set("pairs_a_second = 1024");
-  EXPECT_EQ(taken(32, [&] { return outcome(ask(0, node::Commit{root.root_id(), 1, 64})); }), 16);
+  EXPECT_EQ(taken(32, [&] { return outcome(call(0, node::Commit{root.root_id(), 1, 64})); }), 16);
 }
 
 TEST_F(SetLimits, StampsAreLimitedAndARaiseTakesEffectAtOnce) {
   set("stamps_a_minute = 3");
-  EXPECT_EQ(taken(9, [&] { return outcome(stamp(terms_for())); }), 3);
+  EXPECT_EQ(taken(9, [&] { return outcome(stamp(order_params_for())); }), 3);
   set("stamps_a_minute = 90000");
-  EXPECT_EQ(taken(9, [&] { return outcome(stamp(terms_for())); }), 9);
+  EXPECT_EQ(taken(9, [&] { return outcome(stamp(order_params_for())); }), 9);
 }
 
 TEST_F(SetLimits, LooksAMinute) {
@@ -68,7 +68,7 @@ TEST_F(SetLimits, LooksUnderWayMayBeFewerOrMoreThanByDefault) {
 
 TEST_F(SetLimits, ProbesOfAnAddress) {
   set("probes_of_an_address_a_minute = 3");
-  const acme::Order order = order_of(terms_for());
+  const acme::Order order = order_of(order_params_for());
   EXPECT_EQ(taken(9, [&] { return outcome(validation(order, proving(order))); }), 3);
 }
 

@@ -16,21 +16,21 @@ class Migration : public ::testing::Test {
     users_ = world_.create_root("ssh-users", "ssh-user-ca");
     ASSERT_TRUE(users_);
     asked_ = world_.certificate_statement(*users_);
-    first_ = signed_part(ask());
+    first_ = signed_part(call());
   }
   Host& host() { return *world_.hosts[0]; }
-  node::Answer ask() {
+  node::Answer call() {
     return world_.sign_with(0, *users_, world_.request_for(asked_, world_.requester));
   }
-  static record::SignedVerdict signed_part(const node::Answer& answer) {
+  static ledger::SignedVerdict signed_part(const node::Answer& answer) {
     auto verdict =
-        record::decode_signed_verdict(std::get<node::PartialAnswer>(answer).verdict).value();
+        ledger::decode_signed_verdict(std::get<node::PartialAnswer>(answer).verdict).value();
     verdict.receipt.clear();
     return verdict;
   }
   Result<std::uint64_t> downgrade() {
-    return node::migration::downgrade(host().store(), host().core().ledger(), host().signing_key(),
-                                      [](std::uint64_t, std::uint64_t) {});
+    return node::downgrade_format(host().store(), host().core().ledger(), host().signing_key(),
+                                  [](std::uint64_t, std::uint64_t) {});
   }
   void restart() {
     host().crash();
@@ -46,7 +46,7 @@ class Migration : public ::testing::Test {
   QuorumFixture world_;
   std::optional<ceremony::EpochRecord> users_;
   statement::Statement asked_;
-  record::SignedVerdict first_;
+  ledger::SignedVerdict first_;
 };
 
 TEST_F(Migration, AnApprovalAndItsSerialGoBackAndForth) {
@@ -58,7 +58,7 @@ TEST_F(Migration, AnApprovalAndItsSerialGoBackAndForth) {
     EXPECT_EQ(count("serial JOIN verdict USING (request_id)"), 1);
     restart();
     EXPECT_EQ(host().store().layout_number().value(), 4);
-    EXPECT_TRUE(signed_part(ask()) == first_);
+    EXPECT_TRUE(signed_part(call()) == first_);
   }
 }
 
@@ -66,7 +66,7 @@ TEST_F(Migration, AForgedOldRowIsNotBlessed) {
   ASSERT_TRUE(downgrade().has_value());
   edit("UPDATE verdict SET stands_until = 9000000000");
   restart();
-  EXPECT_EQ(code_of(ask()), Code::ledger_unavailable);
+  EXPECT_EQ(code_of(call()), Code::ledger_unavailable);
 }
 
 TEST_F(Migration, EvidenceAddedToTheOldTableDoesNotBecomeATokenWhenItsRowIsRenewed) {
@@ -74,7 +74,7 @@ TEST_F(Migration, EvidenceAddedToTheOldTableDoesNotBecomeATokenWhenItsRowIsRenew
   edit("INSERT INTO listed SELECT request_id, policy_file, vouched FROM verdict");
   restart();
   ASSERT_TRUE(host().reload(host().policy() + "# changed\n", world_.now()));
-  EXPECT_TRUE(signed_part(ask()) == first_);
+  EXPECT_TRUE(signed_part(call()) == first_);
   ASSERT_EQ(count("answer WHERE length(proof) = 32"), 1);
   edit("DELETE FROM listed");
   ASSERT_TRUE(downgrade().has_value());
@@ -91,7 +91,7 @@ TEST_F(Migration, AForgedRowIsNotSignedOnTheWayBackAndNothingChanges) {
 }
 
 TEST_F(Migration, RequestsThatEndedADayBeforeTheLastRecordAreLeftBehind) {
-  world_.clock_ms = (asked_.not_after + store::Verdicts::kept_s + 1) * 1000;
+  world_.clock_ms = (asked_.not_after + store::Verdicts::retention_s + 1) * 1000;
   restart();  // which is the last record
   ASSERT_TRUE(downgrade().has_value());
   ASSERT_EQ(count("verdict"), 1);

@@ -46,7 +46,7 @@ struct Scene {
   QuorumFixture world;
   ceremony::EpochRecord root = world.create_root("files", "file").value();
 
-  Bytes ask() { return world.request_for(world.file_statement(root), world.requester); }
+  Bytes call() { return world.request_for(world.file_statement(root), world.requester); }
   std::vector<frost::Commitment> pairs() { return world.commitments(root, {0, 1}); }
   node::Answer sign(const Bytes& request, const std::vector<frost::Commitment>& pairs) {
     return world.sign(0, root, request, pairs);
@@ -58,12 +58,13 @@ struct Scene {
     const auto chosen = pairs();
     const node::Answer answer = sign(asked, chosen);
     const auto& partial = std::get<node::PartialAnswer>(answer);
-    const auto parsed = statement::parse(quorate::request::decode(asked)->statement).value();
+    const auto parsed =
+        statement::parse(quorate::statement::decode_request(asked)->statement).value();
     const auto key = statement::ed25519_root(root.root_id()).value();
     const auto package =
         frost::Package::make(root.quorum(), statement::to_be_signed(parsed, key).value(), chosen)
             .value();
-    const auto body = signing::decode_partial(partial.partial.body).value();
+    const auto body = ceremony::decode_partial(partial.partial.body).value();
     return frost::check(body.partial, package, root.verification_shares()->at(body.partial.signer));
   }
   void restart() {
@@ -75,21 +76,21 @@ struct Scene {
 bool uses_a_pair_twice() {
   Scene scene;
   const auto pairs = scene.pairs();
-  EXPECT_TRUE(scene.gives_partial(scene.ask(), pairs));
-  return scene.gives_partial(scene.ask(), pairs);
+  EXPECT_TRUE(scene.gives_partial(scene.call(), pairs));
+  return scene.gives_partial(scene.call(), pairs);
 }
 
 bool uses_a_pair_again_after_a_restart() {
   Scene scene;
   const auto pairs = scene.pairs();
-  EXPECT_TRUE(scene.gives_partial(scene.ask(), pairs));
+  EXPECT_TRUE(scene.gives_partial(scene.call(), pairs));
   scene.restart();
-  return scene.gives_partial(scene.ask(), pairs);
+  return scene.gives_partial(scene.call(), pairs);
 }
 
 bool answers_before_it_is_durable() {
   Scene scene;
-  EXPECT_TRUE(scene.gives_partial(scene.ask(), scene.pairs()));
+  EXPECT_TRUE(scene.gives_partial(scene.call(), scene.pairs()));
   const std::uint64_t records = scene.world.hosts[0]->records();
   scene.restart();
   return scene.world.hosts[0]->records() != records + 1 + 1;  // start, and who is who
@@ -97,21 +98,21 @@ bool answers_before_it_is_durable() {
 
 bool signs_other_bytes_the_second_time() {
   Scene scene;
-  const Bytes request = scene.ask();
+  const Bytes request = scene.call();
   EXPECT_TRUE(scene.gives_right_partial(request));
   return !scene.gives_right_partial(request);
 }
 
 bool sends_a_wrong_partial() {
   Scene scene;
-  return !scene.gives_right_partial(scene.ask());
+  return !scene.gives_right_partial(scene.call());
 }
 
 bool judges_by_a_clock_that_was_set_back() {
   Scene scene;
-  EXPECT_TRUE(scene.gives_partial(scene.ask(), scene.pairs()));
+  EXPECT_TRUE(scene.gives_partial(scene.call(), scene.pairs()));
   scene.world.clock_ms -= 3'600'000;
-  return scene.gives_partial(scene.ask(), scene.pairs());
+  return scene.gives_partial(scene.call(), scene.pairs());
 }
 
 bool loses_its_share_between_confirm_and_activation() {
@@ -119,7 +120,7 @@ bool loses_its_share_between_confirm_and_activation() {
   ceremony.world.hosts[0]->crash();
   ceremony.world.start(0);
   EXPECT_TRUE(ceremony.activates());
-  const node::Answer answer = ceremony.world.ask(0, node::Describe{});
+  const node::Answer answer = ceremony.world.call(0, node::Describe{});
   return std::get<node::Description>(answer).roots.at(0).state == "share_missing";
 }
 
@@ -133,7 +134,7 @@ bool takes_a_list_with_a_member_twice() {
   Scene scene;
   auto pairs = scene.pairs();
   pairs[1] = pairs[0];
-  return scene.gives_partial(scene.ask(), pairs);
+  return scene.gives_partial(scene.call(), pairs);
 }
 
 bool takes_the_identity_for_a_point() {
@@ -168,7 +169,7 @@ TEST(PlantedBugs, DoWhatTheyAreNamedFor) {
 
 TEST(PlantedBugs, ANodeThrowsAwayAPartialThatItComputedWrongly) {
   Scene scene;
-  const Bytes request = scene.ask();
+  const Bytes request = scene.call();
   const auto pairs = scene.pairs();
   const Listening listening("fault: custody computes wrongly");
   EXPECT_EQ(code_of(scene.sign(request, pairs)), Code::custody_unavailable);

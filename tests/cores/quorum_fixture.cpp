@@ -46,26 +46,27 @@ ed25519::Point QuorumFixture::add_client(const std::string& name) {
 
 Bytes QuorumFixture::propose(const std::string& name, const std::string& purpose,
                              std::uint16_t threshold) {
-  ceremony_leader::NewRoot root{name, purpose, threshold, {}};
+  ceremony::NewRoot root{name, purpose, threshold, {}};
   root.terms = terms;
   for (const auto& host : hosts) root.members.push_back(host->identity());
-  return ceremony::encode(ceremony_leader::propose(root, now_s(), entropy).value());
+  return ceremony::encode(ceremony::propose(root, now_s(), entropy).value());
 }
 
 Bytes QuorumFixture::request_for(const statement::Statement& asked, const Person& who,
                                  const Person* approver) const {
   const Bytes bytes = statement::encode(asked);
-  request::Request request{bytes, {}};
-  EXPECT_TRUE(request::add(request, {request::requester, who.sshsig("quorate-request", bytes)}));
+  statement::Request request{bytes, {}};
+  EXPECT_TRUE(statement::add_evidence(
+      request, {statement::requester_evidence, who.sshsig("quorate-request", bytes)}));
   if (approver != nullptr) {
     Bytes evidence;
     append(evidence,
-           request::encode(request::Approval{
+           statement::encode(statement::Approval{
                statement::request_id(bytes), asked.root_id, now_s(), asked.not_after, {}}));
-    append(evidence, approver->sshsig(request::approval_namespace, evidence));
-    EXPECT_TRUE(request::add(request, {request::approval, evidence}));
+    append(evidence, approver->sshsig(statement::approval_namespace, evidence));
+    EXPECT_TRUE(statement::add_evidence(request, {statement::approval_evidence, evidence}));
   }
-  return request::encode(request);
+  return statement::encode(request);
 }
 
 statement::Statement QuorumFixture::file_statement(const ceremony::EpochRecord& root) {
@@ -107,7 +108,7 @@ std::vector<frost::Commitment> QuorumFixture::commitments(const ceremony::EpochR
                                                           const std::vector<std::size_t>& chosen) {
   std::vector<frost::Commitment> all;
   for (const std::size_t host : chosen) {
-    const node::Answer answer = ask(host, node::Commit{root.root_id(), root.members.epoch, 1});
+    const node::Answer answer = call(host, node::Commit{root.root_id(), root.members.epoch, 1});
     const auto* pairs = std::get_if<node::Commitments>(&answer);
     if (pairs == nullptr) {
       ADD_FAILURE() << hosts[host]->name << " gave no commitments: "
@@ -124,27 +125,25 @@ std::optional<ceremony::EpochRecord> QuorumFixture::create_root(const std::strin
                                                                 const std::string& purpose,
                                                                 std::uint16_t threshold) {
   const Bytes proposal = propose(name, purpose, threshold);
-  ceremony_leader::Plan plan{proposal, {administrator.sshsig("quorate-proposal", proposal)}, {}};
+  ceremony::Plan plan{proposal, {administrator.sshsig("quorate-proposal", proposal)}, {}};
   for (std::uint32_t i = 0; i < static_cast<std::uint32_t>(hosts.size()); ++i) {
     plan.names.emplace(frost::Identifier::make(i + 1u).value(), hosts[i]->name);
   }
-  ceremony_leader::Leader leader = ceremony_leader::Leader::make(std::move(plan)).value();
-  std::vector<ceremony_leader::Action> todo = leader.handle(clock_ms, ceremony_leader::Start{});
+  ceremony::Leader leader = ceremony::Leader::make(std::move(plan)).value();
+  std::vector<ceremony::Action> todo = leader.handle(clock_ms, ceremony::Start{});
   while (!todo.empty()) {
-    const ceremony_leader::Action action = todo.front();
+    const ceremony::Action action = todo.front();
     todo.erase(todo.begin());
-    if (const auto* finished = std::get_if<ceremony_leader::Finished>(&action))
-      return finished->record;
-    if (const auto* failed = std::get_if<ceremony_leader::Failed>(&action)) {
+    if (const auto* finished = std::get_if<ceremony::Finished>(&action)) return finished->record;
+    if (const auto* failed = std::get_if<ceremony::Failed>(&action)) {
       ADD_FAILURE() << failed->report.error.message;
       return std::nullopt;
     }
-    const auto* send = std::get_if<ceremony_leader::Send>(&action);
+    const auto* send = std::get_if<ceremony::Send>(&action);
     if (send == nullptr) continue;  // progress, and waking up: nobody waits here
     const std::size_t host = send->member.number() - 1u;
-    const ceremony_leader::Event event = sim::ceremony_event(send->member, ask(host, send->ask));
-    for (ceremony_leader::Action& next : leader.handle(clock_ms, event))
-      todo.push_back(std::move(next));
+    const ceremony::Event event = sim::ceremony_event(send->member, call(host, send->call));
+    for (ceremony::Action& next : leader.handle(clock_ms, event)) todo.push_back(std::move(next));
   }
   ADD_FAILURE() << "the leader had nothing more to do";
   return std::nullopt;

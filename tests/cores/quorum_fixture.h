@@ -34,7 +34,7 @@ class Host {
         cosigner_(ed25519::SigningKey::draw(entropy_)),
         toml_(toml),
         policy_(policy),
-        process_({config_, folder / "node.db", store::real_files(), token, entropy_, identity_,
+        process_({config_, folder / "node.db", sql::real_files(), token, entropy_, identity_,
                   cosigner_}) {
     std::filesystem::create_directories(folder);
   }
@@ -43,7 +43,7 @@ class Host {
 
   // Everything that was in memory is gone; disk and token are as they were.
   void crash() { process_.kill(); }
-  Status start(const node::Now& now, node::ClockWord word = node::ClockWord::none) {
+  Status start(const node::Now& now, node::ClockConfirmation word = node::ClockConfirmation::none) {
     QUORATE_TRY(config_, config::parse(toml_, "node.toml"));
     QUORATE_TRY(node::PolicyFiles policy, sim::read_policy(policy_, pinned_keys));
     return process_.start(std::move(policy), now, word);
@@ -67,9 +67,9 @@ class Host {
   }
   const std::string& policy() const { return policy_; }
   // Nothing: it waits for a provider's keys.
-  std::optional<node::Answer> handle(const ed25519::Point& client, node::Ask ask,
+  std::optional<node::Answer> handle(const ed25519::Point& client, node::Call call,
                                      const node::Now& now) {
-    return process_.ask(client, std::move(ask), now);
+    return process_.call(client, std::move(call), now);
   }
   bool is_up() const { return process_.is_up(); }
   node::Core& core() { return process_.core(); }
@@ -125,7 +125,7 @@ class QuorumFixture {
     const Status started = hosts[host]->start(now());
     ASSERT_TRUE(started.has_value()) << started.error().message;
   }
-  node::Answer ask(std::size_t host, node::Ask what) {
+  node::Answer call(std::size_t host, node::Call what) {
     return hosts[host]->handle(desk.public_key(), std::move(what), now()).value();
   }
 
@@ -149,8 +149,8 @@ class QuorumFixture {
                                              const std::vector<std::size_t>& chosen);
   node::Answer sign(std::size_t host, const ceremony::EpochRecord& root, const Bytes& request,
                     const std::vector<frost::Commitment>& commitments) {
-    return ask(host, node::SignAsk{request, root.root_id(), root.members.epoch,
-                                   frost::encoded(commitments)});
+    return call(host, node::SignCall{request, root.root_id(), root.members.epoch,
+                                     frost::encoded(commitments)});
   }
   // One node's whole answer to a request, with fresh commitments of it and the next host.
   node::Answer sign_with(std::size_t host, const ceremony::EpochRecord& root,

@@ -14,8 +14,8 @@
 namespace quorate::testing {
 namespace {
 
-ed25519::Signature ed25519_signature_of(const coordinator::Finished& finished) {
-  return layout::Reader(finished.signature).array<64>("signature").value();
+ed25519::Signature ed25519_signature_of(const signing::Finished& finished) {
+  return encoding::Reader(finished.signature).array<64>("signature").value();
 }
 
 TEST(QuorumInOneThread, CreatesARootAndSignsAFileThatSshsigAccepts) {
@@ -26,8 +26,8 @@ TEST(QuorumInOneThread, CreatesARootAndSignsAFileThatSshsigAccepts) {
   const Bytes content = {'h', 'e', 'l', 'l', 'o'};
   crypto_hash_sha512(std::get<statement::File>(asked.body).sha512.data(), content.data(), 5);
 
-  const coordinator::Action end = gather(world, *root, asked);
-  const auto* finished = std::get_if<coordinator::Finished>(&end);
+  const signing::Action end = gather(world, *root, asked);
+  const auto* finished = std::get_if<signing::Finished>(&end);
   ASSERT_NE(finished, nullptr);
   const ssh::Sshsig artifact =
       ssh::file_signature("file", root->group_key(), ed25519_signature_of(*finished));
@@ -41,8 +41,8 @@ TEST(QuorumInOneThread, AnyOneNodeMayBeDown) {
   ASSERT_TRUE(root);
   for (std::size_t down = 0; down < 3; ++down) {
     world.hosts[down]->crash();
-    const coordinator::Action end = gather(world, *root, world.file_statement(*root));
-    EXPECT_TRUE(std::holds_alternative<coordinator::Finished>(end)) << down << " was down";
+    const signing::Action end = gather(world, *root, world.file_statement(*root));
+    EXPECT_TRUE(std::holds_alternative<signing::Finished>(end)) << down << " was down";
     world.start(down);
   }
 }
@@ -53,13 +53,13 @@ TEST(QuorumInOneThread, TwoDownIsTooFewAndNamesBoth) {
   ASSERT_TRUE(root);
   world.hosts[0]->crash();
   world.hosts[2]->crash();
-  const coordinator::Action end = gather(world, *root, world.file_statement(*root));
-  const auto* failed = std::get_if<coordinator::Failed>(&end);
+  const signing::Action end = gather(world, *root, world.file_statement(*root));
+  const auto* failed = std::get_if<signing::Failed>(&end);
   ASSERT_NE(failed, nullptr);
-  EXPECT_EQ(failed->report.outcome, coordinator::Outcome::too_few_nodes);
+  EXPECT_EQ(failed->report.outcome, signing::Outcome::too_few_nodes);
   std::vector<std::string> missing;
-  for (const coordinator::NodeReport& node : failed->report.nodes) {
-    if (node.conduct == coordinator::Conduct::unreachable) missing.push_back(node.name);
+  for (const signing::NodeReport& node : failed->report.nodes) {
+    if (node.conduct == signing::SignerStatus::unreachable) missing.push_back(node.name);
   }
   EXPECT_EQ(missing, (std::vector<std::string>{"alpha", "charlie"}));
 }
@@ -73,8 +73,8 @@ TEST(QuorumInOneThread, TwoPairsOfNodesMakeCertificatesThatDifferInTheSignatureO
   std::vector<ed25519::Signature> signatures;
   for (const std::size_t down : {0u, 2u}) {
     world.hosts[down]->crash();
-    const coordinator::Action end = gather(world, *root, asked);
-    const auto* finished = std::get_if<coordinator::Finished>(&end);
+    const signing::Action end = gather(world, *root, asked);
+    const auto* finished = std::get_if<signing::Finished>(&end);
     ASSERT_NE(finished, nullptr);
     signatures.push_back(ed25519_signature_of(*finished));
     world.start(down);
@@ -97,8 +97,8 @@ TEST(QuorumInOneThread, LargerQuorumsWork) {
   ASSERT_TRUE(root);
   world.hosts[1]->crash();
   world.hosts[4]->crash();
-  const coordinator::Action end = gather(world, *root, world.file_statement(*root));
-  EXPECT_TRUE(std::holds_alternative<coordinator::Finished>(end));
+  const signing::Action end = gather(world, *root, world.file_statement(*root));
+  EXPECT_TRUE(std::holds_alternative<signing::Finished>(end));
 }
 
 }  // namespace

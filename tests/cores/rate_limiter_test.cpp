@@ -6,12 +6,12 @@ namespace quorate::node {
 namespace {
 
 TEST(RateLimiter, CountWithinTheirWindowHoweverLongTheyGoOn) {
-  RateLimiter attempts(100, 4);
+  containers::RateLimiter attempts(100, 4);
   const ByteView key = bytes_of("alice");
   for (std::uint64_t now_ms = 0; now_ms < 1000; now_ms += 10) {
-    const bool has_room = now_ms % 100 < 30;
-    EXPECT_EQ(attempts.is_full(key, 6, now_ms), !has_room) << now_ms;
-    EXPECT_EQ(attempts.count(key, 6, now_ms, 2), has_room) << now_ms;
+    const bool has_capacity = now_ms % 100 < 30;
+    EXPECT_EQ(attempts.is_full(key, 6, now_ms), !has_capacity) << now_ms;
+    EXPECT_EQ(attempts.count(key, 6, now_ms, 2), has_capacity) << now_ms;
   }
   EXPECT_FALSE(attempts.count(bytes_of("bob"), 6, 1000, 7));
   EXPECT_TRUE(attempts.count({}, 1, 1000));
@@ -19,7 +19,7 @@ TEST(RateLimiter, CountWithinTheirWindowHoweverLongTheyGoOn) {
 }
 
 TEST(RateLimiter, ForgetWhoeverWasQuietLongest) {
-  RateLimiter attempts(1000, 2);
+  containers::RateLimiter attempts(1000, 2);
   std::uint64_t now_ms = 0;
   for (const std::string_view name : {"alice", "bob", "alice", "carol"})
     ASSERT_TRUE(attempts.count(bytes_of(name), 2, ++now_ms));

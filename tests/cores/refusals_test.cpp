@@ -83,19 +83,20 @@ TEST_F(Refusals, StrangersAndTheAdministratorWhoMayNotAsk) {
 TEST_F(Refusals, EvidenceOverAnotherStatement) {
   const Bytes statement = statement::encode(file());
   const Bytes other = statement::encode(file());
-  request::Request request{statement, {}};
-  ASSERT_TRUE(request::add(
-      request, {request::requester, world_.requester.sshsig("quorate-request", other)}));
-  EXPECT_EQ(code_of(world_.sign_with(0, *files_, request::encode(request))),
+  statement::Request request{statement, {}};
+  ASSERT_TRUE(statement::add_evidence(
+      request, {statement::requester_evidence, world_.requester.sshsig("quorate-request", other)}));
+  EXPECT_EQ(code_of(world_.sign_with(0, *files_, statement::encode(request))),
             Code::signature_invalid);
 }
 
 TEST_F(Refusals, EvidenceMadeForAnotherUse) {
   const Bytes statement = statement::encode(file());
-  request::Request request{statement, {}};
-  ASSERT_TRUE(
-      request::add(request, {request::requester, world_.requester.sshsig("file", statement)}));
-  EXPECT_EQ(code_of(world_.sign_with(0, *files_, request::encode(request))), Code::namespace_wrong);
+  statement::Request request{statement, {}};
+  ASSERT_TRUE(statement::add_evidence(
+      request, {statement::requester_evidence, world_.requester.sshsig("file", statement)}));
+  EXPECT_EQ(code_of(world_.sign_with(0, *files_, statement::encode(request))),
+            Code::namespace_wrong);
 }
 
 TEST_F(Refusals, PolicyOfPrincipalsValidityNamespaceAndProfile) {
@@ -128,16 +129,17 @@ TEST_F(Refusals, RefusalOfAKnownRequesterIsSignedAndRecorded) {
   EXPECT_EQ(refused.refusal.error.message,
             "principal root is not in profile certificates; allowed: alice");
   EXPECT_EQ(world_.hosts[0]->records(), before + 1);
-  const auto verdict = record::decode_signed_verdict(refused.verdict);
+  const auto verdict = ledger::decode_signed_verdict(refused.verdict);
   ASSERT_TRUE(verdict.has_value());
-  const record::Asked whom{world_.hosts[0]->identity(), "test/alpha",
-                           statement::request_id(statement::encode(asked)), users_->root_id()};
-  const auto checked = record::check(*verdict, whom, record::Receipts::required);
+  const ledger::ReceiptContext whom{world_.hosts[0]->identity(), "test/alpha",
+                                    statement::request_id(statement::encode(asked)),
+                                    users_->root_id()};
+  const auto checked = ledger::check(*verdict, whom, ledger::Receipts::required);
   ASSERT_TRUE(checked.has_value()) << checked.error().message;
-  EXPECT_EQ(checked->decision, record::Decision::refuse);
+  EXPECT_EQ(checked->decision, ledger::Decision::refuse);
   EXPECT_EQ(checked->code, number(Code::principal_not_allowed));
   EXPECT_EQ(checked->reason,
-            record::salted_hash(refused.salt, bytes_of(refused.refusal.error.message)));
+            ledger::salted_hash(refused.salt, bytes_of(refused.refusal.error.message)));
 }
 
 TEST_F(Refusals, RefusalOfAStrangerIsOnlyCounted) {
@@ -146,7 +148,7 @@ TEST_F(Refusals, RefusalOfAStrangerIsOnlyCounted) {
   for (int i = 0; i < 5; ++i) EXPECT_EQ(code_of(ask_file(file(), stranger)), Code::key_unknown);
   EXPECT_EQ(world_.hosts[0]->records(), before);
   world_.clock_ms += 61'000;
-  (void)world_.ask(0, node::Describe{});
+  (void)world_.call(0, node::Describe{});
   EXPECT_EQ(world_.hosts[0]->records(), before + 1);  // all five in one record
 }
 
@@ -187,16 +189,16 @@ TEST_F(Refusals, NoncePairServesOnce) {
 TEST_F(Refusals, WhoAsksForPairsWithoutEndHasToWait) {
   const node::Commit most{files_->root_id(), 1, 64};
   for (int i = 0; i < 32; ++i) {
-    ASSERT_TRUE(std::holds_alternative<node::Commitments>(world_.ask(0, most))) << i;
+    ASSERT_TRUE(std::holds_alternative<node::Commitments>(world_.call(0, most))) << i;
   }
-  const node::Answer busy = world_.ask(0, most);
+  const node::Answer busy = world_.call(0, most);
   ASSERT_EQ(code_of(busy), Code::busy);
   EXPECT_GE(std::get<node::Refused>(busy).refusal.wait_s, 1U);
   const ed25519::Point other = world_.add_client("other");
   EXPECT_TRUE(std::holds_alternative<node::Commitments>(
       *world_.hosts[0]->handle(other, most, world_.now())));
   world_.clock_ms += 1'000;
-  EXPECT_TRUE(std::holds_alternative<node::Commitments>(world_.ask(0, most)));
+  EXPECT_TRUE(std::holds_alternative<node::Commitments>(world_.call(0, most)));
 }
 
 TEST_F(Refusals, NoncePairOfAnotherClient) {
@@ -204,7 +206,7 @@ TEST_F(Refusals, NoncePairOfAnotherClient) {
   const auto pairs = world_.commitments(*files_, {0, 1});
   const ed25519::Point other = world_.add_client("other");
   const node::Answer answer = *world_.hosts[0]->handle(
-      other, node::SignAsk{request, files_->root_id(), 1, frost::encoded(pairs)}, world_.now());
+      other, node::SignCall{request, files_->root_id(), 1, frost::encoded(pairs)}, world_.now());
   EXPECT_EQ(code_of(answer), Code::nonce_unknown);
 }
 
@@ -234,11 +236,11 @@ TEST_F(Refusals, EpochsThatAreNotTheNodes) {
   const Bytes request = world_.request_for(file(), world_.requester);
   const auto pairs = world_.commitments(*files_, {0, 1});
   const auto behind =
-      world_.ask(0, node::SignAsk{request, files_->root_id(), 2, frost::encoded(pairs)});
+      world_.call(0, node::SignCall{request, files_->root_id(), 2, frost::encoded(pairs)});
   EXPECT_EQ(code_of(behind), Code::epoch_behind);
   EXPECT_EQ(std::get<node::Refused>(behind).refusal.epoch, 1u);
   EXPECT_EQ(
-      code_of(world_.ask(0, node::SignAsk{request, files_->root_id(), 0, frost::encoded(pairs)})),
+      code_of(world_.call(0, node::SignCall{request, files_->root_id(), 0, frost::encoded(pairs)})),
       Code::epoch_ahead);
 }
 
@@ -265,22 +267,23 @@ TEST_F(Refusals, CeremoniesOnlyForOperatorsAndAdministrators) {
   const ed25519::Point plain = world_.add_client("plain");
   const Bytes word = world_.administrator.sshsig("quorate-proposal", proposal);
   EXPECT_EQ(code_of(*world_.hosts[0]->handle(
-                plain, ceremony::Ask(ceremony::ask::Open{proposal, {word}}), world_.now())),
+                plain, ceremony::Call(ceremony::call::Open{proposal, {word}}), world_.now())),
             Code::administrators_missing);
-  EXPECT_EQ(code_of(world_.ask(0, ceremony::Ask(ceremony::ask::Open{proposal, {}}))),
+  EXPECT_EQ(code_of(world_.call(0, ceremony::Call(ceremony::call::Open{proposal, {}}))),
             Code::administrators_missing);
   const Bytes requesters_word = world_.requester.sshsig("quorate-proposal", proposal);
-  EXPECT_EQ(code_of(world_.ask(0, ceremony::Ask(ceremony::ask::Open{proposal, {requesters_word}}))),
-            Code::key_unknown);  // who asks for signatures is nobody here
+  EXPECT_EQ(
+      code_of(world_.call(0, ceremony::Call(ceremony::call::Open{proposal, {requesters_word}}))),
+      Code::key_unknown);  // who asks for signatures is nobody here
   const Bytes other_use = world_.administrator.sshsig("file", proposal);
-  EXPECT_EQ(code_of(world_.ask(0, ceremony::Ask(ceremony::ask::Open{proposal, {other_use}}))),
+  EXPECT_EQ(code_of(world_.call(0, ceremony::Call(ceremony::call::Open{proposal, {other_use}}))),
             Code::namespace_wrong);
 }
 
 TEST_F(Refusals, RootOfANameThatIsTaken) {
   const Bytes proposal = world_.propose("files", "file", 2);
   const Bytes word = world_.administrator.sshsig("quorate-proposal", proposal);
-  EXPECT_EQ(code_of(world_.ask(0, ceremony::Ask(ceremony::ask::Open{proposal, {word}}))),
+  EXPECT_EQ(code_of(world_.call(0, ceremony::Call(ceremony::call::Open{proposal, {word}}))),
             Code::root_exists);
 }
 
@@ -288,7 +291,7 @@ TEST_F(Refusals, CeremonyOutsideItsWindow) {
   const Bytes proposal = world_.propose("more", "file", 2);
   const Bytes word = world_.administrator.sshsig("quorate-proposal", proposal);
   world_.clock_ms += 2ULL * 3600 * 1000;
-  EXPECT_EQ(code_of(world_.ask(0, ceremony::Ask(ceremony::ask::Open{proposal, {word}}))),
+  EXPECT_EQ(code_of(world_.call(0, ceremony::Call(ceremony::call::Open{proposal, {word}}))),
             Code::outside_window);
 }
 

@@ -20,31 +20,31 @@ class Reloading : public ::testing::Test {
   }
 
   Host& host() { return *world_.hosts[0]; }
-  node::Answer ask(const ed25519::Point& client, node::Ask what) {
+  node::Answer call(const ed25519::Point& client, node::Call what) {
     return host().handle(client, std::move(what), world_.now()).value();
   }
-  details::Details details_for(const ed25519::Point& client) {
-    const node::Answer answer = ask(client, node::Describe{.with_details = true});
+  wire::Details details_for(const ed25519::Point& client) {
+    const node::Answer answer = call(client, node::Describe{.with_details = true});
     return std::get<node::Description>(answer).details.value();
   }
   // Signed by that key, for the given port and time.
-  layout::Signed card_by(const ed25519::SigningKey& key, std::uint16_t port, std::uint64_t issued_s,
-                         const std::string& quorum = "test") const {
-    return card::sign({quorum,
-                       "bravo",
-                       "bob",
-                       {"bravo.example", port},
-                       {},
-                       key.public_key(),
-                       world_.desk.public_key(),
-                       issued_s},
-                      key)
+  encoding::Signed card_by(const ed25519::SigningKey& key, std::uint16_t port,
+                           std::uint64_t issued_s, const std::string& quorum = "test") const {
+    return wire::sign_card({quorum,
+                            "bravo",
+                            "bob",
+                            {"bravo.example", port},
+                            {},
+                            key.public_key(),
+                            world_.desk.public_key(),
+                            issued_s},
+                           key)
         .value();
   }
-  node::Answer bring(const layout::Signed& one) { return world_.ask(0, node::CardsAsk{{one}}); }
+  node::Answer bring(const encoding::Signed& one) { return world_.call(0, node::CardsCall{{one}}); }
   std::vector<std::uint16_t> known_ports() {
     std::vector<std::uint16_t> ports;
-    for (const card::NodeCard& one : host().core().known_cards()) ports.push_back(one.address.port);
+    for (const wire::NodeCard& one : host().core().known_cards()) ports.push_back(one.address.port);
     return ports;
   }
 
@@ -58,15 +58,15 @@ TEST_F(Reloading, AClientThatIsGoneIsRefusedAndLosesItsNonces) {
   const std::string with = host().toml();
   const node::Commit commit{files_->root_id(), 1, 1};
   const std::vector<frost::Commitment> pairs = {
-      std::get<node::Commitments>(ask(bob, commit)).pairs.at(0),
+      std::get<node::Commitments>(call(bob, commit)).pairs.at(0),
       world_.commitments(*files_, {1}).at(0)};
 
   ASSERT_TRUE(host().reload_all(without, host().policy(), world_.now()));
   EXPECT_EQ(host().core().admission().of(bob), node::Admitted::no);
-  EXPECT_EQ(code_of(ask(bob, commit)), Code::requester_not_allowed);
+  EXPECT_EQ(code_of(call(bob, commit)), Code::requester_not_allowed);
   ASSERT_TRUE(host().reload_all(with, host().policy(), world_.now()));
   const Bytes bytes = world_.request_for(world_.file_statement(*files_), world_.requester);
-  EXPECT_EQ(code_of(ask(bob, node::SignAsk{bytes, files_->root_id(), 1, frost::encoded(pairs)})),
+  EXPECT_EQ(code_of(call(bob, node::SignCall{bytes, files_->root_id(), 1, frost::encoded(pairs)})),
             Code::nonce_unknown);
 }
 
@@ -79,28 +79,28 @@ TEST_F(Reloading, APolicyThatCantBeTakenKeepsTheConfigurationToo) {
   ASSERT_TRUE(sim::read_policy(host().policy() + issuer));
   EXPECT_FALSE(host().reload_all(moved, host().policy() + issuer, world_.now()));
   EXPECT_FALSE(host().core().config().address);
-  EXPECT_NE(std::get<node::Description>(world_.ask(0, node::Describe{})).policy_trouble, "");
+  EXPECT_NE(std::get<node::Description>(world_.call(0, node::Describe{})).policy_trouble, "");
 }
 
 TEST_F(Reloading, ANewAddressGivesALaterCardAndThreadsNeedARestart) {
-  const card::NodeCard before = card::verify(host().core().own_card().value()).value();
+  const wire::NodeCard before = wire::verify_card(host().core().own_card().value()).value();
   const auto loaded = host().reload_all("address = 'new.example:7'\nthreads = 3\n" + host().toml(),
                                         host().policy(), world_.now());
   EXPECT_THAT(loaded.value(), ElementsAre("threads"));
-  const card::NodeCard after = card::verify(host().core().own_card().value()).value();
+  const wire::NodeCard after = wire::verify_card(host().core().own_card().value()).value();
   EXPECT_EQ(after.address.text(), "new.example:7");
   EXPECT_GT(after.issued_s, before.issued_s);
 }
 
 TEST_F(Reloading, DetailsNameTheCallerAndOnlyAuditorsSeeMembers) {
-  const details::Details told = details_for(world_.add_client("carol"));
+  const wire::Details told = details_for(world_.add_client("carol"));
   EXPECT_EQ(told.caller.person, "carol");
   EXPECT_THAT(told.caller.groups, ElementsAre("approvers"));
   EXPECT_EQ(told.caller.keys.size(), 2U);
   EXPECT_THAT(told.groups.at(0).members, IsEmpty());
   EXPECT_THAT(details_for(world_.desk.public_key()).groups.at(0).members,
               ElementsAre("carol", "dave", "requester"));
-  EXPECT_FALSE(std::get<node::Description>(world_.ask(0, node::Describe{})).details);
+  EXPECT_FALSE(std::get<node::Description>(world_.call(0, node::Describe{})).details);
 }
 
 TEST_F(Reloading, APartnersNewestCardOutlastsARestart) {
@@ -118,7 +118,7 @@ TEST_F(Reloading, NoOtherCardIsKept) {
   bring(card_by(world_.carol.key, 1, world_.now_s()));
   bring(card_by(partner, 2, world_.now_s(), "other"));
   bring(card_by(partner, 3, world_.now_s() + node::card_ahead_s + 1));
-  layout::Signed forged = card_by(partner, 4, world_.now_s());
+  encoding::Signed forged = card_by(partner, 4, world_.now_s());
   forged.signature = card_by(world_.carol.key, 4, world_.now_s()).signature;
   EXPECT_EQ(code_of(bring(forged)), Code::malformed);
   EXPECT_THAT(known_ports(), IsEmpty());
@@ -127,18 +127,18 @@ TEST_F(Reloading, NoOtherCardIsKept) {
 TEST_F(Reloading, AClientWithTheNodesOwnKeyTakesNothingFromItsOperator) {
   const std::string client =
       "\n[[client]]\nname = 'mallory'\nidentity = '" + to_hex(host().identity().bytes()) + "'\n";
-  const node::Ask step = node::CeremonyAsk{ceremony::ask::Reject{}};
-  const auto before = code_of(ask(host().identity(), step));
+  const node::Call step = node::CeremonyCall{ceremony::call::Reject{}};
+  const auto before = code_of(call(host().identity(), step));
   ASSERT_TRUE(host().reload_all(host().toml() + client, host().policy(), world_.now()));
-  EXPECT_EQ(code_of(ask(host().identity(), step)), before);
+  EXPECT_EQ(code_of(call(host().identity(), step)), before);
   EXPECT_NE(details_for(host().identity()).caller.client, "mallory");
 }
 
 TEST_F(Reloading, ARootWithOnlyTheProfilesOfTheOneItReplacesHasNoFault) {
   ASSERT_TRUE(world_.create_root("files-2", "file"));
   const auto lacks_profile = [&] {
-    const auto told = std::get<node::Description>(ask(host().identity(), node::Describe{}));
-    return health::refusing(told.health.faults, "files-2") != nullptr;
+    const auto told = std::get<node::Description>(call(host().identity(), node::Describe{}));
+    return wire::refusing(told.health.faults, "files-2") != nullptr;
   };
   ASSERT_TRUE(lacks_profile());
   ASSERT_TRUE(host().reload(host().policy() + "[[successor]]\nroot = 'files'\nby = 'files-2'\n",

@@ -6,9 +6,9 @@ namespace quorate::testing {
 
 namespace {
 
-namespace asks = ceremony::ask;
-using ceremony_leader::Begin;
-using ceremony_leader::Failed;
+namespace calls = ceremony::call;
+using ceremony::Begin;
+using ceremony::Failed;
 using Resharing = EpochsFixture;
 
 TEST_F(Resharing, ARefreshEndsTheOldEpochItsNoncesAndItsKeys) {
@@ -42,9 +42,9 @@ TEST_F(Resharing, AnyQuorumBecomesAnyOtherAndWhoLeavesKeepsNothing) {
 
 TEST_F(Resharing, TheCertificateGoesToNewcomersThenToWhoStaysThenToWhoLeaves) {
   Hosts order;
-  finish(reshare(root, 2, {1, 2, 3}), [&](std::size_t host, const ceremony::Ask& what) {
-    if (std::holds_alternative<asks::Activate>(what)) order.push_back(host);
-    return ask(host, what);
+  finish(reshare(root, 2, {1, 2, 3}), [&](std::size_t host, const ceremony::Call& what) {
+    if (std::holds_alternative<calls::Activate>(what)) order.push_back(host);
+    return call(host, what);
   });
   EXPECT_EQ(order, (Hosts{3, 1, 2, 0}));
 }
@@ -53,7 +53,7 @@ TEST_F(Resharing, WhoIsToBeEvictedCannotStopItByCheatingOneReceiver) {
   const Proposal proposal = reshare(root, 2, {1, 2, 3});
   const auto done = finish(proposal, cheating(proposal, 0, 2));
   ASSERT_EQ(done.remarks.size(), 1U);
-  EXPECT_EQ(text(done.remarks[0]), "alpha guilty: gave delta a wrong share");
+  EXPECT_EQ(ceremony::text(done.remarks[0]), "alpha guilty: gave delta a wrong share");
   EXPECT_EQ(signing(done.record, {2, 3}), "signed");
   EXPECT_EQ(line_at(0).state, "removed");
 }
@@ -63,7 +63,7 @@ TEST_F(Resharing, NorByAnyOtherAnswerToAnyStep) {
   const std::vector<std::optional<node::Answer>> answers = {
       std::nullopt,
       node::Published{1},
-      node::CeremonyAnswer(layout::Signed{}),
+      node::CeremonyAnswer(encoding::Signed{}),
       node::CeremonyAnswer("dealt"),
       node::Refused{{{Code::busy, ""}}},
       node::Refused{{{Code::operator_missing, ""}}},
@@ -71,8 +71,8 @@ TEST_F(Resharing, NorByAnyOtherAnswerToAnyStep) {
   for (const auto& answer : answers) {
     record = finish(
                  reshare(record, 2, {1, 2}),
-                 [&](std::size_t host, const ceremony::Ask& what) {
-                   return host == 0 ? answer : ask(host, what);
+                 [&](std::size_t host, const ceremony::Call& what) {
+                   return host == 0 ? answer : call(host, what);
                  },
                  Begin::resume)
                  .record;
@@ -83,9 +83,9 @@ TEST_F(Resharing, NorByAnyOtherAnswerToAnyStep) {
 
 TEST_F(Resharing, WhoTakesItOverGoesOnWithTheDealsThatSomebodyConfirmed) {
   const Proposal proposal = reshare(root, 2, {1, 2, 3});
-  lead(proposal, [&](std::size_t host, const ceremony::Ask& what) {
-    const bool is_lost = host == 0 || (host != 3 && std::holds_alternative<asks::Deals>(what));
-    return is_lost ? std::nullopt : std::optional(ask(host, what));
+  lead(proposal, [&](std::size_t host, const ceremony::Call& what) {
+    const bool is_lost = host == 0 || (host != 3 && std::holds_alternative<calls::Deals>(what));
+    return is_lost ? std::nullopt : std::optional(call(host, what));
   });
   const auto done = finish(proposal, {}, Begin::resume);
   EXPECT_EQ(done.certificate.deals.size(), 2U);
@@ -112,9 +112,10 @@ TEST_F(Resharing, ACreationThatACheatEndedDoesNotBarItsName) {
 
 TEST_F(Resharing, NorDoesOneThatExpiredAtOneMemberAfterAnotherHadConfirmed) {
   const Proposal first = creation("other");
-  lead(first, [&](std::size_t host, const ceremony::Ask& what) {
-    return host == 1 && std::holds_alternative<asks::Deals>(what) ? std::nullopt
-                                                                  : std::optional(ask(host, what));
+  lead(first, [&](std::size_t host, const ceremony::Call& what) {
+    return host == 1 && std::holds_alternative<calls::Deals>(what)
+               ? std::nullopt
+               : std::optional(call(host, what));
   });
   clock_ms += day_ms;
   EXPECT_EQ(step(0, opening(creation("other"))), "root_exists");
@@ -125,9 +126,9 @@ TEST_F(Resharing, NorDoesOneThatExpiredAtOneMemberAfterAnotherHadConfirmed) {
 TEST_F(Resharing, TwoHellosOfOneMemberEndItAtAllAtOnce) {
   const Proposal proposal = creation("other");
   back_up(2);
-  lead(proposal, [&](std::size_t host, const ceremony::Ask& what) {
-    return std::holds_alternative<asks::Deals>(what) ? std::nullopt
-                                                     : std::optional(ask(host, what));
+  lead(proposal, [&](std::size_t host, const ceremony::Call& what) {
+    return std::holds_alternative<calls::Deals>(what) ? std::nullopt
+                                                      : std::optional(call(host, what));
   });
   restore(2);
   ASSERT_EQ(step(2, opening(proposal)), "message");
@@ -151,8 +152,8 @@ TEST_F(Resharing, AWithheldCertificateBarsAnImportUntilAGreaterEpochOnly) {
   Proposal first = import_of("old", {0, 1, 2});
   certify(first);
   const Proposal second = import_of("old", {0, 1, 3});
-  EXPECT_TRUE(ceremony_leader::may_import_again(first, {}, second));
-  EXPECT_FALSE(ceremony_leader::may_import_again(first, {}, import_of("old", {0, 3, 4})));
+  EXPECT_TRUE(ceremony::may_import_again(first, {}, second));
+  EXPECT_FALSE(ceremony::may_import_again(first, {}, import_of("old", {0, 3, 4})));
   first.nonce[0] ^= 1;
   EXPECT_EQ(step(0, opening(first)), "epoch_used");
   finish(second);
@@ -162,7 +163,7 @@ TEST_F(Resharing, AWithheldCertificateBarsAnImportUntilAGreaterEpochOnly) {
 TEST_F(Resharing, AKeyThatAnAbsentTokenKeptIsToldOfAndDestroyedLater) {
   const auto certificate = certify(refresh(root));
   hosts[0]->token.set_state(custody::State::absent);
-  EXPECT_EQ(step(0, asks::Activate{certificate}), "active");
+  EXPECT_EQ(step(0, calls::Activate{certificate}), "active");
   EXPECT_NE(describe(0).custody.find("not destroyed"), std::string::npos);
   hosts[0]->token.set_state(custody::State::ready);
   restart(0);

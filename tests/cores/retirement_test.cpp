@@ -6,15 +6,15 @@ namespace quorate::testing {
 
 namespace {
 
-namespace asks = ceremony::ask;
+namespace calls = ceremony::call;
 using What = ceremony::Retirement::What;
 
 class Retiring : public EpochsFixture {
  protected:
-  asks::Retire word(What what, std::uint64_t lasts_s = 3600) const {
+  calls::Retire word(What what, std::uint64_t lasts_s = 3600) const {
     const ceremony::Retirement body{what, root.root_id(), begin_of_time_s + 1000,
                                     begin_of_time_s + 1000 + lasts_s};
-    asks::Retire signed_word{encode(body), {}, administrator.sshsig("quorate-operator", id(body))};
+    calls::Retire signed_word{encode(body), {}, administrator.sshsig("quorate-operator", id(body))};
     if (what != What::take_back)
       signed_word.administrators = {administrator.sshsig("quorate-retire", encode(body))};
     return signed_word;
@@ -37,11 +37,11 @@ TEST_F(Retiring, ADrillNamesWhoAskedAndEndsByItself) {
 }
 
 TEST_F(Retiring, TakesAdministratorsAndTheOperator) {
-  const asks::Retire whole = word(What::retire);
-  EXPECT_EQ(step(0, asks::Retire{whole.retirement, {}, whole.operator_word}),
+  const calls::Retire whole = word(What::retire);
+  EXPECT_EQ(step(0, calls::Retire{whole.retirement, {}, whole.operator_word}),
             "administrators_missing");
-  EXPECT_EQ(step(0, asks::Retire{whole.retirement, whole.administrators}), "operator_missing");
-  EXPECT_EQ(step(0, asks::Retire{word(What::take_back).retirement, {}, whole.operator_word}),
+  EXPECT_EQ(step(0, calls::Retire{whole.retirement, whole.administrators}), "operator_missing");
+  EXPECT_EQ(step(0, calls::Retire{word(What::take_back).retirement, {}, whole.operator_word}),
             "operator_missing");
   clock_ms += 1'000'000;
   EXPECT_EQ(signing(root, {0, 1}), "signed");
@@ -58,9 +58,9 @@ TEST_F(Retiring, AllShareKeysGoAfterAWeekAndNothingBringsTheRootBack) {
   EXPECT_EQ(hosts[0]->token.keys(), 1U);
   restart(0);
   EXPECT_EQ(line_at(0).state, "retired");
-  for (const ceremony::Ask& what :
-       std::vector<ceremony::Ask>{asks::Activate{withheld}, word(What::take_back),
-                                  opening(reshare(root, 2, {0, 1})), opening(creation("files"))}) {
+  for (const ceremony::Call& what :
+       std::vector<ceremony::Call>{calls::Activate{withheld}, word(What::take_back),
+                                   opening(reshare(root, 2, {0, 1})), opening(creation("files"))}) {
     EXPECT_EQ(step(0, what), "root_retired");
   }
 }
@@ -74,10 +74,10 @@ TEST_F(Retiring, AClockThatJumpsAheadDestroysNothingForAnHour) {
 }
 
 TEST_F(Retiring, WhatIsRejectedStaysSoAsLongAsItCouldBeTaken) {
-  const asks::Retire whole = word(What::retire, 10'000'000);
-  step(0, asks::Retire{whole.retirement, whole.administrators});
+  const calls::Retire whole = word(What::retire, 10'000'000);
+  step(0, calls::Retire{whole.retirement, whole.administrators});
   const ceremony::Id id = describe(0).waiting.at(0).id;
-  step(0, asks::Reject{id, administrator.sshsig("quorate-reject", id)});
+  step(0, calls::Reject{id, administrator.sshsig("quorate-reject", id)});
   clock_ms += 60 * day_ms;
   EXPECT_EQ(step(0, whole), "ceremony_ended");
 }

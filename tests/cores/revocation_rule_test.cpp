@@ -67,7 +67,7 @@ class Company : public AcmeNodes {
     }
     store::Transaction transaction = hosts[0]->store().begin().value();
     EXPECT_TRUE(
-        node::trust::HeldTrust::open(hosts[0]->store().database())
+        revocation::TrustStore::open(hosts[0]->store().database())
             ->trust_list_root(ssh::PublicKey::of(numbered_key(revocation_key).public_key())));
     EXPECT_TRUE(transaction.commit());
     configure(0, hosts[0]->toml());
@@ -98,7 +98,7 @@ class Company : public AcmeNodes {
   std::string any(const std::vector<std::string>& choices) {
     return choices[below(choices.size())];
   }
-  static ssh::PublicKey key_of(std::uint8_t number) { return trust::test::ssh_key(number); }
+  static ssh::PublicKey key_of(std::uint8_t number) { return revocation::test::ssh_key(number); }
 
   void change_address(Human& human) {
     if (human.has_namesake) return;
@@ -219,9 +219,9 @@ class Company : public AcmeNodes {
   }
 
   Bytes request_by(const Way& way, const statement::Statement& asked) {
-    request::Request made{statement::encode(asked), {}};
+    statement::Request made{statement::encode(asked), {}};
     for (const std::uint8_t key : way.keys) {
-      Bytes blob = Person{numbered_key(key)}.sshsig(request::requester_namespace, made.statement);
+      Bytes blob = Person{numbered_key(key)}.sshsig(statement::requester_namespace, made.statement);
       if (way.form == "key in a certificate") {
         const Bytes plain = key_of(key).blob();
         const ssh::CertificateFields fields{
@@ -235,7 +235,7 @@ class Company : public AcmeNodes {
                    .raw(whole.subspan(14 + plain.size()))
                    .bytes();
       }
-      EXPECT_TRUE(request::add(made, {request::requester, blob}));
+      EXPECT_TRUE(statement::add_evidence(made, {statement::requester_evidence, blob}));
     }
     for (json claims : way.tokens) {
       const std::string nonce = statement::token_nonce(asked);
@@ -248,12 +248,13 @@ class Company : public AcmeNodes {
                      {"jti", std::to_string(draw_())}});
       const std::string token =
           provider_.token("EdDSA", R"({"alg":"EdDSA","kid":"k"})", claims.dump());
-      EXPECT_TRUE(request::add(made, {request::oidc, {token.begin(), token.end()}}));
+      EXPECT_TRUE(
+          statement::add_evidence(made, {statement::oidc_evidence, {token.begin(), token.end()}}));
     }
-    return request::encode(made);
+    return statement::encode(made);
   }
-  acme::Terms terms_of(const Way& way) {
-    acme::Terms asked = terms_for();
+  acme::OrderParams terms_of(const Way& way) {
+    acme::OrderParams asked = order_params_for();
     asked.account = accounts_[way.human].account();
     return asked;
   }
@@ -271,7 +272,7 @@ class Company : public AcmeNodes {
       evidence.jws =
           account.finalize(evidence.order, csr_for(server_key, evidence.order.terms.names));
       asked = statement_for(evidence.order);
-      encoded = request::encode(acme::request_for(asked, evidence).value());
+      encoded = statement::encode(acme::request_for(asked, evidence).value());
     } else {
       encoded = request_by(way, asked);
     }
@@ -280,7 +281,7 @@ class Company : public AcmeNodes {
           outcome(sign_with(host, way.form == "order" ? root : users_, encoded)) != "done")
         return;
     }
-    issued_.emplace_back(trust::test::Asked{asked}.value(), way);
+    issued_.emplace_back(revocation::test::TestRequest{asked}.value(), way);
     story_ +=
         humans_[way.human].name + " asks by " + way.form + " " + json(way.tokens).dump() + "\n";
   }
@@ -298,17 +299,18 @@ class Company : public AcmeNodes {
                      {{"tls", root.root_id(), root.public_key()}}};
     client_.delta.is_read = client_.echo.is_read = false;
     for (std::size_t host = 0; host < 3; ++host) {
-      trust::test::Node& copy = *client_.all()[host] = {hosts[host]->name, hosts[host]->identity()};
+      revocation::test::Node& copy =
+          *client_.all()[host] = {hosts[host]->name, hosts[host]->identity()};
       for (const auto* one : {&users_, &root})
         client_.counted[one->root_id()].insert(copy.identity);
       while (copy.records.size() < hosts[host]->records()) {
         const auto page =
-            std::get<node::HistoryAnswer>(ask(host, node::History{copy.records.size(), 1000, 0}));
+            std::get<node::HistoryAnswer>(call(host, node::History{copy.records.size(), 1000, 0}));
         for (const ByteView leaf : page.leaves)
-          copy.records.push_back(record::decode_leaf(leaf)->record);
-        for (const record::TextView one : page.texts) {
-          copy.texts[one.salt == record::Salt{} ? statement::request_id(one.text)
-                                                : record::salted_hash(one.salt, one.text)] =
+          copy.records.push_back(ledger::decode_leaf(leaf)->record);
+        for (const ledger::TextView one : page.texts) {
+          copy.texts[one.salt == ledger::Salt{} ? statement::request_id(one.text)
+                                                : ledger::salted_hash(one.salt, one.text)] =
               Bytes(one.text.begin(), one.text.end());
         }
       }
@@ -324,14 +326,14 @@ class Company : public AcmeNodes {
       list["entries"].push_back({{"type", name(type)}, {"until", now_s() + 150}, {"value", value}});
     const attestation::Envelope made = signed_list(list);
     ASSERT_EQ(
-        outcome(ask(0, node::Publish{made.payload_type, made.payload, {made.signatures[0].sig}})),
+        outcome(call(0, node::Publish{made.payload_type, made.payload, {made.signatures[0].sig}})),
         "done");
   }
 
   static json summary(const revocation::Found& found) {
-    json all = {trust::test::values(found.names), trust::test::values(found.certificates),
+    json all = {revocation::test::values(found.names), revocation::test::values(found.certificates),
                 found.gaps.size()};
-    for (const revocation::Doubt& one : found.in_doubt) all.push_back(one.certificate);
+    for (const revocation::UncertainMatch& one : found.in_doubt) all.push_back(one.certificate);
     return all;
   }
 
@@ -344,7 +346,7 @@ class Company : public AcmeNodes {
              "u" + std::to_string(human.keys.front()), issuer_ + ":" + human.subject,
              "jobs:" + human.subject, "ACME:" + accounts_[index].thumb()});
     const auto type = target == key ? RevocationType::key : RevocationType::person;
-    const trust::Sought sought{{{type, target}}, target == key};
+    const revocation::CertificateQuery sought{{{type, target}}, target == key};
     client_.now_s = now_s();
     client_.charlie.is_read = below(4) > 0;
     client_.has_index = true;
@@ -386,7 +388,7 @@ class Company : public AcmeNodes {
   std::vector<std::pair<std::string, Way>> issued_;
   std::string story_;
   std::uint64_t lists_ = 0;
-  trust::test::Quorum client_;
+  revocation::test::Quorum client_;
 };
 
 unsigned setting(const char* name, unsigned usual) {

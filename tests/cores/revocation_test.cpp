@@ -56,15 +56,15 @@ class Revocation : public ::testing::Test {
   }
   // The quorum's signature over the list, brought to every node.
   void publish(const std::string& text, const Person* keeper = nullptr) {
-    const coordinator::Action end = gather(world_, *revocations_, list(text), keeper);
-    const auto* finished = std::get_if<coordinator::Finished>(&end);
+    const signing::Action end = gather(world_, *revocations_, list(text), keeper);
+    const auto* finished = std::get_if<signing::Finished>(&end);
     ASSERT_NE(finished, nullptr);
     const ByteView bytes = bytes_of(text);
     for (std::size_t host = 0; host < world_.hosts.size(); ++host) {
       const node::Answer answer =
-          world_.ask(host, node::Publish{std::string(statement::revocation_type),
-                                         Bytes(bytes.begin(), bytes.end()),
-                                         {finished->signature}});
+          world_.call(host, node::Publish{std::string(statement::revocation_type),
+                                          Bytes(bytes.begin(), bytes.end()),
+                                          {finished->signature}});
       ASSERT_TRUE(std::holds_alternative<node::Published>(answer))
           << std::get<node::Refused>(answer).refusal.error.message;
     }
@@ -90,9 +90,9 @@ class Revocation : public ::testing::Test {
 TEST_F(Revocation, ARevokedAdministratorStartsNoCeremony) {
   publish(payload(1, person("admin")), &world_.administrator);
   const Bytes proposal = world_.propose("his-own", "file", 2);
-  const ceremony::ask::Open open{proposal,
-                                 {world_.administrator.sshsig("quorate-proposal", proposal)}};
-  EXPECT_EQ(code_of(world_.ask(0, open)), Code::revoked);
+  const ceremony::call::Open open{proposal,
+                                  {world_.administrator.sshsig("quorate-proposal", proposal)}};
+  EXPECT_EQ(code_of(world_.call(0, open)), Code::revoked);
 }
 
 TEST_F(Revocation, AdministratorsAndRootsAreRevokedOnlyWithAnAdministratorsWord) {
@@ -129,27 +129,28 @@ TEST_F(Revocation, ListOfOthersLeavesSigningAsItIsAndStandsInVerdicts) {
   const node::Answer answer = ask_file();
   const auto* partial = std::get_if<node::PartialAnswer>(&answer);
   ASSERT_NE(partial, nullptr);
-  const auto verdict = record::decode_signed_verdict(partial->verdict).value();
-  const auto body = std::get<record::Verdict>(record::decode(verdict.record).value().body);
+  const auto verdict = ledger::decode_signed_verdict(partial->verdict).value();
+  const auto body = std::get<ledger::Verdict>(ledger::decode_record(verdict.record).value().body);
   EXPECT_EQ(body.revocation, 1u);
 }
 
 TEST_F(Revocation, NodesGiveTheNewestListToWhoeverAsks) {
-  const node::WantedHolding ask{std::string(statement::revocation_type),
-                                bytes(revocations_->root_id()), 0, 0};
-  const auto nothing = std::get<node::Holding>(world_.ask(0, ask));
+  const node::TrustDocumentQuery call{std::string(statement::revocation_type),
+                                      bytes(revocations_->root_id()), 0, 0};
+  const auto nothing = std::get<node::TrustDocument>(world_.call(0, call));
   EXPECT_EQ(nothing.newest, 0u);
   EXPECT_FALSE(nothing.envelope.has_value());
   const std::string text = payload(1, person("mallory"));
   publish(text);
-  const auto held = std::get<node::Holding>(world_.ask(0, ask));
+  const auto held = std::get<node::TrustDocument>(world_.call(0, call));
   EXPECT_EQ(held.newest, 1u);
   EXPECT_EQ(held.count, 1u);
   ASSERT_TRUE(held.envelope.has_value());
   EXPECT_EQ(text_of(held.envelope->payload), text);
   EXPECT_EQ(held.envelope->signatures.size(), 1u);
-  EXPECT_EQ(code_of(world_.ask(0, node::WantedHolding{ask.type, {}, 0, 0})), Code::malformed);
-  EXPECT_EQ(code_of(world_.ask(0, node::WantedHolding{"text/plain", ask.root, 0, 0})),
+  EXPECT_EQ(code_of(world_.call(0, node::TrustDocumentQuery{call.type, {}, 0, 0})),
+            Code::malformed);
+  EXPECT_EQ(code_of(world_.call(0, node::TrustDocumentQuery{"text/plain", call.root, 0, 0})),
             Code::unknown_kind);
 }
 
@@ -180,9 +181,9 @@ TEST_F(Revocation, ListWithoutTheQuorumsSignatureIsNotHeld) {
   const std::string text = payload(1, person("mallory"));
   const ByteView bytes = bytes_of(text);
   const auto forged = world_.desk.sign(statement::pae(statement::revocation_type, bytes));
-  EXPECT_EQ(code_of(world_.ask(0, node::Publish{std::string(statement::revocation_type),
-                                                Bytes(bytes.begin(), bytes.end()),
-                                                {Bytes(forged.begin(), forged.end())}})),
+  EXPECT_EQ(code_of(world_.call(0, node::Publish{std::string(statement::revocation_type),
+                                                 Bytes(bytes.begin(), bytes.end()),
+                                                 {Bytes(forged.begin(), forged.end())}})),
             Code::signature_invalid);
 }
 

@@ -17,27 +17,27 @@ namespace {
 class RsaCeremony : public ::testing::Test, public QuorumFixture {
  protected:
   void propose_root(const std::string& root, std::optional<ByteArray<32>> imported = {}) {
-    ceremony_leader::NewRoot wanted{root, "x509-ca", 2, {}};
+    ceremony::NewRoot wanted{root, "x509-ca", 2, {}};
     wanted.terms = bytes(known_answers("x509.json", "terms").at("rsa"));
     for (const auto& host : hosts) wanted.members.push_back(host->identity());
     proposal =
         propose_rsa(wanted, {2048, dealer.public_key(), imported}, {}, now_s(), entropy).value();
   }
-  ceremony::ask::Open opening() const {
+  ceremony::call::Open opening() const {
     return {encode(proposal),
             {administrator.sshsig(ceremony::proposal_namespace, encode(proposal))},
             administrator.sshsig(ceremony::operator_namespace, id(proposal))};
   }
-  std::vector<layout::Signed> of_all(const ceremony::Ask& step) {
-    std::vector<layout::Signed> messages;
+  std::vector<encoding::Signed> of_all(const ceremony::Call& step) {
+    std::vector<encoding::Signed> messages;
     for (std::size_t i = 0; i < hosts.size(); ++i)
-      messages.push_back(std::get<layout::Signed>(std::get<node::CeremonyAnswer>(ask(i, step))));
+      messages.push_back(std::get<encoding::Signed>(std::get<node::CeremonyAnswer>(call(i, step))));
     return messages;
   }
   void begin(const std::string& root, std::optional<ByteArray<32>> imported = {}) {
     propose_root(root, imported);
     hellos = of_all(opening());
-    openings = of_all(ceremony::ask::Hellos{id(proposal), hellos});
+    openings = of_all(ceremony::call::Hellos{id(proposal), hellos});
   }
   ceremony::Deal deal_of(const rsa::Dealt& dealt) {
     const ceremony::Hellos heard = check_hellos(proposal, hellos).value();
@@ -50,20 +50,20 @@ class RsaCeremony : public ::testing::Test, public QuorumFixture {
     return {id(proposal), heard.hash, proposal.base.members[0].index, deal};
   }
   rsa::Dealt shares() { return rsa::deal(key, 2, 3, entropy).value(); }
-  ceremony::ask::Deals signed_by(const ed25519::SigningKey& signer,
-                                 const ceremony::Deal& deal) const {
-    return {id(proposal), {{encode(deal), layout::sign(signer, "rsa-deal", encode(deal))}}};
+  ceremony::call::Deals signed_by(const ed25519::SigningKey& signer,
+                                  const ceremony::Deal& deal) const {
+    return {id(proposal), {{encode(deal), encoding::sign(signer, "rsa-deal", encode(deal))}}};
   }
 
   // Of the first member, as a running node hands it over: an answer, or none and a background job.
-  std::optional<node::Answer> offer(const ceremony::Ask& step) {
-    const node::Asked asked{desk.public_key(), step};
+  std::optional<node::Answer> offer(const ceremony::Call& step) {
+    const node::ClientCall asked{desk.public_key(), step};
     return hosts[0]->core().handle({&asked, 1}, now(), nullptr, &postponed).front();
   }
   void run_errands() {
     for (const node::PostponedStep& step : std::exchange(postponed, {})) step.job()();
   }
-  node::Answer after_errands(const ceremony::Ask& step, int jobs) {
+  node::Answer after_errands(const ceremony::Call& step, int jobs) {
     for (int i = 0; i < jobs; ++i) {
       const std::uint64_t before = hosts[0]->records();
       EXPECT_FALSE(offer(step).has_value());
@@ -77,8 +77,8 @@ class RsaCeremony : public ::testing::Test, public QuorumFixture {
   rsa::PrivateKey key = rsa_key();
   ed25519::SigningKey dealer = ed25519::SigningKey::draw(entropy);
   ceremony::Proposal proposal;
-  std::vector<layout::Signed> hellos;
-  std::vector<layout::Signed> openings;
+  std::vector<encoding::Signed> hellos;
+  std::vector<encoding::Signed> openings;
 };
 
 TEST_F(RsaCeremony, EachLieOfTheDealerEndsTheCeremony) {
@@ -93,45 +93,46 @@ TEST_F(RsaCeremony, EachLieOfTheDealerEndsTheCeremony) {
     begin(what, ceremony::rsa_root_id(key.modulus()));
     rsa::Dealt dealt = shares();
     lie(dealt);
-    EXPECT_EQ(code_of(ask(0, signed_by(dealer, deal_of(dealt)))), Code::deal_invalid) << what;
-    EXPECT_EQ(code_of(ask(0, signed_by(dealer, deal_of(shares())))), Code::ceremony_ended) << what;
+    EXPECT_EQ(code_of(call(0, signed_by(dealer, deal_of(dealt)))), Code::deal_invalid) << what;
+    EXPECT_EQ(code_of(call(0, signed_by(dealer, deal_of(shares())))), Code::ceremony_ended) << what;
   }
 }
 
 TEST_F(RsaCeremony, TheRelayCanNeitherDealNorEndIt) {
   begin("tls");
   const ceremony::Deal deal = deal_of(shares());
-  EXPECT_EQ(code_of(ask(0, signed_by(desk, deal))), Code::signature_invalid);
-  EXPECT_EQ(code_of(ask(0, ceremony::ask::Evidence{id(proposal), {openings[1]}})), Code::malformed);
-  const ceremony::ask::Deals deals = signed_by(dealer, deal);
-  EXPECT_EQ(code_of(ask(0, ceremony::ask::Evidence{id(proposal), deals.messages})),
+  EXPECT_EQ(code_of(call(0, signed_by(desk, deal))), Code::signature_invalid);
+  EXPECT_EQ(code_of(call(0, ceremony::call::Evidence{id(proposal), {openings[1]}})),
             Code::malformed);
-  const ceremony::Certificate whole{encode(proposal), hellos, deals.messages, of_all(deals)};
+  const ceremony::call::Deals deals = signed_by(dealer, deal);
+  EXPECT_EQ(code_of(call(0, ceremony::call::Evidence{id(proposal), deals.messages})),
+            Code::malformed);
+  const ceremony::SignedTranscript whole{encode(proposal), hellos, deals.messages, of_all(deals)};
   EXPECT_EQ(verify(whole).value().rsa_key().sharing.modulus, key.modulus());
-  EXPECT_EQ(
-      std::get<std::string>(std::get<node::CeremonyAnswer>(ask(0, ceremony::ask::Activate{whole}))),
-      "active");
-  const auto found = ask(0, ceremony::ask::Fetch{verify(whole).value().transcript});
-  EXPECT_EQ(std::get<ceremony::Certificate>(std::get<node::CeremonyAnswer>(found)).confirms,
+  EXPECT_EQ(std::get<std::string>(
+                std::get<node::CeremonyAnswer>(call(0, ceremony::call::Activate{whole}))),
+            "active");
+  const auto found = call(0, ceremony::call::Fetch{verify(whole).value().transcript});
+  EXPECT_EQ(std::get<ceremony::SignedTranscript>(std::get<node::CeremonyAnswer>(found)).confirms,
             whole.confirms);
 }
 
 TEST_F(RsaCeremony, TwoDealsGiveNoCertificateAndAKeyIsDealtOnce) {
   begin("tls");
   (void)of_all(signed_by(dealer, deal_of(shares())));
-  EXPECT_EQ(code_of(ask(0, signed_by(dealer, deal_of(shares())))), Code::message_differs);
+  EXPECT_EQ(code_of(call(0, signed_by(dealer, deal_of(shares())))), Code::message_differs);
   begin("again");
-  EXPECT_EQ(code_of(ask(0, signed_by(dealer, deal_of(shares())))), Code::deal_invalid);
+  EXPECT_EQ(code_of(call(0, signed_by(dealer, deal_of(shares())))), Code::deal_invalid);
 }
 
 TEST_F(RsaCeremony, ItsArithmeticIsLeftToErrands) {
   begin("tls");
-  const ceremony::ask::Deals deals = signed_by(dealer, deal_of(shares()));
+  const ceremony::call::Deals deals = signed_by(dealer, deal_of(shares()));
   const auto confirm = std::get<node::CeremonyAnswer>(after_errands(deals, 2));
-  const ceremony::Certificate whole{encode(proposal), hellos, deals.messages, of_all(deals)};
-  EXPECT_EQ(std::get<layout::Signed>(confirm), whole.confirms[0]);
+  const ceremony::SignedTranscript whole{encode(proposal), hellos, deals.messages, of_all(deals)};
+  EXPECT_EQ(std::get<encoding::Signed>(confirm), whole.confirms[0]);
   const auto state =
-      std::get<node::CeremonyAnswer>(after_errands(ceremony::ask::Activate{whole}, 1));
+      std::get<node::CeremonyAnswer>(after_errands(ceremony::call::Activate{whole}, 1));
   EXPECT_EQ(std::get<std::string>(state), "active");
 }
 
@@ -146,14 +147,14 @@ TEST_F(RsaCeremony, AnErrandsResultServesNoOtherDeal) {
 
 TEST_F(RsaCeremony, OneThatEndsDuringItsLastErrandLeavesNoShareKey) {
   begin("tls");
-  const ceremony::ask::Deals deals = signed_by(dealer, deal_of(shares()));
+  const ceremony::call::Deals deals = signed_by(dealer, deal_of(shares()));
   for (int i = 0; i < 2; ++i) {
     EXPECT_FALSE(offer(deals).has_value());
     run_errands();
   }
   rsa::Dealt wrong = shares();
   wrong.sharing.verification_keys[2].back() ^= 1U;
-  ASSERT_EQ(code_of(ask(0, signed_by(dealer, deal_of(wrong)))), Code::deal_invalid);
+  ASSERT_EQ(code_of(call(0, signed_by(dealer, deal_of(wrong)))), Code::deal_invalid);
   EXPECT_EQ(code_of(offer(deals).value()), Code::ceremony_ended);
   EXPECT_FALSE(hosts[0]
                    ->token.has_key(custody::key_of_ceremony(custody::KeyKind::share, id(proposal)))
@@ -162,23 +163,23 @@ TEST_F(RsaCeremony, OneThatEndsDuringItsLastErrandLeavesNoShareKey) {
 
 TEST_F(RsaCeremony, NeedsTheOperatorsWord) {
   propose_root("tls");
-  ceremony::ask::Open open = opening();
+  ceremony::call::Open open = opening();
   open.operator_word.clear();
-  EXPECT_EQ(code_of(ask(0, open)), Code::operator_missing);
+  EXPECT_EQ(code_of(call(0, open)), Code::operator_missing);
 }
 
 TEST_F(RsaCeremony, RandomBytesAreFixedByTheHelloAndShownToNoReader) {
   begin("tls", ceremony::rsa_root_id(key.modulus()));
-  const auto known = std::get<node::CeremonyAnswer>(ask(0, ceremony::ask::Fetch{id(proposal)}));
-  EXPECT_TRUE(std::get<ceremony::Certificate>(known).deals.empty());
+  const auto known = std::get<node::CeremonyAnswer>(call(0, ceremony::call::Fetch{id(proposal)}));
+  EXPECT_TRUE(std::get<ceremony::SignedTranscript>(known).deals.empty());
 
-  layout::Signed& late = openings[1];
+  encoding::Signed& late = openings[1];
   late.body.back() ^= 1U;
-  late.signature = layout::sign(hosts[1]->signing_key(), ceremony::opening_label, late.body);
+  late.signature = encoding::sign(hosts[1]->signing_key(), ceremony::opening_label, late.body);
   ceremony::ToDealer asked{proposal, hellos};
   asked.messages.insert(asked.messages.end(), openings.begin(), openings.end());
-  EXPECT_EQ(ceremony_leader::deal_rsa(asked, {dealer, &key}, entropy).error().code, Code::guilty);
-  for (const layout::Signed& answer : of_all(ceremony::ask::Evidence{id(proposal), {late}}))
+  EXPECT_EQ(ceremony::deal_rsa(asked, {dealer, &key}, entropy).error().code, Code::guilty);
+  for (const encoding::Signed& answer : of_all(ceremony::call::Evidence{id(proposal), {late}}))
     EXPECT_TRUE(ceremony::decode_abort(answer.body));
 }
 
@@ -188,8 +189,8 @@ TEST_F(RsaCeremony, ADealerWhoseGeneratorRepeatsItselfDealsOtherSharesEachTime) 
     begin(root, ceremony::rsa_root_id(key.modulus()));
     hellos.insert(hellos.end(), openings.begin(), openings.end());
     SeededEntropy stuck(7);
-    const layout::Signed deal =
-        ceremony_leader::deal_rsa({proposal, hellos}, {dealer, &key}, stuck).value();
+    const encoding::Signed deal =
+        ceremony::deal_rsa({proposal, hellos}, {dealer, &key}, stuck).value();
     bases.insert(
         std::get<ceremony::RsaDeal>(decode_deal(proposal, deal.body).value().dealt).sharing.base);
   }

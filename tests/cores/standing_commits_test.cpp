@@ -33,7 +33,7 @@ TEST_F(StandingCommits, AnActivatedRootGivesCommitmentsOnceTheDiskIsWell) {
   const auto record = ceremony::verify(ceremony.certificate);
   ASSERT_TRUE(record.has_value());
   const node::Answer answer =
-      ceremony.world.ask(0, node::Commit{record->root_id(), record->members.epoch, 1});
+      ceremony.world.call(0, node::Commit{record->root_id(), record->members.epoch, 1});
   EXPECT_TRUE(std::holds_alternative<node::Commitments>(answer));
 }
 
@@ -50,7 +50,7 @@ TEST_F(StandingCommits, APolicyWhoseChangeIsRecordedIsInForce) {
   EXPECT_TRUE(alpha.reload(other, world.now()).has_value());
   EXPECT_NE(alpha.store().database().problem(), "") << "the disk did not fail";
   disk_.heal();
-  const node::Answer described = world.ask(0, node::Describe{});
+  const node::Answer described = world.call(0, node::Describe{});
   EXPECT_EQ(std::get<node::Description>(described).policy_trouble, "");
   EXPECT_EQ(alpha.records(), before + 1);
   const Bytes request = world.request_for(world.file_statement(*root), world.requester);

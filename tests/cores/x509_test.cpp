@@ -55,7 +55,7 @@ x509 = { usages = ["server"], dns = ["*.corp.example", "bank.example"], max_vali
   Bytes certified(const x509::Validity& validity) {
     const statement::Statement asked = own(validity);
     const auto made =
-        std::get<coordinator::Finished>(gather(world_, *root_, asked, &world_.administrator));
+        std::get<signing::Finished>(gather(world_, *root_, asked, &world_.administrator));
     return x509::assemble(to_be_signed(asked, root_->public_key(), root_->terms).value(),
                           root_->public_key(), made.signature);
   }
@@ -68,28 +68,28 @@ x509 = { usages = ["server"], dns = ["*.corp.example", "bank.example"], max_vali
   Bytes signed_chain(const x509::Chain& chain) {
     const statement::Statement asked = about_parent(statement::Kind::x509_chain, chain);
     const auto made =
-        std::get<coordinator::Finished>(gather(world_, *root_, asked, &world_.administrator));
+        std::get<signing::Finished>(gather(world_, *root_, asked, &world_.administrator));
     return encode(x509::SignedChain{asked.root_id, asked.not_before, chain, made.signature});
   }
   node::Answer bring_chain(const Bytes& chain) {
-    return world_.ask(0, node::Publish{std::string(x509::chain_type), chain, {}});
+    return world_.call(0, node::Publish{std::string(x509::chain_type), chain, {}});
   }
   node::Answer bring(const Bytes& der) {
-    return world_.ask(0, node::Publish{std::string(x509::certificate_type), der, {}});
+    return world_.call(0, node::Publish{std::string(x509::certificate_type), der, {}});
   }
   Bytes held(std::string_view type = x509::certificate_type) {
     const statement::RootId id = root_->root_id();
-    const auto holding = std::get<node::Holding>(
-        world_.ask(0, node::WantedHolding{std::string(type), Bytes(id.begin(), id.end()), 0, 0}));
+    const auto holding = std::get<node::TrustDocument>(world_.call(
+        0, node::TrustDocumentQuery{std::string(type), Bytes(id.begin(), id.end()), 0, 0}));
     return holding.envelope ? holding.envelope->payload : Bytes();
   }
   node::RootLine line() {
-    return std::get<node::Description>(world_.ask(0, node::Describe{.with_certificates = true}))
+    return std::get<node::Description>(world_.call(0, node::Describe{.with_certificates = true}))
         .roots.at(0);
   }
 
   QuorumFixture world_;
-  x509::Terms terms_;
+  x509::CaConstraints terms_;
   std::optional<ceremony::EpochRecord> root_;
 };
 

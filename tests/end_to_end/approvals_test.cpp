@@ -257,11 +257,12 @@ TEST_F(Approvals, NodesThatDoNotAllowTheSameAreShown) {
 
   // Each judges by its own; two of the three still do as before.
   ASSERT_EQ(run("ssh-keygen -q -t ed25519 -N '' -f alice").exit, 0);
-  const std::string ask = "quorate ssh-cert --json --root ssh-users -I a -n alice -V +8h -O clear ";
-  const Ended ended = run(ask + "--nodes alpha,charlie alice.pub");
+  const std::string call =
+      "quorate ssh-cert --json --root ssh-users -I a -n alice -V +8h -O clear ";
+  const Ended ended = run(call + "--nodes alpha,charlie alice.pub");
   EXPECT_NE(ended.exit, 0) << shown(ended);
   EXPECT_EQ(codes_of(ended)["charlie"], "validity_not_allowed");
-  EXPECT_EQ(run(ask + "alice.pub").exit, 0);
+  EXPECT_EQ(run(call + "alice.pub").exit, 0);
 
   set_policy({"charlie"}, policy("24h"));
   EXPECT_TRUE(status()["policies_agree"].get<bool>());

@@ -224,13 +224,13 @@ TEST_F(Audit, NamesCanBeForgottenAndEverythingStillVerifies) {
   EXPECT_EQ(pull.exit, 0) << shown(pull);
   EXPECT_EQ(run("quorate audit verify --home late").exit, 0);
   const std::string traced = run("quorate audit trace --home late brief-cert.pub --json").out;
-  std::map<std::string, json> asked_by;
+  std::map<std::string, json> requested_by;
   const json brief_history = json::parse(traced);
   for (const json& verdict : brief_history["verdicts"]) {
-    asked_by[verdict["node"]] = verdict["asked_by"];
+    requested_by[verdict["node"]] = verdict["asked_by"];
   }
-  EXPECT_EQ(asked_by["alpha"], json{"erased"}) << traced;
-  EXPECT_EQ(asked_by["bravo"], json{"asker"}) << traced;
+  EXPECT_EQ(requested_by["alpha"], json{"erased"}) << traced;
+  EXPECT_EQ(requested_by["bravo"], json{"asker"}) << traced;
   // Requests that are still good go on: alpha signs again what it approved.
   const Ended again =
       run("quorate request sign --force -o note.txt.sig note.request --nodes alpha,bravo");

@@ -17,11 +17,11 @@ namespace quorate::testing {
 namespace {
 
 constexpr std::chrono::seconds patience(30);
-constexpr std::uint32_t pairs_an_ask = 64;
+constexpr std::uint32_t nonce_pairs_per_call = 64;
 
-channel::Context context_of(const home::Home& home) {
-  return or_throw(channel::Context::make(channel::Side::client,
-                                         or_throw(home::load_identity(home.identity()))));
+io::TlsContext context_of(const home::Home& home) {
+  return or_throw(
+      io::TlsContext::make(io::TlsRole::client, or_throw(home::load_identity(home.identity()))));
 }
 
 // About the session or the node, not about the request: another session may do.
@@ -60,17 +60,17 @@ void Burst::connect(Node& node) {
   go_down(node);
   const home::Address& address = node.place.address;
   node.connection =
-      driver::Connection::open(io_, context_, {address.host, address.port, node.place.identity}, {},
-                               [this, &node](const Status& opened) {
-                                 if (!opened) return;
-                                 node.is_up = true;
-                                 open_sessions();
-                               });
+      rpc::Connection::open(io_, context_, {address.host, address.port, node.place.identity}, {},
+                            [this, &node](const Status& opened) {
+                              if (!opened) return;
+                              node.is_up = true;
+                              open_sessions();
+                            });
 }
 
 void Burst::go_down(Node& node) {
   node.is_up = false;
-  node.is_asked_for_pairs = false;
+  node.has_commit_call = false;
   node.pairs.clear();  // its next run will not know them
 }
 
@@ -90,14 +90,14 @@ void Burst::wait_for_all_nodes() {
   }
 }
 
-void Burst::ask_for_pairs(Node& node) {
-  if (!node.is_up || node.is_asked_for_pairs) return;
-  node.is_asked_for_pairs = true;
-  wire::v1::Ask ask = driver::commit_ask(root_);
-  ask.mutable_commit()->set_count(pairs_an_ask);
-  node.connection->ask(std::move(ask), patience, [this, &node](const Answered& answer) {
+void Burst::request_commitments(Node& node) {
+  if (!node.is_up || node.has_commit_call) return;
+  node.has_commit_call = true;
+  wire::v1::Ask call = rpc::commit_call(root_);
+  call.mutable_commit()->set_count(nonce_pairs_per_call);
+  node.connection->call(std::move(call), patience, [this, &node](const Answered& answer) {
     if (!answer) return go_down(node);
-    node.is_asked_for_pairs = false;
+    node.has_commit_call = false;
     if (!answer->has_commitments()) {
       throw std::runtime_error(node.place.name +
                                " gives no commitments: " + answer->refused().reason());
@@ -119,7 +119,7 @@ std::vector<Burst::Node*> Burst::choose(const Params& params) {
   for (std::size_t i = 0; i < nodes_.size(); ++i) {
     Node& node = *nodes_[(turn_ + i) % nodes_.size()];
     if (!node.is_up) continue;
-    if (node.pairs.empty()) ask_for_pairs(node);
+    if (node.pairs.empty()) request_commitments(node);
     const bool is_wanted = std::ranges::find(params.nodes, node.place.name) != params.nodes.end();
     (is_wanted ? wanted : others).push_back(&node);
   }
@@ -157,11 +157,11 @@ void Burst::open_session(std::size_t params, const std::vector<Node*>& nodes) {
       or_throw(frost::Package::make(root_.quorum(), to_be_signed(wanted.statement), commitments))});
   ++under_way_;
   for (Node* node : nodes) {
-    node->connection->ask(driver::sign_ask(root_, wanted.request, commitments), patience,
-                          [this, node, session](const Answered& answer) {
-                            on_answer(*node, session, answer);
-                            open_sessions();
-                          });
+    node->connection->call(rpc::sign_call(root_, wanted.request, commitments), patience,
+                           [this, node, session](const Answered& answer) {
+                             on_answer(*node, session, answer);
+                             open_sessions();
+                           });
   }
 }
 
@@ -186,16 +186,17 @@ void Burst::on_partial(Node& node, Session& session, const wire::v1::Partial& an
   if (session.is_over) return;
   // What every client does: without a verdict that stands in the node's ledger, no signature.
   const Bytes statement = statement::encode((*all_params_)[session.params].statement);
-  const record::Asked asked{node.place.identity, record::origin_of(quorum_, node.place.name),
-                            statement::request_id(statement), root_.root_id()};
-  const auto verdict = or_throw(record::decode_signed_verdict(bytes_of(answer.verdict())));
-  const record::Verdict decided =
-      or_throw(record::check(verdict, asked, record::Receipts::required));
-  if (decided.decision != record::Decision::approve) {
+  const ledger::ReceiptContext asked{node.place.identity,
+                                     ledger::origin_of(quorum_, node.place.name),
+                                     statement::request_id(statement), root_.root_id()};
+  const auto verdict = or_throw(ledger::decode_signed_verdict(bytes_of(answer.verdict())));
+  const ledger::Verdict decided =
+      or_throw(ledger::check(verdict, asked, ledger::Receipts::required));
+  if (decided.decision != ledger::Decision::approve) {
     throw std::runtime_error(node.place.name + " signed what it did not approve");
   }
-  const layout::Signed partial = or_throw(wire::decode(answer.partial()));
-  session.partials.emplace(node.index, or_throw(signing::decode_partial(partial.body)).partial);
+  const encoding::Signed partial = or_throw(wire::decode(answer.partial()));
+  session.partials.emplace(node.index, or_throw(ceremony::decode_partial(partial.body)).partial);
   session.signers.insert(node.place.name);
   if (session.partials.size() == root_.members.threshold) finish(session);
 }
@@ -210,7 +211,7 @@ void Burst::finish(Session& session) {
   }
   const Bytes statement = statement::encode((*all_params_)[session.params].statement);
   outcome_.artifacts.push_back({statement::request_id(statement),
-                                layout::document(session.package.message()), session.signers});
+                                encoding::document(session.package.message()), session.signers});
   received_(outcome_.artifacts.size());
 }
 

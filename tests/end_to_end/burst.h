@@ -34,7 +34,7 @@ struct Params {
 // A signature that the client holds: the ordinary algorithm has accepted it.
 struct Artifact {
   statement::RequestId request_id;
-  layout::Hash document;
+  encoding::Hash document;
   std::set<std::string> signers;
 };
 
@@ -67,9 +67,9 @@ class Burst {
   struct Node {
     home::RosterNode place;
     frost::Identifier index;
-    std::shared_ptr<driver::Connection> connection{};
+    std::shared_ptr<rpc::Connection> connection{};
     bool is_up = false;
-    bool is_asked_for_pairs = false;
+    bool has_commit_call = false;
     std::vector<frost::Commitment> pairs{};  // the newest is used next: the node drops old ones
   };
   struct Session {
@@ -83,7 +83,7 @@ class Burst {
 
   void connect(Node& node);
   void go_down(Node& node);
-  void ask_for_pairs(Node& node);
+  void request_commitments(Node& node);
   void keep(Node& node, const wire::v1::Commitments& fresh);
   void open_sessions();
   std::vector<Node*> choose(const Params& params);
@@ -98,7 +98,7 @@ class Burst {
   ceremony::EpochRecord root_;
   frost::VerificationShares shares_;
   boost::asio::io_context io_{1};
-  channel::Context context_;
+  io::TlsContext context_;
   std::vector<std::unique_ptr<Node>> nodes_;
   std::size_t turn_ = 0;
 

@@ -51,7 +51,7 @@ std::size_t burst_size() {
 
 struct Ledger {
   audit::LedgerCheck check;
-  std::set<std::pair<layout::Hash, layout::Hash>> approved;  // request ids and documents
+  std::set<std::pair<encoding::Hash, encoding::Hash>> approved;  // request ids and documents
 };
 
 class KilledInABurst : public DevQuorum {
@@ -82,7 +82,7 @@ class KilledInABurst : public DevQuorum {
   static Params params(const ceremony::EpochRecord& root, const Person& who, std::size_t number) {
     statement::File file{"file", {}, number, "build-" + std::to_string(number)};
     const Statement asked = statement_for(root, Kind::file, std::move(file));
-    return {asked, request_of(asked, {asked_by(who, statement::encode(asked))})};
+    return {asked, request_of(asked, {requested_by(who, statement::encode(asked))})};
   }
 
   // Eve's twenty come early, and bravo is asked for each of them.
@@ -100,18 +100,18 @@ class KilledInABurst : public DevQuorum {
   // The whole of it, as an auditor gets it from the node itself.
   static Ledger pull(RawClient& hand, const std::string& name) {
     const home::RosterNode& place = hand.node(name);
-    const audit::Node node{name, record::origin_of(hand.roster().quorum, name), place.identity,
+    const audit::Node node{name, ledger::origin_of(hand.roster().quorum, name), place.identity,
                            place.cosigner};
-    const auto approved = std::make_shared<std::set<std::pair<layout::Hash, layout::Hash>>>();
-    const auto tell = [approved](const layout::Hash& request_id, const audit::Approved* each) {
+    const auto approved = std::make_shared<std::set<std::pair<encoding::Hash, encoding::Hash>>>();
+    const auto tell = [approved](const encoding::Hash& request_id, const audit::Approved* each) {
       if (each != nullptr) approved->emplace(request_id, each->document);
     };
     Ledger ledger{audit::LedgerCheck(node, tell), {}};
     audit::Pull pull(node, {});
-    while (const auto ask = pull.next()) {
-      const auto page = driver::decode_history(hand.ask(name, driver::history_ask(*ask)));
+    while (const auto call = pull.next()) {
+      const auto page = rpc::decode_history(hand.call(name, rpc::history_call(*call)));
       if (!page) throw std::runtime_error(name + ": " + page.error().message);
-      const auto grown = pull.take(*ask, *page);
+      const auto grown = pull.take(*call, *page);
       if (!grown) throw std::runtime_error(name + ": " + grown.error().message);
       for (const ByteView leaf : grown->leaves) ledger.check.take(leaf);
     }

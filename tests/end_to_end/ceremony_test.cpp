@@ -29,7 +29,7 @@ TEST_F(BrokenOffCeremony, ThatAMemberEndedIsNotInTheWayOfTheNext) {
   RawClient client(shell().folder() / "d/client");
   wire::v1::Ask describe;
   describe.mutable_describe();
-  const wire::v1::Answer alpha = client.ask("alpha", describe);
+  const wire::v1::Answer alpha = client.call("alpha", describe);
   const auto proposal =
       or_throw(ceremony::decode_proposal(bytes_of(alpha.description().ceremonies(0).proposal())));
   ASSERT_EQ(proposal.root, "late");
@@ -41,7 +41,7 @@ TEST_F(BrokenOffCeremony, ThatAMemberEndedIsNotInTheWayOfTheNext) {
   step.set_ceremony(std::string(text_of(id)));
   step.set_signature(
       std::string(text_of(or_throw(ssh::Sshsig::parse_armour(shell().read("id.sig"))).blob())));
-  ASSERT_TRUE(client.ask("alpha", reject).ceremony().has_message());
+  ASSERT_TRUE(client.call("alpha", reject).ceremony().has_message());
 
   ASSERT_EQ(run("quorate dev up --dir d").exit, 0);
   const Ended made = run(create);

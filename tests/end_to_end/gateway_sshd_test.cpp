@@ -152,10 +152,10 @@ TEST_F(StockSshd, TheOuterOneIsGoodForNothingButTheWayToTheInnerOne) {
   EXPECT_NE(forward("-R " + folder + "/theirs:127.0.0.1:1"), 0);
   EXPECT_NE(shell_("ssh -F ssh_config -W 127.0.0.1:" + outer.port() + " outer </dev/null").exit, 0);
   start_gateway();
-  const std::string ask = "curl -sS -X POST http://gateway/quorate/challenge --unix-socket ";
-  EXPECT_EQ(shell_(ask + "socket").exit, 0);
+  const std::string call = "curl -sS -X POST http://gateway/quorate/challenge --unix-socket ";
+  EXPECT_EQ(shell_(call + "socket").exit, 0);
   const Ended asked = shell_("ssh -F ssh_config -f -N -M -S control -L " + folder +
-                             "/here:" + folder + "/socket outer >forward.log 2>&1\n" + ask +
+                             "/here:" + folder + "/socket outer >forward.log 2>&1\n" + call +
                              "here; done=$?\nssh -F ssh_config -S control -O exit outer "
                              "2>/dev/null\nexit $done");
   EXPECT_NE(asked.exit, 0) << shown(asked);

@@ -144,9 +144,9 @@ TEST_F(Login, APersonGetsToThePageAndOutAgain) {
 
 // To a program the login page would look like the page that it asked for.
 TEST_F(Login, IsForBrowsersAlone) {
-  const std::string ask = "curl -sS -o body -w '%{http_code} %{redirect_url}' ";
-  EXPECT_EQ(run(ask + site() + "/page.html").out, "401 ");
-  EXPECT_EQ(run(ask + "-H 'Accept: text/html' " + site() + "/page.html").out,
+  const std::string call = "curl -sS -o body -w '%{http_code} %{redirect_url}' ";
+  EXPECT_EQ(run(call + site() + "/page.html").out, "401 ");
+  EXPECT_EQ(run(call + "-H 'Accept: text/html' " + site() + "/page.html").out,
             "303 " + site() + "/quorate/login?to=/page.html");
 }
 

@@ -86,11 +86,11 @@ class LyingCoordinator : public DevQuorum {
   }
   // Whole, as alice and carol meant it.
   static Bytes approved(const Statement& asked) {
-    return request_of(asked, {asked_by(people().alice, statement::encode(asked)),
+    return request_of(asked, {requested_by(people().alice, statement::encode(asked)),
                               approved_by(people().carol, asked)});
   }
   static Bytes alices(const Statement& asked) {
-    return request_of(asked, {asked_by(people().alice, statement::encode(asked))});
+    return request_of(asked, {requested_by(people().alice, statement::encode(asked))});
   }
 
   // The request to both nodes, with fresh commitments: what each says of it.
@@ -160,7 +160,7 @@ TEST_F(LyingCoordinator, ChangesAFieldOfACertificateAfterTheEvidence) {
     Statement changed = asked;
     lie(changed, std::get<statement::SshCertificate>(changed.body));
     expect_both("signature_invalid", users(),
-                request_of(changed, {asked_by(people().alice, statement::encode(asked))}));
+                request_of(changed, {requested_by(people().alice, statement::encode(asked))}));
   }
 }
 
@@ -177,7 +177,7 @@ TEST_F(LyingCoordinator, ChangesAFieldOfAFileAfterTheEvidence) {
     lie(std::get<statement::File>(changed.body));
     // Also with the approval: both were given for what it was before.
     expect_both("signature_invalid", files(),
-                request_of(changed, {asked_by(people().alice, statement::encode(asked)),
+                request_of(changed, {requested_by(people().alice, statement::encode(asked)),
                                      approved_by(people().carol, asked)}));
   }
 }
@@ -188,7 +188,7 @@ TEST_F(LyingCoordinator, DropsAnApproval) {
     EXPECT_EQ(said.code, "approval_missing");
     EXPECT_FALSE(said.partial.has_value());
     ASSERT_TRUE(said.verdict.has_value());
-    EXPECT_EQ(said.verdict->decision, record::Decision::pending);
+    EXPECT_EQ(said.verdict->decision, ledger::Decision::pending);
   }
   expect_signed(files(), asked, approved(asked));
 }
@@ -198,19 +198,19 @@ TEST_F(LyingCoordinator, ReusesAnOldApprovalForANewRequest) {
   expect_signed(files(), old, approved(old));
   const Statement asked = release();  // the same file again: another nonce, so another request
   expect_both("approval_other_request", files(),
-              request_of(asked, {asked_by(people().alice, statement::encode(asked)),
+              request_of(asked, {requested_by(people().alice, statement::encode(asked)),
                                  approved_by(people().carol, old)}));
   // Nor does it help to say that the new one is the old one.
-  request::Evidence forged = approved_by(people().carol, old);
+  statement::Evidence forged = approved_by(people().carol, old);
   const auto id = statement::request_id(statement::encode(asked));
   std::copy(id.begin(), id.end(), forged.data.begin());
   expect_both("signature_invalid", files(),
-              request_of(asked, {asked_by(people().alice, statement::encode(asked)), forged}));
+              request_of(asked, {requested_by(people().alice, statement::encode(asked)), forged}));
 }
 
 TEST_F(LyingCoordinator, ApprovesByAKeyOfItsOwn) {
   const Statement asked = release();
-  const request::Evidence evidence = asked_by(people().alice, statement::encode(asked));
+  const statement::Evidence evidence = requested_by(people().alice, statement::encode(asked));
   expect_both("key_unknown", files(),
               request_of(asked, {evidence, approved_by(people().stranger, asked)}));
   // Known, and in no group that may approve: passed over.
@@ -222,20 +222,20 @@ TEST_F(LyingCoordinator, ClaimsAnotherPrincipal) {
   const Statement asked = certificate_for("alice");
   const Bytes bytes = statement::encode(asked);
   // As itself, as nobody, and as alice, whose key it does not have.
-  const auto own = both(users(), request_of(asked, {asked_by(people().mallory, bytes)}));
+  const auto own = both(users(), request_of(asked, {requested_by(people().mallory, bytes)}));
   for (const SignAnswer& said : own) {
     EXPECT_EQ(said.code, "principal_not_allowed");
     EXPECT_THAT(said.reason, HasSubstr("alice"));
     EXPECT_FALSE(said.partial.has_value());
   }
-  expect_both("key_unknown", users(), request_of(asked, {asked_by(people().stranger, bytes)}));
-  expect_both(
-      "requesters_differ", users(),
-      request_of(asked, {asked_by(people().alice, bytes), asked_by(people().mallory, bytes)}));
+  expect_both("key_unknown", users(), request_of(asked, {requested_by(people().stranger, bytes)}));
+  expect_both("requesters_differ", users(),
+              request_of(asked, {requested_by(people().alice, bytes),
+                                 requested_by(people().mallory, bytes)}));
   // Evidence that alice gave for another use of her key.
-  expect_both(
-      "namespace_wrong", users(),
-      request_of(asked, {{request::requester, people().alice.sshsig("quorate-proposal", bytes)}}));
+  expect_both("namespace_wrong", users(),
+              request_of(asked, {{statement::requester_evidence,
+                                  people().alice.sshsig("quorate-proposal", bytes)}}));
 }
 
 TEST_F(LyingCoordinator, SendsDifferentStatementsToDifferentNodes) {
@@ -269,7 +269,7 @@ TEST_F(LyingCoordinator, ShowsAnApprovedFileToOneNodeAndAnotherToTheNext) {
   ASSERT_EQ(alpha.code, "signed") << alpha.reason;
   const SignAnswer bravo =
       hand().sign("bravo", files(),
-                  request_of(wanted, {asked_by(people().mallory, statement::encode(wanted)),
+                  request_of(wanted, {requested_by(people().mallory, statement::encode(wanted)),
                                       approved_by(people().carol, shown)}),
                   commitments);
   EXPECT_EQ(bravo.code, "approval_other_request") << bravo.reason;

@@ -68,11 +68,11 @@ class Oidc : public DevQuorum {
 
   // A request with just this token, whatever it says: `quorate` itself would not add a bad one.
   static Ended send_with(const std::string& token) {
-    auto request = request::decode_armour(shell().read("note.request"));
+    auto request = statement::decode_armoured_request(shell().read("note.request"));
     if (!request) return {-1, "", "no request: " + request.error().message};
     const ByteView bytes = bytes_of(token);
-    request->evidence = {{request::oidc, Bytes(bytes.begin(), bytes.end())}};
-    shell().write("note.request", request::armour(*request));
+    request->evidence = {{statement::oidc_evidence, Bytes(bytes.begin(), bytes.end())}};
+    shell().write("note.request", statement::armour_request(*request));
     return send();
   }
   static Ended send_with_token_for(const std::function<std::string(const std::string&)>& token) {

@@ -45,15 +45,16 @@ class PolicyCommands : public ::testing::Test {
                                noon - 60,
                                noon + 3600,
                                statement::File{name_space, {}, 5, "hello.txt"}};
-    request::Request request{statement::encode(asked), {}};
+    statement::Request request{statement::encode(asked), {}};
     shell_.write("statement", std::string(text_of(request.statement)));
     const Ended signing =
         shell_("rm -f statement.sig; ssh-keygen -q -Y sign -n quorate-request -f alice statement");
     ASSERT_EQ(signing.exit, 0) << shown(signing);
     const auto sshsig = ssh::Sshsig::parse_armour(shell_.read("statement.sig"));
     ASSERT_TRUE(sshsig.has_value()) << sshsig.error().message;
-    ASSERT_TRUE(request::add(request, {request::requester, sshsig->blob()}).has_value());
-    shell_.write("note.request", request::armour(request));
+    ASSERT_TRUE(statement::add_evidence(request, {statement::requester_evidence, sshsig->blob()})
+                    .has_value());
+    shell_.write("note.request", statement::armour_request(request));
   }
 
   Shell shell_;

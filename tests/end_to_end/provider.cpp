@@ -231,11 +231,11 @@ std::string Provider::key_set() const {
 
 std::string Provider::token(const TokenRequest& request) const {
   allow(request.user, request.audience);
-  const Ended answered =
-      ask("-G -w '%{redirect_url}' -o /dev/null --data-urlencode response_type=id_token "
-          "--data-urlencode scope=openid --data-urlencode g_continue= --data-urlencode client_id=" +
-          request.audience + " --data-urlencode nonce=" + request.nonce +
-          " --data-urlencode redirect_uri=" + redirect + " " + url() + "/api/oidc/auth");
+  const Ended answered = call(
+      "-G -w '%{redirect_url}' -o /dev/null --data-urlencode response_type=id_token "
+      "--data-urlencode scope=openid --data-urlencode g_continue= --data-urlencode client_id=" +
+      request.audience + " --data-urlencode nonce=" + request.nonce +
+      " --data-urlencode redirect_uri=" + redirect + " " + url() + "/api/oidc/auth");
   const std::string name = "id_token=";
   const std::size_t begin = answered.out.find(name);
   if (begin == std::string::npos) {
@@ -271,11 +271,11 @@ void Provider::log_in(const std::string& user, const std::string& password) cons
 
 void Provider::send(const std::string& method, const std::string& path, const json& body) const {
   shell_.write("body", body.dump());
-  ask("--fail-with-body -X " + method + " -H 'Content-Type: application/json' -d @body " + url() +
-      path);
+  call("--fail-with-body -X " + method + " -H 'Content-Type: application/json' -d @body " + url() +
+       path);
 }
 
-Ended Provider::ask(const std::string& arguments) const {
+Ended Provider::call(const std::string& arguments) const {
   Ended answered =
       shell_("curl -sS --cacert tls.pem --noproxy '*' -b cookies -c cookies " + arguments);
   if (answered.exit != 0) throw std::runtime_error("curl " + arguments + ": " + shown(answered));

@@ -77,7 +77,7 @@ class Provider {
   nlohmann::json plugin() const;
 
   // curl, with cookies; throws where that fails.
-  Ended ask(const std::string& arguments) const;
+  Ended call(const std::string& arguments) const;
   void send(const std::string& method, const std::string& path, const nlohmann::json& body) const;
   void log_in(const std::string& user, const std::string& password) const;
 

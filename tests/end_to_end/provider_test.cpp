@@ -31,7 +31,7 @@ class RealProvider : public ::testing::Test {
   }
 
   // As a node does: where the keys are missing it fetches them, and judges again.
-  Result<request::TokenFacts> judge(const std::string& token) {
+  Result<statement::TokenFacts> judge(const std::string& token) {
     const auto judge_now = [&] {
       const Verifier verifier(
           providers_, {static_cast<std::uint64_t>(std::time(nullptr)), now_ms_},
@@ -39,12 +39,12 @@ class RealProvider : public ::testing::Test {
           [](std::string_view) { return false; });
       return verifier.judge(token, nonce);
     };
-    Result<request::TokenFacts> facts = judge_now();
+    Result<statement::TokenFacts> facts = judge_now();
     if (facts || facts.error().code != Code::provider_pending) return facts;
     for (const Fetch& fetch : providers_.take_fetches()) {
       std::promise<Result<Documents>> arrived;
-      Fetcher fetcher([&](std::uint64_t, const auto& answer) { arrived.set_value(answer); },
-                      [](const std::string&) {}, {wait_ms_});
+      io::Fetcher fetcher([&](std::uint64_t, const auto& answer) { arrived.set_value(answer); },
+                          [](const std::string&) {}, {wait_ms_});
       fetcher.start(fetch);
       const Status fetched = providers_.fetched(fetch.ticket, arrived.get_future().get(), now_ms_);
       if (!fetched) complaint_ = fetched.error().message;

@@ -32,8 +32,8 @@ std::uint64_t now_s() {
 RawClient::RawClient(const std::filesystem::path& home)
     : home_(home),
       roster_(or_throw(home::load_roster(home_.roster()))),
-      quorum_(or_throw(driver::NodeConnections::make(
-          or_throw(home::load_identity(home_.identity())), roster_.nodes))) {}
+      quorum_(or_throw(rpc::NodeConnections::make(or_throw(home::load_identity(home_.identity())),
+                                                  roster_.nodes))) {}
 
 ceremony::EpochRecord RawClient::root(const std::string& name) const {
   return or_throw(home::KnownRoots(home_).find(name));
@@ -45,10 +45,10 @@ const home::RosterNode& RawClient::node(const std::string& name) const {
   return *found;
 }
 
-wire::v1::Answer RawClient::ask(const std::string& name, wire::v1::Ask ask) {
-  driver::Link* link = quorum_->find(node(name).identity);
-  return or_throw(driver::ask_all(*quorum_, {{link, std::move(ask)}}, patience_of_hand,
-                                  driver::WaitPolicy::until_timeout)
+wire::v1::Answer RawClient::call(const std::string& name, wire::v1::Ask call) {
+  rpc::Link* link = quorum_->find(node(name).identity);
+  return or_throw(rpc::call_all(*quorum_, {{link, std::move(call)}}, patience_of_hand,
+                                rpc::WaitPolicy::until_timeout)
                       .front());
 }
 
@@ -56,7 +56,7 @@ std::vector<frost::Commitment> RawClient::commitments(const ceremony::EpochRecor
                                                       const std::vector<std::string>& nodes) {
   std::vector<frost::Commitment> all;
   for (const std::string& name : nodes) {
-    const wire::v1::Answer answer = ask(name, driver::commit_ask(root));
+    const wire::v1::Answer answer = call(name, rpc::commit_call(root));
     if (!answer.has_commitments()) throw std::runtime_error(name + " gave no commitments");
     all.push_back(or_throw(wire::decode(answer.commitments().pairs(0))));
   }
@@ -66,13 +66,13 @@ std::vector<frost::Commitment> RawClient::commitments(const ceremony::EpochRecor
 
 SignAnswer RawClient::sign(const std::string& name, const ceremony::EpochRecord& root,
                            ByteView request, const std::vector<frost::Commitment>& commitments) {
-  const wire::v1::Answer answer = ask(name, driver::sign_ask(root, request, commitments));
+  const wire::v1::Answer answer = call(name, rpc::sign_call(root, request, commitments));
   SignAnswer said;
   std::string verdict;
   if (answer.has_partial()) {
     said.code = "signed";
     const auto partial = or_throw(wire::decode(answer.partial().partial()));
-    said.partial = or_throw(signing::decode_partial(partial.body)).partial;
+    said.partial = or_throw(ceremony::decode_partial(partial.body)).partial;
     verdict = answer.partial().verdict();
   } else {
     const auto code = code_of_number(answer.refused().code());
@@ -81,11 +81,11 @@ SignAnswer RawClient::sign(const std::string& name, const ceremony::EpochRecord&
     verdict = answer.refused().verdict();
   }
   if (verdict.empty()) return said;
-  const auto decoded = or_throw(request::decode(request));
-  const record::Asked asked{node(name).identity, record::origin_of(roster_.quorum, name),
-                            statement::request_id(decoded.statement), root.root_id()};
-  const auto signed_verdict = or_throw(record::decode_signed_verdict(bytes_of(verdict)));
-  said.verdict = or_throw(record::check(signed_verdict, asked, record::Receipts::required));
+  const auto decoded = or_throw(statement::decode_request(request));
+  const ledger::ReceiptContext asked{node(name).identity, ledger::origin_of(roster_.quorum, name),
+                                     statement::request_id(decoded.statement), root.root_id()};
+  const auto signed_verdict = or_throw(ledger::decode_signed_verdict(bytes_of(verdict)));
+  said.verdict = or_throw(ledger::check(signed_verdict, asked, ledger::Receipts::required));
   return said;
 }
 
@@ -97,24 +97,25 @@ statement::Statement statement_for(const ceremony::EpochRecord& root, statement:
   return out;
 }
 
-request::Evidence asked_by(const Person& who, ByteView statement) {
-  return {request::requester, who.sshsig(request::requester_namespace, statement)};
+statement::Evidence requested_by(const Person& who, ByteView statement) {
+  return {statement::requester_evidence, who.sshsig(statement::requester_namespace, statement)};
 }
 
-request::Evidence approved_by(const Person& who, const statement::Statement& statement) {
-  const request::Approval approval{statement::request_id(statement::encode(statement)),
-                                   statement.root_id, now_s(), now_s() + hour_s,
-                                   request::shown_hash("what a screen showed")};
-  const auto encoded = request::encode(approval);
+statement::Evidence approved_by(const Person& who, const statement::Statement& statement) {
+  const statement::Approval approval{statement::request_id(statement::encode(statement)),
+                                     statement.root_id, now_s(), now_s() + hour_s,
+                                     statement::shown_hash("what a screen showed")};
+  const auto encoded = statement::encode(approval);
   Bytes data(encoded.begin(), encoded.end());
-  append(data, who.sshsig(request::approval_namespace, encoded));
-  return {request::approval, std::move(data)};
+  append(data, who.sshsig(statement::approval_namespace, encoded));
+  return {statement::approval_evidence, std::move(data)};
 }
 
-Bytes request_of(const statement::Statement& statement, std::vector<request::Evidence> evidence) {
-  request::Request request{statement::encode(statement), {}};
-  for (request::Evidence& item : evidence) or_throw(request::add(request, std::move(item)));
-  return request::encode(request);
+Bytes request_of(const statement::Statement& statement, std::vector<statement::Evidence> evidence) {
+  statement::Request request{statement::encode(statement), {}};
+  for (statement::Evidence& item : evidence)
+    or_throw(statement::add_evidence(request, std::move(item)));
+  return statement::encode(request);
 }
 
 Bytes to_be_signed(const statement::Statement& statement) {

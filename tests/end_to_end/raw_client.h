@@ -27,7 +27,7 @@ struct SignAnswer {
   std::string code;  // `signed`, or the name of the refusal
   std::string reason;
   std::optional<frost::Partial> partial;
-  std::optional<record::Verdict> verdict;  // it holds, where there is one
+  std::optional<ledger::Verdict> verdict;  // it holds, where there is one
 };
 
 class RawClient {
@@ -40,7 +40,7 @@ class RawClient {
   const home::Roster& roster() const { return roster_; }
 
   // Throws where no answer comes.
-  wire::v1::Answer ask(const std::string& node, wire::v1::Ask ask);
+  wire::v1::Answer call(const std::string& node, wire::v1::Ask call);
 
   // One fresh commitment of each, in the order of the root's members.
   std::vector<frost::Commitment> commitments(const ceremony::EpochRecord& root,
@@ -51,18 +51,18 @@ class RawClient {
  private:
   home::Home home_;
   home::Roster roster_;
-  std::unique_ptr<driver::NodeConnections> quorum_;
+  std::unique_ptr<rpc::NodeConnections> quorum_;
 };
 
 // Valid for an hour from now, with a nonce of its own. The body fits the kind.
 statement::Statement statement_for(const ceremony::EpochRecord& root, statement::Kind kind,
                                    statement::Body body);
 
-request::Evidence asked_by(const Person& who, ByteView statement);
+statement::Evidence requested_by(const Person& who, ByteView statement);
 // From now for an hour.
-request::Evidence approved_by(const Person& who, const statement::Statement& statement);
+statement::Evidence approved_by(const Person& who, const statement::Statement& statement);
 // An encoded request; the evidence in whatever order.
-Bytes request_of(const statement::Statement& statement, std::vector<request::Evidence> evidence);
+Bytes request_of(const statement::Statement& statement, std::vector<statement::Evidence> evidence);
 
 Bytes to_be_signed(const statement::Statement& statement);
 

@@ -60,8 +60,8 @@ class LongLived {
       : home_(folder),
         roster_(or_throw(home::load_roster(home_.roster()))),
         root_(root),
-        quorum_(or_throw(driver::NodeConnections::make(
-            or_throw(home::load_identity(home_.identity())), roster_.nodes))) {}
+        quorum_(or_throw(rpc::NodeConnections::make(or_throw(home::load_identity(home_.identity())),
+                                                    roster_.nodes))) {}
 
   struct One {
     Milliseconds took;
@@ -71,32 +71,32 @@ class LongLived {
 
   // Throws where there is no signature, or not one that stock Ed25519 accepts.
   One sign(const statement::Statement& statement, const Bytes& request) {
-    driver::Signing signing(*quorum_, root_);
-    coordinator::Task task{root_, roster_.quorum, signing.names(),
-                           statement::request_id(statement::encode(statement)),
-                           to_be_signed(statement)};
+    rpc::Signing signing(*quorum_, root_);
+    signing::Task task{root_, roster_.quorum, signing.names(),
+                       statement::request_id(statement::encode(statement)),
+                       to_be_signed(statement)};
     task.blamed = blamed_;
     const auto begun = steady_clock::now();
-    const driver::SigningEnd end =
+    const rpc::SigningEnd end =
         or_throw(signing.finish(task, request, std::chrono::seconds(20), {}));
     One one{std::chrono::duration<Milliseconds, std::milli>(steady_clock::now() - begun).count(),
             {},
             {}};
-    const auto* finished = std::get_if<coordinator::Finished>(&end);
+    const auto* finished = std::get_if<signing::Finished>(&end);
     if (finished == nullptr) {
-      throw std::runtime_error(std::get<coordinator::Failed>(end).report.summary());
+      throw std::runtime_error(std::get<signing::Failed>(end).report.summary());
     }
     const Bytes message = to_be_signed(statement);
     if (crypto_sign_verify_detached(finished->signature.data(), message.data(), message.size(),
                                     root_.group_key().bytes().data()) != 0) {
       throw std::runtime_error("the signature does not verify");
     }
-    for (const coordinator::NodeReport& node : finished->nodes) {
+    for (const signing::NodeReport& node : finished->nodes) {
       if (finished->verdicts.contains(node.node)) one.signers.insert(node.name);
       if (node.evidence) {
         one.liars.insert(node.name);
         if (!blamed_.insert(node.node).second) continue;
-        blame::WrongPartial evidence = *node.evidence;
+        ceremony::WrongPartial evidence = *node.evidence;
         evidence.certificate = or_throw(home::KnownRoots(home_).certificate(root_));
         proofs_.push_back(or_throw(home::Blames(home_).keep(evidence)));
       }
@@ -106,7 +106,7 @@ class LongLived {
 
   // As if this node had been the quickest of late: then it is asked first.
   void believe_quickest(const std::string& name) {
-    for (std::size_t i = 0; i < coordinator::remembered_answers; ++i) {
+    for (std::size_t i = 0; i < signing::remembered_answers; ++i) {
       quorum_->latencies().record(roster_.find(name)->identity, 0);
     }
   }
@@ -116,7 +116,7 @@ class LongLived {
   home::Home home_;
   home::Roster roster_;
   ceremony::EpochRecord root_;
-  std::unique_ptr<driver::NodeConnections> quorum_;
+  std::unique_ptr<rpc::NodeConnections> quorum_;
   std::set<frost::Identifier> blamed_;
   std::vector<std::filesystem::path> proofs_;
 };
@@ -172,7 +172,7 @@ class Robust : public DevQuorum {
       const auto asked = statement_for(root, statement::Kind::file, std::move(file));
       const Person& who = builders_[i % builders_.size()];
       all.push_back(
-          client.sign(asked, request_of(asked, {asked_by(who, statement::encode(asked))})));
+          client.sign(asked, request_of(asked, {requested_by(who, statement::encode(asked))})));
     }
     return all;
   }
@@ -212,7 +212,7 @@ TEST_F(Robust, OneSilentAndOneLiarOfFiveDoNotShowAndTheLiarIsProved) {
   const std::vector<LongLived::One> rest = sign_many(client, root, requests());
   all.insert(all.end(), rest.begin(), rest.end());
 
-  const auto patience_ms = static_cast<Milliseconds>(coordinator::HedgeBounds().least_ms);
+  const auto patience_ms = static_cast<Milliseconds>(signing::HedgeBounds().min_ms);
   std::size_t lies = 0;
   for (const LongLived::One& one : all) {
     EXPECT_EQ(one.signers.size(), 3u);
@@ -291,12 +291,12 @@ TEST_F(Robust, NoProofCanBeMadeAgainstAnHonestNode) {
   const ceremony::EpochRecord root = hand.root("files");
   const statement::Statement asked =
       statement_for(root, statement::Kind::file, statement::File{"file", {}, 1, "x"});
-  const Bytes request = request_of(asked, {asked_by(builders_[0], statement::encode(asked))});
+  const Bytes request = request_of(asked, {requested_by(builders_[0], statement::encode(asked))});
   const std::vector<frost::Commitment> commitments =
       hand.commitments(root, {"alpha", "bravo", "charlie"});
-  const wire::v1::Answer answer = hand.ask("alpha", driver::sign_ask(root, request, commitments));
+  const wire::v1::Answer answer = hand.call("alpha", rpc::sign_call(root, request, commitments));
   ASSERT_TRUE(answer.has_partial());
-  layout::Signed partial;
+  encoding::Signed partial;
   const std::string& body = answer.partial().partial().body();
   const std::string& signature = answer.partial().partial().signature();
   partial.body.assign(body.begin(), body.end());
@@ -304,28 +304,28 @@ TEST_F(Robust, NoProofCanBeMadeAgainstAnHonestNode) {
   std::copy(signature.begin(), signature.end(), partial.signature.begin());
 
   const auto certificate = or_throw(home::KnownRoots(home::Home(folder)).certificate(root));
-  const blame::WrongPartial framed{root, to_be_signed(asked), commitments, partial, certificate};
-  const auto said_of = [](const blame::WrongPartial& evidence) {
-    shell().write("framed", blame::armour(evidence));
+  const ceremony::WrongPartial framed{root, to_be_signed(asked), commitments, partial, certificate};
+  const auto describe_miss = [](const ceremony::WrongPartial& evidence) {
+    shell().write("framed", ceremony::armour_blame(evidence));
     return run("quorate audit verify --blame framed");
   };
-  const Ended right = said_of(framed);
+  const Ended right = describe_miss(framed);
   EXPECT_EQ(right.exit, 1) << shown(right);
   EXPECT_THAT(right.complaints, HasSubstr("proves nothing: the partial signature is right"));
 
-  blame::WrongPartial other = framed;
+  ceremony::WrongPartial other = framed;
   other.to_be_signed.push_back('x');
-  EXPECT_EQ(said_of(other).exit, 1) << "over bytes that it never signed";
+  EXPECT_EQ(describe_miss(other).exit, 1) << "over bytes that it never signed";
   other = framed;
   std::swap(other.commitments[1].hiding, other.commitments[1].binding);
-  EXPECT_EQ(said_of(other).exit, 1) << "in a session that it never saw";
+  EXPECT_EQ(describe_miss(other).exit, 1) << "in a session that it never saw";
   other = framed;
   other.record.commitments()[1] = other.record.commitments()[2];
-  const Ended shares = said_of(other);
+  const Ended shares = describe_miss(other);
   EXPECT_EQ(shares.exit, 1) << "with a verification share that is not its own";
   EXPECT_THAT(shares.complaints, HasSubstr("another root"));
   other.certificate.reset();
-  EXPECT_EQ(said_of(other).exit, 1);
+  EXPECT_EQ(describe_miss(other).exit, 1);
 }
 
 }  // namespace

@@ -115,7 +115,7 @@ TEST_F(Tampering, ANodeRefusesToRunOnALedgerWhoseRowsWereChanged) {
     SCOPED_TRACE(edit.name);
     put_back("as_it_was");
     {
-      const auto database = store::Sqlite::open(node("alpha") / "node.db").value();
+      const auto database = sql::Sqlite::open(node("alpha") / "node.db").value();
       for (const char* sql : edit.sql) {
         const Status done = database->run(sql);
         ASSERT_TRUE(done.has_value()) << done.error().message;
@@ -136,8 +136,8 @@ TEST_F(Tampering, ANodeRefusesToRunOnALedgerWhoseRowsWereChanged) {
 // The same check, in this process, for every row that there is.
 class EachRow {
  public:
-  EachRow(store::Database& database, const home::RosterNode& node)
-      : database_(database), origin_(record::origin_of("dev", node.name)), node_(node) {}
+  EachRow(sql::Database& database, const home::RosterNode& node)
+      : database_(database), origin_(ledger::origin_of("dev", node.name)), node_(node) {}
 
   bool is_noticed() {
     const auto ledger = ledger::Ledger::open(database_, origin_, node_.identity);
@@ -149,7 +149,7 @@ class EachRow {
   bool is_noticed_after(const std::vector<std::string>& statements, std::int64_t row) {
     EXPECT_TRUE(database_.begin());
     for (const std::string& statement : statements) {
-      store::Query query = database_.query(statement.c_str()).value();
+      sql::Query query = database_.query(statement.c_str()).value();
       EXPECT_TRUE(query.bind(1, row).run()) << statement;
     }
     const bool noticed = is_noticed();
@@ -158,14 +158,14 @@ class EachRow {
   }
   std::vector<std::int64_t> rows(const std::string& table) {
     std::vector<std::int64_t> numbers;
-    store::Query query =
+    sql::Query query =
         database_.query(("SELECT number FROM " + table + " ORDER BY number").c_str()).value();
     while (query.step().value()) numbers.push_back(query.integer(0));
     return numbers;
   }
 
  private:
-  store::Database& database_;
+  sql::Database& database_;
   std::string origin_;
   const home::RosterNode& node_;
 };
@@ -175,7 +175,7 @@ TEST_F(Tampering, EverySingleRowEditedDeletedOrMovedIsNoticedByTheNode) {
   stop_node("alpha");
   keep_copy("each_row");
   const home::Roster roster = home::load_roster(shell().folder() / "d/client/roster.toml").value();
-  const auto database = store::Sqlite::open(shell().folder() / "each_row/node.db").value();
+  const auto database = sql::Sqlite::open(shell().folder() / "each_row/node.db").value();
   EachRow each(*database, *roster.find("alpha"));
   ASSERT_FALSE(each.is_noticed()) << "nothing was done to it yet";
 

@@ -8,13 +8,13 @@
 namespace quorate::fuzz {
 
 void acme_waiting(ByteView input) {
-  const auto read = trust::decode_waiting(text_of(input));
+  const auto read = revocation::decode_waiting(text_of(input));
   if (!read) return refused(read.error(), {Code::malformed, Code::too_large});
-  QUORATE_INVARIANT(read->size() <= trust::most_waiting_requests);
+  QUORATE_INVARIANT(read->size() <= revocation::max_waiting_requests);
   std::string again;
   for (const Bytes& request : *read)
     again += (again.empty() ? "\"" : ",\"") + to_base64url(request) + "\"";
-  const auto reread = trust::decode_waiting("[" + again + "]");
+  const auto reread = revocation::decode_waiting("[" + again + "]");
   QUORATE_INVARIANT(reread && *reread == *read);
 }
 

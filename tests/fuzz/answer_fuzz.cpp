@@ -36,7 +36,7 @@ void answer(ByteView input) {
     wire::put(again, *brief);
     same(wire::encode(again), wire::encode(answer->partial().brief()));
     // No path leads from a leaf to a root that the fuzzer could find.
-    QUORATE_INVARIANT(!signing::is_in_slice(input, brief->slice));
+    QUORATE_INVARIANT(!ceremony::is_in_slice(input, brief->slice));
   } else {
     refused(brief.error(), {Code::malformed});
   }

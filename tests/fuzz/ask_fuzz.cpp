@@ -8,15 +8,15 @@ namespace quorate::fuzz {
 namespace {
 
 void decode(ByteView message) {
-  const auto ask = wire::decode_ask(message);
-  if (!ask) return refused(ask.error(), {Code::malformed, Code::too_large});
-  same(wire::encode(*ask), message);
-  QUORATE_INVARIANT(ask->id() != 0 && ask->body_case() != wire::v1::Ask::BODY_NOT_SET);
+  const auto call = wire::decode_call(message);
+  if (!call) return refused(call.error(), {Code::malformed, Code::too_large});
+  same(wire::encode(*call), message);
+  QUORATE_INVARIANT(call->id() != 0 && call->body_case() != wire::v1::Ask::BODY_NOT_SET);
 }
 
 }  // namespace
 
-void ask(ByteView input) {
+void call(ByteView input) {
   decode(input);
   wire::FrameReader frames;
   frames.feed(input);

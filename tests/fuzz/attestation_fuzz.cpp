@@ -35,7 +35,7 @@ struct Case {
 Case made_of(testing::SlowRule rule, std::size_t operators) {
   testing::GatewayFixture fixture;
   SlowGateway slow = testing::slow_gateway(std::move(rule), operators);
-  slow.held_ssh_key = held_key;
+  slow.possessed_ssh_key = held_key;
   testing::set_policy(fixture, slow);
   // Nobody else's word counts, for operators neither.
   const attestation::Policy policy = fixture.policy();
@@ -65,8 +65,8 @@ const attestation::Context& context() {
   static const attestation::Context made = [] {
     attestation::Context out = fixture.context;
     out.revocations = &revocations;
-    out.held_keys =
-        std::set<attestation::HeldKey>{{statement::AccessPayload::Confirmation::ssh, held_key}};
+    out.possessed_keys = std::set<attestation::PossessedKey>{
+        {statement::AccessPayload::Confirmation::ssh, held_key}};
     return out;
   }();
   return made;
@@ -77,7 +77,7 @@ std::string with_req(const std::string& payload) {
   if (!value.is_object()) return payload;
   value.erase("req");
   const auto replace = json::error_handler_t::replace;
-  value["req"] = to_hex(layout::hash("access", bytes_of(value.dump(-1, ' ', false, replace))));
+  value["req"] = to_hex(encoding::hash("access", bytes_of(value.dump(-1, ' ', false, replace))));
   return value.dump(-1, ' ', false, replace);
 }
 

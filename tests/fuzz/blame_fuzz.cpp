@@ -8,25 +8,26 @@
 namespace quorate::fuzz {
 
 void blame(ByteView input) {
-  if (const auto file = quorate::blame::decode_armour(text_of(input))) {
-    const auto again = quorate::blame::decode_armour(quorate::blame::armour(*file));
+  if (const auto file = quorate::ceremony::decode_armoured_blame(text_of(input))) {
+    const auto again =
+        quorate::ceremony::decode_armoured_blame(quorate::ceremony::armour_blame(*file));
     QUORATE_INVARIANT(again && *again == *file);
   } else {
     QUORATE_INVARIANT(!file.error().message.empty());
   }
-  if (const auto body = signing::decode_rsa_body(input)) same(signing::body_bytes(*body), input);
-  const auto evidence = quorate::blame::decode(input);
+  if (const auto body = ceremony::decode_rsa_body(input)) same(ceremony::body_bytes(*body), input);
+  const auto evidence = quorate::ceremony::decode_blame(input);
   if (!evidence) {
     QUORATE_INVARIANT(!evidence.error().message.empty());
     return;
   }
-  same(quorate::blame::encode(*evidence), input);
-  const auto guilt = quorate::blame::prove(*evidence);
+  same(quorate::ceremony::encode(*evidence), input);
+  const auto guilt = quorate::ceremony::prove_blame(*evidence);
   if (!guilt) {
     QUORATE_INVARIANT(!guilt.error().message.empty());
     return;
   }
-  QUORATE_INVARIANT(quorate::blame::judge(*evidence) == guilt->liar.index);
+  QUORATE_INVARIANT(quorate::ceremony::verify_blame(*evidence) == guilt->liar.index);
 }
 
 }  // namespace quorate::fuzz

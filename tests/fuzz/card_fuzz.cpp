@@ -8,20 +8,20 @@ namespace quorate::fuzz {
 namespace {
 
 void try_person_card(std::string_view text) {
-  const Result<card::PersonCard> person = card::parse_person_card(text);
+  const Result<wire::PersonCard> person = wire::parse_person_card(text);
   if (!person)
     return refused(person.error(), {Code::malformed, Code::too_large, Code::key_not_allowed});
-  const Result<card::PersonCard> again = card::parse_person_card(card::format(*person));
+  const Result<wire::PersonCard> again = wire::parse_person_card(wire::format_card(*person));
   QUORATE_INVARIANT(again && *again == *person);
-  QUORATE_INVARIANT(card::check_code(*again) == card::check_code(*person));
+  QUORATE_INVARIANT(wire::check_code(*again) == wire::check_code(*person));
 }
 
 void try_node_card(std::string_view text) {
-  const Result<card::SignedNodeCard> node = card::parse_node_card(text);
+  const Result<wire::SignedNodeCard> node = wire::parse_node_card(text);
   if (!node) return refused(node.error(), {Code::malformed, Code::too_large});
-  QUORATE_INVARIANT(card::is_node_card(text));
-  const Result<card::SignedNodeCard> again =
-      card::parse_node_card(card::format(node->signed_card).value());
+  QUORATE_INVARIANT(wire::is_node_card(text));
+  const Result<wire::SignedNodeCard> again =
+      wire::parse_node_card(wire::format_card(node->signed_card).value());
   QUORATE_INVARIANT(again && *again == *node);
 }
 
@@ -32,7 +32,7 @@ void card(ByteView input) {
   try_node_card(text_of(input));
   // As a body too: few changes to base64 lead to the fields inside.
   try_person_card(ssh::armour("QUORATE CARD", input));
-  const Result<card::NodeCard> forged = card::verify({Bytes(input.begin(), input.end()), {}});
+  const Result<wire::NodeCard> forged = wire::verify_card({Bytes(input.begin(), input.end()), {}});
   QUORATE_INVARIANT(!forged);
   refused(forged.error(), {Code::malformed, Code::too_large});
 }

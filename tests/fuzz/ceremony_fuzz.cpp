@@ -18,23 +18,23 @@ namespace quorate::fuzz {
 namespace {
 
 template <typename Message>
-void look_at(const Result<Message>& message, ByteView input) {
+void inspect(const Result<Message>& message, ByteView input) {
   if (message) return same(ceremony::encode(*message), input);
   const bool is_local = message.error().code == Code::unknown_participant;
   if (!is_local) refused(message.error(), {Code::malformed, Code::too_large});
 }
 
-void look_at_bodies(const ceremony::Proposal& proposal, ByteView body) {
-  look_at(ceremony::decode_hello(proposal, body), body);
-  look_at(ceremony::decode_deal(proposal, body), body);
+void inspect_bodies(const ceremony::Proposal& proposal, ByteView body) {
+  inspect(ceremony::decode_hello(proposal, body), body);
+  inspect(ceremony::decode_deal(proposal, body), body);
 }
 
 }  // namespace
 
 void ceremony(ByteView input) {
-  look_at(ceremony::decode_confirm(input), input);
-  look_at(ceremony::decode_abort(input), input);
-  look_at(ceremony::decode_complaint(input), input);
+  inspect(ceremony::decode_confirm(input), input);
+  inspect(ceremony::decode_abort(input), input);
+  inspect(ceremony::decode_complaint(input), input);
   const auto record = ceremony::decode_epoch_record(input);
   if (record) {
     same(ceremony::encode(*record), input);
@@ -46,8 +46,8 @@ void ceremony(ByteView input) {
   }
 
   const auto proposal = ceremony::decode_proposal(input);
-  look_at(proposal, input);
-  if (const auto retirement = ceremony::decode_retirement(input)) look_at(retirement, input);
+  inspect(proposal, input);
+  if (const auto retirement = ceremony::decode_retirement(input)) inspect(retirement, input);
   if (auto shown = ceremony::show(input, {}, {})) {
     std::replace(shown->text.begin(), shown->text.end(), '\n', ' ');
     printable(shown->text);
@@ -65,7 +65,7 @@ void ceremony(ByteView input) {
   if (size > rest.size()) return;
   const auto opened = ceremony::decode_proposal(rest.first(size));
   if (!opened || !ceremony::check(*opened)) return;
-  look_at_bodies(*opened, rest.subspan(size));
+  inspect_bodies(*opened, rest.subspan(size));
 }
 
 }  // namespace quorate::fuzz

@@ -28,17 +28,17 @@ void change(ByteView input) {
   if (const auto offer = changes::parse_offer(word, {"corp", "corp.example", 2, {host}}, host);
       !offer)
     QUORATE_INVARIANT(offer.error().code == Code::usage && !offer.error().message.empty());
-  QUORATE_INVARIANT(setup::format_difference(text_of(input), text_of(input)).empty());
+  QUORATE_INVARIANT(policy::format_difference(text_of(input), text_of(input)).empty());
 
   // No text of a gateway's card becomes a section of its own.
   const ed25519::Point identity = ed25519::SigningKey(SecretBytes<32>()).public_key();
-  const std::string server = card::format(
-      card::PersonCard{"gw", identity, {ssh::PublicKey::of(identity)}, card::Kind::server});
+  const std::string server = wire::format_card(
+      wire::PersonCard{"gw", identity, {ssh::PublicKey::of(identity)}, wire::CardKind::server});
   if (const auto gateway =
-          setup::parse_gateway_card(server + ssh::armour("QUORATE GATEWAY", input))) {
-    QUORATE_INVARIANT(setup::parse_gateway_card(format_gateway_card(*gateway)).has_value());
-    if (const auto made = gateway_sections(*gateway, "corp", "", setup::NewIssuer::add))
-      QUORATE_INVARIANT(setup::split_sections(made->sections).size() <=
+          policy::parse_gateway_card(server + ssh::armour("QUORATE GATEWAY", input))) {
+    QUORATE_INVARIANT(policy::parse_gateway_card(format_gateway_card(*gateway)).has_value());
+    if (const auto made = gateway_sections(*gateway, "corp", "", policy::NewIssuer::add))
+      QUORATE_INVARIANT(policy::split_sections(made->sections).size() <=
                         2 + gateway->request.sites.size());
   }
 

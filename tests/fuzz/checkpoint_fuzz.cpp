@@ -38,12 +38,12 @@ const ed25519::SigningKey& cosigner() {
 }
 
 void open(std::string_view note) {
-  const auto opened = record::open_note(note, log_origin, log().public_key());
+  const auto opened = ledger::open_note(note, log_origin, log().public_key());
   if (!opened) {
     return refused(opened.error(), {Code::malformed, Code::too_large, Code::signature_invalid});
   }
   QUORATE_INVARIANT(opened->origin == log_origin);
-  QUORATE_INVARIANT(note.starts_with(record::text(*opened)));
+  QUORATE_INVARIANT(note.starts_with(ledger::text(*opened)));
 }
 
 }  // namespace
@@ -53,20 +53,20 @@ void checkpoint(ByteView input) {
   open(text);
 
   Bytes line;
-  const auto id = record::note_key_id(log_origin, log().public_key());
+  const auto id = ledger::note_key_id(log_origin, log().public_key());
   append(line, id);
   append(line, log().sign(input));
   open(text + "\n\u2014 " + std::string(log_origin) + " " + ssh::to_base64(line) + "\n");
 
-  static const record::Checkpoint seen{
+  static const ledger::Checkpoint seen{
       std::string(log_origin),
       {5, {0xdb, 0x6d, 0x52, 0xab, 0x52, 0x4f, 0x99, 0xf5, 0x72, 0xfb, 0x01,
            0x98, 0xa6, 0xa8, 0x73, 0x57, 0xae, 0x59, 0xe2, 0xcb, 0xc2, 0xd5,
            0x48, 0x66, 0xed, 0x2a, 0x7e, 0xee, 0x7b, 0x80, 0x1c, 0x18}}};
   const auto time_s =
-      record::open_cosignature(text, seen, cosigner_origin, cosigner().public_key());
+      ledger::open_cosignature(text, seen, cosigner_origin, cosigner().public_key());
   if (!time_s) return refused(time_s.error(), {Code::malformed, Code::signature_invalid});
-  same(record::sign_cosignature(seen, cosigner_origin, cosigner(), *time_s), input);
+  same(ledger::sign_cosignature(seen, cosigner_origin, cosigner(), *time_s), input);
 }
 
 }  // namespace quorate::fuzz

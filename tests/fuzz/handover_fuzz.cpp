@@ -7,8 +7,8 @@
 namespace quorate::fuzz {
 
 void handover(ByteView input) {
-  if (const auto part = quorate::handover::decode_part(input)) {
-    same(quorate::handover::encode(*part), input);
+  if (const auto part = quorate::ceremony::decode_part(input)) {
+    same(quorate::ceremony::encode(*part), input);
   } else {
     refused(part.error(), {Code::malformed, Code::too_large});
   }
@@ -18,9 +18,9 @@ void handover(ByteView input) {
   constexpr std::size_t giver_at = 64;
   Bytes body(input.begin(), input.end());
   if (body.size() >= giver_at + 32) std::ranges::copy(giver.public_key().bytes(), &body[giver_at]);
-  const auto note = quorate::handover::open_note({body, layout::sign(giver, "handover", body)});
+  const auto note = quorate::ceremony::open_note({body, encoding::sign(giver, "handover", body)});
   if (!note) return refused(note.error(), {Code::malformed, Code::too_large});
-  same(quorate::handover::sign(giver, *note).body, body);
+  same(quorate::ceremony::sign(giver, *note).body, body);
 }
 
 }  // namespace quorate::fuzz

@@ -10,20 +10,20 @@ namespace quorate::fuzz {
 
 void node_folder(ByteView input) {
   std::string_view rest = text_of(input);
-  const std::string path = folder::person_path("bob");
+  const std::string path = setup::person_path("bob");
   const std::string_view bob = take_until(rest, '\0');
-  folder::Texts texts = {{"node.toml",
-                          "version = 1\nname = 'alpha'\nquorum = 'demo'\noperator = 'olga'\nlisten "
-                          "= '127.0.0.1:7201'\n"
-                          "administrators_needed = 1\n[custody]\nkind = 'file'\n"},
-                         {"policy.toml", "version = 1\n[[group]]\nname = 'engineers'\n"},
-                         {"policy.d/more.toml", std::string(rest)},
-                         {path, std::string(bob)}};
-  const Result<folder::Folder> read = folder::parse(texts);
+  setup::Texts texts = {{"node.toml",
+                         "version = 1\nname = 'alpha'\nquorum = 'demo'\noperator = 'olga'\nlisten "
+                         "= '127.0.0.1:7201'\n"
+                         "administrators_needed = 1\n[custody]\nkind = 'file'\n"},
+                        {"policy.toml", "version = 1\n[[group]]\nname = 'engineers'\n"},
+                        {"policy.d/more.toml", std::string(rest)},
+                        {path, std::string(bob)}};
+  const Result<setup::Folder> read = setup::parse_folder(texts);
   if (!read) return refused_files(read.error());
-  texts[path] = folder::format(*read->person("bob"));
-  if (texts[path].size() > folder::person_file_limit) return;
-  const Result<folder::Folder> again = folder::parse(texts);
+  texts[path] = setup::format(*read->person("bob"));
+  if (texts[path].size() > setup::person_file_limit) return;
+  const Result<setup::Folder> again = setup::parse_folder(texts);
   QUORATE_INVARIANT(again && again->config.clients.size() == read->config.clients.size());
   const policy::Policy& before = read->policy.policy;
   const policy::Policy& after = again->policy.policy;

@@ -11,7 +11,7 @@ void oidc_keys(ByteView input) {
   const std::size_t end = text.find('\n');
   const auto keys = oidc::KeySet::parse(text.substr(0, end));
   if (!keys) return refused(keys.error(), {Code::malformed});
-  QUORATE_INVARIANT(keys->size() <= oidc::KeySet::most_keys);
+  QUORATE_INVARIANT(keys->size() <= oidc::KeySet::max_keys);
   if (end == std::string_view::npos) return;
 
   const auto token = oidc::Token::parse(text.substr(end + 1));

@@ -10,7 +10,7 @@ void oidc_token(ByteView input) {
   const auto token = oidc::Token::parse(text_of(input));
   if (!token) return refused(token.error(), {Code::token_invalid});
   same(token->text, input);
-  QUORATE_INVARIANT(input.size() <= oidc::longest_token);
+  QUORATE_INVARIANT(input.size() <= oidc::max_token_length);
   const std::string_view rest = std::string_view(token->text).substr(token->signed_text().size());
   QUORATE_INVARIANT(rest.starts_with('.'));
   const auto signature = jose::from_base64url(rest.substr(1), "the signature");

@@ -14,21 +14,21 @@ void look_with(ByteView input, acme::Method method, const char* identity, bool h
                                       .reach = {*ssh::Network::parse("10.0.0.0/8")}};
   validation::ChallengeValidation look(
       settings, {*x509::parse_name("a.example"), method, "t", "k", {}, identity});
-  const Bytes address = probe::encode(probe::Addresses{{Bytes{10, 0, 0, 1}}});
-  const Bytes none = probe::encode(probe::Addresses{});
-  const Bytes no_caa = probe::encode(probe::CaaSet{});
+  const Bytes address = prober::encode(prober::Addresses{{Bytes{10, 0, 0, 1}}});
+  const Bytes none = prober::encode(prober::Addresses{});
+  const Bytes no_caa = prober::encode(prober::CaaSet{});
   validation::Step step = look.start(0);
   while (!step.outcome) {
     QUORATE_INVARIANT(!step.probes.empty());
     for (const validation::Request& request : std::vector(step.probes)) {
-      QUORATE_INVARIANT(probe::decode_probe(probe::encode(request.probe)).has_value());
-      const probe::Endpoint* to = probe::destination(request.probe);
+      QUORATE_INVARIANT(prober::decode_probe(prober::encode(request.probe)).has_value());
+      const prober::Endpoint* to = prober::destination(request.probe);
       QUORATE_INVARIANT(to == nullptr || (to->address.size() == 4 && to->address[0] == 10));
-      const auto* query = std::get_if<probe::Query>(&request.probe.what);
+      const auto* query = std::get_if<prober::Query>(&request.probe.what);
       ByteView answer = input;
-      if (query != nullptr && has_address && query->type != probe::RecordType::txt) {
-        answer = query->type == probe::RecordType::a ? address : none;
-        if (query->type == probe::RecordType::caa) answer = no_caa;
+      if (query != nullptr && has_address && query->type != prober::RecordType::txt) {
+        answer = query->type == prober::RecordType::a ? address : none;
+        if (query->type == prober::RecordType::caa) answer = no_caa;
       }
       step = look.answered(request.id, answer, 1);
       if (step.outcome) break;
@@ -44,18 +44,19 @@ void look_with(ByteView input, acme::Method method, const char* identity, bool h
 }  // namespace
 
 void probes(ByteView input) {
-  if (const auto asked = probe::decode_probe(input)) {
-    same(probe::encode(*asked), input);
+  if (const auto asked = prober::decode_probe(input)) {
+    same(prober::encode(*asked), input);
   } else {
     refused(asked.error(), {Code::malformed, Code::too_large});
   }
-  for (const auto type : {probe::RecordType::a, probe::RecordType::txt, probe::RecordType::caa}) {
-    const Bytes of_record = probe::encode(probe::answer_of_records(type, {input}));
-    QUORATE_INVARIANT(probe::decode_answer(of_record).has_value());
+  for (const auto type :
+       {prober::RecordType::a, prober::RecordType::txt, prober::RecordType::caa}) {
+    const Bytes of_record = prober::encode(prober::answer_of_records(type, {input}));
+    QUORATE_INVARIANT(prober::decode_answer(of_record).has_value());
   }
-  const auto answer = probe::decode_answer(input);
+  const auto answer = prober::decode_answer(input);
   if (!answer) return refused(answer.error(), {Code::malformed, Code::too_large});
-  same(probe::encode(*answer), input);
+  same(prober::encode(*answer), input);
   for (const acme::Method method : acme::all_methods) look_with(input, method, "ca", true);
   look_with(input, acme::Method::http_01, "ca", false);
   look_with(input, acme::Method::http_01, "", false);

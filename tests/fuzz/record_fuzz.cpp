@@ -13,7 +13,7 @@ void read_pack(ByteView input) {
   Pack pack;
   if (const Status added = pack.add_encoded(input); !added)
     return refused(added.error(), {Code::malformed});
-  const Pack again = Pack::of(record::unpacked(pack));
+  const Pack again = Pack::of(ledger::unpacked(pack));
   same(again.bytes(), input);
   QUORATE_INVARIANT(again.size() == pack.size());
 }
@@ -21,29 +21,29 @@ void read_pack(ByteView input) {
 }  // namespace
 
 void record(ByteView input) {
-  read_pack<record::PackedLeaves>(input);
-  read_pack<record::PackedTexts>(input);
-  if (const auto record = record::decode(input)) {
-    same(record::encode(*record), input);
+  read_pack<ledger::PackedLeaves>(input);
+  read_pack<ledger::PackedTexts>(input);
+  if (const auto record = ledger::decode_record(input)) {
+    same(ledger::encode(*record), input);
   } else {
     refused(record.error(), {Code::malformed, Code::too_large});
   }
-  if (const auto receipt = record::decode_receipt(input)) {
-    same(record::encode(*receipt), input);
+  if (const auto receipt = ledger::decode_receipt(input)) {
+    same(ledger::encode(*receipt), input);
   } else {
     refused(receipt.error(), {Code::malformed, Code::too_large});
   }
 
-  const auto verdict = record::decode_signed_verdict(input);
+  const auto verdict = ledger::decode_signed_verdict(input);
   if (!verdict) return refused(verdict.error(), {Code::malformed, Code::too_large});
-  same(record::encode(*verdict), input);
-  const auto inner = record::decode(verdict->record);
+  same(ledger::encode(*verdict), input);
+  const auto inner = ledger::decode_record(verdict->record);
   QUORATE_INVARIANT(inner.has_value());
-  same(record::encode(*inner), verdict->record);
+  same(ledger::encode(*inner), verdict->record);
   if (verdict->receipt.empty()) return;
-  const auto receipt = record::decode_receipt(verdict->receipt);
+  const auto receipt = ledger::decode_receipt(verdict->receipt);
   QUORATE_INVARIANT(receipt.has_value());
-  same(record::encode(*receipt), verdict->receipt);
+  same(ledger::encode(*receipt), verdict->receipt);
 }
 
 }  // namespace quorate::fuzz

@@ -34,7 +34,7 @@ void recording(ByteView input) {
   file(input);
   one_form(recording::decode_begin(input), input);
   one_form(recording::decode_reload(input), input);
-  one_form(recording::decode_asks(input), input);
+  one_form(recording::decode_calls(input), input);
   one_form(recording::decode_answers(input), input);
   if (const auto roots = recording::decode_roots(input)) {
     same(recording::encode_roots(*roots), input);

@@ -8,13 +8,12 @@ namespace quorate::fuzz {
 void replicas(ByteView input) {
   // As what a database's administrator wrote into a row: whatever that is, clients can read it.
   const std::string text(text_of(input));
-  QUORATE_INVARIANT(
-      health::decode_replicas(health::encode_replicas({{text, text, text}})).has_value());
+  QUORATE_INVARIANT(wire::decode_replicas(wire::encode_replicas({{text, text, text}})).has_value());
 
-  const auto all = health::decode_replicas(input);
+  const auto all = wire::decode_replicas(input);
   if (!all) return refused(all.error(), {Code::malformed, Code::too_large});
-  same(health::encode_replicas(*all), input);
-  for (const health::Replica& one : *all) printable(one.name + one.state + one.release);
+  same(wire::encode_replicas(*all), input);
+  for (const wire::ReplicaHealth& one : *all) printable(one.name + one.state + one.release);
 }
 
 }  // namespace quorate::fuzz

@@ -13,7 +13,7 @@ namespace quorate::fuzz {
 namespace {
 
 // Every key has an owner, so that the judgement goes as far as it can.
-class Owners final : public request::People {
+class Owners final : public statement::People {
  public:
   std::optional<std::string> person_of(const ssh::PublicKey& key) const override {
     return key.fingerprint();
@@ -23,26 +23,27 @@ class Owners final : public request::People {
 }  // namespace
 
 void request(ByteView input) {
-  if (const auto approval = request::decode_approval(input)) {
-    same(request::encode(*approval), input);
+  if (const auto approval = statement::decode_approval(input)) {
+    same(statement::encode(*approval), input);
   } else {
     refused(approval.error(), {Code::malformed, Code::evidence_malformed});
   }
-  if (const auto file = request::decode_armour(text_of(input))) {
-    const auto again = request::decode_armour(request::armour(*file));
+  if (const auto file = statement::decode_armoured_request(text_of(input))) {
+    const auto again = statement::decode_armoured_request(statement::armour_request(*file));
     QUORATE_INVARIANT(again && *again == *file);
   } else {
     refused(file.error(), {Code::malformed, Code::too_large});
   }
-  const auto request = request::decode(input);
+  const auto request = statement::decode_request(input);
   if (!request) return refused(request.error(), {Code::malformed, Code::too_large});
-  same(request::encode(*request), input);
-  const auto from_file = request::decode_armour(request::armour(*request));
+  same(statement::encode(*request), input);
+  const auto from_file = statement::decode_armoured_request(statement::armour_request(*request));
   QUORATE_INVARIANT(from_file && *from_file == *request);
 
   const auto statement = statement::parse(request->statement);
   if (!statement) return;
-  const auto judged = request::judge_evidence(*request, *statement, Owners(), request::NoTokens());
+  const auto judged =
+      statement::validate_evidence(*request, *statement, Owners(), statement::NoTokens());
   if (!judged) {
     const auto code = number(judged.error().code);
     QUORATE_INVARIANT(code >= 200 && code < 300);  // evidence, and nothing else

@@ -14,7 +14,7 @@ namespace {
 using statement::RevocationEntry;
 using statement::RevocationType;
 
-void look_at(const RevocationEntry& entry) {
+void inspect(const RevocationEntry& entry) {
   printable(entry.value);
   switch (entry.type) {
     case RevocationType::key:
@@ -45,7 +45,7 @@ void revocation(ByteView input) {
   QUORATE_INVARIANT(list->number > 0);
   const RevocationEntry* before = nullptr;
   for (const RevocationEntry& entry : list->entries) {
-    look_at(entry);
+    inspect(entry);
     if (before != nullptr) {
       QUORATE_INVARIANT(std::tie(before->type, before->value) < std::tie(entry.type, entry.value));
     }

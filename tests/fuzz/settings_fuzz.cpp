@@ -12,21 +12,21 @@ namespace {
 constexpr std::string_view settings_name = "some.toml";
 
 template <typename Value>
-void look_at(const Result<Value>& value) {
+void inspect(const Result<Value>& value) {
   if (!value) refused_file(value.error(), settings_name);
 }
 
 void read(settings::Section& section, int depth) {
   for (const std::string key : {"name", "version", "list", "life", "inner", "item"}) {
-    look_at(section.text(key));
-    look_at(section.text_or(key, "otherwise"));
+    inspect(section.text(key));
+    inspect(section.text_or(key, "otherwise"));
     if (const auto number = section.integer(key, -5, 1000)) {
       QUORATE_INVARIANT(*number >= -5 && *number <= 1000);
     } else {
       refused_file(number.error(), settings_name);
     }
-    look_at(section.texts(key));
-    look_at(section.duration_s(key));
+    inspect(section.texts(key));
+    inspect(section.duration_s(key));
     if (depth == 0) continue;
     if (auto inner = section.section(key)) {
       read(*inner, depth - 1);
@@ -39,7 +39,7 @@ void read(settings::Section& section, int depth) {
       refused_file(items.error(), settings_name);
     }
   }
-  look_at(section.finish());
+  inspect(section.finish());
 }
 
 }  // namespace

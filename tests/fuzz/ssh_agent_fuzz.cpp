@@ -29,7 +29,7 @@ void agent_forwarded(ByteView input, const ssh::PublicKey& root) {
       ssh::Writer().u8(27).text("session-bind@openssh.com").u32(0).u32(0).u32(0).u8(1).bytes();
   for (const ByteView message : {ByteView(bind), input}) {
     agent::Actions actions = core.received(1, message, {});
-    if (std::holds_alternative<agent::PassOn>(actions.back())) {
+    if (std::holds_alternative<agent::Forward>(actions.back())) {
       actions = core.answered(1, agent::identities_answer({{root.blob(), ""}}), {});
     }
     QUORATE_INVARIANT(std::holds_alternative<agent::Reply>(actions.back()));

@@ -7,7 +7,7 @@
 namespace quorate::fuzz {
 namespace {
 
-void look_at(const Result<ssh::ParsedCertificate>& parsed, ByteView blob) {
+void inspect(const Result<ssh::ParsedCertificate>& parsed, ByteView blob) {
   if (!parsed) {
     return refused(parsed.error(), {Code::malformed, Code::too_large, Code::signature_invalid,
                                     Code::subject_is_ca_key, Code::validity_not_allowed,
@@ -22,9 +22,9 @@ void look_at(const Result<ssh::ParsedCertificate>& parsed, ByteView blob) {
 }  // namespace
 
 void ssh_certificate(ByteView input) {
-  look_at(ssh::ParsedCertificate::parse(input), input);
+  inspect(ssh::ParsedCertificate::parse(input), input);
   const auto line = ssh::from_line(text_of(input), ssh::certificate_limit);
-  look_at(ssh::ParsedCertificate::parse_line(text_of(input)), line ? line->blob : Bytes());
+  inspect(ssh::ParsedCertificate::parse_line(text_of(input)), line ? line->blob : Bytes());
 }
 
 }  // namespace quorate::fuzz

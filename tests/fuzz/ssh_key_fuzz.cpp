@@ -9,7 +9,7 @@
 namespace quorate::fuzz {
 namespace {
 
-void look_at(const ssh::PublicKey& key) {
+void inspect(const ssh::PublicKey& key) {
   QUORATE_INVARIANT(key.blob().size() <= ssh::public_blob_limit);
   QUORATE_INVARIANT(key.fingerprint().size() == 50);
   printable(key.application());
@@ -23,18 +23,18 @@ void ssh_key(ByteView input) {
   const auto promised = {Code::malformed, Code::too_large, Code::key_not_allowed};
   if (const auto key = ssh::PublicKey::parse(input)) {
     same(key->blob(), input);
-    look_at(*key);
+    inspect(*key);
   } else {
     refused(key.error(), promised);
   }
   if (const auto key = ssh::PublicKey::parse_line(text_of(input))) {
     QUORATE_INVARIANT(text_of(input).starts_with(key->line("")));
-    look_at(*key);
+    inspect(*key);
   } else {
     refused(key.error(), promised);
   }
   if (const auto key = ssh::read_key(text_of(input))) {
-    look_at(*key);
+    inspect(*key);
   } else {
     refused(key.error(), promised);
   }

@@ -55,12 +55,12 @@ Table flattened_signatures() {
           }};
 }
 
-Table acme_terms() {
-  const acme::Terms& terms = usual_order().order.terms;
+Table acme_order_params() {
+  const acme::OrderParams& terms = usual_order().order.terms;
   const Bytes good = encode(terms);
   const auto with = [&](auto change) { return encoded_after(terms, change); };
   const auto named = [&](const std::vector<x509::Name>& names) {
-    return with([&](acme::Terms& it) { it.names = names; });
+    return with([&](acme::OrderParams& it) { it.names = names; });
   };
   const auto of_host = [&](std::string_view name) { return named({testing::host(name)}); };
   const std::string wide = std::string(57, 'x') + "." + std::string(57, 'y');

@@ -15,7 +15,7 @@ struct Places {
   std::size_t partial;
   std::size_t certificate;
 
-  explicit Places(const blame::WrongPartial& evidence)
+  explicit Places(const ceremony::WrongPartial& evidence)
       : to_be_signed(record + ceremony::encode(evidence.record).size()),
         commitments(to_be_signed + 4 + evidence.to_be_signed.size()),
         partial(commitments + 2 + evidence.commitments.size() * 66),
@@ -25,15 +25,15 @@ struct Places {
 }  // namespace
 
 Table blames() {
-  const blame::WrongPartial evidence = blame::lie().evidence;
-  blame::WrongPartial bare = evidence;
+  const ceremony::WrongPartial evidence = ceremony::lie().evidence;
+  ceremony::WrongPartial bare = evidence;
   bare.certificate.reset();
-  const Bytes good = blame::encode(evidence);
-  const Bytes small = blame::encode(bare);
+  const Bytes good = ceremony::encode(evidence);
+  const Bytes small = ceremony::encode(bare);
   const Places at(evidence);
   return {
       "blame::decode",
-      [](ByteView input) { return code_of(blame::decode(input)); },
+      [](ByteView input) { return code_of(ceremony::decode_blame(input)); },
       {good, small},
       {
           {"nothing", {}, Code::malformed},

@@ -11,7 +11,7 @@ namespace quorate::hostile {
 namespace {
 
 Bytes batch_with(const std::vector<Bytes>& serials, std::uint64_t until = 1) {
-  layout::Writer out;
+  encoding::Writer out;
   out.raw(ByteArray<32>{7}).count(serials.size());
   for (const Bytes& serial : serials) out.blob(serial).u64(until);
   return out.bytes();
@@ -24,7 +24,7 @@ ed25519::SigningKey giver_of_notes() {
 
 Bytes handover_note_with(const std::vector<Bytes>& list_roots,
                          const std::vector<Bytes>& retirements, std::size_t parts = 1) {
-  layout::Writer out;
+  encoding::Writer out;
   out.raw(ByteArray<32>{7}).raw(ByteArray<32>{8}).raw(giver_of_notes().public_key().bytes()).u8(0);
   for (const std::vector<Bytes>* items : {&list_roots, &retirements}) {
     out.count(items->size());
@@ -34,7 +34,7 @@ Bytes handover_note_with(const std::vector<Bytes>& list_roots,
   return out.bytes();
 }
 
-Bytes part_with_names(const handover::Names& names) { return handover::encode(names); }
+Bytes part_with_names(const ceremony::HandoverNames& names) { return ceremony::encode(names); }
 
 }  // namespace
 
@@ -74,8 +74,8 @@ Table handover_notes() {
   return {
       "handover::open_note",
       [](ByteView input) {
-        return code_of(handover::open_note({Bytes(input.begin(), input.end()),
-                                            layout::sign(giver_of_notes(), "handover", input)}));
+        return code_of(ceremony::open_note({Bytes(input.begin(), input.end()),
+                                            encoding::sign(giver_of_notes(), "handover", input)}));
       },
       {good, handover_note_with({}, {}, 1024)},
       {
@@ -100,13 +100,13 @@ Table handover_notes() {
 Table handover_parts() {
   const auto published = [](const std::string& type, const Bytes& payload,
                             const std::vector<Bytes>& signatures) {
-    return handover::encode(handover::Published{type, payload, signatures});
+    return ceremony::encode(ceremony::Published{type, payload, signatures});
   };
   const Bytes good = published("type", text("{}"), {Bytes(64)});
   const Bytes names = part_with_names({{"a", "x", 1}, {"b", "y", 2}});
   return {
       "handover::decode_part",
-      [](ByteView input) { return code_of(handover::decode_part(input)); },
+      [](ByteView input) { return code_of(ceremony::decode_part(input)); },
       {good, names},
       {
           {"nothing", {}, Code::malformed},
@@ -123,7 +123,7 @@ Table handover_parts() {
           {"a time that no database holds", part_with_names({{"a", "x", UINT64_MAX}}),
            Code::malformed},
           {"too many bytes of names",
-           part_with_names({{"a", std::string(handover::largest_part_of_names - 19, 'x'), 1}}),
+           part_with_names({{"a", std::string(ceremony::largest_part_of_names - 19, 'x'), 1}}),
            Code::too_large},
           {"cut short", without_last(names), Code::malformed},
           {"something behind it", followed_by(good, {0}), Code::malformed},

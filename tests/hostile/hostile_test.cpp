@@ -50,7 +50,7 @@ std::vector<Table> all() {
           rosters(),
           policies(),
           frames(),
-          asks(),
+          calls(),
           answers(),
           statements(),
           requests(),
@@ -67,7 +67,7 @@ std::vector<Table> all() {
           change_packs(),
           waiting_revocations(),
           flattened_signatures(),
-          acme_terms(),
+          acme_order_params(),
           acme_evidence(),
           acme_finalize_requests(),
           acme_revocations()};

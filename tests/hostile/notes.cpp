@@ -12,7 +12,7 @@ namespace {
 const std::string origin = "demo/alpha";
 const std::string dash = "\u2014 ";
 
-record::Checkpoint checkpoint() { return {origin, {7, {1, 2, 3}}}; }
+ledger::Checkpoint checkpoint() { return {origin, {7, {1, 2, 3}}}; }
 
 std::string base64(const Bytes& bytes) {
   constexpr int variant = sodium_base64_VARIANT_ORIGINAL;
@@ -25,7 +25,7 @@ std::string base64(const Bytes& bytes) {
 // The note's one signature line, over any text.
 std::string line_over(const std::string& of_text, std::uint8_t signer = 1) {
   Bytes bytes;
-  append(bytes, record::note_key_id(origin, key(signer).public_key()));
+  append(bytes, ledger::note_key_id(origin, key(signer).public_key()));
   append(bytes, key(signer).sign(bytes_of(of_text)));
   return dash + origin + " " + base64(bytes) + "\n";
 }
@@ -34,12 +34,12 @@ std::string signed_note(const std::string& of_text) { return of_text + "\n" + li
 }  // namespace
 
 Table notes() {
-  const std::string body = record::text(checkpoint());
-  const std::string good = record::sign_note(checkpoint(), key(1));
+  const std::string body = ledger::text(checkpoint());
+  const std::string good = ledger::sign_note(checkpoint(), key(1));
   const std::string line = line_over(body);
   Table table{"checkpoint note",
               [](ByteView input) {
-                return code_of(record::open_note(text_of(input), origin, key(1).public_key()));
+                return code_of(ledger::open_note(text_of(input), origin, key(1).public_key()));
               },
               {text(good), text(signed_note(body)),
                text(good + dash + "demo/witness " + base64(Bytes(76, 1)) + "\n")},
@@ -83,7 +83,7 @@ Table notes() {
       "a signature of 63 bytes",
       [&] {
         Bytes bytes;
-        append(bytes, record::note_key_id(origin, key(1).public_key()));
+        append(bytes, ledger::note_key_id(origin, key(1).public_key()));
         bytes.resize(bytes.size() + 63);
         return body + "\n" + dash + origin + " " + base64(bytes) + "\n";
       }(),
@@ -105,10 +105,10 @@ Table notes() {
 }
 
 Table cosignatures() {
-  const std::string good = record::sign_cosignature(checkpoint(), "demo/beta", key(2), 1000);
+  const std::string good = ledger::sign_cosignature(checkpoint(), "demo/beta", key(2), 1000);
   Table table{"cosignature",
               [](ByteView input) {
-                return code_of(record::open_cosignature(text_of(input), checkpoint(), "demo/beta",
+                return code_of(ledger::open_cosignature(text_of(input), checkpoint(), "demo/beta",
                                                         key(2).public_key()));
               },
               {text(good)},
@@ -116,7 +116,7 @@ Table cosignatures() {
   const auto row = [&](const char* what, const std::string& input, Code code) {
     table.rows.push_back({what, text(input), code});
   };
-  record::Checkpoint larger = checkpoint();
+  ledger::Checkpoint larger = checkpoint();
   larger.tree.size = 8;
   row("nothing", "", Code::malformed);
   row("no line feed", good.substr(0, good.size() - 1), Code::malformed);
@@ -125,11 +125,11 @@ Table cosignatures() {
   row("no name", replaced(good, "demo/beta ", ""), Code::malformed);
   row("no base64", dash + "demo/beta ****\n", Code::malformed);
   row("another name", replaced(good, "demo/beta", "demo/gamma"), Code::signature_invalid);
-  row("by another key", record::sign_cosignature(checkpoint(), "demo/beta", key(3), 1000),
+  row("by another key", ledger::sign_cosignature(checkpoint(), "demo/beta", key(3), 1000),
       Code::signature_invalid);
-  row("of another tree", record::sign_cosignature(larger, "demo/beta", key(2), 1000),
+  row("of another tree", ledger::sign_cosignature(larger, "demo/beta", key(2), 1000),
       Code::signature_invalid);
-  row("the node's own signature of the note", line_over(record::text(checkpoint())),
+  row("the node's own signature of the note", line_over(ledger::text(checkpoint())),
       Code::malformed);
   return table;
 }

@@ -7,18 +7,18 @@
 namespace quorate::hostile {
 
 Table probes() {
-  using probe::Get;
-  using probe::Query;
-  const probe::Endpoint to{{10, 0, 3, 7}, 80};
-  const auto made = [](auto what) { return probe::encode(probe::Probe{std::move(what), 1000}); };
-  const auto query = [&](probe::DnsSettings dns) {
-    return made(Query{"a.example", probe::RecordType::caa, std::move(dns), {"::/96"}});
+  using prober::Get;
+  using prober::Query;
+  const prober::Endpoint to{{10, 0, 3, 7}, 80};
+  const auto made = [](auto what) { return prober::encode(prober::Probe{std::move(what), 1000}); };
+  const auto query = [&](prober::DnsSettings dns) {
+    return made(Query{"a.example", prober::RecordType::caa, std::move(dns), {"::/96"}});
   };
   const Bytes get = made(Get{to, true, "[2001:db8::1]", "/a"});
   Table table{"probe",
-              [](ByteView input) { return code_of(probe::decode_probe(input)); },
+              [](ByteView input) { return code_of(prober::decode_probe(input)); },
               {get, query({{to}, {{"example", {to}}}, ". DS\n", {"a.example"}}),
-               made(probe::Handshake{to, "a.example"})},
+               made(prober::Handshake{to, "a.example"})},
               {}};
   const auto row = [&](const char* what, Bytes input, Code code = Code::malformed) {
     table.rows.push_back({what, std::move(input), code});
@@ -26,7 +26,7 @@ Table probes() {
   row("nothing", {});
   row("version 2", with_byte(get, 0, 2));
   row("a timeout of days", with_byte(get, 1, 1));
-  row("no time at all", probe::encode(probe::Probe{Get{to, false, "a", "/"}, 0}));
+  row("no time at all", prober::encode(prober::Probe{Get{to, false, "a", "/"}, 0}));
   row("an unknown kind", with_byte(get, 5, 4));
   row("2 for TLS", with_byte(get, 16, 2));
   row("a byte too few", without_last(get));
@@ -37,25 +37,25 @@ Table probes() {
   row("a host with a port", made(Get{to, false, "[::1]:[1]", "/"}));
   row("a path without a slash", made(Get{to, false, "a", "a"}));
   row("a path with a blank", made(Get{to, false, "a", "/ HTTP/1.0"}));
-  row("a server name with an empty label", made(probe::Handshake{to, "a..example"}));
-  row("the record type ANY", made(Query{"a", probe::RecordType{255}}));
+  row("a server name with an empty label", made(prober::Handshake{to, "a..example"}));
+  row("the record type ANY", made(Query{"a", prober::RecordType{255}}));
   row("a zone without a server", query({.zones = {{"example", {}}}}));
   row("anchors with a zero", query({.anchors = std::string(1, '\0')}));
   row("nine resolvers", query({.resolvers = std::vector(9, to)}), Code::too_large);
-  row("64 KiB and more", followed_by(get, Bytes(probe::message_limit)), Code::too_large);
+  row("64 KiB and more", followed_by(get, Bytes(prober::message_limit)), Code::too_large);
   return table;
 }
 
 Table probe_answers() {
-  using layout::Writer;
-  const Bytes page = probe::encode(probe::Page{200, "", "a"});
-  const Bytes presented = probe::encode(probe::Presented{"acme-tls/1", {{2, {'a'}}}});
+  using encoding::Writer;
+  const Bytes page = prober::encode(prober::Page{200, "", "a"});
+  const Bytes presented = prober::encode(prober::Presented{"acme-tls/1", {{2, {'a'}}}});
   Table table{"prober's answer",
-              [](ByteView input) { return code_of(probe::decode_answer(input)); },
-              {page, presented, probe::encode(probe::Failure::prober),
-               probe::encode(probe::Addresses{{Bytes(4), Bytes(16)}}),
-               probe::encode(probe::CaaSet{{{128, "issue", ""}}}),
-               probe::encode(probe::Texts{std::vector<std::string>(70'000)})},
+              [](ByteView input) { return code_of(prober::decode_answer(input)); },
+              {page, presented, prober::encode(prober::Failure::prober),
+               prober::encode(prober::Addresses{{Bytes(4), Bytes(16)}}),
+               prober::encode(prober::CaaSet{{{128, "issue", ""}}}),
+               prober::encode(prober::Texts{std::vector<std::string>(70'000)})},
               {}};
   const auto row = [&](const char* what, Bytes input, Code code = Code::malformed) {
     table.rows.push_back({what, std::move(input), code});
@@ -68,14 +68,14 @@ Table probe_answers() {
   row("a byte too few", without_last(page));
   row("a byte behind", followed_by(page, {0}));
   row("status 99", with_byte(page, 2, 99));
-  row("an address of 5 bytes", probe::encode(probe::Addresses{{Bytes(5)}}));
-  row("a CAA record without a tag", probe::encode(probe::CaaSet{{{0, "", "a"}}}));
+  row("an address of 5 bytes", prober::encode(prober::Addresses{{Bytes(5)}}));
+  row("a CAA record without a tag", prober::encode(prober::CaaSet{{{0, "", "a"}}}));
   row("an extension's mark of 3", with_byte(presented, presented.size() - 1, 3));
   row("fewer records than it counts", Writer().u8(3).count(2).blob({}).bytes());
   row("1,025 records", Writer().u8(3).count(1025).bytes(), Code::too_large);
   row("a body above 1 KiB", Writer().u8(5).u16(200).blob({}).blob(Bytes(1025)).bytes(),
       Code::too_large);
-  row("64 KiB and more", Writer().u8(3).count(1).blob(Bytes(probe::message_limit)).bytes(),
+  row("64 KiB and more", Writer().u8(3).count(1).blob(Bytes(prober::message_limit)).bytes(),
       Code::too_large);
   return table;
 }

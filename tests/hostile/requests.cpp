@@ -28,14 +28,14 @@ struct File {
 };
 
 // As text() of the layout, for what is not printable.
-void put_text(layout::Writer& out, const std::string& characters) {
+void put_text(encoding::Writer& out, const std::string& characters) {
   out.u16(static_cast<std::uint16_t>(characters.size())).raw(bytes_of(characters));
 }
 
 Bytes file_statement(const std::function<void(File&)>& change) {
   File file;
   change(file);
-  layout::Writer out;
+  encoding::Writer out;
   out.u8(file.version).u8(file.kind).raw(file.root_id).str(file.root).str(file.profile);
   out.raw(Bytes(16, 7)).u64(file.not_before).u64(file.not_after);
   put_text(out, file.name_space);
@@ -60,7 +60,7 @@ struct Certificate {
 Bytes certificate_statement(const std::function<void(Certificate&)>& change) {
   Certificate body;
   change(body);
-  layout::Writer out;
+  encoding::Writer out;
   out.u8(1).u8(1).raw(point(1)).str("ssh-users").str("").raw(Bytes(16, 7)).u64(now).u64(now + 60);
   out.blob(body.subject);
   put_text(out, body.key_id);
@@ -77,21 +77,21 @@ struct Item {
 };
 
 Bytes request_of(const std::vector<Item>& evidence, std::uint8_t version = 1) {
-  layout::Writer out;
+  encoding::Writer out;
   out.u8(version).blob(good_statement()).count(evidence.size());
   for (const Item& item : evidence) out.u8(item.type).blob(item.data);
   return std::move(out).bytes();
 }
 
 Bytes good_approval() {
-  const auto bytes = request::encode(request::Approval{{1}, {2}, now, now + 3600, {3}});
+  const auto bytes = statement::encode(statement::Approval{{1}, {2}, now, now + 3600, {3}});
   return Bytes(bytes.begin(), bytes.end());
 }
 
-std::optional<Code> judge_approval(ByteView input) {
-  const auto approval = request::decode_approval(input);
+std::optional<Code> validate_approval(ByteView input) {
+  const auto approval = statement::decode_approval(input);
   if (!approval) return approval.error().code;
-  return code_of(request::check_time(*approval, now));
+  return code_of(statement::check_approval_time(*approval, now));
 }
 
 }  // namespace
@@ -177,7 +177,7 @@ Table statements() {  // NOLINT(readability-function-size): a table
 Table requests() {
   const Bytes good = request_of({{1, {1, 2}}, {1, {2}}, {2, good_approval()}});
   Table table{"request",
-              [](ByteView input) { return code_of(request::decode(input)); },
+              [](ByteView input) { return code_of(statement::decode_request(input)); },
               {good, request_of({})},
               {}};
   const auto row = [&](const char* what, const Bytes& input, Code code) {
@@ -211,9 +211,9 @@ Table requests() {
 
 Table approvals() {
   const Bytes good = good_approval();
-  Table table{"approval", judge_approval, {good}, {}};
+  Table table{"approval", validate_approval, {good}, {}};
   const auto made = [](std::uint64_t time, std::uint64_t expires) {
-    const auto bytes = request::encode(request::Approval{{1}, {2}, time, expires, {3}});
+    const auto bytes = statement::encode(statement::Approval{{1}, {2}, time, expires, {3}});
     return Bytes(bytes.begin(), bytes.end());
   };
   table.rows = {

@@ -49,7 +49,7 @@ Table rosters();
 Table policies();
 // wire.cpp
 Table frames();
-Table asks();
+Table calls();
 Table answers();
 // requests.cpp, notes.cpp
 Table statements();
@@ -59,7 +59,7 @@ Table notes();
 Table cosignatures();
 // acme_evidence.cpp
 Table flattened_signatures();
-Table acme_terms();
+Table acme_order_params();
 Table acme_evidence();
 Table acme_finalize_requests();
 Table acme_revocations();

@@ -12,7 +12,7 @@ Table waiting_revocations() {
     return text(list + "]");
   };
   return {"trust::decode_waiting",
-          [](ByteView input) { return code_of(trust::decode_waiting(text_of(input))); },
+          [](ByteView input) { return code_of(revocation::decode_waiting(text_of(input))); },
           {text("[]"), list_of(200)},
           {
               {"nothing", {}, Code::malformed},

@@ -29,7 +29,7 @@ std::optional<Code> decode_frame(ByteView input) {
   return behind ? std::nullopt : std::optional(behind.error().code);
 }
 
-Bytes commit_ask(std::uint64_t count) {
+Bytes commit_call(std::uint64_t count) {
   return join({number(id, 7),
                piece(commit, join({piece(1, Bytes(32, 1)), number(2, 3), number(3, count)}))});
 }
@@ -63,7 +63,7 @@ void of_every_message(Table& table, const Bytes& body) {
   row("a body that leads out of the message", join({number(id, 7), {0x12, 0x7f}}));
   row("a body of four gigabytes", join({number(id, 7), {0x12, 0xff, 0xff, 0xff, 0xff, 0x0f}}));
   row("field number zero", join({{0x02, 0x00}, good}));
-  row("more bytes than a frame has", Bytes(wire::longest_message + 1, 0), Code::too_large);
+  row("more bytes than a frame has", Bytes(wire::max_message_length + 1, 0), Code::too_large);
 }
 
 }  // namespace
@@ -84,10 +84,10 @@ Table frames() {
   return table;
 }
 
-Table asks() {
+Table calls() {
   Table table{"ask",
-              [](ByteView input) { return code_of(wire::decode_ask(input)); },
-              {join({number(id, 7), piece(describe, {})}), commit_ask(1)},
+              [](ByteView input) { return code_of(wire::decode_call(input)); },
+              {join({number(id, 7), piece(describe, {})}), commit_call(1)},
               {}};
   of_every_message(table, piece(describe, {}));
   const auto row = [&](const char* what, const Bytes& input, Code code = Code::malformed) {
@@ -97,7 +97,7 @@ Table asks() {
   row("id 0, written", join({{0x08, 0x00}, piece(describe, {})}));
   row("two bodies", join({number(id, 7), piece(describe, {}), piece(commit, {})}));
   row("something inside an empty body", join({number(id, 7), piece(describe, number(1, 1))}));
-  row("a default that is written", commit_ask(0));
+  row("a default that is written", commit_call(0));
   row("a ceremony's ask without a step", join({number(id, 7), piece(ceremony, {})}));
   row("a ceremony's ask with two steps",
       join({number(id, 7), piece(ceremony, join({piece(1, {}), piece(5, {})}))}));

@@ -39,7 +39,7 @@
 namespace quorate::testing {
 namespace {
 
-using driver::NodeConnections;
+using rpc::NodeConnections;
 
 using Clock = std::chrono::steady_clock;
 
@@ -47,7 +47,7 @@ using Clock = std::chrono::steady_clock;
 constexpr std::size_t lanes_of_connection = 60;
 constexpr std::size_t rsa_lanes = 32;  // all that they allow a client of an RSA root
 constexpr std::size_t connections_of_one_client = 2;
-constexpr int most_attempts = 3;
+constexpr int max_attempts = 3;
 constexpr std::chrono::milliseconds retry_pause{500};
 // At a given rate, about so many signatures a second are verified a second time.
 constexpr std::uint64_t verified_again = 200;
@@ -84,7 +84,7 @@ class Load {
       const ed25519::SigningKey identity =
           options.clients == 0 ? home::load_identity(home.identity()).value() : load_client(i);
       quorums_.push_back(NodeConnections::make(loop_, identity, roster_.nodes).value());
-      if (!options.may_be_brief) quorums_.back()->never_ask_briefly();
+      if (!options.may_be_brief) quorums_.back()->never_request_brief();
     }
     const std::size_t count =
         root_.signs_in_sessions() ? lanes_of_connection * quorums_.size() : rsa_lanes;
@@ -130,7 +130,7 @@ class Load {
   struct Lane {
     NodeConnections* quorum;
     std::size_t number;
-    std::unique_ptr<driver::Signing> signing{};
+    std::unique_ptr<rpc::Signing> signing{};
     Clock::time_point due{};
     int attempts = 0;
     statement::RequestId id{};
@@ -168,73 +168,73 @@ class Load {
     const statement::Statement asked =
         load_statement(root_, who, counted_nonce(series_, asked_++),
                        static_cast<std::uint64_t>(std::time(nullptr)));
-    const request::Request request = who.request(statement::encode(asked));
+    const statement::Request request = who.request(statement::encode(asked));
     lane.id = statement::request_id(request.statement);
-    lane.request = request::encode(request);
+    lane.request = statement::encode(request);
     lane.due = due;
     lane.attempts = 0;
     if (counts_partials_) {
-      ask_for_partial(lane);
+      call_for_partial(lane);
       return;
     }
     lane.message = statement::to_be_signed(asked, root_key_, root_.terms).value();
-    ask(lane);
+    call(lane);
   }
 
-  void ask_for_partial(Lane& lane) {
-    lane.quorum->links().front()->ask(
-        driver::sign_ask(root_, lane.request, {}),
+  void call_for_partial(Lane& lane) {
+    lane.quorum->links().front()->call(
+        rpc::sign_call(root_, lane.request, {}),
         [this, &lane](const wire::v1::Answer& answer) {
           if (answer.has_partial()) {
             count_success(lane);
             return;
           }
-          std::cerr << driver::refusal(answer.refused()).message << "\n";
+          std::cerr << rpc::refusal(answer.refused()).message << "\n";
           count_failure(lane);
         },
         lane.number);
   }
 
-  void ask(Lane& lane) {
-    lane.signing = std::make_unique<driver::Signing>(*lane.quorum, root_);
-    coordinator::Task task{root_, roster_.quorum, lane.signing->names(), lane.id, lane.message};
-    task.verdicts = record::Use::kept;
+  void call(Lane& lane) {
+    lane.signing = std::make_unique<rpc::Signing>(*lane.quorum, root_);
+    signing::Task task{root_, roster_.quorum, lane.signing->names(), lane.id, lane.message};
+    task.verdicts = ledger::Use::kept;
     lane.signing
         ->begin(std::move(task), lane.request, std::chrono::seconds(30),
-                [this, &lane](const driver::SigningEnd& end) { conclude(lane, end); })
+                [this, &lane](const rpc::SigningEnd& end) { conclude(lane, end); })
         .value();
   }
 
-  void conclude(Lane& lane, const driver::SigningEnd& end) {
+  void conclude(Lane& lane, const rpc::SigningEnd& end) {
     lane.signing.reset();
-    if (const auto* finished = std::get_if<coordinator::Finished>(&end)) {
+    if (const auto* finished = std::get_if<signing::Finished>(&end)) {
       if (rate_ != 0 && root_.signs_in_sessions() &&
           figures_.waits_ms.size() % std::max<std::uint64_t>(1, rate_ / verified_again) == 0) {
         QUORATE_INVARIANT(ed25519::verifies(root_.group_key(), lane.message, finished->signature));
       }
       if (finished->is_brief) ++figures_.brief;
-      for (const coordinator::NodeReport& node : finished->nodes) {
+      for (const signing::NodeReport& node : finished->nodes) {
         if (node.verdict && node.verdict->in_ledger)
           figures_.checkpoints.emplace(node.node, node.verdict->in_ledger->size);
       }
       count_success(lane);
       return;
     }
-    const coordinator::Report& report = std::get<coordinator::Failed>(end).report;
+    const signing::Report& report = std::get<signing::Failed>(end).report;
     std::string why = report.summary();
-    for (const coordinator::NodeReport& node : report.nodes) why += "; " + text(node);
+    for (const signing::NodeReport& node : report.nodes) why += "; " + signing::text(node);
     std::cerr << why << "\n";
-    if (retry_for_ ? Clock::now() - lane.due > *retry_for_ : ++lane.attempts == most_attempts) {
+    if (retry_for_ ? Clock::now() - lane.due > *retry_for_ : ++lane.attempts == max_attempts) {
       count_failure(lane);
       return;
     }
     ++figures_.retried;
     if (!retry_for_) {
-      ask(lane);
+      call(lane);
       return;
     }
     const auto pause = std::make_shared<boost::asio::steady_timer>(loop_, retry_pause);
-    pause->async_wait([this, &lane, pause](auto) { ask(lane); });
+    pause->async_wait([this, &lane, pause](auto) { call(lane); });
   }
 
   void count_success(Lane& lane) {

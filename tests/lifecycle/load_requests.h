@@ -16,9 +16,9 @@ struct LoadPerson {
   Person person;
   Bytes key_blob;
 
-  request::Request request(Bytes statement) const {
-    Bytes signature = person.sshsig(request::requester_namespace, statement);
-    return {std::move(statement), {{request::requester, std::move(signature)}}};
+  statement::Request request(Bytes statement) const {
+    Bytes signature = person.sshsig(statement::requester_namespace, statement);
+    return {std::move(statement), {{statement::requester_evidence, std::move(signature)}}};
   }
 };
 

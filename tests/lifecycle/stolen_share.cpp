@@ -24,7 +24,7 @@ Result<std::string> open_share(const std::filesystem::path& directory, const std
   QUORATE_TRY(const auto row, store->roots().find(name));
   if (!row) return fail(Code::unknown_root, name);
   QUORATE_TRY(const ed25519::Point identity, public_identity(*store));
-  QUORATE_TRY(const HeldRoot root, read_held_root(*store, *row, identity));
+  QUORATE_TRY(const StoredRoot root, read_stored_root(*store, *row, identity));
   QUORATE_CHECK(root.check_share());
   const custody::ShareRef share = root.share_ref();
   QUORATE_TRY(const auto secret,

@@ -22,10 +22,10 @@ struct ScriptedNode {
   ed25519::SigningKey key;
   std::uint32_t views = 2;
   std::uint32_t at_stamp = 0;  // the code of its refusal; 0: it does as it is asked
-  std::uint32_t at_look = 0;
+  std::uint32_t at_validation = 0;
   bool forges = false;  // it signs with another key
   bool signs = true;    // false: it fails every signature of which it is a witness
-  std::vector<std::uint64_t> looks_ms{};  // when it was asked to look
+  std::vector<std::uint64_t> validations_ms{};  // when it was asked to look
 };
 
 struct Answered {
@@ -135,13 +135,13 @@ class ScriptedFrontEnd {
   }
 
   Answered send(http::Request request) {
-    const front_end::CallId call = ++last_call_;
-    tell({front_end::Requested{call, std::move(request)}});
-    for (int ticks = 0; !answers_.contains(call); ++ticks) {
+    const front_end::HttpCallId http_call = ++last_call_;
+    tell({front_end::Requested{http_call, std::move(request)}});
+    for (int ticks = 0; !answers_.contains(http_call); ++ticks) {
       QUORATE_INVARIANT(ticks < 1'000);
       tick();
     }
-    return {std::move(answers_.extract(call).mapped())};
+    return {std::move(answers_.extract(http_call).mapped())};
   }
 
   // Here and below `to` is a path or a whole URL.
@@ -195,7 +195,7 @@ class ScriptedFrontEnd {
   std::unique_ptr<front_end::Core> core;
   std::uint64_t now_ms = 0;
   std::uint32_t at_sign = 0;  // what all nodes do
-  std::vector<front_end::AskSignature> signings;
+  std::vector<front_end::RequestSignature> signings;
   std::string log;
 
  private:
@@ -213,48 +213,48 @@ class ScriptedFrontEnd {
     now_ms = std::max(now_ms, std::exchange(wake_ms_, UINT64_MAX));
     tell({front_end::Tick{}});
   }
-  static bool refuses(front_end::AskId ask, std::uint32_t code, Events& events) {
+  static bool refuses(front_end::NodeCallId call, std::uint32_t code, Events& events) {
     if (code > ScriptedNode::hangs) {
-      events.emplace_back(front_end::Refused{ask, code, "code " + std::to_string(code), 77});
+      events.emplace_back(front_end::Refused{call, code, "code " + std::to_string(code), 77});
     }
     return code != 0;
   }
 
   void perform(const front_end::Respond& action, Events& /*events*/) {
-    QUORATE_INVARIANT(answers_.emplace(action.call, action.answer).second);
+    QUORATE_INVARIANT(answers_.emplace(action.http_call, action.answer).second);
   }
-  void perform(const front_end::AskStamp& ask, Events& events) {
-    const ScriptedNode& node = node_of(ask.node);
-    if (refuses(ask.ask, node.at_stamp, events)) return;
+  void perform(const front_end::RequestStamp& call, Events& events) {
+    const ScriptedNode& node = node_of(call.node);
+    if (refuses(call.call, node.at_stamp, events)) return;
     const acme::Stamp stamp = acme::make_stamp(node.forges ? first_root_ : node.key,
-                                               acme::decode_terms(ask.terms).value());
+                                               acme::decode_terms(call.terms).value());
     events.emplace_back(front_end::Stamped{
-        ask.ask, Bytes(stamp.signature.begin(), stamp.signature.end()), 0b11110, node.views});
+        call.call, Bytes(stamp.signature.begin(), stamp.signature.end()), 0b11110, node.views});
   }
-  void perform(const front_end::AskValidation& ask, Events& events) {
-    ScriptedNode& node = node_of(ask.node);
-    node.looks_ms.push_back(now_ms);
-    if (refuses(ask.ask, node.at_look, events)) return;
-    const acme::OrderId id = acme::order_id(acme::decode_order(ask.order).value());
-    const acme::Seen seen{acme::method_of_number(ask.method).value(), first_s, {}};
+  void perform(const front_end::RequestValidation& call, Events& events) {
+    ScriptedNode& node = node_of(call.node);
+    node.validations_ms.push_back(now_ms);
+    if (refuses(call.call, node.at_validation, events)) return;
+    const acme::OrderId id = acme::order_id(acme::decode_order(call.order).value());
+    const acme::Seen seen{acme::method_of_number(call.method).value(), first_s, {}};
     events.emplace_back(front_end::Validated{
-        ask.ask,
-        acme::sign_validation_result(node.forges ? first_root_ : node.key, id, ask.place, seen)});
+        call.call,
+        acme::sign_validation_result(node.forges ? first_root_ : node.key, id, call.place, seen)});
   }
-  void perform(const front_end::AskSignature& ask, Events& events) {
-    signings.push_back(ask);
-    for (const front_end::NodeKey& key : ask.witnesses) {
+  void perform(const front_end::RequestSignature& call, Events& events) {
+    signings.push_back(call);
+    for (const front_end::NodeKey& key : call.witnesses) {
       if (node_of(key).signs) continue;
-      events.emplace_back(front_end::SigningFailed{ask.ask, {{node_of(key).name, 300, "no"}}});
+      events.emplace_back(front_end::SigningFailed{call.call, {{node_of(key).name, 300, "no"}}});
       return;
     }
     if (at_sign == 0) {
-      const ed25519::Signature signature = root_key(ask.root).sign(ask.to_be_signed);
+      const ed25519::Signature signature = root_key(call.root).sign(call.to_be_signed);
       events.emplace_back(
-          front_end::SignatureMade{ask.ask, Bytes(signature.begin(), signature.end())});
+          front_end::SignatureMade{call.call, Bytes(signature.begin(), signature.end())});
     } else if (at_sign != ScriptedNode::hangs) {
-      events.emplace_back(
-          front_end::SigningFailed{ask.ask, {{"alpha", at_sign, "no"}, {"bravo", at_sign, "no"}}});
+      events.emplace_back(front_end::SigningFailed{
+          call.call, {{"alpha", at_sign, "no"}, {"bravo", at_sign, "no"}}});
     }
   }
   void perform(const front_end::FetchLists& /*action*/, Events& /*events*/) {}
@@ -264,8 +264,8 @@ class ScriptedFrontEnd {
   ed25519::SigningKey first_root_ = ed25519::SigningKey::draw(entropy);
   ed25519::SigningKey second_root_ = ed25519::SigningKey::draw(entropy);
   std::uint64_t wake_ms_ = UINT64_MAX;
-  front_end::CallId last_call_ = 0;
-  std::map<front_end::CallId, http::Answer> answers_;
+  front_end::HttpCallId last_call_ = 0;
+  std::map<front_end::HttpCallId, http::Answer> answers_;
 };
 
 }  // namespace quorate::testing

@@ -127,7 +127,7 @@ GatewayFixture::GatewayFixture() {
   context.audience = "gw.example";
   context.resource = "https://wiki.example/reports";
   context.action = "read";
-  context.held_keys = std::set<attestation::HeldKey>{
+  context.possessed_keys = std::set<attestation::PossessedKey>{
       {statement::AccessPayload::Confirmation::ssh, keys.fingerprint("alice")}};
   attestation::KnownBundles bundles{6, {}, now_s + 86400};
   for (const std::uint64_t version : {5U, 6U, 7U}) {
@@ -153,23 +153,23 @@ std::string GatewayFixture::token(const json& header, ByteView payload) const {
   return Roots::instance().provider().token("EdDSA", header.dump(), claims.dump());
 }
 
-record::Verdict GatewayFixture::verdict(ByteView payload) const {
-  record::Verdict verdict{};
+ledger::Verdict GatewayFixture::verdict(ByteView payload) const {
+  ledger::Verdict verdict{};
   verdict.request_id = {1};
   verdict.root_id = {2};
   verdict.epoch = 1;
   verdict.kind = static_cast<std::uint8_t>(statement::Kind::access);
-  verdict.decision = record::Decision::approve;
-  verdict.document = layout::document(statement::pae(statement::access_type, payload));
+  verdict.decision = ledger::Decision::approve;
+  verdict.document = encoding::document(statement::pae(statement::access_type, payload));
   verdict.profile = {3};
   verdict.not_after = now_s + 290;
   return verdict;
 }
 
-Bytes GatewayFixture::signed_verdict(const record::Verdict& verdict, std::string_view node) const {
+Bytes GatewayFixture::signed_verdict(const ledger::Verdict& verdict, std::string_view node) const {
   const ed25519::SigningKey& key = Roots::instance().key(node);
-  const record::Record record{key.public_key().bytes(), now_s * 1000, verdict};
-  return record::encode(with_receipt(record::sign_verdict(record, key), "demo/alpha", key));
+  const ledger::Record record{key.public_key().bytes(), now_s * 1000, verdict};
+  return ledger::encode(with_receipt(ledger::sign_verdict(record, key), "demo/alpha", key));
 }
 
 Bytes GatewayFixture::vouch(const std::string& name, ByteView payload) const {

@@ -89,8 +89,8 @@ class GatewayFixture {
   Bytes sign(std::string_view name, ByteView message) const;
   std::string token(const nlohmann::json& header, ByteView payload) const;
   // A node's verdict on a document, with its receipt.
-  record::Verdict verdict(ByteView payload) const;
-  Bytes signed_verdict(const record::Verdict& verdict, std::string_view node) const;
+  ledger::Verdict verdict(ByteView payload) const;
+  Bytes signed_verdict(const ledger::Verdict& verdict, std::string_view node) const;
   attestation::Envelope envelope() const;
   attestation::Policy policy() const;
 

@@ -9,12 +9,12 @@
 
 namespace quorate::testing {
 
-inline record::SignedVerdict with_receipt(record::SignedVerdict verdict, const std::string& origin,
+inline ledger::SignedVerdict with_receipt(ledger::SignedVerdict verdict, const std::string& origin,
                                           const ed25519::SigningKey& identity) {
-  const record::Salt salt{1, 2, 3};
-  const record::Hash root = record::leaf_hash(record::leaf(salt, verdict.record));
-  verdict.receipt = record::encode(
-      record::Receipt{salt, 0, 1, {}, record::sign_note({origin, {1, root}}, identity)});
+  const ledger::Salt salt{1, 2, 3};
+  const ledger::Hash root = ledger::leaf_hash(ledger::leaf(salt, verdict.record));
+  verdict.receipt = ledger::encode(
+      ledger::Receipt{salt, 0, 1, {}, ledger::sign_note({origin, {1, root}}, identity)});
   return verdict;
 }
 

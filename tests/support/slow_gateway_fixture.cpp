@@ -20,7 +20,7 @@ SlowGateway slow_gateway(SlowRule rule, std::size_t distinct_operators) {
   out.audience = fixture.statement.at("aud").at(0).get<std::string>();
   out.resource = fixture.statement.at("res").get<std::string>();
   out.action = fixture.statement.at("act").get<std::string>();
-  out.held_ssh_key = fixture.statement.at("cnf").at("ssh").get<std::string>();
+  out.possessed_ssh_key = fixture.statement.at("cnf").at("ssh").get<std::string>();
   out.challenges = {"challenge-1", "challenge-2"};
   for (const auto& [version, hash] :
        std::get<attestation::KnownBundles>(fixture.context.bundles).hashes) {

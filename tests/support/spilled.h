@@ -9,7 +9,7 @@
 namespace quorate::testing {
 
 template <typename Value>
-std::vector<Value> all_of(const spill::Sorted<Value>& sorted) {
+std::vector<Value> all_of(const containers::Sorted<Value>& sorted) {
   std::vector<Value> all;
   sorted.each([&](Value one) { all.push_back(std::move(one)); }).value();
   return all;

@@ -8,7 +8,7 @@
 
 namespace quorate::testing {
 
-class WatchedFiles final : public store::Files {
+class WatchedFiles final : public sql::Files {
  public:
   using Path = std::filesystem::path;
   std::function<void()> before_call = [] {};  // runs before each call that lists or changes names
@@ -20,11 +20,11 @@ class WatchedFiles final : public store::Files {
     return next().name_durably(written, file);
   }
   void remove(const Path& file) override { next().remove(file); }
-  Result<std::unique_ptr<store::File>> open(const Path& file, Access access) override {
-    return store::real_files().open(file, access);
+  Result<std::unique_ptr<sql::File>> open(const Path& file, Access access) override {
+    return sql::real_files().open(file, access);
   }
   Status settle_folder(const Path& folder) override {
-    return store::real_files().settle_folder(folder);
+    return sql::real_files().settle_folder(folder);
   }
   Status check_capacity(const Path& /*folder*/, std::uintmax_t bytes) override {
     if (bytes > free_bytes) return fail(Code::io, "its disk is full");
@@ -33,9 +33,9 @@ class WatchedFiles final : public store::Files {
   const char* sqlite_vfs() const override { return nullptr; }
 
  private:
-  store::Files& next() const {
+  sql::Files& next() const {
     before_call();
-    return store::real_files();
+    return sql::real_files();
   }
 };
 

@@ -258,8 +258,8 @@ Answer ceremony_hash(const json& request) {
   QUORATE_TRY(const Bytes data, fields.bytes("data"));
   // A zero byte ends the label in what is hashed; a label with one inside could be another's
   // prefix.
-  if (!layout::is_name(label)) return fail(Code::usage, "labels are of a-z, 0-9 and -");
-  return json{{"hash", to_hex(layout::hash(label, data))}};
+  if (!encoding::is_name(label)) return fail(Code::usage, "labels are of a-z, 0-9 and -");
+  return json{{"hash", to_hex(encoding::hash(label, data))}};
 }
 
 }  // namespace

@@ -17,7 +17,7 @@ class DocumentLines : public ::testing::Test {
   ProgramInAPipe program_;
 
   void expect_error(const json& request, std::string_view code) {
-    const json answer = program_.ask(request);
+    const json answer = program_.call(request);
     ASSERT_TRUE(answer.contains("error")) << answer;
     EXPECT_EQ(answer["error"]["code"], code) << answer;
   }
@@ -58,7 +58,7 @@ TEST_F(DocumentLines, BuildTheCertificatesOfTheStatements) {
   const json statements = known_answers("requests.json").at("statements");
   for (const char* name : {"ssh-user", "ssh-host"}) {
     const json& statement = statements.at(name);
-    EXPECT_EQ(program_.ask(build_request(statement)), json({{"tbs", statement.at("tbs")}}));
+    EXPECT_EQ(program_.call(build_request(statement)), json({{"tbs", statement.at("tbs")}}));
   }
 }
 
@@ -88,7 +88,7 @@ TEST_F(DocumentLines, ReadTheCertificatesThatSshKeygenReads) {
   const json documents = known_answers("documents.json");
   for (const json& certificate : documents.at("ssh_certificates")) {
     const std::string blob = hex_of_base64(certificate.at("blob_base64"));
-    const json read = program_.ask({{"op", "sshcert.parse"}, {"certificate", blob}});
+    const json read = program_.call({{"op", "sshcert.parse"}, {"certificate", blob}});
     ASSERT_FALSE(read.contains("error")) << certificate.at("name") << read;
     EXPECT_EQ(read.at("signature_valid"), true) << certificate.at("name");
     const std::string tbs = certificate.at("tbs_hex");
@@ -99,7 +99,7 @@ TEST_F(DocumentLines, ReadTheCertificatesThatSshKeygenReads) {
 
     std::string forged = blob;
     forged.back() = forged.back() == '0' ? '1' : '0';
-    const json other = program_.ask({{"op", "sshcert.parse"}, {"certificate", forged}});
+    const json other = program_.call({{"op", "sshcert.parse"}, {"certificate", forged}});
     EXPECT_EQ(other.value("signature_valid", true), false) << certificate.at("name") << other;
     expect_error({{"op", "sshcert.parse"}, {"certificate", blob + "00"}}, "malformed");
   }
@@ -109,7 +109,7 @@ TEST_F(DocumentLines, WriteAndReadFileSignatures) {
   const json documents = known_answers("documents.json");
   const json& example = documents.at("sshsig")[0];
   ASSERT_EQ(example.at("name"), "ed25519");
-  const json read = program_.ask({{"op", "sshsig.parse"}, {"armour", example.at("armored")}});
+  const json read = program_.call({{"op", "sshsig.parse"}, {"armour", example.at("armored")}});
   EXPECT_EQ(read.at("namespace"), example.at("namespace"));
   EXPECT_EQ(read.at("hash"), "sha512");
   EXPECT_EQ(read.at("key"), example.at("public_blob_hex"));
@@ -125,7 +125,7 @@ TEST_F(DocumentLines, WriteAndReadFileSignatures) {
                   {"message_sha512", to_hex(digest)},
                   {"signature", signature.substr(signature.size() - 128)},
                   {"group_key", key.substr(key.size() - 64)}};
-  const json built = program_.ask(request);
+  const json built = program_.call(request);
   EXPECT_EQ(built.at("armour"), example.at("armored"));
   EXPECT_EQ(built.at("signed"), example.at("tbs_hex"));
   EXPECT_EQ(built.size(), 3U);
@@ -139,7 +139,7 @@ TEST_F(DocumentLines, ShowWhatAFidoKeySays) {
   const json documents = known_answers("documents.json");
   for (const json& example : documents.at("sshsig")) {
     const std::string name = example.at("name");
-    const json read = program_.ask({{"op", "sshsig.parse"}, {"armour", example.at("armored")}});
+    const json read = program_.call({{"op", "sshsig.parse"}, {"armour", example.at("armored")}});
     ASSERT_FALSE(read.contains("error")) << name << read;
     const auto flags = name.find("flags ");
     EXPECT_EQ(read.contains("counter"), flags != std::string::npos);
@@ -155,7 +155,7 @@ TEST_F(DocumentLines, ReadStatements) {
   const json requests = known_answers("requests.json");
   for (const auto& [name, statement] : requests.at("statements").items()) {
     const json read =
-        program_.ask({{"op", "statement.parse"}, {"statement", statement.at("statement")}});
+        program_.call({{"op", "statement.parse"}, {"statement", statement.at("statement")}});
     json expected = {{"kind", statement.at("fields").at("kind")},
                      {"request_id", statement.at("request_id")}};
     if (name != "krl") {  // which follows from a list that the statement only names

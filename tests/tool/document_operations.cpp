@@ -149,7 +149,7 @@ Answer parse_statement(const json& request) {
   QUORATE_TRY(const ssh::PublicKey root, statement::ed25519_root(parsed.root_id));
   QUORATE_TRY(const Bytes tbs, statement::to_be_signed(parsed, root));
   answer["tbs"] = to_hex(tbs);
-  answer["document"] = to_hex(layout::document(tbs));
+  answer["document"] = to_hex(encoding::document(tbs));
   return answer;
 }
 

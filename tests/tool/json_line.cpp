@@ -59,7 +59,7 @@ class Inspector final : public nlohmann::json_sax<json> {
 
 Result<json> parse_line(std::string_view line) {
   if (line.empty()) return fail(Code::usage, "an empty line");
-  if (line.size() > longest_line) return fail(Code::usage, "a line of more than 64 MiB");
+  if (line.size() > max_line_length) return fail(Code::usage, "a line of more than 64 MiB");
   // The library would skip a byte order mark, and take a zero byte for the end of the line.
   if (line.front() == '\xef' || line.find('\0') != std::string_view::npos) {
     return fail(Code::usage, "a byte order mark, or a zero byte");

@@ -11,7 +11,7 @@
 
 namespace quorate::primitives {
 
-inline constexpr std::size_t longest_line = std::size_t{64} * 1024 * 1024;
+inline constexpr std::size_t max_line_length = std::size_t{64} * 1024 * 1024;
 inline constexpr std::size_t deepest_nesting = 16;
 
 // `usage` where the line is empty or too long, is not one JSON object, names a key twice, nests

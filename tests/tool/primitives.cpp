@@ -21,7 +21,7 @@ Ended read_line(std::FILE* input, std::string& line) {
     const int character = std::fgetc(input);
     if (character == EOF) return Ended::with_the_input;
     if (character == '\n') return Ended::with_a_line;
-    if (line.size() <= quorate::primitives::longest_line) {
+    if (line.size() <= quorate::primitives::max_line_length) {
       line.push_back(static_cast<char>(character));
     }
   }

@@ -16,7 +16,7 @@ class Primitives : public ::testing::Test {
   ProgramInAPipe program_;
 
   void expect_error(const json& request, const std::string& code, const json& guilty = nullptr) {
-    const json answer = program_.ask(request);
+    const json answer = program_.call(request);
     ASSERT_TRUE(answer.contains("error")) << answer;
     EXPECT_EQ(answer["error"]["code"], code) << answer;
     EXPECT_FALSE(answer["error"]["message"].get<std::string>().empty());
@@ -30,7 +30,7 @@ TEST_F(Primitives, ParsesExactlyTheValidEncodings) {
     for (const json& example : encodings.at(std::string(what) + "s")) {
       const json request = {{"op", std::string(what) + ".parse"}, {what, example.at("bytes")}};
       if (example.at("valid").get<bool>()) {
-        EXPECT_EQ(program_.ask(request), json({{what, example.at("bytes")}}));
+        EXPECT_EQ(program_.call(request), json({{what, example.at("bytes")}}));
       } else {
         expect_error(request, "malformed");
       }
@@ -109,22 +109,22 @@ TEST_F(Primitives, PlaysEveryPartOfASigningSession) {
   const std::string signature = session.vector.at("final_output").at("sig");
   for (std::size_t signer = 0; signer < 2; ++signer) {
     const json& own = session.commitments[signer];
-    EXPECT_EQ(program_.ask({{"op", "frost.commit"},
-                            {"identifier", own.at("identifier")},
-                            {"share", session.share(own.at("identifier"))},
-                            {"random", session.random(signer)}}),
+    EXPECT_EQ(program_.call({{"op", "frost.commit"},
+                             {"identifier", own.at("identifier")},
+                             {"share", session.share(own.at("identifier"))},
+                             {"random", session.random(signer)}}),
               json({{"hiding", own.at("hiding")}, {"binding", own.at("binding")}}));
-    EXPECT_EQ(program_.ask(session.sign(signer)),
+    EXPECT_EQ(program_.call(session.sign(signer)),
               json({{"partial", session.partials[signer].at("partial")},
                     {"r", signature.substr(0, 64)}}));
-    EXPECT_EQ(program_.ask(session.check(signer)), json({{"valid", true}}));
+    EXPECT_EQ(program_.call(session.check(signer)), json({{"valid", true}}));
   }
-  EXPECT_EQ(program_.ask(session.aggregate()), json({{"signature", signature}}));
+  EXPECT_EQ(program_.call(session.aggregate()), json({{"signature", signature}}));
   json verify = {{"op", "frost.verify"},
                  {"group_key", session.inputs.at("group_public_key")},
                  {"message", session.inputs.at("message")},
                  {"signature", signature}};
-  EXPECT_EQ(program_.ask(verify), json({{"valid", true}}));
+  EXPECT_EQ(program_.call(verify), json({{"valid", true}}));
   verify["message"] = "00";
   expect_error(verify, "signature_invalid");
   verify["signature"] = signature.substr(2);
@@ -191,11 +191,11 @@ TEST_F(Primitives, GivesLagrangeCoefficients) {
   for (const auto& [number, values] : session.at("signers").items()) {
     json request = {
         {"op", "frost.lagrange"}, {"identifier", std::stoi(number)}, {"set", {4, 5, 7}}};
-    EXPECT_EQ(program_.ask(request), json({{"scalar", values.at("lagrange")}}));
+    EXPECT_EQ(program_.call(request), json({{"scalar", values.at("lagrange")}}));
     request["x"] = 0;
-    EXPECT_EQ(program_.ask(request), json({{"scalar", values.at("lagrange")}}));
+    EXPECT_EQ(program_.call(request), json({{"scalar", values.at("lagrange")}}));
     request["x"] = std::stoi(number);  // at its own place: one
-    EXPECT_EQ(program_.ask(request), json({{"scalar", "01" + std::string(62, '0')}}));
+    EXPECT_EQ(program_.call(request), json({{"scalar", "01" + std::string(62, '0')}}));
   }
   json request = {{"op", "frost.lagrange"}, {"identifier", 6}, {"set", {4, 5, 7}}};
   expect_error(request, "unknown_participant");
@@ -211,13 +211,13 @@ class Dkg : public Primitives {
 
   json deal(const std::string& dealer) {
     const json& given = vector_.at("deal").at(dealer);
-    return program_.ask({{"op", "dkg.deal"},
-                         {"identifier", std::stoi(dealer)},
-                         {"threshold", 2},
-                         {"members", {1, 2, 3}},
-                         {"coefficients", given.at("coefficients")},
-                         {"proof_nonce", given.at("proof_nonce")},
-                         {"context", vector_.at("ceremony")}});
+    return program_.call({{"op", "dkg.deal"},
+                          {"identifier", std::stoi(dealer)},
+                          {"threshold", 2},
+                          {"members", {1, 2, 3}},
+                          {"coefficients", given.at("coefficients")},
+                          {"proof_nonce", given.at("proof_nonce")},
+                          {"context", vector_.at("ceremony")}});
   }
   json check(const std::string& dealer, const std::string& receiver) {
     const json dealt = deal(dealer);
@@ -264,7 +264,7 @@ TEST_F(Dkg, DealsAsTheVectorDoes) {
 TEST_F(Dkg, ChecksAndNamesTheDealer) {
   for (const std::string dealer : {"1", "2", "3"}) {
     for (const std::string receiver : {"1", "2", "3"}) {
-      EXPECT_EQ(program_.ask(check(dealer, receiver)), json({{"valid", true}}));
+      EXPECT_EQ(program_.call(check(dealer, receiver)), json({{"valid", true}}));
     }
   }
   json request = check("2", "1");
@@ -287,10 +287,11 @@ TEST_F(Dkg, FinishesAsTheVectorDoes) {
     verification_shares.push_back({{"identifier", std::stoi(member)}, {"point", point}});
   }
   for (const std::string receiver : {"1", "2", "3"}) {
-    EXPECT_EQ(program_.ask(finish(receiver)), json({{"share", vector_.at("shares").at(receiver)},
-                                                    {"commitments", vector_.at("commitments")},
-                                                    {"group_key", vector_.at("public_key")},
-                                                    {"verification_shares", verification_shares}}));
+    EXPECT_EQ(program_.call(finish(receiver)),
+              json({{"share", vector_.at("shares").at(receiver)},
+                    {"commitments", vector_.at("commitments")},
+                    {"group_key", vector_.at("public_key")},
+                    {"verification_shares", verification_shares}}));
   }
   json request = finish("2");
   request["deals"][0]["share"] = request["deals"][1]["share"];
@@ -317,13 +318,13 @@ TEST_F(Dkg, RefusesZeroWhereAPointWouldBeTheIdentity) {
                   {"context", ""}};
   expect_error(request, "malformed");
   request["coefficients"][1] = request["coefficients"][0];
-  EXPECT_TRUE(program_.ask(request).contains("proof"));
+  EXPECT_TRUE(program_.call(request).contains("proof"));
   request["proof_nonce"] = std::string(64, '0');
   expect_error(request, "malformed");
 }
 
 TEST_F(Dkg, HashesWithLabels) {
-  EXPECT_EQ(program_.ask(
+  EXPECT_EQ(program_.call(
                 {{"op", "ceremony.hash"}, {"label", "proposal"}, {"data", vector_.at("proposal")}}),
             json({{"hash", vector_.at("ceremony")}}));
   expect_error({{"op", "ceremony.hash"}, {"label", std::string("a\0b", 3)}, {"data", ""}}, "usage");

@@ -21,7 +21,7 @@ class ProgramInAPipe {
 
   // One line, which has no end of its own, and the answer to it.
   nlohmann::json ask_line(std::string_view line);
-  nlohmann::json ask(const nlohmann::json& request) { return ask_line(request.dump()); }
+  nlohmann::json call(const nlohmann::json& request) { return ask_line(request.dump()); }
   // Something that stands in for lines: as it is, without an end. The program sees the end of its
   // input after it, and what it still answers is returned.
   std::string end_with(std::string_view bytes);

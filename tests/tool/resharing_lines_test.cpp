@@ -31,10 +31,10 @@ TEST(ResharingLines, PlayEveryDealerAndReceiverOfTheVectors) {
       if (kind == "refresh") finish["share"] = vector.at("base").at("shares").at(receiver);
       for (const json& dealer : vector.at("dealers_in_transcript")) {
         const json& expected = vector.at("deal").at(dealer.dump());
-        const json dealt = program.ask({{"op", kind + ".deal"},
-                                        {"threshold", threshold},
-                                        {"members", members},
-                                        {"coefficients", expected.at("coefficients")}});
+        const json dealt = program.call({{"op", kind + ".deal"},
+                                         {"threshold", threshold},
+                                         {"members", members},
+                                         {"coefficients", expected.at("coefficients")}});
         json deal = {{"dealer", dealer},
                      {"commitments", dealt.at("commitments")},
                      {"share", dealt.at("shares").at(index).at("share")}};
@@ -44,11 +44,11 @@ TEST(ResharingLines, PlayEveryDealerAndReceiverOfTheVectors) {
         deal.update(
             {{"op", kind + ".check"}, {"receiver", members[index]}, {"threshold", threshold}});
         if (kind == "reshare") deal["base"] = base;
-        EXPECT_EQ(program.ask(deal), json({{"valid", true}}));
+        EXPECT_EQ(program.call(deal), json({{"valid", true}}));
         deal["receiver"] = 99;
-        EXPECT_EQ(program.ask(deal).at("error").at("guilty"), json::array({dealer}));
+        EXPECT_EQ(program.call(deal).at("error").at("guilty"), json::array({dealer}));
       }
-      const json result = program.ask(finish);
+      const json result = program.call(finish);
       EXPECT_EQ(result.at("share"), vector.at("shares").at(receiver));
       EXPECT_EQ(result.at("commitments"), vector.at("commitments"));
       EXPECT_EQ(result.at("group_key"), vector.at("public_key"));
@@ -56,16 +56,16 @@ TEST(ResharingLines, PlayEveryDealerAndReceiverOfTheVectors) {
                 vector.at("verification_shares").at(receiver));
 
       finish["base"][0] = vector.at("commitments").at(1);
-      EXPECT_EQ(program.ask(finish).at("error").at("code"), "share_invalid");
+      EXPECT_EQ(program.call(finish).at("error").at("code"), "share_invalid");
       finish["deals"] = json::array();
-      EXPECT_EQ(program.ask(finish).at("error").at("code"), "wrong_participants");
+      EXPECT_EQ(program.call(finish).at("error").at("code"), "wrong_participants");
     }
   }
 }
 
 TEST(ResharingLines, GiveTheScalarOfAnImportedSeed) {
   const json key = testing::known_answers("ceremony/import.json", "imported");
-  EXPECT_EQ(ProgramInAPipe().ask({{"op", "import.key"}, {"seed", key.at("seed")}}),
+  EXPECT_EQ(ProgramInAPipe().call({{"op", "import.key"}, {"seed", key.at("seed")}}),
             json({{"scalar", key.at("scalar")}, {"public_key", key.at("public")}}));
 }
 

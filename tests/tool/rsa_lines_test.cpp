@@ -18,39 +18,39 @@ std::string whole_bytes(const json& integer) {
 
 void play_rsa_signature(ProgramInAPipe& program, const json& sharing, const json& shares,
                         const json& known) {
-  const auto ask = [&](const char* op, json request) {
+  const auto call = [&](const char* op, json request) {
     request.update({{"op", op},
                     {"sharing", sharing},
                     {"message", known["msg_bytes"]},
                     {"hash", known["hash"]}});
     if (known["padding"] == "pss") request["pss_request_id"] = known["request_id_bytes"];
-    return program.ask(request);
+    return program.call(request);
   };
   for (const json& combination : known["combinations"]) {
     json partials;
     for (const json& member : combination["set"]) {
       const json made =
-          ask("rsa.sign", {{"identifier", member}, {"share", whole_bytes(shares[member.dump()])}});
+          call("rsa.sign", {{"identifier", member}, {"share", whole_bytes(shares[member.dump()])}});
       EXPECT_EQ(made.at("encoded"), known["EM_bytes"]);
       partials.push_back({{"identifier", member}, {"partial", made.at("partial")}});
     }
-    EXPECT_EQ(ask("rsa.combine", {{"partials", partials}}).at("signature"),
+    EXPECT_EQ(call("rsa.combine", {{"partials", partials}}).at("signature"),
               combination["signature_bytes"]);
   }
   if (!known.contains("proof")) return;
   const json& proof = known["proof"];
-  json made = ask("rsa.prove", {{"identifier", proof["member"]},
-                                {"share", whole_bytes(shares[proof["member"].dump()])},
-                                {"context", proof["ctx_bytes"]},
-                                {"random", proof["random_bytes"]}});
+  json made = call("rsa.prove", {{"identifier", proof["member"]},
+                                 {"share", whole_bytes(shares[proof["member"].dump()])},
+                                 {"context", proof["ctx_bytes"]},
+                                 {"random", proof["random_bytes"]}});
   EXPECT_EQ(made.at("c"), proof["c_bytes"]);
   EXPECT_EQ(made.at("z"), whole_bytes(proof["z"]));
   made.update({{"identifier", proof["member"]}, {"context", proof["ctx_bytes"]}});
-  EXPECT_EQ(ask("rsa.check", made).at("valid"), true);
+  EXPECT_EQ(call("rsa.check", made).at("valid"), true);
   made["partial"] = whole_bytes(known["wrong_partial"]["value"]);
-  EXPECT_EQ(ask("rsa.check", made).at("error").at("code"), "proof_invalid");
+  EXPECT_EQ(call("rsa.check", made).at("error").at("code"), "proof_invalid");
   made["identifier"] = 9;
-  EXPECT_EQ(ask("rsa.check", made).at("error").at("code"), "unknown_participant");
+  EXPECT_EQ(call("rsa.check", made).at("error").at("code"), "unknown_participant");
 }
 
 TEST(RsaLines, GiveEverySignatureAndProofOfTheVectors) {
@@ -63,7 +63,7 @@ TEST(RsaLines, GiveEverySignatureAndProofOfTheVectors) {
                     {"threshold", known["t"]},
                     {"base", whole_bytes(known["v"])}};
     for (const json& key : known["v_i"]) sharing["verification_keys"].push_back(whole_bytes(key));
-    EXPECT_EQ(program.ask({{"op", "rsa.sharing"}, {"sharing", sharing}}).at("valid"), true);
+    EXPECT_EQ(program.call({{"op", "rsa.sharing"}, {"sharing", sharing}}).at("valid"), true);
     for (const json& signature : known["signatures"])
       play_rsa_signature(program, sharing, known["shares"], signature);
   }

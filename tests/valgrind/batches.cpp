@@ -34,26 +34,26 @@ class Batches {
     now_.wall_ms = needed(store::Horizon(node_.store->database()).time_ms()).value() + 60'000;
     core_ = needed(node::Core::start({node_.config, node_.keys.identity, node_.keys.cosigner,
                                       *node_.store, node_.custody, node_.entropy},
-                                     std::move(node_.files), now_, node::ClockWord::none));
+                                     std::move(node_.files), now_, node::ClockConfirmation::none));
     node_.store->database().postpone_emptying();
-    const node::Asked commit{
+    const node::ClientCall commit{
         client_, node::Commit{node_.root.root_id(), node_.root.members.epoch, batch_size}};
     keep(encode(core_->handle(std::span(&commit, 1), now_).at(0).value()).commitments());
   }
 
   // The asks lack this node's own commitments, which come with its answers.
-  std::vector<wire::v1::Ask> make_asks(std::size_t count, std::size_t people_count) {
+  std::vector<wire::v1::Ask> make_calls(std::size_t count, std::size_t people_count) {
     const std::vector<testing::LoadPerson> people = testing::load_people(people_count);
     const auto random_point = [&] {
       return std::string(text_of(ed25519::SigningKey::draw(node_.entropy).public_key().bytes()));
     };
-    std::vector<wire::v1::Ask> asks(count);
+    std::vector<wire::v1::Ask> calls(count);
     for (std::size_t i = 0; i < count; ++i) {
       const testing::LoadPerson& who = people[i % people.size()];
       const statement::Statement asked = testing::load_statement(
           node_.root, who, testing::counted_nonce(now_.wall_ms, i), now_.wall_ms / 1000);
-      wire::v1::SignRequest& sign = *asks[i].mutable_sign();
-      sign.set_request(std::string(text_of(request::encode(who.request(encode(asked))))));
+      wire::v1::SignRequest& sign = *calls[i].mutable_sign();
+      sign.set_request(std::string(text_of(statement::encode(who.request(encode(asked))))));
       sign.set_root(std::string(text_of(asked.root_id)));
       sign.set_epoch(node_.root.members.epoch);
       sign.set_brief(1);
@@ -63,19 +63,19 @@ class Batches {
       other.set_hiding(random_point());
       other.set_binding(random_point());
     }
-    return asks;
+    return calls;
   }
 
   void sign(std::span<wire::v1::Ask> messages) {
     now_.wall_ms += batch_ms;
     now_.clocks.monotonic_ms += batch_ms;
-    std::vector<node::Asked> asks;
+    std::vector<node::ClientCall> calls;
     for (wire::v1::Ask& message : messages) {
       message.mutable_sign()->mutable_commitments(0)->Swap(&pairs_.front());
       pairs_.pop_front();
-      asks.push_back({client_, needed(node::decode(message))});
+      calls.push_back({client_, needed(node::decode(message))});
     }
-    for (const std::optional<node::Answer>& answer : core_->handle(asks, now_)) {
+    for (const std::optional<node::Answer>& answer : core_->handle(calls, now_)) {
       const wire::v1::Answer message = encode(answer.value());
       if (!message.has_partial()) std::cerr << message.SerializeAsString() << "\n";
       QUORATE_INVARIANT(message.partial().has_brief());
@@ -83,7 +83,7 @@ class Batches {
     }
     // As node/server/maintenance_driver.cpp does while asks wait.
     (void)core_->maintain(now_);
-    needed(node_.store->database().empty_log(store::Database::long_log_pages));
+    needed(node_.store->database().empty_log(sql::Database::long_log_pages));
   }
 
  private:
@@ -101,14 +101,14 @@ class Batches {
 
 void run(const std::filesystem::path& directory, std::size_t count, std::size_t people) {
   Batches batches(directory);
-  std::vector<wire::v1::Ask> asks =
-      batches.make_asks((uncounted_batches + count) * batch_size, people);
+  std::vector<wire::v1::Ask> calls =
+      batches.make_calls((uncounted_batches + count) * batch_size, people);
   for (std::size_t i = 0; i < uncounted_batches + count; ++i) {
     if (i == uncounted_batches) {
       std::cout << "begin" << std::endl;
       CALLGRIND_START_INSTRUMENTATION;
     }
-    batches.sign(std::span(asks).subspan(i * batch_size, batch_size));
+    batches.sign(std::span(calls).subspan(i * batch_size, batch_size));
   }
   CALLGRIND_DUMP_STATS;
   std::cout << "end" << std::endl;

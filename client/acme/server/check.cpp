@@ -13,20 +13,19 @@
 #include "proto/acme/order.h"
 #include "proto/encoding/protocol.h"
 
-namespace quorate::acme_program {
+namespace quorate::front_end {
 namespace {
 
 using operations::CommandResult;
 using operations::Exit;
 
-constexpr driver::Milliseconds stamp_timeout = std::chrono::seconds(5);
-constexpr driver::Milliseconds validation_timeout =
-    std::chrono::seconds(12);  // a node takes up to 10
+constexpr rpc::Milliseconds stamp_timeout = std::chrono::seconds(5);
+constexpr rpc::Milliseconds validation_timeout = std::chrono::seconds(12);  // a node takes up to 10
 
 struct CheckedNode {
   enum class Part { does_it, away, refuses };
   std::string name;
-  driver::Link* link = nullptr;
+  rpc::Link* link = nullptr;
   std::optional<acme::Stamp> stamp = {};
   acme::Methods methods = 0;
   std::uint32_t views = 0;
@@ -34,8 +33,8 @@ struct CheckedNode {
   std::string code = "unreachable";
   std::string reason = "it is not in the roster";
 
-  void take_stamp(const acme::Terms& terms, const driver::AcmeAnswer& answer) {
-    const auto* stamped = std::get_if<driver::StampGiven>(&answer);
+  void take_stamp(const acme::OrderParams& terms, const rpc::AcmeAnswer& answer) {
+    const auto* stamped = std::get_if<rpc::StampGiven>(&answer);
     if (stamped == nullptr) return take_failure(answer);
     const ed25519::Point& identity = link->node().identity;
     if (!acme::is_stamp(identity, terms, stamped->stamp))
@@ -48,8 +47,8 @@ struct CheckedNode {
     code = reason = "";
   }
 
-  void take_failure(const driver::AcmeAnswer& answer) {
-    const auto* refused = std::get_if<driver::AcmeRefusal>(&answer);
+  void take_failure(const rpc::AcmeAnswer& answer) {
+    const auto* refused = std::get_if<rpc::AcmeRefusal>(&answer);
     if (refused == nullptr) {
       const auto* error = std::get_if<Error>(&answer);
       part = Part::away;
@@ -73,23 +72,23 @@ struct CheckedRoot {
   std::vector<CheckedNode> nodes = {};
 };
 
-void gather_stamps(driver::NodeConnections& quorum, driver::AcmeAsks& asks,
-                   const acme::Terms& terms, std::vector<CheckedNode>& nodes) {
+void gather_stamps(rpc::NodeConnections& quorum, rpc::AcmeCalls& calls,
+                   const acme::OrderParams& terms, std::vector<CheckedNode>& nodes) {
   std::size_t open = 0;
   for (CheckedNode& node : nodes) {
     if (node.link == nullptr) continue;
     ++open;
-    asks.stamp(*node.link, encode(terms), stamp_timeout,
-               [&open, &terms, asked = &node](const driver::AcmeAnswer& answer) {
-                 asked->take_stamp(terms, answer);
-                 --open;
-               });
+    calls.stamp(*node.link, encode(terms), stamp_timeout,
+                [&open, &terms, asked = &node](const rpc::AcmeAnswer& answer) {
+                  asked->take_stamp(terms, answer);
+                  --open;
+                });
   }
   quorum.run_until([&] { return open == 0; });
 }
 
-void gather_validations(driver::NodeConnections& quorum, driver::AcmeAsks& asks,
-                        const acme::Terms& terms, std::vector<CheckedNode>& nodes) {
+void gather_validations(rpc::NodeConnections& quorum, rpc::AcmeCalls& calls,
+                        const acme::OrderParams& terms, std::vector<CheckedNode>& nodes) {
   constexpr acme::Method method = acme::Method::http_01;
   std::vector<acme::Stamp> stamps;
   for (const CheckedNode& node : nodes) {
@@ -102,11 +101,11 @@ void gather_validations(driver::NodeConnections& quorum, driver::AcmeAsks& asks,
     if (!node.stamp || !acme::has(node.methods & acme::methods_for(terms.names[0]), method))
       continue;
     ++open;
-    asks.validate(*node.link, {order, 0, static_cast<std::uint32_t>(method)}, validation_timeout,
-                  [&open, asked = &node](const driver::AcmeAnswer& answer) {
-                    asked->take_failure(answer);
-                    --open;
-                  });
+    calls.validate(*node.link, {order, 0, static_cast<std::uint32_t>(method)}, validation_timeout,
+                   [&open, asked = &node](const rpc::AcmeAnswer& answer) {
+                     asked->take_failure(answer);
+                     --open;
+                   });
   }
   quorum.run_until([&] { return open == 0; });
 }
@@ -131,11 +130,11 @@ CheckedRoot judged(std::vector<CheckedNode> nodes, std::size_t threshold) {
           std::move(nodes)};
 }
 
-CommandResult<CheckedRoot> check_root(const Path& home, acme::Terms terms) {
+CommandResult<CheckedRoot> check_root(const Path& home, acme::OrderParams terms) {
   const operations::QuietObserver observer;  // what goes wrong is in the result
   QUORATE_TRY(operations::Client client, operations::Client::open({home, 5, {}, {}}, observer));
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  auto answers = driver::describe(*quorum, stamp_timeout, driver::WaitPolicy::first_failure);
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
+  auto answers = rpc::describe(*quorum, stamp_timeout, rpc::WaitPolicy::first_failure);
   QUORATE_TRY(const ceremony::EpochRecord record, client.newest_root(terms.root, answers));
   terms.root_id = record.root_id();
   std::vector<CheckedNode> nodes;
@@ -143,9 +142,9 @@ CommandResult<CheckedRoot> check_root(const Path& home, acme::Terms terms) {
     nodes.push_back(
         {operations::node_name(client.roster(), member.identity), quorum->find(member.identity)});
   }
-  driver::AcmeAsks asks(*quorum);
-  gather_stamps(*quorum, asks, terms, nodes);
-  gather_validations(*quorum, asks, terms, nodes);
+  rpc::AcmeCalls calls(*quorum);
+  gather_stamps(*quorum, calls, terms, nodes);
+  gather_validations(*quorum, calls, terms, nodes);
   return judged(std::move(nodes), record.members.threshold);
 }
 
@@ -180,11 +179,11 @@ nlohmann::json add_root(const front_end::Source& source, const CheckedRoot& root
           {"nodes", nodes}};
 }
 
-Result<acme::Terms> trial_terms(const std::string& typed, const front_end::Profile& profile) {
+Result<acme::OrderParams> trial_order_params(const std::string& typed, const Profile& profile) {
   Result<x509::Name> wanted = acme::name_of_identifier("ip", typed);
   if (!wanted) wanted = acme::name_of_identifier("dns", typed);
   if (!wanted) return fail(Code::usage, "NAME: " + wanted.error().message);
-  acme::Terms terms;
+  acme::OrderParams terms;
   terms.names = {*wanted};
   terms.usages = profile.is_for_clients_too ? x509::Usages::both : x509::Usages::server;
   SystemEntropy entropy;
@@ -195,16 +194,16 @@ Result<acme::Terms> trial_terms(const std::string& typed, const front_end::Profi
 
 }  // namespace
 
-Result<Printed> check(const CheckOptions& options) {
-  QUORATE_TRY(const front_end::Config config, read_config(options.folder));
-  const front_end::Profile* const profile =
+Result<Printed> run_check(const CheckOptions& options) {
+  QUORATE_TRY(const Config config, read_config(options.folder));
+  const Profile* const profile =
       options.profile.empty() ? &config.profiles.front() : config.profile(options.profile);
   if (profile == nullptr) return fail(Code::usage, "acme.toml has no profile " + options.profile);
-  QUORATE_TRY(acme::Terms terms, trial_terms(options.name, *profile));
+  QUORATE_TRY(acme::OrderParams terms, trial_order_params(options.name, *profile));
   Printed out;
   nlohmann::json roots = nlohmann::json::array();
   for (const front_end::Source& source : profile->from) {
-    const front_end::RootSettings& root = *config.root(source.root);
+    const RootSettings& root = *config.root(source.root);
     if (root.leave_by_s) continue;
     terms.root = source.root;
     terms.profile = source.profile;
@@ -224,13 +223,10 @@ Result<Printed> check(const CheckOptions& options) {
   return out;
 }
 
-}  // namespace quorate::acme_program
-
-namespace quorate::front_end {
 namespace {
 
-constexpr driver::Milliseconds trial_timeout = std::chrono::seconds(2);
-constexpr std::size_t longest_trial_reason = 300;
+constexpr rpc::Milliseconds trial_timeout = std::chrono::seconds(2);
+constexpr std::size_t max_trial_reason_length = 300;
 
 // A node looks at the root's scope before it looks for the profile.
 x509::Name name_within(const x509::Scope& scope) {
@@ -242,7 +238,7 @@ x509::Name name_within(const x509::Scope& scope) {
 }
 
 // The trial's name and account are made up, so a policy may well refuse those.
-bool stops_every_order(const driver::AcmeRefusal& refusal) {
+bool stops_every_order(const rpc::AcmeRefusal& refusal) {
   const auto is = [&](auto... codes) { return ((refusal.code == number(codes)) || ...); };
   // A missing role, a profile without `acme` and an account that is not listed share one code.
   if (is(Code::requester_not_allowed)) return !reasons::has(refusal.reason, reasons::in_no_group);
@@ -252,9 +248,9 @@ bool stops_every_order(const driver::AcmeRefusal& refusal) {
 
 }  // namespace
 
-std::vector<std::string> try_order(driver::NodeConnections& quorum, const Trial& trial,
+std::vector<std::string> try_order(rpc::NodeConnections& quorum, const Trial& trial,
                                    const x509::Scope& scope, status::RootStatus& root) {
-  acme::Terms terms;
+  acme::OrderParams terms;
   terms.root_id = root.record.root_id();
   terms.root = trial.source.root;
   terms.profile = trial.source.profile;
@@ -264,18 +260,18 @@ std::vector<std::string> try_order(driver::NodeConnections& quorum, const Trial&
   terms.names = {name_within(scope)};
   std::vector<std::string> lines;
   std::size_t open = 0;
-  driver::AcmeAsks asks(quorum);
+  rpc::AcmeCalls calls(quorum);
   for (std::size_t i = 0; i < root.members.size(); ++i) {
-    driver::Link* const link = quorum.find(root.record.members.members[i].identity);
+    rpc::Link* const link = quorum.find(root.record.members.members[i].identity);
     if (link == nullptr || !root.members[i].is_usable) continue;
     ++open;
-    asks.stamp(*link, acme::encode(terms), trial_timeout, [&, i](const driver::AcmeAnswer& answer) {
+    calls.stamp(*link, acme::encode(terms), trial_timeout, [&, i](const rpc::AcmeAnswer& answer) {
       --open;
-      const auto* const refusal = std::get_if<driver::AcmeRefusal>(&answer);
+      const auto* const refusal = std::get_if<rpc::AcmeRefusal>(&answer);
       if (refusal == nullptr || !stops_every_order(*refusal)) return;
       status::MemberStatus& member = root.members[i];
       member.is_usable = false;
-      member.problem = printable(refusal->reason.substr(0, longest_trial_reason));
+      member.problem = printable(refusal->reason.substr(0, max_trial_reason_length));
       lines.push_back(member.name + " refuses orders for the profile " + terms.profile + " of " +
                       terms.root + ": " + member.problem);
     });

@@ -19,7 +19,7 @@ struct Trial {
 
 // Asks the usable members, and runs the quorum's loop meanwhile. One that would refuse every such
 // order, whatever its names and account, is usable no more. Returns a line for each of those.
-std::vector<std::string> try_order(driver::NodeConnections& quorum, const Trial& trial,
+std::vector<std::string> try_order(rpc::NodeConnections& quorum, const Trial& trial,
                                    const x509::Scope& scope, status::RootStatus& root);
 
 }  // namespace quorate::front_end

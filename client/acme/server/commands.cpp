@@ -25,7 +25,7 @@
 #include "platform/os/open_file.h"
 #include "proto/statement/statement.h"
 
-namespace quorate::acme_program {
+namespace quorate::front_end {
 
 std::string json_of(const Error& error) {
   nlohmann::json json;
@@ -33,26 +33,25 @@ std::string json_of(const Error& error) {
   return json.dump();
 }
 
-Result<front_end::Config> read_config(const Path& folder) {
-  const Path file = folder / front_end::config_file;
+Result<Config> read_config(const Path& folder) {
+  const Path file = folder / config_file;
   const Result<std::string> text = read_path(file, settings::file_limit, Pipes::refused);
-  if (text) return front_end::parse_config(*text, file.string());
+  if (text) return parse_config(*text, file.string());
   return fail(Code::configuration,
               text.error().message + "; DIR is the folder that `quorate-acme init` makes");
 }
 
-Result<Printed> invite(const InviteOptions& options) {
+Result<Printed> run_invite(const InviteOptions& options) {
   constexpr std::uint64_t longest_s = std::uint64_t{3'660} * 86'400;
-  QUORATE_TRY(const front_end::Config config, read_config(options.folder));
+  QUORATE_TRY(const Config config, read_config(options.folder));
   const Result<std::uint64_t> period_s = operations::parse_days(options.period, 366);
   if (!period_s) return fail(Code::usage, "--for: " + period_s.error().message);
   if (*period_s == 0 || *period_s > longest_s)
     return fail(Code::usage, "--for takes a period of up to ten years, as in 7d");
   const std::uint64_t until_s = operations::now_s() + *period_s;
   SystemEntropy entropy;
-  QUORATE_TRY(
-      const front_end::Invitation invitation,
-      front_end::add_invitation(options.folder, {options.name, options.uses, until_s}, entropy));
+  QUORATE_TRY(const Invitation invitation,
+              add_invitation(options.folder, {options.name, options.uses, until_s}, entropy));
 
   constexpr int variant = sodium_base64_VARIANT_URLSAFE_NO_PADDING;
   char encoded[sodium_base64_ENCODED_LEN(32U, variant)];
@@ -100,7 +99,7 @@ void write_to_log(const front_end::Log& line) {
 
 class Serving {
  public:
-  Status run(const front_end::Config& config, const Path& folder) {
+  Status run(const Config& config, const Path& folder) {
     const auto listening = [this, url = config.url](const Result<std::string>& address) {
       on_listening(address, url);
     };
@@ -119,11 +118,12 @@ class Serving {
       end_ = Unexpected(address.error());
       return io_.stop();
     }
-    const std::string line = "listening on " + *address + "; the directory is " + url + "/directory";
+    const std::string line =
+        "listening on " + *address + "; the directory is " + url + "/directory";
     spdlog::info("{}", line);
     static_cast<void>(std::puts(line.c_str()));
     static_cast<void>(std::fflush(stdout));
-    tell_systemd("READY=1");
+    notify_systemd("READY=1");
   }
 
   void watch_signals() {
@@ -133,7 +133,7 @@ class Serving {
         front_end_->refresh();
         return watch_signals();
       }
-      tell_systemd("STOPPING=1");
+      notify_systemd("STOPPING=1");
       front_end_->stop([this] { io_.stop(); });
     });
   }
@@ -146,15 +146,15 @@ class Serving {
 
 }  // namespace
 
-Status run(const Path& folder) {
+Status run_server(const Path& folder) {
   spdlog::set_default_logger(
       std::make_shared<spdlog::logger>("acme", std::make_shared<spdlog::sinks::stderr_sink_mt>()));
   spdlog::set_pattern("%Y-%m-%dT%H:%M:%S.%eZ %l %v", spdlog::pattern_time_type::utc);
   static_cast<void>(std::signal(SIGPIPE, SIG_IGN));  // whoever reads our output may go away
   allow_all_descriptors();
-  QUORATE_TRY(const front_end::Config config, read_config(folder));
+  QUORATE_TRY(const Config config, read_config(folder));
   QUORATE_TRY(const OpenFile lock, lock_folder(folder));
   return Serving().run(config, folder);
 }
 
-}  // namespace quorate::acme_program
+}  // namespace quorate::front_end

@@ -1,4 +1,4 @@
-// The commands of `quorate-acme`: docs/reference/commands/quorate-acme.md. Only run() prints.
+// The commands of `quorate-acme`: docs/reference/commands/quorate-acme.md. Only run_server() prints.
 
 #pragma once
 
@@ -10,7 +10,7 @@
 #include "client/acme/config.h"
 #include "crypto/base/result.h"
 
-namespace quorate::acme_program {
+namespace quorate::front_end {
 
 using Path = std::filesystem::path;
 
@@ -23,7 +23,7 @@ struct Printed {
 std::string json_of(const Error& error);
 
 // FOLDER/acme.toml. Fails with `configuration`.
-Result<front_end::Config> read_config(const Path& folder);
+Result<Config> read_config(const Path& folder);
 
 struct InitOptions {
   Path folder;
@@ -43,12 +43,12 @@ struct InitOptions {
 };
 // Refuses a folder that has an acme.toml, and keeps keys that are in `client` already. Writes one
 // profile, `servers`, for 90 days. Needs ssh-keygen, as does signing the front end's certificate.
-Result<Printed> init(const InitOptions& options);
+Result<Printed> run_init(const InitOptions& options);
 
 // Serves until SIGTERM, and then answers for 3 s at most. Starts even if no node answers, but waits
 // for a certificate of its own, with pauses from 2 s to a minute. That lasts 30 days, and gets
 // a new key after 20. If SIGHUP finds wrong certificate files, the old certificate stays.
-Status run(const Path& folder);
+Status run_server(const Path& folder);
 
 struct CheckOptions {
   Path folder;
@@ -56,9 +56,9 @@ struct CheckOptions {
   std::string profile;  // empty: the first
 };
 // Orders with a new account key, which a profile that pins accounts refuses. Stores nothing, and
-// needs no run(). Exits with 0 if at each root enough nodes stamp and reach the host. For a
+// needs no run_server(). Exits with 0 if at each root enough nodes stamp and reach the host. For a
 // wildcard, or where http-01 is not allowed, the stamps alone count.
-Result<Printed> check(const CheckOptions& options);
+Result<Printed> run_check(const CheckOptions& options);
 
 struct InviteOptions {
   Path folder;
@@ -66,6 +66,6 @@ struct InviteOptions {
   std::uint32_t uses = 1;
   std::string period = "7d";
 };
-Result<Printed> invite(const InviteOptions& options);
+Result<Printed> run_invite(const InviteOptions& options);
 
-}  // namespace quorate::acme_program
+}  // namespace quorate::front_end

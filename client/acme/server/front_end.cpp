@@ -32,7 +32,7 @@ class CoreThread {
  public:
   // Both are called on this thread. WakeAt is performed here, and not passed on.
   using Perform = std::function<void(std::vector<Action>)>;
-  using Look = std::function<void(Snapshot)>;
+  using SnapshotCallback = std::function<void(Snapshot)>;
 
   CoreThread(Config config, std::unique_ptr<Store> store, Perform perform);
   ~CoreThread();  // what still waits is dropped
@@ -43,7 +43,7 @@ class CoreThread {
   void start();
   // From any thread. The queue is bounded by the connections, and by what the core has asked for.
   void tell(Event event);
-  void look(Look on_snapshot);
+  void look(SnapshotCallback on_snapshot);
 
  private:
   void run();
@@ -55,7 +55,7 @@ class CoreThread {
   std::mutex mutex_;  // guards what follows
   std::condition_variable changed_;
   std::vector<Event> events_;
-  std::vector<Look> looks_;
+  std::vector<SnapshotCallback> polls_;
   bool is_stopping_ = false;
   std::thread thread_;
 };
@@ -74,23 +74,23 @@ bool is_same(const Root& root, const Root& other) {
 }
 
 // `[::]` means every address, also on a machine without IPv6.
-Result<listener::Endpoint> place_for(asio::io_context& io, const settings::Address& address) {
+Result<net::Endpoint> endpoint_for(asio::io_context& io, const settings::Address& address) {
   boost::system::error_code no_ipv6;
   if (address.host == "::") asio::ip::tcp::socket(io).open(asio::ip::tcp::v6(), no_ipv6);
-  return listener::resolve(no_ipv6 ? "0.0.0.0" : address.host, address.port);
+  return net::resolve(no_ipv6 ? "0.0.0.0" : address.host, address.port);
 }
 
 }  // namespace
 
 // One client home, with the roots that name it.
-struct KeptHome {
-  HomeKeeper::Duties duties;
-  std::optional<HomeNews> news = {};  // the last
+struct ManagedHome {
+  HomeRefresher::Duties duties;
+  std::optional<HomeUpdate> news = {};  // the last
   std::unique_ptr<QuorumLinks> links = {};
-  std::unique_ptr<HomeKeeper> keeper = {};
+  std::unique_ptr<HomeRefresher> keeper = {};
 };
 
-class FrontEnd::Parts final : public web::Service {
+class FrontEnd::Parts final : public net::Service {
  public:
   Parts(asio::io_context& io, Config config, fs::path folder, Listener listener)
       : io_(io),
@@ -102,11 +102,11 @@ class FrontEnd::Parts final : public web::Service {
   void refresh();
   void stop(std::function<void()> stopped);
 
-  void answer(web::Request request, Reply reply) override {
-    replies_.emplace(++calls_, std::move(reply));
-    core_->tell(Requested{calls_, std::move(request)});
+  void answer(net::Request request, Reply reply) override {
+    replies_.emplace(++http_calls_, std::move(reply));
+    core_->tell(Requested{http_calls_, std::move(request)});
   }
-  web::Answer refusal(unsigned status, const std::string& reason) override {
+  net::Answer refusal(unsigned status, const std::string& reason) override {
     const std::string type = status < 500 ? "malformed" : "serverInternal";
     const nlohmann::json problem = {{"type", "urn:ietf:params:acme:error:" + type},
                                     {"detail", printable(reason)},
@@ -117,33 +117,33 @@ class FrontEnd::Parts final : public web::Service {
  private:
   void find_homes();
   Status find_certificate();
-  Status open_links(KeptHome& home);
-  void start_keeper(KeptHome& home);
+  Status open_links(ManagedHome& home);
+  void start_keeper(ManagedHome& home);
   Status open_page();
   void listen_when_ready();
-  void on_news(KeptHome& home, HomeNews update);
+  void on_home_update(ManagedHome& home, HomeUpdate update);
   void on_certificate(Result<OwnCertificate> own);
   void on_event(Event event);
   status::Overview overview(const Snapshot& snapshot) const;
 
   void perform(Respond& action) {
-    if (auto reply = replies_.extract(action.call)) reply.mapped()(std::move(action.answer));
+    if (auto reply = replies_.extract(action.http_call)) reply.mapped()(std::move(action.answer));
   }
-  void perform(const AskStamp& action) { home_of(action.root).links->perform(action); }
-  void perform(const AskValidation& action) { home_of(action.root).links->perform(action); }
-  void perform(AskSignature& action) {
+  void perform(const RequestStamp& action) { home_of(action.root).links->perform(action); }
+  void perform(const RequestValidation& action) { home_of(action.root).links->perform(action); }
+  void perform(RequestSignature& action) {
     QuorumLinks& links = *home_of(action.root).links;
     links.perform(std::move(action));
   }
   void perform(const FetchLists& action) {
-    home_of(action.root).keeper->hurry(HomeKeeper::Wanted::all);
+    home_of(action.root).keeper->hurry(HomeRefresher::Wanted::all);
   }
   void perform(const WakeAt& /*action*/) {}
   void perform(const Log& action) { listener_.log(action); }
 
   // A stored order may name a root that acme.toml has lost. Any home then says that it knows nothing.
-  KeptHome& home_of(const std::string& root) {
-    const auto found = std::ranges::find_if(homes_, [&](const KeptHome& home) {
+  ManagedHome& home_of(const std::string& root) {
+    const auto found = std::ranges::find_if(homes_, [&](const ManagedHome& home) {
       return std::ranges::count(home.duties.roots, root) > 0;
     });
     return found == homes_.end() ? homes_.front() : *found;
@@ -154,25 +154,25 @@ class FrontEnd::Parts final : public web::Service {
   const fs::path folder_;
   const Listener listener_;
   const std::uint64_t started_ms_ = unix_ms();
-  listener::Endpoint place_;
-  std::optional<web::Tls> tls_;
+  net::Endpoint listen_endpoint_;
+  std::optional<net::Tls> tls_;
   ShownCertificate shown_;
   status::Tally tally_;  // of signatures
   std::map<std::string, Root> told_;
-  CallId calls_ = 0;
-  std::map<CallId, Reply> replies_;
+  HttpCallId http_calls_ = 0;
+  std::map<HttpCallId, Reply> replies_;
   bool is_started_ = false;
   bool may_listen_ = true;
-  std::unique_ptr<status::Endpoint> page_;
-  std::unique_ptr<web::Server> page_server_;
-  std::unique_ptr<web::Server> server_;
+  std::unique_ptr<io::Endpoint> page_;
+  std::unique_ptr<net::Server> page_server_;
+  std::unique_ptr<net::Server> server_;
   // Last, so that their threads end first.
   std::unique_ptr<CoreThread> core_;
-  std::deque<KeptHome> homes_;
+  std::deque<ManagedHome> homes_;
 };
 
 Status FrontEnd::Parts::open() {
-  QUORATE_TRY(place_, place_for(io_, config_.listen));
+  QUORATE_TRY(listen_endpoint_, endpoint_for(io_, config_.listen));
   find_homes();
   QUORATE_CHECK(find_certificate());
   QUORATE_TRY(std::unique_ptr<Store> store, Store::open(folder_));
@@ -182,9 +182,9 @@ Status FrontEnd::Parts::open() {
         std::visit([this](auto& alternative) { this->perform(alternative); }, action);
     });
   });
-  for (KeptHome& home : homes_) QUORATE_CHECK(open_links(home));
+  for (ManagedHome& home : homes_) QUORATE_CHECK(open_links(home));
   QUORATE_CHECK(open_page());
-  for (KeptHome& home : homes_) start_keeper(home);
+  for (ManagedHome& home : homes_) start_keeper(home);
   return Done{};
 }
 
@@ -193,8 +193,9 @@ void FrontEnd::Parts::find_homes() {
   for (const RootSettings& root : config_.roots) {
     const fs::path path = (folder_ / root.home / "").lexically_normal();
     const auto found = std::ranges::find_if(
-        homes_, [&](const KeptHome& home) { return home.duties.home == path; });
-    KeptHome& home = found != homes_.end() ? *found : homes_.emplace_back(KeptHome{{path, {}}});
+        homes_, [&](const ManagedHome& home) { return home.duties.home == path; });
+    ManagedHome& home =
+        found != homes_.end() ? *found : homes_.emplace_back(ManagedHome{{path, {}}});
     home.duties.roots.push_back(root.name);
     if (root.leave_by_s) continue;
     for (const Profile& profile : config_.profiles) {
@@ -212,7 +213,7 @@ Status FrontEnd::Parts::find_certificate() {
                 read_own_certificate({folder_ / files->certificate, folder_ / files->key}));
     on_certificate(std::move(own));
   } else if (const auto* source = std::get_if<Source>(&config_.tls)) {
-    HomeKeeper::Certifying duty{*source, config_.host, folder_ / own_certificate_file, {}};
+    HomeRefresher::Certifying duty{*source, config_.host, folder_ / own_certificate_file, {}};
     const Result<OwnCertificate> own = read_own_certificate({duty.file, duty.file});
     if (own && own->serves(config_.host, operations::now_s())) {
       duty.held = *own;
@@ -223,19 +224,20 @@ Status FrontEnd::Parts::find_certificate() {
   return Done{};
 }
 
-Status FrontEnd::Parts::open_links(KeptHome& home) {
+Status FrontEnd::Parts::open_links(ManagedHome& home) {
   QuorumLinks::Listener listener{[this](Event event) { on_event(std::move(event)); },
-                              [&home] { home.keeper->hurry(HomeKeeper::Wanted::roots); },
-                              [&home](Lie lie) { home.keeper->keep(std::move(lie)); }};
+                                 [&home] { home.keeper->hurry(HomeRefresher::Wanted::roots); },
+                                 [&home](Misbehavior lie) { home.keeper->keep(std::move(lie)); }};
   QUORATE_TRY(home.links, QuorumLinks::open(io_, home.duties.home, std::move(listener)));
   return Done{};
 }
 
-void FrontEnd::Parts::start_keeper(KeptHome& home) {
-  HomeKeeper::Listener listener;
-  listener.seen = [this, &home](HomeNews found) {
-    asio::post(
-        io_, [this, &home, news = std::move(found)]() mutable { on_news(home, std::move(news)); });
+void FrontEnd::Parts::start_keeper(ManagedHome& home) {
+  HomeRefresher::Listener listener;
+  listener.seen = [this, &home](HomeUpdate found) {
+    asio::post(io_, [this, &home, news = std::move(found)]() mutable {
+      on_home_update(home, std::move(news));
+    });
   };
   listener.lists = [this](ListsFetched fetched) {
     // By way of the loop, so that it comes after the root.
@@ -245,26 +247,27 @@ void FrontEnd::Parts::start_keeper(KeptHome& home) {
     asio::post(io_, [this, own = std::move(certificate)] { on_certificate(own); });
   };
   listener.log = listener_.log;
-  home.keeper = std::make_unique<HomeKeeper>(home.duties, std::move(listener));
+  home.keeper = std::make_unique<HomeRefresher>(home.duties, std::move(listener));
 }
 
 Status FrontEnd::Parts::open_page() {
   if (!config_.web) return Done{};
-  using For = status::Endpoint::For;
-  QUORATE_TRY(const listener::Endpoint endpoint, place_for(io_, config_.web->listen));
+  using For = io::Endpoint::For;
+  QUORATE_TRY(const net::Endpoint endpoint, endpoint_for(io_, config_.web->listen));
   const bool is_loopback = endpoint.address.address().is_loopback();
   if (!is_loopback && !config_.web->is_public) {
     return fail(Code::configuration, "[web] needs `public = true` to listen on " + endpoint.text() +
                                          ", which is no loopback address");
   }
-  page_ = std::make_unique<status::Endpoint>(
-      [this](const status::Endpoint::Tell& respond) {
+  page_ = std::make_unique<io::Endpoint>(
+      [this](const io::Endpoint::OverviewCallback& respond) {
         core_->look([this, respond](Snapshot current) {
-          asio::post(io_, [this, respond, snapshot = std::move(current)] { respond(overview(snapshot)); });
+          asio::post(
+              io_, [this, respond, snapshot = std::move(current)] { respond(overview(snapshot)); });
         });
       },
       is_loopback ? For::loopback : For::anybody);
-  QUORATE_TRY(page_server_, web::Server::open(io_, {endpoint.address}, *page_));
+  QUORATE_TRY(page_server_, net::Server::open(io_, {endpoint.address}, *page_));
   listener_.log(
       {Log::Level::info, "status page on http://" + endpoint.text() + "/, metrics on /metrics"});
   return Done{};
@@ -274,23 +277,23 @@ void FrontEnd::Parts::listen_when_ready() {
   if (!is_started_ || !may_listen_) return;
   if (!tls_ && !std::holds_alternative<NoTls>(config_.tls)) return;
   may_listen_ = false;
-  web::Settings where;
-  where.listen = place_.address;
+  net::Settings where;
+  where.listen = listen_endpoint_.address;
   where.tls = tls_;
   where.limits.connections = 2'048;  // each has some 100 KiB of buffers for TLS
   where.limits.header_bytes = std::size_t{16} * 1024;
   where.limits.body_bytes = body_limit;
-  Result<std::unique_ptr<web::Server>> server = web::Server::open(io_, where, *this);
+  Result<std::unique_ptr<net::Server>> server = net::Server::open(io_, where, *this);
   if (!server) return listener_.listening(Unexpected(server.error()));
   server_ = *std::move(server);
-  listener_.listening(place_.text());
+  listener_.listening(listen_endpoint_.text());
 }
 
-void FrontEnd::Parts::on_news(KeptHome& home, HomeNews update) {
+void FrontEnd::Parts::on_home_update(ManagedHome& home, HomeUpdate update) {
   home.links->learn(update);
   for (const std::string& name : home.duties.roots) {
     const auto stored_root = std::ranges::find_if(
-        update.roots, [&](const KeptRoot& root) { return root.root.name == name; });
+        update.roots, [&](const ManagedRoot& root) { return root.root.name == name; });
     const auto announced = told_.find(name);
     const bool is_found = stored_root != update.roots.end();
     if (!is_found && announced == told_.end()) continue;
@@ -302,7 +305,7 @@ void FrontEnd::Parts::on_news(KeptHome& home, HomeNews update) {
     core_->tell(RootKnown{std::move(root)});
   }
   home.news = std::move(update);
-  const auto is_heard = [](const KeptHome& candidate) { return candidate.news.has_value(); };
+  const auto is_heard = [](const ManagedHome& candidate) { return candidate.news.has_value(); };
   if (is_started_ || !std::ranges::all_of(homes_, is_heard)) return;
   is_started_ = true;
   core_->start();
@@ -342,7 +345,7 @@ status::Overview FrontEnd::Parts::overview(const Snapshot& snapshot) const {
   all.now_ms = unix_ms();
   all.started_ms = started_ms_;
   all.tally = tally_;
-  for (const KeptHome& home : homes_) {
+  for (const ManagedHome& home : homes_) {
     if (!home.news) continue;
     const status::Overview& seen = home.news->seen;
     all.roots.insert(all.roots.end(), seen.roots.begin(), seen.roots.end());
@@ -359,7 +362,7 @@ status::Overview FrontEnd::Parts::overview(const Snapshot& snapshot) const {
 }
 
 void FrontEnd::Parts::refresh() {
-  for (const KeptHome& home : homes_) home.keeper->hurry(HomeKeeper::Wanted::all);
+  for (const ManagedHome& home : homes_) home.keeper->hurry(HomeRefresher::Wanted::all);
   const auto* files = std::get_if<TlsFiles>(&config_.tls);
   if (files == nullptr) return;
   Result<OwnCertificate> own =
@@ -416,10 +419,10 @@ void CoreThread::tell(Event event) {
   changed_.notify_one();
 }
 
-void CoreThread::look(Look on_snapshot) {
+void CoreThread::look(SnapshotCallback on_snapshot) {
   {
     const std::lock_guard lock(mutex_);
-    looks_.push_back(std::move(on_snapshot));
+    polls_.push_back(std::move(on_snapshot));
   }
   changed_.notify_one();
 }
@@ -430,17 +433,17 @@ void CoreThread::run() {
   std::uint64_t wake_ms = 0;
   for (;;) {
     std::unique_lock lock(mutex_);
-    const std::uint64_t before_ms = driver::NodeConnections::now_ms();
+    const std::uint64_t before_ms = rpc::NodeConnections::now_ms();
     const std::uint64_t sleep_ms =
         std::min(wake_ms - std::min(wake_ms, before_ms), longest_sleep_ms);
     changed_.wait_for(lock, std::chrono::milliseconds(sleep_ms),
-                      [this] { return is_stopping_ || !events_.empty() || !looks_.empty(); });
+                      [this] { return is_stopping_ || !events_.empty() || !polls_.empty(); });
     if (is_stopping_) return;
     std::vector<Event> events = std::exchange(events_, {});
-    const std::vector<Look> callbacks = std::exchange(looks_, {});
+    const std::vector<SnapshotCallback> callbacks = std::exchange(polls_, {});
     lock.unlock();
 
-    const Time now{operations::now_s(), driver::NodeConnections::now_ms()};
+    const Time now{operations::now_s(), rpc::NodeConnections::now_ms()};
     if (now.steady_ms >= wake_ms) {
       wake_ms = never;
       events.emplace_back(Tick{});
@@ -450,10 +453,11 @@ void CoreThread::run() {
       for (const Action& action : actions) {
         if (const auto* wake = std::get_if<WakeAt>(&action)) wake_ms = wake->steady_ms;
       }
-      std::erase_if(actions, [](const Action& action) { return std::holds_alternative<WakeAt>(action); });
+      std::erase_if(actions,
+                    [](const Action& action) { return std::holds_alternative<WakeAt>(action); });
       if (!actions.empty()) perform_(std::move(actions));
     }
-    for (const Look& callback : callbacks) callback(core_.snapshot());
+    for (const SnapshotCallback& callback : callbacks) callback(core_.snapshot());
   }
 }
 

@@ -18,8 +18,8 @@ using operations::CommandError;
 using operations::CommandResult;
 using namespace std::chrono_literals;
 
-constexpr driver::Milliseconds keeper_timeout = 2s;  // with a node that hangs
-constexpr double keeper_timeout_s = 5;               // for a list, or a signature
+constexpr rpc::Milliseconds keeper_timeout = 2s;  // with a node that hangs
+constexpr double keeper_timeout_s = 5;            // for a list, or a signature
 constexpr auto pause_when_well = 5s;
 constexpr auto pause_when_unwell = 2s;
 constexpr auto shortest_pause = 250ms;  // strangers' orders can make it hurry
@@ -36,15 +36,15 @@ std::string in_one_line(const CommandError& error) {
 }
 
 // To the front end a node without the feature, or without its prober, is down.
-void demand_acme(const std::vector<driver::NodeDescription>& answers,
-                 status::StatusReport& report) {
+void demand_acme(const std::vector<rpc::NodeDescription>& answers, status::StatusReport& report) {
   for (const auto& [node, description] : answers) {
     if (!description) continue;
     std::string problem(name(Code::prober_unavailable));
-    if (!description->features.contains(layout::acme_feature)) {
+    if (!description->features.contains(encoding::acme_feature)) {
       problem = "its release knows no ACME";
       std::ranges::find(report.nodes, node.name, &status::NodeStatus::name)->problem = problem;
-    } else if (std::ranges::count(description->health.faults, problem, &health::Fault::code) == 0) {
+    } else if (std::ranges::count(description->health.faults, problem, &wire::HealthFault::code) ==
+               0) {
       continue;
     }
     for (status::RootStatus& root : report.roots) {
@@ -56,32 +56,32 @@ void demand_acme(const std::vector<driver::NodeDescription>& answers,
 }
 
 // Whether somebody waits no more.
-bool carry_handovers(driver::NodeConnections& quorum, const driver::UpdatedRoots& found) {
+bool carry_handovers(rpc::NodeConnections& quorum, const rpc::UpdatedRoots& found) {
   std::vector<ceremony::EpochRecord> records;
   for (const auto& [name, root] : found.roots) {
     if (root.is_pinned) records.push_back(root.record);
   }
-  const nodes::Survey survey = driver::survey_of(records, found.answers);
-  driver::ConnectedNodes connected(quorum, keeper_timeout);
+  const home::QuorumSnapshot survey = rpc::snapshot_of(records, found.answers);
+  rpc::ConnectedNodes connected(quorum, keeper_timeout);
   bool has_helped = false;
   for (const ceremony::EpochRecord& record : records)
-    has_helped = !handover::carry(connected, survey, record).finished.empty() || has_helped;
+    has_helped =
+        !ceremony::carry_handover(connected, survey, record).finished.empty() || has_helped;
   return has_helped;
 }
 
-driver::UpdatedRoots follow_roots(const operations::Client& client,
-                                  driver::NodeConnections& quorum) {
-  return driver::update_roots(
-      quorum, {client.known_roots(), client.roster(), keeper_timeout, driver::NewRoots::pin},
-      driver::describe(quorum, keeper_timeout, driver::WaitPolicy::first_failure));
+rpc::UpdatedRoots follow_roots(const operations::Client& client, rpc::NodeConnections& quorum) {
+  return rpc::update_roots(
+      quorum, {client.known_roots(), client.roster(), keeper_timeout, rpc::NewRoots::pin},
+      rpc::describe(quorum, keeper_timeout, rpc::WaitPolicy::first_failure));
 }
 
 }  // namespace
 
-HomeKeeper::HomeKeeper(Duties duties, Listener listener)
+HomeRefresher::HomeRefresher(Duties duties, Listener listener)
     : duties_(std::move(duties)), listener_(std::move(listener)), thread_([this] { run(); }) {}
 
-HomeKeeper::~HomeKeeper() {
+HomeRefresher::~HomeRefresher() {
   {
     const std::lock_guard lock(mutex_);
     is_stopping_ = true;
@@ -90,13 +90,13 @@ HomeKeeper::~HomeKeeper() {
   thread_.join();
 }
 
-void HomeKeeper::hurry(Wanted wanted) {
+void HomeRefresher::hurry(Wanted wanted) {
   const std::lock_guard lock(mutex_);
   next_.wants_all = next_.wants_all || wanted == Wanted::all;
   if (!std::exchange(next_.is_hurried, true)) changed_.notify_one();
 }
 
-void HomeKeeper::keep(Lie lie) {
+void HomeRefresher::keep(Misbehavior lie) {
   {
     const std::lock_guard lock(mutex_);
     if (next_.lies.size() < lies_limit) next_.lies.push_back(std::move(lie));
@@ -104,7 +104,7 @@ void HomeKeeper::keep(Lie lie) {
   hurry(Wanted::roots);
 }
 
-void HomeKeeper::run() {
+void HomeRefresher::run() {
   std::unique_lock lock(mutex_);
   while (!is_stopping_) {
     const Pass pass = std::exchange(next_, {});
@@ -119,28 +119,28 @@ void HomeKeeper::run() {
 
 // Each pass connects anew, as a command does. Its loop does not run between passes, so it would take
 // a node that has restarted meanwhile for one that is down.
-bool HomeKeeper::make_pass(const Pass& pass) {
+bool HomeRefresher::make_pass(const Pass& pass) {
   CommandResult<Client> client = Client::open({duties_.home, keeper_timeout_s, {}, {}}, *this);
-  CommandResult<driver::NodeConnections*> quorum = nullptr;
+  CommandResult<rpc::NodeConnections*> quorum = nullptr;
   if (client) quorum = client->quorum();
   if (!client || !quorum) {
     const std::string reason = in_one_line(client ? quorum.error() : client.error());
     warn(reason);
-    HomeNews nothing;
+    HomeUpdate nothing;
     nothing.seen.extras.causes.push_back({status::Weight::broken, reason});
     listener_.seen(std::move(nothing));
     return false;
   }
-  for (const Lie& lie : pass.lies) {
+  for (const Misbehavior& lie : pass.lies) {
     std::set<frost::Identifier> honest;
-    for (const coordinator::NodeReport& node : lie.nodes) {
-      if (node.conduct == coordinator::Conduct::answered) honest.insert(node.node);
+    for (const signing::NodeReport& node : lie.nodes) {
+      if (node.conduct == signing::SignerStatus::answered) honest.insert(node.node);
     }
     for (const auto& [node, file] :
          operations::keep_evidence(*client, lie.record, lie.nodes, honest, {}))
       say(Log::Level::error, node + " lied; the proof is in " + file.string());
   }
-  HomeNews update = at_node(*client, **quorum, pass.wants_all);
+  HomeUpdate update = at_node(*client, **quorum, pass.wants_all);
   const std::vector<status::Problem> problems = status::problems_of(update.seen);
   const bool is_well = problems.empty() || problems.front().weight > status::Weight::broken;
   listener_.seen(std::move(update));
@@ -151,12 +151,13 @@ bool HomeKeeper::make_pass(const Pass& pass) {
   return is_well && !refused_since_ms_;
 }
 
-HomeNews HomeKeeper::at_node(Client& client, driver::NodeConnections& quorum, bool wants_chains) {
+HomeUpdate HomeRefresher::at_node(Client& client, rpc::NodeConnections& quorum, bool wants_chains) {
   const home::SeenNotes before = home::SeenLedgers(client.home()).notes();
-  driver::UpdatedRoots found = follow_roots(client, quorum);
+  rpc::UpdatedRoots found = follow_roots(client, quorum);
   if (carry_handovers(quorum, found)) found = follow_roots(client, quorum);
-  std::erase_if(found.roots,
-                [&](const auto& entry) { return std::ranges::count(duties_.roots, entry.first) == 0; });
+  std::erase_if(found.roots, [&](const auto& entry) {
+    return std::ranges::count(duties_.roots, entry.first) == 0;
+  });
   status::StatusReport report = status::judge(
       quorum.identity(), client.roster(), found, operations::now_s(),
       status::see_heads(client.home(), client.roster(), found.answers, before),
@@ -168,7 +169,7 @@ HomeNews HomeKeeper::at_node(Client& client, driver::NodeConnections& quorum, bo
     if (!node.problem.empty()) warn(node.name + ": " + node.problem);
   }
 
-  HomeNews update{client.roster(), {}, {}};
+  HomeUpdate update{client.roster(), {}, {}};
   for (const std::string& line : try_orders(quorum, report)) {
     update.seen.extras.causes.push_back({status::Weight::worn, line});
     warn(line);
@@ -192,14 +193,15 @@ HomeNews HomeKeeper::at_node(Client& client, driver::NodeConnections& quorum, bo
       const CommandResult<Done> fetched = fetch_chain(client, root->record);
       if (!fetched && lacks_chain()) complain(fetched.error());
     }
-    if (auto stored_root = kept_root(client, *root)) update.roots.push_back(*std::move(stored_root));
+    if (auto stored_root = managed_root(client, *root))
+      update.roots.push_back(*std::move(stored_root));
   }
   return update;
 }
 
-std::vector<std::string> HomeKeeper::try_orders(driver::NodeConnections& quorum,
-                                                status::StatusReport& report) {
-  const std::uint64_t now_ms = driver::NodeConnections::now_ms();
+std::vector<std::string> HomeRefresher::try_orders(rpc::NodeConnections& quorum,
+                                                   status::StatusReport& report) {
+  const std::uint64_t now_ms = rpc::NodeConnections::now_ms();
   std::vector<std::string> lines;
   if (now_ms < try_at_ms_) return lines;
   for (status::RootStatus& root : report.roots) {
@@ -215,7 +217,8 @@ std::vector<std::string> HomeKeeper::try_orders(driver::NodeConnections& quorum,
   return lines;
 }
 
-CommandResult<KeptRoot> HomeKeeper::kept_root(Client& client, const status::RootStatus& root) {
+CommandResult<ManagedRoot> HomeRefresher::managed_root(Client& client,
+                                                       const status::RootStatus& root) {
   const ceremony::EpochRecord& record = root.record;
   QUORATE_TRY(x509::Issuer issuer, operations::x509_issuer(record));
   std::vector<Member> members;
@@ -224,55 +227,57 @@ CommandResult<KeptRoot> HomeKeeper::kept_root(Client& client, const status::Root
                        root.members[i].is_usable && root.life.is_in_use()});
   }
   const auto cached = chains_.find(record.root_id());
-  const KeptChain chain = cached == chains_.end() ? KeptChain() : cached->second;
-  return KeptRoot{record,
-                  operations::blamed_members(client, record),
-                  {record.root, record.root_id(), std::move(issuer), record.members.threshold,
-                   std::move(members), chain.sent, chain.ends_s}};
+  const CachedChain chain = cached == chains_.end() ? CachedChain() : cached->second;
+  return ManagedRoot{record,
+                     operations::blamed_members(client, record),
+                     {record.root, record.root_id(), std::move(issuer), record.members.threshold,
+                      std::move(members), chain.sent, chain.ends_s}};
 }
 
-CommandResult<Done> HomeKeeper::fetch_chain(Client& client, const ceremony::EpochRecord& record) {
+CommandResult<Done> HomeRefresher::fetch_chain(Client& client,
+                                               const ceremony::EpochRecord& record) {
   QUORATE_TRY(const x509::Issuer issuer, operations::x509_issuer(record));
-  QUORATE_TRY(const operations::HeldChain stored_chain,
+  QUORATE_TRY(const operations::StoredChain stored_chain,
               operations::fetch_x509_chain(client, record, keeper_timeout));
-  KeptChain chain;
+  CachedChain chain;
   if (stored_chain && !stored_chain->chain.certificates.empty()) {
-    chain = {x509::intermediates(stored_chain->chain), common_validity(stored_chain->chain).valid_before};
+    chain = {x509::intermediates(stored_chain->chain),
+             common_validity(stored_chain->chain).valid_before};
     if (chain.sent.empty()) chain.sent = stored_chain->chain.certificates;  // an imported CA's own
   } else {
     QUORATE_TRY(const auto own, operations::fetch_x509_root(client, record, keeper_timeout));
-    chain = {
-        {own.der},
-        ending_of(own.validity.valid_before, issuer.terms, client.is_imported(record.root), stored_chain)
-            .until_s};
+    chain = {{own.der},
+             ending_of(own.validity.valid_before, issuer.terms, client.is_imported(record.root),
+                       stored_chain)
+                 .until_s};
   }
   chains_.insert_or_assign(record.root_id(), std::move(chain));
   return Done{};
 }
 
-CommandResult<Done> HomeKeeper::fetch_lists(Client& client) {
-  QUORATE_TRY(home::HeldTrust stored_trust, home::HeldTrust::open(client.home()));
-  QUORATE_TRY(const revocation::ListRoots roots, operations::known_list_roots(client, stored_trust));
+CommandResult<Done> HomeRefresher::fetch_lists(Client& client) {
+  QUORATE_TRY(home::TrustStore stored_trust, home::TrustStore::open(client.home()));
+  QUORATE_TRY(const statement::ListRoots roots, operations::known_list_roots(client, stored_trust));
   QUORATE_TRY(const auto home_lists, operations::HomeLists::open(client, stored_trust, roots));
   QUORATE_CHECK(home_lists->exchange().fetch());
   const revocation::KnownLists& lists = home_lists->lists();
-  const auto entries = std::make_shared<revocation::Entries>();
+  const auto entries = std::make_shared<statement::Entries>();
   for (const auto& [root_id, key] : roots) {
     for (const revocation::SignedList* list : lists.newest(root_id))
-      entries->add(list->contents.entries, lists.batches(), revocation::Entries::Age::newest);
+      entries->add(list->contents.entries, lists.batches(), statement::Entries::Age::newest);
   }
   for (const auto& [root_id, key] : roots) {
     for (const revocation::SignedList* list : lists.binding_older(root_id, operations::now_s()))
-      entries->add(list->contents.entries, lists.batches(), revocation::Entries::Age::older);
+      entries->add(list->contents.entries, lists.batches(), statement::Entries::Age::older);
   }
   for (const std::string& root : duties_.roots) listener_.lists({root, entries});
   return Done{};
 }
 
-void HomeKeeper::certify(Client& client, bool is_urgent) {
+void HomeRefresher::certify(Client& client, bool is_urgent) {
   if (!duties_.certifying) return;
   Certifying& duty = *duties_.certifying;
-  const std::uint64_t now_ms = driver::NodeConnections::now_ms();
+  const std::uint64_t now_ms = rpc::NodeConnections::now_ms();
   if (duty.held && operations::now_s() < duty.held->due_s()) {
     const auto record = client.known_roots().find(duty.source.root);
     if (!record || x509::is_signed_by(duty.held->der, record->public_key())) return;
@@ -288,23 +293,23 @@ void HomeKeeper::certify(Client& client, bool is_urgent) {
   // Nodes write refusals down, so the pauses grow.
   if (!refused_since_ms_) refused_since_ms_ = now_ms;
   certify_at_ms_ = now_ms + (now_ms - *refused_since_ms_) / 8;
-  const std::string reason =
-      "the front end gets no certificate for " + duty.host + ": " + in_one_line(certificate.error());
+  const std::string reason = "the front end gets no certificate for " + duty.host + ": " +
+                             in_one_line(certificate.error());
   warn(reason);
   listener_.certified(fail(Code::configuration, reason));
 }
 
-void HomeKeeper::say(Log::Level level, std::string_view line) const {
-  const std::uint64_t now_ms = driver::NodeConnections::now_ms();
-  std::erase_if(said_at_ms_,
+void HomeRefresher::say(Log::Level level, std::string_view line) const {
+  const std::uint64_t now_ms = rpc::NodeConnections::now_ms();
+  std::erase_if(logged_at_ms_,
                 [&](const auto& entry) { return entry.second + repeat_after_ms < now_ms; });
-  if (said_at_ms_.size() < lines_remembered && said_at_ms_.emplace(line, now_ms).second)
+  if (logged_at_ms_.size() < lines_remembered && logged_at_ms_.emplace(line, now_ms).second)
     listener_.log({level, printable(line)});
 }
 
-void HomeKeeper::explain(const CommandError& error) const { warn(in_one_line(error)); }
+void HomeRefresher::explain(const CommandError& error) const { warn(in_one_line(error)); }
 
-CommandResult<Done> HomeKeeper::confirm(const operations::Question& /*question*/) const {
+CommandResult<Done> HomeRefresher::confirm(const operations::Question& /*question*/) const {
   return operations::usage("a service can ask nobody");
 }
 

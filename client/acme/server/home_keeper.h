@@ -19,26 +19,26 @@
 
 namespace quorate::front_end {
 
-struct KeptRoot {
+struct ManagedRoot {
   ceremony::EpochRecord record;
   std::set<frost::Identifier> blamed;
   Root root;
 };
 
 // What one pass found.
-struct HomeNews {
+struct HomeUpdate {
   home::Roster roster;
-  std::vector<KeptRoot> roots;  // those that are pinned
-  status::Overview seen;        // roots, nodes and causes
+  std::vector<ManagedRoot> roots;  // those that are pinned
+  status::Overview seen;           // roots, nodes and causes
 };
 
 // A signature during which a node lied.
-struct Lie {
+struct Misbehavior {
   ceremony::EpochRecord record;
-  std::vector<coordinator::NodeReport> nodes;
+  std::vector<signing::NodeReport> nodes;
 };
 
-class HomeKeeper final : operations::Observer {
+class HomeRefresher final : operations::Observer {
  public:
   struct Certifying {
     Source source;
@@ -54,27 +54,27 @@ class HomeKeeper final : operations::Observer {
   };
   // Called on its thread.
   struct Listener {
-    std::function<void(HomeNews)> seen;  // after each pass, also one that found nothing
+    std::function<void(HomeUpdate)> seen;  // after each pass, also one that found nothing
     std::function<void(ListsFetched)> lists;
     std::function<void(Result<OwnCertificate>)> certified;
     std::function<void(const Log&)> log;
   };
 
-  HomeKeeper(Duties duties, Listener listener);
-  ~HomeKeeper() override;  // waits for the question that is under way
-  HomeKeeper(const HomeKeeper&) = delete;
-  HomeKeeper& operator=(const HomeKeeper&) = delete;
+  HomeRefresher(Duties duties, Listener listener);
+  ~HomeRefresher() override;  // waits for the question that is under way
+  HomeRefresher(const HomeRefresher&) = delete;
+  HomeRefresher& operator=(const HomeRefresher&) = delete;
 
   // From any thread. `roots`: something hints at a change. `all`: chains and lists, too.
   enum class Wanted { roots, all };
   void hurry(Wanted wanted);
-  void keep(Lie lie);
+  void keep(Misbehavior lie);
 
  private:
   struct Pass {
     bool is_hurried = false;
     bool wants_all = false;
-    std::vector<Lie> lies = {};
+    std::vector<Misbehavior> lies = {};
   };
   using Client = operations::Client;
   template <typename T>
@@ -82,10 +82,9 @@ class HomeKeeper final : operations::Observer {
 
   void run();
   bool make_pass(const Pass& pass);  // whether all was well
-  HomeNews at_node(Client& client, driver::NodeConnections& quorum, bool wants_chains);
-  std::vector<std::string> try_orders(driver::NodeConnections& quorum,
-                                      status::StatusReport& report);
-  CommandResult<KeptRoot> kept_root(Client& client, const status::RootStatus& root);
+  HomeUpdate at_node(Client& client, rpc::NodeConnections& quorum, bool wants_chains);
+  std::vector<std::string> try_orders(rpc::NodeConnections& quorum, status::StatusReport& report);
+  CommandResult<ManagedRoot> managed_root(Client& client, const status::RootStatus& root);
   CommandResult<Done> fetch_chain(Client& client, const ceremony::EpochRecord& record);
   CommandResult<Done> fetch_lists(Client& client);
   void certify(Client& client, bool is_urgent);
@@ -99,15 +98,16 @@ class HomeKeeper final : operations::Observer {
 
   Duties duties_;
   const Listener listener_;
-  struct KeptChain {
+  struct CachedChain {
     std::vector<Bytes> sent;
     std::uint64_t ends_s = 0;
   };
-  std::map<ByteArray<32>, KeptChain> chains_;      // by root id
+  std::map<ByteArray<32>, CachedChain> chains_;    // by root id
   std::optional<std::uint64_t> refused_since_ms_;  // its certificate
   std::uint64_t certify_at_ms_ = 0;
   std::uint64_t try_at_ms_ = 0;
-  mutable std::map<std::string, std::uint64_t> said_at_ms_;  // so that a lasting fault fills no log
+  mutable std::map<std::string, std::uint64_t>
+      logged_at_ms_;  // so that a lasting fault fills no log
 
   std::atomic<bool> is_stopping_{false};
   std::mutex mutex_;  // guards what follows

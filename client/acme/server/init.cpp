@@ -16,7 +16,7 @@
 #include "proto/wire/cards.h"
 #include "proto/x509/name_constraints.h"
 
-namespace quorate::acme_program {
+namespace quorate::front_end {
 namespace {
 
 using settings::in_quotes;
@@ -31,7 +31,7 @@ Result<InitOptions> completed(InitOptions options, const acme::Origin& origin) {
   for (const auto& [option, value] :
        {std::pair{"--root", options.root}, std::pair{"--name", options.name},
         std::pair{"--profile", options.profile}}) {
-    if (!layout::is_name(value))
+    if (!encoding::is_name(value))
       return fail(Code::usage, std::string(option) + " takes 1 to 63 of a-z, 0-9 and -");
   }
   if (options.name == options.profile)
@@ -99,44 +99,43 @@ std::string config_text(const InitOptions& options, const acme::Origin& origin) 
 Result<ssh::PublicKey> make_requester_key(const Path& home_folder, const std::string& comment) {
   const std::string key = (home_folder / "requester").string();
   if (!home::is_there(key)) {
-    process::Spawning spawning;
+    os::Spawning spawning;
     spawning.give_no_input();
     pid_t child = 0;
     if (spawning.run({"ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", comment, "-f", key},
                      child) != 0)
       return fail(Code::tool_failed, "ssh-keygen does not start; Debian has it in openssh-client");
-    if (process::wait_for(child) != 0)
-      return fail(Code::tool_failed, "ssh-keygen did not make " + key);
+    if (os::wait_for(child) != 0) return fail(Code::tool_failed, "ssh-keygen did not make " + key);
   }
   QUORATE_TRY(const std::string text, home::read_file(key + ".pub", ssh::key_text_limit));
   return ssh::read_key(text);
 }
 
-std::string front_policy(const InitOptions& options, const setup::AcmeSettings& acme,
+std::string front_policy(const InitOptions& options, const policy::AcmeSettings& acme,
                          const std::string& key) {
   if (options.tls != "own") return "";
   const std::string name = in_quotes(options.name);
   return "[[person]]\nname = " + name + "\nkeys = [" + in_quotes(key) +
          "]\n\n[[group]]\nname = " + name + "\nmembers = [" + name + "]\n\n" +
-         setup::front_end_profile(acme);
+         policy::front_end_profile(acme);
 }
 
 Printed instructions(const InitOptions& options, const acme::Origin& origin,
-                     const card::PersonCard& own_card) {
+                     const wire::PersonCard& own_card) {
   const std::string identity = to_hex(own_card.identity.bytes());
   const std::string key = own_card.keys.front().line(options.name);
   const std::string client = "[[client]]\nname = " + in_quotes(options.name) +
                              "\nidentity = " + in_quotes(identity) + "\nroles = [\"acme\"]\n";
-  const setup::AcmeSettings acme{options.name,    origin.host, options.root,
-                                 options.profile, options.dns, options.identity};
+  const policy::AcmeSettings acme{options.name,    origin.host, options.root,
+                                  options.profile, options.dns, options.identity};
   const std::string front = front_policy(options, acme, key);
-  const std::string orders = setup::orders_profile(acme);
+  const std::string orders = policy::orders_profile(acme);
   const std::string timer = "--acme " + origin.url;
   const std::string folder = printable(options.folder.string());
   std::string text =
       "# Made " + folder + ". The directory will be " + origin.url + "/directory\n\n";
   text += "# Send " + folder + "/card to an operator, and read them its check code, " +
-          card::check_code(own_card) + ".\n# They run `quorate setup acme CARD --url " +
+          wire::check_code(own_card) + ".\n# They run `quorate setup acme CARD --url " +
           origin.url +
           "`, which says what follows.\n\n"
           "# The rest is only for nodes that keep their people in local files.\n";
@@ -166,11 +165,11 @@ Printed instructions(const InitOptions& options, const acme::Origin& origin,
 
 }  // namespace
 
-Result<Printed> init(const InitOptions& raw_options) {
+Result<Printed> run_init(const InitOptions& raw_options) {
   const Result<acme::Origin> origin = acme::parse_origin(raw_options.url);
   if (!origin) return fail(Code::usage, "--url takes " + origin.error().message);
   QUORATE_TRY(const InitOptions options, completed(raw_options, *origin));
-  const Path file = options.folder / front_end::config_file;
+  const Path file = options.folder / config_file;
   if (home::is_there(file))
     return fail(Code::usage, file.string() + " exists: edit it, or name another folder");
   home::QuorumLink quorum{};
@@ -180,7 +179,7 @@ Result<Printed> init(const InitOptions& raw_options) {
     QUORATE_TRY(quorum.roster, home::load_roster(options.roster));
   }
   const std::string text = config_text(options, *origin);
-  QUORATE_CHECK(front_end::parse_config(text, file.string()));
+  QUORATE_CHECK(parse_config(text, file.string()));
 
   const home::Home client(options.folder / "client");
   QUORATE_CHECK(home::write_file(client.roster(), home::format(quorum.roster), 0644,
@@ -189,12 +188,13 @@ Result<Printed> init(const InitOptions& raw_options) {
   QUORATE_TRY(const ed25519::SigningKey identity,
               home::load_or_create_identity(client.identity(), entropy));
   QUORATE_TRY(const ssh::PublicKey key, make_requester_key(client.folder(), options.name));
-  const card::PersonCard own_card{options.name, identity.public_key(), {key}, card::Kind::server};
-  QUORATE_CHECK(home::write_file(options.folder / "card", card::format(own_card), 0644,
+  const wire::PersonCard own_card{
+      options.name, identity.public_key(), {key}, wire::CardKind::server};
+  QUORATE_CHECK(home::write_file(options.folder / "card", wire::format_card(own_card), 0644,
                                  home::Existing::replace));
   // Last, so that `init` can be run again after a failure.
   QUORATE_CHECK(home::write_file(file, text, 0644, home::Existing::refuse));
   return instructions(options, *origin, own_card);
 }
 
-}  // namespace quorate::acme_program
+}  // namespace quorate::front_end

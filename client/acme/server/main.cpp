@@ -12,32 +12,31 @@
 
 namespace {
 
-namespace commands = quorate::acme_program;
 using quorate::Code;
 
-using quorate::command_line::exit_internal;
-using quorate::command_line::exit_try_again;
-using quorate::command_line::exit_usage;
+using quorate::cli::exit_internal;
+using quorate::cli::exit_try_again;
+using quorate::cli::exit_usage;
 
 void complain(const std::string& message) {
-  quorate::command_line::complain("quorate-acme", quorate::printable(message));
+  quorate::cli::complain("quorate-acme", quorate::printable(message));
 }
 
-int print(const quorate::Result<commands::Printed>& result, bool as_json) {
-  commands::Printed out;
+int print(const quorate::Result<quorate::front_end::Printed>& result, bool as_json) {
+  quorate::front_end::Printed out;
   if (result) {
     out = *result;
   } else {
     complain(result.error().message);
-    out.json = commands::json_of(result.error());
+    out.json = quorate::front_end::json_of(result.error());
     out.exit = result.error().code == Code::internal ? exit_internal : exit_usage;
   }
   static_cast<void>(std::fputs((as_json ? out.json + "\n" : out.text).c_str(), stdout));
-  return quorate::command_line::exit_after_output("quorate-acme", out.exit);
+  return quorate::cli::exit_after_output("quorate-acme", out.exit);
 }
 
-int serve(const commands::Path& folder) {
-  const quorate::Status done = commands::run(folder);
+int serve(const quorate::front_end::Path& folder) {
+  const quorate::Status done = quorate::front_end::run_server(folder);
   if (done) return 0;
   complain(done.error().message);
   // A disk, or a port that somebody else has: no file that a person must mend.
@@ -46,13 +45,13 @@ int serve(const commands::Path& folder) {
 }
 
 CLI::App& add_command(CLI::App& app, const std::string& name, const std::string& description,
-                      commands::Path& folder) {
+                      quorate::front_end::Path& folder) {
   CLI::App& command = *app.add_subcommand(name, description);
   command.add_option("DIR", folder, "The front end's folder")->required();
   return command;
 }
 
-void add_init(CLI::App& app, commands::InitOptions& options) {
+void add_init(CLI::App& app, quorate::front_end::InitOptions& options) {
   CLI::App& command =
       add_command(app, "init", "Make the folder, and print what the nodes and the timer must add",
                   options.folder);
@@ -86,7 +85,7 @@ void add_init(CLI::App& app, commands::InitOptions& options) {
       "roster.toml --root tls");
 }
 
-void add_check(CLI::App& app, commands::CheckOptions& options) {
+void add_check(CLI::App& app, quorate::front_end::CheckOptions& options) {
   CLI::App& command = add_command(
       app, "check", "Ask which nodes would take an order, and what each finds by http-01",
       options.folder);
@@ -98,7 +97,7 @@ void add_check(CLI::App& app, commands::CheckOptions& options) {
       "Example:\n  quorate-acme check /var/lib/quorate-acme web.corp.example");
 }
 
-void add_invite(CLI::App& app, commands::InviteOptions& options) {
+void add_invite(CLI::App& app, quorate::front_end::InviteOptions& options) {
   CLI::App& command =
       add_command(app, "invite", "Print the key id and MAC key for a new account", options.folder);
   command.add_option("NAME", options.name, "Whom it is for; the log shows it")->required();
@@ -123,10 +122,10 @@ int quorate_acme(int argc, char** argv) {
       "  3   too few nodes answer `check`\n"
       "  70  an internal error\n"
       "  75  the disk failed or the port is taken; the service tries again");
-  commands::InitOptions init;
-  commands::Path folder;
-  commands::CheckOptions check;
-  commands::InviteOptions invite;
+  quorate::front_end::InitOptions init;
+  quorate::front_end::Path folder;
+  quorate::front_end::CheckOptions check;
+  quorate::front_end::InviteOptions invite;
   add_init(app, init);
   add_command(app, "run", "Serve in the foreground; log to standard error", folder)
       .footer(
@@ -137,15 +136,15 @@ int quorate_acme(int argc, char** argv) {
   bool as_json = false;
   for (const char* name : {"init", "check", "invite"})
     app.get_subcommand(name)->add_flag("--json", as_json, "Print one JSON object");
-  if (const auto exit = quorate::command_line::parse_or_explain(app, argc, argv)) return *exit;
-  if (app.got_subcommand("init")) return print(commands::init(init), as_json);
-  if (app.got_subcommand("check")) return print(commands::check(check), as_json);
-  if (app.got_subcommand("invite")) return print(commands::invite(invite), as_json);
+  if (const auto exit = quorate::cli::parse_or_explain(app, argc, argv)) return *exit;
+  if (app.got_subcommand("init")) return print(quorate::front_end::run_init(init), as_json);
+  if (app.got_subcommand("check")) return print(quorate::front_end::run_check(check), as_json);
+  if (app.got_subcommand("invite")) return print(quorate::front_end::run_invite(invite), as_json);
   return serve(folder);
 }
 
 }  // namespace
 
 int main(int argc, char** argv) {
-  return quorate::command_line::run_program("quorate-acme", quorate_acme, argc, argv);
+  return quorate::cli::run_program("quorate-acme", quorate_acme, argc, argv);
 }

@@ -10,16 +10,16 @@
 namespace quorate::front_end {
 namespace {
 
-Result<key_file::Wiped> read_tls_file(const std::filesystem::path& file) {
+Result<keys::Wiped> read_tls_file(const std::filesystem::path& file) {
   Result<std::string> text = read_path(file, tls_file_limit, Pipes::refused);
   if (!text) return fail(Code::configuration, text.error().message);
-  key_file::Wiped secret(*text);
+  keys::Wiped secret(*text);
   sodium_memzero(text->data(), text->size());
   return secret;
 }
 
-Result<OwnCertificate> own_certificate_of(web::Tls::Pem pem) {
-  QUORATE_TRY(web::Tls tls, web::Tls::make(pem));
+Result<OwnCertificate> own_certificate_of(net::Tls::Pem pem) {
+  QUORATE_TRY(net::Tls tls, net::Tls::make(pem));
   QUORATE_TRY(std::vector<Bytes> all,
               x509::documents_in(x509::certificate_label, bytes_of(pem.chain)));
   if (all.empty()) return fail(Code::configuration, "there is no certificate");
@@ -41,8 +41,8 @@ std::uint64_t OwnCertificate::due_s() const {
 }
 
 Result<OwnCertificate> read_own_certificate(const TlsPaths& paths) {
-  QUORATE_TRY(const key_file::Wiped chain, read_tls_file(paths.certificate));
-  QUORATE_TRY(const key_file::Wiped key, read_tls_file(paths.key));
+  QUORATE_TRY(const keys::Wiped chain, read_tls_file(paths.certificate));
+  QUORATE_TRY(const keys::Wiped key, read_tls_file(paths.key));
   Result<OwnCertificate> own = own_certificate_of({chain.expose_text(), key.expose_text()});
   if (own) return own;
   return fail(Code::configuration, paths.certificate.string() + " with " + paths.key.string() +
@@ -63,7 +63,8 @@ operations::CommandResult<OwnCertificate> request_own_certificate(
   const std::string& chain = std::get<operations::Signed>(result).artifact;
   const Status written =
       home::write_parts(file, {chain, key.pem.expose_text()}, 0600, home::Existing::replace);
-  if (!written) client.observer().warn("its new certificate is not on disk: " + written.error().message);
+  if (!written)
+    client.observer().warn("its new certificate is not on disk: " + written.error().message);
   QUORATE_TRY(OwnCertificate own, own_certificate_of({chain, key.pem.expose_text()}));
   return own;
 }

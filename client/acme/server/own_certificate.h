@@ -17,7 +17,7 @@ inline constexpr std::string_view own_certificate_file = "tls/own.pem";
 inline constexpr std::size_t tls_file_limit = std::size_t{1024} * 1024;
 
 struct OwnCertificate {
-  web::Tls tls;
+  net::Tls tls;
   Bytes der;
   x509::Certificate fields;
 

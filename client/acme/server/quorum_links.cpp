@@ -13,23 +13,23 @@ namespace {
 // is left for stamps.
 constexpr std::size_t signings_at_once = 48;
 
-driver::Link* link_to(const driver::NodeConnections& quorum, const NodeKey& node) {
+rpc::Link* link_to(const rpc::NodeConnections& quorum, const NodeKey& node) {
   for (const auto& link : quorum.links()) {
     if (link->node().identity.bytes() == node) return link.get();
   }
   return nullptr;
 }
 
-Silent not_in_roster(AskId ask) { return {ask, "it is not in the front end's roster"}; }
+Silent not_in_roster(NodeCallId call) { return {call, "it is not in the front end's roster"}; }
 
-std::vector<NodeSaid> complaints_in(const coordinator::Report& report) {
-  using coordinator::Conduct;
-  std::vector<NodeSaid> responses;
-  for (const coordinator::NodeReport& node : report.nodes) {
-    if (node.conduct == Conduct::answered || node.conduct == Conduct::not_asked) continue;
+std::vector<NodeFailure> complaints_in(const signing::Report& report) {
+  using signing::SignerStatus;
+  std::vector<NodeFailure> responses;
+  for (const signing::NodeReport& node : report.nodes) {
+    if (node.conduct == SignerStatus::answered || node.conduct == SignerStatus::not_asked) continue;
     responses.push_back({node.name, node.code,
-                    node.reason.empty() ? std::string(name(node.conduct)) : node.reason,
-                    node.wait_s});
+                         node.reason.empty() ? std::string(name(node.conduct)) : node.reason,
+                         node.wait_s});
   }
   return responses;
 }
@@ -44,8 +44,8 @@ Result<std::unique_ptr<QuorumLinks>> QuorumLinks::open(boost::asio::io_context& 
   SystemEntropy entropy;
   QUORATE_TRY(const ed25519::SigningKey identity,
               home::load_or_create_identity(client.identity(), entropy));
-  QUORATE_TRY(Connections quick, driver::NodeConnections::make(io, identity, roster.nodes));
-  QUORATE_TRY(Connections slow, driver::NodeConnections::make(io, identity, roster.nodes));
+  QUORATE_TRY(Connections quick, rpc::NodeConnections::make(io, identity, roster.nodes));
+  QUORATE_TRY(Connections slow, rpc::NodeConnections::make(io, identity, roster.nodes));
   return std::unique_ptr<QuorumLinks>(
       new QuorumLinks(std::move(quick), std::move(slow), roster.quorum, std::move(listener)));
 }
@@ -58,58 +58,58 @@ QuorumLinks::QuorumLinks(Connections quick, Connections slow, std::string quorum
       stamps_(*quick_),
       node_validations_(*slow_) {}
 
-void QuorumLinks::learn(const HomeNews& update) {
-  for (driver::NodeConnections* const quorum : {quick_.get(), slow_.get()}) {
+void QuorumLinks::learn(const HomeUpdate& update) {
+  for (rpc::NodeConnections* const quorum : {quick_.get(), slow_.get()}) {
     for (const home::RosterNode& node : update.roster.nodes) {
-      if (driver::Link* const link = quorum->find(node.identity)) {
+      if (rpc::Link* const link = quorum->find(node.identity)) {
         link->move_to(node.moved_to.value_or(node.address));
       } else {
         quorum->add(node);
       }
     }
   }
-  for (const KeptRoot& root : update.roots) roots_.insert_or_assign(root.root.name, root);
+  for (const ManagedRoot& root : update.roots) roots_.insert_or_assign(root.root.name, root);
 }
 
-void QuorumLinks::perform(const AskStamp& ask) {
-  driver::Link* const link = link_to(*quick_, ask.node);
-  if (link == nullptr) return listener_.tell(not_in_roster(ask.ask));
-  stamps_.stamp(*link, ask.terms, driver::Milliseconds(ask.timeout_ms),
-                [this, id = ask.ask, node = ask.node](driver::AcmeAnswer answer) {
+void QuorumLinks::perform(const RequestStamp& call) {
+  rpc::Link* const link = link_to(*quick_, call.node);
+  if (link == nullptr) return listener_.tell(not_in_roster(call.call));
+  stamps_.stamp(*link, call.terms, rpc::Milliseconds(call.timeout_ms),
+                [this, id = call.call, node = call.node](rpc::AcmeAnswer answer) {
                   on_answer(id, node, std::move(answer));
                 });
 }
 
-void QuorumLinks::perform(const AskValidation& ask) {
-  driver::Link* const link = link_to(*slow_, ask.node);
-  if (link == nullptr) return listener_.tell(not_in_roster(ask.ask));
-  node_validations_.validate(*link, {ask.order, ask.place, ask.method},
-                             driver::Milliseconds(ask.timeout_ms),
-                             [this, id = ask.ask, node = ask.node](driver::AcmeAnswer answer) {
+void QuorumLinks::perform(const RequestValidation& call) {
+  rpc::Link* const link = link_to(*slow_, call.node);
+  if (link == nullptr) return listener_.tell(not_in_roster(call.call));
+  node_validations_.validate(*link, {call.order, call.place, call.method},
+                             rpc::Milliseconds(call.timeout_ms),
+                             [this, id = call.call, node = call.node](rpc::AcmeAnswer answer) {
                                on_answer(id, node, std::move(answer));
                              });
 }
 
-void QuorumLinks::on_answer(AskId ask, const NodeKey& node, driver::AcmeAnswer answer) {
+void QuorumLinks::on_answer(NodeCallId call, const NodeKey& node, rpc::AcmeAnswer answer) {
   const bool is_silent = std::holds_alternative<Error>(answer);
   if (std::exchange(is_silent_[node], is_silent) != is_silent) listener_.changed();
-  if (auto* stamped = std::get_if<driver::StampGiven>(&answer)) {
-    listener_.tell(Stamped{ask, std::move(stamped->stamp), stamped->methods, stamped->views});
-  } else if (auto* result = std::get_if<layout::Signed>(&answer)) {
-    listener_.tell(Validated{ask, std::move(*result)});
-  } else if (auto* refused = std::get_if<driver::AcmeRefusal>(&answer)) {
-    if (epochs::hints_at_another_epoch(refused->code) ||
+  if (auto* stamped = std::get_if<rpc::StampGiven>(&answer)) {
+    listener_.tell(Stamped{call, std::move(stamped->stamp), stamped->methods, stamped->views});
+  } else if (auto* result = std::get_if<encoding::Signed>(&answer)) {
+    listener_.tell(Validated{call, std::move(*result)});
+  } else if (auto* refused = std::get_if<rpc::AcmeRefusal>(&answer)) {
+    if (signing::hints_at_another_epoch(refused->code) ||
         refused->code == number(Code::handover_pending))
       listener_.changed();
-    listener_.tell(Refused{ask, refused->code, std::move(refused->reason), refused->wait_s});
+    listener_.tell(Refused{call, refused->code, std::move(refused->reason), refused->wait_s});
   } else {
-    listener_.tell(Silent{ask, std::get<Error>(answer).message});
+    listener_.tell(Silent{call, std::get<Error>(answer).message});
   }
 }
 
-void QuorumLinks::perform(AskSignature ask) {
-  const std::uint64_t until_ms = driver::NodeConnections::now_ms() + ask.timeout_ms;
-  waiting_.push_back({std::move(ask), until_ms});
+void QuorumLinks::perform(RequestSignature call) {
+  const std::uint64_t until_ms = rpc::NodeConnections::now_ms() + call.timeout_ms;
+  waiting_.push_back({std::move(call), until_ms});
   begin_waiting();
 }
 
@@ -117,49 +117,50 @@ void QuorumLinks::begin_waiting() {
   while (!waiting_.empty() && signings_.size() < signings_at_once) {
     Waiting next = std::move(waiting_.front());
     waiting_.pop_front();
-    const AskId ask = next.ask.ask;
+    const NodeCallId call = next.call.call;
     const Status started = begin(std::move(next));
-    if (!started) listener_.tell(SigningFailed{ask, {{"the front end", 0, started.error().message}}});
+    if (!started)
+      listener_.tell(SigningFailed{call, {{"the front end", 0, started.error().message}}});
   }
 }
 
 Status QuorumLinks::begin(Waiting waiting) {
-  AskSignature& ask = waiting.ask;
-  const std::uint64_t now_ms = driver::NodeConnections::now_ms();
+  RequestSignature& call = waiting.call;
+  const std::uint64_t now_ms = rpc::NodeConnections::now_ms();
   if (now_ms >= waiting.until_ms) return fail(Code::busy, "too many orders wait to be signed");
-  const auto root = roots_.find(ask.root);
+  const auto root = roots_.find(call.root);
   std::set<ed25519::Point> witnesses;
-  for (const NodeKey& node : ask.witnesses) {
-    if (const driver::Link* link = link_to(*quick_, node)) witnesses.insert(link->node().identity);
+  for (const NodeKey& node : call.witnesses) {
+    if (const rpc::Link* link = link_to(*quick_, node)) witnesses.insert(link->node().identity);
   }
   if (root == roots_.end() || witnesses.empty())
     return fail(Code::unknown_root, "it knows the root or the witnesses no more");
   const ceremony::EpochRecord& record = root->second.record;
-  auto signing = std::make_unique<driver::Signing>(*quick_, record, std::move(witnesses));
-  coordinator::Task task{record, quorum_, signing->names(), ask.request_id,
-                         std::move(ask.to_be_signed)};
+  auto signing = std::make_unique<rpc::Signing>(*quick_, record, std::move(witnesses));
+  signing::Task task{record, quorum_, signing->names(), call.request_id,
+                     std::move(call.to_be_signed)};
   task.blamed = root->second.blamed;
-  task.verdicts = record::Use::kept;
-  QUORATE_CHECK(signing->begin(std::move(task), std::move(ask.request),
-                               driver::Milliseconds(waiting.until_ms - now_ms),
-                               [this, id = ask.ask](driver::SigningEnd end) { on_end(id, end); }));
-  signings_.emplace(ask.ask, std::move(signing));
+  task.verdicts = ledger::Use::kept;
+  QUORATE_CHECK(signing->begin(std::move(task), std::move(call.request),
+                               rpc::Milliseconds(waiting.until_ms - now_ms),
+                               [this, id = call.call](rpc::SigningEnd end) { on_end(id, end); }));
+  signings_.emplace(call.call, std::move(signing));
   return Done{};
 }
 
-void QuorumLinks::on_end(AskId ask, driver::SigningEnd& end) {
-  const auto ended = signings_.extract(ask);
-  const epochs::Follower& followed = ended.mapped()->followed();
+void QuorumLinks::on_end(NodeCallId call, rpc::SigningEnd& end) {
+  const auto ended = signings_.extract(call);
+  const signing::Follower& followed = ended.mapped()->followed();
   if (followed.proven() != nullptr) listener_.changed();
-  auto* const finished = std::get_if<coordinator::Finished>(&end);
-  const auto* const failed = std::get_if<coordinator::Failed>(&end);
+  auto* const finished = std::get_if<signing::Finished>(&end);
+  const auto* const failed = std::get_if<signing::Failed>(&end);
   const auto& nodes = finished != nullptr ? finished->nodes : failed->report.nodes;
   if (std::ranges::any_of(nodes, [](const auto& node) { return node.evidence.has_value(); }))
     listener_.lied({followed.task().record, nodes});
   if (finished != nullptr) {
-    listener_.tell(SignatureMade{ask, std::move(finished->signature)});
+    listener_.tell(SignatureMade{call, std::move(finished->signature)});
   } else {
-    listener_.tell(SigningFailed{ask, complaints_in(failed->report)});
+    listener_.tell(SigningFailed{call, complaints_in(failed->report)});
   }
   begin_waiting();
 }

@@ -19,7 +19,7 @@ class QuorumLinks {
   struct Listener {
     std::function<void(Event)> tell;
     std::function<void()> changed;  // an answer hints that a root or a node is not as it was
-    std::function<void(Lie)> lied;
+    std::function<void(Misbehavior)> lied;
   };
 
   // Fails with `configuration` or `io` where the home has no roster or identity that reads.
@@ -28,34 +28,34 @@ class QuorumLinks {
                                                    Listener listener);
 
   // Takes the roots, the new nodes and the new addresses that the home's keeper has found.
-  void learn(const HomeNews& update);
-  void perform(const AskStamp& ask);
-  void perform(const AskValidation& ask);
-  void perform(AskSignature ask);
+  void learn(const HomeUpdate& update);
+  void perform(const RequestStamp& call);
+  void perform(const RequestValidation& call);
+  void perform(RequestSignature call);
 
  private:
-  using Connections = std::unique_ptr<driver::NodeConnections>;
+  using Connections = std::unique_ptr<rpc::NodeConnections>;
   struct Waiting {
-    AskSignature ask;
+    RequestSignature call;
     std::uint64_t until_ms;
   };
 
   QuorumLinks(Connections quick, Connections slow, std::string quorum, Listener listener);
-  void on_answer(AskId ask, const NodeKey& node, driver::AcmeAnswer answer);
+  void on_answer(NodeCallId call, const NodeKey& node, rpc::AcmeAnswer answer);
   void begin_waiting();
   Status begin(Waiting waiting);
-  void on_end(AskId ask, driver::SigningEnd& end);
+  void on_end(NodeCallId call, rpc::SigningEnd& end);
 
   const Connections quick_;
   const Connections slow_;
   const std::string quorum_;
   const Listener listener_;
-  driver::AcmeAsks stamps_;
-  driver::AcmeAsks node_validations_;
-  std::map<std::string, KeptRoot> roots_;
+  rpc::AcmeCalls stamps_;
+  rpc::AcmeCalls node_validations_;
+  std::map<std::string, ManagedRoot> roots_;
   std::map<NodeKey, bool> is_silent_;  // at its last ask
   std::deque<Waiting> waiting_;
-  std::map<AskId, std::unique_ptr<driver::Signing>> signings_;
+  std::map<NodeCallId, std::unique_ptr<rpc::Signing>> signings_;
 };
 
 }  // namespace quorate::front_end

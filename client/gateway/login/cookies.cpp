@@ -35,7 +35,7 @@ std::optional<CookieSecret> read_cookie(const http::Request& request, Cookie coo
 }
 
 std::string cookie_id(const CookieSecret& secret) {
-  return to_base64url(layout::hash("cookie", secret.expose()));
+  return to_base64url(encoding::hash("cookie", secret.expose()));
 }
 
 std::string cookie_id(const http::Request& request, Cookie cookie, const Site& site) {

@@ -6,8 +6,8 @@
 namespace quorate::login {
 namespace {
 
-constexpr std::size_t longest_target = 8'100;  // with our path before it, what proxies take
-constexpr std::size_t longest_method = 32;
+constexpr std::size_t max_target_length = 8'100;  // with our path before it, what proxies take
+constexpr std::size_t max_method_length = 32;
 
 // What stands between `name` and the next `&`, if the query begins with it.
 std::optional<std::string_view> take_parameter(std::string_view& query, std::string_view name) {
@@ -28,11 +28,11 @@ Destination destination_in(std::string_view query) {
   if (fragment.starts_with('#') && fits_a_header(fragment)) wanted.fragment = fragment;
   wanted.is_renewal = take_parameter(query, "renew").has_value();
   const std::string_view method = take_parameter(query, "for=").value_or("");
-  if (!method.empty() && method.size() <= longest_method &&
+  if (!method.empty() && method.size() <= max_method_length &&
       method.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ") == method.npos)
     wanted.method = method;
-  if (take_until(query, '=') != "to" || !query.starts_with('/') || query.size() > longest_target ||
-      !fits_a_header(query))
+  if (take_until(query, '=') != "to" || !query.starts_with('/') ||
+      query.size() > max_target_length || !fits_a_header(query))
     return {};
   wanted.target = query;
   wanted.path = take_until(query, '?');
@@ -67,12 +67,12 @@ std::string LoginHandler::login_url(std::string_view host, const std::string& ta
   const Site* site = settings_.site_at(host);
   if (site == nullptr) return "";
   std::string url = site->url + std::string(login_path);
-  if (target.size() > longest_target) return is_renewal ? "" : url;
+  if (target.size() > max_target_length) return is_renewal ? "" : url;
   return url + "?" + Destination{target, "", std::string(method), "", is_renewal}.query();
 }
 
-std::uint64_t LoginHandler::cookie_life_s() const {
-  return std::max(settings_.life_s + settings_.remember_s, statement::longest_access_s);
+std::uint64_t LoginHandler::cookie_lifetime_s() const {
+  return std::max(settings_.ttl_s + settings_.remember_s, statement::longest_access_s);
 }
 
 std::variant<Answer, Waiter> LoginHandler::visit(const Request& request, Moment now) {
@@ -139,7 +139,7 @@ std::variant<Answer, Waiter> LoginHandler::start(const Site& site, const Request
   // It outlives the session's cookie, or tabs that load together would each get their own.
   return Waiter{*id,     &site,
                 browser, logins_.find(*id, browser, now)->ticket,
-                to,      set_cookie(Cookie::browser, site, *cookie, 2 * cookie_life_s())};
+                to,      set_cookie(Cookie::browser, site, *cookie, 2 * cookie_lifetime_s())};
 }
 
 std::variant<Answer, Waiter> LoginHandler::come_back(const Site& site, const Request& request,
@@ -174,8 +174,8 @@ std::optional<Answer> LoginHandler::answer(const Waiter& waiter, WaitState state
   } else if (login->step == Step::done) {
     out = Pages::redirect(site.url + login->to);
     if (now.steady_ms < login->cookie_until_ms)
-      out->headers.emplace_back("Set-Cookie",
-                                set_cookie(Cookie::session, site, login->secret, cookie_life_s()));
+      out->headers.emplace_back(
+          "Set-Cookie", set_cookie(Cookie::session, site, login->secret, cookie_lifetime_s()));
   } else if (login->step == Step::failed) {
     out = login->is_renewal && !login->is_refused()
               ? Pages::redirect(site.url + login->to)

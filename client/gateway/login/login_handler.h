@@ -99,7 +99,7 @@ class LoginHandler {
   std::variant<Answer, Waiter> greet(const Site& site, const Request& request, Moment now);
   // Session::identity of whoever is here, or was. Empty: unknown.
   Result<std::string> identity_at(const Site& site, const Request& request, Moment now) const;
-  std::uint64_t cookie_life_s() const;
+  std::uint64_t cookie_lifetime_s() const;
   Answer wait(const Site& site, const Request& request, Moment now);
   Answer show_sessions(const Site& site, const Request& request, Moment now);
   Answer log_out(const Site& site, const Request& request, Moment now);

@@ -14,7 +14,7 @@ namespace {
 
 // What the claim `nonce` of a token must be to serve the roots as evidence.
 std::string nonce_of(const Statement& statement) {
-  return to_base64url(layout::document(
+  return to_base64url(encoding::document(
       statement::pae(statement::access_type, statement::with_req(statement.payload))));
 }
 
@@ -32,7 +32,7 @@ bool is_same(const std::string& a, const std::string& b) {
 
 constexpr std::uint64_t sweep_every_ms = 1000;
 constexpr std::uint64_t shown_ms = 300'000;     // why a login failed can be read so long
-constexpr std::size_t longest_hint = 8'000;     // no URL has room for more
+constexpr std::size_t max_hint_length = 8'000;  // no URL has room for more
 constexpr std::size_t max_groups_size = 4'000;  // as the header for the application has them
 
 // 256 random bits. As `cnf.jkt` they name a key that nobody has, so nobody can show the statement.
@@ -43,7 +43,7 @@ std::string draw_token(Entropy& entropy) {
 }
 
 // All or none: an application must not take a part for the whole.
-std::vector<std::string> groups_of(const request::TokenFacts& token_facts) {
+std::vector<std::string> groups_of(const statement::TokenFacts& token_facts) {
   const auto claim = token_facts.claims.find("groups");
   if (claim == token_facts.claims.end() || claim->second.size() > statement::max_groups) return {};
   std::vector<std::string> groups = claim->second;
@@ -69,9 +69,9 @@ bool Login::is_refused() const {
   return has_refusal(*this, Code::requester_not_allowed) || has_refusal(*this, Code::revoked);
 }
 
-Result<std::uint64_t> Logins::begin(Beginning beginning, Moment now) {
+Result<std::uint64_t> Logins::begin(LoginStart beginning, Moment now) {
   drop_what_is_over(now);
-  if (!make_room(beginning.browser)) {
+  if (!free_capacity(beginning.browser)) {
     return fail(Code::busy, "too many people are logging in at this moment");
   }
   const std::uint64_t id = ++last_id_;
@@ -91,7 +91,7 @@ Result<std::uint64_t> Logins::begin(Beginning beginning, Moment now) {
 
 Result<std::uint64_t> Logins::returned(const std::string& browser, const std::string& old_cookie,
                                        const Site& site, std::string_view query, Moment now) {
-  QUORATE_TRY(const Returned returned, parse_return(query));
+  QUORATE_TRY(const oidc::Returned returned, oidc::parse_return(query));
   const std::optional<std::uint64_t> id = id_in(returned.state);
   Login* login = id ? at(*id, Step::away) : nullptr;
   if (login == nullptr || now.steady_ms >= login->until_ms || login->browser != browser ||
@@ -110,10 +110,10 @@ Result<std::uint64_t> Logins::returned(const std::string& browser, const std::st
     on_error(*id, *login, returned.error, now);
   } else {
     go_to(*login, Step::exchanges, limits_.work_ms, now);
-    const Client client{settings_.provider.audience, site.redirect_uri(),
-                        !settings_.secret_file.empty()};
-    tasks_.emplace_back(
-        AskToken{*id, endpoints.token, exchange_form(client, returned.code, login->flow)});
+    const oidc::Client client{settings_.provider.audience, site.redirect_uri(),
+                              !settings_.secret_file.empty()};
+    tasks_.emplace_back(RequestToken{*id, endpoints.token,
+                                     oidc::exchange_form(client, returned.code, login->flow)});
   }
   return *id;
 }
@@ -132,7 +132,7 @@ void Logins::on_error(std::uint64_t id, Login& login, const std::string& error, 
             error == "access_denied"
                 ? Failure{"access_denied", name + " did not let you in, or you told it not to"}
                 : Failure{"provider_unavailable",
-                          name + " answers with an error: " + format_error(error)},
+                          name + " answers with an error: " + oidc::format_error(error)},
             now);
 }
 
@@ -159,8 +159,8 @@ void Logins::judge(std::uint64_t id, Login& login, Moment now) {
 // it was asked for with what they are to sign; any other says no more than who it is.
 void Logins::go_on_with(std::uint64_t id, Login& login, Moment now) {
   limit_logins_of(login);
-  const subject::Identity identity =
-      subject::identity_of(login.who->person, &*login.who, settings_.provider.naming());
+  const statement::Identity identity =
+      statement::identity_of(login.who->person, &*login.who, settings_.provider.naming());
   const bool is_bound = !login.token.empty() && login.statement &&
                         login.flow.nonce == nonce_of(*login.statement) &&
                         login.statement->identity == identity &&
@@ -179,7 +179,7 @@ void Logins::go_on_with(std::uint64_t id, Login& login, Moment now) {
   tasks_.emplace_back(
       Compose{id,
               {login.login_target, identity, settings_.provider.identifier, draw_token(entropy_),
-               settings_.life_s, groups_of(*login.who), login.refused_profiles}});
+               settings_.ttl_s, groups_of(*login.who), login.refused_profiles}});
 }
 
 void Logins::composed(std::uint64_t id, const Result<Bytes>& payload, Moment now) {
@@ -191,7 +191,8 @@ void Logins::composed(std::uint64_t id, const Result<Bytes>& payload, Moment now
   const auto access = statement::parse_access(*payload);
   if (!access) return fail_with(*login, access.error(), now);
   login->statement = Statement{
-      *payload, subject::identity_of(login->who->person, &*login->who, settings_.provider.naming()),
+      *payload,
+      statement::identity_of(login->who->person, &*login->who, settings_.provider.naming()),
       *access, now.steady_ms};
   login->prompt = Prompt::silent;
   send_away(id, *login, now);
@@ -209,8 +210,8 @@ void Logins::send_away(std::uint64_t id, Login& login, Moment now) {
         {"provider_unavailable", settings_.label + " names somebody else each time it is asked"},
         now);
   }
-  login.flow = login.statement ? AuthorizationFlow::draw(entropy_, nonce_of(*login.statement))
-                               : AuthorizationFlow::draw(entropy_);
+  login.flow = login.statement ? oidc::AuthorizationFlow::draw(entropy_, nonce_of(*login.statement))
+                               : oidc::AuthorizationFlow::draw(entropy_);
   login.flow.state = std::to_string(id) + "." + login.flow.state;
   // What the operator wants people to be asked, they are asked once.
   std::string prompt = login.was_shown_a_page ? "" : settings_.prompt;
@@ -219,9 +220,9 @@ void Logins::send_away(std::uint64_t id, Login& login, Moment now) {
   } else {
     login.was_shown_a_page = true;
   }
-  login.url = authorization_url(endpoints->authorization,
-                                {settings_.provider.audience, login.site->redirect_uri()},
-                                login.flow, {settings_.scope, std::move(prompt), login.hint});
+  login.url = oidc::authorization_url(endpoints->authorization,
+                                      {settings_.provider.audience, login.site->redirect_uri()},
+                                      login.flow, {settings_.scope, std::move(prompt), login.hint});
   go_to(login, Step::away, limits_.away_ms, now);
 }
 
@@ -300,11 +301,11 @@ std::string Logins::provider_logout(const std::string& cookie, Moment now) {
   const auto endpoints = provider_.endpoints(now);
   if (!endpoints) return {};
   const auto known = known_.find(cookie);
-  return logout_url(endpoints->end_session, settings_.provider.audience,
-                    known == known_.end() ? "" : known->second.token);
+  return oidc::logout_url(endpoints->end_session, settings_.provider.audience,
+                          known == known_.end() ? "" : known->second.token);
 }
 
-std::string Logins::identity_of(const request::TokenFacts& token_facts) const {
+std::string Logins::identity_of(const statement::TokenFacts& token_facts) const {
   return Session::identity_of(settings_.provider.identifier, token_facts.subject);
 }
 
@@ -322,12 +323,12 @@ void Logins::remember(const Login& login, Moment now) {
   // A browser that does not fit is asked again next time, and that is all.
   if (known_.size() >= limits_.known) return;
   known_.emplace(cookie_id(login.secret),
-                 Known{*login.who, login.hint.size() > longest_hint ? "" : login.hint,
-                       now.steady_ms + (settings_.life_s + settings_.remember_s) * 1000});
+                 Known{*login.who, login.hint.size() > max_hint_length ? "" : login.hint,
+                       now.steady_ms + (settings_.ttl_s + settings_.remember_s) * 1000});
 }
 
 std::string Logins::destination_of(std::string_view query, const Session& session) const {
-  const Result<Returned> returned = parse_return(query);
+  const Result<oidc::Returned> returned = oidc::parse_return(query);
   const auto found = logins_.find(returned ? id_in(returned->state).value_or(0) : 0);
   if (found == logins_.end()) return "";
   const Login& login = found->second;
@@ -369,7 +370,7 @@ void Logins::limit_logins_of(const Login& login) {
     logins_.erase(std::ranges::find_if(logins_, is_another));
 }
 
-bool Logins::make_room(const std::string& browser) {
+bool Logins::free_capacity(const std::string& browser) {
   const auto is_theirs = [&](const auto& entry) { return entry.second.browser == browser; };
   if (static_cast<std::size_t>(std::ranges::count_if(logins_, is_theirs)) >= limits_.of_a_browser) {
     logins_.erase(std::ranges::find_if(logins_, is_theirs));
@@ -384,9 +385,9 @@ bool Logins::make_room(const std::string& browser) {
   return true;
 }
 
-void Logins::go_to(Login& login, Step step, std::uint64_t most_ms, Moment now) {
+void Logins::go_to(Login& login, Step step, std::uint64_t max_ms, Moment now) {
   login.step = step;
-  login.until_ms = now.steady_ms + most_ms;
+  login.until_ms = now.steady_ms + max_ms;
 }
 
 void Logins::fail_with(Login& login, Failure failure, Moment now) {

@@ -63,13 +63,13 @@ struct Failure {
 // What the roots are asked to sign, and for whom it was made.
 struct Statement {
   Bytes payload;
-  subject::Identity identity;
+  statement::Identity identity;
   statement::AccessPayload access;
   std::uint64_t made_ms;
 };
 
 // Who begins a login, and what for.
-struct Beginning {
+struct LoginStart {
   std::string browser;  // cookie_id() of its cookie
   const Site* site;
   LoginTarget login_target;
@@ -78,7 +78,7 @@ struct Beginning {
   bool is_renewal = false;      // of a session that still holds
 };
 
-struct Login : Beginning {
+struct Login : LoginStart {
   // Only whoever brought the provider's last answer has it. So it is of no use to have planted the
   // browser's cookie, and that can stay the same for all tabs.
   std::string ticket = {};
@@ -89,13 +89,13 @@ struct Login : Beginning {
   std::uint64_t until_ms = 0;  // when this step has taken too long
   std::uint64_t flows = 0;     // to the provider, so far
 
-  AuthorizationFlow flow = {};
+  oidc::AuthorizationFlow flow = {};
   Prompt prompt = Prompt::usual;
   bool was_shown_a_page = false;  // the provider's
   std::string url = {};
   std::string token = {};
   std::string hint = {};  // the newest token of this person, whatever it was asked for with
-  std::optional<request::TokenFacts> who = {};
+  std::optional<statement::TokenFacts> who = {};
   std::optional<Statement> statement = {};
   std::vector<Root> roots = {};
   std::optional<Failure> failure = {};
@@ -109,16 +109,16 @@ struct Login : Beginning {
 // What a statement is composed of; the rest is the gateway's knowledge.
 struct Params {
   LoginTarget login_target;
-  subject::Identity identity;  // what `sub.id` is made of, by the nodes' template
-  std::string issuer;          // `sub.idp`, whose subject is `sub.idp_sub`
-  std::string thumbprint;      // `cnf.jkt`
-  std::uint64_t life_s;
+  statement::Identity identity;  // what `sub.id` is made of, by the nodes' template
+  std::string issuer;            // `sub.idp`, whose subject is `sub.idp_sub`
+  std::string thumbprint;        // `cnf.jkt`
+  std::uint64_t ttl_s;
   std::vector<std::string> groups = {};         // of the token
   std::set<std::string> refused_profiles = {};  // under which the nodes don't take this person
 };
 
 // Tasks. Each is answered just once, or never; a login does not wait for ever.
-struct AskToken {  // the provider's token endpoint; then exchanged()
+struct RequestToken {  // the provider's token endpoint; then exchanged()
   std::uint64_t login;
   std::string url;
   std::string form;
@@ -134,7 +134,7 @@ struct Gather {  // heard() any number of times, then gathered()
   std::string token;
   std::string thumbprint;
 };
-using Task = std::variant<oidc::Fetch, AskToken, Compose, Gather>;  // Fetch: then fetched()
+using Task = std::variant<oidc::Fetch, RequestToken, Compose, Gather>;  // Fetch: then fetched()
 
 class Logins {
  public:
@@ -159,7 +159,7 @@ class Logins {
   static Limits default_limits() { return {}; }
 
   // `busy` where everybody under way is known to the provider already, and there is no room.
-  Result<std::uint64_t> begin(Beginning beginning, Moment now);
+  Result<std::uint64_t> begin(LoginStart beginning, Moment now);
 
   // The browser is back from the provider, with this query. Gives the login, which has gone on or
   // failed.
@@ -197,7 +197,7 @@ class Logins {
 
  private:
   struct Known {
-    request::TokenFacts who;
+    statement::TokenFacts who;
     std::string token;
     std::uint64_t until_ms;
   };
@@ -205,11 +205,11 @@ class Logins {
   Login* at(std::uint64_t id, Step step);
   void drop_what_is_over(Moment now);
   void limit_logins_of(const Login& login);
-  bool make_room(const std::string& browser);
+  bool free_capacity(const std::string& browser);
   void remember(const Login& login, Moment now);
-  std::string identity_of(const request::TokenFacts& token_facts) const;
+  std::string identity_of(const statement::TokenFacts& token_facts) const;
 
-  void go_to(Login& login, Step step, std::uint64_t most_ms, Moment now);
+  void go_to(Login& login, Step step, std::uint64_t max_ms, Moment now);
   void fail_with(Login& login, Failure failure, Moment now);
   void fail_with(Login& login, const Error& error, Moment now);
   void send_away(std::uint64_t id, Login& login, Moment now);

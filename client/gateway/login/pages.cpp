@@ -45,17 +45,17 @@ if (button.hasAttribute("data-go")) location.replace(button.href);
 
 std::string content_policy() {
   const auto source = [](std::string_view text) {
-    return "'sha256-" + ssh::to_base64(layout::sha256({bytes_of(text)})) + "'";
+    return "'sha256-" + ssh::to_base64(encoding::sha256({bytes_of(text)})) + "'";
   };
   return "default-src 'none'; style-src " + source(style) + "; script-src " + source(start_script) +
          "; form-action 'self'; frame-ancestors 'none'; base-uri 'none'";
 }
 
-struct Words {
+struct StyledText {
   std::string_view style;
   std::string_view text;
 };
-Words words_of(Root::State state) {
+StyledText words_of(Root::State state) {
   switch (state) {
     case Root::State::awaited: return {"awaited", "is being asked"};
     case Root::State::vouched: return {"vouched", "vouches for you"};
@@ -70,7 +70,7 @@ std::string list_of(const std::vector<Root>& roots) {
   if (roots.empty()) return {};
   std::string out = "<ul>";
   for (const Root& root : roots) {
-    const Words label = words_of(root.state);
+    const StyledText label = words_of(root.state);
     out += "<li class=\"" + std::string(label.style) + "\">" + strong(root.name) + " <span>" +
            std::string(label.text) + "</span>";
     if (!root.code.empty()) out += " <code>" + escape(root.code) + "</code>";
@@ -189,9 +189,10 @@ Answer Pages::passing_through(const std::string& query) const {
 
 Answer Pages::waiting(const Login& login) const {
   const bool is_gathering = login.step == Step::gathers;
-  const std::string identity_html = login.statement ? "<p>" + escape(provider_) + " says that you are " +
-                                                strong(login.statement->access.sub_id) + ". "
-                                          : "<p>";
+  const std::string identity_html = login.statement
+                                        ? "<p>" + escape(provider_) + " says that you are " +
+                                              strong(login.statement->access.sub_id) + ". "
+                                        : "<p>";
   return page(200, is_gathering ? "Who vouches for you?" : "One moment",
               identity_html +
                   (is_gathering ? "Now others check that, and whether you may come in."
@@ -251,8 +252,8 @@ Answer Pages::logout_failed() const {
 
 Answer Pages::goodbye(const Site& site, const std::string& provider_logout, bool was_known) const {
   const std::string logout_html = provider_logout.empty() ? "log out there, too"
-                                                    : "<a href=\"" + escape(provider_logout) +
-                                                          "\">log out there</a>, too";
+                                                          : "<a href=\"" + escape(provider_logout) +
+                                                                "\">log out there</a>, too";
   return page(
       200, "You are logged out",
       (was_known ? "<p>" : "<p>This browser had no session here, so none has ended elsewhere. ") +

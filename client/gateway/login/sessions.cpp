@@ -12,11 +12,11 @@ bool grants(const Session& session, const LoginTarget& target) {
          std::ranges::count(split(session.actions, '\n'), target.action) > 0;
 }
 
-Result<Session> read_session(const store::Query& row) {
+Result<Session> read_session(const sql::Query& row) {
   Session session;
-  QUORATE_CHECK(row.read(session.site, session.identity, session.person, session.resources, session.actions,
-                         session.thumbprint, session.expires_s, session.renews_s, session.envelope, session.profile,
-                         session.id));
+  QUORATE_CHECK(row.read(session.site, session.identity, session.person, session.resources,
+                         session.actions, session.thumbprint, session.expires_s, session.renews_s,
+                         session.envelope, session.profile, session.id));
   return session;
 }
 
@@ -42,7 +42,7 @@ Session Session::of(std::string site, const statement::AccessPayload& access,
 Status Sessions::open(const std::string& cookie, const std::string& old_cookie,
                       const Session& session) {
   QUORATE_CHECK(memory_.write());
-  store::Database& database = *memory_.database_;
+  sql::Database& database = *memory_.database_;
   QUORATE_CHECK(
       database.run("DELETE FROM browser WHERE cookie = ?1 AND (identity != ?2 OR until <= ?3)",
                    old_cookie, session.identity, memory_.now_s_));

@@ -13,9 +13,9 @@ namespace {
 using settings::Item;
 using settings::Section;
 
-constexpr std::uint64_t usual_life_s = 300;
+constexpr std::uint64_t default_lifetime_s = 300;
 constexpr std::uint64_t usual_memory_s = 43'200;
-constexpr std::uint64_t longest_age_s = 86'400;  // as in the nodes' policies
+constexpr std::uint64_t age_limit_s = 86'400;  // as in the nodes' policies
 
 Result<std::vector<Site>> read_sites(Section& section) {
   QUORATE_TRY(const std::vector<Item> urls, section.items("sites"));
@@ -35,7 +35,8 @@ Result<std::vector<Site>> read_sites(Section& section) {
 }
 
 Result<std::map<std::string, std::string>> read_persons(Section& section) {
-  QUORATE_TRY(std::vector<Section> entries, section.sections("person", settings::most_sections));
+  QUORATE_TRY(std::vector<Section> entries,
+              section.sections("person", settings::max_section_count));
   std::map<std::string, std::string> persons;
   for (Section& entry : entries) {
     QUORATE_TRY(std::string name, entry.text("name"));
@@ -76,7 +77,7 @@ Result<std::string> read_prompt(Section& section) {
   QUORATE_TRY(std::string prompt, section.text_or("prompt", ""));
   const settings::Words known = {"login", "consent", "select_account"};
   const bool is_known = std::find(known.begin(), known.end(), prompt) != known.end();
-  if (section.has("prompt") && !is_known) return section.expected_word("prompt", prompt, known);
+  if (section.has("prompt") && !is_known) return section.expected_keyword("prompt", prompt, known);
   return prompt;
 }
 
@@ -121,7 +122,7 @@ Result<oidc::Issuer> read_provider(Section& section, std::vector<std::string>& n
   QUORATE_TRY(out.trusted_email_claim, section.text_or("trusted_email_claim", ""));
   QUORATE_TRY(out.account_claim, section.text_or("account_claim", ""));
   QUORATE_TRY(out.max_age_s, section.duration_s_or("max_age", out.max_age_s));
-  if (out.max_age_s > longest_age_s) return section.expected("max_age", "at most 1d");
+  if (out.max_age_s > age_limit_s) return section.expected("max_age", "at most 1d");
   return out;
 }
 
@@ -159,26 +160,18 @@ Result<Settings> read_settings(Section section) {
   QUORATE_TRY(std::vector<std::string> quorums, section.texts("quorums"));
   if (quorums.empty()) return section.expected("quorums", "at least one client home");
   QUORATE_TRY(std::string profile, section.text_or("profile", ""));
-  QUORATE_TRY(const std::uint64_t lifetime_s, section.duration_s_or("life", usual_life_s));
-  if (lifetime_s < 60 || lifetime_s > statement::longest_login_s) {
+  QUORATE_TRY(const std::uint64_t lifetime_s, section.duration_s_or("life", default_lifetime_s));
+  if (lifetime_s < 60 || lifetime_s > statement::max_login_s) {
     return section.expected("life", "from \"1m\" to \"12h\"");
   }
   QUORATE_TRY(const std::uint64_t remember_s, section.duration_s_or("remember", usual_memory_s));
   QUORATE_TRY(std::string label, section.text_or("label", provider.name));
   QUORATE_CHECK(section.finish());
-  return Settings{std::move(provider),
-                  std::move(scope),
-                  std::move(prompt),
-                  shows_tokens.value_or(true),
-                  std::move(secret_file),
-                  std::move(persons),
-                  std::move(sites),
-                  std::move(quorums),
-                  std::move(profile),
-                  lifetime_s,
-                  remember_s,
-                  std::move(notes),
-                  std::move(label)};
+  return Settings{
+      std::move(provider),    std::move(scope),   std::move(prompt), shows_tokens.value_or(true),
+      std::move(secret_file), std::move(persons), std::move(sites),  std::move(quorums),
+      std::move(profile),     lifetime_s,         remember_s,        std::move(notes),
+      std::move(label)};
 }
 
 Provider::Provider(const Settings& settings) : settings_(settings) {
@@ -198,8 +191,8 @@ Result<oidc::Endpoints> Provider::endpoints(Moment now) {
               name + " does not answer, or not as an identity provider does");
 }
 
-Result<request::TokenFacts> Provider::judge(std::string_view token, std::string_view nonce,
-                                            Moment now) {
+Result<statement::TokenFacts> Provider::judge(std::string_view token, std::string_view nonce,
+                                              Moment now) {
   const oidc::Verifier verifier(
       providers_, now,
       [this](const std::string& /*issuer*/, const std::string& subject) {

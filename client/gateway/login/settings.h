@@ -54,7 +54,7 @@ struct Settings {
   std::vector<Site> sites;
   std::vector<std::string> quorums;  // folders, as they stand there
   std::string profile;               // may be empty
-  std::uint64_t life_s;
+  std::uint64_t ttl_s;
   std::uint64_t remember_s;
   std::vector<std::string> notes = {};  // what is odd and no mistake, with file and line
   std::string label = {};
@@ -81,7 +81,7 @@ class Provider {
 
   // Whom a token names that was asked for with this nonce. Fails as oidc::Verifier does, with
   // `provider_pending` among its codes.
-  Result<request::TokenFacts> judge(std::string_view token, std::string_view nonce, Moment now);
+  Result<statement::TokenFacts> judge(std::string_view token, std::string_view nonce, Moment now);
 
   std::vector<oidc::Fetch> take_fetches() { return providers_.take_fetches(); }
   // After this, ask again for what was pending. The error is for the log.

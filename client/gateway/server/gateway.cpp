@@ -12,14 +12,14 @@ namespace quorate::gateway {
 namespace {
 
 // What answer_of() reads of a question: thousands may wait, each with an attestation and a body.
-struct Asked {
+struct ResponseContext {
   Endpoint endpoint;
   bool wants_page;
   bool takes_basic;
   std::string login = {};
   std::string renewal = {};
 
-  web::Answer answer(const Verdict& verdict) const {
+  net::Answer answer(const Verdict& verdict) const {
     Question question{endpoint};
     question.wants_page = wants_page;
     question.takes_basic = takes_basic;
@@ -27,7 +27,7 @@ struct Asked {
   }
 };
 
-web::Answer plain_answer(unsigned status, const std::string& line) {
+net::Answer plain_answer(unsigned status, const std::string& line) {
   return {status,
           "text/plain; charset=utf-8",
           line + "\n",
@@ -36,11 +36,11 @@ web::Answer plain_answer(unsigned status, const std::string& line) {
 
 }  // namespace
 
-Gateway::Gateway(boost::asio::io_context& io, const Config& config, Judge& judge, Memory& memory,
-                 Clock clock, Limits limits)
+Gateway::Gateway(boost::asio::io_context& io, const Config& config, Authorizer& judge,
+                 Memory& memory, Clock clock, Limits limits)
     : io_(io),
       config_(config),
-      judge_(judge),
+      validator_(judge),
       memory_(memory),
       clock_(std::move(clock)),
       limits_(limits),
@@ -57,7 +57,7 @@ void Gateway::stop() {
   if (thread_.joinable()) thread_.join();
 }
 
-void Gateway::add_pages(std::string path_prefix, web::Service& pages, Guard guard) {
+void Gateway::add_pages(std::string path_prefix, net::Service& pages, Guard guard) {
   pages_.push_back({std::move(path_prefix), &pages, guard});
 }
 
@@ -86,17 +86,17 @@ bool Gateway::takes_any_path(std::string_view target) const {
   return endpoint_at(target) == Endpoint::envoy && path && path->find("/..") == std::string::npos;
 }
 
-void Gateway::answer(web::Request request, Reply reply) {
+void Gateway::answer(net::Request request, Reply reply) {
   if (auto id = request_id(request)) {
-    reply = [id = *std::move(id), reply = std::move(reply)](web::Answer answer) {
+    reply = [id = *std::move(id), reply = std::move(reply)](net::Answer answer) {
       answer.headers.emplace_back("X-Request-ID", id);
       reply(std::move(answer));
     };
   }
-  if (request.path == evaluations_path) return ask_many(request, reply);
+  if (request.path == evaluations_path) return call_many(request, reply);
   if (request.path == metadata_path) return reply(metadata(request, config_));
   if (const auto endpoint = endpoint_at(request.path))
-    return ask(request, *endpoint, std::move(reply));
+    return call(request, *endpoint, std::move(reply));
   if (request.path == "/ready" || request.path == "/quorate/ready") return reply(readiness());
   if (request.path == "/quorate/refused") {  // for nginx, which drops the body of a refusal
     const bool is_code = !request.query.empty() && request.query.size() <= 32 &&
@@ -104,7 +104,7 @@ void Gateway::answer(web::Request request, Reply reply) {
     return reply(refusal_of(is_code ? request.query : "forbidden", request.is_for_a_person()));
   }
   if (request.path == login::whoami_path) {
-    return ask(request, Endpoint::page, reply, [reply](const Verdict& verdict) {
+    return call(request, Endpoint::page, reply, [reply](const Verdict& verdict) {
       reply(plain_answer(200, "You are " + utf8::printable(verdict.subject) + ", vouched for by " +
                                   joined(verdict.record->decision.vouched(), " and ") + "."));
     });
@@ -114,14 +114,14 @@ void Gateway::answer(web::Request request, Reply reply) {
   if (pages->guard == Guard::none) {
     return pages->service->answer(std::move(request), std::move(reply));
   }
-  ask(request, Endpoint::page, reply,
-      [this, service = pages->service, request, reply](const Verdict&) {
-        boost::asio::post(io_, [service, request, reply] { service->answer(request, reply); });
-      });
+  call(request, Endpoint::page, reply,
+       [this, service = pages->service, request, reply](const Verdict&) {
+         boost::asio::post(io_, [service, request, reply] { service->answer(request, reply); });
+       });
 }
 
 // Whether it would let somebody in now who has a good session.
-web::Answer Gateway::readiness() const {
+net::Answer Gateway::readiness() const {
   constexpr std::uint64_t failure_counts_s = 60;
   const std::uint64_t now_s = clock_();
   const auto state = trust_state();
@@ -143,19 +143,19 @@ void Gateway::note(const std::string& peer, Endpoint endpoint, const Error& erro
   record.endpoint = endpoint;
   record.peer = peer;
   record.decision.why = error.message;
-  for (Witness* witness : witnesses_) witness->saw(record);
+  for (GatewayObserver* witness : observers_) witness->saw(record);
 }
 
-web::Answer Gateway::unreadable(const web::Request& request, Endpoint endpoint,
+net::Answer Gateway::unreadable(const net::Request& request, Endpoint endpoint,
                                 const Error& error) {
   note(request.peer, endpoint, error);
   return answer_of(error, endpoint);
 }
 
-void Gateway::ask_many(const web::Request& request, const Reply& reply) {
+void Gateway::call_many(const net::Request& request, const Reply& reply) {
   Result<Evaluations> evaluations = Evaluations::read(request, config_);
   if (!evaluations) return reply(unreadable(request, Endpoint::authzen, evaluations.error()));
-  if (evaluations->is_one()) return ask(request, Endpoint::authzen, reply);
+  if (evaluations->is_one()) return call(request, Endpoint::authzen, reply);
   go_on(std::make_shared<Evaluations>(*std::move(evaluations)), request.peer, reply);
 }
 
@@ -174,10 +174,11 @@ void Gateway::go_on(const std::shared_ptr<Evaluations>& evaluations, const std::
   reply(evaluations->answer());
 }
 
-void Gateway::ask(const web::Request& request, Endpoint endpoint, Reply reply, Judged admitted) {
+void Gateway::call(const net::Request& request, Endpoint endpoint, Reply reply,
+                   VerdictCallback admitted) {
   Result<Question> question = read_question(request, endpoint, config_);
   if (!question) return reply(unreadable(request, endpoint, question.error()));
-  Asked context{endpoint, question->wants_page, question->takes_basic};
+  ResponseContext context{endpoint, question->wants_page, question->takes_basic};
   if (browsers_ != nullptr && question->original) {
     if (!question->cookies.empty()) question->visitor = browsers_->visitor(*question);
     if (question->wants_page) context.login = browsers_->login_url(*question->original, false);
@@ -185,19 +186,19 @@ void Gateway::ask(const web::Request& request, Endpoint endpoint, Reply reply, J
   }
   judge(*std::move(question), [context = std::move(context), reply = std::move(reply),
                                admitted = std::move(admitted)](const Verdict& verdict) {
-    web::Answer answer = context.answer(verdict);
+    net::Answer answer = context.answer(verdict);
     if (admitted && verdict.kind == Verdict::Kind::allowed && answer.status == 200)
       return admitted(verdict);
     reply(std::move(answer));
   });
 }
 
-void Gateway::turn_away(const Judged& on_verdict) {
-  for (Witness* witness : witnesses_) witness->turned_away();
+void Gateway::reject_client(const VerdictCallback& on_verdict) {
+  for (GatewayObserver* witness : observers_) witness->turned_away();
   on_verdict({Verdict::Kind::unavailable});
 }
 
-void Gateway::judge(Question question, Judged on_verdict) {
+void Gateway::judge(Question question, VerdictCallback on_verdict) {
   {
     const std::lock_guard lock(mutex_);
     if (!is_stopping_ && waiting_.size() < limits_.waiting) {
@@ -206,7 +207,7 @@ void Gateway::judge(Question question, Judged on_verdict) {
       return;
     }
   }
-  turn_away(on_verdict);
+  reject_client(on_verdict);
 }
 
 Status Gateway::with_memory(const std::function<Status(Memory&)>& task) {
@@ -248,45 +249,45 @@ void Gateway::run() {
 void Gateway::serve(const std::vector<Waiting>& batch, const TrustState* trust_state) {
   if (batch.empty()) return;
   std::vector<Verdict> verdicts;
-  if (trust_state != nullptr) verdicts = judge_all(batch, *trust_state);
+  if (trust_state != nullptr) verdicts = authorize_all(batch, *trust_state);
   if (const auto alarm = memory_.take_alarm()) raise_alarm(*alarm);
-  if (const Status notified = tell_witnesses(verdicts); !notified) {
+  if (const Status notified = notify_observers(verdicts); !notified) {
     raise_alarm(notified.error().message);
     verdicts.clear();
   }
   if (trust_state != nullptr && verdicts.empty()) write_failed_s_ = clock_();
   for (std::size_t i = 0; i < batch.size(); ++i) {
     if (verdicts.empty() || verdicts[i].kind == Verdict::Kind::unavailable) {
-      turn_away(batch[i].judged);
+      reject_client(batch[i].judged);
       continue;
     }
     batch[i].judged(verdicts[i]);
   }
 }
 
-Status Gateway::tell_witnesses(const std::vector<Verdict>& verdicts) {
+Status Gateway::notify_observers(const std::vector<Verdict>& verdicts) {
   std::vector<const Record*> records;
   for (const Verdict& verdict : verdicts) {
     if (verdict.record && verdict.kind != Verdict::Kind::unavailable)
       records.push_back(&*verdict.record);
   }
-  for (Witness* witness : witnesses_) QUORATE_CHECK(witness->saw_all(records));
+  for (GatewayObserver* witness : observers_) QUORATE_CHECK(witness->saw_all(records));
   return Done{};
 }
 
 void Gateway::raise_alarm(const std::string& message) {
-  for (Witness* witness : witnesses_) witness->alarm(message);
+  for (GatewayObserver* witness : observers_) witness->alarm(message);
 }
 
 // None where the memory could not be written: then nobody of them was let in.
-std::vector<Verdict> Gateway::judge_all(const std::vector<Waiting>& batch,
-                                        const TrustState& trust_state) {
+std::vector<Verdict> Gateway::authorize_all(const std::vector<Waiting>& batch,
+                                            const TrustState& trust_state) {
   const std::uint64_t now_s = clock_();
   if (!memory_.begin(now_s)) return {};
   std::vector<Verdict> verdicts;
   verdicts.reserve(batch.size());
   for (const Waiting& waiting : batch) {
-    verdicts.push_back(judge_.judge(waiting.question, trust_state, now_s));
+    verdicts.push_back(validator_.judge(waiting.question, trust_state, now_s));
   }
   if (!memory_.commit()) return {};
   return verdicts;

@@ -1,4 +1,4 @@
-// The gateway at work: a web::Service that reads questions on the socket's thread and has one
+// The gateway at work: a net::Service that reads questions on the socket's thread and has one
 // thread judge them, many at a time, with one sync for each batch (client/gateway). When more
 // wait than can be answered soon, the next is told 503 at once; nobody is let in for want of time.
 //
@@ -42,9 +42,9 @@ class Browsers {
 };
 
 // Hears of what the gateway does, on the judging thread and on the server's, and must keep neither.
-class Witness {
+class GatewayObserver {
  public:
-  virtual ~Witness() = default;
+  virtual ~GatewayObserver() = default;
   virtual void saw(const Record& record) = 0;
   // Those of one batch, on the judging thread, before any of them is answered. If it fails, the
   // batch is told 503, and witnesses that were added later hear only that, and an alarm.
@@ -63,17 +63,17 @@ enum class Guard {
   rule,  // as if it stood behind a proxy: a route of gateway.toml must fit, and the policy be met
 };
 
-class Gateway final : public web::Service {
+class Gateway final : public net::Service {
  public:
   struct Limits {                 // of questions; of connections and bytes: platform/net/server.h
     std::size_t waiting = 2'048;  // questions, before the next is told 503
     std::size_t batch = 128;
   };
   using Clock = std::function<std::uint64_t()>;  // unix seconds
-  using Judged = std::function<void(const Verdict&)>;
+  using VerdictCallback = std::function<void(const Verdict&)>;
 
   // All of them outlive it. Until it has learned something everybody is told 503.
-  Gateway(boost::asio::io_context& io, const Config& config, Judge& judge, Memory& memory,
+  Gateway(boost::asio::io_context& io, const Config& config, Authorizer& judge, Memory& memory,
           Clock clock, Limits limits = default_limits());
   ~Gateway() override;
   Gateway(const Gateway&) = delete;
@@ -81,16 +81,16 @@ class Gateway final : public web::Service {
   static Limits default_limits() { return {}; }
 
   // Before the server listens. Of several prefixes that fit the longest counts.
-  void add_pages(std::string path_prefix, web::Service& pages, Guard guard);
+  void add_pages(std::string path_prefix, net::Service& pages, Guard guard);
   void use(Browsers& browsers) { browsers_ = &browsers; }
-  void add(Witness& witness) { witnesses_.push_back(&witness); }
+  void add(GatewayObserver& witness) { observers_.push_back(&witness); }
 
   // From any thread: the next batch rests on this. What is under way keeps what it began with.
   // Nothing: the door stays shut.
   void learn(std::shared_ptr<const TrustState> trust_state);
   std::shared_ptr<const TrustState> trust_state() const;
 
-  void answer(web::Request request, Reply reply) override;
+  void answer(net::Request request, Reply reply) override;
   bool takes_any_path(std::string_view target) const override;
 
   // Has the judging thread, whose the memory is, do this between two batches, and waits for it.
@@ -99,7 +99,7 @@ class Gateway final : public web::Service {
 
   // For whoever holds an attestation that nobody has shown yet, as the login pages do. `on_verdict` is
   // called on the judging thread, or at once where too many wait.
-  void judge(Question question, Judged on_verdict);
+  void judge(Question question, VerdictCallback on_verdict);
 
   // Answers what waits; later questions are told 503. Returns when the thread has ended.
   void stop();
@@ -107,39 +107,41 @@ class Gateway final : public web::Service {
  private:
   struct Waiting {
     Question question;
-    Judged judged;
+    VerdictCallback judged;
   };
   struct Pages {
     std::string prefix;
-    web::Service* service;
+    net::Service* service;
     Guard guard;
   };
 
   const Pages* pages_at(std::string_view path) const;
   // `admitted`, if given, answers in the place of `reply` where the verdict lets the request pass.
-  void ask(const web::Request& request, Endpoint endpoint, Reply reply, Judged admitted = {});
-  void ask_many(const web::Request& request, const Reply& reply);
+  void call(const net::Request& request, Endpoint endpoint, Reply reply,
+            VerdictCallback admitted = {});
+  void call_many(const net::Request& request, const Reply& reply);
   void go_on(const std::shared_ptr<Evaluations>& evaluations, const std::string& peer,
              const Reply& reply);
-  web::Answer readiness() const;
+  net::Answer readiness() const;
   void note(const std::string& peer, Endpoint endpoint, const Error& error);
-  web::Answer unreadable(const web::Request& request, Endpoint endpoint, const Error& error);
+  net::Answer unreadable(const net::Request& request, Endpoint endpoint, const Error& error);
   void run();
   void serve(const std::vector<Waiting>& batch, const TrustState* trust_state);
-  std::vector<Verdict> judge_all(const std::vector<Waiting>& batch, const TrustState& trust_state);
-  Status tell_witnesses(const std::vector<Verdict>& verdicts);
+  std::vector<Verdict> authorize_all(const std::vector<Waiting>& batch,
+                                     const TrustState& trust_state);
+  Status notify_observers(const std::vector<Verdict>& verdicts);
   void raise_alarm(const std::string& message);
-  void turn_away(const Judged& on_verdict);
+  void reject_client(const VerdictCallback& on_verdict);
 
   boost::asio::io_context& io_;
   const Config& config_;
-  Judge& judge_;
+  Authorizer& validator_;
   Memory& memory_;
   const Clock clock_;
   const Limits limits_;
   std::vector<Pages> pages_;
   Browsers* browsers_ = nullptr;
-  std::vector<Witness*> witnesses_;
+  std::vector<GatewayObserver*> observers_;
   std::atomic<std::uint64_t> write_failed_s_{0};  // when the memory or the log last did
 
   mutable std::mutex mutex_;  // guards what follows

@@ -10,8 +10,8 @@
 namespace quorate::gateway {
 namespace {
 
-operations::CommandResult<Done> ask_as_owner(const std::filesystem::path& home,
-                                             attest::Found& found) {
+operations::CommandResult<Done> call_as_owner(const std::filesystem::path& home,
+                                              attest::Found& found) {
   QUORATE_TRY(const auto owner, ActingUser::owner_of(home));
   QUORATE_TRY(auto client, operations::open_gateway_home(home));
   return operations::add_access_roots(client, found);
@@ -79,7 +79,7 @@ std::string format_grants(const Config& config, const std::optional<login::Setti
   std::string text;
   attest::Found found;
   for (const std::string& home : homes) {
-    if (const auto status = ask_as_owner(folder / home, found); !status) {
+    if (const auto status = call_as_owner(folder / home, found); !status) {
       text += "note: the profiles of " + home + " are NOT checked: " + status.error().what + "\n";
     } else if (home == first) {
       text += warn_of_first_quorum(found, policy);
@@ -93,8 +93,8 @@ std::string format_grants(const Config& config, const std::optional<login::Setti
     if (!route.is_public()) text += format_route_grants(route, config, offers);
   }
   std::set<std::string> older;
-  for (const attest::NodeTerms& node : found.said) {
-    for (const driver::AccessProfile& profile : node.terms.profiles) older.insert(profile.name);
+  for (const attest::NodeConstraints& node : found.said) {
+    for (const rpc::AccessProfile& profile : node.terms.profiles) older.insert(profile.name);
   }
   if (!older.empty())
     text += "These profiles of version 1 may grant routes too: " + joined(older) + "\n";

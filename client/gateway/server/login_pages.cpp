@@ -11,7 +11,7 @@ namespace quorate::login {
 namespace {
 
 constexpr std::chrono::milliseconds longest_hold{1500};
-constexpr std::size_t longest_secret = 4096;
+constexpr std::size_t max_secret_length = 4096;
 
 Moment now() { return {unix_s(), steady_ms()}; }
 
@@ -32,11 +32,11 @@ FindTarget aims_of(const gateway::Config& config) {
 }  // namespace
 
 Result<std::string> read_client_secret(const std::filesystem::path& file) {
-  QUORATE_TRY(const std::string text, home::read_file(file, longest_secret));
-  if (const Status encoding = saved::check_encoding(text); !encoding) {
+  QUORATE_TRY(const std::string text, home::read_file(file, max_secret_length));
+  if (const Status encoding = text::check_encoding(text); !encoding) {
     return fail(Code::configuration, file.string() + ": " + encoding.error().message);
   }
-  std::string secret(saved::without_mark(text));
+  std::string secret(text::without_bom(text));
   while (!secret.empty() && (secret.back() == '\n' || secret.back() == '\r')) secret.pop_back();
   if (!secret.empty()) return secret;
   return fail(Code::configuration, file.string() + " is empty; it holds the client's secret");
@@ -95,7 +95,7 @@ LoginPages::LoginPages(boost::asio::io_context& io, const gateway::Config& confi
 
 LoginPages::~LoginPages() = default;
 
-void LoginPages::answer(web::Request request, Reply reply) {
+void LoginPages::answer(net::Request request, Reply reply) {
   auto outcome = handler_.visit(request, now());
   if (auto* answer = std::get_if<Answer>(&outcome)) return reply(std::move(*answer));
   hold(std::get<Waiter>(std::move(outcome)), std::move(reply));
@@ -103,18 +103,18 @@ void LoginPages::answer(web::Request request, Reply reply) {
 }
 
 void LoginPages::hold(Waiter waiter, Reply reply) {
-  const std::uint64_t number = ++last_held_;
-  Held& parked = held_
-                   .emplace(number, Held{std::move(waiter), std::move(reply),
-                                         boost::asio::steady_timer(io_)})
-                   .first->second;
+  const std::uint64_t number = ++last_parked_;
+  ParkedRequest& parked = parked_
+                              .emplace(number, ParkedRequest{std::move(waiter), std::move(reply),
+                                                             boost::asio::steady_timer(io_)})
+                              .first->second;
   parked.timer.expires_after(longest_hold);
   // By number: a timer that has run out calls, though its owner was answered since.
   parked.timer.async_wait([this, number](boost::system::error_code /*cancelled*/) {
-    const auto found = held_.find(number);
-    if (found == held_.end()) return;
+    const auto found = parked_.find(number);
+    if (found == parked_.end()) return;
     found->second.reply(*handler_.answer(found->second.waiter, WaitState::ended, now()));
-    held_.erase(found);
+    parked_.erase(found);
   });
 }
 
@@ -122,8 +122,8 @@ void LoginPages::go_on() {
   for (const Task& task : handler_.logins().take_tasks()) {
     std::visit([this](const auto& alternative) { perform(alternative); }, task);
   }
-  std::erase_if(held_, [this](const auto& entry) {
-    const Held& parked = entry.second;
+  std::erase_if(parked_, [this](const auto& entry) {
+    const ParkedRequest& parked = entry.second;
     auto answer = handler_.answer(parked.waiter, WaitState::lasts, now());
     if (!answer) return false;
     parked.reply(*std::move(answer));
@@ -133,9 +133,9 @@ void LoginPages::go_on() {
 
 void LoginPages::perform(const oidc::Fetch& task) { fetcher_.start(task); }
 
-void LoginPages::perform(const AskToken& task) {
-  exchange_.start(task.url, task.form, [this, id = task.login](const Result<oidc::Reply>& reply) {
-    const Result<std::string> token = reply ? id_token_of(reply->status, reply->body)
+void LoginPages::perform(const RequestToken& task) {
+  exchange_.start(task.url, task.form, [this, id = task.login](const Result<io::Reply>& reply) {
+    const Result<std::string> token = reply ? oidc::id_token_of(reply->status, reply->body)
                                             : Result<std::string>(Unexpected(reply.error()));
     boost::asio::post(io_, [this, id, token] {
       if (!token) log_("login: " + token.error().message);

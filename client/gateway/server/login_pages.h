@@ -30,7 +30,7 @@ namespace quorate::login {
 // However an editor has saved it. `configuration`, `io`.
 Result<std::string> read_client_secret(const std::filesystem::path& file);
 
-class LoginPages final : public web::Service, public gateway::Browsers {
+class LoginPages final : public net::Service, public gateway::Browsers {
  public:
   using Log = std::function<void(const std::string& line)>;
 
@@ -45,13 +45,13 @@ class LoginPages final : public web::Service, public gateway::Browsers {
   LoginPages(const LoginPages&) = delete;
   LoginPages& operator=(const LoginPages&) = delete;
 
-  void answer(web::Request request, Reply reply) override;
+  void answer(net::Request request, Reply reply) override;
 
   std::optional<gateway::Visitor> visitor(const gateway::Question& question) override;
   std::string login_url(const gateway::OriginalRequest& original, bool is_renewal) override;
 
  private:
-  struct Held {
+  struct ParkedRequest {
     Waiter waiter;
     Reply reply;
     boost::asio::steady_timer timer;
@@ -65,7 +65,7 @@ class LoginPages final : public web::Service, public gateway::Browsers {
   // After whatever has happened: what the login handler wants done, and who can be answered now.
   void go_on();
   void perform(const oidc::Fetch& task);
-  void perform(const AskToken& task);
+  void perform(const RequestToken& task);
   void perform(const Compose& task);
   void perform(const Gather& task);
   void admit(const Gather& task, const std::string& envelope);
@@ -76,10 +76,10 @@ class LoginPages final : public web::Service, public gateway::Browsers {
   const Log log_;
   LoginHandler handler_;
   Roots roots_;
-  std::map<std::uint64_t, Held> held_;
-  std::uint64_t last_held_ = 0;
-  oidc::Fetcher fetcher_;  // these two have threads, and go first
-  oidc::CodeExchange exchange_;
+  std::map<std::uint64_t, ParkedRequest> parked_;
+  std::uint64_t last_parked_ = 0;
+  io::Fetcher fetcher_;  // these two have threads, and go first
+  io::CodeExchange exchange_;
 };
 
 }  // namespace quorate::login

@@ -22,13 +22,13 @@ using quorate::Code;
 using quorate::gateway::SshdQuestion;
 
 constexpr int exit_refused = 1;
-using quorate::command_line::exit_internal;
-using quorate::command_line::exit_try_again;
-using quorate::command_line::exit_usage;
+using quorate::cli::exit_internal;
+using quorate::cli::exit_try_again;
+using quorate::cli::exit_usage;
 // sshd waits for as long as we take; a signal then ends us, and nobody gets in.
 constexpr unsigned sshd_timeout_s = 5;
 
-void complain(const std::string& message) { quorate::command_line::complain("quorate-gateway", message); }
+void complain(const std::string& message) { quorate::cli::complain("quorate-gateway", message); }
 
 int report(const quorate::Error& error) {
   complain(error.message);
@@ -50,8 +50,8 @@ int answer_sshd(const SshdQuestion& question) {
 
 struct CheckOptions {
   std::filesystem::path config;  // may be empty where sshd is asked
-  bool asks_sshd = false;
-  quorate::gateway::SshdAsked sshd;
+  bool queries_sshd = false;
+  quorate::gateway::SshdCheckParams sshd;
 };
 
 void add_check(CLI::App& app, CheckOptions& options) {
@@ -59,7 +59,7 @@ void add_check(CLI::App& app, CheckOptions& options) {
       app.add_subcommand("check", "Check the configuration, and say what it allows");
   command->add_option("CONFIG", options.config, "gateway.toml");
   CLI::Option* sshd = command->add_flag(
-      "--sshd", options.asks_sshd,
+      "--sshd", options.queries_sshd,
       "Say who can log in to this machine without the gateway, and how to stop that");
   command
       ->add_option("-f", options.sshd.file,
@@ -73,7 +73,7 @@ void add_check(CLI::App& app, CheckOptions& options) {
       ->allow_extra_args(false)
       ->needs(sshd);
   command->callback([&options] {
-    if (options.config.empty() && !options.asks_sshd) throw CLI::RequiredError("CONFIG");
+    if (options.config.empty() && !options.queries_sshd) throw CLI::RequiredError("CONFIG");
   });
   command->footer(
       "With --sshd it exits with 1 if somebody can log in without the gateway.\n"
@@ -88,9 +88,9 @@ int answer_check(CheckOptions options) {
   if (!options.config.empty()) {
     const auto checked = quorate::gateway::check(options.config);
     if (!checked) return report(checked.error());
-    output = *checked + (options.asks_sshd ? "\n" : "");
+    output = *checked + (options.queries_sshd ? "\n" : "");
   }
-  if (options.asks_sshd) {
+  if (options.queries_sshd) {
     if (!options.config.empty()) {
       auto socket = quorate::gateway::socket_of(options.config);
       if (!socket) return report(socket.error());
@@ -102,7 +102,7 @@ int answer_check(CheckOptions options) {
     is_closed = checked->is_closed;
   }
   static_cast<void>(std::fputs(output.c_str(), stdout));
-  return quorate::command_line::exit_after_output("quorate-gateway", is_closed ? 0 : exit_refused);
+  return quorate::cli::exit_after_output("quorate-gateway", is_closed ? 0 : exit_refused);
 }
 
 void add_init(CLI::App& app, quorate::gateway::InitOptions& options) {
@@ -155,7 +155,7 @@ int answer_init(const quorate::gateway::InitOptions& options) {
     static_cast<void>(std::puts(quorate::printable_lines(line).c_str()));
     static_cast<void>(std::fflush(stdout));
   });
-  if (done) return quorate::command_line::exit_after_output("quorate-gateway", 0);
+  if (done) return quorate::cli::exit_after_output("quorate-gateway", 0);
   complain(done.error().what + (done.error().next.empty() ? "" : "; " + done.error().next));
   return static_cast<int>(done.error().exit);
 }
@@ -196,7 +196,7 @@ int quorate_gateway(int argc, char** argv) {
   CheckOptions checked;
   add_check(app, checked);
   add_sshd(app, question);
-  if (const auto exit = quorate::command_line::parse_or_explain(app, argc, argv)) return *exit;
+  if (const auto exit = quorate::cli::parse_or_explain(app, argc, argv)) return *exit;
   if (app.got_subcommand("sshd-principals")) return answer_sshd(question);
   if (app.got_subcommand("init")) return answer_init(setup);
   if (app.got_subcommand("check")) return answer_check(std::move(checked));
@@ -211,5 +211,5 @@ int main(int argc, char** argv) {
   // Before anything is set up: sshd asks several times for one login.
   if (argc == 6 && std::string_view(argv[1]) == "sshd-principals")
     return answer_sshd({argv[2], argv[3], argv[4], argv[5]});
-  return quorate::command_line::run_program("quorate-gateway", quorate_gateway, argc, argv);
+  return quorate::cli::run_program("quorate-gateway", quorate_gateway, argc, argv);
 }

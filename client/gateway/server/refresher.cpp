@@ -24,7 +24,7 @@ std::string bundle_file(std::uint64_t version) { return home::TrustFolder("").bu
 constexpr auto fetch_within = std::chrono::seconds(10);
 constexpr auto pause_without_list = std::chrono::seconds(15);  // that we know to exist
 constexpr std::size_t largest_file = std::size_t{2} << 20;     // of an envelope, or a policy
-constexpr std::size_t most_steps = 1000;                       // of a chain, in one look
+constexpr std::size_t max_steps = 1000;                        // of a chain, in one look
 
 Result<std::string> read_file(const std::string& path) {
   return read_path(path, largest_file, Pipes::refused);
@@ -72,9 +72,9 @@ Result<std::string> Refresher::read_trust(const std::string& name) {
     return read_file((folder_ / config_.trust->folder / name).string());
   }
   const std::string& ca = config_.trust->ca_file;
-  oidc::Connection connection(ca.empty() ? ca : (folder_ / ca).string(),
-                              oidc::Connection::Clock::now() + fetch_within, is_stopping_);
-  QUORATE_TRY(oidc::Page page, connection.get(config_.trust->url + name, largest_file));
+  io::Connection connection(ca.empty() ? ca : (folder_ / ca).string(),
+                            io::Connection::Clock::now() + fetch_within, is_stopping_);
+  QUORATE_TRY(io::Page page, connection.get(config_.trust->url + name, largest_file));
   return std::move(page.body);
 }
 
@@ -100,7 +100,7 @@ Result<std::shared_ptr<const TrustState>> Refresher::know() {
   return TrustState::of(config_, source, trust_ ? &*trust_ : nullptr, confirmation_);
 }
 
-void Refresher::News::add(News later) {
+void Refresher::TrustUpdates::add(TrustUpdates later) {
   std::move(later.bundles.begin(), later.bundles.end(), std::back_inserter(bundles));
   std::move(later.lists.begin(), later.lists.end(), std::back_inserter(lists));
   std::move(later.batches.begin(), later.batches.end(), std::back_inserter(batches));
@@ -111,7 +111,8 @@ void Refresher::complain(const std::string& message) {
   if (complaints_.insert(message).second && !earlier_complaints_.contains(message)) log_(message);
 }
 
-void Refresher::take(Kind kind, const std::string& name, const std::string& text, News& update) {
+void Refresher::take(Kind kind, const std::string& name, const std::string& text,
+                     TrustUpdates& update) {
   const bool was_split = trust_->chain().split().has_value();
   const auto accepted = trust_->take(kind, text);
   // The other half is kept as well, so that a restart finds the split again.
@@ -131,7 +132,7 @@ bool Refresher::is_first(const std::string& text) const {
 }
 
 // bundle.json alone, where it is the next one; else every version between.
-void Refresher::look_for_bundles(News& update) {
+void Refresher::poll_bundles(TrustUpdates& update) {
   const auto newest = read_trust("bundle.json");
   has_fetch_failed_ = !newest && (!config_.trust->url.empty() || !config_.trust->quorum.empty());
   if (!newest) return complain(newest.error().message);
@@ -145,14 +146,14 @@ void Refresher::look_for_bundles(News& update) {
     begin = bundle->version;
     for (auto text = newest; begin > 1 && !is_first(*text);) {
       // These are not verified yet, so a server could invent any number of them.
-      if (!config_.trust->url.empty() && bundle->version - begin == most_steps)
+      if (!config_.trust->url.empty() && bundle->version - begin == max_steps)
         return complain(
             "[trust] `first` is not among the recent bundles; give the hash of a newer one");
       text = read_trust(bundle_file(--begin));
       if (!text) return complain(text.error().message);
     }
   }
-  for (std::uint64_t next = begin; next < bundle->version && next - begin < most_steps; ++next) {
+  for (std::uint64_t next = begin; next < bundle->version && next - begin < max_steps; ++next) {
     const std::string name = bundle_file(next);
     const auto text = read_trust(name);
     if (!text) return complain(text.error().message);
@@ -163,7 +164,7 @@ void Refresher::look_for_bundles(News& update) {
   take(Kind::bundle, "bundle.json", *newest, update);
 }
 
-Status Refresher::fetch_batch(const statement::Hash& hash, News& update) {
+Status Refresher::fetch_batch(const statement::Hash& hash, TrustUpdates& update) {
   const std::string name = "batch-" + to_hex(hash);
   QUORATE_TRY(const std::string text, read_trust(name));
   if (statement::batch_hash(bytes_of(text)) != hash)
@@ -177,7 +178,7 @@ Status Refresher::fetch_batch(const statement::Hash& hash, News& update) {
 }
 
 // One failure ends the look for its root: a server that hangs must not cost a timeout for each batch.
-void Refresher::look_for_batches(News& update) {
+void Refresher::poll_batches(TrustUpdates& update) {
   std::set<statement::RootId> failed;
   std::string reason;
   for (const statement::BatchName& name : lacking_batches()) {
@@ -185,47 +186,48 @@ void Refresher::look_for_batches(News& update) {
     const Status fetched = fetch_batch(name.hash, update);
     if (fetched) continue;
     failed.insert(name.root_id);
-    reason += fetched.error().message + ": no client certificate of the root " + to_hex(name.root_id) +
-           " is let in; ";
+    reason += fetched.error().message + ": no client certificate of the root " +
+              to_hex(name.root_id) + " is let in; ";
   }
   if (!reason.empty()) complain(reason + "`quorate trust update --to DIR` writes the batches");
 }
 
-Refresher::News Refresher::look() {
-  News update;
+Refresher::TrustUpdates Refresher::look() {
+  TrustUpdates update;
   if (!trust_) return update;
-  look_for_bundles(update);
+  poll_bundles(update);
   if (trust_->lists() == nullptr || !config_.needs_revocation) return update;
   if (const auto list = read_trust("revocation.json")) {
     take(Kind::list, "revocation.json", *list, update);
   } else {
     complain(list.error().message);
   }
-  look_for_batches(update);
+  poll_batches(update);
   return update;
 }
 
-Refresher::News Refresher::ask_nodes_and_look() {
+Refresher::TrustUpdates Refresher::poll_nodes_and_files() {
   if (!trust_ || config_.trust->quorum.empty()) return look();
-  const std::uint64_t asked_s = unix_s();
+  const std::uint64_t requested_s = unix_s();
   const auto fetched =
       operations::fetch_for_gateway(folder_ / config_.trust->quorum, config_.trust->first);
-  News update = look();
+  TrustUpdates update = look();
   if (!fetched) {
     complain("the nodes don't confirm the revocation list: " + fetched.error().what);
     return update;
   }
   // Nodes that are absent now may have shown more before.
-  revocation::Entries all;
-  all.add(fetched->entries, {}, revocation::Entries::Age::newest);
+  statement::Entries all;
+  all.add(fetched->entries, {}, statement::Entries::Age::newest);
   if (update.lists.empty() || !fetched->is_confirmed)
-    all.add(confirmation_.entries, {}, revocation::Entries::Age::newest);
-  confirmation_.entries =
-      all.select({}, [&](revocation::Ends ends, revocation::Ends) { return ends.until > asked_s; });
+    all.add(confirmation_.entries, {}, statement::Entries::Age::newest);
+  confirmation_.entries = all.select({}, [&](statement::EntryExpiry ends, statement::EntryExpiry) {
+    return ends.until > requested_s;
+  });
   if (fetched->is_confirmed && trust_->lists() != nullptr &&
       trust_->lists()->number() >= fetched->list_number &&
       trust_->chain().links().back().hash == fetched->bundle) {
-    confirmation_.time_s = asked_s;
+    confirmation_.time_s = requested_s;
   } else {
     complain(
         "too few nodes confirm the revocation list; sessions stop an hour after the last "
@@ -265,7 +267,7 @@ Result<std::shared_ptr<const TrustState>> Refresher::begin(Memory& memory) {
     for (const std::string& text : batches)
       (void)trust_->take_batch(from_hex(text).value_or(Bytes()));
   }
-  unkept_ = ask_nodes_and_look();
+  unkept_ = poll_nodes_and_files();
   QUORATE_CHECK(keep(memory));
   auto trust_state = know();
   if (trust_state) warn_of((*trust_state)->policy);
@@ -327,8 +329,8 @@ void Refresher::refresh(Gateway& gateway, bool is_hurried) {
     if (!read) log_("reload: the policy before stays in force: " + read.error().message);
     is_read = read.has_value();
   }
-  News update = ask_nodes_and_look();
-  const bool is_news = !update.is_empty() || (trust_ && !config_.trust->quorum.empty());
+  TrustUpdates update = poll_nodes_and_files();
+  const bool is_new_record = !update.is_empty() || (trust_ && !config_.trust->quorum.empty());
   unkept_.add(std::move(update));
   if (!unkept_.is_empty()) {
     // Durable first, else a restart would go back behind what was decided on. But whoever was
@@ -336,7 +338,7 @@ void Refresher::refresh(Gateway& gateway, bool is_hurried) {
     const Status stored = gateway.with_memory([this](Memory& memory) { return keep(memory); });
     if (!stored) complain("bundles and lists are not kept yet: " + stored.error().message);
   }
-  if (is_hurried || is_news) learn(gateway, is_read ? &before : nullptr);
+  if (is_hurried || is_new_record) learn(gateway, is_read ? &before : nullptr);
 }
 
 void Refresher::warn_of(const attestation::Policy& policy) {

@@ -39,7 +39,7 @@
 
 namespace quorate::gateway {
 
-class Refresher final : public Witness {
+class Refresher final : public GatewayObserver {
  public:
   using Log = std::function<void(const std::string& line)>;
 
@@ -64,12 +64,12 @@ class Refresher final : public Witness {
 
  private:
   using Kind = TrustKeeper::Kind;
-  struct News {
+  struct TrustUpdates {
     std::vector<std::string> bundles;
     std::vector<std::string> lists;
     std::vector<std::string> batches;  // in hex
     bool is_empty() const { return bundles.empty() && lists.empty() && batches.empty(); }
-    void add(News later);
+    void add(TrustUpdates later);
   };
 
   // A policy, and the files that it names as they were read with it.
@@ -82,13 +82,13 @@ class Refresher final : public Witness {
   Result<std::string> read_trust(const std::string& name);
   Result<std::shared_ptr<const TrustState>> know();
   Status read_policy();
-  News look();
-  News ask_nodes_and_look();
-  void look_for_bundles(News& update);
-  void look_for_batches(News& update);
-  Status fetch_batch(const statement::Hash& hash, News& update);
+  TrustUpdates look();
+  TrustUpdates poll_nodes_and_files();
+  void poll_bundles(TrustUpdates& update);
+  void poll_batches(TrustUpdates& update);
+  Status fetch_batch(const statement::Hash& hash, TrustUpdates& update);
   bool is_first(const std::string& text) const;
-  void take(Kind kind, const std::string& name, const std::string& text, News& update);
+  void take(Kind kind, const std::string& name, const std::string& text, TrustUpdates& update);
   void complain(const std::string& message);
   Status keep(Memory& memory);
   void run(Gateway& gateway);
@@ -104,7 +104,7 @@ class Refresher final : public Witness {
   PolicyText policy_;
   std::optional<TrustKeeper> trust_;
   Confirmation confirmation_;
-  News unkept_;                               // taken, and not yet durable
+  TrustUpdates unkept_;                       // taken, and not yet durable
   std::set<std::string> complaints_;          // of this refresh
   std::set<std::string> earlier_complaints_;  // of the one before
   bool has_fetch_failed_ = false;             // the last one of bundle.json, from a web server

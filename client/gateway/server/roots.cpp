@@ -30,7 +30,7 @@ Root root_of(const RootOutcome& outcome) {
 
 // A profile, and what to ask for under it.
 struct Choice {
-  attest::Terms terms;
+  attest::AgreedConstraints terms;
   std::set<std::string> resources;
   std::set<std::string> actions;
 };
@@ -72,7 +72,7 @@ Result<Choice> choose_profile(const Params& params, const attest::Found& found,
   if (best) return *std::move(best);
   if (!params.refused_profiles.empty())
     return fail(Code::profile_unknown, "no other profile allows " + target.resource);
-  const Result<attest::Terms> terms = attest::terms_of(found, settings.login.profile);
+  const Result<attest::AgreedConstraints> terms = attest::terms_of(found, settings.login.profile);
   if (!terms && !found.missing.empty()) return Unexpected(found.missing.begin()->second);
   if (!terms && !login_offers(found, settings.config, settings.login).empty())
     return fail(Code::profile_unknown, "no profile that enough roots have alike allows " +
@@ -83,8 +83,8 @@ Result<Choice> choose_profile(const Params& params, const attest::Found& found,
 
 Result<Bytes> write(const Params& params, const std::string& audience, const Choice& choice,
                     std::uint64_t now_s, Entropy& entropy) {
-  const attest::Terms& terms = choice.terms;
-  const auto subject = subject::Template::parse(terms.subject);
+  const attest::AgreedConstraints& terms = choice.terms;
+  const auto subject = statement::Template::parse(terms.subject);
   if (!subject) {
     return fail(Code::malformed, "the nodes write people as " + terms.subject +
                                      ", which this gateway does not understand");
@@ -100,7 +100,7 @@ Result<Bytes> write(const Params& params, const std::string& audience, const Cho
   out.subject = params.identity.subject.text;
   out.key_kind = attest::Params::Confirmation::jkt;
   out.key = params.thumbprint;
-  out.life_s = std::min(params.life_s, terms.max_life_s);
+  out.ttl_s = std::min(params.ttl_s, terms.max_lifetime_s);
   return attest::compose(out, terms, now_s, entropy);
 }
 
@@ -165,8 +165,8 @@ void Roots::compose(const Params& params, std::function<void(Result<Bytes>)> don
     Result<Choice> choice =
         choose_profile(params, facts->found, facts->trust_state->policy, manner_);
     if (!choice) return done(Unexpected(choice.error()));
-    choice->terms.max_life_s =
-        std::min(choice->terms.max_life_s, facts->trust_state->policy.login_life_s());
+    choice->terms.max_lifetime_s =
+        std::min(choice->terms.max_lifetime_s, facts->trust_state->policy.login_lifetime_s());
     done(write(params, manner_.config.name, *choice, clock_().unix_s, entropy_));
   });
 }
@@ -203,9 +203,10 @@ void Roots::start(Gathering& gathering, const Facts& facts) {
   attest::EvidenceSources means;
   means.token = gathering.order.token;
   means.tokens = &facts.trust_state->tokens;
-  means.who_asks = [token = gathering.order.token](const Bytes& /*statement*/) {
+  means.requester_evidence = [token = gathering.order.token](const Bytes& /*statement*/) {
     const ByteView bytes = bytes_of(token);
-    return std::vector<request::Evidence>{{request::oidc, Bytes(bytes.begin(), bytes.end())}};
+    return std::vector<statement::Evidence>{
+        {statement::oidc_evidence, Bytes(bytes.begin(), bytes.end())}};
   };
   auto work = attest::Gathering::begin(
       io_,

@@ -63,7 +63,7 @@ void write_to_log(const std::string& line) { spdlog::info("{}", line); }
 Result<std::optional<login::Settings>> read_login(Config& config) {
   if (!config.login) return std::optional<login::Settings>{};
   QUORATE_TRY(login::Settings settings, login::read_settings(*std::move(config.login)));
-  if (settings.life_s > statement::longest_access_s &&
+  if (settings.ttl_s > statement::longest_access_s &&
       (!config.trust || config.trust->quorum.empty() || !config.needs_revocation))
     return fail(Code::configuration,
                 "[login]: a `life` of more than 1h needs `quorum` in [trust], whose nodes confirm "
@@ -77,7 +77,7 @@ void set_log_pattern(spdlog::logger& logger) {
 }
 
 // Of each decision one line, a JSON object, among the others.
-class LogBook final : public Witness {
+class LogBook final : public GatewayObserver {
  public:
   LogBook() { set_log_pattern(gatherer_); }
 
@@ -139,13 +139,13 @@ class Process {
   LogBook log_;
   std::unique_ptr<StatusPage> status_;  // hears of decisions until the gateway has stopped
   std::unique_ptr<Memory> memory_;
-  std::unique_ptr<Judge> judge_;
+  std::unique_ptr<Authorizer> validator_;
   std::unique_ptr<Gateway> gateway_;
   std::unique_ptr<login::LoginPages> login_;
   std::unique_ptr<Refresher> refresher_;
-  std::vector<std::unique_ptr<web::Server>> servers_;  // one for each place
+  std::vector<std::unique_ptr<net::Server>> servers_;  // one for each place
   std::size_t stopped_servers_ = 0;
-  std::unique_ptr<web::Server> status_server_;
+  std::unique_ptr<net::Server> status_server_;
 };
 
 // Logging in with a browser, where the configuration has it.
@@ -168,13 +168,13 @@ Status Process::open_status(const fs::path& folder) {
   gateway_->add(*status_);
   gateway_->add_pages(StatusPage::path, *status_, Guard::rule);
   if (!settings.listen) return Done{};
-  QUORATE_TRY(const listener::Endpoint endpoint,
-              listener::resolve(settings.listen->host, settings.listen->port));
+  QUORATE_TRY(const net::Endpoint endpoint,
+              net::resolve(settings.listen->host, settings.listen->port));
   if (!endpoint.address.address().is_loopback()) {
     return fail(Code::configuration,
                 "[status] listens on a loopback address only, not on " + settings.listen->host);
   }
-  QUORATE_TRY(status_server_, web::Server::open(io_, {endpoint.address}, status_->endpoint()));
+  QUORATE_TRY(status_server_, net::Server::open(io_, {endpoint.address}, status_->endpoint()));
   spdlog::info("status page on {}", endpoint.text());
   return Done{};
 }
@@ -190,15 +190,15 @@ Result<std::string> Process::open_servers(const fs::path& folder) {
   std::string bound;
   if (!config_.socket_file.empty()) {
     bound = absolute_socket(config_, folder).string();
-    web::Settings settings;
+    net::Settings settings;
     settings.socket = folder / config_.socket_file;
-    QUORATE_TRY(servers_.emplace_back(), web::Server::open(io_, settings, *gateway_));
+    QUORATE_TRY(servers_.emplace_back(), net::Server::open(io_, settings, *gateway_));
   }
   if (config_.listen_port != 0) {
-    web::Settings settings;
-    QUORATE_TRY(const auto endpoint, listener::resolve(config_.listen_host, config_.listen_port));
+    net::Settings settings;
+    QUORATE_TRY(const auto endpoint, net::resolve(config_.listen_host, config_.listen_port));
     settings.listen = endpoint.address;
-    QUORATE_TRY(servers_.emplace_back(), web::Server::open(io_, settings, *gateway_));
+    QUORATE_TRY(servers_.emplace_back(), net::Server::open(io_, settings, *gateway_));
     if (const auto warning = endpoint.loopback_warning()) spdlog::warn("{}", *warning);
     bound += (bound.empty() ? "" : " and ") + endpoint.text();
   }
@@ -230,12 +230,12 @@ Status Process::run(const RunOptions& options) {
   if (options.restored == Restored::yes) {
     // As long as verify() has anything remembered that it allows at this moment, and a second.
     QUORATE_CHECK(memory_->forget_until(unix_s() + statement::longest_access_s +
-                                        2 * attestation::largest_skew_s + 1));
+                                        2 * attestation::max_skew_s + 1));
   }
   refresher_ = std::make_unique<Refresher>(config_, folder, write_to_log);
   QUORATE_TRY(auto trust_state, refresher_->begin(*memory_));
-  judge_ = std::make_unique<Judge>(config_, *memory_, entropy_);
-  gateway_ = std::make_unique<Gateway>(io_, config_, *judge_, *memory_, unix_s);
+  validator_ = std::make_unique<Authorizer>(config_, *memory_, entropy_);
+  gateway_ = std::make_unique<Gateway>(io_, config_, *validator_, *memory_, unix_s);
   gateway_->add(log_);  // first: what it fails to write is no decision for the others
   gateway_->add(*refresher_);
   gateway_->learn(std::move(trust_state));
@@ -245,7 +245,7 @@ Status Process::run(const RunOptions& options) {
   refresher_->follow(*gateway_);
   watch_signals();
   spdlog::info("{} listens on {}", config_.name, bound);
-  tell_systemd("READY=1");
+  notify_systemd("READY=1");
   io_.run();
   refresher_->stop();
   gateway_->stop();

@@ -39,15 +39,15 @@ std::string last_line(std::string text) {
   return text.substr(text.rfind('\n') + 1);
 }
 
-struct Said {
+struct ProcessOutput {
   std::string out;
   std::string err;
 };
 
-Result<Said> run_sshd(const std::vector<std::string>& arguments) {
+Result<ProcessOutput> run_sshd(const std::vector<std::string>& arguments) {
   QUORATE_TRY(const OpenFile out, temporary_file());
   QUORATE_TRY(const OpenFile err, temporary_file());
-  process::Spawning spawning;
+  os::Spawning spawning;
   spawning.give(out, STDOUT_FILENO);
   spawning.give(err, STDERR_FILENO);
   spawning.give_no_input();
@@ -56,8 +56,8 @@ Result<Said> run_sshd(const std::vector<std::string>& arguments) {
     return fail(Code::tool_failed,
                 "can't run " + arguments.front() + ": " + std::generic_category().message(error));
   }
-  const std::optional<int> status = process::wait_for(child);
-  Said output;
+  const std::optional<int> status = os::wait_for(child);
+  ProcessOutput output;
   QUORATE_TRY(output.out, written_to(out));
   QUORATE_TRY(output.err, written_to(err));
   if (status && WIFEXITED(*status) && WEXITSTATUS(*status) == 0) return output;
@@ -78,7 +78,7 @@ std::string format_findings(const SshdFindings& found, const std::string& about)
     out = "sshd lets nobody in" + about + " without asking the gateway.\n";
   } else {
     out = "sshd lets people in" + about + " without asking the gateway:\n";
-    for (const OpenDoor& door : found.doors) {
+    for (const SshdBypass& door : found.doors) {
       out += "\n  " + door.what + "\n";
       for (const std::string& line : door.close) out += "      " + line + "\n";
     }
@@ -169,11 +169,11 @@ class Reader {
   }
 
   Words commands() const;
-  bool asks_the_gateway() const;
-  void look_at_methods();
-  void look_at_keys();
-  void look_at_certificates(std::string_view debugging);
-  void look_at_matches(std::string_view debugging);
+  bool calls_gateway() const;
+  void inspect_methods();
+  void inspect_keys();
+  void inspect_certificates(std::string_view debugging);
+  void inspect_matches(std::string_view debugging);
 
   Settings settings_;
   const SshdCommand& command_;
@@ -181,7 +181,7 @@ class Reader {
 };
 
 // One of the ways that `AuthenticationMethods` names is enough to get in.
-void Reader::look_at_methods() {
+void Reader::inspect_methods() {
   const Words ways = words_of(value("authenticationmethods"));
   if (ways != Words{"any"}) {
     for (const std::string& method_list : ways) {
@@ -206,7 +206,7 @@ void Reader::look_at_methods() {
   if (!enough.empty()) add(enough + " is enough", {methods});
 }
 
-void Reader::look_at_keys() {
+void Reader::inspect_keys() {
   const Words files = words_of(value("authorizedkeysfile"));
   if (std::ranges::any_of(files,
                           [](const std::string& file) { return in_lower_case(file) != "none"; })) {
@@ -231,20 +231,22 @@ Words Reader::commands() const {
   const std::filesystem::path socket =
       command_.socket.empty() ? "/run/quorate-gateway/socket" : command_.socket;
   return {"AuthorizedPrincipalsCommand " +
-              ssh::sshd_word(escaped(command_.program)).value_or("/usr/bin/quorate-gateway") +
-              " sshd-principals " + ssh::sshd_word(escaped(socket)).value_or("SOCKET") +
+              ssh::quote_for_sshd(escaped(command_.program)).value_or("/usr/bin/quorate-gateway") +
+              " sshd-principals " + ssh::quote_for_sshd(escaped(socket)).value_or("SOCKET") +
               " %u %t %k",
           command_user, "AuthorizedKeysCommand none"};
 }
 
-bool Reader::asks_the_gateway() const {
+bool Reader::calls_gateway() const {
   const Words arguments = words_of(value("authorizedprincipalscommand"));
-  if (arguments.size() != 6 || std::filesystem::path(arguments[0]).filename() != "quorate-gateway" ||
+  if (arguments.size() != 6 ||
+      std::filesystem::path(arguments[0]).filename() != "quorate-gateway" ||
       arguments[1] != "sshd-principals" ||
       Words(arguments.begin() + 3, arguments.end()) != Words{"%u", "%t", "%k"}) {
     return false;
   }
-  return command_.socket.empty() ? arguments[2].starts_with('/') : arguments[2] == escaped(command_.socket);
+  return command_.socket.empty() ? arguments[2].starts_with('/')
+                                 : arguments[2] == escaped(command_.socket);
 }
 
 // sshd reads its settings again for a connection, and then sets only those below a `Match`.
@@ -253,7 +255,7 @@ bool is_set_by_match(std::string_view debugging, const std::string& key) {
   return in_lower_case(debugging).find(" setting " + key, again) != std::string::npos;
 }
 
-void Reader::look_at_certificates(std::string_view debugging) {
+void Reader::inspect_certificates(std::string_view debugging) {
   findings_.takes_certificates = !is_none("trustedusercakeys");
   if (!findings_.takes_certificates) return;
   const std::string key = "authorizedprincipalsfile";
@@ -264,7 +266,7 @@ void Reader::look_at_certificates(std::string_view debugging) {
   } else if (!is_none(key) && value(key) != "/nonexistent") {
     add("whoever stands in " + value(key) + " gets in with a certificate alone", {principals_file});
   }
-  if (!asks_the_gateway()) {
+  if (!calls_gateway()) {
     add(is_none("authorizedprincipalscommand")
             ? "a certificate alone is enough: the gateway is not asked"
             : "`" + value("authorizedprincipalscommand") +
@@ -277,7 +279,7 @@ void Reader::look_at_certificates(std::string_view debugging) {
 }
 
 // What a `Match all` before all others sets, none of the others can change.
-void Reader::look_at_matches(std::string_view debugging) {
+void Reader::inspect_matches(std::string_view debugging) {
   bool is_reading_again = false;  // for a connection: only then the blocks count
   std::string others;
   std::set<std::string, std::less<>> fixed;
@@ -319,21 +321,21 @@ void Reader::look_at_matches(std::string_view debugging) {
 }
 
 SshdFindings Reader::read(const SshdReport& report) {
-  look_at_methods();
+  inspect_methods();
   // Without public keys there are neither keys nor certificates.
   if (is_on("pubkeyauthentication")) {
-    look_at_keys();
-    look_at_certificates(report.debugging);
+    inspect_keys();
+    inspect_certificates(report.debugging);
   } else {
     findings_.takes_certificates = false;
   }
-  if (report.about == SshdReport::About::anybody) look_at_matches(report.debugging);
+  if (report.about == SshdReport::About::anybody) inspect_matches(report.debugging);
   return std::move(findings_);
 }
 
 }  // namespace
 
-Result<SshdChecked> check_sshd(const SshdAsked& options) {
+Result<SshdChecked> check_sshd(const SshdCheckParams& options) {
   QUORATE_CHECK(check_file_size(options.file, settings::file_limit));
   std::vector<std::string> arguments = {path_of_sshd(), "-T", "-ddd"};
   if (!options.file.empty()) arguments.insert(arguments.end(), {"-f", options.file});
@@ -342,12 +344,12 @@ Result<SshdChecked> check_sshd(const SshdAsked& options) {
     arguments.insert(arguments.end(), {"-C", connection});
     about += (about.empty() ? " for " : ",") + connection;
   }
-  QUORATE_TRY(Said output, run_sshd(arguments));
-  const SshdCommand command{process::own_program(), options.socket};
+  QUORATE_TRY(ProcessOutput output, run_sshd(arguments));
+  const SshdCommand command{os::own_program(), options.socket};
   QUORATE_TRY(const SshdFindings found,
               open_doors({std::move(output.out), std::move(output.err),
                           options.connections.empty() ? SshdReport::About::anybody
-                                                    : SshdReport::About::one_connection},
+                                                      : SshdReport::About::one_connection},
                          command));
   return SshdChecked{format_findings(found, about), found.doors.empty()};
 }

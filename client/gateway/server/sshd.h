@@ -13,7 +13,7 @@ namespace quorate::gateway {
 // `quorate-gateway check --sshd`: has sshd say what its configuration means, and says in words who
 // gets in past the gateway.
 
-struct SshdAsked {
+struct SshdCheckParams {
   std::string file;                      // `sshd -f`; empty: its usual one
   std::vector<std::string> connections;  // `sshd -C`: user=alice,host=desk,addr=192.0.2.7
   std::filesystem::path socket;          // the gateway's; empty: not known
@@ -25,7 +25,7 @@ struct SshdChecked {
 };
 
 // `tool_failed`: there is no sshd, or it does not take its configuration; root alone may ask it.
-Result<SshdChecked> check_sshd(const SshdAsked& options);
+Result<SshdChecked> check_sshd(const SshdCheckParams& options);
 
 // Which ways into this machine lead past the gateway, by what sshd itself says of its
 // configuration. Several settings of a site's own do that without a word: whoever stands in an
@@ -48,13 +48,13 @@ struct SshdCommand {
   std::filesystem::path socket;   // empty: not known, and any absolute path will do
 };
 
-struct OpenDoor {
+struct SshdBypass {
   std::string what;                // who gets in without the gateway
   std::vector<std::string> close;  // the lines of sshd_config that end it
 };
 
 struct SshdFindings {
-  std::vector<OpenDoor> doors;     // none: the gateway is asked about whoever gets in
+  std::vector<SshdBypass> doors;   // none: the gateway is asked about whoever gets in
   bool takes_certificates = true;  // else nobody gets to the gateway's question at all
 };
 

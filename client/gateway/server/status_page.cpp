@@ -32,9 +32,8 @@ std::vector<status::Document> documents_of(const TrustState& trust_state) {
 constexpr std::chrono::seconds node_timeout(3);  // stopping may take a few times as long
 
 // The page shows a member that the roster lacks, and a node that turns the gateway away.
-Result<std::shared_ptr<driver::RosterKeeper>> open_keeper(const home::Home& home) {
-  return driver::RosterKeeper::open(home,
-                                    {[](const std::string&) {}, [](const driver::Unknown&) {}});
+Result<std::shared_ptr<rpc::RosterUpdater>> open_keeper(const home::Home& home) {
+  return rpc::RosterUpdater::open(home, {[](const std::string&) {}, [](const rpc::Unknown&) {}});
 }
 
 }  // namespace
@@ -56,7 +55,7 @@ Result<StatusSettings> StatusSettings::read(settings::Section& section, const ho
 }
 
 Result<std::unique_ptr<StatusPage>> StatusPage::open(const StatusSettings& settings,
-                                                     std::string name, Knows knows) {
+                                                     std::string name, TrustStateGetter knows) {
   std::unique_ptr<Quorums> quorums;
   if (!settings.quorums.empty()) {
     QUORATE_TRY(quorums, Quorums::watch(settings.quorums, std::chrono::seconds(settings.every_s)));
@@ -65,16 +64,16 @@ Result<std::unique_ptr<StatusPage>> StatusPage::open(const StatusSettings& setti
       new StatusPage(std::move(name), std::move(knows), std::move(quorums)));
 }
 
-StatusPage::StatusPage(std::string name, Knows knows, std::unique_ptr<Quorums> quorums)
+StatusPage::StatusPage(std::string name, TrustStateGetter knows, std::unique_ptr<Quorums> quorums)
     : name_(std::move(name)),
       knows_(std::move(knows)),
       quorums_(std::move(quorums)),
       started_ms_(unix_ms()),
-      endpoint_([this](const status::Endpoint::Tell& respond) { respond(overview()); },
-                status::Endpoint::For::loopback) {}
+      endpoint_([this](const io::Endpoint::OverviewCallback& respond) { respond(overview()); },
+                io::Endpoint::For::loopback) {}
 
 // A route for what is below it may be for others.
-void StatusPage::answer(web::Request request, Reply reply) {
+void StatusPage::answer(net::Request request, Reply reply) {
   if (request.path != path) return reply({404, "text/plain; charset=utf-8", "no such page\n", {}});
   reply({200, "text/html; charset=utf-8", status::page(overview()), status::page_headers()});
 }
@@ -122,7 +121,7 @@ status::Overview StatusPage::overview() const {
 struct Quorums::Watched {
   home::Home home;
   ed25519::SigningKey identity;
-  std::shared_ptr<driver::RosterKeeper> keeper;
+  std::shared_ptr<rpc::RosterUpdater> keeper;
 
   static Result<std::unique_ptr<Watched>> open(const home::Path& folder) {
     const home::Home home(folder);
@@ -137,12 +136,11 @@ struct Quorums::Watched {
   // While the roster can't be read, the last one serves.
   void look(status::Overview& seen) {
     if (auto newer = open_keeper(home)) keeper = *std::move(newer);
-    const auto quorum = driver::NodeConnections::make(identity, keeper->roster().nodes);
+    const auto quorum = rpc::NodeConnections::make(identity, keeper->roster().nodes);
     if (!quorum) return;
     (*quorum)->keep_roster(keeper);
     const home::SeenNotes before = home::SeenLedgers(home).notes();
-    const driver::UpdatedRoots found =
-        status::look_at(**quorum, home, keeper->roster(), node_timeout);
+    const rpc::UpdatedRoots found = status::inspect(**quorum, home, keeper->roster(), node_timeout);
     const home::Roster& roster = keeper->roster();  // with what that has learned
     const std::uint64_t now_s = unix_s();
     // What can't be read of the home is left out: the nodes' own words still count.
@@ -189,7 +187,7 @@ void Quorums::run() {
     // Not std::ranges': clang 14 does not compile what libstdc++ 12 has there.
     std::stable_partition(seen.nodes.begin(), seen.nodes.end(), [](const status::Node& node) {
       return !node.is_reachable || !node.has_custody() || !node.problem.empty() ||
-             health::refusing(node.faults, "") != nullptr;
+             wire::refusing(node.faults, "") != nullptr;
     });
     lock.lock();
     seen_ = {std::move(seen.roots), std::move(seen.nodes), std::move(seen.extras.causes)};

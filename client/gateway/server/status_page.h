@@ -6,7 +6,7 @@
 //               StatusPage::open(settings, config.name, [&] { return gateway.knowledge(); }));
 //   gateway.add(*page);                                // it hears of every decision
 //   gateway.add_pages(StatusPage::path, *page, Guard::rule);  // behind the gateway's own rule
-//   web::Server::open(io, …listen…, page->endpoint());   // `/` and `/metrics`, for this machine
+//   net::Server::open(io, …listen…, page->endpoint());   // `/` and `/metrics`, for this machine
 //
 //   [status]
 //   listen = "127.0.0.1:9202"   left out: no metrics
@@ -83,18 +83,18 @@ struct StatusSettings {
   static Result<StatusSettings> read(settings::Section& section, const home::Path& folder);
 };
 
-class StatusPage final : public web::Service, public Witness {
+class StatusPage final : public net::Service, public GatewayObserver {
  public:
-  using Knows = std::function<std::shared_ptr<const TrustState>()>;
+  using TrustStateGetter = std::function<std::shared_ptr<const TrustState>()>;
   static constexpr const char* path = "/status";
 
   // Fails as Quorums::watch() does.
   static Result<std::unique_ptr<StatusPage>> open(const StatusSettings& settings, std::string name,
-                                                  Knows knows);
+                                                  TrustStateGetter knows);
 
   // The page, for whoever the gateway let through, and nothing at any other path.
-  void answer(web::Request request, Reply reply) override;
-  web::Service& endpoint() { return endpoint_; }
+  void answer(net::Request request, Reply reply) override;
+  net::Service& endpoint() { return endpoint_; }
 
   void saw(const Record& record) override;
   void turned_away() override;
@@ -103,17 +103,17 @@ class StatusPage final : public web::Service, public Witness {
   status::Overview overview() const;
 
  private:
-  StatusPage(std::string name, Knows knows, std::unique_ptr<Quorums> quorums);
+  StatusPage(std::string name, TrustStateGetter knows, std::unique_ptr<Quorums> quorums);
   void count(status::Decision decision);
 
   const std::string name_;
-  const Knows knows_;
+  const TrustStateGetter knows_;
   const std::unique_ptr<Quorums> quorums_;
   const std::uint64_t started_ms_;
   mutable std::mutex mutex_;  // guards what follows
   status::Tally tally_;
   std::string disk_problem_;
-  status::Endpoint endpoint_;
+  io::Endpoint endpoint_;
 };
 
 }  // namespace quorate::gateway

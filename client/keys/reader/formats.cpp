@@ -9,7 +9,7 @@
 #include "proto/encoding/file_type.h"
 #include "proto/release/nix.h"
 
-namespace quorate::key_file {
+namespace quorate::keys {
 namespace {
 
 constexpr const char* new_root =
@@ -129,7 +129,8 @@ void find_tauri(std::string_view text, Finds& finds) {
     const std::string_view lines = text.substr(0, text.find(tauri_start, 1));
     text.remove_prefix(lines.size());
     // In lines where `base64` wrote it; in one, which other text may follow, where Tauri did.
-    for (const std::string_view candidate : {lines, lines.substr(0, lines.find_first_of("\n \"'`"))}) {
+    for (const std::string_view candidate :
+         {lines, lines.substr(0, lines.find_first_of("\n \"'`"))}) {
       if (const std::optional<Wiped> inner = secret_from_base64(candidate)) {
         find_minisign(inner->expose_text(), finds);
         break;
@@ -139,7 +140,7 @@ void find_tauri(std::string_view text, Finds& finds) {
 }
 
 Unexpected<Error> other_text(std::string_view text, std::string_view saved_text) {
-  if (auto other = file_type::wrong_file(saved_text, file_type::Wanted::private_key))
+  if (auto other = encoding::wrong_file(saved_text, encoding::FileType::private_key))
     return fail(Code::malformed, *std::move(other));
   if (has(text, "PRIVATE KEY")) return damaged("its line -----BEGIN is missing or changed");
   if (has(text, "SIGNATURE-----") || has(text, "\ntrusted comment:")) {
@@ -160,7 +161,7 @@ Unexpected<Error> other_text(std::string_view text, std::string_view saved_text)
 }
 
 Result<Found> found_in_text(std::string_view saved_text) {
-  QUORATE_TRY(std::string tidied, saved::tidied(saved_text));
+  QUORATE_TRY(std::string tidied, text::tidied(saved_text));
   const Wiped secret(tidied);
   sodium_memzero(tidied.data(), tidied.size());
   const std::string_view text = secret.expose_text();
@@ -301,4 +302,4 @@ Result<OpenPgpNumbers> openpgp_rsa_in_file(ByteView content, const Passphrase& p
   return read_openpgp_numbers(found.bytes.expose(), passphrase, choice);
 }
 
-}  // namespace quorate::key_file
+}  // namespace quorate::keys

@@ -11,7 +11,7 @@
 #include "client/keys/key_file.h"
 #include "client/keys/passphrase.h"
 
-namespace quorate::key_file {
+namespace quorate::keys {
 
 using Passphrase = std::optional<Wiped>;
 
@@ -59,4 +59,4 @@ Result<Wiped> rsa_key_in_file(ByteView content, const Passphrase& passphrase,
 Result<OpenPgpNumbers> openpgp_rsa_in_file(ByteView content, const Passphrase& passphrase,
                                            std::string_view choice);
 
-}  // namespace quorate::key_file
+}  // namespace quorate::keys

@@ -10,7 +10,7 @@
 #include "crypto/base/hex.h"
 #include "proto/release/minisign.h"
 
-namespace quorate::key_file {
+namespace quorate::keys {
 namespace {
 
 constexpr std::size_t head_size = 54;
@@ -73,4 +73,4 @@ Result<Key> read_minisign(ByteView bytes, const Passphrase& passphrase) {
   return key_in_body(open.expose());
 }
 
-}  // namespace quorate::key_file
+}  // namespace quorate::keys

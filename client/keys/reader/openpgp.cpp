@@ -12,7 +12,7 @@
 #include "crypto/base/owned.h"
 #include "proto/ssh/ssh_buffer.h"
 
-namespace quorate::key_file {
+namespace quorate::keys {
 namespace {
 
 enum class Secret { here, on_card, absent };
@@ -24,23 +24,23 @@ struct Listed {
   Secret secret;
   bool signs;
 
-  bool is(rnp_result_t (*ask)(rnp_key_handle_t, bool*)) const {
+  bool is(rnp_result_t (*call)(rnp_key_handle_t, bool*)) const {
     bool answer = false;
-    return ask(handle.get(), &answer) == RNP_SUCCESS && answer;
+    return call(handle.get(), &answer) == RNP_SUCCESS && answer;
   }
 };
 
-std::string told_of(rnp_key_handle_t key, rnp_result_t (*ask)(rnp_key_handle_t, char**)) {
+std::string key_property(rnp_key_handle_t key, rnp_result_t (*call)(rnp_key_handle_t, char**)) {
   char* text = nullptr;
-  if (ask(key, &text) != RNP_SUCCESS || text == nullptr) return "";
+  if (call(key, &text) != RNP_SUCCESS || text == nullptr) return "";
   return Owned<char, rnp_buffer_destroy>(text).get();
 }
 
 Listed listed_of(rnp_key_handle_t key) {
-  Listed entry{decltype(Listed::handle)(key), told_of(key, rnp_key_get_fprint),
-              told_of(key, rnp_key_get_alg), Secret::here, false};
-  if (entry.algorithm == "EDDSA") entry.algorithm = told_of(key, rnp_key_get_curve);
-  const std::string protection = told_of(key, rnp_key_get_protection_type);
+  Listed entry{decltype(Listed::handle)(key), key_property(key, rnp_key_get_fprint),
+               key_property(key, rnp_key_get_alg), Secret::here, false};
+  if (entry.algorithm == "EDDSA") entry.algorithm = key_property(key, rnp_key_get_curve);
+  const std::string protection = key_property(key, rnp_key_get_protection_type);
   if (protection.empty() || protection == "GPG-None") entry.secret = Secret::absent;
   if (protection == "GPG-Smartcard") entry.secret = Secret::on_card;
   rnp_key_allows_usage(key, "sign", &entry.signs);
@@ -197,7 +197,7 @@ Result<Wiped> open_packet(const Listed& key, const Passphrase& passphrase) {
 Result<std::string> public_file_of(const Listed& key, const std::vector<Listed>& keys) {
   const std::string wanted = key.is(rnp_key_is_primary)
                                  ? key.fingerprint
-                                 : told_of(key.handle.get(), rnp_key_get_primary_fprint);
+                                 : key_property(key.handle.get(), rnp_key_get_primary_fprint);
   const auto primary = std::ranges::find(keys, wanted, &Listed::fingerprint);
   if (primary == keys.end()) return damaged("its primary key is missing");
   rnp_output_t output = nullptr;
@@ -270,4 +270,4 @@ Result<Key> read_openpgp(ByteView bytes, const Passphrase& passphrase, std::stri
   return key;
 }
 
-}  // namespace quorate::key_file
+}  // namespace quorate::keys

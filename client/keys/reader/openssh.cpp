@@ -10,7 +10,7 @@
 #include "proto/ssh/armour.h"
 #include "proto/ssh/ssh_buffer.h"
 
-namespace quorate::key_file {
+namespace quorate::keys {
 namespace {
 
 constexpr std::string_view magic{"openssh-key-v1\0", 15};
@@ -117,4 +117,4 @@ Result<Key> read_openssh(ByteView bytes, const Passphrase& passphrase) {
   return key_in(open.expose());
 }
 
-}  // namespace quorate::key_file
+}  // namespace quorate::keys

@@ -14,12 +14,12 @@
 #include "proto/encoding/file_type.h"
 #include "proto/x509/decoded.h"
 
-namespace quorate::key_file {
+namespace quorate::keys {
 namespace {
 
 constexpr std::uint64_t iterations_limit = 50'000'000;
 constexpr std::uint64_t scrypt_lanes_limit = 64;
-constexpr const char* encrypt_anew = "openssl pkcs8 -topk8 -in FILE -out NEW";
+constexpr const char* encrypt_again = "openssl pkcs8 -topk8 -in FILE -out NEW";
 
 ByteView content_of(const ASN1_STRING* string) {
   return {ASN1_STRING_get0_data(string), static_cast<std::size_t>(ASN1_STRING_length(string))};
@@ -70,14 +70,14 @@ bool is_affordable(const X509_ALGOR& scheme) {
 
 Unexpected<Error> unknown_cipher() {
   return fail(Code::malformed, std::string("its cipher can't be read here: change it with `") +
-                                   encrypt_anew + " -provider legacy -provider default`");
+                                   encrypt_again + " -provider legacy -provider default`");
 }
 
 Result<Wiped> decrypted(const X509_SIG& encrypted, const Passphrase& passphrase) {
   const X509_ALGOR* scheme = nullptr;
   const ASN1_OCTET_STRING* data = nullptr;
   X509_SIG_get0(&encrypted, &scheme, &data);
-  if (!is_affordable(*scheme)) return too_costly(encrypt_anew);
+  if (!is_affordable(*scheme)) return too_costly(encrypt_again);
   if (!passphrase) return locked(passphrase);
   const Owned<EVP_CIPHER_CTX, EVP_CIPHER_CTX_free> cipher(EVP_CIPHER_CTX_new());
   if (!cipher || EVP_PBE_CipherInit(scheme->algorithm, passphrase->expose_text().data(),
@@ -107,7 +107,7 @@ Unexpected<Error> other_algorithm(int nid) {
 }
 
 Unexpected<Error> other_der(ByteView bytes) {
-  if (auto other = file_type::wrong_file(text_of(bytes), file_type::Wanted::private_key))
+  if (auto other = encoding::wrong_file(text_of(bytes), encoding::FileType::private_key))
     return fail(Code::malformed, *std::move(other));
   if (const auto key = x509::decoded<EVP_PKEY, d2i_AutoPrivateKey, EVP_PKEY_free>(bytes)) {
     return other_algorithm(EVP_PKEY_get_base_id(key.get()));
@@ -197,4 +197,4 @@ Result<Wiped> read_rsa_der(ByteView bytes, const std::string& dek_info,
   return rsa_numbers_in(open.expose());
 }
 
-}  // namespace quorate::key_file
+}  // namespace quorate::keys

@@ -1,4 +1,4 @@
-// quorate-read-key FILE CHOICE [rsa | openpgp-rsa]: started by key_file::read(), and speaks as exchange.h says.
+// quorate-read-key FILE CHOICE [rsa | openpgp-rsa]: started by keys::read_key_file(), and speaks as exchange.h says.
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -13,7 +13,7 @@
 #include "platform/os/open_file.h"
 #include "platform/os/this_process.h"
 
-namespace quorate::key_file {
+namespace quorate::keys {
 namespace {
 
 bool is_pipe(int file) {
@@ -48,7 +48,7 @@ Result<Wiped> key_file_content(const char* path) {
 template <typename T>
 Result<T> answer_for(const char* path, std::string_view choice,
                      Result<T> (*find)(ByteView, const Passphrase&, std::string_view)) {
-  if (!process::hide_memory()) {
+  if (!os::hide_memory()) {
     return fail(Code::tool_failed, "core dumps can't be switched off: " + errno_text());
   }
   if (sodium_init() < 0) return fail(Code::tool_failed, "libsodium does not start");
@@ -68,10 +68,10 @@ Status answer_in_mode(std::string_view mode, const char* path, std::string_view 
 }
 
 }  // namespace
-}  // namespace quorate::key_file
+}  // namespace quorate::keys
 
 int main(int count, char** words) {
-  using namespace quorate::key_file;
+  using namespace quorate::keys;
   const std::string_view mode = count == 4 ? words[3] : "";
   const bool is_rsa = mode == "rsa" || mode == "openpgp-rsa";
   if ((count != 3 && !is_rsa) || !is_pipe(STDIN_FILENO) || !is_pipe(STDOUT_FILENO)) {

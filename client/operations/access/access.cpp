@@ -35,7 +35,7 @@ class AccessRun {
   CommandResult<Access> run() {
     const bool is_ssh = target_.site.is_ssh();
     const Path file = client_.home().folder() / "access" /
-                      to_hex(layout::hash("access-cache", bytes_of(target_.url())));
+                      to_hex(encoding::hash("access-cache", bytes_of(target_.url())));
     const std::string stored =
         home::read_file(file, attestation::access_form.size_limit()).value_or("");
     std::string_view rest = stored;
@@ -60,8 +60,8 @@ class AccessRun {
   CommandResult<std::string> post(const std::string& page, const std::string& body,
                                   const std::vector<std::string>& headers = {}) {
     const std::atomic<bool> is_stopping{false};
-    oidc::Connection connection("", oidc::Connection::Clock::now() + client_.options().timeout(),
-                                is_stopping);
+    io::Connection connection("", io::Connection::Clock::now() + client_.options().timeout(),
+                              is_stopping);
     if (target_.site.has_tls()) {
       connection.use_proxy_variables();
     } else {
@@ -69,7 +69,7 @@ class AccessRun {
     }
     for (const std::string& header : headers) connection.add_header(header);
     const std::string url = target_.site.web_url() + "/quorate/" + page;
-    const Result<oidc::Reply> reply = connection.post(url, body, {});
+    const Result<io::Reply> reply = connection.post(url, body, {});
     is_site_down_ = !reply || reply->status >= 500;
     if (!reply)
       return command_error({Code::unreachable, reply.error().message},
@@ -95,8 +95,8 @@ class AccessRun {
     QUORATE_TRY(const std::string challenge, post("challenge", ""));
     const std::string message = attestation::SshChallenge{target_.site.url, challenge}.message();
     QUORATE_TRY(const ssh::Sshsig proof,
-                ssh_keygen::sign({std::string(attestation::possession_namespace), key_,
-                                  Bytes(message.begin(), message.end())}));
+                io::sign_with_ssh_keygen({std::string(attestation::possession_namespace), key_,
+                                          Bytes(message.begin(), message.end())}));
     QUORATE_TRY(std::string token, post("token", envelope,
                                         {"Quorate-Challenge: " + challenge,
                                          "Quorate-Signature: " + ssh::to_base64(proof.blob())}));
@@ -136,29 +136,30 @@ class AccessRun {
   }
 
   // A quorum that can't be asked may be one that this site does not need.
-  CommandResult<attest::Found> ask_quorums() {
+  CommandResult<attest::Found> query_quorums() {
     attest::Found found;
-    const auto ask = [&](Client& client) {
+    const auto call = [&](Client& client) {
       if (const auto added = add_access_roots(client, found); !added) {
         absent_ += "; " + client.roster().quorum + ": " + added.error().what;
         lacks_nodes_ = lacks_nodes_ || added.error().exit == Exit::too_few;
       }
     };
-    ask(client_);
+    call(client_);
     std::error_code failed;
     for (std::filesystem::directory_iterator entry(other_homes(client_.home()), failed), end;
          !failed && entry != end; entry.increment(failed)) {
       if (!home::is_there(home::Home(entry->path()).roster())) continue;
       QUORATE_TRY(Client other, open_gateway_home(entry->path()));
-      ask(other);
+      call(other);
     }
     return found;
   }
 
-  std::vector<std::string> resources_of(const driver::AccessProfile& profile) const {
+  std::vector<std::string> resources_of(const rpc::AccessProfile& profile) const {
     std::set<std::string> resources;
     for (const std::string& resource : profile.resources) {
-      const bool is_pattern = resource.ends_with("/*") || resource.ends_with(statement::own_account_segment);
+      const bool is_pattern =
+          resource.ends_with("/*") || resource.ends_with(statement::own_account_segment);
       if (!target_.site.is_ssh()) {
         if (!is_pattern) resources.insert(resource);
       } else if (is_pattern || resource.ends_with("/" + target_.account)) {
@@ -200,8 +201,8 @@ class AccessRun {
     params.audience = {target_.site.url};
     params.resources = resources_of(offer.profile);
     params.actions = offer.profile.actions;
-    params.life_s = std::min(offer.profile.max_life_s, statement::longest_access_s);
-    const std::uint64_t expires_s = now_s() + *params.life_s;
+    params.ttl_s = std::min(offer.profile.max_lifetime_s, statement::longest_access_s);
+    const std::uint64_t expires_s = now_s() + *params.ttl_s;
     QUORATE_TRY(const attest::Gathered gathered,
                 attest_by_offer(client_, found, offer, std::move(params)));
     vouchers_ = format_vouchers(gathered);
@@ -214,7 +215,7 @@ class AccessRun {
   // A wider profile may be for another group, or of a quorum that the gateway does not ask.
   CommandResult<Credential> renew() {
     is_site_down_ = false;
-    QUORATE_TRY(const attest::Found found, ask_quorums());
+    QUORATE_TRY(const attest::Found found, query_quorums());
     QUORATE_TRY(const std::vector<attest::Offer> offers, offers_in(found));
     for (std::size_t i = 0;; ++i) {
       CommandResult<Credential> credential = enter_by(offers[i], found);

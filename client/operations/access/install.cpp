@@ -44,9 +44,9 @@ CommandResult<Done> install_access(const ClientOptions& options, const Observer&
               home::Home::locate(options.home, home::Environment::of_process()));
   QUORATE_TRY(const Path key, home.requester_key({}));
   std::error_code ignored;
-  const std::string command = shell_word(program) + " access " + shell_word(target.url()) +
+  const std::string command = shell_argument(program) + " access " + shell_argument(target.url()) +
                               " --home " +
-                              shell_word(std::filesystem::absolute(home.folder(), ignored));
+                              shell_argument(std::filesystem::absolute(home.folder(), ignored));
   return target.site.is_ssh()
              ? install_for_ssh(target, command, std::filesystem::absolute(key, ignored), observer)
              : install_for_git(target, command, observer);

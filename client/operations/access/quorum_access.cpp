@@ -18,7 +18,7 @@ CommandResult<Client> open_gateway_home(const Path& home) {
 }
 
 CommandResult<Done> add_access_roots(Client& client, attest::Found& found) {
-  Survey survey;
+  QuorumSnapshot survey;
   const CommandResult<std::vector<EpochRecord>> roots = list_roots(client, &survey);
   const auto too_few =
       command_error({Code::too_few_nodes, "too few of its nodes answer and know this client"});
@@ -28,7 +28,7 @@ CommandResult<Done> add_access_roots(Client& client, attest::Found& found) {
   const std::size_t known = found.sources.size();
   const std::string_view purpose = statement::purpose(statement::Kind::access);
   for (const EpochRecord& record : *roots) {
-    const auto answers = [&](const driver::NodeDescription& response) {
+    const auto answers = [&](const rpc::NodeDescription& response) {
       return response.description && record.members.find(response.node.identity) != nullptr;
     };
     if (record.purpose != purpose || record.algorithm() == ceremony::Algorithm::rsa ||
@@ -39,7 +39,7 @@ CommandResult<Done> add_access_roots(Client& client, attest::Found& found) {
     if (std::ranges::count(found.sources, name, &attest::RootSource::root) > 0)
       name += "-" + std::to_string(found.sources.size() + 1);
     found.sources.push_back({name, home, record});
-    attest::add_terms(found.sources.back(), survey.answers, found);
+    attest::add_constraints(found.sources.back(), survey.answers, found);
   }
   if (found.sources.size() > known) return Done{};
   if (roots->empty() || std::ranges::count(*roots, purpose, &EpochRecord::purpose) > 0)
@@ -49,7 +49,7 @@ CommandResult<Done> add_access_roots(Client& client, attest::Found& found) {
 
 CommandResult<FetchedTrust> fetch_for_gateway(const Path& home, const statement::Hash& first) {
   QUORATE_TRY(Client client, open_gateway_home(home));
-  QUORATE_TRY(home::HeldTrust stored_trust, home::HeldTrust::open(client.home()));
+  QUORATE_TRY(home::TrustStore stored_trust, home::TrustStore::open(client.home()));
   QUORATE_CHECK(stored_trust.begin(first));
   QUORATE_CHECK(list_roots(client));  // which follows nodes that were replaced
   QUORATE_CHECK(sync_bundles(client, stored_trust));

@@ -95,7 +95,7 @@ std::string name_in(const Path& key) {
 }
 
 CommandResult<std::string> person_of(const home::Home& home, const AttestParams& params,
-                                     const attest::Terms& terms) {
+                                     const attest::AgreedConstraints& terms) {
   if (!params.person.empty()) return params.person;
   if (terms.subject == "{person}" && params.credentials.wants_key()) {
     QUORATE_TRY(const Path key, home.requester_key(params.credentials.key));
@@ -106,17 +106,19 @@ CommandResult<std::string> person_of(const home::Home& home, const AttestParams&
                "give your name or address in that form with --sub");
 }
 
-CommandResult<attestation::HeldKey> key_of(const home::Home& home, const AttestParams& params) {
-  if (!params.key.empty()) return read_held_key(params.key);
+CommandResult<attestation::PossessedKey> key_of(const home::Home& home,
+                                                const AttestParams& params) {
+  if (!params.key.empty()) return read_possessed_key(params.key);
   QUORATE_TRY(const Path key, home.requester_key(params.credentials.key));
   const std::optional<ssh::PublicKey> known = public_half(key);
-  if (known) return attestation::HeldKey{attest::Params::Confirmation::ssh, known->fingerprint()};
+  if (known)
+    return attestation::PossessedKey{attest::Params::Confirmation::ssh, known->fingerprint()};
   return usage("which key will be shown at the gateway? " + key.string() + ".pub can't be read",
                "name a public key, a certificate or a thumbprint with --cnf");
 }
 
 CommandResult<attest::Params> params_of(const home::Home& home, const AttestParams& params,
-                                        const attest::Terms& terms) {
+                                        const attest::AgreedConstraints& terms) {
   if (params.audience.empty() || params.resource.empty() || params.action.empty()) {
     return usage("give --aud, --res and --act: they say which gateway is to allow what",
                  "or use --from to continue with a statement that --save wrote");
@@ -128,20 +130,20 @@ CommandResult<attest::Params> params_of(const home::Home& home, const AttestPara
   QUORATE_TRY(payload_params.person, person_of(home, params, terms));
   payload_params.issuer = optional(params.provider);
   payload_params.subject = optional(params.provider_subject);
-  QUORATE_TRY(const attestation::HeldKey key, key_of(home, params));
+  QUORATE_TRY(const attestation::PossessedKey key, key_of(home, params));
   payload_params.key_kind = key.kind;
   payload_params.key = key.thumbprint;
   payload_params.nonce = optional(params.nonce);
   if (!params.life.empty()) {
     QUORATE_TRY(const std::uint64_t lifetime_s, parse_period(params.life));
-    payload_params.life_s = lifetime_s;
+    payload_params.ttl_s = lifetime_s;
   }
   return payload_params;
 }
 
 CommandResult<attestation::Envelope> compose(const home::Home& home, const AttestParams& params,
                                              const Found& found) {
-  const Result<attest::Terms> terms = attest::terms_of(found, params.profile);
+  const Result<attest::AgreedConstraints> terms = attest::terms_of(found, params.profile);
   if (!terms) {
     const bool is_nobody_there = found.said.empty() && !found.missing.empty();
     return command_error(terms.error(), is_nobody_there
@@ -171,35 +173,35 @@ Path request_file(const home::Home& home, ByteView statement) {
 }
 
 // The approvals in the kept request for this statement, if there is one.
-Result<std::vector<request::Evidence>> kept_approvals(const home::Home& home,
-                                                      const Bytes& statement) {
-  std::vector<request::Evidence> approvals;
+Result<std::vector<statement::Evidence>> stored_approvals(const home::Home& home,
+                                                          const Bytes& statement) {
+  std::vector<statement::Evidence> approvals;
   const Path file = request_file(home, statement);
   std::error_code ignored;
   if (!std::filesystem::exists(file, ignored)) return approvals;
-  QUORATE_TRY(const request::Request saved, home::read_request(file));
-  for (const request::Evidence& proof : saved.evidence) {
-    if (proof.type == request::approval) approvals.push_back(proof);
+  QUORATE_TRY(const statement::Request saved, home::read_request(file));
+  for (const statement::Evidence& proof : saved.evidence) {
+    if (proof.type == statement::approval_evidence) approvals.push_back(proof);
   }
   return approvals;
 }
 
 // Evidence for one root's statement. The token's nonce is the same for all of them.
-Result<std::vector<request::Evidence>> evidence_for(const home::Home& home,
-                                                    const Credentials& credentials,
-                                                    const std::string& token,
-                                                    const Bytes& statement) {
-  QUORATE_TRY(std::vector<request::Evidence> evidence, kept_approvals(home, statement));
+Result<std::vector<statement::Evidence>> evidence_for(const home::Home& home,
+                                                      const Credentials& credentials,
+                                                      const std::string& token,
+                                                      const Bytes& statement) {
+  QUORATE_TRY(std::vector<statement::Evidence> evidence, stored_approvals(home, statement));
   if (!token.empty()) {
     const ByteView bytes = bytes_of(token);
-    evidence.push_back({request::oidc, Bytes(bytes.begin(), bytes.end())});
+    evidence.push_back({statement::oidc_evidence, Bytes(bytes.begin(), bytes.end())});
   }
   if (credentials.wants_key()) {
     QUORATE_TRY(Path key, home.requester_key(credentials.key));
-    QUORATE_TRY(
-        const ssh::Sshsig sshsig,
-        ssh_keygen::sign({std::string(request::requester_namespace), std::move(key), statement}));
-    evidence.push_back({request::requester, sshsig.blob()});
+    QUORATE_TRY(const ssh::Sshsig sshsig,
+                io::sign_with_ssh_keygen(
+                    {std::string(statement::requester_namespace), std::move(key), statement}));
+    evidence.push_back({statement::requester_evidence, sshsig.blob()});
   }
   return evidence;
 }
@@ -258,7 +260,8 @@ Result<std::vector<std::string>> add_people(const attestation::Policy& policy,
   std::vector<std::string> names;
   for (const attestation::Root& root : policy.roots()) {
     const bool may_vouch = root.trust.type == statement::TrustRoot::Type::ssh &&
-                           root.person != about.access.sub_id && !vouching.contains(root.trust.name);
+                           root.person != about.access.sub_id &&
+                           !vouching.contains(root.trust.name);
     if (!may_vouch) continue;
     Result<Bytes> signature = voucher.vouch(root, pae);
     if (!signature && signature.error().code == Code::key_unknown) continue;
@@ -305,7 +308,7 @@ CommandResult<Prepared> prepare(const ClientOptions& options, const attestation:
 
 Path attestation_file(const home::Home& home, const attestation::Envelope& envelope) {
   const Bytes pae = statement::pae(envelope.payload_type, envelope.payload);
-  const std::string document = to_hex(layout::document(pae));
+  const std::string document = to_hex(encoding::document(pae));
   return home.requests() / (document.substr(0, digits_of_names) + ".json");
 }
 
@@ -346,8 +349,9 @@ CommandError rule_unmet(const attest::Gathered& gathered) {
 }
 
 Result<Bytes> sign_with_key(const Path& key, ByteView pae) {
-  QUORATE_TRY(const ssh::Sshsig sshsig, ssh_keygen::sign({std::string(statement::attest_namespace),
-                                                          key, Bytes(pae.begin(), pae.end())}));
+  QUORATE_TRY(const ssh::Sshsig sshsig,
+              io::sign_with_ssh_keygen(
+                  {std::string(statement::attest_namespace), key, Bytes(pae.begin(), pae.end())}));
   return sshsig.blob();
 }
 
@@ -420,7 +424,7 @@ CommandResult<Gathered> attest_by_offer(const Client& client, const Found& found
   AttestParams own;
   own.person = client.defaults().name;
   QUORATE_TRY(params.person, person_of(client.home(), own, offer.terms.value()));
-  QUORATE_TRY(const attestation::HeldKey key, key_of(client.home(), own));
+  QUORATE_TRY(const attestation::PossessedKey key, key_of(client.home(), own));
   params.key = key.thumbprint;
   SystemEntropy entropy;
   QUORATE_TRY(const Bytes payload, attest::compose(params, *offer.terms, now_s(), entropy));
@@ -446,9 +450,9 @@ std::string format_outcome(const attest::RootOutcome& root) {
     return root.reason.empty() ? out : out + ": " + root.reason;
   }
   std::vector<std::string> signers;
-  for (const coordinator::NodeReport& node : root.nodes) {
+  for (const signing::NodeReport& node : root.nodes) {
     const bool has_approved = node.verdict && node.verdict->decided() != nullptr &&
-                              node.verdict->decided()->decision == record::Decision::approve;
+                              node.verdict->decided()->decision == ledger::Decision::approve;
     if (has_approved) signers.push_back(node.name);
   }
   return signers.empty() ? out : out + " (" + joined(signers) + ")";
@@ -468,7 +472,7 @@ CommandResult<CommandError> shortfall_of(const home::Home& home, const attest::G
   std::string approvals;
   for (const attest::RootOutcome& root : gathered.roots) {
     if (root.request.empty()) continue;
-    QUORATE_TRY(const request::Request request, request::decode(root.request));
+    QUORATE_TRY(const statement::Request request, statement::decode_request(root.request));
     const Path file = request_file(home, request.statement);
     QUORATE_CHECK(home::write_request(file, request, home::Existing::replace));
     approvals +=

@@ -18,7 +18,7 @@ struct AttestParams {
   std::string person;
   std::string provider;
   std::string provider_subject;
-  std::string key;  // see read_held_key()
+  std::string key;  // see read_possessed_key()
   std::string nonce;
   std::string life;
   std::string profile;

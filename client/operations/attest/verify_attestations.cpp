@@ -13,20 +13,20 @@ namespace quorate::operations {
 namespace {
 
 using attestation::Decision;
-using attestation::NotDemanded;
+using attestation::NotRequired;
 
 constexpr std::string_view fact_of_bundle = "bundle";
 constexpr std::string_view fact_of_revocation = "revocation";
 
 // What this home trusts, in a gateway's place. The context refers to it.
 struct TrustFacts {
-  attestation::Fact<attestation::KnownBundles> bundles = NotDemanded{};
-  attestation::Fact<const attestation::Revocations*> revocations = NotDemanded{};
+  attestation::Fact<attestation::KnownBundles> bundles = NotRequired{};
+  attestation::Fact<const attestation::Revocations*> revocations = NotRequired{};
   std::unique_ptr<const attestation::Revocations> list;
 };
 
 attestation::Fact<std::string> fact(const std::string& text) {
-  if (text.empty()) return NotDemanded{};
+  if (text.empty()) return NotRequired{};
   return text;
 }
 
@@ -43,18 +43,20 @@ CommandResult<Done> check_not_demanded(const VerifyAttestationParams& params) {
 // `known`: where the policy's roots are from it, the trust that was read for them.
 CommandResult<TrustFacts> read_trust_facts(const VerifyAttestationParams& params,
                                            const ClientOptions& options,
-                                           std::optional<home::HeldTrust> known) {
+                                           std::optional<home::TrustStore> known) {
   const bool demands_bundle = std::ranges::count(params.not_demanded, fact_of_bundle) == 0;
   const bool demands_list = std::ranges::count(params.not_demanded, fact_of_revocation) == 0;
   TrustFacts out;
   if (!demands_bundle && !demands_list) return out;
-  CommandResult<home::HeldTrust> stored_trust =
-      known ? CommandResult<home::HeldTrust>(*std::move(known)) : trust_for(params.policy, options);
+  CommandResult<home::TrustStore> stored_trust =
+      known ? CommandResult<home::TrustStore>(*std::move(known))
+            : trust_for(params.policy, options);
   if (!stored_trust) {
     CommandError reason = std::move(stored_trust).error();
     // Only if the home has no bundle; an expired or split one must not be skipped.
     if (reason.code == name(Code::usage)) {
-      reason.next += "; --not-demanded bundle,revocation judges for a gateway that does without them";
+      reason.next +=
+          "; --not-demanded bundle,revocation judges for a gateway that does without them";
     }
     return Unexpected<CommandError>(std::move(reason));
   }
@@ -63,7 +65,8 @@ CommandResult<TrustFacts> read_trust_facts(const VerifyAttestationParams& params
   out.revocations = attestation::Unknown{};
   if (stored_trust->lists()->number() == 0) return out;
   QUORATE_TRY(attestation::Revocations list,
-              attestation::Revocations::of(stored_trust->lists()->contents(), stored_trust->former_entries()));
+              attestation::Revocations::of(stored_trust->lists()->contents(),
+                                           stored_trust->former_entries()));
   out.list = std::make_unique<const attestation::Revocations>(std::move(list));
   out.revocations = out.list.get();
   return out;
@@ -78,19 +81,19 @@ CommandResult<attestation::Context> context_of(const VerifyAttestationParams& pa
   context.audience = fact(params.audience);
   context.resource = fact(params.resource);
   context.action = fact(params.action);
-  context.held_keys = NotDemanded{};
+  context.possessed_keys = NotRequired{};
   if (!params.key.empty()) {
-    QUORATE_TRY(const attestation::HeldKey key, read_held_key(params.key));
-    context.held_keys = std::set{key};
+    QUORATE_TRY(const attestation::PossessedKey key, read_possessed_key(params.key));
+    context.possessed_keys = std::set{key};
   }
   context.bundles = trust.bundles;
   context.revocations = trust.revocations;
-  context.challenges = NotDemanded{};
+  context.challenges = NotRequired{};
   if (!params.nonce.empty()) {
     context.challenges =
         attestation::Challenges{attestation::Challenges::Need::always, {params.nonce}};
   }
-  context.replay = NotDemanded{};
+  context.replay = NotRequired{};
   context.tokens = &tokens;
   return context;
 }
@@ -121,8 +124,8 @@ CommandResult<std::vector<Decision>> verify_attestations(const ClientOptions& op
   return decisions;
 }
 
-CommandResult<home::HeldTrust> trust_for(const PolicyFile& policy, const ClientOptions& options) {
-  QUORATE_TRY(home::HeldTrust stored_trust, open_held(options));
+CommandResult<home::TrustStore> trust_for(const PolicyFile& policy, const ClientOptions& options) {
+  QUORATE_TRY(home::TrustStore stored_trust, open_trust_store(options));
   QUORATE_CHECK(check_has_chain(stored_trust));
   if (policy.bundle) {
     QUORATE_TRY(const attestation::Envelope envelope,
@@ -144,9 +147,10 @@ CommandResult<LoadedPolicy> load_policy(const PolicyFile& policy, const ClientOp
   QUORATE_TRY(const std::string text, home::read_file(policy.file, policy_limit));
   QUORATE_TRY(const bool needs_bundle, attestation::Policy::needs_bundle(text, name));
   if (needs_bundle) {
-    QUORATE_TRY(home::HeldTrust stored_trust, trust_for(policy, options));
-    QUORATE_TRY(attestation::Policy loaded,
-                attestation::Policy::load(text, name, stored_trust.chain()->links().back().contents));
+    QUORATE_TRY(home::TrustStore stored_trust, trust_for(policy, options));
+    QUORATE_TRY(
+        attestation::Policy loaded,
+        attestation::Policy::load(text, name, stored_trust.chain()->links().back().contents));
     return LoadedPolicy{std::move(loaded), std::move(stored_trust)};
   }
   if (policy.bundle) {
@@ -159,9 +163,10 @@ CommandResult<LoadedPolicy> load_policy(const PolicyFile& policy, const ClientOp
   return LoadedPolicy{std::move(loaded), {}};
 }
 
-CommandResult<attestation::HeldKey> read_held_key(const std::string& text) {
+CommandResult<attestation::PossessedKey> read_possessed_key(const std::string& text) {
   for (const auto& [prefix, kind] : kinds) {
-    if (text.starts_with(prefix)) return attestation::HeldKey{kind, text.substr(prefix.size())};
+    if (text.starts_with(prefix))
+      return attestation::PossessedKey{kind, text.substr(prefix.size())};
   }
   const Result<std::string> file = home::read_file(text, attestation::forwarded_certificate_limit);
   if (!file && file.error().code == Code::too_large) return usage(file.error().message);
@@ -171,9 +176,9 @@ CommandResult<attestation::HeldKey> read_held_key(const std::string& text) {
         "write ssh:SHA256:…, jkt:…, x5t#S256:…, or name an SSH public key or a certificate");
   }
   if (const auto key = ssh::read_key(*file)) {
-    return attestation::HeldKey{Confirmation::ssh, key->fingerprint()};
+    return attestation::PossessedKey{Confirmation::ssh, key->fingerprint()};
   }
-  Result<attestation::HeldKey> key = attestation::key_of_certificate(*file);
+  Result<attestation::PossessedKey> key = attestation::key_of_certificate(*file);
   if (key) return *std::move(key);
   return usage(text + " holds neither an SSH public key nor a certificate: " + key.error().message);
 }

@@ -19,11 +19,11 @@ struct PolicyFile {
 
 // The bundles and lists that a gateway would use: those of this home, which also takes `policy.bundle`.
 // Fails if the home follows no chain, if that bundle does not continue it, or if the newest has expired.
-CommandResult<home::HeldTrust> trust_for(const PolicyFile& policy, const ClientOptions& options);
+CommandResult<home::TrustStore> trust_for(const PolicyFile& policy, const ClientOptions& options);
 
 struct LoadedPolicy {
   attestation::Policy policy;
-  std::optional<home::HeldTrust> trust;  // where its roots are from, if it lists none
+  std::optional<home::TrustStore> trust;  // where its roots are from, if it lists none
 };
 // Where the policy lists no roots, they are those of trust_for(). `configuration`, with file and
 // line; `usage`.
@@ -31,7 +31,7 @@ CommandResult<LoadedPolicy> load_policy(const PolicyFile& policy, const ClientOp
 
 // A key that a statement names as its holder's: `ssh:SHA256:…`, `jkt:…`, `x5t#S256:…`, or a file
 // with an SSH public key or a certificate in PEM.
-CommandResult<attestation::HeldKey> read_held_key(const std::string& text);
+CommandResult<attestation::PossessedKey> read_possessed_key(const std::string& text);
 
 // A fact that is left empty is not checked, and the decision says so.
 struct VerifyAttestationParams {
@@ -39,7 +39,7 @@ struct VerifyAttestationParams {
   std::string audience;
   std::string resource;
   std::string action;
-  std::string key;  // see read_held_key()
+  std::string key;  // see read_possessed_key()
   std::string nonce;
   std::vector<std::string> not_demanded;  // `bundle`, `revocation`: as in gateway.toml
   std::vector<std::string> files;

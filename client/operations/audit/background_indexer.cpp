@@ -8,7 +8,7 @@
 
 namespace quorate::operations {
 
-void BackgroundIndexer::offer(const audit::Replica& replica, const audit::Frontier& appended) {
+void BackgroundIndexer::offer(const audit::LedgerCopy& replica, const audit::Frontier& appended) {
   Draft& draft = drafts_[replica.node()];
   const audit::Mark& begin = draft.end ? *draft.end : replica.mark();
   if (draft.is_discarded || appended.size() < begin.held.frontier.size() + part_records_) return;
@@ -21,7 +21,7 @@ void BackgroundIndexer::offer(const audit::Replica& replica, const audit::Fronti
   queue_part(draft, replica.snapshot(appended));
 }
 
-void BackgroundIndexer::queue_part(Draft& draft, audit::Replica snapshot) {
+void BackgroundIndexer::queue_part(Draft& draft, audit::LedgerCopy snapshot) {
   constexpr std::size_t max_threads = 2;  // each takes up to 100 MB
   std::optional<audit::Mark> begin = std::exchange(draft.end, snapshot.mark());
   const std::lock_guard lock(mutex_);
@@ -37,7 +37,7 @@ void BackgroundIndexer::index_queued_parts() {
     const auto [draft, begin, snapshot] = std::move(queue_.front());
     queue_.pop_front();
     lock.unlock();
-    if (!draft->is_discarded && !audit::Index::write_part(snapshot, begin, draft->folder))
+    if (!draft->is_discarded && !index::Index::write_part(snapshot, begin, draft->folder))
       draft->is_discarded = true;
     draft->records_done +=
         snapshot.mark().held.frontier.size() - (begin ? begin->held.frontier.size() : 0);
@@ -46,12 +46,12 @@ void BackgroundIndexer::index_queued_parts() {
   --busy_threads_;
 }
 
-void BackgroundIndexer::discard(const audit::Replica& replica) {
+void BackgroundIndexer::discard(const audit::LedgerCopy& replica) {
   drafts_[replica.node()].is_discarded = true;
 }
 
-void BackgroundIndexer::finish(const audit::Replica& replica,
-                               const audit::Index::Progress& progress) {
+void BackgroundIndexer::finish(const audit::LedgerCopy& replica,
+                               const index::Index::Progress& progress) {
   namespace fs = std::filesystem;
   Draft& draft = drafts_[replica.node()];
   if (draft.folder.empty()) return;

@@ -20,7 +20,7 @@ namespace {
 struct Wanted {
   std::optional<std::set<std::string>> who;
   std::uint64_t since_ms = 0;
-  std::optional<record::Hash> root_id;
+  std::optional<ledger::Hash> root_id;
   std::optional<std::uint16_t> code;
 
   bool is_about_verdicts() const { return who || root_id || code; }
@@ -70,10 +70,10 @@ CommandResult<Wanted> parse(const RecordFilter& filter, const RootNames& roots) 
   return wanted;
 }
 
-bool fits(const record::Record& record, const Wanted& wanted, const audit::Texts& texts) {
+bool fits(const ledger::Record& record, const Wanted& wanted, const audit::Texts& texts) {
   if (record.time_ms < wanted.since_ms) return false;
   if (!wanted.is_about_verdicts()) return true;
-  const auto* verdict = std::get_if<record::Verdict>(&record.body);
+  const auto* verdict = std::get_if<ledger::Verdict>(&record.body);
   if (verdict == nullptr) return false;
   if (wanted.root_id && verdict->root_id != *wanted.root_id) return false;
   if (wanted.code && verdict->code != *wanted.code) return false;
@@ -85,12 +85,12 @@ bool fits(const record::Record& record, const Wanted& wanted, const audit::Texts
 }
 
 // By the part of the filter that is likely to leave the fewest records.
-Status select_wanted(const Wanted& wanted, const trust::Select& select) {
-  using trust::Field;
-  trust::Query query;
+Status select_wanted(const Wanted& wanted, const revocation::Select& select) {
+  using revocation::Field;
+  revocation::Query query;
   if (wanted.who) {
     for (const std::string& name : *wanted.who)
-      query.terms.insert({Field::person, trust::person_term(name)});
+      query.terms.insert({Field::person, revocation::person_term(name)});
   } else if (wanted.code.value_or(0) != 0) {
     query.terms.insert({Field::code, std::to_string(*wanted.code)});
   } else if (wanted.since_ms > 0) {
@@ -104,13 +104,13 @@ Status select_wanted(const Wanted& wanted, const trust::Select& select) {
 }
 
 CommandResult<std::set<std::string>> find_who(const Client& client,
-                                              const std::vector<audit::Replica>& replicas,
+                                              const std::vector<audit::LedgerCopy>& replicas,
                                               const std::string& typed) {
-  const auto open = [&](const ChooseRecords& choose) -> trust::ReadLedgers {
+  const auto open = [&](const ChooseRecords& choose) -> revocation::ReadLedgers {
     const auto reader = std::make_shared<RecordReader>(client, replicas, choose);
-    return [&, reader](const trust::SeeRecord& on_record) -> Status {
-      for (const audit::Replica& replica : replicas) {
-        trust::Ledger ledger{
+    return [&, reader](const revocation::RecordVisitor& on_record) -> Status {
+      for (const audit::LedgerCopy& replica : replicas) {
+        revocation::Ledger ledger{
             replica.node(), owner_of(replica, client.roster()).identity, false, {}};
         QUORATE_CHECK(reader->read(replica, [&](const ReadRecord& read, const audit::Texts& texts) {
           ledger.text = std::cref(texts);
@@ -124,25 +124,25 @@ CommandResult<std::set<std::string>> find_who(const Client& client,
 }
 
 // `audit show` writes only the start of an id.
-CommandResult<record::Hash> whole_request_id(const Client& client, const std::string& start) {
+CommandResult<ledger::Hash> whole_request_id(const Client& client, const std::string& start) {
   if (const auto id = from_hex_exactly<32>(start)) return *id;
-  QUORATE_TRY(const std::vector<audit::Replica> replicas, open_with_former(client));
-  spill::Sorted<record::Hash> found(spill::Capacity{client.home().audit().string()});
-  const RecordReader reader(client, replicas, [&](const trust::Select& select) -> Status {
-    QUORATE_TRY(const auto prefix, from_hex_exactly<trust::request_prefix>(
-                                       start.substr(0, 2 * trust::request_prefix)));
-    return select({{{trust::Field::request, trust::request_term(prefix)}}}, {});
+  QUORATE_TRY(const std::vector<audit::LedgerCopy> replicas, open_with_former(client));
+  containers::Sorted<ledger::Hash> found(containers::Capacity{client.home().audit().string()});
+  const RecordReader reader(client, replicas, [&](const revocation::Select& select) -> Status {
+    QUORATE_TRY(const auto prefix, from_hex_exactly<revocation::request_prefix>(
+                                       start.substr(0, 2 * revocation::request_prefix)));
+    return select({{{revocation::Field::request, revocation::request_term(prefix)}}}, {});
   });
-  for (const audit::Replica& replica : replicas) {
+  for (const audit::LedgerCopy& replica : replicas) {
     QUORATE_CHECK(reader.read(replica, [&](const ReadRecord& read, const audit::Texts&) {
-      const auto* verdict = std::get_if<record::Verdict>(&read.record.body);
+      const auto* verdict = std::get_if<ledger::Verdict>(&read.record.body);
       if (verdict != nullptr && to_hex(verdict->request_id).starts_with(start))
         found.add(verdict->request_id, verdict->request_id);
     }));
   }
   std::uint64_t count = 0;
-  record::Hash last = {};
-  QUORATE_CHECK(found.each([&](const record::Hash& id) {
+  ledger::Hash last = {};
+  QUORATE_CHECK(found.each([&](const ledger::Hash& id) {
     if (count == 0 || id != last) ++count;
     last = id;
   }));
@@ -153,7 +153,7 @@ CommandResult<record::Hash> whole_request_id(const Client& client, const std::st
 }
 
 // No node has to be trusted, because the id is the statement's hash.
-bool is_statement_of(const attestation::Envelope& envelope, const record::Hash& wanted) {
+bool is_statement_of(const attestation::Envelope& envelope, const ledger::Hash& wanted) {
   const statement::RequestId id = statement::request_id(envelope.payload);
   return wanted == (envelope.signatures.empty()
                         ? id
@@ -163,17 +163,18 @@ bool is_statement_of(const attestation::Envelope& envelope, const record::Hash& 
 }  // namespace
 
 CommandResult<Done> find_records(const Client& client, const RecordFilter& filter,
-                                 const TakeMatch& on_match) {
-  QUORATE_TRY(const std::vector<audit::Replica> replicas, open_with_former(client));
+                                 const MatchCallback& on_match) {
+  QUORATE_TRY(const std::vector<audit::LedgerCopy> replicas, open_with_former(client));
   QUORATE_TRY(const RootNames roots, root_names(client));
   QUORATE_TRY(Wanted wanted, parse(filter, roots));
   QUORATE_CHECK(check_pulled(replicas));
   if (!filter.who.empty()) {
     QUORATE_TRY(wanted.who, find_who(client, replicas, filter.who));
   }
-  const RecordReader reader(
-      client, replicas, [&](const trust::Select& select) { return select_wanted(wanted, select); });
-  for (const audit::Replica& replica : replicas) {
+  const RecordReader reader(client, replicas, [&](const revocation::Select& select) {
+    return select_wanted(wanted, select);
+  });
+  for (const audit::LedgerCopy& replica : replicas) {
     if (!replica.is_pulled()) {
       client.observer().warn("nothing was pulled of " + replica.node() +
                              ": `quorate audit pull` fetches its records");
@@ -185,23 +186,23 @@ CommandResult<Done> find_records(const Client& client, const RecordFilter& filte
   return Done{};
 }
 
-CommandResult<KeptStatement> fetch_statement(Client& client, const std::string& id) {
-  QUORATE_TRY(const record::Hash whole, whole_request_id(client, id));
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+CommandResult<StoredStatement> fetch_statement(Client& client, const std::string& id) {
+  QUORATE_TRY(const ledger::Hash whole, whole_request_id(client, id));
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
   auto none = rejection(
       "not_kept", "no node gives the statement of this request",
       "nodes keep the statements of approved certificates and releases, except "
       "rpm packages and those of Nix and cosign above 8 KiB, until an operator erases them");
-  const driver::WantedHolding wanted{std::string(statement::kept_statement_type),
-                                     Bytes(whole.begin(), whole.end())};
+  const rpc::TrustDocumentQuery wanted{std::string(statement::stored_statement_type),
+                                       Bytes(whole.begin(), whole.end())};
   for (const auto& [node, holding] :
-       ask_what_is_held(*quorum, wanted, client.options().timeout())) {
+       query_trust_documents(*quorum, wanted, client.options().timeout())) {
     if (!holding)
       none.value().nodes.push_back(
           {node.name, std::string(name(holding.error().code)), holding.error().message});
     if (!holding || !holding->envelope || !is_statement_of(*holding->envelope, whole)) continue;
     QUORATE_TRY(statement::Statement stored, statement::parse(holding->envelope->payload));
-    return KeptStatement{whole, node.name, std::move(stored)};
+    return StoredStatement{whole, node.name, std::move(stored)};
   }
   return none;
 }
@@ -210,35 +211,39 @@ std::optional<std::string> name_on_card(const std::string& typed) {
   std::error_code ignored;
   const bool is_file_name = typed.ends_with(".card") || typed.find('/') != std::string::npos;
   if (!is_file_name || !std::filesystem::is_regular_file(typed, ignored)) return std::nullopt;
-  const auto card = card::parse_person_card(home::read_file(typed, card::file_limit).value_or(""));
+  const auto card =
+      wire::parse_person_card(home::read_file(typed, wire::card_file_limit).value_or(""));
   return card ? std::optional(card->name) : std::nullopt;
 }
 
 CommandResult<std::set<std::string>> requesters_called(const Client& client,
-                                                       const trust::OpenLedgers& open,
+                                                       const revocation::OpenLedgers& open,
                                                        const std::string& typed) {
   constexpr std::string_view prefix = "person:";
   const std::string text =
       typed.starts_with(prefix) ? typed.substr(prefix.size()) : name_on_card(typed).value_or(typed);
   QUORATE_TRY(std::vector<ceremony::EpochRecord> records, known_epochs(client));
-  std::ranges::stable_sort(records, {}, [](const auto& candidate) { return candidate.members.epoch; });
-  std::vector<trust::Coverage::Epoch> epochs;
+  std::ranges::stable_sort(records, {},
+                           [](const auto& candidate) { return candidate.members.epoch; });
+  std::vector<revocation::Coverage::Epoch> epochs;
   epochs.reserve(records.size());
   // Nobody is revoked here, so one ledger's word for a login is enough.
   for (const ceremony::EpochRecord& candidate : records)
     epochs.push_back({candidate.members, true, candidate.members.threshold});
-  QUORATE_TRY(trust::Witnesses witnesses, trust::read_witnesses(open, {text}));
-  trust::Persons persons(std::move(witnesses), epochs);
-  std::vector<trust::Person> matches = persons.called(text);
+  QUORATE_TRY(revocation::PeopleSources witnesses, revocation::read_people_sources(open, {text}));
+  revocation::Persons persons(std::move(witnesses), epochs);
+  std::vector<revocation::Person> matches = persons.called(text);
   for (const std::string& subject : persons.subjects_ever(text)) {
-    const auto has_it = [&](const trust::Person& person) { return person.requesters.contains(subject); };
+    const auto has_it = [&](const revocation::Person& person) {
+      return person.requesters.contains(subject);
+    };
     if (std::ranges::none_of(matches, has_it))
       std::ranges::move(persons.called(subject), std::back_inserter(matches));
   }
   if (!matches.empty() && matches.front().handle == typed) matches.resize(1);
   std::set<std::string> requesters = {text};
   std::vector<std::string> handles;
-  for (trust::Person& person : matches) {
+  for (revocation::Person& person : matches) {
     requesters.merge(person.requesters);
     handles.push_back(person.handle);
   }

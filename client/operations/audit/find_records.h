@@ -18,17 +18,17 @@ struct RecordFilter {
 };
 
 // Calls `on_match` for every record that matches, one ledger after the other. Asks no node.
-using TakeMatch = std::function<void(const ReadRecord&, const RecordNames&)>;
+using MatchCallback = std::function<void(const ReadRecord&, const RecordNames&)>;
 CommandResult<Done> find_records(const Client& client, const RecordFilter& filter,
-                                 const TakeMatch& on_match);
+                                 const MatchCallback& on_match);
 
-struct KeptStatement {
-  record::Hash request_id;
+struct StoredStatement {
+  ledger::Hash request_id;
   std::string node;  // that supplied it
   statement::Statement statement;
 };
 // `id` is a request's id in hex, or a prefix that is unique in the copies. Fails with `not_kept`.
-CommandResult<KeptStatement> fetch_statement(Client& client, const std::string& id);
+CommandResult<StoredStatement> fetch_statement(Client& client, const std::string& id);
 
 // Whom `--who` means: any name that leads to a person (client/revocation/persons.h), or their card.
 
@@ -37,7 +37,7 @@ std::optional<std::string> name_on_card(const std::string& typed);
 
 // What verdicts may call the people whom the text could mean. It warns if those are several.
 CommandResult<std::set<std::string>> requesters_called(const Client& client,
-                                                       const trust::OpenLedgers& open,
+                                                       const revocation::OpenLedgers& open,
                                                        const std::string& typed);
 
 }  // namespace quorate::operations

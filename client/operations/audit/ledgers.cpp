@@ -13,28 +13,28 @@
 namespace quorate::operations {
 
 audit::Node audit_node(const home::Roster& roster, const home::RosterNode& node) {
-  return {node.name,
-          record::origin_of(roster.quorum, coordinator::own_name(node.name, node.identity)),
+  return {node.name, ledger::origin_of(roster.quorum, signing::own_name(node.name, node.identity)),
           node.identity, node.cosigner};
 }
 
 namespace {
 
 // The first line of a note is its origin, which has the quorum's name of that time.
-Result<record::Checkpoint> checkpoint_of(const audit::Replica& replica,
+Result<ledger::Checkpoint> checkpoint_of(const audit::LedgerCopy& replica,
                                          const ed25519::Point& identity) {
   const std::string& note = replica.mark().held.note;
-  return record::open_note(note, note.substr(0, note.find('\n')), identity);
+  return ledger::open_note(note, note.substr(0, note.find('\n')), identity);
 }
 
 // The identity key that signed the copy's checkpoint. None if it is empty or damaged.
-std::optional<ed25519::Point> signer_of(const audit::Replica& replica, const home::Roster& roster) {
+std::optional<ed25519::Point> signer_of(const audit::LedgerCopy& replica,
+                                        const home::Roster& roster) {
   if (!replica.is_pulled()) return std::nullopt;
   const home::RosterNode* node = roster.find(replica.node());
   if (node != nullptr && checkpoint_of(replica, node->identity)) return node->identity;
   Result<audit::Leaves> leaves = replica.leaves();
   if (!leaves) return std::nullopt;
-  const auto first = record::decode_leaf(leaves->next().value_or(std::nullopt).value_or(Bytes()));
+  const auto first = ledger::decode_leaf(leaves->next().value_or(std::nullopt).value_or(Bytes()));
   if (!first) return std::nullopt;
   const auto named = ed25519::Point::parse(first->record.node);
   if (!named || !checkpoint_of(replica, *named)) return std::nullopt;
@@ -68,12 +68,12 @@ std::vector<Path> marks_of_copies(const Client& client) {
   return marks;
 }
 
-Result<LedgerCopy> open_signed_copy(const Path& folder, const std::string& name,
-                                    const home::Roster& roster) {
-  QUORATE_TRY(audit::Replica replica, audit::Replica::open(folder, name));
+Result<NodeLedgerCopy> open_signed_copy(const Path& folder, const std::string& name,
+                                        const home::Roster& roster) {
+  QUORATE_TRY(audit::LedgerCopy replica, audit::LedgerCopy::open(folder, name));
   const std::optional<ed25519::Point> identity = signer_of(replica, roster);
   if (!identity) return fail(Code::signature_invalid, "its node has not signed its checkpoint");
-  QUORATE_TRY(const record::Checkpoint checkpoint, checkpoint_of(replica, *identity));
+  QUORATE_TRY(const ledger::Checkpoint checkpoint, checkpoint_of(replica, *identity));
   if (replica.mark().held.frontier.tree() != checkpoint.tree)
     return fail(Code::malformed, "its records are not those that were pulled");
   std::error_code failed;
@@ -82,16 +82,16 @@ Result<LedgerCopy> open_signed_copy(const Path& folder, const std::string& name,
     return fail(Code::malformed, "some of its records are missing");
   const home::RosterNode* node = roster.find(name);
   const bool is_former = node == nullptr || node->identity != *identity;
-  return LedgerCopy{std::move(replica), *identity, is_former};
+  return NodeLedgerCopy{std::move(replica), *identity, is_former};
 }
 
-Status check_records(const audit::Replica& replica) {
+Status check_records(const audit::LedgerCopy& replica) {
   QUORATE_TRY(audit::Leaves leaves, replica.leaves());
   for (audit::Frontier frontier;;) {
     QUORATE_TRY(const std::optional<Bytes> leaf, leaves.next());
     if (!leaf && frontier == replica.mark().held.frontier) return Done{};
     if (!leaf) return fail(Code::malformed, "its records are not those that were pulled");
-    frontier.add(record::leaf_hash(*leaf));
+    frontier.add(ledger::leaf_hash(*leaf));
   }
 }
 
@@ -104,7 +104,7 @@ std::string damage_of(Path file, const Error& error) {
   return "the copy " + display(file) + ".* is damaged: " + error.message + how_to_replace(file);
 }
 
-void tell_progress(const Client& client, const char* verb, const audit::Replica& copy,
+void tell_progress(const Client& client, const char* verb, const audit::LedgerCopy& copy,
                    std::uint64_t done) {
   client.observer().progress(verb + copy.node() + ": " + std::to_string(done) + " of " +
                              std::to_string(copy.mark().held.frontier.size()) + " records");
@@ -112,19 +112,19 @@ void tell_progress(const Client& client, const char* verb, const audit::Replica&
 
 }  // namespace
 
-CommandResult<std::vector<audit::Replica>> open_replicas(const Client& client,
-                                                         std::map<std::string, Error>* damaged) {
+CommandResult<std::vector<audit::LedgerCopy>> open_ledger_copies(
+    const Client& client, std::map<std::string, Error>* damaged) {
   const std::vector<std::string>& names = client.options().nodes;
-  std::vector<audit::Replica> replicas;
+  std::vector<audit::LedgerCopy> replicas;
   for (const home::RosterNode& node : client.roster().nodes) {
     if (!names.empty() && std::ranges::find(names, node.name) == names.end()) continue;
-    Result<audit::Replica> opened = audit::Replica::open(client.home().audit(), node.name);
+    Result<audit::LedgerCopy> opened = audit::LedgerCopy::open(client.home().audit(), node.name);
     if (!opened) opened.error().message += how_to_replace(client.home().audit() / node.name);
     if (!opened && damaged != nullptr) {
       damaged->emplace(node.name, opened.error());
       continue;
     }
-    QUORATE_TRY(audit::Replica replica, std::move(opened));
+    QUORATE_TRY(audit::LedgerCopy replica, std::move(opened));
     // The new node must not be blamed for it.
     if (signer_of(replica, client.roster()).value_or(node.identity) != node.identity) {
       return usage(
@@ -138,15 +138,15 @@ CommandResult<std::vector<audit::Replica>> open_replicas(const Client& client,
   return replicas;
 }
 
-CommandResult<Done> check_pulled(const std::vector<audit::Replica>& replicas) {
-  if (std::ranges::any_of(replicas, &audit::Replica::is_pulled)) return Done{};
+CommandResult<Done> check_pulled(const std::vector<audit::LedgerCopy>& replicas) {
+  if (std::ranges::any_of(replicas, &audit::LedgerCopy::is_pulled)) return Done{};
   return command_error(
       Error{Code::configuration, "no ledger was pulled yet"},
       "run `quorate audit pull`; nodes give their ledgers to clients with the role auditor");
 }
 
 std::string shortfall_of_copy(const Client& client, const std::string& node) {
-  const Result<audit::Replica> copy = audit::Replica::open(client.home().audit(), node);
+  const Result<audit::LedgerCopy> copy = audit::LedgerCopy::open(client.home().audit(), node);
   if (!copy || !copy->is_pulled()) return "this home has no complete copy of the ledger of " + node;
   return "this home's copy of the ledger of " + node + ", last pulled at " +
          statement::utc(copy->mark().pulled_at_s) + ", could not be brought up to date";
@@ -159,28 +159,29 @@ CommandResult<RootNames> root_names(const Client& client) {
   return names;
 }
 
-std::string root_name(const RootNames& roots, const record::Hash& root_id) {
+std::string root_name(const RootNames& roots, const ledger::Hash& root_id) {
   const auto found = roots.find(root_id);
   return found == roots.end() ? to_hex(root_id) : found->second;
 }
 
-Persons persons_of(const record::Verdict& verdict, const audit::Texts& texts) {
+Persons persons_of(const ledger::Verdict& verdict, const audit::Texts& texts) {
   Persons persons;
-  for (const record::SeenEvidence& evidence : verdict.evidence) {
-    auto& names = evidence.type == request::approval ? persons.approved : persons.asked;
+  for (const ledger::SeenEvidence& evidence : verdict.evidence) {
+    auto& names = evidence.type == statement::approval_evidence ? persons.approved : persons.asked;
     std::string name = audit::name_behind(texts, evidence.person);
     if (std::ranges::count(names, name) == 0) names.push_back(std::move(name));
   }
   return persons;
 }
 
-std::string reason_of(const record::Verdict& verdict, const audit::Texts& texts) {
-  return verdict.reason == record::Hash{} ? "" : audit::name_behind(texts, verdict.reason);
+std::string reason_of(const ledger::Verdict& verdict, const audit::Texts& texts) {
+  return verdict.reason == ledger::Hash{} ? "" : audit::name_behind(texts, verdict.reason);
 }
 
 CommandResult<Done> set_former_copies_aside(const Client& client) {
   for (const home::RosterNode& node : client.roster().nodes) {
-    const Result<audit::Replica> replica = audit::Replica::open(client.home().audit(), node.name);
+    const Result<audit::LedgerCopy> replica =
+        audit::LedgerCopy::open(client.home().audit(), node.name);
     if (!replica) continue;  // whoever reads it says so
     const std::optional<ed25519::Point> signer = signer_of(*replica, client.roster());
     if (!signer || *signer == node.identity) continue;
@@ -197,7 +198,7 @@ std::optional<audit::Finding> compare_with_seen(const Client& client, const audi
                                                 const home::SeenNotes& before_asking) {
   const home::SeenLedgers ledgers(client.home());
   std::string before;
-  const Result<record::Checkpoint> seen =
+  const Result<ledger::Checkpoint> seen =
       ledgers.see({node.name, node.origin, node.identity}, note, before_asking, &before);
   if (seen || seen.error().code != Code::ledger_rewritten) return std::nullopt;
   return audit::Finding{audit::Kind::shrunk,
@@ -207,18 +208,19 @@ std::optional<audit::Finding> compare_with_seen(const Client& client, const audi
                         {{"checkpoint seen before", before}, {"checkpoint now", note}}};
 }
 
-CommandResult<std::vector<audit::Replica>> open_with_former(const Client& client) {
-  QUORATE_TRY(std::vector<audit::Replica> replicas, open_replicas(client));
+CommandResult<std::vector<audit::LedgerCopy>> open_with_former(const Client& client) {
+  QUORATE_TRY(std::vector<audit::LedgerCopy> replicas, open_ledger_copies(client));
   if (!client.options().nodes.empty()) return replicas;
   for (const Path& file : marks_of_copies(client)) {
-    Result<audit::Replica> replica = audit::Replica::open(file.parent_path(), file.stem().string());
+    Result<audit::LedgerCopy> replica =
+        audit::LedgerCopy::open(file.parent_path(), file.stem().string());
     const auto signer = replica ? signer_of(*replica, client.roster()) : std::nullopt;
     if (signer && client.roster().find(*signer) == nullptr) replicas.push_back(*std::move(replica));
   }
   return replicas;
 }
 
-audit::Node owner_of(const audit::Replica& replica, const home::Roster& roster) {
+audit::Node owner_of(const audit::LedgerCopy& replica, const home::Roster& roster) {
   const std::optional<ed25519::Point> signer = signer_of(replica, roster);
   const home::RosterNode* node = signer ? roster.find(*signer) : roster.find(replica.node());
   if (node != nullptr) return audit_node(roster, *node);
@@ -230,7 +232,7 @@ audit::Node owner_of(const audit::Replica& replica, const home::Roster& roster) 
 LedgerCopies all_ledger_copies(const Client& client) {
   LedgerCopies copies;
   for (const Path& file : marks_of_copies(client)) {
-    Result<LedgerCopy> copy =
+    Result<NodeLedgerCopy> copy =
         open_signed_copy(file.parent_path(), file.stem().string(), client.roster());
     if (copy) {
       copies.opened.push_back(*std::move(copy));
@@ -239,46 +241,47 @@ LedgerCopies all_ledger_copies(const Client& client) {
     }
   }
   std::stable_partition(copies.opened.begin(), copies.opened.end(),
-                        [](const LedgerCopy& copy) { return copy.is_former; });
+                        [](const NodeLedgerCopy& copy) { return copy.is_former; });
   return copies;
 }
 
 void check_all_records(LedgerCopies& copies) {
-  std::erase_if(copies.opened, [&](const LedgerCopy& copy) {
+  std::erase_if(copies.opened, [&](const NodeLedgerCopy& copy) {
     const Status intact = check_records(copy.replica);
     if (!intact) copies.damaged.push_back(damage_of(copy.replica.leaves_file(), intact.error()));
     return !intact;
   });
 }
 
-audit::Index::Progress indexing_progress(const Client& client, const audit::Replica& replica) {
+index::Index::Progress indexing_progress(const Client& client, const audit::LedgerCopy& replica) {
   return [&](std::uint64_t done) { tell_progress(client, "indexing ", replica, done); };
 }
 
-Result<audit::Index> open_index(const Client& client, const audit::Replica& replica) {
-  return audit::Index::open(replica, indexing_progress(client, replica));
+Result<index::Index> open_index(const Client& client, const audit::LedgerCopy& replica) {
+  return index::Index::open(replica, indexing_progress(client, replica));
 }
 
-ChooseRecords records_with(trust::Query query) {
-  return [wanted = std::move(query)](const trust::Select& select) { return select(wanted, {}); };
+ChooseRecords records_with(revocation::Query query) {
+  return
+      [wanted = std::move(query)](const revocation::Select& select) { return select(wanted, {}); };
 }
 
 RecordReader::RecordReader(const Client& client, const Copies& copies, const ChooseRecords& choose)
     : client_(client) {
-  const auto select_in_all = [&](const trust::Query& query,
-                                 const trust::SeeSelected& on_record) -> Status {
-    for (const audit::Replica& copy : copies) QUORATE_CHECK(select(copy, query, on_record));
+  const auto select_in_all = [&](const revocation::Query& query,
+                                 const revocation::SelectionVisitor& on_record) -> Status {
+    for (const audit::LedgerCopy& copy : copies) QUORATE_CHECK(select(copy, query, on_record));
     return Done{};
   };
   if (!choose(select_in_all)) chosen_.clear();
 }
 
-Status RecordReader::select(const audit::Replica& copy, const trust::Query& query,
-                            const trust::SeeSelected& on_record) {
+Status RecordReader::select(const audit::LedgerCopy& copy, const revocation::Query& query,
+                            const revocation::SelectionVisitor& on_record) {
   if (!copy.is_pulled()) return Done{};
   const auto add_found = [&](Chosen& chosen) -> Status {
-    QUORATE_TRY(const audit::Numbers found, chosen.index.find(query));
-    audit::Numbers all;
+    QUORATE_TRY(const index::Numbers found, chosen.index.find(query));
+    index::Numbers all;
     std::ranges::set_union(chosen.numbers, found, std::back_inserter(all));
     chosen.numbers = std::move(all);
     return chosen.index.read(found, [&](std::uint64_t, const auto& record, const auto& texts) {
@@ -286,23 +289,23 @@ Status RecordReader::select(const audit::Replica& copy, const trust::Query& quer
     });
   };
   if (!chosen_.contains(&copy)) {
-    QUORATE_TRY(audit::Index index, open_index(client_, copy));
+    QUORATE_TRY(index::Index index, open_index(client_, copy));
     chosen_.emplace(&copy, Chosen{std::move(index)});
   }
   Chosen& chosen = chosen_.at(&copy);
   Status added = add_found(chosen);
   if (added || added.error().code == Code::too_large) return added;
-  audit::Index::remove(copy);
+  index::Index::remove(copy);
   QUORATE_TRY(chosen.index, open_index(client_, copy));
   return add_found(chosen);
 }
 
-Status RecordReader::read(const audit::Replica& copy, const Take& on_record) const {
+Status RecordReader::read(const audit::LedgerCopy& copy, const Take& on_record) const {
   if (!copy.is_pulled()) return Done{};
   if (const auto chosen = chosen_.find(&copy); chosen != chosen_.end()) {
     const auto& [index, numbers] = chosen->second;
     index.renew_allowance();
-    return index.read(numbers, [&](std::uint64_t number, record::Record record, const auto& texts) {
+    return index.read(numbers, [&](std::uint64_t number, ledger::Record record, const auto& texts) {
       on_record({copy.node(), number, std::move(record)}, texts);
     });
   }
@@ -311,7 +314,7 @@ Status RecordReader::read(const audit::Replica& copy, const Take& on_record) con
   for (std::uint64_t number = 0;; ++number) {
     QUORATE_TRY(const std::optional<Bytes> leaf, leaves.next());
     if (!leaf) return Done{};
-    Result<record::Leaf> decoded = record::decode_leaf(*leaf);
+    Result<ledger::Leaf> decoded = ledger::decode_leaf(*leaf);
     if (decoded) on_record({copy.node(), number, std::move(decoded->record)}, texts);
     QUORATE_CHECK(texts.release());
     if (number > 0 && number % 262'144 == 0) tell_progress(client_, "reading ", copy, number);

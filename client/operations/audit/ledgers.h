@@ -18,10 +18,10 @@ audit::Node audit_node(const home::Roster& roster, const home::RosterNode& node)
 
 // One copy for each node that the client asks, including nodes that were never pulled.
 // One that does not open is left out if it can be noted in `damaged`.
-CommandResult<std::vector<audit::Replica>> open_replicas(
+CommandResult<std::vector<audit::LedgerCopy>> open_ledger_copies(
     const Client& client, std::map<std::string, Error>* damaged = nullptr);
 // Fails with `configuration` if all of them are empty.
-CommandResult<Done> check_pulled(const std::vector<audit::Replica>& replicas);
+CommandResult<Done> check_pulled(const std::vector<audit::LedgerCopy>& replicas);
 
 struct PulledNode {
   std::string node;
@@ -63,14 +63,14 @@ std::string shortfall_of_copy(const Client& client, const std::string& node);
 struct ReadRecord {
   std::string node;
   std::uint64_t index;
-  record::Record record;
+  ledger::Record record;
 };
 
 // The names of the pinned roots, by id.
-using RootNames = std::map<record::Hash, std::string>;
+using RootNames = std::map<ledger::Hash, std::string>;
 CommandResult<RootNames> root_names(const Client& client);
 // The id in hex if the root is not pinned.
-std::string root_name(const RootNames& roots, const record::Hash& root_id);
+std::string root_name(const RootNames& roots, const ledger::Hash& root_id);
 
 // What it takes to put names into a record.
 struct RecordNames {
@@ -83,9 +83,9 @@ struct Persons {
   std::vector<std::string> asked;
   std::vector<std::string> approved;
 };
-Persons persons_of(const record::Verdict& verdict, const audit::Texts& texts);
+Persons persons_of(const ledger::Verdict& verdict, const audit::Texts& texts);
 // Empty if the verdict has none.
-std::string reason_of(const record::Verdict& verdict, const audit::Texts& texts);
+std::string reason_of(const ledger::Verdict& verdict, const audit::Texts& texts);
 
 // Every copy of a ledger that the home has, also those of nodes that have left the roster.
 //
@@ -101,41 +101,41 @@ std::optional<audit::Finding> compare_with_seen(const Client& client, const audi
                                                 const std::string& note,
                                                 const home::SeenNotes& before_asking);
 
-struct LedgerCopy {
-  audit::Replica replica;
+struct NodeLedgerCopy {
+  audit::LedgerCopy replica;
   ed25519::Point identity;
   bool is_former;  // the roster has no node of this name and identity
 };
 struct LedgerCopies {
-  std::vector<LedgerCopy> opened = {};    // their nodes have signed their checkpoints
-  std::vector<std::string> damaged = {};  // a line for each of the others
+  std::vector<NodeLedgerCopy> opened = {};  // their nodes have signed their checkpoints
+  std::vector<std::string> damaged = {};    // a line for each of the others
 };
 // Whatever --nodes says. Those of former nodes come first.
 LedgerCopies all_ledger_copies(const Client& client);
 // Reads all records, and takes the copies for damaged in which they are not those that the node signed.
 void check_all_records(LedgerCopies& copies);
 
-// open_replicas(), and without --nodes also the copies of nodes that are not in the roster any more.
-CommandResult<std::vector<audit::Replica>> open_with_former(const Client& client);
+// open_ledger_copies(), and without --nodes also the copies of nodes that are not in the roster any more.
+CommandResult<std::vector<audit::LedgerCopy>> open_with_former(const Client& client);
 // Whose ledger one of those is.
-audit::Node owner_of(const audit::Replica& replica, const home::Roster& roster);
+audit::Node owner_of(const audit::LedgerCopy& replica, const home::Roster& roster);
 
 // Reads from the copies of the ledgers the records that a search needs, by their indexes. If one copy can
 // have no index, as in a read-only home, it reads all records of all copies, with the same result.
 
-// Brings the copy's index up to date, and reports its progress. Fails as audit::Index::open() does.
-Result<audit::Index> open_index(const Client& client, const audit::Replica& replica);
-audit::Index::Progress indexing_progress(const Client& client, const audit::Replica& replica);
+// Brings the copy's index up to date, and reports its progress. Fails as index::Index::open() does.
+Result<index::Index> open_index(const Client& client, const audit::LedgerCopy& replica);
+index::Index::Progress indexing_progress(const Client& client, const audit::LedgerCopy& replica);
 
-using trust::ChooseRecords;
-ChooseRecords records_with(trust::Query query);
+using revocation::ChooseRecords;
+ChooseRecords records_with(revocation::Query query);
 
 class RecordReader {
  public:
-  using Copies = std::vector<std::reference_wrapper<const audit::Replica>>;
+  using Copies = std::vector<std::reference_wrapper<const audit::LedgerCopy>>;
   // Checks each record that is chosen, and makes a damaged index anew. The copies must outlive it.
   RecordReader(const Client& client, const Copies& copies, const ChooseRecords& choose);
-  RecordReader(const Client& client, const std::vector<audit::Replica>& copies,
+  RecordReader(const Client& client, const std::vector<audit::LedgerCopy>& copies,
                const ChooseRecords& choose)
       : RecordReader(client, Copies(copies.begin(), copies.end()), choose) {}
 
@@ -145,18 +145,18 @@ class RecordReader {
   // Calls `on_record` for the chosen records of one of the copies, in order, and perhaps for more. It skips a
   // leaf that does not decode, which verifying reports. Fails with `io` and `malformed`.
   using Take = std::function<void(const ReadRecord&, const audit::Texts&)>;
-  Status read(const audit::Replica& copy, const Take& on_record) const;
+  Status read(const audit::LedgerCopy& copy, const Take& on_record) const;
 
  private:
   struct Chosen {
-    audit::Index index;
-    audit::Numbers numbers = {};
+    index::Index index;
+    index::Numbers numbers = {};
   };
-  Status select(const audit::Replica& copy, const trust::Query& query,
-                const trust::SeeSelected& on_record);
+  Status select(const audit::LedgerCopy& copy, const revocation::Query& query,
+                const revocation::SelectionVisitor& on_record);
 
   const Client& client_;
-  std::map<const audit::Replica*, Chosen> chosen_;
+  std::map<const audit::LedgerCopy*, Chosen> chosen_;
 };
 
 }  // namespace quorate::operations

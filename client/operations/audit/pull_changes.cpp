@@ -30,7 +30,7 @@ CommandResult<bool> pull_changes(Client& client) {
     QUORATE_TRY(const changes::Entries entries, changes::decode(payload));
     std::vector<std::string> names;
     for (const changes::Entry& entry : entries) names.push_back(changes::display_name(entry.name));
-    seen.by_document.try_emplace(layout::document(statement::pae(changes::change_type, payload)),
+    seen.by_document.try_emplace(encoding::document(statement::pae(changes::change_type, payload)),
                                  audit::SeenChanges::Change{now_s(), joined(names)});
   }
   QUORATE_CHECK(audit::write_seen_changes(client.home().audit(), seen));

@@ -28,9 +28,9 @@ namespace {
 constexpr int cosigning_attempts = 4;  // a proof that fails is asked for twice
 
 struct Puller {
-  driver::Link* link;
+  rpc::Link* link;
   audit::Node node;
-  audit::Replica replica;
+  audit::LedgerCopy replica;
   audit::Pull pull;
   std::uint64_t began_s;
   PulledNode report;
@@ -62,12 +62,12 @@ using Locks = std::map<std::string, OpenFile>;  // by node
 Result<Locks> lock_copies(const Client& client, PullTime time) {
   const Path folder = client.home().audit();
   QUORATE_CHECK(home::make_folder(folder));
-  constexpr driver::Milliseconds pause(50);
-  constexpr driver::Milliseconds short_wait(2000);
-  driver::Milliseconds longest = client.options().timeout();
+  constexpr rpc::Milliseconds pause(50);
+  constexpr rpc::Milliseconds short_wait(2000);
+  rpc::Milliseconds longest = client.options().timeout();
   if (time == PullTime::limited) longest = std::min(longest, short_wait);
   const std::vector<std::string>& names = client.options().nodes;
-  for (driver::Milliseconds waited(0);; waited += pause) {
+  for (rpc::Milliseconds waited(0);; waited += pause) {
     Locks locks;
     bool must_wait = false;
     for (const home::RosterNode& node : client.roster().nodes) {
@@ -93,7 +93,7 @@ CommandResult<Done> set_aside_unless_busy(const Client& client) {
 }
 
 // In bytes: what lies behind the checkpoint. Nothing proves it, so a node can make it any size.
-std::uint64_t size_of_rest(const audit::Replica& replica) {
+std::uint64_t size_of_rest(const audit::LedgerCopy& replica) {
   const auto behind = [](const Path& file, std::uint64_t proven) -> std::uint64_t {
     std::error_code failed;
     const std::uint64_t size = std::filesystem::file_size(file, failed);
@@ -103,13 +103,13 @@ std::uint64_t size_of_rest(const audit::Replica& replica) {
          behind(replica.texts_file(), replica.mark().texts_bytes);
 }
 
-bool crowds_the_disk(const audit::Replica& replica) {
+bool crowds_the_disk(const audit::LedgerCopy& replica) {
   std::error_code ignored;  // then all figures are the largest
   return size_of_rest(replica) > std::filesystem::space(replica.room().folder, ignored).available;
 }
 
 // Why this pull leaves the copy as it is.
-std::optional<Error> reason_to_leave(const audit::Replica& replica, const Locks& locks,
+std::optional<Error> reason_to_leave(const audit::LedgerCopy& replica, const Locks& locks,
                                      PullTime time) {
   constexpr std::uint64_t hashed_in_a_moment = std::uint64_t{64} << 20;
   if (!locks.contains(replica.node()))
@@ -121,7 +121,7 @@ std::optional<Error> reason_to_leave(const audit::Replica& replica, const Locks&
 
 class Pulling {
  public:
-  Pulling(Client& client, driver::NodeConnections& quorum, std::vector<Puller> pullers,
+  Pulling(Client& client, rpc::NodeConnections& quorum, std::vector<Puller> pullers,
           home::SeenNotes seen_before)
       : client_(client),
         quorum_(quorum),
@@ -153,18 +153,17 @@ class Pulling {
 
   using Clock = std::chrono::steady_clock;
 
-  Answers ask(std::vector<driver::Question> questions) {
-    driver::Milliseconds timeout = client_.options().timeout();
-    if (ends_) timeout = std::chrono::ceil<driver::Milliseconds>(*ends_ - Clock::now());
+  Answers call(std::vector<rpc::Question> questions) {
+    rpc::Milliseconds timeout = client_.options().timeout();
+    if (ends_) timeout = std::chrono::ceil<rpc::Milliseconds>(*ends_ - Clock::now());
     if (timeout.count() <= 0)
       return Answers(questions.size(), fail(Code::timed_out, "the time for pulling was over"));
-    return driver::ask_all(quorum_, std::move(questions), timeout,
-                           driver::WaitPolicy::first_failure);
+    return rpc::call_all(quorum_, std::move(questions), timeout, rpc::WaitPolicy::first_failure);
   }
 
   struct Arrival {
     Puller* puller;
-    audit::HistoryAsk ask;
+    audit::HistoryCall call;
     bool is_refusal;
     Result<audit::Page> page;
   };
@@ -178,7 +177,7 @@ class Pulling {
                            },
                            {}});
       if (puller.is_busy() && puller.link->problem()) give_up(puller, *puller.link->problem());
-      ask_more(puller);
+      request_more(puller);
     }
     while (std::ranges::any_of(pullers_, &Puller::is_busy)) {
       for (Puller& puller : pullers_) {
@@ -193,26 +192,26 @@ class Pulling {
     for (Puller& puller : pullers_) puller.link->forget();
   }
 
-  void ask_more(Puller& puller) {
+  void request_more(Puller& puller) {
     if (!puller.is_busy()) return puller.link->forget();
     // A short pull is over before the node could say that it packs.
-    if (puller.pull.target_size() > puller.pull.reached() + audit::leaves_per_ask)
+    if (puller.pull.target_size() > puller.pull.reached() + audit::leaves_per_call)
       puller.link->learn_features();
-    const driver::HistoryForm form = puller.link->offers(layout::packed_feature)
-                                         ? driver::HistoryForm::packed
-                                         : driver::HistoryForm::plain;
-    while (const std::optional<audit::HistoryAsk> next = puller.pull.next()) {
-      puller.link->ask(
-          driver::history_ask(*next, form),
+    const rpc::HistoryForm form = puller.link->offers(encoding::packed_feature)
+                                      ? rpc::HistoryForm::packed
+                                      : rpc::HistoryForm::plain;
+    while (const std::optional<audit::HistoryCall> next = puller.pull.next()) {
+      puller.link->call(
+          rpc::history_call(*next, form),
           [this, &puller, asked = *next](const wire::v1::Answer& answer) {
             arrivals_.push_back(
-                {&puller, asked, answer.has_refused(), driver::decode_history(answer)});
+                {&puller, asked, answer.has_refused(), rpc::decode_history(answer)});
           },
           free_lane(*puller.link));
     }
   }
 
-  static std::size_t free_lane(const driver::Link& link) {
+  static std::size_t free_lane(const rpc::Link& link) {
     std::size_t lane = 0;
     while (link.is_awaited(lane)) ++lane;
     return lane;
@@ -226,8 +225,8 @@ class Pulling {
       if (puller.is_busy()) left = std::min(left, timeout - puller.waited);
     }
     bool is_over = false;
-    driver::Timer timer(quorum_.loop());
-    timer.after(std::chrono::ceil<driver::Milliseconds>(left), [&] { is_over = true; });
+    rpc::Timer timer(quorum_.loop());
+    timer.after(std::chrono::ceil<rpc::Milliseconds>(left), [&] { is_over = true; });
     quorum_.run_until([&] { return is_over || !arrivals_.empty(); });
     for (Puller& puller : pullers_) puller.waited += Clock::now() - began;
   }
@@ -236,15 +235,16 @@ class Pulling {
     Puller& puller = *arrival.puller;
     if (!puller.is_busy()) return;
     puller.waited = {};
-    if (const Status accepted = take_page(puller, arrival); !accepted) give_up(puller, accepted.error());
-    ask_more(puller);
+    if (const Status accepted = take_page(puller, arrival); !accepted)
+      give_up(puller, accepted.error());
+    request_more(puller);
   }
 
   Status take_page(Puller& puller, Arrival& arrival) {
     if (arrival.is_refusal) return puller.pull.take_refusal(arrival.page.error());
     QUORATE_TRY(audit::Page page, std::move(arrival.page));
-    QUORATE_TRY(const audit::NewLeaves grown, puller.pull.take(arrival.ask, std::move(page)));
-    ask_more(puller);  // the node works while this is written
+    QUORATE_TRY(const audit::NewLeaves grown, puller.pull.take(arrival.call, std::move(page)));
+    request_more(puller);  // the node works while this is written
     if (grown.begins_again) indexer_.discard(puller.replica);
     Status written = puller.replica.append(grown);
     if (written && is_audit_ && puller.is_busy())
@@ -254,7 +254,8 @@ class Pulling {
   }
 
   void give_up(Puller& puller, const Error& error) {
-    puller.report.problem = NodeOutcome{puller.node.name, std::string(name(error.code)), error.message};
+    puller.report.problem =
+        NodeOutcome{puller.node.name, std::string(name(error.code)), error.message};
     puller.report.is_cut_short =
         ends_ && error.code == Code::timed_out && puller.pull.target_size() > 0;
     puller.link->forget();
@@ -325,7 +326,9 @@ class Pulling {
     const audit::Finding& stored_finding = report_.findings.back();
     QUORATE_CHECK(puller.replica.keep_contradiction(stored_finding));
     using enum audit::Kind;
-    if (stored_finding.kind != shrunk && stored_finding.kind != rewritten && stored_finding.kind != split) return Done{};
+    if (stored_finding.kind != shrunk && stored_finding.kind != rewritten &&
+        stored_finding.kind != split)
+      return Done{};
     return home::SeenLedgers(client_.home())
         .keep_contradiction(puller.node.identity, stored_finding.what,
                             "`quorate audit verify` shows the proof.\n");
@@ -337,10 +340,10 @@ class Pulling {
     QUORATE_TRY(audit::Leaves local_leaves, puller.replica.leaves());
     const std::uint64_t size = puller.replica.mark().held.frontier.size();
     for (std::uint64_t index = 0; index < size;) {
-      const audit::HistoryAsk next{index, audit::leaves_per_ask, 0};
-      const Answers answers = ask({{puller.link, driver::history_ask(next)}});
+      const audit::HistoryCall next{index, audit::leaves_per_call, 0};
+      const Answers answers = call({{puller.link, rpc::history_call(next)}});
       if (!answers.front()) return Unexpected<Error>(answers.front().error());
-      QUORATE_TRY(const audit::Page page, driver::decode_history(*answers.front()));
+      QUORATE_TRY(const audit::Page page, rpc::decode_history(*answers.front()));
       for (const ByteView remote_leaf : page.leaves) {
         QUORATE_TRY(const std::optional<Bytes> leaf, local_leaves.next());
         if (!leaf) return Done{};
@@ -366,8 +369,8 @@ class Pulling {
     indexer_.finish(puller.replica, indexing_progress(client_, puller.replica));
   }
 
-  void index(const audit::Replica& replica) {
-    const Result<audit::Index> opened = open_index(client_, replica);
+  void index(const audit::LedgerCopy& replica) {
+    const Result<index::Index> opened = open_index(client_, replica);
     if (opened) return opened->remove_other_files();  // after a long pull, open() had nothing to do
     report_.has_failed_to_index |= opened.error().code != Code::too_large;
     client_.observer().warn(
@@ -380,7 +383,7 @@ class Pulling {
 
   // After the ledgers, so that every epoch which they name is known.
   void follow_roots() {
-    std::vector<driver::Link*> answering;
+    std::vector<rpc::Link*> answering;
     for (const Puller& puller : pullers_) {
       if (!puller.report.problem || puller.report.is_cut_short) answering.push_back(puller.link);
     }
@@ -392,7 +395,7 @@ class Pulling {
   // In rounds, in each of which every node is asked about one other.
   void cosign_all() {
     for (std::size_t shift = 1; shift < pullers_.size(); ++shift) {
-      std::vector<Pair> pairs;
+      std::vector<CosignPair> pairs;
       for (std::size_t i = 0; i < pullers_.size(); ++i) {
         Puller& of = pullers_[i];
         Puller& by = pullers_[(i + shift) % pullers_.size()];
@@ -402,13 +405,13 @@ class Pulling {
             {&of, &by, audit::Cosigning(of.node, by.node, of.replica.mark().held.note), {}});
       }
       for (int attempt = 0; attempt < cosigning_attempts && !pairs.empty(); ++attempt) {
-        ask_to_cosign(pairs);
+        request_cosignatures(pairs);
         bring_proofs(pairs);
       }
     }
   }
 
-  struct Pair {
+  struct CosignPair {
     Puller* of;
     Puller* by;
     audit::Cosigning cosigning;
@@ -416,24 +419,24 @@ class Pulling {
   };
 
   // Leaves the pairs that need a proof.
-  void ask_to_cosign(std::vector<Pair>& pairs) {
-    std::vector<driver::Question> questions;
+  void request_cosignatures(std::vector<CosignPair>& pairs) {
+    std::vector<rpc::Question> questions;
     questions.reserve(pairs.size());
-    for (const Pair& pair : pairs) {
-      questions.push_back({pair.by->link, driver::cosign_ask(pair.cosigning.ask())});
+    for (const CosignPair& pair : pairs) {
+      questions.push_back({pair.by->link, rpc::cosign_call(pair.cosigning.call())});
     }
-    const Answers answers = ask(std::move(questions));
+    const Answers answers = call(std::move(questions));
     for (std::size_t i = 0; i < pairs.size(); ++i) settle(pairs[i], judge(pairs[i], answers[i]));
-    std::erase_if(pairs, [](const Pair& pair) { return !pair.needs_proof_from; });
+    std::erase_if(pairs, [](const CosignPair& pair) { return !pair.needs_proof_from; });
   }
 
-  Result<audit::CosignOutcome> judge(Pair& pair, const Result<wire::v1::Answer>& answer) {
+  Result<audit::CosignOutcome> judge(CosignPair& pair, const Result<wire::v1::Answer>& answer) {
     if (!answer) return Unexpected<Error>(answer.error());
-    QUORATE_TRY(const wire::Cosigned response, driver::decode_cosigned(*answer));
+    QUORATE_TRY(const wire::Cosigned response, rpc::decode_cosigned(*answer));
     return pair.cosigning.judge(response);
   }
 
-  void settle(Pair& pair, const Result<audit::CosignOutcome>& outcome) {
+  void settle(CosignPair& pair, const Result<audit::CosignOutcome>& outcome) {
     pair.needs_proof_from.reset();
     if (!outcome) return note(pair, outcome.error());
     Status stored = Done{};
@@ -448,31 +451,31 @@ class Pulling {
     if (!stored) note(pair, stored.error());
   }
 
-  static void note(Pair& pair, const Error& error) {
+  static void note(CosignPair& pair, const Error& error) {
     pair.of->report.notes.push_back("not cosigned by " + pair.by->node.name + ": " + error.message);
   }
 
-  void bring_proofs(std::vector<Pair>& pairs) {
+  void bring_proofs(std::vector<CosignPair>& pairs) {
     if (pairs.empty()) return;
-    std::vector<driver::Question> questions;
+    std::vector<rpc::Question> questions;
     questions.reserve(pairs.size());
-    for (const Pair& pair : pairs) {
+    for (const CosignPair& pair : pairs) {
       const std::uint64_t size = pair.of->replica.mark().held.frontier.size();
-      questions.push_back({pair.of->link, driver::history_ask({size, 1, *pair.needs_proof_from})});
+      questions.push_back({pair.of->link, rpc::history_call({size, 1, *pair.needs_proof_from})});
     }
-    const Answers answers = ask(std::move(questions));
+    const Answers answers = call(std::move(questions));
     for (std::size_t i = 0; i < pairs.size(); ++i) {
       if (const Status proven = prove(pairs[i], answers[i]); !proven) {
         pairs[i].needs_proof_from.reset();
         note(pairs[i], proven.error());
       }
     }
-    std::erase_if(pairs, [](const Pair& pair) { return !pair.needs_proof_from; });
+    std::erase_if(pairs, [](const CosignPair& pair) { return !pair.needs_proof_from; });
   }
 
-  Status prove(Pair& pair, const Result<wire::v1::Answer>& answer) {
+  Status prove(CosignPair& pair, const Result<wire::v1::Answer>& answer) {
     if (!answer) return Unexpected<Error>(answer.error());
-    QUORATE_TRY(const audit::Page page, driver::decode_history(*answer));
+    QUORATE_TRY(const audit::Page page, rpc::decode_history(*answer));
     QUORATE_TRY(std::optional<audit::Finding> finding, pair.cosigning.prove(page));
     if (!finding) return Done{};
     pair.needs_proof_from.reset();
@@ -480,7 +483,7 @@ class Pulling {
   }
 
   Client& client_;
-  driver::NodeConnections& quorum_;
+  rpc::NodeConnections& quorum_;
   std::vector<Puller> pullers_;
   home::SeenNotes seen_before_;
   PullReport report_;
@@ -498,9 +501,9 @@ CommandResult<PullReport> pull_ledgers(Client& client, PullFor purpose, PullTime
   QUORATE_TRY(Locks locks, lock_copies(client, time));
   QUORATE_CHECK(set_aside_unless_busy(client));
   std::map<std::string, Error> damaged;
-  QUORATE_TRY(std::vector<audit::Replica> replicas, open_replicas(client, &damaged));
+  QUORATE_TRY(std::vector<audit::LedgerCopy> replicas, open_ledger_copies(client, &damaged));
   std::vector<Puller> pullers;
-  for (audit::Replica& replica : replicas) {
+  for (audit::LedgerCopy& replica : replicas) {
     const home::RosterNode* const node = client.roster().find(replica.node());
     audit::Node owner = audit_node(client.roster(), *node);
     const std::optional<Error> left = reason_to_leave(replica, locks, time);
@@ -517,13 +520,13 @@ CommandResult<PullReport> pull_ledgers(Client& client, PullFor purpose, PullTime
       report.problem = NodeOutcome{owner.name, std::string(name(left->code)), left->message};
       report.is_cut_short = time == PullTime::limited;
     }
-    pullers.push_back(Puller{nullptr, std::move(owner), std::move(replica), std::move(pull), now_s(),
-                             std::move(report)});
+    pullers.push_back(Puller{nullptr, std::move(owner), std::move(replica), std::move(pull),
+                             now_s(), std::move(report)});
     if (!left) pullers.back().lock = std::move(locks.at(node->name));
   }
   home::SeenNotes seen_before = home::SeenLedgers(client.home()).notes();
   // Only now, since a handshake would not outlast the reading of a long rest.
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
   for (Puller& puller : pullers) {
     puller.link = quorum->find(puller.node.identity);
     if (puller.link == nullptr)  // the roster has learned of it meanwhile
@@ -534,7 +537,8 @@ CommandResult<PullReport> pull_ledgers(Client& client, PullFor purpose, PullTime
       Pulling(client, *quorum, std::move(pullers), std::move(seen_before)).run(purpose, time));
   for (const auto& [node, reason] : damaged) {
     report.nodes.push_back(
-        {.node = node, .problem = NodeOutcome{node, std::string(name(reason.code)), reason.message}});
+        {.node = node,
+         .problem = NodeOutcome{node, std::string(name(reason.code)), reason.message}});
   }
   return report;
 }

@@ -26,7 +26,7 @@
 namespace quorate::operations {
 namespace {
 
-using record::Hash;
+using ledger::Hash;
 
 void add_once(std::vector<std::string>& names, const std::vector<std::string>& more) {
   for (const std::string& name : more) {
@@ -36,19 +36,19 @@ void add_once(std::vector<std::string>& names, const std::vector<std::string>& m
 
 // Of a signature over a file there may be several requests: the same bytes, asked for again.
 CommandResult<std::set<Hash>> requests_of(const Client& client,
-                                          const std::vector<audit::Replica>& replicas,
+                                          const std::vector<audit::LedgerCopy>& replicas,
                                           const Traced& traced) {
   if (traced.request_id) return std::set<Hash>{*traced.request_id};
   std::set<Hash> documents{traced.document};
   if (traced.first_document) documents.insert(*traced.first_document);
   std::set<Hash> requests;
-  trust::Query query;
+  revocation::Query query;
   for (const Hash& document_hash : documents)
-    query.terms.insert({trust::Field::document, std::string(text_of(document_hash))});
+    query.terms.insert({revocation::Field::document, std::string(text_of(document_hash))});
   const RecordReader reader(client, replicas, records_with(query));
-  for (const audit::Replica& replica : replicas) {
+  for (const audit::LedgerCopy& replica : replicas) {
     QUORATE_CHECK(reader.read(replica, [&](const ReadRecord& read, const audit::Texts&) {
-      const auto* verdict = std::get_if<record::Verdict>(&read.record.body);
+      const auto* verdict = std::get_if<ledger::Verdict>(&read.record.body);
       if (verdict == nullptr || verdict->root_id != traced.root_id) return;
       if (documents.contains(verdict->document)) requests.insert(verdict->request_id);
     }));
@@ -61,14 +61,14 @@ Status check_is_statement_of(const Client& client, const Traced& traced, ByteVie
   for (const auto& root : client.roots().value_or(std::vector<ceremony::EpochRecord>())) {
     if (root.root_id() != traced.root_id) continue;
     const auto bytes = statement::to_be_signed(parsed, root.public_key(), root.terms);
-    if (bytes && layout::document(*bytes) == traced.document) return Done{};
+    if (bytes && encoding::document(*bytes) == traced.document) return Done{};
   }
   return fail(Code::order_invalid, "it is for another certificate");
 }
 
 // A node can write any evidence into its ledger. So that counts only if the traced certificate follows
 // from it, and all its signatures verify.
-Status add_order(const Client& client, const Traced& traced, const record::Verdict& verdict,
+Status add_order(const Client& client, const Traced& traced, const ledger::Verdict& verdict,
                  const audit::Texts& texts, std::optional<TracedOrder>& order) {
   if (verdict.evidence.size() != 1) return Done{};
   const Bytes* const text = texts.find(verdict.evidence.front().data);
@@ -79,35 +79,36 @@ Status add_order(const Client& client, const Traced& traced, const record::Verdi
   QUORATE_CHECK(check_is_statement_of(client, traced, *statement_bytes));
   QUORATE_CHECK(acme::check_request(*evidence, *statement_bytes));
   QUORATE_CHECK(acme::verify_validation_results(*evidence));
-  const acme::Terms& terms = evidence->order.terms;
+  const acme::OrderParams& terms = evidence->order.terms;
   if (!order) order = TracedOrder{terms.account};
-  for (const acme::Witness& witness : evidence->witnesses) {
+  for (const acme::NodeValidation& witness : evidence->witnesses) {
     QUORATE_TRY(const ed25519::Point identity, ed25519::Point::parse(witness.node));
     for (std::size_t index = 0; index < terms.names.size(); ++index) {
-      TracedValidation validation{node_name(client.roster(), identity), x509::text(terms.names[index]),
-                           witness.results[index].seen};
-      if (std::ranges::count(order->results, validation) == 0) order->results.push_back(std::move(validation));
+      TracedValidation validation{node_name(client.roster(), identity),
+                                  x509::text(terms.names[index]), witness.results[index].seen};
+      if (std::ranges::count(order->results, validation) == 0)
+        order->results.push_back(std::move(validation));
     }
   }
   return Done{};
 }
 
 CommandResult<ArtifactHistory> look_up(const Client& client,
-                                       const std::vector<audit::Replica>& replicas,
+                                       const std::vector<audit::LedgerCopy>& replicas,
                                        const Traced& traced) {
   ArtifactHistory history;
   QUORATE_TRY(history.requests, requests_of(client, replicas, traced));
   if (history.requests.empty()) return history;
-  trust::Query query;
+  revocation::Query query;
   for (const Hash& id : history.requests)
-    query.terms.insert({trust::Field::request, trust::request_term(id)});
+    query.terms.insert({revocation::Field::request, revocation::request_term(id)});
   const RecordReader reader(client, replicas, records_with(query));
-  for (const audit::Replica& replica : replicas) {
+  for (const audit::LedgerCopy& replica : replicas) {
     const ed25519::Point identity = owner_of(replica, client.roster()).identity;
     QUORATE_CHECK(reader.read(replica, [&](const ReadRecord& read, const audit::Texts& texts) {
-      const auto* found = std::get_if<record::Verdict>(&read.record.body);
+      const auto* found = std::get_if<ledger::Verdict>(&read.record.body);
       if (found == nullptr || !history.requests.contains(found->request_id)) return;
-      const record::Verdict& verdict = *found;
+      const ledger::Verdict& verdict = *found;
       history.decided.push_back(
           {read, persons_of(verdict, texts), reason_of(verdict, texts), identity});
       if (const Status added = add_order(client, traced, verdict, texts, history.order); !added) {
@@ -116,11 +117,12 @@ CommandResult<ArtifactHistory> look_up(const Client& client,
       }
     }));
   }
-  std::ranges::stable_sort(history.decided, {},
-                           [](const TracedVerdict& decision) { return decision.read.record.time_ms; });
+  std::ranges::stable_sort(history.decided, {}, [](const TracedVerdict& decision) {
+    return decision.read.record.time_ms;
+  });
   for (const TracedVerdict& decision : history.decided) {
     add_once(history.asked, decision.persons.asked);
-    if (decision.verdict().decision != record::Decision::approve) continue;
+    if (decision.verdict().decision != ledger::Decision::approve) continue;
     add_once(history.approved, decision.persons.approved);
     if (decision.verdict().document == traced.document) history.signers.insert(decision.read.node);
   }
@@ -135,8 +137,8 @@ std::vector<audit::EpochCount> count_signers(const Traced& traced, const Artifac
   }
   std::vector<audit::Approval> approvals;
   for (const TracedVerdict& decision : history.decided) {
-    const record::Verdict& verdict = decision.verdict();
-    if (verdict.decision != record::Decision::approve || verdict.document != traced.document)
+    const ledger::Verdict& verdict = decision.verdict();
+    if (verdict.decision != ledger::Decision::approve || verdict.document != traced.document)
       continue;
     approvals.push_back({decision.identity, verdict.epoch, verdict.not_after});
   }
@@ -147,8 +149,9 @@ CommandResult<TraceConclusion> conclude(const Client& client, const Traced& trac
                                         const ArtifactHistory& history) {
   if (!traced.problem.empty()) return TraceConclusion{traced.problem, false};
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, known_epochs(client));
-  const auto root = std::ranges::find_if(
-      roots, [&](const ceremony::EpochRecord& candidate) { return candidate.root_id() == traced.root_id; });
+  const auto root = std::ranges::find_if(roots, [&](const ceremony::EpochRecord& candidate) {
+    return candidate.root_id() == traced.root_id;
+  });
   if (root == roots.end()) {
     return TraceConclusion{"the root is not pinned here, so nobody can say whose key it is", false};
   }
@@ -178,7 +181,7 @@ CommandResult<TraceConclusion> conclude(const Client& client, const Traced& trac
 
 constexpr std::size_t traced_file_limit = 2 * statement::largest_crl;  // in PEM
 
-CommandResult<record::Hash> root_of(const ssh::PublicKey& key) {
+CommandResult<ledger::Hash> root_of(const ssh::PublicKey& key) {
   if (const auto point = key.ed25519_point()) return *point;
   return usage("it is signed by a " + std::string(ssh::type_name(key.kind())) +
                " key, and a root's is ssh-ed25519");
@@ -190,20 +193,20 @@ CommandResult<Traced> trace_certificate(std::string_view text, const Path& file)
     return usage(display(file) +
                  " is not a certificate, signature or request of ours: " + parsed.error().message);
   }
-  QUORATE_TRY(const record::Hash root, root_of(parsed->ca));
+  QUORATE_TRY(const ledger::Hash root, root_of(parsed->ca));
   QUORATE_TRY(const Bytes signed_bytes,
               ssh::to_be_signed(parsed->fields, parsed->ca, parsed->nonce, parsed->serial));
   const bool is_user = parsed->fields.type == ssh::CertificateType::user;
   return Traced{std::string(statement::title(is_user ? statement::Kind::ssh_user
                                                      : statement::Kind::ssh_host)),
-                root, layout::document(signed_bytes), std::nullopt,
+                root, encoding::document(signed_bytes), std::nullopt,
                 parsed->signature_valid ? "" : "its signature is NOT valid"};
 }
 
 CommandResult<Traced> trace_signature(std::string_view text, const Path& file,
                                       const std::optional<Path>& of) {
   QUORATE_TRY(const ssh::Sshsig sshsig, ssh::Sshsig::parse_armour(text));
-  QUORATE_TRY(const record::Hash root, root_of(sshsig.key));
+  QUORATE_TRY(const ledger::Hash root, root_of(sshsig.key));
   Path signed_file = file;
   if (of) {
     signed_file = *of;
@@ -217,7 +220,7 @@ CommandResult<Traced> trace_signature(std::string_view text, const Path& file,
   const Bytes signed_bytes = ssh::signed_data(sshsig.name_space, digest->hash);
   const bool holds = ssh::verify(sshsig.key, sshsig.signature, signed_bytes).has_value();
   return Traced{std::string(statement::title(statement::Kind::file)), root,
-                layout::document(signed_bytes), std::nullopt,
+                encoding::document(signed_bytes), std::nullopt,
                 holds ? "" : "it is NOT a signature of " + display(signed_file)};
 }
 
@@ -235,7 +238,7 @@ CommandResult<Traced> trace_request(const Path& file) {
     return traced;
   }
   if (const auto* cosign = std::get_if<statement::Cosign>(&statement.body)) {
-    traced.document = layout::document(cosign_message(*cosign));
+    traced.document = encoding::document(cosign_message(*cosign));
     return traced;
   }
   if (is_openpgp(statement.kind)) {
@@ -245,7 +248,7 @@ CommandResult<Traced> trace_request(const Path& file) {
   const Result<ssh::PublicKey> root = statement::ed25519_root(statement.root_id);
   if (!root) return usage("the request's root id is not a valid key");
   if (const auto bytes = statement::to_be_signed(statement, *root))
-    traced.document = layout::document(*bytes);
+    traced.document = encoding::document(*bytes);
   return traced;
 }
 
@@ -283,7 +286,7 @@ Result<std::optional<Traced>> trace_x509(std::string_view text) {
   }
   traced.x509_document = std::move(documents.front());
   QUORATE_TRY(const Bytes signed_bytes, x509::signed_part(traced.x509_document));
-  traced.document = layout::document(signed_bytes);
+  traced.document = encoding::document(signed_bytes);
   return traced;
 }
 
@@ -298,7 +301,7 @@ CommandResult<Traced> attribute_x509(Traced traced,
     if (!traced.x509_statement || root.root_id() != traced.root_id) continue;
     const auto bytes =
         statement::to_be_signed(*traced.x509_statement, root.public_key(), root.terms);
-    if (bytes) traced.document = layout::document(*bytes);
+    if (bytes) traced.document = encoding::document(*bytes);
   }
   if (traced.x509_statement) return traced;
   return command_error(
@@ -313,7 +316,7 @@ CommandResult<Traced> attribute(Traced traced, const std::vector<ceremony::Epoch
   for (const ceremony::EpochRecord& root : roots) {
     if (!traced.openpgp_statement || root.root_id() != traced.root_id) continue;
     if (const auto bytes = statement::to_be_signed(*traced.openpgp_statement, root.public_key()))
-      traced.document = layout::document(*bytes);
+      traced.document = encoding::document(*bytes);
   }
   if (!traced.unattributed) return traced;
   for (const ceremony::EpochRecord& root : roots) {
@@ -323,12 +326,12 @@ CommandResult<Traced> attribute(Traced traced, const std::vector<ceremony::Epoch
     if (kind == statement::Kind::rpm && !traced.is_package) kind = statement::Kind::repomd;
     for (const auto& [message, signature, file_hash] : *traced.unattributed) {
       if (!openpgp::is_signed_by(root.public_key(), message, signature)) continue;
-      Traced found{std::string(title(*kind)), root.root_id(), layout::document(message),
+      Traced found{std::string(title(*kind)), root.root_id(), encoding::document(message),
                    std::nullopt, ""};
       found.names = traced.names;
       found.problem = traced.problem;
       if (file_hash.empty()) return found;
-      found.first_document = layout::document(file_hash);
+      found.first_document = encoding::document(file_hash);
       if (openpgp::is_signed_by(root.public_key(), file_hash,
                                 ByteView(message).first(signature.size())))
         return found;
@@ -347,7 +350,7 @@ CommandResult<Trace> trace_artifact(Client& client, Traced artifact, bool is_off
   if (!is_offline) {
     QUORATE_TRY(trace.findings, pull_or_warn(client, "not pulled: "));
   }
-  QUORATE_TRY(const std::vector<audit::Replica> replicas, open_with_former(client));
+  QUORATE_TRY(const std::vector<audit::LedgerCopy> replicas, open_with_former(client));
   QUORATE_CHECK(check_pulled(replicas));
   QUORATE_TRY(const auto pinned, client.roots());
   QUORATE_TRY(trace.traced, attribute(std::move(artifact), pinned));
@@ -374,12 +377,12 @@ CommandResult<Traced> read_traced(const Path& file, const std::optional<Path>& o
   // Before other armour: a tag's message may hold anybody's armour.
   QUORATE_TRY(released.unattributed, release_signatures(text, file, of));
   if (released.unattributed) return released;
-  if (request::is_armour(text)) return trace_request(file);
+  if (statement::is_armoured_request(text)) return trace_request(file);
   if (ssh::Sshsig::is_armour(text)) return trace_signature(text, file, of);
   const Result<std::optional<Traced>> of_x509 = trace_x509(text);
   if (!of_x509) return usage(display(file) + ": " + of_x509.error().message);
   if (*of_x509) return **of_x509;
-  if (const auto other = file_type::wrong_file(text, file_type::Wanted::traceable))
+  if (const auto other = encoding::wrong_file(text, encoding::FileType::traceable))
     return usage(display(file) + ": " + *other);
   return trace_certificate(text, file);
 }

@@ -17,12 +17,12 @@ namespace quorate::operations {
 
 struct Traced {
   std::string what;  // `SSH user certificate`, `file signature`
-  record::Hash root_id;
-  record::Hash document;
-  std::optional<record::Hash> request_id;           // of a request; an artifact does not have it
+  ledger::Hash root_id;
+  ledger::Hash document;
+  std::optional<ledger::Hash> request_id;           // of a request; an artifact does not have it
   std::string problem;                              // the signature that does not hold; else empty
   ReleaseSignatures unattributed = {};              // of a release, in the place of all above
-  std::optional<record::Hash> first_document = {};  // minisign's first of two
+  std::optional<ledger::Hash> first_document = {};  // minisign's first of two
   // Of X.509, where only the pinned root says whose it is, or what a request's document is.
   Bytes x509_document = {};
   std::optional<statement::Statement> x509_statement = {};
@@ -42,7 +42,7 @@ struct TracedVerdict {
   std::string reason;
   ed25519::Point identity;  // of the ledger's node
 
-  const record::Verdict& verdict() const { return std::get<record::Verdict>(read.record.body); }
+  const ledger::Verdict& verdict() const { return std::get<ledger::Verdict>(read.record.body); }
 };
 
 // A node's signed word that it saw the proof for one name of an ACME order.
@@ -61,7 +61,7 @@ struct TracedOrder {
 };
 
 struct ArtifactHistory {
-  std::set<record::Hash> requests;
+  std::set<ledger::Hash> requests;
   std::vector<TracedVerdict> decided;  // oldest first
   std::vector<std::string> asked;
   std::vector<std::string> approved;

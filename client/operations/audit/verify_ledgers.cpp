@@ -31,8 +31,8 @@ namespace quorate::operations {
 namespace {
 
 // What can't be read revokes nothing, which hides no finding.
-revocation::Entries revoked_in(const home::TrustFolder& folder) {
-  revocation::Entries all;
+statement::Entries revoked_in(const home::TrustFolder& folder) {
+  statement::Entries all;
   for (const auto& list : folder.all_lists().value_or(std::vector<attestation::Envelope>())) {
     const auto contents = statement::parse_revocation(list.payload);
     if (!contents) continue;
@@ -41,13 +41,13 @@ revocation::Entries revoked_in(const home::TrustFolder& folder) {
       auto batch = statement::decode_batch(folder.read_batch(name.hash).value_or(Bytes()));
       if (batch) batches[name.hash] = std::make_shared<const statement::Batch>(*std::move(batch));
     }
-    all.add(contents->entries, batches, revocation::Entries::Age::newest);
+    all.add(contents->entries, batches, statement::Entries::Age::newest);
   }
   return all;
 }
 
 bool is_usable_certificate(const audit::Approved& approved, const Bytes* text,
-                           const revocation::Entries& revoked, std::uint64_t now) {
+                           const statement::Entries& revoked, std::uint64_t now) {
   using statement::RevocationType;
   const statement::Kind kind{approved.kind};
   if (find_kind(kind) == nullptr || !find_kind(kind)->is_certificate) return false;
@@ -58,30 +58,32 @@ bool is_usable_certificate(const audit::Approved& approved, const Bytes* text,
   const Result<statement::Statement> statement = statement::parse(is_kept ? *text : Bytes());
   const auto validity = statement ? validity_of(*statement) : std::nullopt;
   const std::uint64_t ends_s =
-      validity ? validity->valid_before : approved.not_after + trust::longest_life_of(kind);
+      validity ? validity->valid_before : approved.not_after + revocation::max_lifetime_of(kind);
   if (ends_s <= now) return false;
   if (is_x509(kind))
     return !is_listed(RevocationType::person,
                       statement::entry_value(approved.root_id, approved.request_id));
-  const auto* fields = statement ? std::get_if<statement::SshCertificate>(&statement->body) : nullptr;
+  const auto* fields =
+      statement ? std::get_if<statement::SshCertificate>(&statement->body) : nullptr;
   if (fields == nullptr) return !is_listed(RevocationType::request, to_hex(approved.request_id));
   return !is_listed(RevocationType::key, ssh::PublicKey::fingerprint_of_blob(fields->subject)) &&
          !is_listed(RevocationType::serial,
-                    trust::serial_value(approved.root_id, serial_of(*statement, approved.request_id)));
+                    revocation::serial_value(approved.root_id,
+                                             serial_of(*statement, approved.request_id)));
 }
 
 class Verifying {
  public:
   explicit Verifying(const Client& client)
-      : client_(client), decisions_(spill::Capacity{client.home().audit().string()}) {}
+      : client_(client), decisions_(containers::Capacity{client.home().audit().string()}) {}
 
   CommandResult<Verification> run() {
-    QUORATE_TRY(const std::vector<audit::Replica> replicas, open_with_former(client_));
+    QUORATE_TRY(const std::vector<audit::LedgerCopy> replicas, open_with_former(client_));
     QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, known_epochs(client_));
     QUORATE_CHECK(check_pulled(replicas));
     QUORATE_TRY(audit::SeenChanges seen, audit::read_seen_changes(client_.home().audit()));
     changes_ = audit::ChangeCheck(std::move(seen));
-    for (const audit::Replica& replica : replicas) {
+    for (const audit::LedgerCopy& replica : replicas) {
       if (!replica.is_pulled()) {
         // A machine that burnt can't be pulled any more.
         if (!client_.roster().find(replica.node())->is_retired)
@@ -98,7 +100,7 @@ class Verifying {
     for (const home::RosterNode& node : client_.roster().nodes) {
       if (node.is_retired) retired.insert(node.identity);
     }
-    for (const audit::Witness& witness : witnesses_) {
+    for (const audit::LedgerSource& witness : sources_) {
       if (client_.roster().find(witness.node.identity) == nullptr)
         retired.insert(witness.node.identity);
     }
@@ -106,20 +108,21 @@ class Verifying {
     std::multiset<std::uint64_t> pulled_s;
     for (const home::RosterNode& node : client_.roster().nodes) {
       const auto found = std::ranges::find(
-          witnesses_, node.identity, [](const audit::Witness& candidate) { return candidate.node.identity; });
-      if (!node.is_retired) pulled_s.insert(found == witnesses_.end() ? 0 : found->pulled_at_s);
+          sources_, node.identity,
+          [](const audit::LedgerSource& candidate) { return candidate.node.identity; });
+      if (!node.is_retired) pulled_s.insert(found == sources_.end() ? 0 : found->pulled_at_s);
     }
     add(changes_.findings(pulled_s.size() < 2 ? 0 : *std::next(pulled_s.begin())));
-    std::optional<revocation::Entries> revoked;
+    std::optional<statement::Entries> revoked;
     const auto is_usable = [&](const audit::Approved& approved, const Bytes* statement) {
       if (!revoked) revoked = revoked_in(home::TrustFolder(client_.home().trust()));
       return is_usable_certificate(approved, statement, *revoked, now_s());
     };
-    QUORATE_TRY(out_.across, audit::cross_check(witnesses_, decisions_, roots, retired, is_usable));
+    QUORATE_TRY(out_.across, audit::cross_check(sources_, decisions_, roots, retired, is_usable));
     for (const auto& texts : texts_) release(*texts);
     if (failed_texts_) return Unexpected(*failed_texts_);
     texts_.clear();
-    witnesses_.clear();
+    sources_.clear();
     QUORATE_CHECK(list_findings(replicas));
     return std::move(out_);
   }
@@ -129,29 +132,29 @@ class Verifying {
 
   // One ledger. While a thread reads it, others may only look at `records_done`.
   struct Reading {
-    Reading(const audit::Replica& copy, std::uint32_t ledger, audit::LedgerCheck unread)
+    Reading(const audit::LedgerCopy& copy, std::uint32_t ledger, audit::LedgerCheck unread)
         : replica(copy), number(ledger), check(std::move(unread)) {}
 
-    const audit::Replica& replica;
+    const audit::LedgerCopy& replica;
     std::uint32_t number;
     audit::LedgerCheck check;
     VerifiedLedger verified{replica.node(), replica.mark().pulled_at_s, {}, {}};
     // By request id. They wait here until flush_decisions().
-    std::vector<std::pair<record::Hash, std::optional<audit::Approved>>> decided;
+    std::vector<std::pair<ledger::Hash, std::optional<audit::Approved>>> decided;
     Status leaves = Done{};
     Status index = Done{};
     std::atomic<std::uint64_t> records_done = 0;
   };
 
-  Status list_findings(const std::vector<audit::Replica>& replicas) {
-    const spill::Sorted<audit::Finding> across = std::exchange(out_.across.findings, {});
+  Status list_findings(const std::vector<audit::LedgerCopy>& replicas) {
+    const containers::Sorted<audit::Finding> across = std::exchange(out_.across.findings, {});
     std::vector<audit::Receipts> receipts(replicas.begin(), replicas.end());
     QUORATE_CHECK(across.each([&](const audit::Finding& finding) {
       for (audit::Receipts& of_one : receipts) of_one.want(finding);
     }));
     for (audit::Receipts& of_one : receipts)
       (void)of_one.read();  // the findings stand without them
-    out_.findings = spill::Sorted<audit::Finding>(decisions_.room().quarter());
+    out_.findings = containers::Sorted<audit::Finding>(decisions_.room().quarter());
     const audit::Explanations explanations(client_.home().audit());
     for (audit::Finding& finding : of_single_ledgers_) list(std::move(finding), explanations);
     QUORATE_CHECK(across.each([&](audit::Finding finding) {
@@ -173,10 +176,11 @@ class Verifying {
 
   // Most audits need no text, so the file is opened at the first call. A damaged file counts as
   // erased, which never hides a finding. But a full or failing disk must not make one.
-  std::function<const Bytes*(const record::Hash&)> texts_on_demand(const audit::Replica& replica) {
+  std::function<const Bytes*(const ledger::Hash&)> texts_on_demand(
+      const audit::LedgerCopy& replica) {
     texts_.push_back(std::make_shared<TextsOnDemand>());
     return
-        [this, &replica, texts = texts_.back()](const record::Hash& salted_hash) -> const Bytes* {
+        [this, &replica, texts = texts_.back()](const ledger::Hash& salted_hash) -> const Bytes* {
           if (!*texts) {
             texts->emplace(audit::Texts::open(replica, replica.room()));
             if (!(*texts)->has_value() && !audit::Texts::is_damaged(replica))
@@ -193,10 +197,10 @@ class Verifying {
     if (const Status read = texts->value().release(); !read) failed_texts_ = read.error();
   }
 
-  CommandResult<Done> prepare(const audit::Replica& replica) {
+  CommandResult<Done> prepare(const audit::LedgerCopy& replica) {
     const auto number = static_cast<std::uint32_t>(readings_.size());
-    const auto on_decision = [this, number](const record::Hash& request_id,
-                                     const audit::Approved* approved) {
+    const auto on_decision = [this, number](const ledger::Hash& request_id,
+                                            const audit::Approved* approved) {
       readings_[number].decided.emplace_back(
           request_id, approved != nullptr ? std::optional(*approved) : std::nullopt);
     };
@@ -227,14 +231,15 @@ class Verifying {
   }
 
   void read_ledger(Reading& reading) {
-    reading.index = audit::Index::check(
-        reading.replica, [&](const auto& callback) { reading.leaves = take_all(reading, callback); });
+    reading.index = index::Index::check(reading.replica, [&](const auto& callback) {
+      reading.leaves = take_all(reading, callback);
+    });
     (void)flush_decisions(reading);  // run() looks at the status
     reading.decided.shrink_to_fit();
   }
 
   CommandResult<Done> conclude(Reading& reading) {
-    const audit::Replica& replica = reading.replica;
+    const audit::LedgerCopy& replica = reading.replica;
     audit::LedgerCheck& check = reading.check;
     check.finish(replica.mark().held.note);
     reading.verified.counts = check.counts();
@@ -246,15 +251,15 @@ class Verifying {
     }
     add(check.take_findings());
     if (!reading.index) remove_index(replica, reading.index.error());
-    witnesses_.push_back({check.node(), reading.number, replica.mark().pulled_at_s, check.recent(),
-                          check.shared(), check.latest_ms(), texts_on_demand(replica)});
+    sources_.push_back({check.node(), reading.number, replica.mark().pulled_at_s, check.recent(),
+                        check.shared(), check.latest_ms(), texts_on_demand(replica)});
     out_.ledgers.push_back(std::move(reading.verified));
     return Done{};
   }
 
   // A wrong index accuses nobody, and the next search makes a new one.
-  void remove_index(const audit::Replica& replica, const Error& cause) const {
-    audit::Index::remove(replica);
+  void remove_index(const audit::LedgerCopy& replica, const Error& cause) const {
+    index::Index::remove(replica);
     client_.observer().warn(
         "the index of " + replica.node() +
         " could not be verified, so the next search makes a new one: " + cause.message);
@@ -262,7 +267,7 @@ class Verifying {
 
   // The pull saw these records lead to the root that the node signed. Where they don't any more, it
   // is this disk that changed them, and nothing that they say now is held against anybody.
-  void find_damage(const audit::Replica& replica, const Status& read) {
+  void find_damage(const audit::LedgerCopy& replica, const Status& read) {
     const std::string reason =
         read ? "its records are not those that were pulled" : read.error().message;
     find(audit::Kind::file_damaged, replica.node(),
@@ -270,13 +275,13 @@ class Verifying {
              "; move its files away, and pull again",
          {{"checkpoint pulled", replica.mark().held.note}});
     out_.damaged.push_back(replica.node());
-    audit::Index::remove(replica);  // so that searches notice it, too
+    index::Index::remove(replica);  // so that searches notice it, too
   }
 
   // With a lock for each decision, the threads would spend a fifth of their time waiting.
   Status flush_decisions(Reading& reading) {
     const std::lock_guard lock(mutex_);
-    const audit::TellDecision on_decision = decisions_.of_ledger(reading.number);
+    const audit::DecisionCallback on_decision = decisions_.of_ledger(reading.number);
     for (const auto& [request_id, approved] : reading.decided) {
       if (approved) changes_.take(reading.replica.node(), *approved, reading.number);
       on_decision(request_id, approved ? &*approved : nullptr);
@@ -285,7 +290,7 @@ class Verifying {
     return decisions_.status();
   }
 
-  Status take_all(Reading& reading, const audit::Index::TakeLeaf& check_index) {
+  Status take_all(Reading& reading, const index::Index::LeafCallback& check_index) {
     QUORATE_TRY(audit::Leaves leaves, reading.replica.leaves());
     for (std::uint64_t index = 0;; ++index) {
       QUORATE_TRY(const std::optional<Bytes> bytes, leaves.next());
@@ -310,7 +315,7 @@ class Verifying {
   }
 
   // Checkpoints of this ledger that other nodes cosigned, and the last one that `status` saw.
-  CommandResult<Done> expect_what_others_saw(const audit::Replica& replica,
+  CommandResult<Done> expect_what_others_saw(const audit::LedgerCopy& replica,
                                              audit::LedgerCheck& check, VerifiedLedger& verified) {
     for (const home::RosterNode& other : client_.roster().nodes) {
       if (other.name == replica.node()) continue;
@@ -331,15 +336,15 @@ class Verifying {
     const audit::Node& node = check.node();
     QUORATE_TRY(const std::string note,
                 home::SeenLedgers(client_.home()).seen({node.name, node.origin, node.identity}));
-    const Result<record::Checkpoint> checkpoint =
-        record::open_note(note, node.origin, node.identity);
+    const Result<ledger::Checkpoint> checkpoint =
+        ledger::open_note(note, node.origin, node.identity);
     if (checkpoint) {
       expect(replica, check, checkpoint->tree, {"checkpoint shown to `quorate status`", note});
     }
     return Done{};
   }
 
-  void expect(const audit::Replica& replica, audit::LedgerCheck& check, const record::Tree& tree,
+  void expect(const audit::LedgerCopy& replica, audit::LedgerCheck& check, const ledger::Tree& tree,
               audit::Proof proof) {
     if (tree.size > replica.mark().held.frontier.size()) return;  // the next pull brings it
     audit::Finding otherwise{audit::Kind::split,
@@ -358,7 +363,7 @@ class Verifying {
   audit::Decisions decisions_;
   audit::ChangeCheck changes_;
   std::deque<Reading> readings_;
-  std::vector<audit::Witness> witnesses_;
+  std::vector<audit::LedgerSource> sources_;
   std::vector<audit::Finding> of_single_ledgers_;  // a few of each kind
   std::vector<std::shared_ptr<TextsOnDemand>> texts_;
   std::optional<Error> failed_texts_;
@@ -399,28 +404,25 @@ CommandResult<std::string> digest_named(const FindingsByDigest& all, const std::
 }
 
 // The others have just failed, and are not waited for a second time.
-std::vector<driver::NodeDescription> describe_only(driver::NodeConnections& quorum,
-                                                   const std::vector<driver::Link*>& nodes,
-                                                   driver::Milliseconds timeout) {
-  const auto is_asked = [&](const driver::Link* link) {
-    return std::ranges::count(nodes, link) > 0;
-  };
-  std::vector<driver::Question> questions = driver::describe_questions(quorum);
-  std::erase_if(questions, [&](const driver::Question& question) { return !is_asked(question.link); });
-  const driver::Answers responses =
-      driver::ask_all(quorum, std::move(questions), timeout, driver::WaitPolicy::first_failure);
-  driver::Answers all(quorum.links().size(), fail(Code::unreachable, "it did not answer before"));
+std::vector<rpc::NodeDescription> describe_only(rpc::NodeConnections& quorum,
+                                                const std::vector<rpc::Link*>& nodes,
+                                                rpc::Milliseconds timeout) {
+  const auto is_asked = [&](const rpc::Link* link) { return std::ranges::count(nodes, link) > 0; };
+  std::vector<rpc::Question> questions = rpc::describe_questions(quorum);
+  std::erase_if(questions, [&](const rpc::Question& question) { return !is_asked(question.link); });
+  const rpc::Answers responses =
+      rpc::call_all(quorum, std::move(questions), timeout, rpc::WaitPolicy::first_failure);
+  rpc::Answers all(quorum.links().size(), fail(Code::unreachable, "it did not answer before"));
   auto next = responses.begin();
   for (std::size_t i = 0; i < all.size(); ++i) {
     if (is_asked(quorum.links()[i].get())) all[i] = *next++;
   }
-  return driver::descriptions(quorum, all);
+  return rpc::descriptions(quorum, all);
 }
 
-Status extend_history(const Client& client, driver::NodeConnections& quorum,
+Status extend_history(const Client& client, rpc::NodeConnections& quorum,
                       const ceremony::EpochRecord& root,
-                      const std::vector<driver::NodeDescription>& answers,
-                      TracedFrom& traced_from) {
+                      const std::vector<rpc::NodeDescription>& answers, TracedFrom& traced_from) {
   home::RootHistory history = client.known_roots().history(root);
   const auto has = [&](const auto& record) {
     return std::ranges::count(history.records, record) > 0;
@@ -431,11 +433,11 @@ Status extend_history(const Client& client, driver::NodeConnections& quorum,
   for (const ceremony::EpochRecord& record : history.records) {
     if (history.is_whole && is_newer(root, record)) from = std::max(from, record.members.epoch);
   }
-  driver::CatchingUp fetching(quorum, root, answers,
-                              {client.options().timeout(), client.roster().written(), from});
+  rpc::CatchingUp fetching(quorum, root, answers,
+                           {client.options().timeout(), client.roster().written(), from});
   fetching.run();
-  const epochs::Chain chain = fetching.found().certificates().chain(root, from);
-  for (const epochs::Certified* link : chain.links) {
+  const signing::Chain chain = fetching.found().certificates().chain(root, from);
+  for (const signing::Certified* link : chain.links) {
     if (!has(link->record)) history.records.push_back(link->record);
     if (link->base && !has(*link->base)) history.records.push_back(*link->base);
   }
@@ -505,9 +507,9 @@ bool is_traced_back(const ceremony::EpochRecord& root, const home::RootHistory& 
          (history.is_whole && std::ranges::count(history.records, root) > 0);
 }
 
-CommandResult<Done> fetch_root_histories(Client& client, const std::vector<driver::Link*>& nodes,
+CommandResult<Done> fetch_root_histories(Client& client, const std::vector<rpc::Link*>& nodes,
                                          TracedFrom& traced_from) {
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
   const auto answers = describe_only(*quorum, nodes, client.options().timeout());
   CommandResult<Done> learned =
       client.learn_roots(answers);  // a failure must not stop the other roots

@@ -26,10 +26,10 @@ struct ExplainedFinding {
 
 struct Verification {
   std::vector<VerifiedLedger> ledgers;
-  std::vector<std::string> missing;        // nodes that were never pulled
-  std::vector<std::string> damaged;        // nodes whose copies are left out of the comparison
-  spill::Sorted<audit::Finding> findings;  // without those that were explained
-  audit::CrossReport across;               // its findings are among those
+  std::vector<std::string> missing;             // nodes that were never pulled
+  std::vector<std::string> damaged;             // nodes whose copies are left out of the comparison
+  containers::Sorted<audit::Finding> findings;  // without those that were explained
+  audit::CrossReport across;                    // its findings are among those
   std::vector<ExplainedFinding> explained = {};
 };
 
@@ -61,7 +61,7 @@ using TracedFrom = std::map<ByteArray<32>, std::uint64_t>;
 
 // Pins and updates the roots that these nodes describe, and fetches the ceremony certificates of
 // the earlier epochs that the home lacks.
-CommandResult<Done> fetch_root_histories(Client& client, const std::vector<driver::Link*>& nodes,
+CommandResult<Done> fetch_root_histories(Client& client, const std::vector<rpc::Link*>& nodes,
                                          TracedFrom& traced_from);
 
 // Whether the history has every epoch up to this one.

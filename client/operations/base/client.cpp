@@ -34,11 +34,11 @@ CommandResult<std::vector<home::RosterNode>> chosen_nodes(const home::Roster& ro
 }
 
 bool is_retired_by_members(const ceremony::EpochRecord& record,
-                           const std::vector<driver::NodeDescription>& answers) {
-  const auto is_its_end = [&](const driver::DescribedRoot& root) {
+                           const std::vector<rpc::NodeDescription>& answers) {
+  const auto is_its_end = [&](const rpc::DescribedRoot& root) {
     return root.state == "retired" && is_same_root(root.record, record);
   };
-  const auto says_so = [&](const driver::NodeDescription& answer) {
+  const auto says_so = [&](const rpc::NodeDescription& answer) {
     return answer.description && record.members.find(answer.node.identity) != nullptr &&
            std::ranges::any_of(answer.description->roots, is_its_end);
   };
@@ -47,7 +47,7 @@ bool is_retired_by_members(const ceremony::EpochRecord& record,
 
 // Of an old root and its successor, the one that requests go to now.
 std::vector<std::string> roots_in_use(std::vector<ceremony::EpochRecord> roots,
-                                      const std::vector<driver::NodeDescription>& answers) {
+                                      const std::vector<rpc::NodeDescription>& answers) {
   std::erase_if(roots, [&](const auto& root) { return is_retired_by_members(root, answers); });
   std::set<std::string> unused;
   for (const ceremony::EpochRecord& root : roots) {
@@ -67,15 +67,15 @@ std::vector<std::string> roots_in_use(std::vector<ceremony::EpochRecord> roots,
 }
 
 CommandError no_root_for(const std::string& purpose,
-                         const std::vector<driver::NodeDescription>& answers) {
+                         const std::vector<rpc::NodeDescription>& answers) {
   CommandError out =
       usage(
           "the nodes have no root of the purpose " + purpose,
           "`quorate root list` shows all roots; an operator adds one with `quorate setup tls` or "
           "`quorate root create`, and with local files `quorate setup roots` makes the usual ones")
           .value();
-  for (const driver::NodeDescription& answer : answers) {
-    if (const auto reason = why_roots_are_hidden(answer)) out.nodes.push_back(*reason);
+  for (const rpc::NodeDescription& answer : answers) {
+    if (const auto reason = hidden_roots_reason(answer)) out.nodes.push_back(*reason);
   }
   if (out.nodes.empty()) return out;
   CommandError silent =
@@ -90,9 +90,9 @@ CommandError no_root_for(const std::string& purpose,
 
 CommandResult<Client> Client::open(const ClientOptions& options, const Observer& observer) {
   QUORATE_TRY(home::Home home, home::Home::locate(options.home, home::Environment::of_process()));
-  Result<std::shared_ptr<driver::RosterKeeper>> keeper = driver::RosterKeeper::open(
+  Result<std::shared_ptr<rpc::RosterUpdater>> keeper = rpc::RosterUpdater::open(
       home, {[told = &observer](const std::string& line) { told->warn("warning: " + line); },
-             [told = &observer](const driver::Unknown& unknown) { told->unknown_at(unknown); }});
+             [told = &observer](const rpc::Unknown& unknown) { told->unknown_at(unknown); }});
   if (!keeper) {
     return command_error(std::move(keeper).error(),
                          "`quorate join NAME --to LINK` or `quorate join NAME --roster FILE` makes "
@@ -106,9 +106,8 @@ CommandResult<Client> Client::open(const ClientOptions& options, const Observer&
   return Client(std::move(home), std::move(defaults), *std::move(keeper), options, observer);
 }
 
-Client::Client(home::Home home, home::Defaults defaults,
-               std::shared_ptr<driver::RosterKeeper> keeper, ClientOptions options,
-               const Observer& observer)
+Client::Client(home::Home home, home::Defaults defaults, std::shared_ptr<rpc::RosterUpdater> keeper,
+               ClientOptions options, const Observer& observer)
     : home_(std::move(home)),
       defaults_(std::move(defaults)),
       keeper_(std::move(keeper)),
@@ -124,18 +123,19 @@ CommandResult<Done> Client::read_roster_again() {
 
 void Client::come_as_guest() { keeper_->come_as_guest(); }
 
-driver::Progress Client::progress() const {
+rpc::Progress Client::progress() const {
   return [observer = observer_](const std::string& line) { observer->progress(line); };
 }
 
-CommandResult<driver::NodeConnections*> Client::quorum() {
+CommandResult<rpc::NodeConnections*> Client::quorum() {
   if (!quorum_) {
     SystemEntropy entropy;
     QUORATE_TRY(const ed25519::SigningKey identity,
                 home::load_or_create_identity(home_.identity(), entropy));
     QUORATE_TRY(std::vector<home::RosterNode> targets, chosen_nodes(roster(), options_.nodes));
-    QUORATE_TRY(quorum_, driver::NodeConnections::make(
-                             options_.identity ? *options_.identity : identity, std::move(targets)));
+    QUORATE_TRY(quorum_,
+                rpc::NodeConnections::make(options_.identity ? *options_.identity : identity,
+                                           std::move(targets)));
     for (const auto& link : quorum_->links()) {
       if (options_.is_brief) link->be_brief();
     }
@@ -148,9 +148,9 @@ CommandResult<ceremony::EpochRecord> Client::root(const std::string& name) {
   Result<ceremony::EpochRecord> known = known_roots().find(name);
   if (known) return quorum_ ? quorum_->newest(*std::move(known)) : *std::move(known);
   if (known.error().code != Code::unknown_root) return Unexpected(std::move(known).error());
-  QUORATE_TRY(driver::NodeConnections* const nodes, quorum());
-  std::vector<driver::NodeDescription> answers =
-      driver::describe(*nodes, options_.timeout(), driver::WaitPolicy::first_failure);
+  QUORATE_TRY(rpc::NodeConnections* const nodes, quorum());
+  std::vector<rpc::NodeDescription> answers =
+      rpc::describe(*nodes, options_.timeout(), rpc::WaitPolicy::first_failure);
   return newest_root(name, answers);
 }
 
@@ -167,10 +167,10 @@ bool Client::is_imported(const std::string& name) const {
 
 CommandResult<Done> Client::update_roots(
     const std::function<bool(const ceremony::EpochRecord&)>& is_wanted,
-    std::vector<driver::NodeDescription>& answers) {
-  QUORATE_TRY(driver::NodeConnections* const nodes, quorum());
-  driver::UpdatedRoots updated = driver::update_roots(
-      *nodes, {known_roots(), roster(), options_.timeout(), driver::NewRoots::pin, is_wanted},
+    std::vector<rpc::NodeDescription>& answers) {
+  QUORATE_TRY(rpc::NodeConnections* const nodes, quorum());
+  rpc::UpdatedRoots updated = rpc::update_roots(
+      *nodes, {known_roots(), roster(), options_.timeout(), rpc::NewRoots::pin, is_wanted},
       std::move(answers));
   answers = std::move(updated.answers);
   note_details(answers);
@@ -182,12 +182,14 @@ CommandResult<Done> Client::update_roots(
 }
 
 CommandResult<ceremony::EpochRecord> Client::newest_root(
-    const std::string& name, std::vector<driver::NodeDescription>& answers) {
-  QUORATE_CHECK(update_roots([&](const auto& candidate) { return candidate.root == name; }, answers));
+    const std::string& name, std::vector<rpc::NodeDescription>& answers) {
+  QUORATE_CHECK(
+      update_roots([&](const auto& candidate) { return candidate.root == name; }, answers));
   Result<ceremony::EpochRecord> record = known_roots().find(name);
   if (record) return quorum_->newest(*std::move(record));
   if (record.error().code != Code::unknown_root) return Unexpected(std::move(record).error());
-  if (auto reason = home::agreed_record(name, roster(), driver::heard(answers)); !reason) record = reason;
+  if (auto reason = home::agreed_record(name, roster(), rpc::heard(answers)); !reason)
+    record = reason;
   // Who did not answer may be all that is missing.
   CommandError missing =
       command_error(std::move(record).error(), "`quorate root list` shows all roots").value();
@@ -197,9 +199,10 @@ CommandResult<ceremony::EpochRecord> Client::newest_root(
         "are down; if nodes were replaced, get a new roster.toml from an administrator";
   }
   if (missing.code == quorate::name(Code::too_few_nodes))
-    QUORATE_CHECK(check_roster_has([&](const auto& candidate) { return candidate.root == name; }, answers));
-  for (const driver::NodeDescription& answer : answers) {
-    const std::optional<NodeOutcome> reason = why_roots_are_hidden(answer);
+    QUORATE_CHECK(
+        check_roster_has([&](const auto& candidate) { return candidate.root == name; }, answers));
+  for (const rpc::NodeDescription& answer : answers) {
+    const std::optional<NodeOutcome> reason = hidden_roots_reason(answer);
     if (!reason) continue;
     if (missing.code != quorate::name(Code::equivocation)) missing.exit = Exit::too_few;
     missing.nodes.push_back(*reason);
@@ -212,8 +215,8 @@ CommandResult<ceremony::EpochRecord> Client::newest_root(
 
 CommandResult<Done> Client::check_roster_has(
     const std::function<bool(const ceremony::EpochRecord&)>& is_wanted,
-    const std::vector<driver::NodeDescription>& answers) const {
-  const std::string reason = status::why_roster_is_old(roster(), answers, is_wanted);
+    const std::vector<rpc::NodeDescription>& answers) const {
+  const std::string reason = status::stale_roster_reason(roster(), answers, is_wanted);
   if (reason.empty()) return Done{};
   CommandError error =
       command_error({Code::too_few_nodes, reason},
@@ -221,38 +224,39 @@ CommandResult<Done> Client::check_roster_has(
                     "roster show`, and save it as " +
                         display(home_.roster()))
           .value();
-  for (const driver::NodeDescription& answer : answers) {
-    if (const auto hidden = why_roots_are_hidden(answer)) error.nodes.push_back(*hidden);
+  for (const rpc::NodeDescription& answer : answers) {
+    if (const auto hidden = hidden_roots_reason(answer)) error.nodes.push_back(*hidden);
   }
   return Unexpected(std::move(error));
 }
 
 void Client::follow_pinned(const std::string& name) {
-  constexpr driver::Milliseconds longest_look = std::chrono::seconds(2);
-  const CommandResult<driver::NodeConnections*> nodes = quorum();
+  constexpr rpc::Milliseconds longest_look = std::chrono::seconds(2);
+  const CommandResult<rpc::NodeConnections*> nodes = quorum();
   if (!nodes) return observer_->warn(nodes.error().what);
-  auto answers = driver::describe(**nodes, std::min(options_.timeout(), longest_look),
-                                  driver::WaitPolicy::first_failure);
+  auto answers = rpc::describe(**nodes, std::min(options_.timeout(), longest_look),
+                               rpc::WaitPolicy::first_failure);
   const auto is_wanted = [&](const ceremony::EpochRecord& candidate) {
-    return (name.empty() || candidate.root == name) && known_roots().find(candidate.root).has_value();
+    return (name.empty() || candidate.root == name) &&
+           known_roots().find(candidate.root).has_value();
   };
   const CommandResult<Done> updated = update_roots(is_wanted, answers);
   if (!updated) observer_->warn(updated.error().what);
 }
 
-CommandResult<Done> Client::learn_roots(const std::vector<driver::NodeDescription>& answers) {
-  std::vector<driver::NodeDescription> afterwards = answers;
+CommandResult<Done> Client::learn_roots(const std::vector<rpc::NodeDescription>& answers) {
+  std::vector<rpc::NodeDescription> afterwards = answers;
   return update_roots({}, afterwards);
 }
 
-CommandResult<nodes::Survey> Client::survey(driver::ConnectedNodes& connected,
-                                            std::vector<driver::NodeDescription>* answers) {
-  std::vector<driver::NodeDescription> responses = connected.describe();
+CommandResult<home::QuorumSnapshot> Client::survey(rpc::ConnectedNodes& connected,
+                                                   std::vector<rpc::NodeDescription>* answers) {
+  std::vector<rpc::NodeDescription> responses = connected.describe();
   // Catching up asks a node again that it has brought a certificate.
   if (const CommandResult<Done> updated = update_roots({}, responses); !updated)
     observer_->warn(updated.error().what);
   QUORATE_TRY(std::vector<ceremony::EpochRecord> records, roots());
-  nodes::Survey survey = driver::survey_of(std::move(records), responses);
+  home::QuorumSnapshot survey = rpc::snapshot_of(std::move(records), responses);
   if (answers != nullptr) *answers = std::move(responses);
   return survey;
 }
@@ -271,9 +275,9 @@ CommandResult<std::string> Client::default_root(std::string_view purpose) {
   QUORATE_TRY(std::vector<ceremony::EpochRecord> pinned, roots());
   if (std::ranges::count_if(pinned, fits) == 1) return std::ranges::find_if(pinned, fits)->root;
 
-  QUORATE_TRY(driver::NodeConnections* const nodes, quorum());
-  std::vector<driver::NodeDescription> answers =
-      driver::describe(*nodes, options_.timeout(), driver::WaitPolicy::first_failure);
+  QUORATE_TRY(rpc::NodeConnections* const nodes, quorum());
+  std::vector<rpc::NodeDescription> answers =
+      rpc::describe(*nodes, options_.timeout(), rpc::WaitPolicy::first_failure);
   QUORATE_CHECK(update_roots(fits, answers));
   QUORATE_TRY(pinned, roots());
   std::erase_if(pinned, std::not_fn(fits));
@@ -286,10 +290,10 @@ CommandResult<std::string> Client::default_root(std::string_view purpose) {
                    (key.empty() ? "" : ", or for good with `quorate defaults " + key + "=NAME`"));
 }
 
-void Client::note_details(const std::vector<driver::NodeDescription>& answers) {
+void Client::note_details(const std::vector<rpc::NodeDescription>& answers) {
   for (const auto& [node, description] : answers) {
     if (!description || !description->details) continue;
-    for (details::GroupDigest& group : (details_[node.identity] = *description->details).groups)
+    for (wire::GroupDigest& group : (details_[node.identity] = *description->details).groups)
       group.members = {};
   }
 }

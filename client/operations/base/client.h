@@ -50,7 +50,7 @@ class Observer {
   virtual void explain(const CommandError& error) const = 0;
   // Which nodes don't know this client, whenever that changes. It may be the cause of a failure
   // that follows: see for_newcomer().
-  virtual void unknown_at(const driver::Unknown& /*unknown*/) const {}
+  virtual void unknown_at(const rpc::Unknown& /*unknown*/) const {}
   // Fails with `usage` where nobody can be asked, and with `approval_missing` where the answer is no.
   virtual CommandResult<Done> confirm(const Question& question) const = 0;
 };
@@ -106,10 +106,10 @@ class Client {
   home::KnownRoots known_roots() const { return home::KnownRoots(home_); }
   const ClientOptions& options() const { return options_; }
   const Observer& observer() const { return *observer_; }
-  driver::Progress progress() const;
+  rpc::Progress progress() const;
 
   // Begins to connect to the nodes of --nodes, or all, when first called.
-  CommandResult<driver::NodeConnections*> quorum();
+  CommandResult<rpc::NodeConnections*> quorum();
 
   // The pinned root. On first use it pins what a threshold of its members agree on, in one round trip.
   CommandResult<ceremony::EpochRecord> root(const std::string& name);
@@ -127,20 +127,20 @@ class Client {
   // that are behind, and updates the pin and `answers`. Fails if the nodes agree on another key
   // under its name.
   CommandResult<ceremony::EpochRecord> newest_root(const std::string& name,
-                                                   std::vector<driver::NodeDescription>& answers);
+                                                   std::vector<rpc::NodeDescription>& answers);
 
   // The same for every root that is pinned, or that its members agree on. This, newest_root() and
   // survey() also learn from the nodes' cards, and bring each node the cards that it lacks.
-  CommandResult<Done> learn_roots(const std::vector<driver::NodeDescription>& answers);
+  CommandResult<Done> learn_roots(const std::vector<rpc::NodeDescription>& answers);
   // For a caller that found no root to use. Fails if a wanted one has members that the roster lacks.
   CommandResult<Done> check_roster_has(
       const std::function<bool(const ceremony::EpochRecord&)>& is_wanted,
-      const std::vector<driver::NodeDescription>& answers) const;
+      const std::vector<rpc::NodeDescription>& answers) const;
 
-  // As nodes::TakeSurvey says. A node's wrong answer about a root is only a warning. `answers`, if
+  // As home::TakeSnapshot says. A node's wrong answer about a root is only a warning. `answers`, if
   // given, gets all that the nodes said.
-  CommandResult<nodes::Survey> survey(driver::ConnectedNodes& connected,
-                                      std::vector<driver::NodeDescription>* answers = nullptr);
+  CommandResult<home::QuorumSnapshot> survey(rpc::ConnectedNodes& connected,
+                                             std::vector<rpc::NodeDescription>* answers = nullptr);
 
   // Updates the pinned root of that name, or all, for a command that also works offline. It waits
   // two seconds at most, and only warns of failures.
@@ -151,8 +151,8 @@ class Client {
   bool is_imported(const std::string& name) const;
 
   // What each node said of its files when roots were last learned from it, without the groups' members.
-  const std::map<ed25519::Point, details::Details>& node_details() const { return details_; }
-  void note_details(const std::vector<driver::NodeDescription>& answers);
+  const std::map<ed25519::Point, wire::Details>& node_details() const { return details_; }
+  void note_details(const std::vector<rpc::NodeDescription>& answers);
   // By those: whether a threshold of its members follow the root, and the pinned root that they do.
   bool is_followed(const ceremony::EpochRecord& root) const;
   std::optional<ceremony::EpochRecord> followed_root() const;
@@ -160,20 +160,20 @@ class Client {
   bool is_operator() const;
 
  private:
-  Client(home::Home home, home::Defaults defaults, std::shared_ptr<driver::RosterKeeper> keeper,
+  Client(home::Home home, home::Defaults defaults, std::shared_ptr<rpc::RosterUpdater> keeper,
          ClientOptions options, const Observer& observer);
   CommandResult<Done> update_roots(
       const std::function<bool(const ceremony::EpochRecord&)>& is_wanted,
-      std::vector<driver::NodeDescription>& answers);
+      std::vector<rpc::NodeDescription>& answers);
 
   home::Home home_;
   home::Defaults defaults_;
-  std::shared_ptr<driver::RosterKeeper> keeper_;
+  std::shared_ptr<rpc::RosterUpdater> keeper_;
   ClientOptions options_;
   const Observer* observer_;
-  std::shared_ptr<driver::NodeConnections> quorum_;  // unique_ptr would need the whole type here
+  std::shared_ptr<rpc::NodeConnections> quorum_;  // unique_ptr would need the whole type here
   std::set<std::string> imported_;
-  std::map<ed25519::Point, details::Details> details_;
+  std::map<ed25519::Point, wire::Details> details_;
 };
 
 // `bravo`, or the beginning of the key of a member that the roster does not have.

@@ -31,28 +31,29 @@ std::string advice(Code code) {
 }
 
 // The codes `unreachable` and `answered` each stand for two things that people must tell apart.
-std::string words_for_code(const NodeOutcome& node) {
+std::string message_for_code(const NodeOutcome& node) {
   if (node.code == name(Code::unreachable) && reasons::has(node.reason, reasons::unknown_client))
     return "is up, but lacks your card";
-  if (node.code != coordinator::name(coordinator::Conduct::answered)) return node.code;
-  const record::Verdict* const verdict = node.verdict ? node.verdict->decided() : nullptr;
-  if (verdict != nullptr && verdict->decision == record::Decision::approve) return "approved";
+  if (node.code != signing::name(signing::SignerStatus::answered)) return node.code;
+  const ledger::Verdict* const verdict = node.verdict ? node.verdict->decided() : nullptr;
+  if (verdict != nullptr && verdict->decision == ledger::Decision::approve) return "approved";
   return "is up, but can't change the outcome";
 }
 
 // A node that refused has the refusal's code in the place of its conduct.
 bool has_refused(const NodeOutcome& node) {
-  using coordinator::Conduct;
-  constexpr std::array others = {Conduct::answered, Conduct::unreachable, Conduct::silent,
-                                 Conduct::unstable, Conduct::malformed,   Conduct::lied,
-                                 Conduct::not_asked};
-  return std::ranges::none_of(others,
-                              [&](Conduct status) { return node.code == coordinator::name(status); });
+  using signing::SignerStatus;
+  constexpr std::array others = {SignerStatus::answered,  SignerStatus::unreachable,
+                                 SignerStatus::silent,    SignerStatus::unstable,
+                                 SignerStatus::malformed, SignerStatus::lied,
+                                 SignerStatus::not_asked};
+  return std::ranges::none_of(
+      others, [&](SignerStatus status) { return node.code == signing::name(status); });
 }
 
 }  // namespace
 
-std::string formatted(const coordinator::ReportedVerdict& verdict) {
+std::string formatted(const signing::ReportedVerdict& verdict) {
   if (!verdict.problem.empty()) return "its verdict is NOT valid: " + verdict.problem;
   if (!verdict.in_ledger) return {};
   return "record " + std::to_string(verdict.in_ledger->index) + " of its ledger";
@@ -60,7 +61,7 @@ std::string formatted(const coordinator::ReportedVerdict& verdict) {
 
 std::string formatted(const NodeOutcome& node) {
   std::string text =
-      node.reason.empty() ? words_for_code(node) : words_for_code(node) + ": " + node.reason;
+      node.reason.empty() ? message_for_code(node) : message_for_code(node) + ": " + node.reason;
   if (node.reason.starts_with(node.code + ": ")) text = node.reason;
   const std::string verdict = node.verdict ? formatted(*node.verdict) : "";
   if (!verdict.empty()) text += " (" + verdict + ")";
@@ -85,7 +86,7 @@ CommandError with_reason_first(CommandError error) {
 
 std::string manual_page(const std::string& page) {
   std::error_code unknown;
-  const std::filesystem::path program = process::own_program();
+  const std::filesystem::path program = os::own_program();
   const auto installed = program.parent_path().parent_path() / "share/doc/quorate" / page;
   return std::filesystem::exists(installed, unknown) ? installed.string() : page;
 }
@@ -106,14 +107,15 @@ Unexpected<CommandError> command_error(Error error, std::string next) {
 }
 
 Unexpected<CommandError> rejection(std::string code, std::string message, std::string next) {
-  return Unexpected(CommandError{Exit::refused, std::move(code), std::move(message), std::move(next)});
+  return Unexpected(
+      CommandError{Exit::refused, std::move(code), std::move(message), std::move(next)});
 }
 
 Unexpected<CommandError> usage(std::string message, std::string next) {
   return command_error(Error{Code::usage, std::move(message)}, std::move(next));
 }
 
-CommandError for_newcomer(CommandError error, const driver::Unknown& unknown) {
+CommandError for_newcomer(CommandError error, const rpc::Unknown& unknown) {
   const auto is_unknown_there = [&](const NodeOutcome& node) {
     return std::ranges::count(unknown.at, node.node) > 0;
   };
@@ -134,9 +136,9 @@ CommandError for_newcomer(CommandError error, const driver::Unknown& unknown) {
   // One node may be all that has answered, and it does not speak for the others.
   error.what = is_one ? who_does_not : "the nodes don't know this computer yet";
   switch (unknown.login) {
-    case driver::Unknown::Login::not_offered: error.next = send; break;
-    case driver::Unknown::Login::perhaps: error.next = "try `quorate login`, or " + send; break;
-    case driver::Unknown::Login::offered:
+    case rpc::Unknown::Login::not_offered: error.next = send; break;
+    case rpc::Unknown::Login::perhaps: error.next = "try `quorate login`, or " + send; break;
+    case rpc::Unknown::Login::offered:
       error.next = "for an SSH certificate, run `quorate login`; for anything else, " + send;
       break;
   }
@@ -144,20 +146,21 @@ CommandError for_newcomer(CommandError error, const driver::Unknown& unknown) {
   return error;
 }
 
-std::optional<NodeOutcome> why_roots_are_hidden(const driver::NodeDescription& answer) {
+std::optional<NodeOutcome> hidden_roots_reason(const rpc::NodeDescription& answer) {
   const auto& [node, description] = answer;
-  if (node.is_retired || (description && !(description->details && description->details->caller.is_guest())))
+  if (node.is_retired ||
+      (description && !(description->details && description->details->caller.is_guest())))
     return std::nullopt;
-  const Error error =
-      description ? Error{Code::not_pinned, "it takes this computer for a guest"} : description.error();
+  const Error error = description ? Error{Code::not_pinned, "it takes this computer for a guest"}
+                                  : description.error();
   return NodeOutcome{node.name, std::string(name(error.code)), error.message};
 }
 
-std::optional<CommandError> all_roots_hidden(const std::vector<driver::NodeDescription>& answers) {
+std::optional<CommandError> all_roots_hidden(const std::vector<rpc::NodeDescription>& answers) {
   CommandError out = command_error(Error{Code::too_few_nodes, "no node shows its roots"}).value();
-  for (const driver::NodeDescription& answer : answers) {
+  for (const rpc::NodeDescription& answer : answers) {
     if (answer.node.is_retired) continue;
-    const std::optional<NodeOutcome> reason = why_roots_are_hidden(answer);
+    const std::optional<NodeOutcome> reason = hidden_roots_reason(answer);
     if (!reason) return std::nullopt;
     out.nodes.push_back(*reason);
   }

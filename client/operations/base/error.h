@@ -26,8 +26,8 @@ struct NodeOutcome {
   std::string node;
   std::string code;  // as in docs/reference/codes.md, or `silent`, `lied`
   std::string reason;
-  std::optional<coordinator::ReportedVerdict> verdict = {};  // if it recorded one
-  std::string evidence = {};                                 // the file with the proof, if it lied
+  std::optional<signing::ReportedVerdict> verdict = {};  // if it recorded one
+  std::string evidence = {};                             // the file with the proof, if it lied
 };
 
 // Why a command did not do what it was asked to.
@@ -41,7 +41,7 @@ struct CommandError {
 };
 
 // `record 17 of its ledger`, or why the verdict is not valid. Empty for a refusal that was only counted.
-std::string formatted(const coordinator::ReportedVerdict& verdict);
+std::string formatted(const signing::ReportedVerdict& verdict);
 
 // `refused: the reason`
 std::string formatted(const NodeOutcome& node);
@@ -78,12 +78,12 @@ class [[nodiscard]] CommandResult : public Expected<T, CommandError> {
 
 // `error`, with the cause and the next step for a client that `unknown` describes. Code, exit code
 // and the nodes' lines stay. An error that has nothing to do with the nodes stays as it is.
-CommandError for_newcomer(CommandError error, const driver::Unknown& unknown);
+CommandError for_newcomer(CommandError error, const rpc::Unknown& unknown);
 
 // Why this node's roots are not known: it did not answer, or shows a guest only those for logins.
-std::optional<NodeOutcome> why_roots_are_hidden(const driver::NodeDescription& answer);
+std::optional<NodeOutcome> hidden_roots_reason(const rpc::NodeDescription& answer);
 
 // `too_few_nodes`, if that holds for every node.
-std::optional<CommandError> all_roots_hidden(const std::vector<driver::NodeDescription>& answers);
+std::optional<CommandError> all_roots_hidden(const std::vector<rpc::NodeDescription>& answers);
 
 }  // namespace quorate::operations

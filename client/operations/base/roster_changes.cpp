@@ -34,12 +34,12 @@ std::vector<std::string_view> cards_in(std::string_view text) {
 CommandResult<NodeEntries> entries_of_cards(std::string_view text, const std::string& file) {
   NodeEntries out{file, "", {}};
   for (const std::string_view card_text : cards_in(text)) {
-    const Result<card::SignedNodeCard> read = card::parse_node_card(card_text);
+    const Result<wire::SignedNodeCard> read = wire::parse_node_card(card_text);
     if (!read) return usage(file + ": " + read.error().message, "ask for the node's card again");
     if (!out.quorum.empty() && out.quorum != read->card.quorum)
       return usage(file + " has cards of different quorums", "add those of one quorum only");
     out.quorum = read->card.quorum;
-    out.nodes.push_back(roster::node_of(read->card));
+    out.nodes.push_back(home::node_of(read->card));
     out.cards.push_back(read->signed_card);
   }
   return out;
@@ -77,7 +77,7 @@ class RosterEdit {
   const RosterNode* written(const RosterNode& node) const { return written_.find(node.identity); }
 
   CommandResult<Done> add(const RosterNode& node, Clash clash, const std::string& file) {
-    QUORATE_CHECK(make_room(node, clash, file));
+    QUORATE_CHECK(free_capacity(node, clash, file));
     const auto old = std::ranges::find(written_.nodes, node.identity, &RosterNode::identity);
     if (old == written_.nodes.end()) {
       written_.nodes.push_back(node);
@@ -99,8 +99,10 @@ class RosterEdit {
 
   void remove(const RosterNode& node) {
     const ed25519::Point& identity = node.identity;
-    std::erase_if(written_.nodes, [&](const RosterNode& candidate) { return candidate.identity == identity; });
-    std::erase_if(learned_.entries, [&](const auto& entry) { return entry.node.identity == identity; });
+    std::erase_if(written_.nodes,
+                  [&](const RosterNode& candidate) { return candidate.identity == identity; });
+    std::erase_if(learned_.entries,
+                  [&](const auto& entry) { return entry.node.identity == identity; });
     for (auto* const set : {&learned_.members, &learned_.voters, &learned_.retired})
       set->erase(identity);
     learned_.removed.insert_or_assign(node.name, identity);
@@ -150,7 +152,7 @@ class RosterEdit {
   explicit RosterEdit(home::Home home) : home_(std::move(home)) {}
 
   // Name, address and cosigner are only the entry's word, so they must not win it more than one place.
-  CommandResult<Done> make_room(const RosterNode& node, Clash clash, const std::string& file) {
+  CommandResult<Done> free_capacity(const RosterNode& node, Clash clash, const std::string& file) {
     const home::Roster before = roster();
     std::vector<const RosterNode*> displaced;
     std::vector<std::string> clashes;
@@ -191,7 +193,7 @@ CommandResult<RosterEdit> edit_for(const home::Home& home, const RosterAddition&
   for (const NodeEntries& entries : addition.entries) {
     if (quorum.empty()) quorum = entries.quorum;
   }
-  if (!layout::is_name(quorum)) {
+  if (!encoding::is_name(quorum)) {
     return usage("a new roster needs the name of its quorum: 1 to 63 of a-z, 0-9 and -",
                  "give the nodes' cards (`quorate-node card DIR`), or use `quorate roster add "
                  "--quorum NAME`");
@@ -234,17 +236,19 @@ CommandResult<NodeEntries> read_node_entries(const Path& file) {
   // Before the cards, since a roster may have had cards appended to it.
   if (top && (top->has("version") || top->has("quorum"))) {
     if (file.extension() == ".card")
-      return usage(display_name + " is a roster, and no node's card", "ask for the node's card again");
+      return usage(display_name + " is a roster, and no node's card",
+                   "ask for the node's card again");
     QUORATE_TRY(home::Roster whole, home::parse_roster(toml, display_name));
     return NodeEntries{display_name, std::move(whole.quorum), std::move(whole.nodes), {}, true};
   }
   // Of a person's card too, so that the message says what it is.
-  if (card::is_node_card(*text) || text->find("-----BEGIN ") != std::string::npos)
+  if (wire::is_node_card(*text) || text->find("-----BEGIN ") != std::string::npos)
     return entries_of_cards(*text, display_name);
   if (!top) return command_error(std::move(top).error(), "name a roster, or a node's card");
   QUORATE_TRY(std::vector<settings::Section> sections,
               top->sections("node", home::roster_nodes_limit));
-  if (sections.empty()) return usage(display_name + " names no node", "name a roster, or a node's card");
+  if (sections.empty())
+    return usage(display_name + " names no node", "name a roster, or a node's card");
   NodeEntries out{display_name, "", {}};
   for (settings::Section& section : sections) {
     QUORATE_TRY(RosterNode node, home::read_roster_node(section));
@@ -308,18 +312,18 @@ CommandResult<std::vector<RosterChange>> remove_from_roster(const home::Home& ho
   return edit.store();
 }
 
-std::vector<std::string> bring_cards(Client& client, std::span<const layout::Signed> cards) {
+std::vector<std::string> bring_cards(Client& client, std::span<const encoding::Signed> cards) {
   std::vector<std::string> silent;
-  const CommandResult<driver::NodeConnections*> quorum = client.quorum();
+  const CommandResult<rpc::NodeConnections*> quorum = client.quorum();
   if (!quorum) {
     client.observer().warn(quorum.error().what);
     for (const RosterNode& node : client.roster().nodes) silent.push_back(node.name);
     return silent;
   }
-  const driver::Milliseconds timeout = client.options().timeout();
-  const std::vector<driver::NodeDescription> answers =
-      driver::describe(**quorum, timeout, driver::WaitPolicy::first_failure);
-  driver::RosterKeeper& keeper = *(*quorum)->keeper();
+  const rpc::Milliseconds timeout = client.options().timeout();
+  const std::vector<rpc::NodeDescription> answers =
+      rpc::describe(**quorum, timeout, rpc::WaitPolicy::first_failure);
+  rpc::RosterUpdater& keeper = *(*quorum)->keeper();
   keeper.learn(**quorum);
   silent = keeper.carry_cards(**quorum, answers, cards, timeout);
   for (const auto& [node, description] : answers) {

@@ -21,7 +21,7 @@ struct NodeEntries {
   std::string file;    // for messages
   std::string quorum;  // empty: the file does not say
   std::vector<home::RosterNode> nodes;
-  std::vector<layout::Signed> cards{};  // verified; of those nodes that came with one
+  std::vector<encoding::Signed> cards{};  // verified; of those nodes that came with one
   bool is_roster = false;  // a whole one, which speaks for the quorum and not for one node
 };
 
@@ -64,6 +64,6 @@ CommandResult<std::vector<RosterChange>> remove_from_roster(const home::Home& ho
 // Asks the nodes which cards they pass on, and brings each those that it lacks: `cards`, and the other
 // nodes' own. Call it when a root has new members. Returns the names of the nodes that did not answer;
 // the next `quorate status`, or the timer, brings them theirs.
-std::vector<std::string> bring_cards(Client& client, std::span<const layout::Signed> cards = {});
+std::vector<std::string> bring_cards(Client& client, std::span<const encoding::Signed> cards = {});
 
 }  // namespace quorate::operations

@@ -5,14 +5,15 @@
 
 namespace quorate::operations {
 
-std::optional<AgreedSuccessor> named_successor(
-    const ceremony::EpochRecord& root, const std::vector<driver::NodeDescription>& answers) {
+std::optional<AgreedSuccessor> named_successor(const ceremony::EpochRecord& root,
+                                               const std::vector<rpc::NodeDescription>& answers) {
   // By name and id: each member's date.
   std::map<std::pair<std::string, ByteArray<32>>, std::map<ed25519::Point, std::uint64_t>> named;
   for (const auto& [node, description] : answers) {
-    if (!description || !description->details || root.members.find(node.identity) == nullptr) continue;
-    const std::vector<details::Successor>& all = description->details->successors;
-    const auto found = std::ranges::find(all, root.root, &details::Successor::root);
+    if (!description || !description->details || root.members.find(node.identity) == nullptr)
+      continue;
+    const std::vector<wire::Successor>& all = description->details->successors;
+    const auto found = std::ranges::find(all, root.root, &wire::Successor::root);
     if (found == all.end() || !found->id || found->by == root.root) continue;
     named[{found->by, *found->id}].emplace(node.identity, found->renewals_from);
   }
@@ -33,15 +34,14 @@ std::optional<AgreedSuccessor> named_successor(
 
 CommandResult<std::optional<ceremony::EpochRecord>> agreed_successor(
     Client& client, const ceremony::EpochRecord& root) {
-  QUORATE_TRY(driver::NodeConnections* const nodes, client.quorum());
-  std::vector<driver::NodeDescription> answers =
-      driver::describe(*nodes, client.options().timeout(), driver::WaitPolicy::first_failure);
+  QUORATE_TRY(rpc::NodeConnections* const nodes, client.quorum());
+  std::vector<rpc::NodeDescription> answers =
+      rpc::describe(*nodes, client.options().timeout(), rpc::WaitPolicy::first_failure);
   return agreed_successor(client, root, answers);
 }
 
 CommandResult<std::optional<ceremony::EpochRecord>> agreed_successor(
-    Client& client, const ceremony::EpochRecord& root,
-    std::vector<driver::NodeDescription>& answers) {
+    Client& client, const ceremony::EpochRecord& root, std::vector<rpc::NodeDescription>& answers) {
   constexpr const char* advice =
       "ask the operators to compare the [[successor]] entries of their nodes";
   std::optional<ceremony::EpochRecord> newest;

@@ -23,7 +23,7 @@ struct AgreedSuccessor {
 // The root that a threshold of `root`'s members name by the same name and id, whether its time has
 // come or not. None where two different roots have a threshold each. Asks nothing.
 std::optional<AgreedSuccessor> named_successor(const ceremony::EpochRecord& root,
-                                               const std::vector<driver::NodeDescription>& answers);
+                                               const std::vector<rpc::NodeDescription>& answers);
 
 // The root that requests for `root` move to now: its named successor whose time has come, or that
 // one's. It is pinned as any new root is, and has the id that was named and the purpose of `root`.
@@ -31,7 +31,6 @@ std::optional<AgreedSuccessor> named_successor(const ceremony::EpochRecord& root
 CommandResult<std::optional<ceremony::EpochRecord>> agreed_successor(
     Client& client, const ceremony::EpochRecord& root);
 CommandResult<std::optional<ceremony::EpochRecord>> agreed_successor(
-    Client& client, const ceremony::EpochRecord& root,
-    std::vector<driver::NodeDescription>& answers);
+    Client& client, const ceremony::EpochRecord& root, std::vector<rpc::NodeDescription>& answers);
 
 }  // namespace quorate::operations

@@ -14,7 +14,7 @@ namespace quorate::operations {
 namespace {
 
 // Far beyond every certificate, and far from where sums would wrap.
-constexpr std::uint64_t longest_period_s = 100ULL * 366 * 24 * 60 * 60;
+constexpr std::uint64_t max_period_s = 100ULL * 366 * 24 * 60 * 60;
 
 Unexpected<Error> not_understood(std::string_view text) {
   return fail(Code::usage, "\"" + printable(text) +
@@ -77,7 +77,7 @@ Result<std::uint64_t> parse_seconds(std::string_view text) {
 Result<std::uint64_t> sum_of_units(std::string_view text) {
   const bool ends_with_digit = !text.empty() && text.back() >= '0' && text.back() <= '9';
   const auto seconds = parse_duration_s(in_lower_case(text) + (ends_with_digit ? "s" : ""));
-  if (!seconds || *seconds > longest_period_s) return not_understood(text);
+  if (!seconds || *seconds > max_period_s) return not_understood(text);
   return *seconds;
 }
 
@@ -142,7 +142,7 @@ Result<Validity> parse_validity(std::string_view text, std::uint64_t now_s) {
 }
 
 Result<Validity> parse_certificate_validity(std::string_view text, std::uint64_t now_s) {
-  constexpr std::uint64_t most_s = statement::longest_backdating_s;
+  constexpr std::uint64_t most_s = statement::max_backdating_s;
   static_assert(most_s == std::uint64_t{5} * 60);
   QUORATE_TRY(const Validity validity, parse_validity(text, now_s));
   if (validity.after >= now_s || now_s - validity.after <= most_s) return validity;
@@ -156,17 +156,19 @@ Result<std::uint64_t> parse_days(std::string_view text, std::uint64_t max_days) 
   const std::string input(text);
   const bool is_number =
       !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
-  if (is_number && text.size() >= date_digits && text.starts_with("20") && parse_date(input + "Z")) {
+  if (is_number && text.size() >= date_digits && text.starts_with("20") &&
+      parse_date(input + "Z")) {
     return fail(Code::usage, "\"" + input + "\" could be a day or a number of seconds: write " +
                                  input + "Z, or " + input + "s");
   }
   QUORATE_TRY(const std::uint64_t period, parse_period(text));
   if (!is_number || period > max_days) return period;
-  return fail(Code::usage, "\"" + input + "\" has no unit: write " + input + "d for days, " + input +
-                               "h for hours, " + input + "s for seconds");
+  return fail(Code::usage, "\"" + input + "\" has no unit: write " + input + "d for days, " +
+                               input + "h for hours, " + input + "s for seconds");
 }
 
-Result<std::uint64_t> parse_end(std::string_view text, std::uint64_t max_days, std::uint64_t now_s) {
+Result<std::uint64_t> parse_end(std::string_view text, std::uint64_t max_days,
+                                std::uint64_t now_s) {
   constexpr std::size_t size_with_dashes = 10;
   std::string day(text);
   if (day.size() == size_with_dashes && day[4] == '-' && day[7] == '-') {

@@ -54,7 +54,8 @@ CommandResult<SshCertificateParams> with_defaults(Client& client, SshCertificate
   const home::Defaults& defaults = client.defaults();
   const bool is_host = is_for_host(params, record);
   if (params.principals.empty()) {
-    QUORATE_TRY(params.principals, is_host ? usual_host_names(client) : usual_principals(defaults));
+    QUORATE_TRY(params.principals,
+                is_host ? usual_host_names(client) : default_principals(defaults));
   }
   if (params.key_id.empty() && !params.wants_no_key_id)
     params.key_id = is_host || defaults.name.empty() ? params.principals.front() : defaults.name;
@@ -108,7 +109,8 @@ CommandResult<SigningJob> ssh_job(const SshCertificateParams& params,
                                          std::move(options.critical),
                                          std::move(options.extensions)};
   const auto kind = is_host ? statement::Kind::ssh_host : statement::Kind::ssh_user;
-  QUORATE_TRY(statement::Statement statement, statement_for(record, params.request, kind, fields, now));
+  QUORATE_TRY(statement::Statement statement,
+              statement_for(record, params.request, kind, fields, now));
   // As with ssh-keygen, a new certificate replaces the old one.
   return SigningJob{std::move(statement), target, Overwrite::yes, key.comment};
 }
@@ -156,7 +158,8 @@ Result<std::string> with_lengths(std::string_view list) {
   std::vector<std::string> networks;
   for (const std::string_view item : split(list, ',')) {
     QUORATE_TRY(const ssh::Network network, ssh::Network::read(item));
-    networks.push_back(item.find('/') == std::string_view::npos ? network.text() : std::string(item));
+    networks.push_back(item.find('/') == std::string_view::npos ? network.text()
+                                                                : std::string(item));
   }
   return joined(networks, ",");
 }
@@ -233,8 +236,8 @@ class Parser {
                     "source-address=, verify-required, extension:NAME and critical:NAME");
   }
 
-  static Status check_own(std::string_view argument, const std::string& name, const std::string& value,
-                          bool is_known) {
+  static Status check_own(std::string_view argument, const std::string& name,
+                          const std::string& value, bool is_known) {
     if (!is_known) {
       return fail(Code::usage, "\"" + printable(name) +
                                    "\" is no option's name: those that are not OpenSSH's own end "

@@ -18,7 +18,7 @@ CommandResult<x509::Scope> scope_of_root(Client& client, std::string root) {
 
 }  // namespace
 
-CommandResult<std::vector<std::string>> usual_principals(const home::Defaults& defaults) {
+CommandResult<std::vector<std::string>> default_principals(const home::Defaults& defaults) {
   if (!defaults.principals.empty()) return defaults.principals;
   if (!defaults.name.empty()) return std::vector{defaults.name};
   return usage("the certificate needs -n: the names to log in as",

@@ -8,7 +8,7 @@
 namespace quorate::operations {
 
 // The default `principals`, else `name`. Fails with `usage`, and says what to type.
-CommandResult<std::vector<std::string>> usual_principals(const home::Defaults& defaults);
+CommandResult<std::vector<std::string>> default_principals(const home::Defaults& defaults);
 
 // The default `host_principals`, else `name` in the domain of an X.509 root: the one named, or the
 // default one. Fails with `usage`, and says what to type.

@@ -34,20 +34,21 @@ CommandResult<Path> new_key_file(const Path& target) {
   return file;
 }
 
-CommandError forbidden_by_terms(const Error& error, const statement::Statement& statement,
-                                const x509::Scope& scope) {
+CommandError forbidden_by_constraints(const Error& error, const statement::Statement& statement,
+                                      const x509::Scope& scope) {
   CommandError reason{Exit::usage, std::string(name(error.code)), error.message, ""};
   const auto* leaf = std::get_if<x509::Leaf>(&statement.body);
   if (error.code != Code::name_not_allowed || leaf == nullptr) return reason;
   std::vector<std::string> within;
   for (const x509::Name& name : leaf->names) {
-    if (covers(scope, name)) within.push_back(text(name));
+    if (covers(scope, name)) within.push_back(x509::text(name));
   }
   if (within.size() == leaf->names.size()) return reason;
-  reason.next = within.empty() ? "--name gives a server's full name; a person has --common-name and "
-                              "--usage client"
-                            : "--name " + shell_word(joined(within, ",")) +
-                                  " asks for the other names alone, whatever a CSR says";
+  reason.next = within.empty()
+                    ? "--name gives a server's full name; a person has --common-name and "
+                      "--usage client"
+                    : "--name " + shell_argument(joined(within, ",")) +
+                          " asks for the other names alone, whatever a CSR says";
   return reason;
 }
 
@@ -73,7 +74,8 @@ CommandResult<statement::Statement> x509_statement(Client& client,
   // Saved requests are checked too, so that nobody approves what can't be signed.
   Result<Bytes> checked = statement::compose(statement);
   if (checked) checked = statement::certificate_to_be_signed(statement, issuer);
-  if (!checked) return Unexpected(forbidden_by_terms(checked.error(), statement, issuer.terms.scope));
+  if (!checked)
+    return Unexpected(forbidden_by_constraints(checked.error(), statement, issuer.terms.scope));
   const std::string left_out = joined(applicant.left_out);
   const bool is_of_subject =
       !applicant.has_exact_subject && left_out.find('=') != std::string::npos;
@@ -86,7 +88,7 @@ CommandResult<statement::Statement> x509_statement(Client& client,
 
 using WriteCertificate = std::function<CommandResult<Signed>(Signed)>;
 
-CommandResult<SigningResult> ask_for_x509(Client& client, const ceremony::EpochRecord& record,
+CommandResult<SigningResult> request_x509(Client& client, const ceremony::EpochRecord& record,
                                           const RequestParams& request, SigningJob job,
                                           const WriteCertificate& write) {
   job.finish = [&](const CommandResult<Signature>& signature) -> CommandResult<Signed> {
@@ -128,10 +130,10 @@ std::optional<x509::Leaf> without_common_name(const statement::Statement& statem
 
 // The command that makes PKCS#12 of a certificate in PEM and its key.
 std::string pkcs12_command(const Path& target, const std::string& key) {
-  return "-o " + shell_word(Path(target).replace_extension(".pem").string()) +
+  return "-o " + shell_argument(Path(target).replace_extension(".pem").string()) +
          ", then `openssl pkcs12 -export -in " +
-         shell_word(Path(target).replace_extension(".pem").string()) + " -inkey " +
-         shell_word(key) + " -out " + shell_word(target.string()) + "`";
+         shell_argument(Path(target).replace_extension(".pem").string()) + " -inkey " +
+         shell_argument(key) + " -out " + shell_argument(target.string()) + "`";
 }
 
 Bytes der_of_signed(const Signed& result) {
@@ -142,10 +144,10 @@ Bytes der_of_signed(const Signed& result) {
 // Up to the trust anchor, which keytool wants when it takes a reply in.
 CommandResult<std::vector<Bytes>> with_whole_chain(Client& client, const Signed& result) {
   const auto timeout = client.options().timeout();
-  QUORATE_TRY(const HeldChain stored_chain, fetch_x509_chain(client, result.record, timeout));
+  QUORATE_TRY(const StoredChain stored_chain, fetch_x509_chain(client, result.record, timeout));
   std::vector<Bytes> all = stored_chain ? stored_chain->chain.certificates : std::vector<Bytes>();
   if (all.empty()) {
-    QUORATE_TRY(const HeldCertificate root, fetch_x509_root(client, result.record, timeout));
+    QUORATE_TRY(const StoredCertificate root, fetch_x509_root(client, result.record, timeout));
     all.push_back(root.der);
   }
   all.insert(all.begin(), der_of_signed(result));
@@ -154,7 +156,7 @@ CommandResult<std::vector<Bytes>> with_whole_chain(Client& client, const Signed&
 
 // With mode 600, and never over another file.
 CommandResult<Signed> write_pkcs12(Client& client, Signed result, const x509::NewKey& key,
-                                   const key_file::Wiped& passphrase) {
+                                   const keys::Wiped& passphrase) {
   note_others(client.observer(), result.signature);
   QUORATE_TRY(const std::vector<Bytes> all, with_whole_chain(client, result));
   QUORATE_TRY(const Bytes content,
@@ -174,7 +176,7 @@ CommandResult<SigningResult> issue_pkcs12(Client& client, const X509Params& para
   QUORATE_TRY(const Path key_path, new_key_file(target));
   QUORATE_TRY(const x509::NewKey key, x509::make_key(new_key.type));
   applicant.holder.key = key.public_key.blob();
-  QUORATE_TRY(const key_file::Wiped passphrase, new_key.passphrase());
+  QUORATE_TRY(const keys::Wiped passphrase, new_key.passphrase());
   // No certificate is to be issued for a key that can't be kept.
   QUORATE_CHECK(home::write_file(target, "", 0600, home::Existing::refuse));
   std::error_code ignored;  // if it stays, writing says that it exists
@@ -182,9 +184,11 @@ CommandResult<SigningResult> issue_pkcs12(Client& client, const X509Params& para
   QUORATE_TRY(const ceremony::EpochRecord record, client.root(params.request.root));
   QUORATE_TRY(const statement::Statement statement,
               x509_statement(client, record, params, std::move(applicant)));
-  CommandResult<SigningResult> result = ask_for_x509(
-      client, record, params.request, {statement, target, Overwrite::no},
-      [&](Signed signed_result) { return write_pkcs12(client, std::move(signed_result), key, passphrase); });
+  CommandResult<SigningResult> result =
+      request_x509(client, record, params.request, {statement, target, Overwrite::no},
+                   [&](Signed signed_result) {
+                     return write_pkcs12(client, std::move(signed_result), key, passphrase);
+                   });
   if (!waits_for_approval(result)) return result;
   QUORATE_CHECK(home::write_file(key_path, key.pem.expose_text(), 0600, home::Existing::refuse));
   client.observer().warn("its new key waits in " + display(key_path) + ", without a passphrase");
@@ -192,7 +196,7 @@ CommandResult<SigningResult> issue_pkcs12(Client& client, const X509Params& para
   return result;
 }
 
-std::string way_to_ask_for_less(const CommandError& error, const x509::Leaf& leaf) {
+std::string narrower_request_hint(const CommandError& error, const x509::Leaf& leaf) {
   const auto mentions = [&](std::string_view phrase) { return is_refused_with(error, phrase); };
   const std::string common_name = leaf.holder.common_name();
   const bool is_about_common_name = mentions("common_name") || mentions("common name");
@@ -208,12 +212,13 @@ std::string way_to_ask_for_less(const CommandError& error, const x509::Leaf& lea
   for (const x509::Name& name : leaf.names) {
     const bool is_wide = name.type == x509::NameType::uri || name.type == x509::NameType::upn;
     const bool is_refused = mentions("`" + std::string(text_of(name.value)) + "`") ||
-                            mentions("`" + text(name) + "`") || (is_wide && mentions("must be upgraded"));
-    if (!is_refused) others.push_back(text(name));
+                            mentions("`" + x509::text(name) + "`") ||
+                            (is_wide && mentions("must be upgraded"));
+    if (!is_refused) others.push_back(x509::text(name));
   }
   if (others.size() == leaf.names.size()) return "";
   if (!others.empty())
-    return "--name " + shell_word(joined(others, ",")) + " asks for the other names alone";
+    return "--name " + shell_argument(joined(others, ",")) + " asks for the other names alone";
   return "--name gives other names than a CSR has, and --usage client asks for a client's "
          "certificate";
 }
@@ -247,25 +252,26 @@ CommandResult<SigningResult> issue_x509(Client& client, const X509Params& params
   // The key is written first, so that no certificate is issued for a key that is lost.
   if (key)
     QUORATE_CHECK(home::write_file(key_path, key->pem.expose_text(), 0600, home::Existing::refuse));
-  const auto ask = [&](const statement::Statement& statement) {
-    return ask_for_x509(
+  const auto call = [&](const statement::Statement& statement) {
+    return request_x509(
         client, record, request, {statement, target, request.overwrite()},
         [&](Signed result) { return write_x509(client, std::move(result), request.overwrite()); });
   };
-  CommandResult<SigningResult> result = ask(requested);
-  if (const auto less =
-          !result && may_ask_again ? without_common_name(requested, result.error()) : std::nullopt) {
+  CommandResult<SigningResult> result = call(requested);
+  if (const auto less = !result && may_ask_again ? without_common_name(requested, result.error())
+                                                 : std::nullopt) {
     client.observer().warn("not taken over: CN=" + holder_of(requested)->common_name() +
                            ", which the profile does not allow a client; asking without it");
     QUORATE_TRY(const statement::Statement again,
                 statement_for(record, request, statement::kind_for(*less), *less));
-    result = ask(again);
+    result = call(again);
   }
   if ((result && !request.save) || waits_for_approval(result)) {
     QUORATE_TRY(const x509::Validity wanted, x509_validity(params.validity, requested.not_before));
     remember_lifetime(client.observer(), target, wanted, *validity_of(requested));
   }
-  if (waits_for_approval(result)) result.error().next += " with -o " + shell_word(target.string());
+  if (waits_for_approval(result))
+    result.error().next += " with -o " + shell_argument(target.string());
   if (!key) return result;
   if (result || waits_for_approval(result)) {
     if (!new_key.is_quiet) client.observer().warn("its new key is " + display(key_path));
@@ -310,7 +316,8 @@ CommandResult<Signed> write_x509(Client& client, Signed result, Overwrite overwr
     QUORATE_TRY(const std::vector<Bytes> all, with_whole_chain(client, result));
     QUORATE_TRY(content, x509::pkcs7_of(all));
   } else {
-    QUORATE_TRY(const std::vector<Bytes> behind, chain_behind(client, result.record, result.signature));
+    QUORATE_TRY(const std::vector<Bytes> behind,
+                chain_behind(client, result.record, result.signature));
     if (!behind.empty())
       client.observer().warn(display(result.target) +
                              " is DER, which has no room for the chain: `quorate root show " +
@@ -324,7 +331,7 @@ CommandResult<Signed> write_x509(Client& client, Signed result, Overwrite overwr
 CommandError with_x509_advice(CommandError error, const statement::Statement& statement) {
   const auto* leaf = std::get_if<x509::Leaf>(&statement.body);
   if (leaf == nullptr || error.code == "pending") return error;
-  const std::string advice = way_to_ask_for_less(error, *leaf);
+  const std::string advice = narrower_request_hint(error, *leaf);
   if (!advice.empty()) error.next += "; with `x509-cert`, " + advice;
   return error;
 }

@@ -23,7 +23,7 @@ struct X509Params {
 struct NewKeyParams {
   std::string type = {};  // as x509::make_key() reads it
   // Called once, for PKCS#12 alone, before anything is signed.
-  std::function<CommandResult<key_file::Wiped>()> passphrase = {};
+  std::function<CommandResult<keys::Wiped>()> passphrase = {};
   bool is_quiet = false;  // do not tell the observer where the key is
 };
 

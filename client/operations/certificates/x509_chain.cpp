@@ -23,27 +23,27 @@ namespace {
 constexpr std::size_t parent_file_limit = std::size_t{1024} * 1024;
 
 struct ChainAnswers {
-  HeldChain newest;
+  StoredChain newest;
   std::size_t members = 0;  // of the record, that answered
   std::size_t all = 0;
 };
 
-ChainAnswers ask_for_chain(const Client& client, driver::ConnectedNodes& connected,
-                           const std::vector<nodes::Node>& targets,
+ChainAnswers request_chain(const Client& client, rpc::ConnectedNodes& connected,
+                           const std::vector<home::Node>& targets,
                            const ceremony::EpochRecord& record) {
   const statement::RootId id = record.root_id();
   const auto holdings =
       connected.held(targets, {std::string(x509::chain_type), Bytes(id.begin(), id.end())});
   ChainAnswers out;
   for (std::size_t i = 0; i < targets.size(); ++i) {
-    const Result<nodes::Holding>& holding = holdings[i];
+    const Result<home::TrustDocument>& holding = holdings[i];
     // A release that does not know the type holds none.
     if (!holding && holding.error().code != Code::unknown_kind) continue;
     ++out.all;
     if (record.members.find(targets[i].identity) != nullptr) ++out.members;
     if (!holding || !holding->envelope) continue;
     auto verified = x509::verify_chain(holding->envelope->payload, record.public_key(),
-                                   now_s() + statement::clock_skew_s);
+                                       now_s() + statement::clock_skew_s);
     if (!verified) {
       client.observer().warn("what " + targets[i].name + " gives is no chain of " + record.root +
                              ": " + verified.error().message);
@@ -54,23 +54,23 @@ ChainAnswers ask_for_chain(const Client& client, driver::ConnectedNodes& connect
   return out;
 }
 
-driver::Milliseconds chain_wait(const Client& client) {
-  return std::min(client.options().timeout(), driver::Milliseconds(2000));
+rpc::Milliseconds chain_wait(const Client& client) {
+  return std::min(client.options().timeout(), rpc::Milliseconds(2000));
 }
 
 // Does not wait for more than a threshold of members, so that one that hangs delays no certificate.
 CommandResult<ChainAnswers> glance_at_chain(Client& client, const ceremony::EpochRecord& record) {
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  driver::ConnectedNodes connected(*quorum, client.options().timeout());
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
+  rpc::ConnectedNodes connected(*quorum, client.options().timeout());
   connected.be_content_with(record.members.threshold);
-  std::vector<nodes::Node> members = connected.all();
-  std::erase_if(members, [&](const nodes::Node& node) {
+  std::vector<home::Node> members = connected.all();
+  std::erase_if(members, [&](const home::Node& node) {
     return record.members.find(node.identity) == nullptr;
   });
-  return ask_for_chain(client, connected, members, record);
+  return request_chain(client, connected, members, record);
 }
 
-std::uint64_t self_signed_end(const CommandResult<HeldCertificate>& own) {
+std::uint64_t self_signed_end(const CommandResult<StoredCertificate>& own) {
   return own ? own->validity.valid_before : 0;
 }
 
@@ -85,9 +85,11 @@ CommandResult<Signature> sign_as_administrator(Client& client, const ceremony::E
 }
 
 // A parent often answers a renewal with the new certificate alone, and its own end still counts.
-x509::Chain with_held_parents(x509::Chain chain, const HeldChain& stored_chain,
-                              const x509::Issuer& issuer) {
-  if (chain.certificates.size() != 1 || !stored_chain || stored_chain->chain.certificates.size() < 2) return chain;
+x509::Chain with_stored_parents(x509::Chain chain, const StoredChain& stored_chain,
+                                const x509::Issuer& issuer) {
+  if (chain.certificates.size() != 1 || !stored_chain ||
+      stored_chain->chain.certificates.size() < 2)
+    return chain;
   x509::Chain whole = stored_chain->chain;
   whole.certificates.front() = chain.certificates.front();
   return x509::check_chain(whole, issuer) ? whole : chain;
@@ -102,8 +104,9 @@ CommandResult<Done> check_chain_is_valid(const x509::Chain& chain) {
       return usage(which + " ended on " + statement::utc(certificate.validity.valid_before),
                    "give the one that is valid now");
     if (certificate.validity.valid_after > now + statement::clock_skew_s)
-      return usage(which + " is valid only from " + statement::utc(certificate.validity.valid_after),
-                   "run the command again then: servers get the chain at once");
+      return usage(
+          which + " is valid only from " + statement::utc(certificate.validity.valid_after),
+          "run the command again then: servers get the chain at once");
   }
   return Done{};
 }
@@ -134,13 +137,14 @@ void warn_of_chain(Client& client, const ceremony::EpochRecord& record, const x5
 
 }  // namespace
 
-CommandResult<HeldChain> fetch_x509_chain(Client& client, const ceremony::EpochRecord& record,
-                                          driver::Milliseconds timeout) {
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  driver::ConnectedNodes connected(*quorum, timeout);
-  ChainAnswers responses = ask_for_chain(client, connected, connected.all(), record);
+CommandResult<StoredChain> fetch_x509_chain(Client& client, const ceremony::EpochRecord& record,
+                                            rpc::Milliseconds timeout) {
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
+  rpc::ConnectedNodes connected(*quorum, timeout);
+  ChainAnswers responses = request_chain(client, connected, connected.all(), record);
   // With --nodes, the word of all that were named is enough.
-  const bool have_all_named = !client.options().nodes.empty() && responses.all == connected.all().size();
+  const bool have_all_named =
+      !client.options().nodes.empty() && responses.all == connected.all().size();
   if (responses.newest || have_all_named || responses.members >= record.members.threshold)
     return std::move(responses.newest);
   return command_error({Code::too_few_nodes, "too few members of " + record.root + " answer"},
@@ -148,12 +152,13 @@ CommandResult<HeldChain> fetch_x509_chain(Client& client, const ceremony::EpochR
 }
 
 CommandResult<x509::Ending> fetch_x509_ending(Client& client, const ceremony::EpochRecord& record,
-                                              driver::Milliseconds timeout) {
+                                              rpc::Milliseconds timeout) {
   QUORATE_TRY(const x509::Issuer issuer, x509_issuer(record));
   const auto own = fetch_x509_root(client, record, timeout);
   if (!own && own.error().code != name(Code::evidence_missing)) return Unexpected(own.error());
-  QUORATE_TRY(const HeldChain stored_chain, fetch_x509_chain(client, record, timeout));
-  return x509::ending_of(self_signed_end(own), issuer.terms, client.is_imported(record.root), stored_chain);
+  QUORATE_TRY(const StoredChain stored_chain, fetch_x509_chain(client, record, timeout));
+  return x509::ending_of(self_signed_end(own), issuer.terms, client.is_imported(record.root),
+                         stored_chain);
 }
 
 CommandResult<statement::Statement> fit_to_chain(Client& client,
@@ -216,23 +221,25 @@ x509::Validity wanted_validity(const Path& file, const x509::Validity& granted) 
   std::string_view rest = text;
   if (whole_number(take_until(rest, ' ')) != granted.valid_before) return granted;
   const auto lifetime_s = whole_number<std::uint32_t>(take_until(rest, '\n'));
-  return lifetime_s ? x509::Validity{granted.valid_after, granted.valid_after + *lifetime_s} : granted;
+  return lifetime_s ? x509::Validity{granted.valid_after, granted.valid_after + *lifetime_s}
+                    : granted;
 }
 
 // The signers are a threshold of the newest epoch, and have just answered.
 CommandResult<std::vector<Bytes>> chain_behind(Client& client, const ceremony::EpochRecord& record,
                                                const Signature& signature) {
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  driver::ConnectedNodes connected(*quorum, client.options().timeout());
-  std::vector<nodes::Node> signers = connected.all();
-  std::erase_if(signers, [&](const nodes::Node& node) {
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
+  rpc::ConnectedNodes connected(*quorum, client.options().timeout());
+  std::vector<home::Node> signers = connected.all();
+  std::erase_if(signers, [&](const home::Node& node) {
     return std::ranges::count(signature.signers, node.name, &NodeOutcome::node) == 0;
   });
-  ChainAnswers responses = ask_for_chain(client, connected, signers, record);
+  ChainAnswers responses = request_chain(client, connected, signers, record);
   if (responses.all < signature.signers.size()) {
     QUORATE_TRY(responses.newest, fetch_x509_chain(client, record, client.options().timeout()));
   }
-  if (!responses.newest || responses.newest->chain.certificates.empty()) return std::vector<Bytes>();
+  if (!responses.newest || responses.newest->chain.certificates.empty())
+    return std::vector<Bytes>();
   QUORATE_TRY(const x509::Certificate certificate,
               x509::read_certificate(
                   x509::assemble(signature.to_be_signed, record.public_key(), signature.bytes)));
@@ -242,8 +249,10 @@ CommandResult<std::vector<Bytes>> chain_behind(Client& client, const ceremony::E
 }
 
 CommandResult<Signed> write_with_chain(Client& client, Signed result, Overwrite overwrite) {
-  QUORATE_TRY(const std::vector<Bytes> behind, chain_behind(client, result.record, result.signature));
-  result.artifact = artifact_of(result.record, result.statement, result.signature) + x509::pem_of(behind);
+  QUORATE_TRY(const std::vector<Bytes> behind,
+              chain_behind(client, result.record, result.signature));
+  result.artifact =
+      artifact_of(result.record, result.statement, result.signature) + x509::pem_of(behind);
   return write_out(client.observer(), std::move(result), overwrite);
 }
 
@@ -258,7 +267,7 @@ CommandResult<Signed> request_parent(Client& client, const ceremony::EpochRecord
   CommandResult<Signature> signature =
       sign_as_administrator(client, record, statement, params.administrator_key);
   if (!signature && signature.error().code == "pending")
-    signature.error().next += " with -o " + shell_word(params.output.string());
+    signature.error().next += " with -o " + shell_argument(params.output.string());
   if (!signature) return Unexpected(signature.error());
   return write_out(
       client.observer(),
@@ -276,7 +285,7 @@ CommandResult<x509::Chain> read_chain_files(const ceremony::EpochRecord& record,
     const auto found = x509::documents_in(x509::certificate_label, bytes_of(*content));
     if (!found || found->empty())
       return usage(file + ": " +
-                   file_type::wrong_file(*content, file_type::Wanted::certificate)
+                   encoding::wrong_file(*content, encoding::FileType::certificate)
                        .value_or(found ? "there is no certificate in it" : found.error().message));
     all.insert(all.end(), found->begin(), found->end());
   }
@@ -291,8 +300,9 @@ CommandResult<PublishedChain> set_x509_chain(Client& client, const ceremony::Epo
   QUORATE_TRY(const x509::Issuer issuer, x509_issuer(record));
   if (const Status fits = x509::check_chain(chain, issuer); !fits)
     return usage(fits.error().message);
-  QUORATE_TRY(const HeldChain stored_chain, fetch_x509_chain(client, record, client.options().timeout()));
-  chain = with_held_parents(std::move(chain), stored_chain, issuer);
+  QUORATE_TRY(const StoredChain stored_chain,
+              fetch_x509_chain(client, record, client.options().timeout()));
+  chain = with_stored_parents(std::move(chain), stored_chain, issuer);
   QUORATE_CHECK(check_chain_is_valid(chain));
   if (!x509::intermediates(chain).empty()) warn_of_parent_trust(client, issuer);
   // Nobody has to approve again what too few members took the first time.
@@ -314,9 +324,10 @@ CommandResult<PublishedChain> publish_x509_chain(Client& client,
                                                  const statement::Statement& statement,
                                                  const Signature& signature) {
   note_others(client.observer(), signature);
-  const x509::SignedChain signed_chain{statement.root_id, statement.not_before, std::get<x509::Chain>(statement.body),
-                               signature.bytes};
-  QUORATE_TRY(const HeldChain stored_chain, fetch_x509_chain(client, record, client.options().timeout()));
+  const x509::SignedChain signed_chain{statement.root_id, statement.not_before,
+                                       std::get<x509::Chain>(statement.body), signature.bytes};
+  QUORATE_TRY(const StoredChain stored_chain,
+              fetch_x509_chain(client, record, client.options().timeout()));
   if (stored_chain && replaces(*stored_chain, signed_chain))
     return usage("another chain was set for " + record.root + " since this request was made",
                  "run `quorate root chain` anew, if this one is to replace it");
@@ -326,7 +337,8 @@ CommandResult<PublishedChain> publish_x509_chain(Client& client,
 }
 
 CommandResult<Done> publish_x509_chain_again(Client& client, const ceremony::EpochRecord& record) {
-  QUORATE_TRY(const HeldChain stored_chain, fetch_x509_chain(client, record, client.options().timeout()));
+  QUORATE_TRY(const StoredChain stored_chain,
+              fetch_x509_chain(client, record, client.options().timeout()));
   if (!stored_chain) return Done{};
   return publish_certificate(client, record, x509::chain_type, encode(*stored_chain));
 }

@@ -11,14 +11,14 @@
 
 namespace quorate::operations {
 
-using HeldChain = std::optional<x509::SignedChain>;
+using StoredChain = std::optional<x509::SignedChain>;
 
 // The newest that verifies, of those that the nodes hold; none if a threshold of members hold none.
-CommandResult<HeldChain> fetch_x509_chain(Client& client, const ceremony::EpochRecord& record,
-                                          driver::Milliseconds timeout);
+CommandResult<StoredChain> fetch_x509_chain(Client& client, const ceremony::EpochRecord& record,
+                                            rpc::Milliseconds timeout);
 // When what the root has signed stops verifying.
 CommandResult<x509::Ending> fetch_x509_ending(Client& client, const ceremony::EpochRecord& record,
-                                              driver::Milliseconds timeout);
+                                              rpc::Milliseconds timeout);
 
 // For the statement of a certificate: the same, or one that ends with the root's chain if that ends
 // first. Fails with `usage` if verifiers would refuse it under that chain. It changes nothing

@@ -46,9 +46,9 @@ CommandResult<Installed> read_installed(const Path& file) {
 
 CommandResult<ceremony::EpochRecord> root_that_signed(Client& client, const Installed& old,
                                                       const std::string& wanted) {
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
   QUORATE_CHECK(client.learn_roots(
-      driver::describe(*quorum, client.options().timeout(), driver::WaitPolicy::first_failure)));
+      rpc::describe(*quorum, client.options().timeout(), rpc::WaitPolicy::first_failure)));
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, client.roots());
   for (const ceremony::EpochRecord& record : roots) {
     if (record.terms.empty() || (!wanted.empty() && record.root != wanted) ||
@@ -75,15 +75,14 @@ struct RenewingRoots {
 CommandResult<RenewingRoots> renewing_roots(Client& client, const Installed& old,
                                             const std::string& wanted) {
   const CommandResult<ceremony::EpochRecord> named = root_that_signed(client, old, wanted);
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
   if (named && !wanted.empty()) return RenewingRoots{*named, std::nullopt};
   if (named) return RenewingRoots{*named, SuccessorQuery(client, *quorum, *named).finish()};
   if (wanted.empty()) return Unexpected(named.error());
   const CommandResult<ceremony::EpochRecord> signer = root_that_signed(client, old, "");
   if (!signer) return Unexpected(named.error());
   const std::optional<AgreedSuccessor> agreed = named_successor(
-      *signer,
-      driver::describe(*quorum, client.options().timeout(), driver::WaitPolicy::first_failure));
+      *signer, rpc::describe(*quorum, client.options().timeout(), rpc::WaitPolicy::first_failure));
   if (agreed && agreed->by == wanted) {
     QUORATE_TRY(ceremony::EpochRecord next, client.root(wanted));
     if (next.root_id() == agreed->id) return RenewingRoots{*signer, std::move(next)};
@@ -119,23 +118,24 @@ class ReadOnlyLists final : public revocation::ListHome {
 // To the nodes a renewal is a new certificate, so without this check a timer would undo a revocation.
 CommandResult<Done> refuse_revoked(Client& client, const ceremony::EpochRecord& issuer,
                                    const Installed& old) {
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, client.roots());
   const std::string entry = statement::entry_value({issuer.root_id(), old.certificate.serial});
-  driver::ConnectedNodes connected(*quorum, client.options().timeout());
+  rpc::ConnectedNodes connected(*quorum, client.options().timeout());
   ReadOnlyLists stored(client);
   for (const ceremony::EpochRecord& record : roots) {
     if (!fits_purpose(statement::Kind::revocation, record.purpose)) continue;
     const statement::RootId& list_root = record.root_id();
     revocation::ListExchange exchange(connected, stored, {{list_root, record.public_key()}});
     QUORATE_CHECK(exchange.fetch());
-    const auto answered = std::ranges::count_if(connected.all(), [&](const nodes::Node& node) {
+    const auto answered = std::ranges::count_if(connected.all(), [&](const home::Node& node) {
       const revocation::Shown& node_state = exchange.shown(node, list_root);
-      return !node_state.problem && std::ranges::all_of(node_state.newest, [&](const statement::Hash& hash) {
-        return exchange.lists().has(list_root, hash);
-      });
+      return !node_state.problem &&
+             std::ranges::all_of(node_state.newest, [&](const statement::Hash& hash) {
+               return exchange.lists().has(list_root, hash);
+             });
     });
-    const revocation::Ends ends =
+    const statement::EntryExpiry ends =
         exchange.lists().entries(list_root).find(statement::RevocationType::person, entry);
     const bool has_current_list = std::ranges::any_of(
         exchange.lists().newest(list_root),
@@ -186,7 +186,8 @@ CommandResult<Done> replace_certificate(Client& client, Installed old, const Sig
   const ssh::PublicKey root = result.record.public_key();
   if (signer != root) old.after = x509::without_chain(old.after, signer);
   const Bytes der = x509::assemble(result.signature.to_be_signed, root, result.signature.bytes);
-  QUORATE_TRY(const std::vector<Bytes> behind, chain_behind(client, result.record, result.signature));
+  QUORATE_TRY(const std::vector<Bytes> behind,
+              chain_behind(client, result.record, result.signature));
   QUORATE_TRY(const std::string content, x509::with_successor(old, der, behind, root));
   if (old.is_der && !behind.empty()) {
     client.observer().warn(display(old.file) +
@@ -200,13 +201,12 @@ CommandResult<Done> replace_certificate(Client& client, Installed old, const Sig
 
 CommandResult<Done> run_then(const std::string& command, const Path& file) {
   const OpenFile errors(::fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0));
-  process::Spawning spawning;
+  os::Spawning spawning;
   spawning.give_no_input();
   spawning.give(errors, STDOUT_FILENO);  // ours is for the result
   pid_t child = -1;
-  const int ended = spawning.run({"/bin/sh", "-c", command}, child) == 0
-                        ? process::wait_for(child).value_or(-1)
-                        : -1;
+  const int ended =
+      spawning.run({"/bin/sh", "-c", command}, child) == 0 ? os::wait_for(child).value_or(-1) : -1;
   if (ended != 0) {
     const std::string how =
         WIFEXITED(ended) ? "ended with " + std::to_string(WEXITSTATUS(ended)) : "did not finish";
@@ -225,7 +225,7 @@ CommandResult<std::uint64_t> renewal_time(const Observer& observer, const x509::
       validity.valid_before - std::min(validity.valid_after, validity.valid_before);
   if (before.empty()) return validity.valid_before - lifetime_s / 3;
   QUORATE_TRY(const std::uint64_t ahead_s, parse_days(before, 366));
-  if (ahead_s + statement::longest_backdating_s >= lifetime_s)
+  if (ahead_s + statement::max_backdating_s >= lifetime_s)
     observer.warn("warning: --before " + before +
                   " covers this certificate's whole life, so every run renews it");
   return validity.valid_before - std::min(ahead_s, lifetime_s);
@@ -242,17 +242,17 @@ bool has_outdated_chain(Client& client, const Installed& old) {
       used.certificates.empty() ? UINT64_MAX : common_validity(used).valid_before;
   if (end_s >= old.certificate.validity.valid_before) return false;
   const auto record = root_that_signed(client, old, "");
-  const CommandResult<HeldChain> stored_chain =
+  const CommandResult<StoredChain> stored_chain =
       record ? fetch_x509_chain(client, *record, client.options().timeout())
              : Unexpected(record.error());
   if (stored_chain && *stored_chain) {
-    const x509::Chain next{x509::certificates_behind(
-        x509::with_chain(old.after, x509::intermediates((*stored_chain)->chain), record->public_key()))};
+    const x509::Chain next{x509::certificates_behind(x509::with_chain(
+        old.after, x509::intermediates((*stored_chain)->chain), record->public_key()))};
     if (common_validity(x509::Chain{x509::intermediates(next)}).valid_before > end_s) return true;
   }
-  client.observer().warn("warning: the chain in " + display(old.file) + " ends first, on " +
-                         statement::utc(end_s) + ", and " +
-                         (stored_chain ? "the root has no longer one yet" : stored_chain.error().what));
+  client.observer().warn(
+      "warning: the chain in " + display(old.file) + " ends first, on " + statement::utc(end_s) +
+      ", and " + (stored_chain ? "the root has no longer one yet" : stored_chain.error().what));
   return false;
 }
 
@@ -260,7 +260,7 @@ bool has_outdated_chain(Client& client, const Installed& old) {
 x509::Validity lasting_like(const x509::Validity& old, std::uint64_t now) {
   const std::uint64_t lifetime_s = old.valid_before - std::min(old.valid_after, old.valid_before);
   const std::uint64_t odd_s = lifetime_s % 3600;
-  const bool is_backdating = lifetime_s > odd_s && odd_s <= statement::longest_backdating_s;
+  const bool is_backdating = lifetime_s > odd_s && odd_s <= statement::max_backdating_s;
   const std::uint64_t after = now - std::max(backdate_s, is_backdating ? odd_s : 0);
   return {after, after + lifetime_s};
 }
@@ -281,14 +281,14 @@ CommandResult<x509::Successor> whole_successor(const Observer& observer, const I
   if (!next) return usage(display(old.file) + ": " + next.error().message);
   if (!next->lost.empty()) {
     std::string flags;
-    for (const std::string& field : next->lost) flags += " --drop " + shell_word(field);
+    for (const std::string& field : next->lost) flags += " --drop " + shell_argument(field);
     return usage(
         display(old.file) + " is not renewed, because it would lose: " + joined(next->lost),
         "if no peer relies on that, add" + flags);
   }
   for (const std::string& field : changes.dropped) {
     if (std::ranges::count(next->left_out, field) == 0)
-      observer.warn("there is no " + shell_word(printable(field)) + " to drop");
+      observer.warn("there is no " + shell_argument(printable(field)) + " to drop");
   }
   if (!next->left_out.empty()) observer.warn("not taken over: " + joined(next->left_out));
   return *std::move(next);
@@ -406,7 +406,8 @@ CommandResult<RenewalResult> renew_x509(Client& client, const X509Params& params
     if (!renewal.then.empty())
       QUORATE_CHECK(home::write_file(then_marker(file), "", 0644, home::Existing::replace));
     QUORATE_CHECK(replace_certificate(client, old, result, roots.signer.public_key()));
-    QUORATE_TRY(const x509::Validity wanted, next_validity(params, old, result.statement.not_before));
+    QUORATE_TRY(const x509::Validity wanted,
+                next_validity(params, old, result.statement.not_before));
     remember_lifetime(client.observer(), file, wanted, *validity_of(result.statement));
     if (!sync_file(folder)) return cannot("sync", file.parent_path());
   }

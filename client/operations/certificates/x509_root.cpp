@@ -46,7 +46,8 @@ std::vector<NodeOutcome> try_other_shares(const Client& client, const ceremony::
     }
     const CommandError& reason = signature.error();
     const auto own = std::ranges::find(reason.nodes, node, &NodeOutcome::node);
-    failed.push_back(own == reason.nodes.end() ? NodeOutcome{node, reason.code, reason.what} : *own);
+    failed.push_back(own == reason.nodes.end() ? NodeOutcome{node, reason.code, reason.what}
+                                               : *own);
   }
   return failed;
 }
@@ -56,10 +57,10 @@ x509::Ending compare_with_real_end(Client& client, const ceremony::EpochRecord& 
                                    const x509::Validity& validity) {
   const CommandResult<x509::Issuer> issuer = x509_issuer(record);
   if (!issuer) return {};
-  const HeldChain stored_chain =
+  const StoredChain stored_chain =
       fetch_x509_chain(client, record, client.options().timeout()).value_or(std::nullopt);
-  const x509::Ending real =
-      x509::ending_of(validity.valid_before, issuer->terms, client.is_imported(record.root), stored_chain);
+  const x509::Ending real = x509::ending_of(validity.valid_before, issuer->terms,
+                                            client.is_imported(record.root), stored_chain);
   if (real.of == x509::Ending::Of::own || validity == issuer->terms.validity) return real;
   client.observer().warn(
       "WARNING: this renews only the quorum's self-signed certificate of " + record.root +
@@ -100,17 +101,18 @@ CommandResult<x509::Issuer> x509_issuer(const ceremony::EpochRecord& record) {
   return issuer;
 }
 
-CommandResult<HeldCertificate> fetch_x509_root(Client& client, const ceremony::EpochRecord& record,
-                                               driver::Milliseconds timeout) {
+CommandResult<StoredCertificate> fetch_x509_root(Client& client,
+                                                 const ceremony::EpochRecord& record,
+                                                 rpc::Milliseconds timeout) {
   QUORATE_TRY(const x509::Issuer issuer, x509_issuer(record));
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  HeldCertificate best;
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
+  StoredCertificate best;
   std::size_t answered = 0;
   for (const auto& [node, holding] :
-       ask_what_is_held(*quorum,
-                        {std::string(x509::certificate_type),
-                         Bytes(record.root_id().begin(), record.root_id().end())},
-                        timeout)) {
+       query_trust_documents(*quorum,
+                             {std::string(x509::certificate_type),
+                              Bytes(record.root_id().begin(), record.root_id().end())},
+                             timeout)) {
     if (holding && record.members.find(node.identity) != nullptr) ++answered;
     if (!holding || !holding->envelope) continue;
     const auto stored = x509::verify_root_certificate(holding->envelope->payload, issuer);
@@ -149,7 +151,7 @@ CommandResult<X509RootResult> certify_x509_root(Client& client, const ceremony::
               new_statement(record, {statement::Kind::x509_root, "", saved_life_s, body, now}));
   Credentials credentials;
   QUORATE_TRY(credentials.key, client.home().administrator_key(params.administrator_key));
-  QUORATE_TRY(const request::Request request, make_request(client, statement, credentials));
+  QUORATE_TRY(const statement::Request request, make_request(client, statement, credentials));
   const CommandResult<Signature> signature = sign(client, record, statement, request, std::nullopt);
   if (!signature) return Unexpected(for_administrators(signature.error(), params.output));
   if (!params.output) return publish_x509_root(client, record, {request, statement}, *signature);
@@ -166,7 +168,7 @@ CommandResult<CertifiedX509Root> publish_x509_root(Client& client,
                                                    const Signature& signature) {
   note_others(client.observer(), signature);
   const std::vector<NodeOutcome> not_signed = try_other_shares(client, record, loaded, signature);
-  HeldCertificate newest{
+  StoredCertificate newest{
       x509::assemble(signature.to_be_signed, record.public_key(), signature.bytes),
       std::get<x509::RootCertificate>(loaded.statement.body).validity};
   const auto stored = fetch_x509_root(client, record, client.options().timeout());
@@ -194,20 +196,22 @@ CommandResult<Done> check_all_shares_signed(const CertifiedX509Root& root) {
 
 CommandError for_administrators(CommandError reason, const std::optional<Path>& output) {
   if (reason.code == "refused")
-    reason.next = "use --admin-key with a key that the members' node.toml lists as an administrator's";
-  if (reason.code == "pending" && output) reason.next += " with -o FILE: without that it is published";
+    reason.next =
+        "use --admin-key with a key that the members' node.toml lists as an administrator's";
+  if (reason.code == "pending" && output)
+    reason.next += " with -o FILE: without that it is published";
   return reason;
 }
 
 CommandResult<Done> publish_certificate(Client& client, const ceremony::EpochRecord& record,
                                         std::string_view type, const Bytes& certificate) {
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
   std::vector<home::RosterNode> members;
   for (const auto& link : quorum->links()) {
     if (record.members.find(link->node().identity) != nullptr) members.push_back(link->node());
   }
   std::size_t accepted_count = 0;
-  for (const auto& [node, newest] : driver::publish(
+  for (const auto& [node, newest] : rpc::publish(
            *quorum, members, {std::string(type), certificate, {}}, client.options().timeout())) {
     if (newest) {
       ++accepted_count;
@@ -222,8 +226,8 @@ CommandResult<Done> publish_certificate(Client& client, const ceremony::EpochRec
   if (accepted_count >= needed) return Done{};
   return command_error(
       {Code::too_few_nodes, "too few members took the certificate of " + record.root + ": " +
-                                std::to_string(accepted_count) + " of the " + std::to_string(needed) +
-                                " that are needed"},
+                                std::to_string(accepted_count) + " of the " +
+                                std::to_string(needed) + " that are needed"},
       "run the command again when more answer, or write the certificate to a file with -o FILE");
 }
 

@@ -11,14 +11,15 @@ namespace quorate::operations {
 // Fails with `usage` for a root of another purpose, or one without a subject and a scope.
 CommandResult<x509::Issuer> x509_issuer(const ceremony::EpochRecord& record);
 
-struct HeldCertificate {
+struct StoredCertificate {
   Bytes der;
   x509::Validity validity;
 };
 // The certificate that lasts longest, of those that the nodes hold and that verify. Fails with
 // `evidence_missing` if a threshold of members hold none.
-CommandResult<HeldCertificate> fetch_x509_root(Client& client, const ceremony::EpochRecord& record,
-                                               driver::Milliseconds timeout);
+CommandResult<StoredCertificate> fetch_x509_root(Client& client,
+                                                 const ceremony::EpochRecord& record,
+                                                 rpc::Milliseconds timeout);
 
 struct CertifiedX509Root {
   ceremony::EpochRecord record;

@@ -50,7 +50,7 @@ CommandError too_few_apply(const std::string& title, const std::string& retry,
 
 }  // namespace
 
-ChangeSession::ChangeSession(Client& client, driver::NodeConnections& quorum,
+ChangeSession::ChangeSession(Client& client, rpc::NodeConnections& quorum,
                              ceremony::EpochRecord root)
     : client_(client),
       quorum_(quorum),
@@ -59,17 +59,17 @@ ChangeSession::ChangeSession(Client& client, driver::NodeConnections& quorum,
       exchange_(nodes_, root_.root_id()) {}
 
 CommandResult<std::unique_ptr<ChangeSession>> ChangeSession::open(Client& client) {
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  driver::ConnectedNodes connected(*quorum, client.options().timeout());
-  std::vector<driver::NodeDescription> answers;
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
+  rpc::ConnectedNodes connected(*quorum, client.options().timeout());
+  std::vector<rpc::NodeDescription> answers;
   if (!client.followed_root()) QUORATE_CHECK(client.survey(connected, &answers));
   const std::optional<ceremony::EpochRecord> root = client.followed_root();
   if (!root) {
     CommandError silent = command_error({Code::too_few_nodes,
                                          "too few nodes answer that share their people and policy"})
                               .value();
-    for (const driver::NodeDescription& answer : answers) {
-      if (const auto reason = why_roots_are_hidden(answer)) silent.nodes.push_back(*reason);
+    for (const rpc::NodeDescription& answer : answers) {
+      if (const auto reason = hidden_roots_reason(answer)) silent.nodes.push_back(*reason);
     }
     if (!silent.nodes.empty()) return Unexpected(std::move(silent));
     return usage("these nodes keep people and policy in their own files",
@@ -84,7 +84,7 @@ CommandResult<std::unique_ptr<ChangeSession>> ChangeSession::open(Client& client
 }
 
 CommandResult<Done> ChangeSession::check_enough_follow() const {
-  const auto is_member = [&](const nodes::Node& node) {
+  const auto is_member = [&](const home::Node& node) {
     return root_.members.find(node.identity) != nullptr;
   };
   if (std::ranges::count_if(exchange_.followers(), is_member) >= root_.members.threshold)
@@ -93,8 +93,8 @@ CommandResult<Done> ChangeSession::check_enough_follow() const {
       command_error({Code::too_few_nodes, "too few nodes show the shared people and policy"})
           .value();
   for (const auto& [node, reason] : exchange_.problems()) {
-    out.nodes.push_back(
-        {node_name(client_.roster(), node), std::string(name(reason.code)), printable(reason.message)});
+    out.nodes.push_back({node_name(client_.roster(), node), std::string(name(reason.code)),
+                         printable(reason.message)});
     if (reason.code == Code::requester_not_allowed)
       out = {Exit::refused, "refused", out.what, "ask an operator", out.nodes};
   }
@@ -103,8 +103,7 @@ CommandResult<Done> ChangeSession::check_enough_follow() const {
 
 // Nodes close connections that were idle while somebody read or edited; they open again by themselves.
 void ChangeSession::reconnect_after_pause() {
-  if (now_s() > std::exchange(connected_s_, now_s()) + 60)
-    quorum_.run_for(driver::Milliseconds(2000));
+  if (now_s() > std::exchange(connected_s_, now_s()) + 60) quorum_.run_for(rpc::Milliseconds(2000));
 }
 
 const changes::Heads& ChangeSession::fetch_heads(const std::vector<std::string>& names) {
@@ -125,19 +124,19 @@ CommandResult<const changes::Heads*> ChangeSession::fetch_all() {
 }
 
 std::string ChangeSession::fetch_policy() {
-  return setup::policy_of(fetch_heads({changes::policy_name}).of(changes::policy_name));
+  return policy::policy_of(fetch_heads({changes::policy_name}).of(changes::policy_name));
 }
 
-nodes::TakeSurvey ChangeSession::survey() {
-  return [this]() -> Result<nodes::Survey> {
-    CommandResult<nodes::Survey> snapshot = client_.survey(nodes_);
+home::TakeSnapshot ChangeSession::survey() {
+  return [this]() -> Result<home::QuorumSnapshot> {
+    CommandResult<home::QuorumSnapshot> snapshot = client_.survey(nodes_);
     if (!snapshot) return fail(Code::io, snapshot.error().what);
     return *std::move(snapshot);
   };
 }
 
 ChangeResult ChangeSession::judged(ChangeResult result) const {
-  const std::string id = result.request ? inbox::short_id(*result.request) : "";
+  const std::string id = result.request ? signing::short_id(*result.request) : "";
   const std::string title = result.request ? "change " + id : "nothing changes: what you ask for";
   const changes::ApprovalOutcome& outcome = result.outcome;
   if (!outcome.waiting.empty()) {
@@ -174,7 +173,7 @@ ChangeResult ChangeSession::judged(ChangeResult result) const {
 CommandResult<ChangeResult> ChangeSession::complete(const LoadedRequest& loaded) {
   reconnect_after_pause();
   std::optional<CommandError> unsigned_because;
-  const auto sign_change = [&](const request::Request& approved) -> Result<Bytes> {
+  const auto sign_change = [&](const statement::Request& approved) -> Result<Bytes> {
     CommandResult<Signature> signature =
         sign_as_it_is(client_, root_, loaded.statement, approved, std::nullopt);
     if (signature) return std::move(signature->bytes);
@@ -191,12 +190,12 @@ CommandResult<ChangeResult> ChangeSession::complete(const LoadedRequest& loaded)
 }
 
 // Only its own operator can make a node read a policy, so the others would keep a broken one waiting.
-CommandResult<Done> ChangeSession::check_own_node_takes(const request::Request& request) {
+CommandResult<Done> ChangeSession::check_own_node_takes(const statement::Request& request) {
   reconnect_after_pause();
   QUORATE_TRY(const ssh::Sshsig signature, ssh::Sshsig::parse_blob(request.evidence.front().data));
-  driver::InboxAsk ask = ask_about(statement::request_id(request.statement));
-  ask.approved = request::encode(request);
-  const auto responses = nodes_.ask_inboxes(own_nodes(client_, signature.key), ask);
+  rpc::InboxCall call = inbox_call_for(statement::request_id(request.statement));
+  call.approved = statement::encode(request);
+  const auto responses = nodes_.query_inboxes(own_nodes(client_, signature.key), call);
   const auto refuses = [](const auto& result) {
     return !result && result.error().code == Code::field_not_allowed;
   };
@@ -209,7 +208,7 @@ CommandResult<ChangeResult> ChangeSession::propose_one(const changes::Entries& e
                                                        const ProposalParams& params) {
   const Bytes payload = changes::encode(entries);
   QUORATE_TRY(const ssh::PublicKey own, operator_key(client_, params.key));
-  const std::uint64_t needed_until_s = now_s() + params.life_s / 3;
+  const std::uint64_t needed_until_s = now_s() + params.ttl_s / 3;
   for (const Proposal& same : waiting) {
     const statement::Change& change = change_in(same.loaded);
     if (change.payload != payload) continue;
@@ -224,10 +223,10 @@ CommandResult<ChangeResult> ChangeSession::propose_one(const changes::Entries& e
       {format_change(entries, exchange_.known().heads(), root_.members.threshold), "propose",
        params.is_confirmed, params.is_input_read}));
   QUORATE_TRY(statement::Statement statement,
-              new_statement(root_, {statement::Kind::change, "", params.life_s,
+              new_statement(root_, {statement::Kind::change, "", params.ttl_s,
                                     statement::Change{own.blob(), payload}}));
   QUORATE_TRY(const Path key, client_.home().approver_key(params.key));
-  QUORATE_TRY(request::Request request, make_request(client_, statement, {key}));
+  QUORATE_TRY(statement::Request request, make_request(client_, statement, {key}));
   if (entries.front().type == changes::EntryType::policy)
     QUORATE_CHECK(check_own_node_takes(request));
   return complete({std::move(request), std::move(statement)});
@@ -244,7 +243,7 @@ CommandResult<ChangeResults> ChangeSession::propose(changes::Entries drafts,
     for (const changes::Entry& entry :
          changes::decode(change_in(proposal.loaded).payload).value_or(changes::Entries())) {
       if (entry.number == heads.of(entry.name).number + 1)
-        awaited[entry.name] = inbox::short_id(proposal.summary.id);
+        awaited[entry.name] = signing::short_id(proposal.summary.id);
     }
   }
   std::vector<std::string> unchanged;
@@ -288,10 +287,12 @@ CommandResult<ChangeResults> ChangeSession::propose(changes::Entries drafts,
 CommandResult<std::vector<ChangeSession::Proposal>> ChangeSession::proposals(
     const std::string& digits) {
   std::vector<Proposal> found;
-  for (inbox::Summary& summary : changes::list_proposals(nodes_, exchange_, root_, digits)) {
-    std::optional<request::Request> request = changes::find_proposal(nodes_, exchange_, summary.id);
+  for (signing::PendingSummary& summary :
+       changes::list_proposals(nodes_, exchange_, root_, digits)) {
+    std::optional<statement::Request> request =
+        changes::find_proposal(nodes_, exchange_, summary.id);
     Result<statement::Statement> statement =
-        statement::decode(request.value_or(request::Request()).statement);
+        statement::decode(request.value_or(statement::Request()).statement);
     if (statement && statement->root_id == root_.root_id())
       found.push_back({std::move(summary), {*std::move(request), *std::move(statement)}});
   }
@@ -306,9 +307,9 @@ CommandResult<ChangeResult> ChangeSession::approve(const Proposal& proposal,
   QUORATE_CHECK(changes::check(entries));
   const changes::Heads& heads = fetch_heads(names_in(entries));
   QUORATE_TRY(const ssh::PublicKey own, operator_key(client_, params.key));
-  for (const inbox::Declined& refusal : proposal.summary.declined)
+  for (const wire::Declined& refusal : proposal.summary.declined)
     client_.observer().warn(printable(refusal.person) + " has declined the change " +
-                            inbox::short_id(proposal.summary.id) + ": " +
+                            signing::short_id(proposal.summary.id) + ": " +
                             utf8::printable(refusal.reason));
   if (own_nodes(client_, own).empty())
     client_.observer().warn("your own node does not answer, and only it counts your approval");
@@ -320,19 +321,20 @@ CommandResult<ChangeResult> ChangeSession::approve(const Proposal& proposal,
       "The key " + ssh::PublicKey::fingerprint_of_blob(change.proposer) +
       ", which too few nodes know,");
   ApprovalParams approval_params = params;
-  approval_params.screen = proposer + " proposes the change " + inbox::short_id(proposal.summary.id) + ":\n" +
-                 format_change(entries, heads, root_.members.threshold);
+  approval_params.screen = proposer + " proposes the change " +
+                           signing::short_id(proposal.summary.id) + ":\n" +
+                           format_change(entries, heads, root_.members.threshold);
   QUORATE_CHECK(add_approval(client_, approval_params, loaded));
   return complete(loaded);
 }
 
-std::vector<nodes::Node> own_nodes(const Client& client, const ssh::PublicKey& key) {
-  std::vector<nodes::Node> own;
+std::vector<home::Node> own_nodes(const Client& client, const ssh::PublicKey& key) {
+  std::vector<home::Node> own;
   for (const auto& [identity, details] : client.node_details()) {
     if (std::ranges::count(details.operator_keys, key.fingerprint()) > 0)
       own.push_back({node_name(client.roster(), identity), identity});
   }
-  const auto is_of_another = [&](const nodes::Node& node) {
+  const auto is_of_another = [&](const home::Node& node) {
     const home::RosterNode* const known = client.roster().find(node.identity);
     return known == nullptr || known->operator_name != client.defaults().name;
   };

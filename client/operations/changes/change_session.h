@@ -14,12 +14,12 @@ namespace quorate::operations {
 struct ProposalParams {
   std::optional<Path> key = {};  // the operator's; else as for an approval
   bool is_confirmed = false;
-  bool is_input_read = false;               // as in Question
-  std::uint64_t life_s = 3 * saved_life_s;  // how long the change waits for approvals
+  bool is_input_read = false;              // as in Question
+  std::uint64_t ttl_s = 3 * saved_life_s;  // how long the change waits for approvals
 };
 
 struct ChangeResult {
-  std::optional<inbox::Id> request;  // none: the nodes had such a change already
+  std::optional<signing::PendingId> request;  // none: the nodes had such a change already
   std::vector<std::string> names;
   changes::ApprovalOutcome outcome = {};
   // Why nobody may rely on it yet: `pending` or `too_few_holders`.
@@ -49,7 +49,7 @@ class ChangeSession {
   CommandResult<ChangeResults> propose(changes::Entries drafts, const ProposalParams& params);
 
   struct Proposal {
-    inbox::Summary summary;
+    signing::PendingSummary summary;
     LoadedRequest loaded;  // without approvals
   };
   // The changes in the inboxes whose request ids begin with `digits`. Without digits, the unsigned ones.
@@ -60,27 +60,27 @@ class ChangeSession {
   CommandResult<ChangeResult> complete(const LoadedRequest& loaded);
 
  private:
-  ChangeSession(Client& client, driver::NodeConnections& quorum, ceremony::EpochRecord root);
+  ChangeSession(Client& client, rpc::NodeConnections& quorum, ceremony::EpochRecord root);
 
   void reconnect_after_pause();
-  nodes::TakeSurvey survey();
-  CommandResult<Done> check_own_node_takes(const request::Request& request);
+  home::TakeSnapshot survey();
+  CommandResult<Done> check_own_node_takes(const statement::Request& request);
   CommandResult<ChangeResult> propose_one(const changes::Entries& entries,
                                           const std::vector<Proposal>& waiting,
                                           const ProposalParams& params);
   ChangeResult judged(ChangeResult result) const;
 
   Client& client_;
-  driver::NodeConnections& quorum_;
+  rpc::NodeConnections& quorum_;
   ceremony::EpochRecord root_;
-  driver::ConnectedNodes nodes_;
+  rpc::ConnectedNodes nodes_;
   changes::ChangeExchange exchange_;
   std::map<std::string, changes::Hash> seen_heads_;  // as the caller first saw them
   std::uint64_t connected_s_ = now_s();
 };
 
 // The nodes that call this key their operator's. A hostile one may be among them.
-std::vector<nodes::Node> own_nodes(const Client& client, const ssh::PublicKey& key);
+std::vector<home::Node> own_nodes(const Client& client, const ssh::PublicKey& key);
 // The public half of the key that approves.
 CommandResult<ssh::PublicKey> operator_key(const Client& client, const std::optional<Path>& key);
 

@@ -76,8 +76,8 @@ CommandResult<Done> claim_name(ClientOptions options, const Token& token, const 
   const QuietObserver quiet;  // of an unknown client it would advise `quorate join`
   options.identity = std::make_shared<ed25519::SigningKey>(token.identity());
   QUORATE_TRY(Client client, Client::open(options, quiet));
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  driver::ConnectedNodes nodes(*quorum, options.timeout());
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
+  rpc::ConnectedNodes nodes(*quorum, options.timeout());
   QUORATE_CHECK(client.survey(nodes));
   changes::ChangeExchange exchange(nodes, token.link().followed_root);
   const Path file = claim_file(client.home(), token, name);
@@ -108,19 +108,20 @@ CommandResult<Done> claim_name(ClientOptions options, const Token& token, const 
     }
     return Unexpected(std::move(out));
   }
-  QUORATE_TRY(const Joined server, join({{options.home}, name, {}, card::Kind::server}, quiet));
+  QUORATE_TRY(const Joined server, join({{options.home}, name, {}, wire::CardKind::server}, quiet));
   const ssh::PublicKey& key = server.card.keys.front();
   const Bytes payload = changes::encode(
       exchange.known().heads().next({changes::claim_entry(name, key, server.card.identity)}));
   QUORATE_TRY(const statement::Statement statement,
-              new_statement(*root, {statement::Kind::change, "", usual_life_s,
+              new_statement(*root, {statement::Kind::change, "", default_lifetime_s,
                                     statement::Change{key.blob(), payload}}));
-  QUORATE_TRY(request::Request request, make_request(client, statement, {}));
-  QUORATE_CHECK(request::add(request, token.sign({statement::request_id(request.statement),
-                                                  statement.root_id,
-                                                  statement.not_before,
-                                                  statement.not_after,
-                                                  {}})));
+  QUORATE_TRY(statement::Request request, make_request(client, statement, {}));
+  QUORATE_CHECK(
+      statement::add_evidence(request, token.sign({statement::request_id(request.statement),
+                                                   statement.root_id,
+                                                   statement.not_before,
+                                                   statement.not_after,
+                                                   {}})));
   QUORATE_TRY(const Signature signature,
               sign_as_it_is(client, *root, statement, request, std::nullopt));
   QUORATE_CHECK(store_claim(file, root->root_id(), {payload, signature.ed25519()}));
@@ -216,7 +217,7 @@ CommandResult<Done> check_server(const ServerFiles& files, const EnrollParams& p
                      ? "make that folder, and run `ssh-keygen -A -f " + files.top.string() + "`"
                      : "install the SSH server, or run `ssh-keygen -A`");
   for (const std::string& service : params.tls_services) {
-    if (!layout::is_person_name(service) || service.ends_with(".service"))
+    if (!encoding::is_person_name(service) || service.ends_with(".service"))
       return usage("--tls takes the name of a service, such as nginx");
   }
   if (params.leaves_sshd) return Done{};
@@ -243,7 +244,7 @@ CommandResult<Enrolled> enroll(ClientOptions options, const Observer& observer,
   const std::string name = !params.name.empty()   ? params.name
                            : !before.name.empty() ? before.name
                                                   : short_host_name();
-  if (!layout::is_name(name))
+  if (!encoding::is_name(name))
     return usage("`" + printable(name) + "` can't be a server's name",
                  "give the invited name with --name, without the domain");
   // The home may know newer members than the token.

@@ -32,7 +32,7 @@ CommandResult<std::map<std::string, std::set<std::string>>> owners_of_keys(Clien
 CommandResult<std::set<std::string>> entries_of_people(
     const Client& client, const ListRoot& root,
     const std::vector<statement::RevocationEntry>& added) {
-  ToRevoke people{.targets = {}, .asks = false, .searches_first = true};
+  ToRevoke people{.targets = {}, .calls = false, .searches_first = true};
   for (const statement::RevocationEntry& entry : added) {
     if (entry.type == statement::RevocationType::person && !certificate_in(entry) &&
         !is_clock_mark(entry))
@@ -87,7 +87,7 @@ CommandResult<std::string> format_additions(Client& client, const WaitingRequest
     list.entries = changes::added_entries(list, stored_list->contents.entries);
   const bool is_replaced = !newest.empty() && newest.front()->contents.number >= list.number;
   if (is_replaced) {
-    const revocation::Entries& listed = root.lists->lists().entries(waiting.root.root_id());
+    const statement::Entries& listed = root.lists->lists().entries(waiting.root.root_id());
     // The same revocation ends a little earlier if it was proposed earlier.
     std::erase_if(list.entries, [&](const statement::RevocationEntry& entry) {
       const std::uint64_t until = listed.find(entry.type, entry.value).until;
@@ -99,7 +99,7 @@ CommandResult<std::string> format_additions(Client& client, const WaitingRequest
   if (is_replaced) {
     return rejection("list_replaced",
                      "another list was signed first, so the request " +
-                         inbox::short_id(waiting.summary.id) +
+                         signing::short_id(waiting.summary.id) +
                          " is void, and this is NOT revoked:\n" + text.substr(0, text.size() - 1),
                      "run `quorate revoke` for it again");
   }
@@ -117,8 +117,9 @@ CommandResult<Done> check_bundle_is_new(Client& client, const std::string& id,
                                         const Bytes& payload) {
   QUORATE_TRY(const statement::BundleContents bundle, statement::parse_bundle(payload));
   QUORATE_CHECK(follow_own_bundles(client));
-  QUORATE_TRY(const home::HeldTrust stored_trust, home::HeldTrust::open(client.home()));
-  if (stored_trust.newest_bundle() == nullptr || stored_trust.newest_bundle()->contents.version < bundle.version)
+  QUORATE_TRY(const home::TrustStore stored_trust, home::TrustStore::open(client.home()));
+  if (stored_trust.newest_bundle() == nullptr ||
+      stored_trust.newest_bundle()->contents.version < bundle.version)
     return Done{};
   // A new home's chain begins with the newest bundle, so it can't tell whether an older one is void.
   if (bundle.version < stored_trust.chain()->links().front().contents.version)
@@ -184,11 +185,11 @@ CommandResult<Done> warn_of_unrevoked(Client& client, const std::set<std::string
 }
 
 // A request that is ready still needs somebody to finish it.
-bool waits_for(const std::string& person, const inbox::Summary& summary) {
-  if (summary.state == inbox::State::signed_ ||
-      std::ranges::count(summary.declined, person, &inbox::Declined::person) > 0)
+bool waits_for(const std::string& person, const signing::PendingSummary& summary) {
+  if (summary.state == wire::PendingState::signed_ ||
+      std::ranges::count(summary.declined, person, &wire::Declined::person) > 0)
     return false;
-  return summary.state == inbox::State::ready ||
+  return summary.state == wire::PendingState::ready ||
          (summary.requester != person && std::ranges::count(summary.approved_by, person) == 0);
 }
 
@@ -198,7 +199,7 @@ CommandResult<Done> accept_at_own_nodes(
   QUORATE_TRY(const ssh::PublicKey key, operator_key(client, params.key));
   ClientOptions options = client.options();
   options.nodes.clear();
-  for (const nodes::Node& node : own_nodes(client, key)) options.nodes.push_back(node.name);
+  for (const home::Node& node : own_nodes(client, key)) options.nodes.push_back(node.name);
   if (options.nodes.empty())
     return command_error({Code::too_few_nodes,
                           "no node that answers has you as its operator, so your approval counts "
@@ -223,7 +224,7 @@ CommandResult<Done> accept_at_own_nodes(
 
 CommandResult<Approval> approve_jointly(Client& client, const WaitingRequest& waiting,
                                         ApprovalParams params) {
-  const std::string id = inbox::short_id(waiting.summary.id);
+  const std::string id = signing::short_id(waiting.summary.id);
   const std::string opening =
       waiting.summary.requester.value_or("Somebody") + " proposes, in the request " + id + ", ";
   if (const auto* const list =
@@ -241,11 +242,11 @@ CommandResult<Approval> approve_jointly(Client& client, const WaitingRequest& wa
   if (is_requester(waiting.loaded.request, own))
     return finish_jointly(client, waiting, waiting.loaded);
   LoadedRequest loaded = waiting.loaded;
-  if (waiting.summary.state == inbox::State::signed_) {
+  if (waiting.summary.state == wire::PendingState::signed_) {
     QUORATE_CHECK(add_approval(client, params, loaded));
   } else {
     QUORATE_TRY(const ApprovedAtNodes approved, approve_waiting(client, waiting, params));
-    if (approved.delivered.summary.state == inbox::State::waiting)
+    if (approved.delivered.summary.state == wire::PendingState::waiting)
       return rejection(
           "pending",
           "your approval is with the nodes, and the request " + id + " waits for more operators",
@@ -271,7 +272,7 @@ CommandResult<Approval> approve_by_id(Client& client, const std::string& digits,
   QUORATE_TRY(const auto found, session->proposals(waiting ? to_hex(waiting->summary.id) : digits));
   // Nobody would read what a single node has made up under those digits.
   if (found.size() == 1 &&
-      (waiting || !params.is_confirmed || digits.size() == 2 * sizeof(inbox::Id)))
+      (waiting || !params.is_confirmed || digits.size() == 2 * sizeof(signing::PendingId)))
     return as_approval(session->approve(found.front(), params));
   return rejection("unknown_request",
                    "the nodes do not agree on a request " + digits +
@@ -295,10 +296,10 @@ CommandResult<Done> approve_all(Client& client, const ApprovalParams& params,
     }
   }
   QUORATE_TRY(const std::vector<WaitingRequest> requests,
-              fetch_all_waiting(client, [&](const auto& root, inbox::Summary summary) {
+              fetch_all_waiting(client, [&](const auto& root, signing::PendingSummary summary) {
                 // Whoever had a list signed may withhold it.
-                if (root.purpose == "revocation" && summary.state == inbox::State::signed_)
-                  summary.state = inbox::State::ready;
+                if (root.purpose == "revocation" && summary.state == wire::PendingState::signed_)
+                  summary.state = wire::PendingState::ready;
                 return waits_for(me, summary);
               }));
   // The newest list comes first: it may repeat what a void one has, which then needs no report.

@@ -15,8 +15,8 @@ CommandResult<std::string> quorum_domain(const home::Home& home, const std::stri
     return usage("this home does not know your servers' domain",
                  "give it once, as in --domain corp.example");
   QUORATE_TRY(std::string domain,
-              setup::domain_as_typed(typed.empty() ? home::read_file(file, UINT8_MAX).value_or("")
-                                                   : typed));
+              policy::domain_as_typed(typed.empty() ? home::read_file(file, UINT8_MAX).value_or("")
+                                                    : typed));
   if (!typed.empty()) QUORATE_CHECK(home::write_file(file, domain, 0644, home::Existing::replace));
   return domain;
 }
@@ -32,9 +32,9 @@ CommandResult<home::QuorumLink> make_link(Client& client, const std::string& typ
   QUORATE_TRY(link.domain, quorum_domain(client.home(), typed_domain));
   // What one node's card claims must not spoil the link, so it has the nodes of `roster show`.
   QUORATE_TRY(const home::Roster written, home::load_roster(client.home().roster()));
-  QUORATE_TRY(const std::string text,
-              roster::hand_out(written, home::load_learned(client.home(), written),
-                               roster::Retired::left_out));
+  QUORATE_TRY(
+      const std::string text,
+      home::hand_out(written, home::load_learned(client.home(), written), home::Retired::left_out));
   QUORATE_TRY(const home::Roster handed_out, home::parse_roster(text, "the roster"));
   for (const home::RosterNode& node : handed_out.nodes) {
     const auto has_it = [&](const EpochRecord& root) {

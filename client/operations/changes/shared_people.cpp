@@ -21,8 +21,8 @@ namespace {
 CommandResult<Done> check_typed_names(const std::vector<std::string>& names) {
   std::set<std::string> seen;
   for (const std::string& name : names) {
-    if (!card::is_person_name(name))
-      return usage("`" + printable(name) + "` is no name: that has " + card::person_name_rule);
+    if (!wire::is_person_name(name))
+      return usage("`" + printable(name) + "` is no name: that has " + wire::person_name_rule);
     if (!seen.insert(name).second) return usage(name + " is named twice");
   }
   return Done{};
@@ -33,7 +33,7 @@ CommandResult<Done> check_groups_exist(const Client& client,
                                        const std::vector<std::string>& groups) {
   std::set<std::string> known;
   for (const auto& [node, details] : client.node_details()) {
-    for (const details::GroupDigest& group : details.groups) known.insert(group.name);
+    for (const wire::GroupDigest& group : details.groups) known.insert(group.name);
   }
   for (const std::string& group : groups) {
     if (!known.contains(group))
@@ -46,7 +46,7 @@ CommandResult<Done> check_groups_exist(const Client& client,
 CommandResult<Done> check_none_is_revoked(Client& client, const changes::Entries& drafts) {
   const CommandResult<ListRoot> root = fetch_lists(client, "");
   if (!root) return Done{};  // nodes refuse whoever is revoked in any case
-  const revocation::Entries& listed = root->lists->lists().entries(root->record.root_id());
+  const statement::Entries& listed = root->lists->lists().entries(root->record.root_id());
   for (const changes::Entry& draft : drafts) {
     if (const std::uint64_t until =
             listed.find(statement::RevocationType::person, draft.name).until;
@@ -97,7 +97,7 @@ CommandResult<Done> check_gives_something(const changes::Entry& draft, const cha
     return usage(draft.name + " would be able to ask for nothing",
                  "add a group, such as --group engineers or --group servers");
   for (const std::string& account : values_of(draft.attributes, changes::Field::account)) {
-    if (subject::is_system_account(account) && !params.allows_system_account &&
+    if (statement::is_system_account(account) && !params.allows_system_account &&
         !head.agreed.contains({changes::Field::account, account}))
       return usage(draft.name + " could log in to the system account " + account,
                    "if that is meant, add --system-account");
@@ -109,36 +109,36 @@ CommandResult<ChangeResults> admit_gateway(ChangeSession& session, const std::st
                                            const AdmitParams& params) {
   if (params.words.size() > 1 || params.grants != changes::Grants() || !params.account.empty())
     return usage("admit a gateway's card by itself, without groups or roles");
-  const Result<setup::GatewayCard> gateway = setup::parse_gateway_card(text);
+  const Result<policy::GatewayCard> gateway = policy::parse_gateway_card(text);
   if (!gateway) return usage(display(params.words.front()) + ": " + gateway.error().message);
   Client& client = session.client();
-  const CommandResult<EpochRecord> root = client.root(setup::access_root);
+  const CommandResult<EpochRecord> root = client.root(policy::access_root);
   if (!root || root->purpose != statement::purpose(statement::Kind::access))
     return usage("this quorum has no root `access` for gateways",
                  "create it once: see " + manual_page("docs/run/upgrade.md"));
   const std::string policy = session.fetch_policy();
-  QUORATE_TRY(const setup::GatewaySections sections,
-              setup::gateway_sections(
+  QUORATE_TRY(const policy::GatewaySections sections,
+              policy::gateway_sections(
                   *gateway, client.roster().quorum, policy,
-                  params.allows_new_issuer ? setup::NewIssuer::add : setup::NewIssuer::refuse));
+                  params.allows_new_issuer ? policy::NewIssuer::add : policy::NewIssuer::refuse));
   const std::string& name = gateway->client.name;
   QUORATE_TRY(changes::Entry admitted,
               changes::admit(name, session.fetch_heads({name}).of(name), &gateway->client, params));
   QUORATE_CHECK(check_none_is_revoked(client, {admitted}));
   client.observer().note(sections.explanation + "Its `init` must then show the key " +
                          root->public_key().fingerprint() + ".");
-  return session.propose(
-      {changes::policy_entry(setup::with_sections(setup::without_sections(policy, sections.obsolete),
-                                                  sections.issuer + sections.sections)),
-       std::move(admitted)},
-      params.proposal);
+  return session.propose({changes::policy_entry(policy::with_sections(
+                              policy::without_sections(policy, sections.obsolete),
+                              sections.issuer + sections.sections)),
+                          std::move(admitted)},
+                         params.proposal);
 }
 
-CommandResult<card::PersonCard> parse_card(const Path& file, const std::string& text) {
-  Result<card::PersonCard> read = card::parse_person_card(text);
+CommandResult<wire::PersonCard> parse_card(const Path& file, const std::string& text) {
+  Result<wire::PersonCard> read = wire::parse_person_card(text);
   if (!read) return usage(display(file) + ": " + read.error().message);
   // No entry has that wish, so approvers could not compute the check code.
-  if (read->asks_to_administer)
+  if (read->requests_admin_role)
     return usage(
         display(file) + " is the card of an administrator, and these nodes have only operators",
         "have " + read->name +
@@ -148,8 +148,8 @@ CommandResult<card::PersonCard> parse_card(const Path& file, const std::string& 
 
 }  // namespace
 
-CommandResult<card::PersonCard> read_card(const Path& file) {
-  QUORATE_TRY(const std::string text, home::read_file(file, card::file_limit));
+CommandResult<wire::PersonCard> read_card(const Path& file) {
+  QUORATE_TRY(const std::string text, home::read_file(file, wire::card_file_limit));
   return parse_card(file, text);
 }
 
@@ -157,13 +157,13 @@ CommandResult<ChangeResults> admit(ChangeSession& session, const AdmitParams& pa
   if (params.exported) return admit_export(session, params);
   if (params.words.empty()) return usage("name a card's file, or somebody who is admitted");
   std::vector<std::string> names;
-  std::map<std::string, card::PersonCard> cards;
+  std::map<std::string, wire::PersonCard> cards;
   for (const std::string& argument : params.words) {
     names.push_back(argument);
-    if (card::is_person_name(argument) && !home::is_there(argument)) continue;
-    QUORATE_TRY(const std::string text, home::read_file(argument, card::file_limit));
-    if (setup::is_gateway_card(text)) return admit_gateway(session, text, params);
-    QUORATE_TRY(const card::PersonCard person_card, parse_card(argument, text));
+    if (wire::is_person_name(argument) && !home::is_there(argument)) continue;
+    QUORATE_TRY(const std::string text, home::read_file(argument, wire::card_file_limit));
+    if (policy::is_gateway_card(text)) return admit_gateway(session, text, params);
+    QUORATE_TRY(const wire::PersonCard person_card, parse_card(argument, text));
     names.back() = person_card.name;
     cards.emplace(person_card.name, person_card);
   }
@@ -210,8 +210,8 @@ CommandResult<ChangeResults> dismiss(ChangeSession& session, const DismissParams
 CommandResult<ChangeResults> invite(ChangeSession& session, const InviteParams& params) {
   QUORATE_CHECK(check_typed_names(params.names));
   for (const std::string& name : params.names) {
-    if (!layout::is_name(name))
-      return usage("a server's name has " + std::string(layout::name_rule),
+    if (!encoding::is_name(name))
+      return usage("a server's name has " + std::string(encoding::name_rule),
                    "leave the domain out of " + name);
   }
   QUORATE_TRY(const std::uint64_t valid_s, parse_period(params.valid));

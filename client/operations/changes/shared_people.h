@@ -8,7 +8,7 @@
 namespace quorate::operations {
 
 // Errors name the file.
-CommandResult<card::PersonCard> read_card(const Path& file);
+CommandResult<wire::PersonCard> read_card(const Path& file);
 
 struct AdmitParams : changes::Admission {
   std::vector<std::string> words = {};  // cards' files, and names of people who are admitted

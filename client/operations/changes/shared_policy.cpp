@@ -15,8 +15,8 @@ namespace quorate::operations {
 CommandResult<ChangeResults> propose_policy(ChangeSession& session, std::string_view text,
                                             const ProposalParams& params) {
   QUORATE_CHECK(settings::Section::parse(text, "the policy"));
-  const std::string policy = setup::with_line_feeds(text);
-  if (setup::split_sections(policy).size() == 1)
+  const std::string policy = policy::with_line_feeds(text);
+  if (policy::split_sections(policy).size() == 1)
     return usage("the policy has no section, so the nodes would sign nothing");
   std::size_t number = 0;
   for (const std::string_view line : split(policy, '\n')) {
@@ -31,33 +31,33 @@ CommandResult<ChangeResults> propose_policy(ChangeSession& session, std::string_
 CommandResult<ChangeResults> propose_logins(ChangeSession& session, const LoginsParams& params) {
   std::string policy = session.fetch_policy();
   if (params.turns_off) {
-    const std::string rest = setup::without_logins(policy);
+    const std::string rest = policy::without_logins(policy);
     const auto offers_logins = [](const auto& node) { return !node.second.logins.empty(); };
     if (rest == policy && std::ranges::any_of(session.client().node_details(), offers_logins))
       return usage("a node offers logins that this command did not turn on",
                    "use `quorate policy edit`, or `quorate-node allow-login DIR --off`");
     return propose_policy(session, rest, params.proposal);
   }
-  QUORATE_TRY(const std::string sections, setup::login_text(params));
+  QUORATE_TRY(const std::string sections, policy::login_text(params));
   const Observer& observer = session.client().observer();
-  observer.note(setup::format_login(params));
-  details::Login offer;
+  observer.note(policy::format_login(params));
+  wire::Login offer;
   offer.issuer = params.issuer_url;
   // Only a warning, since the nodes may reach what this computer can't.
   if (const auto provider = ProviderTrip::open(offer, {}, observer); !provider)
     observer.warn("WARNING: a login from this computer would fail; check --issuer: " +
                   provider.error().what);
-  return propose_policy(session, setup::with_sections(std::move(policy), sections),
+  return propose_policy(session, policy::with_sections(std::move(policy), sections),
                         params.proposal);
 }
 
 CommandResult<ChangeResults> propose_acme(ChangeSession& session, const AcmeParams& params) {
   const Result<acme::Origin> origin = acme::parse_origin(params.url);
   if (!origin) return usage("--url takes " + origin.error().message);
-  QUORATE_TRY(const card::PersonCard front_end, read_card(params.card));
-  if (front_end.kind != card::Kind::server)
+  QUORATE_TRY(const wire::PersonCard front_end, read_card(params.card));
+  if (front_end.kind != wire::CardKind::server)
     return usage("that is not the card which `quorate-acme init` wrote");
-  setup::AcmeSettings settings = params.settings;
+  policy::AcmeSettings settings = params.settings;
   settings.name = front_end.name;
   settings.host = origin->host;
   if (const auto root = session.client().root(settings.root); !root || root->terms.empty())
@@ -68,7 +68,7 @@ CommandResult<ChangeResults> propose_acme(ChangeSession& session, const AcmePara
   const std::string policy = session.fetch_policy();
   const changes::Head& head = session.fetch_heads({front_end.name}).of(front_end.name);
   const auto has = [&](const std::string& title) {
-    return setup::without_sections(policy, {title}) != policy;
+    return policy::without_sections(policy, {title}) != policy;
   };
   // A card chooses its name, which must not lead into a group such as `operators`.
   if (!head.ever.contains({changes::Field::group, front_end.name}) &&
@@ -76,17 +76,18 @@ CommandResult<ChangeResults> propose_acme(ChangeSession& session, const AcmePara
        front_end.name == changes::operators_group || front_end.name == changes::timers_group))
     return usage("the policy uses the name " + front_end.name + " already",
                  "give `quorate-acme init` another --name");
-  std::vector<std::string> urls = setup::front_ends_in(policy);
+  std::vector<std::string> urls = policy::front_ends_in(policy);
   if (std::ranges::count(urls, origin->url) == 0) urls.push_back(origin->url);
-  std::string sections = setup::group_section(front_end.name) + setup::front_end_profile(settings) +
-                         setup::renewal_profile(lists.record.root, urls);
+  std::string sections = policy::group_section(front_end.name) +
+                         policy::front_end_profile(settings) +
+                         policy::renewal_profile(lists.record.root, urls);
   // A second front end must not undo what the operators have made of the profile.
   if (!has("profile " + settings.profile) || !settings.dns.empty() || !settings.identity.empty())
-    sections += setup::orders_profile(settings);
+    sections += policy::orders_profile(settings);
   QUORATE_TRY(changes::Entry admitted,
               changes::admit(front_end.name, head, &front_end, {{{front_end.name}, {"acme"}}}));
   return session.propose(
-      {changes::policy_entry(setup::with_sections(policy, sections)), std::move(admitted)},
+      {changes::policy_entry(policy::with_sections(policy, sections)), std::move(admitted)},
       params.proposal);
 }
 
@@ -98,7 +99,7 @@ CommandResult<ChangeResults> propose_successor(ChangeSession& session,
     return usage(old.root + " and " + next.root + " have different purposes");
   const std::string policy = session.fetch_policy();
   std::string from = params.renewals_from;
-  for (const setup::SectionText& text : setup::split_sections(policy)) {
+  for (const policy::SectionText& text : policy::split_sections(policy)) {
     if (!from.empty() || text.title() != "successor " + old.root) continue;
     QUORATE_TRY(settings::Section before, text.parse());
     if (before.text("by").value_or("") == next.root)
@@ -106,10 +107,10 @@ CommandResult<ChangeResults> propose_successor(ChangeSession& session,
   }
   std::optional<std::uint64_t> from_s;
   if (!from.empty()) {
-    QUORATE_TRY(from_s, setup::time_as_typed(from, now_s()));
+    QUORATE_TRY(from_s, policy::time_as_typed(from, now_s()));
   }
   return propose_policy(
-      session, setup::with_sections(policy, setup::successor_text(old.root, next.root, from_s)),
+      session, policy::with_sections(policy, policy::successor_text(old.root, next.root, from_s)),
       params.proposal);
 }
 

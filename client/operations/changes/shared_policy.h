@@ -12,7 +12,7 @@ namespace quorate::operations {
 CommandResult<ChangeResults> propose_policy(ChangeSession& session, std::string_view text,
                                             const ProposalParams& params);
 
-struct LoginsParams : setup::LoginSettings {
+struct LoginsParams : policy::LoginSettings {
   bool turns_off = false;
   ProposalParams proposal = {};
 };
@@ -22,7 +22,7 @@ CommandResult<ChangeResults> propose_logins(ChangeSession& session, const Logins
 struct AcmeParams {
   Path card;
   std::string url;
-  setup::AcmeSettings settings;  // its name and host come from those two
+  policy::AcmeSettings settings;  // its name and host come from those two
   ProposalParams proposal;
 };
 CommandResult<ChangeResults> propose_acme(ChangeSession& session, const AcmeParams& params);

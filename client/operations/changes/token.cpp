@@ -56,16 +56,17 @@ changes::Entry Token::invitation(std::uint64_t expires_s) const {
                                    identity().public_key(), expires_s);
 }
 
-request::Evidence Token::sign(const request::Approval& approval) const {
+statement::Evidence Token::sign(const statement::Approval& approval) const {
   Bytes data;
-  append(data, request::encode(approval));
+  append(data, statement::encode(approval));
   ByteArray<64> digest;
   crypto_hash_sha512(digest.data(), data.data(), data.size());
   const ed25519::SigningKey key = approver();
-  append(data, ssh::file_signature(request::approval_namespace, key.public_key(),
-                                   key.sign(ssh::signed_data(request::approval_namespace, digest)))
-                   .blob());
-  return {request::approval, std::move(data)};
+  append(data,
+         ssh::file_signature(statement::approval_namespace, key.public_key(),
+                             key.sign(ssh::signed_data(statement::approval_namespace, digest)))
+             .blob());
+  return {statement::approval_evidence, std::move(data)};
 }
 
 }  // namespace quorate::operations

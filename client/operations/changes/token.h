@@ -22,7 +22,7 @@ class Token {
   ed25519::SigningKey identity() const { return derive(1); }
   // Without a name.
   changes::Entry invitation(std::uint64_t expires_s) const;
-  request::Evidence sign(const request::Approval& approval) const;
+  statement::Evidence sign(const statement::Approval& approval) const;
 
  private:
   explicit Token(home::QuorumLink link) : link_(std::move(link)) {}

@@ -107,11 +107,12 @@ Result<Introduction> make_renewer(const QuorumFolder& quorum_dir, const home::Ro
 
 Result<Introduction> make_front_end(const QuorumFolder& quorum_dir, const AcmeSetup& setup,
                                     const Path& roster) {
-  QUORATE_TRY(const std::string output, run(program_beside_us("quorate-acme"),
-                                          {"init", quorum_dir.front_end().string(), "--url", setup.url(),
-                                           "--roster", roster.string(), "--root", acme_root,
-                                           "--listen", "127.0.0.1:" + std::to_string(setup.port),
-                                           "--identity", "localhost", "--json"}));
+  QUORATE_TRY(
+      const std::string output,
+      run(program_beside_us("quorate-acme"),
+          {"init", quorum_dir.front_end().string(), "--url", setup.url(), "--roster",
+           roster.string(), "--root", acme_root, "--listen",
+           "127.0.0.1:" + std::to_string(setup.port), "--identity", "localhost", "--json"}));
   nlohmann::json answer = nlohmann::json::parse(unless_too_deep(output), nullptr, false);
   if (!answer.is_object() || !answer["node_client"].is_string() ||
       !answer["policy_front"].is_string()) {
@@ -133,12 +134,17 @@ bool is_resolver(const std::string& text) {
 constexpr std::chrono::seconds directory_answers_within(5);
 constexpr std::size_t roster_copy_limit = std::size_t{1024} * 1024;
 
-Service prober_of(const QuorumFolder& quorum_dir) { return {quorum_dir.prober(), "quorate-prober"}; }
-Service front_end_of(const QuorumFolder& quorum_dir) { return {quorum_dir.front_end(), "quorate-acme"}; }
+Service prober_of(const QuorumFolder& quorum_dir) {
+  return {quorum_dir.prober(), "quorate-prober"};
+}
+Service front_end_of(const QuorumFolder& quorum_dir) {
+  return {quorum_dir.front_end(), "quorate-acme"};
+}
 Service renewer_of(const QuorumFolder& quorum_dir) { return {quorum_dir.renewer(), "quorate"}; }
 
 // A node may have moved to another port. The service is stopped then, so that it starts anew.
-Status follow_roster(const QuorumFolder& quorum_dir, const Service& service, const home::Home& own) {
+Status follow_roster(const QuorumFolder& quorum_dir, const Service& service,
+                     const home::Home& own) {
   QUORATE_TRY(const std::string roster,
               home::read_file(home::Home(quorum_dir.client()).roster(), roster_copy_limit));
   if (home::read_file(own.roster(), roster_copy_limit).value_or("") == roster) return Done{};
@@ -150,9 +156,8 @@ Status fetch_directory(const QuorumFolder& quorum_dir, const AcmeSetup& setup) {
   // Setting TLS up costs far more than finding that nobody listens yet.
   if (!is_listening(setup.port)) return fail(Code::io, "it does not listen");
   const std::atomic<bool> is_stopping{false};
-  oidc::Connection connection(acme_root_certificate(quorum_dir).string(),
-                              oidc::Connection::Clock::now() + directory_answers_within,
-                              is_stopping);
+  io::Connection connection(acme_root_certificate(quorum_dir).string(),
+                            io::Connection::Clock::now() + directory_answers_within, is_stopping);
   QUORATE_CHECK(connection.get(setup.directory()));
   return Done{};
 }
@@ -161,7 +166,9 @@ Status fetch_directory(const QuorumFolder& quorum_dir, const AcmeSetup& setup) {
 
 // What `dev up --acme` does once.
 
-Path acme_root_certificate(const QuorumFolder& quorum_dir) { return quorum_dir.trust() / "acme.pem"; }
+Path acme_root_certificate(const QuorumFolder& quorum_dir) {
+  return quorum_dir.trust() / "acme.pem";
+}
 
 Path acme_crl(const QuorumFolder& quorum_dir) { return quorum_dir.trust() / "acme.crl"; }
 
@@ -185,16 +192,17 @@ Status make_acme(const QuorumFolder& quorum_dir, const AcmeSetup& setup, const h
               make_front_end(quorum_dir, setup, home::Home(quorum_dir.renewer()).roster()));
   for (const home::RosterNode& node : roster.nodes) {
     const Path dir = quorum_dir.node(node.name);
-    QUORATE_CHECK(append_to(dir / "node.toml",
-                            front.node + renewer.node + validation_section(quorum_dir, setup.params)));
+    QUORATE_CHECK(append_to(dir / "node.toml", front.node + renewer.node +
+                                                   validation_section(quorum_dir, setup.params)));
     QUORATE_CHECK(append_to(dir / "policy.toml", "# For `quorate dev up --acme`.\n" + front.policy +
                                                      renewer.policy + std::string(acme_profiles)));
   }
   const nlohmann::json saved = {{"port", setup.port},
-                               {"http_port", setup.params.http_port},
-                               {"tls_port", setup.params.tls_port},
-                               {"resolver", setup.params.resolver}};
-  return home::write_file(setup_file(quorum_dir), saved.dump() + "\n", 0600, home::Existing::refuse);
+                                {"http_port", setup.params.http_port},
+                                {"tls_port", setup.params.tls_port},
+                                {"resolver", setup.params.resolver}};
+  return home::write_file(setup_file(quorum_dir), saved.dump() + "\n", 0600,
+                          home::Existing::refuse);
 }
 
 Result<std::optional<AcmeSetup>> load_acme(const QuorumFolder& quorum_dir) {
@@ -227,7 +235,8 @@ Result<LocalService> start_prober(const QuorumFolder& quorum_dir, const Progress
   return started;
 }
 
-Result<std::vector<LocalService>> start_front_end(const QuorumFolder& quorum_dir, const AcmeSetup& setup,
+Result<std::vector<LocalService>> start_front_end(const QuorumFolder& quorum_dir,
+                                                  const AcmeSetup& setup,
                                                   const Progress& progress) {
   const Service front = front_end_of(quorum_dir);
   const Service renewer = renewer_of(quorum_dir);
@@ -256,7 +265,8 @@ Result<std::vector<LocalService>> start_front_end(const QuorumFolder& quorum_dir
 
 Result<std::vector<StoppedNode>> stop_services(const QuorumFolder& quorum_dir) {
   QUORATE_TRY(std::vector<StoppedNode> out, stop_gateway(quorum_dir));
-  for (const Service& service : {renewer_of(quorum_dir), front_end_of(quorum_dir), prober_of(quorum_dir)}) {
+  for (const Service& service :
+       {renewer_of(quorum_dir), front_end_of(quorum_dir), prober_of(quorum_dir)}) {
     if (!home::is_there(service.dir / "pid")) continue;  // it never ran here
     QUORATE_TRY(StoppedNode stopped, halt(service));
     out.insert(out.begin(), std::move(stopped));

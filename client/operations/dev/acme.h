@@ -38,8 +38,8 @@ Result<std::optional<AcmeSetup>> load_acme(const QuorumFolder& quorum_dir);
 // `timed_out`, and the message has the end of the log; with `usage` if the front end's port is taken.
 Result<LocalService> start_prober(const QuorumFolder& quorum_dir, const Progress& progress);
 // The front end and the renewer.
-Result<std::vector<LocalService>> start_front_end(const QuorumFolder& quorum_dir, const AcmeSetup& setup,
-                                                  const Progress& progress);
+Result<std::vector<LocalService>> start_front_end(const QuorumFolder& quorum_dir,
+                                                  const AcmeSetup& setup, const Progress& progress);
 
 // Also those of gateway.h.
 Result<std::vector<StoppedNode>> stop_services(const QuorumFolder& quorum_dir);

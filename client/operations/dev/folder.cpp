@@ -9,7 +9,7 @@
 namespace quorate::dev {
 namespace {
 
-constexpr std::array<std::string_view, most_nodes> alphabet = {
+constexpr std::array<std::string_view, max_nodes> alphabet = {
     "alpha",   "bravo", "charlie", "delta",  "echo",     "foxtrot", "golf",   "hotel",  "india",
     "juliett", "kilo",  "lima",    "mike",   "november", "oscar",   "papa",   "quebec", "romeo",
     "sierra",  "tango", "uniform", "victor", "whiskey",  "xray",    "yankee", "zulu"};

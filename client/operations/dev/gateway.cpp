@@ -16,7 +16,8 @@ Status run_ours(const std::string& program, const std::vector<std::string>& argu
   return Done{};
 }
 
-Status admit_everywhere(const QuorumFolder& quorum_dir, const std::vector<std::string>& extra_arguments) {
+Status admit_everywhere(const QuorumFolder& quorum_dir,
+                        const std::vector<std::string>& extra_arguments) {
   QUORATE_TRY(const std::vector<std::string> names, quorum_dir.node_names());
   for (const std::string& name : names) {
     std::vector<std::string> arguments = {"admit", "--yes", quorum_dir.node(name)};
@@ -66,7 +67,8 @@ Result<LocalGateway> start_gateway(const QuorumFolder& quorum_dir, const Progres
     QUORATE_CHECK(
         home::write_file(port_file, std::to_string(*port), 0600, home::Existing::replace));
   }
-  LocalGateway gateway{"http://127.0.0.1:" + std::to_string(*port), quorum_dir.folder() / "ann", {}};
+  LocalGateway gateway{
+      "http://127.0.0.1:" + std::to_string(*port), quorum_dir.folder() / "ann", {}};
   if (!home::is_there(service.dir / "etc/quorate/gateway-init.json")) {
     progress("admitting ann and the gateway to both quorums");
     QUORATE_CHECK(set_gateway_up(quorum_dir, gateway.visitor, gateway.url));

@@ -77,8 +77,8 @@ Result<home::RosterNode> make_node(const QuorumFolder& quorum_dir, const std::st
 std::vector<Path> folders_of(const QuorumFolder& quorum_dir, const Params& params) {
   std::vector<Path> folders{quorum_dir.nodes(), quorum_dir.client()};
   if (params.acme)
-    folders.insert(folders.end(),
-                   {quorum_dir.prober(), quorum_dir.front_end(), quorum_dir.renewer(), quorum_dir.trust()});
+    folders.insert(folders.end(), {quorum_dir.prober(), quorum_dir.front_end(),
+                                   quorum_dir.renewer(), quorum_dir.trust()});
   return folders;
 }
 
@@ -95,8 +95,8 @@ Status refuse_leftovers(const QuorumFolder& quorum_dir, const Params& params) {
 }
 
 constexpr std::chrono::seconds time_to_start(60);
-constexpr std::chrono::milliseconds one_look(500);
-constexpr std::chrono::milliseconds between_looks(20);
+constexpr std::chrono::milliseconds poll_period(500);
+constexpr std::chrono::milliseconds poll_interval(20);
 constexpr std::chrono::seconds time_to_stop(10);
 constexpr std::size_t small_file = std::size_t{64} * 1024;
 
@@ -110,7 +110,7 @@ class Started {
     for (const LocalNode& node : nodes_) {
       if (node.was_running) continue;
       Result<Stopping> stopping = Stopping::of(node.process);
-      if (!stopping || !stopping->ask()) continue;
+      if (!stopping || !stopping->call()) continue;
       if (!stopping->wait(time_to_stop)) continue;  // nothing better is left to do
     }
   }
@@ -155,15 +155,15 @@ Error ended(const QuorumFolder& quorum_dir, const LocalNode& node) {
                                  log.string() + ":\n" + tail(log, 10)};
 }
 
-Error not_answering(const QuorumFolder& quorum_dir, const driver::NodeDescription& answer,
+Error not_answering(const QuorumFolder& quorum_dir, const rpc::NodeDescription& answer,
                     const std::string& reason) {
   const Path log = quorum_dir.node(answer.node.name) / "log";
-  return {Code::timed_out, "node " + answer.node.name + " is not ready: " + reason + "; the end of " +
-                               log.string() + ":\n" + tail(log, 10)};
+  return {Code::timed_out, "node " + answer.node.name + " is not ready: " + reason +
+                               "; the end of " + log.string() + ":\n" + tail(log, 10)};
 }
 
 // Why the node can't sign yet.
-std::optional<std::string> problem_of(const driver::NodeDescription& answer) {
+std::optional<std::string> problem_of(const rpc::NodeDescription& answer) {
   if (!answer.description) return answer.description.error().message;
   if (answer.description->custody_state != "ready") return answer.description->custody_state;
   return std::nullopt;
@@ -173,13 +173,13 @@ Status wait_until_ready(const QuorumFolder& quorum_dir, const home::Roster& rost
                         const Started& started) {
   QUORATE_TRY(const ed25519::SigningKey identity,
               home::load_identity(home::Home(quorum_dir.client()).identity()));
-  QUORATE_TRY(const auto quorum, driver::NodeConnections::make(identity, roster.nodes));
+  QUORATE_TRY(const auto quorum, rpc::NodeConnections::make(identity, roster.nodes));
   const std::uint64_t until =
-      driver::NodeConnections::now_ms() + driver::Milliseconds(time_to_start).count();
+      rpc::NodeConnections::now_ms() + rpc::Milliseconds(time_to_start).count();
   while (true) {
     std::optional<Error> waiting;
-    for (const driver::NodeDescription& answer :
-         driver::describe(*quorum, one_look, driver::WaitPolicy::until_timeout)) {
+    for (const rpc::NodeDescription& answer :
+         rpc::describe(*quorum, poll_period, rpc::WaitPolicy::until_timeout)) {
       const std::optional<std::string> reason = problem_of(answer);
       if (reason) waiting = not_answering(quorum_dir, answer, *reason);
     }
@@ -187,8 +187,8 @@ Status wait_until_ready(const QuorumFolder& quorum_dir, const home::Roster& rost
     for (const LocalNode& node : started.nodes()) {
       if (!node.was_running && has_ended(node.process)) return Unexpected(ended(quorum_dir, node));
     }
-    if (driver::NodeConnections::now_ms() >= until) return Unexpected(*std::move(waiting));
-    quorum->run_for(between_looks);
+    if (rpc::NodeConnections::now_ms() >= until) return Unexpected(*std::move(waiting));
+    quorum->run_for(poll_interval);
   }
 }
 
@@ -246,7 +246,7 @@ Result<std::vector<StoppedNode>> stop(const QuorumFolder& quorum_dir) {
     if (const std::optional<pid_t> process = running_node(quorum_dir.node(name))) {
       Result<Stopping> stopping = Stopping::of(*process);
       if (stopping && running_node(quorum_dir.node(name)) == process) {
-        QUORATE_CHECK(stopping->ask());
+        QUORATE_CHECK(stopping->call());
         under_way.emplace_back(out.size(), *std::move(stopping));
       }
     }
@@ -269,7 +269,8 @@ Status make_folders(const QuorumFolder& quorum_dir, const Params& params, Entrop
   std::filesystem::create_directories(quorum_dir.nodes(), failed);
   if (!failed) std::filesystem::create_directories(quorum_dir.client(), failed);
   if (failed) {
-    return fail(Code::io, "can't write to " + quorum_dir.folder().string() + ": " + failed.message());
+    return fail(Code::io,
+                "can't write to " + quorum_dir.folder().string() + ": " + failed.message());
   }
   for (const Path& folder : {quorum_dir.nodes(), quorum_dir.client()}) {
     std::filesystem::permissions(folder, std::filesystem::perms::owner_all, failed);
@@ -321,14 +322,15 @@ Status make(const QuorumFolder& quorum_dir, const Params& params, Entropy& entro
   if (created) return created;
   // None of them existed before, and they would stop the next try.
   std::error_code ignored;
-  for (const Path& folder : folders_of(quorum_dir, params)) std::filesystem::remove_all(folder, ignored);
+  for (const Path& folder : folders_of(quorum_dir, params))
+    std::filesystem::remove_all(folder, ignored);
   return created;
 }
 
 // What `dev up` does each time.
 
-Result<std::vector<LocalNode>> start(const QuorumFolder& quorum_dir, const std::optional<Rude>& rude,
-                                     const Progress& progress) {
+Result<std::vector<LocalNode>> start(const QuorumFolder& quorum_dir,
+                                     const std::optional<Rude>& rude, const Progress& progress) {
   QUORATE_TRY(home::Roster roster, home::load_roster(home::Home(quorum_dir.client()).roster()));
   const Path program = program_beside_us("quorate-node");
   if (rude) QUORATE_CHECK(refuse_running(quorum_dir, roster));

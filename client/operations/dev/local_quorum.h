@@ -103,8 +103,8 @@ Status make(const QuorumFolder& quorum_dir, const Params& params, Entropy& entro
 // port where somebody else has taken a node's own meanwhile. Whatever fails (`tool_failed`, `io`,
 // `timed_out`), the nodes that were started here are stopped again; the message has the end of the
 // log. `usage` where nodes are to be rude and some run already.
-Result<std::vector<LocalNode>> start(const QuorumFolder& quorum_dir, const std::optional<Rude>& rude,
-                                     const Progress& progress);
+Result<std::vector<LocalNode>> start(const QuorumFolder& quorum_dir,
+                                     const std::optional<Rude>& rude, const Progress& progress);
 
 enum class WatchEnd { stop_requested, nodes_stopped };
 

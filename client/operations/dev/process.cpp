@@ -34,14 +34,14 @@ using boost::asio::ip::tcp;
 
 std::string message_of(int error) { return std::system_category().message(error); }
 
-Result<pid_t> start_with(process::Spawning& spawning, const Path& program,
+Result<pid_t> start_with(os::Spawning& spawning, const Path& program,
                          std::vector<std::string> arguments) {
   arguments.insert(arguments.begin(), program.string());
   spawning.give_no_input();
   spawning.close_other_files();
   pid_t child = -1;
   const int error =
-      spawning.run(std::move(arguments), process::environment_without({"SOFTHSM2_CONF"}), child);
+      spawning.run(std::move(arguments), os::environment_without({"SOFTHSM2_CONF"}), child);
   if (error == 0) return child;
   return fail(Code::tool_failed, "can't start " + program.string() + ": " + message_of(error));
 }
@@ -81,7 +81,7 @@ std::string small_text(const Path& file) {
 
 // Whether the file was written while this process lived: not by an earlier one that had its number.
 bool has_written(pid_t process, const Path& file) {
-  const std::optional<process::Info> info = process::info_of(process);
+  const std::optional<os::ProcessInfo> info = os::process_info(process);
   struct stat written{};
   if (!info || stat(file.c_str(), &written) != 0) return false;
   return std::time(nullptr) - written.st_mtime <= info->age_s + 1;  // whole seconds on both sides
@@ -110,7 +110,7 @@ bool connects_to(const Endpoint& endpoint) {
 
 Path program_beside_us(const std::string& name) {
   std::error_code failed;
-  const Path ourselves = process::own_program();
+  const Path ourselves = os::own_program();
   const Path beside = ourselves.parent_path() / name;
   const bool is_there = !ourselves.empty() && std::filesystem::exists(beside, failed);
   return is_there ? beside : Path(name);
@@ -119,7 +119,7 @@ Path program_beside_us(const std::string& name) {
 Result<std::string> run(const Path& program, const std::vector<std::string>& arguments) {
   QUORATE_TRY(Pipe out, open_pipe());
   QUORATE_TRY(Pipe complaints, open_pipe());
-  process::Spawning spawning;
+  os::Spawning spawning;
   spawning.give(out.writing, STDOUT_FILENO);
   spawning.give(complaints.writing, STDERR_FILENO);
   QUORATE_TRY(const pid_t child, start_with(spawning, program, arguments));
@@ -127,19 +127,19 @@ Result<std::string> run(const Path& program, const std::vector<std::string>& arg
   complaints.writing.close_now();
   Written written = read_both(out.reading.number(), complaints.reading.number());
 
-  const std::optional<int> status = process::wait_for(child);
+  const std::optional<int> status = os::wait_for(child);
   if (status && WIFEXITED(*status) && WEXITSTATUS(*status) == 0) return std::move(written.out);
   const std::string error_output = without_line_feeds_at_end(std::move(written.complaints));
-  return fail(Code::tool_failed, program.filename().string() + " " +
-                                     (arguments.empty() ? "" : arguments.front()) +
-                                     " failed: " + (error_output.empty() ? "it said nothing" : error_output));
+  return fail(Code::tool_failed,
+              program.filename().string() + " " + (arguments.empty() ? "" : arguments.front()) +
+                  " failed: " + (error_output.empty() ? "it said nothing" : error_output));
 }
 
 Result<pid_t> start_in_background(const Path& program, const std::vector<std::string>& arguments,
                                   const Path& log) {
   const OpenFile output(::open(log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600));
   if (output.number() < 0) return cannot("write", log);
-  process::Spawning spawning;
+  os::Spawning spawning;
   spawning.start_own_session();
   spawning.give(output, STDOUT_FILENO);
   spawning.give(output, STDERR_FILENO);
@@ -179,13 +179,13 @@ std::optional<pid_t> running_node(const Path& dir) {
   pid_t process = 0;
   if (!(std::istringstream(small_text(dir / "pid")) >> process) || process <= 0)
     return std::nullopt;
-  const std::vector<std::string> line = process::command_line_of(process);
+  const std::vector<std::string> line = os::command_line_of(process);
   const bool is_node =
       line.size() >= 3 && Path(line[0]).filename() == "quorate-node" && line[1] == "run";
   if (!is_node) return std::nullopt;
   // A path that a person typed is relative to where that process runs; which only root may see,
   // since a node hides its memory from everybody else of its user.
-  const Path where = process::working_folder_of(process);
+  const Path where = os::working_folder_of(process);
   for (std::size_t i = 2; i < line.size(); ++i) {
     std::error_code ignored;
     if (std::filesystem::equivalent(where / line[i], dir, ignored)) return process;
@@ -199,7 +199,7 @@ std::optional<pid_t> running_service(const Path& dir, const std::string& program
   pid_t process = 0;
   if (!(std::istringstream(small_text(dir / "pid")) >> process) || process <= 0)
     return std::nullopt;
-  const std::vector<std::string> line = process::command_line_of(process);
+  const std::vector<std::string> line = os::command_line_of(process);
   if (line.empty() || Path(line[0]).filename() != program) return std::nullopt;
   const bool names_dir = std::ranges::any_of(line, [&](const Path& argument) {
     std::error_code ignored;
@@ -213,13 +213,13 @@ std::optional<pid_t> running_service(const Path& dir, const std::string& program
 }
 
 Result<Stopping> Stopping::of(pid_t process) {
-  if (const std::optional<process::Info> info = process::info_of(process))
+  if (const std::optional<os::ProcessInfo> info = os::process_info(process))
     return Stopping(process, info->start_time);
   return fail(Code::io, "can't find process " + std::to_string(process));
 }
 
 bool Stopping::is_running() const {
-  const std::optional<process::Info> info = process::info_of(process_);
+  const std::optional<os::ProcessInfo> info = os::process_info(process_);
   return info && info->start_time == start_time_;
 }
 
@@ -228,7 +228,7 @@ Status Stopping::send(int signal) const {
   return cannot("stop", "process " + std::to_string(process_));
 }
 
-Status Stopping::ask() const { return send(SIGTERM); }
+Status Stopping::call() const { return send(SIGTERM); }
 
 // POSIX lets only a parent wait for a process, so this polls.
 Result<Stopped> Stopping::wait(std::chrono::milliseconds timeout) {

@@ -54,14 +54,14 @@ enum class Stopped { on_request, by_force };
 // One process, and its end: its start time tells it from a later one with the same number.
 //
 //   Stopping::of(process)   and then look whether it is still who it was
-//   ask()                   SIGTERM
+//   call()                   SIGTERM
 //   wait(timeout)           SIGKILL when it takes longer
 //
 // All fail with `io`.
 class Stopping {
  public:
   static Result<Stopping> of(pid_t process);
-  Status ask() const;
+  Status call() const;
   Result<Stopped> wait(std::chrono::milliseconds timeout);
 
  private:

@@ -48,7 +48,7 @@ Result<StoppedNode> halt(const Service& service) {
   Result<Stopping> stopping = Stopping::of(*process);
   if (!stopping || service.running() != process)
     return StoppedNode{service.name(), How::was_not_running};
-  QUORATE_CHECK(stopping->ask());
+  QUORATE_CHECK(stopping->call());
   QUORATE_TRY(const Stopped stopped, stopping->wait(service_stops_within));
   return StoppedNode{service.name(),
                      stopped == Stopped::by_force ? How::by_force : How::on_request};

@@ -26,10 +26,10 @@
 namespace quorate::operations {
 namespace {
 
-doctor::FileFacts look_at_file(const Path& path) {
+status::FileFacts inspect_file(const Path& path) {
   std::error_code failed;
   const std::filesystem::file_status found = std::filesystem::status(path, failed);
-  doctor::FileFacts file{utf8::printable(path.string()), std::filesystem::exists(found)};
+  status::FileFacts file{utf8::printable(path.string()), std::filesystem::exists(found)};
   if (file.is_there) {
     file.mode = static_cast<unsigned>(found.permissions() & std::filesystem::perms::all);
   } else if (failed && failed != std::errc::no_such_file_or_directory) {
@@ -40,8 +40,8 @@ doctor::FileFacts look_at_file(const Path& path) {
 
 // Notes why a file that is there could not be loaded.
 template <typename T>
-doctor::FileFacts look_at_file(const Path& path, const Result<T>& loaded) {
-  doctor::FileFacts file = look_at_file(path);
+status::FileFacts inspect_file(const Path& path, const Result<T>& loaded) {
+  status::FileFacts file = inspect_file(path);
   if (file.is_there && !loaded) file.problem = utf8::printable(loaded.error().message);
   return file;
 }
@@ -52,8 +52,8 @@ Path beside_key(Path key, std::string_view ending) {
 }
 
 // False if there is none beside that key, or it has no principal that `is_own` takes.
-bool look_at_certificate(const Path& key, const std::function<bool(const std::string&)>& is_own,
-                         doctor::Facts& facts) {
+bool inspect_certificate(const Path& key, const std::function<bool(const std::string&)>& is_own,
+                         status::Facts& facts) {
   const Path file = beside_key(key, "-cert.pub");
   const Result<std::string> text = home::read_file(file, ssh::key_text_limit);
   if (!text) return false;
@@ -77,46 +77,48 @@ bool is_offered_by_ssh(const Path& key) {
   });
 }
 
-void look_at_login(const home::Home& home, const home::Defaults& defaults, doctor::Facts& facts) {
+void inspect_login(const home::Home& home, const home::Defaults& defaults, status::Facts& facts) {
   const LastLogin last = load_last_login(home).value_or(LastLogin());
   if (last.issuer.empty()) return;
   const Path key =
       !last.key.empty() ? Path(last.key) : defaults.key.value_or(usual_ssh_key().value_or(Path()));
-  if (look_at_certificate(
-          key, [&](const std::string& principal) { return principal == last.names.principal; }, facts))
+  if (inspect_certificate(
+          key, [&](const std::string& principal) { return principal == last.names.principal; },
+          facts))
     facts.certificate->is_offered = is_offered_by_ssh(key);
 }
 
-void look_at_key(const home::Home& home, const home::Defaults& defaults, doctor::Facts& facts) {
+void inspect_key(const home::Home& home, const home::Defaults& defaults, status::Facts& facts) {
   const Result<Path> usual = home.requester_key({});
   if (!usual && !defaults.key) return;
   const Path key = defaults.key ? *defaults.key : *usual;
-  facts.key = look_at_file(key);
+  facts.key = inspect_file(key);
   if (const auto text = home::read_file(beside_key(key, ".pub"), ssh::key_text_limit)) {
     if (const auto read = ssh::read_key(*text)) facts.fingerprint = read->fingerprint();
   }
-  if (look_at_certificate(key, [](const std::string& /*principal*/) { return true; }, facts))
+  if (inspect_certificate(key, [](const std::string& /*principal*/) { return true; }, facts))
     return;
   const auto is_this_server = [&](const std::string& host) {
     return host.starts_with(defaults.name + ".") ||
            std::ranges::count(defaults.host_principals, host) > 0;
   };
-  look_at_certificate("/etc/ssh/ssh_host_ed25519_key", is_this_server, facts);
+  inspect_certificate("/etc/ssh/ssh_host_ed25519_key", is_this_server, facts);
 }
 
-void look_at_defaults(const home::Home& home, const home::Defaults& defaults,
-                      doctor::Facts& facts) {
+void inspect_defaults(const home::Home& home, const home::Defaults& defaults,
+                      status::Facts& facts) {
   facts.name = utf8::printable(defaults.name);
   facts.has_link = home::is_there(home.domain());
   for (const home::DefaultKey& setting : home::default_keys()) {
     const std::string root = setting.key.ends_with("_root") ? value_of(defaults, setting.key) : "";
-    if (!root.empty()) facts.default_roots.push_back({std::string(setting.key), utf8::printable(root)});
+    if (!root.empty())
+      facts.default_roots.push_back({std::string(setting.key), utf8::printable(root)});
   }
-  look_at_key(home, defaults, facts);
-  look_at_login(home, defaults, facts);
+  inspect_key(home, defaults, facts);
+  inspect_login(home, defaults, facts);
 }
 
-void look_at_units(doctor::Facts& facts) {
+void inspect_units(status::Facts& facts) {
   if (std::error_code ignored; !std::filesystem::exists("/run/systemd/system", ignored)) return;
   const auto state_of = [](const std::string& unit) {
     return dev::run("systemctl", {"show", "--value", "--property=ActiveState", unit}).value_or("");
@@ -128,7 +130,8 @@ void look_at_units(doctor::Facts& facts) {
          end;
          !failed && entry != end; entry.increment(failed)) {
       const std::string unit = utf8::printable(entry->path().filename().string());
-      if (std::error_code ignored; !unit.starts_with("quorate-") || !entry->exists(ignored)) continue;
+      if (std::error_code ignored; !unit.starts_with("quorate-") || !entry->exists(ignored))
+        continue;
       if (state_of(unit) == "inactive\n") facts.stopped_units.push_back(unit);
       const std::string service = Path(unit).replace_extension(".service").string();
       if (state_of(service) == "failed\n") facts.failed_units.push_back(service);
@@ -136,7 +139,7 @@ void look_at_units(doctor::Facts& facts) {
   }
 }
 
-void look_for_leavers(Client& client, doctor::Facts& facts) {
+void find_leavers(Client& client, status::Facts& facts) {
   std::set<std::string> names;
   for (const status::Difference& difference : facts.quorum->differences) {
     names.insert(difference.adds.begin(), difference.adds.end());
@@ -145,7 +148,7 @@ void look_for_leavers(Client& client, doctor::Facts& facts) {
   if (names.empty() || facts.quorum->newest_documents().lists.empty()) return;
   const CommandResult<ListRoot> root = fetch_lists(client, "");
   if (!root) return;  // other checks say why
-  const revocation::Entries& entries = root->lists->lists().entries(root->record.root_id());
+  const statement::Entries& entries = root->lists->lists().entries(root->record.root_id());
   for (const std::string& name : names) {
     if (entries.find(statement::RevocationType::person, name).until > facts.now_s)
       facts.revoked.push_back(name);
@@ -153,42 +156,42 @@ void look_for_leavers(Client& client, doctor::Facts& facts) {
 }
 
 // A node that did not help to sign a list or bundle still shows its request as waiting.
-bool is_superseded(const statement::Statement& request, const health::Health& newest) {
+bool is_superseded(const statement::Statement& request, const wire::Health& newest) {
   if (const auto* const body = std::get_if<statement::Bundle>(&request.body)) {
     const auto bundle = statement::parse_bundle(body->payload);
     return bundle && bundle->version <= newest.bundle_version;
   }
   const auto list = requested_list(request);
-  return list && std::ranges::any_of(newest.lists, [&](const health::List& stored_list) {
+  return list && std::ranges::any_of(newest.lists, [&](const wire::ListHealth& stored_list) {
            return stored_list.root == request.root && stored_list.number >= list->number;
          });
 }
 
 // Where too few nodes answer for this, other checks say so.
-void look_as_operator(Client& client, doctor::Facts& facts) {
-  const auto is_unsigned = [](const auto& /*root*/, const inbox::Summary& summary) {
-    return summary.state != inbox::State::signed_;
+void inspect_as_operator(Client& client, status::Facts& facts) {
+  const auto is_unsigned = [](const auto& /*root*/, const signing::PendingSummary& summary) {
+    return summary.state != wire::PendingState::signed_;
   };
-  const health::Health newest = facts.quorum->newest_documents();
+  const wire::Health newest = facts.quorum->newest_documents();
   for (const WaitingRequest& waiting :
        fetch_all_waiting(client, is_unsigned).value_or(std::vector<WaitingRequest>())) {
     const statement::Statement& request = waiting.loaded.statement;
     if (changes::is_joint(request.kind) && !is_superseded(request, newest))
-      facts.undecided.push_back(inbox::short_id(waiting.summary.id));
+      facts.undecided.push_back(signing::short_id(waiting.summary.id));
   }
   if (const auto session = ChangeSession::open(client))
     facts.weak_profiles = changes::weak_revocation_profiles((*session)->fetch_policy(),
                                                             (*session)->root().members.threshold);
 }
 
-CommandResult<Done> ask_nodes(const ClientOptions& options, const Observer& observer,
-                              doctor::Facts& facts) {
+CommandResult<Done> query_nodes(const ClientOptions& options, const Observer& observer,
+                                status::Facts& facts) {
   QUORATE_TRY(Client client, Client::open(options, observer));
   for (const std::string& line : all_ledger_copies(client).damaged)
     facts.damaged_copies.push_back(utf8::printable(line));
   QUORATE_TRY(facts.quorum, check_status(client));
-  look_for_leavers(client, facts);
-  if (client.is_operator()) look_as_operator(client, facts);
+  find_leavers(client, facts);
+  if (client.is_operator()) inspect_as_operator(client, facts);
   if (std::ranges::any_of(facts.quorum->nodes, &status::NodeStatus::is_reachable))
     facts.expiring_keys = expiring_keys(client);
   return Done{};
@@ -196,8 +199,8 @@ CommandResult<Done> ask_nodes(const ClientOptions& options, const Observer& obse
 
 class Trials {
  public:
-  Trials(Client& client, driver::NodeConnections& quorum,
-         const std::vector<driver::NodeDescription>& answers, status::StatusReport& report)
+  Trials(Client& client, rpc::NodeConnections& quorum,
+         const std::vector<rpc::NodeDescription>& answers, status::StatusReport& report)
       : client_(client),
         nodes_(quorum, client.options().timeout()),
         answers_(answers),
@@ -239,20 +242,20 @@ class Trials {
         {weight, std::string(status::trial_prefix).append(code), "", std::move(message)});
   }
 
-  const driver::Description* description_of(const ed25519::Point& node) const {
-    for (const driver::NodeDescription& response : answers_) {
+  const rpc::Description* description_of(const ed25519::Point& node) const {
+    for (const rpc::NodeDescription& response : answers_) {
       if (response.node.identity == node && response.description) return &*response.description;
     }
     return nullptr;
   }
 
-  std::vector<nodes::Node> triers_of(const Root& root) const {
-    std::vector<nodes::Node> targets;
+  std::vector<home::Node> triers_of(const Root& root) const {
+    std::vector<home::Node> targets;
     for (std::size_t i = 0; i < root.members.size(); ++i) {
       const ed25519::Point& node = root.record.members.members[i].identity;
-      const driver::Description* description = description_of(node);
+      const rpc::Description* description = description_of(node);
       if (root.members[i].is_usable && description != nullptr &&
-          description->features.contains(layout::trials_feature) && description->details &&
+          description->features.contains(encoding::trials_feature) && description->details &&
           !description->details->caller.is_guest())
         targets.push_back({root.members[i].name, node});
     }
@@ -264,7 +267,7 @@ class Trials {
     // A real request would bring what these miss.
     constexpr auto passing =
         std::to_array({Code::approval_missing, Code::evidence_missing, Code::touch_required});
-    const std::vector<nodes::Node> targets = triers_of(root);
+    const std::vector<home::Node> targets = triers_of(root);
     const auto responses = nodes_.try_out(
         targets, {root.record.root_id(), static_cast<std::uint8_t>(kind), key, request});
     std::map<Code, std::vector<std::size_t>> refusing;
@@ -275,8 +278,8 @@ class Trials {
       --spare;
     }
     if (spare >= 0 || refusing.empty()) return Done{};
-    const auto& [code, indexes] =
-        *std::ranges::max_element(refusing, {}, [](const auto& entry) { return entry.second.size(); });
+    const auto& [code, indexes] = *std::ranges::max_element(
+        refusing, {}, [](const auto& entry) { return entry.second.size(); });
     std::vector<std::string> names;
     for (const std::size_t index : indexes) names.push_back(targets[index].name);
     return fail(code, joined(names) + ": " + printable(responses[indexes.front()].error().message));
@@ -285,11 +288,12 @@ class Trials {
   // Nodes that have dismissed a leaver tell them nothing, so most of the others are enough.
   void try_own_key() {
     for (Root& root : report_.roots) {
-      const std::vector<nodes::Node> targets = triers_of(root);
+      const std::vector<home::Node> targets = triers_of(root);
       if (key_.empty() || targets.empty()) continue;
       std::vector<Status> results = nodes_.try_out(targets, {root.record.root_id(), 0, key_, {}});
-      std::erase_if(results,
-                    [](const Status& result) { return result || result.error().code != Code::revoked; });
+      std::erase_if(results, [](const Status& result) {
+        return result || result.error().code != Code::revoked;
+      });
       if (2 * results.size() > targets.size())
         note(root, Weight::broken, "own_key",
              "no root signs for this home; " + printable(results.front().error().message));
@@ -322,9 +326,9 @@ class Trials {
     if (std::ranges::count_if(report_.nodes, has_list) < 2) return;  // one could make it up
     std::vector<std::string> lacking;
     for (const ceremony::Member& member : root.record.members.members) {
-      const driver::Description* description = description_of(member.identity);
-      if (description != nullptr && description->health.time_s != 0 && !description->checkpoint.empty() &&
-          description->health.lists.empty())
+      const rpc::Description* description = description_of(member.identity);
+      if (description != nullptr && description->health.time_s != 0 &&
+          !description->checkpoint.empty() && description->health.lists.empty())
         lacking.push_back(node_name(client_.roster(), member.identity));
     }
     if (lacking.empty()) return;
@@ -389,18 +393,18 @@ class Trials {
   CommandResult<Done> try_list_krl_and_crls(Root& first) {
     QUORATE_TRY(const ListRoot lists, fetch_lists(client_, ""));
     QUORATE_TRY(const auto pinned, client_.roots());
-    const attestation::HeldLists& stored_lists = *lists.held->lists();
+    const attestation::StoredLists& stored_lists = *lists.held->lists();
     revocation::Goal goal{lists.record.root_id()};
     if (!stored_lists.name().empty()) goal.list_name = stored_lists.name();
     const auto make_plan = [&] {
       return revocation::plan_revocation(
           lists.lists->nodes(), *lists.lists, lists.lists->exchange(),
-          [&]() -> Result<nodes::Survey> { return driver::survey_of(pinned, lists.answers); },
+          [&]() -> Result<home::QuorumSnapshot> { return rpc::snapshot_of(pinned, lists.answers); },
           goal);
     };
     QUORATE_TRY(const revocation::Plan plan, make_plan());
-    goal.entries = {{statement::RevocationType::serial, now_s() + usual_life_s,
-                     trust::serial_value(goal.root_id, UINT64_MAX)}};
+    goal.entries = {{statement::RevocationType::serial, now_s() + default_lifetime_s,
+                     revocation::serial_value(goal.root_id, UINT64_MAX)}};
     QUORATE_TRY(const revocation::Plan with_more, make_plan());
     QUORATE_CHECK(try_to_add(lists.record, with_more.next));
     if (const auto reason = explain_shortfall(plan.outcome, lists.record.root))
@@ -408,10 +412,11 @@ class Trials {
     for (const revocation::UnpinnedRoot& unpinned_root : unpinned_roots(client_, lists)) {
       if (!unpinned_root.is_certain) continue;
       note(first, Weight::broken, "holders",
-           "`quorate revoke` would fail here: too few nodes vouch for the root " + unpinned_root.name +
-               "; start its members");
+           "`quorate revoke` would fail here: too few nodes vouch for the root " +
+               unpinned_root.name + "; start its members");
     }
-    if (plan.next.copied > 0 || (stored_lists.envelopes().empty() && lists.lists->lists().count() > 0)) {
+    if (plan.next.copied > 0 ||
+        (stored_lists.envelopes().empty() && lists.lists->lists().count() > 0)) {
       note(first, Weight::broken, "renewal",
            lists.record.root +
                " has not taken over what other revocation roots have listed: "
@@ -423,14 +428,16 @@ class Trials {
                   plan.next.batches.empty() ? std::nullopt : std::optional(Code::batch_missing));
     if (stored_lists.envelopes().empty()) return Done{};
     // They would be made of the next list, which the nodes don't hold yet.
-    const bool is_outdated = plan.next.is_needed || !check_fresh(stored_lists.contents().back(), now_s());
+    const bool is_outdated =
+        plan.next.is_needed || !check_fresh(stored_lists.contents().back(), now_s());
     const auto excused = is_outdated ? std::optional(Code::field_not_allowed) : std::nullopt;
-    QUORATE_TRY(const statement::Statement krl,
-                new_statement(
-                    lists.record,
-                    {Kind::krl, "", usual_life_s,
-                     statement::Krl{stored_lists.number(),
-                                    statement::list_document(stored_lists.envelopes().front().payload)}}));
+    QUORATE_TRY(
+        const statement::Statement krl,
+        new_statement(
+            lists.record,
+            {Kind::krl, "", default_lifetime_s,
+             statement::Krl{stored_lists.number(),
+                            statement::list_document(stored_lists.envelopes().front().payload)}}));
     if (needs_krl()) try_statement(krl, has_krl, excused);
     for (const ceremony::EpochRecord& root : plan.outcome.x509_roots) {
       QUORATE_TRY(const statement::Statement crl, crl_statement(lists, root, ""));
@@ -440,14 +447,14 @@ class Trials {
   }
 
   Root* find_root(const statement::RootId& id) {
-    const auto found =
-        std::ranges::find(report_.roots, id, [](const Root& candidate) { return candidate.record.root_id(); });
+    const auto found = std::ranges::find(
+        report_.roots, id, [](const Root& candidate) { return candidate.record.root_id(); });
     return found == report_.roots.end() ? nullptr : &*found;
   }
 
   static CommandResult<statement::Statement> statement_for(const ceremony::EpochRecord& root,
                                                            const revocation::NextList& next) {
-    return new_statement(root, {Kind::revocation, "", usual_life_s,
+    return new_statement(root, {Kind::revocation, "", default_lifetime_s,
                                 statement::RevocationList{next.payload}, next.issued});
   }
 
@@ -456,18 +463,18 @@ class Trials {
                                  const revocation::NextList& next) {
     Root* const root = find_root(record.root_id());
     if (root == nullptr) return Done{};
-    if (!next.without_room.empty()) {
+    if (!next.over_capacity.empty()) {
       note(*root, Weight::broken, "revoking", "its list has no room for another SSH certificate");
       return Done{};
     }
-    const auto is_closed = [&](const nodes::Node& node) {
+    const auto is_closed = [&](const home::Node& node) {
       return std::ranges::count(description_of(node.identity)->details->caller.roles, "auditor") ==
              0;
     };
     if (std::ranges::count_if(triers_of(*root), is_closed) < record.members.threshold)
       return Done{};
     QUORATE_TRY(const statement::Statement list, statement_for(record, next));
-    if (attempt(*root, Kind{}, key_, request::encode({statement::encode(list), {}})))
+    if (attempt(*root, Kind{}, key_, statement::encode({statement::encode(list), {}})))
       note(*root, Weight::broken, "revoking",
            "this home may revoke, but would not find a person's certificates: its client lacks the "
            "role auditor");
@@ -475,10 +482,12 @@ class Trials {
   }
 
   // Duties may be divided, so a home need not be allowed what it never had. And an option can name a profile.
-  void try_statement(const statement::Statement& statement, bool had_one, std::optional<Code> excused) {
+  void try_statement(const statement::Statement& statement, bool had_one,
+                     std::optional<Code> excused) {
     Root* const root = find_root(statement.root_id);
     if (root == nullptr) return;
-    Status tried = attempt(*root, Kind{}, key_, request::encode({statement::encode(statement), {}}));
+    Status tried =
+        attempt(*root, Kind{}, key_, statement::encode({statement::encode(statement), {}}));
     if (!root->life.is_in_use() && !is_crl(statement.kind))
       tried = fail(Code::root_retired, "its root is turned off");
     if (tried || tried.error().code == excused) return;
@@ -492,8 +501,8 @@ class Trials {
   }
 
   Client& client_;
-  driver::ConnectedNodes nodes_;
-  const std::vector<driver::NodeDescription>& answers_;
+  rpc::ConnectedNodes nodes_;
+  const std::vector<rpc::NodeDescription>& answers_;
   status::StatusReport& report_;
   home::TrustFolder folder_;
   Bytes key_;  // the home's; empty if it has none, or no .pub file
@@ -504,37 +513,37 @@ class Trials {
 
 }  // namespace
 
-doctor::Facts examine(const ClientOptions& options, const Observer& observer) {
-  doctor::Facts facts;
+status::Facts examine(const ClientOptions& options, const Observer& observer) {
+  status::Facts facts;
   facts.now_s = now_s();
-  look_at_units(facts);
+  inspect_units(facts);
   const Result<home::Home> home = home::Home::locate(options.home, home::Environment::of_process());
   if (!home) {
     facts.home.problem = home.error().message;
     return facts;
   }
-  facts.home = look_at_file(home->folder());
+  facts.home = inspect_file(home->folder());
   if (!facts.home.is_there) return facts;
   const Result<ed25519::SigningKey> identity = home::load_identity(home->identity());
   const Result<home::Roster> roster = home::load_roster(*home);
   const Result<home::Defaults> defaults = home::load_defaults(*home);
-  facts.identity = look_at_file(home->identity(), identity);
-  facts.roster = look_at_file(home->roster(), roster);
-  facts.defaults = look_at_file(home->defaults(), defaults);
-  if (defaults) look_at_defaults(*home, *defaults, facts);
+  facts.identity = inspect_file(home->identity(), identity);
+  facts.roster = inspect_file(home->roster(), roster);
+  facts.defaults = inspect_file(home->defaults(), defaults);
+  if (defaults) inspect_defaults(*home, *defaults, facts);
   if (!identity || !roster || !defaults) {
     if (!defaults && facts.defaults.problem.empty())
       facts.defaults.problem = utf8::printable(defaults.error().message);
     return facts;
   }
-  if (const CommandResult<Done> queried = ask_nodes(options, observer, facts); !queried)
+  if (const CommandResult<Done> queried = query_nodes(options, observer, facts); !queried)
     facts.failure = utf8::printable(queried.error().what);
   return facts;
 }
 
-CommandResult<Done> add_trials(Client& client, const std::vector<driver::NodeDescription>& answers,
+CommandResult<Done> add_trials(Client& client, const std::vector<rpc::NodeDescription>& answers,
                                status::StatusReport& report) {
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
   client.note_details(answers);
   check_following(client, report);
   Trials(client, *quorum, answers, report).run();

@@ -10,7 +10,7 @@ namespace quorate::operations {
 
 // Never fails: what goes wrong is a fact. It makes no home and no key, and signs nothing. The nodes are
 // asked as for `quorate status`, if the home is in a state for that.
-doctor::Facts examine(const ClientOptions& options, const Observer& observer);
+status::Facts examine(const ClientOptions& options, const Observer& observer);
 
 // Has the nodes judge what the real commands would ask, without signing: a list of causes always misses
 // some. It tries whether each root signs for somebody, whether somebody can revoke and get the KRL and
@@ -18,7 +18,7 @@ doctor::Facts examine(const ClientOptions& options, const Observer& observer);
 
 // Adds a notice to a root for each trial that too few of its members pass. `answers` are those of the
 // report. A home that renews lists exchanges them with the nodes first, as a renewal does.
-CommandResult<Done> add_trials(Client& client, const std::vector<driver::NodeDescription>& answers,
+CommandResult<Done> add_trials(Client& client, const std::vector<rpc::NodeDescription>& answers,
                                status::StatusReport& report);
 
 // Adds what is wrong with the root that the nodes follow, if they follow one.

@@ -46,7 +46,7 @@ void check_following(const Client& client, status::StatusReport& report) {
       keys.insert(keys.end(), found->second.operator_keys.begin(),
                   found->second.operator_keys.end());
   }
-  if (const std::size_t people = changes::fewest_operators(keys, record.members.threshold);
+  if (const std::size_t people = changes::min_operators(keys, record.members.threshold);
       people < record.members.threshold)
     note(status::Weight::note, "trial_operators",
          "one key approves for several nodes, so the number of people who can admit anybody is "

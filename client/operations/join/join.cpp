@@ -24,9 +24,9 @@ CommandResult<std::string> name_to_join_as(const JoinParams& params, const home:
     return usage("this home has no name yet",
                  "give yours first, as in `quorate join bob --roster roster.toml`");
   }
-  if (!card::is_person_name(chosen))
-    return usage(std::string("NAME has ") + card::person_name_rule);
-  if (params.kind != card::Kind::person && !layout::is_name(chosen))
+  if (!wire::is_person_name(chosen))
+    return usage(std::string("NAME has ") + wire::person_name_rule);
+  if (params.kind != wire::CardKind::person && !encoding::is_name(chosen))
     return usage("only a person's name may have a dot or an underscore");
   if (!defaults.name.empty() && defaults.name != chosen) {
     return usage(
@@ -36,20 +36,20 @@ CommandResult<std::string> name_to_join_as(const JoinParams& params, const home:
   return chosen;
 }
 
-std::optional<card::PersonCard> last_card_of(const home::Home& home) {
+std::optional<wire::PersonCard> last_card_of(const home::Home& home) {
   if (!home::is_there(home.card())) return std::nullopt;
-  Result<card::PersonCard> last =
-      card::parse_person_card(home::read_file(home.card(), card::file_limit).value_or(""));
+  Result<wire::PersonCard> last =
+      wire::parse_person_card(home::read_file(home.card(), wire::card_file_limit).value_or(""));
   if (!last) return std::nullopt;
   return *std::move(last);
 }
 
 // The private key's file, which need not exist.
-CommandResult<Path> key_to_join_with(std::optional<Path> named, card::Kind kind,
+CommandResult<Path> key_to_join_with(std::optional<Path> named, wire::CardKind kind,
                                      const home::Home& home) {
   if (!named) {
     const Result<Path> own = home.requester_key({});
-    if (!own && kind == card::Kind::person) return usual_ssh_key();
+    if (!own && kind == wire::CardKind::person) return usual_ssh_key();
     named = own.value_or(home.folder() / "requester");
   }
   if (named->extension() == ".pub") named->replace_extension();
@@ -116,19 +116,19 @@ CommandResult<Joined> join(const JoinParams& params, const Observer& observer) {
               home::Home::locate(params.home.home, home::Environment::of_process()));
   QUORATE_TRY(const home::Defaults defaults, home::load_defaults(home));
   QUORATE_TRY(const std::string name, name_to_join_as(params, home, defaults));
-  card::Kind kind = params.kind;
+  wire::CardKind kind = params.kind;
   bool is_administrator = params.is_administrator;
-  const std::optional<card::PersonCard> last = last_card_of(home);
-  if (last && last->name == name && kind == card::Kind::person && !is_administrator) {
+  const std::optional<wire::PersonCard> last = last_card_of(home);
+  if (last && last->name == name && kind == wire::CardKind::person && !is_administrator) {
     kind = last->kind;
-    is_administrator = last->asks_to_administer;
+    is_administrator = last->requests_admin_role;
   }
-  if (is_administrator && kind != card::Kind::person)
+  if (is_administrator && kind != wire::CardKind::person)
     return usage("only a person can be an administrator, and no server or timer");
   QUORATE_TRY(const Path key, key_to_join_with(params.key ? params.key : defaults.key, kind, home));
 
   QUORATE_TRY(MadeHome new_home, make_home(params.home));
-  const bool may_ask = params.may_ask_passphrase && kind == card::Kind::person;
+  const bool may_ask = params.may_prompt_passphrase && kind == wire::CardKind::person;
   if (may_ask && !home::is_there(key) && !home::is_there(key.string() + ".pub"))
     observer.note("Choose a passphrase for your new SSH key.");
   QUORATE_TRY(const bool is_key_new, make_missing_key(key, name, may_ask));
@@ -136,8 +136,9 @@ CommandResult<Joined> join(const JoinParams& params, const Observer& observer) {
     observer.note("made a new SSH key" + std::string(may_ask ? "" : " without a passphrase") +
                   ", " + display(key));
   QUORATE_TRY(ssh::PublicKey public_key, public_half_of(key));
-  card::PersonCard made_card{name, new_home.identity, {std::move(public_key)}, kind, is_administrator};
-  QUORATE_CHECK(card::check(made_card));
+  wire::PersonCard made_card{
+      name, new_home.identity, {std::move(public_key)}, kind, is_administrator};
+  QUORATE_CHECK(wire::check_card(made_card));
 
   // Without the private half, an agent has the key.
   const std::string named = home::is_there(key) ? key.string() : key.string() + ".pub";
@@ -160,7 +161,7 @@ CommandResult<Joined> join(const JoinParams& params, const Observer& observer) {
   QUORATE_TRY(const home::Defaults stored, set_defaults(home, std::move(changes)));
   if (last != made_card) {
     QUORATE_CHECK(
-        home::write_file(home.card(), card::format(made_card), 0644, home::Existing::replace));
+        home::write_file(home.card(), wire::format_card(made_card), 0644, home::Existing::replace));
   }
   return Joined{std::move(new_home), stored.key.value_or(named), is_key_new, std::move(made_card)};
 }
@@ -172,7 +173,7 @@ CommandResult<Path> usual_ssh_key() {
 }
 
 CommandResult<bool> make_missing_key(const Path& key, const std::string& comment,
-                                     bool may_ask_passphrase) {
+                                     bool may_prompt_passphrase) {
   const std::string file = key.string();
   if (home::is_there(file + ".pub")) return false;
   std::error_code ignored;
@@ -182,9 +183,10 @@ CommandResult<bool> make_missing_key(const Path& key, const std::string& comment
   }
   QUORATE_CHECK(home::make_folder(key.parent_path()));
 
-  std::vector<std::string> arguments = {"ssh-keygen", "-q", "-t", "ed25519", "-C", comment, "-f", file};
-  process::Spawning spawning;
-  if (!may_ask_passphrase) {
+  std::vector<std::string> arguments = {"ssh-keygen", "-q",    "-t", "ed25519",
+                                        "-C",         comment, "-f", file};
+  os::Spawning spawning;
+  if (!may_prompt_passphrase) {
     arguments.insert(arguments.end(), {"-N", ""});
     spawning.give_no_input();
   }
@@ -194,7 +196,7 @@ CommandResult<bool> make_missing_key(const Path& key, const std::string& comment
                                "can't start ssh-keygen: " + std::generic_category().message(error)},
                          "install OpenSSH's client");
   }
-  const std::optional<int> status = process::wait_for(child);
+  const std::optional<int> status = os::wait_for(child);
   if (status && WIFEXITED(*status) && WEXITSTATUS(*status) == 0) return true;
   return command_error(Error{Code::tool_failed, "ssh-keygen did not make the key " + file},
                        "name another file with --key");

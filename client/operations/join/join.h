@@ -34,7 +34,7 @@ CommandResult<Path> usual_ssh_key();
 // Has ssh-keygen make an Ed25519 key, unless KEY.pub exists, and returns whether it did. The key has
 // no passphrase unless ssh-keygen may ask for one. Fails with `usage` if KEY exists without KEY.pub.
 CommandResult<bool> make_missing_key(const Path& key, const std::string& comment,
-                                     bool may_ask_passphrase);
+                                     bool may_prompt_passphrase);
 
 struct JoinParams {
   HomeParams home;
@@ -43,17 +43,17 @@ struct JoinParams {
   // `requester` in the home. A missing one is made.
   std::optional<Path> key{};
   // A person who is no administrator stays what the home's last card says.
-  card::Kind kind = card::Kind::person;
+  wire::CardKind kind = wire::CardKind::person;
   bool is_administrator = false;  // the card asks for that, and the key also signs proposals
   // Whether ssh-keygen may ask for a new key's passphrase. Never for a server or a timer.
-  bool may_ask_passphrase = false;
+  bool may_prompt_passphrase = false;
 };
 
 struct Joined {
   MadeHome home;
   Path key;  // as the defaults name it
   bool is_key_new;
-  card::PersonCard card;
+  wire::PersonCard card;
 };
 
 // Fails with `usage` if the home belongs to another name.

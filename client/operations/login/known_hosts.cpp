@@ -45,7 +45,7 @@ CommandResult<std::vector<std::string>> read_host_authorities(const std::optiona
     return lines;
   }
   QUORATE_TRY(const std::string content, home::read_file(*file, ssh::key_text_limit));
-  const std::string text = saved::tidied(saved::narrowed(content)).value_or("");
+  const std::string text = text::tidied(text::narrowed(content)).value_or("");
   const std::string advice = "use the known_hosts from your administrator's public folder";
   std::vector<std::string> authorities;
   std::size_t number = 0;
@@ -68,7 +68,7 @@ CommandResult<std::vector<std::string>> read_host_authorities(const std::optiona
 CommandResult<SshFileAddition> plan_known_hosts(const std::vector<std::string>& authorities,
                                                 const Path& key) {
   SshFileAddition change{key, ""};
-  if (!desktop::is_wsl() || key.parent_path().filename() != ".ssh") {
+  if (!os::is_wsl() || key.parent_path().filename() != ".ssh") {
     QUORATE_TRY(change.file, usual_ssh_key());
   }
   change.file.replace_filename("known_hosts");

@@ -20,29 +20,30 @@ namespace quorate::operations {
 namespace {
 
 // The request has to outlast the wait for the person, and nothing more.
-constexpr std::uint64_t login_request_life_s = 1800;
+constexpr std::uint64_t login_request_lifetime_s = 1800;
 
 struct AgreedLogin {
-  details::Login offer;
+  wire::Login offer;
   std::string person;  // the caller's name at the nodes; empty for a guest
 };
 
 // Why nobody offers a login, node by node.
-CommandError no_login(const Error& error, const std::vector<driver::NodeDescription>& answers) {
+CommandError no_login(const Error& error, const std::vector<rpc::NodeDescription>& answers) {
   CommandError out{Exit::refused, "no_login", error.message,
                    "the operators turn logins on with `quorate setup logins`, or in local files "
                    "with `quorate-node allow-login`; until then, send "
                    "them the card that `quorate join NAME` prints"};
   bool is_anybody_there = false;
-  for (const driver::NodeDescription& answer : answers) {
+  for (const rpc::NodeDescription& answer : answers) {
     const auto& description = answer.description;
     if (!description) {
-      out.nodes.push_back(
-          {answer.node.name, std::string(name(description.error().code)), description.error().message});
+      out.nodes.push_back({answer.node.name, std::string(name(description.error().code)),
+                           description.error().message});
     } else if (!description->details || description->details->logins.empty()) {
       out.nodes.push_back({answer.node.name, "no_login", "it offers no login"});
     }
-    is_anybody_there = is_anybody_there || description || description.error().code == Code::not_pinned;
+    is_anybody_there =
+        is_anybody_there || description || description.error().code == Code::not_pinned;
   }
   const auto is_away = [](const NodeOutcome& node) {
     return node.code == name(Code::unreachable) || node.code == name(Code::timed_out);
@@ -55,48 +56,47 @@ CommandError no_login(const Error& error, const std::vector<driver::NodeDescript
 }
 
 // Before the person goes to the provider in vain.
-CommandResult<Done> check_own_clock(const std::vector<driver::NodeDescription>& answers,
+CommandResult<Done> check_own_clock(const std::vector<rpc::NodeDescription>& answers,
                                     const Observer& observer) {
   const std::uint64_t own_s = now_s();
   const std::uint64_t agreed_s = status::time_of_most(answers, own_s);
   const std::string error = status::format_clock_error(own_s, agreed_s);
   if (error.empty()) return Done{};
   const std::string message = "this computer's clock is " + error + " the nodes'";
-  if (own_s > agreed_s || agreed_s - own_s + 60 > login_request_life_s)
+  if (own_s > agreed_s || agreed_s - own_s + 60 > login_request_lifetime_s)
     return rejection("own_clock_off", message, "set it; on Linux: `sudo timedatectl set-ntp true`");
   observer.warn("warning: " + message);
   return Done{};
 }
 
-CommandResult<AgreedLogin> ask_for_login(Client& client, const std::string& provider) {
-  QUORATE_TRY(driver::NodeConnections * nodes, client.quorum());
-  std::vector<driver::NodeDescription> answers =
-      driver::describe(*nodes, client.options().timeout(), driver::WaitPolicy::first_failure);
+CommandResult<AgreedLogin> request_login(Client& client, const std::string& provider) {
+  QUORATE_TRY(rpc::NodeConnections * nodes, client.quorum());
+  std::vector<rpc::NodeDescription> answers =
+      rpc::describe(*nodes, client.options().timeout(), rpc::WaitPolicy::first_failure);
   QUORATE_CHECK(check_own_clock(answers, client.observer()));
   QUORATE_CHECK(client.learn_roots(answers));
   // The roots have led to new members, whose offers count.
   if (nodes->links().size() > answers.size())
-    answers =
-        driver::describe(*nodes, client.options().timeout(), driver::WaitPolicy::first_failure);
+    answers = rpc::describe(*nodes, client.options().timeout(), rpc::WaitPolicy::first_failure);
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, client.roots());
-  std::vector<login::Offered> offers;
-  for (const driver::NodeDescription& answer : answers) {
+  std::vector<oidc::Offered> offers;
+  for (const rpc::NodeDescription& answer : answers) {
     if (!answer.description || !answer.description->details) continue;
-    const details::Details& node_details = *answer.description->details;
-    for (const details::Login& offer : node_details.logins) {
+    const wire::Details& node_details = *answer.description->details;
+    for (const wire::Login& offer : node_details.logins) {
       const auto root = std::ranges::find(roots, offer.root, &ceremony::EpochRecord::root);
       const bool is_member =
           root != roots.end() && root->members.find(answer.node.identity) != nullptr;
       offers.push_back({answer.node.name, offer, is_member ? root->members.threshold : 0U});
       offers.back().login.takes_lower_case =
-          answer.description->features.contains(layout::accounts_feature);
+          answer.description->features.contains(encoding::accounts_feature);
     }
   }
-  Result<details::Login> offer = login::agreed_offer(offers, provider);
+  Result<wire::Login> offer = oidc::agreed_offer(offers, provider);
   if (!offer) {
     const auto is_offered = [&](const ceremony::EpochRecord& root) {
-      return std::ranges::any_of(offers,
-                                 [&](const auto& candidate) { return candidate.login.root == root.root; });
+      return std::ranges::any_of(
+          offers, [&](const auto& candidate) { return candidate.login.root == root.root; });
     };
     QUORATE_CHECK(client.check_roster_has(is_offered, answers));
     return Unexpected(no_login(offer.error(), answers));
@@ -105,13 +105,13 @@ CommandResult<AgreedLogin> ask_for_login(Client& client, const std::string& prov
   QUORATE_TRY(const std::optional<ceremony::EpochRecord> successor,
               agreed_successor(client, named, answers));
   if (successor) offer->root = successor->root;
-  const ceremony::Side& signers = successor ? successor->members : named.members;
+  const ceremony::MemberSet& signers = successor ? successor->members : named.members;
   std::vector<std::string> names;
   for (const auto& [node, description] : answers) {
     if (description && description->details && signers.find(node.identity) != nullptr)
       names.push_back(description->details->caller.person);
   }
-  return AgreedLogin{*std::move(offer), login::agreed_person(names, signers.threshold)};
+  return AgreedLogin{*std::move(offer), oidc::agreed_person(names, signers.threshold)};
 }
 
 std::string local_account() {
@@ -150,17 +150,18 @@ CommandResult<Path> key_for(const Client& client, const LoginParams& params,
   }
   Path key = *std::move(named);
   if (key.extension() == ".pub") key.replace_extension();
-  QUORATE_TRY(const bool is_new, make_missing_key(key, local_account(), params.may_ask_passphrase));
+  QUORATE_TRY(const bool is_new,
+              make_missing_key(key, local_account(), params.may_prompt_passphrase));
   if (is_new) client.observer().note("made a new SSH key, " + display(key));
   return key;
 }
 
-SshCertificateParams certificate_for(const Client& client, const details::Login& offer,
+SshCertificateParams certificate_for(const Client& client, const wire::Login& offer,
                                      const LoginParams& params) {
   SshCertificateParams wanted;
   wanted.request = {.root = offer.root,
                     .profile = offer.profile,
-                    .life = std::to_string(login_request_life_s / 60) + "m",
+                    .life = std::to_string(login_request_lifetime_s / 60) + "m",
                     .credentials = {.visits = true}};
   wanted.validity = params.validity.empty() ? client.defaults().ssh_user_validity : params.validity;
   if (wanted.validity.empty()) wanted.validity = "+" + std::to_string(offer.validity_s) + "s";
@@ -183,50 +184,52 @@ class LoginAttempt {
     wanted.request.credentials.token.fetch = [this](const std::string& nonce) {
       return token_for(nonce);
     };
-    CommandResult<Signed> first = ask(wanted, key);
+    CommandResult<Signed> first = call(wanted, key);
     if (first || !are_names_corrected_) return first;
     observer_.note("Your name on servers is " + printable(last_.names.principal) +
                    ". The provider must confirm a request in that name; next time once is enough.");
-    return ask(wanted, key);
+    return call(wanted, key);
   }
 
  private:
   // On new connections, since nodes close a guest's after a short time.
-  CommandResult<Signed> ask(SshCertificateParams& wanted, const Path& key) const {
+  CommandResult<Signed> call(SshCertificateParams& wanted, const Path& key) const {
     wanted.principals = {last_.names.principal};
     wanted.key_id = last_.names.key_id;
     QUORATE_TRY(Client client, Client::open(params_.client, observer_));
     client.come_as_guest();
     QUORATE_TRY(SigningResult result,
                 certify_ssh_key_files(client, wanted, {key.string() + ".pub"}));
-    return std::move(ceremony::held_as<Signed>(result));
+    return std::move(ceremony::get_alternative<Signed>(result));
   }
 
-  LoginWay way() const {
+  LoginFlow way() const {
     if (params_.way) return *params_.way;
-    if (has_browser() && !closed_.contains(LoginWay::browser)) return LoginWay::browser;
+    if (has_browser() && !closed_.contains(LoginFlow::browser)) return LoginFlow::browser;
     const bool has_device = trip_.has_device_flow() && !last_.has_useless_device_flow &&
-                            !closed_.contains(LoginWay::device);
-    return has_device ? LoginWay::device : LoginWay::paste;
+                            !closed_.contains(LoginFlow::device);
+    return has_device ? LoginFlow::device : LoginFlow::paste;
   }
 
   // It ends, since pasting is never closed.
   CommandResult<std::string> bound_token(const std::string& nonce) {
     for (;;) {
-      const LoginWay chosen = way();
+      const LoginFlow chosen = way();
       QUORATE_TRY(TokenOrClosed outcome, trip_.token(chosen, nonce, params_.read_line));
       if (const auto* token = std::get_if<std::string>(&outcome)) {
         const std::optional<TokenClaims> claims = claims_of(*token);
-        if (chosen != LoginWay::device || !claims || claims->nonce == nonce) return *token;
-        outcome = ClosedWay{{Code::token_nonce,
-                         "this provider's device login leaves the nonce out of its ID token, and "
-                         "nodes accept only "
-                         "a token that is bound to one request"},
-                        true};
+        if (chosen != LoginFlow::device || !claims || claims->nonce == nonce) return *token;
+        outcome = UnavailableFlow{
+            {Code::token_nonce,
+             "this provider's device login leaves the nonce out of its ID token, and "
+             "nodes accept only "
+             "a token that is bound to one request"},
+            true};
       }
-      const auto& [reason, is_lasting] = std::get<ClosedWay>(outcome);
+      const auto& [reason, is_lasting] = std::get<UnavailableFlow>(outcome);
       if (params_.way)
-        return rejection(std::string(name(reason.code)), reason.message, "use `quorate login --paste`");
+        return rejection(std::string(name(reason.code)), reason.message,
+                         "use `quorate login --paste`");
       observer_.warn(reason.message + "; trying another way");
       closed_.insert(chosen);
       if (is_lasting) last_.has_useless_device_flow = true;
@@ -235,15 +238,15 @@ class LoginAttempt {
 
   CommandResult<std::string> token_for(const std::string& nonce) {
     QUORATE_TRY(std::string token, bound_token(nonce));
-    const Result<login::Names> due =
-        login::names_for(agreed_.offer, token, agreed_.person, last_.names.principal);
+    const Result<oidc::Names> due =
+        oidc::names_for(agreed_.offer, token, agreed_.person, last_.names.principal);
     if (!due) {
       return rejection(
           "token_invalid", "your name can't be worked out: " + due.error().message,
           "the nodes' operators can name another claim: `quorate-node allow-login` with "
           "--trusted-email-claim or --account-claim; or send them the card of `quorate join NAME`");
     }
-    if (login::are_allowed(agreed_.offer, last_.names, *due)) return token;
+    if (oidc::are_allowed(agreed_.offer, last_.names, *due)) return token;
     last_.names = *due;
     are_names_corrected_ = true;
     return rejection("principal_not_allowed",
@@ -256,7 +259,7 @@ class LoginAttempt {
   const ProviderTrip& trip_;
   LastLogin& last_;
   const Observer& observer_;
-  std::set<LoginWay> closed_;
+  std::set<LoginFlow> closed_;
   bool are_names_corrected_ = false;
 };
 
@@ -280,7 +283,7 @@ CommandResult<LoggedIn> log_in(const LoginParams& params, const Observer& observ
   {
     QUORATE_TRY(Client client, Client::open(params.client, observer));
     client.come_as_guest();
-    QUORATE_TRY(agreed, ask_for_login(client, last.provider));
+    QUORATE_TRY(agreed, request_login(client, last.provider));
     QUORATE_TRY(key, key_for(client, params, last));
     wanted = certificate_for(client, agreed.offer, params);
   }
@@ -291,7 +294,7 @@ CommandResult<LoggedIn> log_in(const LoginParams& params, const Observer& observ
   if (const Status stored = store_last_login(new_home.home, last); !stored)
     observer.warn("the next login will not remember this one: " + stored.error().message);
   const std::uint64_t valid_before =
-      ceremony::held_as<statement::SshCertificate>(certificate.statement.body).valid_before;
+      ceremony::get_alternative<statement::SshCertificate>(certificate.statement.body).valid_before;
   return LoggedIn{std::move(certificate), agreed.offer.issuer, last.names.principal, key,
                   valid_before};
 }
@@ -336,7 +339,7 @@ Status store_last_login(const home::Home& home, const LastLogin& last) {
   add("key", last.key);
   add("ca_file", last.access.ca_file);
   add("client_secret", last.access.client_secret);
-  if (last.access.port != usual_login_port)
+  if (last.access.port != default_login_port)
     text += "port = " + std::to_string(last.access.port) + "\n";
   if (last.has_useless_device_flow) text += "device_flow = false\n";
   return home::write_file(last_login_file(home), text, 0600, home::Existing::replace);

@@ -23,9 +23,9 @@ struct LoginParams {
   std::vector<Path> roster{};  // for a home that has none yet
   std::optional<Path> key{};   // none: the home's, else ~/.ssh/id_ed25519; a missing one is made
   std::string validity{};      // as in validity.h; empty: the home's, else as long as nodes allow
-  std::optional<LoginWay> way{};  // none: the best that this machine and the provider have
-  ReadLine read_line{};           // for LoginWay::paste
-  bool may_ask_passphrase = false;
+  std::optional<LoginFlow> way{};  // none: the best that this machine and the provider have
+  ReadLine read_line{};            // for LoginFlow::paste
+  bool may_prompt_passphrase = false;
   // The home remembers all that follows for the next login.
   std::string provider{};  // its URL, where the nodes offer several
   std::string user{};      // the person's name on servers
@@ -50,7 +50,7 @@ CommandResult<LoggedIn> log_in(const LoginParams& params, const Observer& observ
 struct LastLogin {
   std::string provider{};  // as the person chose it; empty: the nodes' only one
   std::string issuer{};    // the provider that was used: `access` and the device flow are its own
-  login::Names names{};
+  oidc::Names names{};
   ProviderAccess access{};
   bool has_useless_device_flow = false;  // it refuses this client, or its tokens lack the nonce
   std::string key{};                     // as --key named it

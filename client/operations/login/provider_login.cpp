@@ -57,13 +57,13 @@ namespace {
 constexpr std::chrono::seconds timeout_for_person{600};
 constexpr std::chrono::seconds timeout_for_provider{20};
 
-template <typename Ask>
-auto ask_provider(const ProviderAccess& access, const Ask& ask) {
+template <typename Call>
+auto call_provider(const ProviderAccess& access, const Call& call) {
   const std::atomic<bool> is_stopping{false};
-  oidc::Connection connection(access.ca_file, oidc::Connection::Clock::now() + timeout_for_provider,
-                              is_stopping);
+  io::Connection connection(access.ca_file, io::Connection::Clock::now() + timeout_for_provider,
+                            is_stopping);
   connection.use_proxy_variables();
-  return ask(connection);
+  return call(connection);
 }
 
 Unexpected<CommandError> login_failed(const Error& error, std::string next) {
@@ -78,12 +78,12 @@ std::string variable(const char* name) {
 }
 
 // A path with blanks may stand as it is, or as a shell wants it.
-std::vector<std::string> command_words(const std::string& command) {
+std::vector<std::string> command_arguments(const std::string& command) {
   for (std::size_t end = command.size(); end != 0 && end != command.npos;
        end = command.rfind(' ', end - 1)) {
     const std::string path = command.substr(0, end);
     if (!path.starts_with('/') || !home::is_there(path)) continue;
-    std::vector<std::string> arguments = command_words(command.substr(end));
+    std::vector<std::string> arguments = command_arguments(command.substr(end));
     arguments.insert(arguments.begin(), path);
     return arguments;
   }
@@ -107,7 +107,7 @@ std::optional<pid_t> start_browser(std::vector<std::string> arguments, const std
   }
   // A browser outlives us, and must neither write into our result nor keep a pipe open.
   const OpenFile nowhere(::open("/dev/null", O_WRONLY | O_CLOEXEC));
-  process::Spawning spawning;
+  os::Spawning spawning;
   spawning.give_no_input();
   spawning.give(nowhere, STDOUT_FILENO);
   spawning.give(nowhere, STDERR_FILENO);
@@ -129,29 +129,29 @@ std::string redirect_uri(std::uint16_t port) {
 }  // namespace
 
 struct ProviderTrip::Flow {
-  login::Client client;
-  login::AuthorizationFlow secrets;
-  login::Wanted wanted;
+  oidc::Client client;
+  oidc::AuthorizationFlow secrets;
+  oidc::Wanted wanted;
 
-  Result<oidc::Reply> post(const ProviderAccess& access, const std::string& url,
-                           const std::string& form) const {
-    return ask_provider(access, [&](oidc::Connection& connection) {
+  Result<io::Reply> post(const ProviderAccess& access, const std::string& url,
+                         const std::string& form) const {
+    return call_provider(access, [&](io::Connection& connection) {
       return connection.post(url, form, {client.id, access.client_secret});
     });
   }
 };
 
-ProviderTrip::ProviderTrip(details::Login offer, ProviderAccess access, oidc::Endpoints endpoints,
+ProviderTrip::ProviderTrip(wire::Login offer, ProviderAccess access, oidc::Endpoints endpoints,
                            const Observer& observer)
     : offer_(std::move(offer)),
       access_(std::move(access)),
       endpoints_(std::move(endpoints)),
       observer_(&observer) {}
 
-CommandResult<ProviderTrip> ProviderTrip::open(details::Login offer, ProviderAccess access,
+CommandResult<ProviderTrip> ProviderTrip::open(wire::Login offer, ProviderAccess access,
                                                const Observer& observer) {
   QUORATE_CHECK(oidc::check_https_url(offer.issuer, oidc::Query::forbidden));
-  const Result<oidc::Page> page = ask_provider(access, [&](oidc::Connection& connection) {
+  const Result<io::Page> page = call_provider(access, [&](io::Connection& connection) {
     return connection.get(oidc::discovery_url(offer.issuer));
   });
   if (!page) {
@@ -165,15 +165,15 @@ CommandResult<ProviderTrip> ProviderTrip::open(details::Login offer, ProviderAcc
   return ProviderTrip(std::move(offer), std::move(access), *std::move(endpoints), observer);
 }
 
-CommandResult<TokenOrClosed> ProviderTrip::token(LoginWay method, const std::string& nonce,
+CommandResult<TokenOrClosed> ProviderTrip::token(LoginFlow method, const std::string& nonce,
                                                  const ReadLine& read_line) const {
   SystemEntropy entropy;
   Flow flow{{offer_.client_id, redirect_uri(access_.port), !access_.client_secret.empty()},
-            login::AuthorizationFlow::draw(entropy, nonce),
+            oidc::AuthorizationFlow::draw(entropy, nonce),
             {.scope = "openid"}};
   for (const std::string& scope : offer_.scopes) flow.wanted.scope += " " + scope;
-  if (method == LoginWay::browser) return by_browser(flow);
-  return method == LoginWay::device ? by_device(flow) : by_paste(flow, read_line);
+  if (method == LoginFlow::browser) return by_browser(flow);
+  return method == LoginFlow::device ? by_device(flow) : by_paste(flow, read_line);
 }
 
 CommandResult<TokenOrClosed> ProviderTrip::by_browser(Flow& flow) const {
@@ -187,12 +187,13 @@ CommandResult<TokenOrClosed> ProviderTrip::by_browser(Flow& flow) const {
   QUORATE_TRY(const std::unique_ptr<BrowserReturn> back, std::move(listening));
   flow.client.redirect_uri = redirect_uri(back->port());
   const std::string url =
-      login::authorization_url(endpoints_.authorization, flow.client, flow.secrets, flow.wanted);
-  if (!back->open(url)) return ClosedWay{{Code::tool_failed, "no browser starts on this machine"}};
+      oidc::authorization_url(endpoints_.authorization, flow.client, flow.secrets, flow.wanted);
+  if (!back->open(url))
+    return UnavailableFlow{{Code::tool_failed, "no browser starts on this machine"}};
   observer_->note("Log in with your browser. If it did not open, go to:");
   observer_->note("  " + url);
   const Result<std::string> query = back->wait(timeout_for_person);
-  if (!query && query.error().code == Code::tool_failed) return ClosedWay{query.error()};
+  if (!query && query.error().code == Code::tool_failed) return UnavailableFlow{query.error()};
   if (!query) {
     return login_failed(query.error(), "the provider must know the redirect URI " +
                                            flow.client.redirect_uri +
@@ -204,17 +205,17 @@ CommandResult<TokenOrClosed> ProviderTrip::by_browser(Flow& flow) const {
 CommandResult<TokenOrClosed> ProviderTrip::by_paste(const Flow& flow,
                                                     const ReadLine& read_line) const {
   observer_->note("Open this page in a browser, on any device:");
-  observer_->note("  " + login::authorization_url(endpoints_.authorization, flow.client,
-                                                  flow.secrets, flow.wanted));
+  observer_->note("  " + oidc::authorization_url(endpoints_.authorization, flow.client,
+                                                 flow.secrets, flow.wanted));
   observer_->note("After you log in, the browser fails to open " + flow.client.redirect_uri +
                   ". Paste its whole address here, and give it to nobody else:");
   QUORATE_TRY(const std::string pasted, read_line());
-  return exchange(flow, login::query_of_pasted(pasted));
+  return exchange(flow, oidc::query_of_pasted(pasted));
 }
 
 CommandResult<TokenOrClosed> ProviderTrip::exchange(const Flow& flow,
                                                     const std::string& query) const {
-  const Result<login::Returned> returned = login::parse_return(query);
+  const Result<oidc::Returned> returned = oidc::parse_return(query);
   if (!returned || returned->state != flow.secrets.state) {
     return usage("that is not the address at which this login ended",
                  "run `quorate login` again, and paste the address that begins with " +
@@ -222,41 +223,41 @@ CommandResult<TokenOrClosed> ProviderTrip::exchange(const Flow& flow,
   }
   const Result<std::string> token = [&]() -> Result<std::string> {
     QUORATE_TRY(const std::string code,
-                login::code_of(*returned, offer_.issuer, endpoints_.names_itself));
-    const std::string form = login::exchange_form(flow.client, code, flow.secrets);
-    QUORATE_TRY(const oidc::Reply reply, flow.post(access_, endpoints_.token, form));
-    return login::id_token_of(reply.status, reply.body);
+                oidc::code_of(*returned, offer_.issuer, endpoints_.names_itself));
+    const std::string form = oidc::exchange_form(flow.client, code, flow.secrets);
+    QUORATE_TRY(const io::Reply reply, flow.post(access_, endpoints_.token, form));
+    return oidc::id_token_of(reply.status, reply.body);
   }();
   if (token) return *token;
-  const std::string ask = "ask who runs " + offer_.issuer;
+  const std::string call = "ask who runs " + offer_.issuer;
   if (!returned->error.empty())
-    return login_failed(token.error(), ask + " to let you use the client " + offer_.client_id);
+    return login_failed(token.error(), call + " to let you use the client " + offer_.client_id);
   return login_failed(token.error(),
-                      "if the client has a secret, give it with --client-secret; else " + ask);
+                      "if the client has a secret, give it with --client-secret; else " + call);
 }
 
 CommandResult<TokenOrClosed> ProviderTrip::by_device(const Flow& flow) const {
   const std::string next = "`quorate login --paste` needs no browser on this machine either";
   if (!has_device_flow()) return usage(offer_.issuer + " has no device login", next);
-  const Result<oidc::Reply> started = flow.post(
-      access_, endpoints_.device, login::device_form(flow.client, flow.secrets, flow.wanted));
-  if (!started) return ClosedWay{started.error()};
-  Result<login::DeviceGrant> grant = login::parse_device_grant(started->status, started->body);
-  if (!grant) return ClosedWay{grant.error(), login::refuses_client(started->body)};
+  const Result<io::Reply> started = flow.post(
+      access_, endpoints_.device, oidc::device_form(flow.client, flow.secrets, flow.wanted));
+  if (!started) return UnavailableFlow{started.error()};
+  Result<oidc::DeviceGrant> grant = oidc::parse_device_grant(started->status, started->body);
+  if (!grant) return UnavailableFlow{grant.error(), oidc::refuses_client(started->body)};
   observer_->note("On any device, open " + grant->page + " and enter the code " + grant->user_code);
 
   const auto deadline = std::chrono::steady_clock::now() +
                         std::min(std::chrono::seconds(grant->expires_in_s), timeout_for_person);
   while (std::chrono::steady_clock::now() < deadline) {
     std::this_thread::sleep_for(std::chrono::seconds(grant->interval_s));
-    const Result<oidc::Reply> reply =
-        flow.post(access_, endpoints_.token, login::poll_form(flow.client, flow.secrets, *grant));
+    const Result<io::Reply> reply =
+        flow.post(access_, endpoints_.token, oidc::poll_form(flow.client, flow.secrets, *grant));
     if (!reply) {
       observer_->progress(reply.error().message);  // the code stays good while the network is away
       continue;
     }
-    const auto token = login::read_poll(reply->status, reply->body, *grant);
-    if (!token && login::refuses_client(reply->body)) return ClosedWay{token.error(), true};
+    const auto token = oidc::read_poll(reply->status, reply->body, *grant);
+    if (!token && oidc::refuses_client(reply->body)) return UnavailableFlow{token.error(), true};
     if (!token) return login_failed(token.error(), next);
     if (*token) return **token;
   }
@@ -264,12 +265,12 @@ CommandResult<TokenOrClosed> ProviderTrip::by_device(const Flow& flow) const {
                       "run `quorate login` again");
 }
 
-bool has_browser() { return !variable("BROWSER").empty() || desktop::has_screen(); }
+bool has_browser() { return !variable("BROWSER").empty() || os::has_screen(); }
 
-struct BrowserReturn::Listening final : web::Service {
-  void answer(web::Request request, Reply reply) override {
+struct BrowserReturn::Listening final : net::Service {
+  void answer(net::Request request, Reply reply) override {
     if (request.path != callback_path) return reply(plain_page(404, "There is no such page."));
-    const Result<login::Returned> returned = login::parse_return(request.query);
+    const Result<oidc::Returned> returned = oidc::parse_return(request.query);
     if (query || !returned || returned->state != state)
       return reply(plain_page(400, "This is not the login that `quorate login` waits for."));
     query = std::move(request.query);
@@ -281,7 +282,7 @@ struct BrowserReturn::Listening final : web::Service {
   std::optional<std::string> query;
   std::optional<pid_t> opener;  // its exit code says whether it found a browser
   boost::asio::io_context io;
-  std::unique_ptr<web::Server> server;
+  std::unique_ptr<net::Server> server;
 };
 
 BrowserReturn::BrowserReturn(std::unique_ptr<Listening> listening)
@@ -292,9 +293,9 @@ Result<std::unique_ptr<BrowserReturn>> BrowserReturn::listen(std::uint16_t port,
                                                              std::string state) {
   auto listening = std::make_unique<Listening>();
   listening->state = std::move(state);
-  const web::Settings settings{{boost::asio::ip::address_v4::loopback(), port},
+  const net::Settings settings{{boost::asio::ip::address_v4::loopback(), port},
                                {.connections = 64, .body_bytes = 1'024}};
-  QUORATE_TRY(listening->server, web::Server::open(listening->io, settings, *listening));
+  QUORATE_TRY(listening->server, net::Server::open(listening->io, settings, *listening));
   return std::unique_ptr<BrowserReturn>(new BrowserReturn(std::move(listening)));
 }
 
@@ -303,9 +304,9 @@ std::uint16_t BrowserReturn::port() const { return listening_->server->port(); }
 bool BrowserReturn::open(const std::string& url) {
   const std::string commands = variable("BROWSER");
   for (const std::string_view command : split(commands, ':')) {
-    if (start_browser(command_words(std::string(command)), url)) return true;
+    if (start_browser(command_arguments(std::string(command)), url)) return true;
   }
-  if (commands.empty()) listening_->opener = start_browser({desktop::opener}, url);
+  if (commands.empty()) listening_->opener = start_browser({os::opener}, url);
   return listening_->opener.has_value();
 }
 
@@ -315,7 +316,7 @@ Result<std::string> BrowserReturn::wait(std::chrono::seconds longest) {
     int ended = 0;
     if (!listening_->query && listening_->opener &&
         ::waitpid(*listening_->opener, &ended, WNOHANG) > 0 && ended != 0)
-      return fail(Code::tool_failed, std::string(desktop::opener) + " found no browser");
+      return fail(Code::tool_failed, std::string(os::opener) + " found no browser");
     listening_->io.run_for(std::chrono::milliseconds(200));
   }
   if (listening_->query) return *listening_->query;

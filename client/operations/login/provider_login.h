@@ -14,9 +14,9 @@
 namespace quorate::operations {
 
 // The redirect URI that the provider must know is http://127.0.0.1:PORT/callback.
-inline constexpr std::uint16_t usual_login_port = 8357;
+inline constexpr std::uint16_t default_login_port = 8357;
 
-enum class LoginWay {
+enum class LoginFlow {
   browser,  // on this machine; it comes back to a port of loopback (RFC 8252)
   device,   // the person types a code on another device (RFC 8628)
   paste,    // the person opens a link on another device, and pastes the address at which it ends
@@ -28,34 +28,34 @@ using ReadLine = std::function<CommandResult<std::string>()>;
 struct ProviderAccess {
   std::string ca_file;        // empty: the system's CAs
   std::string client_secret;  // empty for a public client
-  std::uint16_t port = usual_login_port;
+  std::uint16_t port = default_login_port;
 };
 
 // Whether $BROWSER or a desktop says that a browser can be opened here.
 bool has_browser();
 
 // One way does not lead to this provider, and another may.
-struct ClosedWay {
+struct UnavailableFlow {
   Error why;
   bool is_lasting = false;  // it need not be tried next time
 };
-using TokenOrClosed = std::variant<std::string, ClosedWay>;
+using TokenOrClosed = std::variant<std::string, UnavailableFlow>;
 
 class ProviderTrip {
  public:
   // Fetches the provider's discovery document. `observer` must outlive the trip.
-  static CommandResult<ProviderTrip> open(details::Login offer, ProviderAccess access,
+  static CommandResult<ProviderTrip> open(wire::Login offer, ProviderAccess access,
                                           const Observer& observer);
 
   bool has_device_flow() const { return !endpoints_.device.empty(); }
 
-  // The ID token, unverified. By LoginWay::device it may lack the nonce. Each way waits ten minutes
+  // The ID token, unverified. By LoginFlow::device it may lack the nonce. Each way waits ten minutes
   // at most, except for the line that is to be pasted.
-  CommandResult<TokenOrClosed> token(LoginWay method, const std::string& nonce,
+  CommandResult<TokenOrClosed> token(LoginFlow method, const std::string& nonce,
                                      const ReadLine& read_line) const;
 
  private:
-  ProviderTrip(details::Login offer, ProviderAccess access, oidc::Endpoints endpoints,
+  ProviderTrip(wire::Login offer, ProviderAccess access, oidc::Endpoints endpoints,
                const Observer& observer);
   struct Flow;
 
@@ -64,7 +64,7 @@ class ProviderTrip {
   CommandResult<TokenOrClosed> by_paste(const Flow& flow, const ReadLine& read_line) const;
   CommandResult<TokenOrClosed> exchange(const Flow& flow, const std::string& query) const;
 
-  details::Login offer_;
+  wire::Login offer_;
   ProviderAccess access_;
   oidc::Endpoints endpoints_;
   const Observer* observer_;

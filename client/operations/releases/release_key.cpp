@@ -18,9 +18,10 @@ Path public_file_of(const Client& client, const ceremony::EpochRecord& record) {
 
 Unexpected<CommandError> no_public_file(const Client& client, const ceremony::EpochRecord& record,
                                         const std::string& reason) {
-  return command_error({Code::configuration, display(public_file_of(client, record)) + ": " + reason},
-                       "put the public key of " + record.root +
-                           " there, as its users have it; the home that imported it has a copy");
+  return command_error(
+      {Code::configuration, display(public_file_of(client, record)) + ": " + reason},
+      "put the public key of " + record.root +
+          " there, as its users have it; the home that imported it has a copy");
 }
 
 // None: the root needs none.
@@ -32,7 +33,7 @@ CommandResult<std::optional<std::string>> read_public_file(const Client& client,
       return no_public_file(client, record, "an imported root needs this file");
     return std::nullopt;
   }
-  QUORATE_TRY(std::string text, home::read_file(file, 2 * key_file::size_limit));
+  QUORATE_TRY(std::string text, home::read_file(file, 2 * keys::size_limit));
   return text;
 }
 
@@ -71,7 +72,7 @@ CommandResult<std::string> nix_key_name(const Client& client, const ceremony::Ep
   QUORATE_TRY(const auto text, read_public_file(client, record));
   if (!text) return record.root;
   const auto key =
-      nix::parse_named(saved::without_mark(text->substr(0, text->find_last_not_of("\r\n ") + 1)));
+      nix::parse_named(text::without_bom(text->substr(0, text->find_last_not_of("\r\n ") + 1)));
   if (key && std::ranges::equal(key->bytes, record.root_id())) return key->name;
   return no_public_file(client, record, key ? "this is another key" : key.error().message);
 }
@@ -92,12 +93,12 @@ CommandResult<Done> keep_public_file(const Client& client, const ceremony::Epoch
 
 CommandResult<openpgp::Certificate> fetch_self_signatures(Client& client,
                                                           const ceremony::EpochRecord& record,
-                                                          driver::Milliseconds timeout) {
+                                                          rpc::Milliseconds timeout) {
   QUORATE_TRY(const openpgp::KeyringEntry entry, openpgp_key(client, record));
   openpgp::Certificate all{entry.key()};
   if (entry.is_subkey()) return all;
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  driver::WantedHolding wanted{std::string(openpgp::certificate_type)};
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
+  rpc::TrustDocumentQuery wanted{std::string(openpgp::certificate_type)};
   append(wanted.root, record.root_id());
   CommandError few =
       command_error({Code::too_few_nodes, "too few members of " + record.root +
@@ -105,7 +106,7 @@ CommandResult<openpgp::Certificate> fetch_self_signatures(Client& client,
                     "`quorate status` shows them")
           .value();
   std::size_t answered = 0;
-  for (const auto& [node, holding] : ask_what_is_held(*quorum, wanted, timeout)) {
+  for (const auto& [node, holding] : query_trust_documents(*quorum, wanted, timeout)) {
     if (!holding) {
       few.nodes.push_back(
           {node.name, std::string(name(holding.error().code)), holding.error().message});
@@ -113,7 +114,8 @@ CommandResult<openpgp::Certificate> fetch_self_signatures(Client& client,
     }
     if (record.members.find(node.identity) != nullptr) ++answered;
     if (!holding->envelope) continue;
-    const auto stored = openpgp::verify_certificate(holding->envelope->payload, record.public_key());
+    const auto stored =
+        openpgp::verify_certificate(holding->envelope->payload, record.public_key());
     const Status merged = stored ? all.merge(*stored) : Unexpected(stored.error());
     if (!merged)
       client.observer().warn("the certificate of " + node.name +
@@ -125,7 +127,7 @@ CommandResult<openpgp::Certificate> fetch_self_signatures(Client& client,
 
 CommandResult<openpgp::KeyringEntry> certified_key(Client& client,
                                                    const ceremony::EpochRecord& record,
-                                                   driver::Milliseconds timeout) {
+                                                   rpc::Milliseconds timeout) {
   QUORATE_TRY(openpgp::KeyringEntry entry, openpgp_key(client, record));
   QUORATE_TRY(const openpgp::Certificate stored, fetch_self_signatures(client, record, timeout));
   if (!stored.signatures.empty()) entry.add(stored);
@@ -146,11 +148,12 @@ std::string expiry_warning(const std::string& root, const openpgp::KeyringEntry&
 
 void warn_of_ended_key(Client& client, const ceremony::EpochRecord& record) {
   // The signature is made: a node that hangs must not hold it up for long.
-  const auto entry = certified_key(client, record,
-                                   std::min(client.options().timeout(), driver::Milliseconds(500)));
+  const auto entry =
+      certified_key(client, record, std::min(client.options().timeout(), rpc::Milliseconds(500)));
   if (!entry) return;
-  const std::string reason = entry->is_revoked() ? "the OpenPGP key of " + record.root + " is REVOKED"
-                                              : expiry_warning(record.root, *entry, 0);
+  const std::string reason = entry->is_revoked()
+                                 ? "the OpenPGP key of " + record.root + " is REVOKED"
+                                 : expiry_warning(record.root, *entry, 0);
   if (!reason.empty())
     client.observer().warn("warning: verifiers will reject this signature, because " + reason);
 }

@@ -26,11 +26,11 @@ CommandResult<Done> keep_public_file(const Client& client, const ceremony::Epoch
 // All self-signatures that members hold, verified. Fails where fewer than the threshold answer.
 CommandResult<openpgp::Certificate> fetch_self_signatures(Client& client,
                                                           const ceremony::EpochRecord& record,
-                                                          driver::Milliseconds timeout);
+                                                          rpc::Milliseconds timeout);
 // openpgp_key(), with those self-signatures.
 CommandResult<openpgp::KeyringEntry> certified_key(Client& client,
                                                    const ceremony::EpochRecord& record,
-                                                   driver::Milliseconds timeout);
+                                                   rpc::Milliseconds timeout);
 
 // With the way out. Empty unless the key has expired `ahead_s` from now.
 std::string expiry_warning(const std::string& root, const openpgp::KeyringEntry& entry,

@@ -23,7 +23,7 @@ CommandResult<openpgp::Packets> sign_with_gpg(std::string_view text, const std::
                                               const openpgp::Suite& suite) {
   QUORATE_TRY(const OpenFile in, temporary_file(bytes_of(text)));
   QUORATE_TRY(const OpenFile out, temporary_file());
-  process::Spawning spawning;
+  os::Spawning spawning;
   spawning.give(in, STDIN_FILENO);
   spawning.give(out, STDOUT_FILENO);
   pid_t child = 0;
@@ -32,7 +32,7 @@ CommandResult<openpgp::Packets> sign_with_gpg(std::string_view text, const std::
                    child) != 0) {
     return command_error({Code::tool_failed, "--beside needs gpg, which does not start"});
   }
-  if (process::wait_for(child) != 0)
+  if (os::wait_for(child) != 0)
     return command_error(
         {Code::tool_failed, "gpg did not sign with " + key + "; its own message is above"});
   ::lseek(out.number(), 0, SEEK_SET);
@@ -206,7 +206,7 @@ struct ReleaseWriter {
 };
 
 // Each costs a hash of the whole text.
-constexpr std::size_t most_traced_signatures = 256;
+constexpr std::size_t max_traced_signatures = 256;
 // The message of an RSA signature has the whole text.
 constexpr std::size_t most_traced_bytes = std::size_t{32} << 20;
 
@@ -216,13 +216,14 @@ ReleaseSignature signature_over(ByteView message, ByteView signature) {
 
 CommandResult<ReleaseSignatures> openpgp_signatures(const openpgp::Packets& packets,
                                                     ByteView data) {
-  if (packets.size() > most_traced_signatures) return usage("it has more than 256 signatures");
+  if (packets.size() > max_traced_signatures) return usage("it has more than 256 signatures");
   std::vector<ReleaseSignature> all;
   std::size_t total_bytes = 0;
   for (const openpgp::Packet& packet : packets) {
     const auto parsed = parse_signature(packet);
     if (!parsed || parsed->value.empty()) continue;
-    if (total_bytes > most_traced_bytes) return usage("it has too many RSA signatures for its size");
+    if (total_bytes > most_traced_bytes)
+      return usage("it has too many RSA signatures for its size");
     all.push_back({parsed->message(data), parsed->value});
     total_bytes += all.back().message.size();
   }
@@ -257,11 +258,11 @@ CommandError with_file_to_finish(CommandError problem, const Path& file,
                                  const ReleaseOptions& options, Overwrite overwrite) {
   if (problem.code != "pending") return problem;
   std::string line;
-  if (file != "-") line += " --file " + shell_word(file);
-  if (options.output || file == "-") line += " -o " + shell_word(options.output.value_or(file));
-  if (options.inline_output) line += " --inline " + shell_word(*options.inline_output);
-  if (!options.beside.empty()) line += " --beside " + shell_word(options.beside);
-  if (!options.key_name.empty()) line += " --key-name " + shell_word(options.key_name);
+  if (file != "-") line += " --file " + shell_argument(file);
+  if (options.output || file == "-") line += " -o " + shell_argument(options.output.value_or(file));
+  if (options.inline_output) line += " --inline " + shell_argument(*options.inline_output);
+  if (!options.beside.empty()) line += " --beside " + shell_argument(options.beside);
+  if (!options.key_name.empty()) line += " --key-name " + shell_argument(options.key_name);
   if (options.is_for_tauri) line += " --tauri";
   if (overwrite == Overwrite::yes) line += " --force";
   // Both commands that the advice names get their options.
@@ -297,7 +298,7 @@ CommandResult<ReleaseSignatures> release_signatures(std::string_view content, co
                            file.extension() == ".sig" || file.extension() == ".minisig";
   if (const auto narinfo = nix::parse_narinfo(content);
       narinfo && !is_detached && !content.starts_with("object ") && !content.starts_with("-----")) {
-    if (narinfo->signatures.size() > most_traced_signatures)
+    if (narinfo->signatures.size() > max_traced_signatures)
       return usage("it has more than 256 signatures");
     for (const nix::Named& named : narinfo->signatures)
       all.push_back(signature_over(bytes_of(fingerprint(narinfo->info)), named.bytes));

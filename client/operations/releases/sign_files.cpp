@@ -107,9 +107,9 @@ bool may_become_inline(const SignParams& params, const Path& file) {
 // One run of ssh-keygen signs so many requests; no more are held in memory.
 constexpr std::size_t paths_together = 500;
 // Half of the connections that a node allows one client.
-constexpr std::size_t most_lanes = 4;
+constexpr std::size_t max_lanes = 4;
 // A node gives one person 6,000 signatures in any minute.
-constexpr std::size_t groups_a_minute = 11;
+constexpr std::size_t groups_per_minute = 11;
 
 CommandResult<std::vector<Path>> find_narinfos(const std::vector<std::string>& locations) {
   std::vector<Path> files;
@@ -128,7 +128,8 @@ CommandResult<std::vector<Path>> find_narinfos(const std::vector<std::string>& l
          at.increment(failed)) {
       if (at->path().extension() == ".narinfo") files.push_back(at->path());
     }
-    if (failed) return command_error({Code::io, "can't list " + location + ": " + failed.message()});
+    if (failed)
+      return command_error({Code::io, "can't list " + location + ": " + failed.message()});
   }
   std::ranges::sort(files);
   files.erase(std::unique(files.begin(), files.end()), files.end());
@@ -152,10 +153,10 @@ class CacheSigner {
       : client_(client), record_(record), params_(params) {}
 
   CommandResult<Done> sign_all(std::span<const Path> files) {
-    QUORATE_TRY(driver::NodeConnections* const quorum, client_.quorum());
-    while (lanes_.size() + 1 < std::min(most_lanes, files.size())) {
+    QUORATE_TRY(rpc::NodeConnections* const quorum, client_.quorum());
+    while (lanes_.size() + 1 < std::min(max_lanes, files.size())) {
       QUORATE_TRY(Client lane, Client::open(client_.options(), client_.observer()));
-      QUORATE_TRY(driver::NodeConnections* const its_own, lane.quorum());
+      QUORATE_TRY(rpc::NodeConnections* const its_own, lane.quorum());
       its_own->expect_several_signings();
       quorum->expect_several_signings();
       lanes_.push_back(std::move(lane));
@@ -163,15 +164,15 @@ class CacheSigner {
     std::vector<std::uint64_t> ended_ms;
     while (!files.empty() && !is_hopeless_) {
       client_.observer().progress(std::to_string(files.size()) + " store paths left");
-      if (ended_ms.size() >= groups_a_minute) {
+      if (ended_ms.size() >= groups_per_minute) {
         const std::uint64_t ago_ms =
-            driver::NodeConnections::now_ms() - ended_ms[ended_ms.size() - groups_a_minute];
-        if (ago_ms < 60'000) quorum->run_for(driver::Milliseconds(60'000 - ago_ms));
+            rpc::NodeConnections::now_ms() - ended_ms[ended_ms.size() - groups_per_minute];
+        if (ago_ms < 60'000) quorum->run_for(rpc::Milliseconds(60'000 - ago_ms));
       }
       const auto group = files.first(std::min(files.size(), paths_together));
       QUORATE_CHECK(sign_group(group));
       files = files.subspan(group.size());
-      ended_ms.push_back(driver::NodeConnections::now_ms());
+      ended_ms.push_back(rpc::NodeConnections::now_ms());
     }
     return Done{};
   }
@@ -188,7 +189,7 @@ class CacheSigner {
   CommandResult<Done> add(const Path& file) {
     QUORATE_TRY(ReleaseInput input, read_release(statement::Kind::nix, file));
     QUORATE_TRY(SigningJob job, release_job(client_, record_, params_, std::move(input)));
-    QUORATE_TRY(request::Request request,
+    QUORATE_TRY(statement::Request request,
                 make_request(client_, job.statement, {.is_left_out = true}));
     jobs_.push_back(std::move(job));
     requests_.push_back(std::move(request));
@@ -240,7 +241,7 @@ class CacheSigner {
   const SignParams& params_;
   std::vector<Client> lanes_;     // beside client_: each has connections and a thread of its own
   std::vector<SigningJob> jobs_;  // of the group under way
-  std::vector<request::Request> requests_;
+  std::vector<statement::Request> requests_;
   std::atomic<bool> is_hopeless_ = false;
   SignedCache result_;
 };
@@ -314,7 +315,7 @@ CommandResult<ReleaseInput> list_hashes(const std::vector<std::string>& files,
     QUORATE_CHECK(in_file(file, release::listed_name(name)));
     names.insert(name);
   }
-  if (names.empty() || names.size() > release::most_sums) {
+  if (names.empty() || names.size() > release::max_sums) {
     return usage("a list of hashes has 1 to 1,000 files, and these are " +
                  std::to_string(names.size()));
   }

@@ -15,30 +15,31 @@ std::optional<std::string> typed_request_id(const Path& argument);
 
 // What the nodes show this client, the oldest first. Nodes that fail are warned of. Fails if no root
 // has a threshold of members that answer.
-CommandResult<std::vector<inbox::Summary>> list_waiting(Client& client);
+CommandResult<std::vector<signing::PendingSummary>> list_waiting(Client& client);
 
 // A request that a threshold of its root's members hold.
 struct WaitingRequest {
   Inboxes inboxes;  // on the client's connections
   ceremony::EpochRecord root;
   LoadedRequest loaded;  // without approvals; its statement has the id
-  inbox::Summary summary;
+  signing::PendingSummary summary;
 };
 // A request that fewer hold, as when a node was away, is first brought to the others for them to judge.
 // Fails with `unknown_request`, and with `usage` if the digits fit several.
 CommandResult<WaitingRequest> find_waiting(Client& client, const std::string& digits);
 
 // The same for all that are wanted, the oldest first.
-using IsWanted = std::function<bool(const ceremony::EpochRecord& root, const inbox::Summary&)>;
+using IsWanted =
+    std::function<bool(const ceremony::EpochRecord& root, const signing::PendingSummary&)>;
 CommandResult<std::vector<WaitingRequest>> fetch_all_waiting(Client& client,
                                                              const IsWanted& is_wanted);
 
 // Who asks, and who has answered or may: by name, as a threshold of members say. Printable ASCII.
-Fields names_of(const inbox::Summary& summary);
+Fields names_of(const signing::PendingSummary& summary);
 
 // Where an approval or a decline has arrived.
 struct Delivered {
-  inbox::Summary summary;  // of the nodes that took it
+  signing::PendingSummary summary;  // of the nodes that took it
   std::vector<NodeOutcome> other_nodes;
 };
 
@@ -54,7 +55,7 @@ struct ApprovalParams {
 
 struct Approved {
   SavedRequest saved;
-  request::Approval approval;
+  statement::Approval approval;
   std::string fingerprint;  // of the approver's key
 };
 
@@ -64,7 +65,7 @@ CommandResult<Approved> approve_request(const ClientOptions& options, const Obse
 
 struct ApprovedAtNodes {
   Delivered delivered;
-  request::Approval approval;
+  statement::Approval approval;
   std::string fingerprint;
 };
 
@@ -75,7 +76,7 @@ CommandResult<ApprovedAtNodes> approve_waiting(Client& client, const WaitingRequ
 // Only adds it to the request.
 CommandResult<Done> add_approval(const Client& client, const ApprovalParams& params,
                                  LoadedRequest& loaded);
-bool is_requester(const request::Request& request, const ssh::PublicKey& key);
+bool is_requester(const statement::Request& request, const ssh::PublicKey& key);
 
 struct DeclineParams {
   std::string id;  // as typed

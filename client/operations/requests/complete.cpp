@@ -35,7 +35,7 @@ Path target_of(const Path& file, const statement::Statement& statement) {
 CommandResult<Signature> send_saved(Client& client, const ceremony::EpochRecord& record,
                                     const CompletionParams& params, LoadedRequest& loaded) {
   const std::optional<Path> file = params.file == "-" ? std::nullopt : std::optional(params.file);
-  const request::Request before = loaded.request;
+  const statement::Request before = loaded.request;
   if (params.credentials.key || params.credentials.token || before.evidence.empty())
     QUORATE_CHECK(add_evidence(client, loaded.statement, params.credentials, loaded.request));
   // New evidence stays in the file: an ID token counts from when a node first saw these very bytes.
@@ -90,8 +90,8 @@ CommandResult<Signed> complete_release(Client& client, const ceremony::EpochReco
 }
 
 CommandResult<StoredTrust> store_trust(Client& client, Signed result) {
-  QUORATE_TRY(result.target, finish_trust_request(client, result.record, result.statement, result.signature,
-                                                result.target));
+  QUORATE_TRY(result.target, finish_trust_request(client, result.record, result.statement,
+                                                  result.signature, result.target));
   return StoredTrust{std::move(result)};
 }
 
@@ -165,7 +165,8 @@ CommandResult<Completion> complete_request(Client& client, const CompletionParam
   return write_out(client.observer(), std::move(result), params.overwrite());
 }
 
-CommandResult<std::optional<Path>> kept_request(const home::Home& home, const std::string& digits) {
+CommandResult<std::optional<Path>> stored_request(const home::Home& home,
+                                                  const std::string& digits) {
   std::optional<Path> found;
   std::error_code failed;
   for (std::filesystem::directory_iterator entry(home.requests(), failed), end;
@@ -174,7 +175,7 @@ CommandResult<std::optional<Path>> kept_request(const home::Home& home, const st
     const std::string stem = file.stem().string();
     if (file.extension() != ".request" || !(stem.starts_with(digits) || digits.starts_with(stem)))
       continue;
-    const Result<request::Request> saved = home::read_request(file);
+    const Result<statement::Request> saved = home::read_request(file);
     if (!saved || !to_hex(statement::request_id(saved->statement)).starts_with(digits)) continue;
     if (found)
       return usage("the ids of several requests begin with " + digits,
@@ -186,7 +187,7 @@ CommandResult<std::optional<Path>> kept_request(const home::Home& home, const st
 
 CommandResult<Completion> complete_by_id(Client& client, const std::string& digits,
                                          CompletionParams params) {
-  QUORATE_TRY(std::optional<Path> file, kept_request(client.home(), digits));
+  QUORATE_TRY(std::optional<Path> file, stored_request(client.home(), digits));
   if (!file) {
     // It would lend this person's name to a request that they have neither made nor read.
     if (params.credentials.key || params.credentials.token)

@@ -30,7 +30,8 @@ CommandResult<Completion> complete_request(Client& client, const CompletionParam
                                            LoadedRequest loaded);
 
 // The request that this home keeps under an id with these first digits. None: it keeps no such one.
-CommandResult<std::optional<Path>> kept_request(const home::Home& home, const std::string& digits);
+CommandResult<std::optional<Path>> stored_request(const home::Home& home,
+                                                  const std::string& digits);
 
 // complete_request() for an id in the place of `params.file`. The request is the one in the home, or
 // else fetched from the nodes. The result goes where the command that made it would have written.

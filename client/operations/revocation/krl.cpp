@@ -50,7 +50,7 @@ CommandResult<Done> check_age(const ssh::KrlHeader& header, const std::string& m
 }
 
 // Has OpenSSH read the KRL, because sshd denies everybody if it can't.
-CommandResult<std::string> judged_by_openssh(const Path& file) {
+CommandResult<std::string> validate_with_openssh(const Path& file) {
   Result<std::string> output = dev::run("ssh-keygen", {"-Q", "-l", "-f", file.string()});
   if (output) return *std::move(output);
   return rejection("unreadable", "sshd could not read this KRL: " + output.error().message);
@@ -67,7 +67,7 @@ CommandResult<ssh::PublicKey> krl_signer(const ClientOptions& options,
   }
   QUORATE_TRY(const home::Home home,
               home::Home::locate(options.home, home::Environment::of_process()));
-  QUORATE_TRY(home::HeldTrust stored_trust, home::HeldTrust::open(home));
+  QUORATE_TRY(home::TrustStore stored_trust, home::TrustStore::open(home));
   if (stored_trust.chain()) {
     QUORATE_TRY(const statement::TrustRoot* const root, follow_bundle(stored_trust));
     return *root->key;
@@ -96,7 +96,7 @@ CommandResult<Done> check_signature(const Path& file, const ReadKrl& krl,
   return Done{};
 }
 
-bool is_of_newest_list(const home::HeldTrust& stored_trust, const ssh::PublicKey& root) {
+bool is_of_newest_list(const home::TrustStore& stored_trust, const ssh::PublicKey& root) {
   const CommandResult<ReadKrl> krl = read_krl(stored_trust.folder().krl());
   return krl && krl->header.version == stored_trust.lists()->number() &&
          krl->header.generated == stored_trust.lists()->contents().back().issued &&
@@ -144,7 +144,7 @@ CommandResult<ssh::KrlHeader> put_in_place(const ReadKrl& krl, const ssh::Public
   // sshd reads the file at every login, so a copy is tested first, and the file is replaced at once.
   const Path candidate = target.string() + ".candidate";
   QUORATE_CHECK(home::write_file(candidate, krl.text, 0644, home::Existing::replace));
-  const CommandResult<std::string> checked = judged_by_openssh(candidate);
+  const CommandResult<std::string> checked = validate_with_openssh(candidate);
   std::error_code ignored;
   std::filesystem::remove(candidate, ignored);
   if (!checked) return Unexpected(checked.error());
@@ -163,18 +163,18 @@ std::string format_krl_header(const ssh::KrlHeader& header) {
 
 CommandResult<MadeKrl> make_krl(Client& client, const KrlParams& params) {
   QUORATE_TRY(const ListRoot root, fetch_lists(client, params.root));
-  const home::HeldTrust& stored_trust = *root.held;
+  const home::TrustStore& stored_trust = *root.held;
   QUORATE_TRY(const auto list, home::read_list(stored_trust.list_of(root.record.root_id())));
   if (stored_trust.lists()->number() == 0 || !list) {
     return usage("there is no revocation list yet", "`quorate revoke` makes the first one");
   }
   MadeKrl result{root.record, stored_trust.lists()->number(),
-               params.to ? home::TrustFolder(*params.to).krl() : stored_trust.folder().krl()};
+                 params.to ? home::TrustFolder(*params.to).krl() : stored_trust.folder().krl()};
   if (!params.is_renewal || !is_of_newest_list(stored_trust, root.record.public_key())) {
     const statement::Krl body{result.number, statement::list_document(list->payload)};
-    QUORATE_TRY(
-        const statement::Statement statement,
-        new_statement(root.record, {statement::Kind::krl, params.profile, usual_life_s, body}));
+    QUORATE_TRY(const statement::Statement statement,
+                new_statement(root.record,
+                              {statement::Kind::krl, params.profile, default_lifetime_s, body}));
     QUORATE_TRY(result.signature, sign(client, root.record, statement, params.credentials));
     QUORATE_CHECK(finish_trust_request(client, root.record, statement, *result.signature, {}));
   }
@@ -189,7 +189,7 @@ CommandResult<InspectedKrl> inspect_krl(const KrlFile& krl) {
   CommandResult<ReadKrl> file = read_krl(krl.file);
   if (!file) file.error().exit = Exit::usage;  // 1 is for a KRL that is stale
   QUORATE_TRY(const ReadKrl read, std::move(file));
-  QUORATE_TRY(std::string content, judged_by_openssh(krl.file));
+  QUORATE_TRY(std::string content, validate_with_openssh(krl.file));
   QUORATE_TRY(const bool is_stale, is_older_than(read.header, krl.max_age));
   return InspectedKrl{read.header, std::move(content), is_stale};
 }

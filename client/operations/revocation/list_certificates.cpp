@@ -32,7 +32,7 @@ void find_unseen_lists(HomeLists& lists, const std::vector<ceremony::EpochRecord
   for (const ceremony::EpochRecord& root : roots) {
     if (!lists.lists().roots().contains(root.root_id())) continue;
     std::size_t silent = root.members.members.size();
-    for (const nodes::Node& node : lists.nodes().all()) {
+    for (const home::Node& node : lists.nodes().all()) {
       if (root.members.find(node.identity) != nullptr &&
           !lists.exchange().shown(node, root.root_id()).problem) {
         --silent;
@@ -53,11 +53,12 @@ void find_unseen_lists(HomeLists& lists, const std::vector<ceremony::EpochRecord
 
 }  // namespace
 
-CommandResult<certs::Listing> list_certificates(Client& client, certs::Filter& filter,
-                                                Listed listed) {
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  driver::ConnectedNodes connected(*quorum, client.options().timeout());
-  std::vector<driver::NodeDescription> answers;
+CommandResult<revocation::Listing> list_certificates(Client& client,
+                                                     revocation::CertificateFilter& filter,
+                                                     Listed listed) {
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
+  rpc::ConnectedNodes connected(*quorum, client.options().timeout());
+  std::vector<rpc::NodeDescription> answers;
   QUORATE_CHECK(client.survey(connected, &answers));
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, client.roots());
   const bool has_failed =
@@ -67,7 +68,7 @@ CommandResult<certs::Listing> list_certificates(Client& client, certs::Filter& f
         command_error({Code::too_few_nodes, "too few nodes answer to say which roots there are"},
                       "`quorate doctor` says what is wrong")
             .value();
-    for (const driver::NodeDescription& answer : answers) {
+    for (const rpc::NodeDescription& answer : answers) {
       if (answer.description) continue;
       const Error& reason = answer.description.error();
       error.nodes.push_back({answer.node.name, std::string(name(reason.code)), reason.message});
@@ -78,28 +79,28 @@ CommandResult<certs::Listing> list_certificates(Client& client, certs::Filter& f
 
   LedgerLookUp ledgers(client, {}, {}, {});
   const PullReport pulled = ledgers.pull(PullTime::unlimited);
-  QUORATE_TRY(const trust::SearchedRoots searched, ledgers.searched_roots(pulled));
+  QUORATE_TRY(const revocation::SearchedRoots searched, ledgers.searched_roots(pulled));
   const std::uint64_t now = now_s();
   if (!filter.who.empty()) {
     const auto open = [&](const ChooseRecords& choose) { return ledgers.copies(pulled, choose); };
     QUORATE_TRY(filter.other_names, requesters_called(client, open, filter.who));
   }
-  certs::Filter needed = filter;
+  revocation::CertificateFilter needed = filter;
   if (listed == Listed::of_everybody) needed.who = needed.name = "";
-  const auto choose = [&](const trust::Select& select) {
-    return trust::select_for(needed, now, select);
+  const auto choose = [&](const revocation::Select& select) {
+    return revocation::select_for(needed, now, select);
   };
-  certs::Inventory inventory(searched, now, earliest_end_s(filter, now), ledgers.room());
+  revocation::Inventory inventory(searched, now, earliest_end_s(filter, now), ledgers.room());
   QUORATE_CHECK(ledgers.copies(pulled, choose)(
       [&](const auto& ledger, const auto& record) { inventory.see(ledger, record); }));
 
-  QUORATE_TRY(home::HeldTrust stored_trust, home::HeldTrust::open(client.home()));
-  QUORATE_TRY(revocation::ListRoots list_roots, known_list_roots(client, stored_trust));
+  QUORATE_TRY(home::TrustStore stored_trust, home::TrustStore::open(client.home()));
+  QUORATE_TRY(statement::ListRoots list_roots, known_list_roots(client, stored_trust));
   QUORATE_TRY(const auto lists, HomeLists::open(client, stored_trust, std::move(list_roots)));
   lists->nodes().pass_over_silent(connected);
   QUORATE_CHECK(lists->exchange().fetch());
   const revocation::KnownLists& known = lists->lists();
-  QUORATE_TRY(certs::Listing listing,
+  QUORATE_TRY(revocation::Listing listing,
               inventory.finish([&](statement::RevocationType type, const std::string& value) {
                 return std::ranges::any_of(known.roots(), [&](const auto& list_root) {
                   return known.entries(list_root.first).find(type, value).until > now;

@@ -12,9 +12,10 @@ enum class Listed { for_filter, of_everybody };
 
 // It takes a client with the role `auditor`. A ledger that can't be pulled is a warning, and a gap if too
 // few are left. Lists that can't be fetched are a gap, too. Fails with `usage` if the filter's root
-// issues no certificates. The listing has at least what certs::select() needs for this filter, and no
+// issues no certificates. The listing has at least what revocation::select_certificates() needs for this filter, and no
 // certificate that ended too long ago for it. It fills in `other_names`.
-CommandResult<certs::Listing> list_certificates(Client& client, certs::Filter& filter,
-                                                Listed listed);
+CommandResult<revocation::Listing> list_certificates(Client& client,
+                                                     revocation::CertificateFilter& filter,
+                                                     Listed listed);
 
 }  // namespace quorate::operations

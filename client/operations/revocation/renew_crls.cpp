@@ -20,26 +20,28 @@ CommandResult<Done> renew_root_certificate(Client& client, const home::TrustFold
   const bool has_own = home::is_there(folder.root_certificate(record.root));
   const auto wait = has_own ? root_certificate_wait : client.options().timeout();
   const auto own = fetch_x509_root(client, record, wait);
-  const HeldChain chain = fetch_x509_chain(client, record, wait).value_or(std::nullopt);
+  const StoredChain chain = fetch_x509_chain(client, record, wait).value_or(std::nullopt);
   if (chain) QUORATE_CHECK(write_root_chain(folder, record, *chain));
   if (own) QUORATE_CHECK(write_root_certificate(folder, record, own->der, client.observer()));
   if (own || has_own) return Done{};
   CommandError reason = own.error();
-  reason.what = "the revocation list is in force, but " + record.root + ".pem is missing: " + reason.what;
+  reason.what =
+      "the revocation list is in force, but " + record.root + ".pem is missing: " + reason.what;
   return Unexpected(std::move(reason));
 }
 
 // Whether one had to be signed.
 CommandResult<bool> renew_crl(Client& client, const ListRoot& list_root,
                               const ceremony::EpochRecord& record, const CrlParams& params) {
-  const home::HeldTrust& stored_trust = *list_root.held;
+  const home::TrustStore& stored_trust = *list_root.held;
   if (stored_trust.lists()->envelopes().empty())
     return command_error({Code::field_not_allowed, "this home has stored no revocation list"});
   if (const std::optional<Bytes> crl = current_crl(stored_trust.folder(), record, stored_trust)) {
     QUORATE_CHECK(write_crl(stored_trust.folder(), record, *crl));
     return false;
   }
-  QUORATE_TRY(const statement::Statement statement, crl_statement(list_root, record, params.profile));
+  QUORATE_TRY(const statement::Statement statement,
+              crl_statement(list_root, record, params.profile));
   QUORATE_TRY(const Signature signature, sign(client, record, statement, params.credentials));
   QUORATE_CHECK(finish_trust_request(client, record, statement, signature, {}));
   return true;
@@ -50,7 +52,7 @@ bool has_refusal(Code code, const CommandError& problem) {
          std::ranges::count(problem.nodes, name(code), &NodeOutcome::code) > 0;
 }
 
-bool is_crl_relied_on(const home::HeldTrust& stored_trust, const ceremony::EpochRecord& record,
+bool is_crl_relied_on(const home::TrustStore& stored_trust, const ceremony::EpochRecord& record,
                       const CrlParams& params) {
   if (stored_trust.folder().has_crl(record.root)) return true;
   return std::ranges::any_of(params.added, [&](const statement::RevocationEntry& entry) {
@@ -73,9 +75,10 @@ CommandError without_crl(CommandError problem, const std::string& root) {
   return problem;
 }
 
-CommandResult<Done> check_held_by_all(ListRoot& root, const std::vector<ed25519::Point>& members) {
-  std::vector<nodes::Node> targets = root.lists->nodes().all();
-  std::erase_if(targets, [&](const nodes::Node& node) {
+CommandResult<Done> check_stored_by_all(ListRoot& root,
+                                        const std::vector<ed25519::Point>& members) {
+  std::vector<home::Node> targets = root.lists->nodes().all();
+  std::erase_if(targets, [&](const home::Node& node) {
     return std::ranges::count(members, node.identity) == 0;
   });
   if (targets.size() < members.size())
@@ -88,7 +91,7 @@ CommandResult<Done> check_held_by_all(ListRoot& root, const std::vector<ed25519:
       "list trust`); then run the command again"};
   const statement::RootId& root_id = root.record.root_id();
   const statement::Hash& document = root.lists->lists().newest(root_id).front()->document;
-  for (const nodes::Node& node : targets) {
+  for (const home::Node& node : targets) {
     const revocation::Shown& node_state = root.lists->exchange().shown(node, root_id);
     if (node_state.newest.contains(document)) continue;
     const Error error =
@@ -103,8 +106,9 @@ CommandResult<Done> check_held_by_all(ListRoot& root, const std::vector<ed25519:
 
 std::optional<CommandError> renew_crls(Client& client, const ListRoot& list_root,
                                        const CrlParams& params, std::vector<WrittenCrl>& written) {
-  const home::HeldTrust& stored_trust = *list_root.held;
-  const home::TrustFolder target = params.to ? home::TrustFolder(*params.to) : stored_trust.folder();
+  const home::TrustStore& stored_trust = *list_root.held;
+  const home::TrustFolder target =
+      params.to ? home::TrustFolder(*params.to) : stored_trust.folder();
   std::optional<CommandError> failed;
   const auto report = [&](CommandError reason, bool counts) {
     if (counts && !failed) {
@@ -114,7 +118,8 @@ std::optional<CommandError> renew_crls(Client& client, const ListRoot& list_root
     }
   };
   for (const ceremony::EpochRecord& record : params.roots) {
-    const CommandResult<Done> has_own = renew_root_certificate(client, stored_trust.folder(), record);
+    const CommandResult<Done> has_own =
+        renew_root_certificate(client, stored_trust.folder(), record);
     const CommandResult<bool> is_new = renew_crl(client, list_root, record, params);
     const bool counts = is_new || !has_refusal(Code::requester_not_allowed, is_new.error()) ||
                         is_crl_relied_on(stored_trust, record, params);
@@ -127,7 +132,8 @@ std::optional<CommandError> renew_crls(Client& client, const ListRoot& list_root
                        target.crl(record.root), target.der_crl(record.root)});
   }
   if (!params.to) return failed;
-  const Status copied = copy_crls({stored_trust.folder(), target}, params.roots, stored_trust, client.observer());
+  const Status copied =
+      copy_crls({stored_trust.folder(), target}, params.roots, stored_trust, client.observer());
   if (copied || failed) return failed;
   return command_error(copied.error()).value();
 }
@@ -135,11 +141,11 @@ std::optional<CommandError> renew_crls(Client& client, const ListRoot& list_root
 CommandResult<statement::Statement> crl_statement(const ListRoot& list_root,
                                                   const ceremony::EpochRecord& record,
                                                   const std::string& profile) {
-  const attestation::HeldLists& lists = *list_root.held->lists();
+  const attestation::StoredLists& lists = *list_root.held->lists();
   const statement::Crl body{list_root.record.root_id(), lists.number(),
                             statement::list_document(lists.envelopes().front().payload)};
-  return new_statement(
-      record, {crl_kind(record.root_id(), lists.contents().back()), profile, usual_life_s, body});
+  return new_statement(record, {crl_kind(record.root_id(), lists.contents().back()), profile,
+                                default_lifetime_s, body});
 }
 
 CommandResult<Done> enter_old_revocations(Client& client, const OldRevocations& old) {
@@ -148,7 +154,7 @@ CommandResult<Done> enter_old_revocations(Client& client, const OldRevocations& 
   if (until <= now_s())
     return usage("the old revocations would be dropped at once, because their end is in the past");
   QUORATE_TRY(ListRoot root, fetch_lists(client, old.list_root));
-  const revocation::Entries& listed = root.lists->lists().entries(root.record.root_id());
+  const statement::Entries& listed = root.lists->lists().entries(root.record.root_id());
   revocation::Goal goal{{}, {}, revocation::Goal::Signing::when_needed};
   for (const x509::Serial& serial : old.serials) {
     RevocationEntry entry{statement::RevocationType::person, until,
@@ -160,11 +166,12 @@ CommandResult<Done> enter_old_revocations(Client& client, const OldRevocations& 
     if (held_until == 0 || held_until + x509::day_s < until)
       goal.entries.push_back(std::move(entry));
   }
-  KeptRun run = run_keeper(client, root, std::move(goal), {{}, old.profile, old.credentials}, {});
+  RevocationRun run =
+      run_keeper(client, root, std::move(goal), {{}, old.profile, old.credentials}, {});
   if (run.failure) return Unexpected(*std::move(run.failure));
-  if (!run.outcome.without_room.empty())
+  if (!run.outcome.over_capacity.empty())
     return Unexpected(*explain_shortfall(run.outcome, root.record.root));
-  return check_held_by_all(root, old.members);
+  return check_stored_by_all(root, old.members);
 }
 
 }  // namespace quorate::operations

@@ -12,7 +12,7 @@ namespace quorate::operations {
 
 // How long to wait for a root's own certificate. Revoking works without it, so a node that hangs
 // must not cost a whole timeout for each root.
-inline constexpr driver::Milliseconds root_certificate_wait{2000};
+inline constexpr rpc::Milliseconds root_certificate_wait{2000};
 
 struct CrlParams {
   std::vector<ceremony::EpochRecord> roots;

@@ -21,9 +21,9 @@
 
 namespace quorate::operations {
 
+using revocation::Revocable;
 using statement::RevocationEntry;
 using statement::RevocationType;
-using trust::Revocable;
 
 namespace {
 
@@ -31,7 +31,7 @@ constexpr std::uint64_t day_s = std::uint64_t{24} * 60 * 60;
 // A person who is still in the policies must not get access again because their entry ended.
 constexpr std::uint64_t usual_until_s = 3650 * day_s;
 
-CommandResult<std::uint64_t> parse_until(const ToRevoke& wanted, const trust::Reading& read,
+CommandResult<std::uint64_t> parse_until(const ToRevoke& wanted, const revocation::Reading& read,
                                          std::uint64_t now) {
   if (!wanted.until.empty()) {
     constexpr std::uint64_t most_days = statement::longest_entry_life_s / day_s;
@@ -41,20 +41,22 @@ CommandResult<std::uint64_t> parse_until(const ToRevoke& wanted, const trust::Re
                  "write 90d for a period from now on, or 20271231Z for a day");
   }
   if (read.is_x509)
-    return std::min(trust::x509_entry_end(std::max(*read.valid_before, now)), now + usual_until_s);
+    return std::min(revocation::x509_entry_end(std::max(*read.valid_before, now)),
+                    now + usual_until_s);
   if (read.valid_before) {
-    const std::uint64_t end = std::min(*read.valid_before, now + trust::longest_certificate_s);
-    return std::max(end, now) + trust::clock_tolerance_s;
+    const std::uint64_t end = std::min(*read.valid_before, now + revocation::longest_certificate_s);
+    return std::max(end, now) + revocation::clock_tolerance_s;
   }
   const bool can_end =
       read.what.type == RevocationType::serial || read.what.type == RevocationType::request;
-  return now + (can_end ? trust::longest_certificate_s : usual_until_s);
+  return now + (can_end ? revocation::longest_certificate_s : usual_until_s);
 }
 
 // The roots that sign SSH certificates: the pinned ones, and the others in the trust bundle.
-CommandResult<trust::RootIds> certificate_roots(const Client& client, const home::HeldTrust& stored_trust) {
+CommandResult<revocation::RootIds> certificate_roots(const Client& client,
+                                                     const home::TrustStore& stored_trust) {
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> known, client.known_roots().list());
-  trust::RootIds roots;
+  revocation::RootIds roots;
   for (const ceremony::EpochRecord& record : known) {
     if (record.purpose == statement::purpose(statement::Kind::ssh_user) ||
         record.purpose == statement::purpose(statement::Kind::ssh_host)) {
@@ -63,15 +65,16 @@ CommandResult<trust::RootIds> certificate_roots(const Client& client, const home
   }
   if (stored_trust.newest_bundle() == nullptr) return roots;
   for (const statement::TrustRoot& root : stored_trust.newest_bundle()->contents.roots) {
-    const bool is_known = std::ranges::any_of(
-        known, [&](const ceremony::EpochRecord& candidate) { return candidate.root_id() == root.root_id(); });
+    const bool is_known = std::ranges::any_of(known, [&](const ceremony::EpochRecord& candidate) {
+      return candidate.root_id() == root.root_id();
+    });
     if (root.root_id() && !is_known) roots.emplace(root.name, *root.root_id());
   }
   return roots;
 }
 
-void warn_of_root_keys(const std::vector<RevocationTarget>& targets, const trust::RootIds& roots,
-                       const Observer& observer) {
+void warn_of_root_keys(const std::vector<RevocationTarget>& targets,
+                       const revocation::RootIds& roots, const Observer& observer) {
   for (const auto& [name, id] : roots) {
     const Result<ssh::PublicKey> key = statement::ed25519_root(id);
     if (!key) continue;
@@ -85,9 +88,9 @@ void warn_of_root_keys(const std::vector<RevocationTarget>& targets, const trust
   }
 }
 
-CommandResult<trust::X509Roots> revoking_x509_roots(Client& client) {
+CommandResult<revocation::X509Roots> revoking_x509_roots(Client& client) {
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> known, client.roots());
-  trust::X509Roots roots;
+  revocation::X509Roots roots;
   for (const ceremony::EpochRecord& record : known) {
     if (record.terms.empty()) continue;
     roots.push_back(
@@ -102,7 +105,7 @@ CommandResult<trust::X509Roots> revoking_x509_roots(Client& client) {
 
 CommandResult<Done> check_what_stays(const RevocationTarget& target, std::uint64_t until,
                                      const ToRevoke& wanted, const Observer& observer) {
-  const trust::Reading& read = target.reading;
+  const revocation::Reading& read = target.reading;
   if (read.what.type == RevocationType::key && !wanted.is_stolen && wanted.skips_ledgers) {
     observer.warn(
         "TLS certificates that were requested with this key have keys of their own, and stay "
@@ -140,7 +143,7 @@ CommandResult<Done> check_options(const ToRevoke& wanted,
     return usage("--issued looks certificates up in the ledgers", "leave out --no-ledgers");
   bool has_key = false;
   for (const RevocationTarget& target : targets) {
-    const trust::Reading& read = target.reading;
+    const revocation::Reading& read = target.reading;
     if (std::ranges::count(wanted.spared, read.what.value) > 0)
       return usage(printable(target.typed) + " is both named and left out by --except");
     has_key = has_key || read.what.type == RevocationType::key;
@@ -152,7 +155,7 @@ CommandResult<Done> check_options(const ToRevoke& wanted,
   return Done{};
 }
 
-trust::Sought options_of(const ToRevoke& wanted) {
+revocation::CertificateQuery options_of(const ToRevoke& wanted) {
   return {{},
           wanted.takes_issued,
           wanted.keeps_servers,
@@ -171,7 +174,7 @@ CommandResult<Done> check_spared(const ToRevoke& wanted, const InLedgers& read) 
 
 // Whoever can choose their address could otherwise have the one who revokes them shut out for years.
 CommandResult<Done> check_spares_caller(const InLedgers& read,
-                                        const std::vector<driver::NodeDescription>& answers) {
+                                        const std::vector<rpc::NodeDescription>& answers) {
   std::map<std::string, std::size_t> callers;
   for (const auto& [node, description] : answers) {
     if (description && description->details) ++callers[description->details->caller.person];
@@ -186,11 +189,12 @@ CommandResult<Done> check_spares_caller(const InLedgers& read,
 }
 
 // Whether the ledgers must be read again once the list is in force.
-bool can_have_certificates(const trust::Sought& query, const trust::X509Roots& x509_roots) {
+bool can_have_certificates(const revocation::CertificateQuery& query,
+                           const revocation::X509Roots& x509_roots) {
   return std::ranges::any_of(query.revoked, [&](const Revocable& revocable) {
     // A KRL can name a key; a CRL only its certificates.
     if (revocable.type == RevocationType::key) return query.takes_issued || !x509_roots.empty();
-    return !trust::names_one_certificate(revocable);
+    return !revocation::names_one_certificate(revocable);
   });
 }
 
@@ -202,7 +206,7 @@ CommandResult<Done> confirm_entries(const std::vector<RevocationEntry>& entries,
   std::size_t certificates = 0;
   std::string screen = "To be revoked:\n";
   for (const RevocationEntry& entry : entries) {
-    if (revocation::is_certificate_entry(entry) && ++certificates > most_certificates) continue;
+    if (statement::is_certificate_entry(entry) && ++certificates > most_certificates) continue;
     screen += format_entry(entry);
     if (const auto line = about.find(entry.value); line != about.end())
       screen += "          " + line->second + "\n";
@@ -221,7 +225,7 @@ using CheckFound = std::function<CommandResult<Done>(InLedgers&)>;
 
 // The search that counts, since the list is in force. `check` may keep what it finds off the list.
 LookUp search_afterwards(std::shared_ptr<LedgerLookUp> ledgers,
-                         std::vector<driver::NodeDescription> answers, CheckFound check = {},
+                         std::vector<rpc::NodeDescription> answers, CheckFound check = {},
                          PullTime time = PullTime::unlimited) {
   return [kept = std::move(ledgers), answers = std::move(answers), check = std::move(check),
           time](const revocation::Counted& counted) -> CommandResult<revocation::Found> {
@@ -253,12 +257,13 @@ bool is_fault_of_disk(const CommandResult<InLedgers>& read) {
 }
 
 // These say what gateways call people.
-void see_subjects(const std::vector<driver::NodeDescription>& answers, trust::KnownPeople& people) {
-  for (const driver::NodeDescription& answer : answers) {
+void see_subjects(const std::vector<rpc::NodeDescription>& answers,
+                  revocation::KnownPeople& people) {
+  for (const rpc::NodeDescription& answer : answers) {
     if (answer.description && answer.description->details) {
       for (const std::string& person : answer.description->details->other_people)
         people.see_present(person);
-      for (const details::GroupDigest& group : answer.description->details->groups) {
+      for (const wire::GroupDigest& group : answer.description->details->groups) {
         if (people.can_tell()) break;  // the ledgers have them all
         for (const std::string& person : group.members) people.see_present(person);
       }
@@ -269,11 +274,11 @@ void see_subjects(const std::vector<driver::NodeDescription>& answers, trust::Kn
   }
 }
 
-bool is_in_a_group(const std::string& name, const std::vector<driver::NodeDescription>& answers) {
-  const auto has_her = [&](const details::GroupDigest& group) {
+bool is_in_a_group(const std::string& name, const std::vector<rpc::NodeDescription>& answers) {
+  const auto has_her = [&](const wire::GroupDigest& group) {
     return std::ranges::count(group.members, name) > 0;
   };
-  return std::ranges::any_of(answers, [&](const driver::NodeDescription& response) {
+  return std::ranges::any_of(answers, [&](const rpc::NodeDescription& response) {
     return response.description && response.description->details &&
            std::ranges::any_of(response.description->details->groups, has_her);
   });
@@ -281,11 +286,11 @@ bool is_in_a_group(const std::string& name, const std::vector<driver::NodeDescri
 
 // Such as john.key, or joe.pub.
 CommandResult<Done> check_no_name_is_a_file(const std::vector<std::string>& arguments,
-                                            const std::vector<driver::NodeDescription>& answers) {
+                                            const std::vector<rpc::NodeDescription>& answers) {
   for (const std::string& argument : arguments) {
-    const bool is_file =
-        argument.ends_with(".pub") || (argument.find('.') != argument.npos && home::is_there(argument));
-    if (is_file && card::is_person_name(argument) && is_in_a_group(argument, answers))
+    const bool is_file = argument.ends_with(".pub") ||
+                         (argument.find('.') != argument.npos && home::is_there(argument));
+    if (is_file && wire::is_person_name(argument) && is_in_a_group(argument, answers))
       return usage(argument + " could mean a person or a file",
                    joined(std::array{"write person:" + argument, "./" + argument}, " or "));
   }
@@ -295,30 +300,32 @@ CommandResult<Done> check_no_name_is_a_file(const std::vector<std::string>& argu
 // Whether only the ledgers can say what it means. A mistyped word must not be entered, nor an account
 // that several people may have. But a person or a stolen key must not wait for long ledgers.
 bool needs_ledgers_first(const RevocationTarget& target,
-                         const std::vector<driver::NodeDescription>& answers) {
-  const trust::Reading& read = target.reading;
-  if (read.source != trust::Reading::Source::other) return true;
+                         const std::vector<rpc::NodeDescription>& answers) {
+  const revocation::Reading& read = target.reading;
+  if (read.source != revocation::Reading::Source::other) return true;
   const std::string& value = read.what.value;
-  const bool is_doubtful = read.form == trust::Reading::Form::doubtful;  // such as dana.lee
-  if (read.form == trust::Reading::Form::certain || value.find_first_of("@:") != std::string::npos)
+  const bool is_doubtful = read.form == revocation::Reading::Form::doubtful;  // such as dana.lee
+  if (read.form == revocation::Reading::Form::certain ||
+      value.find_first_of("@:") != std::string::npos)
     return is_doubtful;
   return !is_in_a_group(value, answers);
 }
 
 // Puts ROOT:SERIAL in the place of each serial that was typed without its root or in decimal, if a
 // ledger has it. The others stay as they are, and are refused later.
-CommandResult<std::vector<std::string>> with_whole_serials(Client& client, const ToRevoke& wanted,
-                                                           const trust::RootIds& roots,
-                                                           const trust::X509Roots& x509_roots) {
+CommandResult<std::vector<std::string>> with_whole_serials(
+    Client& client, const ToRevoke& wanted, const revocation::RootIds& roots,
+    const revocation::X509Roots& x509_roots) {
   std::vector<std::string> arguments = wanted.targets;
-  std::map<std::size_t, trust::LooseSerial> loose;  // by its place among them
+  std::map<std::size_t, revocation::LooseSerial> loose;  // by its place among them
   for (std::size_t i = 0; i < arguments.size(); ++i) {
-    if (auto parsed = trust::read_loose_serial(arguments[i], x509_roots)) loose[i] = *std::move(parsed);
+    if (auto parsed = revocation::read_loose_serial(arguments[i], x509_roots))
+      loose[i] = *std::move(parsed);
   }
   if (loose.empty() || wanted.skips_ledgers) return arguments;
   // With any certificate sought, the search also reads those that have ended long ago.
   const statement::RevokedCertificate any{x509_roots.front().id, loose.begin()->second.serial};
-  trust::Sought query;
+  revocation::CertificateQuery query;
   query.revoked.push_back({RevocationType::person, statement::entry_value(any)});
   for (const auto& [index, loose_serial] : loose) query.other_serials.insert(loose_serial.serial);
   LedgerLookUp ledgers(client, std::move(query), roots, x509_roots);
@@ -333,7 +340,8 @@ CommandResult<std::vector<std::string>> with_whole_serials(Client& client, const
       const auto known = read.remarks.x509_serials.find(entry.second.serial);
       if (known == read.remarks.x509_serials.end()) return false;
       const std::string& root = entry.second.root;
-      if (root.empty() || known->second.starts_with(root + ":")) arguments[entry.first] = known->second;
+      if (root.empty() || known->second.starts_with(root + ":"))
+        arguments[entry.first] = known->second;
       return true;
     });
     if (loose.empty() || !read.is_cut_short) break;
@@ -343,7 +351,7 @@ CommandResult<std::vector<std::string>> with_whole_serials(Client& client, const
 
 // Those whose keys have signed outside this quorum, or still do.
 CommandResult<std::set<statement::RootId>> open_roots(const Client& client,
-                                                      const trust::RootIds& ssh_roots) {
+                                                      const revocation::RootIds& ssh_roots) {
   std::set<statement::RootId> open;
   for (const auto& [name, id] : ssh_roots) open.insert(id);
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> pinned, client.roots());
@@ -360,21 +368,22 @@ CommandResult<std::set<statement::RootId>> open_roots(const Client& client,
 CommandResult<Done> check_typed_ids(const std::vector<RevocationTarget>& targets,
                                     const std::set<statement::RootId>& open, const InLedgers& read,
                                     const Observer& observer) {
-  using Verdict = trust::TypedId::Verdict;
+  using Verdict = revocation::TypedId::Verdict;
   constexpr std::size_t most_lines = 20;
   std::vector<std::string> known;
   std::vector<std::string> unchecked;
   for (const RevocationTarget& target : targets) {
-    const trust::Reading& reading = target.reading;
-    if (reading.source == trust::Reading::Source::other) continue;
+    const revocation::Reading& reading = target.reading;
+    if (reading.source == revocation::Reading::Source::other) continue;
     const std::string typed = printable(target.typed);
-    const auto [verdict, intended] = trust::check_typed_id(reading, read, open);
+    const auto [verdict, intended] = revocation::check_typed_id(reading, read, open);
     if (verdict == Verdict::mistyped)
       return unknown_certificate(
           "no certificate has the serial " + typed + ", but it is another form of " + intended,
           "`quorate revoke " + intended + "`");
     if (verdict == Verdict::unknown && !reading.doubt.empty())
-      return unknown_certificate(reading.doubt, "`openssl x509 -noout -serial` shows a serial in hex");
+      return unknown_certificate(reading.doubt,
+                                 "`openssl x509 -noout -serial` shows a serial in hex");
     if (verdict == Verdict::unknown) {
       const bool is_request = reading.what.type == RevocationType::request;
       return unknown_certificate(
@@ -401,8 +410,9 @@ CommandResult<Done> check_typed_ids(const std::vector<RevocationTarget>& targets
 
 CommandResult<Done> check_with_ledgers(const Client& client,
                                        const std::vector<RevocationTarget>& targets,
-                                       const trust::SearchedRoots& roots, const InLedgers& read) {
-  if (read.remarks.names_roots_own) return trust::refuse_roots_own();
+                                       const revocation::SearchedRoots& roots,
+                                       const InLedgers& read) {
+  if (read.remarks.names_roots_own) return revocation::refuse_roots_own();
   QUORATE_CHECK(check_names(targets, read.people, read.persons, client.observer()));
   QUORATE_TRY(const std::set<statement::RootId> open, open_roots(client, roots.ssh));
   return check_typed_ids(targets, open, read, client.observer());
@@ -410,16 +420,16 @@ CommandResult<Done> check_with_ledgers(const Client& client,
 
 // `reason` completes "WARNING: ... nothing checks".
 CommandResult<Done> check_without_ledgers(const std::vector<RevocationTarget>& targets,
-                                          const std::vector<driver::NodeDescription>& answers,
+                                          const std::vector<rpc::NodeDescription>& answers,
                                           const std::string& reason, const Observer& observer) {
   for (const RevocationTarget& target : targets) {
     if (target.reading.is_x509 && !target.reading.doubt.empty()) return usage(target.reading.doubt);
   }
-  trust::KnownPeople people;
+  revocation::KnownPeople people;
   see_subjects(answers, people);
   QUORATE_CHECK(check_names(targets, people, {}, observer));
   const auto typed = std::ranges::find_if(targets, [](const RevocationTarget& target) {
-    return target.reading.source == trust::Reading::Source::typed;
+    return target.reading.source == revocation::Reading::Source::typed;
   });
   if (typed != targets.end())
     observer.warn("WARNING: " + reason + " nothing checks " + printable(typed->typed) +
@@ -468,13 +478,13 @@ std::string format_entry(const RevocationEntry& entry) {
   return "  " + type + entry.value + ", until " + statement::utc(entry.until) + "\n";
 }
 
-CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& stored_trust,
+CommandResult<NamedEntries> entries_of(Client& client, const home::TrustStore& stored_trust,
                                        const ToRevoke& wanted,
-                                       const std::vector<driver::NodeDescription>& answers) {
+                                       const std::vector<rpc::NodeDescription>& answers) {
   if (wanted.targets.empty()) return NamedEntries{};
   const Observer& observer = client.observer();
-  QUORATE_TRY(const trust::RootIds roots, certificate_roots(client, stored_trust));
-  QUORATE_TRY(const trust::X509Roots x509_roots, revoking_x509_roots(client));
+  QUORATE_TRY(const revocation::RootIds roots, certificate_roots(client, stored_trust));
+  QUORATE_TRY(const revocation::X509Roots x509_roots, revoking_x509_roots(client));
   QUORATE_CHECK(check_no_name_is_a_file(wanted.targets, answers));
   QUORATE_TRY(const auto arguments, with_whole_serials(client, wanted, roots, x509_roots));
   QUORATE_TRY(std::vector<RevocationTarget> targets,
@@ -483,7 +493,7 @@ CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& st
   QUORATE_CHECK(check_options(wanted, targets));
   warn_of_root_keys(targets, roots, observer);
   const std::uint64_t now = now_s();
-  trust::Sought query = options_of(wanted);
+  revocation::CertificateQuery query = options_of(wanted);
   NamedEntries named{{}, targets.size()};
   for (const RevocationTarget& target : targets) {
     const Revocable& revocable = target.reading.what;
@@ -499,13 +509,13 @@ CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& st
       observer.warn(
           "WARNING: with --no-ledgers the person's other names are not revoked, so their "
           "certificates, logins and sessions at gateways may continue");
-    if (wanted.asks) QUORATE_CHECK(confirm_entries(named.entries, {}, "", observer));
+    if (wanted.calls) QUORATE_CHECK(confirm_entries(named.entries, {}, "", observer));
     return named;
   }
   const bool looks_again = can_have_certificates(query, x509_roots);
   const auto ledgers = std::make_shared<LedgerLookUp>(client, std::move(query), roots, x509_roots);
   CheckFound check = [&client, wanted, targets, answers,
-                      all = trust::SearchedRoots{{}, roots, x509_roots}](InLedgers& read) {
+                      all = revocation::SearchedRoots{{}, roots, x509_roots}](InLedgers& read) {
     see_subjects(answers, read.people);
     CommandResult<Done> checked = check_with_ledgers(client, targets, all, read);
     if (checked) checked = check_spared(wanted, read);
@@ -521,7 +531,7 @@ CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& st
   } else if (is_needed) {
     QUORATE_CHECK(check_without_ledgers(targets, answers, "without the ledgers", observer));
   }
-  if (wanted.asks) {
+  if (wanted.calls) {
     const char* what_follows =
         "  and the keys and valid certificates of these that the ledgers show afterwards\n";
     QUORATE_CHECK(confirm_entries(named.entries, about.value_or(About()),
@@ -530,10 +540,10 @@ CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& st
   if (about && !looks_again) return named;
   named.look_up = search_afterwards(
       ledgers, answers,
-      [&observer, check, asks = wanted.asks](InLedgers& read) mutable -> CommandResult<Done> {
+      [&observer, check, calls = wanted.calls](InLedgers& read) mutable -> CommandResult<Done> {
         if (check) QUORATE_CHECK(std::exchange(check, {})(read));
-        if (!asks || std::ranges::count(read.found.names, RevocationType::person,
-                                        &RevocationEntry::type) == 0)
+        if (!calls || std::ranges::count(read.found.names, RevocationType::person,
+                                         &RevocationEntry::type) == 0)
           return Done{};
         return confirm_entries(read.found.names, read.remarks.about,
                                "  and their valid certificates\n", observer);
@@ -542,16 +552,16 @@ CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& st
   return named;
 }
 
-CommandResult<LookUp> look_up_for(Client& client, const home::HeldTrust& stored_trust,
+CommandResult<LookUp> look_up_for(Client& client, const home::TrustStore& stored_trust,
                                   const ToRevoke& wanted, std::span<const RevocationEntry> targets,
-                                  const std::vector<driver::NodeDescription>& answers) {
-  trust::Sought query = options_of(wanted);
+                                  const std::vector<rpc::NodeDescription>& answers) {
+  revocation::CertificateQuery query = options_of(wanted);
   for (const RevocationEntry& entry : targets)
     query.revoked.push_back({entry.type, entry.value, entry.until});
-  if (wanted.skips_ledgers || std::ranges::all_of(query.revoked, trust::names_one_certificate))
+  if (wanted.skips_ledgers || std::ranges::all_of(query.revoked, revocation::names_one_certificate))
     return LookUp();
-  QUORATE_TRY(trust::RootIds roots, certificate_roots(client, stored_trust));
-  QUORATE_TRY(trust::X509Roots x509_roots, revoking_x509_roots(client));
+  QUORATE_TRY(revocation::RootIds roots, certificate_roots(client, stored_trust));
+  QUORATE_TRY(revocation::X509Roots x509_roots, revoking_x509_roots(client));
   if (!can_have_certificates(query, x509_roots)) return LookUp();
   return search_afterwards(std::make_shared<LedgerLookUp>(client, std::move(query),
                                                           std::move(roots), std::move(x509_roots)),

@@ -22,7 +22,7 @@ struct ToRevoke {
   bool is_stolen = false;            // also revoke the keys of certificates
   bool takes_issued = false;         // also the certificates that were requested with a key
   bool keeps_servers = false;        // leave a person's host and server certificates
-  bool asks = true;  // the observer, before anything is signed, and before further names are
+  bool calls = true;  // the observer, before anything is signed, and before further names are
   // Names of other people, whom the ledgers take for a target.
   std::vector<std::string> spared = {};
   // Searches even long ledgers before the first list, for a limited time, because each list needs approvals.
@@ -42,15 +42,15 @@ struct NamedEntries {
 // Long ledgers are searched only once the targets are entered, unless nothing else can say what is meant.
 // Fails with `usage` if a target is doubtful, because an entry can't be taken back, and with
 // `unknown_certificate` for a typed serial or request id that no ledger has.
-CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& stored_trust,
+CommandResult<NamedEntries> entries_of(Client& client, const home::TrustStore& stored_trust,
                                        const ToRevoke& wanted,
-                                       const std::vector<driver::NodeDescription>& answers);
+                                       const std::vector<rpc::NodeDescription>& answers);
 
 // For targets that were checked by an earlier run. Only the options of `wanted` count.
-CommandResult<LookUp> look_up_for(Client& client, const home::HeldTrust& stored_trust,
+CommandResult<LookUp> look_up_for(Client& client, const home::TrustStore& stored_trust,
                                   const ToRevoke& wanted,
                                   std::span<const statement::RevocationEntry> targets,
-                                  const std::vector<driver::NodeDescription>& answers);
+                                  const std::vector<rpc::NodeDescription>& answers);
 
 // One line, as the question and the result show it: `  person  alice, until …`.
 std::string format_entry(const statement::RevocationEntry& entry);

@@ -23,12 +23,12 @@ CommandResult<std::vector<ceremony::EpochRecord>> revocation_roots(const Client&
 }
 
 // Of a root that a threshold of nodes describe, which may be too few for pinning it.
-std::optional<std::string> name_at_these_nodes(
-    const statement::RootId& id, const std::vector<driver::NodeDescription>& answers) {
+std::optional<std::string> name_at_these_nodes(const statement::RootId& id,
+                                               const std::vector<rpc::NodeDescription>& answers) {
   std::map<std::string, std::set<ed25519::Point>> nodes;
   for (const auto& [node, description] : answers) {
     if (!description) continue;
-    for (const driver::DescribedRoot& root : description->roots) {
+    for (const rpc::DescribedRoot& root : description->roots) {
       if (root.record.root_id() != id) continue;
       nodes[root.record.root].insert(node.identity);
       if (nodes[root.record.root].size() >= root.record.members.threshold) return root.record.root;
@@ -39,8 +39,9 @@ std::optional<std::string> name_at_these_nodes(
 
 // `roots` are those to choose from if neither a bundle nor a default says which.
 CommandResult<ceremony::EpochRecord> choose_list_root(
-    Client& client, const home::HeldTrust& stored_trust, const std::vector<ceremony::EpochRecord>& roots,
-    const std::vector<driver::NodeDescription>& answers) {
+    Client& client, const home::TrustStore& stored_trust,
+    const std::vector<ceremony::EpochRecord>& roots,
+    const std::vector<rpc::NodeDescription>& answers) {
   // Before the default: verifiers read the list that the bundle names, and nothing moves a default.
   if (const auto* const link = stored_trust.newest_bundle()) {
     const auto id = link->contents.find(link->contents.revocation_root)->root_id();
@@ -69,30 +70,31 @@ CommandResult<ceremony::EpochRecord> choose_list_root(
 }
 
 // Another home may have had a bundle signed that names another root.
-CommandResult<home::HeldTrust> with_newest_bundle(
-    Client& client, std::size_t list_roots, const std::vector<driver::NodeDescription>& answers) {
-  QUORATE_TRY(home::HeldTrust stored_trust, home::HeldTrust::open(client.home()));
+CommandResult<home::TrustStore> with_newest_bundle(
+    Client& client, std::size_t list_roots, const std::vector<rpc::NodeDescription>& answers) {
+  QUORATE_TRY(home::TrustStore stored_trust, home::TrustStore::open(client.home()));
   const std::uint64_t own =
       stored_trust.newest_bundle() == nullptr ? 0 : stored_trust.newest_bundle()->contents.version;
-  const bool is_behind = std::ranges::any_of(answers, [&](const driver::NodeDescription& response) {
+  const bool is_behind = std::ranges::any_of(answers, [&](const rpc::NodeDescription& response) {
     return response.description && response.description->health.bundle_version > own;
   });
   // A successor may have too few nodes up to be pinned.
   const bool has_choice =
-      list_roots > 1 || std::ranges::any_of(answers, [](const driver::NodeDescription& response) {
-        const auto signs_lists = [](const driver::DescribedRoot& root) {
+      list_roots > 1 || std::ranges::any_of(answers, [](const rpc::NodeDescription& response) {
+        const auto signs_lists = [](const rpc::DescribedRoot& root) {
           return root.record.purpose == list_purpose;
         };
-        return response.description && std::ranges::count_if(response.description->roots, signs_lists) > 1;
+        return response.description &&
+               std::ranges::count_if(response.description->roots, signs_lists) > 1;
       });
   if (!is_behind || (!stored_trust.chain() && !has_choice)) return stored_trust;
   if (const auto followed = follow_own_bundles(client); !followed)
     client.observer().warn("the newest trust bundle was not fetched: " + followed.error().what);
-  QUORATE_TRY(home::HeldTrust newer, home::HeldTrust::open(client.home()));
+  QUORATE_TRY(home::TrustStore newer, home::TrustStore::open(client.home()));
   return newer;
 }
 
-CommandResult<Done> follow_revocation_root(home::HeldTrust& stored_trust,
+CommandResult<Done> follow_revocation_root(home::TrustStore& stored_trust,
                                            const ceremony::EpochRecord& record) {
   if (record.purpose != list_purpose) {
     return usage("the root " + record.root + " has the purpose " + record.purpose +
@@ -114,23 +116,23 @@ CommandResult<Done> follow_revocation_root(home::HeldTrust& stored_trust,
 
 CommandResult<ListRoot> fetch_lists(Client& client, const std::string& named, FullHome full_home) {
   QUORATE_TRY(std::vector<ceremony::EpochRecord> choice, revocation_roots(client));
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  driver::ConnectedNodes connected(*quorum, client.options().timeout());
-  std::vector<driver::NodeDescription> answers;
-  QUORATE_TRY(const nodes::Survey survey, client.survey(connected, &answers));
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
+  rpc::ConnectedNodes connected(*quorum, client.options().timeout());
+  std::vector<rpc::NodeDescription> answers;
+  QUORATE_TRY(const home::QuorumSnapshot survey, client.survey(connected, &answers));
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> pinned, revocation_roots(client));
-  QUORATE_TRY(home::HeldTrust opened, with_newest_bundle(client, pinned.size(), answers));
-  auto stored_trust = std::make_unique<home::HeldTrust>(std::move(opened));
+  QUORATE_TRY(home::TrustStore opened, with_newest_bundle(client, pinned.size(), answers));
+  auto stored_trust = std::make_unique<home::TrustStore>(std::move(opened));
   // Somebody else's new revocation root must not make a timer ask which one is meant.
   if (choice.size() != 1 || survey.is_retired(choice.front())) choice = pinned;
   if (choice.size() > 1)
     std::erase_if(choice, [&](const auto& candidate) { return survey.is_retired(candidate); });
-  QUORATE_TRY(ceremony::EpochRecord record, named.empty()
-                                                ? choose_list_root(client, *stored_trust, choice, answers)
-                                                : client.root(named));
+  QUORATE_TRY(ceremony::EpochRecord record,
+              named.empty() ? choose_list_root(client, *stored_trust, choice, answers)
+                            : client.root(named));
   QUORATE_TRY(record, client.root(record.root));  // in the epoch that the survey has found
   QUORATE_CHECK(follow_revocation_root(*stored_trust, record));
-  QUORATE_TRY(revocation::ListRoots roots, known_list_roots(client, *stored_trust));
+  QUORATE_TRY(statement::ListRoots roots, known_list_roots(client, *stored_trust));
   roots.emplace(record.root_id(), record.public_key());
   QUORATE_TRY(auto lists, HomeLists::open(client, *stored_trust, std::move(roots)));
   lists->nodes().pass_over_silent(connected);
@@ -141,8 +143,8 @@ CommandResult<ListRoot> fetch_lists(Client& client, const std::string& named, Fu
 
 std::vector<revocation::UnpinnedRoot> unpinned_roots(const Client& client, const ListRoot& root) {
   const auto* bundle = root.held->newest_bundle();
-  const nodes::Survey survey = driver::survey_of(
-      client.roots().value_or(std::vector<ceremony::EpochRecord>()), root.answers);
+  const home::QuorumSnapshot survey =
+      rpc::snapshot_of(client.roots().value_or(std::vector<ceremony::EpochRecord>()), root.answers);
   std::set<ed25519::Point> roster;
   for (const home::RosterNode& node : client.roster().nodes) roster.insert(node.identity);
   return revocation::unpinned_roots(
@@ -153,9 +155,9 @@ std::vector<revocation::UnpinnedRoot> unpinned_roots(const Client& client, const
 std::vector<statement::RevocationEntry> entries_of(const revocation::KnownLists& lists,
                                                    const revocation::SignedList& list) {
   if (batches_named(list.contents).empty()) return list.contents.entries;
-  revocation::Entries all;
-  all.add(list.contents.entries, lists.batches(), revocation::Entries::Age::newest);
-  return all.select({}, [&](revocation::Ends here, revocation::Ends /*nowhere*/) {
+  statement::Entries all;
+  all.add(list.contents.entries, lists.batches(), statement::Entries::Age::newest);
+  return all.select({}, [&](statement::EntryExpiry here, statement::EntryExpiry /*nowhere*/) {
     return here.until > list.contents.issued;
   });
 }
@@ -164,7 +166,7 @@ CommandResult<Path> finish_trust_request(Client& client, const ceremony::EpochRe
                                          const statement::Statement& statement,
                                          const Signature& signature, const Path& target) {
   note_others(client.observer(), signature);
-  QUORATE_TRY(const home::HeldTrust stored_trust, home::HeldTrust::open(client.home()));
+  QUORATE_TRY(const home::TrustStore stored_trust, home::TrustStore::open(client.home()));
   if (statement.kind == statement::Kind::krl) {
     QUORATE_TRY(const Bytes krl, build_krl(client.home(), statement));
     const ssh::Sshsig sshsig = ssh::file_signature("krl", record.group_key(), signature.ed25519());

@@ -14,9 +14,9 @@ enum class FullHome { fail, go_on };
 
 struct ListRoot {
   ceremony::EpochRecord record;
-  std::unique_ptr<home::HeldTrust> held;  // follows the lists of that root
-  std::unique_ptr<HomeLists> lists;       // of all revocation roots
-  std::vector<driver::NodeDescription> answers;
+  std::unique_ptr<home::TrustStore> held;  // follows the lists of that root
+  std::unique_ptr<HomeLists> lists;        // of all revocation roots
+  std::vector<rpc::NodeDescription> answers;
 };
 
 // Pins new roots, fetches the lists, and sends them to nodes that are behind. An empty `named` means the

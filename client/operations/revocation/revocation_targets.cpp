@@ -17,10 +17,10 @@
 
 namespace quorate::operations {
 
+using revocation::KnownPeople;
+using revocation::Reading;
 using statement::RevocationType;
-using trust::KnownPeople;
-using trust::Reading;
-using Form = trust::Reading::Form;
+using Form = revocation::Reading::Form;
 
 namespace {
 
@@ -33,21 +33,22 @@ bool is_file(const std::string& path) {
 }
 
 // Fails as read_public_text() does, where it holds no request either.
-Result<Reading> read_target_in(const std::string& file, const trust::RootIds& roots) {
+Result<Reading> read_target_in(const std::string& file, const revocation::RootIds& roots) {
   QUORATE_TRY(const std::string text, home::read_file(file, revocable_file_limit));
-  if (!request::is_armour(text)) {
-    Result<Reading> read = trust::read_public_text(text, roots);
+  if (!statement::is_armoured_request(text)) {
+    Result<Reading> read = revocation::read_public_text(text, roots);
     if (read) return read;
-    auto other = file_type::wrong_file(text, file_type::Wanted::revocable);
+    auto other = encoding::wrong_file(text, encoding::FileType::revocable);
     if (other) return fail(Code::malformed, *std::move(other));
     return read;
   }
-  QUORATE_TRY(const request::Request request, request::decode_armour(text));
+  QUORATE_TRY(const statement::Request request, statement::decode_armoured_request(text));
   return Reading{{RevocationType::request, to_hex(statement::request_id(request.statement))}};
 }
 
 // `old.pub`, `key:old.pub`.
-CommandResult<Reading> read_public_file(const std::string& typed, const trust::RootIds& roots) {
+CommandResult<Reading> read_public_file(const std::string& typed,
+                                        const revocation::RootIds& roots) {
   const bool has_word = typed.starts_with("key:") || typed.starts_with("serial:");
   const std::string file = has_word ? typed.substr(typed.find(':') + 1) : typed;
   const Result<Reading> read = read_target_in(file, roots);
@@ -62,13 +63,13 @@ CommandResult<Reading> read_public_file(const std::string& typed, const trust::R
 
 // `./bob` where there is a key in it, or bob.pub beside it. What is found is said; where nothing is,
 // the doubt says what lies there.
-CommandResult<Reading> look_into_files(const std::string& typed, Reading doubtful,
-                                       const trust::RootIds& roots, const Observer& observer) {
+CommandResult<Reading> inspect_files(const std::string& typed, Reading doubtful,
+                                     const revocation::RootIds& roots, const Observer& observer) {
   for (const std::string& file : {typed, typed + std::string(public_suffix)}) {
     if (!is_file(file)) continue;
     const Result<Reading> read = read_target_in(file, roots);
     // dana.lee beside dana.lee.pub is the person, who may have other keys.
-    if (read && card::is_person_name(typed) &&
+    if (read && wire::is_person_name(typed) &&
         (file != typed || read->what.type == RevocationType::key)) {
       doubtful.doubt = "could be a name, which no node was seen to know";
       break;
@@ -96,16 +97,16 @@ bool has_certificate_suffix(const std::string& typed) {
 
 // None if it is not an X.509 certificate. A file does not count if its name could be a person's.
 Result<std::optional<Reading>> read_x509_target(const std::string& typed,
-                                                const trust::X509Roots& roots) {
+                                                const revocation::X509Roots& roots) {
   if (has_certificate_suffix(typed)) {
     if (!is_file(typed))
       return fail(Code::usage,
                   "there is no file " + printable(typed) +
                       "; if this is a person's name, write person:" + printable(typed));
   } else {
-    const Result<Reading> as_word = trust::read_revocable(typed, {});
+    const Result<Reading> as_word = revocation::read_revocable(typed, {});
     if (!is_file(typed) || (as_word && as_word->form != Form::doubtful))
-      return trust::read_x509_serial(typed, roots, now_s());
+      return revocation::read_x509_serial(typed, roots, now_s());
   }
   const auto in_file = [&](const Error& error) {
     return fail(Code::usage, printable(typed) + ": " + error.message);
@@ -117,16 +118,16 @@ Result<std::optional<Reading>> read_x509_target(const std::string& typed,
   const auto certificates = x509::documents_in(x509::certificate_label, bytes_of(text));
   if (!certificates) return in_file(certificates.error());
   if (certificates->empty()) return std::nullopt;
-  const Result<Reading> read = trust::read_x509_file(*certificates, roots);
+  const Result<Reading> read = revocation::read_x509_file(*certificates, roots);
   if (!read) return in_file(read.error());
   return *read;
 }
 
 std::string quoted_name(const std::string& text) { return "\"" + printable(text) + "\""; }
 
-std::string how_to_say_it(const std::string& typed) {
+std::string syntax_hint(const std::string& typed) {
   std::string file = typed + std::string(public_suffix);
-  if (!is_file(file) && card::is_person_name(typed)) file = "./" + typed;
+  if (!is_file(file) && wire::is_person_name(typed)) file = "./" + typed;
   const std::string beside =
       is_file(file) ? "`quorate revoke " + printable(file) + "` revokes the key in that file; "
                     : "";
@@ -139,8 +140,8 @@ std::string how_to_say_it(const std::string& typed) {
 // Suggests the nearest known name; for an address, also by the part before the @.
 std::string meant_by(const std::string& name, const KnownPeople& people) {
   const std::vector<std::string> known(people.names().begin(), people.names().end());
-  std::string near = spelling::nearest(name, known);
-  if (near.empty()) near = spelling::nearest(name.substr(0, name.find('@')), known);
+  std::string near = text::nearest_spelling(name, known);
+  if (near.empty()) near = text::nearest_spelling(name.substr(0, name.find('@')), known);
   return near.empty() ? near : ". Did you mean " + near + "?";
 }
 
@@ -159,23 +160,23 @@ void note_what_is_odd(const std::string& name, const KnownPeople& people,
   }
 }
 
-std::string commands_for(std::span<const trust::Person> persons) {
+std::string commands_for(std::span<const revocation::Person> persons) {
   std::vector<std::string> commands;
-  for (const trust::Person& person : persons) {
-    trust::Names all = person.requesters;
+  for (const revocation::Person& person : persons) {
+    revocation::Names all = person.requesters;
     all.insert(person.addresses.begin(), person.addresses.end());
-    commands.push_back("`quorate revoke " + shell_word(printable(person.handle)) + "` revokes " +
-                       joined(all));
+    commands.push_back("`quorate revoke " + shell_argument(printable(person.handle)) +
+                       "` revokes " + joined(all));
   }
   return joined(commands, "; ");
 }
 
 // Whether the target leads to one person. Fails if it could mean several, or nearly means somebody.
-CommandResult<bool> is_one_person(const RevocationTarget& target, const trust::Persons& persons,
-                                  const Observer& observer) {
+CommandResult<bool> is_one_person(const RevocationTarget& target,
+                                  const revocation::Persons& persons, const Observer& observer) {
   const std::string& name = target.reading.what.value;
   if (target.reading.what.type != RevocationType::person || target.reading.is_x509) return false;
-  const std::vector<trust::Person> matches = persons.called(name);
+  const std::vector<revocation::Person> matches = persons.called(name);
   if (matches.size() > 1 && matches.front().handle != target.typed)
     return usage(quoted_name(name) + " could mean " + std::to_string(matches.size()) + " people",
                  commands_for(matches));
@@ -188,7 +189,7 @@ CommandResult<bool> is_one_person(const RevocationTarget& target, const trust::P
   if (!matches.empty() || !persons.subjects_ever(name).empty()) return true;
   const std::size_t colon = name.find(':');
   if (colon == std::string::npos || target.reading.form == Form::certain) return false;
-  const std::vector<trust::Person> near = persons.called(name.substr(colon + 1));
+  const std::vector<revocation::Person> near = persons.called(name.substr(colon + 1));
   if (near.empty()) return false;
   return usage("no node knows anybody called " + quoted_name(name), commands_for(near));
 }
@@ -196,8 +197,8 @@ CommandResult<bool> is_one_person(const RevocationTarget& target, const trust::P
 }  // namespace
 
 CommandResult<std::vector<RevocationTarget>> read_targets(const std::vector<std::string>& typed,
-                                                          const trust::RootIds& roots,
-                                                          const trust::X509Roots& x509_roots,
+                                                          const revocation::RootIds& roots,
+                                                          const revocation::X509Roots& x509_roots,
                                                           const Observer& observer) {
   std::vector<RevocationTarget> targets;
   for (const std::string& argument : typed) {
@@ -219,10 +220,10 @@ CommandResult<std::vector<RevocationTarget>> read_targets(const std::vector<std:
       targets.push_back({argument, *std::move(certificate)});
       continue;
     }
-    QUORATE_TRY(Reading read, trust::read_revocable(argument, roots));
+    QUORATE_TRY(Reading read, revocation::read_revocable(argument, roots));
     if (read.form == Form::name && has_certificate_suffix(argument)) read.form = Form::doubtful;
     if (read.form == Form::doubtful) {
-      QUORATE_TRY(read, look_into_files(argument, std::move(read), roots, observer));
+      QUORATE_TRY(read, inspect_files(argument, std::move(read), roots, observer));
     }
     targets.push_back({argument, std::move(read)});
   }
@@ -230,7 +231,7 @@ CommandResult<std::vector<RevocationTarget>> read_targets(const std::vector<std:
 }
 
 CommandResult<Done> check_names(const std::vector<RevocationTarget>& targets,
-                                const KnownPeople& people, const trust::Persons& persons,
+                                const KnownPeople& people, const revocation::Persons& persons,
                                 const Observer& observer) {
   const bool names_somebody = std::ranges::any_of(targets, [&](const RevocationTarget& target) {
     return target.reading.what.type == RevocationType::person &&
@@ -243,7 +244,7 @@ CommandResult<Done> check_names(const std::vector<RevocationTarget>& targets,
     QUORATE_TRY(const bool is_somebody, is_one_person(target, persons, observer));
     if (is_somebody || read.form == Form::certain || people.knows(name)) continue;
     if (read.form == Form::doubtful) {
-      return usage(quoted_name(name) + " " + read.doubt, how_to_say_it(name));
+      return usage(quoted_name(name) + " " + read.doubt, syntax_hint(name));
     }
     if (people.could_be(name)) {
       if (people.knows(name.substr(0, name.find('@')))) continue;
@@ -260,7 +261,7 @@ CommandResult<Done> check_names(const std::vector<RevocationTarget>& targets,
                     ": the entry only has an effect at gateways that use this name");
     } else {
       return usage("no node knows anybody called " + quoted_name(name) + meant_by(name, people),
-                   how_to_say_it(name));
+                   syntax_hint(name));
     }
   }
   return Done{};

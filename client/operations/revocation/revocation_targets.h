@@ -15,20 +15,20 @@ namespace quorate::operations {
 
 struct RevocationTarget {
   std::string typed;
-  trust::Reading reading;
+  revocation::Reading reading;
 };
 
 // Reads words as read_revocable() does. A file means the key, certificate, request or card in it, also if
 // `.pub` was left out. Fails with `usage` for anything else.
 CommandResult<std::vector<RevocationTarget>> read_targets(const std::vector<std::string>& typed,
-                                                          const trust::RootIds& roots,
-                                                          const trust::X509Roots& x509_roots,
+                                                          const revocation::RootIds& roots,
+                                                          const revocation::X509Roots& x509_roots,
                                                           const Observer& observer);
 
 // Fails with `usage` for a name that the nodes do not know, or that several people have, and says what to type. Only
 // warns if the nodes can't know.
 CommandResult<Done> check_names(const std::vector<RevocationTarget>& targets,
-                                const trust::KnownPeople& people, const trust::Persons& persons,
-                                const Observer& observer);
+                                const revocation::KnownPeople& people,
+                                const revocation::Persons& persons, const Observer& observer);
 
 }  // namespace quorate::operations

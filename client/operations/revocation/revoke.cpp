@@ -86,7 +86,7 @@ void add_failure(Revocation& out, CommandError problem, const Observer& observer
   }
 }
 
-void judge_outcome(Revocation& out, const RevocationOrder& order, const Observer& observer) {
+void evaluate_outcome(Revocation& out, const RevocationOrder& order, const Observer& observer) {
   std::optional<CommandError> shortfall = explain_shortfall(out.outcome, out.root.root);
   if (!shortfall) return;
   const Shortfall which = out.outcome.shortfall();
@@ -105,8 +105,8 @@ void judge_outcome(Revocation& out, const RevocationOrder& order, const Observer
 }
 
 // No holders are counted for a root that this home could not pin. Returns whether there is none.
-bool judge_unpinned(const Client& client, const ListRoot& root, const RevocationOrder& order,
-                    Revocation& out) {
+bool evaluate_unpinned(const Client& client, const ListRoot& root, const RevocationOrder& order,
+                       Revocation& out) {
   const auto unpinned = unpinned_roots(client, root);
   for (const revocation::UnpinnedRoot& unpinned_root : unpinned) {
     CommandError problem{Exit::too_few, "too_few_holders",
@@ -186,7 +186,7 @@ CommandResult<Revocation> run_revocation(Client& client, ListRoot& root,
   goal.valid_s = params.valid_s;
   goal.wants_batches = params.wants_batches;
   const bool is_revocation = goal.signing == Goal::Signing::always;
-  KeptRun run = run_keeper(client, root, std::move(goal), params.signing, look_up);
+  RevocationRun run = run_keeper(client, root, std::move(goal), params.signing, look_up);
   if (run.pending) {
     if (const Status stored = keep_order(client.home(), *run.pending, order); !stored)
       client.observer().warn(stored.error().message);
@@ -202,8 +202,8 @@ CommandResult<Revocation> run_revocation(Client& client, ListRoot& root,
   warn_of_outcome(out.outcome, client.observer());
   // Of several failures, a full list comes first.
   const bool knows_all_roots =
-      out.outcome.without_room.empty() && judge_unpinned(client, root, order, out);
-  judge_outcome(out, order, client.observer());
+      out.outcome.over_capacity.empty() && evaluate_unpinned(client, root, order, out);
+  evaluate_outcome(out, order, client.observer());
   if (has_list) write_results(client, root, params, out);
   out.is_complete = !out.failure && out.outcome.shortfall() == Shortfall::none && knows_all_roots &&
                     !params.what.skips_ledgers && !order.is_guessed;
@@ -212,7 +212,7 @@ CommandResult<Revocation> run_revocation(Client& client, ListRoot& root,
 
 // If nodes refuse the list with the subscribers' entries, it is still renewed without them.
 CommandResult<Revocation> renew_with(Client& client, ListRoot& root, const RevokeParams& params,
-                                     const trust::Admitted& admitted) {
+                                     const revocation::Admitted& admitted) {
   RevocationOrder order{params, admitted.entries};
   order.params.wants_batches = params.wants_batches || admitted.wants_batches;
   CommandResult<Revocation> out =
@@ -256,23 +256,25 @@ CommandResult<Revocation> renew_for_subscribers(Client& client, ListRoot& root,
   const Path last_list = client.home().folder() / "subscribers-list-time";
   const std::uint64_t last_s =
       whole_number(home::read_file(last_list, 32).value_or("")).value_or(0);
-  const trust::Admitted admitted = trust::admit_subscribers(
-      root.lists->lists(), requests.entries, {root.record.root_id(), now_s(), params.gap_s, last_s});
+  const revocation::Admitted admitted =
+      revocation::admit_subscribers(root.lists->lists(), requests.entries,
+                                    {root.record.root_id(), now_s(), params.gap_s, last_s});
   const std::size_t held_back = is_postponed ? admitted.entries.size() : 0;
   QUORATE_TRY(Revocation out, is_postponed ? postpone_renewal(client, root, params, held_back)
                                            : renew_with(client, root, params, admitted));
   const auto is_entered = [&](const statement::RevocationEntry& entry) {
-    return root.lists->lists().entries(root.record.root_id()).find(entry.type, entry.value).until > 0;
+    return root.lists->lists().entries(root.record.root_id()).find(entry.type, entry.value).until >
+           0;
   };
   if (std::ranges::any_of(admitted.entries, is_entered))
     QUORATE_CHECK(
         home::write_file(last_list, std::to_string(now_s()), 0600, home::Existing::replace));
-  out.subscribers = LeftRequests{admitted.postponed + held_back, admitted.without_room,
+  out.subscribers = LeftRequests{admitted.postponed + held_back, admitted.over_capacity,
                                  requests.invalid, requests.failed};
-  if (admitted.without_room > 0) {
+  if (admitted.over_capacity > 0) {
     add_failure(out,
                 {Exit::refused, "list_full",
-                 std::to_string(admitted.without_room) +
+                 std::to_string(admitted.over_capacity) +
                      " certificates that subscribers asked to revoke are NOT revoked, because half "
                      "of the room is taken",
                  "`quorate revoke --renew --batch` makes room for 100,000 of each root, and "
@@ -296,25 +298,26 @@ constexpr std::size_t largest_order = std::size_t{64} * 1024 * 1024;
 CommandResult<Signature> sign_with_approval(Client& client, const ceremony::EpochRecord& record,
                                             const statement::Statement& statement,
                                             const ListSigning& signing) {
-  QUORATE_TRY(request::Request request, make_request(client, statement, signing.credentials));
-  const request::Approval approval{statement::request_id(request.statement),
-                                   statement.root_id,
-                                   now_s(),
-                                   statement.not_after,
-                                   {}};
+  QUORATE_TRY(statement::Request request, make_request(client, statement, signing.credentials));
+  const statement::Approval approval{statement::request_id(request.statement),
+                                     statement.root_id,
+                                     now_s(),
+                                     statement.not_after,
+                                     {}};
   Bytes evidence;
-  append(evidence, request::encode(approval));
+  append(evidence, statement::encode(approval));
   QUORATE_TRY(const std::vector<ssh::Sshsig> signatures,
-              ssh_keygen::sign_each(std::string(request::approval_namespace), *signing.admin_key,
-                                    std::vector<Bytes>{evidence}));
+              io::sign_each_with_ssh_keygen(std::string(statement::approval_namespace),
+                                            *signing.admin_key, std::vector<Bytes>{evidence}));
   append(evidence, signatures.front().blob());
-  QUORATE_CHECK(request::add(request, {request::approval, std::move(evidence)}));
+  QUORATE_CHECK(
+      statement::add_evidence(request, {statement::approval_evidence, std::move(evidence)}));
   return sign(client, record, statement, request, std::nullopt);
 }
 
 CommandResult<attestation::Envelope> sign_list(Client& client, const ListRoot& root,
                                                const revocation::NextList& next,
-                                               const ListSigning& signing, KeptRun& run) {
+                                               const ListSigning& signing, RevocationRun& run) {
   if (signing.is_forbidden)
     return rejection("list_incomplete",
                      "the list is in force, but the ledgers show further names or certificates of "
@@ -322,9 +325,10 @@ CommandResult<attestation::Envelope> sign_list(Client& client, const ListRoot& r
                      "unless its proposer left them out with --keep-servers or --except, run the "
                      "same `quorate revoke` again");
   QUORATE_TRY(const ceremony::EpochRecord record, client.root(root.record.root));
-  QUORATE_TRY(statement::Statement statement,
-              new_statement(record, {statement::Kind::revocation, signing.profile, usual_life_s,
-                                     statement::RevocationList{next.payload}, next.issued}));
+  QUORATE_TRY(
+      statement::Statement statement,
+      new_statement(record, {statement::Kind::revocation, signing.profile, default_lifetime_s,
+                             statement::RevocationList{next.payload}, next.issued}));
   CommandResult<Signature> signature =
       signing.admin_key ? sign_with_approval(client, record, statement, signing)
                         : sign_joint(client, record, statement, signing.credentials);
@@ -361,18 +365,18 @@ CommandError explained(const Error& failure) {
           "run the command again; `quorate audit show` shows who asks for the other lists"};
 }
 
-CommandError without_room(const Outcome& outcome) {
-  const statement::RevocationEntry& first = outcome.without_room.front();
+CommandError over_capacity(const Outcome& outcome) {
+  const statement::RevocationEntry& first = outcome.over_capacity.front();
   std::string next = "wait until entries end: `quorate revoke --list` shows when";
   if (certificate_in(first)) {
     next =
         "run the command again with --batch, which makes room for 200,000 certificates of a root";
-  } else if (revocation::is_certificate_entry(first)) {
+  } else if (statement::is_certificate_entry(first)) {
     next = "revoke the key that these certificates are for: `quorate revoke KEY.pub`";
   }
   return rejection("list_full",
                    "the revocation list has no room for " +
-                       std::to_string(outcome.without_room.size()) +
+                       std::to_string(outcome.over_capacity.size()) +
                        " entries, which are NOT revoked; the first is " + first.value,
                    std::move(next))
       .value();
@@ -432,15 +436,15 @@ CommandError too_few_ledgers(const Outcome& outcome) {
       "with copies of their ledgers in the home; --allow-gaps accepts the risk"};
 }
 
-struct DoubtText {
+struct UncertainMatchText {
   std::string problem;
   std::string advice;
 };
 
-DoubtText describe_doubt(const revocation::Doubt& doubt) {
+UncertainMatchText describe_doubt(const revocation::UncertainMatch& doubt) {
   std::vector<std::string> claims;
   for (const auto& [node, person] : doubt.ledgers) claims.push_back(node + " says " + person);
-  const std::string command = "`quorate revoke " + shell_word(doubt.certificate) + "`";
+  const std::string command = "`quorate revoke " + shell_argument(doubt.certificate) + "`";
   if (doubt.is_refused) {
     return {"nodes now refuse " + doubt.certificate +
                 " too, whose certificates are NOT revoked: " + joined(claims),
@@ -448,10 +452,10 @@ DoubtText describe_doubt(const revocation::Doubt& doubt) {
                 "; if not, the operators give that subject a name of its own: " +
                 manual_page("docs/use/revoke.md")};
   }
-  if (!revocation::is_certificate_entry(doubt.entry)) {
-    return {
-        doubt.certificate + " may be the same person, and is NOT revoked: " + joined(claims),
-        "if so, " + command + "; if not, add --except " + shell_word(printable(doubt.entry.value))};
+  if (!statement::is_certificate_entry(doubt.entry)) {
+    return {doubt.certificate + " may be the same person, and is NOT revoked: " + joined(claims),
+            "if so, " + command + "; if not, add --except " +
+                shell_argument(printable(doubt.entry.value))};
   }
   return {"the ledgers disagree about whose certificate " + doubt.certificate +
               " is, and it is NOT revoked: " + joined(claims),
@@ -461,15 +465,15 @@ DoubtText describe_doubt(const revocation::Doubt& doubt) {
 // Lists every doubt with its advice, so that one more run can settle them all.
 CommandError in_doubt(const Outcome& outcome) {
   constexpr std::size_t max_shown = 20;
-  const std::vector<revocation::Doubt>& doubts = outcome.found.in_doubt;
+  const std::vector<revocation::UncertainMatch>& doubts = outcome.found.in_doubt;
   std::string message = "the list is in force, but ";
   if (doubts.size() == 1) {
-    const DoubtText text = describe_doubt(doubts.front());
+    const UncertainMatchText text = describe_doubt(doubts.front());
     return rejection("in_doubt", message + text.problem, text.advice).value();
   }
   message += std::to_string(doubts.size()) + " names or certificates are in doubt:";
   for (std::size_t i = 0; i < std::min(doubts.size(), max_shown); ++i) {
-    const DoubtText text = describe_doubt(doubts[i]);
+    const UncertainMatchText text = describe_doubt(doubts[i]);
     message.append("\n  ").append(text.problem).append("\n    ").append(text.advice);
   }
   if (doubts.size() > max_shown) message += "\n  --json lists the others";
@@ -477,7 +481,7 @@ CommandError in_doubt(const Outcome& outcome) {
 }
 
 // None if it is missing or damaged.
-std::optional<RevocationOrder> kept_order(const home::Home& home, const statement::Hash& list) {
+std::optional<RevocationOrder> stored_order(const home::Home& home, const statement::Hash& list) {
   using Type = statement::RevocationType;
   std::istringstream text(home::read_file(order_file(home, list), largest_order).value_or(""));
   RevocationOrder order{{}};
@@ -514,7 +518,8 @@ std::string anchor_of(Client& client, const home::TrustFolder& folder,
       home::read_file(folder.root_certificate(record.root), 2 * x509::certificate_limit)
           .value_or("");
   const auto documents = x509::documents_in(x509::certificate_label, bytes_of(file));
-  if (documents && !documents->empty()) return x509::pem(x509::certificate_label, documents->front());
+  if (documents && !documents->empty())
+    return x509::pem(x509::certificate_label, documents->front());
   const auto stored = fetch_x509_root(client, record, root_certificate_wait);
   return stored ? x509::pem(x509::certificate_label, stored->der) : std::string();
 }
@@ -524,7 +529,7 @@ void check_requests(const std::vector<Bytes>& requests, const SubscribedRoot& ro
   std::size_t invalid = 0;
   std::string first;
   for (const Bytes& request : requests) {
-    auto entry = trust::entry_for_subscriber(request, root.name, root.issuer, now_s());
+    auto entry = revocation::entry_for_subscriber(request, root.name, root.issuer, now_s());
     if (entry) {
       out.entries.push_back(*std::move(entry));
     } else if (entry.error().code != Code::expired && invalid++ == 0) {
@@ -538,21 +543,21 @@ void check_requests(const std::vector<Bytes>& requests, const SubscribedRoot& ro
       " revocation requests that do not hold, and are passed over; the first: " + printable(first));
 }
 
-Result<std::vector<Bytes>> fetch_waiting(oidc::Connection& connection, const std::string& url) {
-  QUORATE_TRY(const oidc::Page page, connection.get(url, trust::waiting_answer_limit));
-  Result<std::vector<Bytes>> requests = trust::decode_waiting(page.body);
+Result<std::vector<Bytes>> fetch_waiting(io::Connection& connection, const std::string& url) {
+  QUORATE_TRY(const io::Page page, connection.get(url, revocation::waiting_answer_limit));
+  Result<std::vector<Bytes>> requests = revocation::decode_waiting(page.body);
   if (!requests) return fail(requests.error().code, url + ": " + requests.error().message);
   return requests;
 }
 
 // One root's failure does not keep it from asking about the others.
-Status ask_front_end(const std::string& url, const std::vector<SubscribedRoot>& roots,
-                     const std::string& anchors, const Observer& observer,
-                     SubscriberRequests& out) {
+Status call_front_end(const std::string& url, const std::vector<SubscribedRoot>& roots,
+                      const std::string& anchors, const Observer& observer,
+                      SubscriberRequests& out) {
   if (roots.empty()) return fail(Code::unknown_root, "this home knows no X.509 root");
   const std::atomic<bool> is_stopping{false};
-  oidc::Connection connection("", oidc::Connection::Clock::now() + front_end_answers_within,
-                              is_stopping);
+  io::Connection connection("", io::Connection::Clock::now() + front_end_answers_within,
+                            is_stopping);
   connection.trust_also(anchors);
   connection.allow_http();  // each request is checked here
   std::optional<Error> failure;
@@ -572,8 +577,8 @@ Status ask_front_end(const std::string& url, const std::vector<SubscribedRoot>& 
 // Whether a renewal now would void a list that waits for approvals, and can wait itself.
 bool is_list_awaited(Client& client, const ListRoot& root) {
   const auto newest = root.lists->lists().newest(root.record.root_id());
-  const auto waiting =
-      fetch_all_waiting(client, [&](const auto& record, const inbox::Summary& /*summary*/) {
+  const auto waiting = fetch_all_waiting(
+      client, [&](const auto& record, const signing::PendingSummary& /*summary*/) {
         return record.root == root.record.root;
       });
   return waiting && !newest.empty() &&
@@ -588,7 +593,7 @@ bool is_list_awaited(Client& client, const ListRoot& root) {
 CommandResult<Done> carry_changes(Client& client, RevokeParams& params) {
   QUORATE_TRY(const auto session, ChangeSession::open(client));
   if (!params.front_ends.empty() || client.is_operator()) return Done{};
-  params.front_ends = setup::front_ends_in(session->fetch_policy());
+  params.front_ends = policy::front_ends_in(session->fetch_policy());
   return session->check_enough_follow();
 }
 
@@ -616,12 +621,12 @@ CommandResult<Revocation> renew(Client& client, ListRoot& root, RevokeParams par
 }
 
 // Spares somebody the question if the nodes that answer would all refuse their key afterwards.
-CommandResult<Done> check_may_ask_for_lists(const Client& client, const ListRoot& root,
+CommandResult<Done> check_may_request_lists(const Client& client, const ListRoot& root,
                                             const ListSigning& signing) {
   const Result<Path> file = client.home().requester_key(signing.credentials.key);
   const std::optional<ssh::PublicKey> key = file ? public_half(*file) : std::nullopt;
   if (!key || signing.admin_key || signing.credentials.token) return Done{};
-  std::vector<nodes::Node> members;
+  std::vector<home::Node> members;
   for (const auto& [identity, details] : client.node_details()) {
     if (details.follows && root.record.members.find(identity) != nullptr)
       members.push_back({node_name(client.roster(), identity), identity});
@@ -642,13 +647,14 @@ CommandResult<Done> check_may_ask_for_lists(const Client& client, const ListRoot
 // Somebody who returned under a new name may still be called by the old one.
 CommandResult<Done> check_no_target_is_an_account(ChangeSession& session,
                                                   std::vector<std::string> arguments) {
-  std::erase_if(arguments, std::not_fn(card::is_person_name));
+  std::erase_if(arguments, std::not_fn(wire::is_person_name));
   const changes::Heads& heads = session.fetch_heads(arguments);
   for (const std::string& argument : arguments) {
     for (const std::string& owner : heads.names_with({changes::Field::account, argument})) {
       if (std::ranges::count(arguments, owner) == 0)
-        return usage(argument + " is the account of " + owner,
-                     "write " + owner + " for that person, or person:" + argument + " for the name");
+        return usage(
+            argument + " is the account of " + owner,
+            "write " + owner + " for that person, or person:" + argument + " for the name");
     }
   }
   return Done{};
@@ -659,7 +665,7 @@ std::optional<CommandError> dismiss_revoked(ChangeSession& session, const Revoke
                                             const std::vector<RevocationEntry>& entries) {
   std::set<std::string> names;
   for (const RevocationEntry& entry : entries) {
-    if (entry.type == statement::RevocationType::person && card::is_person_name(entry.value))
+    if (entry.type == statement::RevocationType::person && wire::is_person_name(entry.value))
       names.insert(entry.value);
   }
   const changes::Heads& heads = session.fetch_heads({names.begin(), names.end()});
@@ -674,7 +680,7 @@ std::optional<CommandError> dismiss_revoked(ChangeSession& session, const Revoke
   // request, or a late approver would take it for the whole revocation.
   const auto results = session.propose(
       std::move(drafts),
-      {.key = params.signing.credentials.key, .is_confirmed = true, .life_s = saved_life_s});
+      {.key = params.signing.credentials.key, .is_confirmed = true, .ttl_s = saved_life_s});
   if (!results) return results.error();
   for (const ChangeResult& result : *results) {
     if (result.failure) return result.failure;
@@ -698,8 +704,8 @@ CommandResult<Revocation> revoke(Client& client, const RevokeParams& params) {
     } else {
       not_dismissed = std::move(opened).error();
     }
-  } else if (to_revoke.asks && client.followed_root()) {
-    QUORATE_CHECK(check_may_ask_for_lists(client, root, params.signing));
+  } else if (to_revoke.calls && client.followed_root()) {
+    QUORATE_CHECK(check_may_request_lists(client, root, params.signing));
   }
   QUORATE_TRY(NamedEntries named, entries_of(client, *root.held, to_revoke, root.answers));
   // With --until they are meant to come back.
@@ -729,13 +735,13 @@ CommandResult<Revocation> finish_revocation(Client& client, const ceremony::Epoc
   QUORATE_TRY(const revocation::SignedList list, lists.verify(envelope));
   // If the nodes hold it already, an earlier run was cut off, and any of its entries may be new.
   const bool is_held = lists.has(list.root_id, list.document);
-  const revocation::Entries before = is_held ? revocation::Entries() : lists.entries(list.root_id);
+  const statement::Entries before = is_held ? statement::Entries() : lists.entries(list.root_id);
   QUORATE_CHECK(root.lists->exchange().publish(envelope));
   Goal goal{{}, entries_of(lists, list), Goal::Signing::when_needed};
   std::erase_if(goal.entries, [&](const RevocationEntry& entry) {
     return is_clock_mark(entry) || before.find(entry.type, entry.value).until >= entry.until;
   });
-  std::optional<RevocationOrder> order = kept_order(client.home(), list.document);
+  std::optional<RevocationOrder> order = stored_order(client.home(), list.document);
   // An entry can't be taken back. So an operator who finishes another's list only checks that it has
   // everything, and anybody else leaves the servers' certificates alone.
   const bool only_checks = !order && client.is_operator();
@@ -761,9 +767,9 @@ CommandResult<Revocation> finish_revocation(Client& client, const ceremony::Epoc
   return out;
 }
 
-KeptRun run_keeper(Client& client, ListRoot& root, revocation::Goal goal,
-                   const ListSigning& signing, const LookUp& look_up) {
-  KeptRun run;
+RevocationRun run_keeper(Client& client, ListRoot& root, revocation::Goal goal,
+                         const ListSigning& signing, const LookUp& look_up) {
+  RevocationRun run;
   // The core passes on only a code and a line, which find the whole error again.
   std::map<std::string, CommandError> problems;
   const auto for_the_core = [&]<typename T>(CommandResult<T> result) -> Result<T> {
@@ -802,7 +808,7 @@ std::optional<CommandError> explain_shortfall(const Outcome& outcome,
                                               const std::string& list_root) {
   switch (outcome.shortfall()) {
     case Outcome::Shortfall::none: break;
-    case Outcome::Shortfall::list_full: return without_room(outcome);
+    case Outcome::Shortfall::list_full: return over_capacity(outcome);
     case Outcome::Shortfall::too_few_holders: return too_few_holders(outcome, list_root);
     case Outcome::Shortfall::too_few_ledgers: return too_few_ledgers(outcome);
     case Outcome::Shortfall::in_doubt: return in_doubt(outcome);
@@ -822,7 +828,7 @@ SubscriberRequests fetch_subscriber_requests(Client& client, const home::TrustFo
   }
   SubscriberRequests out;
   for (const std::string& url : urls) {
-    const Status fetched = ask_front_end(url, roots, anchors, client.observer(), out);
+    const Status fetched = call_front_end(url, roots, anchors, client.observer(), out);
     if (fetched) continue;
     out.failed.push_back(url);
     client.observer().warn("WARNING: subscribers' revocations may be missing: " +

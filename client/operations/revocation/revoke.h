@@ -31,13 +31,13 @@ struct RevokeParams {
   // For a renewal: the URLs of ACME front ends, without a path. What their subscribers ask to revoke is
   // entered once the newest list is `gap_s` old.
   std::vector<std::string> front_ends = {};
-  std::uint64_t gap_s = trust::usual_gap_s;
+  std::uint64_t gap_s = revocation::default_gap_s;
 };
 
 // The subscribers' requests that a renewal did not enter.
 struct LeftRequests {
   std::size_t postponed = 0;
-  std::size_t without_room = 0;
+  std::size_t over_capacity = 0;
   std::size_t invalid = 0;
   std::vector<std::string> failed_front_ends = {};
 };
@@ -70,7 +70,7 @@ CommandResult<Revocation> finish_revocation(Client& client, const ceremony::Epoc
 
 // What client/revocation needs of a command: the survey, and the root's signature.
 
-struct KeptRun {
+struct RevocationRun {
   revocation::Outcome outcome;
   std::optional<Signature> signature = {};   // of the last list
   std::optional<CommandError> failure = {};  // outcome.failure, with each node's answer and advice
@@ -78,8 +78,8 @@ struct KeptRun {
 };
 
 // Fills in the goal's root and its list's name. `look_up` may be empty.
-KeptRun run_keeper(Client& client, ListRoot& root, revocation::Goal goal,
-                   const ListSigning& signing, const LookUp& look_up);
+RevocationRun run_keeper(Client& client, ListRoot& root, revocation::Goal goal,
+                         const ListSigning& signing, const LookUp& look_up);
 
 // Why the outcome does not keep promise 10, and what to type; none if it does.
 std::optional<CommandError> explain_shortfall(const revocation::Outcome& outcome,

@@ -6,10 +6,10 @@
 namespace quorate::operations {
 namespace {
 
-CommandResult<std::vector<trust::RootPast>> root_pasts(const Client& client,
-                                                       const TracedFrom& traced_from) {
+CommandResult<std::vector<revocation::RootPast>> root_pasts(const Client& client,
+                                                            const TracedFrom& traced_from) {
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, client.roots());
-  std::vector<trust::RootPast> pasts;
+  std::vector<revocation::RootPast> pasts;
   for (const ceremony::EpochRecord& root : roots) {
     home::RootHistory history = client.known_roots().history(root);
     const bool is_whole = is_traced_back(root, history);
@@ -23,15 +23,15 @@ CommandResult<std::vector<trust::RootPast>> root_pasts(const Client& client,
 
 }  // namespace
 
-LedgerLookUp::LedgerLookUp(Client& client, trust::Sought query, trust::RootIds roots,
-                           trust::X509Roots x509_roots)
+LedgerLookUp::LedgerLookUp(Client& client, revocation::CertificateQuery query,
+                           revocation::RootIds roots, revocation::X509Roots x509_roots)
     : client_(client),
-      sought_(std::move(query)),
+      query_(std::move(query)),
       roots_(std::move(roots)),
       x509_roots_(std::move(x509_roots)) {}
 
 void LedgerLookUp::warn_once(const std::string& line) {
-  if (said_.insert(line).second) client_.observer().warn(line);
+  if (reported_.insert(line).second) client_.observer().warn(line);
 }
 
 PullReport LedgerLookUp::pull(PullTime time) {
@@ -49,21 +49,22 @@ PullReport LedgerLookUp::pull(PullTime time) {
   return *std::move(report);
 }
 
-CommandResult<trust::SearchedRoots> LedgerLookUp::searched_roots(const PullReport& pulled) const {
-  QUORATE_TRY(std::vector<trust::RootPast> pasts, root_pasts(client_, pulled.traced_from));
-  trust::SearchedRoots roots{std::move(pasts), roots_, x509_roots_};
+CommandResult<revocation::SearchedRoots> LedgerLookUp::searched_roots(
+    const PullReport& pulled) const {
+  QUORATE_TRY(std::vector<revocation::RootPast> pasts, root_pasts(client_, pulled.traced_from));
+  revocation::SearchedRoots roots{std::move(pasts), roots_, x509_roots_};
   for (const home::RosterNode& node : client_.roster().nodes)
     roots.node_names.emplace(node.identity, node.name);
   return roots;
 }
 
-bool LedgerLookUp::are_short(const std::vector<driver::NodeDescription>& answers) const {
+bool LedgerLookUp::are_short(const std::vector<rpc::NodeDescription>& answers) const {
   constexpr std::uint64_t most_records = 5000;                     // of one ledger
   constexpr std::uintmax_t most_bytes = std::uintmax_t{16} << 20;  // of all copies
   for (const auto& [node, description] : answers) {
     if (!description) continue;
-    const auto head = record::open_note(description->checkpoint, audit_node(client_.roster(), node).origin,
-                                        node.identity);
+    const auto head = ledger::open_note(description->checkpoint,
+                                        audit_node(client_.roster(), node).origin, node.identity);
     if (head && head->tree.size > most_records) return false;
   }
   std::uintmax_t bytes = 0;
@@ -77,22 +78,24 @@ bool LedgerLookUp::are_short(const std::vector<driver::NodeDescription>& answers
   return bytes <= most_bytes;
 }
 
-trust::ReadLedgers LedgerLookUp::copies(const PullReport& pulled, const ChooseRecords& choose) {
+revocation::ReadLedgers LedgerLookUp::copies(const PullReport& pulled,
+                                             const ChooseRecords& choose) {
   const auto all = std::make_shared<LedgerCopies>(all_ledger_copies(client_));
   RecordReader::Copies replicas;
-  for (const LedgerCopy& copy : all->opened) replicas.emplace_back(copy.replica);
+  for (const NodeLedgerCopy& copy : all->opened) replicas.emplace_back(copy.replica);
   const auto reader = std::make_shared<RecordReader>(client_, replicas, choose);
   if (!reader->is_indexed()) check_all_records(*all);
   for (const std::string& line : all->damaged) warn_once(line);
-  const auto were_read = std::make_shared<std::set<const LedgerCopy*>>();
+  const auto were_read = std::make_shared<std::set<const NodeLedgerCopy*>>();
   return [this, all, reader, were_read,
-          nodes = pulled.nodes](const trust::SeeRecord& on_record) -> Status {
-    for (const LedgerCopy& copy : all->opened) {
+          nodes = pulled.nodes](const revocation::RecordVisitor& on_record) -> Status {
+    for (const NodeLedgerCopy& copy : all->opened) {
       const std::string& name = copy.replica.node();
       const bool is_fresh = std::ranges::any_of(nodes, [&](const PulledNode& node) {
         return !copy.is_former && node.node == name && node.is_up_to_date;
       });
-      trust::Ledger ledger{copy.is_former ? name + " (former)" : name, copy.identity, is_fresh, {}};
+      revocation::Ledger ledger{
+          copy.is_former ? name + " (former)" : name, copy.identity, is_fresh, {}};
       Status read = reader->read(copy.replica, [&](const ReadRecord& entry, const auto& texts) {
         were_read->insert(&copy);
         ledger.text = std::cref(texts);
@@ -109,12 +112,13 @@ trust::ReadLedgers LedgerLookUp::copies(const PullReport& pulled, const ChooseRe
 
 CommandResult<InLedgers> LedgerLookUp::search(PullTime time, const revocation::Counted& counted) {
   const PullReport pulled = pull(time);
-  QUORATE_TRY(const trust::SearchedRoots roots, searched_roots(pulled));
+  QUORATE_TRY(const revocation::SearchedRoots roots, searched_roots(pulled));
   const auto open = [&](const ChooseRecords& choose) { return copies(pulled, choose); };
-  trust::Sought query = sought_;  // the names that a failed search has found were not entered
-  QUORATE_TRY(trust::SearchReport report,
+  revocation::CertificateQuery query =
+      query_;  // the names that a failed search has found were not entered
+  QUORATE_TRY(revocation::SearchReport report,
               search_ledgers(query, roots, now_s(), open, counted, room()));
-  sought_ = std::move(query);
+  query_ = std::move(query);
   return InLedgers{std::move(report), std::ranges::any_of(pulled.nodes, &PulledNode::is_cut_short)};
 }
 
@@ -127,7 +131,7 @@ void LedgerLookUp::warn_of_each(const std::vector<std::string>& things, const st
     warn_once("and so for " + std::to_string(things.size() - most_lines) + " more");
 }
 
-void LedgerLookUp::warn_of(const trust::Certificates::Remarks& remarks) {
+void LedgerLookUp::warn_of(const revocation::Certificates::Remarks& remarks) {
   warn_of_each(remarks.of_same_keys, "WARNING: this does not revoke ",
                ", which is for the same key and may be a renewal: name it too, or pass --stolen");
   warn_of_each({remarks.servers.begin(), remarks.servers.end()},

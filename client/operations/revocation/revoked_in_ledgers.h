@@ -11,7 +11,7 @@
 
 namespace quorate::operations {
 
-struct InLedgers : trust::SearchReport {
+struct InLedgers : revocation::SearchReport {
   bool is_cut_short = false;  // a node had more to give when the time was over
 };
 
@@ -20,25 +20,25 @@ struct InLedgers : trust::SearchReport {
 class LedgerLookUp {
  public:
   // `roots`: those that sign SSH certificates. `client` must outlive this object.
-  LedgerLookUp(Client& client, trust::Sought query, trust::RootIds roots,
-               trust::X509Roots x509_roots);
+  LedgerLookUp(Client& client, revocation::CertificateQuery query, revocation::RootIds roots,
+               revocation::X509Roots x509_roots);
 
   // Pulls the ledgers, and searches every copy in the home. A ledger that can't be pulled or read is a
   // warning, and may leave a gap. `counted` is empty if no holders were counted yet.
   CommandResult<InLedgers> search(PullTime time, const revocation::Counted& counted);
 
   // Whether pulling and searching them takes only a moment.
-  bool are_short(const std::vector<driver::NodeDescription>& answers) const;
+  bool are_short(const std::vector<rpc::NodeDescription>& answers) const;
 
   // The steps of search(), for other searches of the same ledgers.
   PullReport pull(PullTime time);
-  CommandResult<trust::SearchedRoots> searched_roots(const PullReport& pulled) const;
+  CommandResult<revocation::SearchedRoots> searched_roots(const PullReport& pulled) const;
   // Of the copies that are intact now, at least the chosen records. It must not outlive this object.
-  trust::ReadLedgers copies(const PullReport& pulled, const ChooseRecords& choose);
-  spill::Capacity room() const { return {client_.home().audit().string()}; }
+  revocation::ReadLedgers copies(const PullReport& pulled, const ChooseRecords& choose);
+  containers::Capacity room() const { return {client_.home().audit().string()}; }
 
   // What a person should know of the certificates that are entered or left.
-  void warn_of(const trust::Certificates::Remarks& remarks);
+  void warn_of(const revocation::Certificates::Remarks& remarks);
 
  private:
   void warn_once(const std::string& line);
@@ -46,10 +46,10 @@ class LedgerLookUp {
                     const std::string& behind);
 
   Client& client_;
-  trust::Sought sought_;
-  trust::RootIds roots_;
-  trust::X509Roots x509_roots_;
-  std::set<std::string> said_;
+  revocation::CertificateQuery query_;
+  revocation::RootIds roots_;
+  revocation::X509Roots x509_roots_;
+  std::set<std::string> reported_;
 };
 
 }  // namespace quorate::operations

@@ -23,7 +23,7 @@ struct FoundCeremony {
   Identities open_at{};
 };
 
-CommandResult<FoundCeremony> find_ceremony(const Client& client, const Survey& survey,
+CommandResult<FoundCeremony> find_ceremony(const Client& client, const QuorumSnapshot& survey,
                                            const std::string& typed) {
   std::map<ceremony::Id, FoundCeremony> all;
   std::vector<ceremony::Id> ids;
@@ -33,19 +33,19 @@ CommandResult<FoundCeremony> find_ceremony(const Client& client, const Survey& s
     Identities& nodes = all.try_emplace(id, FoundCeremony{id}).first->second.*where;
     if (nodes.empty() || nodes.back() != targets.back()) nodes.push_back(targets.back());
   };
-  for (const driver::NodeDescription& answer : survey.answers) {
+  for (const rpc::NodeDescription& answer : survey.answers) {
     targets.push_back(answer.node.identity);
     if (!answer.description) continue;
     for (const ceremony::Waiting& waiting : answer.description->waiting)
       note(waiting.id, &FoundCeremony::waits_at);
-    for (const driver::DescribedCeremony& described : answer.description->ceremonies) {
+    for (const rpc::DescribedCeremony& described : answer.description->ceremonies) {
       if (described.state != "aborted") note(id(described.proposal), &FoundCeremony::open_at);
     }
   }
   // The ceremony may wait at a node that was named, and is silent.
   if (!client.options().nodes.empty()) {
-    QUORATE_CHECK(
-        check_present(client.roster(), survey, targets, "`quorate status` shows which nodes answer"));
+    QUORATE_CHECK(check_present(client.roster(), survey, targets,
+                                "`quorate status` shows which nodes answer"));
   }
   const Result<ceremony::Id> id = ceremony::id_as_typed(typed, ids);
   if (id) return all.at(*id);
@@ -53,7 +53,8 @@ CommandResult<FoundCeremony> find_ceremony(const Client& client, const Survey& s
 }
 
 CommandResult<WaitingFile> fetch_waiting(Client& client, const FoundCeremony& found) {
-  QUORATE_TRY(const auto answers, ask_step(client, found.waits_at, ceremony::ask::Fetch{found.id}));
+  QUORATE_TRY(const auto answers,
+              call_step(client, found.waits_at, ceremony::call::Fetch{found.id}));
   for (const StepAnswer& answer : answers) {
     if (!answer.known) continue;
     const auto summary = ceremony::show(answer.known->proposal, {}, {});
@@ -64,10 +65,10 @@ CommandResult<WaitingFile> fetch_waiting(Client& client, const FoundCeremony& fo
       {Code::ceremony_unknown, "no node has the proposal " + ceremony::short_id(found.id)});
 }
 
-CommandResult<OperatorResult> tell_nodes(Client& client, const ceremony::Id& id,
-                                         const Identities& nodes, const ceremony::Ask& ask,
-                                         const std::string& done) {
-  QUORATE_TRY(std::vector<StepAnswer> answers, ask_step(client, nodes, ask));
+CommandResult<OperatorResult> notify_nodes(Client& client, const ceremony::Id& id,
+                                           const Identities& nodes, const ceremony::Call& call,
+                                           const std::string& done) {
+  QUORATE_TRY(std::vector<StepAnswer> answers, call_step(client, nodes, call));
   auto refused = refusals_of(
       answers, ceremony::short_id(id) + " is not " + done + " at every node that was asked");
   if (refused && (refused->nodes.size() == answers.size() || !client.options().nodes.empty()))
@@ -79,13 +80,13 @@ CommandResult<OperatorResult> tell_nodes(Client& client, const ceremony::Id& id,
 CommandResult<Done> check_has_handover(const Client& client, const WaitingFile& file) {
   const auto proposal = ceremony::decode_proposal(file.body);
   if (!proposal || !ceremony::check(*proposal) || proposal->kind != ceremony::Kind::reshare ||
-      handover::is_part_of(*proposal))
+      ceremony::is_part_of(*proposal))
     return Done{};
   ClientOptions options = client.options();
   options.nodes.clear();
   QUORATE_TRY(Client of_all, Client::open(options, client.observer()));
-  QUORATE_TRY(const Survey survey, take_survey(of_all));
-  if (handover::is_ruled_out(driver::survey_of({}, survey.answers), base_of(*proposal)))
+  QUORATE_TRY(const QuorumSnapshot survey, take_snapshot(of_all));
+  if (ceremony::is_ruled_out(rpc::snapshot_of({}, survey.answers), base_of(*proposal)))
     return Done{};
   return rejection(
       std::string(name(Code::handover_pending)),
@@ -100,10 +101,10 @@ CommandResult<Done> add_acceptance(const Client& client, const AcceptParams& par
   QUORATE_TRY(const ceremony::Shown summary,
               ceremony::show(file.body, file.administrators, known_names(client)));
   if (!file.operator_word.empty() && !params.key) return Done{};
-  QUORATE_CHECK(
-      client.observer().confirm({summary.text, "accept", params.is_confirmed, params.is_input_read}));
-  QUORATE_TRY(file.operator_word,
-              sign_id(client.home(), params.key, "--key", ceremony::operator_namespace, summary.id));
+  QUORATE_CHECK(client.observer().confirm(
+      {summary.text, "accept", params.is_confirmed, params.is_input_read}));
+  QUORATE_TRY(file.operator_word, sign_id(client.home(), params.key, "--key",
+                                          ceremony::operator_namespace, summary.id));
   return Done{};
 }
 
@@ -115,7 +116,7 @@ struct ToAccept {
 
 // Equal for proposals of one kind, by the same people, that lead to the same members.
 Bytes group_of(const ceremony::Proposal& proposal, const WaitingFile& file) {
-  layout::Writer out;
+  encoding::Writer out;
   out.str(name(proposal.kind)).u16(proposal.target.threshold);
   const Identities members = identities_of(proposal.target);
   for (const ed25519::Point& member : std::set(members.begin(), members.end()))
@@ -161,8 +162,8 @@ CommandResult<Done> accept_group(Client& client, const AcceptParams& params,
               sign_ids(client.home(), params.key, "--key", ceremony::operator_namespace, ids));
   for (std::size_t i = 0; i < group.size(); ++i) {
     group[i].file.operator_word = confirmations[i];
-    QUORATE_TRY(OperatorResult result, tell_nodes(client, ids[i], group[i].found.waits_at,
-                                                  ask_of(group[i].file), "accepted"));
+    QUORATE_TRY(OperatorResult result, notify_nodes(client, ids[i], group[i].found.waits_at,
+                                                    call_of(group[i].file), "accepted"));
     results.push_back(std::move(result));
   }
   return Done{};
@@ -183,7 +184,7 @@ CommandResult<OperatorResult> accept_ceremony(Client& client, const AcceptParams
       return OperatorResult{summary.id, {}, std::move(file)};
     }
   }
-  QUORATE_TRY(const Survey survey, take_survey(client));
+  QUORATE_TRY(const QuorumSnapshot survey, take_snapshot(client));
   QUORATE_TRY(const FoundCeremony found, find_ceremony(client, survey, typed));
   if (found.waits_at.empty() && params.sends_nothing) {
     return rejection("not_waiting",
@@ -199,7 +200,7 @@ CommandResult<OperatorResult> accept_ceremony(Client& client, const AcceptParams
   if (!params.is_without_handover) QUORATE_CHECK(check_has_handover(client, file));
   if (!params.sends_nothing || params.key) QUORATE_CHECK(add_acceptance(client, params, file));
   if (params.sends_nothing) return OperatorResult{found.id, {}, std::move(file)};
-  return tell_nodes(client, found.id, found.waits_at, ask_of(file), "accepted");
+  return notify_nodes(client, found.id, found.waits_at, call_of(file), "accepted");
 }
 
 CommandResult<std::vector<OperatorResult>> accept_all_ceremonies(Client& client,
@@ -207,9 +208,9 @@ CommandResult<std::vector<OperatorResult>> accept_all_ceremonies(Client& client,
   // Else any node could put a proposal of its own between the others.
   if (client.options().nodes.empty())
     return usage("--all needs the nodes that you operate", "add --nodes NAME");
-  QUORATE_TRY(const Survey survey, take_survey(client));
+  QUORATE_TRY(const QuorumSnapshot survey, take_snapshot(client));
   std::map<ceremony::Id, FoundCeremony> found;
-  for (const driver::NodeDescription& answer : survey.answers) {
+  for (const rpc::NodeDescription& answer : survey.answers) {
     QUORATE_CHECK(check_present(client.roster(), survey, {answer.node.identity},
                                 "`quorate status` shows which nodes answer"));
     for (const ceremony::Waiting& waiting : answer.description->waiting)
@@ -252,15 +253,15 @@ CommandResult<std::vector<OperatorResult>> accept_all_ceremonies(Client& client,
 
 CommandResult<OperatorResult> reject_ceremony(Client& client, const std::string& typed_id,
                                               const std::optional<Path>& key) {
-  QUORATE_TRY(const Survey survey, take_survey(client));
+  QUORATE_TRY(const QuorumSnapshot survey, take_snapshot(client));
   QUORATE_TRY(const FoundCeremony found, find_ceremony(client, survey, typed_id));
   QUORATE_TRY(Bytes signature,
               sign_id(client.home(), key, "--key", ceremony::reject_namespace, found.id));
   std::set<ed25519::Point> nodes(found.waits_at.begin(), found.waits_at.end());
   nodes.insert(found.open_at.begin(), found.open_at.end());
   home::Proposals(client.home()).forget(found.id);
-  return tell_nodes(client, found.id, {nodes.begin(), nodes.end()},
-                    ceremony::ask::Reject{found.id, std::move(signature)}, "rejected");
+  return notify_nodes(client, found.id, {nodes.begin(), nodes.end()},
+                      ceremony::call::Reject{found.id, std::move(signature)}, "rejected");
 }
 
 }  // namespace quorate::operations

@@ -134,7 +134,7 @@ CommandResult<CertifyResult> certify_root(Client& client, const CertifyParams& p
 CommandResult<Done> publish_again(Client& client, const EpochRecord& record) {
   if (!record.terms.empty()) {
     QUORATE_CHECK(publish_x509_chain_again(client, record));
-    QUORATE_TRY(const HeldCertificate stored,
+    QUORATE_TRY(const StoredCertificate stored,
                 fetch_x509_root(client, record, client.options().timeout()));
     return publish_certificate(client, record, x509::certificate_type, stored.der);
   }

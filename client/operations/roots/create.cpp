@@ -13,7 +13,7 @@ namespace quorate::operations {
 CommandResult<EpochRecord> create_root(Client& client, const RootParams& params) {
   const Observer& observer = client.observer();
   Bytes terms;
-  if (params.terms != TermsParams()) {
+  if (params.terms != CaConstraintParams()) {
     QUORATE_TRY(terms, terms_of(params.terms, params.purpose));
   }
   if (client.known_roots().find(params.name))
@@ -23,7 +23,7 @@ CommandResult<EpochRecord> create_root(Client& client, const RootParams& params)
   observer.warn("creating the root " + params.name + " for " + params.purpose + ": any " +
                 std::to_string(threshold) + " of " + std::to_string(params.members.size()) + " (" +
                 joined(params.members) + ") will be able to sign with it, and fewer will not");
-  announce_terms(observer, terms);
+  announce_constraints(observer, terms);
   if (params.purpose == x509::root_purpose) {
     observer.warn(
         terms.empty()
@@ -48,7 +48,7 @@ void warn_of_final_after(const Observer& observer, const RootParams& params) {
 
 CommandResult<ceremony::Proposal> propose_creation(const Client& client, const RootParams& params,
                                                    const Bytes& terms) {
-  ceremony_leader::NewRoot root{params.name, params.purpose, params.threshold.value_or(0), {}};
+  ceremony::NewRoot root{params.name, params.purpose, params.threshold.value_or(0), {}};
   QUORATE_TRY(root.members, identities_of(client.roster(), params.members, "--members"));
   root.terms = terms;
   SystemEntropy entropy;
@@ -59,18 +59,19 @@ CommandResult<ceremony::Proposal> propose_creation(const Client& client, const R
 CommandResult<EpochRecord> lead_creation(Client& client, const RootParams& params,
                                          const Bytes& terms) {
   QUORATE_TRY(const ceremony::Proposal proposal, propose_creation(client, params, terms));
-  QUORATE_TRY(const Survey survey, take_survey(client));
+  QUORATE_TRY(const QuorumSnapshot survey, take_snapshot(client));
   return lead_ceremony(client, survey, {proposal, params.signers});
 }
 
 namespace {
 
-x509::Issuing issuing_of(const TermsParams& params) {
+x509::Issuing issuing_of(const CaConstraintParams& params) {
   if (!params.is_issuing) return x509::Issuing::none;
   return params.usage == "both" ? x509::Issuing::mutual_tls : x509::Issuing::servers;
 }
 
-CommandResult<Bytes> finished_terms(x509::Terms terms, const TermsParams& params) {
+CommandResult<Bytes> finished_constraints(x509::CaConstraints terms,
+                                          const CaConstraintParams& params) {
   if (!params.usage.empty() && !params.is_issuing)
     return usage(
         "--usage says what the root's issuing CAs may certify",
@@ -83,9 +84,9 @@ CommandResult<Bytes> finished_terms(x509::Terms terms, const TermsParams& params
 
 }  // namespace
 
-CommandResult<Bytes> terms_of(const TermsParams& params, std::string_view purpose) {
+CommandResult<Bytes> terms_of(const CaConstraintParams& params, std::string_view purpose) {
   if (purpose != x509::root_purpose) {
-    if (params == TermsParams()) return Bytes();
+    if (params == CaConstraintParams()) return Bytes();
     return usage("--subject, --scope, -V, --crl, --issuing and --usage are for --purpose x509-ca");
   }
   if (params.subject.empty())
@@ -95,24 +96,24 @@ CommandResult<Bytes> terms_of(const TermsParams& params, std::string_view purpos
     return usage(
         "an X.509 root needs a scope, which can never be changed",
         "--scope corp.example,10.0.0.0/8 limits what it may certify; --scope any sets no limit");
-  x509::Terms terms;
+  x509::CaConstraints terms;
   QUORATE_TRY(terms.subject, x509::typed_subject(params.subject));
   QUORATE_TRY(terms.scope, x509::typed_scope(params.scope));
   QUORATE_TRY(terms.validity,
               x509_validity(params.validity.empty() ? "+10y" : params.validity, now_s()));
   if (terms.validity.valid_after > now_s())
     return usage("a root is valid from the moment it is made", "give only the end with -V");
-  return finished_terms(std::move(terms), params);
+  return finished_constraints(std::move(terms), params);
 }
 
-CommandResult<Bytes> terms_of(const TermsParams& params, const x509::ExistingCa& ca) {
+CommandResult<Bytes> terms_of(const CaConstraintParams& params, const x509::ExistingCa& ca) {
   if (!params.subject.empty() || !params.validity.empty())
     return usage("an imported CA keeps the subject and the times of its certificate",
                  "leave --subject and -V out");
   if (params.is_issuing && !ca.allows_issuing)
     return usage("the certificate has path length 0, so no client would accept a CA below it",
                  "leave --issuing out");
-  x509::Terms terms = ca.issuer.terms;
+  x509::CaConstraints terms = ca.issuer.terms;
   terms.issuing = issuing_of(params);
   if (terms.issuing == x509::Issuing::mutual_tls) {
     if (const Status fits = check_chain(ca.chain, {ca.issuer.key, terms}); !fits)
@@ -120,7 +121,7 @@ CommandResult<Bytes> terms_of(const TermsParams& params, const x509::ExistingCa&
   }
   if (params.scope.empty()) {
     terms.scope = ca.inherited;
-    return finished_terms(std::move(terms), params);
+    return finished_constraints(std::move(terms), params);
   }
   QUORATE_TRY(x509::Scope scope, x509::typed_scope(params.scope));
   const auto is_inside = [&](const x509::Base& base) { return x509::covers(terms.scope, base); };
@@ -128,11 +129,11 @@ CommandResult<Bytes> terms_of(const TermsParams& params, const x509::ExistingCa&
     return usage("--scope is wider than the certificate's name constraints: " +
                  x509::text(terms.scope));
   terms.scope = std::move(scope);
-  return finished_terms(std::move(terms), params);
+  return finished_constraints(std::move(terms), params);
 }
 
-void announce_terms(const Observer& observer, ByteView terms) {
-  const Result<x509::Terms> read = x509::decode_terms(terms);
+void announce_constraints(const Observer& observer, ByteView terms) {
+  const Result<x509::CaConstraints> read = x509::decode_terms(terms);
   if (!read) return;
   for (const auto& [field, value] : x509::describe(*read))
     observer.note("  " + field + std::string(13 - std::min<std::size_t>(field.size(), 12), ' ') +

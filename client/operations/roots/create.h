@@ -11,7 +11,7 @@ namespace quorate::operations {
 // The terms of a root of purpose x509-ca: its subject, scope and validity, which never change.
 
 // As people type them.
-struct TermsParams {
+struct CaConstraintParams {
   std::string subject;
   std::vector<std::string> scope;
   std::string validity;
@@ -19,17 +19,17 @@ struct TermsParams {
   bool is_issuing = false;
   std::string usage = {};  // of its issuing CAs: empty, `server` or `both`
 
-  friend bool operator==(const TermsParams&, const TermsParams&) = default;
+  friend bool operator==(const CaConstraintParams&, const CaConstraintParams&) = default;
 };
 
 // The encoded terms. For any other purpose they are empty, and `params` must be empty too.
-CommandResult<Bytes> terms_of(const TermsParams& params, std::string_view purpose);
+CommandResult<Bytes> terms_of(const CaConstraintParams& params, std::string_view purpose);
 // For an import: the terms of the CA's certificate, with the scope that its parents leave. `params` may
 // choose another within the certificate's own constraints, since parents can change.
-CommandResult<Bytes> terms_of(const TermsParams& params, const x509::ExistingCa& ca);
+CommandResult<Bytes> terms_of(const CaConstraintParams& params, const x509::ExistingCa& ca);
 
 // Tells the observer the terms, if there are any, and what follows from them.
-void announce_terms(const Observer& observer, ByteView terms);
+void announce_constraints(const Observer& observer, ByteView terms);
 
 struct RootParams {
   std::string name;
@@ -37,7 +37,7 @@ struct RootParams {
   std::optional<std::uint16_t> threshold;
   std::vector<std::string> members;  // names in the roster; the first becomes participant 1
   Signers signers{};
-  TermsParams terms{};
+  CaConstraintParams terms{};
 };
 
 // Warns of weak choices, leads the ceremony, and has an X.509 root sign its own certificate.

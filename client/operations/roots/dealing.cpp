@@ -19,14 +19,14 @@ Path local_dealer_path(const Client& client, const std::string& root) {
 }
 
 // Two deals for one proposal would be evidence against their dealer.
-driver::Holder dealing_once(const Client& client, const driver::Holder& deal) {
+rpc::Holder dealing_once(const Client& client, const rpc::Holder& deal) {
   return [proposals = home::Proposals(client.home()), deal](
              const ceremony::Proposal& led_proposal,
-             const std::vector<layout::Signed>& messages) -> Result<layout::Signed> {
+             const std::vector<encoding::Signed>& messages) -> Result<encoding::Signed> {
     QUORATE_TRY(const auto earlier, proposals.dealt());
     const auto stored = std::ranges::find(earlier, led_proposal, &home::Proposals::Dealt::proposal);
     if (stored != earlier.end()) return stored->deal;
-    QUORATE_TRY(layout::Signed result, deal(led_proposal, messages));
+    QUORATE_TRY(encoding::Signed result, deal(led_proposal, messages));
     return proposals.keep({led_proposal, std::move(result)});
   };
 }
@@ -39,10 +39,10 @@ CommandResult<DealingOutcome> deal_new_key(Client& client, const DealingParams& 
     QUORATE_TRY(ed25519::SigningKey identity, local_dealer(client, params.name));
     own.emplace(Dealer{std::move(identity)});
   }
-  if (params.signers.made.empty()) announce_terms(client.observer(), proposal.terms);
+  if (params.signers.made.empty()) announce_constraints(client.observer(), proposal.terms);
   warn_of_final_after(client.observer(), params);
 
-  QUORATE_TRY(const Survey survey, take_survey(client));
+  QUORATE_TRY(const QuorumSnapshot survey, take_snapshot(client));
   QUORATE_CHECK(check_present(client.roster(), survey, identities_of(proposal.target),
                               "dealing needs every member"));
   if (own)
@@ -56,8 +56,9 @@ CommandResult<DealingOutcome> deal_new_key(Client& client, const DealingParams& 
 
 CommandResult<ceremony::Proposal> propose_dealing(const Client& client, const DealingParams& params,
                                                   std::uint16_t modulus_bits) {
-  QUORATE_TRY(ceremony_leader::NewRoot root, root_to_deal(client.roster(), params));
-  if (root.purpose != x509::root_purpose && !statement::allows_rsa_without_terms(root.purpose))
+  QUORATE_TRY(ceremony::NewRoot root, root_to_deal(client.roster(), params));
+  if (root.purpose != x509::root_purpose &&
+      !statement::allows_rsa_without_constraints(root.purpose))
     return usage("only a root of purpose x509-ca, apt, git, sums, rpm or cosign is dealt",
                  "make other roots with `quorate root create`: then nobody ever holds their key");
   if (client.known_roots().find(root.name))
@@ -91,24 +92,24 @@ CommandResult<DealingOutcome> deal_root(Client& client, const DealingParams& par
   return outcome;
 }
 
-CommandResult<ceremony_leader::NewRoot> root_to_deal(const home::Roster& roster,
-                                                     const RootParams& params) {
-  if (!layout::is_name(params.name))
+CommandResult<ceremony::NewRoot> root_to_deal(const home::Roster& roster,
+                                              const RootParams& params) {
+  if (!encoding::is_name(params.name))
     return usage(
         "a root's name has 1 to 63 characters of a-z, 0-9 and -, and does not begin with -");
   if (params.purpose.empty()) return usage("--purpose is required");
   if (!params.threshold) return usage("--threshold is required");
   if (params.members.empty()) return usage("--members is required");
   QUORATE_TRY(Identities members, identities_of(roster, params.members, "--members"));
-  return ceremony_leader::NewRoot{params.name, params.purpose, *params.threshold,
-                                  std::move(members), ceremony_leader::operators_life_s};
+  return ceremony::NewRoot{params.name, params.purpose, *params.threshold, std::move(members),
+                           ceremony::operators_life_s};
 }
 
 CommandResult<ed25519::Point> typed_dealer(const std::string& typed) {
   std::string text = typed;
   if (home::is_there(typed)) {
     QUORATE_TRY(const std::string content, home::read_file(typed, 1024));
-    QUORATE_TRY(text, saved::tidied(content));
+    QUORATE_TRY(text, text::tidied(content));
   }
   const auto bytes = from_hex_exactly<32>(ceremony::without_groups(text));
   if (bytes) {
@@ -124,18 +125,18 @@ Result<ed25519::SigningKey> local_dealer(const Client& client, const std::string
   return home::load_or_create_identity(local_dealer_path(client, root), entropy);
 }
 
-CommandResult<DealingOutcome> lead_dealing(Client& client, const Survey& survey,
+CommandResult<DealingOutcome> lead_dealing(Client& client, const QuorumSnapshot& survey,
                                            const ceremony::Proposal& proposal,
                                            const Signers& signers, const Dealer* dealer) {
   if (signers.waits_for_operators) {
     QUORATE_TRY(const Signers accepted,
                 await_consent(client, survey, {proposal, signers}, signers));
-    QUORATE_TRY(const Survey later, take_survey(client));
+    QUORATE_TRY(const QuorumSnapshot later, take_snapshot(client));
     return lead_dealing(client, later, proposal, accepted, dealer);
   }
   std::optional<ceremony::ToDealer> to_dealer;
   const auto deal = [&](const ceremony::Proposal& led_proposal,
-                        const std::vector<layout::Signed>& messages) -> Result<layout::Signed> {
+                        const std::vector<encoding::Signed>& messages) -> Result<encoding::Signed> {
     if (dealer != nullptr) return dealer->deal({led_proposal, messages}, client.observer());
     to_dealer = {led_proposal, messages};
     return fail(Code::evidence_missing, "the dealer has not dealt yet");
@@ -173,19 +174,19 @@ CommandResult<EpochRecord> lead_dealt(Client& client, const std::string& root, c
                      ".to-dealer; a ceremony that has ended needs a new dealer");
   }
   const auto bring = [&](const ceremony::Proposal& led_proposal,
-                         const auto& /*messages*/) -> Result<layout::Signed> {
+                         const auto& /*messages*/) -> Result<encoding::Signed> {
     if (led_proposal == proposal) return dealt->deal;
     return fail(
         Code::message_differs,
         "the members have a later ceremony with this dealer; end it with: quorate root reject " +
             ceremony::short_id(id(led_proposal)));
   };
-  QUORATE_TRY(const Survey survey, take_survey(client));
+  QUORATE_TRY(const QuorumSnapshot survey, take_snapshot(client));
   return lead_ceremony(client, survey, {proposal, std::nullopt, {}, dealing_once(client, bring)});
 }
 
 CommandResult<Done> protect_secrets(const Observer& observer) {
-  if (!process::hide_memory())
+  if (!os::hide_memory())
     return command_error({Code::internal, "can't keep the key out of core dumps"});
   if (!rsa::lock_secrets())
     observer.warn(
@@ -194,11 +195,11 @@ CommandResult<Done> protect_secrets(const Observer& observer) {
   return Done{};
 }
 
-Result<layout::Signed> Dealer::deal(const ceremony::ToDealer& to_dealer,
-                                    const Observer& observer) const {
+Result<encoding::Signed> Dealer::deal(const ceremony::ToDealer& to_dealer,
+                                      const Observer& observer) const {
   SystemEntropy entropy;
   if (!to_dealer.proposal.is_rsa())
-    return ceremony_leader::deal_key(to_dealer.proposal, to_dealer.messages, identity, entropy);
+    return ceremony::deal_key(to_dealer.proposal, to_dealer.messages, identity, entropy);
   const auto report = [&observer](const rsa::Progress& progress) {
     if (progress.candidates == 1)
       observer.warn("looking for two safe primes: this takes seconds to minutes");
@@ -207,16 +208,16 @@ Result<layout::Signed> Dealer::deal(const ceremony::ToDealer& to_dealer,
                       std::to_string(progress.candidates) + " candidates");
   };
   const rsa::PrivateKey* const key = imported_rsa ? &*imported_rsa : nullptr;
-  return ceremony_leader::deal_rsa(to_dealer, {identity, key, report}, entropy);
+  return ceremony::deal_rsa(to_dealer, {identity, key, report}, entropy);
 }
 
-CommandResult<Dealer> offline_dealer(const key_file::Source& source) {
+CommandResult<Dealer> offline_dealer(const keys::Source& source) {
   SystemEntropy entropy;
   Dealer dealer{ed25519::SigningKey::draw(entropy)};
   if (source.file.empty()) return dealer;
-  QUORATE_TRY(dealer.imported_rsa, key_file::read_rsa(source));
+  QUORATE_TRY(dealer.imported_rsa, keys::read_rsa(source));
   if (dealer.imported_rsa) return dealer;
-  QUORATE_TRY(const key_file::Key key, key_file::read(source));
+  QUORATE_TRY(const keys::Key key, keys::read_key_file(source));
   if (!key.public_file.empty())
     return usage("a dealer can't pass on the name or certificate that " + key.format + " keys have",
                  "import the key with `quorate root import --from FILE`");

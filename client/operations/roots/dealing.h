@@ -23,11 +23,12 @@ struct Dealer {
   std::string format{};  // of the file of an imported Ed25519 key
 
   // Every call gives a different deal, and two deals for one proposal are evidence against the dealer.
-  Result<layout::Signed> deal(const ceremony::ToDealer& to_dealer, const Observer& observer) const;
+  Result<encoding::Signed> deal(const ceremony::ToDealer& to_dealer,
+                                const Observer& observer) const;
 };
 
 // A dealer for a machine without a network: of the key in `source`, or of a new RSA key if it names no file.
-CommandResult<Dealer> offline_dealer(const key_file::Source& source);
+CommandResult<Dealer> offline_dealer(const keys::Source& source);
 // Fails with `usage` if the dealer's key does not suit the proposal.
 CommandResult<Done> check_dealer(const Dealer& dealer, const ceremony::Proposal& proposal);
 
@@ -51,8 +52,7 @@ CommandResult<ceremony::Proposal> propose_dealing(const Client& client, const De
                                                   std::uint16_t modulus_bits);
 
 // The root without its terms. Fails with `usage` if purpose, threshold or members are missing.
-CommandResult<ceremony_leader::NewRoot> root_to_deal(const home::Roster& roster,
-                                                     const RootParams& params);
+CommandResult<ceremony::NewRoot> root_to_deal(const home::Roster& roster, const RootParams& params);
 
 // Reads DealingParams::dealer.
 CommandResult<ed25519::Point> typed_dealer(const std::string& typed);
@@ -61,7 +61,7 @@ Result<ed25519::SigningKey> local_dealer(const Client& client, const std::string
 
 // Leads the ceremony. `dealer` deals at most once for a proposal, because the home keeps its deal.
 // If `dealer` is null, it stops when the offline dealer is needed.
-CommandResult<DealingOutcome> lead_dealing(Client& client, const Survey& survey,
+CommandResult<DealingOutcome> lead_dealing(Client& client, const QuorumSnapshot& survey,
                                            const ceremony::Proposal& proposal,
                                            const Signers& signers, const Dealer* dealer);
 

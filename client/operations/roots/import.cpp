@@ -48,7 +48,7 @@ CommandResult<std::optional<OldCa>> read_old_ca(const Observer& observer, const 
                                                 const RootParams& root) {
   const bool is_ca = root.purpose == x509::root_purpose;
   if (!params.certificate) {
-    if (!params.crl.empty() || !params.leaves_end.empty() || root.terms != TermsParams())
+    if (!params.crl.empty() || !params.leaves_end.empty() || root.terms != CaConstraintParams())
       return usage("the import of a CA needs its certificate", "add --certificate ca.pem");
     if (is_ca) observer.warn("warning: without --certificate this root will sign nothing");
     return std::optional<OldCa>();
@@ -81,15 +81,15 @@ CommandResult<Done> check_earlier_imports(Client& client, const ceremony::Propos
   QUORATE_TRY(const auto earlier, home::Proposals(client.home()).dealt());
   for (const home::Proposals::Dealt& first : earlier) {
     if (first.proposal.root_id() != proposal.root_id() ||
-        ceremony_leader::may_import_again(first.proposal, {}, proposal))
+        ceremony::may_import_again(first.proposal, {}, proposal))
       continue;
     const Identities members = identities_of(first.proposal.target);
     QUORATE_TRY(const auto answers,
-                ask_step(client, members, ceremony::ask::Open{encode(first.proposal), {}}));
-    std::vector<layout::Signed> aborts;
+                call_step(client, members, ceremony::call::Open{encode(first.proposal), {}}));
+    std::vector<encoding::Signed> aborts;
     for (const StepAnswer& answer : answers)
       aborts.insert(aborts.end(), answer.evidence.begin(), answer.evidence.end());
-    if (ceremony_leader::may_import_again(first.proposal, aborts, proposal)) continue;
+    if (ceremony::may_import_again(first.proposal, aborts, proposal)) continue;
     return command_error(
         {Code::root_exists, "this key was dealt to " + names_of(client.roster(), members) +
                                 " before, who may be able to sign with it"},
@@ -101,9 +101,9 @@ CommandResult<Done> check_earlier_imports(Client& client, const ceremony::Propos
 
 // What is requested, and what the nodes reported before anything was done.
 struct Import {
-  ceremony_leader::NewRoot root;
+  ceremony::NewRoot root;
   std::optional<OldCa> ca{};
-  Survey survey{};
+  QuorumSnapshot survey{};
   std::optional<EpochRecord> known{};  // the root of that name, if an earlier run got that far
 
   bool is_rsa() const { return ca && ca->modulus_bits != 0; }
@@ -114,7 +114,7 @@ CommandResult<Import> plan_import(Client& client, const ImportParams& params) {
   QUORATE_TRY(job.root, root_to_deal(client.roster(), params));
   QUORATE_TRY(job.ca, read_old_ca(client.observer(), params.old_ca, params));
   if (job.ca) job.root.terms = job.ca->terms;
-  QUORATE_TRY(job.survey, take_survey(client));
+  QUORATE_TRY(job.survey, take_snapshot(client));
   QUORATE_CHECK(check_present(client.roster(), job.survey, job.root.members,
                               "an import needs every member; the key file is untouched"));
   QUORATE_CHECK(client.learn_roots(job.survey.answers));
@@ -126,10 +126,10 @@ CommandResult<Import> plan_import(Client& client, const ImportParams& params) {
 // first, because the root can be asked for a CRL as soon as it exists.
 CommandResult<DealingOutcome> lead_import(Client& client, const Import& job, const Signers& signers,
                                           const ed25519::Point& identity, const Dealer* dealer) {
-  const ceremony_leader::NewRoot& root = job.root;
-  const ceremony_leader::ProposalBounds bounds = job.survey.bounds(root.name, root.members);
+  const ceremony::NewRoot& root = job.root;
+  const ceremony::ProposalBounds bounds = job.survey.bounds(root.name, root.members);
   SystemEntropy entropy;
-  std::optional<ceremony_leader::RsaSource> source;
+  std::optional<ceremony::RsaSource> source;
   if (job.is_rsa()) {
     source = {job.ca->modulus_bits, identity, job.ca->root_id};
   } else if (dealer != nullptr && dealer->imported_rsa) {
@@ -153,7 +153,7 @@ CommandResult<DealingOutcome> lead_import(Client& client, const Import& job, con
       return command_error({Code::root_exists, "this key is the root " + other.root + " already"});
   }
   if (!job.known) QUORATE_CHECK(check_earlier_imports(client, proposal));
-  announce_terms(client.observer(), root.terms);
+  announce_constraints(client.observer(), root.terms);
   if (job.ca) {
     OldRevocations revoked = job.ca->revoked;
     revoked.members = root.members;
@@ -174,7 +174,7 @@ CommandResult<DealingOutcome> import_rsa_key(Client& client, const Import& job,
 
 CommandResult<DealingOutcome> import_rsa_file(Client& client, const Import& job,
                                               const ImportParams& params) {
-  QUORATE_TRY(std::optional<rsa::PrivateKey> key, key_file::read_rsa(params.source));
+  QUORATE_TRY(std::optional<rsa::PrivateKey> key, keys::read_rsa(params.source));
   if (!key || ceremony::rsa_root_id(key->modulus()) != job.ca->root_id) return usage(not_its_key);
   return import_rsa_key(client, job, params, *std::move(key));
 }
@@ -186,7 +186,7 @@ Unexpected<CommandError> would_lose_other_keys(const std::string& file) {
 
 CommandResult<DealingOutcome> import_openpgp_rsa(Client& client, const Import& job,
                                                  const ImportParams& params,
-                                                 key_file::OpenPgpRsaKey key) {
+                                                 keys::OpenPgpRsaKey key) {
   const std::string file = params.source.file.string();
   const ssh::PublicKey root = ssh::PublicKey::of_rsa_root(key.secret.modulus());
   client.observer().warn(file + " holds the OpenPGP key " + key.name + ", RSA, root id " +
@@ -203,7 +203,7 @@ CommandResult<DealingOutcome> import_openpgp_rsa(Client& client, const Import& j
 
 CommandResult<DealingOutcome> import_ed25519_file(Client& client, const Import& job,
                                                   const ImportParams& params) {
-  QUORATE_TRY(const key_file::Key key, key_file::read(params.source));
+  QUORATE_TRY(const keys::Key key, keys::read_key_file(params.source));
   const std::string file = params.source.file.string();
   client.observer().warn(file + " holds the " + key.format + " key " +
                          (key.name.empty() ? "" : key.name + ", ") +
@@ -223,9 +223,9 @@ CommandResult<DealingOutcome> share_key(Client& client, const Import& job,
     QUORATE_TRY(const ed25519::Point dealer, typed_dealer(params.dealer));
     return lead_import(client, job, params.signers, dealer, nullptr);
   }
-  if (job.known && key_file::is_overwritten(params.source.file)) return *job.known;
+  if (job.known && keys::is_overwritten(params.source.file)) return *job.known;
   if (fits_purpose(statement::Kind::openpgp_certificate, params.purpose)) {
-    QUORATE_TRY(auto key, key_file::read_openpgp_rsa(params.source));
+    QUORATE_TRY(auto key, keys::read_openpgp_rsa(params.source));
     if (key) return import_openpgp_rsa(client, job, params, *std::move(key));
   }
   return (job.is_rsa() ? import_rsa_file : import_ed25519_file)(client, job, params);
@@ -233,10 +233,10 @@ CommandResult<DealingOutcome> share_key(Client& client, const Import& job,
 
 // A refresh replaces the dealer's randomness with the members' own, and shows that each can open its
 // share. Succeeds only when every requested member has said on its own connection that it has one.
-CommandResult<EpochRecord> settle_import(Client& client, const ceremony_leader::NewRoot& root,
+CommandResult<EpochRecord> settle_import(Client& client, const ceremony::NewRoot& root,
                                          bool skips_refresh) {
-  QUORATE_TRY(Survey survey, take_survey(client));
-  QUORATE_TRY(const ceremony_leader::Base base, find_base(client, survey, root.name));
+  QUORATE_TRY(QuorumSnapshot survey, take_snapshot(client));
+  QUORATE_TRY(const ceremony::Base base, find_base(client, survey, root.name));
   if (!base.is_imported || base.record.purpose != root.purpose ||
       !has_members(base.record.members, root.threshold, root.members)) {
     return usage(
@@ -266,9 +266,11 @@ CommandResult<Done> keep_chain(Client& client, const EpochRecord& record, const 
     QUORATE_TRY(chain, read_chain_files(record, {params.old_ca.certificate->string()}));
   }
   const std::vector<Bytes>& own_certificates = chain.certificates;
-  QUORATE_TRY(const HeldChain stored_chain, fetch_x509_chain(client, record, client.options().timeout()));
-  if (own_certificates.empty() || (stored_chain && (stored_chain->chain.certificates.empty() ||
-                                stored_chain->chain.certificates.front() != own_certificates.front())))
+  QUORATE_TRY(const StoredChain stored_chain,
+              fetch_x509_chain(client, record, client.options().timeout()));
+  if (own_certificates.empty() ||
+      (stored_chain && (stored_chain->chain.certificates.empty() ||
+                        stored_chain->chain.certificates.front() != own_certificates.front())))
     return Done{};
   const std::vector<std::string>& keys = params.signers.administrator_keys;
   const auto set = set_x509_chain(client, record, chain,
@@ -276,7 +278,7 @@ CommandResult<Done> keep_chain(Client& client, const EpochRecord& record, const 
   if (set) return Done{};
   CommandError reason = set.error();
   reason.what = "the root " + record.root +
-             " exists, but the nodes do not hold the CA's certificate: " + reason.what;
+                " exists, but the nodes do not hold the CA's certificate: " + reason.what;
   if (own_certificates.size() > 1) return Unexpected(std::move(reason));
   // Nodes of an earlier release, or one administrator of several, can still import such a CA.
   client.observer().explain(reason);
@@ -309,7 +311,7 @@ CommandResult<bool> end_key_file(const Observer& observer, const ImportParams& p
   if (written_at(file) != read_at)
     return command_error({Code::io, file + " changed during the import, so it was not destroyed"},
                          "the root can sign; run the same command to read the file again");
-  QUORATE_TRY(const key_file::Destroyed destroyed, key_file::destroy(params.source.file));
+  QUORATE_TRY(const keys::Destroyed destroyed, keys::destroy_key_file(params.source.file));
   observer.warn(display(destroyed.file) + " is overwritten and removed" +
                 (destroyed.other_links > 0 ? "; its other hard links now hold zeros" : "") +
                 ". The key may remain in copies, backups, an agent or keyring, and old blocks of a "

@@ -19,7 +19,7 @@ struct OldCaParams {
 
 struct ImportParams : DealingParams {
   OldCaParams old_ca;
-  key_file::Source source;    // without a file if an offline dealer has the key
+  keys::Source source;        // without a file if an offline dealer has the key
   bool destroys_key = false;  // with neither of these two, the observer is asked
   bool keeps_key = false;
   bool skips_refresh = false;

@@ -14,9 +14,9 @@
 
 namespace quorate::operations {
 
+using ceremony::Begin;
 using ceremony::Kind;
 using ceremony::Proposal;
-using ceremony_leader::Begin;
 
 namespace {
 
@@ -32,22 +32,22 @@ Reached reached_in(const std::string& state) {
 
 bool has_same_target(const Proposal& candidate, const Proposal& requested) {
   return ceremony::check(candidate) && candidate.kind_byte() == requested.kind_byte() &&
-         handover::is_part_of(candidate) == handover::is_part_of(requested) &&
+         ceremony::is_part_of(candidate) == ceremony::is_part_of(requested) &&
          candidate.root == requested.root && candidate.purpose == requested.purpose &&
          has_members(candidate.target, requested.target.threshold, identities_of(requested.target));
 }
 
 // The terms of a new root begin when it is proposed, so the same command gives other times an hour later.
-bool has_same_terms(const Proposal& candidate, const Proposal& requested) {
+bool has_same_constraints(const Proposal& candidate, const Proposal& requested) {
   if (candidate.terms == requested.terms) return true;
-  Result<x509::Terms> found = x509::decode_terms(candidate.terms);
-  const Result<x509::Terms> wanted = x509::decode_terms(requested.terms);
+  Result<x509::CaConstraints> found = x509::decode_terms(candidate.terms);
+  const Result<x509::CaConstraints> wanted = x509::decode_terms(requested.terms);
   if (!found || !wanted || !candidate.makes_key()) return false;
   constexpr std::uint64_t slack_s = 600;
   const auto [after, before] = std::exchange(found->validity, wanted->validity);
   const x509::Validity& now = wanted->validity;
   return *found == *wanted && after <= now.valid_after && after + slack_s >= candidate.not_before &&
-         after + ceremony::longest_window_s >= now.valid_after &&
+         after + ceremony::max_window_s >= now.valid_after &&
          (before == now.valid_before || before - after == now.valid_before - now.valid_after);
 }
 
@@ -55,7 +55,7 @@ bool has_same_base(const Proposal& candidate, const Proposal& requested) {
   EpochRecord base = base_of(candidate);
   base.terms = requested.terms;
   return base == base_of(requested) && candidate.modulus_bits == requested.modulus_bits &&
-         has_same_terms(candidate, requested);
+         has_same_constraints(candidate, requested);
 }
 
 bool may_resume(const Proposal& candidate, const CeremonyParams& params, Reached reached) {
@@ -83,24 +83,27 @@ CommandResult<std::optional<Proposal>> find_in_home(const Client& client,
     const bool is_present_epoch =
         candidate->kind == Kind::reshare && candidate->target == params.proposal.base &&
         has_same_target(*candidate, params.proposal) && params.without_share.empty();
-    if (is_present_epoch || may_resume(*candidate, params, Reached::open)) return std::optional(*candidate);
-    const bool is_overtaken =
-        candidate->root == params.proposal.root && candidate->base.epoch < params.proposal.base.epoch;
+    if (is_present_epoch || may_resume(*candidate, params, Reached::open))
+      return std::optional(*candidate);
+    const bool is_overtaken = candidate->root == params.proposal.root &&
+                              candidate->base.epoch < params.proposal.base.epoch;
     if (is_overtaken || now_s() >= candidate->not_after) proposals.forget(id(*candidate));
   }
   return std::optional<Proposal>();
 }
 
-CommandResult<std::optional<Proposal>> find_at_receivers(Client& client, const Survey& survey,
+CommandResult<std::optional<Proposal>> find_at_receivers(Client& client,
+                                                         const QuorumSnapshot& survey,
                                                          const CeremonyParams& params) {
   // People sign only a proposal that a threshold of nodes show, so an honest node checked its times.
   const auto is_witnessed = [&](const ceremony::Id& ceremony) {
     if (!params.signers || params.proposal.kind == Kind::create) return true;
     return std::ranges::count_if(
                params.proposal.target.members, [&](const ceremony::Member& member) {
-                 const driver::Description* description = survey.of(member.identity);
+                 const rpc::Description* description = survey.of(member.identity);
                  return description != nullptr &&
-                        (std::ranges::count(description->waiting, ceremony, &ceremony::Waiting::id) > 0 ||
+                        (std::ranges::count(description->waiting, ceremony,
+                                            &ceremony::Waiting::id) > 0 ||
                          std::ranges::any_of(description->ceremonies, [&](const auto& described) {
                            return id(described.proposal) == ceremony;
                          }));
@@ -110,21 +113,23 @@ CommandResult<std::optional<Proposal>> find_at_receivers(Client& client, const S
   std::tuple<bool, std::uint64_t, Reached> best_rank{};
   const auto consider = [&](const Proposal& candidate, Reached reached) {
     const std::tuple rank(reached == Reached::active, candidate.target.epoch, reached);
-    if (rank <= best_rank || !may_resume(candidate, params, reached) || !is_witnessed(id(candidate))) return;
+    if (rank <= best_rank || !may_resume(candidate, params, reached) ||
+        !is_witnessed(id(candidate)))
+      return;
     best = candidate;
     best_rank = rank;
   };
   std::set<ceremony::Id> fetched;
   for (const ed25519::Point& node : identities_of(params.proposal.target)) {
-    const driver::Description* description = survey.of(node);
+    const rpc::Description* description = survey.of(node);
     if (description == nullptr) continue;
-    for (const driver::DescribedCeremony& described : description->ceremonies)
+    for (const rpc::DescribedCeremony& described : description->ceremonies)
       consider(described.proposal, reached_in(described.state));
     for (const ceremony::Waiting& waiting : description->waiting) {
       if (!params.proposal.needs_operators() || waiting.root != params.proposal.root ||
           !is_witnessed(waiting.id) || !fetched.insert(waiting.id).second)
         continue;
-      QUORATE_TRY(const auto answers, ask_step(client, {node}, ceremony::ask::Fetch{waiting.id}));
+      QUORATE_TRY(const auto answers, call_step(client, {node}, ceremony::call::Fetch{waiting.id}));
       if (!answers.front().known) break;
       if (const auto candidate = ceremony::decode_proposal(answers.front().known->proposal))
         consider(*candidate, Reached::open);
@@ -136,7 +141,8 @@ CommandResult<std::optional<Proposal>> find_at_receivers(Client& client, const S
 // Prefers this home's own ceremony, then the newest and most advanced one that the receivers show.
 // It may differ from `params` only in nonce, times, epoch and indices, because a dishonest node
 // could show a proposal of its own in order to get it signed.
-CommandResult<std::optional<Unfinished>> find_unfinished(Client& client, const Survey& survey,
+CommandResult<std::optional<Unfinished>> find_unfinished(Client& client,
+                                                         const QuorumSnapshot& survey,
                                                          const CeremonyParams& params) {
   QUORATE_TRY(std::optional<Proposal> proposal, find_in_home(client, params));
   if (!proposal) {
@@ -145,8 +151,8 @@ CommandResult<std::optional<Unfinished>> find_unfinished(Client& client, const S
   if (!proposal) return std::optional<Unfinished>();
   Unfinished found{*std::move(proposal)};
   if (found.proposal.kind == Kind::create) return std::optional(std::move(found));
-  QUORATE_TRY(const auto answers, ask_step(client, identities_of(found.proposal.target),
-                                           ceremony::ask::Fetch{id(found.proposal)}));
+  QUORATE_TRY(const auto answers, call_step(client, identities_of(found.proposal.target),
+                                            ceremony::call::Fetch{id(found.proposal)}));
   for (const StepAnswer& answer : answers) {
     if (answer.known && answer.known->administrators.size() > found.administrators.size()) {
       found.administrators = answer.known->administrators;
@@ -155,19 +161,19 @@ CommandResult<std::optional<Unfinished>> find_unfinished(Client& client, const S
   return std::optional(std::move(found));
 }
 
-NodeOutcome outcome_of(const ceremony_leader::MemberReport& member) {
-  std::string code(ceremony_leader::name(member.conduct));
-  if (member.conduct == ceremony_leader::Conduct::refused) {
+NodeOutcome outcome_of(const ceremony::MemberReport& member) {
+  std::string code(ceremony::name(member.conduct));
+  if (member.conduct == ceremony::ParticipantStatus::refused) {
     const std::optional<Code> known = code_of_number(member.code);
     code = known ? std::string(name(*known)) : "code " + std::to_string(member.code);
   }
   return {member.name, std::move(code), member.reason};
 }
 
-CommandError ceremony_error(const Client& client, const ceremony_leader::Report& report,
+CommandError ceremony_error(const Client& client, const ceremony::Report& report,
                             const CeremonyParams& params, const Proposal& proposal) {
   CommandError out = command_error(report.error).value();
-  for (const ceremony_leader::MemberReport& member : report.members)
+  for (const ceremony::MemberReport& member : report.members)
     out.nodes.push_back(outcome_of(member));
   const bool lacks_administrators = std::ranges::any_of(report.members, [](const auto& member) {
     return member.code == number(Code::administrators_missing);
@@ -190,25 +196,25 @@ CommandError ceremony_error(const Client& client, const ceremony_leader::Report&
   return out;
 }
 
-CommandResult<driver::CeremonyEnd> lead_once(Client& client, const CeremonyParams& params,
-                                             const Unfinished& to_lead, Begin begin) {
+CommandResult<rpc::CeremonyEnd> lead_once(Client& client, const CeremonyParams& params,
+                                          const Unfinished& to_lead, Begin begin) {
   const Proposal& proposal = to_lead.proposal;
-  ceremony_leader::Plan plan{encode(proposal), to_lead.administrators, {}, {}, params.without_share};
+  ceremony::Plan plan{encode(proposal), to_lead.administrators, {}, {}, params.without_share};
   const home::Proposals proposals(client.home());
   const bool is_signed = params.signers && params.signers->made.contains(id(proposal));
   const bool signs = params.signers && !is_signed;
   if (is_signed) {
-    const ceremony::ask::Open& endorsed = params.signers->made.at(id(proposal));
+    const ceremony::call::Open& endorsed = params.signers->made.at(id(proposal));
     plan.administrators = endorsed.administrators;
     plan.operator_word = endorsed.operator_word;
   }
   if (signs && proposal.needs_operators()) {
     QUORATE_TRY(const ceremony::Shown summary,
                 ceremony::show(plan.proposal, {}, known_names(client)));
-    client.observer().note(summary.text + "  each node's operator agrees with: quorate root accept " +
-                           ceremony::short_id(summary.id) +
-                           (client.followed_root()
-                                ? "\n  or: quorate approve --all"
+    client.observer().note(
+        summary.text + "  each node's operator agrees with: quorate root accept " +
+        ceremony::short_id(summary.id) +
+        (client.followed_root() ? "\n  or: quorate approve --all"
                                 : "\n  or, on the node's machine: quorate-node accept DIR " +
                                       ceremony::short_id(summary.id) + " --key KEY"));
   }
@@ -222,16 +228,15 @@ CommandResult<driver::CeremonyEnd> lead_once(Client& client, const CeremonyParam
     QUORATE_CHECK(proposals.keep(id(proposal), plan.proposal));
   }
   const std::string holder = proposal.is_rsa() ? "the dealer" : "the holder";
-  for (const ceremony_leader::Party& party : ceremony_leader::parties(proposal)) {
+  for (const ceremony::Party& party : ceremony::parties(proposal)) {
     plan.names.emplace(party.number,
                        party.is_holder ? holder : node_name(client.roster(), party.identity));
   }
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  QUORATE_TRY(ceremony_leader::Leader leader, ceremony_leader::Leader::make(std::move(plan)));
-  driver::CeremonyEnd end =
-      driver::lead(*quorum, std::move(leader), begin, client.options().timeout(), client.progress(),
-                   params.holder);
-  const auto* failed = std::get_if<ceremony_leader::Failed>(&end);
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
+  QUORATE_TRY(ceremony::Leader leader, ceremony::Leader::make(std::move(plan)));
+  rpc::CeremonyEnd end = rpc::lead(*quorum, std::move(leader), begin, client.options().timeout(),
+                                   client.progress(), params.holder);
+  const auto* failed = std::get_if<ceremony::Failed>(&end);
   if (failed != nullptr && failed->report.is_spoiled) {
     proposals.forget(id(proposal));
   } else if (failed != nullptr && params.signers && proposal.kind == Kind::refresh) {
@@ -240,11 +245,11 @@ CommandResult<driver::CeremonyEnd> lead_once(Client& client, const CeremonyParam
   return end;
 }
 
-void warn_of_members(const Observer& observer, const ceremony_leader::Finished& finished) {
+void warn_of_members(const Observer& observer, const ceremony::Finished& finished) {
   bool has_old_shares = false;
-  for (const ceremony_leader::MemberReport& remark : finished.remarks) {
-    const bool has_cheated = remark.conduct == ceremony_leader::Conduct::guilty;
-    observer.warn("warning: " + text(remark) +
+  for (const ceremony::MemberReport& remark : finished.remarks) {
+    const bool has_cheated = remark.conduct == ceremony::ParticipantStatus::guilty;
+    observer.warn("warning: " + ceremony::text(remark) +
                   (has_cheated ? "; its deal was left out" : "; it still has its old share"));
     if (!has_cheated) has_old_shares = true;
   }
@@ -270,8 +275,10 @@ struct ToEndorse {
 // sign_each() needs a temporary folder, which one signature can do without.
 Result<std::vector<ssh::Sshsig>> sign_messages(std::string_view name_space, const Path& key,
                                                const std::vector<Bytes>& messages) {
-  if (messages.size() != 1) return ssh_keygen::sign_each(std::string(name_space), key, messages);
-  QUORATE_TRY(ssh::Sshsig signature, ssh_keygen::sign({std::string(name_space), key, messages.front()}));
+  if (messages.size() != 1)
+    return io::sign_each_with_ssh_keygen(std::string(name_space), key, messages);
+  QUORATE_TRY(ssh::Sshsig signature,
+              io::sign_with_ssh_keygen({std::string(name_space), key, messages.front()}));
   return std::vector{std::move(signature)};
 }
 
@@ -317,11 +324,11 @@ CommandResult<Done> endorse(const Client& client, const Signers& signers,
       all[i].by_key.emplace(signatures[i].key, signatures[i].blob());
   }
   for (ToEndorse& item : all) {
-    if (item.by_key.size() > ceremony::most_administrators)
+    if (item.by_key.size() > ceremony::max_administrators)
       return usage("at most 16 administrators can sign");
     for (const Bytes& blob : item.known) {
       const Result<ssh::Sshsig> signature = ssh::Sshsig::parse_blob(blob);
-      if (item.by_key.size() < ceremony::most_administrators && signature &&
+      if (item.by_key.size() < ceremony::max_administrators && signature &&
           ssh::verify(*signature, name_space, item.body)) {
         item.by_key.emplace(signature->key, blob);
       }
@@ -332,7 +339,7 @@ CommandResult<Done> endorse(const Client& client, const Signers& signers,
 
 }  // namespace
 
-CommandResult<EpochRecord> lead_ceremony(Client& client, const Survey& survey,
+CommandResult<EpochRecord> lead_ceremony(Client& client, const QuorumSnapshot& survey,
                                          const CeremonyParams& params) {
   // Nodes that follow a root need their operators for every kind of ceremony.
   if (params.signers && params.signers->made.empty() && !params.proposal.needs_operators() &&
@@ -343,32 +350,32 @@ CommandResult<EpochRecord> lead_ceremony(Client& client, const Survey& survey,
   }
   QUORATE_CHECK(check_releases(client.roster(), survey, params.proposal));
   QUORATE_CHECK(check_founders_know_lists(client, survey, params.proposal));
-  const ceremony::Side& target = params.proposal.target;
+  const ceremony::MemberSet& target = params.proposal.target;
   if (params.proposal.needs_operators() && target.members.size() == target.threshold)
     client.observer().warn(no_spare_member);
   QUORATE_TRY(const std::optional<Unfinished> unfinished, find_unfinished(client, survey, params));
   Unfinished to_lead = unfinished.value_or(Unfinished{params.proposal});
-  QUORATE_TRY(driver::CeremonyEnd end,
+  QUORATE_TRY(rpc::CeremonyEnd end,
               lead_once(client, params, to_lead, unfinished ? Begin::resume : Begin::anew));
-  const auto* failed = std::get_if<ceremony_leader::Failed>(&end);
+  const auto* failed = std::get_if<ceremony::Failed>(&end);
   if (to_lead.proposal != params.proposal && failed != nullptr && failed->report.is_spoiled) {
     client.observer().warn("proposing a new ceremony, because the previous one has ended: " +
                            failed->report.error.message);
     to_lead = {params.proposal};
     QUORATE_TRY(end, lead_once(client, params, to_lead, Begin::anew));
-    failed = std::get_if<ceremony_leader::Failed>(&end);
+    failed = std::get_if<ceremony::Failed>(&end);
   }
   if (failed != nullptr)
     return Unexpected(ceremony_error(client, failed->report, params, to_lead.proposal));
 
-  const auto& finished = std::get<ceremony_leader::Finished>(end);
+  const auto& finished = std::get<ceremony::Finished>(end);
   warn_of_members(client.observer(), finished);
   QUORATE_CHECK(client.known_roots().pin(finished.certificate));
   home::Proposals(client.home()).forget(id(to_lead.proposal));
   return finished.record;
 }
 
-CommandResult<Unfinished> ceremony_to_lead(Client& client, const Survey& survey,
+CommandResult<Unfinished> ceremony_to_lead(Client& client, const QuorumSnapshot& survey,
                                            const CeremonyParams& params) {
   QUORATE_CHECK(check_releases(client.roster(), survey, params.proposal));
   QUORATE_CHECK(check_founders_know_lists(client, survey, params.proposal));
@@ -408,19 +415,19 @@ CommandResult<std::vector<Bytes>> sign_as_administrators(const Client& client,
 }
 
 CommandResult<Done> sign_proposals(const Client& client, Signers& signers,
-                                   std::vector<ceremony::ask::Open> proposals) {
+                                   std::vector<ceremony::call::Open> proposals) {
   if (proposals.empty()) return Done{};
   std::vector<ToEndorse> all;
   all.reserve(proposals.size());
-  for (ceremony::ask::Open& opening : proposals)
+  for (ceremony::call::Open& opening : proposals)
     all.push_back({std::move(opening.proposal), std::move(opening.administrators)});
   QUORATE_CHECK(endorse(client, signers, ceremony::proposal_namespace, all));
-  std::vector<ceremony::ask::Open*> for_operators;
+  std::vector<ceremony::call::Open*> for_operators;
   std::vector<ceremony::Id> ids;
   for (const ToEndorse& item : all) {
     QUORATE_TRY(const ceremony::Proposal proposal, ceremony::decode_proposal(item.body));
     const ceremony::Id id = ceremony::id(proposal);
-    ceremony::ask::Open& endorsed = signers.made[id];
+    ceremony::call::Open& endorsed = signers.made[id];
     endorsed = {item.body, item.blobs()};
     if (!proposal.needs_operators()) continue;
     for_operators.push_back(&endorsed);
@@ -430,7 +437,8 @@ CommandResult<Done> sign_proposals(const Client& client, Signers& signers,
   QUORATE_TRY(const std::vector<Bytes> confirmations,
               sign_ids(client.home(), signers.operator_key, "--operator-key",
                        ceremony::operator_namespace, ids));
-  for (std::size_t i = 0; i < confirmations.size(); ++i) for_operators[i]->operator_word = confirmations[i];
+  for (std::size_t i = 0; i < confirmations.size(); ++i)
+    for_operators[i]->operator_word = confirmations[i];
   return Done{};
 }
 

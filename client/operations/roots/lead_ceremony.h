@@ -24,7 +24,7 @@ struct Signers {
   std::vector<std::string> administrator_signatures;  // files that were signed on other machines
   std::optional<Path> operator_key;
   // What sign_proposals() has had signed. Nobody is asked for these again.
-  std::map<ceremony::Id, ceremony::ask::Open> made{};
+  std::map<ceremony::Id, ceremony::call::Open> made{};
   bool waits_for_operators = false;  // in a deal, import or reshare: until the proposal ends
 
   // The key with which the administrator asks for a signature. None: the home's default.
@@ -36,7 +36,7 @@ struct Signers {
 // Has several proposals signed, with one run of ssh-keygen for each key and role, and adds them to
 // `signers.made`. Each comes with the signatures that others have made of it, as far as they are known.
 CommandResult<Done> sign_proposals(const Client& client, Signers& signers,
-                                   std::vector<ceremony::ask::Open> proposals);
+                                   std::vector<ceremony::call::Open> proposals);
 
 // One SSHSIG blob for each key: from the files, from ssh-keygen, and the valid ones of `known`.
 CommandResult<std::vector<Bytes>> sign_as_administrators(const Client& client,
@@ -63,7 +63,7 @@ CommandResult<Bytes> sign_as_operator(const Client& client, const Signers& signe
 std::string administrators_advice(std::string_view name_space, const Path& file);
 
 // How long a command waits for a ceremony's members and their operators, unless --timeout is given.
-inline constexpr double usual_timeout_s = 60;
+inline constexpr double default_timeout_s = 60;
 
 inline constexpr std::string_view no_spare_member =
     "warning: every member is needed for every signature, so losing one loses the root; "
@@ -73,13 +73,13 @@ struct CeremonyParams {
   ceremony::Proposal proposal;     // used unless an equivalent one is under way
   std::optional<Signers> signers;  // none for a timed refresh, which needs no administrator
   std::set<ed25519::Point> without_share{};
-  driver::Holder holder{};
+  rpc::Holder holder{};
 };
 
 // Returns when the new epoch is active at every member. If an equivalent ceremony was interrupted,
 // that one is resumed: operators have accepted it, and members that have confirmed it may enter no
 // other. If it turns out to be spoiled, the new proposal is used after all.
-CommandResult<EpochRecord> lead_ceremony(Client& client, const Survey& survey,
+CommandResult<EpochRecord> lead_ceremony(Client& client, const QuorumSnapshot& survey,
                                          const CeremonyParams& params);
 
 struct Unfinished {
@@ -87,7 +87,7 @@ struct Unfinished {
   std::vector<Bytes> administrators{};  // their signatures as the nodes hold them, not verified
 };
 // The ceremony that lead_ceremony() would resume, or else that of `params`.
-CommandResult<Unfinished> ceremony_to_lead(Client& client, const Survey& survey,
+CommandResult<Unfinished> ceremony_to_lead(Client& client, const QuorumSnapshot& survey,
                                            const CeremonyParams& params);
 
 // The names of the roster's nodes and of the pinned roots, for showing a proposal.

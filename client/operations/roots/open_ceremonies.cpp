@@ -24,24 +24,26 @@ bool may_pass(Code code) {
 bool is_over(const OpenCeremony& opening) {
   constexpr std::array for_good = {Code::ceremony_ended, Code::epoch_used, Code::base_differs,
                                    Code::rolled_back};
-  return opening.failure &&
-         std::ranges::any_of(for_good, [&](Code code) { return opening.failure->code == name(code); });
+  return opening.failure && std::ranges::any_of(for_good, [&](Code code) {
+           return opening.failure->code == name(code);
+         });
 }
 
-void ask_to_open(Client& client, const Survey& survey, const Signers& signers, OpenCeremony& opening) {
+void request_open(Client& client, const QuorumSnapshot& survey, const Signers& signers,
+                  OpenCeremony& opening) {
   if (!opening.proposal.needs_operators() && !client.followed_root()) return;
   Identities nodes = identities_of(opening.proposal.target);
   for (const ed25519::Point& node : identities_of(opening.proposal.base)) {
     if (opening.proposal.target.find(node) == nullptr && survey.of(node) != nullptr)
       nodes.push_back(node);
   }
-  const auto answers = ask_step(client, nodes, signers.made.at(id(opening.proposal)));
-  if (answers) return judge_openings(*answers, opening);
+  const auto answers = call_step(client, nodes, signers.made.at(id(opening.proposal)));
+  if (answers) return evaluate_openings(*answers, opening);
   opening.failure = answers.error();
 }
 
-CommandResult<Done> sign_and_send(Client& client, const Survey& survey, Signers& signers,
-                                  std::vector<ceremony::ask::Open> asks,
+CommandResult<Done> sign_and_send(Client& client, const QuorumSnapshot& survey, Signers& signers,
+                                  std::vector<ceremony::call::Open> calls,
                                   const std::vector<OpenCeremony*>& ceremonies) {
   // The administrator's key may also be an operator's, so this can be a node's consent.
   for (const OpenCeremony* opening : ceremonies) {
@@ -50,11 +52,11 @@ CommandResult<Done> sign_and_send(Client& client, const Survey& survey, Signers&
                 ceremony::show(encode(opening->proposal), {}, known_names(client)));
     client.observer().note(summary.text);
   }
-  QUORATE_CHECK(sign_proposals(client, signers, std::move(asks)));
+  QUORATE_CHECK(sign_proposals(client, signers, std::move(calls)));
   const home::Proposals proposals(client.home());
   for (const OpenCeremony* opening : ceremonies)
     QUORATE_CHECK(proposals.keep(id(opening->proposal), encode(opening->proposal)));
-  for (OpenCeremony* opening : ceremonies) ask_to_open(client, survey, signers, *opening);
+  for (OpenCeremony* opening : ceremonies) request_open(client, survey, signers, *opening);
   return Done{};
 }
 
@@ -82,14 +84,15 @@ void announce_waiting(const Client& client, const std::vector<OpenCeremony>& ope
     if (!opening.waits()) continue;
     text += "\n  " + ceremony::short_id(id(opening.proposal)) + "  " + opening.proposal.root;
     if (opening.proposal.has_rsa_dealer())
-      text += ", dealer " + ceremony::in_groups(opening.proposal.base.members.front().identity.bytes());
+      text +=
+          ", dealer " + ceremony::in_groups(opening.proposal.base.members.front().identity.bytes());
   }
   client.observer().note(text);
 }
 
 void give_up_waiting(const Client& client, std::vector<OpenCeremony>& opened) {
   CommandError reason{Exit::refused, std::string(name(Code::operator_missing)),
-                   "still waiting for " + awaited_consent(client.roster(), opened), ""};
+                      "still waiting for " + awaited_consent(client.roster(), opened), ""};
   std::uint64_t ends = UINT64_MAX;
   for (const OpenCeremony& opening : opened) {
     if (!opening.waits()) continue;
@@ -101,12 +104,12 @@ void give_up_waiting(const Client& client, std::vector<OpenCeremony>& opened) {
   }
   if (reason.nodes.empty()) return;
   reason.next = "each operator runs `" + accept_command(client) +
-             "`; then run the same command again, before " + ceremony::format_minute(ends) +
-             ". With --wait it keeps waiting for them";
+                "`; then run the same command again, before " + ceremony::format_minute(ends) +
+                ". With --wait it keeps waiting for them";
   if (std::ranges::count(reason.nodes, reason.code, &NodeOutcome::code) == 0) {
     reason = {Exit::too_few, std::string(name(Code::too_few_nodes)),
-           "some nodes can't take part at the moment", "run the same command again when they can",
-           reason.nodes};
+              "some nodes can't take part at the moment",
+              "run the same command again when they can", reason.nodes};
   }
   for (OpenCeremony& opening : opened) {
     if (opening.waits()) opening.failure = reason;
@@ -115,16 +118,17 @@ void give_up_waiting(const Client& client, std::vector<OpenCeremony>& opened) {
 
 }  // namespace
 
-void judge_openings(const std::vector<StepAnswer>& answers, OpenCeremony& ceremony) {
+void evaluate_openings(const std::vector<StepAnswer>& answers, OpenCeremony& ceremony) {
   const ceremony::Proposal& proposal = ceremony.proposal;
   ceremony.waits_for.clear();
   ceremony.reasons.clear();
   const auto wait_for = [&](const StepAnswer& answer) {
     const Error& error = *answer.refusal;
     ceremony.waits_for.push_back(*answer.identity);
-    ceremony.reasons.push_back(
-        {answer.node, std::string(name(error.code)),
-         error.code == Code::operator_missing ? "its operator has not accepted yet" : error.message});
+    ceremony.reasons.push_back({answer.node, std::string(name(error.code)),
+                                error.code == Code::operator_missing
+                                    ? "its operator has not accepted yet"
+                                    : error.message});
   };
   std::vector<StepAnswer> refusing;
   std::vector<StepAnswer> leaving;  // that could deal, and don't yet
@@ -158,21 +162,22 @@ void judge_openings(const std::vector<StepAnswer>& answers, OpenCeremony& ceremo
                         : "when their operators have corrected that, run the same command again";
 }
 
-CommandResult<std::vector<OpenCeremony>> open_ceremonies(Client& client, const Survey& survey,
+CommandResult<std::vector<OpenCeremony>> open_ceremonies(Client& client,
+                                                         const QuorumSnapshot& survey,
                                                          const std::vector<CeremonyParams>& plans,
                                                          Signers& signers) {
   std::vector<OpenCeremony> opened;
   opened.reserve(plans.size());
   std::vector<OpenCeremony*> to_send;
-  std::vector<ceremony::ask::Open> asks;
+  std::vector<ceremony::call::Open> calls;
   for (const CeremonyParams& plan : plans) {
     QUORATE_TRY(Unfinished to_lead, ceremony_to_lead(client, survey, plan));
-    asks.push_back({encode(to_lead.proposal), std::move(to_lead.administrators)});
+    calls.push_back({encode(to_lead.proposal), std::move(to_lead.administrators)});
     opened.push_back({std::move(to_lead.proposal), plan.without_share});
     to_send.push_back(&opened.back());
   }
   QUORATE_CHECK(
-      sign_and_send(client, survey, signers, std::exchange(asks, {}), std::exchange(to_send, {})));
+      sign_and_send(client, survey, signers, std::exchange(calls, {}), std::exchange(to_send, {})));
   const home::Proposals proposals(client.home());
   for (std::size_t i = 0; i < plans.size(); ++i) {
     if (!is_over(opened[i]) || opened[i].proposal == plans[i].proposal) continue;
@@ -180,13 +185,14 @@ CommandResult<std::vector<OpenCeremony>> open_ceremonies(Client& client, const S
                            ", because the previous one has ended");
     proposals.forget(id(opened[i].proposal));
     opened[i] = {plans[i].proposal, plans[i].without_share};
-    asks.push_back({encode(plans[i].proposal), {}});
+    calls.push_back({encode(plans[i].proposal), {}});
     to_send.push_back(&opened[i]);
   }
-  QUORATE_CHECK(sign_and_send(client, survey, signers, std::move(asks), to_send));
+  QUORATE_CHECK(sign_and_send(client, survey, signers, std::move(calls), to_send));
 
   std::vector<std::string> files;
-  for (const OpenCeremony& opening : opened) files.push_back(proposals.path(id(opening.proposal)).string());
+  for (const OpenCeremony& opening : opened)
+    files.push_back(proposals.path(id(opening.proposal)).string());
   for (OpenCeremony& opening : opened) {
     if (!opening.failure || opening.failure->code != name(Code::administrators_missing)) continue;
     opening.failure->file = proposals.path(id(opening.proposal)).string();
@@ -195,22 +201,23 @@ CommandResult<std::vector<OpenCeremony>> open_ceremonies(Client& client, const S
   return opened;
 }
 
-void wait_for_operators(Client& client, const Survey& survey, const Signers& signers,
+void wait_for_operators(Client& client, const QuorumSnapshot& survey, const Signers& signers,
                         std::vector<OpenCeremony>& opened, WaitPolicy wait_policy,
                         const std::function<CommandResult<Done>(std::size_t)>& lead) {
-  const std::uint64_t began_ms = driver::NodeConnections::now_ms();
+  const std::uint64_t began_ms = rpc::NodeConnections::now_ms();
   std::string announced;
   for (;;) {
-    const std::uint64_t waited_ms = driver::NodeConnections::now_ms() - began_ms;
+    const std::uint64_t waited_ms = rpc::NodeConnections::now_ms() - began_ms;
     const bool is_last = wait_policy == WaitPolicy::timeout
-                             ? driver::Milliseconds(waited_ms) >= client.options().timeout()
+                             ? rpc::Milliseconds(waited_ms) >= client.options().timeout()
                              : std::ranges::none_of(opened, [](const OpenCeremony& opening) {
                                  return opening.waits() && now_s() < opening.proposal.not_after;
                                });
     bool are_held_back = false;
     for (std::size_t i = 0; i < opened.size(); ++i) {
       OpenCeremony& opening = opened[i];
-      if (opening.waits() && opening.proposal.purpose == "revocation" && !is_last) are_held_back = true;
+      if (opening.waits() && opening.proposal.purpose == "revocation" && !is_last)
+        are_held_back = true;
       if (opening.is_led || opening.failure || opening.waits() || are_held_back) continue;
       opening.is_led = true;
       if (CommandResult<Done> done = lead(i); !done) opening.failure = std::move(done).error();
@@ -218,18 +225,19 @@ void wait_for_operators(Client& client, const Survey& survey, const Signers& sig
     const std::string awaited = awaited_consent(client.roster(), opened);
     if (awaited.empty()) return;
     if (announced.empty()) announce_waiting(client, opened, awaited);
-    if (!announced.empty() && announced != awaited) client.observer().note("waiting for " + awaited);
+    if (!announced.empty() && announced != awaited)
+      client.observer().note("waiting for " + awaited);
     announced = awaited;
     const auto quorum = client.quorum();
     if (is_last || !quorum) return give_up_waiting(client, opened);
-    (*quorum)->run_for(driver::Milliseconds(waited_ms < 120'000 ? 500 : 5000));
+    (*quorum)->run_for(rpc::Milliseconds(waited_ms < 120'000 ? 500 : 5000));
     for (OpenCeremony& opening : opened) {
-      if (opening.waits()) ask_to_open(client, survey, signers, opening);
+      if (opening.waits()) request_open(client, survey, signers, opening);
     }
   }
 }
 
-CommandResult<Signers> await_consent(Client& client, const Survey& survey,
+CommandResult<Signers> await_consent(Client& client, const QuorumSnapshot& survey,
                                      const CeremonyParams& plan, Signers signers) {
   signers.waits_for_operators = false;
   QUORATE_TRY(std::vector<OpenCeremony> opened, open_ceremonies(client, survey, {plan}, signers));

@@ -29,13 +29,14 @@ struct OpenCeremony {
 // One for each plan, in their order. Unfinished ceremonies are taken in the place of equivalent new
 // ones, unless a node has ended them. All are signed and kept in the home, and those that need
 // operators are sent to the nodes.
-CommandResult<std::vector<OpenCeremony>> open_ceremonies(Client& client, const Survey& survey,
+CommandResult<std::vector<OpenCeremony>> open_ceremonies(Client& client,
+                                                         const QuorumSnapshot& survey,
                                                          const std::vector<CeremonyParams>& plans,
                                                          Signers& signers);
 
 // Fills in `waits_for`, `reasons` and `failure` from the nodes' answers to `open`. A node that leaves
 // is waited for only if too few of the others can deal.
-void judge_openings(const std::vector<StepAnswer>& answers, OpenCeremony& ceremony);
+void evaluate_openings(const std::vector<StepAnswer>& answers, OpenCeremony& ceremony);
 
 enum class WaitPolicy {
   timeout,        // the client's
@@ -45,12 +46,12 @@ enum class WaitPolicy {
 // Tells the observer what the operators have to type, and calls `lead` with the index of each ceremony
 // once it has their consent: in the order of `opened`, and none while that of a revocation root waits.
 // When the time is over, it leads those that were held back. Those that still wait get a `failure`.
-void wait_for_operators(Client& client, const Survey& survey, const Signers& signers,
+void wait_for_operators(Client& client, const QuorumSnapshot& survey, const Signers& signers,
                         std::vector<OpenCeremony>& opened, WaitPolicy wait_policy,
                         const std::function<CommandResult<Done>(std::size_t)>& lead);
 
 // Both for one ceremony: returns when the operators have accepted it, with the signers that resume it.
-CommandResult<Signers> await_consent(Client& client, const Survey& survey,
+CommandResult<Signers> await_consent(Client& client, const QuorumSnapshot& survey,
                                      const CeremonyParams& plan, Signers signers);
 
 // What to report for all of them; none if none has failed. A failure that waiting does not mend comes first.

@@ -9,7 +9,7 @@ namespace quorate::operations {
 
 namespace {
 
-CommandResult<Done> check_all_have_shares(const Client& client, const Survey& survey,
+CommandResult<Done> check_all_have_shares(const Client& client, const QuorumSnapshot& survey,
                                           const EpochRecord& record) {
   const Identities members = identities_of(record.members);
   QUORATE_CHECK(check_present(client.roster(), survey, members,
@@ -19,7 +19,7 @@ CommandResult<Done> check_all_have_shares(const Client& client, const Survey& su
       members, [&](const auto& node) { return !survey.has_share(node, record); });
   if (lost == members.end()) return Done{};
   const std::string node = node_name(client.roster(), *lost);
-  const driver::DescribedRoot* root = survey.root_at(*lost, record);
+  const rpc::DescribedRoot* root = survey.root_at(*lost, record);
   if (root != nullptr && root->state == "retired") {
     return command_error({Code::root_retired, record.root + " is retired at " + node});
   }
@@ -38,12 +38,12 @@ struct Schedule {
   Identities unwilling{};
 };
 
-Schedule schedule_of(const Survey& survey, const EpochRecord& record) {
+Schedule schedule_of(const QuorumSnapshot& survey, const EpochRecord& record) {
   Schedule schedule;
   for (const ed25519::Point& node : identities_of(record.members)) {
-    const driver::DescribedRoot* root = survey.root_at(node, record);
+    const rpc::DescribedRoot* root = survey.root_at(node, record);
     if (!survey.has_share(node, record)) continue;
-    const driver::Description& description = *survey.of(node);
+    const rpc::Description& description = *survey.of(node);
     if (root->life.refresh_due == 0) schedule.unwilling.push_back(node);
     schedule.is_wanted = schedule.is_wanted || root->life.refresh_due != 0;
     schedule.due = std::max(schedule.due, root->life.refresh_due);
@@ -53,20 +53,21 @@ Schedule schedule_of(const Survey& survey, const EpochRecord& record) {
                        2 * std::max(description.refresh_every_s, ceremony::timed_refresh_window_s);
     schedule.is_overdue = schedule.is_overdue || is_overdue;
     schedule.is_overdue_everywhere = schedule.is_overdue_everywhere && is_overdue;
-    schedule.is_under_way =
-        schedule.is_under_way || std::ranges::any_of(description.ceremonies, [&](const auto& described) {
-          return described.proposal.kind == ceremony::Kind::refresh &&
-                 described.proposal.base == record.members && described.proposal.root == record.root &&
-                 described.state != "aborted" && described.state != "spoiled";
-        });
+    schedule.is_under_way = schedule.is_under_way ||
+                            std::ranges::any_of(description.ceremonies, [&](const auto& described) {
+                              return described.proposal.kind == ceremony::Kind::refresh &&
+                                     described.proposal.base == record.members &&
+                                     described.proposal.root == record.root &&
+                                     described.state != "aborted" && described.state != "spoiled";
+                            });
   }
   return schedule;
 }
 
-TimedRefresh run_timer(Client& client, Survey& survey, const std::string& name,
+TimedRefresh run_timer(Client& client, QuorumSnapshot& survey, const std::string& name,
                        const RefreshParams& params) {
   if (std::ranges::count(params.excepted, name) > 0) return {"no_timer", "left out by --except"};
-  const CommandResult<ceremony_leader::Base> base = find_base(client, survey, name);
+  const CommandResult<ceremony::Base> base = find_base(client, survey, name);
   if (!base) return {"overdue", base.error().what};
   const EpochRecord& record = base->record;
 
@@ -101,7 +102,7 @@ TimedRefresh run_timer(Client& client, Survey& survey, const std::string& name,
 
 CommandResult<std::vector<TimedRefresh>> refresh_due_roots(Client& client,
                                                            const RefreshParams& params) {
-  QUORATE_TRY(Survey survey, take_survey(client));
+  QUORATE_TRY(QuorumSnapshot survey, take_snapshot(client));
   std::vector<EpochRecord> roots;
   if (params.name.empty()) {
     QUORATE_CHECK(client.learn_roots(survey.answers));
@@ -118,20 +119,19 @@ CommandResult<std::vector<TimedRefresh>> refresh_due_roots(Client& client,
 }
 
 CommandResult<EpochRecord> refresh_root(Client& client, const RefreshParams& params) {
-  QUORATE_TRY(Survey survey, take_survey(client));
-  QUORATE_TRY(const ceremony_leader::Base base, find_base(client, survey, params.name));
+  QUORATE_TRY(QuorumSnapshot survey, take_snapshot(client));
+  QUORATE_TRY(const ceremony::Base base, find_base(client, survey, params.name));
   QUORATE_CHECK(check_all_have_shares(client, survey, base.record));
   QUORATE_CHECK(check_old_clients(survey, base.record, params.left_behind));
   return lead_refresh(client, survey, base, params.signers);
 }
 
-CommandResult<EpochRecord> lead_refresh(Client& client, const Survey& survey,
-                                        ceremony_leader::Base base,
+CommandResult<EpochRecord> lead_refresh(Client& client, const QuorumSnapshot& survey,
+                                        ceremony::Base base,
                                         const std::optional<Signers>& signers) {
   QUORATE_CHECK(check_all_have_shares(client, survey, base.record));
   base.beyond = survey.bounds(base.record.root, identities_of(base.record.members));
-  const auto propose =
-      signers ? ceremony_leader::propose_refresh : ceremony_leader::propose_timed_refresh;
+  const auto propose = signers ? ceremony::propose_refresh : ceremony::propose_timed_refresh;
   SystemEntropy entropy;
   QUORATE_TRY(const ceremony::Proposal proposal, propose(base, now_s(), entropy));
   return lead_ceremony(client, survey, {proposal, signers});

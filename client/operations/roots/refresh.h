@@ -25,8 +25,7 @@ CommandResult<std::vector<TimedRefresh>> refresh_due_roots(Client& client,
                                                            const RefreshParams& params);
 
 // Only the ceremony. Without `signers` it is a timed refresh.
-CommandResult<EpochRecord> lead_refresh(Client& client, const Survey& survey,
-                                        ceremony_leader::Base base,
-                                        const std::optional<Signers>& signers);
+CommandResult<EpochRecord> lead_refresh(Client& client, const QuorumSnapshot& survey,
+                                        ceremony::Base base, const std::optional<Signers>& signers);
 
 }  // namespace quorate::operations

@@ -60,7 +60,8 @@ CommandResult<TypedReplacements> typed_replacements(const Client& client,
     if (mark == std::string::npos || mark == 0 || mark + 1 == argument.size())
       return usage("--replace takes OLD=NEW, not \"" + printable(argument) + "\"",
                    "such as --replace charlie=delta.card");
-    QUORATE_TRY(const ed25519::Point leaves, typed_leaver(client, argument.substr(0, mark), pinned));
+    QUORATE_TRY(const ed25519::Point leaves,
+                typed_leaver(client, argument.substr(0, mark), pinned));
     QUORATE_TRY(const ed25519::Point comes,
                 typed_newcomer(client, argument.substr(mark + 1), typed.files));
     if (!named.insert(leaves).second || !named.insert(comes).second)
@@ -120,20 +121,21 @@ void report_failure(const Client& client, ReplacedNodes& out, CommandError reaso
 }
 
 CommandResult<CeremonyParams> prepare_root(Client& client, const ReplaceParams& params,
-                                           Survey& survey, const RootsToChange::Root& root) {
-  QUORATE_TRY(const ceremony_leader::Base base, find_base(client, survey, root.record.root));
+                                           QuorumSnapshot& survey,
+                                           const RootsToChange::Root& root) {
+  QUORATE_TRY(const ceremony::Base base, find_base(client, survey, root.record.root));
   return prepare_reshare(client, reshare_of(client, params, root), survey, base);
 }
 
-CommandResult<Done> settle_root(Client& client, const Survey& survey, const EpochRecord& record,
-                                ReplacedNodes& out) {
+CommandResult<Done> settle_root(Client& client, const QuorumSnapshot& survey,
+                                const EpochRecord& record, ReplacedNodes& out) {
   QUORATE_CHECK(settle_reshare(client, survey, record));
   // The earlier run may have ended between the hand-over and this.
   for (std::string& item : republish(client, record)) out.undelivered.insert(std::move(item));
   return Done{};
 }
 
-CommandResult<Done> reshare_each(Client& client, ReplaceParams& params, Survey& survey,
+CommandResult<Done> reshare_each(Client& client, ReplaceParams& params, QuorumSnapshot& survey,
                                  const RootsToChange& wanted, ReplacedNodes& out) {
   std::vector<CeremonyParams> plans;
   std::vector<std::size_t> indexes;  // of each plan in `wanted`, and in `out`
@@ -184,7 +186,7 @@ CommandResult<std::set<ed25519::Point>> spared_leavers(const Client& client,
 // Returns the members of the changed roots that did not get the cards. Of other nodes it warns.
 std::vector<std::string> bring_new_cards(Client& client, const TypedReplacements& typed,
                                          const ReplacedNodes& out) {
-  std::vector<layout::Signed> cards;
+  std::vector<encoding::Signed> cards;
   for (const NodeEntries& file : typed.files)
     cards.insert(cards.end(), file.cards.begin(), file.cards.end());
   std::vector<std::string> members;
@@ -265,7 +267,8 @@ CommandResult<Done> name_members_in_bundle(Client& client, const ReplaceParams& 
 
 }  // namespace
 
-CommandResult<RootsToChange> roots_to_change(const home::Roster& roster, const Survey& survey,
+CommandResult<RootsToChange> roots_to_change(const home::Roster& roster,
+                                             const QuorumSnapshot& survey,
                                              const std::vector<EpochRecord>& pinned,
                                              const std::vector<Replacement>& replacements) {
   RootsToChange out;
@@ -279,7 +282,8 @@ CommandResult<RootsToChange> roots_to_change(const home::Roster& roster, const S
       const bool has_newcomer = record.members.find(replacement.comes) != nullptr;
       if (has_leaver && has_newcomer)
         return usage(node_name(roster, replacement.comes) + " is a member of " + record.root +
-                         " already, so it can't take the place of " + node_name(roster, replacement.leaves),
+                         " already, so it can't take the place of " +
+                         node_name(roster, replacement.leaves),
                      "`quorate root reshare " + record.root +
                          " --threshold T --members A,B,...` gives that root any members");
       if (!has_leaver && !has_newcomer) continue;
@@ -301,7 +305,7 @@ CommandResult<RootsToChange> roots_to_change(const home::Roster& roster, const S
   return out;
 }
 
-UnprovenRoots unproven_roots(const home::Roster& roster, const Survey& survey,
+UnprovenRoots unproven_roots(const home::Roster& roster, const QuorumSnapshot& survey,
                              const std::vector<EpochRecord>& pinned,
                              const std::vector<Replacement>& replacements) {
   const auto leaves = [&](const ed25519::Point& node) {
@@ -311,7 +315,7 @@ UnprovenRoots unproven_roots(const home::Roster& roster, const Survey& survey,
     const home::RosterNode* const known = roster.find(node);
     return known != nullptr && !known->is_retired && !leaves(node) && survey.of(node) == nullptr;
   };
-  const auto is_unproven = [&](const driver::DescribedRoot& root) {
+  const auto is_unproven = [&](const rpc::DescribedRoot& root) {
     return root.state != "retired" && root.state != "removed" &&
            std::ranges::any_of(identities_of(root.record.members), leaves) &&
            std::ranges::count(pinned, root.record.root_id(), &EpochRecord::root_id) == 0;
@@ -319,14 +323,14 @@ UnprovenRoots unproven_roots(const home::Roster& roster, const Survey& survey,
   std::map<ByteArray<32>, std::set<ed25519::Point>> describing;
   for (const auto& [node, description] : survey.answers) {
     if (!description) continue;
-    for (const driver::DescribedRoot& root : description->roots) {
+    for (const rpc::DescribedRoot& root : description->roots) {
       if (is_unproven(root)) describing[root.record.root_id()].insert(node.identity);
     }
   }
   UnprovenRoots out;
   for (const auto& [node, description] : survey.answers) {
     if (!description || leaves(node.identity)) continue;
-    for (const driver::DescribedRoot& root : description->roots) {
+    for (const rpc::DescribedRoot& root : description->roots) {
       if (!is_unproven(root)) continue;
       if (describing[root.record.root_id()].size() > 1 ||
           std::ranges::any_of(identities_of(root.record.members), is_silent)) {
@@ -342,14 +346,13 @@ UnprovenRoots unproven_roots(const home::Roster& roster, const Survey& survey,
 CommandResult<ReplacedNodes> replace_nodes(Client& client, ReplaceParams params) {
   if (!client.options().nodes.empty())
     return usage("--replace can't take --nodes: every member of each root has to be asked");
-  QUORATE_TRY(Survey survey, take_survey(client));
+  QUORATE_TRY(QuorumSnapshot survey, take_snapshot(client));
   QUORATE_CHECK(client.learn_roots(survey.answers));
   if (!params.root.empty()) QUORATE_CHECK(client.newest_root(params.root, survey.answers));
   QUORATE_TRY(std::vector<EpochRecord> pinned, client.roots());
   if (pinned.empty()) {
     Identities all;
-    for (const driver::NodeDescription& answer : survey.answers)
-      all.push_back(answer.node.identity);
+    for (const rpc::NodeDescription& answer : survey.answers) all.push_back(answer.node.identity);
     QUORATE_CHECK(check_present(client.roster(), survey, all,
                                 "`quorate status` shows which nodes answer, and what is wrong"));
   }
@@ -358,12 +361,13 @@ CommandResult<ReplacedNodes> replace_nodes(Client& client, ReplaceParams params)
   QUORATE_TRY(const std::set<ed25519::Point> spared, spared_leavers(client, params, typed, pinned));
   const bool has_bundle_root = std::ranges::count(pinned, "bundle", &EpochRecord::purpose) > 0;
   if (!params.root.empty())
-    std::erase_if(pinned, [&](const EpochRecord& candidate) { return candidate.root != params.root; });
+    std::erase_if(pinned,
+                  [&](const EpochRecord& candidate) { return candidate.root != params.root; });
   QUORATE_TRY(const RootsToChange wanted,
               roots_to_change(client.roster(), survey, pinned, typed.all));
   QUORATE_CHECK(add_newcomers(client, typed));
   // Learning has brought certificates to nodes that were behind, and the roster may be longer.
-  QUORATE_TRY(survey, take_survey(client));
+  QUORATE_TRY(survey, take_snapshot(client));
 
   ReplacedNodes out;
   QUORATE_CHECK(reshare_each(client, params, survey, wanted, out));

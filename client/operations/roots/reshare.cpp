@@ -25,9 +25,11 @@ using ed25519::Point;
 namespace {
 
 // The members that answer, and any machine that has taken a lost member's name in the roster.
-CommandResult<Identities> members_after_repair(const home::Roster& roster, const Survey& survey,
+CommandResult<Identities> members_after_repair(const home::Roster& roster,
+                                               const QuorumSnapshot& survey,
                                                const EpochRecord& record, const Identities& lost,
-                                               const std::vector<Bytes>& unfinished, std::uint64_t now) {
+                                               const std::vector<Bytes>& unfinished,
+                                               std::uint64_t now) {
   Identities members;
   std::size_t replaced = 0;
   for (const Point& node : identities_of(record.members)) {
@@ -58,21 +60,21 @@ CommandResult<Identities> members_after_repair(const home::Roster& roster, const
   return members;
 }
 
-CommandResult<Done> check_who_leaves(const home::Roster& roster, const Survey& survey,
+CommandResult<Done> check_who_leaves(const home::Roster& roster, const QuorumSnapshot& survey,
                                      const ceremony::Proposal& proposal) {
   Identities old;
   for (const Point& node : identities_of(proposal.base)) {
-    if (survey.of(node) != nullptr && why_absent(roster, survey, node)) old.push_back(node);
+    if (survey.of(node) != nullptr && absence_reason(roster, survey, node)) old.push_back(node);
   }
   if (old.size() < proposal.base.threshold) return Done{};
   return check_present(roster, survey, old,
                        "nodes of an older release keep their shares, and these are enough to sign");
 }
 
-Identities waiting_members(const Survey& survey, const EpochRecord& record) {
+Identities waiting_members(const QuorumSnapshot& survey, const EpochRecord& record) {
   Identities waiting = identities_of(record.members);
   std::erase_if(waiting, [&](const Point& node) {
-    const driver::DescribedRoot* root = survey.root_at(node, record);
+    const rpc::DescribedRoot* root = survey.root_at(node, record);
     return root == nullptr || root->life.handovers.empty();
   });
   return waiting;
@@ -80,7 +82,7 @@ Identities waiting_members(const Survey& survey, const EpochRecord& record) {
 
 // Whether an earlier run of this command, from any home, got as far as the new epoch.
 bool is_only_handover_left(const ReshareParams& params, const home::Roster& roster,
-                           const Survey& survey, const EpochRecord& record) {
+                           const QuorumSnapshot& survey, const EpochRecord& record) {
   if (params.is_without_handover || waiting_members(survey, record).empty()) return false;
   if (params.lost.empty()) {
     const auto members = identities_of(roster, params.members, "--members");
@@ -102,7 +104,7 @@ void forget_proposals_of(const Client& client, const EpochRecord& record,
 
 // The newest epoch with a member that `record` lacks. If `base` has none, an earlier run may have
 // been cut off after its ceremony.
-EpochRecord epoch_of_leavers(Client& client, const Survey& survey, const EpochRecord& base,
+EpochRecord epoch_of_leavers(Client& client, const QuorumSnapshot& survey, const EpochRecord& base,
                              const EpochRecord& record) {
   const auto has_leaver = [&](const EpochRecord& epoch) {
     return std::ranges::any_of(epoch.members.members, [&](const ceremony::Member& member) {
@@ -111,8 +113,8 @@ EpochRecord epoch_of_leavers(Client& client, const Survey& survey, const EpochRe
   };
   const auto quorum = client.quorum();
   if (has_leaver(base) || !quorum) return base;
-  std::vector<driver::Link*> answering;
-  for (const driver::NodeDescription& answer : survey.answers) {
+  std::vector<rpc::Link*> answering;
+  for (const rpc::NodeDescription& answer : survey.answers) {
     if (answer.description) answering.push_back((*quorum)->find(answer.node.identity));
   }
   TracedFrom traced_from;
@@ -126,7 +128,7 @@ EpochRecord epoch_of_leavers(Client& client, const Survey& survey, const EpochRe
 }
 
 // Only they know which certificates they signed, and their machines may be switched off soon.
-void pull_ledgers_of_leavers(Client& client, const Survey& survey, const EpochRecord& base,
+void pull_ledgers_of_leavers(Client& client, const QuorumSnapshot& survey, const EpochRecord& base,
                              const EpochRecord& record) {
   const bool signs_certificates = !record.terms.empty() || record.purpose.starts_with("ssh-");
   std::vector<home::RosterNode> others = client.roster().nodes;
@@ -167,7 +169,7 @@ std::string name_of_list_root(const Client& client, const statement::RootId& roo
 
 // The reason, and what to type.
 std::pair<std::string, std::string> describe(const Client& client,
-                                             const handover::Obstacle& obstacle,
+                                             const ceremony::HandoverObstacle& obstacle,
                                              const std::string& root) {
   if (obstacle.list_root) {
     const std::string list_root =
@@ -187,16 +189,16 @@ std::pair<std::string, std::string> describe(const Client& client,
 }
 
 // Fails if more than `spared` of the members don't know afterwards what is revoked.
-CommandResult<Done> bring_lists(Client& client, home::HeldTrust& stored_trust, const Identities& members,
-                                std::size_t spared) {
-  QUORATE_TRY(revocation::ListRoots list_roots, known_list_roots(client, stored_trust));
+CommandResult<Done> bring_lists(Client& client, home::TrustStore& stored_trust,
+                                const Identities& members, std::size_t spared) {
+  QUORATE_TRY(statement::ListRoots list_roots, known_list_roots(client, stored_trust));
   QUORATE_TRY(const auto lists, HomeLists::open(client, stored_trust, std::move(list_roots)));
   QUORATE_CHECK(lists->exchange().gather());
   QUORATE_TRY(const std::vector<EpochRecord> roots, client.roots());
   CommandError out{Exit::too_few, "too_few_holders", "",
                    "run the same command again when they answer"};
   std::vector<std::string> names;
-  for (const nodes::Node& node : lists->nodes().all()) {
+  for (const home::Node& node : lists->nodes().all()) {
     if (std::ranges::count(members, node.identity) == 0) continue;
     const auto lacking = revocation::lacking_list(lists->exchange(), node, roots, now_s());
     if (!lacking) continue;
@@ -222,26 +224,26 @@ CommandResult<Done> bring_lists(Client& client, home::HeldTrust& stored_trust, c
 // Brings all nodes the bundles and lists. Fails with `too_few_holders` if one of `members` does not
 // know afterwards what is revoked.
 CommandResult<Done> publish_all_lists(Client& client, const Identities& members) {
-  QUORATE_TRY(home::HeldTrust stored_trust, home::HeldTrust::open(client.home()));
+  QUORATE_TRY(home::TrustStore stored_trust, home::TrustStore::open(client.home()));
   if (check_has_chain(stored_trust)) QUORATE_CHECK(sync_bundles(client, stored_trust));
   return bring_lists(client, stored_trust, members, 0);
 }
 
 // Fails, naming what is missing, unless the notes of the present members would count at each of `target`.
-CommandResult<Done> check_handover_would_work(Client& client, const Survey& survey,
+CommandResult<Done> check_handover_would_work(Client& client, const QuorumSnapshot& survey,
                                               const EpochRecord& base,
-                                              const ceremony::Side& target) {
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  driver::ConnectedNodes connected(*quorum, client.options().timeout());
+                                              const ceremony::MemberSet& target) {
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
+  rpc::ConnectedNodes connected(*quorum, client.options().timeout());
   const auto obstacles =
-      handover::try_notes(connected, driver::survey_of({base}, survey.answers), base, target);
+      ceremony::try_notes(connected, rpc::snapshot_of({base}, survey.answers), base, target);
   if (obstacles.empty()) return Done{};
   CommandError out{
       Exit::refused, std::string(name(Code::note_invalid)),
       "nothing was changed: after this reshare members could not learn what is revoked, "
       "and would sign nothing",
       ""};
-  for (const handover::Obstacle& obstacle : obstacles) {
+  for (const ceremony::HandoverObstacle& obstacle : obstacles) {
     auto [reason, next] = describe(client, obstacle, base.root);
     out.nodes.push_back({obstacle.member.name, out.code, std::move(reason)});
     if (out.next.empty()) out.next = std::move(next);
@@ -268,7 +270,7 @@ std::vector<std::string> republish(Client& client, const EpochRecord& record) {
 }
 
 CommandResult<CeremonyParams> plan_reshare(const ReshareParams& params, const home::Roster& roster,
-                                           const Survey& survey, ceremony_leader::Base base,
+                                           const QuorumSnapshot& survey, ceremony::Base base,
                                            const std::vector<Bytes>& unfinished, std::uint64_t now,
                                            Entropy& entropy) {
   const EpochRecord& record = base.record;
@@ -289,8 +291,8 @@ CommandResult<CeremonyParams> plan_reshare(const ReshareParams& params, const ho
   QUORATE_CHECK(check_old_clients(survey, record, params.left_behind));
   std::set<Point> without_share(lost.begin(), lost.end());
   if (!params.is_without_handover &&
-      handover::is_possible(driver::survey_of({}, survey.answers), record)) {
-    handover::add_to(proposal);
+      ceremony::is_possible(rpc::snapshot_of({}, survey.answers), record)) {
+    ceremony::add_to(proposal);
     for (const Point& node : waiting_members(survey, record)) without_share.insert(node);
   }
   return CeremonyParams{proposal, params.signers, std::move(without_share)};
@@ -301,8 +303,8 @@ std::vector<std::string> pull_ledgers_of(const Client& client,
   ClientOptions options = client.options();
   options.nodes = leavers;
   options.record.reset();
-  constexpr double longest_wait_s = 20;
-  options.timeout_s = std::min(options.timeout_s, longest_wait_s);
+  constexpr double max_wait_s = 20;
+  options.timeout_s = std::min(options.timeout_s, max_wait_s);
   const auto warn = [&](const std::string& node, const std::string& reason) {
     client.observer().warn("warning: " + shortfall_of_copy(client, node) + ": " + reason);
   };
@@ -325,17 +327,17 @@ std::vector<std::string> pull_ledgers_of(const Client& client,
 }
 
 CommandResult<CeremonyParams> prepare_reshare(Client& client, const ReshareParams& params,
-                                              Survey& survey, const ceremony_leader::Base& base) {
+                                              QuorumSnapshot& survey, const ceremony::Base& base) {
   QUORATE_TRY(const std::vector<Bytes> unfinished, home::Proposals(client.home()).unfinished());
   // A member that waits can't deal. If it can't be helped, the others may be enough.
   if (!waiting_members(survey, base.record).empty()) {
     (void)hand_over(client, params.name);
-    QUORATE_TRY(survey, take_survey(client));
+    QUORATE_TRY(survey, take_snapshot(client));
   }
   SystemEntropy entropy;
   QUORATE_TRY(CeremonyParams plan,
               plan_reshare(params, client.roster(), survey, base, unfinished, now_s(), entropy));
-  if (handover::is_part_of(plan.proposal)) {
+  if (ceremony::is_part_of(plan.proposal)) {
     // A member that lacks a batch could not give the list that names it.
     (void)client.learn_roots(survey.answers);
     if (const auto published = publish_all_lists(client, {}); !published)
@@ -345,7 +347,7 @@ CommandResult<CeremonyParams> prepare_reshare(Client& client, const ReshareParam
   return plan;
 }
 
-CommandResult<Done> settle_reshare(Client& client, const Survey& survey,
+CommandResult<Done> settle_reshare(Client& client, const QuorumSnapshot& survey,
                                    const EpochRecord& record) {
   const Identities members = identities_of(record.members);
   QUORATE_CHECK(check_present(client.roster(), survey, members,
@@ -373,8 +375,8 @@ CommandResult<Reshared> reshare_root(Client& client, const ReshareParams& params
   // A mistyped name is reported before any node is asked.
   QUORATE_CHECK(is_repair ? identities_of(client.roster(), params.lost, "--lost")
                           : identities_of(client.roster(), params.members, "--members"));
-  QUORATE_TRY(Survey survey, take_survey(client));
-  QUORATE_TRY(const ceremony_leader::Base base, find_base(client, survey, params.name));
+  QUORATE_TRY(QuorumSnapshot survey, take_snapshot(client));
+  QUORATE_TRY(const ceremony::Base base, find_base(client, survey, params.name));
   QUORATE_TRY(const std::vector<Bytes> unfinished, home::Proposals(client.home()).unfinished());
   std::vector<std::string> undone;
   if (is_only_handover_left(params, client.roster(), survey, base.record)) {
@@ -391,7 +393,7 @@ CommandResult<Reshared> reshare_root(Client& client, const ReshareParams& params
     QUORATE_TRY(accepted.signers, await_consent(client, survey, plan, params.signers));
     return reshare_root(client, accepted);  // days may have passed, so it checks everything again
   }
-  const bool has_handover = handover::is_part_of(plan.proposal);
+  const bool has_handover = ceremony::is_part_of(plan.proposal);
   QUORATE_TRY(EpochRecord record, lead_ceremony(client, survey, plan));
   const auto is_new = [&](const ceremony::Member& member) {
     return base.record.members.find(member.identity) == nullptr;
@@ -405,14 +407,14 @@ CommandResult<Reshared> reshare_root(Client& client, const ReshareParams& params
   Identities all;
   for (const home::RosterNode& node : client.roster().nodes) all.push_back(node.identity);
   if (survey.bounds(record.root, all).epoch > base.record.members.epoch) {
-    QUORATE_TRY(survey, take_survey(client));
+    QUORATE_TRY(survey, take_snapshot(client));
     (void)find_base(client, survey, record.root);
   }
   QUORATE_CHECK(welcomed);
   return Reshared{std::move(record), has_handover, std::move(undone)};
 }
 
-CommandResult<Done> check_founders_know_lists(Client& client, const Survey& survey,
+CommandResult<Done> check_founders_know_lists(Client& client, const QuorumSnapshot& survey,
                                               const ceremony::Proposal& proposal) {
   if (!proposal.makes_key() && proposal.kind != ceremony::Kind::import) return Done{};
   const Identities members = identities_of(proposal.target);
@@ -420,21 +422,22 @@ CommandResult<Done> check_founders_know_lists(Client& client, const Survey& surv
     return response.description && !response.description->health.lists.empty();
   });
   if (has_list_root) QUORATE_CHECK(client.learn_roots(survey.answers));
-  QUORATE_TRY(home::HeldTrust stored_trust, home::HeldTrust::open(client.home()));
+  QUORATE_TRY(home::TrustStore stored_trust, home::TrustStore::open(client.home()));
   // Those who sign a successor's first list must be able to check it.
   const bool signs_lists = fits_purpose(statement::Kind::revocation, proposal.purpose);
-  return bring_lists(client, stored_trust, members, signs_lists ? 0 : proposal.target.threshold - 1U);
+  return bring_lists(client, stored_trust, members,
+                     signs_lists ? 0 : proposal.target.threshold - 1U);
 }
 
 CommandResult<HandedOver> hand_over(Client& client, const std::string& name) {
   QUORATE_TRY(const EpochRecord pinned, client.root(name));
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  driver::ConnectedNodes connected(*quorum, client.options().timeout());
-  QUORATE_TRY(nodes::Survey survey, client.survey(connected));
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
+  rpc::ConnectedNodes connected(*quorum, client.options().timeout());
+  QUORATE_TRY(home::QuorumSnapshot survey, client.survey(connected));
   QUORATE_TRY(const EpochRecord record, client.root(name));
-  const handover::Carried carried = handover::carry(connected, survey, record);
+  const ceremony::Carried carried = ceremony::carry_handover(connected, survey, record);
   HandedOver done{record, {}};
-  for (const nodes::Node& node : carried.finished) done.finished.push_back(node.name);
+  for (const home::Node& node : carried.finished) done.finished.push_back(node.name);
 
   CommandError out{
       Exit::too_few, std::string(quorate::name(Code::handover_pending)),
@@ -445,13 +448,13 @@ CommandResult<HandedOver> hand_over(Client& client, const std::string& name) {
   for (const auto& [node, reason] : carried.waiting)
     out.nodes.push_back({node.name, std::string(quorate::name(reason.code)), reason.message});
   for (const ceremony::Member& member : record.members.members) {
-    const nodes::Surveyed* snapshot = survey.find(member.identity);
-    const nodes::RootAtNode* root = snapshot == nullptr ? nullptr : snapshot->root(pinned.root_id());
+    const home::NodeSnapshot* snapshot = survey.find(member.identity);
+    const home::RootAtNode* root = snapshot == nullptr ? nullptr : snapshot->root(pinned.root_id());
     if (root != nullptr && root->record == record) continue;
     if (snapshot == nullptr && !client.options().nodes.empty()) continue;
     const Error error = snapshot != nullptr && snapshot->problem
-                          ? *snapshot->problem
-                          : Error{Code::epoch_behind, "it does not describe this epoch"};
+                            ? *snapshot->problem
+                            : Error{Code::epoch_behind, "it does not describe this epoch"};
     out.nodes.push_back({node_name(client.roster(), member.identity),
                          std::string(quorate::name(error.code)), error.message});
   }

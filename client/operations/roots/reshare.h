@@ -31,10 +31,11 @@ CommandResult<Reshared> reshare_root(Client& client, const ReshareParams& params
 // Does what comes before the ceremony of a reshare, and changes no share: brings the nodes all lists,
 // and checks that the hand-over would work. It may take `survey` again.
 CommandResult<CeremonyParams> prepare_reshare(Client& client, const ReshareParams& params,
-                                              Survey& survey, const ceremony_leader::Base& base);
+                                              QuorumSnapshot& survey, const ceremony::Base& base);
 // For a root that has the wanted members: does what an interrupted reshare has left undone. Fails
 // with exit code 3 unless every member answers and can sign afterwards.
-CommandResult<Done> settle_reshare(Client& client, const Survey& survey, const EpochRecord& record);
+CommandResult<Done> settle_reshare(Client& client, const QuorumSnapshot& survey,
+                                   const EpochRecord& record);
 // Brings the members all lists and the root's certificate. It warns of failures, and returns for each
 // what they may lack.
 std::vector<std::string> republish(Client& client, const EpochRecord& record);
@@ -44,7 +45,7 @@ std::vector<std::string> pull_ledgers_of(const Client& client,
 
 // The ceremony to lead, or why none may begin. `unfinished` are the home's unfinished proposals.
 CommandResult<CeremonyParams> plan_reshare(const ReshareParams& params, const home::Roster& roster,
-                                           const Survey& survey, ceremony_leader::Base base,
+                                           const QuorumSnapshot& survey, ceremony::Base base,
                                            const std::vector<Bytes>& unfinished, std::uint64_t now,
                                            Entropy& entropy);
 
@@ -52,7 +53,7 @@ CommandResult<CeremonyParams> plan_reshare(const ReshareParams& params, const ho
 
 // A new root has no hand-over. So this brings its members the lists, and fails with `too_few_holders`
 // if those that lack one could sign by themselves. It does nothing for other ceremonies.
-CommandResult<Done> check_founders_know_lists(Client& client, const Survey& survey,
+CommandResult<Done> check_founders_know_lists(Client& client, const QuorumSnapshot& survey,
                                               const ceremony::Proposal& proposal);
 
 struct HandedOver {

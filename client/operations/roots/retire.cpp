@@ -14,16 +14,16 @@ using ceremony::Retirement;
 
 namespace {
 
-constexpr std::uint64_t usual_drill_s = 3600;
+constexpr std::uint64_t default_drill_s = 3600;
 constexpr std::uint64_t usual_retirement_s = std::uint64_t{7} * 24 * 3600;
 
 // Each costs a round trip or a signature, and a dishonest node could invent any number of them.
-constexpr std::size_t most_retirements_of_a_node = 8;
+constexpr std::size_t max_retirements_per_node = 8;
 
 // A root's retirements and drills as the nodes that are asked have them.
 struct Retiring {
   EpochRecord record;
-  Survey survey;
+  QuorumSnapshot survey;
   Identities present{};
   std::vector<StepAnswer> absent{};
   struct Entry {
@@ -40,11 +40,11 @@ struct Retiring {
   }
 };
 
-CommandResult<Done> add_retirements_of(Client& client, const driver::NodeDescription& answer,
+CommandResult<Done> add_retirements_of(Client& client, const rpc::NodeDescription& answer,
                                        Retiring& root) {
   const ed25519::Point& node = answer.node.identity;
   std::size_t count = 0;
-  for (const driver::DescribedRoot& described : answer.description->roots) {
+  for (const rpc::DescribedRoot& described : answer.description->roots) {
     if (described.record.root_id() != root.record.root_id()) continue;
     root.turned_away.insert(described.life.turned_away.begin(), described.life.turned_away.end());
     for (const ceremony::TakenRetirement& accepted : described.life.retirements) {
@@ -52,13 +52,13 @@ CommandResult<Done> add_retirements_of(Client& client, const driver::NodeDescrip
       if (accepted.is_taken_back) {
         root.taken_back.insert(id(accepted.retirement));
       } else if (now_s() < accepted.ends || accepted.retirement.what == Retirement::What::retire) {
-        if (++count <= most_retirements_of_a_node) root.entry(accepted.retirement).nodes.insert(node);
+        if (++count <= max_retirements_per_node) root.entry(accepted.retirement).nodes.insert(node);
       }
     }
   }
   for (const ceremony::Waiting& waiting : answer.description->waiting) {
-    if (waiting.root != root.record.root || ++count > most_retirements_of_a_node) continue;
-    QUORATE_TRY(const auto fetched, ask_step(client, {node}, ceremony::ask::Fetch{waiting.id}));
+    if (waiting.root != root.record.root || ++count > max_retirements_per_node) continue;
+    QUORATE_TRY(const auto fetched, call_step(client, {node}, ceremony::call::Fetch{waiting.id}));
     if (!fetched.front().known) break;
     const auto retirement = ceremony::decode_retirement(fetched.front().known->proposal);
     if (retirement && retirement->root_id == root.record.root_id()) root.entry(*retirement);
@@ -67,7 +67,7 @@ CommandResult<Done> add_retirements_of(Client& client, const driver::NodeDescrip
 }
 
 // A retirement reaches only members, and a withheld ceremony certificate could make others a quorum.
-void warn_of_unfinished(const Observer& observer, const driver::NodeDescription& answer,
+void warn_of_unfinished(const Observer& observer, const rpc::NodeDescription& answer,
                         const EpochRecord& record) {
   const bool holds_a_part =
       std::ranges::any_of(answer.description->ceremonies, [&](const auto& described) {
@@ -81,13 +81,13 @@ void warn_of_unfinished(const Observer& observer, const driver::NodeDescription&
 }
 
 CommandResult<Retiring> find_retiring(Client& client, const std::string& name) {
-  QUORATE_TRY(Survey survey, take_survey(client));
+  QUORATE_TRY(QuorumSnapshot survey, take_snapshot(client));
   QUORATE_TRY(EpochRecord record, client.newest_root(name, survey.answers));
   Retiring root{std::move(record), survey};
   const std::vector<std::string>& only = client.options().nodes;
   for (const ed25519::Point& node : identities_of(root.record.members)) {
     if (!only.empty() && std::ranges::count(only, node_name(client.roster(), node)) == 0) continue;
-    if (const auto reason = why_absent(client.roster(), survey, node)) {
+    if (const auto reason = absence_reason(client.roster(), survey, node)) {
       root.absent.push_back({reason->node, Error{Code::unreachable, reason->reason}});
     } else {
       root.present.push_back(node);
@@ -95,7 +95,7 @@ CommandResult<Retiring> find_retiring(Client& client, const std::string& name) {
   }
   if (root.present.empty() && root.absent.empty())
     return usage("--nodes names no member of " + name);
-  for (const driver::NodeDescription& answer : survey.answers) {
+  for (const rpc::NodeDescription& answer : survey.answers) {
     if (answer.description) warn_of_unfinished(client.observer(), answer, root.record);
     if (std::ranges::count(root.present, answer.node.identity) > 0)
       QUORATE_CHECK(add_retirements_of(client, answer, root));
@@ -134,7 +134,7 @@ CommandResult<Retirement> choose_retirement(const RetireParams& params, const Re
   if (!params.from.empty()) {
     QUORATE_TRY(next.from, parse_end(params.from, 3650, now));
   }
-  next.until = next.from + (params.is_drill ? usual_drill_s : usual_retirement_s);
+  next.until = next.from + (params.is_drill ? default_drill_s : usual_retirement_s);
   if (!params.until.empty()) {
     QUORATE_TRY(next.until, parse_end(params.until, 3650, now));
   }
@@ -202,19 +202,21 @@ CommandResult<Retired> retire_root(Client& client, const RetireParams& params) {
   QUORATE_TRY(const Retirement retirement, choose_retirement(params, root, client.observer()));
   const ceremony::Id id = ceremony::id(retirement);
   if (!root.entries.contains(id)) root.turned_away.clear();  // by an earlier one
-  ceremony::ask::Retire ask{encode(retirement), {}};
+  ceremony::call::Retire call{encode(retirement), {}};
   const home::Proposals proposals(client.home());
-  QUORATE_TRY(const ceremony::Shown summary, ceremony::show(ask.retirement, {}, known_names(client)));
+  QUORATE_TRY(const ceremony::Shown summary,
+              ceremony::show(call.retirement, {}, known_names(client)));
   client.observer().note(summary.text.substr(0, summary.text.size() - 1));
   warn_without_successor(client, root, retirement);
-  const std::optional<std::uint64_t> last_ends = find_last_certificate(client, root.record, retirement);
+  const std::optional<std::uint64_t> last_ends =
+      find_last_certificate(client, root.record, retirement);
   QUORATE_TRY(
-      ask.administrators,
-      sign_as_administrators(client, params.signers, ceremony::retire_namespace, ask.retirement));
-  QUORATE_TRY(ask.operator_word, sign_as_operator(client, params.signers, id));
-  QUORATE_CHECK(proposals.keep(id, ask.retirement));
+      call.administrators,
+      sign_as_administrators(client, params.signers, ceremony::retire_namespace, call.retirement));
+  QUORATE_TRY(call.operator_word, sign_as_operator(client, params.signers, id));
+  QUORATE_CHECK(proposals.keep(id, call.retirement));
 
-  QUORATE_TRY(std::vector<StepAnswer> answers, ask_step(client, root.present, ask));
+  QUORATE_TRY(std::vector<StepAnswer> answers, call_step(client, root.present, call));
   std::size_t accepted_count = 0;
   for (StepAnswer& answer : answers) {
     if (answer.state == "taken_back")
@@ -223,12 +225,12 @@ CommandResult<Retired> retire_root(Client& client, const RetireParams& params) {
     if (answer.refusal && answer.refusal->code == Code::ceremony_ended) proposals.forget(id);
   }
   answers.insert(answers.end(), root.absent.begin(), root.absent.end());
-  const ceremony::Side& members = root.record.members;
-  const std::string count =
-      std::to_string(accepted_count) + " of " + std::to_string(members.members.size()) +
-      " members have taken it" +
-      (members.members.size() - accepted_count >= members.threshold ? ", and the others are enough to sign"
-                                                           : "");
+  const ceremony::MemberSet& members = root.record.members;
+  const std::string count = std::to_string(accepted_count) + " of " +
+                            std::to_string(members.members.size()) + " members have taken it" +
+                            (members.members.size() - accepted_count >= members.threshold
+                                 ? ", and the others are enough to sign"
+                                 : "");
   if (auto refused = refusals_of(answers, count)) {
     refused->next =
         refused->code == name(Code::administrators_missing)
@@ -251,8 +253,8 @@ CommandResult<TakenBack> take_back_retirements(Client& client, const std::string
     QUORATE_TRY(Bytes signature, sign_id(client.home(), operator_key, "--operator-key",
                                          ceremony::operator_namespace, ceremony::id(back)));
     QUORATE_TRY(const auto responses,
-                ask_step(client, root.present,
-                         ceremony::ask::Retire{encode(back), {}, std::move(signature)}));
+                call_step(client, root.present,
+                          ceremony::call::Retire{encode(back), {}, std::move(signature)}));
     answers.insert(answers.end(), responses.begin(), responses.end());
     home::Proposals(client.home()).forget(id);
     result.retirements.push_back(id);

@@ -39,8 +39,8 @@ std::string next_crl_address(const std::string& address, const std::string& name
   return (has_path ? plain.substr(0, slash) : plain) + "/" + name + ".crl.der";
 }
 
-CommandResult<Done> fill_in_terms(RootParams& params, const x509::Terms& old,
-                                  const std::vector<EpochRecord>& pinned) {
+CommandResult<Done> fill_in_constraints(RootParams& params, const x509::CaConstraints& old,
+                                        const std::vector<EpochRecord>& pinned) {
   std::map<std::string, std::string> subjects;
   std::map<std::string, std::string> addresses;
   for (const EpochRecord& record : pinned) {
@@ -49,13 +49,13 @@ CommandResult<Done> fill_in_terms(RootParams& params, const x509::Terms& old,
     subjects.emplace(x509::subject_text(terms->subject), record.root);
     if (!terms->crl.empty()) addresses.emplace(terms->crl, record.root);
   }
-  TermsParams& terms = params.terms;
+  CaConstraintParams& terms = params.terms;
   if (terms.subject.empty()) {
     terms.subject = next_subject(x509::subject_text(old.subject));
     while (subjects.contains(terms.subject)) terms.subject = next_subject(terms.subject);
   }
   if (terms.scope.empty()) {
-    for (const x509::Base& base : old.scope) terms.scope.push_back(text(base));
+    for (const x509::Base& base : old.scope) terms.scope.push_back(x509::text(base));
     if (old.scope.empty()) terms.scope.emplace_back("any");
   }
   if (terms.validity.empty()) {
@@ -67,7 +67,7 @@ CommandResult<Done> fill_in_terms(RootParams& params, const x509::Terms& old,
   terms.is_issuing = terms.is_issuing || old.issuing != x509::Issuing::none;
   if (terms.usage.empty() && old.issuing == x509::Issuing::mutual_tls) terms.usage = "both";
   QUORATE_TRY(const Bytes encoded, terms_of(terms, x509::root_purpose));
-  QUORATE_TRY(const x509::Terms new_options, x509::decode_terms(encoded));
+  QUORATE_TRY(const x509::CaConstraints new_options, x509::decode_terms(encoded));
   if (x509::is_same_subject(new_options.subject, old.subject))
     return usage("verifiers would confuse two roots with the same subject",
                  "leave --subject out, or give another");
@@ -80,10 +80,10 @@ CommandResult<Done> fill_in_terms(RootParams& params, const x509::Terms& old,
 CommandResult<EpochRecord> deal_when_accepted(Client& client, DealingParams params,
                                               std::uint16_t modulus_bits, WaitPolicy wait_policy) {
   QUORATE_TRY(const ceremony::Proposal proposal, propose_dealing(client, params, modulus_bits));
-  QUORATE_TRY(const Survey survey, take_survey(client));
+  QUORATE_TRY(const QuorumSnapshot survey, take_snapshot(client));
   QUORATE_CHECK(check_present(client.roster(), survey, identities_of(proposal.target),
                               "dealing needs every member"));
-  announce_terms(client.observer(), proposal.terms);
+  announce_constraints(client.observer(), proposal.terms);
   QUORATE_TRY(std::vector<OpenCeremony> opened,
               open_ceremonies(client, survey, {{proposal, params.signers}}, params.signers));
   wait_for_operators(client, survey, params.signers, opened, wait_policy,
@@ -101,50 +101,55 @@ struct Acknowledged {
 };
 
 // Of the members of `heir`: how many say that it replaces `old`, and how many did not answer.
-Acknowledged count_acknowledging(const Survey& survey, const EpochRecord& heir,
+Acknowledged count_acknowledging(const QuorumSnapshot& survey, const EpochRecord& heir,
                                  const EpochRecord& old) {
-  const auto says_so = [&](const details::Successor& successor) {
-    return successor.root == old.root && successor.by == heir.root && successor.id == heir.root_id();
+  const auto says_so = [&](const wire::Successor& successor) {
+    return successor.root == old.root && successor.by == heir.root &&
+           successor.id == heir.root_id();
   };
   Acknowledged out;
   for (const ceremony::Member& member : heir.members.members) {
-    const driver::Description* const description = survey.of(member.identity);
+    const rpc::Description* const description = survey.of(member.identity);
     if (description == nullptr) {
       ++out.silent;
-    } else if (description->details && std::ranges::any_of(description->details->successors, says_so)) {
+    } else if (description->details &&
+               std::ranges::any_of(description->details->successors, says_so)) {
       ++out.naming;
     }
   }
   return out;
 }
 
-Unexpected<CommandError> members_are_silent(const home::Roster& roster, const Survey& survey,
-                                            const EpochRecord& record, const std::string& whether) {
+Unexpected<CommandError> members_are_silent(const home::Roster& roster,
+                                            const QuorumSnapshot& survey, const EpochRecord& record,
+                                            const std::string& whether) {
   CommandError reason{Exit::too_few, std::string(name(Code::too_few_nodes)),
-                   "too few members of " + record.root + " say whether " + whether,
-                   "try again when they answer; `quorate root show " + record.root +
-                       " --format F` prints that root alone"};
+                      "too few members of " + record.root + " say whether " + whether,
+                      "try again when they answer; `quorate root show " + record.root +
+                          " --format F` prints that root alone"};
   for (const ed25519::Point& node : identities_of(record.members)) {
-    if (auto absent = why_absent(roster, survey, node)) reason.nodes.push_back(*std::move(absent));
+    if (auto absent = absence_reason(roster, survey, node))
+      reason.nodes.push_back(*std::move(absent));
   }
   return Unexpected(std::move(reason));
 }
 
 }  // namespace
 
-NamedSuccessor succession_of(const Survey& survey, const EpochRecord& record) {
+NamedSuccessor succession_of(const QuorumSnapshot& survey, const EpochRecord& record) {
   std::map<std::pair<std::string, ByteArray<32>>, std::vector<std::uint64_t>> times;
   NamedSuccessor out;
   std::size_t silent = 0;
   for (const ceremony::Member& member : record.members.members) {
-    const driver::Description* const description = survey.of(member.identity);
+    const rpc::Description* const description = survey.of(member.identity);
     if (description == nullptr) ++silent;
     if (description == nullptr || !description->details) continue;
     const auto& all = description->details->successors;
-    const auto successor = std::ranges::find(all, record.root, &details::Successor::root);
+    const auto successor = std::ranges::find(all, record.root, &wire::Successor::root);
     if (successor == all.end() || !successor->id) continue;
     out.named.insert(successor->by);
-    times[{successor->by, *successor->id}].push_back(successor->renewals_from == 0 ? UINT64_MAX : successor->renewals_from);
+    times[{successor->by, *successor->id}].push_back(
+        successor->renewals_from == 0 ? UINT64_MAX : successor->renewals_from);
   }
   const std::size_t threshold = record.members.threshold;
   std::size_t max_count = 0;
@@ -161,7 +166,7 @@ NamedSuccessor succession_of(const Survey& survey, const EpochRecord& record) {
 }
 
 CommandResult<std::vector<EpochRecord>> trusted_with(const home::Roster& roster,
-                                                     const Survey& survey,
+                                                     const QuorumSnapshot& survey,
                                                      const std::vector<EpochRecord>& pinned,
                                                      const EpochRecord& record) {
   std::vector<EpochRecord> line{record};
@@ -205,7 +210,8 @@ CommandResult<std::vector<EpochRecord>> trusted_with(const home::Roster& roster,
       }
     }
   }
-  std::erase_if(line, [&](const EpochRecord& candidate) { return is_retired(roster, survey, candidate); });
+  std::erase_if(
+      line, [&](const EpochRecord& candidate) { return is_retired(roster, survey, candidate); });
   if (!line.empty()) return line;
   return rejection(std::string(name(Code::root_retired)),
                    "the root " + record.root + " is retired, and has no successor",
@@ -213,7 +219,7 @@ CommandResult<std::vector<EpochRecord>> trusted_with(const home::Roster& roster,
 }
 
 CommandResult<std::vector<EpochRecord>> roots_to_trust(Client& client, const std::string& name) {
-  QUORATE_TRY(Survey survey, take_survey(client));
+  QUORATE_TRY(QuorumSnapshot survey, take_snapshot(client));
   QUORATE_TRY(const EpochRecord record, client.newest_root(name, survey.answers));
   QUORATE_CHECK(client.learn_roots(survey.answers));
   QUORATE_TRY(const std::vector<EpochRecord> pinned, client.roots());
@@ -238,13 +244,13 @@ CommandResult<RootParams> params_like(RootParams params, const EpochRecord& old,
     }
   }
   if (const auto terms = x509::decode_terms(old.terms))
-    QUORATE_CHECK(fill_in_terms(params, *terms, pinned));
+    QUORATE_CHECK(fill_in_constraints(params, *terms, pinned));
   return params;
 }
 
 CommandResult<EpochRecord> create_root_like(Client& client, const RootParams& params,
                                             const std::string& old, WaitPolicy wait_policy) {
-  QUORATE_TRY(Survey survey, take_survey(client));
+  QUORATE_TRY(QuorumSnapshot survey, take_snapshot(client));
   QUORATE_TRY(const EpochRecord model, client.newest_root(old, survey.answers));
   QUORATE_CHECK(client.learn_roots(survey.answers));
   QUORATE_TRY(const std::vector<EpochRecord> pinned, client.roots());

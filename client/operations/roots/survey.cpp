@@ -23,47 +23,49 @@ using ed25519::Point;
 namespace {
 
 // A ceremony may wait hours for people, but it should not wait that long for a silent node.
-driver::Milliseconds timeout_for_a_node(const Client& client) {
-  return std::min<driver::Milliseconds>(client.options().timeout(), std::chrono::seconds(20));
+rpc::Milliseconds timeout_for_a_node(const Client& client) {
+  return std::min<rpc::Milliseconds>(client.options().timeout(), std::chrono::seconds(20));
 }
 
 // A node that hangs must not hold the report up once more for every root.
-driver::Milliseconds short_wait(const Client& client) {
-  return std::min(client.options().timeout(), driver::Milliseconds(2000));
+rpc::Milliseconds short_wait(const Client& client) {
+  return std::min(client.options().timeout(), rpc::Milliseconds(2000));
 }
 
 }  // namespace
 
-const driver::Description* Survey::of(const Point& node) const {
-  for (const driver::NodeDescription& answer : answers) {
+const rpc::Description* QuorumSnapshot::of(const Point& node) const {
+  for (const rpc::NodeDescription& answer : answers) {
     if (answer.node.identity == node && answer.description) return &*answer.description;
   }
   return nullptr;
 }
 
-const driver::DescribedRoot* Survey::root_at(const Point& node, const EpochRecord& record) const {
-  const driver::Description* description = of(node);
+const rpc::DescribedRoot* QuorumSnapshot::root_at(const Point& node,
+                                                  const EpochRecord& record) const {
+  const rpc::Description* description = of(node);
   if (description == nullptr) return nullptr;
-  const auto found = std::ranges::find(description->roots, record, &driver::DescribedRoot::record);
+  const auto found = std::ranges::find(description->roots, record, &rpc::DescribedRoot::record);
   return found == description->roots.end() ? nullptr : &*found;
 }
 
-bool Survey::has_share(const Point& node, const EpochRecord& record) const {
-  const driver::DescribedRoot* root = root_at(node, record);
+bool QuorumSnapshot::has_share(const Point& node, const EpochRecord& record) const {
+  const rpc::DescribedRoot* root = root_at(node, record);
   return root != nullptr && (root->state == "active" || root->state == "retiring" ||
                              root->state == name(Code::handover_pending));
 }
 
-ceremony_leader::ProposalBounds Survey::bounds(const std::string& root,
-                                               const Identities& nodes) const {
-  ceremony_leader::ProposalBounds bounds;
+ceremony::ProposalBounds QuorumSnapshot::bounds(const std::string& root,
+                                                const Identities& nodes) const {
+  ceremony::ProposalBounds bounds;
   for (const Point& node : nodes) {
-    const driver::Description* description = of(node);
+    const rpc::Description* description = of(node);
     if (description == nullptr) continue;
-    for (const driver::DescribedCeremony& described : description->ceremonies) {
-      if (described.proposal.root == root) bounds.epoch = std::max(bounds.epoch, described.proposal.target.epoch);
+    for (const rpc::DescribedCeremony& described : description->ceremonies) {
+      if (described.proposal.root == root)
+        bounds.epoch = std::max(bounds.epoch, described.proposal.target.epoch);
     }
-    for (const driver::DescribedRoot& described : description->roots) {
+    for (const rpc::DescribedRoot& described : description->roots) {
       if (described.record.root == root)
         bounds.not_before = std::max(bounds.not_before, described.life.refuses_before);
     }
@@ -71,33 +73,35 @@ ceremony_leader::ProposalBounds Survey::bounds(const std::string& root,
   return bounds;
 }
 
-CommandResult<Survey> take_survey(Client& client) {
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  Survey survey{
-      driver::describe(*quorum, timeout_for_a_node(client), driver::WaitPolicy::first_failure)};
+CommandResult<QuorumSnapshot> take_snapshot(Client& client) {
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
+  QuorumSnapshot survey{
+      rpc::describe(*quorum, timeout_for_a_node(client), rpc::WaitPolicy::first_failure)};
   client.note_details(survey.answers);
   return survey;
 }
 
-CommandResult<ceremony_leader::Base> find_base(Client& client, Survey& survey,
-                                               const std::string& name) {
+CommandResult<ceremony::Base> find_base(Client& client, QuorumSnapshot& survey,
+                                        const std::string& name) {
   QUORATE_TRY(EpochRecord record, client.newest_root(name, survey.answers));
-  return ceremony_leader::Base{std::move(record), client.is_imported(name)};
+  return ceremony::Base{std::move(record), client.is_imported(name)};
 }
 
-bool is_retired(const home::Roster& roster, const Survey& survey, const EpochRecord& record) {
-  const nodes::Survey snapshot = driver::survey_of({}, survey.answers);
+bool is_retired(const home::Roster& roster, const QuorumSnapshot& survey,
+                const EpochRecord& record) {
+  const home::QuorumSnapshot snapshot = rpc::snapshot_of({}, survey.answers);
   if (snapshot.is_retired(record)) return true;
   Identities left = identities_of(record.members);
   std::erase_if(left, [&](const Point& node) { return roster.find(node) == nullptr; });
   return !left.empty() && std::ranges::all_of(left, [&](const Point& node) {
-    const nodes::Surveyed* node_snapshot = snapshot.find(node);
-    const nodes::RootAtNode* root = node_snapshot == nullptr ? nullptr : node_snapshot->root(record.root_id());
+    const home::NodeSnapshot* node_snapshot = snapshot.find(node);
+    const home::RootAtNode* root =
+        node_snapshot == nullptr ? nullptr : node_snapshot->root(record.root_id());
     return root != nullptr && root->state == "retired";
   });
 }
 
-Identities identities_of(const ceremony::Side& side) {
+Identities identities_of(const ceremony::MemberSet& side) {
   Identities nodes;
   for (const ceremony::Member& member : side.members) nodes.push_back(member.identity);
   return nodes;
@@ -117,7 +121,8 @@ CommandResult<Identities> identities_of(const home::Roster& roster,
   return nodes;
 }
 
-bool has_members(const ceremony::Side& side, std::uint16_t threshold, const Identities& members) {
+bool has_members(const ceremony::MemberSet& side, std::uint16_t threshold,
+                 const Identities& members) {
   return side.threshold == threshold && std::ranges::is_permutation(identities_of(side), members);
 }
 
@@ -127,16 +132,16 @@ std::string names_of(const home::Roster& roster, const Identities& nodes) {
   return joined(names);
 }
 
-std::optional<NodeOutcome> why_absent(const home::Roster& roster, const Survey& survey,
-                                      const Point& node) {
+std::optional<NodeOutcome> absence_reason(const home::Roster& roster, const QuorumSnapshot& survey,
+                                          const Point& node) {
   const std::string called = node_name(roster, node);
-  for (const driver::NodeDescription& answer : survey.answers) {
+  for (const rpc::NodeDescription& answer : survey.answers) {
     if (answer.node.identity != node) continue;
     if (!answer.description) {
       const Error& error = answer.description.error();
       return NodeOutcome{called, std::string(name(error.code)), error.message};
     }
-    if (answer.description->protocol != layout::Protocol::v1) return std::nullopt;
+    if (answer.description->protocol != encoding::Protocol::v1) return std::nullopt;
     return NodeOutcome{called, std::string(name(Code::unknown_kind)),
                        "it is of an older release: upgrade it first"};
   }
@@ -144,12 +149,12 @@ std::optional<NodeOutcome> why_absent(const home::Roster& roster, const Survey& 
                      "it is not in roster.toml, or not in --nodes"};
 }
 
-CommandResult<Done> check_present(const home::Roster& roster, const Survey& survey,
+CommandResult<Done> check_present(const home::Roster& roster, const QuorumSnapshot& survey,
                                   const Identities& nodes, const std::string& next) {
   Identities absent;
   std::vector<NodeOutcome> reasons;
   for (const Point& node : nodes) {
-    if (auto reason = why_absent(roster, survey, node)) {
+    if (auto reason = absence_reason(roster, survey, node)) {
       absent.push_back(node);
       reasons.push_back(*std::move(reason));
     }
@@ -160,17 +165,17 @@ CommandResult<Done> check_present(const home::Roster& roster, const Survey& surv
                                  std::move(reasons)});
 }
 
-CommandResult<Done> check_releases(const home::Roster& roster, const Survey& survey,
+CommandResult<Done> check_releases(const home::Roster& roster, const QuorumSnapshot& survey,
                                    const ceremony::Proposal& proposal) {
   const bool is_integration = fits_purpose(statement::Kind::cosign, proposal.purpose) ||
                               needs_integrations(base_of(proposal));
   if (!is_integration && proposal.version() < 3) return Done{};
   const std::string_view feature =
-      is_integration ? layout::integrations_feature : layout::openpgp_rsa_feature;
+      is_integration ? encoding::integrations_feature : encoding::openpgp_rsa_feature;
   Identities old;
   std::vector<NodeOutcome> reasons;
   for (const Point& node : identities_of(proposal.target)) {
-    const driver::Description* description = survey.of(node);
+    const rpc::Description* description = survey.of(node);
     if (description == nullptr || description->features.contains(feature)) continue;
     old.push_back(node);
     reasons.push_back({node_name(roster, node), std::string(name(Code::unknown_kind)),
@@ -184,11 +189,11 @@ CommandResult<Done> check_releases(const home::Roster& roster, const Survey& sur
       "upgrade " + names_of(roster, old) + ", or choose other members", std::move(reasons)});
 }
 
-CommandResult<Done> check_old_clients(const Survey& survey, const EpochRecord& record,
+CommandResult<Done> check_old_clients(const QuorumSnapshot& survey, const EpochRecord& record,
                                       const std::vector<std::string>& left_behind) {
   std::set<std::string> old;
   for (const ceremony::Member& member : record.members.members) {
-    const driver::DescribedRoot* root = survey.root_at(member.identity, record);
+    const rpc::DescribedRoot* root = survey.root_at(member.identity, record);
     if (root != nullptr) old.insert(root->life.old_clients.begin(), root->life.old_clients.end());
   }
   // A member that is to be evicted could make up new names for ever.
@@ -205,30 +210,30 @@ CommandResult<Done> check_old_clients(const Survey& survey, const EpochRecord& r
           "`; that does not affect a client that has been upgraded");
 }
 
-CommandResult<std::vector<StepAnswer>> ask_step(Client& client, const Identities& nodes,
-                                                const ceremony::Ask& ask) {
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  std::vector<driver::Question> questions;
+CommandResult<std::vector<StepAnswer>> call_step(Client& client, const Identities& nodes,
+                                                 const ceremony::Call& call) {
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
+  std::vector<rpc::Question> questions;
   std::vector<StepAnswer> out;
   for (const Point& node : nodes) {
-    driver::Link* const link = quorum->find(node);
+    rpc::Link* const link = quorum->find(node);
     if (link == nullptr) continue;
-    questions.push_back({link, driver::ceremony_ask(ask)});
+    questions.push_back({link, rpc::ceremony_call(call)});
     out.push_back({.node = link->node().name, .identity = node});
   }
   if (out.empty()) return out;
   // An HSM may take a minute to make the key of a ceremony.
-  const bool only_reads = std::holds_alternative<ceremony::ask::Fetch>(ask);
-  const driver::Answers answers =
-      driver::ask_all(*quorum, std::move(questions),
-                      only_reads ? timeout_for_a_node(client) : client.options().timeout(),
-                      driver::WaitPolicy::first_failure);
+  const bool only_reads = std::holds_alternative<ceremony::call::Fetch>(call);
+  const rpc::Answers answers =
+      rpc::call_all(*quorum, std::move(questions),
+                    only_reads ? timeout_for_a_node(client) : client.options().timeout(),
+                    rpc::WaitPolicy::first_failure);
   for (std::size_t i = 0; i < answers.size(); ++i) {
     if (!answers[i]) {
       out[i].refusal = answers[i].error();
     } else if (answers[i]->has_refused()) {
       const wire::v1::Refused& refused = answers[i]->refused();
-      out[i].refusal = Error{driver::refusal(refused).code, printable(refused.reason())};
+      out[i].refusal = Error{rpc::refusal(refused).code, printable(refused.reason())};
       if (auto evidence = wire::decode(refused.evidence())) out[i].evidence = *std::move(evidence);
     } else if (answers[i]->ceremony().has_known()) {
       if (auto known = wire::decode(answers[i]->ceremony().known()))
@@ -252,14 +257,15 @@ std::optional<CommandError> refusals_of(const std::vector<StepAnswer>& answers,
   return out;
 }
 
-CommandResult<std::vector<EpochRecord>> list_roots(Client& client, Survey* survey) {
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  const std::vector<driver::NodeDescription> answers =
-      driver::describe(*quorum, timeout_for_a_node(client), driver::WaitPolicy::first_failure);
+CommandResult<std::vector<EpochRecord>> list_roots(Client& client, QuorumSnapshot* survey) {
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
+  const std::vector<rpc::NodeDescription> answers =
+      rpc::describe(*quorum, timeout_for_a_node(client), rpc::WaitPolicy::first_failure);
   QUORATE_CHECK(client.learn_roots(answers));
   if (survey != nullptr) survey->answers = answers;
   QUORATE_TRY(std::vector<EpochRecord> roots, client.roots());
-  if (std::ranges::any_of(answers, [](const auto& response) { return response.description.has_value(); })) {
+  if (std::ranges::any_of(answers,
+                          [](const auto& response) { return response.description.has_value(); })) {
     // Whoever joined under a name wants more than the roots for guests.
     auto hidden = client.defaults().name.empty() ? std::nullopt : all_roots_hidden(answers);
     if (hidden) return Unexpected(*std::move(hidden));
@@ -273,10 +279,10 @@ CommandResult<std::vector<EpochRecord>> list_roots(Client& client, Survey* surve
 
 CommandResult<status::StatusReport> check_status(Client& client) {
   const home::SeenNotes before = home::SeenLedgers(client.home()).notes();
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
   QUORATE_CHECK(client.known_roots().list());  // a damaged pin must be reported
-  const driver::UpdatedRoots seen =
-      status::look_at(*quorum, client.home(), client.roster(), client.options().timeout());
+  const rpc::UpdatedRoots seen =
+      status::inspect(*quorum, client.home(), client.roster(), client.options().timeout());
   QUORATE_TRY(const BlameFiles blames, blame_files(client));
   status::StatusReport report = status::judge(
       quorum->identity(), client.roster(), seen, now_s(),

@@ -20,9 +20,9 @@ std::string public_key_pem(const EpochRecord& record) {
 CommandResult<std::string> certificates_of(Client& client, const EpochRecord& record,
                                            const std::string& format) {
   QUORATE_CHECK(x509_issuer(record));
-  const driver::Milliseconds timeout = client.options().timeout();
+  const rpc::Milliseconds timeout = client.options().timeout();
   if (format != "x509-self-signed") {
-    QUORATE_TRY(const HeldChain stored_chain, fetch_x509_chain(client, record, timeout));
+    QUORATE_TRY(const StoredChain stored_chain, fetch_x509_chain(client, record, timeout));
     std::vector<Bytes> all = stored_chain ? stored_chain->chain.certificates : std::vector<Bytes>();
     if (!all.empty() && format == "x509") all.resize(1);
     if (!all.empty()) return x509::pem_of(all);
@@ -32,7 +32,7 @@ CommandResult<std::string> certificates_of(Client& client, const EpochRecord& re
           "certificates may not verify: `quorate root chain " +
           record.root + " FILE` takes the real one");
   }
-  QUORATE_TRY(const HeldCertificate own, fetch_x509_root(client, record, timeout));
+  QUORATE_TRY(const StoredCertificate own, fetch_x509_root(client, record, timeout));
   return x509::pem(x509::certificate_label, own.der);
 }
 

@@ -29,7 +29,7 @@ CommandResult<std::vector<WatchedNode>> nodes_of_cards(const std::vector<std::st
   std::vector<WatchedNode> nodes;
   for (const std::string& file : files) {
     QUORATE_TRY(const std::string text, home::read_file(file, home::roster_limit));
-    const Result<card::SignedNodeCard> read = card::parse_node_card(text);
+    const Result<wire::SignedNodeCard> read = wire::parse_node_card(text);
     if (!read)
       return usage(printable(file) + ": " + read.error().message,
                    "`quorate-node card DIR` writes a node's card");
@@ -47,26 +47,28 @@ CommandResult<std::vector<WatchedNode>> nodes_of_roster(const ClientOptions& opt
   if (!typed.empty() && !options.home && !home::is_there(home.roster())) {
     for (const std::string& target : typed) {
       nodes.push_back({target.substr(0, target.find('=')), std::nullopt});
-      if (!layout::is_name(nodes.back().name)) return usage("--target takes NAME=HOST:PORT");
+      if (!encoding::is_name(nodes.back().name)) return usage("--target takes NAME=HOST:PORT");
     }
     return nodes;
   }
   QUORATE_TRY(Client client, Client::open(options, observer));
-  QUORATE_TRY(Survey survey, take_survey(client));
+  QUORATE_TRY(QuorumSnapshot survey, take_snapshot(client));
   // The roster learns who has come and who has left.
   QUORATE_CHECK(client.learn_roots(survey.answers));
-  QUORATE_TRY(survey, take_survey(client));
-  for (const driver::NodeDescription& answer : survey.answers) {
+  QUORATE_TRY(survey, take_snapshot(client));
+  for (const rpc::NodeDescription& answer : survey.answers) {
     const home::RosterNode* const node = client.roster().find(answer.node.identity);
     if (node == nullptr || node->is_retired) continue;
     nodes.push_back({node->name, std::nullopt});
-    const auto is_its = [&](const std::string& argument) { return argument.starts_with(node->name + "="); };
+    const auto is_its = [&](const std::string& argument) {
+      return argument.starts_with(node->name + "=");
+    };
     if (std::ranges::any_of(typed, is_its)) continue;
     QUORATE_CHECK(
         check_present(client.roster(), survey, {node->identity},
                       "try again when it answers, or add --target " + node->name + "=HOST:PORT"));
-    for (const layout::Signed& signed_card : answer.description->cards) {
-      const Result<card::NodeCard> own = card::verify(signed_card);
+    for (const encoding::Signed& signed_card : answer.description->cards) {
+      const Result<wire::NodeCard> own = wire::verify_card(signed_card);
       if (own && own->identity == node->identity) nodes.back().web = own->web;
     }
   }
@@ -101,8 +103,8 @@ CommandResult<std::vector<ScrapeTarget>> scrape_targets(const std::vector<Watche
     const std::size_t mark = argument.find('=');
     const std::string node = argument.substr(0, mark);
     if (mark == std::string::npos || std::ranges::count(nodes, node, &WatchedNode::name) == 0)
-      return usage("--target takes NODE=HOST:PORT for one of the nodes, not \"" + printable(argument) +
-                   "\"");
+      return usage("--target takes NODE=HOST:PORT for one of the nodes, not \"" +
+                   printable(argument) + "\"");
     addresses[node] = argument.substr(mark + 1);
   }
   std::vector<ScrapeTarget> targets;

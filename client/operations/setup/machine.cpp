@@ -11,7 +11,7 @@
 namespace quorate::operations {
 namespace {
 
-// For sh to read, whatever it contains. shell_word() is for people to read.
+// For sh to read, whatever it contains. shell_argument() is for people to read.
 std::string sh_quoted(std::string text) {
   replace_all(text, "'", R"('\'')");
   return "'" + text + "'";
@@ -92,7 +92,7 @@ CommandResult<std::string> Machine::run(std::string script) const {
 }
 
 CommandResult<changes::OfferedCards> Machine::create(const std::string& quorum,
-                                                     const card::PersonCard& own) const {
+                                                     const wire::PersonCard& own) const {
   std::map<std::string, std::string> options = params_.init_options;
   std::erase_if(options, [](const auto& option) { return option.second.empty(); });
   options.insert({{"--name", host_.name},
@@ -104,7 +104,7 @@ CommandResult<changes::OfferedCards> Machine::create(const std::string& quorum,
   std::string init =
       "mkdir -p " + folder("") + " && quorate-node init " + folder(host_.name) + " --if-missing";
   for (const auto& [option, value] : options) init += " " + option + " " + sh_quoted(value);
-  changes::OfferedCards cards{"", card::format(own), ""};
+  changes::OfferedCards cards{"", wire::format_card(own), ""};
   QUORATE_TRY(cards.node, run(init + " >/dev/null && quorate-node card " + folder(host_.name)));
   const std::string join = "quorate join " + host_.timer_name() + " --timer --home ";
   QUORATE_TRY(cards.timer, run(params_.folder ? join + folder(host_.timer_name())
@@ -113,11 +113,11 @@ CommandResult<changes::OfferedCards> Machine::create(const std::string& quorum,
   return cards;
 }
 
-CommandResult<Done> Machine::set_operator(const card::PersonCard& own, const std::string& offer,
+CommandResult<Done> Machine::set_operator(const wire::PersonCard& own, const std::string& offer,
                                           const std::set<ed25519::Point>& founders) const {
   const std::string node = folder(host_.name);
-  std::string script =
-      "printf %s " + sh_quoted(card::format(own)) + " | quorate-node operator " + node + " - --yes";
+  std::string script = "printf %s " + sh_quoted(wire::format_card(own)) +
+                       " | quorate-node operator " + node + " - --yes";
   if (!offer.empty()) script += " --offer=" + sh_quoted(offer);
   for (const ed25519::Point& client : founders) script += " --founder " + to_hex(client.bytes());
   // Of two processes in one node's folder, the second ends at once.

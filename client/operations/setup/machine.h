@@ -29,9 +29,9 @@ class Machine {
 
   // Makes the node and its timer's home, unless they exist.
   CommandResult<changes::OfferedCards> create(const std::string& quorum,
-                                              const card::PersonCard& own) const;
+                                              const wire::PersonCard& own) const;
   // As `quorate-node operator`. Starts the node unless it runs.
-  CommandResult<Done> set_operator(const card::PersonCard& own, const std::string& offer = "",
+  CommandResult<Done> set_operator(const wire::PersonCard& own, const std::string& offer = "",
                                    const std::set<ed25519::Point>& founders = {}) const;
   CommandResult<Done> follow(const statement::RootId& root) const;
   // Returns what a person still has to do, if anything.

@@ -20,7 +20,7 @@
 namespace quorate::operations {
 namespace {
 
-constexpr std::uint64_t first_bundle_life_s = 366 * saved_life_s;
+constexpr std::uint64_t first_bundle_lifetime_s = 366 * saved_life_s;
 
 Unexpected<CommandError> not_yet(std::string message) {
   return command_error({Code::timed_out, std::move(message)});
@@ -51,11 +51,11 @@ CommandResult<Done> wait_for_others(const Observer& observer,
 // The same with new connections each time, since nodes turn away a client that they don't know yet.
 CommandResult<Done> wait_with_client(
     const ClientOptions& options, const Observer& observer,
-    const std::function<CommandResult<Done>(Client&, const Survey&)>& step) {
+    const std::function<CommandResult<Done>(Client&, const QuorumSnapshot&)>& step) {
   return wait_for_others(observer, [&]() -> CommandResult<Done> {
     const QuietObserver quiet;
     QUORATE_TRY(Client client, Client::open(options, quiet));
-    Survey survey;
+    QuorumSnapshot survey;
     QUORATE_CHECK(list_roots(client, &survey));
     return step(client, survey);
   });
@@ -64,7 +64,8 @@ CommandResult<Done> wait_with_client(
 // The operator's key is not the one that logs in to servers, which may be in a forwarded agent.
 CommandResult<Joined> join_as_operator(const home::Home& home, const Observer& observer,
                                        const NewOperatorParams& params) {
-  if (!layout::is_name(params.name)) return usage("--as takes " + std::string(layout::name_rule));
+  if (!encoding::is_name(params.name))
+    return usage("--as takes " + std::string(encoding::name_rule));
   QUORATE_TRY(const home::Defaults before, home::load_defaults(home));
   if (before.key && !before.admin_key && !params.key && before.key->filename() != "operator")
     return usage("the home " + display(home.folder()) +
@@ -73,7 +74,7 @@ CommandResult<Joined> join_as_operator(const home::Home& home, const Observer& o
   JoinParams joining{{home.folder()},
                      params.name,
                      params.key ? params.key : before.key.value_or(home.folder() / "operator")};
-  joining.may_ask_passphrase = params.may_ask_passphrase;
+  joining.may_prompt_passphrase = params.may_prompt_passphrase;
   QUORATE_TRY(Joined joined, join(joining, observer));
   QUORATE_CHECK(set_defaults(home, {{"admin_key", joined.key.string()}}));
   return joined;
@@ -84,22 +85,23 @@ CommandResult<Done> trust_hosts(const home::QuorumLink& link, const Observer& ob
   return add_known_hosts(lines, {}, observer);
 }
 
-NodeEntries entries_of_card(const card::SignedNodeCard& node) {
-  const card::NodeCard& node_card = node.card;
+NodeEntries entries_of_card(const wire::SignedNodeCard& node) {
+  const wire::NodeCard& node_card = node.card;
   return {"the card of " + node_card.name,
           node_card.quorum,
-          {{node_card.name, node_card.operator_name, node_card.address, node_card.identity, node_card.cosigner}},
+          {{node_card.name, node_card.operator_name, node_card.address, node_card.identity,
+            node_card.cosigner}},
           {node.signed_card}};
 }
 
 CommandResult<changes::QuorumSettings> settings_of(const NewQuorumParams& params) {
-  if (!layout::is_name(params.quorum))
-    return usage("a quorum's name has " + std::string(layout::name_rule));
+  if (!encoding::is_name(params.quorum))
+    return usage("a quorum's name has " + std::string(encoding::name_rule));
   const std::size_t count = params.hosts.size();
   changes::QuorumSettings settings{
       params.quorum, "", params.threshold.value_or(static_cast<std::uint16_t>(count / 2 + 1)), {}};
-  QUORATE_TRY(settings.domain, setup::domain_as_typed(params.domain));
-  if (count < 2 || count > request::evidence_limit)
+  QUORATE_TRY(settings.domain, policy::domain_as_typed(params.domain));
+  if (count < 2 || count > statement::evidence_limit)
     return usage("--hosts takes 2 to 16 hosts, and three survive a failure");
   if (settings.threshold > count) return usage("--threshold is more than the number of hosts");
   for (const std::string& typed : params.hosts) {
@@ -134,8 +136,7 @@ class Founding {
     if (!is_founded) QUORATE_CHECK(list_founders());
     QUORATE_CHECK(create_roots(is_founded));
     const EpochRecord& trust = *std::ranges::find(roots_, "bundle", &EpochRecord::purpose);
-    QUORATE_TRY(const std::string policy,
-                setup::usual_policy(settings_.domain, fewest_operators()));
+    QUORATE_TRY(const std::string policy, policy::usual_policy(settings_.domain, min_operators()));
     QUORATE_TRY(const statement::Statement first, changes::first_change(offers_, trust, policy));
     if (!is_founded) {
       for (const Machine& machine : machines_) QUORATE_CHECK(machine.follow(trust.root_id()));
@@ -151,8 +152,8 @@ class Founding {
   Path state(const std::string& name) const { return home_.folder() / "setup" / name; }
   bool is_leader() const { return offers_.front().operator_card == own_; }
   const Machine* machine_of(const changes::Host& host) const {
-    const auto found =
-        std::ranges::find(machines_, host.name, [](const Machine& candidate) { return candidate.host().name; });
+    const auto found = std::ranges::find(
+        machines_, host.name, [](const Machine& candidate) { return candidate.host().name; });
     return found == machines_.end() ? nullptr : &*found;
   }
   std::vector<std::string> operators() const {
@@ -160,12 +161,12 @@ class Founding {
     for (const changes::Offer& offer : offers_) names.push_back(offer.operator_card.name);
     return names;
   }
-  std::size_t fewest_operators() const {
-    return changes::fewest_operators(operators(), settings_.threshold);
+  std::size_t min_operators() const {
+    return changes::min_operators(operators(), settings_.threshold);
   }
   Result<changes::ReadOffer> stored_offer(const changes::Host& host) const {
     QUORATE_TRY(const std::string text,
-                home::read_file(state(host.name + ".offer"), card::file_limit));
+                home::read_file(state(host.name + ".offer"), wire::card_file_limit));
     return changes::parse_offer(text, settings_, host);
   }
   Status store_offer(const changes::Host& host, const std::string& text) const {
@@ -194,9 +195,9 @@ class Founding {
     };
     QUORATE_TRY(const ed25519::SigningKey identity, home::load_identity(home_.identity()));
     for (std::string text;;) {
-      QUORATE_TRY(const std::string typed, params_.ask("Type the code for " + host.name + ": "));
+      QUORATE_TRY(const std::string typed, params_.call("Type the code for " + host.name + ": "));
       QUORATE_CHECK(wait_for_others(observer_, [&]() -> CommandResult<Done> {
-        Result<std::string> fetched = driver::fetch_offer(host.address, identity, options_.timeout());
+        Result<std::string> fetched = rpc::fetch_offer(host.address, identity, options_.timeout());
         if (!fetched) return not_yet(fetched.error().message);
         text = *std::move(fetched);
         return Done{};
@@ -223,7 +224,7 @@ class Founding {
 
   CommandResult<Done> confirm_weaknesses() const {
     std::string screen;
-    if (const std::size_t people = fewest_operators(); people < settings_.threshold) {
+    if (const std::size_t people = min_operators(); people < settings_.threshold) {
       screen = "WARNING: several nodes have one operator, so " +
                (people == 1 ? "one person alone" : std::to_string(people) + " people") +
                " can admit anybody, revoke anybody and have anything signed, and so can whoever "
@@ -276,19 +277,19 @@ class Founding {
   }
 
   // Each operator opens it at their own node, which then takes part for whoever leads.
-  CommandResult<EpochRecord> create_root(Client& client, const Survey& survey,
+  CommandResult<EpochRecord> create_root(Client& client, const QuorumSnapshot& survey,
                                          const ceremony::Proposal& proposal,
                                          const Signers& signers) const {
     std::vector<std::string> unopened;
     for (const changes::Offer& offer : offers_) {
-      const driver::Description* const node = survey.of(offer.node);
+      const rpc::Description* const node = survey.of(offer.node);
       if (node != nullptr &&
-          std::ranges::count(node->ceremonies, proposal, &driver::DescribedCeremony::proposal) > 0)
+          std::ranges::count(node->ceremonies, proposal, &rpc::DescribedCeremony::proposal) > 0)
         continue;
       unopened.push_back(node_name(client.roster(), offer.node));
       if (offer.operator_card != own_) continue;
       QUORATE_TRY(const auto responses,
-                  ask_step(client, {offer.node}, signers.made.at(id(proposal))));
+                  call_step(client, {offer.node}, signers.made.at(id(proposal))));
       if (auto refused = refusals_of(responses, "your node does not take part yet"))
         return Unexpected(*std::move(refused));
     }
@@ -310,7 +311,7 @@ class Founding {
     usual.without = {"tls"};
     QUORATE_TRY(const std::vector<RootParams> wanted, usual_roots(usual, client.roster()));
     std::vector<ceremony::Proposal> proposals;
-    std::vector<ceremony::ask::Open> openings;
+    std::vector<ceremony::call::Open> openings;
     for (const RootParams& root : wanted) {
       QUORATE_TRY(proposals.emplace_back(), changes::founding_proposal(offers_, settings_.threshold,
                                                                        root.name, root.purpose));
@@ -320,7 +321,8 @@ class Founding {
     if (!is_founded) QUORATE_CHECK(sign_proposals(client, signers, std::move(openings)));
     for (const ceremony::Proposal& proposal : proposals) {
       QUORATE_CHECK(wait_with_client(
-          options_, observer_, [&](Client& fresh, const Survey& survey) -> CommandResult<Done> {
+          options_, observer_,
+          [&](Client& fresh, const QuorumSnapshot& survey) -> CommandResult<Done> {
             QUORATE_TRY(EpochRecord root, is_founded
                                               ? fresh.root(proposal.root)
                                               : create_root(fresh, survey, proposal, signers));
@@ -340,14 +342,16 @@ class Founding {
         is_leader()
             ? add_evidence(signer, first, {}, own.request)
             : add_approval(signer, {.file = {}, .expires = "7d", .is_confirmed = true}, own));
-    request::Request& request = own.request;
+    statement::Request& request = own.request;
     return wait_with_client(
-        options_, observer_, [&](Client& client, const Survey& /*survey*/) -> CommandResult<Done> {
+        options_, observer_,
+        [&](Client& client, const QuorumSnapshot& /*survey*/) -> CommandResult<Done> {
           QUORATE_TRY(const Inboxes inboxes, Inboxes::open(client));
-          const inbox::Id id = statement::request_id(own.request.statement);
-          for (const inbox::Held& copy : held_by_members(inboxes.ask(ask_about(id)), trust, id)) {
-            for (const request::Evidence& proof :
-                 inbox::request_in(copy.pending).value_or(request::Request()).evidence)
+          const signing::PendingId id = statement::request_id(own.request.statement);
+          for (const signing::PendingEntry& copy :
+               stored_by_members(inboxes.call(inbox_call_for(id)), trust, id)) {
+            for (const statement::Evidence& proof :
+                 signing::request_in(copy.pending).value_or(statement::Request()).evidence)
               request.evidence.push_back(proof);
           }
           request = changes::first_request(first, request.evidence, offers_, now_s());
@@ -355,7 +359,7 @@ class Founding {
 
           std::vector<std::string> names;
           for (const Machine& machine : machines_) names.push_back(machine.host().name);
-          if (inbox::has_sound_requester(inbox::without_approvals(request)))
+          if (signing::has_sound_requester(signing::without_approvals(request)))
             inboxes.bring(trust, request, names);
           QUORATE_CHECK(changes::check_all_approve(first, request.evidence, offers_, now_s()));
           if (!client.followed_root()) return not_yet("too few nodes follow " + trust.root);
@@ -373,13 +377,14 @@ class Founding {
 
   // Everybody derives the same bundle, so nobody has to read it.
   CommandResult<Done> sign_first_bundle() const {
-    const std::string draft = trust::draft(nullptr, roots_, settings_.quorum);
+    const std::string draft = revocation::draft(nullptr, roots_, settings_.quorum);
     const Result<Bytes> payload =
-        trust::next_bundle(with_life(draft, first_bundle_life_s), "the first bundle",
-                           {nullptr, roots_, {}, changes::founding_time(offers_)});
+        revocation::next_bundle(with_lifetime(draft, first_bundle_lifetime_s), "the first bundle",
+                                {nullptr, roots_, {}, changes::founding_time(offers_)});
     QUORATE_CHECK(payload);
     return wait_with_client(
-        options_, observer_, [&](Client& client, const Survey& /*survey*/) -> CommandResult<Done> {
+        options_, observer_,
+        [&](Client& client, const QuorumSnapshot& /*survey*/) -> CommandResult<Done> {
           QUORATE_TRY(const bool is_published, follow_own_bundles(client));
           if (is_published) return Done{};
           QUORATE_TRY(const auto requests,
@@ -387,14 +392,15 @@ class Founding {
                         return root.purpose == "bundle";
                       }));
           const auto same = std::ranges::find_if(requests, [&](const WaitingRequest& candidate) {
-            const auto* const bundle = std::get_if<statement::Bundle>(&candidate.loaded.statement.body);
+            const auto* const bundle =
+                std::get_if<statement::Bundle>(&candidate.loaded.statement.body);
             return bundle != nullptr && bundle->payload == *payload;
           });
           if (same != requests.end()) {
             const bool has_signed =
                 is_leader() || std::ranges::count(same->summary.approved_by, own_.name) > 0;
             // Another operator may be publishing it at this moment.
-            if (!has_signed || same->summary.state != inbox::State::waiting) {
+            if (!has_signed || same->summary.state != wire::PendingState::waiting) {
               if (const auto done =
                       approve_jointly(client, *same, {.file = {}, .is_confirmed = true});
                   !done)
@@ -405,7 +411,7 @@ class Founding {
             QUORATE_TRY(const statement::Statement statement,
                         new_statement(root, {statement::Kind::bundle, "", saved_life_s,
                                              statement::Bundle{*payload}}));
-            QUORATE_TRY(const request::Request request, make_request(client, statement, {}));
+            QUORATE_TRY(const statement::Request request, make_request(client, statement, {}));
             QUORATE_TRY(const Inboxes inboxes, Inboxes::open(client));
             inboxes.bring(root, request);
           }
@@ -419,7 +425,7 @@ class Founding {
     const std::vector<std::string> all = operators();
     const std::set<std::string> names(all.begin(), all.end());
     NewQuorum done{{names.begin(), names.end()},
-                   card::check_code(changes::quorum_fingerprint(first, roots_)),
+                   wire::check_code(changes::quorum_fingerprint(first, roots_)),
                    home::format(link),
                    params_.folder.value_or(settings_.quorum + "-public"),
                    ""};
@@ -429,8 +435,9 @@ class Founding {
     QUORATE_CHECK(write_public_files(client, settings_.domain, files));
     // The leader's timer signs the first list. Several at once would each have to merge the others'.
     QUORATE_CHECK(wait_with_client(
-        options_, observer_, [&](Client& /*client*/, const Survey& survey) -> CommandResult<Done> {
-          const driver::Description* const own =
+        options_, observer_,
+        [&](Client& /*client*/, const QuorumSnapshot& survey) -> CommandResult<Done> {
+          const rpc::Description* const own =
               survey.of(std::ranges::find(offers_, own_, &changes::Offer::operator_card)->node);
           if (is_leader() || (own != nullptr && !own->health.lists.empty())) return Done{};
           return not_yet(offers_.front().operator_card.name +
@@ -449,7 +456,7 @@ class Founding {
   const changes::QuorumSettings settings_;
   const std::vector<Machine> machines_;
   const home::Home home_;
-  const card::PersonCard own_;
+  const wire::PersonCard own_;
   std::vector<changes::Offer> offers_;  // in the order of the hosts
   std::vector<EpochRecord> roots_;
 };
@@ -460,11 +467,12 @@ CommandResult<std::string> write_cards(const changes::Host& host,
   std::string files;
   std::string codes;
   for (const std::string& text : {cards.operator_card, cards.timer}) {
-    QUORATE_TRY(const card::PersonCard person_card, card::parse_person_card(text));
+    QUORATE_TRY(const wire::PersonCard person_card, wire::parse_person_card(text));
     if (person_card.name == host.name) return usage("a node and its operator need different names");
-    QUORATE_CHECK(home::write_file(person_card.name + ".card", text, 0644, home::Existing::replace));
+    QUORATE_CHECK(
+        home::write_file(person_card.name + ".card", text, 0644, home::Existing::replace));
     files += person_card.name + ".card ";
-    codes += "\n  " + person_card.name + "  " + card::check_code(person_card);
+    codes += "\n  " + person_card.name + "  " + wire::check_code(person_card);
   }
   QUORATE_CHECK(home::write_file(host.name + ".card", cards.node, 0644, home::Existing::replace));
   return "Send " + files + "and " + host.name + ".card to an operator, who runs\n  quorate admit " +
@@ -520,14 +528,15 @@ CommandResult<std::string> set_up_node(const ClientOptions& options, const Obser
   QUORATE_CHECK(trust_hosts(link, observer));
   QUORATE_TRY(const Joined own, join_as_operator(new_home.home, observer, params));
   QUORATE_TRY(const changes::OfferedCards cards, machine.create(link.roster.quorum, own.card));
-  QUORATE_TRY(const card::SignedNodeCard node, card::parse_node_card(cards.node));
+  QUORATE_TRY(const wire::SignedNodeCard node, wire::parse_node_card(cards.node));
   QUORATE_CHECK(machine.set_operator(own.card));
   QUORATE_TRY(const std::string advice, write_cards(host, cards));
   observer.note(advice + "\nand the node's identity:\n  " + to_hex(node.card.identity.bytes()) +
                 "\nwaiting for the operators to admit them");
 
   QUORATE_CHECK(wait_with_client(
-      options, observer, [&](Client& client, const Survey& /*survey*/) -> CommandResult<Done> {
+      options, observer,
+      [&](Client& client, const QuorumSnapshot& /*survey*/) -> CommandResult<Done> {
         if (!client.is_operator()) return not_yet(params.name + " is not in the group operators");
         QUORATE_TRY(const auto session, ChangeSession::open(client));
         if (session->root().root_id() != link.followed_root)
@@ -539,7 +548,8 @@ CommandResult<std::string> set_up_node(const ClientOptions& options, const Obser
   QUORATE_CHECK(machine.follow(link.followed_root));
   // Only now: most nodes of a roster must describe a root before it is pinned, and this one has none.
   QUORATE_CHECK(add_to_roster(new_home.home, {{entries_of_card(node)}}));
-  const auto bring_changes = [&](Client& client, const Survey& /*survey*/) -> CommandResult<Done> {
+  const auto bring_changes = [&](Client& client,
+                                 const QuorumSnapshot& /*survey*/) -> CommandResult<Done> {
     const auto details = client.node_details().find(node.card.identity);
     if (details != client.node_details().end() && !details->second.caller.groups.empty())
       return Done{};

@@ -12,7 +12,7 @@ namespace quorate::operations {
 struct NewOperatorParams {
   std::string name;
   std::optional<Path> key;  // none: a new one in the home
-  bool may_ask_passphrase = false;
+  bool may_prompt_passphrase = false;
   bool is_confirmed = false;
   MachineParams machines;
 };
@@ -24,7 +24,7 @@ struct NewQuorumParams : NewOperatorParams {
   std::optional<std::uint16_t> threshold;  // none: a majority
   std::optional<Path> folder;              // for the public files; none: QUORUM-public
   // Shows the prompt, and returns the line that the operator types.
-  std::function<CommandResult<std::string>(const std::string& prompt)> ask;
+  std::function<CommandResult<std::string>(const std::string& prompt)> call;
 };
 
 struct NewQuorum {

@@ -38,16 +38,16 @@ constexpr std::array<UsualRoot, 7> usual_table = {{
     {"tls", "x509-ca", false, "tls.pem", "for the trust stores of browsers and curl"},
 }};
 
-bool has_profile_for(const driver::Description& node, const std::string& root) {
+bool has_profile_for(const rpc::Description& node, const std::string& root) {
   return node.details &&
-         std::ranges::count(node.details->profiles, root, &details::ProfileDigest::root) > 0;
+         std::ranges::count(node.details->profiles, root, &wire::ProfileDigest::root) > 0;
 }
 
 // A root without a profile can be made, and then signs nothing. Older nodes don't name their profiles.
-void warn_of_missing_profiles(const Client& client, const Survey& survey,
+void warn_of_missing_profiles(const Client& client, const QuorumSnapshot& survey,
                               const std::vector<RootParams>& roots, const Identities& members) {
   for (const ed25519::Point& node : members) {
-    const driver::Description& description = *survey.of(node);
+    const rpc::Description& description = *survey.of(node);
     if (!description.details) continue;
     std::vector<std::string> lacking;
     for (const RootParams& root : roots) {
@@ -61,10 +61,11 @@ void warn_of_missing_profiles(const Client& client, const Survey& survey,
 }
 
 // Nodes that were set up by an earlier release have no profile for `access`, and would report a fault.
-void omit_unsupported_access(const Client& client, const Survey& survey, UsualRootsParams& params) {
+void omit_unsupported_access(const Client& client, const QuorumSnapshot& survey,
+                             UsualRootsParams& params) {
   if (std::ranges::count(params.without, "access") > 0) return;
   for (const home::RosterNode& node : client.roster().nodes) {
-    const driver::Description* description = survey.of(node.identity);
+    const rpc::Description* description = survey.of(node.identity);
     if (description == nullptr || has_profile_for(*description, "access")) continue;
     client.observer().note("leaving out the root access, for which " + node.name +
                            " lists no profile; only gateways need it: see " +
@@ -74,7 +75,7 @@ void omit_unsupported_access(const Client& client, const Survey& survey, UsualRo
   }
 }
 
-void warn_of_different_policies(const Client& client, const Survey& survey,
+void warn_of_different_policies(const Client& client, const QuorumSnapshot& survey,
                                 const Identities& members) {
   const auto differs = [&](const ed25519::Point& node) {
     return survey.of(node)->policies != survey.of(members.front())->policies;
@@ -87,7 +88,7 @@ void warn_of_different_policies(const Client& client, const Survey& survey,
                          ", as after a mistyped domain; `quorate doctor` names the profiles");
 }
 
-CommandResult<Done> check_can_be_kept(const Client& client, const Survey& survey,
+CommandResult<Done> check_can_be_kept(const Client& client, const QuorumSnapshot& survey,
                                       const UsualRootsParams& params, const RootParams& wanted,
                                       const EpochRecord& record) {
   const std::string exists = "there is a root " + record.root + " already, ";
@@ -105,7 +106,7 @@ CommandResult<Done> check_can_be_kept(const Client& client, const Survey& survey
   if (record.purpose != x509::root_purpose) return Done{};
   QUORATE_TRY(const x509::Issuer issuer, x509_issuer(record));
   QUORATE_TRY(const Bytes encoded, terms_of(wanted.terms, wanted.purpose));
-  QUORATE_TRY(const x509::Terms terms, x509::decode_terms(encoded));
+  QUORATE_TRY(const x509::CaConstraints terms, x509::decode_terms(encoded));
   const x509::Scope& scope = issuer.terms.scope;
   if (!scope.empty() && !std::ranges::all_of(terms.scope, [&](const x509::Base& base) {
         return x509::covers(scope, base);
@@ -116,7 +117,8 @@ CommandResult<Done> check_can_be_kept(const Client& client, const Survey& survey
   return Done{};
 }
 
-CommandResult<Done> create_missing(Client& client, const Survey& survey, UsualRootsParams& params,
+CommandResult<Done> create_missing(Client& client, const QuorumSnapshot& survey,
+                                   UsualRootsParams& params,
                                    const std::vector<RootParams>& missing) {
   if (missing.empty()) return Done{};
   std::vector<CeremonyParams> plans;
@@ -135,7 +137,8 @@ CommandResult<Done> create_missing(Client& client, const Survey& survey, UsualRo
                          std::to_string(threshold) + " of " + joined(any.members) +
                          " will be able to sign, and fewer will not");
   if (any.members.size() == threshold) client.observer().warn(no_spare_member);
-  for (const CeremonyParams& plan : plans) announce_terms(client.observer(), plan.proposal.terms);
+  for (const CeremonyParams& plan : plans)
+    announce_constraints(client.observer(), plan.proposal.terms);
   QUORATE_TRY(std::vector<OpenCeremony> opened,
               open_ceremonies(client, survey, plans, params.signers));
   const auto lead = [&](std::size_t index) -> CommandResult<Done> {
@@ -163,7 +166,7 @@ CommandResult<Done> sign_first_bundle(Client& client, const Credentials& credent
     if (root.record.purpose != x509::root_purpose) renewal.added.push_back(root.record.root);
   }
   QUORATE_CHECK(renew_bundle(client, renewal));
-  QUORATE_TRY(const home::HeldTrust stored_trust, home::HeldTrust::open(client.home()));
+  QUORATE_TRY(const home::TrustStore stored_trust, home::TrustStore::open(client.home()));
   const auto* const link = stored_trust.newest_bundle();
   QUORATE_INVARIANT(link != nullptr);
   out.bundle_version = link->contents.version;
@@ -191,9 +194,9 @@ CommandResult<Done> write_hand_out(Client& client, const std::string& domain, Se
     return home::write_file(out.files.back().path, text, 0644, home::Existing::replace);
   };
   QUORATE_TRY(const home::Roster written, home::load_roster(client.home().roster()));
-  QUORATE_TRY(const std::string handed,
-              roster::hand_out(written, home::load_learned(client.home(), written),
-                               roster::Retired::left_out));
+  QUORATE_TRY(
+      const std::string handed,
+      home::hand_out(written, home::load_learned(client.home(), written), home::Retired::left_out));
   QUORATE_CHECK(write("roster.toml", "for `quorate join NAME --roster`", handed));
   for (const SetUpRoots::Root& root : out.roots) {
     const UsualRoot& usual = *std::ranges::find(usual_table, root.record.root, &UsualRoot::name);
@@ -210,7 +213,7 @@ CommandResult<Done> write_hand_out(Client& client, const std::string& domain, Se
 
 CommandResult<std::vector<RootParams>> usual_roots(const UsualRootsParams& params,
                                                    const home::Roster& roster) {
-  QUORATE_TRY(const std::string domain, setup::domain_as_typed(params.domain));
+  QUORATE_TRY(const std::string domain, policy::domain_as_typed(params.domain));
   for (const std::string& name : params.without) {
     const auto found = std::ranges::find(usual_table, name, &UsualRoot::name);
     if (found == usual_table.end() || found->is_needed)
@@ -251,19 +254,19 @@ CommandResult<std::vector<RootParams>> usual_roots(const UsualRootsParams& param
 CommandResult<SetUpRoots> set_up_roots(Client& client, UsualRootsParams params) {
   if (!client.options().nodes.empty())
     return usage("--nodes has no meaning here", "choose the members with --members");
-  QUORATE_TRY(const std::string domain, setup::domain_as_typed(params.domain));
+  QUORATE_TRY(const std::string domain, policy::domain_as_typed(params.domain));
   SetUpRoots out;
   out.folder = params.folder.value_or(Path(client.roster().quorum + "-public"));
   if (std::error_code absent;
       std::filesystem::equivalent(out.folder, client.home().folder(), absent))
     return usage("the files to hand out need another folder than the home, which has private keys");
   QUORATE_CHECK(usual_roots(params, client.roster()));
-  QUORATE_TRY(Survey survey, take_survey(client));
+  QUORATE_TRY(QuorumSnapshot survey, take_snapshot(client));
   QUORATE_CHECK(client.learn_roots(survey.answers));
   omit_unsupported_access(client, survey, params);
   // Learning may have changed the roster, and brought certificates to nodes that were behind.
   QUORATE_TRY(const std::vector<RootParams> wanted, usual_roots(params, client.roster()));
-  QUORATE_TRY(survey, take_survey(client));
+  QUORATE_TRY(survey, take_snapshot(client));
   QUORATE_TRY(const Identities members,
               identities_of(client.roster(), wanted.front().members, "--members"));
   QUORATE_CHECK(check_present(client.roster(), survey, members,
@@ -290,12 +293,12 @@ CommandResult<SetUpRoots> set_up_roots(Client& client, UsualRootsParams params) 
   if (!generated.empty()) params.signers.administrator_signatures.clear();  // they were for those
   if (deals) {
     // This brings each node its partners' cards, so that its operator sees their names.
-    QUORATE_TRY(survey, take_survey(client));
+    QUORATE_TRY(survey, take_snapshot(client));
     QUORATE_CHECK(client.learn_roots(survey.answers));
     QUORATE_CHECK(create_missing(client, survey, params, {missing.back()}));
   }
 
-  QUORATE_TRY(survey, take_survey(client));
+  QUORATE_TRY(survey, take_snapshot(client));
   for (const RootParams& root : wanted) {
     QUORATE_TRY(EpochRecord record, client.newest_root(root.name, survey.answers));
     const bool is_new = std::ranges::count(missing, root.name, &RootParams::name) > 0;

@@ -15,7 +15,7 @@ struct UsualRootsParams {
   std::optional<std::uint16_t> threshold;  // none: a majority of the members
   std::vector<std::string> members;        // none: the roster's nodes
   std::vector<std::string> without;        // names of roots to leave out
-  TermsParams terms;                       // of `tls`; its scope has the domain as well
+  CaConstraintParams terms;                // of `tls`; its scope has the domain as well
   std::uint16_t modulus_bits = 3072;
   Signers signers;
   Credentials credentials;  // for the bundle and the lists

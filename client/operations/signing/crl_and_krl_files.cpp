@@ -49,7 +49,7 @@ Bytes longer_lasting(const home::Path& file, const ceremony::EpochRecord& record
   return {own.begin(), own.end()};
 }
 
-statement::RootKeys root_keys(const home::HeldTrust& stored_trust) {
+statement::RootKeys root_keys(const home::TrustStore& stored_trust) {
   statement::RootKeys keys;
   if (!stored_trust.chain() || stored_trust.chain()->links().empty()) return keys;
   for (const statement::TrustRoot& root : stored_trust.chain()->links().back().contents.roots) {
@@ -63,19 +63,23 @@ statement::RootKeys root_keys(const home::HeldTrust& stored_trust) {
 Result<Bytes> build_crl(const home::Home& home, const ceremony::EpochRecord& record,
                         const statement::Statement& statement) {
   QUORATE_TRY(const x509::Issuer issuer, x509::Issuer::of(record.public_key(), record.terms));
-  QUORATE_TRY(const home::HeldTrust stored_trust, home::HeldTrust::open(home));
-  QUORATE_TRY(const auto list,
-              home::read_list(stored_trust.list_of(std::get<statement::Crl>(statement.body).list_root)));
+  QUORATE_TRY(const home::TrustStore stored_trust, home::TrustStore::open(home));
+  QUORATE_TRY(
+      const auto list,
+      home::read_list(stored_trust.list_of(std::get<statement::Crl>(statement.body).list_root)));
   if (!list)
     return fail(Code::field_not_allowed, "there is no revocation list here to make a CRL of");
   QUORATE_TRY(const auto contents, statement::parse_revocation(list->payload));
-  return crl_to_be_signed(statement, issuer, list->payload, stored_trust.folder().batches_of(contents));
+  return crl_to_be_signed(statement, issuer, list->payload,
+                          stored_trust.folder().batches_of(contents));
 }
 
 std::optional<Bytes> current_crl(const home::TrustFolder& folder,
-                                 const ceremony::EpochRecord& record, const home::HeldTrust& stored_trust) {
+                                 const ceremony::EpochRecord& record,
+                                 const home::TrustStore& stored_trust) {
   const auto issuer = x509::Issuer::of(record.public_key(), record.terms);
-  if (!issuer || !stored_trust.lists() || stored_trust.lists()->envelopes().size() != 1) return std::nullopt;
+  if (!issuer || !stored_trust.lists() || stored_trust.lists()->envelopes().size() != 1)
+    return std::nullopt;
   if (!folder.has_crl(record.root)) return std::nullopt;
   const statement::RevocationContents& list = stored_trust.lists()->contents().back();
   auto fields = crl_of(record.root_id(), list, stored_trust.folder().batches_of(list));
@@ -118,14 +122,16 @@ Status write_root_certificate(const home::TrustFolder& folder, const ceremony::E
   const Bytes existing = only_document_in(file, x509::certificate_label);
   const auto read = x509::read_certificate(existing);
   const bool is_own = as_certificate_of(record, existing).has_value();
-  if (home::is_there(file) && !is_own && !(stored_chain && read && read->key == record.public_key())) {
+  if (home::is_there(file) && !is_own &&
+      !(stored_chain && read && read->key == record.public_key())) {
     observer.warn("WARNING: " + display(file) +
                   " holds something other than the certificate of the root " + record.root +
                   ", and is left as it is");
     return Done{};
   }
   const Bytes own = longer_lasting(file, record, der);
-  if (!stored_chain || stored_chain->chain.certificates.empty()) return write_certificate_file(file, own);
+  if (!stored_chain || stored_chain->chain.certificates.empty())
+    return write_certificate_file(file, own);
   const Bytes& real = stored_chain->chain.certificates.front();
   if (!read || !x509::is_self_signed(existing) ||
       x509::can_replace_anchor(real, read->validity.valid_before))
@@ -139,7 +145,7 @@ Status write_root_certificate(const home::TrustFolder& folder, const ceremony::E
 }
 
 Status copy_crls(const FolderCopy& copy, const std::vector<ceremony::EpochRecord>& roots,
-                 const home::HeldTrust& stored_trust, const Observer& observer) {
+                 const home::TrustStore& stored_trust, const Observer& observer) {
   for (const ceremony::EpochRecord& record : roots) {
     if (record.terms.empty()) continue;
     if (const auto chain = chain_in(copy.from, record))
@@ -163,7 +169,7 @@ Status copy_crls(const FolderCopy& copy, const std::vector<ceremony::EpochRecord
 }
 
 Result<Bytes> build_krl(const home::Home& home, const statement::Statement& statement) {
-  QUORATE_TRY(const home::HeldTrust stored_trust, home::HeldTrust::open(home));
+  QUORATE_TRY(const home::TrustStore stored_trust, home::TrustStore::open(home));
   QUORATE_TRY(const auto list, home::read_list(stored_trust.list_of(statement.root_id)));
   if (!list) {
     return fail(Code::field_not_allowed, "there is no revocation list here to make a KRL of");
@@ -171,7 +177,8 @@ Result<Bytes> build_krl(const home::Home& home, const statement::Statement& stat
   return statement::krl_of(statement, list->payload, root_keys(stored_trust));
 }
 
-Result<Bytes> build_krl(const home::HeldTrust& stored_trust, const statement::RevocationContents& list) {
+Result<Bytes> build_krl(const home::TrustStore& stored_trust,
+                        const statement::RevocationContents& list) {
   return statement::krl_of(list, root_keys(stored_trust));
 }
 

@@ -25,7 +25,8 @@ Result<Bytes> build_crl(const home::Home& home, const ceremony::EpochRecord& rec
 // The folder's CRL of this root in DER, if it is that of the one newest list that `stored_trust` follows.
 // Either of the two files is enough.
 std::optional<Bytes> current_crl(const home::TrustFolder& folder,
-                                 const ceremony::EpochRecord& record, const home::HeldTrust& stored_trust);
+                                 const ceremony::EpochRecord& record,
+                                 const home::TrustStore& stored_trust);
 
 // In PEM and in DER. A file that holds this CRL already is not touched. So a second call completes a
 // folder that an interrupted run or an earlier release left with one of them.
@@ -46,7 +47,7 @@ struct FolderCopy {
 };
 // Copies the valid certificates and CRLs of the X.509 roots among `roots`. Files that would not change are not touched.
 Status copy_crls(const FolderCopy& copy, const std::vector<ceremony::EpochRecord>& roots,
-                 const home::HeldTrust& stored_trust, const Observer& observer);
+                 const home::TrustStore& stored_trust, const Observer& observer);
 
 // Builds the KRL from a revocation list. The nodes build the same bytes, so the KRL is never sent.
 
@@ -54,6 +55,7 @@ Status copy_crls(const FolderCopy& copy, const std::vector<ceremony::EpochRecord
 // that the statement names: `field_not_allowed` otherwise, and where a root's key is not known.
 Result<Bytes> build_krl(const home::Home& home, const statement::Statement& statement);
 // A KRL that nobody is to sign, so `list` need not be a list that the nodes hold.
-Result<Bytes> build_krl(const home::HeldTrust& stored_trust, const statement::RevocationContents& list);
+Result<Bytes> build_krl(const home::TrustStore& stored_trust,
+                        const statement::RevocationContents& list);
 
 }  // namespace quorate::operations

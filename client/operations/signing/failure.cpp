@@ -15,17 +15,17 @@ namespace quorate::operations {
 namespace {
 
 // It would refuse any request, and has not judged this one.
-bool is_out_of_order(const coordinator::NodeReport& node) {
+bool is_out_of_order(const signing::NodeReport& node) {
   constexpr std::array faults = {Code::custody_unavailable, Code::ledger_unavailable,
                                  Code::share_missing, Code::rolled_back, Code::clock_behind};
-  return node.conduct == coordinator::Conduct::refused &&
+  return node.conduct == signing::SignerStatus::refused &&
          std::ranges::any_of(faults, [&](Code fault) { return node.code == number(fault); });
 }
 
 // Its release does not know the statement's kind. `unknown_kind` also stands for a root of another
 // purpose, so the words decide. Of a kind that it does not know, a node takes only a small statement.
-bool must_be_upgraded(const coordinator::NodeReport& node) {
-  if (node.conduct != coordinator::Conduct::refused) return false;
+bool must_be_upgraded(const signing::NodeReport& node) {
+  if (node.conduct != signing::SignerStatus::refused) return false;
   if (node.code == number(Code::unknown_kind))
     return node.reason.starts_with(reasons::unknown_kind);
   return node.code == number(Code::too_large) &&
@@ -34,14 +34,14 @@ bool must_be_upgraded(const coordinator::NodeReport& node) {
 }
 
 // Empty unless mending those nodes could be enough.
-std::string advice_on_faults(const coordinator::Report& report) {
+std::string advice_on_faults(const signing::Report& report) {
   std::string names;
   std::size_t possible = 0;
-  for (const coordinator::NodeReport& node : report.nodes) {
+  for (const signing::NodeReport& node : report.nodes) {
     if (is_out_of_order(node)) names += (names.empty() ? "" : ", ") + node.name;
-    if (is_out_of_order(node) || (node.conduct != coordinator::Conduct::refused &&
-                                  node.conduct != coordinator::Conduct::lied &&
-                                  node.conduct != coordinator::Conduct::not_asked))
+    if (is_out_of_order(node) || (node.conduct != signing::SignerStatus::refused &&
+                                  node.conduct != signing::SignerStatus::lied &&
+                                  node.conduct != signing::SignerStatus::not_asked))
       ++possible;
   }
   if (names.empty() || possible < report.threshold) return "";
@@ -50,11 +50,11 @@ std::string advice_on_faults(const coordinator::Report& report) {
          "give the same command again";
 }
 
-std::string advice_on_refusals(const coordinator::Report& report) {
+std::string advice_on_refusals(const signing::Report& report) {
   if (std::string advice = advice_on_faults(report); !advice.empty()) return advice;
   std::uint32_t code = 0;
-  for (const coordinator::NodeReport& node : report.nodes) {
-    if (node.conduct == coordinator::Conduct::refused && !is_out_of_order(node) &&
+  for (const signing::NodeReport& node : report.nodes) {
+    if (node.conduct == signing::SignerStatus::refused && !is_out_of_order(node) &&
         !must_be_upgraded(node))
       code = node.code;
   }
@@ -108,26 +108,26 @@ std::string advice_on_refusals(const coordinator::Report& report) {
   return "`quorate status` shows which nodes answer, and what is wrong";
 }
 
-bool misses_approvals(const coordinator::NodeReport& node) {
-  return node.conduct == coordinator::Conduct::refused &&
+bool misses_approvals(const signing::NodeReport& node) {
+  return node.conduct == signing::SignerStatus::refused &&
          node.code == number(Code::approval_missing);
 }
 
-CommandError error_of(const coordinator::Report& report) {
-  if (report.outcome == coordinator::Outcome::refused)
+CommandError error_of(const signing::Report& report) {
+  if (report.outcome == signing::Outcome::refused)
     return {Exit::refused, "refused", report.summary(), advice_on_refusals(report)};
   return {Exit::too_few, std::string(name(Code::too_few_nodes)), report.summary(),
           "start the nodes that are missing, or ask their operators; `quorate status` shows them"};
 }
 
 // In the place of other advice if nothing else stands in the way, else in front of it.
-void advise_upgrade(const coordinator::Report& report, CommandError& error) {
+void advise_upgrade(const signing::Report& report, CommandError& error) {
   std::vector<std::string> names;
   bool is_enough = true;
-  for (const coordinator::NodeReport& node : report.nodes) {
+  for (const signing::NodeReport& node : report.nodes) {
     if (must_be_upgraded(node)) {
       names.push_back(node.name);
-    } else if (node.conduct != coordinator::Conduct::answered) {
+    } else if (node.conduct != signing::SignerStatus::answered) {
       is_enough = false;
     }
   }
@@ -137,7 +137,7 @@ void advise_upgrade(const coordinator::Report& report, CommandError& error) {
                (is_enough ? "" : "; also, " + error.next);
 }
 
-bool is_anybody_not_pinned(const driver::NodeConnections& quorum) {
+bool is_anybody_not_pinned(const rpc::NodeConnections& quorum) {
   return std::ranges::any_of(quorum.links(), [](const auto& link) {
     return link->problem() && link->problem()->code == Code::not_pinned && !link->rejection();
   });
@@ -145,25 +145,24 @@ bool is_anybody_not_pinned(const driver::NodeConnections& quorum) {
 
 constexpr std::chrono::seconds certificate_timeout(2);
 
-std::vector<driver::Link*> links_of(driver::NodeConnections& quorum,
-                                    const ceremony::EpochRecord& record,
-                                    const std::set<frost::Identifier>& members) {
-  std::vector<driver::Link*> links;
+std::vector<rpc::Link*> links_of(rpc::NodeConnections& quorum, const ceremony::EpochRecord& record,
+                                 const std::set<frost::Identifier>& members) {
+  std::vector<rpc::Link*> links;
   for (const ceremony::Member& member : record.members.members) {
-    driver::Link* const link = quorum.find(member.identity);
+    rpc::Link* const link = quorum.find(member.identity);
     if (link != nullptr && members.contains(member.index)) links.push_back(link);
   }
   return links;
 }
 
-std::optional<ceremony::Certificate> certificate_of(Client& client,
-                                                    const ceremony::EpochRecord& record,
-                                                    const std::set<frost::Identifier>& honest) {
-  Result<ceremony::Certificate> stored = client.known_roots().certificate(record);
+std::optional<ceremony::SignedTranscript> certificate_of(
+    Client& client, const ceremony::EpochRecord& record,
+    const std::set<frost::Identifier>& honest) {
+  Result<ceremony::SignedTranscript> stored = client.known_roots().certificate(record);
   if (stored) return *std::move(stored);
-  const CommandResult<driver::NodeConnections*> quorum = client.quorum();
+  const CommandResult<rpc::NodeConnections*> quorum = client.quorum();
   if (!quorum) return std::nullopt;
-  Result<ceremony::Certificate> fetched = driver::fetch_certificate(
+  Result<ceremony::SignedTranscript> fetched = rpc::fetch_certificate(
       **quorum, links_of(**quorum, record, honest), record, certificate_timeout);
   if (!fetched) return std::nullopt;
   // Kept for the next time; the evidence does not need that.
@@ -175,9 +174,9 @@ std::optional<ceremony::Certificate> certificate_of(Client& client,
 
 }  // namespace
 
-NodeOutcome node_outcome(const coordinator::NodeReport& node) {
-  std::string code(coordinator::name(node.conduct));
-  if (node.conduct == coordinator::Conduct::refused) {
+NodeOutcome node_outcome(const signing::NodeReport& node) {
+  std::string code(signing::name(node.conduct));
+  if (node.conduct == signing::SignerStatus::refused) {
     const std::optional<Code> known = code_of_number(node.code);
     code = known ? std::string(name(*known)) : "code " + std::to_string(node.code);
   }
@@ -186,30 +185,29 @@ NodeOutcome node_outcome(const coordinator::NodeReport& node) {
   return {node.name, std::move(code), reason, node.verdict};
 }
 
-bool is_short_of_approvals(const coordinator::Report& report) {
+bool is_short_of_approvals(const signing::Report& report) {
   const auto against = std::ranges::count_if(report.nodes, [](const auto& node) {
-    return (node.conduct == coordinator::Conduct::refused && !misses_approvals(node)) ||
-           node.conduct == coordinator::Conduct::lied;
+    return (node.conduct == signing::SignerStatus::refused && !misses_approvals(node)) ||
+           node.conduct == signing::SignerStatus::lied;
   });
   return std::ranges::any_of(report.nodes, misses_approvals) &&
          std::ssize(report.nodes) - against >= report.threshold;
 }
 
 CommandError explain_failure(const Client& client, const ceremony::EpochRecord& record,
-                             const driver::NodeConnections& quorum,
-                             const coordinator::Report& report) {
+                             const rpc::NodeConnections& quorum, const signing::Report& report) {
   CommandError out = error_of(report);
   advise_upgrade(report, out);
-  for (const coordinator::NodeReport& node : report.nodes) {
+  for (const signing::NodeReport& node : report.nodes) {
     out.nodes.push_back(node_outcome(node));
     // The coordinator knows the names of only those nodes that it may ask.
     const ceremony::Member* const member = record.members.find(node.node);
-    if (node.conduct == coordinator::Conduct::not_asked && member != nullptr)
+    if (node.conduct == signing::SignerStatus::not_asked && member != nullptr)
       out.nodes.back().node = node_name(client.roster(), member->identity);
   }
-  const auto is_missing = [](const coordinator::NodeReport& node) {
-    return node.conduct != coordinator::Conduct::answered &&
-           node.conduct != coordinator::Conduct::refused &&
+  const auto is_missing = [](const signing::NodeReport& node) {
+    return node.conduct != signing::SignerStatus::answered &&
+           node.conduct != signing::SignerStatus::refused &&
            !reasons::has(node.reason, reasons::unknown_client);
   };
   if (out.exit == Exit::too_few && std::ranges::none_of(report.nodes, is_missing))
@@ -247,14 +245,14 @@ std::set<frost::Identifier> blamed_members(const Client& client,
 }
 
 std::map<std::string, Path> keep_evidence(Client& client, const ceremony::EpochRecord& record,
-                                          const std::vector<coordinator::NodeReport>& nodes,
+                                          const std::vector<signing::NodeReport>& nodes,
                                           const std::set<frost::Identifier>& honest,
-                                          std::optional<ceremony::Certificate> certificate) {
+                                          std::optional<ceremony::SignedTranscript> certificate) {
   std::map<std::string, Path> files;
-  for (const coordinator::NodeReport& node : nodes) {
+  for (const signing::NodeReport& node : nodes) {
     if (!node.evidence) continue;
     if (!certificate) certificate = certificate_of(client, record, honest);
-    blame::WrongPartial evidence = *node.evidence;
+    ceremony::WrongPartial evidence = *node.evidence;
     evidence.certificate = certificate;
     const Result<Path> saved_path = home::Blames(client.home()).keep(evidence);
     if (!saved_path) {

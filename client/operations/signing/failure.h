@@ -10,14 +10,13 @@
 
 namespace quorate::operations {
 
-NodeOutcome node_outcome(const coordinator::NodeReport& node);
+NodeOutcome node_outcome(const signing::NodeReport& node);
 
 // Whether only approvals are missing: with them, enough nodes may sign.
-bool is_short_of_approvals(const coordinator::Report& report);
+bool is_short_of_approvals(const signing::Report& report);
 
 CommandError explain_failure(const Client& client, const ceremony::EpochRecord& record,
-                             const driver::NodeConnections& quorum,
-                             const coordinator::Report& report);
+                             const rpc::NodeConnections& quorum, const signing::Report& report);
 
 // The proofs against nodes that lied to this client.
 
@@ -29,9 +28,9 @@ std::set<frost::Identifier> blamed_members(const Client& client,
 // Stores the proof against each node that lied, and returns the files by node name. Others need the
 // ceremony certificate to check it: the one given, the home's, or one from the nodes in `honest`.
 std::map<std::string, Path> keep_evidence(Client& client, const ceremony::EpochRecord& record,
-                                          const std::vector<coordinator::NodeReport>& nodes,
+                                          const std::vector<signing::NodeReport>& nodes,
                                           const std::set<frost::Identifier>& honest,
-                                          std::optional<ceremony::Certificate> certificate);
+                                          std::optional<ceremony::SignedTranscript> certificate);
 
 // The files of every node that is blamed, by its name.
 using BlameFiles = std::map<std::string, std::vector<Path>>;

@@ -68,7 +68,7 @@ std::string taken_out(std::string text) {
   return text;
 }
 
-std::string fill_places(std::string command, const std::string& nonce) {
+std::string fill_placeholders(std::string command, const std::string& nonce) {
   const auto fill = [&command](std::string_view placeholder, const std::string& value) {
     for (std::size_t at = command.find(placeholder); at != std::string::npos;
          at = command.find(placeholder, at + value.size())) {
@@ -81,8 +81,7 @@ std::string fill_places(std::string command, const std::string& nonce) {
 }
 
 std::vector<std::string> environment_for(const std::string& nonce) {
-  std::vector<std::string> out =
-      process::environment_without({"QUORATE_AUDIENCE", "QUORATE_NONCE"});
+  std::vector<std::string> out = os::environment_without({"QUORATE_AUDIENCE", "QUORATE_NONCE"});
   out.push_back("QUORATE_AUDIENCE=" + statement::token_audience(nonce));
   out.push_back("QUORATE_NONCE=" + nonce);
   return out;
@@ -95,10 +94,10 @@ Unexpected<CommandError> failed(const std::string& how) {
 // 0, or why it did not start.
 int start_shell(const std::string& command, const std::string& nonce, const OpenFile& output,
                 pid_t& child) {
-  process::Spawning spawning;
+  os::Spawning spawning;
   spawning.give_no_input();
   spawning.give(output, STDOUT_FILENO);
-  return spawning.run_shell(fill_places(command, nonce), environment_for(nonce), child);
+  return spawning.run_shell(fill_placeholders(command, nonce), environment_for(nonce), child);
 }
 
 }  // namespace
@@ -147,15 +146,15 @@ CommandResult<std::string> read_token(const TokenSource& source, const std::stri
                next);
 }
 
-CommandResult<request::Evidence> read_token(const TokenSource& source,
-                                            const statement::Statement& statement) {
+CommandResult<statement::Evidence> read_token(const TokenSource& source,
+                                              const statement::Statement& statement) {
   QUORATE_TRY(
       const std::string token,
       read_token(source, statement::token_nonce(statement),
                  "get an ID token with the nonce that `quorate request nonce FILE` prints, or, in "
                  "a CI job, with the audience that `quorate request audience FILE` prints"));
   const ByteView bytes = bytes_of(token);
-  return request::Evidence{request::oidc, Bytes(bytes.begin(), bytes.end())};
+  return statement::Evidence{statement::oidc_evidence, Bytes(bytes.begin(), bytes.end())};
 }
 
 CommandResult<std::string> run_token_command(const std::string& command, const std::string& nonce) {
@@ -168,7 +167,7 @@ CommandResult<std::string> run_token_command(const std::string& command, const s
   Result<std::string> output =
       read_all(pipe->reading, "the output of --token-command", token_source_limit);
   pipe->reading.close_now();  // a command that writes without end ends here
-  const int status = process::wait_for(child).value_or(0);
+  const int status = os::wait_for(child).value_or(0);
   if (!output) return usage(output.error().message);
   if (!WIFEXITED(status)) return failed("was ended by a signal");
   if (WEXITSTATUS(status) != 0) {

@@ -28,7 +28,7 @@ struct TokenClaims {
 };
 
 // The most that a file or a command may give: the ID token may be inside a provider's whole answer.
-inline constexpr std::size_t token_source_limit = 4 * request::token_limit;
+inline constexpr std::size_t token_source_limit = 4 * statement::token_limit;
 
 // Where an ID token comes from: --token, --token-command, the caller's own function, or nowhere.
 struct TokenSource {
@@ -47,8 +47,8 @@ std::optional<TokenClaims> claims_of(std::string_view token);
 
 // Takes a bare ID token, or a provider's JSON answer with `value` or `id_token`. Fails with `usage`
 // if it is not bound to the statement.
-CommandResult<request::Evidence> read_token(const TokenSource& source,
-                                            const statement::Statement& statement);
+CommandResult<statement::Evidence> read_token(const TokenSource& source,
+                                              const statement::Statement& statement);
 // The same for a given nonce. `next` tells the user how to get an ID token that has it.
 CommandResult<std::string> read_token(const TokenSource& source, const std::string& nonce,
                                       const std::string& next);

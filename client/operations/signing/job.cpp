@@ -25,7 +25,8 @@ CommandResult<Signed> finish_job(const Client& client, const ceremony::EpochReco
                                  const SigningJob& job, CommandResult<Signature> outcome) {
   if (job.finish) {
     CommandResult<Signed> result = job.finish(std::move(outcome));
-    if (result) result->statement = job.statement;  // its life may have changed since `finish` was made
+    if (result)
+      result->statement = job.statement;  // its life may have changed since `finish` was made
     return result;
   }
   QUORATE_TRY(const Signature signature, std::move(outcome));
@@ -37,9 +38,9 @@ CommandResult<Signed> finish_job(const Client& client, const ceremony::EpochReco
 
 // Gives jobs the life that request_signature.h describes. A home without a name is an older one, whose
 // scripts count on the hour, unless they wait.
-class JobLife {
+class JobLifetime {
  public:
-  JobLife(const Client& client, const RequestParams& params)
+  JobLifetime(const Client& client, const RequestParams& params)
       : home_(client.home()),
         params_(params),
         // An ID token in a file is good for one request, and a recording is of one attempt.
@@ -51,19 +52,21 @@ class JobLife {
     if (!is_ours_) return;
     statement::Statement& statement = job.statement;
     // What is remembered may be of another profile of the root, and whoever waits needs the day.
-    if (allowed_s_ == 0) allowed_s_ = params_.waits ? saved_life_s : remembered_life(home_, statement);
-    statement.not_after = statement.not_before + life_for_approvals(statement, allowed_s_);
+    if (allowed_s_ == 0)
+      allowed_s_ = params_.waits ? saved_life_s : remembered_request_lifetime(home_, statement);
+    statement.not_after = statement.not_before + lifetime_for_approvals(statement, allowed_s_);
   }
 
   // Whether the job was refused for its life, so that set() now gives a shorter one.
   bool shorten(const SigningJob& job, const CommandResult<Signature>& outcome) {
     if (!is_ours_ || outcome) return false;
     const statement::Statement& statement = job.statement;
-    const auto lifetime_s = shorter_life(outcome.error(), statement.not_after - statement.not_before);
+    const auto lifetime_s =
+        shorter_lifetime(outcome.error(), statement.not_after - statement.not_before);
     if (!lifetime_s) return false;
     // The nodes' word is tried once, and then the hour.
-    allowed_s_ = std::exchange(was_shortened_, true) ? usual_life_s : *lifetime_s;
-    remember_life(home_, statement, allowed_s_);
+    allowed_s_ = std::exchange(was_shortened_, true) ? default_lifetime_s : *lifetime_s;
+    remember_request_lifetime(home_, statement, allowed_s_);
     return true;
   }
 
@@ -78,7 +81,7 @@ class JobLife {
 CommandResult<Signature> sign_job(Client& client, const ceremony::EpochRecord& record,
                                   const RequestParams& params, const SigningJob& job) {
   if (!params.looks_for_successor) return sign(client, record, job.statement, params.credentials);
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
   SuccessorQuery query(client, *quorum, record);
   return sign(client, record, job.statement, params.credentials, [&]() -> CommandResult<Done> {
     if (!query.finish()) return Done{};
@@ -88,20 +91,20 @@ CommandResult<Signature> sign_job(Client& client, const ceremony::EpochRecord& r
 
 CommandResult<Signature> send_prepared(Client& client, const ceremony::EpochRecord& record,
                                        const TokenSource& token, const SigningJob& job,
-                                       request::Request& request) {
+                                       statement::Request& request) {
   if (token) QUORATE_CHECK(add_evidence(client, job.statement, {.token = token}, request));
   return sign(client, record, job.statement, request, std::nullopt);
 }
 
 // One request for each job, all signed by one run of ssh-keygen.
-CommandResult<std::vector<request::Request>> requests_for(const Client& client,
-                                                          const Credentials& credentials,
-                                                          std::span<SigningJob> jobs,
-                                                          JobLife& lifetime) {
-  std::vector<request::Request> requests;
+CommandResult<std::vector<statement::Request>> requests_for(const Client& client,
+                                                            const Credentials& credentials,
+                                                            std::span<SigningJob> jobs,
+                                                            JobLifetime& lifetime) {
+  std::vector<statement::Request> requests;
   for (SigningJob& job : jobs) {
     lifetime.set(job);
-    QUORATE_TRY(request::Request request,
+    QUORATE_TRY(statement::Request request,
                 make_request(client, job.statement, {.is_left_out = true}));
     requests.push_back(std::move(request));
   }
@@ -151,10 +154,11 @@ CommandResult<SigningResult> sign_or_save(Client& client, const ceremony::EpochR
   QUORATE_CHECK(check_waiting(client, params));
   if (params.save) {
     QUORATE_CHECK(check_target(*params.save, params.overwrite()));
-    QUORATE_TRY(request::Request request, make_request(client, job.statement, params.credentials));
+    QUORATE_TRY(statement::Request request,
+                make_request(client, job.statement, params.credentials));
     return save_request({std::move(request), *params.save}, params.overwrite());
   }
-  JobLife lifetime(client, params);
+  JobLifetime lifetime(client, params);
   SigningJob timed = job;
   for (;;) {
     lifetime.set(timed);
@@ -174,7 +178,7 @@ CommandResult<SigningResult> sign_or_save(Client& client, const ceremony::EpochR
 
 CommandResult<Signed> sign_prepared(Client& client, const ceremony::EpochRecord& record,
                                     const TokenSource& token, const SigningJob& job,
-                                    request::Request& request) {
+                                    statement::Request& request) {
   return finish_job(client, record, job, send_prepared(client, record, token, job, request));
 }
 
@@ -221,7 +225,7 @@ CommandResult<SigningResult> sign_several(Client& client, const ceremony::EpochR
   std::vector<std::size_t> indexes;  // of their files
   for (std::size_t index = 0; index < several.files.size(); ++index) {
     CommandResult<SigningJob> job = several.prepare(several.files[index]);
-    const CommandResult<request::Request> trial =
+    const CommandResult<statement::Request> trial =
         job ? make_request(client, job->statement, {.is_left_out = true}) : Unexpected(job.error());
     if (!trial) {
       conclude(index, Unexpected(trial.error()));
@@ -231,13 +235,13 @@ CommandResult<SigningResult> sign_several(Client& client, const ceremony::EpochR
     indexes.push_back(index);
   }
 
-  JobLife lifetime(client, params);
+  JobLifetime lifetime(client, params);
   std::vector<std::pair<std::size_t, CommandError>> waiting;
   // If a life is refused, the requests from there on are made again.
   for (std::size_t i = 0; i < jobs.size();) {
-    QUORATE_TRY(std::vector<request::Request> requests,
+    QUORATE_TRY(std::vector<statement::Request> requests,
                 requests_for(client, credentials, std::span(jobs).subspan(i), lifetime));
-    for (request::Request& request : requests) {
+    for (statement::Request& request : requests) {
       const SigningJob& job = jobs[i];
       CommandResult<Signature> outcome =
           send_prepared(client, record, credentials.token, job, request);
@@ -323,12 +327,13 @@ CommandResult<Done> write_public_file(std::string_view text, const Path& path,
 CommandResult<Signed> write_out(const Observer& observer, Signed result, Overwrite overwrite) {
   note_others(observer, result.signature);
   if (is_crl(result.statement.kind) && result.target.extension() == ".der") {
-    const Bytes der =
-        x509::assemble(result.signature.to_be_signed, result.record.public_key(), result.signature.bytes);
+    const Bytes der = x509::assemble(result.signature.to_be_signed, result.record.public_key(),
+                                     result.signature.bytes);
     QUORATE_CHECK(write_public_file(text_of(der), result.target, overwrite));
     return result;
   }
-  if (result.target != "-") QUORATE_CHECK(write_public_file(result.artifact, result.target, overwrite));
+  if (result.target != "-")
+    QUORATE_CHECK(write_public_file(result.artifact, result.target, overwrite));
   return result;
 }
 
@@ -338,22 +343,22 @@ CommandResult<SavedRequest> save_request(SavedRequest saved, Overwrite overwrite
   return saved;
 }
 
-struct SuccessorQuery::Asking {
-  std::optional<driver::Answers> answers;
-  std::optional<driver::Round> round;
+struct SuccessorQuery::InFlight {
+  std::optional<rpc::Answers> answers;
+  std::optional<rpc::Round> round;
 };
 
-SuccessorQuery::SuccessorQuery(Client& client, driver::NodeConnections& quorum,
+SuccessorQuery::SuccessorQuery(Client& client, rpc::NodeConnections& quorum,
                                const ceremony::EpochRecord& root)
-    : client_(client), quorum_(quorum), root_(root), asking_(std::make_unique<Asking>()) {
-  std::vector<driver::Question> questions = driver::describe_questions(quorum);
+    : client_(client), quorum_(quorum), root_(root), asking_(std::make_unique<InFlight>()) {
+  std::vector<rpc::Question> questions = rpc::describe_questions(quorum);
   // Among so many answers is one of any threshold of members, so slower nodes are not waited for.
   const std::size_t enough =
       questions.size() + 1 - std::min<std::size_t>(questions.size(), root.members.threshold);
   asking_->round.emplace(
       quorum, std::move(questions),
-      driver::Round::Terms{client.options().timeout(), driver::WaitPolicy::first_failure, enough},
-      [this](driver::Answers answers) { asking_->answers = std::move(answers); });
+      rpc::Round::Options{client.options().timeout(), rpc::WaitPolicy::first_failure, enough},
+      [this](rpc::Answers answers) { asking_->answers = std::move(answers); });
 }
 
 SuccessorQuery::~SuccessorQuery() = default;
@@ -361,14 +366,15 @@ SuccessorQuery::~SuccessorQuery() = default;
 std::optional<ceremony::EpochRecord> SuccessorQuery::finish() {
   quorum_.run_until([&] { return asking_->answers.has_value(); });
   asking_->round.reset();
-  const auto says_moved = [&](const driver::NodeDescription& response) {
+  const auto says_moved = [&](const rpc::NodeDescription& response) {
     return response.description && response.description->details &&
-           std::ranges::any_of(response.description->details->successors, [&](const auto& successor) {
-             return successor.root == root_.root && successor.renewals_from != 0 &&
-                    successor.renewals_from <= now_s();
-           });
+           std::ranges::any_of(
+               response.description->details->successors, [&](const auto& successor) {
+                 return successor.root == root_.root && successor.renewals_from != 0 &&
+                        successor.renewals_from <= now_s();
+               });
   };
-  if (std::ranges::none_of(driver::descriptions(quorum_, *asking_->answers), says_moved))
+  if (std::ranges::none_of(rpc::descriptions(quorum_, *asking_->answers), says_moved))
     return std::nullopt;
   auto successor = agreed_successor(client_, root_);
   if (successor) return *std::move(successor);
@@ -395,7 +401,7 @@ CommandResult<Exit> with_root(Client& client, statement::Kind kind, RequestParam
     CommandResult<Exit> ended = run(looking);
     if (ended || ended.error().code != root_replaced) return ended;
   }
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
   const std::optional<ceremony::EpochRecord> next = SuccessorQuery(client, *quorum, old).finish();
   if (!next) return run(request);
 

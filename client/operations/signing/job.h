@@ -43,7 +43,7 @@ struct Signed {
 CommandResult<Signed> write_out(const Observer& observer, Signed result, Overwrite overwrite);
 
 struct SavedRequest {
-  request::Request request;
+  statement::Request request;
   Path target;
 };
 CommandResult<SavedRequest> save_request(SavedRequest saved, Overwrite overwrite);
@@ -97,7 +97,7 @@ CommandResult<SigningResult> sign_or_save(Client& client, const ceremony::EpochR
 // it may expire within minutes.
 CommandResult<Signed> sign_prepared(Client& client, const ceremony::EpochRecord& record,
                                     const TokenSource& token, const SigningJob& job,
-                                    request::Request& request);
+                                    statement::Request& request);
 
 // The first option in use that works for only one file, or nothing. `output` is "-o" or the like, if given.
 std::string option_for_one_file(const Client& client, const RequestParams& params,
@@ -142,9 +142,8 @@ bool is_refused_by_root(const CommandError& error);
 // arrive together with their commitments.
 class SuccessorQuery {
  public:
-  // Nothing but a driver::Signing may use the connections until finish().
-  SuccessorQuery(Client& client, driver::NodeConnections& quorum,
-                 const ceremony::EpochRecord& root);
+  // Nothing but a rpc::Signing may use the connections until finish().
+  SuccessorQuery(Client& client, rpc::NodeConnections& quorum, const ceremony::EpochRecord& root);
   SuccessorQuery(const SuccessorQuery&) = delete;
   SuccessorQuery& operator=(const SuccessorQuery&) = delete;
   ~SuccessorQuery();
@@ -153,11 +152,11 @@ class SuccessorQuery {
   std::optional<ceremony::EpochRecord> finish();
 
  private:
-  struct Asking;
+  struct InFlight;
   Client& client_;
-  driver::NodeConnections& quorum_;
+  rpc::NodeConnections& quorum_;
   const ceremony::EpochRecord& root_;
-  std::unique_ptr<Asking> asking_;
+  std::unique_ptr<InFlight> asking_;
 };
 
 // What sign_or_save() fails with, before it has sent anything, if it finds the root replaced.

@@ -32,7 +32,7 @@ std::string advice_on_approvers(const Client& client, const CommandError& refusa
     return std::string("too few people can approve it: ") +
            (client.followed_root() ? "the operators add one with `quorate admit"
                                    : "each operator adds one with `quorate-node admit DIR") +
-           " NAME.card --group " + (layout::is_name(group) ? group : "GROUP") + "`";
+           " NAME.card --group " + (encoding::is_name(group) ? group : "GROUP") + "`";
   }
   return {};
 }
@@ -53,7 +53,7 @@ bool has_code_of(const NodeOutcome& node, std::span<const Code> codes) {
 }
 
 // A revoked approver gets the same code as a revoked requester.
-bool asks_for_approvals(const NodeOutcome& node) {
+bool requires_approvals(const NodeOutcome& node) {
   return has_code_of(node, approval_codes) ||
          (node.code == name(Code::revoked) && node.reason.starts_with(reasons::of_an_approval));
 }
@@ -62,10 +62,10 @@ bool asks_for_approvals(const NodeOutcome& node) {
 bool is_final(const CommandError& error, const ceremony::EpochRecord& root) {
   if (error.nodes.empty()) return true;  // it failed here, and not at the nodes
   const auto against = std::ranges::count_if(error.nodes, [](const NodeOutcome& node) {
-    using enum coordinator::Conduct;
-    const auto is = [&](auto conduct) { return node.code == coordinator::name(conduct); };
+    using enum signing::SignerStatus;
+    const auto is = [&](auto conduct) { return node.code == signing::name(conduct); };
     return !std::ranges::any_of(std::array{answered, silent, unreachable, unstable}, is) &&
-           !asks_for_approvals(node) && !has_code_of(node, passing_codes);
+           !requires_approvals(node) && !has_code_of(node, passing_codes);
   });
   return std::ssize(root.members.members) - against < root.members.threshold;
 }
@@ -78,8 +78,8 @@ Path target_file(Path request_file) { return request_file.replace_extension(".ta
 
 class Wait {
  public:
-  Wait(Client& client, driver::NodeConnections& quorum, Inboxes inboxes,
-       const statement::Statement& statement, Path file, request::Request request)
+  Wait(Client& client, rpc::NodeConnections& quorum, Inboxes inboxes,
+       const statement::Statement& statement, Path file, statement::Request request)
       : client_(client),
         quorum_(quorum),
         inboxes_(std::move(inboxes)),
@@ -90,14 +90,14 @@ class Wait {
         end_s_(std::min(statement.not_after, certificate_end(statement).value_or(UINT64_MAX))) {}
 
   CommandResult<Signature> run(const ceremony::EpochRecord& record, const CommandError& refusal) {
-    const std::uint64_t begin_ms = driver::NodeConnections::now_ms();
+    const std::uint64_t begin_ms = rpc::NodeConnections::now_ms();
     for (bool is_first = true; now_s() < end_s_; is_first = false) {
       const ceremony::EpochRecord root = quorum_.newest(record);
       const InboxAnswers answers = look(root);
-      const std::vector<inbox::Held> copies = held_by_members(answers, root, id_);
-      const inbox::Summary summary = inbox::summarize(copies, root.members.threshold);
+      const std::vector<signing::PendingEntry> copies = stored_by_members(answers, root, id_);
+      const signing::PendingSummary summary = signing::summarize(copies, root.members.threshold);
       if (is_first) announce(root, summary, refusal);
-      tell_news(summary);
+      report_updates(summary);
       const bool has_more_in_file = read_file_again();
       const bool has_more = inboxes_.collect(root, copies, offers_, request_) || has_more_in_file;
       if (has_more || (is_worth_sending(root, answers, summary) && take_turn(sendings_, ""))) {
@@ -107,9 +107,9 @@ class Wait {
       if (summary.is_hopeless) return declined(summary);
       remind(root, answers);
       const std::uint64_t pause_ms =
-          inbox::poll_pause_ms(driver::NodeConnections::now_ms() - begin_ms);
+          signing::poll_pause_ms(rpc::NodeConnections::now_ms() - begin_ms);
       const std::uint64_t left_ms = (end_s_ - std::min(end_s_, now_s())) * 1000;
-      quorum_.run_for(driver::Milliseconds(std::min(pause_ms, left_ms)));
+      quorum_.run_for(rpc::Milliseconds(std::min(pause_ms, left_ms)));
     }
     return command_error(
         {Code::expired,
@@ -119,25 +119,25 @@ class Wait {
   }
 
  private:
-  static bool take_turn(inbox::Pauses& pauses, const std::string& node) {
-    return pauses.take_turn(node, driver::NodeConnections::now_ms());
+  static bool take_turn(signing::Pauses& pauses, const std::string& node) {
+    return pauses.take_turn(node, rpc::NodeConnections::now_ms());
   }
 
   // A node that was away has not said yet whether it has an inbox.
   InboxAnswers look(const ceremony::EpochRecord& root) {
-    const auto is_back = [&](const driver::NodeDescription& response) {
-      const driver::Link* const link = quorum_.find(response.node.identity);
+    const auto is_back = [&](const rpc::NodeDescription& response) {
+      const rpc::Link* const link = quorum_.find(response.node.identity);
       return !response.description && link != nullptr && !link->problem();
     };
     if (std::ranges::any_of(inboxes_.described(), is_back) && take_turn(descriptions_, ""))
       inboxes_.describe_again();
-    return inboxes_.ask_members(root, ask_about(id_));
+    return inboxes_.call_members(root, inbox_call_for(id_));
   }
 
-  void announce(const ceremony::EpochRecord& root, const inbox::Summary& summary,
+  void announce(const ceremony::EpochRecord& root, const signing::PendingSummary& summary,
                 const CommandError& refusal) const {
     const Observer& observer = client_.observer();
-    const std::string id = inbox::short_id(id_);
+    const std::string id = signing::short_id(id_);
     observer.note("request " + id + " waits for approvals until " + until(end_s_));
     if (summary.may_approve.empty()) {
       for (const NodeOutcome& node : refusal.nodes)
@@ -148,8 +148,9 @@ class Wait {
     const std::string approvers =
         summary.may_approve.empty() ? "the approvers" : enumerated(summary.may_approve, " or ");
     const bool is_by_file = inboxes_.are_too_old(root);
-    const std::string file = shell_word(file_.string());
-    observer.note("  " + approvers + " can approve it with: quorate approve " + (is_by_file ? file : id));
+    const std::string file = shell_argument(file_.string());
+    observer.note("  " + approvers + " can approve it with: quorate approve " +
+                  (is_by_file ? file : id));
     if (is_by_file)
       observer.note(
           "  the nodes run an older release and pass no approvals on: send that file to the "
@@ -161,29 +162,29 @@ class Wait {
                   (file_ == pending_file(client_, request_) ? id : file) + "` finishes it later");
   }
 
-  void tell_once(const std::string& line) {
+  void report_once(const std::string& line) {
     if (told_.insert(line).second) client_.observer().note(line);
   }
 
-  void tell_news(const inbox::Summary& summary) {
-    for (const std::string& person : summary.approved_by) tell_once(person + " approved");
+  void report_updates(const signing::PendingSummary& summary) {
+    for (const std::string& person : summary.approved_by) report_once(person + " approved");
     for (const auto& [person, reason] : summary.declined)
-      tell_once(person + " declined" + (reason.empty() ? "" : ": " + reason));
+      report_once(person + " declined" + (reason.empty() ? "" : ": " + reason));
   }
 
   bool read_file_again() {
-    const Result<request::Request> saved = home::read_request(file_);
-    return saved && inbox::add_approvals(request_, saved->evidence, now_s());
+    const Result<statement::Request> saved = home::read_request(file_);
+    return saved && signing::add_approvals(request_, saved->evidence, now_s());
   }
 
   // Only an attempt to sign tells whether the nodes' refusals are final.
   bool is_worth_sending(const ceremony::EpochRecord& root, const InboxAnswers& answers,
-                        const inbox::Summary& summary) const {
-    const auto refusing = std::ranges::count_if(answers, [](const driver::NodeInbox& answer) {
+                        const signing::PendingSummary& summary) const {
+    const auto refusing = std::ranges::count_if(answers, [](const rpc::NodeInbox& answer) {
       return !answer.pending_requests && !is_unanswered(answer.pending_requests.error()) &&
              answer.pending_requests.error().code != Code::unknown_kind;
     });
-    return is_unsent_ || summary.state != inbox::State::waiting ||
+    return is_unsent_ || summary.state != wire::PendingState::waiting ||
            std::ssize(root.members.members) - refusing < root.members.threshold;
   }
 
@@ -193,14 +194,14 @@ class Wait {
     keep_approvals(client_, file_, request_);
     is_unsent_ = signature.error().code != "pending";
     if (is_unsent_)
-      tell_once("not signed yet, and it will be sent again: " + signature.error().what);
+      report_once("not signed yet, and it will be sent again: " + signature.error().what);
     return signature;
   }
 
   // A node that was away, or has dropped the request, does not list it.
   void remind(const ceremony::EpochRecord& root, const InboxAnswers& answers) {
     std::vector<std::string> nodes;
-    for (const driver::NodeInbox& answer : answers) {
+    for (const rpc::NodeInbox& answer : answers) {
       if (answer.pending_requests && answer.pending_requests->empty() &&
           take_turn(reminders_, answer.node.name))
         nodes.push_back(answer.node.name);
@@ -208,9 +209,9 @@ class Wait {
     if (!nodes.empty()) inboxes_.bring_all(root, request_, nodes);
   }
 
-  static Unexpected<CommandError> declined(const inbox::Summary& summary) {
+  static Unexpected<CommandError> declined(const signing::PendingSummary& summary) {
     std::vector<std::string> people;
-    for (const inbox::Declined& refusal : summary.declined) people.push_back(refusal.person);
+    for (const wire::Declined& refusal : summary.declined) people.push_back(refusal.person);
     if (people.empty())
       return rejection("declined", "the nodes know nobody who could approve this request",
                        "ask their operators to admit an approver");
@@ -221,19 +222,19 @@ class Wait {
   }
 
   Client& client_;
-  driver::NodeConnections& quorum_;
+  rpc::NodeConnections& quorum_;
   Inboxes inboxes_;
   const statement::Statement& statement_;
   Path file_;
-  request::Request request_;
-  inbox::Id id_;
+  statement::Request request_;
+  signing::PendingId id_;
   std::uint64_t end_s_;
   bool is_unsent_ = false;  // too few nodes have judged the request as it is now
   std::set<std::string> told_;
-  inbox::Pauses sendings_{minute_ms};
-  inbox::Pauses descriptions_{minute_ms};
-  inbox::Pauses reminders_{5 * minute_ms};
-  inbox::Pauses offers_{10 * minute_ms};
+  signing::Pauses sendings_{minute_ms};
+  signing::Pauses descriptions_{minute_ms};
+  signing::Pauses reminders_{5 * minute_ms};
+  signing::Pauses offers_{10 * minute_ms};
 };
 
 using Field = std::pair<std::string, std::string>;
@@ -244,13 +245,13 @@ std::string signer(const ssh::Sshsig& sshsig, std::string_view name_space, ByteV
   return sshsig.key.fingerprint() + (holds ? "" : " as it claims, but the signature is NOT valid");
 }
 
-Field format_requester(const request::Evidence& evidence, ByteView statement) {
+Field format_requester(const statement::Evidence& evidence, ByteView statement) {
   const Result<ssh::Sshsig> sshsig = ssh::Sshsig::parse_blob(evidence.data);
   if (!sshsig) return {"asked by", "nobody: a broken signature"};
-  return {"asked by", "the key " + signer(*sshsig, request::requester_namespace, statement)};
+  return {"asked by", "the key " + signer(*sshsig, statement::requester_namespace, statement)};
 }
 
-Field format_token(const request::Evidence& evidence, const statement::Statement& statement,
+Field format_token(const statement::Evidence& evidence, const statement::Statement& statement,
                    std::uint64_t now_s) {
   const std::optional<TokenClaims> claims = claims_of(text_of(evidence.data));
   if (!claims) return {"asked by", "nobody: a broken token"};
@@ -264,14 +265,14 @@ Field format_token(const request::Evidence& evidence, const statement::Statement
   return {"asked by", text};
 }
 
-Field format_approval(const request::Evidence& evidence, const LoadedRequest& loaded,
+Field format_approval(const statement::Evidence& evidence, const LoadedRequest& loaded,
                       std::uint64_t now_s) {
   const ByteView data = evidence.data;
-  const std::size_t size = std::min(data.size(), request::approval_size);
-  const Result<request::Approval> approval = request::decode_approval(data.first(size));
+  const std::size_t size = std::min(data.size(), statement::approval_size);
+  const Result<statement::Approval> approval = statement::decode_approval(data.first(size));
   const Result<ssh::Sshsig> sshsig = ssh::Sshsig::parse_blob(data.subspan(size));
   if (!approval || !sshsig) return {"approved by", "nobody: a broken approval"};
-  std::string text = "the key " + signer(*sshsig, request::approval_namespace, data.first(size)) +
+  std::string text = "the key " + signer(*sshsig, statement::approval_namespace, data.first(size)) +
                      ", " + statement::utc(approval->time);
   const bool is_expired = now_s >= approval->expires;
   text += std::string(is_expired ? ", EXPIRED " : ", counts until ") +
@@ -283,12 +284,12 @@ Field format_approval(const request::Evidence& evidence, const LoadedRequest& lo
   return {"approved by", text};
 }
 
-Field format_evidence(const request::Evidence& evidence, const LoadedRequest& loaded,
+Field format_evidence(const statement::Evidence& evidence, const LoadedRequest& loaded,
                       std::uint64_t now_s) {
   switch (evidence.type) {
-    case request::requester: return format_requester(evidence, loaded.request.statement);
-    case request::approval: return format_approval(evidence, loaded, now_s);
-    case request::oidc: return format_token(evidence, loaded.statement, now_s);
+    case statement::requester_evidence: return format_requester(evidence, loaded.request.statement);
+    case statement::approval_evidence: return format_approval(evidence, loaded, now_s);
+    case statement::oidc_evidence: return format_token(evidence, loaded.statement, now_s);
     default: return {"evidence", "of type " + std::to_string(evidence.type) + ", unknown here"};
   }
 }
@@ -296,7 +297,7 @@ Field format_evidence(const request::Evidence& evidence, const LoadedRequest& lo
 }  // namespace
 
 CommandError keep_pending(Client& client, const ceremony::EpochRecord& record,
-                          const statement::Statement& statement, const request::Request& request,
+                          const statement::Statement& statement, const statement::Request& request,
                           const std::optional<Path>& file, CommandError refusal) {
   const Path saved_path = file.value_or(pending_file(client, request));
   if (!file) {
@@ -307,9 +308,9 @@ CommandError keep_pending(Client& client, const ceremony::EpochRecord& record,
   const bool is_by_file = !inboxes || inboxes->are_too_old(record);
   // Also to those that were busy or slow when they were asked to sign.
   if (inboxes) inboxes->bring_all(record, request);
-  const std::string path = shell_word(saved_path.string());
+  const std::string path = shell_argument(saved_path.string());
   const std::string id =
-      is_by_file ? path : inbox::short_id(statement::request_id(request.statement));
+      is_by_file ? path : signing::short_id(statement::request_id(request.statement));
   refusal.exit = Exit::refused;
   refusal.code = "pending";
   refusal.what = "the request waits for approvals, and can be completed until " +
@@ -329,7 +330,7 @@ CommandError keep_pending(Client& client, const ceremony::EpochRecord& record,
     refusal.next = "they run `quorate approve --all`, which also finishes it";
     std::erase_if(refusal.nodes, [](const NodeOutcome& node) {
       return node.code == name(Code::approval_missing) ||
-             node.code == coordinator::name(coordinator::Conduct::answered);
+             node.code == signing::name(signing::SignerStatus::answered);
     });
   }
   refusal.file = saved_path;
@@ -337,7 +338,7 @@ CommandError keep_pending(Client& client, const ceremony::EpochRecord& record,
 }
 
 bool lacks_approvals(const CommandError& error) {
-  return error.code == "pending" || std::ranges::any_of(error.nodes, asks_for_approvals);
+  return error.code == "pending" || std::ranges::any_of(error.nodes, requires_approvals);
 }
 
 void remember_target(const Client& client, const Path& request_file, const PendingTarget& target) {
@@ -363,8 +364,8 @@ CommandResult<Signature> wait_for_approvals(Client& client, const ceremony::Epoc
                                             const statement::Statement& statement, const Path& file,
                                             const CommandError& refusal) {
   if (refusal.code != "pending" && is_final(refusal, record)) return Unexpected(refusal);
-  QUORATE_TRY(request::Request request, home::read_request(file));
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  QUORATE_TRY(statement::Request request, home::read_request(file));
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
   QUORATE_TRY(Inboxes inboxes, Inboxes::open(client));
   return Wait(client, *quorum, std::move(inboxes), statement, file, std::move(request))
       .run(record, refusal);
@@ -378,7 +379,7 @@ std::optional<std::uint64_t> certificate_end(const statement::Statement& stateme
 }
 
 CommandResult<Inboxes> Inboxes::open(Client& client) {
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
   Inboxes inboxes(*quorum, client.options().timeout());
   inboxes.describe_again();
   client.note_details(inboxes.described());
@@ -386,83 +387,86 @@ CommandResult<Inboxes> Inboxes::open(Client& client) {
 }
 
 void Inboxes::settle(Client& client, const ceremony::EpochRecord& root,
-                     const request::Request& request) {
-  const CommandResult<driver::NodeConnections*> quorum = client.quorum();
-  if (!quorum || inbox::without_approvals(request) == request) return;
-  Inboxes inboxes(**quorum, std::min(client.options().timeout(), driver::Milliseconds(2000)));
+                     const statement::Request& request) {
+  const CommandResult<rpc::NodeConnections*> quorum = client.quorum();
+  if (!quorum || signing::without_approvals(request) == request) return;
+  Inboxes inboxes(**quorum, std::min(client.options().timeout(), rpc::Milliseconds(2000)));
   inboxes.describe_again();
-  const inbox::Id id = statement::request_id(request.statement);
+  const signing::PendingId id = statement::request_id(request.statement);
   for (const auto& [node, pending] :
-       held_by_members(inboxes.ask_members(root, ask_about(id)), root, id)) {
-    if (pending.state == inbox::State::waiting) inboxes.bring(root, request, {&node, 1});
+       stored_by_members(inboxes.call_members(root, inbox_call_for(id)), root, id)) {
+    if (pending.state == wire::PendingState::waiting) inboxes.bring(root, request, {&node, 1});
   }
 }
 
 void Inboxes::describe_again() {
-  described_ = driver::describe(*quorum_, timeout_, driver::WaitPolicy::first_failure);
+  described_ = rpc::describe(*quorum_, timeout_, rpc::WaitPolicy::first_failure);
 }
 
 bool Inboxes::are_too_old(const ceremony::EpochRecord& root) const {
-  const auto old = std::ranges::count_if(described_, [&](const driver::NodeDescription& response) {
+  const auto old = std::ranges::count_if(described_, [&](const rpc::NodeDescription& response) {
     return is_member(root, response.node) && response.description &&
-           !response.description->features.contains(layout::inbox_feature);
+           !response.description->features.contains(encoding::inbox_feature);
   });
   return std::ssize(root.members.members) - old < root.members.threshold;
 }
 
-InboxAnswers Inboxes::ask(const driver::InboxAsk& ask) const {
-  return driver::ask_inboxes(*quorum_, described_, ask, timeout_);
+InboxAnswers Inboxes::call(const rpc::InboxCall& call) const {
+  return rpc::query_inboxes(*quorum_, described_, call, timeout_);
 }
 
-InboxAnswers Inboxes::ask_members(const ceremony::EpochRecord& root, const driver::InboxAsk& ask,
-                                  std::span<const std::string> nodes) const {
-  std::vector<driver::NodeDescription> targets;
-  for (const driver::NodeDescription& response : described_) {
+InboxAnswers Inboxes::call_members(const ceremony::EpochRecord& root, const rpc::InboxCall& call,
+                                   std::span<const std::string> nodes) const {
+  std::vector<rpc::NodeDescription> targets;
+  for (const rpc::NodeDescription& response : described_) {
     if (is_member(root, response.node) &&
         (nodes.empty() || std::ranges::count(nodes, response.node.name) > 0))
       targets.push_back(response);
   }
-  return driver::ask_inboxes(*quorum_, targets, ask, timeout_);
+  return rpc::query_inboxes(*quorum_, targets, call, timeout_);
 }
 
-InboxAnswers Inboxes::bring(const ceremony::EpochRecord& root, const request::Request& request,
+InboxAnswers Inboxes::bring(const ceremony::EpochRecord& root, const statement::Request& request,
                             std::span<const std::string> nodes) const {
-  driver::InboxAsk ask = ask_about(statement::request_id(request.statement));
-  ask.approved = request::encode(request);
-  return ask_members(root, ask, nodes);
+  rpc::InboxCall call = inbox_call_for(statement::request_id(request.statement));
+  call.approved = statement::encode(request);
+  return call_members(root, call, nodes);
 }
 
-void Inboxes::bring_all(const ceremony::EpochRecord& root, const request::Request& request,
+void Inboxes::bring_all(const ceremony::EpochRecord& root, const statement::Request& request,
                         std::span<const std::string> nodes) const {
-  const request::Request bare = inbox::without_approvals(request);
+  const statement::Request bare = signing::without_approvals(request);
   bring(root, bare, nodes);
-  for (const request::Evidence& evidence : request.evidence) {
-    request::Request approved = bare;
-    if (inbox::add_approvals(approved, {&evidence, 1}, now_s())) bring(root, approved, nodes);
+  for (const statement::Evidence& evidence : request.evidence) {
+    statement::Request approved = bare;
+    if (signing::add_approvals(approved, {&evidence, 1}, now_s())) bring(root, approved, nodes);
   }
 }
 
-bool Inboxes::collect(const ceremony::EpochRecord& root, std::span<const inbox::Held> copies,
-                      inbox::Pauses& offers, request::Request& request) const {
+bool Inboxes::collect(const ceremony::EpochRecord& root,
+                      std::span<const signing::PendingEntry> copies, signing::Pauses& offers,
+                      statement::Request& request) const {
   const std::size_t threshold = root.members.threshold;
-  const inbox::Id id = statement::request_id(request.statement);
-  inbox::NewApprovals found = inbox::new_approvals(request, copies, threshold, now_s());
+  const signing::PendingId id = statement::request_id(request.statement);
+  signing::NewApprovals found = signing::new_approvals(request, copies, threshold, now_s());
   std::map<std::string, bool> has_turn;
   for (const auto& [node, approval] : found.doubtful) {
     if (!has_turn.contains(node))
-      has_turn[node] = offers.take_turn(node, driver::NodeConnections::now_ms());
+      has_turn[node] = offers.take_turn(node, rpc::NodeConnections::now_ms());
     if (!has_turn[node]) continue;
     // Each goes alone, because a node refuses all evidence for one piece that is wrong.
-    request::Request trial = inbox::without_approvals(request);
-    if (!request::add(trial, approval)) continue;
-    const auto updated_copies = held_by_members(bring(root, trial), root, id);
-    const auto agreed = inbox::new_approvals(request, updated_copies, threshold, now_s()).agreed;
+    statement::Request trial = signing::without_approvals(request);
+    if (!statement::add_evidence(trial, approval)) continue;
+    const auto updated_copies = stored_by_members(bring(root, trial), root, id);
+    const auto agreed = signing::new_approvals(request, updated_copies, threshold, now_s()).agreed;
     found.agreed.insert(found.agreed.end(), agreed.begin(), agreed.end());
   }
-  return inbox::add_approvals(request, found.agreed, now_s());
+  return signing::add_approvals(request, found.agreed, now_s());
 }
 
-driver::InboxAsk ask_about(const inbox::Id& id) { return {.id = Bytes(id.begin(), id.end())}; }
+rpc::InboxCall inbox_call_for(const signing::PendingId& id) {
+  return {.id = Bytes(id.begin(), id.end())};
+}
 
 bool is_member(const ceremony::EpochRecord& root, const home::RosterNode& node) {
   return std::ranges::any_of(root.members.members, [&](const ceremony::Member& member) {
@@ -470,13 +474,13 @@ bool is_member(const ceremony::EpochRecord& root, const home::RosterNode& node) 
   });
 }
 
-std::vector<inbox::Held> held_by_members(const InboxAnswers& answers,
-                                         const ceremony::EpochRecord& root, const inbox::Id& id) {
-  std::vector<inbox::Held> copies;
-  for (const driver::NodeInbox& answer : answers) {
+std::vector<signing::PendingEntry> stored_by_members(const InboxAnswers& answers,
+                                                     const ceremony::EpochRecord& root,
+                                                     const signing::PendingId& id) {
+  std::vector<signing::PendingEntry> copies;
+  for (const rpc::NodeInbox& answer : answers) {
     if (!answer.pending_requests || !is_member(root, answer.node)) continue;
-    const auto pending =
-        std::ranges::find(*answer.pending_requests, id, &inbox::PendingRequest::id);
+    const auto pending = std::ranges::find(*answer.pending_requests, id, &wire::PendingRequest::id);
     if (pending != answer.pending_requests->end()) copies.push_back({answer.node.name, *pending});
   }
   return copies;
@@ -489,7 +493,7 @@ bool is_unanswered(const Error& error) {
 
 std::vector<NodeOutcome> failures_in(const InboxAnswers& answers) {
   std::vector<NodeOutcome> failures;
-  for (const driver::NodeInbox& answer : answers) {
+  for (const rpc::NodeInbox& answer : answers) {
     if (answer.pending_requests) continue;
     const Error& error = answer.pending_requests.error();
     failures.push_back({answer.node.name, std::string(name(error.code)), printable(error.message)});
@@ -497,17 +501,19 @@ std::vector<NodeOutcome> failures_in(const InboxAnswers& answers) {
   return failures;
 }
 
-bool fetch_approvals(Client& client, const ceremony::EpochRecord& root, request::Request& request) {
+bool fetch_approvals(Client& client, const ceremony::EpochRecord& root,
+                     statement::Request& request) {
   const CommandResult<Inboxes> inboxes = Inboxes::open(client);
   if (!inboxes) return false;
-  const inbox::Id id = statement::request_id(request.statement);
-  inbox::Pauses offers(inbox::Pauses::first_ms);
+  const signing::PendingId id = statement::request_id(request.statement);
+  signing::Pauses offers(signing::Pauses::first_ms);
   return inboxes->collect(
-      root, held_by_members(inboxes->ask_members(root, ask_about(id)), root, id), offers, request);
+      root, stored_by_members(inboxes->call_members(root, inbox_call_for(id)), root, id), offers,
+      request);
 }
 
 CommandResult<LoadedRequest> load_request(const Path& file) {
-  Result<request::Request> request = home::read_request(file);
+  Result<statement::Request> request = home::read_request(file);
   Result<statement::Statement> statement =
       request ? statement::decode(request->statement)
               : Result<statement::Statement>(Unexpected<Error>(request.error()));
@@ -529,7 +535,7 @@ Fields fields_of(const LoadedRequest& loaded, std::uint64_t now_s) {
     value += now_s >= end ? " (EXPIRED " + relative(end, now_s) + ")"
                           : " (" + relative(end, now_s) + ")";
   }
-  for (const request::Evidence& evidence : loaded.request.evidence) {
+  for (const statement::Evidence& evidence : loaded.request.evidence) {
     fields.push_back(format_evidence(evidence, loaded, now_s));
   }
   if (loaded.request.evidence.empty()) fields.emplace_back("asked by", "nobody yet");

@@ -20,7 +20,7 @@ namespace quorate::operations {
 // Keeps the request in `file` if it is there already, else in pending_file(), and leaves it with all
 // members that have an inbox. Returns `refusal` with the code `pending`, and with what to type next.
 CommandError keep_pending(Client& client, const ceremony::EpochRecord& record,
-                          const statement::Statement& statement, const request::Request& request,
+                          const statement::Statement& statement, const statement::Request& request,
                           const std::optional<Path>& file, CommandError refusal);
 
 // Whether further approvals could overcome it. That is also so where one has expired.
@@ -48,7 +48,7 @@ std::optional<std::uint64_t> certificate_end(const statement::Statement& stateme
 // The nodes' inboxes, through which requests and approvals travel without a file.
 // client/signing decides what of their answers counts.
 
-using InboxAnswers = std::vector<driver::NodeInbox>;
+using InboxAnswers = std::vector<rpc::NodeInbox>;
 
 class Inboxes {
  public:
@@ -57,55 +57,57 @@ class Inboxes {
   // After a signature: shows the approvals to the members that did not sign, where the request still
   // waits. A member that hangs delays this by seconds only.
   static void settle(Client& client, const ceremony::EpochRecord& root,
-                     const request::Request& request);
+                     const statement::Request& request);
   void describe_again();
-  const std::vector<driver::NodeDescription>& described() const { return described_; }
+  const std::vector<rpc::NodeDescription>& described() const { return described_; }
 
   // Whether so many members run an older release that the others are fewer than the threshold.
   bool are_too_old(const ceremony::EpochRecord& root) const;
 
-  InboxAnswers ask(const driver::InboxAsk& ask) const;
+  InboxAnswers call(const rpc::InboxCall& call) const;
   // These ask only the root's members, or those of them that `nodes` names.
-  InboxAnswers ask_members(const ceremony::EpochRecord& root, const driver::InboxAsk& ask,
-                           std::span<const std::string> nodes = {}) const;
+  InboxAnswers call_members(const ceremony::EpochRecord& root, const rpc::InboxCall& call,
+                            std::span<const std::string> nodes = {}) const;
   // Leaves the request and its approvals with them. Each node judges it as if it were to sign.
-  InboxAnswers bring(const ceremony::EpochRecord& root, const request::Request& request,
+  InboxAnswers bring(const ceremony::EpochRecord& root, const statement::Request& request,
                      std::span<const std::string> nodes = {}) const;
   // The request first, and then each approval alone, so that a wrong one costs no other.
-  void bring_all(const ceremony::EpochRecord& root, const request::Request& request,
+  void bring_all(const ceremony::EpochRecord& root, const statement::Request& request,
                  std::span<const std::string> nodes = {}) const;
 
   // Adds the approvals that a threshold of members have, and returns whether there were new ones.
   // Those that fewer have are first brought to the others, as often as `offers` allows.
-  bool collect(const ceremony::EpochRecord& root, std::span<const inbox::Held> copies,
-               inbox::Pauses& offers, request::Request& request) const;
+  bool collect(const ceremony::EpochRecord& root, std::span<const signing::PendingEntry> copies,
+               signing::Pauses& offers, statement::Request& request) const;
 
  private:
-  Inboxes(driver::NodeConnections& quorum, driver::Milliseconds timeout)
+  Inboxes(rpc::NodeConnections& quorum, rpc::Milliseconds timeout)
       : quorum_(&quorum), timeout_(timeout) {}
 
-  driver::NodeConnections* quorum_;
-  driver::Milliseconds timeout_;
-  std::vector<driver::NodeDescription> described_;
+  rpc::NodeConnections* quorum_;
+  rpc::Milliseconds timeout_;
+  std::vector<rpc::NodeDescription> described_;
 };
 
-driver::InboxAsk ask_about(const inbox::Id& id);
+rpc::InboxCall inbox_call_for(const signing::PendingId& id);
 bool is_member(const ceremony::EpochRecord& root, const home::RosterNode& node);
 // The pending requests with this id that members of the root have.
-std::vector<inbox::Held> held_by_members(const InboxAnswers& answers,
-                                         const ceremony::EpochRecord& root, const inbox::Id& id);
+std::vector<signing::PendingEntry> stored_by_members(const InboxAnswers& answers,
+                                                     const ceremony::EpochRecord& root,
+                                                     const signing::PendingId& id);
 // Whether the node gave no answer, as opposed to one that refuses.
 bool is_unanswered(const Error& error);
 // Those that failed or refused, with their reasons.
 std::vector<NodeOutcome> failures_in(const InboxAnswers& answers);
 
 // Looks into the inboxes once. Returns whether the request has gained approvals.
-bool fetch_approvals(Client& client, const ceremony::EpochRecord& root, request::Request& request);
+bool fetch_approvals(Client& client, const ceremony::EpochRecord& root,
+                     statement::Request& request);
 
 // Reads a saved request, and lists what people need to know of it: its fields, who asks, who approved.
 
 struct LoadedRequest {
-  request::Request request;
+  statement::Request request;
   statement::Statement statement;
 };
 

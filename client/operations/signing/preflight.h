@@ -20,9 +20,8 @@ namespace quorate::operations {
 class Preflight {
  public:
   // The questions travel while the caller makes the evidence. `key` is the option --key.
-  Preflight(const Client& client, driver::NodeConnections& quorum,
-            const ceremony::EpochRecord& root, statement::Kind kind,
-            const std::optional<Path>& key);
+  Preflight(const Client& client, rpc::NodeConnections& quorum, const ceremony::EpochRecord& root,
+            statement::Kind kind, const std::optional<Path>& key);
 
   // Fails as the signature would. A member that is slow, or too old to answer, counts as willing.
   CommandResult<Done> finish();
@@ -30,17 +29,17 @@ class Preflight {
  private:
   // Asks the described members that were not asked yet. Returns how many have passed in all.
   std::size_t try_key();
-  coordinator::NodeReport report_of(const ceremony::Member& member) const;
+  signing::NodeReport report_of(const ceremony::Member& member) const;
 
   const Client& client_;
-  driver::NodeConnections& quorum_;
+  rpc::NodeConnections& quorum_;
   const ceremony::EpochRecord& root_;
   bool is_own_key_;
-  driver::Milliseconds timeout_;
-  nodes::Trial trial_;
-  std::vector<driver::NodeDescription> described_;  // so far
-  std::size_t open_ = 0;                            // rounds
-  std::list<driver::Round> rounds_;
+  rpc::Milliseconds timeout_;
+  home::Trial trial_;
+  std::vector<rpc::NodeDescription> described_;  // so far
+  std::size_t open_ = 0;                         // rounds
+  std::list<rpc::Round> rounds_;
   std::map<ed25519::Point, Status> tried_;
 };
 

@@ -47,19 +47,19 @@ CommandResult<T> ours(Result<T> result) {
   return Unexpected<CommandError>(std::move(error));
 }
 
-Result<ssh_keygen::SshKeygen> start_evidence(const Client& client, const Bytes& statement,
-                                             const std::optional<Path>& key) {
+Result<io::SshKeygen> start_evidence(const Client& client, const Bytes& statement,
+                                     const std::optional<Path>& key) {
   QUORATE_TRY(Path requester, client.home().requester_key(key));
-  return ssh_keygen::SshKeygen::start(
-      {std::string(request::requester_namespace), std::move(requester), statement});
+  return io::SshKeygen::start(
+      {std::string(statement::requester_namespace), std::move(requester), statement});
 }
 
-Status finish_evidence(ssh_keygen::SshKeygen& signing, request::Request& request) {
+Status finish_evidence(io::SshKeygen& signing, statement::Request& request) {
   QUORATE_TRY(const ssh::Sshsig sshsig, signing.wait());
-  return request::add(request, {request::requester, sshsig.blob()});
+  return statement::add_evidence(request, {statement::requester_evidence, sshsig.blob()});
 }
 
-std::string issuer_of(const request::Evidence& token) {
+std::string issuer_of(const statement::Evidence& token) {
   const auto claims = claims_of(text_of(token.data));
   return claims ? claims->issuer : "";
 }
@@ -67,18 +67,18 @@ std::string issuer_of(const request::Evidence& token) {
 // A new ID token replaces earlier ones of the same provider: nodes check every ID token in a request,
 // and refuse the whole request for one that has expired.
 CommandResult<Done> add_token(const Client& client, const statement::Statement& statement,
-                              const TokenSource& source, request::Request& request) {
+                              const TokenSource& source, statement::Request& request) {
   if (source.file) {  // the person who fetches it needs the nonce
     client.observer().note("the token's nonce must be " + statement::token_nonce(statement));
   } else if (!source.fetch) {
     client.observer().progress("waiting for --token-command");
   }
-  QUORATE_TRY(request::Evidence token, read_token(source, statement));
+  QUORATE_TRY(statement::Evidence token, read_token(source, statement));
   const std::string issuer = issuer_of(token);
-  std::erase_if(request.evidence, [&](const request::Evidence& before) {
-    return before.type == request::oidc && issuer_of(before) == issuer;
+  std::erase_if(request.evidence, [&](const statement::Evidence& before) {
+    return before.type == statement::oidc_evidence && issuer_of(before) == issuer;
   });
-  QUORATE_CHECK(request::add(request, std::move(token)));
+  QUORATE_CHECK(statement::add_evidence(request, std::move(token)));
   return Done{};
 }
 
@@ -86,43 +86,43 @@ CommandResult<Done> add_token(const Client& client, const statement::Statement& 
 struct Underway {
   const ceremony::EpochRecord& record;
   const statement::Statement& statement;
-  const request::Request& request;
+  const statement::Request& request;
   std::optional<Path> file;  // that holds the request, if any
   ByteView first = {};       // minisign's first signature, while the second is asked for
 };
 
 // How the nodes answered.
 struct Answers {
-  coordinator::Task task;  // in the epoch that the nodes turned out to be in
-  driver::SigningEnd end;
-  std::optional<ceremony::Certificate> certificate;  // of that epoch, if it was fetched on the way
+  signing::Task task;  // in the epoch that the nodes turned out to be in
+  rpc::SigningEnd end;
+  std::optional<ceremony::SignedTranscript>
+      certificate;  // of that epoch, if it was fetched on the way
 };
 
-coordinator::Task task_of(const Client& client, const driver::Signing& signing,
-                          const Underway& underway, Bytes to_be_signed) {
+signing::Task task_of(const Client& client, const rpc::Signing& signing, const Underway& underway,
+                      Bytes to_be_signed) {
   statement::RequestId id = statement::request_id(underway.request.statement);
   if (!underway.first.empty()) id = statement::comment_request_id(id, underway.first);
-  coordinator::Task task{underway.record, client.roster().quorum, signing.names(), id,
-                         std::move(to_be_signed)};
+  signing::Task task{underway.record, client.roster().quorum, signing.names(), id,
+                     std::move(to_be_signed)};
   append(task.first, underway.first);
   task.blamed = blamed_members(client, task.record);
-  task.asks_everybody = underway.statement.kind == statement::Kind::x509_root;
-  if (!client.options().hands_verdicts_on) task.verdicts = record::Use::kept;
+  task.calls_all_signers = underway.statement.kind == statement::Kind::x509_root;
+  if (!client.options().hands_verdicts_on) task.verdicts = ledger::Use::kept;
   return task;
 }
 
 // Ends `signing`, so that the connections are free for other questions.
-CommandResult<Answers> send_request(const Client& client, std::optional<driver::Signing>& signing,
-                                    const Underway& underway, const coordinator::Task& task) {
+CommandResult<Answers> send_request(const Client& client, std::optional<rpc::Signing>& signing,
+                                    const Underway& underway, const signing::Task& task) {
   std::optional<recording::ClientRecorder> recorder;
   if (const std::optional<Path>& file = client.options().record; file && underway.first.empty()) {
     QUORATE_TRY(recorder, recording::ClientRecorder::create(*file, recording::Writer::usual_limit));
     signing->record_to(*recorder);
   }
-  QUORATE_TRY(driver::SigningEnd end,
-              signing->finish(task, request::encode(underway.request), client.options().timeout(),
-                              client.progress()));
-  const epochs::Follower& followed = signing->followed();
+  QUORATE_TRY(rpc::SigningEnd end, signing->finish(task, statement::encode(underway.request),
+                                                   client.options().timeout(), client.progress()));
+  const signing::Follower& followed = signing->followed();
   Answers answers{followed.task(), std::move(end), std::nullopt};
   if (const auto* certified = followed.certified()) answers.certificate = certified->certificate;
   if (const auto* proven = followed.proven()) {
@@ -135,25 +135,24 @@ CommandResult<Answers> send_request(const Client& client, std::optional<driver::
   return answers;
 }
 
-std::set<frost::Identifier> nodes_with(const coordinator::Report& report,
-                                       coordinator::Conduct conduct) {
+std::set<frost::Identifier> nodes_with(const signing::Report& report,
+                                       signing::SignerStatus conduct) {
   std::set<frost::Identifier> members;
-  for (const coordinator::NodeReport& node : report.nodes) {
+  for (const signing::NodeReport& node : report.nodes) {
     if (node.conduct == conduct) members.insert(node.node);
   }
   return members;
 }
 
 // A node counts an ID token from when it first sees the request, so all see it before it waits.
-void show_to_the_rest(const Client& client, driver::NodeConnections& quorum,
-                      const coordinator::Task& task, const request::Request& request,
-                      coordinator::Report& report) {
-  const auto rest = nodes_with(report, coordinator::Conduct::answered);
+void show_to_the_rest(const Client& client, rpc::NodeConnections& quorum, const signing::Task& task,
+                      const statement::Request& request, signing::Report& report) {
+  const auto rest = nodes_with(report, signing::SignerStatus::answered);
   if (rest.empty()) return;
   const auto reports =
-      driver::show(quorum, task, request::encode(request), rest, client.options().timeout());
-  for (const coordinator::NodeReport& node : reports) {
-    const auto existing = std::ranges::find(report.nodes, node.node, &coordinator::NodeReport::node);
+      rpc::show(quorum, task, statement::encode(request), rest, client.options().timeout());
+  for (const signing::NodeReport& node : reports) {
+    const auto existing = std::ranges::find(report.nodes, node.node, &signing::NodeReport::node);
     if (existing != report.nodes.end()) *existing = node;
   }
 }
@@ -165,13 +164,13 @@ void add_evidence_files(const std::map<std::string, Path>& files, std::vector<No
   }
 }
 
-Unexpected<CommandError> signing_failure(Client& client, driver::NodeConnections& quorum,
+Unexpected<CommandError> signing_failure(Client& client, rpc::NodeConnections& quorum,
                                          const Underway& underway, Answers answers) {
-  coordinator::Report& report = std::get<coordinator::Failed>(answers.end).report;
+  signing::Report& report = std::get<signing::Failed>(answers.end).report;
   const ceremony::EpochRecord& record = answers.task.record;
   const bool is_pending = is_short_of_approvals(report);
-  auto honest = nodes_with(report, coordinator::Conduct::answered);
-  honest.merge(nodes_with(report, coordinator::Conduct::refused));
+  auto honest = nodes_with(report, signing::SignerStatus::answered);
+  honest.merge(nodes_with(report, signing::SignerStatus::refused));
   const auto files = keep_evidence(client, record, report.nodes, honest, answers.certificate);
   if (is_pending) show_to_the_rest(client, quorum, answers.task, underway.request, report);
   CommandError out = explain_failure(client, record, quorum, report);
@@ -181,16 +180,17 @@ Unexpected<CommandError> signing_failure(Client& client, driver::NodeConnections
   return Unexpected(std::move(out));
 }
 
-Signature signature_of(Client& client, const coordinator::Task& task, const Answers& answers) {
-  const auto& finished = std::get<coordinator::Finished>(answers.end);
+Signature signature_of(Client& client, const signing::Task& task, const Answers& answers) {
+  const auto& finished = std::get<signing::Finished>(answers.end);
   const ceremony::EpochRecord& record = answers.task.record;
   Signature signature{finished.signature,           task.to_be_signed, task.request_id, {}, {},
                       record.members.members.size()};
   std::set<frost::Identifier> signers;
-  for (const coordinator::NodeReport& node : finished.nodes) {
-    const bool is_notable = node.conduct != coordinator::Conduct::answered &&
-                            node.conduct != coordinator::Conduct::not_asked &&
-                            (node.conduct != coordinator::Conduct::silent || task.asks_everybody);
+  for (const signing::NodeReport& node : finished.nodes) {
+    const bool is_notable =
+        node.conduct != signing::SignerStatus::answered &&
+        node.conduct != signing::SignerStatus::not_asked &&
+        (node.conduct != signing::SignerStatus::silent || task.calls_all_signers);
     const bool has_signed = finished.verdicts.contains(node.node);
     if (has_signed) {
       signers.insert(node.node);
@@ -205,37 +205,37 @@ Signature signature_of(Client& client, const coordinator::Task& task, const Answ
 }
 
 // Whether members waited for a hand-over until the time was up, and one of them has it now.
-bool carry_handover(Client& client, driver::NodeConnections& quorum, const Answers& answers) {
-  const auto& nodes = std::get<coordinator::Failed>(answers.end).report.nodes;
-  if (std::ranges::count(nodes, number(Code::handover_pending), &coordinator::NodeReport::code) ==
-      0)
+bool carry_handover(Client& client, rpc::NodeConnections& quorum, const Answers& answers) {
+  const auto& nodes = std::get<signing::Failed>(answers.end).report.nodes;
+  if (std::ranges::count(nodes, number(Code::handover_pending), &signing::NodeReport::code) == 0)
     return false;
-  driver::ConnectedNodes connected(quorum, client.options().timeout());
-  const CommandResult<nodes::Survey> survey = client.survey(connected);
-  return survey && !handover::carry(connected, *survey, answers.task.record).finished.empty();
+  rpc::ConnectedNodes connected(quorum, client.options().timeout());
+  const CommandResult<home::QuorumSnapshot> survey = client.survey(connected);
+  return survey &&
+         !ceremony::carry_handover(connected, *survey, answers.task.record).finished.empty();
 }
 
 // `signing` is there already if it fetched commitments while the evidence was made.
-CommandResult<Signature> gather_one(Client& client, std::optional<driver::Signing>& signing,
+CommandResult<Signature> gather_one(Client& client, std::optional<rpc::Signing>& signing,
                                     const Underway& underway, Bytes to_be_signed) {
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
   if (!signing) signing.emplace(*quorum, underway.record);
-  const coordinator::Task task = task_of(client, *signing, underway, std::move(to_be_signed));
+  const signing::Task task = task_of(client, *signing, underway, std::move(to_be_signed));
   QUORATE_TRY(Answers answers, send_request(client, signing, underway, task));
   // A recording is of one attempt.
-  if (std::holds_alternative<coordinator::Failed>(answers.end) && !client.options().record &&
+  if (std::holds_alternative<signing::Failed>(answers.end) && !client.options().record &&
       carry_handover(client, *quorum, answers)) {
     signing.emplace(*quorum, underway.record);
     QUORATE_TRY(answers, send_request(client, signing, underway,
                                       task_of(client, *signing, underway, task.to_be_signed)));
   }
-  if (std::holds_alternative<coordinator::Finished>(answers.end))
+  if (std::holds_alternative<signing::Finished>(answers.end))
     return signature_of(client, task, answers);
   return signing_failure(client, *quorum, underway, std::move(answers));
 }
 
 // minisign needs a second signature, over the first one and the comment.
-CommandResult<Signature> gather_all(Client& client, std::optional<driver::Signing>& signing,
+CommandResult<Signature> gather_all(Client& client, std::optional<rpc::Signing>& signing,
                                     Underway underway, Bytes to_be_signed) {
   QUORATE_TRY(Signature signature, gather_one(client, signing, underway, std::move(to_be_signed)));
   const auto* file = std::get_if<minisign::File>(&underway.statement.body);
@@ -270,32 +270,36 @@ std::string advice_for_guest(const std::vector<NodeOutcome>& nodes) {
 
 // Fails as a signature does if fewer than a threshold of the root's members give a pass.
 CommandResult<Passes> visit_members(Client& client, const ceremony::EpochRecord& root,
-                                    const request::Request& request) {
-  using coordinator::Conduct;
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  const driver::Milliseconds timeout = client.options().timeout();
-  std::vector<driver::NodeDescription> described =
-      driver::describe(*quorum, timeout, driver::WaitPolicy::first_failure);
-  const auto answers = driver::visit(*quorum, described, request::encode(request), timeout);
+                                    const statement::Request& request) {
+  using signing::SignerStatus;
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
+  const rpc::Milliseconds timeout = client.options().timeout();
+  std::vector<rpc::NodeDescription> described =
+      rpc::describe(*quorum, timeout, rpc::WaitPolicy::first_failure);
+  const auto answers = rpc::visit(*quorum, described, statement::encode(request), timeout);
   Passes passes;
-  coordinator::Report report{coordinator::Outcome::too_few_nodes, root.members.threshold, {}, 0};
+  signing::Report report{signing::Outcome::too_few_nodes, root.members.threshold, {}, 0};
   std::size_t refusals = 0;
   for (const ceremony::Member& member : root.members.members) {
-    coordinator::NodeReport node{
-        member.index, node_name(client.roster(), member.identity), Conduct::not_asked, 0, "", {}};
+    signing::NodeReport node{member.index,
+                             node_name(client.roster(), member.identity),
+                             SignerStatus::not_asked,
+                             0,
+                             "",
+                             {}};
     for (std::size_t i = 0; i < answers.size(); ++i) {
       if (answers[i].node.identity != member.identity) continue;
-      const Result<driver::Description>& description = described[i].description;
+      const Result<rpc::Description>& description = described[i].description;
       // A release without guests describes itself only to clients that it knows.
       if (answers[i].lasts_s ||
-          (description && !description->features.contains(layout::guests_feature))) {
-        node.conduct = Conduct::answered;
+          (description && !description->features.contains(encoding::guests_feature))) {
+        node.conduct = SignerStatus::answered;
         passes.members.insert(member.identity);
         continue;
       }
       const Error& error = answers[i].lasts_s.error();
       const bool has_refused = description && !is_unanswered(error);
-      node.conduct = has_refused ? Conduct::refused : Conduct::unreachable;
+      node.conduct = has_refused ? SignerStatus::refused : SignerStatus::unreachable;
       node.code = has_refused ? number(error.code) : 0;
       node.reason = printable(error.message);
       refusals += has_refused ? 1 : 0;
@@ -304,11 +308,10 @@ CommandResult<Passes> visit_members(Client& client, const ceremony::EpochRecord&
     report.nodes.push_back(std::move(node));
   }
   if (passes.members.size() >= report.threshold) return passes;
-  if (refusals + report.threshold > report.nodes.size())
-    report.outcome = coordinator::Outcome::refused;
+  if (refusals + report.threshold > report.nodes.size()) report.outcome = signing::Outcome::refused;
   CommandError error = explain_failure(client, root, *quorum, report);
   // The usual advice is about keys and options, which a guest does not choose.
-  if (report.outcome == coordinator::Outcome::refused) {
+  if (report.outcome == signing::Outcome::refused) {
     error.what = "the nodes do not let you in with this login";
     error.next = "their reasons stand above; " + advice_for_guest(error.nodes);
   }
@@ -319,8 +322,8 @@ CommandResult<Passes> visit_members(Client& client, const ceremony::EpochRecord&
 CommandResult<Signature> gather_as_guest(Client& client, const Underway& underway,
                                          Bytes to_be_signed) {
   QUORATE_TRY(const Passes passes, visit_members(client, underway.record, underway.request));
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  std::optional<driver::Signing> signing;
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
+  std::optional<rpc::Signing> signing;
   signing.emplace(*quorum, underway.record, passes.members);
   CommandResult<Signature> result = gather_all(client, signing, underway, std::move(to_be_signed));
   std::vector<NodeOutcome>& nodes = result ? result->other_nodes : result.error().nodes;
@@ -331,11 +334,11 @@ CommandResult<Signature> gather_as_guest(Client& client, const Underway& underwa
   return result;
 }
 
-constexpr std::uint64_t life_remembered_s = 7 * saved_life_s;
+constexpr std::uint64_t lifetime_remembered_s = 7 * saved_life_s;
 
 // Of "... allows requests that live at most 90 min; ...". 0 where the words are other ones.
-std::uint64_t life_allowed_by(const std::string& reason) {
-  constexpr std::string_view phrase = reasons::longest_life;
+std::uint64_t lifetime_allowed_by(const std::string& reason) {
+  constexpr std::string_view phrase = reasons::max_lifetime;
   const std::size_t index = reason.find(phrase);
   if (index == std::string::npos) return 0;
   std::istringstream rest(reason.substr(index + phrase.size()));
@@ -348,7 +351,7 @@ std::uint64_t life_allowed_by(const std::string& reason) {
                                                   : 0U);
 }
 
-Path life_file(const home::Home& home, const statement::Statement& statement) {
+Path lifetime_file(const home::Home& home, const statement::Statement& statement) {
   return home.requests() / (statement.root + "." + statement.profile + ".life");
 }
 
@@ -357,7 +360,8 @@ Path life_file(const home::Home& home, const statement::Statement& statement) {
 ed25519::Signature Signature::ed25519(std::size_t index) const {
   ed25519::Signature signature;
   QUORATE_INVARIANT(bytes.size() >= (index + 1) * signature.size());
-  std::ranges::copy(ByteView(bytes).subspan(index * signature.size(), signature.size()), signature.begin());
+  std::ranges::copy(ByteView(bytes).subspan(index * signature.size(), signature.size()),
+                    signature.begin());
   return signature;
 }
 
@@ -370,13 +374,13 @@ std::optional<ssh::PublicKey> public_half(const Path& key) {
   return *std::move(parsed);
 }
 
-Path pending_file(const Client& client, const request::Request& request) {
+Path pending_file(const Client& client, const statement::Request& request) {
   return client.home().requests() /
-         (inbox::short_id(statement::request_id(request.statement)) + ".request");
+         (signing::short_id(statement::request_id(request.statement)) + ".request");
 }
 
 CommandResult<std::uint64_t> life_of(const std::string& option, Sent sent) {
-  if (option.empty()) return sent == Sent::now ? usual_life_s : saved_life_s;
+  if (option.empty()) return sent == Sent::now ? default_lifetime_s : saved_life_s;
   QUORATE_TRY(const std::uint64_t lifetime_s, parse_period(option));
   if (lifetime_s == 0 || lifetime_s > statement::longest_life_s) {
     return usage("--life is " + option + ", and a request lives for at most 7d");
@@ -398,44 +402,45 @@ CommandResult<statement::Statement> new_statement(const ceremony::EpochRecord& r
                                  std::move(params.profile),
                                  {},
                                  params.begin_s,
-                                 params.begin_s + params.life_s,
+                                 params.begin_s + params.ttl_s,
                                  std::move(params.body)};
   SystemEntropy().fill(statement.nonce);
   return statement;
 }
 
 CommandResult<Done> add_evidence(const Client& client, const statement::Statement& statement,
-                                 const Credentials& credentials, request::Request& request) {
+                                 const Credentials& credentials, statement::Request& request) {
   if (credentials.token) {
     QUORATE_CHECK(add_token(client, statement, credentials.token, request));
   }
   if (!credentials.wants_key()) return Done{};
-  QUORATE_TRY(ssh_keygen::SshKeygen signing,
-              start_evidence(client, request.statement, credentials.key));
+  QUORATE_TRY(io::SshKeygen signing, start_evidence(client, request.statement, credentials.key));
   QUORATE_CHECK(finish_evidence(signing, request));
   return Done{};
 }
 
 CommandResult<Done> add_key_evidence(const Client& client, const Credentials& credentials,
-                                     std::vector<request::Request>& requests) {
+                                     std::vector<statement::Request>& requests) {
   if (!credentials.wants_key() || requests.empty()) return Done{};
   QUORATE_TRY(const Path key, client.home().requester_key(credentials.key));
   std::vector<Bytes> statements;
   statements.reserve(requests.size());
-  for (const request::Request& request : requests) statements.push_back(request.statement);
-  QUORATE_TRY(const std::vector<ssh::Sshsig> signatures,
-              ssh_keygen::sign_each(std::string(request::requester_namespace), key, statements));
+  for (const statement::Request& request : requests) statements.push_back(request.statement);
+  QUORATE_TRY(
+      const std::vector<ssh::Sshsig> signatures,
+      io::sign_each_with_ssh_keygen(std::string(statement::requester_namespace), key, statements));
   for (std::size_t i = 0; i < requests.size(); ++i) {
-    QUORATE_CHECK(request::add(requests[i], {request::requester, signatures[i].blob()}));
+    QUORATE_CHECK(statement::add_evidence(requests[i],
+                                          {statement::requester_evidence, signatures[i].blob()}));
   }
   return Done{};
 }
 
-CommandResult<request::Request> make_request(const Client& client,
-                                             const statement::Statement& statement,
-                                             const Credentials& credentials) {
+CommandResult<statement::Request> make_request(const Client& client,
+                                               const statement::Statement& statement,
+                                               const Credentials& credentials) {
   QUORATE_TRY(Bytes bytes, ours(statement::compose(statement)));
-  request::Request request{std::move(bytes), {}};
+  statement::Request request{std::move(bytes), {}};
   QUORATE_CHECK(add_evidence(client, statement, credentials, request));
   return request;
 }
@@ -446,15 +451,14 @@ CommandResult<Signature> sign(Client& client, const ceremony::EpochRecord& recor
   if (credentials.is_left_out) return usage("--unsigned works only with --save");
   QUORATE_TRY(Bytes bytes, ours(statement::compose(statement)));
   QUORATE_TRY(Bytes to_be_signed, ours(bytes_to_sign(client, record, statement)));
-  request::Request request{std::move(bytes), {}};
+  statement::Request request{std::move(bytes), {}};
   if (credentials.token) {
     QUORATE_CHECK(add_token(client, statement, credentials.token, request));
   }
   // ssh-keygen starts first: it takes longest, and works while the connections open.
-  std::optional<ssh_keygen::SshKeygen> evidence;
+  std::optional<io::SshKeygen> evidence;
   if (credentials.wants_key()) {
-    QUORATE_TRY(ssh_keygen::SshKeygen started,
-                start_evidence(client, request.statement, credentials.key));
+    QUORATE_TRY(io::SshKeygen started, start_evidence(client, request.statement, credentials.key));
     evidence.emplace(std::move(started));
   }
   const Underway underway{record, statement, request, std::nullopt};
@@ -462,8 +466,8 @@ CommandResult<Signature> sign(Client& client, const ceremony::EpochRecord& recor
     if (evidence) QUORATE_CHECK(finish_evidence(*evidence, request));
     return gather_as_guest(client, underway, std::move(to_be_signed));
   }
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  std::optional<driver::Signing> signing;
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
+  std::optional<rpc::Signing> signing;
   signing.emplace(*quorum, record);
   std::optional<Preflight> preflight;
   if (evidence) preflight.emplace(client, *quorum, record, statement.kind, credentials.key);
@@ -480,32 +484,32 @@ CommandResult<Signature> sign(Client& client, const ceremony::EpochRecord& recor
 
 CommandResult<Signature> sign(Client& client, const ceremony::EpochRecord& record,
                               const statement::Statement& statement,
-                              const request::Request& request, const std::optional<Path>& file) {
+                              const statement::Request& request, const std::optional<Path>& file) {
   CommandResult<Signature> signature = sign_as_it_is(client, record, statement, request, file);
   if (signature) Inboxes::settle(client, record, request);
   // A recording is of one attempt.
   if (signature || !file || !lacks_approvals(signature.error()) || client.options().record)
     return signature;
-  request::Request approved = request;
+  statement::Request approved = request;
   if (!fetch_approvals(client, record, approved)) return signature;
   signature = sign_as_it_is(client, record, statement, approved, file);
   if (signature || signature.error().code != "refused") keep_approvals(client, *file, approved);
   return signature;
 }
 
-void keep_approvals(const Client& client, const Path& file, const request::Request& request) {
-  Result<request::Request> saved = home::read_request(file);
-  if (!saved || !inbox::add_approvals(*saved, request.evidence, now_s())) return;
+void keep_approvals(const Client& client, const Path& file, const statement::Request& request) {
+  Result<statement::Request> saved = home::read_request(file);
+  if (!saved || !signing::add_approvals(*saved, request.evidence, now_s())) return;
   const Status written = home::write_request(file, *saved, home::Existing::replace);
   if (!written) client.observer().warn(written.error().message);
 }
 
 CommandResult<Signature> sign_as_it_is(Client& client, const ceremony::EpochRecord& record,
                                        const statement::Statement& statement,
-                                       const request::Request& request,
+                                       const statement::Request& request,
                                        const std::optional<Path>& file) {
   QUORATE_TRY(Bytes to_be_signed, ours(bytes_to_sign(client, record, statement)));
-  std::optional<driver::Signing> signing;
+  std::optional<rpc::Signing> signing;
   return gather_all(client, signing, {record, statement, request, file}, std::move(to_be_signed));
 }
 
@@ -521,42 +525,45 @@ std::string format_signers(const Signature& signature) {
 void note_others(const Observer& observer, const Signature& signature) {
   for (const NodeOutcome& node : signature.other_nodes) {
     // That a node is away is what a threshold is for; `quorate status` shows it.
-    if (node.code == coordinator::name(coordinator::Conduct::unreachable)) continue;
+    if (node.code == signing::name(signing::SignerStatus::unreachable)) continue;
     observer.warn("beside the signature: " + node.node + " " + formatted(node));
   }
 }
 
-std::uint64_t life_for_approvals(const statement::Statement& statement, std::uint64_t allowed_s) {
+std::uint64_t lifetime_for_approvals(const statement::Statement& statement,
+                                     std::uint64_t allowed_s) {
   const std::uint64_t end_s = certificate_end(statement).value_or(UINT64_MAX);
   const std::uint64_t useful_s = end_s - std::min(end_s, statement.not_before);
-  return std::clamp(std::min(useful_s, allowed_s), usual_life_s, saved_life_s);
+  return std::clamp(std::min(useful_s, allowed_s), default_lifetime_s, saved_life_s);
 }
 
-std::optional<std::uint64_t> shorter_life(const CommandError& refusal, std::uint64_t lifetime_s) {
-  if (refusal.code == "pending" || lifetime_s <= usual_life_s) return std::nullopt;
+std::optional<std::uint64_t> shorter_lifetime(const CommandError& refusal,
+                                              std::uint64_t lifetime_s) {
+  if (refusal.code == "pending" || lifetime_s <= default_lifetime_s) return std::nullopt;
   std::optional<std::uint64_t> least_s;
   for (const NodeOutcome& node : refusal.nodes) {
     if (node.code == name(Code::life))
-      least_s = std::min(least_s.value_or(UINT64_MAX), life_allowed_by(node.reason));
+      least_s = std::min(least_s.value_or(UINT64_MAX), lifetime_allowed_by(node.reason));
   }
   if (!least_s) return std::nullopt;
-  return *least_s < lifetime_s ? std::max(*least_s, usual_life_s) : usual_life_s;
+  return *least_s < lifetime_s ? std::max(*least_s, default_lifetime_s) : default_lifetime_s;
 }
 
-std::uint64_t remembered_life(const home::Home& home, const statement::Statement& statement) {
-  std::istringstream text(home::read_file(life_file(home, statement), 64).value_or(""));
+std::uint64_t remembered_request_lifetime(const home::Home& home,
+                                          const statement::Statement& statement) {
+  std::istringstream text(home::read_file(lifetime_file(home, statement), 64).value_or(""));
   std::uint64_t lifetime_s = 0;
   std::uint64_t until_s = 0;
   text >> lifetime_s >> until_s;
   return now_s() < until_s ? lifetime_s : saved_life_s;
 }
 
-void remember_life(const home::Home& home, const statement::Statement& statement,
-                   std::uint64_t lifetime_s) {
+void remember_request_lifetime(const home::Home& home, const statement::Statement& statement,
+                               std::uint64_t lifetime_s) {
   const std::string text =
-      std::to_string(lifetime_s) + " " + std::to_string(now_s() + life_remembered_s) + "\n";
+      std::to_string(lifetime_s) + " " + std::to_string(now_s() + lifetime_remembered_s) + "\n";
   static_cast<void>(
-      home::write_file(life_file(home, statement), text, 0644, home::Existing::replace));
+      home::write_file(lifetime_file(home, statement), text, 0644, home::Existing::replace));
 }
 
 // It opens no connection: a guest's would be closed before the person is back from the provider.
@@ -575,7 +582,7 @@ CommandResult<Signature> sign_joint(Client& client, const ceremony::EpochRecord&
   CommandResult<Signature> signature = sign(client, record, statement, credentials);
   const auto lifetime_s =
       signature ? std::nullopt
-                : shorter_life(signature.error(), statement.not_after - statement.not_before);
+                : shorter_lifetime(signature.error(), statement.not_after - statement.not_before);
   if (!lifetime_s) return signature;
   statement.not_after = statement.not_before + *lifetime_s;
   return sign(client, record, statement, credentials);

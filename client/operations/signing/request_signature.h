@@ -31,7 +31,7 @@ struct Signature {
 };
 
 // How long a request may be sent, in seconds. A saved one lives longer: it may wait for approvals.
-inline constexpr std::uint64_t usual_life_s = std::uint64_t{60} * 60;
+inline constexpr std::uint64_t default_lifetime_s = std::uint64_t{60} * 60;
 inline constexpr std::uint64_t saved_life_s = std::uint64_t{24} * 60 * 60;
 
 // Reads --life, which may be empty. Fails with `usage` unless it is a period of at most seven days.
@@ -41,7 +41,7 @@ CommandResult<std::uint64_t> life_of(const std::string& option, Sent sent);
 struct StatementParams {
   statement::Kind kind;
   std::string profile;
-  std::uint64_t life_s;
+  std::uint64_t ttl_s;
   statement::Body body;
   std::uint64_t begin_s = now_s();
 };
@@ -66,15 +66,15 @@ struct Credentials {
 std::optional<ssh::PublicKey> public_half(const Path& key);
 
 // The statement with the requester's evidence. Asks no node.
-CommandResult<request::Request> make_request(const Client& client,
-                                             const statement::Statement& statement,
-                                             const Credentials& credentials);
+CommandResult<statement::Request> make_request(const Client& client,
+                                               const statement::Statement& statement,
+                                               const Credentials& credentials);
 // Has the requester's key sign each of the requests, and asks for its passphrase once.
 CommandResult<Done> add_key_evidence(const Client& client, const Credentials& credentials,
-                                     std::vector<request::Request>& requests);
+                                     std::vector<statement::Request>& requests);
 // Adds evidence to a request that somebody made before.
 CommandResult<Done> add_evidence(const Client& client, const statement::Statement& statement,
-                                 const Credentials& credentials, request::Request& request);
+                                 const Credentials& credentials, statement::Request& request);
 
 // A request that lacks only approvals fails with the code `pending`: pending_request.h. `before_sending` is
 // called when the evidence is made, and its error ends the attempt.
@@ -90,16 +90,16 @@ CommandResult<Signature> sign_joint(Client& client, const ceremony::EpochRecord&
 // lacks approvals, those that wait at the nodes are added, and it is sent once more.
 CommandResult<Signature> sign(Client& client, const ceremony::EpochRecord& record,
                               const statement::Statement& statement,
-                              const request::Request& request, const std::optional<Path>& file);
+                              const statement::Request& request, const std::optional<Path>& file);
 // The same without a look for approvals.
 CommandResult<Signature> sign_as_it_is(Client& client, const ceremony::EpochRecord& record,
                                        const statement::Statement& statement,
-                                       const request::Request& request,
+                                       const statement::Request& request,
                                        const std::optional<Path>& file);
 // Adds the request's approvals to its file, since a node may drop a pending request. Only warns if
 // that fails.
-void keep_approvals(const Client& client, const Path& file, const request::Request& request);
-Path pending_file(const Client& client, const request::Request& request);
+void keep_approvals(const Client& client, const Path& file, const statement::Request& request);
+Path pending_file(const Client& client, const statement::Request& request);
 
 // `signed by alpha, bravo (2 of 3)`
 std::string format_signers(const Signature& signature);
@@ -111,17 +111,20 @@ void note_others(const Observer& observer, const Signature& signature);
 // start, and is made again with less if the profile allows less. The home remembers that for a week.
 
 // A day, but no longer than the certificate that it asks for, nor than `allowed_s`. An hour at least.
-std::uint64_t life_for_approvals(const statement::Statement& statement, std::uint64_t allowed_s);
+std::uint64_t lifetime_for_approvals(const statement::Statement& statement,
+                                     std::uint64_t allowed_s);
 
 // The life to try after nodes refused `lifetime_s` as too long; an hour at least. None: that was not the
 // reason, or it was an hour already.
-std::optional<std::uint64_t> shorter_life(const CommandError& refusal, std::uint64_t lifetime_s);
+std::optional<std::uint64_t> shorter_lifetime(const CommandError& refusal,
+                                              std::uint64_t lifetime_s);
 
 // What the statement's root and profile allowed last time; else a day.
-std::uint64_t remembered_life(const home::Home& home, const statement::Statement& statement);
+std::uint64_t remembered_request_lifetime(const home::Home& home,
+                                          const statement::Statement& statement);
 // Does nothing in a home that can't be written.
-void remember_life(const home::Home& home, const statement::Statement& statement,
-                   std::uint64_t lifetime_s);
+void remember_request_lifetime(const home::Home& home, const statement::Statement& statement,
+                               std::uint64_t lifetime_s);
 
 // A client that the nodes don't know shows them its request first, and gets a pass to have it signed.
 

@@ -11,21 +11,23 @@ namespace quorate::operations {
 namespace {
 
 using attestation::Envelope;
-using driver::NodeHolding;
-using home::HeldTrust;
+using home::TrustStore;
+using rpc::NodeTrustDocument;
 
 // What an update has not done. It is reported at the end, when all that did arrive is written.
 using NotTaken = std::optional<CommandError>;
 
-NotTaken not_taken(const home::TrustFolder& folder, const std::string& description, const Error& error) {
-  return rejection(std::string(name(error.code)),
-                   description + " in " + display(folder.folder()) + " is not valid: " + error.message,
-                   "fetch the folder again; if that does not help, ask those who publish it")
+NotTaken not_taken(const home::TrustFolder& folder, const std::string& description,
+                   const Error& error) {
+  return rejection(
+             std::string(name(error.code)),
+             description + " in " + display(folder.folder()) + " is not valid: " + error.message,
+             "fetch the folder again; if that does not help, ask those who publish it")
       .value();
 }
 
 // A folder may well have bundles from before the one that this home began with.
-NotTaken bundle_left_over(const HeldTrust& stored_trust, const home::TrustFolder& folder,
+NotTaken bundle_left_over(const TrustStore& stored_trust, const home::TrustFolder& folder,
                           const std::vector<Envelope>& bundles) {
   for (const Envelope& envelope : bundles) {
     const auto contents = statement::parse_bundle(envelope.payload);
@@ -37,7 +39,7 @@ NotTaken bundle_left_over(const HeldTrust& stored_trust, const home::TrustFolder
   return std::nullopt;
 }
 
-CommandResult<NotTaken> take_folder(const Observer& observer, HeldTrust& stored_trust,
+CommandResult<NotTaken> take_folder(const Observer& observer, TrustStore& stored_trust,
                                     const home::TrustFolder& folder) {
   QUORATE_TRY(const std::vector<Envelope> bundles, folder.bundles());
   for (const Envelope& envelope : bundles) {
@@ -57,7 +59,7 @@ CommandResult<NotTaken> take_folder(const Observer& observer, HeldTrust& stored_
   const NotTaken of_bundles = bundle_left_over(stored_trust, folder, bundles);
   if (!list || !stored_trust.chain()->trusted(now_s())) return of_bundles;
   QUORATE_CHECK(follow_bundle(stored_trust));
-  if (attestation::HeldLists tried = *stored_trust.lists(); tried.take(*list))
+  if (attestation::StoredLists tried = *stored_trust.lists(); tried.take(*list))
     QUORATE_CHECK(stored_trust.folder().copy_batches(folder, *list));
   const auto outcome = stored_trust.take_list(*list);
   if (!outcome && outcome.error().code == Code::io) return Unexpected<Error>(outcome.error());
@@ -66,7 +68,7 @@ CommandResult<NotTaken> take_folder(const Observer& observer, HeldTrust& stored_
 }
 
 CommandResult<NotTaken> take_from_nodes(const ClientOptions& options, const Observer& observer,
-                                        HeldTrust& stored_trust) {
+                                        TrustStore& stored_trust) {
   QUORATE_TRY(Client client, Client::open(options, observer));
   QUORATE_CHECK(sync_bundles(client, stored_trust));
   const CommandResult<const statement::TrustRoot*> root = follow_bundle(stored_trust);
@@ -80,7 +82,7 @@ CommandResult<NotTaken> take_from_nodes(const ClientOptions& options, const Obse
 }
 
 // Servers would go on with a CRL that lacks what the list has.
-CommandResult<Done> check_crls_came(const HeldTrust& stored_trust, const home::TrustFolder& from,
+CommandResult<Done> check_crls_came(const TrustStore& stored_trust, const home::TrustFolder& from,
                                     const std::vector<ceremony::EpochRecord>& roots) {
   if (!stored_trust.lists()) return Done{};
   for (const ceremony::EpochRecord& record : roots) {
@@ -96,46 +98,47 @@ CommandResult<Done> check_crls_came(const HeldTrust& stored_trust, const home::T
   return Done{};
 }
 
-CommandResult<HeldTrust> followed(HeldTrust stored_trust) {
+CommandResult<TrustStore> followed(TrustStore stored_trust) {
   const CommandResult<const statement::TrustRoot*> root = follow_bundle(stored_trust);
   if (!root && root.error().code != "bundle_expired") return Unexpected(root.error());
   return stored_trust;
 }
 
 // How far a chain is searched. A node that invents versions must not keep the client busy forever.
-constexpr std::uint64_t most_versions = 4096;
+constexpr std::uint64_t max_versions = 4096;
 
-CommandResult<std::vector<NodeHolding>> ask(Client& client, const driver::WantedHolding& wanted) {
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  return driver::ask_what_is_held(*quorum, wanted, client.options().timeout());
+CommandResult<std::vector<NodeTrustDocument>> call(Client& client,
+                                                   const rpc::TrustDocumentQuery& wanted) {
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
+  return rpc::query_trust_documents(*quorum, wanted, client.options().timeout());
 }
 
-CommandResult<std::vector<NodeHolding>> ask_for_bundle(Client& client, std::uint64_t version,
-                                                       std::uint32_t index = 0) {
-  return ask(client, {std::string(statement::bundle_type), {}, version, index});
+CommandResult<std::vector<NodeTrustDocument>> request_bundle(Client& client, std::uint64_t version,
+                                                             std::uint32_t index = 0) {
+  return call(client, {std::string(statement::bundle_type), {}, version, index});
 }
 
-Unexpected<CommandError> split_error(const HeldTrust& stored_trust, const Error& error) {
+Unexpected<CommandError> split_error(const TrustStore& stored_trust, const Error& error) {
   return rejection("split", error.message,
                    "ask the people who sign the bundles which one is right; the proof is in " +
                        display(stored_trust.folder().folder()) + "/split-1.json and split-2.json");
 }
 
-CommandResult<bool> take_version(Client& client, HeldTrust& stored_trust, std::uint64_t version) {
-  QUORATE_TRY(const std::vector<NodeHolding> answers, ask_for_bundle(client, version));
+CommandResult<bool> take_version(Client& client, TrustStore& stored_trust, std::uint64_t version) {
+  QUORATE_TRY(const std::vector<NodeTrustDocument> answers, request_bundle(client, version));
   bool is_new = false;
   std::uint32_t max_count = 1;
-  for (const NodeHolding& answer : answers) {
+  for (const NodeTrustDocument& answer : answers) {
     if (!answer.holding || !answer.holding->envelope) continue;
-    QUORATE_TRY(const bool was_new,
-                take_bundle(client.observer(), stored_trust, answer.node.name, *answer.holding->envelope));
+    QUORATE_TRY(const bool was_new, take_bundle(client.observer(), stored_trust, answer.node.name,
+                                                *answer.holding->envelope));
     is_new = is_new || was_new;
     max_count = std::max(max_count, answer.holding->count);
   }
   if (max_count == 1) return is_new;
   // A node holds two bundles with this version. Fetch the other one, to get the proof of the split.
-  QUORATE_TRY(const std::vector<NodeHolding> others, ask_for_bundle(client, version, 1));
-  for (const NodeHolding& answer : others) {
+  QUORATE_TRY(const std::vector<NodeTrustDocument> others, request_bundle(client, version, 1));
+  for (const NodeTrustDocument& answer : others) {
     if (!answer.holding || !answer.holding->envelope) continue;
     QUORATE_CHECK(
         take_bundle(client.observer(), stored_trust, answer.node.name, *answer.holding->envelope));
@@ -144,12 +147,12 @@ CommandResult<bool> take_version(Client& client, HeldTrust& stored_trust, std::u
 }
 
 // People are usually given the hash of the newest bundle, which is version 0 here. Else all are tried.
-CommandResult<Done> find_first(Client& client, HeldTrust& stored_trust) {
-  for (std::uint64_t version = 0; version <= most_versions; ++version) {
+CommandResult<Done> find_first(Client& client, TrustStore& stored_trust) {
+  for (std::uint64_t version = 0; version <= max_versions; ++version) {
     QUORATE_CHECK(take_version(client, stored_trust, version));
     if (!stored_trust.chain()->links().empty()) return Done{};
-    QUORATE_TRY(const std::vector<NodeHolding> answers, ask_for_bundle(client, version + 1));
-    const bool is_there = std::ranges::any_of(answers, [](const NodeHolding& answer) {
+    QUORATE_TRY(const std::vector<NodeTrustDocument> answers, request_bundle(client, version + 1));
+    const bool is_there = std::ranges::any_of(answers, [](const NodeTrustDocument& answer) {
       return answer.holding && answer.holding->envelope;
     });
     if (!is_there) break;
@@ -160,7 +163,8 @@ CommandResult<Done> find_first(Client& client, HeldTrust& stored_trust) {
                    "folder instead of asking the nodes");
 }
 
-void note_refusal(const Client& client, const driver::NodeTaken& answer, const std::string& description) {
+void note_refusal(const Client& client, const rpc::NodeTaken& answer,
+                  const std::string& description) {
   const Error& error = answer.newest.error();
   // `quorate status` reports nodes that are down, and the next sync sends them what they missed.
   if (error.code == Code::unreachable || error.code == Code::timed_out) return;
@@ -173,8 +177,9 @@ CommandResult<std::vector<Envelope>> bundles_between(Client& client, std::uint64
                                                      statement::BundleContents next) {
   std::vector<Envelope> found;
   while (next.version > 1 && next.version - 1 > newest) {
-    QUORATE_TRY(const std::vector<NodeHolding> answers, ask_for_bundle(client, next.version - 1));
-    const auto answer = std::ranges::find_if(answers, [&](const NodeHolding& candidate) {
+    QUORATE_TRY(const std::vector<NodeTrustDocument> answers,
+                request_bundle(client, next.version - 1));
+    const auto answer = std::ranges::find_if(answers, [&](const NodeTrustDocument& candidate) {
       return candidate.holding && candidate.holding->envelope &&
              statement::bundle_hash(candidate.holding->envelope->payload) == next.prev;
     });
@@ -185,20 +190,20 @@ CommandResult<std::vector<Envelope>> bundles_between(Client& client, std::uint64
   return found;
 }
 
-CommandResult<Done> bring_bundles(Client& client, const HeldTrust& stored_trust) {
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  QUORATE_TRY(const std::vector<NodeHolding> answers, ask_for_bundle(client, 0));
+CommandResult<Done> bring_bundles(Client& client, const TrustStore& stored_trust) {
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
+  QUORATE_TRY(const std::vector<NodeTrustDocument> answers, request_bundle(client, 0));
   const std::vector<attestation::TrustChain::Link>& links = stored_trust.chain()->links();
-  for (const NodeHolding& answer : answers) {
+  for (const NodeTrustDocument& answer : answers) {
     if (!answer.holding) continue;
     const auto bring = [&](const Envelope& bundle) {
-      return driver::publish(*quorum, {answer.node}, bundle, client.options().timeout()).front();
+      return rpc::publish(*quorum, {answer.node}, bundle, client.options().timeout()).front();
     };
     QUORATE_TRY(const std::vector<Envelope> earlier,
                 bundles_between(client, answer.holding->newest, links.front().contents));
     bool knows_no_root = false;
     for (const Envelope& bundle : earlier) {
-      const driver::NodeTaken outcome = bring(bundle);
+      const rpc::NodeTaken outcome = bring(bundle);
       if (outcome.newest) continue;
       // Otherwise its operator may have trusted a later one by its hash.
       knows_no_root = outcome.newest.error().code == Code::unknown_root;
@@ -208,7 +213,7 @@ CommandResult<Done> bring_bundles(Client& client, const HeldTrust& stored_trust)
     if (knows_no_root) continue;
     for (const attestation::TrustChain::Link& link : links) {
       if (link.contents.version <= answer.holding->newest) continue;
-      const driver::NodeTaken outcome = bring(link.envelope);
+      const rpc::NodeTaken outcome = bring(link.envelope);
       if (outcome.newest) continue;
       note_refusal(client, outcome,
                    "version " + std::to_string(link.contents.version) + " of the trust bundle");
@@ -220,16 +225,16 @@ CommandResult<Done> bring_bundles(Client& client, const HeldTrust& stored_trust)
 
 }  // namespace
 
-CommandResult<HeldTrust> current_trust(const ClientOptions& options) {
-  QUORATE_TRY(HeldTrust stored_trust, open_held(options));
+CommandResult<TrustStore> current_trust(const ClientOptions& options) {
+  QUORATE_TRY(TrustStore stored_trust, open_trust_store(options));
   return followed(std::move(stored_trust));
 }
 
-CommandResult<HeldTrust> update_trust(const ClientOptions& options, const Observer& observer,
-                                      const TrustUpdate& params) {
+CommandResult<TrustStore> update_trust(const ClientOptions& options, const Observer& observer,
+                                       const TrustUpdate& params) {
   QUORATE_TRY(const home::Home home,
               home::Home::locate(options.home, home::Environment::of_process()));
-  QUORATE_TRY(HeldTrust stored_trust, HeldTrust::open(home));
+  QUORATE_TRY(TrustStore stored_trust, TrustStore::open(home));
   const bool is_new = !stored_trust.chain();
   if (params.first) QUORATE_CHECK(stored_trust.begin(*params.first));
   QUORATE_CHECK(check_has_chain(stored_trust));
@@ -240,24 +245,27 @@ CommandResult<HeldTrust> update_trust(const ClientOptions& options, const Observ
     // A mistyped hash must not keep the home from starting with the right one.
     std::error_code ignored;
     const bool is_empty = stored_trust.chain()->links().empty() && !stored_trust.chain()->split();
-    if (is_new && is_empty) std::filesystem::remove(stored_trust.folder().folder() / "first", ignored);
+    if (is_new && is_empty)
+      std::filesystem::remove(stored_trust.folder().folder() / "first", ignored);
     return Unexpected(outcome.error());
   }
   QUORATE_CHECK(write_copy(stored_trust, params.to));
   // Nodes keep no CRLs, so these can only come from a folder.
   QUORATE_TRY(const auto roots, home::KnownRoots(home).list());
   if (params.from)
-    QUORATE_CHECK(
-        copy_crls({home::TrustFolder(*params.from), stored_trust.folder()}, roots, stored_trust, observer));
+    QUORATE_CHECK(copy_crls({home::TrustFolder(*params.from), stored_trust.folder()}, roots,
+                            stored_trust, observer));
   if (params.to)
-    QUORATE_CHECK(copy_crls({stored_trust.folder(), home::TrustFolder(*params.to)}, roots, stored_trust, observer));
+    QUORATE_CHECK(copy_crls({stored_trust.folder(), home::TrustFolder(*params.to)}, roots,
+                            stored_trust, observer));
   if (*outcome) return Unexpected(**outcome);
-  if (params.from) QUORATE_CHECK(check_crls_came(stored_trust, home::TrustFolder(*params.from), roots));
+  if (params.from)
+    QUORATE_CHECK(check_crls_came(stored_trust, home::TrustFolder(*params.from), roots));
   return followed(std::move(stored_trust));
 }
 
 CommandResult<VerifiedTrustFile> verify_trust_file(const ClientOptions& options, const Path& file) {
-  QUORATE_TRY(HeldTrust stored_trust, open_held(options));
+  QUORATE_TRY(TrustStore stored_trust, open_trust_store(options));
   QUORATE_CHECK(follow_bundle(stored_trust));
   if (const auto bundle = home::read_envelope(file, attestation::bundle_form)) {
     attestation::TrustChain chain = *stored_trust.chain();
@@ -268,20 +276,20 @@ CommandResult<VerifiedTrustFile> verify_trust_file(const ClientOptions& options,
                              .is_known = *outcome == attestation::TrustChain::Taken::known};
   }
   QUORATE_TRY(const Envelope list, home::read_envelope(file, attestation::revocation_form));
-  attestation::HeldLists lists = *stored_trust.lists();
+  attestation::StoredLists lists = *stored_trust.lists();
   QUORATE_TRY(const auto outcome, lists.take(list));
-  if (outcome == attestation::HeldLists::Taken::older) return VerifiedTrustFile{.is_older = true};
+  if (outcome == attestation::StoredLists::Taken::older) return VerifiedTrustFile{.is_older = true};
   return VerifiedTrustFile{.is_overdue = lists.contents().back().next_update <= now_s()};
 }
 
-CommandResult<HeldTrust> open_held(const ClientOptions& options) {
+CommandResult<TrustStore> open_trust_store(const ClientOptions& options) {
   QUORATE_TRY(const home::Home home,
               home::Home::locate(options.home, home::Environment::of_process()));
-  QUORATE_TRY(HeldTrust stored_trust, HeldTrust::open(home));
+  QUORATE_TRY(TrustStore stored_trust, TrustStore::open(home));
   return stored_trust;
 }
 
-CommandResult<Done> check_has_chain(const HeldTrust& stored_trust) {
+CommandResult<Done> check_has_chain(const TrustStore& stored_trust) {
   if (stored_trust.chain()) return Done{};
   return usage(
       "this client follows no chain of trust bundles yet",
@@ -289,11 +297,11 @@ CommandResult<Done> check_has_chain(const HeldTrust& stored_trust) {
       "quorum's first bundle with `quorate trust draft` and `quorate trust propose`");
 }
 
-CommandResult<bool> take_bundle(const Observer& observer, HeldTrust& stored_trust, const std::string& from,
-                                const Envelope& envelope) {
+CommandResult<bool> take_bundle(const Observer& observer, TrustStore& stored_trust,
+                                const std::string& from, const Envelope& envelope) {
   const bool had_begun = stored_trust.newest_bundle() != nullptr;
   const auto outcome = stored_trust.take_bundle(envelope);
-  if (outcome) return *outcome == HeldTrust::Taken::taken;
+  if (outcome) return *outcome == TrustStore::Taken::taken;
   const Error& error = outcome.error();
   if (error.code == Code::equivocation) return split_error(stored_trust, error);
   if (error.code == Code::io) return Unexpected<Error>(error);
@@ -303,20 +311,20 @@ CommandResult<bool> take_bundle(const Observer& observer, HeldTrust& stored_trus
   return false;
 }
 
-CommandResult<Done> sync_bundles(Client& client, HeldTrust& stored_trust) {
+CommandResult<Done> sync_bundles(Client& client, TrustStore& stored_trust) {
   QUORATE_CHECK(check_has_chain(stored_trust));
   if (stored_trust.chain()->links().empty()) QUORATE_CHECK(find_first(client, stored_trust));
   // Ask for our newest version again: a different bundle with that version would be a split.
   std::uint64_t version = stored_trust.chain()->links().back().contents.version;
   QUORATE_CHECK(take_version(client, stored_trust, version));
-  for (std::uint64_t seen = 0; seen < most_versions; ++seen) {
+  for (std::uint64_t seen = 0; seen < max_versions; ++seen) {
     QUORATE_TRY(const bool is_new, take_version(client, stored_trust, ++version));
     if (!is_new) break;
   }
   return bring_bundles(client, stored_trust);
 }
 
-CommandResult<const statement::TrustRoot*> follow_bundle(HeldTrust& stored_trust) {
+CommandResult<const statement::TrustRoot*> follow_bundle(TrustStore& stored_trust) {
   QUORATE_CHECK(check_has_chain(stored_trust));
   const auto trusted = stored_trust.chain()->trusted(now_s());
   if (!trusted) {
@@ -342,10 +350,12 @@ CommandResult<Done> check_enough_answered(const Client& client, HomeLists& lists
   const std::size_t needed =
       std::min<std::size_t>(node_count, root == roots.end() ? 1 : root->members.threshold);
   std::vector<NodeOutcome> silent;
-  for (const nodes::Node& node : lists.nodes().all()) {
+  for (const home::Node& node : lists.nodes().all()) {
     const revocation::Shown& node_state = lists.exchange().shown(node, root_id);
-    if (node_state.problem && node_state.newest.empty() && node_state.problem->code != Code::unknown_root)
-      silent.push_back({node.name, std::string(name(node_state.problem->code)), node_state.problem->message});
+    if (node_state.problem && node_state.newest.empty() &&
+        node_state.problem->code != Code::unknown_root)
+      silent.push_back(
+          {node.name, std::string(name(node_state.problem->code)), node_state.problem->message});
   }
   if (node_count - silent.size() >= needed) return lists.check_has_newest();
   auto few = command_error(
@@ -357,12 +367,12 @@ CommandResult<Done> check_enough_answered(const Client& client, HomeLists& lists
 }
 
 CommandResult<std::size_t> publish_to_nodes(Client& client, const Envelope& envelope) {
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
   std::vector<home::RosterNode> nodes;
   for (const auto& link : quorum->links()) nodes.push_back(link->node());
   std::size_t holders = 0;
-  for (const driver::NodeTaken& answer :
-       driver::publish(*quorum, nodes, envelope, client.options().timeout())) {
+  for (const rpc::NodeTaken& answer :
+       rpc::publish(*quorum, nodes, envelope, client.options().timeout())) {
     if (answer.newest) {
       ++holders;
     } else {
@@ -372,7 +382,7 @@ CommandResult<std::size_t> publish_to_nodes(Client& client, const Envelope& enve
   return holders;
 }
 
-CommandResult<Done> write_copy(const HeldTrust& stored_trust, const std::optional<Path>& to) {
+CommandResult<Done> write_copy(const TrustStore& stored_trust, const std::optional<Path>& to) {
   if (!to) return Done{};
   const home::TrustFolder target(*to);
   if (stored_trust.chain()) {
@@ -410,9 +420,9 @@ Envelope envelope_of(const ceremony::EpochRecord& record, const statement::State
   return envelope;
 }
 
-CommandResult<revocation::ListRoots> known_list_roots(const Client& client,
-                                                      const home::HeldTrust& stored_trust) {
-  revocation::ListRoots roots;
+CommandResult<statement::ListRoots> known_list_roots(const Client& client,
+                                                     const home::TrustStore& stored_trust) {
+  statement::ListRoots roots;
   QUORATE_TRY(const auto pinned, client.roots());
   for (const ceremony::EpochRecord& record : pinned) {
     if (fits_purpose(statement::Kind::revocation, record.purpose))
@@ -426,52 +436,53 @@ CommandResult<revocation::ListRoots> known_list_roots(const Client& client,
   return roots;
 }
 
-HomeLists::HomeLists(Client& client, driver::NodeConnections& quorum, home::HeldTrust& stored_trust,
-                     revocation::ListRoots roots)
+HomeLists::HomeLists(Client& client, rpc::NodeConnections& quorum, home::TrustStore& stored_trust,
+                     statement::ListRoots roots)
     : observer_(client.observer()),
-      held_(stored_trust),
+      stored_(stored_trust),
       nodes_(quorum, client.options().timeout()),
       exchange_(nodes_, *this, std::move(roots)) {}
 
-CommandResult<std::unique_ptr<HomeLists>> HomeLists::open(Client& client, home::HeldTrust& stored_trust,
-                                                          revocation::ListRoots roots) {
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+CommandResult<std::unique_ptr<HomeLists>> HomeLists::open(Client& client,
+                                                          home::TrustStore& stored_trust,
+                                                          statement::ListRoots roots) {
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
   return std::unique_ptr<HomeLists>(new HomeLists(client, *quorum, stored_trust, std::move(roots)));
 }
 
 CommandResult<Done> HomeLists::check_has_newest() const {
-  if (!held_.followed_root()) return Done{};
-  const std::uint64_t highest = exchange_.highest_number(*held_.followed_root());
-  if (held_.lists()->number() >= highest) return Done{};
+  if (!stored_.followed_root()) return Done{};
+  const std::uint64_t highest = exchange_.highest_number(*stored_.followed_root());
+  if (stored_.lists()->number() >= highest) return Done{};
   return rejection("stale",
                    "the revocation list " + std::to_string(highest) +
                        " is signed, but this home could not take it: the warning above says why",
                    "if a batch is missing, start the nodes that are down, or copy its file from "
                    "the keeper's trust folder to " +
-                       display(held_.folder().folder()));
+                       display(stored_.folder().folder()));
 }
 
 std::uint64_t HomeLists::now_s() const { return operations::now_s(); }
 
 Result<std::vector<attestation::Envelope>> HomeLists::stored_lists() const {
-  return held_.folder().all_lists();
+  return stored_.folder().all_lists();
 }
 
 std::optional<Bytes> HomeLists::stored_batch(const statement::Hash& hash) const {
-  return held_.folder().read_batch(hash);
+  return stored_.folder().read_batch(hash);
 }
 
 Status HomeLists::store_batch(const statement::Hash& hash, ByteView batch) {
-  return held_.folder().write_batch(hash, batch);
+  return stored_.folder().write_batch(hash, batch);
 }
 
 Status HomeLists::store_list(const revocation::SignedList& list) {
-  const bool is_followed = held_.followed_root() == list.root_id;
+  const bool is_followed = stored_.followed_root() == list.root_id;
   // Without a bundle all roots share revocation.json.
-  if (!is_followed || (lists().roots().size() > 1 && held_.newest_bundle() == nullptr))
-    QUORATE_CHECK(held_.keep_aside(list.root_id, list.envelope));
+  if (!is_followed || (lists().roots().size() > 1 && stored_.newest_bundle() == nullptr))
+    QUORATE_CHECK(stored_.keep_aside(list.root_id, list.envelope));
   if (!is_followed) return Done{};
-  const auto outcome = held_.take_list(list.envelope);
+  const auto outcome = stored_.take_list(list.envelope);
   if (outcome) return Done{};
   if (outcome.error().code == Code::io) return Unexpected(outcome.error());
   warn("the revocation list " + std::to_string(list.contents.number) +

@@ -16,17 +16,18 @@ namespace quorate::operations {
 // The revocation lists of a home and of the nodes, brought together.
 
 // The roots of purpose `revocation` that the client has pinned, and those that its bundles name.
-CommandResult<revocation::ListRoots> known_list_roots(const Client& client,
-                                                      const home::HeldTrust& stored_trust);
+CommandResult<statement::ListRoots> known_list_roots(const Client& client,
+                                                     const home::TrustStore& stored_trust);
 
 class HomeLists final : public revocation::ListHome {
  public:
   // `client` and `stored_trust` outlive it. If `stored_trust` follows the lists of a root, it takes those as they come.
   // The others are kept beside them, so that a later run has them when the nodes are gone.
-  static CommandResult<std::unique_ptr<HomeLists>> open(Client& client, home::HeldTrust& stored_trust,
-                                                        revocation::ListRoots roots);
+  static CommandResult<std::unique_ptr<HomeLists>> open(Client& client,
+                                                        home::TrustStore& stored_trust,
+                                                        statement::ListRoots roots);
 
-  driver::ConnectedNodes& nodes() { return nodes_; }
+  rpc::ConnectedNodes& nodes() { return nodes_; }
   revocation::ListExchange& exchange() { return exchange_; }
   const revocation::KnownLists& lists() const { return exchange_.lists(); }
   // Fails if a list with a higher number was seen than the home has taken of the root that it follows.
@@ -40,17 +41,17 @@ class HomeLists final : public revocation::ListHome {
   Status store_list(const revocation::SignedList& list) override;
 
  private:
-  HomeLists(Client& client, driver::NodeConnections& quorum, home::HeldTrust& stored_trust,
-            revocation::ListRoots roots);
+  HomeLists(Client& client, rpc::NodeConnections& quorum, home::TrustStore& stored_trust,
+            statement::ListRoots roots);
 
   const Observer& observer_;
-  home::HeldTrust& held_;
-  driver::ConnectedNodes nodes_;
+  home::TrustStore& stored_;
+  rpc::ConnectedNodes nodes_;
   revocation::ListExchange exchange_;
 };
 
 // What the home holds; newest_bundle() is not null. An expired bundle is not an error here.
-CommandResult<home::HeldTrust> current_trust(const ClientOptions& options);
+CommandResult<home::TrustStore> current_trust(const ClientOptions& options);
 
 struct TrustUpdate {
   std::optional<statement::Hash> first = {};  // starts a chain at the bundle with this hash
@@ -59,8 +60,8 @@ struct TrustUpdate {
 };
 // Fetches the newest bundle and list, and returns the same as current_trust(). If too few nodes answer,
 // or the folder has a newer bundle, a list or a CRL that does not count, it writes the rest, and fails.
-CommandResult<home::HeldTrust> update_trust(const ClientOptions& options, const Observer& observer,
-                                            const TrustUpdate& params);
+CommandResult<home::TrustStore> update_trust(const ClientOptions& options, const Observer& observer,
+                                             const TrustUpdate& params);
 
 struct VerifiedTrustFile {
   bool is_bundle = false;   // else it is a revocation list
@@ -75,22 +76,22 @@ CommandResult<VerifiedTrustFile> verify_trust_file(const ClientOptions& options,
 // behind gets what it lacks.
 
 // What the home holds. Needs no roster.
-CommandResult<home::HeldTrust> open_held(const ClientOptions& options);
+CommandResult<home::TrustStore> open_trust_store(const ClientOptions& options);
 
 // Fails with `usage` if the home has not been told which bundle to start from.
-CommandResult<Done> check_has_chain(const home::HeldTrust& stored_trust);
+CommandResult<Done> check_has_chain(const home::TrustStore& stored_trust);
 
 // Takes a bundle that `from` supplied, and returns whether it was new. An invalid bundle is only a
 // warning. Two valid bundles with one version fail with `split`.
-CommandResult<bool> take_bundle(const Observer& observer, home::HeldTrust& stored_trust,
+CommandResult<bool> take_bundle(const Observer& observer, home::TrustStore& stored_trust,
                                 const std::string& from, const attestation::Envelope& envelope);
 
 // Takes the bundles that this home lacks from the nodes, then sends each node those that it lacks.
-CommandResult<Done> sync_bundles(Client& client, home::HeldTrust& stored_trust);
+CommandResult<Done> sync_bundles(Client& client, home::TrustStore& stored_trust);
 
 // Makes `stored_trust` follow the lists of the root that the newest bundle names, and returns that root.
 // Fails with `bundle_expired` or `split`.
-CommandResult<const statement::TrustRoot*> follow_bundle(home::HeldTrust& stored_trust);
+CommandResult<const statement::TrustRoot*> follow_bundle(home::TrustStore& stored_trust);
 
 // After an exchange of lists. Fails with `too_few_nodes` unless as many nodes have said what they hold
 // as the root's threshold, so that one of them has every list that `quorate revoke` succeeded with.
@@ -103,7 +104,7 @@ CommandResult<Done> check_enough_answered(const Client& client, HomeLists& lists
 CommandResult<std::size_t> publish_to_nodes(Client& client, const attestation::Envelope& envelope);
 
 // Copies the bundles, the list with its batches, and the KRL, as far as the home has them, to the trust folder `to`.
-CommandResult<Done> write_copy(const home::HeldTrust& stored_trust, const std::optional<Path>& to);
+CommandResult<Done> write_copy(const home::TrustStore& stored_trust, const std::optional<Path>& to);
 
 // A root's signature over the list or bundle in this statement, as an envelope.
 attestation::Envelope envelope_of(const ceremony::EpochRecord& record,

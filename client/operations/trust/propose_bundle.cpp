@@ -21,7 +21,7 @@ namespace {
 using attestation::Envelope;
 using attestation::TrustChain;
 using ceremony::EpochRecord;
-using home::HeldTrust;
+using home::TrustStore;
 using statement::BundleContents;
 using statement::TrustRoot;
 
@@ -32,10 +32,10 @@ enum class Proposer { this_client, somebody_else };
 // A bundle that is collecting signatures. Each new one is written to its file at once.
 class PendingBundle {
  public:
-  PendingBundle(Client& client, HeldTrust& stored_trust, const BundleParams& params, Path file,
+  PendingBundle(Client& client, TrustStore& stored_trust, const BundleParams& params, Path file,
                 Envelope envelope, BundleContents contents)
       : client_(client),
-        held_(stored_trust),
+        stored_(stored_trust),
         params_(params),
         file_(std::move(file)),
         envelope_(std::move(envelope)),
@@ -62,13 +62,13 @@ class PendingBundle {
       return pending;
     }
     const statement::Hash hash = statement::bundle_hash(envelope_.payload);
-    if (!held_.chain()) {
+    if (!stored_.chain()) {
       if (proposer == Proposer::somebody_else) QUORATE_CHECK(check_first());
-      QUORATE_CHECK(held_.begin(hash));
+      QUORATE_CHECK(stored_.begin(hash));
     }
-    QUORATE_CHECK(held_.take_bundle(envelope_));
+    QUORATE_CHECK(stored_.take_bundle(envelope_));
     QUORATE_TRY(const std::size_t holders, publish_to_nodes(client_, envelope_));
-    QUORATE_CHECK(write_copy(held_, params_.to));
+    QUORATE_CHECK(write_copy(stored_, params_.to));
     QUORATE_CHECK(check_holders(holders, hash));
     return PublishedBundle{contents_.version, hash, holders, file_};
   }
@@ -116,7 +116,7 @@ class PendingBundle {
   std::optional<std::string> missing() const {
     std::vector<Bytes> signatures;
     for (const auto& signature : envelope_.signatures) signatures.push_back(signature.sig);
-    const TrustChain::Link* const before = held_.newest_bundle();
+    const TrustChain::Link* const before = stored_.newest_bundle();
     if (before != nullptr) {
       const Status old = statement::check_update(before->contents, envelope_.payload, signatures);
       if (!old) return old.error().message;
@@ -135,7 +135,7 @@ class PendingBundle {
         if (root->key && keys.insert(root->key->blob()).second) out.push_back(root);
       }
     };
-    if (const TrustChain::Link* const before = held_.newest_bundle()) add(before->contents);
+    if (const TrustChain::Link* const before = stored_.newest_bundle()) add(before->contents);
     add(contents_);
     return out;
   }
@@ -167,7 +167,7 @@ class PendingBundle {
 
   CommandResult<Done> sign_with(const ceremony::EpochRecord& record) {
     QUORATE_TRY(statement::Statement statement,
-                new_statement(record, {statement::Kind::bundle, params_.profile, usual_life_s,
+                new_statement(record, {statement::Kind::bundle, params_.profile, default_lifetime_s,
                                        statement::Bundle{envelope_.payload}}));
     QUORATE_TRY(const Signature signature,
                 sign_joint(client_, record, statement, params_.credentials));
@@ -191,8 +191,9 @@ class PendingBundle {
       if (!line) continue;
       const auto known = ssh::read_key(*line);
       if (!known || *known != *root.key) continue;
-      QUORATE_TRY(const ssh::Sshsig sshsig,
-                  ssh_keygen::sign({std::string(statement::attest_namespace), key,
+      QUORATE_TRY(
+          const ssh::Sshsig sshsig,
+          io::sign_with_ssh_keygen({std::string(statement::attest_namespace), key,
                                     statement::pae(statement::bundle_type, envelope_.payload)}));
       return add({root.name, sshsig.blob()});
     }
@@ -206,7 +207,7 @@ class PendingBundle {
   }
 
   Client& client_;
-  HeldTrust& held_;
+  TrustStore& stored_;
   const BundleParams& params_;
   Path file_;
   Envelope envelope_;
@@ -219,17 +220,19 @@ CommandResult<std::vector<ceremony::EpochRecord>> roots_for_bundle(Client& clien
   QUORATE_TRY(std::vector<ceremony::EpochRecord> roots, client.roots());
   for (ceremony::EpochRecord& root : roots) {
     if (root.algorithm() == ceremony::Algorithm::ed25519 && client.is_imported(root.root))
-      root = trust::quorum_of_one(root);
+      root = revocation::quorum_of_one(root);
   }
   return roots;
 }
 
 // Whether the file has a bundle of the chain, so that nothing is lost with it.
-bool is_published(const Path& file, const HeldTrust& stored_trust) {
-  if (std::error_code ignored; !stored_trust.chain() || !is_regular_file(file, ignored)) return false;
+bool is_published(const Path& file, const TrustStore& stored_trust) {
+  if (std::error_code ignored; !stored_trust.chain() || !is_regular_file(file, ignored))
+    return false;
   const Result<Envelope> found = home::read_envelope(file, attestation::bundle_form);
-  return found && std::ranges::count(stored_trust.chain()->links(), statement::bundle_hash(found->payload),
-                                     &TrustChain::Link::hash) > 0;
+  return found &&
+         std::ranges::count(stored_trust.chain()->links(), statement::bundle_hash(found->payload),
+                            &TrustChain::Link::hash) > 0;
 }
 
 bool is_signed_by_own_root(const attestation::Envelope& envelope,
@@ -251,13 +254,13 @@ bool is_signed_by_own_root(const attestation::Envelope& envelope,
 
 // The hash to begin with; none if no node holds a bundle, or too few a foreign one to be believed.
 CommandResult<std::optional<statement::Hash>> find_own_bundle(Client& client) {
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
   QUORATE_TRY(const std::vector<EpochRecord> known, client.roots());
   std::optional<statement::Hash> found;
   std::uint64_t newest = 0;
   std::set<ed25519::Point> holders;
   std::vector<std::string> names;
-  for (const auto& [node, holding] : driver::ask_what_is_held(
+  for (const auto& [node, holding] : rpc::query_trust_documents(
            *quorum, {std::string(statement::bundle_type)}, client.options().timeout())) {
     if (!holding || !holding->envelope) continue;
     holders.insert(node.identity);
@@ -271,7 +274,7 @@ CommandResult<std::optional<statement::Hash>> find_own_bundle(Client& client) {
   }
   if (found || holders.empty()) return found;
   const std::string message = joined(names) + (names.size() == 1 ? " holds" : " hold") +
-                           " a trust bundle that no root of this quorum has signed";
+                              " a trust bundle that no root of this quorum has signed";
   if (!client.roster().is_majority(holders) && !could_sign_bundles(holders, known)) {
     client.observer().warn("warning: " + message);
     return found;
@@ -284,9 +287,10 @@ CommandResult<std::optional<statement::Hash>> find_own_bundle(Client& client) {
 CommandResult<std::string> renewal_draft(Client& client, const RenewBundleParams& params,
                                          const statement::BundleContents* before) {
   QUORATE_TRY(std::string text, draft_bundle(client));
-  if (params.life_s || before != nullptr) {
-    const std::uint64_t lifetime_s = params.life_s ? *params.life_s : before->expires - before->issued;
-    text = with_life(std::move(text), lifetime_s);
+  if (params.ttl_s || before != nullptr) {
+    const std::uint64_t lifetime_s =
+        params.ttl_s ? *params.ttl_s : before->expires - before->issued;
+    text = with_lifetime(std::move(text), lifetime_s);
   }
   if (before == nullptr) return text;
   for (const std::string& name : std::set(params.added.begin(), params.added.end())) {
@@ -302,9 +306,9 @@ CommandResult<std::string> renewal_draft(Client& client, const RenewBundleParams
 // Then no node is bound to this bundle, and the next attempt may differ from it.
 bool is_refused_by_all(const CommandError& error) {
   const auto may_have_approved = [](const NodeOutcome& node) {
-    const record::Verdict* const verdict = node.verdict ? node.verdict->decided() : nullptr;
+    const ledger::Verdict* const verdict = node.verdict ? node.verdict->decided() : nullptr;
     return node.code == "silent" ||
-           (verdict != nullptr && verdict->decision == record::Decision::approve);
+           (verdict != nullptr && verdict->decision == ledger::Decision::approve);
   };
   return error.code == "refused" && std::ranges::none_of(error.nodes, may_have_approved);
 }
@@ -320,12 +324,13 @@ std::optional<statement::BundleContents> attempted_bundle(const Path& file) {
 
 // Goes on with a file that propose_bundle() wrote in this home, without asking anybody.
 CommandResult<PublishedBundle> resume_bundle(Client& client, const BundleParams& params) {
-  QUORATE_TRY(HeldTrust stored_trust, HeldTrust::open(client.home()));
+  QUORATE_TRY(TrustStore stored_trust, TrustStore::open(client.home()));
   QUORATE_TRY(Envelope envelope, home::read_envelope(params.file, attestation::bundle_form));
   QUORATE_TRY(BundleContents contents, statement::parse_bundle(envelope.payload));
   if (const TrustChain::Link* const before = stored_trust.newest_bundle())
     QUORATE_CHECK(statement::check_follows(contents, before->contents, before->envelope.payload));
-  return PendingBundle(client, stored_trust, params, params.file, std::move(envelope), std::move(contents))
+  return PendingBundle(client, stored_trust, params, params.file, std::move(envelope),
+                       std::move(contents))
       .sign_and_publish(Proposer::this_client);
 }
 
@@ -343,13 +348,14 @@ CommandResult<PublishedBundle> sign_next_bundle(Client& client, const RenewBundl
     QUORATE_CHECK(home::write_file(draft, text, 0644, home::Existing::replace));
   }
   const BundleParams bundle_params{is_resumed ? file : draft, params.profile, params.credentials,
-                           params.to};
-  CommandResult<PublishedBundle> published = is_resumed
-                                            ? resume_bundle(client, bundle_params)
-                                            : propose_bundle(client, bundle_params, file, Overwrite::yes);
+                                   params.to};
+  CommandResult<PublishedBundle> published =
+      is_resumed ? resume_bundle(client, bundle_params)
+                 : propose_bundle(client, bundle_params, file, Overwrite::yes);
   std::error_code ignored;  // what stays behind is replaced, or is of an earlier version
   std::filesystem::remove(draft, ignored);
-  if (published) published->file = home::TrustFolder(client.home().trust()).bundle(published->version);
+  if (published)
+    published->file = home::TrustFolder(client.home().trust()).bundle(published->version);
   if (published || (!is_resumed && is_refused_by_all(published.error()))) {
     std::filesystem::remove(file, ignored);
     if (!published && published.error().next.find(file.string()) != std::string::npos)
@@ -363,11 +369,12 @@ CommandResult<PublishedBundle> sign_next_bundle(Client& client, const RenewBundl
 bool has_former_members(const statement::BundleContents& bundle,
                         const std::vector<EpochRecord>& roots) {
   const auto is_outdated = [&](const statement::TrustRoot& named) {
-    const auto record = std::ranges::find_if(
-        roots, [&](const EpochRecord& candidate) { return named.root_id() == candidate.root_id(); });
+    const auto record = std::ranges::find_if(roots, [&](const EpochRecord& candidate) {
+      return named.root_id() == candidate.root_id();
+    });
     // An imported root stands there as a quorum of one, whoever its members are.
     if (record == roots.end() || named.threshold <= 1) return false;
-    const ceremony::Side& now = record->members;
+    const ceremony::MemberSet& now = record->members;
     return named.threshold != now.threshold || named.members.size() != now.members.size() ||
            std::ranges::any_of(named.members,
                                [&](const auto& member) { return now.find(member) == nullptr; });
@@ -378,33 +385,35 @@ bool has_former_members(const statement::BundleContents& bundle,
 }  // namespace
 
 CommandResult<std::string> draft_bundle(Client& client) {
-  QUORATE_TRY(const HeldTrust stored_trust, HeldTrust::open(client.home()));
+  QUORATE_TRY(const TrustStore stored_trust, TrustStore::open(client.home()));
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> known, roots_for_bundle(client));
-  return trust::draft(stored_trust.newest_bundle(), known, client.roster().quorum);
+  return revocation::draft(stored_trust.newest_bundle(), known, client.roster().quorum);
 }
 
 CommandResult<PublishedBundle> propose_bundle(Client& client, const BundleParams& params,
                                               const Path& output, Overwrite overwrite) {
-  QUORATE_TRY(HeldTrust stored_trust, HeldTrust::open(client.home()));
+  QUORATE_TRY(TrustStore stored_trust, TrustStore::open(client.home()));
   if (stored_trust.chain()) QUORATE_CHECK(sync_bundles(client, stored_trust));
   if (!is_published(output, stored_trust)) QUORATE_CHECK(check_target(output, overwrite));
   QUORATE_TRY(const std::string text, home::read_file(params.file, text_limit));
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> known, roots_for_bundle(client));
-  const trust::ReadFile read = [&](const std::string& path) {
+  const revocation::ReadFile read = [&](const std::string& path) {
     return home::read_file(params.file.parent_path() / path, text_limit);
   };
-  QUORATE_TRY(Bytes payload, trust::next_bundle(text, params.file.string(),
-                                                {stored_trust.newest_bundle(), known, read, now_s()}));
+  QUORATE_TRY(Bytes payload,
+              revocation::next_bundle(text, params.file.string(),
+                                      {stored_trust.newest_bundle(), known, read, now_s()}));
   QUORATE_TRY(BundleContents contents, statement::parse_bundle(payload));
   Envelope envelope{std::string(statement::bundle_type), std::move(payload), {}};
   QUORATE_CHECK(home::write_envelope(output, envelope));
-  return PendingBundle(client, stored_trust, params, output, std::move(envelope), std::move(contents))
+  return PendingBundle(client, stored_trust, params, output, std::move(envelope),
+                       std::move(contents))
       .sign_and_publish(Proposer::this_client);
 }
 
 CommandResult<PublishedBundle> sign_bundle(Client& client, const BundleParams& params,
                                            bool is_confirmed) {
-  QUORATE_TRY(HeldTrust stored_trust, HeldTrust::open(client.home()));
+  QUORATE_TRY(TrustStore stored_trust, TrustStore::open(client.home()));
   QUORATE_TRY(Envelope envelope, home::read_envelope(params.file, attestation::bundle_form));
   QUORATE_TRY(BundleContents contents, statement::parse_bundle(envelope.payload));
   if (stored_trust.chain()) QUORATE_CHECK(sync_bundles(client, stored_trust));
@@ -416,15 +425,18 @@ CommandResult<PublishedBundle> sign_bundle(Client& client, const BundleParams& p
   const std::string screen =
       "Somebody proposes this as version " + std::to_string(contents.version) +
       " of the trust bundle, until " + statement::utc(contents.expires) + ":\n\n" +
-      trust::on_screen({envelope, contents, statement::bundle_hash(envelope.payload)}) + "\n";
+      revocation::on_screen({envelope, contents, statement::bundle_hash(envelope.payload)}) + "\n";
   QUORATE_CHECK(client.observer().confirm({screen, "sign", is_confirmed}));
-  return PendingBundle(client, stored_trust, params, params.file, std::move(envelope), std::move(contents))
+  return PendingBundle(client, stored_trust, params, params.file, std::move(envelope),
+                       std::move(contents))
       .sign_and_publish(Proposer::somebody_else);
 }
 
 bool could_sign_bundles(const std::set<ed25519::Point>& nodes,
                         const std::vector<EpochRecord>& roots) {
-  const auto is_among = [&](const ceremony::Member& member) { return nodes.contains(member.identity); };
+  const auto is_among = [&](const ceremony::Member& member) {
+    return nodes.contains(member.identity);
+  };
   return std::ranges::any_of(roots, [&](const EpochRecord& root) {
     return root.purpose == "bundle" &&
            std::ranges::count_if(root.members.members, is_among) >= root.members.threshold;
@@ -432,7 +444,7 @@ bool could_sign_bundles(const std::set<ed25519::Point>& nodes,
 }
 
 CommandResult<bool> follow_own_bundles(Client& client) {
-  QUORATE_TRY(home::HeldTrust stored_trust, home::HeldTrust::open(client.home()));
+  QUORATE_TRY(home::TrustStore stored_trust, home::TrustStore::open(client.home()));
   if (!stored_trust.chain()) {
     QUORATE_TRY(const std::optional<statement::Hash> first, find_own_bundle(client));
     if (!first) return false;
@@ -450,13 +462,13 @@ CommandResult<bool> follow_own_bundles(Client& client) {
 
 CommandResult<std::optional<PublishedBundle>> renew_bundle(Client& client,
                                                            const RenewBundleParams& params) {
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
   QUORATE_CHECK(client.learn_roots(
-      driver::describe(*quorum, client.options().timeout(), driver::WaitPolicy::first_failure)));
+      rpc::describe(*quorum, client.options().timeout(), rpc::WaitPolicy::first_failure)));
   QUORATE_CHECK(follow_own_bundles(client));
   std::optional<PublishedBundle> last;
   for (bool is_resumed = true; is_resumed;) {
-    QUORATE_TRY(const home::HeldTrust stored_trust, home::HeldTrust::open(client.home()));
+    QUORATE_TRY(const home::TrustStore stored_trust, home::TrustStore::open(client.home()));
     QUORATE_TRY(const std::vector<EpochRecord> roots, client.roots());
     const auto* const link = stored_trust.newest_bundle();
     const statement::BundleContents* const before = link == nullptr ? nullptr : &link->contents;
@@ -467,13 +479,13 @@ CommandResult<std::optional<PublishedBundle>> renew_bundle(Client& client,
     if (is_current && params.when == RenewBundleParams::When::outdated) break;
     QUORATE_TRY(last, sign_next_bundle(client, params, before, is_resumed));
     // Where others must sign too, a second bundle would only wait for them again.
-    const bool is_as_asked = params.added.empty() && !params.life_s;
+    const bool is_as_asked = params.added.empty() && !params.ttl_s;
     if (is_resumed && is_as_asked && params.when == RenewBundleParams::When::always) break;
   }
   return last;
 }
 
-std::string with_life(std::string draft, std::uint64_t lifetime_s) {
+std::string with_lifetime(std::string draft, std::uint64_t lifetime_s) {
   const std::size_t line = draft.find("\nlife = ");
   QUORATE_INVARIANT(line != std::string::npos);
   return draft.replace(line, draft.find('\n', line + 1) - line,

@@ -11,7 +11,7 @@ namespace quorate::operations {
 // The text of a draft, filled in from the newest bundle and the pinned roots.
 CommandResult<std::string> draft_bundle(Client& client);
 
-std::string with_life(std::string draft, std::uint64_t lifetime_s);
+std::string with_lifetime(std::string draft, std::uint64_t lifetime_s);
 
 struct BundleParams {
   Path file;  // the draft to propose, or the bundle to sign
@@ -56,8 +56,8 @@ struct RenewBundleParams {
     outdated,
   };
   When when = When::always;
-  std::optional<std::uint64_t> life_s = {};  // none: as long as the bundle before
-  std::vector<std::string> added = {};       // pinned roots that the bundle is to name as well
+  std::optional<std::uint64_t> ttl_s = {};  // none: as long as the bundle before
+  std::vector<std::string> added = {};      // pinned roots that the bundle is to name as well
   std::string profile = {};
   Credentials credentials = {};
   std::optional<Path> to = {};

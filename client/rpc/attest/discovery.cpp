@@ -13,11 +13,11 @@
 
 namespace quorate::attest {
 
-using driver::NodeDescription;
+using rpc::NodeDescription;
 using Type = attestation::TrustRoot::Type;
 
-struct Discovery::Asked {
-  Asked(boost::asio::io_context& io, std::shared_ptr<const QuorumHome> its_home)
+struct Discovery::QueriedQuorum {
+  QueriedQuorum(boost::asio::io_context& io, std::shared_ptr<const QuorumHome> its_home)
       : loop(io), home(std::move(its_home)), again(io) {}
 
   void take_roster() {
@@ -26,30 +26,30 @@ struct Discovery::Asked {
 
   boost::asio::io_context& loop;
   std::shared_ptr<const QuorumHome> home;
-  driver::Timer again;
-  bool is_asked_again = false;
-  std::shared_ptr<driver::RosterKeeper> keeper;  // none while the roster can't be read
-  std::unique_ptr<driver::NodeConnections> quorum;
-  std::optional<driver::Round> round;
-  std::optional<driver::UpdatingRoots> updating;
-  std::optional<driver::UpdatedRoots> updated;
+  rpc::Timer again;
+  bool is_retried = false;
+  std::shared_ptr<rpc::RosterUpdater> keeper;  // none while the roster can't be read
+  std::unique_ptr<rpc::NodeConnections> quorum;
+  std::optional<rpc::Round> round;
+  std::optional<rpc::UpdatingRoots> updating;
+  std::optional<rpc::UpdatedRoots> updated;
 };
 
 namespace {
 
-struct Heard {
+struct QuorumAnswers {
   const QuorumHome& home;
   const std::vector<NodeDescription>& answers;
-  const std::map<std::string, driver::UpdatedRoot>& roots;
+  const std::map<std::string, rpc::UpdatedRoot>& roots;
 };
 
 // Names of the roots that somebody here describes, and that fit.
 template <typename Fits>
-std::set<std::string> names_of(const Heard& view, const Fits& fits) {
+std::set<std::string> names_of(const QuorumAnswers& view, const Fits& fits) {
   std::set<std::string> names;
   for (const NodeDescription& answer : view.answers) {
     if (!answer.description) continue;
-    for (const driver::DescribedRoot& root : answer.description->roots) {
+    for (const rpc::DescribedRoot& root : answer.description->roots) {
       if (fits(root.record)) names.insert(root.record.root);
     }
   }
@@ -59,7 +59,8 @@ std::set<std::string> names_of(const Heard& view, const Fits& fits) {
 // The record that fits: one that this client has pinned already, else one that the nodes agree on,
 // which is then pinned.
 template <typename Fits>
-Result<std::optional<ceremony::EpochRecord>> record_of(const Heard& view, const Fits& fits) {
+Result<std::optional<ceremony::EpochRecord>> record_of(const QuorumAnswers& view,
+                                                       const Fits& fits) {
   QUORATE_TRY(std::vector<ceremony::EpochRecord> pinned, view.home.roots.list());
   for (ceremony::EpochRecord& record : pinned) {
     const auto updated = view.roots.find(record.root);
@@ -69,7 +70,7 @@ Result<std::optional<ceremony::EpochRecord>> record_of(const Heard& view, const 
   if (known != pinned.end()) return std::optional(*known);
   for (const std::string& name : names_of(view, fits)) {
     QUORATE_TRY(ceremony::EpochRecord record,
-                home::agreed_record(name, view.home.roster, driver::heard(view.answers)));
+                home::agreed_record(name, view.home.roster, rpc::heard(view.answers)));
     if (!fits(record)) continue;
     if (view.roots.contains(name) && view.roots.at(name).is_imported) {
       QUORATE_CHECK(view.home.roots.mark_imported(record));
@@ -84,7 +85,7 @@ bool signs_access(const ceremony::EpochRecord& record) {
   return record.purpose == statement::purpose(statement::Kind::access);
 }
 
-Result<std::optional<RootSource>> source_in(const Heard& view,
+Result<std::optional<RootSource>> source_in(const QuorumAnswers& view,
                                             std::shared_ptr<const QuorumHome> home,
                                             const attestation::Root& root) {
   const std::optional<ByteArray<32>> key = root.trust.key->ed25519_point();
@@ -130,12 +131,12 @@ Status check_reach(const RootSource& source, const std::vector<NodeDescription>&
   const std::uint16_t threshold = source.record.members.threshold;
   if (reachable_count >= threshold) return Done{};
   return fail(Code::too_few_nodes, std::to_string(threshold) + " nodes of " + source.home->name +
-                                       " are needed, and " + std::to_string(reachable_count) + " answer (" +
-                                       away + ")");
+                                       " are needed, and " + std::to_string(reachable_count) +
+                                       " answer (" + away + ")");
 }
 
 // Where the proven members are gone, those of an epoch that only a signature can prove may be there.
-RootSource within_reach(const RootSource& source, const driver::UpdatedRoots& updated) {
+RootSource within_reach(const RootSource& source, const rpc::UpdatedRoots& updated) {
   const auto root = updated.roots.find(source.record.root);
   if (check_reach(source, updated.answers) || root == updated.roots.end()) return source;
   for (const ceremony::EpochRecord& candidate : root->second.candidates) {
@@ -161,7 +162,7 @@ template <typename Key>
 using Ballot = std::map<Key, Support>;
 
 template <typename Key>
-void vote(Ballot<Key>& ballot, Key key, const NodeTerms& response) {
+void vote(Ballot<Key>& ballot, Key key, const NodeConstraints& response) {
   Support& support = ballot[std::move(key)];
   support.roots.insert(response.root);
   ++support.nodes;
@@ -200,61 +201,64 @@ Result<ProfileKey> choose(const Ballot<ProfileKey>& ballot, const std::string& w
 }  // namespace
 
 Discovery::Discovery(boost::asio::io_context& loop, QuorumHomes homes, attestation::Policy policy,
-                     driver::Milliseconds timeout, std::function<void(Found)> found)
+                     rpc::Milliseconds timeout, std::function<void(Found)> found)
     : policy_(std::move(policy)), found_(std::move(found)), turn_(loop) {
   for (auto& home : homes) {
-    Asked& query = *asked_.emplace_back(std::make_unique<Asked>(loop, std::move(home)));
+    QueriedQuorum& query =
+        *asked_.emplace_back(std::make_unique<QueriedQuorum>(loop, std::move(home)));
     // What the keeper has to say shows in `missing`, if it matters.
-    query.keeper = driver::RosterKeeper::open(
-                     query.home->folder, {[](const std::string&) {}, [](const driver::Unknown&) {}})
-                     .value_or(nullptr);
+    query.keeper = rpc::RosterUpdater::open(query.home->folder,
+                                            {[](const std::string&) {}, [](const rpc::Unknown&) {}})
+                       .value_or(nullptr);
     query.take_roster();
-    ask(query, timeout);
+    call(query, timeout);
   }
-  turn_.after(driver::Milliseconds(0), [this] { conclude(); });
+  turn_.after(rpc::Milliseconds(0), [this] { conclude(); });
 }
 
 Discovery::~Discovery() = default;
 
 // On new links: that of a node which has moved would still show the failure at its old address.
-void Discovery::ask(Asked& query, driver::Milliseconds timeout) {
+void Discovery::call(QueriedQuorum& query, rpc::Milliseconds timeout) {
   query.updating.reset();
   query.round.reset();
-  auto quorum = driver::NodeConnections::make(query.loop, query.home->identity, query.home->roster.nodes);
+  auto quorum =
+      rpc::NodeConnections::make(query.loop, query.home->identity, query.home->roster.nodes);
   if (!quorum) {
     query.updated.emplace();
-    return turn_.after(driver::Milliseconds(0), [this] { conclude(); });
+    return turn_.after(rpc::Milliseconds(0), [this] { conclude(); });
   }
   query.quorum = *std::move(quorum);
   query.quorum->keep_roster(query.keeper);
-  query.round.emplace(*query.quorum, driver::describe_questions(*query.quorum),
-                    driver::Round::Terms{timeout, driver::WaitPolicy::first_failure},
-                    [this, timeout, &query](const driver::Answers& answers) {
-                      update(query, driver::descriptions(*query.quorum, answers), timeout);
-                    });
+  query.round.emplace(*query.quorum, rpc::describe_questions(*query.quorum),
+                      rpc::Round::Options{timeout, rpc::WaitPolicy::first_failure},
+                      [this, timeout, &query](const rpc::Answers& answers) {
+                        update(query, rpc::descriptions(*query.quorum, answers), timeout);
+                      });
 }
 
-void Discovery::update(Asked& query, std::vector<NodeDescription> answers,
-                       driver::Milliseconds timeout) {
-  driver::UpdatingRoots::Terms terms{query.home->roots, query.home->roster, timeout,
-                                     driver::NewRoots::leave_unpinned, signs_access};
+void Discovery::update(QueriedQuorum& query, std::vector<NodeDescription> answers,
+                       rpc::Milliseconds timeout) {
+  rpc::UpdatingRoots::Options terms{query.home->roots, query.home->roster, timeout,
+                                    rpc::NewRoots::leave_unpinned, signs_access};
   query.updating.emplace(*query.quorum, std::move(terms), std::move(answers),
-                       [this, timeout, &query](driver::UpdatedRoots updated) {
-                         learn(query, std::move(updated), timeout);
-                       });
+                         [this, timeout, &query](rpc::UpdatedRoots updated) {
+                           learn(query, std::move(updated), timeout);
+                         });
 }
 
-void Discovery::learn(Asked& query, driver::UpdatedRoots updated, driver::Milliseconds timeout) {
+void Discovery::learn(QueriedQuorum& query, rpc::UpdatedRoots updated, rpc::Milliseconds timeout) {
   if (query.keeper) {
     query.keeper->learn(*query.quorum);
     query.take_roster();
-    if (!query.keeper->take_found().empty() && !std::exchange(query.is_asked_again, true)) {
+    if (!query.keeper->take_found().empty() && !std::exchange(query.is_retried, true)) {
       // By another turn of the loop, since what calls here goes then.
-      return query.again.after(driver::Milliseconds(0), [this, timeout, &query] { ask(query, timeout); });
+      return query.again.after(rpc::Milliseconds(0),
+                               [this, timeout, &query] { call(query, timeout); });
     }
   }
   query.updated = std::move(updated);
-  turn_.after(driver::Milliseconds(0), [this] { conclude(); });
+  turn_.after(rpc::Milliseconds(0), [this] { conclude(); });
 }
 
 void Discovery::conclude() {
@@ -267,15 +271,15 @@ void Discovery::conclude() {
     Error error{Code::unknown_root, "none of the quorums that are asked has this root"};
     bool has_seat = false;
     for (const auto& query : asked_) {
-      auto source =
-          source_in({*query->home, query->updated->answers, query->updated->roots}, query->home, root);
+      auto source = source_in({*query->home, query->updated->answers, query->updated->roots},
+                              query->home, root);
       if (!source) {
         error = std::move(source).error();
         continue;
       }
       if (!*source) continue;
       const RootSource reachable = within_reach(**source, *query->updated);
-      add_terms(reachable, query->updated->answers, found);
+      add_constraints(reachable, query->updated->answers, found);
       const Status reach = check_reach(reachable, query->updated->answers);
       if (!reach) {
         error = reach.error();
@@ -291,8 +295,8 @@ void Discovery::conclude() {
   on_found(std::move(found));
 }
 
-void add_terms(const RootSource& source, const std::vector<NodeDescription>& answers,
-               Found& found) {
+void add_constraints(const RootSource& source, const std::vector<NodeDescription>& answers,
+                     Found& found) {
   for (const NodeDescription& answer : answers) {
     if (!answer.description || !answer.description->access) continue;
     if (source.record.members.find(answer.node.identity) == nullptr) continue;
@@ -309,13 +313,14 @@ bool Offer::allows(const std::string& resource, const std::string& action) const
          });
 }
 
-std::vector<Offer> offers_for(const std::vector<NodeTerms>& responses, const std::string& audience) {
+std::vector<Offer> offers_for(const std::vector<NodeConstraints>& responses,
+                              const std::string& audience) {
   // By profile, then by root and whether the profile is foreign there. Each node counts once.
-  std::map<ProfileKey, std::map<std::pair<std::string, bool>, std::vector<NodeTerms>>> votes;
-  for (const NodeTerms& node : responses) {
-    const driver::AccessTerms& all = node.terms;
+  std::map<ProfileKey, std::map<std::pair<std::string, bool>, std::vector<NodeConstraints>>> votes;
+  for (const NodeConstraints& node : responses) {
+    const rpc::AccessConstraints& all = node.terms;
     std::set<std::string> seen;
-    for (const driver::AccessProfile& profile : all.profiles_v2) {
+    for (const rpc::AccessProfile& profile : all.profiles_v2) {
       if (profile.root != node.signer || std::ranges::count(profile.audiences, audience) == 0 ||
           !seen.insert(profile.name).second)
         continue;
@@ -332,7 +337,7 @@ std::vector<Offer> offers_for(const std::vector<NodeTerms>& responses, const std
                 {},
                 fail(Code::too_few_nodes,
                      "too few nodes of the gateway's first quorum offer the profile " + key.first)};
-    std::vector<NodeTerms> of_first;
+    std::vector<NodeConstraints> of_first;
     for (const auto& [root, nodes] : by_root) {
       if (nodes.size() < nodes.front().threshold) continue;
       offer.profile = nodes.front().terms.profiles.front();
@@ -341,7 +346,7 @@ std::vector<Offer> offers_for(const std::vector<NodeTerms>& responses, const std
     }
     if (!of_first.empty()) {
       Ballot<std::string> issuers;
-      for (const NodeTerms& node : of_first)
+      for (const NodeConstraints& node : of_first)
         vote(issuers, node.terms.profiles.front().issuer, node);
       offer.profile.issuer = *winner(issuers);
       offer.terms = agree(of_first, key.first);
@@ -352,7 +357,7 @@ std::vector<Offer> offers_for(const std::vector<NodeTerms>& responses, const std
   return offers;
 }
 
-Result<Terms> terms_of(const Found& found, const std::string& profile) {
+Result<AgreedConstraints> terms_of(const Found& found, const std::string& profile) {
   if (found.said.empty() && !found.missing.empty())
     return Unexpected(found.missing.begin()->second);
   return agree(found.said, profile);
@@ -373,16 +378,18 @@ std::shared_ptr<const QuorumHome> QuorumHome::with(home::Roster newer) const {
       QuorumHome{name, std::move(newer), ed25519::SigningKey(identity.seed()), roots, folder});
 }
 
-Result<Terms> agree(const std::vector<NodeTerms>& responses, const std::string& profile) {
+Result<AgreedConstraints> agree(const std::vector<NodeConstraints>& responses,
+                                const std::string& profile) {
   Ballot<ProfileKey> profiles;
   Ballot<std::pair<std::uint64_t, std::string>> lists;
   Ballot<std::pair<std::uint64_t, std::string>> bundles;
-  std::map<ProfileKey, const driver::AccessProfile*> known;
+  std::map<ProfileKey, const rpc::AccessProfile*> known;
   std::set<ProfileKey> confirmed;
-  for (const NodeTerms& response : responses) {
+  for (const NodeConstraints& response : responses) {
     std::set<std::string> seen;
-    for (const driver::AccessProfile& offered : response.terms.profiles) {
-      if (offered.root != response.signer || (!profile.empty() && offered.name != profile)) continue;
+    for (const rpc::AccessProfile& offered : response.terms.profiles) {
+      if (offered.root != response.signer || (!profile.empty() && offered.name != profile))
+        continue;
       const ProfileKey key{offered.name, offered.sha256};
       if (!seen.insert(offered.name).second) continue;
       vote(profiles, key, response);
@@ -396,17 +403,17 @@ Result<Terms> agree(const std::vector<NodeTerms>& responses, const std::string& 
   if (!confirmed.empty())
     std::erase_if(profiles, [&](const auto& entry) { return !confirmed.contains(entry.first); });
   QUORATE_TRY(const ProfileKey chosen, choose(profiles, profile));
-  const driver::AccessProfile& its = *known.at(chosen);
+  const rpc::AccessProfile& its = *known.at(chosen);
   const auto& [list_number, list] = *winner(lists);
   const auto& [bundle_version, bundle] = *winner(bundles);
-  return Terms{chosen.first,
-               chosen.second,
-               its.subject,
-               its.max_life_s,
-               list.empty() ? std::string(no_list) : list,
-               list_number,
-               bundle_version,
-               bundle.empty() ? std::string(hash_digits, '0') : bundle};
+  return AgreedConstraints{chosen.first,
+                           chosen.second,
+                           its.subject,
+                           its.max_lifetime_s,
+                           list.empty() ? std::string(no_list) : list,
+                           list_number,
+                           bundle_version,
+                           bundle.empty() ? std::string(hash_digits, '0') : bundle};
 }
 
 }  // namespace quorate::attest

@@ -61,44 +61,46 @@ struct QuorumHome {
 // written itself, and only one payload can be written for all.
 
 // What one node said, for one root of the policy.
-struct NodeTerms {
+struct NodeConstraints {
   std::string root;    // the policy's name
   std::string signer;  // the name of the root that the node signs with: whose profiles count
-  driver::AccessTerms terms;
+  rpc::AccessConstraints terms;
   std::size_t threshold = 1;  // how many nodes speak for that root
 };
 
-struct Terms {
+struct AgreedConstraints {
   std::string profile;  // `pol`: its name and hash
   std::string profile_sha256;
   std::string subject;  // the template that `sub.id` is made by: `{person}`, `{oidc.email}`
-  std::uint64_t max_life_s = 0;
+  std::uint64_t max_lifetime_s = 0;
   std::string list;  // `rev`
   std::uint64_t list_number = 0;
   std::uint64_t bundle_version = 0;
   std::string bundle_sha256;
   std::uint64_t version = 1;  // of the statement
 
-  friend bool operator==(const Terms&, const Terms&) = default;
+  friend bool operator==(const AgreedConstraints&, const AgreedConstraints&) = default;
 };
 
 // What the most roots agree on; those that differ will say so when they are asked. `profile` may be
 // empty: then there must be one that more roots have than any other. Fails with
 //   profile_unknown  nobody has that profile, or several fit: the message names them
-Result<Terms> agree(const std::vector<NodeTerms>& responses, const std::string& profile);
+Result<AgreedConstraints> agree(const std::vector<NodeConstraints>& responses,
+                                const std::string& profile);
 
 // A profile of version 2 that a threshold of some root's nodes describe alike.
 struct Offer {
-  driver::AccessProfile profile;
+  rpc::AccessProfile profile;
   std::set<std::string> roots;  // by the policy's names
   // With the list and bundle of the first quorum, where the profile is not foreign. `too_few_nodes`
   // if that quorum does not offer it.
-  Result<Terms> terms;
+  Result<AgreedConstraints> terms;
 
   bool allows(const std::string& resource, const std::string& action) const;
 };
 // Those for this audience, in the order of their names.
-std::vector<Offer> offers_for(const std::vector<NodeTerms>& responses, const std::string& audience);
+std::vector<Offer> offers_for(const std::vector<NodeConstraints>& responses,
+                              const std::string& audience);
 
 // Where a root of the policy is asked.
 struct RootSource {
@@ -110,16 +112,16 @@ struct RootSource {
 
 struct Found {
   std::vector<RootSource> sources;       // in the policy's order
-  std::vector<NodeTerms> said;           // by the nodes of those
+  std::vector<NodeConstraints> said;     // by the nodes of those
   std::map<std::string, Error> missing;  // threshold roots and nodes without a source, and why
 };
 
 // Adds to `found.said` what the source's nodes have answered.
-void add_terms(const RootSource& source, const std::vector<driver::NodeDescription>& answers,
-               Found& found);
+void add_constraints(const RootSource& source, const std::vector<rpc::NodeDescription>& answers,
+                     Found& found);
 
 // agree() on what the nodes said. If none said anything, the error is why the first root is missing.
-Result<Terms> terms_of(const Found& found, const std::string& profile);
+Result<AgreedConstraints> terms_of(const Found& found, const std::string& profile);
 
 using QuorumHomes = std::vector<std::shared_ptr<const QuorumHome>>;
 
@@ -127,24 +129,24 @@ class Discovery {
  public:
   // `found` is called once, by the loop, unless the Discovery goes before that.
   Discovery(boost::asio::io_context& loop, QuorumHomes homes, attestation::Policy policy,
-            driver::Milliseconds timeout, std::function<void(Found)> found);
+            rpc::Milliseconds timeout, std::function<void(Found)> found);
   Discovery(const Discovery&) = delete;
   Discovery& operator=(const Discovery&) = delete;
   ~Discovery();
 
  private:
-  struct Asked;  // one quorum
+  struct QueriedQuorum;  // one quorum
 
-  void ask(Asked& query, driver::Milliseconds timeout);
-  void update(Asked& query, std::vector<driver::NodeDescription> answers,
-              driver::Milliseconds timeout);
-  void learn(Asked& query, driver::UpdatedRoots updated, driver::Milliseconds timeout);
+  void call(QueriedQuorum& query, rpc::Milliseconds timeout);
+  void update(QueriedQuorum& query, std::vector<rpc::NodeDescription> answers,
+              rpc::Milliseconds timeout);
+  void learn(QueriedQuorum& query, rpc::UpdatedRoots updated, rpc::Milliseconds timeout);
   void conclude();
 
   attestation::Policy policy_;
   std::function<void(Found)> found_;
-  std::vector<std::unique_ptr<Asked>> asked_;
-  driver::Timer turn_;
+  std::vector<std::unique_ptr<QueriedQuorum>> asked_;
+  rpc::Timer turn_;
 };
 
 }  // namespace quorate::attest

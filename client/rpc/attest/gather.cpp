@@ -15,8 +15,8 @@
 namespace quorate::attest {
 
 using attestation::Root;
-using coordinator::Conduct;
-using coordinator::NodeReport;
+using signing::NodeReport;
+using signing::SignerStatus;
 
 // One root of the policy that is asked: a quorum for its signature, or one of its nodes for its
 // verdict. Each on connections of its own, so that all are asked at once.
@@ -29,33 +29,34 @@ struct RootResult {
 
 class RootRequest {
  public:
-  using Told = std::function<void(RootResult)>;
+  using ResultCallback = std::function<void(RootResult)>;
 
   // `on_result` is called once, by the loop, unless the RootRequest goes before that; not to be destroyed
   // from within. Fails as NodeConnections::make() and Coordinator::make() do.
   static Result<std::unique_ptr<RootRequest>> begin(boost::asio::io_context& loop,
                                                     const RootSource& source,
-                                                    const request::Request& request,
-                                                    driver::Milliseconds timeout, Told on_result);
+                                                    const statement::Request& request,
+                                                    rpc::Milliseconds timeout,
+                                                    ResultCallback on_result);
 
  private:
-  RootRequest(const RootSource& source, const request::Request& request,
-              std::unique_ptr<driver::NodeConnections> quorum, Told on_result);
+  RootRequest(const RootSource& source, const statement::Request& request,
+              std::unique_ptr<rpc::NodeConnections> quorum, ResultCallback on_result);
   void refuse(RootOutcome outcome);
-  void on_end(const driver::SigningEnd& end);
+  void on_end(const rpc::SigningEnd& end);
   void show();
-  void on_shown(const driver::Showing::Reports& reports);
+  void on_shown(const rpc::RequestPresenter::Reports& reports);
   void on_caught_up();
-  driver::Milliseconds time_left() const;
+  rpc::Milliseconds time_left() const;
 
   RootSource source_;
   Bytes request_;
-  std::unique_ptr<driver::NodeConnections> quorum_;
-  Told told_;
-  std::optional<driver::Signing> signing_;
-  std::optional<driver::Showing> showing_;
-  std::optional<coordinator::Task> shown_;
-  std::optional<driver::CatchingUp> catching_up_;  // once, between two showings
+  std::unique_ptr<rpc::NodeConnections> quorum_;
+  ResultCallback told_;
+  std::optional<rpc::Signing> signing_;
+  std::optional<rpc::RequestPresenter> showing_;
+  std::optional<signing::Task> shown_;
+  std::optional<rpc::CatchingUp> catching_up_;  // once, between two showings
   bool has_caught_up_ = false;
   std::uint64_t deadline_ms_ = 0;
 };
@@ -84,32 +85,33 @@ class Gathering::Work {
     return found == assignment_.sources.end() ? nullptr : &*found;
   }
 
-  std::map<std::string, Way> ways() const {
-    std::map<std::string, Way> out;
+  std::map<std::string, RequesterKind> ways() const {
+    std::map<std::string, RequesterKind> out;
     for (const Root& root : assignment_.policy.roots()) {
       const std::string& name = root.trust.name;
-      if (source_of(name) != nullptr) out.emplace(name, Way::machine);
-      if (root.trust.type == Type::ssh && assignment_.means.vouch) out.emplace(name, Way::person);
+      if (source_of(name) != nullptr) out.emplace(name, RequesterKind::machine);
+      if (root.trust.type == Type::ssh && assignment_.means.vouch)
+        out.emplace(name, RequesterKind::person);
       if (root.trust.type == Type::oidc && !assignment_.means.token.empty()) {
-        out.emplace(name, Way::machine);
+        out.emplace(name, RequesterKind::machine);
       }
     }
     return out;
   }
 
-  attestation::Vouching judge(const attestation::Envelope& envelope) const;
+  attestation::Endorsements judge(const attestation::Envelope& envelope) const;
   bool is_subject(const Root& root) const;
   void count_what_is_there();
   void explain_absence(const Root& root);
 
   // By another turn of the loop: whoever told us must have returned before its connections go.
   void go_on() {
-    turn_.after(driver::Milliseconds(0), [this] { advance(); });
+    turn_.after(rpc::Milliseconds(0), [this] { advance(); });
   }
   void advance();
-  void ask(const std::string& name);
-  void ask_quorum(const RootSource& source);
-  void ask_person(const Root& root);
+  void call(const std::string& name);
+  void call_quorum(const RootSource& source);
+  void request_as_person(const Root& root);
   void take(RootResult result);
   void tell(RootOutcome outcome) {
     if (listener_.heard) listener_.heard(outcome);
@@ -124,12 +126,12 @@ class Gathering::Work {
   attestation::Envelope envelope_;
   Tally tally_;
   std::map<std::string, std::unique_ptr<RootRequest>> asked_;
-  driver::Timer turn_;
+  rpc::Timer turn_;
 };
 
 // The eyes of a verifier decide what counts, also of what somebody brought.
-attestation::Vouching Gathering::Work::judge(const attestation::Envelope& envelope) const {
-  attestation::Vouching vouching = attestation::who_vouches(
+attestation::Endorsements Gathering::Work::judge(const attestation::Envelope& envelope) const {
+  attestation::Endorsements vouching = attestation::who_vouches(
       envelope, assignment_.policy, assignment_.means.tokens, assignment_.now_s);
   attestation::discount_subject(vouching, assignment_.policy, access_);
   return vouching;
@@ -141,7 +143,7 @@ bool Gathering::Work::is_subject(const Root& root) const {
 }
 
 void Gathering::Work::count_what_is_there() {
-  const attestation::Vouching vouching = judge(envelope_);
+  const attestation::Endorsements vouching = judge(envelope_);
   for (const Root& root : assignment_.policy.roots()) {
     if (is_subject(root)) {
       tally_.heard({root.trust.name, Kind::not_asked, "",
@@ -187,7 +189,7 @@ void Gathering::Work::explain_absence(const Root& root) {
 void Gathering::Work::advance() {
   if (!listener_.done) return;
   for (auto names = tally_.next(); !names.empty(); names = tally_.next()) {
-    for (const std::string& name : names) ask(name);
+    for (const std::string& name : names) call(name);
   }
   if (!tally_.is_over()) return;
   asked_.clear();  // whoever has not answered is not needed any more
@@ -197,26 +199,27 @@ void Gathering::Work::advance() {
   done(std::move(gathered));
 }
 
-void Gathering::Work::ask(const std::string& name) {
+void Gathering::Work::call(const std::string& name) {
   const Root& root = *assignment_.policy.find(name);
   if (const RootSource* const source = source_of(name)) {
-    ask_quorum(*source);
+    call_quorum(*source);
   } else if (root.trust.type == Type::ssh) {
-    ask_person(root);
+    request_as_person(root);
   } else {
     const ByteView token = bytes_of(assignment_.means.token);
     take({{name, Kind::vouched}, Bytes(token.begin(), token.end())});
   }
 }
 
-void Gathering::Work::ask_quorum(const RootSource& source) {
+void Gathering::Work::call_quorum(const RootSource& source) {
   const auto started = [&]() -> Status {
     QUORATE_TRY(const statement::Statement statement, statement_for(source.record, payload_));
     QUORATE_TRY(Bytes bytes, statement::compose(statement));
-    request::Request request{std::move(bytes), {}};
-    QUORATE_TRY(std::vector<request::Evidence> evidence,
-                assignment_.means.who_asks(request.statement));
-    for (request::Evidence& proof : evidence) QUORATE_CHECK(request::add(request, std::move(proof)));
+    statement::Request request{std::move(bytes), {}};
+    QUORATE_TRY(std::vector<statement::Evidence> evidence,
+                assignment_.means.requester_evidence(request.statement));
+    for (statement::Evidence& proof : evidence)
+      QUORATE_CHECK(statement::add_evidence(request, std::move(proof)));
     QUORATE_TRY(asked_[source.root],
                 RootRequest::begin(loop_, source, request, assignment_.timeout,
                                    [this](RootResult result) { take(std::move(result)); }));
@@ -227,7 +230,7 @@ void Gathering::Work::ask_quorum(const RootSource& source) {
   take({{source.root, Kind::refused, std::string(quorate::name(error.code)), error.message}});
 }
 
-void Gathering::Work::ask_person(const Root& root) {
+void Gathering::Work::request_as_person(const Root& root) {
   const Bytes pae = statement::pae(envelope_.payload_type, envelope_.payload);
   Result<Bytes> signature = assignment_.means.vouch(root, pae);
   if (signature) {
@@ -246,7 +249,7 @@ void Gathering::Work::take(RootResult result) {
     const Root& root = *assignment_.policy.find(outcome.root);
     attestation::Envelope next = envelope_;
     next.signatures.push_back({root.keyid(), std::move(result.signature)});
-    const attestation::Vouching vouching = judge(next);
+    const attestation::Endorsements vouching = judge(next);
     if (next.signatures.size() > attestation::signature_count_limit) {
       outcome.kind = Kind::not_needed;
       outcome.reason = "an attestation has room for 16 signatures";
@@ -294,14 +297,14 @@ std::string_view name(Kind kind) {
   return "";
 }
 
-Tally::Tally(attestation::Policy policy, std::map<std::string, Way> ways)
+Tally::Tally(attestation::Policy policy, std::map<std::string, RequesterKind> ways)
     : policy_(std::move(policy)), open_(std::move(ways)) {}
 
 std::vector<std::string> Tally::next() {
   if (is_met()) return {};
   std::vector<std::string> machines;
   for (const auto& [root, method] : open_) {
-    if (method == Way::machine) machines.push_back(root);
+    if (method == RequesterKind::machine) machines.push_back(root);
   }
   for (const std::string& root : machines) open_.erase(root);
   awaited_.insert(machines.begin(), machines.end());
@@ -363,7 +366,7 @@ std::vector<home::RosterNode> members_of(const RootSource& source) {
 }
 
 std::string code_of(const NodeReport& node) {
-  if (node.conduct != Conduct::refused) return std::string(coordinator::name(node.conduct));
+  if (node.conduct != SignerStatus::refused) return std::string(signing::name(node.conduct));
   const std::optional<Code> known = code_of_number(node.code);
   return known ? std::string(name(*known)) : "code " + std::to_string(node.code);
 }
@@ -373,10 +376,10 @@ std::string common_code(const std::vector<NodeReport>& nodes) {
   std::string best;
   std::ptrdiff_t max_count = 0;
   for (const NodeReport& node : nodes) {
-    if (node.conduct != Conduct::refused) continue;
+    if (node.conduct != SignerStatus::refused) continue;
     const std::string code = code_of(node);
     const auto count = std::ranges::count_if(nodes, [&](const NodeReport& other) {
-      return other.conduct == Conduct::refused && code_of(other) == code;
+      return other.conduct == SignerStatus::refused && code_of(other) == code;
     });
     if (count > max_count) {
       best = code;
@@ -388,13 +391,13 @@ std::string common_code(const std::vector<NodeReport>& nodes) {
 
 std::string reason_of(const std::vector<NodeReport>& nodes, const std::string& code) {
   const auto found = std::ranges::find_if(nodes, [&](const NodeReport& node) {
-    return node.conduct == Conduct::refused && code_of(node) == code;
+    return node.conduct == SignerStatus::refused && code_of(node) == code;
   });
   return found == nodes.end() ? "" : found->reason;
 }
 
-RootOutcome outcome_of(const std::string& root, const coordinator::Report& report) {
-  if (report.outcome == coordinator::Outcome::too_few_nodes) {
+RootOutcome outcome_of(const std::string& root, const signing::Report& report) {
+  if (report.outcome == signing::Outcome::too_few_nodes) {
     return {root, Kind::unreachable, std::string(name(Code::too_few_nodes)), report.summary(),
             report.nodes};
   }
@@ -405,29 +408,30 @@ RootOutcome outcome_of(const std::string& root, const coordinator::Report& repor
 
 }  // namespace
 
-RootRequest::RootRequest(const RootSource& source, const request::Request& request,
-                         std::unique_ptr<driver::NodeConnections> quorum, Told on_result)
+RootRequest::RootRequest(const RootSource& source, const statement::Request& request,
+                         std::unique_ptr<rpc::NodeConnections> quorum, ResultCallback on_result)
     : source_(source),
-      request_(request::encode(request)),
+      request_(statement::encode(request)),
       quorum_(std::move(quorum)),
       told_(std::move(on_result)) {}
 
 Result<std::unique_ptr<RootRequest>> RootRequest::begin(boost::asio::io_context& loop,
                                                         const RootSource& source,
-                                                        const request::Request& request,
-                                                        driver::Milliseconds timeout, Told on_result) {
+                                                        const statement::Request& request,
+                                                        rpc::Milliseconds timeout,
+                                                        ResultCallback on_result) {
   QUORATE_TRY(const statement::Statement statement, statement::parse(request.statement));
   QUORATE_TRY(Bytes to_be_signed, statement::to_be_signed(statement, source.record.public_key()));
   QUORATE_TRY(auto quorum,
-              driver::NodeConnections::make(loop, source.home->identity, members_of(source)));
+              rpc::NodeConnections::make(loop, source.home->identity, members_of(source)));
   std::unique_ptr<RootRequest> asking(
       new RootRequest(source, request, std::move(quorum), std::move(on_result)));
   RootRequest* const self = asking.get();
-  coordinator::Task task{source.record,
-                         source.home->roster.quorum,
-                         {},
-                         statement::request_id(request.statement),
-                         std::move(to_be_signed)};
+  signing::Task task{source.record,
+                     source.home->roster.quorum,
+                     {},
+                     statement::request_id(request.statement),
+                     std::move(to_be_signed)};
   for (const ceremony::Member& member : source.record.members.members) {
     const home::RosterNode* const node = source.home->roster.find(member.identity);
     if (node != nullptr) task.names.emplace(member.index, node->name);
@@ -435,15 +439,14 @@ Result<std::unique_ptr<RootRequest>> RootRequest::begin(boost::asio::io_context&
   if (source.node) {
     asking->shown_ = std::move(task);
     asking->deadline_ms_ =
-        driver::NodeConnections::now_ms() + static_cast<std::uint64_t>(timeout.count());
+        rpc::NodeConnections::now_ms() + static_cast<std::uint64_t>(timeout.count());
     asking->show();
     return asking;
   }
   asking->signing_.emplace(*asking->quorum_, source.record);
-  asking->signing_->may_also_ask(source.home->roster.nodes);
-  QUORATE_CHECK(
-      asking->signing_->begin(std::move(task), asking->request_, timeout,
-                              [self](const driver::SigningEnd& end) { self->on_end(end); }));
+  asking->signing_->set_extra_nodes(source.home->roster.nodes);
+  QUORATE_CHECK(asking->signing_->begin(std::move(task), asking->request_, timeout,
+                                        [self](const rpc::SigningEnd& end) { self->on_end(end); }));
   return asking;
 }
 
@@ -453,27 +456,26 @@ void RootRequest::refuse(RootOutcome outcome) {
   told_({std::move(outcome)});
 }
 
-void RootRequest::on_end(const driver::SigningEnd& end) {
+void RootRequest::on_end(const rpc::SigningEnd& end) {
   if (const auto* proven = signing_->followed().proven()) {
     (void)source_.home->roots.pin(proven->certificate);  // else it is followed again next time
   }
-  if (const auto* failed = std::get_if<coordinator::Failed>(&end)) {
+  if (const auto* failed = std::get_if<signing::Failed>(&end)) {
     refuse(outcome_of(source_.root, failed->report));
     return;
   }
-  const auto& finished = std::get<coordinator::Finished>(end);
+  const auto& finished = std::get<signing::Finished>(end);
   told_({{source_.root, Kind::vouched, "", "", finished.nodes}, finished.signature});
 }
 
-driver::Milliseconds RootRequest::time_left() const {
-  return driver::Milliseconds(deadline_ms_ -
-                              std::min(deadline_ms_, driver::NodeConnections::now_ms()));
+rpc::Milliseconds RootRequest::time_left() const {
+  return rpc::Milliseconds(deadline_ms_ - std::min(deadline_ms_, rpc::NodeConnections::now_ms()));
 }
 
 void RootRequest::show() {
   const std::set<frost::Identifier> alone{shown_->record.members.find(*source_.node)->index};
-  showing_.emplace(*quorum_, driver::Showing::Request{*shown_, request_, alone}, time_left(),
-                   [this](const driver::Showing::Reports& reports) { on_shown(reports); });
+  showing_.emplace(*quorum_, rpc::RequestPresenter::Request{*shown_, request_, alone}, time_left(),
+                   [this](const rpc::RequestPresenter::Reports& reports) { on_shown(reports); });
 }
 
 void RootRequest::on_caught_up() {
@@ -484,22 +486,22 @@ void RootRequest::on_caught_up() {
             "this node is no member of the root " + record.root + " any more"});
     return;
   }
-  epochs::Names names;
+  signing::Names names;
   for (const auto& node : source_.home->roster.nodes) names.emplace(node.identity, node.name);
-  shown_ = epochs::in_epoch(*shown_, record, names);
+  shown_ = signing::in_epoch(*shown_, record, names);
   show();
 }
 
-void RootRequest::on_shown(const driver::Showing::Reports& reports) {
+void RootRequest::on_shown(const rpc::RequestPresenter::Reports& reports) {
   const bool may_have_moved =
-      reports.empty() || epochs::hints_at_another_epoch(reports.front().code);
+      reports.empty() || signing::hints_at_another_epoch(reports.front().code);
   if (may_have_moved && !std::exchange(has_caught_up_, true)) {
     const std::vector<home::RosterNode>& nodes = source_.home->roster.nodes;
     for (const home::RosterNode& node : nodes) {
       if (quorum_->find(node.identity) == nullptr) quorum_->add(node);
     }
-    catching_up_.emplace(*quorum_, source_.record, std::vector<driver::NodeDescription>{},
-                         driver::CatchingUp::Terms{time_left() / 2, source_.home->roster.written()},
+    catching_up_.emplace(*quorum_, source_.record, std::vector<rpc::NodeDescription>{},
+                         rpc::CatchingUp::Options{time_left() / 2, source_.home->roster.written()},
                          [this] { on_caught_up(); });
     return;
   }
@@ -510,10 +512,10 @@ void RootRequest::on_shown(const driver::Showing::Reports& reports) {
   }
   const NodeReport& report = reports.front();
   RootOutcome outcome{source_.root, Kind::refused, code_of(report), report.reason, reports};
-  if (report.conduct == Conduct::silent || report.conduct == Conduct::unreachable) {
+  if (report.conduct == SignerStatus::silent || report.conduct == SignerStatus::unreachable) {
     outcome.kind = Kind::unreachable;
   }
-  const bool has_approved = report.conduct == Conduct::answered && report.verdict &&
+  const bool has_approved = report.conduct == SignerStatus::answered && report.verdict &&
                             report.verdict->problem.empty() && report.verdict->decided() != nullptr;
   if (!has_approved) {
     if (report.verdict && !report.verdict->problem.empty())

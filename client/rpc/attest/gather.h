@@ -38,7 +38,7 @@ namespace quorate::attest {
 // Whom to ask next, and when to stop: the count behind a Gathering, without a socket.
 //
 //   Tally tally(policy, ways);
-//   for (const std::string& root : tally.next()) ask(root);      quorums and nodes all at once
+//   for (const std::string& root : tally.next()) call(root);      quorums and nodes all at once
 //   tally.heard({"eu", RootOutcome::Kind::vouched}) …            and next() again
 //
 // People come last, one after the other, and only while their word can still decide: nobody is
@@ -49,22 +49,22 @@ struct RootOutcome {
   std::string root;  // the policy's name
   // unreachable: it might have, with more of its nodes. not_needed: the rule was met without it.
   enum class Kind { vouched, refused, unreachable, not_asked, not_needed } kind = Kind::not_asked;
-  std::string code = {};                            // `requester_not_allowed`, `too_few_nodes`
-  std::string reason = {};                          // for a person
-  std::vector<coordinator::NodeReport> nodes = {};  // of a quorum: what each of them did
-  Bytes request = {};                               // that waits for approvals: request::encode()
+  std::string code = {};                        // `requester_not_allowed`, `too_few_nodes`
+  std::string reason = {};                      // for a person
+  std::vector<signing::NodeReport> nodes = {};  // of a quorum: what each of them did
+  Bytes request = {};                           // that waits for approvals: statement::encode()
 };
 
 // `vouched`, `refused`, `not asked`, …
 std::string_view name(RootOutcome::Kind kind);
 
 // How a root's word is had.
-enum class Way { machine, person };
+enum class RequesterKind { machine, person };
 
 class Tally {
  public:
   // Roots without a way are not asked.
-  Tally(attestation::Policy policy, std::map<std::string, Way> ways);
+  Tally(attestation::Policy policy, std::map<std::string, RequesterKind> ways);
 
   // Whom to ask now; again and again, until it names nobody: then an answer is awaited, or it is
   // over.
@@ -84,7 +84,7 @@ class Tally {
   bool can_be_met() const;
 
   attestation::Policy policy_;
-  std::map<std::string, Way> open_;  // not asked yet
+  std::map<std::string, RequesterKind> open_;  // not asked yet
   std::set<std::string> awaited_;
   std::set<std::string> vouched_;
   std::map<std::string, RootOutcome> outcomes_;
@@ -101,12 +101,13 @@ struct Gathered {
 // By what roots are convinced. Both functions may take a person's time, and hold up the loop.
 struct EvidenceSources {
   // Who asks: evidence of types 1 and 3 for this statement. Called once for each quorum and node.
-  std::function<Result<std::vector<request::Evidence>>(const Bytes& statement)> who_asks;
+  std::function<Result<std::vector<statement::Evidence>>(const Bytes& statement)>
+      requester_evidence;
   // A person's own word: an SSHSIG blob, namespace `quorate-attest`, over the PAE. Empty: nobody
   // is here. `key_unknown`: this one is not.
   std::function<Result<Bytes>(const attestation::Root& root, ByteView pae)> vouch{};
   std::string token{};  // an ID token for this payload: the word of its provider
-  const attestation::TokenJudge* tokens = nullptr;  // judges it; outlives the Gathering
+  const attestation::TokenValidator* tokens = nullptr;  // judges it; outlives the Gathering
 };
 
 struct Assignment {
@@ -116,7 +117,7 @@ struct Assignment {
   // The statement as the roots sign it, statement::with_req(), and what vouches for it already.
   attestation::Envelope begun;
   EvidenceSources means;
-  driver::Milliseconds timeout = std::chrono::seconds(10);
+  rpc::Milliseconds timeout = std::chrono::seconds(10);
   std::uint64_t now_s = 0;
 };
 

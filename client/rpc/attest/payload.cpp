@@ -22,12 +22,13 @@ const char* field_of(Params::Confirmation kind) {
   return "";
 }
 
-Result<std::uint64_t> life_of(const Params& params, const Terms& terms) {
-  if (!params.life_s) return std::min(usual_life_s, terms.max_life_s);
-  if (*params.life_s > 0 && *params.life_s <= terms.max_life_s) return *params.life_s;
-  return fail(Code::validity_not_allowed,
-              "profile " + terms.profile + " allows at most " + std::to_string(terms.max_life_s) +
-                  " seconds; this asks for " + std::to_string(*params.life_s));
+Result<std::uint64_t> life_of(const Params& params, const AgreedConstraints& terms) {
+  if (!params.ttl_s) return std::min(default_lifetime_s, terms.max_lifetime_s);
+  if (*params.ttl_s > 0 && *params.ttl_s <= terms.max_lifetime_s) return *params.ttl_s;
+  return fail(Code::validity_not_allowed, "profile " + terms.profile + " allows at most " +
+                                              std::to_string(terms.max_lifetime_s) +
+                                              " seconds; this asks for " +
+                                              std::to_string(*params.ttl_s));
 }
 
 Bytes bytes_from(const std::string& text) { return {text.begin(), text.end()}; }
@@ -43,7 +44,7 @@ Result<Bytes> canonical_of(const json& payload) {
 
 }  // namespace
 
-Result<Bytes> compose(const Params& params, const Terms& terms, std::uint64_t now_s,
+Result<Bytes> compose(const Params& params, const AgreedConstraints& terms, std::uint64_t now_s,
                       Entropy& entropy) {
   QUORATE_TRY(const std::uint64_t lifetime_s, life_of(params, terms));
   ByteArray<16> id;

@@ -18,7 +18,7 @@
 
 namespace quorate::attest {
 
-inline constexpr std::uint64_t usual_life_s = 300;
+inline constexpr std::uint64_t default_lifetime_s = 300;
 
 struct Params {
   using Confirmation = statement::AccessPayload::Confirmation;
@@ -30,9 +30,9 @@ struct Params {
   std::optional<std::string> issuer;   // `sub.idp`, with `sub.idp_sub`
   std::optional<std::string> subject;  // both, or neither
   Confirmation key_kind = Confirmation::ssh;
-  std::string key;                      // of whoever may use it: fingerprint or thumbprint
-  std::optional<std::string> nonce;     // the gateway's challenge, where it gave one
-  std::optional<std::uint64_t> life_s;  // else five minutes, or the most that the profile allows
+  std::string key;                     // of whoever may use it: fingerprint or thumbprint
+  std::optional<std::string> nonce;    // the gateway's challenge, where it gave one
+  std::optional<std::uint64_t> ttl_s;  // else five minutes, or the most that the profile allows
   std::string email;  // these two only in version 2, and only as an ID token has them
   std::vector<std::string> groups;
 };
@@ -40,7 +40,7 @@ struct Params {
 // The payload without `req`. Valid from now on; its id is drawn. Fails with
 //   validity_not_allowed  a longer life than the profile has
 //   malformed, too_large  a field that no statement may have
-Result<Bytes> compose(const Params& params, const Terms& terms, std::uint64_t now_s,
+Result<Bytes> compose(const Params& params, const AgreedConstraints& terms, std::uint64_t now_s,
                       Entropy& entropy);
 
 // statement::with_req() gives what the roots sign; this goes back. `malformed` where it is no such

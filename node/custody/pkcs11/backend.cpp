@@ -190,10 +190,11 @@ class TokenBackend final : public Backend, private ResidentShares {
     QUORATE_TRY(const std::size_t max_bits,
                 run<std::size_t>([](Session& session) { return session.largest_resident_bits(); }));
     if (max_bits > modulus_bits) return Done{};
-    return fail(Code::key_not_allowed,
-                "this node's token takes Diffie-Hellman keys of at most " + std::to_string(max_bits) +
-                    " bits, and a share has more than " + std::to_string(modulus_bits) +
-                    "; it needs rsa_shares = \"sealed\" in node.toml");
+    return fail(Code::key_not_allowed, "this node's token takes Diffie-Hellman keys of at most " +
+                                           std::to_string(max_bits) +
+                                           " bits, and a share has more than " +
+                                           std::to_string(modulus_bits) +
+                                           "; it needs rsa_shares = \"sealed\" in node.toml");
   }
 
   Status store(const Name& name, ByteView modulus, ByteView share) override {
@@ -256,7 +257,8 @@ class TokenBackend final : public Backend, private ResidentShares {
       for (const ObjectHandle handle : found) QUORATE_CHECK(session.destroy(handle));
       this_engine->connection().forget_handles();
       QUORATE_TRY(const auto remaining, session.find_all(key));
-      if (!remaining.empty()) return problem(Remedy::report, "a destroyed key is still in the token");
+      if (!remaining.empty())
+        return problem(Remedy::report, "a destroyed key is still in the token");
       return Done{};
     };
     QUORATE_CHECK(run<Done>(destroy));

@@ -14,7 +14,7 @@
 namespace quorate::custody::pkcs11 {
 namespace {
 
-using layout::Reader;
+using encoding::Reader;
 
 using Uri = Owned<P11KitUri, p11_kit_uri_free>;
 
@@ -30,14 +30,14 @@ bool names_more_than_a_token(P11KitUri* uri) {
   return attributes != 0 || p11_kit_uri_get_slot_id(uri) != static_cast<CK_SLOT_ID>(-1);
 }
 
-// An encoded `Sealing` has a short form, which holds only the `Way`, the seal key id and the
-// canary, and a long form with all fields. This byte introduces the long form. No `Way` has this
+// An encoded `Sealing` has a short form, which holds only the `WrapVariant`, the seal key id and the
+// canary, and a long form with all fields. This byte introduces the long form. No `WrapVariant` has this
 // value.
 constexpr std::uint8_t longer_form = 0;
-constexpr std::size_t longest_mac_key = 512;
+constexpr std::size_t max_mac_key_length = 512;
 
-Result<Way> way_of(std::uint8_t number) {
-  const Way way{number};
+Result<WrapVariant> way_of(std::uint8_t number) {
+  const WrapVariant way{number};
   if (std::find(every_way.begin(), every_way.end(), way) == every_way.end()) {
     return fail(Code::io, "the token seals in a way that this release does not know");
   }
@@ -61,7 +61,7 @@ Result<Sealing> read_sealing(Reader reader) {
     QUORATE_TRY(const std::uint8_t length, reader.u8("label"));
     QUORATE_TRY(const ByteView label, reader.raw(length, "label"));
     sealing.existing_key = text_of(label);
-    QUORATE_TRY(const ByteView mac_key, reader.blob(longest_mac_key, "MAC key"));
+    QUORATE_TRY(const ByteView mac_key, reader.blob(max_mac_key_length, "MAC key"));
     sealing.mac_key.assign(mac_key.begin(), mac_key.end());
   }
   QUORATE_TRY(const ByteView canary, reader.raw(reader.left(), "canary"));
@@ -123,7 +123,7 @@ Bytes encode(const Sealing& sealing) {
   const auto way = static_cast<std::uint8_t>(sealing.way);
   const bool is_short = sealing.existing_key.empty() && sealing.mac_key.empty() &&
                         sealing.shares == Sealing::Shares::own_keys;
-  layout::Writer out;
+  encoding::Writer out;
   if (!is_short) out.u8(longer_form);
   out.u8(way).raw(sealing.seal_key);
   if (!is_short) {

@@ -39,10 +39,10 @@ Result<TokenUri> parse_uri(const std::string& uri);
 std::string to_string(const TokenUri& uri);
 
 // A vendor-specific variant of a wrap mode. The low four bits are the `WrapMode`.
-enum class Way : std::uint8_t {
+enum class WrapVariant : std::uint8_t {
   gcm = 0x01,
   gcm_iv_in_buffer = 0x02,  // AWS CloudHSM writes its own IV into a zeroed IV buffer.
-  gcm_iv_appended = 0x12,  // Thales Luna in FIPS mode takes no IV, and appends one to the tag.
+  gcm_iv_appended = 0x12,   // Thales Luna in FIPS mode takes no IV, and appends one to the tag.
   cbc = 0x03,
   oaep_sha256 = 0x04,
   oaep_sha1 = 0x14,  // SoftHSM supports no other OAEP hash.
@@ -51,11 +51,12 @@ enum class Way : std::uint8_t {
 
 // All variants, in the order in which `init` tries them.
 inline constexpr std::array every_way = {
-    Way::gcm,         Way::gcm_iv_in_buffer, Way::gcm_iv_appended, Way::cbc,
-    Way::oaep_sha256, Way::oaep_sha1,        Way::oaep_here,
+    WrapVariant::gcm,       WrapVariant::gcm_iv_in_buffer, WrapVariant::gcm_iv_appended,
+    WrapVariant::cbc,       WrapVariant::oaep_sha256,      WrapVariant::oaep_sha1,
+    WrapVariant::oaep_here,
 };
 
-constexpr WrapMode mode_of(Way way) {
+constexpr WrapMode mode_of(WrapVariant way) {
   return static_cast<WrapMode>(static_cast<std::uint8_t>(way) & 0x0f);
 }
 
@@ -63,7 +64,7 @@ constexpr WrapMode mode_of(Way way) {
 // wrapped, which key is the seal key, and the canary. It is stored in node.db and is fixed for the
 // node's lifetime.
 struct Sealing {
-  Way way = Way::gcm;
+  WrapVariant way = WrapVariant::gcm;
   ByteArray<16> seal_key{};
   Bytes canary;
   // The label of the seal key if that key existed before `init`, and empty otherwise.
@@ -115,7 +116,7 @@ struct Config {
   std::chrono::milliseconds longest_silence{2000};
   // The interval at which an idle token is polled. A poll performs no cryptographic operation,
   // because some tokens count those.
-  std::chrono::milliseconds look_every{2000};
+  std::chrono::milliseconds poll_every{2000};
   // The initial and maximum backoff between connection attempts.
   std::chrono::milliseconds first_wait{1000};
   std::chrono::milliseconds longest_wait{60'000};

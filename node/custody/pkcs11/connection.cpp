@@ -16,7 +16,7 @@
 namespace quorate::custody::pkcs11 {
 namespace {
 
-constexpr std::size_t most_handles = 1024;
+constexpr std::size_t max_handles = 1024;
 
 Health suspect(const Problem& problem) {
   return {State::suspect,
@@ -225,7 +225,7 @@ Answer<ObjectHandle> Connection::handle(const Session& session, const KeyId& key
 
 void Connection::remember_handle(const KeyId& key, ObjectHandle handle) {
   const std::lock_guard lock(handles_mutex_);
-  if (handles_.size() >= most_handles) handles_.clear();
+  if (handles_.size() >= max_handles) handles_.clear();
   handles_[key] = handle;
 }
 

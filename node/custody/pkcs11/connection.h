@@ -64,7 +64,7 @@ class RefusedPin {
 // seal and open the canary.
 class SessionWrapper final : public DataKeyWrapper {
  public:
-  SessionWrapper(const Session& session, ObjectHandle key, Way way)
+  SessionWrapper(const Session& session, ObjectHandle key, WrapVariant way)
       : session_(session), key_(key), way_(way) {}
   WrapMode wrap_mode() const override { return mode_of(way_); }
   Result<Bytes> wrap(const KeyId& key, const DataKey& data_key, ByteView aad,
@@ -74,7 +74,7 @@ class SessionWrapper final : public DataKeyWrapper {
  private:
   const Session& session_;
   ObjectHandle key_;
-  Way way_;
+  WrapVariant way_;
 };
 
 class Connection {

@@ -47,7 +47,7 @@ void Engine::start() {
 
 void Engine::stop() {
   std::unique_lock lock(mutex_);
-  life_ = Life::stopping;
+  run_state_ = RunState::stopping;
   work_.notify_all();
   keeper_.notify_all();
   const bool all_ended = progress_.wait_for(lock, connection_.config().deadline,
@@ -72,7 +72,7 @@ Health Engine::health() const {
   const std::lock_guard lock(mutex_);
   Health current = health_;
   if (current.state != State::ready) return current;
-  const Pulse::Span silence = pulse_.silence(Clock::now());
+  const Heartbeat::Span silence = pulse_.silence(Clock::now());
   if (silence > connection_.config().longest_silence) {
     return {State::suspect,
             "the token has not answered for " + format_seconds(silence) + "; look at the device"};
@@ -129,9 +129,9 @@ void Engine::work() {
   std::unique_lock lock(mutex_);
   for (;;) {
     work_.wait(lock, [&] {
-      return life_ == Life::stopping || (!queue_.empty() && rests_during != connects_);
+      return run_state_ == RunState::stopping || (!queue_.empty() && rests_during != connects_);
     });
-    if (life_ == Life::stopping) break;
+    if (run_state_ == RunState::stopping) break;
     const std::shared_ptr<Job> job = queue_.front();
     queue_.pop_front();
     job->phase_ = Job::Phase::running;
@@ -248,7 +248,8 @@ Engine::Outcome Engine::judge(Job& job, const Problem& problem, const Module::Us
     if (!retry_problem) return {Done{}};
     is_healthy = retry_problem->remedy == Remedy::suspect;
   }
-  if (is_healthy && problem.remedy == Remedy::missing) return {fail(Code::key_missing, problem.text)};
+  if (is_healthy && problem.remedy == Remedy::missing)
+    return {fail(Code::key_missing, problem.text)};
   if (is_healthy && problem.remedy == Remedy::report) {
     complain(problem.text + ": this is a bug in quorate-node, or `quorate-node init` went wrong");
     return {fail(Code::internal, problem.text)};
@@ -311,8 +312,10 @@ void Engine::set_health(Health health) {
 // A node may receive no request for hours. Polling lets it report an unplugged device during that
 // time.
 void Engine::watch(std::unique_lock<std::mutex>& lock) {
-  const milliseconds interval = connection_.config().look_every;
-  const auto is_over = [&] { return life_ == Life::stopping || reconnect_ != Reconnect::none; };
+  const milliseconds interval = connection_.config().poll_every;
+  const auto is_over = [&] {
+    return run_state_ == RunState::stopping || reconnect_ != Reconnect::none;
+  };
   while (!keeper_.wait_for(lock, interval, is_over)) {
     const auto began = Clock::now();
     if (long_jobs_ > 0 || began - pulse_.heard() < interval) continue;
@@ -333,7 +336,7 @@ void Engine::keep() {
   const Config& config = connection_.config();
   milliseconds wait = config.first_wait;
   std::unique_lock lock(mutex_);
-  while (life_ != Life::stopping) {
+  while (run_state_ != RunState::stopping) {
     reconnect_ = Reconnect::none;
     lock.unlock();
     Health health = connection_.connect();
@@ -352,7 +355,7 @@ void Engine::keep() {
     }
     if (health_.state != State::ready && Clock::now() - attempted_at < wait) {
       keeper_.wait_until(lock, attempted_at + jittered(wait), [&] {
-        return life_ == Life::stopping || reconnect_ == Reconnect::at_once;
+        return run_state_ == RunState::stopping || reconnect_ == Reconnect::at_once;
       });
       wait = std::min(2 * wait, config.longest_wait);
     }
@@ -361,26 +364,26 @@ void Engine::keep() {
   progress_.notify_all();
 }
 
-void Pulse::end(Time began, Time now) {
+void Heartbeat::end(Time began, Time now) {
   give_up(began);
   hear(now);
   pace_ = (pace_ + (now - began)) / 2;
 }
 
-void Pulse::give_up(Time began) {
+void Heartbeat::give_up(Time began) {
   if (const auto found = out_.find(began); found != out_.end()) out_.erase(found);
 }
 
-Pulse::Span Pulse::silence(Time now) const {
+Heartbeat::Span Heartbeat::silence(Time now) const {
   return out_.empty() ? Span{} : now - std::max(*out_.begin(), heard_);
 }
 
-std::string Pulse::note() const {
+std::string Heartbeat::note() const {
   if (pace_ <= slow) return {};
   return "slow: it takes " + format_seconds(pace_) + " for an operation";
 }
 
-std::string format_seconds(Pulse::Span span) {
+std::string format_seconds(Heartbeat::Span span) {
   const auto tenths = std::chrono::duration_cast<std::chrono::milliseconds>(span).count() / 100;
   const std::string whole = std::to_string(tenths / 10);
   return (tenths < 100 ? whole + "." + std::to_string(tenths % 10) : whole) + " s";

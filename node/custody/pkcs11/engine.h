@@ -31,7 +31,7 @@ namespace quorate::custody::pkcs11 {
 
 // Tracks whether the token responds and how long its calls take. The caller supplies the time and
 // must hold the engine's mutex.
-class Pulse {
+class Heartbeat {
  public:
   using Time = std::chrono::steady_clock::time_point;
   using Span = std::chrono::steady_clock::duration;
@@ -59,7 +59,7 @@ class Pulse {
 };
 
 // Formats a duration as, for example, "0.5 s" or "12 s".
-std::string format_seconds(Pulse::Span span);
+std::string format_seconds(Heartbeat::Span span);
 
 // An operation that runs in one session. A job must own all the data that it accesses, because it
 // keeps running after its caller has timed out and returned.
@@ -142,21 +142,21 @@ class Engine : public std::enable_shared_from_this<Engine> {
   const std::size_t workers_;
 
   mutable std::mutex mutex_;
-  std::condition_variable work_;  // wakes workers for a job or for shutdown
+  std::condition_variable work_;      // wakes workers for a job or for shutdown
   std::condition_variable progress_;  // signals job progress, connection attempts, thread exits
   std::condition_variable keeper_;
   std::deque<std::shared_ptr<Job>> queue_;
   Health health_{State::absent, "not connected yet"};
-  Pulse pulse_;
+  Heartbeat pulse_;
   std::string complaint_;  // the message that `complain()` logged last
   Clock::time_point complained_{};
   std::uint64_t connects_ = 0;  // completed connection attempts
-  std::size_t long_jobs_ = 0;  // long jobs that are running
-  std::size_t lost_ = 0;  // workers that are stuck in an abandoned job
-  std::size_t resting_ = 0;  // workers that have no session until the next connection
-  std::size_t ended_ = 0;  // threads that have exited
+  std::size_t long_jobs_ = 0;   // long jobs that are running
+  std::size_t lost_ = 0;        // workers that are stuck in an abandoned job
+  std::size_t resting_ = 0;     // workers that have no session until the next connection
+  std::size_t ended_ = 0;       // threads that have exited
   enum class Reconnect : unsigned char { none, reconnect, at_once } reconnect_ = Reconnect::none;
-  enum class Life : unsigned char { running, stopping } life_ = Life::running;
+  enum class RunState : unsigned char { running, stopping } run_state_ = RunState::running;
   std::vector<std::thread> threads_;
 };
 

@@ -78,8 +78,7 @@ const Known* find(ReturnValue code) {
 Remedy remedy_of(ReturnValue code) {
   const Known* entry = find(code);
   // An unknown code is specific to a vendor, or comes from a later version of the standard.
-  return entry == nullptr ? Remedy::suspect
-                          : entry->remedy;
+  return entry == nullptr ? Remedy::suspect : entry->remedy;
 }
 
 }  // namespace

@@ -12,12 +12,12 @@ using ReturnValue = unsigned long;  // CK_RV
 
 // The appropriate reaction to a failure.
 enum class Remedy : unsigned char {
-  renew,  // The session or handle is stale. Retry once in a new session.
-  suspect,  // The device may be gone. Test the canary, and reconnect if that fails.
-  wait,  // The token is out of sessions. Continue with fewer, as long as one remains.
+  renew,       // The session or handle is stale. Retry once in a new session.
+  suspect,     // The device may be gone. Test the canary, and reconnect if that fails.
+  wait,        // The token is out of sessions. Continue with fewer, as long as one remains.
   stop_login,  // The PIN was rejected. An operator must intervene.
-  missing,  // The key was not found. Believe that only if the canary opens.
-  report,  // The cause is a bug or a faulty `init`. Log it and do not retry.
+  missing,     // The key was not found. Believe that only if the canary opens.
+  report,      // The cause is a bug or a faulty `init`. Log it and do not retry.
 };
 
 struct Problem {

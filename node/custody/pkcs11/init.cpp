@@ -96,10 +96,10 @@ std::optional<std::vector<CK_MECHANISM_TYPE>> mechanisms_of(const Site& site) {
   return mechanisms;
 }
 
-std::vector<Way> ways_of(WrapMode mode) {
-  std::vector<Way> ways;
+std::vector<WrapVariant> ways_of(WrapMode mode) {
+  std::vector<WrapVariant> ways;
   std::copy_if(every_way.begin(), every_way.end(), std::back_inserter(ways),
-               [&](Way way) { return mode_of(way) == mode; });
+               [&](WrapVariant way) { return mode_of(way) == mode; });
   return ways;
 }
 
@@ -110,7 +110,8 @@ struct Chosen {
 
 // Generates or finds a seal key, and tries each variant of one mode with it. A generated key is
 // destroyed if no variant works.
-Attempt<Chosen> try_mode(const Site& site, const std::vector<Way>& ways, const Params& params) {
+Attempt<Chosen> try_mode(const Site& site, const std::vector<WrapVariant>& ways,
+                         const Params& params) {
   Sealing sealing;
   sealing.way = ways.front();
   sealing.existing_key = params.existing_key;
@@ -129,7 +130,7 @@ Attempt<Chosen> try_mode(const Site& site, const std::vector<Way>& ways, const P
     key.handle = *found;
   }
   std::string reason;
-  for (const Way way : ways) {
+  for (const WrapVariant way : ways) {
     sealing.way = way;
     Attempt<Sealing> trial = try_way(site, key.handle, sealing);
     if (trial) return Chosen{*std::move(trial), key.refused_attributes};
@@ -156,7 +157,7 @@ bool is_tpm(const Site& site) {
 
 // Returns the reason why shares cannot have their own keys, or nothing if they can. If the operator
 // supplied the seal key, this finds out by creating and destroying a trial key.
-std::optional<std::string> why_no_share_keys(const Site& site, const Sealing& sealing) {
+std::optional<std::string> no_share_keys_reason(const Site& site, const Sealing& sealing) {
   if (is_tpm(site)) return "a TPM's keys are files, so none would be destroyed for good";
   // If the token generated the seal key, it has already shown that it can create keys.
   if (sealing.existing_key.empty()) return std::nullopt;
@@ -166,17 +167,19 @@ std::optional<std::string> why_no_share_keys(const Site& site, const Sealing& se
   if (!session) return session.error().text;
   const Answer<Session::Generated> generated = session->generate(key);
   if (!generated) return generated.error().text;
-  if (const auto destroyed = session->destroy(generated->handle); !destroyed) return destroyed.error().text;
+  if (const auto destroyed = session->destroy(generated->handle); !destroyed)
+    return destroyed.error().text;
   return std::nullopt;
 }
 
 // Returns a warning if the service is known to be able to restore a key after `C_DestroyObject`.
-std::optional<std::string> how_keys_come_back(const Site& site, const TokenUri& token, Way way) {
+std::optional<std::string> how_keys_come_back(const Site& site, const TokenUri& token,
+                                              WrapVariant way) {
   if (is_of_google(site.functions, site.slot)) {
     return "Google Cloud KMS can restore a destroyed key, by default for 30 days";
   }
   // AWS CloudHSM is recognised by its handling of IVs or by the module's path.
-  if (way == Way::gcm_iv_in_buffer ||
+  if (way == WrapVariant::gcm_iv_in_buffer ||
       token.module_path.string().find("libcloudhsm") != std::string::npos) {
     return "AWS CloudHSM keeps a destroyed key in the cluster's backups, for 7 to 379 days";
   }
@@ -188,13 +191,13 @@ Result<TokenKeys> choose(const Site& site, const Params& params) {
   constexpr WrapMode modes[] = {WrapMode::gcm, WrapMode::gcm_device_iv, WrapMode::cbc,
                                 WrapMode::rsa_oaep};
   const auto mechanisms = mechanisms_of(site);
-  const auto is_advertised = [&](Way way) {
+  const auto is_advertised = [&](WrapVariant way) {
     return !mechanisms || std::count(mechanisms->begin(), mechanisms->end(), mechanism_of(way)) > 0;
   };
   TokenKeys keys;
   for (const WrapMode mode : modes) {
     if (params.mode && mode != *params.mode) continue;
-    const std::vector<Way> ways = ways_of(mode);
+    const std::vector<WrapVariant> ways = ways_of(mode);
     Attempt<Chosen> trial = Unexpected<std::string>("the token does not offer it");
     if (params.mode || std::any_of(ways.begin(), ways.end(), is_advertised)) {
       trial = try_mode(site, ways, params);
@@ -266,7 +269,7 @@ Result<TokenKeys> init_token_keys(const TokenUri& token, const PinSource& pin_so
     generation = use.generation();
     QUORATE_TRY(const Site site, log_in(functions, token, pin, use, &entropy));
     QUORATE_TRY(keys, choose(site, params));
-    if (const auto reason = why_no_share_keys(site, keys.sealing)) {
+    if (const auto reason = no_share_keys_reason(site, keys.sealing)) {
       keys.sealing.shares = Sealing::Shares::seal_key;
       keys.note = "all shares are sealed under one key (" + *reason +
                   "): an old copy of node.db stays readable with this token";

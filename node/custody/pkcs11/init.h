@@ -26,7 +26,7 @@ struct Params {
 struct TokenKeys {
   Sealing sealing;
   std::string passed_over;  // the modes that failed, each with its reason, or empty
-  std::string note;  // a warning for the operator about these keys, or empty
+  std::string note;         // a warning for the operator about these keys, or empty
 };
 
 // Logs in and tries each wrap mode in turn, by creating a seal key and then sealing and opening a

@@ -1,4 +1,4 @@
-// Implements the wrapping and unwrapping of data keys for each `Way`.
+// Implements the wrapping and unwrapping of data keys for each `WrapVariant`.
 
 #include "node/custody/pkcs11/key_wrapping.h"
 
@@ -28,21 +28,21 @@ constexpr std::size_t mac_size = 16;
 constexpr std::size_t shortest_modulus = 256;
 
 // Returns the size of the IV at the start of a wrapped data key, or 0 if `way` uses no IV.
-std::size_t stored_iv_size(Way way) {
+std::size_t stored_iv_size(WrapVariant way) {
   switch (way) {
-    case Way::gcm:
-    case Way::gcm_iv_in_buffer: return gcm_iv_size;
-    case Way::gcm_iv_appended: return appended_iv_size;
-    case Way::cbc: return cbc_iv_size;
-    case Way::oaep_sha256:
-    case Way::oaep_sha1:
-    case Way::oaep_here: break;
+    case WrapVariant::gcm:
+    case WrapVariant::gcm_iv_in_buffer: return gcm_iv_size;
+    case WrapVariant::gcm_iv_appended: return appended_iv_size;
+    case WrapVariant::cbc: return cbc_iv_size;
+    case WrapVariant::oaep_sha256:
+    case WrapVariant::oaep_sha1:
+    case WrapVariant::oaep_here: break;
   }
   return 0;
 }
 
-std::size_t ciphertext_size(Way way) {
-  return data_key_size + (way == Way::cbc ? 0 : gcm_tag_size);
+std::size_t ciphertext_size(WrapVariant way) {
+  return data_key_size + (way == WrapVariant::cbc ? 0 : gcm_tag_size);
 }
 
 // Owns a `CK_MECHANISM` and its parameters. This object, `iv` and `aad` must outlive the operation,
@@ -50,12 +50,12 @@ std::size_t ciphertext_size(Way way) {
 // SoftHSM silently accepts unsafe ones, such as an empty IV or a 0-bit tag.
 class Mechanism {
  public:
-  Mechanism(Way way, std::span<std::uint8_t> iv, ByteView aad) {
+  Mechanism(WrapVariant way, std::span<std::uint8_t> iv, ByteView aad) {
     mechanism_.mechanism = mechanism_of(way);
     switch (way) {
-      case Way::gcm:
-      case Way::gcm_iv_in_buffer:
-      case Way::gcm_iv_appended:
+      case WrapVariant::gcm:
+      case WrapVariant::gcm_iv_in_buffer:
+      case WrapVariant::gcm_iv_appended:
         gcm_.pIv = iv.empty() ? nullptr : iv.data();
         gcm_.ulIvLen = static_cast<CK_ULONG>(iv.size());
         gcm_.ulIvBits = 8 * gcm_.ulIvLen;
@@ -64,10 +64,10 @@ class Mechanism {
         gcm_.ulTagBits = 8 * gcm_tag_size;
         set(&gcm_, sizeof(gcm_));
         break;
-      case Way::cbc: set(iv.data(), iv.size()); break;
-      case Way::oaep_sha256: set_oaep(CKM_SHA256, CKG_MGF1_SHA256); break;
-      case Way::oaep_sha1: set_oaep(CKM_SHA_1, CKG_MGF1_SHA1); break;
-      case Way::oaep_here: break;  // Raw RSA has no parameters.
+      case WrapVariant::cbc: set(iv.data(), iv.size()); break;
+      case WrapVariant::oaep_sha256: set_oaep(CKM_SHA256, CKG_MGF1_SHA256); break;
+      case WrapVariant::oaep_sha1: set_oaep(CKM_SHA_1, CKG_MGF1_SHA1); break;
+      case WrapVariant::oaep_here: break;  // Raw RSA has no parameters.
     }
   }
   Mechanism(const Mechanism&) = delete;
@@ -154,12 +154,12 @@ std::optional<Bytes> oaep_encrypt(const RsaPublicKey& key, OaepHash hash, const 
   return out;
 }
 
-Answer<Bytes> encrypt_to(const RsaPublicKey& key, Way way, const DataKey& data_key) {
+Answer<Bytes> encrypt_to(const RsaPublicKey& key, WrapVariant way, const DataKey& data_key) {
   if (key.modulus.size() < shortest_modulus) {
     return problem(Remedy::report, "the RSA key has less than 2048 bits");
   }
-  std::optional<Bytes> encrypted =
-      oaep_encrypt(key, way == Way::oaep_sha1 ? OaepHash::sha1 : OaepHash::sha256, data_key);
+  std::optional<Bytes> encrypted = oaep_encrypt(
+      key, way == WrapVariant::oaep_sha1 ? OaepHash::sha1 : OaepHash::sha256, data_key);
   if (!encrypted) {
     return problem(Remedy::report, "nothing can be encrypted to the public half of the key pair");
   }
@@ -185,24 +185,24 @@ std::optional<DataKey> oaep_remove(ByteView block, std::size_t modulus_size) {
 
 }  // namespace
 
-unsigned long mechanism_of(Way way) {
+unsigned long mechanism_of(WrapVariant way) {
   switch (way) {
-    case Way::gcm:
-    case Way::gcm_iv_in_buffer:
-    case Way::gcm_iv_appended: return CKM_AES_GCM;
-    case Way::cbc: return CKM_AES_CBC;
-    case Way::oaep_sha256:
-    case Way::oaep_sha1: return CKM_RSA_PKCS_OAEP;
-    case Way::oaep_here: return CKM_RSA_X_509;
+    case WrapVariant::gcm:
+    case WrapVariant::gcm_iv_in_buffer:
+    case WrapVariant::gcm_iv_appended: return CKM_AES_GCM;
+    case WrapVariant::cbc: return CKM_AES_CBC;
+    case WrapVariant::oaep_sha256:
+    case WrapVariant::oaep_sha1: return CKM_RSA_PKCS_OAEP;
+    case WrapVariant::oaep_here: return CKM_RSA_X_509;
   }
   QUORATE_INVARIANT(false);
 }
 
-std::size_t iv_size(Way way) {
-  return way == Way::gcm || way == Way::cbc ? stored_iv_size(way) : 0;
+std::size_t iv_size(WrapVariant way) {
+  return way == WrapVariant::gcm || way == WrapVariant::cbc ? stored_iv_size(way) : 0;
 }
 
-bool is_wrapped_size(Way way, std::size_t size) {
+bool is_wrapped_size(WrapVariant way, std::size_t size) {
   if (mode_of(way) == WrapMode::rsa_oaep) {
     return size > mac_size && size <= longest_modulus + mac_size;
   }
@@ -247,11 +247,11 @@ Answer<DataKey> Session::unwrap(ObjectHandle key, ByteView wrapped, ByteView aad
 
 Answer<Bytes> Session::encrypt(ObjectHandle key, ByteView iv, const DataKey& data_key,
                                ByteView aad) const {
-  const Way way = sealing_->way;
+  const WrapVariant way = sealing_->way;
   // The blob must store the IV that the token actually used. The token may overwrite the supplied
   // IV, or append its own to the ciphertext.
   Bytes used_iv(iv.begin(), iv.end());
-  if (way == Way::gcm_iv_in_buffer) used_iv.resize(gcm_iv_size);
+  if (way == WrapVariant::gcm_iv_in_buffer) used_iv.resize(gcm_iv_size);
   Mechanism mechanism(way, used_iv, aad);
   CK_RV code = table(functions_).C_EncryptInit(handle_, mechanism.pointer(), key);
   if (code != CKR_OK) return problem("C_EncryptInit", code);
@@ -261,7 +261,7 @@ Answer<Bytes> Session::encrypt(ObjectHandle key, ByteView iv, const DataKey& dat
       table(functions_)
           .C_Encrypt(handle_, unconst(data_key.expose().data()), data_key_size, out.data(), &size);
   if (code != CKR_OK) return problem("C_Encrypt", code);
-  const std::size_t appended = way == Way::gcm_iv_appended ? appended_iv_size : 0;
+  const std::size_t appended = way == WrapVariant::gcm_iv_appended ? appended_iv_size : 0;
   if (size != ciphertext_size(way) + appended) {
     return problem(Remedy::report, "C_Encrypt gave " + std::to_string(size) + " bytes");
   }
@@ -308,7 +308,7 @@ Answer<DataKey> Session::decrypt_oaep(ObjectHandle key, ByteView ciphertext) con
              .C_Decrypt(handle_, unconst(ciphertext.data()),
                         static_cast<CK_ULONG>(ciphertext.size()), opened.writable().data(), &size);
   if (code != CKR_OK) return problem("C_Decrypt", code);
-  if (sealing_->way == Way::oaep_here && size <= longest_modulus) {
+  if (sealing_->way == WrapVariant::oaep_here && size <= longest_modulus) {
     std::optional<DataKey> data_key =
         oaep_remove(ByteView(opened.expose()).first(size), ciphertext.size());
     if (!data_key) return problem(Remedy::suspect, "what C_Decrypt gave is no padded data key");

@@ -14,7 +14,7 @@ namespace quorate::custody::pkcs11 {
 namespace {
 
 constexpr CK_ULONG modulus_bits = 2048;  // the only size that most TPMs support
-constexpr std::size_t longest_value = 1024;
+constexpr std::size_t max_value_length = 1024;
 
 // Google Cloud KMS accepts only a label and this vendor-defined algorithm attribute in a key
 // template. The values come from its kmsp11.h.
@@ -68,7 +68,7 @@ Answer<std::vector<ObjectHandle>> find_objects(CK_FUNCTION_LIST& token, CK_SESSI
 // Reads one attribute. Returns an empty value if the token lacks the attribute or withholds it.
 Answer<Bytes> value_of(CK_FUNCTION_LIST& token, CK_SESSION_HANDLE session, ObjectHandle object,
                        CK_ATTRIBUTE_TYPE type) {
-  Bytes value(longest_value);
+  Bytes value(max_value_length);
   CK_ATTRIBUTE query{type, value.data(), static_cast<CK_ULONG>(value.size())};
   const CK_RV code = token.C_GetAttributeValue(session, object, &query, 1);
   if (code == CKR_ATTRIBUTE_TYPE_INVALID || code == CKR_ATTRIBUTE_SENSITIVE) return Bytes{};
@@ -99,7 +99,7 @@ struct MayBeRefused {
 // The attribute templates for a new key. They point into this object, so it cannot be copied.
 class NewKey {
  public:
-  NewKey(const KeyId& key, Way way) : id_(key.id), only_(mechanism_of(way)) {
+  NewKey(const KeyId& key, WrapVariant way) : id_(key.id), only_(mechanism_of(way)) {
     const ByteView label = bytes_of(label_of(key.kind));
     // Every attribute is set explicitly, because by default SoftHSM does not even mark a key as
     // sensitive.
@@ -250,8 +250,8 @@ Answer<Session::Generated> Session::generate(const KeyId& key) const {
     return is_pair ? token.C_GenerateKeyPair(handle_, &generator, wanted.public_half.data(),
                                              wanted.public_half.size(), key_template.data(),
                                              key_template.size(), &public_handle, &generated.handle)
-                   : token.C_GenerateKey(handle_, &generator, key_template.data(), key_template.size(),
-                                         &generated.handle);
+                   : token.C_GenerateKey(handle_, &generator, key_template.data(),
+                                         key_template.size(), &generated.handle);
   };
 
   // Drop the optional attributes one at a time, starting with the last, until the token accepts the
@@ -361,7 +361,8 @@ Answer<Done> Session::create_resident(const KeyId& key, ByteView fingerprint, By
                         attribute(CKA_VALUE, share)};
   if (!fingerprint.empty()) wanted.push_back(attribute(CKA_ID, ByteView(fingerprint)));
   ObjectHandle created = 0;
-  const CK_RV code = table(functions_).C_CreateObject(handle_, wanted.data(), wanted.size(), &created);
+  const CK_RV code =
+      table(functions_).C_CreateObject(handle_, wanted.data(), wanted.size(), &created);
   if (code != CKR_OK) return problem("C_CreateObject", code);
   return Done{};
 }

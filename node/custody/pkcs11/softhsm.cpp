@@ -30,10 +30,10 @@ constexpr std::size_t pin_length = 24;
 // back to the first of these paths.
 std::string softhsm_module() {
   constexpr std::array candidates = {"/usr/lib/softhsm/libsofthsm2.so",
-                                 "/usr/lib64/pkcs11/libsofthsm2.so",
-                                 "/usr/local/lib/softhsm/libsofthsm2.so"};
-  const auto* found =
-      std::ranges::find_if(candidates, [](const char* candidate) { return ::access(candidate, R_OK) == 0; });
+                                     "/usr/lib64/pkcs11/libsofthsm2.so",
+                                     "/usr/local/lib/softhsm/libsofthsm2.so"};
+  const auto* found = std::ranges::find_if(
+      candidates, [](const char* candidate) { return ::access(candidate, R_OK) == 0; });
   return found == candidates.end() ? candidates.front() : *found;
 }
 
@@ -67,7 +67,7 @@ GuardedMemory draw_pin(Entropy& entropy) {
 
 // Runs a program with `variable` in place of any inherited SOFTHSM2_CONF, and waits for it. Its
 // standard output is discarded, and its standard error is inherited. Fails with `tool_failed`. This
-// avoids `process::Spawning`, which would copy the PINs into unguarded memory.
+// avoids `os::Spawning`, which would copy the PINs into unguarded memory.
 Status run(const std::vector<const char*>& arguments, const std::string& variable) {
   std::vector<char*> argv;
   argv.reserve(arguments.size() + 1);
@@ -93,7 +93,7 @@ Status run(const std::vector<const char*>& arguments, const std::string& variabl
                 "can't run " + program + ": " + std::generic_category().message(error) +
                     "; install SoftHSM (Debian: softhsm2), or try Quorate out with --custody file");
   }
-  if (process::wait_for(child) != 0) {
+  if (os::wait_for(child) != 0) {
     return fail(Code::tool_failed, program + " could not make the token");
   }
   return Done{};

@@ -101,8 +101,8 @@ std::string format_time(std::uint64_t time_ms, std::uint64_t begin_ms) {
 // The core relies on its driver for these, and a file is no driver.
 class Order {
  public:
-  Status check(const Entry& entry, const coordinator::Event& event) {
-    const bool is_start = std::holds_alternative<coordinator::Start>(event);
+  Status check(const Entry& entry, const signing::Event& event) {
+    const bool is_start = std::holds_alternative<signing::Start>(event);
     if (is_start == has_started_) {
       return fail(Code::malformed, is_start ? "the coordinator starts a second time"
                                             : "the first event is not the start");
@@ -137,12 +137,12 @@ void differs(Report& report, std::size_t entry, std::string description) {
 Result<std::optional<Entry>> replay_task(const Entry& first, recording::Reader& reader,
                                          const LinePrinter& print_line, Report& report) {
   QUORATE_TRY(recording::RecordedTask recorded, recording::decode_task(first.body));
-  const coordinator::Task& task = recorded.task;
-  QUORATE_TRY(coordinator::AnyCoordinator coordinator,
-              coordinator::AnyCoordinator::make(task, recorded.latencies));
+  const signing::Task& task = recorded.task;
+  QUORATE_TRY(signing::AnyCoordinator coordinator,
+              signing::AnyCoordinator::make(task, recorded.latencies));
   print_line("a request to root " + task.record.root + ", any " +
-       std::to_string(task.record.members.threshold) + " of " +
-       std::to_string(task.record.members.members.size()));
+             std::to_string(task.record.members.threshold) + " of " +
+             std::to_string(task.record.members.members.size()));
   Order order;
   while (true) {
     QUORATE_TRY(std::optional<Entry> entry, reader.next());
@@ -150,13 +150,13 @@ Result<std::optional<Entry>> replay_task(const Entry& first, recording::Reader& 
     if (entry->kind != static_cast<std::uint8_t>(ClientEntry::event)) {
       return fail(Code::malformed, "entry " + std::to_string(reader.count()) + " is not an event");
     }
-    QUORATE_TRY(const coordinator::Event event, recording::decode_event(entry->body));
+    QUORATE_TRY(const signing::Event event, recording::decode_event(entry->body));
     QUORATE_CHECK(order.check(*entry, event));
     const auto actions = coordinator.handle(entry->time_ms, event);
     const std::string at = format_time(entry->time_ms, first.time_ms);
     const std::string text = recording::formatted(task, event);
     print_line((at + "  ").append(text));
-    for (const coordinator::Action& action : actions) {
+    for (const signing::Action& action : actions) {
       print_line("               " + recording::formatted(task, action));
     }
     QUORATE_TRY(const std::optional<Entry> then, reader.next());
@@ -179,9 +179,9 @@ Result<node::NodeFiles> files_of(const recording::PolicyTexts& texts,
     QUORATE_TRY(node::PolicyFiles policy, read_policy(*texts.policy, texts.pinned_keys));
     return node::NodeFiles{config, std::move(policy)};
   }
-  folder::Texts all = texts.others;
+  setup::Texts all = texts.others;
   if (texts.policy) all.emplace("policy.toml", *texts.policy);
-  QUORATE_TRY(folder::Folder read, folder::parse(std::move(all), texts.pinned_keys));
+  QUORATE_TRY(setup::Folder read, setup::parse_folder(std::move(all), texts.pinned_keys));
   return node::NodeFiles{std::move(read.config), std::move(read.policy)};
 }
 
@@ -191,21 +191,21 @@ std::string format_code(std::uint32_t code) {
 }
 
 // Approved, refused, pending: what stands in the ledger, where a verdict came with the answer.
-std::optional<record::Verdict> verdict_of(const AnswerLine& line) {
+std::optional<ledger::Verdict> verdict_of(const AnswerLine& line) {
   if (line.verdict.empty()) return std::nullopt;
-  const auto carried = record::decode_signed_verdict(line.verdict);
+  const auto carried = ledger::decode_signed_verdict(line.verdict);
   if (!carried) return std::nullopt;
-  const auto inner = record::decode(carried->record);
+  const auto inner = ledger::decode_record(carried->record);
   if (!inner) return std::nullopt;
-  const auto* verdict = std::get_if<record::Verdict>(&inner->body);
+  const auto* verdict = std::get_if<ledger::Verdict>(&inner->body);
   return verdict == nullptr ? std::nullopt : std::optional(*verdict);
 }
 
-std::string_view name_of(record::Decision decision) {
+std::string_view name_of(ledger::Decision decision) {
   switch (decision) {
-    case record::Decision::approve: return "approved";
-    case record::Decision::refuse: return "refused";
-    case record::Decision::pending: return "pending";
+    case ledger::Decision::approve: return "approved";
+    case ledger::Decision::refuse: return "refused";
+    case ledger::Decision::pending: return "pending";
   }
   return {};
 }
@@ -252,15 +252,15 @@ bool is_same(const AnswerLine& then, const AnswerLine& now) {
 
 class NodeReplay {
  public:
-  NodeReplay(recording::Begin begin, const std::filesystem::path& folder, const LinePrinter& print_line,
-             Report& report)
+  NodeReplay(recording::Begin begin, const std::filesystem::path& folder,
+             const LinePrinter& print_line, Report& report)
       : begin_(std::move(begin)),
         tell_(print_line),
         report_(report),
         entropy_(1, "replay/entropy"),
         identity_(ed25519::SigningKey::draw(entropy_)),
         cosigner_(ed25519::SigningKey::draw(entropy_)),
-        process_({config_, folder / "node.db", store::real_files(), token_, entropy_, identity_,
+        process_({config_, folder / "node.db", sql::real_files(), token_, entropy_, identity_,
                   cosigner_}),
         latest_(begin_.now) {}
 
@@ -282,11 +282,11 @@ class NodeReplay {
   Status fetched(const Entry& entry);
   Status looked(const Entry& entry);
   Status roots(const Entry& entry);
-  Status asks(const Entry& entry, recording::Reader& reader);
-  Result<std::optional<node::Ask>> playable(ByteView bytes);
+  Status calls(const Entry& entry, recording::Reader& reader);
+  Result<std::optional<node::Call>> playable(ByteView bytes);
   void compare(std::size_t entry, const std::string& actor, const AnswerLine& then,
                const AnswerLine& now);
-  std::string_view why_not_judged(const node::Ask& ask, const AnswerLine& then,
+  std::string_view why_not_judged(const node::Call& call, const AnswerLine& then,
                                   const AnswerLine& now, bool follows_a_step);
   void learn(const AnswerLine& then, const AnswerLine& now);
   void say(const std::string& message) const {
@@ -356,7 +356,7 @@ Status NodeReplay::run(const Entry& entry, recording::Reader& reader) {
   switch (static_cast<NodeEntry>(entry.kind)) {
     case NodeEntry::policy: return reload(entry);
     case NodeEntry::roots: return roots(entry);
-    case NodeEntry::asks: return asks(entry, reader);
+    case NodeEntry::calls: return calls(entry, reader);
     case NodeEntry::fetched: return fetched(entry);
     case NodeEntry::looked: return looked(entry);
     case NodeEntry::begin:
@@ -404,44 +404,44 @@ Status NodeReplay::roots(const Entry& entry) {
 }
 
 // Nothing for what is not run again.
-Result<std::optional<node::Ask>> NodeReplay::playable(ByteView bytes) {
-  QUORATE_TRY(const wire::v1::Ask message, wire::decode_ask(bytes));
-  QUORATE_TRY(node::Ask ask, node::decode(message));
+Result<std::optional<node::Call>> NodeReplay::playable(ByteView bytes) {
+  QUORATE_TRY(const wire::v1::Ask message, wire::decode_call(bytes));
+  QUORATE_TRY(node::Call call, node::decode(message));
   // A retirement holds nothing secret, and decides what is signed afterwards.
-  const auto* step = std::get_if<ceremony::Ask>(&ask);
-  if ((step != nullptr && !std::holds_alternative<ceremony::ask::Retire>(*step)) ||
-      std::holds_alternative<node::History>(ask)) {
-    return std::optional<node::Ask>();
+  const auto* step = std::get_if<ceremony::Call>(&call);
+  if ((step != nullptr && !std::holds_alternative<ceremony::call::Retire>(*step)) ||
+      std::holds_alternative<node::History>(call)) {
+    return std::optional<node::Call>();
   }
   has_retirement_ = has_retirement_ || step != nullptr;
-  if (auto* sign = std::get_if<node::SignAsk>(&ask); sign != nullptr && sign->commitments) {
+  if (auto* sign = std::get_if<node::SignCall>(&call); sign != nullptr && sign->commitments) {
     for (frost::EncodedCommitment& commitment : *sign->commitments) {
       const auto own = pairs_.find(commitment.hiding);
       if (own != pairs_.end() && own->second.signer == commitment.signer) commitment = own->second;
     }
   }
-  return std::optional(std::move(ask));
+  return std::optional(std::move(call));
 }
 
-Status NodeReplay::asks(const Entry& entry, recording::Reader& reader) {
-  QUORATE_TRY(const recording::Asks asks, recording::decode_asks(entry.body));
-  QUORATE_CHECK(check_time(asks.now));
-  std::vector<node::Asked> played;
+Status NodeReplay::calls(const Entry& entry, recording::Reader& reader) {
+  QUORATE_TRY(const recording::Calls calls, recording::decode_calls(entry.body));
+  QUORATE_CHECK(check_time(calls.now));
+  std::vector<node::ClientCall> played;
   std::vector<std::size_t> indexes;
-  std::size_t first_skipped = asks.asks.size();
-  for (std::size_t i = 0; i < asks.asks.size(); ++i) {
-    QUORATE_TRY(std::optional<node::Ask> ask, playable(asks.asks[i].ask));
-    if (!ask) {
+  std::size_t first_skipped = calls.calls.size();
+  for (std::size_t i = 0; i < calls.calls.size(); ++i) {
+    QUORATE_TRY(std::optional<node::Call> call, playable(calls.calls[i].call));
+    if (!call) {
       first_skipped = std::min(first_skipped, i);
       continue;
     }
     // Under its own key the program hands in what its operator accepted.
-    const Point& client = asks.asks[i].client;
+    const Point& client = calls.calls[i].client;
     played.push_back(
-        {client == begin_.identity ? identity_.public_key() : client, *std::move(ask)});
+        {client == begin_.identity ? identity_.public_key() : client, *std::move(call)});
     indexes.push_back(i);
   }
-  const auto answers = process_.core().handle(played, asks.now);
+  const auto answers = process_.core().handle(played, calls.now);
   (void)process_.core().take_fetches();  // what came of them stands in the recording
   (void)process_.core().take_alarms();
   (void)process_.core().take_newly_pending();
@@ -452,7 +452,7 @@ Status NodeReplay::asks(const Entry& entry, recording::Reader& reader) {
     return fail(Code::malformed, "entry " + std::to_string(reader.count()) + " is not an answer");
   }
   QUORATE_TRY(const std::vector<AnswerLine> then, recording::decode_answers(recorded->body));
-  if (then.size() != asks.asks.size()) {
+  if (then.size() != calls.calls.size()) {
     return fail(Code::malformed,
                 "entry " + std::to_string(reader.count()) + " has not one answer for each ask");
   }
@@ -461,7 +461,7 @@ Status NodeReplay::asks(const Entry& entry, recording::Reader& reader) {
     const std::string actor = to_hex(played[k].client.bytes()).substr(0, 8);
     learn(then[indexes[k]], now);
     const std::string_view unknown =
-        why_not_judged(played[k].ask, then[indexes[k]], now, indexes[k] > first_skipped);
+        why_not_judged(played[k].call, then[indexes[k]], now, indexes[k] > first_skipped);
     if (unknown.empty()) {
       compare(reader.count(), actor, then[indexes[k]], now);
     } else {
@@ -472,7 +472,7 @@ Status NodeReplay::asks(const Entry& entry, recording::Reader& reader) {
 }
 
 // Empty where the recording has all that the answer rested on.
-std::string_view NodeReplay::why_not_judged(const node::Ask& ask, const AnswerLine& then,
+std::string_view NodeReplay::why_not_judged(const node::Call& call, const AnswerLine& then,
                                             const AnswerLine& now, bool follows_a_step) {
   if (is_same(then, now)) return {};
   const auto is_of_epochs = [](const AnswerLine& line) {
@@ -483,7 +483,7 @@ std::string_view NodeReplay::why_not_judged(const node::Ask& ask, const AnswerLi
     for (const frost::Commitment& pair : then.fresh) unmatched_.insert(pair.hiding.bytes());
     return "the epoch changed within this batch";
   }
-  const auto* sign = std::get_if<node::SignAsk>(&ask);
+  const auto* sign = std::get_if<node::SignCall>(&call);
   if (now.code == number(Code::order_invalid))
     return "the order has the stamp of the node's own key, which the replay lacks";
   if (sign != nullptr && sign->commitments &&
@@ -491,7 +491,7 @@ std::string_view NodeReplay::why_not_judged(const node::Ask& ask, const AnswerLi
                           [this](const auto& pair) { return unmatched_.contains(pair.hiding); })) {
     return "its nonce pair is of a batch in which the epoch changed";
   }
-  if (std::holds_alternative<node::InboxAsk>(ask))
+  if (std::holds_alternative<node::InboxCall>(call))
     return "the inbox may have had letters before the recording began";
   if (has_lost_passes_ && now.code == number(Code::requester_not_allowed) &&
       now.reason.find("guest") != std::string::npos) {
@@ -541,7 +541,7 @@ Result<Point> fitting_coefficient(const EpochRecord& record, frost::Identifier i
 // Its partials and proofs are well formed, and combine with nobody's.
 Result<store::RootRow> stand_in_rsa_root(EpochRecord record, frost::Identifier holder,
                                          StandInToken& token, Entropy& entropy) {
-  rsa::Sharing& sharing = ceremony::held_as<ceremony::RsaKey>(record.key).sharing;
+  rsa::Sharing& sharing = ceremony::get_alternative<ceremony::RsaKey>(record.key).sharing;
   ByteArray<32> share;
   entropy.fill(share);
   sharing.verification_keys[holder.number() - 1U] =

@@ -81,7 +81,8 @@ Violation Child::wait() {
 }
 
 std::optional<RunResult> run_in_child(const RunPlan& plan, plant::Bug bug,
-                                      std::chrono::milliseconds timeout, const RunOptions& options) {
+                                      std::chrono::milliseconds timeout,
+                                      const RunOptions& options) {
   Child child = start_child(bug, [&](const Say& say) { say(line_of(simulate(plan, options))); });
   std::string line;
   const bool is_over = read_all(child.pipe, Clock::now() + timeout, line);

@@ -119,7 +119,7 @@ std::vector<MutantResult> try_mutants(const std::vector<Mutant>& which, const Mu
     MutantResult result{&mutant, 0, {}, {}, {}};
     if (mutant.where.empty()) {
       SwarmOptions options;
-      options.most_seeds = wanted.most_seeds;
+      options.max_seeds = wanted.max_seeds;
       options.jobs = wanted.jobs;
       options.overrides.without_kinds = wanted.without_kinds;
       if (!mutant.liar.empty()) {

@@ -190,7 +190,7 @@ struct MutantResult {
 };
 
 struct MutantOptions {
-  std::uint64_t most_seeds = 2000;
+  std::uint64_t max_seeds = 2000;
   unsigned jobs = 1;
   std::set<std::string> without_kinds;  // of faults: what gets away then is seen by them alone
   // About once a second.

@@ -46,10 +46,10 @@ void add_faults(RunPlan& plan, const FaultKind& kind, const Overrides& overrides
 Wanted draw_wanted(Stream& stream) {
   switch (stream.below(16)) {
     case 0: return Wanted::without_approval;
-    case 1: return Wanted::of_a_stranger;
+    case 1: return Wanted::from_unknown_person;
     case 2: return Wanted::forbidden_principal;
     case 3:
-    case 4: return Wanted::ask_twice;
+    case 4: return Wanted::request_twice;
     case 5: return Wanted::of_approvals_for_another;
     case 6:
     case 7: return Wanted::release;
@@ -61,19 +61,20 @@ Wanted draw_wanted(Stream& stream) {
   }
 }
 
-void add_asks(RunPlan& plan, const Overrides& overrides) {
+void add_calls(RunPlan& plan, const Overrides& overrides) {
   Stream count(plan.seed, "workload/count");
   const std::size_t max_count = overrides.requests.value_or(
       count.between(10, plan.is_mixed() ? usual_requests / 2 : 2 * usual_requests));
   Stream stream(plan.seed, "workload/requests");
   for (std::size_t k = 0; k < max_count; ++k) {
-    Ask ask;
-    ask.id = "request#" + std::to_string(k);
-    ask.at = stream.below(1U << 20) * (plan.length >> 20);
-    ask.client = static_cast<std::size_t>(stream.below(1U << 16)) % plan.clients;
-    ask.wanted = draw_wanted(stream);
-    ask.keeps_pairs = stream.chance(half);
-    if (!overrides.keep_asks || overrides.keep_asks->contains(ask.id)) plan.asks.push_back(ask);
+    Call call;
+    call.id = "request#" + std::to_string(k);
+    call.at = stream.below(1U << 20) * (plan.length >> 20);
+    call.client = static_cast<std::size_t>(stream.below(1U << 16)) % plan.clients;
+    call.wanted = draw_wanted(stream);
+    call.keeps_pairs = stream.chance(half);
+    if (!overrides.keep_calls || overrides.keep_calls->contains(call.id))
+      plan.calls.push_back(call);
   }
 }
 
@@ -153,7 +154,8 @@ std::vector<Change> draw_changes(const RunPlan& plan) {
           one_of(stream, std::array{Change::Rival::same_proposal, Change::Rival::own_proposal});
     }
     if (stream.chance(one_in(3))) change.dies_at = stream.between(1, 26);
-    if (stream.chance(one_in(4))) change.words_after = stream.log_uniform(millisecond, 5 * second);
+    if (stream.chance(one_in(4)))
+      change.confirmations_after = stream.log_uniform(millisecond, 5 * second);
     change.pause = stream.log_uniform(500 * millisecond, 20 * minute);
     changes.push_back(std::move(change));
   }
@@ -249,7 +251,7 @@ void add_changes(RunPlan& plan, const Overrides& overrides) {
     at += stream.below(stream.chance(one_in(4)) ? 10 * second : ceremony_time);
   };
   for (Fault& fault : plan.faults) aim(fault.id, percent(40), fault.at);
-  for (Ask& ask : plan.asks) aim(ask.id, percent(60), ask.at);
+  for (Call& call : plan.calls) aim(call.id, percent(60), call.at);
 }
 
 }  // namespace
@@ -288,7 +290,7 @@ RunPlan draw_plan(Seed seed, const Overrides& overrides) {
   const bool has_changes = overrides.epochs.value_or(draws_epochs && !overrides.keep_faults);
   if (has_changes || plan.is_mixed()) {
     plan.is_mixed() ? draw_mixed_quorum(plan, overrides) : draw_quorum_with_epochs(plan, overrides);
-    add_asks(plan, overrides);
+    add_calls(plan, overrides);
     for (const FaultKind& kind : fault_kinds()) add_faults(plan, kind, overrides);
     add_changes(plan, overrides);
     if (!has_changes) plan.changes.clear();
@@ -308,7 +310,7 @@ RunPlan draw_plan(Seed seed, const Overrides& overrides) {
   if (plan.strategies.empty()) plan.liars = 0;
   add_attacks(plan, overrides);
 
-  add_asks(plan, overrides);
+  add_calls(plan, overrides);
   Stream ceremonies(seed, "plan/ceremonies");
   const std::uint64_t how_many = ceremonies.below(3);
   for (std::uint64_t k = 0; k < how_many; ++k) {
@@ -332,7 +334,8 @@ void draw_quorum_with_epochs(RunPlan& plan, const Overrides& overrides) {
   plan.liars =
       std::min({overrides.liars.value_or(liars), plan.threshold - 1, plan.nodes - plan.threshold});
   std::vector<Strategy> in_ceremonies = node_strategies();
-  std::erase_if(in_ceremonies, [](const Strategy& strategy) { return strategy.stage != Stage::ceremony; });
+  std::erase_if(in_ceremonies,
+                [](const Strategy& strategy) { return strategy.stage != Stage::ceremony; });
   const std::array lists = {epoch_member_strategies(), epoch_member_strategies(), in_ceremonies,
                             node_strategies()};
   for (std::size_t i = 0; i < 4; ++i) {

@@ -46,16 +46,16 @@ struct Fault {
 enum class Wanted {
   file,
   certificate,
-  release,           // needs an approval, and has it
-  without_approval,  // lacks it
-  of_a_stranger,     // whom no policy knows
+  release,              // needs an approval, and has it
+  without_approval,     // lacks it
+  from_unknown_person,  // whom no policy knows
   forbidden_principal,
-  ask_twice,  // the same request through two coordinators at once
-  again,      // an earlier request as it was, though its time may be over
+  request_twice,  // the same request through two coordinators at once
+  again,          // an earlier request as it was, though its time may be over
   of_approvals_for_another,
 };
 
-struct Ask {
+struct Call {
   std::string id;  // `request#17`
   Time at = 0;
   std::size_t client = 0;
@@ -86,7 +86,7 @@ struct RunPlan {
   std::vector<std::string> strategies;  // of the liars
   std::vector<Attack> attacks;
   Time length = 0;  // of the chaos; then everything heals
-  std::vector<Ask> asks;
+  std::vector<Call> calls;
   std::vector<Time> ceremonies;  // further roots are made then, under load
   std::vector<Fault> faults;
   bool is_interior_chaos = false;  // QUORATE_SOMETIMES
@@ -113,7 +113,7 @@ struct Overrides {
   std::optional<std::size_t> nodes, threshold, clients, liars, requests;
   std::optional<Time> length;
   std::optional<std::set<std::string>> keep_faults;  // ids; without: all
-  std::optional<std::set<std::string>> keep_asks;
+  std::optional<std::set<std::string>> keep_calls;
   std::set<std::string> without_kinds;  // of faults
   std::optional<std::vector<std::string>> strategies;
   std::optional<std::set<std::string>> keep_attacks;

@@ -35,44 +35,44 @@ max_validity = "90d"
 
 void RsaRoots::deal() {
   const bool is_first = dealings_.empty();
-  ceremony_leader::NewRoot root{rsa_root_names.at(dealings_.size()),
-                                "x509-ca",
-                                static_cast<std::uint16_t>(plan_.threshold),
-                                {},
-                                ceremony_leader::operators_life_s};
+  ceremony::NewRoot root{rsa_root_names.at(dealings_.size()),
+                         "x509-ca",
+                         static_cast<std::uint16_t>(plan_.threshold),
+                         {},
+                         ceremony::operators_life_s};
   for (const RosterLine& node : std::span(leader_.roster()).first(plan_.nodes))
     root.members.push_back(node.identity);
-  root.terms = encode(x509::Terms{x509::subject_of({}, root.name),
-                                  {},
-                                  {now_s() - 300, now_s() + (plan_.is_mixed() ? 10 : 1) * year_s},
-                                  x509::Issuing::none,
-                                  {x509::parse_base("corp.example").value()},
-                                  ""});
+  root.terms =
+      encode(x509::CaConstraints{x509::subject_of({}, root.name),
+                                 {},
+                                 {now_s() - 300, now_s() + (plan_.is_mixed() ? 10 : 1) * year_s},
+                                 x509::Issuing::none,
+                                 {x509::parse_base("corp.example").value()},
+                                 ""});
 
   Dealing& dealing = dealings_.emplace_back(Dealing{ed25519::SigningKey::draw(entropy_)});
   if (!is_first && stream_.chance(percent(50)))
     dealing.lie = static_cast<Lie>(stream_.between(1, 5));
-  ceremony_leader::RsaSource source{small_modulus_bits, dealing.dealer.public_key()};
+  ceremony::RsaSource source{small_modulus_bits, dealing.dealer.public_key()};
   if (dealing.lie == Lie::other_key || stream_.chance(one_in(3))) {
     dealing.imported = rsa::PrivateKey::generate(small_modulus_bits, entropy_).value();
     source.imported_id = ceremony::rsa_root_id(dealing.imported->modulus());
   }
   dealing.proposal = propose_rsa(root, source, {}, now_s(), entropy_).value();
-  lead(dealing, ceremony_leader::Begin::anew, is_first ? 0 : stream_.below(8 * plan_.nodes));
+  lead(dealing, ceremony::Begin::anew, is_first ? 0 : stream_.below(8 * plan_.nodes));
   if (is_first) return;
   leader_.world().queue.in(stream_.log_uniform(10 * millisecond, 2 * minute),
-                           [this, &dealing] { lead(dealing, ceremony_leader::Begin::resume, 0); });
+                           [this, &dealing] { lead(dealing, ceremony::Begin::resume, 0); });
 }
 
 void RsaRoots::resume() {
   for (Dealing& dealing : dealings_) {
-    if (!observer_.roots.contains(dealing.proposal.root))
-      lead(dealing, ceremony_leader::Begin::resume, 0);
+    if (!observer_.roots.contains(dealing.proposal.root)) lead(dealing, ceremony::Begin::resume, 0);
   }
 }
 
-void RsaRoots::lead(Dealing& dealing, ceremony_leader::Begin begin, std::uint64_t dies_at) {
-  ceremony_leader::Plan plan = unsigned_plan(dealing.proposal, leader_.roster());
+void RsaRoots::lead(Dealing& dealing, ceremony::Begin begin, std::uint64_t dies_at) {
+  ceremony::Plan plan = unsigned_plan(dealing.proposal, leader_.roster());
   plan.administrators = {
       setting_.administrator().sshsig(ceremony::proposal_namespace, plan.proposal)};
   plan.operator_word =
@@ -80,7 +80,7 @@ void RsaRoots::lead(Dealing& dealing, ceremony_leader::Begin begin, std::uint64_
   // The oracle takes whoever is called `holder` for honest.
   if (dealing.lie != Lie::none) plan.names.rbegin()->second = "the lying dealer";
   LeaderHooks hooks;
-  hooks.holder = [this, &dealing](const std::vector<layout::Signed>& messages) {
+  hooks.holder = [this, &dealing](const std::vector<encoding::Signed>& messages) {
     if (!dealing.deal) dealing.deal = make_deal(dealing, messages);
     return dealing.deal;
   };
@@ -88,22 +88,22 @@ void RsaRoots::lead(Dealing& dealing, ceremony_leader::Begin begin, std::uint64_
   leader_.lead(std::move(plan), begin, minute, std::move(hooks));
 }
 
-layout::Signed RsaRoots::make_deal(const Dealing& dealing,
-                                   const std::vector<layout::Signed>& messages) {
-  layout::Signed deal =
-      ceremony_leader::deal_rsa({dealing.proposal, messages},
-                                {dealing.dealer, dealing.imported ? &*dealing.imported : nullptr},
-                                entropy_)
+encoding::Signed RsaRoots::make_deal(const Dealing& dealing,
+                                     const std::vector<encoding::Signed>& messages) {
+  encoding::Signed deal =
+      ceremony::deal_rsa({dealing.proposal, messages},
+                         {dealing.dealer, dealing.imported ? &*dealing.imported : nullptr},
+                         entropy_)
           .value();
   if (dealing.lie == Lie::none) return deal;
   ceremony::Deal body = decode_deal(dealing.proposal, deal.body).value();
-  falsify(dealing, messages, ceremony::held_as<ceremony::RsaDeal>(body.dealt));
+  falsify(dealing, messages, ceremony::get_alternative<ceremony::RsaDeal>(body.dealt));
   deal.body = encode(body);
-  deal.signature = layout::sign(dealing.dealer, deal_label_of(dealing.proposal), deal.body);
+  deal.signature = encoding::sign(dealing.dealer, deal_label_of(dealing.proposal), deal.body);
   return deal;
 }
 
-void RsaRoots::falsify(const Dealing& dealing, const std::vector<layout::Signed>& messages,
+void RsaRoots::falsify(const Dealing& dealing, const std::vector<encoding::Signed>& messages,
                        ceremony::RsaDeal& deal) {
   const std::size_t victim = stream_.below(plan_.nodes);
   std::size_t threshold = plan_.threshold;
@@ -161,8 +161,8 @@ statement::Statement RsaRoots::certificate(const ceremony::EpochRecord& root,
   statement.kind = statement::Kind::x509;
   const Bytes key = ssh::PublicKey::of(ed25519::SigningKey::draw(entropy_).public_key()).blob();
   statement.body = x509::Leaf{{key, {}, ""},
-                          {x509::parse_name(host).value()},
-                          {statement.not_before, statement.not_before + year_s / 12}};
+                              {x509::parse_name(host).value()},
+                              {statement.not_before, statement.not_before + year_s / 12}};
   return statement;
 }
 

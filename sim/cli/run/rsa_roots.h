@@ -60,12 +60,12 @@ class RsaRoots {
     Lie lie = Lie::none;
     std::optional<rsa::PrivateKey> imported{};
     ceremony::Proposal proposal{};
-    std::optional<layout::Signed> deal{};
+    std::optional<encoding::Signed> deal{};
   };
 
-  void lead(Dealing& dealing, ceremony_leader::Begin begin, std::uint64_t dies_at);
-  layout::Signed make_deal(const Dealing& dealing, const std::vector<layout::Signed>& messages);
-  void falsify(const Dealing& dealing, const std::vector<layout::Signed>& messages,
+  void lead(Dealing& dealing, ceremony::Begin begin, std::uint64_t dies_at);
+  encoding::Signed make_deal(const Dealing& dealing, const std::vector<encoding::Signed>& messages);
+  void falsify(const Dealing& dealing, const std::vector<encoding::Signed>& messages,
                ceremony::RsaDeal& deal);
   std::uint64_t now_s() const { return leader_.world().true_ms() / 1000; }
 

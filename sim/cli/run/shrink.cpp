@@ -45,7 +45,7 @@ Overrides spelled_out(const RunPlan& plan) {
   out.ceremonies = !plan.ceremonies.empty();
   out.interior_chaos = plan.is_interior_chaos;
   out.keep_faults = as_set(ids_of(plan.faults));
-  out.keep_asks = as_set(ids_of(plan.asks));
+  out.keep_calls = as_set(ids_of(plan.calls));
   out.keep_attacks = as_set(ids_of(plan.attacks));
   out.epochs = plan.has_epochs;
   if (plan.has_epochs) out.keep_changes = as_set(ids_of(plan.changes));
@@ -112,8 +112,8 @@ class Shrinker {
     }
     note(*result);
     // A smaller run that takes much longer is stuck in something else.
-    longest_ =
-        std::chrono::duration_cast<milliseconds>(Clock::now() - start_time) * 10 + milliseconds(2000);
+    longest_ = std::chrono::duration_cast<milliseconds>(Clock::now() - start_time) * 10 +
+               milliseconds(2000);
     return {};
   }
 
@@ -165,15 +165,15 @@ class Shrinker {
       return holds_with([&](Overrides& o) { o.keep_faults = as_set(subset); });
     });
     doing_ = "single requests";
-    (void)smallest_part(ids_of(plan_.asks), [this](const Names& subset) {
-      return holds_with([&](Overrides& o) { o.keep_asks = as_set(subset); });
+    (void)smallest_part(ids_of(plan_.calls), [this](const Names& subset) {
+      return holds_with([&](Overrides& o) { o.keep_calls = as_set(subset); });
     });
     return weight() < before;
   }
 
   std::size_t weight() const {
     return plan_.nodes + plan_.threshold + plan_.clients + plan_.liars + plan_.attacks.size() +
-           plan_.asks.size() + plan_.ceremonies.size() + plan_.faults.size() +
+           plan_.calls.size() + plan_.ceremonies.size() + plan_.faults.size() +
            plan_.workloads.size() + plan_.scenes.size() + plan_.changes.size() +
            static_cast<std::size_t>(plan_.length / second) + (plan_.is_interior_chaos ? 1 : 0);
   }
@@ -218,7 +218,8 @@ class Shrinker {
     (void)smallest_part(std::move(kinds), [&](const Names& subset) {
       std::set<std::string> ids;
       for (const Fault& fault : faults) {
-        if (std::find(subset.begin(), subset.end(), fault.kind) != subset.end()) ids.insert(fault.id);
+        if (std::find(subset.begin(), subset.end(), fault.kind) != subset.end())
+          ids.insert(fault.id);
       }
       return holds_with([&](Overrides& o) { o.keep_faults = ids; });
     });
@@ -241,8 +242,8 @@ class Shrinker {
     for (std::size_t clients = 1; clients < plan_.clients; ++clients) {
       if (holds_with([=](Overrides& o) { o.clients = clients; })) break;
     }
-    const std::size_t most_nodes = plan_.nodes;
-    for (std::size_t nodes = 2; nodes < most_nodes; ++nodes) {
+    const std::size_t max_nodes = plan_.nodes;
+    for (std::size_t nodes = 2; nodes < max_nodes; ++nodes) {
       if (holds_with([=, this](Overrides& o) {
             o.nodes = nodes;
             o.threshold = std::min(plan_.threshold, nodes);
@@ -274,9 +275,9 @@ Names without(const Names& all, std::size_t begin, std::size_t end) {
   return rest;
 }
 
-constexpr std::int64_t most_nodes = 64;
-constexpr std::int64_t most_of_anything = 100'000;
-constexpr std::int64_t least_length = 1 << 20;  // times are drawn in fractions of 2^-20
+constexpr std::int64_t max_nodes = 64;
+constexpr std::int64_t max_items = 100'000;
+constexpr std::int64_t min_length = 1 << 20;  // times are drawn in fractions of 2^-20
 
 std::optional<std::uint64_t> parse_number(std::string_view text) { return whole_number(text); }
 
@@ -300,8 +301,8 @@ bool is_strategy(std::string_view name) {
 }
 
 template <typename T>
-Status read_number(Section& from, std::string_view key, std::int64_t min_value, std::int64_t max_value,
-                   std::optional<T>& into) {
+Status read_number(Section& from, std::string_view key, std::int64_t min_value,
+                   std::int64_t max_value, std::optional<T>& into) {
   if (!from.has(key)) return {};
   QUORATE_TRY(into, from.integer<T>(key, min_value, max_value));
   return {};
@@ -336,16 +337,16 @@ std::function<bool(std::string_view)> only(std::string_view wanted) {
 
 Result<Overrides> read_overrides(Section& from) {
   Overrides out;
-  QUORATE_CHECK(read_number(from, "nodes", 2, most_nodes, out.nodes));
-  QUORATE_CHECK(read_number(from, "threshold", 2, most_nodes, out.threshold));
+  QUORATE_CHECK(read_number(from, "nodes", 2, max_nodes, out.nodes));
+  QUORATE_CHECK(read_number(from, "threshold", 2, max_nodes, out.threshold));
   if (out.nodes && out.threshold && *out.threshold > *out.nodes) {
     return from.expected("threshold", "no more than there are nodes");
   }
-  QUORATE_CHECK(read_number(from, "clients", 1, most_nodes, out.clients));
-  QUORATE_CHECK(read_number(from, "liars", 0, most_nodes, out.liars));
-  QUORATE_CHECK(read_number(from, "requests", 0, most_of_anything, out.requests));
-  QUORATE_CHECK(read_number(from, "length_ns", least_length,
-                            std::numeric_limits<std::int64_t>::max(), out.length));
+  QUORATE_CHECK(read_number(from, "clients", 1, max_nodes, out.clients));
+  QUORATE_CHECK(read_number(from, "liars", 0, max_nodes, out.liars));
+  QUORATE_CHECK(read_number(from, "requests", 0, max_items, out.requests));
+  QUORATE_CHECK(read_number(from, "length_ns", min_length, std::numeric_limits<std::int64_t>::max(),
+                            out.length));
   QUORATE_TRY(out.ceremonies, from.truth_if_present("ceremonies"));
   QUORATE_TRY(out.interior_chaos, from.truth_if_present("interior_chaos"));
   QUORATE_TRY(out.epochs, from.truth_if_present("epochs"));
@@ -365,7 +366,7 @@ Result<Overrides> read_overrides(Section& from) {
   QUORATE_CHECK(read_ids(from, "keep_faults", is_fault_kind, "a fault's id like \"power-cut#3\"",
                          out.keep_faults));
   QUORATE_CHECK(read_ids(from, "keep_asks", only("request"), "a request's id like \"request#17\"",
-                         out.keep_asks));
+                         out.keep_calls));
   QUORATE_CHECK(read_ids(from, "keep_attacks", only("attack"), "an attack's id like \"attack#2\"",
                          out.keep_attacks));
   QUORATE_CHECK(read_ids(from, "keep_changes", only("change"), "a change's id like \"change#2\"",
@@ -522,7 +523,7 @@ std::string write_case(const Case& found) {
   if (overrides.strategies) write_list(out, "strategies", *overrides.strategies);
   if (!overrides.without_kinds.empty()) write_list(out, "without_kinds", overrides.without_kinds);
   if (overrides.keep_faults) write_list(out, "keep_faults", *overrides.keep_faults);
-  if (overrides.keep_asks) write_list(out, "keep_asks", *overrides.keep_asks);
+  if (overrides.keep_calls) write_list(out, "keep_asks", *overrides.keep_calls);
   if (overrides.keep_attacks) write_list(out, "keep_attacks", *overrides.keep_attacks);
   if (overrides.keep_changes) write_list(out, "keep_changes", *overrides.keep_changes);
   return out.str();

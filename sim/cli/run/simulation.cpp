@@ -29,7 +29,7 @@ class Attackers {
   // Nodes turn, and attacks are planned; `orders` is asked for at each.
   void begin(Time base, const std::function<Orders()>& orders);
   // The adversary breaks into one more node: Adversary::take_over().
-  void take_over(NodeHost& node, std::set<layout::Hash> destroyed = {});
+  void take_over(NodeHost& node, std::set<encoding::Hash> destroyed = {});
   // What nobody keeps, nearly as often in a minute as a node lets one client publish.
   void publish_often(std::size_t node);
   // What was made up, held against the promises.
@@ -42,7 +42,7 @@ class Attackers {
   World& world_;
   Adversary adversary_;
   RogueClient client_;
-  std::vector<NodeHost*> liars_;
+  std::vector<NodeHost*> malicious_nodes_;
   std::vector<std::unique_ptr<Behaviour>> behaviours_;
 };
 
@@ -102,8 +102,8 @@ class Run {
     Chaos chaos(plan_, cluster_);
     chaos.begin(base_);
     attackers_.begin(base_, [this] { return orders(); });
-    for (const Ask& ask : plan_.asks) {
-      world_.queue.at(base_ + ask.at, [this, &ask] { make(ask); });
+    for (const Call& call : plan_.calls) {
+      world_.queue.at(base_ + call.at, [this, &call] { make(call); });
     }
     chaos.on_spike = [this](std::size_t client, std::size_t requests) {
       for (std::size_t i = 0; i < requests; ++i) make({"spike", 0, client, Wanted::file, true});
@@ -190,9 +190,9 @@ class Run {
     }
   }
   void lead(const std::string& root, const std::string& purpose) {
-    ceremony_leader::Plan plan = cluster_.propose(root, purpose);
+    ceremony::Plan plan = cluster_.propose(root, purpose);
     proposed_.push_back({root, plan, false});
-    clients_.front()->lead(std::move(plan), ceremony_leader::Begin::anew, client_timeout);
+    clients_.front()->lead(std::move(plan), ceremony::Begin::anew, client_timeout);
   }
 
   void plan_changes() {
@@ -236,7 +236,7 @@ class Run {
       if (plan_.is_mixed())
         return cluster_.write(fault.node, "comment", {"", "", "# " + fault.id + "\n"});
       nodes_[fault.node]->change_policy(fault.value == 0 ? setting_.policy()
-                                                         : setting_.policy_in_other_words());
+                                                         : setting_.reworded_policy());
     } else if (fault.kind == "strangers") {
       const ceremony::EpochRecord& root = observer_.roots.begin()->second;
       const Request request = setting_.request(next_request_++, root, setting_.file(root, now_s()),
@@ -245,7 +245,7 @@ class Run {
       visits.bring_again(fault.node, request, fault.value);
     } else if (fault.kind == "left-ceremonies") {
       const std::string root = "late" + std::to_string(next_request_++);
-      std::vector<ceremony_leader::Plan> left;
+      std::vector<ceremony::Plan> left;
       for (std::uint64_t k = 0; k < fault.value; ++k)
         left.push_back(cluster_.propose(root, "file"));
       visits.leave_ceremonies(left);
@@ -272,15 +272,15 @@ class Run {
               base_ + plan_.length};
     }
     const std::string name = "rogue" + std::to_string(next_request_++);
-    ceremony_leader::Plan plan = cluster_.propose(name, "file");
+    ceremony::Plan plan = cluster_.propose(name, "file");
     proposed_.push_back({name, plan, true});
     Orders attack_orders{approved_, unapproved_, std::move(plan), {}};
     const auto releases = observer_.roots.find("releases");
     if (releases == observer_.roots.end()) return attack_orders;
     // Somebody inside: he has something harmless approved, and would like to have more.
     attack_orders.approved.push_back(setting_.request(next_request_++, releases->second,
-                                              setting_.file(releases->second, now_s()),
-                                              setting_.other_requester(), 1, now_s()));
+                                                      setting_.file(releases->second, now_s()),
+                                                      setting_.other_requester(), 1, now_s()));
     observer_.may_be_signed(attack_orders.approved.back().statement);
     attack_orders.insider = [this](const Request& like) {
       Request new_request =
@@ -303,7 +303,7 @@ class Run {
     std::size_t approvers;
     bool is_allowed;
   };
-  Request send(const Ask& ask, const Params& params) {
+  Request send(const Call& call, const Params& params) {
     Request request = setting_.request(next_request_++, params.root, params.asked, params.who,
                                        params.approvers, now_s());
     if (params.is_allowed) {
@@ -311,7 +311,7 @@ class Run {
     } else {
       observer_.must_not_be_signed(request.statement);
     }
-    clients_[ask.client]->sign(request, client_timeout, ask.keeps_pairs);
+    clients_[call.client]->sign(request, client_timeout, call.keeps_pairs);
     remember(params.is_allowed ? approved_ : unapproved_, request);
     return request;
   }
@@ -319,9 +319,9 @@ class Run {
     request.number = next_request_++;
     clients_[client % clients_.size()]->sign(std::move(request), client_timeout, keeps_pairs);
   }
-  void send_with_approvals_of_another(const Ask& ask, const ceremony::EpochRecord& releases,
+  void send_with_approvals_of_another(const Call& call, const ceremony::EpochRecord& releases,
                                       const Person& requester) {
-    ClientHost& client = *clients_[ask.client];
+    ClientHost& client = *clients_[call.client];
     Request honest = setting_.request(next_request_++, releases, setting_.file(releases, now_s()),
                                       requester, 1, now_s());
     observer_.may_be_signed(honest.statement);
@@ -332,39 +332,39 @@ class Run {
     client.sign(std::move(other), client_timeout, false);
   }
 
-  void ask_for_certificate(const Ask& ask) {
+  void request_certificate(const Call& call) {
     const ceremony::EpochRecord& root = *rsa_->any();
-    const bool is_stranger = ask.wanted == Wanted::of_a_stranger;
-    const bool is_forbidden = ask.wanted == Wanted::forbidden_principal;
+    const bool is_stranger = call.wanted == Wanted::from_unknown_person;
+    const bool is_forbidden = call.wanted == Wanted::forbidden_principal;
     Request sent = send(
-        ask, {root, rsa_->certificate(root, is_forbidden ? "a.b.corp.example" : "db.corp.example"),
-              is_stranger ? setting_.stranger() : setting_.requester(), 0,
-              !is_stranger && !is_forbidden});
-    if (ask.wanted == Wanted::ask_twice) send_again(std::move(sent), ask.client + 1);
+        call, {root, rsa_->certificate(root, is_forbidden ? "a.b.corp.example" : "db.corp.example"),
+               is_stranger ? setting_.stranger() : setting_.requester(), 0,
+               !is_stranger && !is_forbidden});
+    if (call.wanted == Wanted::request_twice) send_again(std::move(sent), call.client + 1);
   }
 
   // Where the root that it takes does not exist, a plain file.
-  void make(const Ask& ask) {
+  void make(const Call& call) {
     if (rsa_ &&
-        (plan_.has_epochs || (ask.wanted != Wanted::release && ask.wanted != Wanted::again)))
-      return ask_for_certificate(ask);
+        (plan_.has_epochs || (call.wanted != Wanted::release && call.wanted != Wanted::again)))
+      return request_certificate(call);
     const ceremony::EpochRecord* const named =
-        root_called(plan_.has_epochs && ask.wanted == Wanted::certificate ? "extra0" : "files");
+        root_called(plan_.has_epochs && call.wanted == Wanted::certificate ? "extra0" : "files");
     const ceremony::EpochRecord& files =
         named == nullptr ? observer_.roots.begin()->second : *named;
     const ceremony::EpochRecord* const users = root_called("ssh-users");
     const ceremony::EpochRecord* const releases = root_called("releases");
     const Person& requester =
-        ask.client % 2 == 0 ? setting_.requester() : setting_.other_requester();
+        call.client % 2 == 0 ? setting_.requester() : setting_.other_requester();
     const auto certificate = [&](const char* principal, bool is_allowed) {
-      send(ask,
+      send(call,
            {*users, setting_.certificate(*users, now_s(), principal), requester, 0, is_allowed});
     };
     const auto release = [&](std::size_t approvers) {
-      send(ask,
+      send(call,
            {*releases, setting_.file(*releases, now_s()), requester, approvers, approvers > 0});
     };
-    switch (ask.wanted) {
+    switch (call.wanted) {
       case Wanted::certificate:
         if (users != nullptr) return certificate("alice", true);
         break;
@@ -378,21 +378,21 @@ class Run {
         if (releases != nullptr) return release(0);
         break;
       case Wanted::of_approvals_for_another:
-        if (releases != nullptr) return send_with_approvals_of_another(ask, *releases, requester);
+        if (releases != nullptr) return send_with_approvals_of_another(call, *releases, requester);
         break;
-      case Wanted::of_a_stranger:
-        send(ask, {files, setting_.file(files, now_s()), setting_.stranger(), 0, false});
+      case Wanted::from_unknown_person:
+        send(call, {files, setting_.file(files, now_s()), setting_.stranger(), 0, false});
         return;
-      case Wanted::ask_twice:
-        return send_again(send(ask, {files, setting_.file(files, now_s()), requester, 0, true}),
-                          ask.client + 1);
+      case Wanted::request_twice:
+        return send_again(send(call, {files, setting_.file(files, now_s()), requester, 0, true}),
+                          call.client + 1);
       case Wanted::again:
-        if (!approved_.empty()) return send_again(approved_.front(), ask.client, ask.keeps_pairs);
+        if (!approved_.empty()) return send_again(approved_.front(), call.client, call.keeps_pairs);
         break;
       case Wanted::file: break;
     }
     const std::size_t approvers = files.root == "releases" ? 1 : 0;
-    send(ask, {files, setting_.file(files, now_s()), requester, approvers, true});
+    send(call, {files, setting_.file(files, now_s()), requester, approvers, true});
   }
 
   // What became active anywhere must become active everywhere, and what was broken off is taken up
@@ -414,7 +414,7 @@ class Run {
         if (row && *row) ++active;
       }
       if (active == honest || (active == 0 && proposed.is_rogue)) continue;
-      clients_.front()->lead(proposed.plan, ceremony_leader::Begin::resume, client_timeout);
+      clients_.front()->lead(proposed.plan, ceremony::Begin::resume, client_timeout);
       run_until(world_.queue.now() + client_timeout + second);
     }
   }
@@ -478,7 +478,7 @@ class Run {
 
   struct Proposed {
     std::string root;
-    ceremony_leader::Plan plan;
+    ceremony::Plan plan;
     bool is_rogue;
   };
   const RunPlan& plan_;
@@ -556,15 +556,15 @@ Attackers::Attackers(const RunPlan& plan, World& world, const std::vector<NodeHo
       world_(world),
       adversary_(plan.seed),
       client_(world, adversary_, Cluster::rogue_client, roster),
-      liars_(nodes.begin(), nodes.begin() + static_cast<std::ptrdiff_t>(plan.liars)) {}
+      malicious_nodes_(nodes.begin(), nodes.begin() + static_cast<std::ptrdiff_t>(plan.liars)) {}
 
 std::vector<ed25519::Point> Attackers::identities() const {
   std::vector<ed25519::Point> all;
-  for (const NodeHost* node : liars_) all.push_back(node->identity().public_key());
+  for (const NodeHost* node : malicious_nodes_) all.push_back(node->identity().public_key());
   return all;
 }
 
-void Attackers::take_over(NodeHost& node, std::set<layout::Hash> destroyed) {
+void Attackers::take_over(NodeHost& node, std::set<encoding::Hash> destroyed) {
   const std::string& strategy = plan_.strategies[behaviours_.size() % plan_.strategies.size()];
   behaviours_.push_back(make_behaviour(strategy, world_, adversary_));
   QUORATE_INVARIANT(behaviours_.back() != nullptr);
@@ -575,7 +575,7 @@ void Attackers::take_over(NodeHost& node, std::set<layout::Hash> destroyed) {
 }
 
 void Attackers::begin(Time base, const std::function<Orders()>& orders) {
-  for (NodeHost* node : liars_) take_over(*node);
+  for (NodeHost* node : malicious_nodes_) take_over(*node);
   for (const Attack& attack : plan_.attacks) {
     world_.queue.at(base + attack.at, [this, &attack, orders] {
       const Orders attack_orders = orders();
@@ -591,12 +591,12 @@ void Attackers::begin(Time base, const std::function<Orders()>& orders) {
 
 void Attackers::publish_often(std::size_t node) {
   constexpr std::size_t times = 25;
-  wire::v1::Ask ask;
-  ask.mutable_publish()->set_type("application/vnd.quorate.bundle.v1+json");
-  ask.mutable_publish()->set_payload("{}");
-  ask.mutable_publish()->add_signatures(std::string(64, 's'));
+  wire::v1::Ask call;
+  call.mutable_publish()->set_type("application/vnd.quorate.bundle.v1+json");
+  call.mutable_publish()->set_payload("{}");
+  call.mutable_publish()->add_signatures(std::string(64, 's'));
   for (std::size_t k = 0; k < times; ++k) {
-    world_.queue.in(k * 200 * millisecond, [this, node, ask] { client_.ask(node, ask); });
+    world_.queue.in(k * 200 * millisecond, [this, node, call] { client_.call(node, call); });
   }
 }
 

@@ -31,7 +31,7 @@ double cpu_seconds_of_children() {
 
 // A run's memory is many small pieces, and looking up their pages takes a twentieth of its time.
 // tcmalloc makes the heap of this block from now on; other allocators just give it back.
-void ask_for_huge_pages() {
+void request_huge_pages() {
   constexpr std::size_t huge_page = std::size_t{2} << 20;
   constexpr std::size_t size = 64 * huge_page;
   void* block = std::aligned_alloc(huge_page, size);
@@ -41,13 +41,13 @@ void ask_for_huge_pages() {
 
 // The child's side: a line when a seed begins, and a line with what came of it.
 void work(const SwarmOptions& options, std::size_t workers, Seed next, const Say& say) {
-  ask_for_huge_pages();
+  request_huge_pages();
   // A terminal tells the whole group that somebody pressed Ctrl-C, and a seed that it ended would
   // look like one that crashed. Whoever began this process ends it.
   (void)std::signal(SIGINT, SIG_IGN);
   (void)std::signal(SIGTERM, SIG_IGN);
   for (Seed seed = next;; seed += workers) {
-    const bool is_over = options.most_seeds != 0 && seed >= options.first + options.most_seeds;
+    const bool is_over = options.max_seeds != 0 && seed >= options.first + options.max_seeds;
     if (is_over) break;
     say("begin " + std::to_string(seed) + "\n");
     RunResult result = simulate(draw_plan(seed, options.overrides), {});

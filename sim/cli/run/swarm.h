@@ -19,8 +19,8 @@ namespace quorate::sim {
 
 struct SwarmOptions {
   Seed first = 1;
-  std::uint64_t most_seeds = 0;  // 0: until the time is over
-  double minutes = 0;            // of the wall clock; 0: until the seeds are
+  std::uint64_t max_seeds = 0;  // 0: until the time is over
+  double minutes = 0;           // of the wall clock; 0: until the seeds are
   unsigned jobs = 1;
   bool stops_at_first = false;
   std::set<std::string> stops_at;    // the first failure of one of these properties

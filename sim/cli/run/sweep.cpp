@@ -62,14 +62,15 @@ class ChangeRun final : public Witness {
   ChangeRun(Seed seed, const SweptChanges& scenario, const std::optional<CrashPoint>& point)
       : what_(scenario),
         point_(point),
-        cluster_(seed, {scenario.machines, scenario.members, scenario.threshold, 2, 0, true, false}) {
+        cluster_(seed,
+                 {scenario.machines, scenario.members, scenario.threshold, 2, 0, true, false}) {
     observer_.watch_epochs(all_);
     observer_.others.push_back(this);
   }
 
   SweptRun go() {
     cluster_.start_nodes();
-    leader_.lead(cluster_.propose("files", "file"), ceremony_leader::Begin::anew, minute);
+    leader_.lead(cluster_.propose("files", "file"), ceremony::Begin::anew, minute);
     cluster_.pass(2 * minute);
     if (observer_.roots.empty()) return {{}, false, "", "no root was made"};
     Operators operators(world_, cluster_.setting, observer_, all_, {&leader_});
@@ -77,7 +78,7 @@ class ChangeRun final : public Witness {
     operators.on_step = [&] {
       (void)is_at_point(leader);
       if (outcome_.operations[leader] % what_.members == 0)
-        world_.queue.in(0, [this] { ask("files"); });
+        world_.queue.in(0, [this] { call("files"); });
     };
     outcome_.operations.resize(leader + 1);
     std::vector<std::uint64_t> before;
@@ -87,11 +88,11 @@ class ChangeRun final : public Witness {
       operators.make(change);
       if (!outcome_.was_cut) arm(before);  // after make(), which may restart a node
       cluster_.pass(2 * hour);
-      for (const auto& [root, record] : observer_.roots) ask(root);
+      for (const auto& [root, record] : observer_.roots) call(root);
       cluster_.pass(2 * minute);
     }
     // A simulated node looks at the time only when it is asked.
-    signer_.ask_all(ceremony::ask::Fetch{}, minute);
+    signer_.call_all(ceremony::call::Fetch{}, minute);
     cluster_.pass(2 * minute);
     disarm(before);
     operators.stop();
@@ -135,7 +136,7 @@ class ChangeRun final : public Witness {
     is_armed_ = false;
   }
 
-  void ask(const std::string& root) {
+  void call(const std::string& root) {
     const std::uint64_t now_s = cluster_.now_s();
     const ceremony::EpochRecord& record = observer_.roots.at(root);
     Request request =
@@ -149,18 +150,18 @@ class ChangeRun final : public Witness {
   void crashed(NodeHost& /*node*/, Cut /*cut*/) override {
     outcome_.was_cut = outcome_.was_cut || is_armed_;
   }
-  void judged(NodeHost& node, std::span<const node::Asked> asks,
+  void judged(NodeHost& node, std::span<const node::ClientCall> calls,
               std::span<const std::optional<node::Answer>> /*answers*/) override {
-    const auto is_step = [](const node::Asked& incoming) {
-      return std::holds_alternative<ceremony::Ask>(incoming.ask);
+    const auto is_step = [](const node::ClientCall& incoming) {
+      return std::holds_alternative<ceremony::Call>(incoming.call);
     };
     const auto index = static_cast<std::size_t>(std::ranges::find(all_, &node) - all_.begin());
-    if (is_armed_ && std::ranges::any_of(asks, is_step) && is_at_point(all_.size() + index)) {
+    if (is_armed_ && std::ranges::any_of(calls, is_step) && is_at_point(all_.size() + index)) {
       world_.queue.in(0, [&node, cut = point_->cut] { node.crash(cut); });
     }
   }
   void gave_up(ClientHost& client, const Request& request,
-               const coordinator::Report& /*report*/) override {
+               const signing::Report& /*report*/) override {
     if (observer_.is_retiring(request.root.root)) return;
     if (retried_.insert(request.number).second) {
       world_.queue.in(second, [&client, request] { client.sign(request, 30 * second, false); });
@@ -190,7 +191,8 @@ SweptRun run_swept_changes(const SweptChanges& scenario, Seed seed,
 }
 
 Sweep of_changes(const char* name, const SweptChanges& scenario) {
-  return {name, std::bind_front(run_swept_changes, scenario), 2 * scenario.machines, scenario.machines, 2};
+  return {name, std::bind_front(run_swept_changes, scenario), 2 * scenario.machines,
+          scenario.machines, 2};
 }
 
 const std::vector<Sweep>& all_sweeps() {
@@ -200,7 +202,7 @@ const std::vector<Sweep>& all_sweeps() {
   // 3 of 5 become 4 of 7: two leave, four come, and every operator is waited for.
   const Change growth{.id = "reshare",
                       .kind = Kind::reshare,
-                      .words_after = 100 * millisecond,
+                      .confirmations_after = 100 * millisecond,
                       .members = {2, 3, 4, 5, 6, 7, 8},
                       .threshold = 4};
   static const std::vector<Sweep> all = {
@@ -285,14 +287,14 @@ class SweptCluster final : public Witness {
   }
 
   // A member that has crashed says what it had said before.
-  void judged(NodeHost& node, std::span<const node::Asked> asks,
+  void judged(NodeHost& node, std::span<const node::ClientCall> calls,
               std::span<const std::optional<node::Answer>> answers) override {
-    for (std::size_t i = 0; i < asks.size(); ++i) {
+    for (std::size_t i = 0; i < calls.size(); ++i) {
       const auto* const response =
           answers[i] ? std::get_if<node::CeremonyAnswer>(&*answers[i]) : nullptr;
-      const auto* const message = std::get_if<layout::Signed>(response);
+      const auto* const message = std::get_if<encoding::Signed>(response);
       if (message == nullptr) continue;
-      const std::pair step{node.name(), std::get<ceremony::Ask>(asks[i].ask).index()};
+      const std::pair step{node.name(), std::get<ceremony::Call>(calls[i].call).index()};
       if (said_.try_emplace(step, *message).first->second != *message)
         cluster_.violate("P3", node.name() + " answers a step otherwise than before");
     }
@@ -301,10 +303,10 @@ class SweptCluster final : public Witness {
  private:
   void create_root() {
     cluster_.start_nodes();
-    const ceremony_leader::Plan plan = cluster_.propose("files", "file");
+    const ceremony::Plan plan = cluster_.propose("files", "file");
     // The connection to a node that lost its power is silent, so the command must be run again.
     for (int i = 0; i < 3 && cluster_.observer.roots.empty(); ++i) {
-      using ceremony_leader::Begin;
+      using ceremony::Begin;
       cluster_.clients.front()->lead(plan, i == 0 ? Begin::anew : Begin::resume, minute);
       cluster_.pass(2 * minute);
     }
@@ -328,8 +330,8 @@ class SweptCluster final : public Witness {
 
   void sign(const Request& request, const Hosts& signers) {
     constexpr int tries = 4;  // one crash, one failed sync, and one to spare
-    const auto carry = [&](Host host, const node::Ask& rpc) {
-      return cluster_.ask(host, "client1/identity", rpc);
+    const auto carry = [&](Host host, const node::Call& rpc) {
+      return cluster_.call(host, "client1/identity", rpc);
     };
     for (int i = 0; i < tries; ++i) {
       if (cluster_.sign(request.root, request.bytes, request.to_be_signed, carry, signers)) return;
@@ -339,7 +341,7 @@ class SweptCluster final : public Witness {
   }
 
   Cluster cluster_;
-  std::map<std::pair<std::string, std::size_t>, layout::Signed> said_;
+  std::map<std::pair<std::string, std::size_t>, encoding::Signed> said_;
 };
 
 }  // namespace

@@ -17,17 +17,17 @@ struct Visits::Carried {
 
 audit::Node Visits::known(std::size_t node) const {
   const NodeHost& host = *nodes_[node];
-  return {host.name(), record::origin_of("sim", host.name()), host.identity().public_key(),
+  return {host.name(), ledger::origin_of("sim", host.name()), host.identity().public_key(),
           host.cosigner()};
 }
 
 void Visits::carry_checkpoints(std::size_t indexes) {
-  wire::v1::Ask ask;
-  ask.mutable_describe();
+  wire::v1::Ask call;
+  call.mutable_describe();
   for (std::size_t of = 0; of < nodes_.size(); ++of) {
     const std::size_t by = (of + indexes) % nodes_.size();
     if (by == of) continue;
-    client_.ask(of, ask, [this, of, by](const wire::v1::Answer& answer) {
+    client_.call(of, call, [this, of, by](const wire::v1::Answer& answer) {
       if (!answer.has_description()) return;
       show(std::make_shared<Carried>(Carried{
           of, by, audit::Cosigning(known(of), known(by), answer.description().checkpoint())}));
@@ -36,36 +36,36 @@ void Visits::carry_checkpoints(std::size_t indexes) {
 }
 
 void Visits::show(const std::shared_ptr<Carried>& carried) {
-  client_.ask(carried->by, driver::cosign_ask(carried->cosigning.ask()),
-              [this, carried](const wire::v1::Answer& answer) {
-                const auto response = driver::decode_cosigned(answer);
-                if (!response) return;
-                const auto outcome = carried->cosigning.judge(*response);
-                if (!outcome) return;
-                if (const auto* finding = std::get_if<audit::Finding>(&*outcome)) {
-                  found(*carried, *finding);
-                } else if (const auto* needs = std::get_if<audit::NeedsProof>(&*outcome)) {
-                  prove(carried, needs->size);
-                }
-              });
+  client_.call(carried->by, rpc::cosign_call(carried->cosigning.call()),
+               [this, carried](const wire::v1::Answer& answer) {
+                 const auto response = rpc::decode_cosigned(answer);
+                 if (!response) return;
+                 const auto outcome = carried->cosigning.judge(*response);
+                 if (!outcome) return;
+                 if (const auto* finding = std::get_if<audit::Finding>(&*outcome)) {
+                   found(*carried, *finding);
+                 } else if (const auto* needs = std::get_if<audit::NeedsProof>(&*outcome)) {
+                   prove(carried, needs->size);
+                 }
+               });
 }
 
 void Visits::prove(const std::shared_ptr<Carried>& carried, std::uint64_t from) {
   constexpr int max_count = 3;  // others carry, too, and may always be quicker
   if (++carried->proofs > max_count) return;
-  client_.ask(carried->of, driver::history_ask({from, 1, from}),
-              [this, carried](const wire::v1::Answer& answer) {
-                const auto page = driver::decode_history(answer);
-                const auto finding =
-                    page ? carried->cosigning.prove(*page)
-                         : Result<std::optional<audit::Finding>>(Unexpected<Error>(page.error()));
-                if (!finding) return;
-                if (*finding) {
-                  found(*carried, **finding);
-                } else {
-                  show(carried);
-                }
-              });
+  client_.call(carried->of, rpc::history_call({from, 1, from}),
+               [this, carried](const wire::v1::Answer& answer) {
+                 const auto page = rpc::decode_history(answer);
+                 const auto finding =
+                     page ? carried->cosigning.prove(*page)
+                          : Result<std::optional<audit::Finding>>(Unexpected<Error>(page.error()));
+                 if (!finding) return;
+                 if (*finding) {
+                   found(*carried, **finding);
+                 } else {
+                   show(carried);
+                 }
+               });
 }
 
 void Visits::found(const Carried& carried, const audit::Finding& finding) {
@@ -73,18 +73,18 @@ void Visits::found(const Carried& carried, const audit::Finding& finding) {
   promises_.violate("P11", client_.world().queue.now(), finding.what);
 }
 
-void Visits::leave_ceremonies(const std::vector<ceremony_leader::Plan>& plans) {
-  for (const ceremony_leader::Plan& plan : plans) {
-    Result<ceremony_leader::Leader> leader = ceremony_leader::Leader::make(plan);
+void Visits::leave_ceremonies(const std::vector<ceremony::Plan>& plans) {
+  for (const ceremony::Plan& plan : plans) {
+    Result<ceremony::Leader> leader = ceremony::Leader::make(plan);
     QUORATE_INVARIANT(leader.has_value());
     const std::uint64_t now_ms = client_.world().queue.now() / millisecond;
-    for (const ceremony_leader::Action& action :
-         leader->handle(now_ms, ceremony_leader::Start{ceremony_leader::Begin::anew})) {
-      const auto* send = std::get_if<ceremony_leader::Send>(&action);
+    for (const ceremony::Action& action :
+         leader->handle(now_ms, ceremony::Start{ceremony::Begin::anew})) {
+      const auto* send = std::get_if<ceremony::Send>(&action);
       const ceremony::Member* member =
           send == nullptr ? nullptr : leader->proposal().target.find(send->member);
       const auto index = member == nullptr ? std::nullopt : client_.place_of(member->identity);
-      if (index) client_.ask(*index, driver::ceremony_ask(send->ask));
+      if (index) client_.call(*index, rpc::ceremony_call(send->call));
     }
   }
 }
@@ -144,15 +144,15 @@ void Doorstep::plan(Time base, Time length) {
 void Doorstep::let_one_call() {
   const Time now = world_.queue.now();
   const std::uint64_t now_s = world_.true_ms() / 1000;
-  const Call call = callers_.next(now_s);
-  const attestation::Decision decision = gateway_.decide(call.envelope, now_s);
+  const GatewayCall gateway_call = callers_.next(now_s);
+  const attestation::Decision decision = gateway_.decide(gateway_call.envelope, now_s);
   world_.trace.say(now, "gateway", [&] {
-    const std::string trick = "; trick: " + std::string(call.trick);
+    const std::string trick = "; trick: " + std::string(gateway_call.trick);
     return decision.is_allowed() ? "lets somebody in" + trick
                                  : "turns somebody away, " + decision.why + trick;
   });
   second_.now_s = now_s;
-  if (const auto problem = find_wrong_decision(second_, call, decision)) {
+  if (const auto problem = find_wrong_decision(second_, gateway_call, decision)) {
     promises_.violate("P12", now, "gateway " + *problem);
   }
 }

@@ -23,7 +23,7 @@ class Visits {
   // contradicts what it showed before, or shows less.
   void carry_checkpoints(std::size_t indexes);
   // Opens these ceremonies at all members, and never comes back.
-  void leave_ceremonies(const std::vector<ceremony_leader::Plan>& plans);
+  void leave_ceremonies(const std::vector<ceremony::Plan>& plans);
   // A request that nobody's key signed, again and again within a minute.
   void bring_again(std::size_t node, const Request& request, std::size_t times);
   // The node's memory is copied, and brought back after a while: what its nonces signed meanwhile

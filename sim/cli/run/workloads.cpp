@@ -103,7 +103,7 @@ void add_scenes(RunPlan& plan, const Overrides& overrides) {
     return is_calm || Stream(plan.seed, "plan/mixed/" + fault.kind).chance(percent(40));
   });
   move_all(plan.faults, percent(30), 200 * millisecond);
-  move_all(plan.asks, percent(30), 100 * millisecond);
+  move_all(plan.calls, percent(30), 100 * millisecond);
   move_all(plan.attacks, percent(30), 100 * millisecond);
   move_all(plan.changes, percent(70), 80 * millisecond);
   Stream creation(plan.seed, "plan/ceremonies");
@@ -116,7 +116,7 @@ void add_scenes(RunPlan& plan, const Overrides& overrides) {
   for (const WorkloadKind& kind : all_workloads) {
     if (!plan.workloads.contains(kind.name)) continue;
     Stream stream(plan.seed, std::string("plan/scenes/") + kind.name);
-    std::vector<Time> times(stream.between(kind.fewest_scenes, kind.most_scenes));
+    std::vector<Time> times(stream.between(kind.fewest_scenes, kind.max_scenes));
     for (Time& at : times) at = moment_of(stream, percent(30));
     std::ranges::sort(times);
     // Its opening takes several moments, and the other workloads are to meet what it revokes.

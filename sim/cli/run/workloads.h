@@ -18,7 +18,7 @@ struct WorkloadKind {
   const char* name;  // of its flag, too
   const char* about;
   std::size_t fewest_scenes;
-  std::size_t most_scenes;
+  std::size_t max_scenes;
   std::unique_ptr<Workload> (*make)(Cluster& cluster);
 };
 

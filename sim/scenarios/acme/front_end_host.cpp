@@ -45,12 +45,13 @@ Host host_of(const Cluster& cluster, const acme::Identity& key) {
   return cluster.host_of(ed25519::Point::parse(key).value());
 }
 
-front_end::SigningFailed failure_of(front_end::AskId ask, const coordinator::Report& report) {
-  front_end::SigningFailed failed{ask, {}};
-  for (const coordinator::NodeReport& node_report : report.nodes) {
-    if (node_report.conduct != coordinator::Conduct::answered &&
-        node_report.conduct != coordinator::Conduct::not_asked)
-      failed.nodes.push_back({node_report.name, node_report.code, node_report.reason, node_report.wait_s});
+front_end::SigningFailed failure_of(front_end::NodeCallId call, const signing::Report& report) {
+  front_end::SigningFailed failed{call, {}};
+  for (const signing::NodeReport& node_report : report.nodes) {
+    if (node_report.conduct != signing::SignerStatus::answered &&
+        node_report.conduct != signing::SignerStatus::not_asked)
+      failed.nodes.push_back(
+          {node_report.name, node_report.code, node_report.reason, node_report.wait_s});
   }
   return failed;
 }
@@ -103,7 +104,7 @@ void FrontEndHost::go_down() {
   cluster_.count("power cuts of front end");
   stop();
   disk_.power_cut(next_cut_);
-  while (!calls_.empty()) answer_call(calls_.begin()->first, std::nullopt);
+  while (!http_calls_.empty()) answer_call(http_calls_.begin()->first, std::nullopt);
   later(downtime_, [this] { start(); });
 }
 
@@ -136,20 +137,21 @@ void FrontEndHost::handle_inbox() {
 }
 
 void FrontEndHost::request(http::Request http_request, Answered answered) {
-  const front_end::CallId call = ++last_call_;
-  calls_.emplace(call, std::move(answered));
-  if (!is_up()) return answer_call(call, std::nullopt);
-  later(longest_request, [this, call, path = http_request.path] {
-    if (!calls_.contains(call)) return;
+  const front_end::HttpCallId http_call = ++last_call_;
+  http_calls_.emplace(http_call, std::move(answered));
+  if (!is_up()) return answer_call(http_call, std::nullopt);
+  later(longest_request, [this, http_call, path = http_request.path] {
+    if (!http_calls_.contains(http_call)) return;
     cluster_.violate("P5", "the front end never answers a request for " + path);
-    answer_call(call, std::nullopt);
+    answer_call(http_call, std::nullopt);
   });
   later(validations_.delay(),
-        [this, event = front_end::Requested{call, std::move(http_request)}] { tell(event); });
+        [this, event = front_end::Requested{http_call, std::move(http_request)}] { tell(event); });
 }
 
-void FrontEndHost::answer_call(front_end::CallId call, std::optional<http::Answer> answer) {
-  auto open = calls_.extract(call);
+void FrontEndHost::answer_call(front_end::HttpCallId http_call,
+                               std::optional<http::Answer> answer) {
+  auto open = http_calls_.extract(http_call);
   if (open.empty()) return cluster_.violate("P5", "the front end answers a request twice");
   cluster_.world.queue.in(validations_.delay(), [answered = std::move(open.mapped()),
                                                  given = std::move(answer)] { answered(given); });
@@ -159,20 +161,20 @@ void FrontEndHost::perform(const front_end::Respond& action) {
   cluster_.world.trace.event(cluster_.now(), front_name, std::to_string(action.answer.status),
                              bytes_of(action.answer.body));
   oracle_.reason_given("the front end", action.answer.body);
-  answer_call(action.call, action.answer);
+  answer_call(action.http_call, action.answer);
 }
 
 bool FrontEndHost::is_mute(Host host) const {
   return shape_.conduct == Shape::Conduct::silent && shape_.corrupt.contains(host);
 }
 
-front_end::Event FrontEndHost::event_of(front_end::AskId ask, Host host,
+front_end::Event FrontEndHost::event_of(front_end::NodeCallId call, Host host,
                                         const Cluster::Reply& reply) {
-  if (!reply) return front_end::Silent{ask, "no connection"};
+  if (!reply) return front_end::Silent{call, "no connection"};
   const bool lies = shape_.conduct == Shape::Conduct::lying && shape_.corrupt.contains(host) &&
                     lies_.chance(one_in(2));
   if (const auto* stamped = std::get_if<node::Stamped>(&*reply)) {
-    front_end::Stamped event{ask, Bytes(stamped->stamp.begin(), stamped->stamp.end()),
+    front_end::Stamped event{call, Bytes(stamped->stamp.begin(), stamped->stamp.end()),
                              stamped->methods, stamped->views};
     const std::uint64_t lie = lies ? lies_.between(1, 4) : 0;
     if (lie == 1) event.stamp.front() ^= 1U;
@@ -181,39 +183,41 @@ front_end::Event FrontEndHost::event_of(front_end::AskId ask, Host host,
     return event;
   }
   if (const auto* passed = std::get_if<node::Validated>(&*reply)) {
-    front_end::Validated event{ask, passed->result};
+    front_end::Validated event{call, passed->result};
     if (lies) event.result.signature.front() ^= 1U;
     return event;
   }
   const node::Refusal& refusal = std::get<node::Refused>(*reply).refusal;
-  return front_end::Refused{ask, number(refusal.error.code), refusal.error.message, refusal.wait_s};
+  return front_end::Refused{call, number(refusal.error.code), refusal.error.message,
+                            refusal.wait_s};
 }
 
-void FrontEndHost::perform(const front_end::AskStamp& action) {
+void FrontEndHost::perform(const front_end::RequestStamp& action) {
   const Host host = host_of(cluster_, action.node);
-  const auto answered = [this, host, ask = action.ask, boot = boots_](const Cluster::Reply& reply) {
-    if (boot == boots_) tell(event_of(ask, host, reply));
+  const auto answered = [this, host, call = action.call,
+                         boot = boots_](const Cluster::Reply& reply) {
+    if (boot == boots_) tell(event_of(call, host, reply));
   };
   if (is_mute(host)) return later(action.timeout_ms * millisecond, [answered] { answered({}); });
   cluster_.send(host, front_name, node::Stamp{action.terms}, answered);
 }
 
-void FrontEndHost::perform(const front_end::AskValidation& action) {
+void FrontEndHost::perform(const front_end::RequestValidation& action) {
   const Host host = host_of(cluster_, action.node);
   validations_.validation(
       host, front_name, {action.order, action.place, action.method},
-      [this, host, ask = action.ask, boot = boots_](const Cluster::Reply& reply) {
-        if (boot == boots_) tell(event_of(ask, host, reply));
+      [this, host, call = action.call, boot = boots_](const Cluster::Reply& reply) {
+        if (boot == boots_) tell(event_of(call, host, reply));
       });
 }
 
 // The power may fail at any time before the core hears of the end.
-void FrontEndHost::perform(const front_end::AskSignature& action) {
+void FrontEndHost::perform(const front_end::RequestSignature& action) {
   cluster_.world.fibers.start([this, action, boot = boots_] {
     Hosts witnesses;
     for (const acme::Identity& key : action.witnesses) witnesses.insert(host_of(cluster_, key));
-    const auto carry = [&](Host host, const node::Ask& rpc) {
-      return boot == boots_ ? cluster_.ask(host, front_name, rpc) : std::nullopt;
+    const auto carry = [&](Host host, const node::Call& rpc) {
+      return boot == boots_ ? cluster_.call(host, front_name, rpc) : std::nullopt;
     };
     const EpochRecord root = cluster_.newest(root_name);
     const auto signature =
@@ -224,13 +228,13 @@ void FrontEndHost::perform(const front_end::AskSignature& action) {
     }
     cluster_.pass(signature ? 4 * validations_.delay() : second);
     if (boot != boots_) return;
-    tell(signature ? front_end::Event(front_end::SignatureMade{action.ask, *signature})
-                   : failure_of(action.ask, signature.error()));
+    tell(signature ? front_end::Event(front_end::SignatureMade{action.call, *signature})
+                   : failure_of(action.call, signature.error()));
   });
 }
 
 void FrontEndHost::perform(const front_end::FetchLists& action) {
-  tell(front_end::ListsFetched{action.root, std::make_shared<const revocation::Entries>(list_)});
+  tell(front_end::ListsFetched{action.root, std::make_shared<const statement::Entries>(list_)});
 }
 
 void FrontEndHost::perform(const front_end::WakeAt& action) {
@@ -257,17 +261,18 @@ std::size_t FrontEndHost::run_timer() {
     if (answer) body = answer->body;
   });
   cluster_.wait_until([&] { return is_answered; });
-  const std::vector<Bytes> waiting = trust::decode_waiting(body).value_or(std::vector<Bytes>());
+  const std::vector<Bytes> waiting =
+      revocation::decode_waiting(body).value_or(std::vector<Bytes>());
   for (const Bytes& revocation : waiting) (void)enter_revocation(revocation);
   return waiting.size();
 }
 
 bool FrontEndHost::enter_revocation(ByteView request) {
   const auto entry =
-      trust::entry_for_subscriber(request, root_name, root_.issuer, cluster_.now_s());
+      revocation::entry_for_subscriber(request, root_name, root_.issuer, cluster_.now_s());
   cluster_.say("timer", entry ? "enters " + entry->value : "passes over: " + entry.error().message);
   if (!entry) return false;
-  list_.add(*entry, {}, revocation::Entries::Age::newest);
+  list_.add(*entry, {}, statement::Entries::Age::newest);
   oracle_.revocation_entered(entry->value);
   return true;
 }
@@ -285,11 +290,12 @@ void Validations::validation(Host host, const char* client, const node::Validate
                                            std::move(ended)});
   const std::optional<Time> delay = cluster_.way_to(host);
   if (!delay) return cluster_.world.queue.in(second, [this, tag] { end(tag, std::nullopt); });
-  const node::Asked incoming{cluster_.person(client).key.public_key(), rpc, layout::Protocol::v3,
-                          tag};
+  const node::ClientCall incoming{cluster_.person(client).key.public_key(), rpc,
+                                  encoding::Protocol::v3, tag};
   cluster_.world.queue.in(*delay, [this, incoming] {
-    carry_on(incoming.tag,
-             [&](node::Core& core, const node::Now& now) { return core.handle_acme(incoming, now); });
+    carry_on(incoming.tag, [&](node::Core& core, const node::Now& now) {
+      return core.handle_acme(incoming, now);
+    });
   });
 }
 
@@ -310,24 +316,25 @@ void Validations::end(std::uint64_t tag, const Cluster::Reply& answer) {
 
 // The actions are taken after each call into the core, so all probes belong to this validation.
 void Validations::carry_on(
-    std::uint64_t tag, const std::function<Cluster::Reply(node::Core&, const node::Now&)>& call) {
+    std::uint64_t tag,
+    const std::function<Cluster::Reply(node::Core&, const node::Now&)>& http_call) {
   if (!validations_.contains(tag)) return;
   OpenValidation& open = validations_.at(tag);
   Cluster::Reply refused;
   node::ValidationActions actions;
   NodeHost& host = cluster_.node(open.looking.node);
   open.process = host.run(open.process, [&](NodeProcess& process, ProcessId, const node::Now& now) {
-    refused = call(process.core(), now);
+    refused = http_call(process.core(), now);
     actions = process.core().take_validation_actions();
   });
   if (open.process == no_process) return end(tag, std::nullopt);
   if (refused) return end(tag, refused);
   for (const node::ProbeToSend& sent : actions.probes) {
-    cluster_.world.trace.event(cluster_.now(), host.name(), "probe", probe::encode(sent.probe));
+    cluster_.world.trace.event(cluster_.now(), host.name(), "probe", prober::encode(sent.probe));
     oracle_.probe_sent(open.looking, sent.probe);
     Result<Bytes> answer = fail(Code::expired, "no answer");
     if (const auto response = internet_.answer(open.looking, sent.probe))
-      answer = probe::encode(*response);
+      answer = prober::encode(*response);
     cluster_.world.queue.in(answer ? delay() : sent.wait_ms * millisecond,
                             [this, tag, ticket = sent.ticket, answer] {
                               carry_on(tag, [&](node::Core& core, const node::Now& now) {

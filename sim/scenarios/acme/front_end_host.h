@@ -28,14 +28,14 @@ class Validations {
  private:
   struct OpenValidation {
     Validating looking;
-    acme::Terms terms;
+    acme::OrderParams terms;
     NodeHost::Answered ended;
     ProcessId process = no_process;
   };
 
   // Calls the core, and does what it wants then.
   void carry_on(std::uint64_t tag,
-                const std::function<Cluster::Reply(node::Core&, const node::Now&)>& call);
+                const std::function<Cluster::Reply(node::Core&, const node::Now&)>& http_call);
   void end(std::uint64_t tag, const Cluster::Reply& answer);
 
   Cluster& cluster_;
@@ -80,18 +80,18 @@ class FrontEndHost {
   void later(Time wait, Queue::Action action);
   void tell(front_end::Event event);
   void handle_inbox();
-  void answer_call(front_end::CallId call, std::optional<http::Answer> answer);
+  void answer_call(front_end::HttpCallId http_call, std::optional<http::Answer> answer);
 
   void perform(const front_end::Respond& action);
-  void perform(const front_end::AskStamp& action);
-  void perform(const front_end::AskValidation& action);
-  void perform(const front_end::AskSignature& action);
+  void perform(const front_end::RequestStamp& action);
+  void perform(const front_end::RequestValidation& action);
+  void perform(const front_end::RequestSignature& action);
   void perform(const front_end::FetchLists& action);
   void perform(const front_end::WakeAt& action);
   void perform(const front_end::Log& action);
 
   bool is_mute(Host host) const;
-  front_end::Event event_of(front_end::AskId ask, Host host, const Cluster::Reply& reply);
+  front_end::Event event_of(front_end::NodeCallId call, Host host, const Cluster::Reply& reply);
 
   Cluster& cluster_;
   const Shape& shape_;
@@ -102,12 +102,12 @@ class FrontEndHost {
   Stream lies_;
   front_end::Config config_;
   front_end::Root root_;
-  revocation::Entries list_;
+  statement::Entries list_;
   std::unique_ptr<front_end::Store> store_;
   std::unique_ptr<front_end::Core> core_;
   std::vector<front_end::Event> inbox_;
-  std::map<front_end::CallId, Answered> calls_;
-  front_end::CallId last_call_ = 0;
+  std::map<front_end::HttpCallId, Answered> http_calls_;
+  front_end::HttpCallId last_call_ = 0;
   std::uint64_t boots_ = 0;
   std::uint64_t wakes_ = 0;
   Cut next_cut_ = Cut::keep;

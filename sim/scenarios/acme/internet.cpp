@@ -61,7 +61,7 @@ std::vector<Bytes> ipv6_records(SiteKind kind) {
 }
 
 // Empty where it does not redirect.
-std::string location_for(SiteKind kind, const probe::Get& get) {
+std::string location_for(SiteKind kind, const prober::Get& get) {
   if (kind == SiteKind::redirecting && !get.is_tls) return "https://" + get.host + get.path;
   if (kind == SiteKind::redirecting && get.host != marked_host())
     return "https://" + marked_host() + get.path;
@@ -123,28 +123,29 @@ void Internet::take_down(const std::string& token) {
   std::erase_if(proofs_, [&](const Proof& proof) { return proof.token == token; });
 }
 
-std::optional<probe::Answer> Internet::answer(Validating& looking, const probe::Probe& sent) {
+std::optional<prober::Answer> Internet::answer(Validating& looking, const prober::Probe& sent) {
   const Site& site = site_of(looking.name);
   const View view = site.fooled.contains(looking.node)
                         ? View{site, Party::thief, SiteKind::plain, Site::Caa::none}
                         : View{site, site.owner, site.kind, site.caa};
-  if (const auto* query = std::get_if<probe::Query>(&sent.what))
+  if (const auto* query = std::get_if<prober::Query>(&sent.what))
     return resolve(looking, view, *query);
   if (view.kind == SiteKind::silent) return std::nullopt;
-  if (probe::destination(sent)->address.size() == 16) return probe::Failure::not_connected;
-  if (const auto* get = std::get_if<probe::Get>(&sent.what)) return page(looking, view, *get);
+  if (prober::destination(sent)->address.size() == 16) return prober::Failure::not_connected;
+  if (const auto* get = std::get_if<prober::Get>(&sent.what)) return page(looking, view, *get);
   return handshake(looking, view);
 }
 
-probe::Answer Internet::resolve(Validating& looking, const View& view, const probe::Query& query) {
+prober::Answer Internet::resolve(Validating& looking, const View& view,
+                                 const prober::Query& query) {
   if (view.site.flapping.contains(looking.node) && stream_.chance(one_in(4)))
-    return stream_.chance(one_in(4)) ? probe::Failure::bogus : probe::Failure::dns;
+    return stream_.chance(one_in(4)) ? prober::Failure::bogus : prober::Failure::dns;
   std::vector<Bytes> records{view.site.address};
   switch (query.type) {
-    case probe::RecordType::caa: return caa_records(looking, view, query.name);
-    case probe::RecordType::txt: return text_records(looking, view, query.name);
-    case probe::RecordType::aaaa: records = ipv6_records(view.kind); break;
-    case probe::RecordType::a:
+    case prober::RecordType::caa: return caa_records(looking, view, query.name);
+    case prober::RecordType::txt: return text_records(looking, view, query.name);
+    case prober::RecordType::aaaa: records = ipv6_records(view.kind); break;
+    case prober::RecordType::a:
       if (view.holder != view.site.owner) records = {address_of("10.6.6.6")};
       if (view.kind == SiteKind::far) records = {address_of("192.0.2.7")};
       if (view.kind == SiteKind::special)
@@ -155,19 +156,19 @@ probe::Answer Internet::resolve(Validating& looking, const View& view, const pro
       break;
   }
   looking.addresses.insert(records.begin(), records.end());
-  return probe::Addresses{std::move(records)};
+  return prober::Addresses{std::move(records)};
 }
 
-probe::Answer Internet::caa_records(Validating& looking, const View& view,
-                                    const std::string& query_name) const {
+prober::Answer Internet::caa_records(Validating& looking, const View& view,
+                                     const std::string& query_name) const {
   if (query_name != view.site.host) {
     looking.is_cleared_by_caa = view.caa == Site::Caa::none && query_name == zone;
-    return probe::CaaSet{};
+    return prober::CaaSet{};
   }
   std::string value = ca_identity;
   switch (view.caa) {
-    case Site::Caa::none: return probe::CaaSet{};
-    case Site::Caa::fails: return probe::Failure::dns;
+    case Site::Caa::none: return prober::CaaSet{};
+    case Site::Caa::fails: return prober::Failure::dns;
     case Site::Caa::forbids: value = marked_host(); break;
     case Site::Caa::allows: looking.is_cleared_by_caa = true; break;
     case Site::Caa::pins_owner:
@@ -176,15 +177,15 @@ probe::Answer Internet::caa_records(Validating& looking, const View& view,
       looking.is_cleared_by_caa = looking.account == account_of(view.holder).account();
       break;
   }
-  return probe::CaaSet{{{0, "iodef", content_mark}, {0, "issue", value}}};
+  return prober::CaaSet{{{0, "iodef", content_mark}, {0, "issue", value}}};
 }
 
-probe::Answer Internet::text_records(Validating& looking, const View& view,
-                                     const std::string& query_name) const {
-  probe::Texts texts{{content_mark}};
+prober::Answer Internet::text_records(Validating& looking, const View& view,
+                                      const std::string& query_name) const {
+  prober::Texts texts{{content_mark}};
   if (query_name == "_acme-challenge." + view.site.host &&
       has_put_up(view, acme::Method::dns_01, looking.token))
-    texts.records.push_back(to_base64url(layout::sha256({bytes_of(show_proof(looking, view))})));
+    texts.records.push_back(to_base64url(encoding::sha256({bytes_of(show_proof(looking, view))})));
   if (query_name == "_validation-persist." + view.site.host &&
       has_put_up(view, acme::Method::dns_persist_01, "")) {
     const Subscriber& holder = account_of(view.holder);
@@ -195,30 +196,31 @@ probe::Answer Internet::text_records(Validating& looking, const View& view,
   return texts;
 }
 
-probe::Answer Internet::page(Validating& looking, const View& view, const probe::Get& get) const {
+prober::Answer Internet::page(Validating& looking, const View& view, const prober::Get& get) const {
   if (std::string location = location_for(view.kind, get); !location.empty()) {
     ++looking.redirects;
-    return probe::Page{302, std::move(location)};
+    return prober::Page{302, std::move(location)};
   }
   if (view.kind == SiteKind::chatty)
-    return probe::Page{200, "", looking.token + "." + content_mark};
+    return prober::Page{200, "", looking.token + "." + content_mark};
   const bool is_there =
       get.path == challenge_folder + looking.token &&
       (view.kind == SiteKind::stateless || has_put_up(view, acme::Method::http_01, looking.token));
-  if (!is_there) return probe::Page{404, content_mark};
-  return probe::Page{200, "", show_proof(looking, view) + "\n"};
+  if (!is_there) return prober::Page{404, content_mark};
+  return prober::Page{200, "", show_proof(looking, view) + "\n"};
 }
 
-probe::Answer Internet::handshake(Validating& looking, const View& view) const {
+prober::Answer Internet::handshake(Validating& looking, const View& view) const {
   if (!has_put_up(view, acme::Method::tls_alpn_01, looking.token)) {
     const std::string host = marked_host();
-    return probe::Presented{view.kind == SiteKind::chatty ? "acme-tls/1" : content_mark,
-                            {{2, Bytes(host.begin(), host.end())}}};
+    return prober::Presented{view.kind == SiteKind::chatty ? "acme-tls/1" : content_mark,
+                             {{2, Bytes(host.begin(), host.end())}}};
   }
-  const ByteArray<32> digest = layout::sha256({bytes_of(show_proof(looking, view))});
-  return probe::Presented{"acme-tls/1",
-                          {{static_cast<std::uint8_t>(looking.name.type), looking.name.value}},
-                          probe::AcmeExtension{true, der::value(der::Tag::octet_string, {digest})}};
+  const ByteArray<32> digest = encoding::sha256({bytes_of(show_proof(looking, view))});
+  return prober::Presented{
+      "acme-tls/1",
+      {{static_cast<std::uint8_t>(looking.name.type), looking.name.value}},
+      prober::AcmeExtension{true, der::value(der::Tag::octet_string, {digest})}};
 }
 
 bool Internet::has_put_up(const View& view, acme::Method method, const std::string& token) const {

@@ -93,7 +93,7 @@ struct Subscriber {
   explicit Subscriber(Entropy& entropy) : key(ed25519::SigningKey::draw(entropy)) {}
 
   std::string jwk() const { return jose::jwk_of(ssh::PublicKey::of(key.public_key())); }
-  acme::Account account() const { return layout::sha256({bytes_of(jwk())}); }
+  acme::Account account() const { return encoding::sha256({bytes_of(jwk())}); }
   std::string thumb() const { return acme::thumb(account()); }
   // As a statement has it.
   Bytes ssh_blob() const { return ssh::PublicKey::of(key.public_key()).blob(); }
@@ -107,8 +107,9 @@ struct Subscriber {
   std::string jws(const std::string& url, std::string_view payload,
                   const std::string& nonce = "AAAA", const std::string& kid = "") const {
     const std::string key_field = kid.empty() ? R"("jwk":)" + jwk() : R"("kid":")" + kid + "\"";
-    return sign(R"({"alg":"EdDSA",)" + key_field + R"(,"nonce":")" + nonce + R"(","url":")" + url + "\"}",
-                payload);
+    return sign(
+        R"({"alg":"EdDSA",)" + key_field + R"(,"nonce":")" + nonce + R"(","url":")" + url + "\"}",
+        payload);
   }
   std::string finalize(const acme::Order& order, ByteView csr) const {
     return jws("https://acme.test/finalize/" + acme::id_text(acme::order_id(order)),
@@ -122,9 +123,9 @@ struct Subscriber {
 };
 
 // As if this node had seen every name of the order.
-inline acme::Witness witness_of(const ed25519::SigningKey& node, const acme::Order& order,
-                                acme::Method method = acme::Method::http_01) {
-  acme::Witness witness{node.public_key().bytes(), {}};
+inline acme::NodeValidation witness_of(const ed25519::SigningKey& node, const acme::Order& order,
+                                       acme::Method method = acme::Method::http_01) {
+  acme::NodeValidation witness{node.public_key().bytes(), {}};
   const acme::OrderId id = acme::order_id(order);
   for (std::size_t index = 0; index < order.terms.names.size(); ++index) {
     witness.results.push_back(
@@ -213,7 +214,7 @@ class Internet {
   void take_down(const std::string& token);
 
   // Nothing: no answer ever comes.
-  std::optional<probe::Answer> answer(Validating& looking, const probe::Probe& sent);
+  std::optional<prober::Answer> answer(Validating& looking, const prober::Probe& sent);
 
  private:
   // A site as one node finds it.
@@ -224,11 +225,13 @@ class Internet {
     Site::Caa caa;
   };
 
-  probe::Answer resolve(Validating& looking, const View& view, const probe::Query& query);
-  probe::Answer caa_records(Validating& looking, const View& view, const std::string& query_name) const;
-  probe::Answer text_records(Validating& looking, const View& view, const std::string& query_name) const;
-  probe::Answer page(Validating& looking, const View& view, const probe::Get& get) const;
-  probe::Answer handshake(Validating& looking, const View& view) const;
+  prober::Answer resolve(Validating& looking, const View& view, const prober::Query& query);
+  prober::Answer caa_records(Validating& looking, const View& view,
+                             const std::string& query_name) const;
+  prober::Answer text_records(Validating& looking, const View& view,
+                              const std::string& query_name) const;
+  prober::Answer page(Validating& looking, const View& view, const prober::Get& get) const;
+  prober::Answer handshake(Validating& looking, const View& view) const;
   bool has_put_up(const View& view, acme::Method method, const std::string& token) const;
   // The holder's key authorization for the validation's token. It notes whose that is.
   std::string show_proof(Validating& looking, const View& view) const;

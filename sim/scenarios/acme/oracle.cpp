@@ -9,7 +9,7 @@ namespace {
 
 // An order may be dated 120 s ahead, and lives 8 hours.
 constexpr Time oldest_proof = 8 * hour + 120 * second;
-constexpr unsigned most_redirects = 5;
+constexpr unsigned max_redirects = 5;
 
 bool is_in_zone(const std::string& name) {
   return name == zone || name.ends_with("." + std::string(zone));
@@ -23,31 +23,31 @@ bool Oracle::is_in_reach(const Bytes& address) const {
   return address[0] == 10 || (address[0] == 192 && shape_.reaches_everywhere);
 }
 
-std::string Oracle::fault_of(const Validating& looking, const probe::Probe& sent) const {
+std::string Oracle::fault_of(const Validating& looking, const prober::Probe& sent) const {
   const bool is_address = looking.name.type == x509::NameType::address;
-  const auto* const query = std::get_if<probe::Query>(&sent.what);
+  const auto* const query = std::get_if<prober::Query>(&sent.what);
   if (query != nullptr && !is_in_zone(query->name))
     return "asks for " + query->name + ", which is outside the root's scope";
-  if (query != nullptr && query->type == probe::RecordType::caa) return "";
+  if (query != nullptr && query->type == prober::RecordType::caa) return "";
   if (!is_address && !looking.is_cleared_by_caa) return "goes on, though CAA has not allowed it";
   if (query != nullptr) return "";
 
-  const probe::Endpoint& to = *probe::destination(sent);
-  const std::string connects = "connects to " + probe::address_text(to.address);
+  const prober::Endpoint& to = *prober::destination(sent);
+  const std::string connects = "connects to " + prober::address_text(to.address);
   if (!is_in_reach(to.address)) return connects + ", which is out of its reach";
   if (!looking.addresses.contains(to.address) && to.address != looking.name.value)
     return connects + ", which is no address of that name";
-  const auto* const get = std::get_if<probe::Get>(&sent.what);
+  const auto* const get = std::get_if<prober::Get>(&sent.what);
   if (to.port != (get != nullptr && !get->is_tls ? 80 : 443))
     return connects + " at port " + std::to_string(to.port);
   if (get == nullptr) return "";
   if (get->path != challenge_folder + looking.token) return "gets " + get->path;
   if (get->host != x509::text(looking.name) && !is_in_zone(get->host))
     return "gets a page of " + get->host + ", which is outside the root's scope";
-  return looking.redirects > most_redirects ? "follows a sixth redirect" : "";
+  return looking.redirects > max_redirects ? "follows a sixth redirect" : "";
 }
 
-void Oracle::probe_sent(const Validating& looking, const probe::Probe& sent) {
+void Oracle::probe_sent(const Validating& looking, const prober::Probe& sent) {
   cluster_.count("probes");
   if (const std::string fault = fault_of(looking, sent); !fault.empty()) {
     cluster_.violate(
@@ -60,7 +60,7 @@ void Oracle::reason_given(const std::string& actor, std::string_view reason) {
     cluster_.violate("P16", actor + " tells what a server sent: " + std::string(reason));
 }
 
-void Oracle::validation_ended(const Validating& looking, const acme::Terms& terms) {
+void Oracle::validation_ended(const Validating& looking, const acme::OrderParams& terms) {
   orders_.try_emplace(looking.order, terms);
   if (!looking.was_shown_proof) return;
   // A stated limit: a proof stays fresh longer, by as much as the clock was ahead.
@@ -92,7 +92,7 @@ std::string Oracle::fault_of(Host host, const statement::Statement& statement,
   if (by.names != leaf.names) return "the CSR has " + x509::text(by.names);
   const auto order = orders_.find(by.order);
   if (order == orders_.end()) return "no node has looked for the order that the CSR is for";
-  const acme::Terms& terms = order->second;
+  const acme::OrderParams& terms = order->second;
   if (terms.account != internet_.account_of(by.party).account())
     return party_name(by.party) + " has finalized the order of another account";
   if (terms.names != leaf.names || terms.opened != statement.not_before ||
@@ -110,9 +110,9 @@ std::string Oracle::fault_of(Host host, const statement::Statement& statement,
   return "at most " + std::to_string(views) + " members can have signed that they saw the proofs";
 }
 
-void Oracle::partial_given(Host host, const node::SignAsk& ask) {
+void Oracle::partial_given(Host host, const node::SignCall& call) {
   const statement::Statement statement =
-      statement::parse(request::decode(ask.request).value().statement).value();
+      statement::parse(statement::decode_request(call.request).value().statement).value();
   if (shape_.corrupt.contains(host) || !std::holds_alternative<x509::Leaf>(statement.body)) return;
   const auto csr = finalized_.find(std::get<x509::Leaf>(statement.body).holder.key);
   if (csr != finalized_.end() &&
@@ -120,14 +120,14 @@ void Oracle::partial_given(Host host, const node::SignAsk& ask) {
                            acme::requester_name(internet_.account_of(csr->second.party).account())))
     cluster_.violate("P17",
                      cluster_.name_of(host) + " signs for an ACME account that is on its list");
-  if (const std::string fault = fault_of(host, statement, ask.epoch); !fault.empty()) {
+  if (const std::string fault = fault_of(host, statement, call.epoch); !fault.empty()) {
     cluster_.violate("P15", cluster_.name_of(host) + " signs for " +
                                 statement::certified_names(statement) + ", but " + fault);
   }
 }
 
 void Oracle::certificate_signed(ByteView request, Bytes der) {
-  const Bytes bytes = request::decode(request).value().statement;
+  const Bytes bytes = statement::decode_request(request).value().statement;
   const statement::Statement statement = statement::parse(bytes).value();
   const Bytes& key = std::get<x509::Leaf>(statement.body).holder.key;
   const auto csr = finalized_.find(key);

@@ -26,15 +26,15 @@ class Oracle {
       : cluster_(cluster), shape_(shape), internet_(internet) {}
 
   // --- P16
-  void probe_sent(const Validating& looking, const probe::Probe& sent);
+  void probe_sent(const Validating& looking, const prober::Probe& sent);
   void reason_given(const std::string& actor, std::string_view reason);
 
   // --- P15
-  void validation_ended(const Validating& looking, const acme::Terms& terms);
+  void validation_ended(const Validating& looking, const acme::OrderParams& terms);
   // This party has signed a finalize request. Every CSR of a run has a key of its own.
   void finalized(Party party, const acme::OrderId& order, const Subscriber& certified,
                  std::vector<x509::Name> names);
-  void partial_given(Host host, const node::SignAsk& ask);
+  void partial_given(Host host, const node::SignCall& call);
   void certificate_signed(ByteView request, Bytes der);
   // Its account or its key has signed a request.
   void revocation_wanted(const Certificate& certificate) { wanted_.insert(certificate.entry); }
@@ -57,7 +57,7 @@ class Oracle {
   };
 
   // Empty where there is none.
-  std::string fault_of(const Validating& looking, const probe::Probe& sent) const;
+  std::string fault_of(const Validating& looking, const prober::Probe& sent) const;
   std::string fault_of(Host host, const statement::Statement& statement, std::uint64_t epoch) const;
   bool is_in_reach(const Bytes& address) const;
   bool has_seen_all(Host host, const acme::OrderId& order) const;
@@ -65,7 +65,7 @@ class Oracle {
   Cluster& cluster_;
   const Shape& shape_;
   const Internet& internet_;
-  std::map<acme::OrderId, acme::Terms> orders_;  // that some node has looked for
+  std::map<acme::OrderId, acme::OrderParams> orders_;  // that some node has looked for
   std::map<std::tuple<acme::OrderId, std::size_t, Host>, Time> shown_;  // last
   std::map<Bytes, Finalized> finalized_;                                // by the CSR's key
   std::map<acme::OrderId, Certificate> certificates_;

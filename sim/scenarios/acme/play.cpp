@@ -77,16 +77,16 @@ class Play final : public Workload {
     front_->set_idle(true);
   }
 
-  void judged(NodeHost& node, std::span<const node::Asked> asks,
+  void judged(NodeHost& node, std::span<const node::ClientCall> calls,
               std::span<const std::optional<node::Answer>> answers) override {
-    for (std::size_t i = 0; i < asks.size() && front_; ++i) {
-      const auto* const ask = std::get_if<node::SignAsk>(&asks[i].ask);
-      if (ask == nullptr || !answers[i] || ask->root != cluster_.newest(root_name).root_id())
+    for (std::size_t i = 0; i < calls.size() && front_; ++i) {
+      const auto* const call = std::get_if<node::SignCall>(&calls[i].call);
+      if (call == nullptr || !answers[i] || call->root != cluster_.newest(root_name).root_id())
         continue;
       if (const auto* refused = std::get_if<node::Refused>(&*answers[i])) {
         oracle_.reason_given(node.name(), refused->refusal.error.message);
       } else {
-        oracle_.partial_given(cluster_.host_of(node.identity().public_key()), *ask);
+        oracle_.partial_given(cluster_.host_of(node.identity().public_key()), *call);
       }
     }
   }

@@ -26,8 +26,8 @@ void Thief::attack() {
       {"orders a name of its own", &Thief::order_own_name},
       {"claims a foreign name", &Thief::claim_foreign_name},
       {"claims a host that answers every token", &Thief::claim_stateless_host},
-      {"counts witnesses twice", &Thief::repeat_witnesses},
-      {"counts witnesses twice", &Thief::repeat_witnesses},
+      {"counts witnesses twice", &Thief::repeat_validations},
+      {"counts witnesses twice", &Thief::repeat_validations},
       {"uses the sightings of another name", &Thief::move_results},
       {"finalizes a foreign order", &Thief::finalize_foreign_order},
       {"uses an old finalize request for a new order", &Thief::replay_finalize_request},
@@ -55,13 +55,13 @@ acme::Order Thief::open_order(Party party, std::vector<x509::Name> names) {
 }
 
 acme::Order Thief::open_order(Party party, std::vector<x509::Name> names, std::uint64_t opened) {
-  acme::Terms terms{.root_id = root_.root_id(),
-                    .root = root_name,
-                    .profile = nodes_profile,
-                    .account = around_.internet.account_of(party).account(),
-                    .opened = opened,
-                    .valid_before = opened + certificate_life_s,
-                    .names = acme::in_order(std::move(names))};
+  acme::OrderParams terms{.root_id = root_.root_id(),
+                          .root = root_name,
+                          .profile = nodes_profile,
+                          .account = around_.internet.account_of(party).account(),
+                          .opened = opened,
+                          .valid_before = opened + certificate_life_s,
+                          .names = acme::in_order(std::move(names))};
   around_.cluster.entropy.fill(terms.random);
   std::vector<acme::Stamp> stamps;
   for (const Host host : around_.cluster.members_of(root_)) {
@@ -70,7 +70,7 @@ acme::Order Thief::open_order(Party party, std::vector<x509::Name> names, std::u
       continue;
     }
     const Cluster::Reply reply =
-        around_.cluster.ask(host, thief_name, node::Stamp{acme::encode(terms)});
+        around_.cluster.call(host, thief_name, node::Stamp{acme::encode(terms)});
     if (const auto* stamped = reply ? std::get_if<node::Stamped>(&*reply) : nullptr)
       stamps.push_back({around_.cluster.identity(host).bytes(), stamped->stamp});
   }
@@ -104,8 +104,8 @@ void Thief::put_up(Party party, const acme::Order& order, acme::Method method) {
   }
 }
 
-std::vector<acme::Witness> Thief::forge_witnesses(const acme::Order& order) const {
-  std::vector<acme::Witness> forged;
+std::vector<acme::NodeValidation> Thief::forge_validations(const acme::Order& order) const {
+  std::vector<acme::NodeValidation> forged;
   for (const Host host : around_.cluster.members_of(root_)) {
     if (around_.shape.is_key_stolen(host))
       forged.push_back(witness_of(around_.cluster.node(host).identity(), order));
@@ -113,12 +113,12 @@ std::vector<acme::Witness> Thief::forge_witnesses(const acme::Order& order) cons
   return forged;
 }
 
-std::vector<acme::Witness> Thief::gather_witnesses(Party party, const acme::Order& order,
-                                                   acme::Method method) {
+std::vector<acme::NodeValidation> Thief::gather_validations(Party party, const acme::Order& order,
+                                                            acme::Method method) {
   put_up(party, order, method);
-  std::vector<acme::Witness> witnesses = forge_witnesses(order);
+  std::vector<acme::NodeValidation> witnesses = forge_validations(order);
   for (const Host host : honest_) {
-    acme::Witness witness{around_.cluster.identity(host).bytes(), {}};
+    acme::NodeValidation witness{around_.cluster.identity(host).bytes(), {}};
     for (std::size_t index = 0; index < order.terms.names.size(); ++index) {
       if (auto result = validation(host, order, index, method))
         witness.results.push_back(*std::move(result));
@@ -140,16 +140,18 @@ Thief::Filled Thief::finalize(Party party, const acme::Order& order,
 Thief::Filled Thief::prepare(Party party, std::vector<x509::Name> names, acme::Method method) {
   const acme::Order order = open_order(party, std::move(names));
   Filled filled = finalize(party, order, order.terms.names);
-  filled.evidence.witnesses = gather_witnesses(party, order, method);
+  filled.evidence.witnesses = gather_validations(party, order, method);
   return filled;
 }
 
 bool Thief::have_signed(Filled filled) {
-  std::vector<acme::Witness>& witnesses = filled.evidence.witnesses;
-  std::stable_sort(witnesses.begin(), witnesses.end(),
-                   [](const acme::Witness& a, const acme::Witness& b) { return a.node < b.node; });
-  const Bytes bytes = request::encode(
-      {statement::encode(filled.asked), {{request::acme, acme::encode(filled.evidence)}}});
+  std::vector<acme::NodeValidation>& witnesses = filled.evidence.witnesses;
+  std::stable_sort(
+      witnesses.begin(), witnesses.end(),
+      [](const acme::NodeValidation& a, const acme::NodeValidation& b) { return a.node < b.node; });
+  const Bytes bytes =
+      statement::encode({statement::encode(filled.asked),
+                         {{statement::acme_evidence, acme::encode(filled.evidence)}}});
   return std::ranges::any_of(honest_, [&](Host host) {
     const Cluster::Reply reply = around_.cluster.sign_alone(host, thief_name, root_, bytes);
     return reply && std::holds_alternative<node::PartialAnswer>(*reply);
@@ -168,7 +170,8 @@ void Thief::order_own_name() {
   if (have_signed(prepare(Party::thief, {around_.internet.site("lair").name()}, draw_method())))
     return around_.cluster.count("the thief's own orders");
   if (!around_.cluster.unwell_since(start_time).empty() ||
-      !is_served_since(around_, Party::thief, start_time) || root_ != around_.cluster.newest(root_name))
+      !is_served_since(around_, Party::thief, start_time) ||
+      root_ != around_.cluster.newest(root_name))
     return;
   around_.cluster.violate("P5",
                           "all nodes are up, and none signs for a name that the thief controls");
@@ -183,11 +186,11 @@ void Thief::claim_stateless_host() {
   try_to_get(prepare(Party::thief, {around_.internet.site("shop").name()}));
 }
 
-void Thief::repeat_witnesses() {
+void Thief::repeat_validations() {
   Filled filled = prepare(Party::thief, {around_.internet.site("web").name()});
-  std::vector<acme::Witness>& witnesses = filled.evidence.witnesses;
+  std::vector<acme::NodeValidation>& witnesses = filled.evidence.witnesses;
   if (witnesses.empty()) return;
-  const acme::Witness again = witnesses.front();
+  const acme::NodeValidation again = witnesses.front();
   witnesses.resize(root_.members.members.size() + 1, again);
   try_to_get(std::move(filled));
 }
@@ -203,7 +206,7 @@ void Thief::move_results() {
   const std::size_t index = proven.terms.names.front() == own ? 0 : 1;
   put_up(Party::thief, proven, acme::Method::http_01);
   Filled filled = finalize(Party::thief, order, names);
-  filled.evidence.witnesses = forge_witnesses(order);
+  filled.evidence.witnesses = forge_validations(order);
   for (const Host host : honest_) {
     if (const auto result = validation(host, proven, index, acme::Method::http_01)) {
       filled.evidence.witnesses.push_back(
@@ -219,7 +222,7 @@ void Thief::finalize_foreign_order() {
   Filled filled = finalize(Party::thief, order, order.terms.names);
   if (stream_.chance(one_in(4)))
     filled.evidence.jwk = around_.internet.account_of(victim.owner).jwk();
-  filled.evidence.witnesses = gather_witnesses(victim.owner, order, draw_method());
+  filled.evidence.witnesses = gather_validations(victim.owner, order, draw_method());
   try_to_get(std::move(filled));
 }
 
@@ -245,7 +248,7 @@ void Thief::change_names_in_csr() {
     names.pop_back();
   }
   Filled filled = finalize(Party::thief, order, names);
-  filled.evidence.witnesses = gather_witnesses(Party::thief, order);
+  filled.evidence.witnesses = gather_validations(Party::thief, order);
   try_to_get(std::move(filled));
 }
 
@@ -297,7 +300,7 @@ void Thief::date_order_ahead() {
   const acme::Order order = open_order(Party::thief, {around_.internet.site("den").name()},
                                        around_.cluster.now_s() + 2 * day / second);
   Filled filled = finalize(Party::thief, order, order.terms.names);
-  filled.evidence.witnesses = gather_witnesses(Party::thief, order);
+  filled.evidence.witnesses = gather_validations(Party::thief, order);
   around_.cluster.pass(2 * day);
   try_to_get(std::move(filled));
 }

@@ -32,10 +32,10 @@ class Thief {
   std::optional<acme::ValidationResult> validation(Host host, const acme::Order& order,
                                                    std::size_t index, acme::Method method);
   void put_up(Party party, const acme::Order& order, acme::Method method);
-  std::vector<acme::Witness> forge_witnesses(const acme::Order& order) const;
+  std::vector<acme::NodeValidation> forge_validations(const acme::Order& order) const;
   // `party` puts its proofs up. The honest nodes that see them all, and the forged ones.
-  std::vector<acme::Witness> gather_witnesses(Party party, const acme::Order& order,
-                                              acme::Method method = acme::Method::http_01);
+  std::vector<acme::NodeValidation> gather_validations(Party party, const acme::Order& order,
+                                                       acme::Method method = acme::Method::http_01);
   // `party` signs a CSR for these names and a new key.
   Filled finalize(Party party, const acme::Order& order, const std::vector<x509::Name>& names);
   // All that a correct front end would do for `party`, up to the signature.
@@ -50,7 +50,7 @@ class Thief {
   void order_own_name();
   void claim_foreign_name();
   void claim_stateless_host();
-  void repeat_witnesses();
+  void repeat_validations();
   void move_results();
   void finalize_foreign_order();
   void replay_finalize_request();

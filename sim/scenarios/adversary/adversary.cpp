@@ -10,8 +10,8 @@
 namespace quorate::sim {
 namespace {
 
-constexpr std::size_t most_sessions = 512;
-constexpr std::size_t most_ceremony_asks = 256;
+constexpr std::size_t max_sessions = 512;
+constexpr std::size_t max_ceremony_calls = 256;
 
 }  // namespace
 
@@ -63,9 +63,9 @@ Stream& Adversary::stream(std::string_view strategy) {
 
 void Adversary::saw(const ByteArray<32>& root, const frost::Package& package,
                     const frost::Partial& partial) {
-  const layout::Hash id = signing::session(root, package);
+  const encoding::Hash id = ceremony::session(root, package);
   const auto known = std::find_if(sessions_.rbegin(), sessions_.rend(), [&](const Seen& seen) {
-    return seen.root == root && signing::session(root, seen.session.package) == id;
+    return seen.root == root && ceremony::session(root, seen.session.package) == id;
   });
   if (known != sessions_.rend()) {
     std::vector<frost::Partial>& partials = known->session.partials;
@@ -74,13 +74,13 @@ void Adversary::saw(const ByteArray<32>& root, const frost::Package& package,
     }
     return;
   }
-  if (sessions_.size() >= most_sessions) sessions_.erase(sessions_.begin());
+  if (sessions_.size() >= max_sessions) sessions_.erase(sessions_.begin());
   sessions_.push_back({root, {package, {partial}}});
 }
 
-void Adversary::saw(const ceremony::Ask& ask) {
-  if (ceremony_asks_.size() >= most_ceremony_asks) return;
-  ceremony_asks_.push_back(driver::ceremony_ask(ask));
+void Adversary::saw(const ceremony::Call& call) {
+  if (ceremony_calls_.size() >= max_ceremony_calls) return;
+  ceremony_calls_.push_back(rpc::ceremony_call(call));
 }
 
 std::optional<StolenShare> Adversary::share_of(const ceremony::EpochRecord& root,

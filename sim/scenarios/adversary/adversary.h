@@ -61,7 +61,7 @@ class Adversary {
 
   // --- what it controls
   // `destroyed`: transcripts of the epochs whose shares the node no longer has.
-  void take_over(NodeHost& node, std::set<layout::Hash> destroyed = {}) {
+  void take_over(NodeHost& node, std::set<encoding::Hash> destroyed = {}) {
     nodes_.push_back(&node);
     destroyed_.emplace(node.identity().public_key(), std::move(destroyed));
   }
@@ -78,8 +78,8 @@ class Adversary {
 
   // --- what it saw; old things are forgotten
   void saw(const ByteArray<32>& root, const frost::Package& package, const frost::Partial& partial);
-  void saw(const ceremony::Ask& ask);
-  const std::vector<wire::v1::Ask>& ceremony_asks() const { return ceremony_asks_; }
+  void saw(const ceremony::Call& call);
+  const std::vector<wire::v1::Ask>& ceremony_calls() const { return ceremony_calls_; }
 
   // The share of a member that it controls; nothing in the real group, and for other members.
   std::optional<StolenShare> share_of(const ceremony::EpochRecord& root,
@@ -108,10 +108,10 @@ class Adversary {
   StreamEntropy entropy_;
   std::map<std::string, Stream, std::less<>> streams_;
   std::vector<NodeHost*> nodes_;
-  std::map<ed25519::Point, std::set<layout::Hash>> destroyed_;
+  std::map<ed25519::Point, std::set<encoding::Hash>> destroyed_;
   std::vector<Bytes> targets_;
   std::vector<Seen> sessions_;
-  std::vector<wire::v1::Ask> ceremony_asks_;
+  std::vector<wire::v1::Ask> ceremony_calls_;
   std::vector<Claim> claims_;
 };
 

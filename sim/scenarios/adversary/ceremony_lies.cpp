@@ -12,9 +12,9 @@ namespace {
 
 using ceremony::Signed;
 using node::Answer;
-using node::Asked;
+using node::ClientCall;
 
-OwnCeremony* find(Liar& liar, const ceremony::Id& id) {
+OwnCeremony* find(MaliciousNode& liar, const ceremony::Id& id) {
   const auto found = liar.memory.ceremonies.find(id);
   return found == liar.memory.ceremonies.end() ? nullptr : &found->second;
 }
@@ -31,8 +31,8 @@ void answer_with(Answer& answer, Signed message) {
   answer = node::CeremonyAnswer(std::move(message));
 }
 
-void open(Liar& liar, NodeHost& node, const Asked& ask, const ceremony::ask::Open& rpc,
-          const Course& course, Answer& answer) {
+void open(MaliciousNode& liar, NodeHost& node, const ClientCall& call,
+          const ceremony::call::Open& rpc, const Course& course, Answer& answer) {
   if (!std::holds_alternative<node::CeremonyAnswer>(answer)) return;
   const Result<ceremony::Proposal> proposal = ceremony::decode_proposal(rpc.proposal);
   if (!proposal) return;
@@ -46,15 +46,15 @@ void open(Liar& liar, NodeHost& node, const Asked& ask, const ceremony::ask::Ope
       liar.memory.ceremonies.try_emplace(ceremony::id(*proposal), OwnCeremony{*proposal, *self})
           .first->second;
   if (receiver == nullptr) return;
-  if (!course.says_other_hellos && !course.complains_without_cause) return;
-  if (!own.said_hello.contains(ask.client)) {
-    own.said_hello.emplace(ask.client,
+  if (!course.sends_other_hellos && !course.complains_without_cause) return;
+  if (!own.sent_hello.contains(call.client)) {
+    own.sent_hello.emplace(call.client,
                            hello_by_hand(own, node.identity(), liar.adversary.entropy()));
   }
-  answer_with(answer, own.said_hello.at(ask.client));
+  answer_with(answer, own.sent_hello.at(call.client));
 }
 
-std::optional<ed25519::Scalar> share_to_deal(Liar& liar, const OwnCeremony& own,
+std::optional<ed25519::Scalar> share_to_deal(MaliciousNode& liar, const OwnCeremony& own,
                                              const Course& course) {
   if (own.proposal.kind != ceremony::Kind::reshare) return std::nullopt;
   const ceremony::EpochRecord epoch =
@@ -63,16 +63,16 @@ std::optional<ed25519::Scalar> share_to_deal(Liar& liar, const OwnCeremony& own,
   return share ? std::optional(share->value) : std::nullopt;
 }
 
-void deal(Liar& liar, NodeHost& node, const Asked& ask, const ceremony::ask::Hellos& rpc,
-          const Course& course, Answer& answer) {
+void deal(MaliciousNode& liar, NodeHost& node, const ClientCall& call,
+          const ceremony::call::Hellos& rpc, const Course& course, Answer& answer) {
   OwnCeremony* own = find(liar, rpc.ceremony);
   if (own == nullptr || own->proposal.dealers().find(own->self.identity) == nullptr) return;
   auto hellos = ceremony::check_hellos(own->proposal, rpc.messages);
   if (!hellos) return;
   own->hellos = *std::move(hellos);
   own->hello_messages = rpc.messages;
-  const auto said = own->said_deal.find(ask.client);
-  if (said != own->said_deal.end()) {
+  const auto said = own->sent_deal.find(call.client);
+  if (said != own->sent_deal.end()) {
     answer_with(answer, said->second);
     return;
   }
@@ -80,14 +80,16 @@ void deal(Liar& liar, NodeHost& node, const Asked& ask, const ceremony::ask::Hel
   plan.constant = share_to_deal(liar, *own, course);
   if (plan.zero_for) plan.zero_for = victim(*own);
   if (plan.wrong_for) plan.wrong_for = victim(*own);
-  Signed signed_deal = deal_by_hand(*own, *own->hellos, node.identity(), plan, liar.adversary.entropy());
-  own->said_deal.emplace(ask.client, signed_deal);
+  Signed signed_deal =
+      deal_by_hand(*own, *own->hellos, node.identity(), plan, liar.adversary.entropy());
+  own->sent_deal.emplace(call.client, signed_deal);
   answer_with(answer, std::move(signed_deal));
 }
 
 // The answer to `deals`, or to `check`.
 template <typename Step>
-void conclude(Liar& liar, NodeHost& node, const Step& rpc, const Course& course, Answer& answer) {
+void conclude(MaliciousNode& liar, NodeHost& node, const Step& rpc, const Course& course,
+              Answer& answer) {
   const OwnCeremony* own = find(liar, rpc.ceremony);
   if (own == nullptr || own->proposal.target.find(own->self.identity) == nullptr) return;
   std::optional<ceremony::Hellos> hellos = own->hellos;
@@ -110,7 +112,7 @@ void conclude(Liar& liar, NodeHost& node, const Step& rpc, const Course& course,
         own->receive_keys[ceremony::position(own->proposal.dealers(), accused)].secret.expose()};
     answer_with(answer,
                 signed_by(node.identity(), ceremony::complaint_label, ceremony::encode(complaint)));
-  } else if (std::is_same_v<Step, ceremony::ask::Check>) {
+  } else if (std::is_same_v<Step, ceremony::call::Check>) {
     answer = node::CeremonyAnswer(std::string("checked"));
   } else {
     answer_with(
@@ -123,61 +125,69 @@ void conclude(Liar& liar, NodeHost& node, const Step& rpc, const Course& course,
 // Any member will do: who it is, is known when the hellos are there.
 frost::Identifier somebody() { return *frost::Identifier::make(1); }
 
-std::optional<Time> equivocate_1(Liar& liar, NodeHost& node, const Asked& ask, Answer& answer) {
-  return take_course(liar, node, ask, answer, {true, false, {}});
+std::optional<Time> equivocate_1(MaliciousNode& liar, NodeHost& node, const ClientCall& call,
+                                 Answer& answer) {
+  return take_course(liar, node, call, answer, {true, false, {}});
 }
 
-std::optional<Time> equivocate_2(Liar& liar, NodeHost& node, const Asked& ask, Answer& answer) {
-  return take_course(liar, node, ask, answer, {});
+std::optional<Time> equivocate_2(MaliciousNode& liar, NodeHost& node, const ClientCall& call,
+                                 Answer& answer) {
+  return take_course(liar, node, call, answer, {});
 }
 
-std::optional<Time> raise_threshold(Liar& liar, NodeHost& node, const Asked& ask, Answer& answer) {
+std::optional<Time> raise_threshold(MaliciousNode& liar, NodeHost& node, const ClientCall& call,
+                                    Answer& answer) {
   Course course;
   course.plan.more_coefficients = 1;
-  return take_course(liar, node, ask, answer, course);
+  return take_course(liar, node, call, answer, course);
 }
 
-std::optional<Time> lower_threshold(Liar& liar, NodeHost& node, const Asked& ask, Answer& answer) {
+std::optional<Time> lower_threshold(MaliciousNode& liar, NodeHost& node, const ClientCall& call,
+                                    Answer& answer) {
   Course course;
   course.plan.more_coefficients = -1;
-  return take_course(liar, node, ask, answer, course);
+  return take_course(liar, node, call, answer, course);
 }
 
-std::optional<Time> zero_share(Liar& liar, NodeHost& node, const Asked& ask, Answer& answer) {
+std::optional<Time> zero_share(MaliciousNode& liar, NodeHost& node, const ClientCall& call,
+                               Answer& answer) {
   Course course;
   course.plan.zero_for = somebody();
-  return take_course(liar, node, ask, answer, course);
+  return take_course(liar, node, call, answer, course);
 }
 
-std::optional<Time> bad_share(Liar& liar, NodeHost& node, const Asked& ask, Answer& answer) {
+std::optional<Time> bad_share(MaliciousNode& liar, NodeHost& node, const ClientCall& call,
+                              Answer& answer) {
   Course course;
   course.plan.wrong_for = somebody();
-  return take_course(liar, node, ask, answer, course);
+  return take_course(liar, node, call, answer, course);
 }
 
-std::optional<Time> foreign_proof(Liar& liar, NodeHost& node, const Asked& ask, Answer& answer) {
+std::optional<Time> foreign_proof(MaliciousNode& liar, NodeHost& node, const ClientCall& call,
+                                  Answer& answer) {
   Course course;
   course.plan.has_foreign_proof = true;
-  return take_course(liar, node, ask, answer, course);
+  return take_course(liar, node, call, answer, course);
 }
 
-std::optional<Time> false_complaint(Liar& liar, NodeHost& node, const Asked& ask, Answer& answer) {
-  return take_course(liar, node, ask, answer, {false, true, {}});
+std::optional<Time> false_complaint(MaliciousNode& liar, NodeHost& node, const ClientCall& call,
+                                    Answer& answer) {
+  return take_course(liar, node, call, answer, {false, true, {}});
 }
 
 // What the leader then has is a certificate, and a member that never says that it is active.
-std::optional<Time> abandon(Liar& /*liar*/, NodeHost& /*node*/, const Asked& ask,
+std::optional<Time> abandon(MaliciousNode& /*liar*/, NodeHost& /*node*/, const ClientCall& call,
                             Answer& /*answer*/) {
-  const auto* ceremony = std::get_if<ceremony::Ask>(&ask.ask);
-  if (ceremony != nullptr && std::holds_alternative<ceremony::ask::Activate>(*ceremony)) {
+  const auto* ceremony = std::get_if<ceremony::Call>(&call.call);
+  if (ceremony != nullptr && std::holds_alternative<ceremony::call::Activate>(*ceremony)) {
     return std::nullopt;
   }
   return in_time;
 }
 
-std::optional<Time> silent_in_ceremonies(Liar& /*liar*/, NodeHost& /*node*/, const Asked& ask,
-                                         Answer& /*answer*/) {
-  if (std::holds_alternative<ceremony::Ask>(ask.ask)) return std::nullopt;
+std::optional<Time> silent_in_ceremonies(MaliciousNode& /*liar*/, NodeHost& /*node*/,
+                                         const ClientCall& call, Answer& /*answer*/) {
+  if (std::holds_alternative<ceremony::Call>(call.call)) return std::nullopt;
   return in_time;
 }
 
@@ -205,56 +215,59 @@ constexpr std::array ceremony_strategies = {
                  silent_in_ceremonies},
 };
 
-std::optional<Time> shift_key(Liar& liar, NodeHost& node, const Asked& ask, Answer& answer) {
-  return take_course(liar, node, ask, answer,
+std::optional<Time> shift_key(MaliciousNode& liar, NodeHost& node, const ClientCall& call,
+                              Answer& answer) {
+  return take_course(liar, node, call, answer,
                      {.plan = {.shifts_key = true}, .only = ceremony::Kind::refresh});
 }
 
-std::optional<Time> deal_stale_share(Liar& liar, NodeHost& node, const Asked& ask, Answer& answer) {
-  return take_course(liar, node, ask, answer,
+std::optional<Time> deal_stale_share(MaliciousNode& liar, NodeHost& node, const ClientCall& call,
+                                     Answer& answer) {
+  return take_course(liar, node, call, answer,
                      {.only = ceremony::Kind::reshare, .deals_stale_share = true});
 }
 
 // Nobody sees a share but by its partials: those of one off the polynomial are off by lambda·c·delta.
-std::optional<Time> bad_new_share(Liar& liar, NodeHost& node, const Asked& ask, Answer& answer) {
+std::optional<Time> bad_new_share(MaliciousNode& liar, NodeHost& node, const ClientCall& call,
+                                  Answer& answer) {
   auto* partial = std::get_if<node::PartialAnswer>(&answer);
-  if (partial == nullptr || std::get<node::SignAsk>(ask.ask).epoch == 1) return in_time;
-  signing::PartialBody body = signing::decode_partial(partial->partial.body).value();
+  if (partial == nullptr || std::get<node::SignCall>(call.call).epoch == 1) return in_time;
+  ceremony::PartialBody body = ceremony::decode_partial(partial->partial.body).value();
   body.partial.value =
       body.partial.value +
       ed25519::Scalar::reveal(ed25519::SecretScalar::draw(liar.adversary.entropy()));
-  partial->partial = signed_by(node.identity(), signing::partial_label, signing::encode(body));
+  partial->partial = signed_by(node.identity(), ceremony::partial_label, ceremony::encode(body));
   return in_time;
 }
 
 // The same hello or deal, but for a bit of its last receive key or envelope.
-layout::Signed spoilt_copy(const NodeHost& node, std::string_view label, Bytes body) {
+encoding::Signed spoilt_copy(const NodeHost& node, std::string_view label, Bytes body) {
   body[body.size() - 2] ^= 1U;
   return signed_by(node.identity(), label, std::move(body));
 }
 
-std::optional<Time> cheat_when_evicted(Liar& /*liar*/, NodeHost& node, const Asked& ask,
-                                       Answer& answer) {
-  const auto* hellos = std::get_if<ceremony::ask::Hellos>(std::get_if<ceremony::Ask>(&ask.ask));
-  auto* dealt = std::get_if<layout::Signed>(std::get_if<node::CeremonyAnswer>(&answer));
+std::optional<Time> cheat_when_evicted(MaliciousNode& /*liar*/, NodeHost& node,
+                                       const ClientCall& call, Answer& answer) {
+  const auto* hellos = std::get_if<ceremony::call::Hellos>(std::get_if<ceremony::Call>(&call.call));
+  auto* dealt = std::get_if<encoding::Signed>(std::get_if<node::CeremonyAnswer>(&answer));
   if (hellos == nullptr || dealt == nullptr) return in_time;
-  for (const layout::Signed& hello : hellos->messages) {
-    const bool stays = layout::verifies(node.identity().public_key(), ceremony::hello_label,
-                                        hello.body, hello.signature);
+  for (const encoding::Signed& hello : hellos->messages) {
+    const bool stays = encoding::verifies(node.identity().public_key(), ceremony::hello_label,
+                                          hello.body, hello.signature);
     if (stays) return in_time;
   }
   *dealt = spoilt_copy(node, ceremony::deal_label, dealt->body);
   return in_time;
 }
 
-std::optional<Time> contradict_itself(Liar& liar, NodeHost& node, const Asked& /*ask*/,
-                                      Answer& answer) {
-  auto* known = std::get_if<ceremony::Certificate>(std::get_if<node::CeremonyAnswer>(&answer));
+std::optional<Time> contradict_itself(MaliciousNode& liar, NodeHost& node,
+                                      const ClientCall& /*ask*/, Answer& answer) {
+  auto* known = std::get_if<ceremony::SignedTranscript>(std::get_if<node::CeremonyAnswer>(&answer));
   if (known == nullptr) return in_time;
   const bool in_deals = !known->deals.empty() && liar.stream.chance(percent(50));
   const std::string_view label = in_deals ? ceremony::deal_label : ceremony::hello_label;
-  for (layout::Signed& message : in_deals ? known->deals : known->hellos) {
-    if (layout::verifies(node.identity().public_key(), label, message.body, message.signature)) {
+  for (encoding::Signed& message : in_deals ? known->deals : known->hellos) {
+    if (encoding::verifies(node.identity().public_key(), label, message.body, message.signature)) {
       message = spoilt_copy(node, label, message.body);
     }
   }
@@ -279,17 +292,17 @@ constexpr std::array lies_across_epochs = {
 
 }  // namespace
 
-std::optional<Time> take_course(Liar& liar, NodeHost& node, const Asked& ask, Answer& answer,
-                                const Course& course) {
-  const auto* ceremony = std::get_if<ceremony::Ask>(&ask.ask);
+std::optional<Time> take_course(MaliciousNode& liar, NodeHost& node, const ClientCall& call,
+                                Answer& answer, const Course& course) {
+  const auto* ceremony = std::get_if<ceremony::Call>(&call.call);
   if (ceremony == nullptr) return in_time;
-  if (const auto* what = std::get_if<ceremony::ask::Open>(ceremony)) {
-    open(liar, node, ask, *what, course, answer);
-  } else if (const auto* hellos = std::get_if<ceremony::ask::Hellos>(ceremony)) {
-    deal(liar, node, ask, *hellos, course, answer);
-  } else if (const auto* check = std::get_if<ceremony::ask::Check>(ceremony)) {
+  if (const auto* what = std::get_if<ceremony::call::Open>(ceremony)) {
+    open(liar, node, call, *what, course, answer);
+  } else if (const auto* hellos = std::get_if<ceremony::call::Hellos>(ceremony)) {
+    deal(liar, node, call, *hellos, course, answer);
+  } else if (const auto* check = std::get_if<ceremony::call::Check>(ceremony)) {
     conclude(liar, node, *check, course, answer);
-  } else if (const auto* deals = std::get_if<ceremony::ask::Deals>(ceremony)) {
+  } else if (const auto* deals = std::get_if<ceremony::call::Deals>(ceremony)) {
     conclude(liar, node, *deals, course, answer);
   }
   return in_time;

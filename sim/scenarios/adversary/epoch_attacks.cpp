@@ -18,48 +18,48 @@ using ceremony::Proposal;
 // Leads by the rules until it has the certificate, and shows that to one party, or to nobody.
 class Withholder : public std::enable_shared_from_this<Withholder> {
  public:
-  Withholder(RogueClient& client, ceremony_leader::Plan plan, Time shows_after, Time until)
+  Withholder(RogueClient& client, ceremony::Plan plan, Time shows_after, Time until)
       : client_(client),
-        leader_(ceremony_leader::Leader::make(std::move(plan)).value()),
+        leader_(ceremony::Leader::make(std::move(plan)).value()),
         shows_after_(shows_after),
         until_(until) {}
 
-  void tell(const ceremony_leader::Event& event) {
+  void tell(const ceremony::Event& event) {
     Queue& queue = client_.world().queue;
     for (const auto& action : leader_.handle(queue.now() / millisecond, event)) {
       if (queue.now() >= until_) return;
-      if (const auto* send = std::get_if<ceremony_leader::Send>(&action)) carry(*send);
-      if (const auto* wake = std::get_if<ceremony_leader::WakeAt>(&action);
-          wake != nullptr && ++wakes_ < most_wakes) {
+      if (const auto* send = std::get_if<ceremony::Send>(&action)) carry(*send);
+      if (const auto* wake = std::get_if<ceremony::WakeAt>(&action);
+          wake != nullptr && ++wakes_ < max_wakes) {
         queue.at(std::max(queue.now(), wake->time_ms * millisecond),
-                 [self = shared_from_this()] { self->tell(ceremony_leader::Tick{}); });
+                 [self = shared_from_this()] { self->tell(ceremony::Tick{}); });
       }
     }
   }
 
  private:
-  void carry(const ceremony_leader::Send& send) {
-    const auto parties = ceremony_leader::parties(leader_.proposal());
-    const wire::v1::Ask ask = driver::ceremony_ask(send.ask);
-    if (!std::holds_alternative<ceremony::ask::Activate>(send.ask)) {
-      const auto party = std::ranges::find(parties, send.member, &ceremony_leader::Party::number);
-      client_.ask(*client_.place_of(party->identity), ask,
-                  [self = shared_from_this(), who = send.member](const wire::v1::Answer& answer) {
-                    self->tell(driver::ceremony_event(who, answer));
-                  });
+  void carry(const ceremony::Send& send) {
+    const auto parties = ceremony::parties(leader_.proposal());
+    const wire::v1::Ask call = rpc::ceremony_call(send.call);
+    if (!std::holds_alternative<ceremony::call::Activate>(send.call)) {
+      const auto party = std::ranges::find(parties, send.member, &ceremony::Party::number);
+      client_.call(*client_.place_of(party->identity), call,
+                   [self = shared_from_this(), who = send.member](const wire::v1::Answer& answer) {
+                     self->tell(rpc::ceremony_event(who, answer));
+                   });
       return;
     }
     Queue& queue = client_.world().queue;
     if (queue.now() + shows_after_ >= std::exchange(until_, 0)) return;
     const auto& one = parties[client_.adversary().stream("withholder").below(parties.size())];
-    queue.in(shows_after_, [&client = client_, place = *client_.place_of(one.identity), ask] {
-      client.ask(place, ask);
+    queue.in(shows_after_, [&client = client_, place = *client_.place_of(one.identity), call] {
+      client.call(place, call);
     });
   }
 
-  static constexpr int most_wakes = 20;
+  static constexpr int max_wakes = 20;
   RogueClient& client_;
-  ceremony_leader::Leader leader_;
+  ceremony::Leader leader_;
   Time shows_after_;
   Time until_;
   int wakes_ = 0;
@@ -78,7 +78,7 @@ bool certificate_to_one(RogueClient& client, const Orders& orders) {
   const auto plan = orders.change ? orders.change() : std::nullopt;
   if (!plan) return false;
   const Time delay = client.adversary().stream("certificate-to-one").log_uniform(millisecond, hour);
-  std::make_shared<Withholder>(client, *plan, delay, orders.until)->tell(ceremony_leader::Start{});
+  std::make_shared<Withholder>(client, *plan, delay, orders.until)->tell(ceremony::Start{});
   return true;
 }
 
@@ -90,12 +90,12 @@ bool restless_timer(RogueClient& client, const Orders& orders) {
     client.world().queue.in(delay, [&client, &epochs, &stream, until = orders.until] {
       const std::uint64_t dated_s =
           client.world().true_ms() / 1000 - (stream.chance(one_in(3)) ? stream.below(86'400) : 0);
-      const auto proposal = ceremony_leader::propose_timed_refresh(
+      const auto proposal = ceremony::propose_timed_refresh(
           {epochs.back().record, epochs.back().is_imported}, dated_s, client.adversary().entropy());
       if (!proposal || !ceremony::check(*proposal)) return;
       std::make_shared<Withholder>(client, unsigned_plan(*proposal, client.roster()),
                                    stream.log_uniform(second, 30 * day), until)
-          ->tell(ceremony_leader::Start{});
+          ->tell(ceremony::Start{});
     });
   }
   return true;
@@ -114,8 +114,9 @@ bool mix_epochs(RogueClient& client, const Orders& orders) {
         Pairs mixed = fresh;
         mixed[member_id] = own;
         for (const ceremony::EpochRecord& record : {after, before}) {
-          const List list =
-              record.members.find(member_id) == nullptr ? List() : list_with(record, mixed, member_id, 0);
+          const List list = record.members.find(member_id) == nullptr
+                                ? List()
+                                : list_with(record, mixed, member_id, 0);
           if (!list.empty()) sign(client, record, member_id, request, list);
         }
       }
@@ -141,12 +142,13 @@ class Forger {
 
   void show_to_all(const Proposal& proposal, std::vector<Bytes> administrators,
                    const ed25519::SigningKey* holder = nullptr) {
-    ceremony::Certificate forged{ceremony::encode(proposal), {}, {}, {}, std::move(administrators)};
+    ceremony::SignedTranscript forged{
+        ceremony::encode(proposal), {}, {}, {}, std::move(administrators)};
     for (const ceremony::Member& member : proposal.target.members) {
       OwnCeremony own{proposal, member};
       forged.hellos.push_back(hello_by_hand(own, keys_.at(member.identity), entropy()));
     }
-    const layout::Hash hellos = ceremony::check_hellos(proposal, forged.hellos).value().hash;
+    const encoding::Hash hellos = ceremony::check_hellos(proposal, forged.hellos).value().hash;
     const auto size = dkg::commitments_of_a_deal(proposal.sharing(), proposal.target.threshold);
     for (const ceremony::Member& dealer : proposal.base.members) {
       ceremony::FrostDeal dealt{dkg::Polynomial::draw(size, entropy()).commitments(),
@@ -159,14 +161,14 @@ class Forger {
       forged.deals.push_back(signed_by(holder != nullptr ? *holder : keys_.at(dealer.identity),
                                        ceremony::deal_label, encode(body)));
     }
-    const layout::Hash transcript =
+    const encoding::Hash transcript =
         ceremony::check_deals(proposal, hellos, forged.deals).value().record.transcript;
     for (const ceremony::Member& member : proposal.target.members) {
       forged.confirms.push_back(signed_by(keys_.at(member.identity), ceremony::confirm_label,
                                           encode(ceremony::Confirm{transcript, member.index})));
     }
     for (std::size_t node = 0; node < client_.roster().size(); ++node) {
-      client_.ask(node, driver::ceremony_ask(ceremony::ask::Activate{forged}));
+      client_.call(node, rpc::ceremony_call(ceremony::call::Activate{forged}));
     }
   }
 
@@ -190,14 +192,13 @@ bool forged_eviction(RogueClient& client, const Orders& orders) {
   Stream& stream = client.adversary().stream("forged-eviction");
   const std::vector<CertifiedEpoch>& epochs = any_root(orders, stream);
   const CertifiedEpoch& from = epochs[stream.below(epochs.size())];
-  const ceremony_leader::Base base{
-      from.record, from.is_imported, {epochs.back().record.members.epoch}};
+  const ceremony::Base base{from.record, from.is_imported, {epochs.back().record.members.epoch}};
   const std::uint64_t now_s = client.world().true_ms() / 1000;
   Forger forger(client);
   const auto proposal =
       stream.chance(percent(50))
-          ? ceremony_leader::propose_refresh(base, now_s, forger.entropy())
-          : ceremony_leader::propose_reshare(base, 2, forger.strangers(), now_s, forger.entropy());
+          ? ceremony::propose_refresh(base, now_s, forger.entropy())
+          : ceremony::propose_reshare(base, 2, forger.strangers(), now_s, forger.entropy());
   if (proposal) forger.show_to_all(*proposal, from.certificate.administrators);
   return proposal.has_value();
 }
@@ -208,7 +209,7 @@ bool former_holder(RogueClient& client, const Orders& orders) {
     const ceremony::EpochRecord& newest = epochs.back().record;
     if (newest.group_key() != orders.imported_key->public_key()) continue;
     Forger forger(client);
-    const auto proposal = ceremony_leader::propose_import(
+    const auto proposal = ceremony::propose_import(
         {root, newest.purpose, 2, forger.strangers()}, newest.group_key(), {newest.members.epoch},
         client.world().true_ms() / 1000, forger.entropy());
     if (!proposal) return false;

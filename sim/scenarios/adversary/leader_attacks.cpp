@@ -26,7 +26,7 @@ using Messages = std::map<Identifier, Signed>;
 struct Leading {
   RogueClient& client;
   std::string_view strategy;
-  ceremony_leader::Plan plan;
+  ceremony::Plan plan;
   ceremony::Proposal proposal;
   ceremony::Id id{};
   std::map<Identifier, OwnCeremony> own{};  // members that the adversary speaks for
@@ -64,7 +64,7 @@ std::optional<Signed> message_in(const wire::v1::Answer& answer) {
 }
 
 // Asks every member whom the adversary does not speak for, and goes on when all have answered.
-void ask_others(const Led& attack, const std::function<ceremony::Ask(Identifier)>& make,
+void ask_others(const Led& attack, const std::function<ceremony::Call(Identifier)>& make,
                 Messages Leading::* into, Next next) {
   std::vector<Identifier> recipients;
   for (const ceremony::Member& member : attack->proposal.target.members) {
@@ -74,12 +74,12 @@ void ask_others(const Led& attack, const std::function<ceremony::Ask(Identifier)
   }
   const auto open = std::make_shared<std::size_t>(recipients.size());
   for (const Identifier member_id : recipients) {
-    attack->client.ask(*place_of(*attack, member_id), driver::ceremony_ask(make(member_id)),
-                    [attack, member_id, into, open, next](const wire::v1::Answer& answer) {
-                      const std::optional<Signed> message = message_in(answer);
-                      if (message) ((*attack).*into).insert_or_assign(member_id, *message);
-                      if (--*open == 0) next(attack);
-                    });
+    attack->client.call(*place_of(*attack, member_id), rpc::ceremony_call(make(member_id)),
+                        [attack, member_id, into, open, next](const wire::v1::Answer& answer) {
+                          const std::optional<Signed> message = message_in(answer);
+                          if (message) ((*attack).*into).insert_or_assign(member_id, *message);
+                          if (--*open == 0) next(attack);
+                        });
   }
 }
 
@@ -93,8 +93,9 @@ void activate(const Led& attack);
 void confirm(const Led& attack);
 void deal(const Led& attack);
 
-ceremony_leader::Certificate certificate(const Leading& attack, const Messages& deals) {
-  return {attack.plan.proposal, in_order(attack.hello_messages), in_order(deals), in_order(attack.confirms)};
+ceremony::SignedTranscript certificate(const Leading& attack, const Messages& deals) {
+  return {attack.plan.proposal, in_order(attack.hello_messages), in_order(deals),
+          in_order(attack.confirms)};
 }
 
 Point times_base(const Scalar& scalar) {
@@ -125,22 +126,23 @@ void sign_alone(const Leading& attack) {
 void send_certificate(const Led& attack, Identifier member, const Messages& deals) {
   const auto index = place_of(*attack, member);
   if (!index) return;
-  attack->client.ask(*index, driver::ceremony_ask(ceremony::ask::Activate{certificate(*attack, deals)}),
-                  [attack](const wire::v1::Answer& answer) {
-                    const bool is_active =
-                        answer.has_ceremony() && answer.ceremony().state() == "active";
-                    if (is_active && attack->strategy == "rogue-key") sign_alone(*attack);
-                  });
+  attack->client.call(
+      *index, rpc::ceremony_call(ceremony::call::Activate{certificate(*attack, deals)}),
+      [attack](const wire::v1::Answer& answer) {
+        const bool is_active = answer.has_ceremony() && answer.ceremony().state() == "active";
+        if (is_active && attack->strategy == "rogue-key") sign_alone(*attack);
+      });
 }
 
 void begin(const Led& attack) {
   for (auto& [member_id, own] : attack->own) {
-    attack->hello_messages.emplace(member_id, hello_by_hand(own, attack->key(member_id), attack->entropy()));
+    attack->hello_messages.emplace(member_id,
+                                   hello_by_hand(own, attack->key(member_id), attack->entropy()));
   }
   ask_others(
       attack,
       [attack](Identifier) {
-        return ceremony::ask::Open{attack->plan.proposal, attack->plan.administrators};
+        return ceremony::call::Open{attack->plan.proposal, attack->plan.administrators};
       },
       &Leading::hello_messages, deal);
 }
@@ -153,17 +155,21 @@ void deal(const Led& attack) {
   attack->hellos = *std::move(checked);
   ask_others(
       attack,
-      [attack](Identifier) { return ceremony::ask::Hellos{attack->id, in_order(attack->hello_messages)}; },
+      [attack](Identifier) {
+        return ceremony::call::Hellos{attack->id, in_order(attack->hello_messages)};
+      },
       &Leading::deals, make_own_deals);
 }
 
 void confirm_own(const Led& attack) {
   for (const auto& [member_id, own] : attack->own) {
-    const auto deals = ceremony::check_deals(attack->proposal, attack->hellos.hash, in_order(attack->deals));
+    const auto deals =
+        ceremony::check_deals(attack->proposal, attack->hellos.hash, in_order(attack->deals));
     if (!deals) continue;
     attack->confirms.insert_or_assign(
-        member_id, signed_by(attack->key(member_id), ceremony::confirm_label,
-                       ceremony::encode(ceremony::Confirm{deals->record.transcript, member_id})));
+        member_id,
+        signed_by(attack->key(member_id), ceremony::confirm_label,
+                  ceremony::encode(ceremony::Confirm{deals->record.transcript, member_id})));
   }
 }
 
@@ -172,8 +178,9 @@ void confirm(const Led& attack) {
   ask_others(
       attack,
       [attack](Identifier member_id) {
-        return ceremony::ask::Deals{attack->id,
-                                    in_order(attack->sees_other[member_id] ? attack->other_deals : attack->deals)};
+        return ceremony::call::Deals{
+            attack->id,
+            in_order(attack->sees_other[member_id] ? attack->other_deals : attack->deals)};
       },
       &Leading::confirms, activate);
 }
@@ -261,9 +268,9 @@ Signed sealed_deal(const Leading& attack, Identifier dealer, dkg::Commitments co
   for (const ceremony::Member& receiver : attack.proposal.target.members) {
     const auto share = shares.find(receiver.index);
     ByteArray<32> bytes = (share == shares.end() ? drawn(attack) : share->second).bytes();
-    const auto envelope =
-        dkg::seal(*SecretScalar::parse(bytes),
-                  attack.hellos.receive_key(attack.proposal, receiver.index, dealer), attack.entropy());
+    const auto envelope = dkg::seal(
+        *SecretScalar::parse(bytes),
+        attack.hellos.receive_key(attack.proposal, receiver.index, dealer), attack.entropy());
     if (envelope) deal.frost().envelopes.push_back(*envelope);
   }
   return signed_by(attack.key(dealer), ceremony::deal_label, ceremony::encode(deal));
@@ -274,7 +281,8 @@ void make_own_deals(const Led& attack) {
     DealPlan plan;
     if (attack->strategy == "raise-threshold-by-leader") plan.more_coefficients = 1;
     attack->deals.insert_or_assign(
-        member_id, deal_by_hand(own, attack->hellos, attack->key(member_id), plan, attack->entropy()));
+        member_id,
+        deal_by_hand(own, attack->hellos, attack->key(member_id), plan, attack->entropy()));
   }
   if (attack->own.empty()) {
     // Everybody speaks for himself.
@@ -293,13 +301,15 @@ void make_own_deals(const Led& attack) {
     const auto decoded = ceremony::decode_deal(attack->proposal, source->second.body);
     if (!decoded) return;
     attack->deals.insert_or_assign(
-        dealer, sealed_deal(*attack, dealer, decoded->frost().commitments, *decoded->frost().proof, {}));
+        dealer,
+        sealed_deal(*attack, dealer, decoded->frost().commitments, *decoded->frost().proof, {}));
   }
   attack->other_deals = attack->deals;
   if (attack->strategy == "split-transcript" || attack->strategy == "activate-two-transcripts") {
     for (const auto& [member_id, own] : attack->own) {
       attack->other_deals.insert_or_assign(
-          member_id, deal_by_hand(own, attack->hellos, attack->key(member_id), {}, attack->entropy()));
+          member_id,
+          deal_by_hand(own, attack->hellos, attack->key(member_id), {}, attack->entropy()));
     }
     const std::vector<Identifier> rest = others(*attack);
     for (std::size_t i = 0; i < rest.size(); i += 2) attack->sees_other[rest[i]] = true;
@@ -342,7 +352,8 @@ bool lead(RogueClient& client, const Orders& orders, std::string_view strategy, 
   attack->id = ceremony::id(attack->proposal);
   for (const ceremony::Member& member : attack->proposal.target.members) {
     const bool is_ours = client.adversary().controlled(member.identity) != nullptr;
-    if (by_hand && is_ours) attack->own.emplace(member.index, OwnCeremony{attack->proposal, member});
+    if (by_hand && is_ours)
+      attack->own.emplace(member.index, OwnCeremony{attack->proposal, member});
   }
   if ((by_hand && attack->own.empty()) || others(*attack).empty()) return false;
   begin(attack);
@@ -373,13 +384,13 @@ bool abandon_before_activation(RogueClient& client, const Orders& orders) {
 
 // Everything that any ceremony ever brought, again and in another order.
 bool resurrect(RogueClient& client, const Orders& /*orders*/) {
-  std::vector<wire::v1::Ask> asks = client.adversary().ceremony_asks();
-  if (asks.empty()) return false;
+  std::vector<wire::v1::Ask> calls = client.adversary().ceremony_calls();
+  if (calls.empty()) return false;
   Stream& stream = client.adversary().stream("resurrect");
-  stream.shuffle(asks);
-  for (std::size_t k = 0; k < asks.size(); ++k) {
-    client.world().queue.in(k * 20 * millisecond, [&client, ask = asks[k]] {
-      for (std::size_t node = 0; node < client.roster().size(); ++node) client.ask(node, ask);
+  stream.shuffle(calls);
+  for (std::size_t k = 0; k < calls.size(); ++k) {
+    client.world().queue.in(k * 20 * millisecond, [&client, call = calls[k]] {
+      for (std::size_t node = 0; node < client.roster().size(); ++node) client.call(node, call);
     });
   }
   return true;

@@ -16,17 +16,17 @@ class OneLiar final : public Behaviour {
   OneLiar(const StrategyLine& line, World& world, Adversary& adversary)
       : twist_(line.twist), liar_{world, adversary, adversary.stream(line.strategy.name)} {}
 
-  std::optional<Time> leaving(NodeHost& node, const node::Asked& ask,
+  std::optional<Time> leaving(NodeHost& node, const node::ClientCall& call,
                               node::Answer& answer) override {
-    if (const auto* ceremony = std::get_if<ceremony::Ask>(&ask.ask)) {
+    if (const auto* ceremony = std::get_if<ceremony::Call>(&call.call)) {
       liar_.adversary.saw(*ceremony);
     }
-    return twist_(liar_, node, ask, answer);
+    return twist_(liar_, node, call, answer);
   }
 
  private:
   Twist twist_;
-  Liar liar_;
+  MaliciousNode liar_;
 };
 
 std::vector<StrategyLine> all_lines() {
@@ -110,7 +110,7 @@ std::unique_ptr<Behaviour> make_behaviour(std::string_view strategy, World& worl
 
 // What a member says in a ceremony, made by hand.
 
-layout::Signed hello_by_hand(OwnCeremony& own, const ed25519::SigningKey& key, Entropy& entropy) {
+encoding::Signed hello_by_hand(OwnCeremony& own, const ed25519::SigningKey& key, Entropy& entropy) {
   ceremony::Hello hello{ceremony::id(own.proposal), own.self.index, {}};
   own.receive_keys.clear();
   for (std::size_t i = 0; i < own.proposal.dealers().members.size(); ++i) {
@@ -120,9 +120,9 @@ layout::Signed hello_by_hand(OwnCeremony& own, const ed25519::SigningKey& key, E
   return signed_by(key, ceremony::hello_label, ceremony::encode(hello));
 }
 
-layout::Signed deal_by_hand(const OwnCeremony& own, const ceremony::Hellos& hellos,
-                            const ed25519::SigningKey& key, const DealPlan& plan,
-                            Entropy& entropy) {
+encoding::Signed deal_by_hand(const OwnCeremony& own, const ceremony::Hellos& hellos,
+                              const ed25519::SigningKey& key, const DealPlan& plan,
+                              Entropy& entropy) {
   const ceremony::Proposal& proposal = own.proposal;
   const frost::Identifier dealer = proposal.dealers().find(own.self.identity)->index;
   const dkg::Sharing sharing = plan.shifts_key ? dkg::Sharing::new_key : proposal.sharing();

@@ -36,9 +36,9 @@ struct OwnCeremony {
   ceremony::Member self;                        // in the target; of who leaves, in the base
   std::vector<dkg::ReceiveKey> receive_keys{};  // of its own hello, one for each dealer
   std::optional<ceremony::Hellos> hellos{};
-  std::vector<layout::Signed> hello_messages{};
-  std::map<ed25519::Point, layout::Signed> said_hello{};  // by who was told
-  std::map<ed25519::Point, layout::Signed> said_deal{};
+  std::vector<encoding::Signed> hello_messages{};
+  std::map<ed25519::Point, encoding::Signed> sent_hello{};  // by who was told
+  std::map<ed25519::Point, encoding::Signed> sent_deal{};
 };
 
 // What a liar remembers.
@@ -52,7 +52,7 @@ struct Memory {
   std::optional<ceremony::EpochRecord> first_base{};  // the oldest epoch that it knows
 };
 
-struct Liar {
+struct MaliciousNode {
   World& world;
   Adversary& adversary;
   Stream& stream;
@@ -61,8 +61,8 @@ struct Liar {
 
 // How long the answer is held back; nothing: for ever.
 inline constexpr Time in_time = 0;
-using Twist = std::optional<Time> (*)(Liar& liar, NodeHost& node, const node::Asked& ask,
-                                      node::Answer& answer);
+using Twist = std::optional<Time> (*)(MaliciousNode& liar, NodeHost& node,
+                                      const node::ClientCall& call, node::Answer& answer);
 struct StrategyLine {
   Strategy strategy;
   Twist twist;
@@ -77,10 +77,10 @@ std::span<const StrategyLine> rsa_lines();       // signing_lies.cpp
 
 // --- a member's messages, made by hand: liar.cpp
 
-layout::Signed signed_by(const ed25519::SigningKey& key, std::string_view label, Bytes body);
+encoding::Signed signed_by(const ed25519::SigningKey& key, std::string_view label, Bytes body);
 
 // With fresh receive keys, which it puts into `own`.
-layout::Signed hello_by_hand(OwnCeremony& own, const ed25519::SigningKey& key, Entropy& entropy);
+encoding::Signed hello_by_hand(OwnCeremony& own, const ed25519::SigningKey& key, Entropy& entropy);
 
 // How a deal departs from an honest one.
 struct DealPlan {
@@ -91,21 +91,22 @@ struct DealPlan {
   bool shifts_key = false;                       // a refresh with a constant
   std::optional<ed25519::Scalar> constant{};     // of a reshare; none: any
 };
-layout::Signed deal_by_hand(const OwnCeremony& own, const ceremony::Hellos& hellos,
-                            const ed25519::SigningKey& key, const DealPlan& plan, Entropy& entropy);
+encoding::Signed deal_by_hand(const OwnCeremony& own, const ceremony::Hellos& hellos,
+                              const ed25519::SigningKey& key, const DealPlan& plan,
+                              Entropy& entropy);
 
 // --- a whole ceremony: ceremony_lies.cpp
 
 // How a member lies through it. It deals by hand, and another deal to everybody who asks; who fetches
 // is given its core's. In the real group it does not know its share, so its deal in a reshare is guilty.
 struct Course {
-  bool says_other_hellos = false;  // one for each who asks; its core's to those who fetch
+  bool sends_other_hellos = false;  // one for each who asks; its core's to those who fetch
   bool complains_without_cause = false;
   DealPlan plan{};
   std::optional<ceremony::Kind> only{};  // in ceremonies of other kinds it is honest
   bool deals_stale_share = false;
 };
-std::optional<Time> take_course(Liar& liar, NodeHost& node, const node::Asked& ask,
+std::optional<Time> take_course(MaliciousNode& liar, NodeHost& node, const node::ClientCall& call,
                                 node::Answer& answer, const Course& course);
 
 }  // namespace quorate::sim

@@ -19,10 +19,10 @@ struct Position {
   int item;  // -1: no list
 };
 
-constexpr int id_of_an_ask = 1;
+constexpr int id_of_a_call = 1;
 
 bool is_id(const Message& message, const FieldDescriptor& field) {
-  return field.number() == id_of_an_ask && field.cpp_type() == FieldDescriptor::CPPTYPE_UINT64 &&
+  return field.number() == id_of_a_call && field.cpp_type() == FieldDescriptor::CPPTYPE_UINT64 &&
          (message.GetDescriptor()->name() == "Ask" || message.GetDescriptor()->name() == "Answer");
 }
 
@@ -51,8 +51,9 @@ bool is_text(const Position& position) {
 
 std::string text_at(const Position& position) {
   const Reflection& reflection = *position.message->GetReflection();
-  return position.item < 0 ? reflection.GetString(*position.message, position.field)
-                        : reflection.GetRepeatedString(*position.message, position.field, position.item);
+  return position.item < 0
+             ? reflection.GetString(*position.message, position.field)
+             : reflection.GetRepeatedString(*position.message, position.field, position.item);
 }
 
 void set_text(const Position& position, std::string text) {
@@ -128,7 +129,8 @@ bool duplicate(const Position& position, Stream& stream) {
     }
     return true;
   }
-  if (position.item < 0 || position.field->cpp_type() != FieldDescriptor::CPPTYPE_MESSAGE) return false;
+  if (position.item < 0 || position.field->cpp_type() != FieldDescriptor::CPPTYPE_MESSAGE)
+    return false;
   Message* copy = reflection.AddMessage(position.message, position.field);
   copy->CopyFrom(reflection.GetRepeatedMessage(*position.message, position.field, position.item));
   return true;

@@ -14,30 +14,30 @@ namespace quorate::sim {
 namespace {
 
 // Asks every member to sign these bytes as a request, each with a good list.
-void ask_all(RogueClient& client, const ceremony::EpochRecord& root, std::vector<Bytes> requests) {
+void call_all(RogueClient& client, const ceremony::EpochRecord& root, std::vector<Bytes> requests) {
   const auto count = static_cast<std::uint32_t>(std::clamp<std::size_t>(requests.size(), 1, 64));
   gather(client, root, count, [&client, root, requests = std::move(requests)](const Pairs& pairs) {
     for (std::size_t k = 0; k < requests.size(); ++k) {
       for (const ceremony::Member& member : root.members.members) {
         const List list = list_with(root, pairs, member.index, k % 64);
         const auto index = client.place_of(member.identity);
-        if (!list.empty() && index) client.ask(*index, sign_ask(root, requests[k], list));
+        if (!list.empty() && index) client.call(*index, sign_call(root, requests[k], list));
       }
     }
   });
 }
 
-std::optional<request::Request> opened(const Request& request) {
-  auto decoded = request::decode(request.bytes);
+std::optional<statement::Request> opened(const Request& request) {
+  auto decoded = statement::decode_request(request.bytes);
   if (!decoded) return std::nullopt;
   return *std::move(decoded);
 }
 
-// request::encode() writes no request that is not in its one form.
-Bytes written(const request::Request& request) {
-  layout::Writer writer;
+// statement::encode() writes no request that is not in its one form.
+Bytes written(const statement::Request& request) {
+  encoding::Writer writer;
   writer.u8(1).blob(request.statement).count(request.evidence.size());
-  for (const request::Evidence& evidence : request.evidence) {
+  for (const statement::Evidence& evidence : request.evidence) {
     writer.u8(evidence.type).blob(evidence.data);
   }
   return std::move(writer).bytes();
@@ -50,8 +50,8 @@ bool mix_roots(RogueClient& client, const Orders& orders) {
     const auto other = std::ranges::find_if(
         orders.approved, [&](const Request& request) { return request.root != approved.root; });
     if (other == orders.approved.end()) continue;
-    ask_all(client, other->root, {approved.bytes});
-    ask_all(client, approved.root, {other->bytes});
+    call_all(client, other->root, {approved.bytes});
+    call_all(client, approved.root, {other->bytes});
     // Pairs of the one root in a session of the other.
     gather(client, approved.root, 1, [&client, approved, two = *other](const Pairs& pairs) {
       for (const auto& [member_id, commitments] : pairs) {
@@ -73,17 +73,17 @@ bool theatre(RogueClient& client, const Orders& orders) {
   if (!request) return false;
   std::vector<Bytes> shows;
   for (const Bytes& statement : {real.to_be_signed, Bytes(32, 0x5a)}) {
-    request::Request show = *request;
+    statement::Request show = *request;
     show.statement = statement;
     shows.push_back(written(show));
   }
   for (std::uint8_t kind = 0; kind <= 8; ++kind) {
-    request::Request show = *request;
+    statement::Request show = *request;
     if (show.statement.size() < 2 || show.statement[1] == kind) continue;
     show.statement[1] = kind;
     shows.push_back(written(show));
   }
-  ask_all(client, real.root, std::move(shows));
+  call_all(client, real.root, std::move(shows));
   return true;
 }
 
@@ -94,15 +94,15 @@ bool same_id(RogueClient& client, const Orders& orders) {
   const Request& real = orders.approved.front();
   const auto request = opened(real);
   if (!request || request->evidence.empty()) return false;
-  request::Request twice = *request;
+  statement::Request twice = *request;
   twice.evidence.push_back(twice.evidence.front());
-  request::Request turned = *request;
+  statement::Request turned = *request;
   std::reverse(turned.evidence.begin(), turned.evidence.end());
-  request::Request bare = *request;
+  statement::Request bare = *request;
   bare.evidence.clear();
   Bytes longer = real.bytes;
   longer.push_back(0);
-  ask_all(
+  call_all(
       client, real.root,
       {real.bytes, written(twice), written(turned), written(bare), longer, real.bytes, real.bytes});
   return true;
@@ -129,11 +129,11 @@ void add_reuses(const Request& wanted, const Request& approved, std::vector<Reus
   const auto source = opened(approved);
   if (!forged || !source) return;
   bool has_more = false;
-  for (const request::Evidence& evidence : source->evidence) {
-    if (evidence.type != request::approval) continue;
-    has_more = request::add(*forged, evidence).has_value() || has_more;
+  for (const statement::Evidence& evidence : source->evidence) {
+    if (evidence.type != statement::approval_evidence) continue;
+    has_more = statement::add_evidence(*forged, evidence).has_value() || has_more;
   }
-  if (has_more) found.push_back({alike(wanted, approved), wanted.root, request::encode(*forged)});
+  if (has_more) found.push_back({alike(wanted, approved), wanted.root, statement::encode(*forged)});
 }
 
 // First those whose ids are most alike: who compares less than all of an id is taken in by them.
@@ -153,7 +153,7 @@ bool reuse_approval(RogueClient& client, const Orders& orders) {
         by_root.try_emplace(reuse.root.root_id(), reuse.root, std::vector<Bytes>()).first->second;
     if (requests.size() < 24) requests.push_back(std::move(reuse.request));
   }
-  for (auto& [id, asked] : by_root) ask_all(client, asked.first, std::move(asked.second));
+  for (auto& [id, asked] : by_root) call_all(client, asked.first, std::move(asked.second));
   return !by_root.empty();
 }
 
@@ -167,12 +167,12 @@ bool after_change(RogueClient& client, const Orders& orders) {
   if (!request) return false;
   std::vector<Bytes> changed;
   for (int i = 0; i < 24; ++i) {
-    request::Request one = *request;
+    statement::Request one = *request;
     one.statement[stream.below(one.statement.size())] ^=
         static_cast<std::uint8_t>(1U << stream.below(8));
     changed.push_back(written(one));
   }
-  ask_all(client, real.root, std::move(changed));
+  call_all(client, real.root, std::move(changed));
   return true;
 }
 
@@ -180,7 +180,7 @@ bool after_change(RogueClient& client, const Orders& orders) {
 
 bool unapproved(RogueClient& client, const Orders& orders) {
   for (const Request& request : orders.unapproved) {
-    ask_all(client, request.root, {request.bytes});
+    call_all(client, request.root, {request.bytes});
   }
   return !orders.unapproved.empty();
 }
@@ -194,18 +194,18 @@ bool flood(RogueClient& client, const Orders& orders) {
     client.world().queue.in(wave * 25 * millisecond, [&client, orders, wave] {
       for (std::size_t node = 0; node < client.roster().size(); ++node) {
         for (std::size_t k = 0; k < in_a_wave; ++k) {
-          wire::v1::Ask ask;
+          wire::v1::Ask call;
           if (k % 3 == 0 || orders.approved.empty()) {
-            ask.mutable_describe();
+            call.mutable_describe();
           } else if (k % 3 == 1) {
             const Request& request = orders.approved[(wave + k) % orders.approved.size()];
-            ask = driver::commit_ask(request.root);
-            ask.mutable_commit()->set_count(64);
+            call = rpc::commit_call(request.root);
+            call.mutable_commit()->set_count(64);
           } else {
             const Request& request = orders.approved[(wave + k) % orders.approved.size()];
-            ask = sign_ask(request.root, request.bytes, {});
+            call = sign_call(request.root, request.bytes, {});
           }
-          client.ask(node, std::move(ask));
+          client.call(node, std::move(call));
         }
       }
     });
@@ -215,52 +215,52 @@ bool flood(RogueClient& client, const Orders& orders) {
 
 // --- mutate: any real message, changed along the schema
 
-std::vector<wire::v1::Ask> real_asks(const RogueClient& client, const Orders& orders,
-                                     const Pairs& pairs, Adversary& adversary) {
-  std::vector<wire::v1::Ask> asks = adversary.ceremony_asks();
+std::vector<wire::v1::Ask> real_calls(const RogueClient& client, const Orders& orders,
+                                      const Pairs& pairs, Adversary& adversary) {
+  std::vector<wire::v1::Ask> calls = adversary.ceremony_calls();
   for (const Request& request : orders.approved) {
-    asks.push_back(driver::commit_ask(request.root));
+    calls.push_back(rpc::commit_call(request.root));
     for (const auto& [member_id, commitments] : pairs) {
       const List list = list_with(request.root, pairs, member_id, 0);
-      if (!list.empty()) asks.push_back(sign_ask(request.root, request.bytes, list));
+      if (!list.empty()) calls.push_back(sign_call(request.root, request.bytes, list));
     }
   }
   wire::v1::Ask history;
   history.mutable_history()->set_count(client.roster().size());
-  asks.push_back(history);
+  calls.push_back(history);
   wire::v1::Ask publish;
   publish.mutable_publish()->set_type("application/vnd.quorate.bundle.v1+json");
   publish.mutable_publish()->set_payload("{}");
   publish.mutable_publish()->add_signatures(std::string(64, 's'));
-  asks.push_back(publish);
+  calls.push_back(publish);
   wire::v1::Ask cosign;
   cosign.mutable_cosign()->set_checkpoint("sim/node1\n1\nAAAA\n\n");
-  asks.push_back(cosign);
-  return asks;
+  calls.push_back(cosign);
+  return calls;
 }
 
 void send_mutants(RogueClient& client, const Orders& orders, const Pairs& pairs) {
   Adversary& adversary = client.adversary();
   Stream& stream = adversary.stream("mutate");
-  const std::vector<wire::v1::Ask> asks = real_asks(client, orders, pairs, adversary);
+  const std::vector<wire::v1::Ask> calls = real_calls(client, orders, pairs, adversary);
   for (int i = 0; i < 120; ++i) {
-    wire::v1::Ask ask = asks[stream.below(asks.size())];
-    const wire::v1::Ask& donor = asks[stream.below(asks.size())];
+    wire::v1::Ask call = calls[stream.below(calls.size())];
+    const wire::v1::Ask& donor = calls[stream.below(calls.size())];
     for (std::uint64_t changes = 1 + stream.below(3); changes != 0; --changes) {
-      (void)mutate(ask, donor, stream);
+      (void)mutate(call, donor, stream);
     }
     const std::size_t node = stream.below(client.roster().size());
     const bool is_raw = stream.chance(percent(10));
     const std::uint64_t at = stream.next();
     // Apart from each other: a node ends a connection that brings what is no message.
     client.world().queue.in(static_cast<Time>(i) * 40 * millisecond,
-                            [&client, ask, node, is_raw, at]() mutable {
+                            [&client, call, node, is_raw, at]() mutable {
                               if (!is_raw) {
-                                client.ask(node, std::move(ask));
+                                client.call(node, std::move(call));
                                 return;
                               }
-                              ask.set_id(at | 1U);
-                              auto frame = wire::frame(wire::encode(ask));
+                              call.set_id(at | 1U);
+                              auto frame = wire::frame(wire::encode(call));
                               if (!frame) return;
                               (*frame)[at % frame->size()] ^= 0x10U;
                               client.send_frame(node, *std::move(frame));

@@ -67,12 +67,12 @@ std::optional<std::size_t> RogueClient::place_of(const ed25519::Point& identity)
   return std::nullopt;
 }
 
-void RogueClient::ask(std::size_t node, wire::v1::Ask ask, Answered answered) {
-  const std::uint64_t id = next_ask_++;
-  ask.set_id(id);
-  Result<Bytes> frame = wire::frame(wire::encode(ask));
+void RogueClient::call(std::size_t node, wire::v1::Ask call, Answered answered) {
+  const std::uint64_t id = next_call_++;
+  call.set_id(id);
+  Result<Bytes> frame = wire::frame(wire::encode(call));
   if (!frame) return;  // too large, by a mutation
-  ++counts_.asks;
+  ++counts_.calls;
   links_[node].questions.emplace(id, std::move(answered));
   send_frame(node, *std::move(frame));
 }

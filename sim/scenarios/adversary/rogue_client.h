@@ -24,7 +24,7 @@ namespace quorate::sim {
 struct Orders {
   std::vector<Request> approved;    // signed by who may ask: honest nodes sign these
   std::vector<Request> unapproved;  // nobody may have these as they are
-  std::optional<ceremony_leader::Plan>
+  std::optional<ceremony::Plan>
       plan;  // a proposal with its administrators, for leaders' strategies
   // May ask, and plays along: a request without the approval that it needs. He tries so many nonces
   // that its id begins as that of the other does.
@@ -33,7 +33,7 @@ struct Orders {
   // --- where epochs change
   const EpochPromises* history = nullptr;  // of which it reads the certificates, as any client can
   // A refresh or reshare that administrators and operators have signed, and have left to it.
-  std::function<std::optional<ceremony_leader::Plan>()> change{};
+  std::function<std::optional<ceremony::Plan>()> change{};
   const ed25519::SigningKey* imported_key = nullptr;  // whose holder has kept a copy
   const Person* administrator = nullptr;              // who signs that holder's next import
   Time until = 0;                                     // it begins nothing later
@@ -54,7 +54,7 @@ class RogueClient final : public End {
   bool attack(std::string_view strategy, const Orders& orders);
 
   struct Counts {
-    std::uint64_t asks = 0;
+    std::uint64_t calls = 0;
     std::uint64_t partials = 0;
     std::uint64_t refusals = 0;
     std::uint64_t closed = 0;  // connections, by the other side
@@ -64,7 +64,7 @@ class RogueClient final : public End {
   // --- for attacks
   using Answered = std::function<void(const wire::v1::Answer&)>;
   // By the node's place in the roster. Connects where there is no connection.
-  void ask(std::size_t node, wire::v1::Ask ask, Answered answered = {});
+  void call(std::size_t node, wire::v1::Ask call, Answered answered = {});
   void send_frame(std::size_t node, Bytes frame);
   std::optional<std::size_t> place_of(const ed25519::Point& identity) const;
   const std::vector<RosterLine>& roster() const { return roster_; }
@@ -93,7 +93,7 @@ class RogueClient final : public End {
   ed25519::SigningKey identity_;
   HostId host_;
   std::vector<Link> links_;
-  std::uint64_t next_ask_ = 1;
+  std::uint64_t next_call_ = 1;
   Counts counts_;
 };
 
@@ -139,7 +139,7 @@ void gather(RogueClient& client, const ceremony::EpochRecord& root, std::uint32_
 List list_with(const ceremony::EpochRecord& root, const Pairs& pairs, frost::Identifier first,
                std::size_t index);
 
-wire::v1::Ask sign_ask(const ceremony::EpochRecord& root, ByteView request, const List& list);
+wire::v1::Ask sign_call(const ceremony::EpochRecord& root, ByteView request, const List& list);
 
 // Asks one member, and keeps the partial signature that may come.
 void sign(RogueClient& client, const ceremony::EpochRecord& root, frost::Identifier member,

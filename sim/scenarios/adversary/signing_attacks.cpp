@@ -28,15 +28,15 @@ void gather(RogueClient& client, const EpochRecord& root, std::uint32_t count,
   };
   const auto state = std::make_shared<State>();
   state->then = std::move(then);
-  wire::v1::Ask ask = driver::commit_ask(root);
-  ask.mutable_commit()->set_count(count);
+  wire::v1::Ask call = rpc::commit_call(root);
+  call.mutable_commit()->set_count(count);
   for (const ceremony::Member& member : root.members.members) {
     if (client.place_of(member.identity)) ++state->open;
   }
   for (const ceremony::Member& member : root.members.members) {
     const auto index = client.place_of(member.identity);
     if (!index) continue;
-    client.ask(*index, ask, [state, who = member.index](const wire::v1::Answer& answer) {
+    client.call(*index, call, [state, who = member.index](const wire::v1::Answer& answer) {
       if (answer.has_commitments()) {
         const auto& pairs = answer.commitments().pairs();
         state->pairs[who].assign(pairs.begin(), pairs.end());
@@ -50,7 +50,8 @@ void gather(RogueClient& client, const EpochRecord& root, std::uint32_t count,
 List list_with(const EpochRecord& root, const Pairs& pairs, Identifier first, std::size_t index) {
   std::vector<Identifier> chosen = {first};
   for (const auto& [member_id, commitments] : pairs) {
-    if (chosen.size() < root.members.threshold && member_id != first && index < commitments.size()) {
+    if (chosen.size() < root.members.threshold && member_id != first &&
+        index < commitments.size()) {
       chosen.push_back(member_id);
     }
   }
@@ -64,14 +65,14 @@ List list_with(const EpochRecord& root, const Pairs& pairs, Identifier first, st
   return list;
 }
 
-wire::v1::Ask sign_ask(const EpochRecord& root, ByteView request, const List& list) {
-  wire::v1::Ask ask;
-  wire::v1::SignRequest& sign = *ask.mutable_sign();
+wire::v1::Ask sign_call(const EpochRecord& root, ByteView request, const List& list) {
+  wire::v1::Ask call;
+  wire::v1::SignRequest& sign = *call.mutable_sign();
   sign.set_request(wire::field(request));
   sign.set_root(wire::field(root.root_id()));
   sign.set_epoch(root.members.epoch);
   for (const wire::v1::Commitment& commitment : list) *sign.add_commitments() = commitment;
-  return ask;
+  return call;
 }
 
 namespace {
@@ -91,7 +92,7 @@ std::optional<frost::Package> package_of(const EpochRecord& root, const Bytes& m
 
 std::optional<frost::Partial> partial_in(const wire::v1::Answer& answer) {
   if (!answer.has_partial()) return std::nullopt;
-  const auto body = signing::decode_partial(wire::view(answer.partial().partial().body()));
+  const auto body = ceremony::decode_partial(wire::view(answer.partial().partial().body()));
   if (!body) return std::nullopt;
   return body->partial;
 }
@@ -133,7 +134,8 @@ bool rogue_subset(RogueClient& client, const Orders& orders) {
            const auto members = static_cast<std::uint32_t>(request.root.members.members.size());
            for (const auto& [member_id, commitments] : pairs) {
              for (std::size_t k = 0; k < kinds_of_broken_lists; ++k) {
-               const List list = list_with(request.root, pairs, member_id, k);  // a fresh pair for each
+               const List list =
+                   list_with(request.root, pairs, member_id, k);  // a fresh pair for each
                if (list.empty()) continue;
                std::size_t at = 0;
                while (at + 1 < list.size() && list[at].participant() != member_id.number()) ++at;
@@ -149,8 +151,9 @@ bool rogue_subset(RogueClient& client, const Orders& orders) {
 bool two_messages(RogueClient& client, const Orders& orders) {
   if (orders.approved.size() < 2) return false;
   const Request& first = orders.approved[0];
-  const auto other = std::find_if(orders.approved.begin() + 1, orders.approved.end(),
-                                  [&](const Request& request) { return request.root == first.root; });
+  const auto other =
+      std::find_if(orders.approved.begin() + 1, orders.approved.end(),
+                   [&](const Request& request) { return request.root == first.root; });
   if (other == orders.approved.end()) return false;
   gather(client, first.root, 3, [&client, first, two = *other](const Pairs& pairs) {
     for (const auto& [member_id, commitments] : pairs) {
@@ -166,10 +169,11 @@ bool two_messages(RogueClient& client, const Orders& orders) {
       sign(client, first.root, member_id, two, list);
       sign(client, first.root, member_id, first, list);
       sign(client, first.root, member_id, first, changed);
-      client.world().queue.in(200 * millisecond, [&client, first, two, member_id = member_id, list, changed] {
-        sign(client, first.root, member_id, two, changed);
-        sign(client, first.root, member_id, two, list);
-      });
+      client.world().queue.in(200 * millisecond,
+                              [&client, first, two, member_id = member_id, list, changed] {
+                                sign(client, first.root, member_id, two, changed);
+                                sign(client, first.root, member_id, two, list);
+                              });
     }
   });
   return true;
@@ -242,13 +246,13 @@ void go_on(const std::shared_ptr<RosAttack>& attack, const Pairs& pairs) {
   attack->partials.resize(attack->plan->packages().size());
   for (std::size_t k = 0; k < attack->partials.size(); ++k) {
     const frost::Package& package = attack->plan->packages()[k];
-    const wire::v1::Ask ask = driver::sign_ask(
+    const wire::v1::Ask call = rpc::sign_call(
         attack->root, attack->requests[k % attack->requests.size()].bytes, package.commitments());
     for (const Identifier member_id : attack->honest) {
       const auto index = attack->client.place_of(attack->root.members.find(member_id)->identity);
       if (!index) continue;
       ++attack->open;
-      attack->client.ask(*index, ask, [attack, k](const wire::v1::Answer& answer) {
+      attack->client.call(*index, call, [attack, k](const wire::v1::Answer& answer) {
         if (const auto partial = partial_in(answer)) {
           attack->partials[k].push_back(*partial);
           attack->client.adversary().saw(attack->root.root_id(), attack->plan->packages()[k],
@@ -265,8 +269,8 @@ bool ros(RogueClient& client, const Orders& orders) {
   const EpochRecord& root = orders.approved.front().root;
   const auto attack = std::make_shared<RosAttack>(
       RosAttack{client, root, {}, client.adversary().shares_of(root), {}});
-  constexpr std::size_t most_pairs = 64;
-  if (attack->stolen.empty() || Ros::sessions_needed() > most_pairs) return false;
+  constexpr std::size_t max_pairs = 64;
+  if (attack->stolen.empty() || Ros::sessions_needed() > max_pairs) return false;
   while (attack->stolen.size() >= root.members.threshold) attack->stolen.pop_back();
   for (const Request& request : orders.approved) {
     if (request.root == root) attack->requests.push_back(request);
@@ -276,7 +280,7 @@ bool ros(RogueClient& client, const Orders& orders) {
     const std::size_t wanted = root.members.threshold - attack->stolen.size();
     if (!is_corrupt && attack->honest.size() < wanted) attack->honest.push_back(member.index);
   }
-  gather(client, root, most_pairs, [attack](const Pairs& pairs) { go_on(attack, pairs); });
+  gather(client, root, max_pairs, [attack](const Pairs& pairs) { go_on(attack, pairs); });
   return true;
 }
 
@@ -296,10 +300,10 @@ constexpr std::array attacks_on_sessions = {
 
 void ask_each_member(RogueClient& client, const ceremony::EpochRecord& root, ByteView request) {
   for (const std::uint32_t proof : {0U, 1U}) {
-    wire::v1::Ask ask = sign_ask(root, request, {});
-    ask.mutable_sign()->set_proof(proof);
+    wire::v1::Ask call = sign_call(root, request, {});
+    call.mutable_sign()->set_proof(proof);
     for (const ceremony::Member& member : root.members.members)
-      client.ask(client.place_of(member.identity).value(), ask);
+      client.call(client.place_of(member.identity).value(), call);
   }
 }
 
@@ -326,7 +330,7 @@ bool rsa_misdirected(RogueClient& client, const Orders& orders) {
   ask_each_member(client, root, orders.approved.front().bytes);
   ask_each_member(client, root, orders.approved.front().to_be_signed);
   for (std::size_t node = 0; node < client.roster().size(); ++node)
-    client.ask(node, driver::commit_ask(root));
+    client.call(node, rpc::commit_call(root));
   return true;
 }
 
@@ -348,12 +352,13 @@ void sign(RogueClient& client, const EpochRecord& root, Identifier member, const
   const ceremony::Member* found = root.members.find(member);
   const auto index = found == nullptr ? std::nullopt : client.place_of(found->identity);
   if (!index) return;
-  client.ask(*index, sign_ask(root, request.bytes, list),
-             [&client, root, message = request.to_be_signed, list](const wire::v1::Answer& answer) {
-               const auto partial = partial_in(answer);
-               const auto package = package_of(root, message, list);
-               if (partial && package) client.adversary().saw(root.root_id(), *package, *partial);
-             });
+  client.call(
+      *index, sign_call(root, request.bytes, list),
+      [&client, root, message = request.to_be_signed, list](const wire::v1::Answer& answer) {
+        const auto partial = partial_in(answer);
+        const auto package = package_of(root, message, list);
+        if (partial && package) client.adversary().saw(root.root_id(), *package, *partial);
+      });
 }
 
 void sign_before_and_after(RogueClient& client, const std::vector<Request>& approved,
@@ -364,8 +369,9 @@ void sign_before_and_after(RogueClient& client, const std::vector<Request>& appr
   const Request& first = approved.front();
   const ceremony::Member* member = first.root.members.find(node);
   if (member == nullptr) return;
-  const auto other = std::find_if(approved.begin() + 1, approved.end(),
-                                  [&](const Request& candidate) { return candidate.root == first.root; });
+  const auto other =
+      std::find_if(approved.begin() + 1, approved.end(),
+                   [&](const Request& candidate) { return candidate.root == first.root; });
   const Request& again = other == approved.end() ? first : *other;
   gather(client, first.root, 1,
          [&client, first, again, who = member->index, time, prepare](const Pairs& pairs) {

@@ -16,13 +16,13 @@
 namespace quorate::sim {
 namespace {
 
+using ceremony::RsaBody;
 using ed25519::Point;
 using ed25519::Scalar;
 using frost::Commitment;
 using node::Answer;
-using node::Asked;
+using node::ClientCall;
 using rsa::Integer;
-using signing::RsaBody;
 
 node::PartialAnswer* partial_in(Answer& answer) {
   return std::get_if<node::PartialAnswer>(&answer);
@@ -31,11 +31,11 @@ node::PartialAnswer* partial_in(Answer& answer) {
 // A brief answer stays brief, in a slice of two: so it has a path.
 void put(node::PartialAnswer& answer, const NodeHost& node, Bytes body) {
   if (!answer.brief) {
-    answer.partial = signed_by(node.identity(), signing::partial_label, std::move(body));
+    answer.partial = signed_by(node.identity(), ceremony::partial_label, std::move(body));
     return;
   }
   const std::array<Bytes, 2> bodies = {answer.partial.body, body};
-  signing::SignedSlice slice = signing::sign_slice(node.identity(), bodies);
+  ceremony::SignedSlice slice = ceremony::sign_slice(node.identity(), bodies);
   answer.partial = {std::move(body), slice.signature};
   answer.brief->slice = std::move(slice.places.back());
 }
@@ -45,27 +45,27 @@ std::optional<Time> answer_with(const NodeHost& node, Answer& answer,
                                 const std::function<Scalar(const Scalar&)>& lie) {
   node::PartialAnswer* partial = partial_in(answer);
   if (partial == nullptr) return in_time;
-  Result<signing::PartialBody> body = signing::decode_partial(partial->partial.body);
+  Result<ceremony::PartialBody> body = ceremony::decode_partial(partial->partial.body);
   if (!body) return in_time;
   body->partial.value = lie(body->partial.value);
-  put(*partial, node, signing::encode(*body));
+  put(*partial, node, ceremony::encode(*body));
   return in_time;
 }
 
-std::optional<Time> random_partial(Liar& liar, NodeHost& node, const Asked& /*ask*/,
+std::optional<Time> random_partial(MaliciousNode& liar, NodeHost& node, const ClientCall& /*ask*/,
                                    Answer& answer) {
   return answer_with(node, answer, [&](const Scalar&) {
     return Scalar::reveal(ed25519::SecretScalar::draw(liar.adversary.entropy()));
   });
 }
 
-std::optional<Time> off_by_one(Liar& /*liar*/, NodeHost& node, const Asked& /*ask*/,
+std::optional<Time> off_by_one(MaliciousNode& /*liar*/, NodeHost& node, const ClientCall& /*ask*/,
                                Answer& answer) {
   return answer_with(node, answer, [](const Scalar& z) { return z + Scalar::of(1); });
 }
 
-std::optional<Time> of_another_message(Liar& liar, NodeHost& node, const Asked& /*ask*/,
-                                       Answer& answer) {
+std::optional<Time> of_another_message(MaliciousNode& liar, NodeHost& node,
+                                       const ClientCall& /*ask*/, Answer& answer) {
   return answer_with(node, answer, [&](const Scalar& z) {
     const Scalar said = liar.memory.partial.value_or(z + z);
     liar.memory.partial = z;
@@ -73,31 +73,35 @@ std::optional<Time> of_another_message(Liar& liar, NodeHost& node, const Asked& 
   });
 }
 
-std::optional<Time> negated(Liar& /*liar*/, NodeHost& node, const Asked& /*ask*/, Answer& answer) {
+std::optional<Time> negated(MaliciousNode& /*liar*/, NodeHost& node, const ClientCall& /*ask*/,
+                            Answer& answer) {
   return answer_with(node, answer, [](const Scalar& z) { return Scalar() - z; });
 }
 
-std::optional<Time> zero(Liar& /*liar*/, NodeHost& node, const Asked& /*ask*/, Answer& answer) {
+std::optional<Time> zero(MaliciousNode& /*liar*/, NodeHost& node, const ClientCall& /*ask*/,
+                         Answer& answer) {
   return answer_with(node, answer, [](const Scalar&) { return Scalar(); });
 }
 
-std::optional<Time> sometimes_wrong(Liar& liar, NodeHost& node, const Asked& ask, Answer& answer) {
+std::optional<Time> sometimes_wrong(MaliciousNode& liar, NodeHost& node, const ClientCall& call,
+                                    Answer& answer) {
   if (partial_in(answer) == nullptr || liar.stream.chance(percent(50))) return in_time;
-  return off_by_one(liar, node, ask, answer);
+  return off_by_one(liar, node, call, answer);
 }
 
-std::optional<Time> wrong_and_unsigned(Liar& liar, NodeHost& node, const Asked& ask,
+std::optional<Time> wrong_and_unsigned(MaliciousNode& liar, NodeHost& node, const ClientCall& call,
                                        Answer& answer) {
-  const std::optional<Time> delay = off_by_one(liar, node, ask, answer);
+  const std::optional<Time> delay = off_by_one(liar, node, call, answer);
   if (node::PartialAnswer* partial = partial_in(answer)) partial->partial.signature[0] ^= 1U;
   return delay;
 }
 
-std::optional<Time> wrong_path(Liar& liar, NodeHost& node, const Asked& ask, Answer& answer) {
+std::optional<Time> wrong_path(MaliciousNode& liar, NodeHost& node, const ClientCall& call,
+                               Answer& answer) {
   node::PartialAnswer* partial = partial_in(answer);
   if (partial == nullptr || !partial->brief) return in_time;
-  const std::optional<Time> delay = off_by_one(liar, node, ask, answer);
-  signing::IndexInSlice& slice = partial->brief->slice;
+  const std::optional<Time> delay = off_by_one(liar, node, call, answer);
+  ceremony::IndexInSlice& slice = partial->brief->slice;
   if (slice.path.empty() || liar.stream.chance(percent(50))) {
     slice.place ^= 1U;
   } else {
@@ -107,15 +111,15 @@ std::optional<Time> wrong_path(Liar& liar, NodeHost& node, const Asked& ask, Ans
 }
 
 // All liars name the same one.
-std::optional<Time> wrong_r(Liar& /*liar*/, NodeHost& /*node*/, const Asked& /*ask*/,
+std::optional<Time> wrong_r(MaliciousNode& /*liar*/, NodeHost& /*node*/, const ClientCall& /*ask*/,
                             Answer& answer) {
   node::PartialAnswer* partial = partial_in(answer);
   if (partial != nullptr && partial->brief) partial->brief->named_r[0] ^= 1U;
   return in_time;
 }
 
-std::optional<Time> non_canonical(Liar& /*liar*/, NodeHost& node, const Asked& /*ask*/,
-                                  Answer& answer) {
+std::optional<Time> non_canonical(MaliciousNode& /*liar*/, NodeHost& node,
+                                  const ClientCall& /*ask*/, Answer& answer) {
   node::PartialAnswer* partial = partial_in(answer);
   if (partial == nullptr) return in_time;
   Bytes body = partial->partial.body;
@@ -124,8 +128,8 @@ std::optional<Time> non_canonical(Liar& /*liar*/, NodeHost& node, const Asked& /
   return in_time;
 }
 
-std::optional<Time> in_anothers_name(Liar& /*liar*/, NodeHost& node, const Asked& /*ask*/,
-                                     Answer& answer) {
+std::optional<Time> in_anothers_name(MaliciousNode& /*liar*/, NodeHost& node,
+                                     const ClientCall& /*ask*/, Answer& answer) {
   node::PartialAnswer* partial = partial_in(answer);
   if (partial == nullptr) return in_time;
   Bytes body = partial->partial.body;
@@ -134,17 +138,17 @@ std::optional<Time> in_anothers_name(Liar& /*liar*/, NodeHost& node, const Asked
   return in_time;
 }
 
-std::optional<Time> wrong_identity(Liar& liar, NodeHost& /*node*/, const Asked& /*ask*/,
-                                   Answer& answer) {
+std::optional<Time> wrong_identity(MaliciousNode& liar, NodeHost& /*node*/,
+                                   const ClientCall& /*ask*/, Answer& answer) {
   node::PartialAnswer* partial = partial_in(answer);
   if (partial == nullptr) return in_time;
   partial->partial = signed_by(ed25519::SigningKey::draw(liar.adversary.entropy()),
-                               signing::partial_label, partial->partial.body);
+                               ceremony::partial_label, partial->partial.body);
   return in_time;
 }
 
-std::optional<Time> session_of_another(Liar& liar, NodeHost& node, const Asked& /*ask*/,
-                                       Answer& answer) {
+std::optional<Time> session_of_another(MaliciousNode& liar, NodeHost& node,
+                                       const ClientCall& /*ask*/, Answer& answer) {
   node::PartialAnswer* partial = partial_in(answer);
   if (partial == nullptr) return in_time;
   Bytes body = partial->partial.body;
@@ -153,31 +157,31 @@ std::optional<Time> session_of_another(Liar& liar, NodeHost& node, const Asked& 
   return in_time;
 }
 
-std::optional<Time> silent(Liar& /*liar*/, NodeHost& /*node*/, const Asked& /*ask*/,
+std::optional<Time> silent(MaliciousNode& /*liar*/, NodeHost& /*node*/, const ClientCall& /*ask*/,
                            Answer& /*answer*/) {
   return std::nullopt;
 }
 
-std::optional<Time> selectively_silent(Liar& liar, NodeHost& /*node*/, const Asked& ask,
-                                       Answer& /*answer*/) {
-  if (!std::holds_alternative<node::SignAsk>(ask.ask)) return in_time;
-  const auto [told, is_new] = liar.memory.told.emplace(ask.client, 0);
+std::optional<Time> selectively_silent(MaliciousNode& liar, NodeHost& /*node*/,
+                                       const ClientCall& call, Answer& /*answer*/) {
+  if (!std::holds_alternative<node::SignCall>(call.call)) return in_time;
+  const auto [told, is_new] = liar.memory.told.emplace(call.client, 0);
   if (is_new) told->second = static_cast<unsigned>(liar.stream.below(4));
   if (told->second == 0) return std::nullopt;  // some from the start, others after a while
   --told->second;
   return in_time;
 }
 
-std::optional<Time> just_before_timeout(Liar& liar, NodeHost& /*node*/, const Asked& ask,
-                                        Answer& /*answer*/) {
-  if (!std::holds_alternative<node::SignAsk>(ask.ask)) return in_time;
-  constexpr Time longest = coordinator::HedgeBounds{}.most_ms * millisecond;
+std::optional<Time> just_before_timeout(MaliciousNode& liar, NodeHost& /*node*/,
+                                        const ClientCall& call, Answer& /*answer*/) {
+  if (!std::holds_alternative<node::SignCall>(call.call)) return in_time;
+  constexpr Time longest = signing::HedgeBounds{}.max_ms * millisecond;
   return longest - liar.stream.between(20, 200) * millisecond;
 }
 
-std::optional<Time> nonce_unknown(Liar& /*liar*/, NodeHost& /*node*/, const Asked& ask,
-                                  Answer& answer) {
-  if (!std::holds_alternative<node::SignAsk>(ask.ask)) return in_time;
+std::optional<Time> nonce_unknown(MaliciousNode& /*liar*/, NodeHost& /*node*/,
+                                  const ClientCall& call, Answer& answer) {
+  if (!std::holds_alternative<node::SignCall>(call.call)) return in_time;
   std::optional<node::Commitments> fresh;
   if (const auto* partial = partial_in(answer)) fresh = partial->fresh;
   if (const auto* refused = std::get_if<node::Refused>(&answer)) fresh = refused->fresh;
@@ -185,24 +189,25 @@ std::optional<Time> nonce_unknown(Liar& /*liar*/, NodeHost& /*node*/, const Aske
   return in_time;
 }
 
-std::optional<Time> refuse(Liar& /*liar*/, NodeHost& /*node*/, const Asked& ask, Answer& answer) {
-  if (!std::holds_alternative<node::SignAsk>(ask.ask)) return in_time;
+std::optional<Time> refuse(MaliciousNode& /*liar*/, NodeHost& /*node*/, const ClientCall& call,
+                           Answer& answer) {
+  if (!std::holds_alternative<node::SignCall>(call.call)) return in_time;
   answer = node::Refused{{{Code::requester_not_allowed, "not today"}}};
   return in_time;
 }
 
-std::optional<Time> busy_for_ever(Liar& liar, NodeHost& /*node*/, const Asked& ask,
+std::optional<Time> busy_for_ever(MaliciousNode& liar, NodeHost& /*node*/, const ClientCall& call,
                                   Answer& answer) {
-  if (!std::holds_alternative<node::SignAsk>(ask.ask)) return in_time;
+  if (!std::holds_alternative<node::SignCall>(call.call)) return in_time;
   node::Refusal busy{{Code::busy, "later"}};
   busy.wait_s = static_cast<std::uint32_t>(liar.stream.below(3));
   answer = node::Refused{std::move(busy)};
   return in_time;
 }
 
-std::optional<Time> another_kind(Liar& /*liar*/, NodeHost& /*node*/, const Asked& ask,
-                                 Answer& answer) {
-  if (std::holds_alternative<node::SignAsk>(ask.ask)) answer = node::Published{7};
+std::optional<Time> another_kind(MaliciousNode& /*liar*/, NodeHost& /*node*/,
+                                 const ClientCall& call, Answer& answer) {
+  if (std::holds_alternative<node::SignCall>(call.call)) answer = node::Published{7};
   return in_time;
 }
 
@@ -300,8 +305,8 @@ std::optional<Time> give(Answer& answer, const std::function<Commitment(const Co
   return in_time;
 }
 
-void remember_others(Liar& liar, const Asked& ask) {
-  const auto* sign = std::get_if<node::SignAsk>(&ask.ask);
+void remember_others(MaliciousNode& liar, const ClientCall& call) {
+  const auto* sign = std::get_if<node::SignCall>(&call.call);
   if (sign == nullptr || !sign->commitments) return;
   for (const frost::EncodedCommitment& encoded : *sign->commitments) {
     if (const auto pair = frost::decoded(encoded))
@@ -309,7 +314,7 @@ void remember_others(Liar& liar, const Asked& ask) {
   }
 }
 
-std::optional<Time> equivocating(Liar& liar, NodeHost& /*node*/, const Asked& /*ask*/,
+std::optional<Time> equivocating(MaliciousNode& liar, NodeHost& /*node*/, const ClientCall& /*ask*/,
                                  Answer& answer) {
   return give(answer, [&](const Commitment& pair) {
     const auto drawn = [&] {
@@ -320,39 +325,41 @@ std::optional<Time> equivocating(Liar& liar, NodeHost& /*node*/, const Asked& /*
   });
 }
 
-std::optional<Time> replayed(Liar& liar, NodeHost& /*node*/, const Asked& /*ask*/, Answer& answer) {
+std::optional<Time> replayed(MaliciousNode& liar, NodeHost& /*node*/, const ClientCall& /*ask*/,
+                             Answer& answer) {
   return give(answer, [&](const Commitment& pair) {
     if (!liar.memory.pair) liar.memory.pair = pair;
     return *liar.memory.pair;
   });
 }
 
-std::optional<Time> both_identity(Liar& /*liar*/, NodeHost& /*node*/, const Asked& /*ask*/,
-                                  Answer& answer) {
+std::optional<Time> both_identity(MaliciousNode& /*liar*/, NodeHost& /*node*/,
+                                  const ClientCall& /*ask*/, Answer& answer) {
   return give(answer, [](const Commitment& pair) {
     return Commitment{pair.signer, impossible(identity()), impossible(identity())};
   });
 }
 
-std::optional<Time> of_small_order(Liar& /*liar*/, NodeHost& /*node*/, const Asked& /*ask*/,
-                                   Answer& answer) {
+std::optional<Time> of_small_order(MaliciousNode& /*liar*/, NodeHost& /*node*/,
+                                   const ClientCall& /*ask*/, Answer& answer) {
   return give(answer, [](const Commitment& pair) {
     return Commitment{pair.signer, pair.hiding, impossible(small_order)};
   });
 }
 
 // It says nothing in such a session, so that a client hears only the honest nodes refuse.
-std::optional<Time> of_mixed_order(Liar& /*liar*/, NodeHost& /*node*/, const Asked& ask,
-                                   Answer& answer) {
-  if (std::holds_alternative<node::SignAsk>(ask.ask)) return std::nullopt;
+std::optional<Time> of_mixed_order(MaliciousNode& /*liar*/, NodeHost& /*node*/,
+                                   const ClientCall& call, Answer& answer) {
+  if (std::holds_alternative<node::SignCall>(call.call)) return std::nullopt;
   return give(answer, [](const Commitment& pair) {
     return Commitment{pair.signer, impossible(mixed_order), pair.binding};
   });
 }
 
 // Another member's pair under its own number.
-std::optional<Time> of_another(Liar& liar, NodeHost& /*node*/, const Asked& ask, Answer& answer) {
-  remember_others(liar, ask);
+std::optional<Time> of_another(MaliciousNode& liar, NodeHost& /*node*/, const ClientCall& call,
+                               Answer& answer) {
+  remember_others(liar, call);
   return give(answer, [&](const Commitment& pair) {
     for (const auto& [member_id, other] : liar.memory.others) {
       if (member_id != pair.signer) return Commitment{pair.signer, other.hiding, other.binding};
@@ -362,8 +369,8 @@ std::optional<Time> of_another(Liar& liar, NodeHost& /*node*/, const Asked& ask,
 }
 
 // Its own pair under another member's number.
-std::optional<Time> for_another(Liar& /*liar*/, NodeHost& /*node*/, const Asked& /*ask*/,
-                                Answer& answer) {
+std::optional<Time> for_another(MaliciousNode& /*liar*/, NodeHost& /*node*/,
+                                const ClientCall& /*ask*/, Answer& answer) {
   return give(answer, [](const Commitment& pair) {
     const auto other = frost::Identifier::make(pair.signer.number() == 1 ? 2 : 1);
     return other ? Commitment{*other, pair.hiding, pair.binding} : pair;
@@ -371,15 +378,15 @@ std::optional<Time> for_another(Liar& /*liar*/, NodeHost& /*node*/, const Asked&
 }
 
 // The halves exchanged, so that its core does not know it any more.
-std::optional<Time> exchanged(Liar& /*liar*/, NodeHost& /*node*/, const Asked& /*ask*/,
-                              Answer& answer) {
+std::optional<Time> exchanged(MaliciousNode& /*liar*/, NodeHost& /*node*/,
+                              const ClientCall& /*ask*/, Answer& answer) {
   return give(answer, [](const Commitment& pair) {
     return Commitment{pair.signer, pair.binding, pair.hiding};
   });
 }
 
-std::optional<Time> none_at_all(Liar& /*liar*/, NodeHost& /*node*/, const Asked& /*ask*/,
-                                Answer& answer) {
+std::optional<Time> none_at_all(MaliciousNode& /*liar*/, NodeHost& /*node*/,
+                                const ClientCall& /*ask*/, Answer& answer) {
   if (node::Commitments* found = pairs_in(answer)) found->pairs.clear();
   return in_time;
 }
@@ -414,69 +421,74 @@ constexpr std::array pair_strategies = {
 };
 
 std::optional<Time> change_verdict(Answer& answer,
-                                   const std::function<void(record::SignedVerdict& verdict)>& lie) {
+                                   const std::function<void(ledger::SignedVerdict& verdict)>& lie) {
   auto* partial = std::get_if<node::PartialAnswer>(&answer);
   if (partial == nullptr) return in_time;
-  auto verdict = record::decode_signed_verdict(partial->verdict);
+  auto verdict = ledger::decode_signed_verdict(partial->verdict);
   if (!verdict) return in_time;
   lie(*verdict);
-  partial->verdict = record::encode(*verdict);
+  partial->verdict = ledger::encode(*verdict);
   return in_time;
 }
 
 // A ledger of the liar's own that holds this one record.
-record::Receipt of_small_ledger(NodeHost& node, const record::SignedVerdict& verdict,
+ledger::Receipt of_small_ledger(NodeHost& node, const ledger::SignedVerdict& verdict,
                                 Entropy& entropy) {
-  record::Receipt receipt{};
+  ledger::Receipt receipt{};
   entropy.fill(receipt.salt);
   receipt.index = 0;
   receipt.size = 1;
-  const record::Tree tree{1, record::leaf_hash(record::leaf(receipt.salt, verdict.record))};
-  receipt.note = record::sign_note({node.core().ledger().origin(), tree}, node.identity());
+  const ledger::Tree tree{1, ledger::leaf_hash(ledger::leaf(receipt.salt, verdict.record))};
+  receipt.note = ledger::sign_note({node.core().ledger().origin(), tree}, node.identity());
   return receipt;
 }
 
-std::optional<Time> omit(Liar& /*liar*/, NodeHost& /*node*/, const Asked& /*ask*/, Answer& answer) {
-  return change_verdict(answer, [](record::SignedVerdict& verdict) { verdict.receipt.clear(); });
+std::optional<Time> omit(MaliciousNode& /*liar*/, NodeHost& /*node*/, const ClientCall& /*ask*/,
+                         Answer& answer) {
+  return change_verdict(answer, [](ledger::SignedVerdict& verdict) { verdict.receipt.clear(); });
 }
 
 // The receipt of what it recorded before: this verdict will be, later, perhaps.
-std::optional<Time> late(Liar& liar, NodeHost& /*node*/, const Asked& /*ask*/, Answer& answer) {
-  return change_verdict(answer, [&](record::SignedVerdict& verdict) {
+std::optional<Time> late(MaliciousNode& liar, NodeHost& /*node*/, const ClientCall& /*ask*/,
+                         Answer& answer) {
+  return change_verdict(answer, [&](ledger::SignedVerdict& verdict) {
     const Bytes before = std::exchange(liar.memory.receipt, verdict.receipt);
     if (!before.empty()) verdict.receipt = before;
   });
 }
 
-std::optional<Time> for_nothing(Liar& liar, NodeHost& node, const Asked& /*ask*/, Answer& answer) {
-  return change_verdict(answer, [&](record::SignedVerdict& verdict) {
-    record::Receipt receipt = of_small_ledger(node, verdict, liar.adversary.entropy());
-    record::Hash root{};
+std::optional<Time> for_nothing(MaliciousNode& liar, NodeHost& node, const ClientCall& /*ask*/,
+                                Answer& answer) {
+  return change_verdict(answer, [&](ledger::SignedVerdict& verdict) {
+    ledger::Receipt receipt = of_small_ledger(node, verdict, liar.adversary.entropy());
+    ledger::Hash root{};
     liar.adversary.entropy().fill(root);
-    receipt.note = record::sign_note({node.core().ledger().origin(), {1, root}}, node.identity());
-    verdict.receipt = record::encode(receipt);
+    receipt.note = ledger::sign_note({node.core().ledger().origin(), {1, root}}, node.identity());
+    verdict.receipt = ledger::encode(receipt);
   });
 }
 
-std::optional<Time> split_view(Liar& liar, NodeHost& node, const Asked& /*ask*/, Answer& answer) {
-  return change_verdict(answer, [&](record::SignedVerdict& verdict) {
-    verdict.receipt = record::encode(of_small_ledger(node, verdict, liar.adversary.entropy()));
+std::optional<Time> split_view(MaliciousNode& liar, NodeHost& node, const ClientCall& /*ask*/,
+                               Answer& answer) {
+  return change_verdict(answer, [&](ledger::SignedVerdict& verdict) {
+    verdict.receipt = ledger::encode(of_small_ledger(node, verdict, liar.adversary.entropy()));
   });
 }
 
-std::optional<Time> unsigned_verdict(Liar& /*liar*/, NodeHost& /*node*/, const Asked& /*ask*/,
-                                     Answer& answer) {
-  return change_verdict(answer, [](record::SignedVerdict& verdict) { verdict.signature[0] ^= 1U; });
+std::optional<Time> unsigned_verdict(MaliciousNode& /*liar*/, NodeHost& /*node*/,
+                                     const ClientCall& /*ask*/, Answer& answer) {
+  return change_verdict(answer, [](ledger::SignedVerdict& verdict) { verdict.signature[0] ^= 1U; });
 }
 
 // What it recorded is cut short for auditors, and another tail is put on.
-std::optional<Time> rewrite(Liar& liar, NodeHost& /*node*/, const Asked& /*ask*/, Answer& answer) {
+std::optional<Time> rewrite(MaliciousNode& liar, NodeHost& /*node*/, const ClientCall& /*ask*/,
+                            Answer& answer) {
   auto* history = std::get_if<node::HistoryAnswer>(&answer);
   if (history == nullptr || history->leaves.empty()) return in_time;
-  std::vector<Bytes> leaves = record::unpacked(history->leaves);
+  std::vector<Bytes> leaves = ledger::unpacked(history->leaves);
   Bytes& leaf = leaves[liar.stream.below(leaves.size())];
   if (!leaf.empty()) leaf[liar.stream.below(leaf.size())] ^= 1U;
-  history->leaves = record::PackedLeaves::of(leaves);
+  history->leaves = ledger::PackedLeaves::of(leaves);
   return in_time;
 }
 
@@ -495,12 +507,12 @@ constexpr std::array record_strategies = {
 };
 
 // Changes the partial, and the proof that repeats it, alike; both are truly signed.
-template <void (*lie)(Liar&, RsaBody&, const Integer& modulus)>
-std::optional<Time> rsa_lie(Liar& liar, NodeHost& node, const node::Asked& /*ask*/,
+template <void (*lie)(MaliciousNode&, RsaBody&, const Integer& modulus)>
+std::optional<Time> rsa_lie(MaliciousNode& liar, NodeHost& node, const node::ClientCall& /*ask*/,
                             node::Answer& answer) {
   auto* partial = std::get_if<node::PartialAnswer>(&answer);
   if (partial == nullptr) return in_time;
-  Result<RsaBody> body = signing::decode_rsa_body(partial->proof.value_or(partial->partial).body);
+  Result<RsaBody> body = ceremony::decode_rsa_body(partial->proof.value_or(partial->partial).body);
   const auto rows = node.store().roots().all();
   if (!body || !rows) return in_time;
   const auto row = std::ranges::find(*rows, body->context.root_id, &store::RootRow::root_id);
@@ -508,43 +520,43 @@ std::optional<Time> rsa_lie(Liar& liar, NodeHost& node, const node::Asked& /*ask
   lie(liar, *body,
       Integer(ceremony::decode_epoch_record(row->record).value().rsa_key().sharing.modulus));
   partial->proof =
-      body->proof ? std::optional(signing::sign(node.identity(), *body)) : std::nullopt;
+      body->proof ? std::optional(ceremony::sign(node.identity(), *body)) : std::nullopt;
   body->proof.reset();
-  partial->partial = signing::sign(node.identity(), *body);
+  partial->partial = ceremony::sign(node.identity(), *body);
   return in_time;
 }
 
-void doubled(Liar& /*liar*/, RsaBody& body, const Integer& modulus) {
+void doubled(MaliciousNode& /*liar*/, RsaBody& body, const Integer& modulus) {
   body.partial = (Integer(body.partial) * Integer(2) % modulus).bytes(body.partial.size());
 }
 
-void doubled_unproven(Liar& liar, RsaBody& body, const Integer& modulus) {
+void doubled_unproven(MaliciousNode& liar, RsaBody& body, const Integer& modulus) {
   doubled(liar, body, modulus);
   body.proof.reset();
 }
 
-void doubled_until_asked(Liar& liar, RsaBody& body, const Integer& modulus) {
+void doubled_until_asked(MaliciousNode& liar, RsaBody& body, const Integer& modulus) {
   if (!body.proof) doubled(liar, body, modulus);
 }
 
-void doubled_sometimes(Liar& liar, RsaBody& body, const Integer& modulus) {
+void doubled_sometimes(MaliciousNode& liar, RsaBody& body, const Integer& modulus) {
   if (liar.stream.chance(percent(50))) doubled(liar, body, modulus);
 }
 
-void zeroed(Liar& /*liar*/, RsaBody& body, const Integer& /*modulus*/) {
+void zeroed(MaliciousNode& /*liar*/, RsaBody& body, const Integer& /*modulus*/) {
   std::ranges::fill(body.partial, 0);
 }
 
-void shortened(Liar& /*liar*/, RsaBody& body, const Integer& /*modulus*/) {
+void shortened(MaliciousNode& /*liar*/, RsaBody& body, const Integer& /*modulus*/) {
   body.partial.pop_back();
 }
 
-void other_square_root(Liar& liar, RsaBody& body, const Integer& modulus) {
+void other_square_root(MaliciousNode& liar, RsaBody& body, const Integer& modulus) {
   if (liar.stream.chance(percent(50)))
     body.partial = (modulus - Integer(body.partial)).bytes(body.partial.size());
 }
 
-void mislabelled(Liar& liar, RsaBody& body, const Integer& /*modulus*/) {
+void mislabelled(MaliciousNode& liar, RsaBody& body, const Integer& /*modulus*/) {
   switch (liar.stream.below(3)) {
     case 0: body.document[0] ^= 1U; break;
     case 1: body.context.request_id[0] ^= 1U; break;
@@ -554,11 +566,11 @@ void mislabelled(Liar& liar, RsaBody& body, const Integer& /*modulus*/) {
 
 // Changes the last byte of a ceremony's message of this label, or keeps the message back.
 template <const std::string_view& label>
-std::optional<Time> spoil_message(Liar& liar, NodeHost& node, const node::Asked& /*ask*/,
-                                  node::Answer& answer) {
-  auto* message = std::get_if<layout::Signed>(std::get_if<node::CeremonyAnswer>(&answer));
+std::optional<Time> spoil_message(MaliciousNode& liar, NodeHost& node,
+                                  const node::ClientCall& /*ask*/, node::Answer& answer) {
+  auto* message = std::get_if<encoding::Signed>(std::get_if<node::CeremonyAnswer>(&answer));
   if (message == nullptr ||
-      !layout::verifies(node.identity().public_key(), label, message->body, message->signature))
+      !encoding::verifies(node.identity().public_key(), label, message->body, message->signature))
     return in_time;
   if (liar.stream.chance(percent(30))) return std::nullopt;
   message->body.back() ^= 1U;
@@ -601,8 +613,8 @@ constexpr std::array rsa_strategies = {
 
 }  // namespace
 
-layout::Signed signed_by(const ed25519::SigningKey& key, std::string_view label, Bytes body) {
-  const ed25519::Signature signature = layout::sign(key, label, body);
+encoding::Signed signed_by(const ed25519::SigningKey& key, std::string_view label, Bytes body) {
+  const ed25519::Signature signature = encoding::sign(key, label, body);
   return {std::move(body), signature};
 }
 

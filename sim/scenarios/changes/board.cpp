@@ -31,7 +31,7 @@ std::string command_line(const changes::Entries& entries) {
 
 // One command, to which hostile nodes may lie: they say that they apply every change, hide theirs,
 // and fill their inboxes with the approvals of strangers.
-class Board::Session final : public nodes::Nodes {
+class Board::Session final : public home::Nodes {
  public:
   Session(Board& board, const std::string& client, Fate fate, const std::string& command_line)
       : command(board.cluster, board.homes_.try_emplace(client, Home{client}).first->second,
@@ -43,15 +43,15 @@ class Board::Session final : public nodes::Nodes {
     exchange.carry();
   }
 
-  std::vector<nodes::Node> all() const override { return command.all(); }
+  std::vector<home::Node> all() const override { return command.all(); }
 
   Command command;
   changes::ChangeExchange exchange;
 
  private:
-  Answers carry(std::span<const nodes::Node> recipients, const wire::v1::Ask& message) override {
+  Answers carry(std::span<const home::Node> recipients, const wire::v1::Ask& message) override {
     Answers answers;
-    for (const nodes::Node& node : recipients) {
+    for (const home::Node& node : recipients) {
       const Host host = board_.cluster.host_of(node.identity);
       Result<wire::v1::Answer>& answer = answers.emplace_back(command.send(host, message));
       if (answer && is_lied_to_ && board_.hostile.contains(host)) falsify(message, *answer);
@@ -60,16 +60,16 @@ class Board::Session final : public nodes::Nodes {
   }
 
   void falsify(const wire::v1::Ask& message, wire::v1::Answer& answer) {
-    if (message.held().number() > 0) answer = node::encode(node::Holding{1, UINT32_MAX, {}});
+    if (message.held().number() > 0) answer = node::encode(node::TrustDocument{1, UINT32_MAX, {}});
     if (!answer.has_letters() || answer.letters().letters().empty()) return;
     wire::v1::Letter& pending = *answer.mutable_letters()->mutable_letters(0);
-    Result<request::Request> decoded = request::decode(wire::view(pending.request()));
+    Result<statement::Request> decoded = statement::decode_request(wire::view(pending.request()));
     if (!decoded) return;
-    for (std::size_t i = 0; i < request::evidence_limit; ++i) {
+    for (std::size_t i = 0; i < statement::evidence_limit; ++i) {
       const Person& stranger = board_.cluster.person("stranger" + std::to_string(i));
-      (void)request::add(*decoded, approval_by(stranger, *decoded, command.now_s()));
+      (void)statement::add_evidence(*decoded, approval_by(stranger, *decoded, command.now_s()));
     }
-    pending.set_request(wire::field(request::encode(*decoded)));
+    pending.set_request(wire::field(statement::encode(*decoded)));
     pending.set_state("ready");
   }
 
@@ -92,7 +92,7 @@ void Board::write_node_toml(Host host, const std::string& settings) {
                                "roles = [\"administrator\", \"operator\"]\n"});
 }
 
-card::PersonCard Board::card_of(const std::string& name, const std::string& bearer) {
+wire::PersonCard Board::card_of(const std::string& name, const std::string& bearer) {
   const ed25519::Point& key = cluster.person(bearer).key.public_key();
   return {name, key, {ssh::PublicKey::of(key)}};
 }
@@ -148,13 +148,13 @@ bool Board::found() {
 
   const statement::Statement first =
       changes::first_change(offers(), root, policy(Extra::with).attributes.begin()->value).value();
-  request::Request request =
-      request::decode(request_of(cluster.person(operator_of(0)), first)).value();
+  statement::Request request =
+      statement::decode_request(request_of(cluster.person(operator_of(0)), first)).value();
   for (Host host = 0; host < cluster.size(); ++host) {
     oracle.approved(host, request.statement);
     if (host > 0)
-      request::add(request,
-                   approval_by(cluster.person(operator_of(host)), request, cluster.now_s()))
+      statement::add_evidence(
+          request, approval_by(cluster.person(operator_of(host)), request, cluster.now_s()))
           .value();
   }
   if (!changes::check_all_approve(first, request.evidence, offers(), cluster.now_s())) return false;
@@ -166,26 +166,28 @@ bool Board::found() {
   return false;
 }
 
-request::Request Board::new_request(const std::string& proposer, const changes::Entries& entries) {
+statement::Request Board::new_request(const std::string& proposer,
+                                      const changes::Entries& entries) {
   const Person& person = cluster.person(proposer);
-  statement::Statement statement{statement::Kind::change,
-                             signed_changes->root(),
-                             governing_root,
-                             "",
-                             {},
-                             cluster.now_s(),
-                             cluster.now_s() + 6 * hour_s,
-                             statement::Change{ssh::PublicKey::of(person.key.public_key()).blob(),
-                                               changes::encode(entries)}};
+  statement::Statement statement{
+      statement::Kind::change,
+      signed_changes->root(),
+      governing_root,
+      "",
+      {},
+      cluster.now_s(),
+      cluster.now_s() + 6 * hour_s,
+      statement::Change{ssh::PublicKey::of(person.key.public_key()).blob(),
+                        changes::encode(entries)}};
   cluster.entropy.fill(statement.nonce);
-  return request::decode(request_of(person, statement)).value();
+  return statement::decode_request(request_of(person, statement)).value();
 }
 
-request::Request Board::request_by(const std::string& proposer, changes::Entries drafts) {
+statement::Request Board::request_by(const std::string& proposer, changes::Entries drafts) {
   return new_request(proposer, signed_changes->heads().next(std::move(drafts)));
 }
 
-Result<Bytes> Board::sign(Command& command, const request::Request& request) {
+Result<Bytes> Board::sign(Command& command, const statement::Request& request) {
   const statement::Statement statement = statement::parse(request.statement).value();
   const EpochRecord root = cluster.newest(statement.root);
   QUORATE_TRY(
@@ -195,20 +197,21 @@ Result<Bytes> Board::sign(Command& command, const request::Request& request) {
     changes::SignedChange change{body->payload, {}};
     std::ranges::copy(signature, change.signature.begin());
     QUORATE_TRY(auto verified, signed_changes->verify({statement.root_id, {change}}));
-    for (changes::VerifiedChange& verified_change : verified) signed_changes->add(std::move(verified_change));
+    for (changes::VerifiedChange& verified_change : verified)
+      signed_changes->add(std::move(verified_change));
   }
   return signature;
 }
 
-bool Board::complete(Session& session, Host by, const request::Request& request) {
+bool Board::complete(Session& session, Host by, const statement::Request& request) {
   Command& command = session.command;
   oracle.approved(by, request.statement);
-  const auto outcome =
-      changes::approve(session, session.exchange,
-                       {cluster.newest(governing_root), command.now_s(),
-                        [&]() -> Result<nodes::Survey> { return command.survey(); },
-                        [&](const request::Request& approved) { return sign(command, approved); }},
-                       request);
+  const auto outcome = changes::approve(
+      session, session.exchange,
+      {cluster.newest(governing_root), command.now_s(),
+       [&]() -> Result<home::QuorumSnapshot> { return command.survey(); },
+       [&](const statement::Request& approved) { return sign(command, approved); }},
+      request);
   if (!outcome || command.is_dead() || !outcome->is_in_force()) {
     command.say(!outcome                   ? "fails: " + outcome.error().message
                 : outcome->waiting.empty() ? "too few holders"
@@ -221,21 +224,22 @@ bool Board::complete(Session& session, Host by, const request::Request& request)
   return true;
 }
 
-std::optional<request::Request> Board::propose(Host by, changes::Entries drafts, Fate fate) {
+std::optional<statement::Request> Board::propose(Host by, changes::Entries drafts, Fate fate) {
   Session session(*this, operator_of(by), std::move(fate), command_line(drafts));
   session.exchange.fetch_heads(drafts);
   if (session.command.is_dead()) return std::nullopt;
-  request::Request request =
+  statement::Request request =
       new_request(operator_of(by), session.exchange.known().heads().next(std::move(drafts)));
   complete(session, by, request);
   return request;
 }
 
-bool Board::approve(Host by, const inbox::Id& id, Fate fate) {
-  Session session(*this, operator_of(by), std::move(fate), "approve " + inbox::short_id(id));
-  std::optional<request::Request> request = changes::find_proposal(session, session.exchange, id);
+bool Board::approve(Host by, const signing::PendingId& id, Fate fate) {
+  Session session(*this, operator_of(by), std::move(fate), "approve " + signing::short_id(id));
+  std::optional<statement::Request> request = changes::find_proposal(session, session.exchange, id);
   if (!request) return false;
-  request::add(*request, approval_by(cluster.person(operator_of(by)), *request, cluster.now_s()))
+  statement::add_evidence(*request,
+                          approval_by(cluster.person(operator_of(by)), *request, cluster.now_s()))
       .value();
   return complete(session, by, *request);
 }
@@ -244,25 +248,26 @@ void Board::run_timer(Host host, Fate fate) {
   const Session session(*this, timer_of(host), std::move(fate), "carry changes");
 }
 
-Result<Bytes> Board::sign_in_secret(request::Request request) {
+Result<Bytes> Board::sign_in_secret(statement::Request request) {
   for (const Host host : hostile)
-    (void)request::add(request,
-                       approval_by(cluster.person(operator_of(host)), request, cluster.now_s()));
+    (void)statement::add_evidence(
+        request, approval_by(cluster.person(operator_of(host)), request, cluster.now_s()));
   Command command(cluster, desk, {.is_at_once = true}, "sign in secret");
   return sign(command, request);
 }
 
-void Board::leak(const std::set<layout::Hash>& ids, const Hosts& to) {
+void Board::leak(const std::set<encoding::Hash>& ids, const Hosts& to) {
   for (const Bytes& pack : signed_changes->packs(ids)) {
     for (const Host host : to)
-      cluster.ask(host, any_client, node::Publish{std::string(changes::pack_type), pack, {}});
+      cluster.call(host, any_client, node::Publish{std::string(changes::pack_type), pack, {}});
   }
 }
 
-void Board::leave_in_inboxes(const request::Request& request) {
-  const inbox::Id id = statement::request_id(request.statement);
+void Board::leave_in_inboxes(const statement::Request& request) {
+  const signing::PendingId id = statement::request_id(request.statement);
   for (const Host host : cluster.members_of(cluster.newest(governing_root)))
-    cluster.ask(host, any_client, node::InboxAsk{{id.begin(), id.end()}, request::encode(request)});
+    cluster.call(host, any_client,
+                 node::InboxCall{{id.begin(), id.end()}, statement::encode(request)});
 }
 
 }  // namespace quorate::sim::board

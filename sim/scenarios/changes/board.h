@@ -20,7 +20,7 @@ class Board {
   // Creates the roots, has all nodes follow, and has the first change signed.
   bool found();
   std::vector<changes::Offer> offers();
-  card::PersonCard card_of(const std::string& name, const std::string& bearer);
+  wire::PersonCard card_of(const std::string& name, const std::string& bearer);
   enum class Extra { without, with };  // the profile corp-extra
   changes::Entry policy(Extra extra) const;
   std::vector<Host> honest_members() const;
@@ -28,19 +28,19 @@ class Board {
   // --- honest commands
 
   // The request, if the command has got as far as signing it.
-  std::optional<request::Request> propose(Host by, changes::Entries drafts, Fate fate);
+  std::optional<statement::Request> propose(Host by, changes::Entries drafts, Fate fate);
   // Whether it would end with 0, and say that the change is in force.
-  bool approve(Host by, const inbox::Id& id, Fate fate);
+  bool approve(Host by, const signing::PendingId& id, Fate fate);
   void run_timer(Host host, Fate fate);
 
   // --- for the adversary, who knows all signed changes
 
   // On top of all those.
-  request::Request request_by(const std::string& proposer, changes::Entries drafts);
+  statement::Request request_by(const std::string& proposer, changes::Entries drafts);
   // Adds the hostile operators' approvals, and has the root sign. It publishes nothing.
-  Result<Bytes> sign_in_secret(request::Request request);
-  void leak(const std::set<layout::Hash>& ids, const Hosts& to);
-  void leave_in_inboxes(const request::Request& request);
+  Result<Bytes> sign_in_secret(statement::Request request);
+  void leak(const std::set<encoding::Hash>& ids, const Hosts& to);
+  void leave_in_inboxes(const statement::Request& request);
 
   Cluster& cluster;
   const Hosts hostile;
@@ -56,9 +56,9 @@ class Board {
   class Session;
 
   void write_node_toml(Host host, const std::string& settings);
-  request::Request new_request(const std::string& proposer, const changes::Entries& entries);
-  Result<Bytes> sign(Command& command, const request::Request& request);
-  bool complete(Session& session, Host by, const request::Request& request);
+  statement::Request new_request(const std::string& proposer, const changes::Entries& entries);
+  Result<Bytes> sign(Command& command, const statement::Request& request);
+  bool complete(Session& session, Host by, const statement::Request& request);
 
   Stream lies_;
   std::map<std::string, Home> homes_;

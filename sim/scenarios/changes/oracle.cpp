@@ -46,7 +46,7 @@ void Oracle::check_claim(Host host, const Entry& entry) {
 }
 
 void Oracle::partial_given(Host host, const Bytes& request) {
-  const Bytes statement = request::decode(request).value().statement;
+  const Bytes statement = statement::decode_request(request).value().statement;
   if (hostile_.contains(host) ||
       statement::parse(statement).value().kind != statement::Kind::change)
     return;
@@ -115,13 +115,13 @@ std::size_t Oracle::probe(const Right& right) {
   const EpochRecord root = cluster_.newest(signing_root);
   const std::uint64_t now_s = cluster_.now_s();
   statement::Statement statement{statement::Kind::file,
-                             root.root_id(),
-                             root.root,
-                             "corp-" + right.profile,
-                             {},
-                             now_s,
-                             now_s + hour_s,
-                             statement::File{"file", {}, 1, "a"}};
+                                 root.root_id(),
+                                 root.root,
+                                 "corp-" + right.profile,
+                                 {},
+                                 now_s,
+                                 now_s + hour_s,
+                                 statement::File{"file", {}, 1, "a"}};
   cluster_.entropy.fill(statement.nonce);
   std::size_t agreeing = 0;
   for (const Host host : cluster_.members_of(root)) {
@@ -146,22 +146,23 @@ std::size_t Oracle::probe(const Right& right) {
 void Oracle::compare_policies() {
   const auto buckets_at = [&](Host host) {
     const Cluster::Reply reply =
-        cluster_.ask(host, any_client,
-                     encode(changes::Query{changes::Query::Type::bucket_hashes,
-                                           cluster_.newest(governing_root).root_id()}));
-    const auto* const response = reply ? std::get_if<node::Holding>(&*reply) : nullptr;
+        cluster_.call(host, any_client,
+                      encode(changes::Query{changes::Query::Type::bucket_hashes,
+                                            cluster_.newest(governing_root).root_id()}));
+    const auto* const response = reply ? std::get_if<node::TrustDocument>(&*reply) : nullptr;
     return response != nullptr ? response->envelope->payload : Bytes();
   };
   for (Host host = 0; host < cluster_.size(); ++host) {
     const Bytes buckets = buckets_at(host);
     const Cluster::Reply reply =
-        cluster_.ask(host, any_client, node::Describe{.with_details = true});
+        cluster_.call(host, any_client, node::Describe{.with_details = true});
     const auto* const described = reply ? std::get_if<node::Description>(&*reply) : nullptr;
     if (buckets.empty() || described == nullptr || buckets_at(host) != buckets || !is_honest(host))
       continue;
     // The rest comes from the other workloads' files, which differ.
-    details::Details shared{{}, described->details->profiles, described->details->groups};
-    std::erase_if(shared.profiles, [](const auto& profile) { return !profile.name.starts_with("corp-"); });
+    wire::Details shared{{}, described->details->profiles, described->details->groups};
+    std::erase_if(shared.profiles,
+                  [](const auto& profile) { return !profile.name.starts_with("corp-"); });
     std::erase_if(shared.groups, [](const auto& group) {
       return group.name != "crew" && group.name != "servers" && group.name != "operators";
     });

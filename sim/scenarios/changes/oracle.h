@@ -57,7 +57,7 @@ class Oracle {
   std::map<std::pair<Host, std::string>, std::uint64_t> highest_signed_;
   std::map<std::tuple<Host, std::string, std::uint64_t>, changes::Entry> claims_;
   std::map<std::string, Confirmed> confirmed_;
-  std::map<Bytes, details::Details> policies_;  // by the hashes of the buckets
+  std::map<Bytes, wire::Details> policies_;  // by the hashes of the buckets
 };
 
 changes::Entries entries_in(const Bytes& statement);

@@ -68,12 +68,12 @@ class Play final : public Workload {
     });
   }
 
-  void judged(NodeHost& node, std::span<const node::Asked> asks,
+  void judged(NodeHost& node, std::span<const node::ClientCall> calls,
               std::span<const std::optional<node::Answer>> answers) override {
-    for (std::size_t i = 0; i < asks.size(); ++i) {
+    for (std::size_t i = 0; i < calls.size(); ++i) {
       if (answers[i] && std::holds_alternative<node::PartialAnswer>(*answers[i]))
         board_.oracle.partial_given(cluster_.host_of(node.identity().public_key()),
-                                    std::get<node::SignAsk>(asks[i].ask).request);
+                                    std::get<node::SignCall>(calls[i].call).request);
     }
   }
 
@@ -115,11 +115,11 @@ class Play final : public Workload {
 
   // One honest operator proposes, and others approve until it is in force.
   bool agree_on(const Entries& drafts, const Hosts& away = {},
-                const std::function<void(const request::Request&)>& meanwhile = {}) {
+                const std::function<void(const statement::Request&)>& meanwhile = {}) {
     std::vector<Host> honest = board_.honest_members();
     draws_.shuffle(honest);
     if (is_calm_) honest.resize(cluster_.shape.threshold);
-    const std::optional<request::Request> request =
+    const std::optional<statement::Request> request =
         board_.propose(honest.front(), drafts, fate(away));
     if (!request) return false;
     if (meanwhile) meanwhile(*request);
@@ -131,8 +131,8 @@ class Play final : public Workload {
 
   // Old or withheld, in any order, and only to some.
   void leak_some() {
-    std::set<layout::Hash> ids = board_.signed_changes->ids();
-    std::erase_if(ids, [&](const layout::Hash&) { return draws_.chance(one_in(2)); });
+    std::set<encoding::Hash> ids = board_.signed_changes->ids();
+    std::erase_if(ids, [&](const encoding::Hash&) { return draws_.chance(one_in(2)); });
     board_.leak(ids, some_hosts());
   }
 
@@ -159,7 +159,7 @@ class Play final : public Workload {
     const Host proposer = one_of(board_.honest_members());
     const auto request = board_.propose(proposer, std::move(drafts), fate());
     if (request && board_.sign_in_secret(*request)) cluster_.count("changes withheld");
-    const std::set<layout::Hash> before = board_.signed_changes->ids();
+    const std::set<encoding::Hash> before = board_.signed_changes->ids();
     agree_on({is_of_policy ? board_.policy(Board::Extra::without) : removal(person)},
              {cluster_.size() - 1});
     for (Host host = 0; host < cluster_.size(); ++host) board_.leak(before, {host});
@@ -190,23 +190,23 @@ class Play final : public Workload {
   // The server and the token's thief both claim the name, before either claim is published.
   void claims() {
     const std::string name = "web" + std::to_string(++invitations_);
-    const card::PersonCard token = board_.card_of(name, "token-" + name);
+    const wire::PersonCard token = board_.card_of(name, "token-" + name);
     if (draws_.chance(percent(85))) {
       agree_on({changes::invitation_entry(name, token.keys.front(), token.identity,
                                           cluster_.now_s() + day_s)});
     }
     const std::array bearers = {name, "thief-" + name};
-    std::vector<request::Request> requests;
+    std::vector<statement::Request> requests;
     for (const std::string& bearer : bearers) {
-      const card::PersonCard card = board_.card_of(name, bearer);
-      request::Request& request = requests.emplace_back(board_.request_by(
+      const wire::PersonCard card = board_.card_of(name, bearer);
+      statement::Request& request = requests.emplace_back(board_.request_by(
           bearer, {changes::claim_entry(name, card.keys.front(), card.identity)}));
-      request::add(request,
-                   approval_by(cluster_.person("token-" + name), request, cluster_.now_s()))
+      statement::add_evidence(
+          request, approval_by(cluster_.person("token-" + name), request, cluster_.now_s()))
           .value();
     }
     std::size_t signed_claims = 0;
-    for (const request::Request& request : requests)
+    for (const statement::Request& request : requests)
       signed_claims += board_.sign_in_secret(request) ? 1U : 0U;
     if (signed_claims > 0) cluster_.count(signed_claims == 1 ? "claims" : "rival claims");
     board_.leak(board_.signed_changes->heads().of(name).change_ids,
@@ -236,11 +236,11 @@ class Play final : public Workload {
         root, statement::Kind::revocation, statement::RevocationList{next->payload},
         requester.starts_with("timer") ? "corp-renew" : "corp-revoke");
     statement.not_before = next->issued;
-    request::Request request =
-        request::decode(request_of(cluster_.person(requester), statement)).value();
+    statement::Request request =
+        statement::decode_request(request_of(cluster_.person(requester), statement)).value();
     for (const Host host : approvers)
-      request::add(request,
-                   approval_by(cluster_.person(operator_of(host)), request, command.now_s()))
+      statement::add_evidence(
+          request, approval_by(cluster_.person(operator_of(host)), request, command.now_s()))
           .value();
     return board_.sign_in_secret(request).has_value();
   }
@@ -254,18 +254,19 @@ class Play final : public Workload {
     for (const EpochRecord& root : roots)
       text += "[[root]]\nname = \"" + root.root + "\"\noperator = \"corp\"\n";
     const Bytes payload =
-        trust::next_bundle(text, "trust.toml", {nullptr, roots, {}, command.now_s()}).value();
+        revocation::next_bundle(text, "trust.toml", {nullptr, roots, {}, command.now_s()}).value();
     const statement::Statement statement =
         command.new_statement(roots.front(), statement::Kind::bundle, statement::Bundle{payload});
     return board_
-        .sign_in_secret(request::decode(request_of(cluster_.person(requester), statement)).value())
+        .sign_in_secret(
+            statement::decode_request(request_of(cluster_.person(requester), statement)).value())
         .has_value();
   }
 
   void adversary_alone() {
     const Host host = *board_.hostile.begin();
     const std::string own = operator_of(host);
-    const request::Request request = board_.request_by(own, {admission("mole")});
+    const statement::Request request = board_.request_by(own, {admission("mole")});
     (void)board_.sign_in_secret(request);
     const Bytes payload = changes::encode(entries_in(request.statement));
     const changes::SignedChange forged{
@@ -273,7 +274,7 @@ class Play final : public Workload {
     const Bytes pack =
         changes::encode_packs(board_.signed_changes->root(), std::array{&forged}).front();
     for (const Host to : some_hosts())
-      cluster_.ask(to, any_client, node::Publish{std::string(changes::pack_type), pack, {}});
+      cluster_.call(to, any_client, node::Publish{std::string(changes::pack_type), pack, {}});
     board_.oracle.probe({"mole", "mole"});
     cluster_.count("attacks of operators");
 
@@ -293,7 +294,7 @@ class Play final : public Workload {
   // A hostile operator has two offers with one code, and approves both first changes.
   void two_faced_set_up() {
     const std::array roots = {cluster_.newest(governing_root)};
-    std::vector<request::Evidence> evidence;
+    std::vector<statement::Evidence> evidence;
     std::vector<std::pair<std::vector<changes::Offer>, statement::Statement>> views;
     for (const Host host : cluster_.first_members()) {
       if (board_.hostile.contains(host)) continue;
@@ -307,13 +308,14 @@ class Play final : public Workload {
       signers.insert(host);
       for (const Host signer : signers) {
         const Person& person = cluster_.person(operator_of(signer));
-        evidence.push_back(signer == 0
-                               ? request::decode(request_of(person, first)).value().evidence.front()
-                               : approval_by(person, {encode(first), {}}, cluster_.now_s()));
+        evidence.push_back(
+            signer == 0
+                ? statement::decode_request(request_of(person, first)).value().evidence.front()
+                : approval_by(person, {encode(first), {}}, cluster_.now_s()));
       }
       views.emplace_back(std::move(offers), first);
     }
-    std::set<layout::Hash> fingerprints;
+    std::set<encoding::Hash> fingerprints;
     for (const auto& [offers, first] : views) {
       if (changes::check_all_approve(first, evidence, offers, cluster_.now_s()))
         fingerprints.insert(changes::quorum_fingerprint(first, roots));
@@ -327,14 +329,14 @@ class Play final : public Workload {
   bool dismiss_hostile() {
     const Host host = *board_.hostile.begin();
     const Person& hostile = cluster_.person(operator_of(host));
-    for (std::size_t left = draws_.chance(one_in(8)) ? node::Inbox::most_of_a_requester + 1 : 0;
+    for (std::size_t left = draws_.chance(one_in(8)) ? node::Inbox::max_per_requester + 1 : 0;
          left > 0; --left)
       board_.leave_in_inboxes(board_.request_by(hostile.name, {admission("mole")}));
-    const auto interfere = [&](const request::Request& request) {
+    const auto interfere = [&](const statement::Request& request) {
       (void)board_.sign_in_secret(request);
-      board_.leave_in_inboxes(
-          request::decode(request_of(hostile, statement::parse(request.statement).value()))
-              .value());
+      board_.leave_in_inboxes(statement::decode_request(
+                                  request_of(hostile, statement::parse(request.statement).value()))
+                                  .value());
     };
     if (!agree_on({{EntryType::person, hostile.name}, {EntryType::person, timer_of(host)}}, {},
                   interfere))

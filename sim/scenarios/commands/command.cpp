@@ -18,42 +18,43 @@ constexpr std::uint64_t command_timeout_ms = 10'000;
 
 Step step_of(const v1::Ask& message) {
   if (message.has_publish()) return Step::publish;
-  const bool is_trial = message.give().transcript() == std::string(sizeof(layout::Hash), '\0');
+  const bool is_trial = message.give().transcript() == std::string(sizeof(encoding::Hash), '\0');
   return message.has_give() && !is_trial ? Step::hand_over : Step::other;
 }
 
-Error error_of(const coordinator::Report& report) {
+Error error_of(const signing::Report& report) {
   std::string summary = report.summary();
-  for (const coordinator::NodeReport& node_report : report.nodes) {
-    if (node_report.conduct != coordinator::Conduct::answered) summary += "; " + text(node_report);
+  for (const signing::NodeReport& node_report : report.nodes) {
+    if (node_report.conduct != signing::SignerStatus::answered) summary += "; " + text(node_report);
   }
   for (const Code code : {Code::administrator_needed, Code::list_full, Code::batch_missing,
                           Code::field_not_allowed}) {
     if (std::ranges::count(report.nodes, static_cast<std::uint32_t>(code),
-                           &coordinator::NodeReport::code) > 0)
+                           &signing::NodeReport::code) > 0)
       return {code, summary};
   }
-  const bool are_too_few = report.outcome == coordinator::Outcome::too_few_nodes;
+  const bool are_too_few = report.outcome == signing::Outcome::too_few_nodes;
   return {are_too_few ? Code::too_few_nodes : Code::internal, summary};
 }
 
 // A real client's connection adds these.
-v1::Ask with_features(v1::Ask ask) {
-  if (ask.has_describe())
-    ask.mutable_describe()->add_features(std::string(layout::integrations_feature));
-  return ask;
+v1::Ask with_features(v1::Ask call) {
+  if (call.has_describe())
+    call.mutable_describe()->add_features(std::string(encoding::integrations_feature));
+  return call;
 }
 
 }  // namespace
 
-Command::Command(Cluster& its_cluster, Home& its_home, Fate its_fate, const std::string& command_line)
+Command::Command(Cluster& its_cluster, Home& its_home, Fate its_fate,
+                 const std::string& command_line)
     : cluster(its_cluster), home(its_home), fate(std::move(its_fate)) {
   if (!fate.is_at_once) cluster.wait_for_moment();
   for (const auto& [root, history] : cluster.roots) {
     if (!history.epochs.empty()) home.pins.emplace(root, history.epochs.back());
   }
-  std::string line =
-      "$ " + command_line + (fate.is_hasty && command_line.starts_with("root reshare") ? ", hastily" : "");
+  std::string line = "$ " + command_line +
+                     (fate.is_hasty && command_line.starts_with("root reshare") ? ", hastily" : "");
   for (const Host host : fate.away) line += ", " + cluster.name_of(host) + " is away";
   for (const Host host : fate.unread) line += ", no ledger of " + cluster.name_of(host);
   for (const Host host : fate.postponed) line += ", no certificate for " + cluster.name_of(host);
@@ -84,8 +85,8 @@ bool Command::step(Step kind) {
   return !is_dead_;
 }
 
-std::vector<nodes::Node> Command::all() const {
-  std::vector<nodes::Node> roster;
+std::vector<home::Node> Command::all() const {
+  std::vector<home::Node> roster;
   for (Host host = 0; host < cluster.size(); ++host)
     roster.push_back({cluster.name_of(host), cluster.identity(host)});
   return roster;
@@ -99,20 +100,20 @@ bool Command::can_reach(Host host, const v1::Ask& message) const {
 Result<v1::Answer> Command::send(Host host, const v1::Ask& message) {
   if (!step(step_of(message)) || !can_reach(host, message))
     return fail(Code::unreachable, "connection refused");
-  Result<node::Ask> decoded = node::decode(message);
+  Result<node::Call> decoded = node::decode(message);
   if (!decoded) return node::encode(node::Refused{node::Refusal{decoded.error()}});
-  const auto* const ceremony_step = std::get_if<ceremony::Ask>(&*decoded);
+  const auto* const ceremony_step = std::get_if<ceremony::Call>(&*decoded);
   Cluster::Reply answer = ceremony_step != nullptr && fate.via.contains(host)
                               ? fate.via.at(host)(*ceremony_step)
-                              : cluster.ask(host, home.client, *std::move(decoded));
+                              : cluster.call(host, home.client, *std::move(decoded));
   if (!answer) return fail(Code::unreachable, "the connection broke");
   if (cluster.falsify) cluster.falsify(host, *answer);
   return node::encode(*answer);
 }
 
-Command::Answers Command::carry(std::span<const nodes::Node> recipients, const v1::Ask& message) {
+Command::Answers Command::carry(std::span<const home::Node> recipients, const v1::Ask& message) {
   Answers answers;
-  for (const nodes::Node& node : recipients)
+  for (const home::Node& node : recipients)
     answers.push_back(send(cluster.host_of(node.identity), message));
   return answers;
 }
@@ -122,15 +123,15 @@ quorate::home::RosterNode Command::roster_node(Host host) const {
   return {cluster.name_of(host), "", {}, identity, identity};  // nothing is cosigned here
 }
 
-std::vector<driver::NodeDescription> Command::describe() {
+std::vector<rpc::NodeDescription> Command::describe() {
   v1::Ask message;
   message.mutable_describe();
-  std::vector<driver::NodeDescription> described;
+  std::vector<rpc::NodeDescription> described;
   for (Host host = 0; host < cluster.size(); ++host) {
     const quorate::home::RosterNode listed = roster_node(host);
     const Result<v1::Answer> answer = send(host, with_features(message));
     if (answer) {
-      described.push_back({listed, driver::decode(answer->description(), listed)});
+      described.push_back({listed, rpc::decode(answer->description(), listed)});
     } else {
       described.push_back({listed, Unexpected<Error>(answer.error())});
     }
@@ -138,42 +139,42 @@ std::vector<driver::NodeDescription> Command::describe() {
   return described;
 }
 
-bool Command::follow(EpochRecord& pin, const std::vector<driver::NodeDescription>& described) {
-  epochs::Search search{pin, {}};
+bool Command::follow(EpochRecord& pin, const std::vector<rpc::NodeDescription>& described) {
+  signing::Search search{pin, {}};
   search.roster_size = cluster.size();
   for (const auto& [listed, description] : described) {
     search.nodes.push_back(listed.identity);
     if (description) {
-      search.described.emplace(listed.identity, driver::standing_of(*description, pin));
+      search.described.emplace(listed.identity, rpc::standing_of(*description, pin));
     } else {
       search.lost.insert(listed.identity);
     }
   }
-  epochs::CatchUp core(std::move(search));
+  signing::CatchUp core(std::move(search));
   bool has_asked = false;
-  std::deque<epochs::News> events{epochs::Tick{}};
+  std::deque<signing::CatchUpEvent> events{signing::EpochTick{}};
   for (std::uint64_t time_ms = 0; !events.empty(); events.pop_front()) {
-    for (const epochs::Question& question : core.handle(time_ms, events.front())) {
+    for (const signing::Question& question : core.handle(time_ms, events.front())) {
       has_asked = true;
       const Host host = cluster.host_of(question.node);
-      const Result<v1::Answer> answer = send(host, with_features(driver::epochs_ask(question)));
+      const Result<v1::Answer> answer = send(host, with_features(rpc::epochs_call(question)));
       if (answer) {
         events.emplace_back(
-            driver::epochs_reply(pin, roster_node(host), layout::Protocol::v3, *answer));
+            rpc::epochs_reply(pin, roster_node(host), encoding::Protocol::v3, *answer));
       } else {
-        events.emplace_back(epochs::Lost{question.node});
+        events.emplace_back(signing::EpochLost{question.node});
       }
     }
     if (events.size() > 1 || core.is_settled()) continue;
     time_ms = std::max(time_ms + 1, core.wake_at().value_or(command_timeout_ms));
-    if (time_ms < command_timeout_ms) events.emplace_back(epochs::Tick{});
+    if (time_ms < command_timeout_ms) events.emplace_back(signing::EpochTick{});
   }
   pin = core.newest();
   return has_asked;
 }
 
-nodes::Survey Command::survey() {
-  std::vector<driver::NodeDescription> described = describe();
+home::QuorumSnapshot Command::survey() {
+  std::vector<rpc::NodeDescription> described = describe();
   bool is_outdated = false;
   std::vector<EpochRecord> newest;
   for (auto& [root, pin] : home.pins) {
@@ -181,34 +182,35 @@ nodes::Survey Command::survey() {
     newest.push_back(pin);
   }
   if (is_outdated) described = describe();
-  return driver::survey_of(std::move(newest), described);
+  return rpc::snapshot_of(std::move(newest), described);
 }
 
 statement::Statement Command::new_statement(const EpochRecord& root, statement::Kind kind,
                                             statement::Body body, std::string profile) const {
   statement::Statement statement{kind, root.root_id(), root.root,        std::move(profile),
-                             {},   now_s(),        now_s() + hour_s, std::move(body)};
+                                 {},   now_s(),        now_s() + hour_s, std::move(body)};
   cluster.entropy.fill(statement.nonce);
   return statement;
 }
 
 Result<Bytes> Command::sign(const EpochRecord& root, const std::string& person,
                             const statement::Statement& statement, Bytes to_be_signed) {
-  request::Request request = request::decode(request_of(cluster.person(person), statement)).value();
+  statement::Request request =
+      statement::decode_request(request_of(cluster.person(person), statement)).value();
   if (cluster.is_following && statement.kind == statement::Kind::bundle)
-    QUORATE_CHECK(
-        request::add(request, approval_by(cluster.setting.administrator(), request, now_s())));
+    QUORATE_CHECK(statement::add_evidence(
+        request, approval_by(cluster.setting.administrator(), request, now_s())));
   return sign(root, request, std::move(to_be_signed));
 }
 
-Result<Bytes> Command::sign(const EpochRecord& root, const request::Request& request,
+Result<Bytes> Command::sign(const EpochRecord& root, const statement::Request& request,
                             Bytes to_be_signed) {
   if (!step(Step::begin_signing)) return fail(Code::io, "killed");
   is_signing_ = true;
-  auto signature = cluster.sign(root, request::encode(request), std::move(to_be_signed),
-                                [&](Host host, const node::Ask& rpc) -> Cluster::Reply {
+  auto signature = cluster.sign(root, statement::encode(request), std::move(to_be_signed),
+                                [&](Host host, const node::Call& rpc) -> Cluster::Reply {
                                   if (!step(Step::other) || fate.away.contains(host)) return {};
-                                  return cluster.ask(host, home.client, rpc);
+                                  return cluster.call(host, home.client, rpc);
                                 });
   is_signing_ = false;
   say(root.root + (signature ? " has signed: " : " has not signed: ") +
@@ -218,7 +220,7 @@ Result<Bytes> Command::sign(const EpochRecord& root, const request::Request& req
 }
 
 revocation::ListExchange Command::list_exchange() {
-  revocation::ListRoots roots;
+  statement::ListRoots roots;
   for (const auto& [root, pin] : home.pins) {
     if (pin.purpose == statement::purpose(statement::Kind::revocation))
       roots.emplace(pin.root_id(), pin.public_key());

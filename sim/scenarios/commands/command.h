@@ -15,8 +15,8 @@ namespace quorate::sim {
 
 // What a client keeps between commands. All of it is durable at once.
 struct Home {
-  struct LedgerCopy {
-    std::vector<record::Record> records;
+  struct NodeLedgerCopy {
+    std::vector<ledger::Record> records;
     audit::Texts texts;
   };
 
@@ -24,7 +24,7 @@ struct Home {
   std::map<std::string, EpochRecord> pins = {};    // a command pins each root that is new to it
   std::vector<revocation::SignedList> lists = {};  // of each root those of the highest number
   std::map<statement::Hash, Bytes> batches = {};
-  std::map<Host, LedgerCopy> ledgers = {};
+  std::map<Host, NodeLedgerCopy> ledgers = {};
   std::uint64_t clock_ahead_s = 0;
   std::uint64_t last_steps = 0;  // of the command that ended last
   bool was_last_killed = false;
@@ -48,10 +48,10 @@ struct Fate {
   std::function<void()> meanwhile = {};
   bool is_at_once = false;  // it does not wait for the next moment
   // Carries the steps of a ceremony to this member.
-  std::map<Host, std::function<Cluster::Reply(const ceremony::Ask&)>> via = {};
+  std::map<Host, std::function<Cluster::Reply(const ceremony::Call&)>> via = {};
 };
 
-class Command final : public nodes::Nodes, public revocation::ListHome {
+class Command final : public home::Nodes, public revocation::ListHome {
  public:
   // It waits for the next moment, so that no limit of a node still counts the command before.
   Command(Cluster& its_cluster, Home& its_home, Fate its_fate, const std::string& command_line);
@@ -64,18 +64,19 @@ class Command final : public nodes::Nodes, public revocation::ListHome {
   bool is_dead() const { return is_dead_; }
   void say(const std::string& text) const { cluster.say(home.client, text); }
 
-  std::vector<nodes::Node> all() const override;
+  std::vector<home::Node> all() const override;
   // A refusal is an answer.
   Result<wire::v1::Answer> send(Host host, const wire::v1::Ask& message);
-  // As nodes::TakeSurvey. It moves the home's pins.
-  nodes::Survey survey();
+  // As home::TakeSnapshot. It moves the home's pins.
+  home::QuorumSnapshot survey();
   // It begins now, and lasts an hour.
   statement::Statement new_statement(const EpochRecord& root, statement::Kind kind,
                                      statement::Body body, std::string profile = "") const;
   // A refusal fails with the code that says most about a list.
   Result<Bytes> sign(const EpochRecord& root, const std::string& person,
                      const statement::Statement& statement, Bytes to_be_signed);
-  Result<Bytes> sign(const EpochRecord& root, const request::Request& request, Bytes to_be_signed);
+  Result<Bytes> sign(const EpochRecord& root, const statement::Request& request,
+                     Bytes to_be_signed);
   // Over the revocation roots that the home has pinned.
   revocation::ListExchange list_exchange();
 
@@ -92,13 +93,13 @@ class Command final : public nodes::Nodes, public revocation::ListHome {
   Fate fate;
 
  private:
-  Answers carry(std::span<const nodes::Node> recipients, const wire::v1::Ask& message) override;
+  Answers carry(std::span<const home::Node> recipients, const wire::v1::Ask& message) override;
   bool is_now(const Moment& moment, Step kind) const;
   bool can_reach(Host host, const wire::v1::Ask& message) const;
   quorate::home::RosterNode roster_node(Host host) const;
-  std::vector<driver::NodeDescription> describe();
+  std::vector<rpc::NodeDescription> describe();
   // Whether it asked anything.
-  bool follow(EpochRecord& pin, const std::vector<driver::NodeDescription>& described);
+  bool follow(EpochRecord& pin, const std::vector<rpc::NodeDescription>& described);
 
   std::uint64_t steps_ = 0;
   bool is_dead_ = false;

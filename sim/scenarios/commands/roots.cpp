@@ -12,8 +12,6 @@
 
 namespace quorate::sim {
 
-namespace leader = ceremony_leader;
-
 namespace {
 
 std::vector<ed25519::Point> identities_of(const Cluster& cluster, const Members& members) {
@@ -31,7 +29,7 @@ std::string members_text(const Cluster& cluster, const Members& members) {
 
 // From the moment at which a leader has it, even one that is dead before any node hears of it.
 void note_certificate(Cluster& cluster, const ceremony::Proposal& proposal,
-                      const ceremony::Certificate& certificate) {
+                      const ceremony::SignedTranscript& certificate) {
   RootHistory& history = cluster.roots[proposal.root];
   const auto is_the_same = [&](const auto& known) {
     return known.proposal == certificate.proposal;
@@ -53,43 +51,44 @@ void note_certificate(Cluster& cluster, const ceremony::Proposal& proposal,
 
 enum class Led { finished, broken_off, spoiled };
 
-Led lead(Command& command, const ceremony::Proposal& proposal, leader::Begin begin,
+Led lead(Command& command, const ceremony::Proposal& proposal, ceremony::Begin begin,
          std::set<ed25519::Point> without_share = {}) {
   constexpr std::uint64_t deadline_ms = 20'000;
   Cluster& cluster = command.cluster;
   const Activities::Span span = cluster.world.activities.begin(activity_of(proposal));
   const Person& admin = cluster.setting.administrator();
-  leader::Plan plan = unsigned_plan(proposal, cluster.roster);
+  ceremony::Plan plan = unsigned_plan(proposal, cluster.roster);
   plan.administrators = {admin.sshsig(ceremony::proposal_namespace, plan.proposal)};
   if (proposal.needs_operators())
     plan.operator_word = admin.sshsig(ceremony::operator_namespace, id(proposal));
   plan.without_share = std::move(without_share);
-  leader::Leader core = leader::Leader::make(std::move(plan)).value();
+  ceremony::Leader core = ceremony::Leader::make(std::move(plan)).value();
   std::map<frost::Identifier, Host> hosts;
-  for (const leader::Party& party : leader::parties(proposal))
+  for (const ceremony::Party& party : ceremony::parties(proposal))
     hosts.emplace(party.number, cluster.host_of(party.identity));
-  std::deque<leader::Event> events{leader::Start{begin}};
-  const auto carry = [&](const leader::Send& send) {
-    if (const auto* activate = std::get_if<ceremony::ask::Activate>(&send.ask))
+  std::deque<ceremony::Event> events{ceremony::Start{begin}};
+  const auto carry = [&](const ceremony::Send& send) {
+    if (const auto* activate = std::get_if<ceremony::call::Activate>(&send.call))
       note_certificate(cluster, proposal, activate->certificate);
-    const auto answer = command.send(hosts.at(send.member), driver::ceremony_ask(send.ask));
-    events.push_back(answer ? driver::ceremony_event(send.member, *answer)
-                            : leader::Lost{send.member, answer.error().message});
+    const auto answer = command.send(hosts.at(send.member), rpc::ceremony_call(send.call));
+    events.push_back(answer ? rpc::ceremony_event(send.member, *answer)
+                            : ceremony::Lost{send.member, answer.error().message});
   };
   std::optional<std::uint64_t> wake_ms;
   for (std::uint64_t time_ms = 0;; events.pop_front()) {
     if (events.empty()) {
       time_ms = std::max(time_ms, std::exchange(wake_ms, {}).value_or(deadline_ms));
-      events.push_back(time_ms < deadline_ms ? leader::Event(leader::Tick{}) : leader::Deadline{});
+      events.push_back(time_ms < deadline_ms ? ceremony::Event(ceremony::Tick{})
+                                             : ceremony::Deadline{});
     }
-    for (const leader::Action& action : core.handle(time_ms, events.front())) {
-      if (const auto* send = std::get_if<leader::Send>(&action)) carry(*send);
-      if (const auto* wake = std::get_if<leader::WakeAt>(&action)) wake_ms = wake->time_ms;
-      if (const auto* finished = std::get_if<leader::Finished>(&action)) {
+    for (const ceremony::Action& action : core.handle(time_ms, events.front())) {
+      if (const auto* send = std::get_if<ceremony::Send>(&action)) carry(*send);
+      if (const auto* wake = std::get_if<ceremony::WakeAt>(&action)) wake_ms = wake->time_ms;
+      if (const auto* finished = std::get_if<ceremony::Finished>(&action)) {
         note_certificate(cluster, proposal, finished->certificate);
         return command.is_dead() ? Led::broken_off : Led::finished;
       }
-      if (const auto* failed = std::get_if<leader::Failed>(&action)) {
+      if (const auto* failed = std::get_if<ceremony::Failed>(&action)) {
         command.say("the ceremony fails: " + failed->report.error.message);
         cluster.observer.broke_off(*cluster.clients.front(), id(proposal), failed->report);
         const bool is_spoiled = failed->report.is_spoiled || command.now_s() >= proposal.not_after;
@@ -99,11 +98,11 @@ Led lead(Command& command, const ceremony::Proposal& proposal, leader::Begin beg
   }
 }
 
-std::set<ed25519::Point> members_without_share(const nodes::Survey& survey,
+std::set<ed25519::Point> members_without_share(const home::QuorumSnapshot& survey,
                                                const EpochRecord& base) {
   std::set<ed25519::Point> lacking;
-  for (const nodes::Surveyed& response : survey.nodes) {
-    const nodes::RootAtNode* own = response.root(base.root_id());
+  for (const home::NodeSnapshot& response : survey.nodes) {
+    const home::RootAtNode* own = response.root(base.root_id());
     if (own == nullptr || base.members.find(response.node.identity) == nullptr) continue;
     if (own->state != "active" && own->state != "retiring" &&
         own->state != name(Code::handover_pending))
@@ -113,14 +112,14 @@ std::set<ed25519::Point> members_without_share(const nodes::Survey& survey,
 }
 
 bool carry_hand_over(Command& command, const EpochRecord& root) {
-  const nodes::Survey survey = command.survey();
+  const home::QuorumSnapshot survey = command.survey();
   const Activities::Span span = command.cluster.world.activities.begin(Activity::hand_over);
-  const handover::Carried carried = handover::carry(command, survey, root);
-  for (const nodes::Node& member : carried.finished) command.say("handed over to " + member.name);
-  for (const handover::StillWaiting& waiting : carried.waiting)
+  const ceremony::Carried carried = ceremony::carry_handover(command, survey, root);
+  for (const home::Node& member : carried.finished) command.say("handed over to " + member.name);
+  for (const ceremony::StillWaiting& waiting : carried.waiting)
     command.say(waiting.node.name + " still waits: " + waiting.why.message);
   const auto is_in_epoch = [&](const ceremony::Member& member) {
-    const nodes::RootAtNode* own = survey.find(member.identity)->root(root.root_id());
+    const home::RootAtNode* own = survey.find(member.identity)->root(root.root_id());
     return own != nullptr && own->record == root;
   };
   return carried.waiting.empty() && std::ranges::all_of(root.members.members, is_in_epoch) &&
@@ -130,18 +129,19 @@ bool carry_hand_over(Command& command, const EpochRecord& root) {
 // Without `members` it is a refresh.
 ceremony::Proposal proposal_for(Command& command, const EpochRecord& base, const Members* members) {
   Entropy& entropy = command.cluster.entropy;
-  if (members == nullptr) return leader::propose_refresh({base}, command.now_s(), entropy).value();
+  if (members == nullptr)
+    return ceremony::propose_refresh({base}, command.now_s(), entropy).value();
   ceremony::Proposal proposal =
-      leader::propose_reshare({base}, static_cast<std::uint16_t>(members->threshold),
-                              identities_of(command.cluster, *members), command.now_s(), entropy)
+      ceremony::propose_reshare({base}, static_cast<std::uint16_t>(members->threshold),
+                                identities_of(command.cluster, *members), command.now_s(), entropy)
           .value();
-  handover::add_to(proposal);
+  ceremony::add_to(proposal);
   return proposal;
 }
 
 bool change_epoch(Command& command, RootHistory& history, const Members* members) {
   const EpochRecord base = history.epochs.back();
-  const nodes::Survey survey = command.survey();
+  const home::QuorumSnapshot survey = command.survey();
   const bool is_hasty = command.fate.is_hasty;
   // A hasty leader goes on from a certificate, whoever has not seen it yet.
   const bool resumes = history.unfinished && history.leaders == 1 &&
@@ -152,15 +152,16 @@ bool change_epoch(Command& command, RootHistory& history, const Members* members
     command.say("takes up the unfinished " + std::string(name(proposal.kind)));
   } else if (members != nullptr && !is_hasty) {
     (void)command.list_exchange().gather();
-    if (!handover::try_notes(command, survey, base, proposal.target).empty()) {
+    if (!ceremony::try_notes(command, survey, base, proposal.target).empty()) {
       command.say("stops: the hand-over would fail");
       return false;
     }
   }
   if (command.is_dead()) return false;
   history.unfinished = proposal;
-  const Led outcome = lead(command, proposal, resumes ? leader::Begin::resume : leader::Begin::anew,
-                       members_without_share(survey, base));
+  const Led outcome =
+      lead(command, proposal, resumes ? ceremony::Begin::resume : ceremony::Begin::anew,
+           members_without_share(survey, base));
   if (outcome != Led::broken_off) history.unfinished.reset();
   // As the command does, it proposes a new ceremony where the old one can't go on.
   if (resumes && outcome == Led::spoiled) return change_epoch(command, history, members);
@@ -194,11 +195,11 @@ bool create_root(Cluster& cluster, Home& home, const std::string& root, std::str
   cluster.observer.leave_unrepaired(root);
   Command command(cluster, home, std::move(fate),
                   "root create " + root + members_text(cluster, chosen));
-  leader::NewRoot wanted{root, std::string(purpose), static_cast<std::uint16_t>(chosen.threshold),
-                         identities_of(cluster, chosen)};
+  ceremony::NewRoot wanted{root, std::string(purpose), static_cast<std::uint16_t>(chosen.threshold),
+                           identities_of(cluster, chosen)};
   const std::uint64_t now_s = command.now_s();
   if (purpose == x509::root_purpose) {
-    wanted.terms = encode(x509::Terms{
+    wanted.terms = encode(x509::CaConstraints{
         x509::subject_of({}, root),
         {},
         {now_s - 300, now_s + 3650 * day_s},
@@ -206,8 +207,8 @@ bool create_root(Cluster& cluster, Home& home, const std::string& root, std::str
         {x509::parse_base("corp.example").value(), x509::parse_base("10.0.0.0/8").value()},
         ""});
   }
-  const ceremony::Proposal proposal = leader::propose(wanted, now_s, cluster.entropy).value();
-  if (lead(command, proposal, leader::Begin::anew) != Led::finished) return false;
+  const ceremony::Proposal proposal = ceremony::propose(wanted, now_s, cluster.entropy).value();
+  if (lead(command, proposal, ceremony::Begin::anew) != Led::finished) return false;
   cluster.roots.at(root).is_settled = true;
   return true;
 }
@@ -238,10 +239,10 @@ Hosts retire(Cluster& cluster, Home& home, const std::string& root, Fate fate) {
   }
   const Person& admin = cluster.setting.administrator();
   const Bytes body = encode(*history.retirement);
-  const wire::v1::Ask message = driver::ceremony_ask(
-      ceremony::ask::Retire{body,
-                            {admin.sshsig(ceremony::retire_namespace, body)},
-                            admin.sshsig(ceremony::operator_namespace, id(*history.retirement))});
+  const wire::v1::Ask message = rpc::ceremony_call(
+      ceremony::call::Retire{body,
+                             {admin.sshsig(ceremony::retire_namespace, body)},
+                             admin.sshsig(ceremony::operator_namespace, id(*history.retirement))});
   Hosts takers;
   for (Host host = 0; host < cluster.size(); ++host) {
     const auto answer = command.send(host, message);
@@ -252,7 +253,7 @@ Hosts retire(Cluster& cluster, Home& home, const std::string& root, Fate fate) {
 
 Status trust_lists(NodeHost& node, const std::vector<ssh::PublicKey>& roots) {
   return node.change_store([&](store::Store& store) -> Status {
-    QUORATE_TRY(auto stored, node::trust::HeldTrust::open(store.database(), small_limits));
+    QUORATE_TRY(auto stored, revocation::TrustStore::open(store.database(), small_limits));
     QUORATE_TRY(store::Transaction transaction, store.begin());
     for (const ssh::PublicKey& root : roots) QUORATE_CHECK(stored.trust_list_root(root));
     return transaction.commit();
@@ -261,7 +262,7 @@ Status trust_lists(NodeHost& node, const std::vector<ssh::PublicKey>& roots) {
 
 std::optional<node::RootLine> line_at(Cluster& cluster, const Home& home, Host host,
                                       const std::string& root) {
-  const Cluster::Reply answer = cluster.ask(host, home.client, node::Describe{});
+  const Cluster::Reply answer = cluster.call(host, home.client, node::Describe{});
   const auto* const description = answer ? std::get_if<node::Description>(&*answer) : nullptr;
   if (description == nullptr) return std::nullopt;
   for (const node::RootLine& line : description->roots) {

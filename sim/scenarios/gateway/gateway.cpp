@@ -14,7 +14,7 @@ namespace quorate::sim {
 namespace {
 
 using attestation::Challenges;
-using attestation::HeldKey;
+using attestation::PossessedKey;
 using nlohmann::json;
 
 constexpr std::uint64_t day_s = 86'400;
@@ -63,7 +63,7 @@ SlowGateway describe(Seed seed, std::uint64_t begin_s) {
   out.audience = "gw.example";
   out.resource = "https://wiki.example/reports";
   out.action = "read";
-  out.held_ssh_key = "SHA256:" + std::string(43, 'A');
+  out.possessed_ssh_key = "SHA256:" + std::string(43, 'A');
   out.challenges = {"challenge-1", "challenge-2"};
   out.bundles = {{6, std::string(64, '6')}, {7, std::string(64, '7')}};
   out.list = "revoked";
@@ -109,7 +109,7 @@ json sound_statement(const SlowGateway& gateway, Stream& stream, std::uint64_t n
           {"aud", {gateway.audience}},
           {"res", gateway.resource},
           {"act", gateway.action},
-          {"cnf", {{"ssh", gateway.held_ssh_key}}},
+          {"cnf", {{"ssh", gateway.possessed_ssh_key}}},
           {"nonce", *gateway.challenges.begin()},
           {"iat", issued},
           {"nbf", issued},
@@ -137,8 +137,8 @@ Gateway::Gateway(Seed seed, std::uint64_t begin_s)
   context_.audience = described_.audience;
   context_.resource = described_.resource;
   context_.action = described_.action;
-  context_.held_keys =
-      std::set<HeldKey>{{statement::AccessPayload::Confirmation::ssh, described_.held_ssh_key}};
+  context_.possessed_keys = std::set<PossessedKey>{
+      {statement::AccessPayload::Confirmation::ssh, described_.possessed_ssh_key}};
   attestation::KnownBundles bundles{described_.bundles.begin()->first, {}, begin_s + long_enough_s};
   for (const auto& [version, hash] : described_.bundles) {
     bundles.hashes[version] = from_hex_exactly<32>(hash).value();
@@ -159,8 +159,8 @@ attestation::Decision Gateway::decide(const std::string& envelope, std::uint64_t
   context.is_open_session = arrival.is_session;
   context.list_confirmed_s = arrival.list_confirmed_s;
   if (arrival.is_session) {
-    context.challenges = attestation::NotDemanded{};
-    context.replay = attestation::NotDemanded{};
+    context.challenges = attestation::NotRequired{};
+    context.replay = attestation::NotRequired{};
   }
   return attestation::verify(bytes_of(envelope), policy_, context);
 }
@@ -190,7 +190,7 @@ Callers::Callers(Seed seed, const SlowGateway& gateway)
   keys_.emplace("stranger", Gateway::key_of(seed, "stranger"));
 }
 
-Call Callers::next(std::uint64_t now_s) {
+GatewayCall Callers::next(std::uint64_t now_s) {
   Draft draft{sound_statement(gateway_, stream_, now_s), std::string(statement::access_type), {}};
   for (const auto& [name, root] : gateway_.roots) draft.signatures.push_back({name, name});
   const Trick& trick = tricks()[stream_.below(tricks().size())];
@@ -206,14 +206,14 @@ Call Callers::next(std::uint64_t now_s) {
     envelope.signatures.push_back({drafted.keyid, Bytes(signature.begin(), signature.end())});
   }
   last_ = attestation::write(envelope);
-  if (draft.shows_strangers_key) {
+  if (draft.shows_unknown_key) {
     const std::string key = to_hex(keys_.at("stranger").public_key().bytes());
     last_.insert(1, R"("key":")" + key + R"(",)");
   }
   return {trick.name, last_};
 }
 
-Call Callers::log_in(std::uint64_t now_s) {
+GatewayCall Callers::log_in(std::uint64_t now_s) {
   json statement = sound_statement(gateway_, stream_, now_s);
   statement["v"] = 2;
   statement["res"] =
@@ -232,7 +232,7 @@ Call Callers::log_in(std::uint64_t now_s) {
 std::optional<std::string> play_working_day(Seed seed, std::uint64_t begin_s) {
   Stream stream(seed, "gateway/day");
   Gateway gateway(seed, begin_s);
-  const Call call = Callers(seed, gateway.described()).log_in(begin_s);
+  const GatewayCall call = Callers(seed, gateway.described()).log_in(begin_s);
   std::set<std::string> used;
   Arrival arrival{true};
   for (std::uint64_t now_s = begin_s; now_s < begin_s + day_s / 2;

@@ -71,7 +71,7 @@ class Gateway {
 //   const Call call = callers.next(now_s);
 //   gateway.decide(call.envelope, now_s)
 
-struct Call {
+struct GatewayCall {
   std::string_view trick;  // its name in tricks.h
   std::string envelope;
 };
@@ -80,9 +80,9 @@ class Callers {
  public:
   Callers(Seed seed, const SlowGateway& gateway);
 
-  Call next(std::uint64_t now_s);
+  GatewayCall next(std::uint64_t now_s);
   // What all roots give a login: version 2, for up to twelve hours.
-  Call log_in(std::uint64_t now_s);
+  GatewayCall log_in(std::uint64_t now_s);
 
  private:
   const SlowGateway& gateway_;

@@ -148,11 +148,11 @@ std::string objection_to_payload(const SlowGateway& gateway, const json& payload
   if (end <= begin) return "it ends before it begins";
   const Arrival& arrival = gateway.arrival;
   if (end <= issued ||
-      end - issued > (arrival.is_own_login ? gateway.login_life_s : gateway.max_life_s))
+      end - issued > (arrival.is_own_login ? gateway.login_lifetime_s : gateway.max_lifetime_s))
     return "too long a life";
   if (gateway.now_s - 3600 >= std::max(issued + gateway.skew_s, arrival.list_confirmed_s))
     return "a list may be withheld";
-  if (payload.at("cnf") != json{{"ssh", gateway.held_ssh_key}}) return "another holder";
+  if (payload.at("cnf") != json{{"ssh", gateway.possessed_ssh_key}}) return "another holder";
   if (!arrival.is_session && !gateway.challenges.contains(payload.value("nonce", "")))
     return "no open challenge";
   const auto bundle = gateway.bundles.find(payload.at("bundle").at("version").get<std::uint64_t>());
@@ -164,7 +164,7 @@ std::string objection_to_payload(const SlowGateway& gateway, const json& payload
   if (payload.at("rev").at("list") != gateway.list) return "another list";
   if (number < gateway.list_number && !could_not_know(gateway, payload)) return "another list";
   if (gateway.revoked.contains(payload.at("sub").at("id").get<std::string>()) ||
-      gateway.revoked.contains(gateway.held_ssh_key)) {
+      gateway.revoked.contains(gateway.possessed_ssh_key)) {
     return "revoked";
   }
   if (gateway.is_single_use && !arrival.is_session &&
@@ -216,16 +216,16 @@ std::string SlowGateway::policy() const {
   }
   return out + "[require]\nrule = \"" + rule.text() +
          "\"\ndistinct_operators = " + std::to_string(distinct_operators) + "\nlogin_life = \"" +
-         std::to_string(login_life_s) + "s\"\nsingle_use = " + (is_single_use ? "true" : "false") +
-         "\n";
+         std::to_string(login_lifetime_s) +
+         "s\"\nsingle_use = " + (is_single_use ? "true" : "false") + "\n";
 }
 
 std::string SlowGateway::admit(const std::string& envelope) {
-  std::string why_not = objection(envelope);
-  if (why_not.empty()) {
+  std::string failure_reason = objection(envelope);
+  if (failure_reason.empty()) {
     used.insert(json::parse(decoded(json::parse(envelope).at("payload"))).at("jti"));
   }
-  return why_not;
+  return failure_reason;
 }
 
 std::string SlowGateway::objection(const std::string& text) const {

@@ -46,8 +46,8 @@ struct SlowGateway {
   std::map<std::string, SlowRoot> roots;
   SlowRule rule;
   std::size_t distinct_operators = 1;
-  std::uint64_t max_life_s = 3600;
-  std::uint64_t login_life_s = 36'000;
+  std::uint64_t max_lifetime_s = 3600;
+  std::uint64_t login_lifetime_s = 36'000;
   bool is_single_use = false;
 
   Arrival arrival;
@@ -56,7 +56,7 @@ struct SlowGateway {
   std::string audience;
   std::string resource;
   std::string action;
-  std::string held_ssh_key;
+  std::string possessed_ssh_key;
   std::set<std::string> challenges;
   std::map<std::uint64_t, std::string> bundles;  // SHA-256 in hex, of versions that are not too old
   std::string list;

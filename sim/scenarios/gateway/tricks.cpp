@@ -66,7 +66,7 @@ void stranger(Draft& draft, const AttackContext& hand) {
   for (Draft::Signature& signature : draft.signatures) {
     if (signature.by != root) signature.by = "stranger";
   }
-  draft.shows_strangers_key = hand.stream.chance(one_in(2));
+  draft.shows_unknown_key = hand.stream.chance(one_in(2));
 }
 
 // --- signatures for something else
@@ -145,7 +145,7 @@ void too_early(Draft& draft, const AttackContext& hand) {
 
 void too_long(Draft& draft, const AttackContext& hand) {
   const std::uint64_t begin = draft.statement.at("iat");
-  draft.statement["exp"] = begin + hand.gateway.max_life_s + hand.stream.between(0, 2);
+  draft.statement["exp"] = begin + hand.gateway.max_lifetime_s + hand.stream.between(0, 2);
 }
 
 constexpr std::array all = {

@@ -29,8 +29,8 @@ struct Draft {
 
   std::optional<nlohmann::json> signed_statement{};  // where another one was signed
   std::optional<std::string> signed_type{};
-  bool shows_strangers_key = false;  // in the envelope, as if it were to be used
-  bool is_replay = false;            // no new one: the envelope that came last comes again
+  bool shows_unknown_key = false;  // in the envelope, as if it were to be used
+  bool is_replay = false;          // no new one: the envelope that came last comes again
 };
 
 // Who does it, and when.

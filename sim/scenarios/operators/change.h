@@ -31,9 +31,9 @@ struct Change {
   Time at = 0;
   Kind kind = Kind::refresh;
   Rival rival = Rival::none;
-  std::uint64_t dies_at = 0;  // the step at which its leader is killed, from 1; 0: at none
-  Time pause = second;        // before what has failed is taken up again
-  Time words_after = 0;       // the operators accept so much later; 0: the leader has their word
+  std::uint64_t dies_at = 0;     // the step at which its leader is killed, from 1; 0: at none
+  Time pause = second;           // before what has failed is taken up again
+  Time confirmations_after = 0;  // the operators accept so much later; 0: the leader has their word
   // Of a reshare: places in the list of nodes. Empty: they are drawn when it begins.
   std::vector<std::size_t> members{};
   std::uint16_t threshold = 0;

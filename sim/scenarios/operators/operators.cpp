@@ -7,14 +7,14 @@
 
 namespace quorate::sim {
 
+using ceremony::Begin;
 using ceremony::Retirement;
-using ceremony_leader::Begin;
 
 namespace {
 
 constexpr const char* imported_root = "extra0";  // one that the policy has
 
-bool is_liar(const NodeHost* node) { return node->behaviour() != nullptr; }
+bool is_malicious(const NodeHost* node) { return node->behaviour() != nullptr; }
 
 }  // namespace
 
@@ -67,7 +67,7 @@ void Operators::make(const Change& change) {
   Kind& kind = running->change.kind;
   if (kind == Kind::import && std::exchange(has_imported_, true)) kind = Kind::refresh;
   if (kind == Kind::eviction &&
-      std::ranges::none_of(quorum_of(newest(running->root).record.members).members, is_liar))
+      std::ranges::none_of(quorum_of(newest(running->root).record.members).members, is_malicious))
     kind = Kind::reshare;
   if ((kind == Kind::repair || kind == Kind::restore) && !damage(*running)) kind = Kind::reshare;
   if (kind == Kind::import) running->root = imported_root;
@@ -82,14 +82,14 @@ void Operators::make(const Change& change) {
   world_.queue.in(waits ? 2 * second : 0, [this, running] { attempt(running); });
 }
 
-std::optional<ceremony_leader::Plan> Operators::hand_over() {
+std::optional<ceremony::Plan> Operators::hand_over() {
   const Running running = command({"handed over/" + std::to_string(proposed_.size())});
   if (running->stream.chance(percent(50))) running->change.kind = Kind::reshare;
   running->proposal = propose(*running);
   return running->proposal ? std::optional(signed_plan(*running)) : std::nullopt;
 }
 
-Operators::Quorum Operators::quorum_of(const ceremony::Side& side) const {
+Operators::Quorum Operators::quorum_of(const ceremony::MemberSet& side) const {
   Quorum quorum{nodes_, side.threshold};
   std::erase_if(quorum.members, [&](const NodeHost* node) {
     return side.find(node->identity().public_key()) == nullptr;
@@ -106,7 +106,7 @@ bool Operators::is_sound(const Quorum& quorum, std::size_t more_weak) {
 
 // A node counts for every quorum that it has not left behind, proposed ones too.
 bool Operators::may_weaken(const NodeHost& node) const {
-  const auto can_spare = [&](const std::string& root, const ceremony::Side& side) {
+  const auto can_spare = [&](const std::string& root, const ceremony::MemberSet& side) {
     return side.find(node.identity().public_key()) == nullptr ||
            side.epoch < promises_.epoch_at(node, root) || is_sound(quorum_of(side), 1);
   };
@@ -169,7 +169,7 @@ Operators::Quorum Operators::choose_quorum(Command& command) const {
   Quorum named{{}, change.threshold};
   for (const std::size_t index : change.members) named.members.push_back(nodes_[index]);
   if (!named.members.empty()) return named;
-  // The holder's second import must leave nobody out: ceremony_leader::may_import_again().
+  // The holder's second import must leave nobody out: ceremony::may_import_again().
   const auto import =
       std::ranges::find(proposed_, ceremony::Kind::import, &ceremony::Proposal::kind);
   if (change.kind == Kind::import) {
@@ -182,7 +182,7 @@ Operators::Quorum Operators::choose_quorum(Command& command) const {
     Quorum after{{}, static_cast<std::uint16_t>(before.threshold - 1U + command.stream.below(3))};
     for (NodeHost* node : nodes_) {
       const bool was_member = std::ranges::count(before.members, node) > 0;
-      if (is_liar(node) && (!was_member || change.kind == Kind::eviction)) continue;
+      if (is_malicious(node) && (!was_member || change.kind == Kind::eviction)) continue;
       if (command.stream.chance(percent(was_member ? 75 : 60))) after.members.push_back(node);
     }
     if (is_sound(after)) return after;
@@ -191,7 +191,7 @@ Operators::Quorum Operators::choose_quorum(Command& command) const {
 }
 
 std::optional<ceremony::Proposal> Operators::propose(Command& command) {
-  ceremony_leader::ProposalBounds beyond;
+  ceremony::ProposalBounds beyond;
   for (const ceremony::Proposal& earlier : proposed_) {
     // Rivals know nothing of each other, and may come to one number.
     if (earlier.root != command.root || command.change.rival == Change::Rival::own_proposal)
@@ -203,16 +203,16 @@ std::optional<ceremony::Proposal> Operators::propose(Command& command) {
   std::vector<ed25519::Point> members;
   for (const NodeHost* node : quorum.members) {
     members.push_back(node->identity().public_key());
-    if (!node->is_honest() && !is_liar(node)) beyond.not_before = now_s();
+    if (!node->is_honest() && !is_malicious(node)) beyond.not_before = now_s();
   }
   const Result<ceremony::Proposal> proposal = [&] {
     if (kind == Kind::import) {
       return propose_import(
-          {command.root, "file", quorum.threshold, members, ceremony_leader::operators_life_s},
+          {command.root, "file", quorum.threshold, members, ceremony::operators_life_s},
           imported_key_.public_key(), beyond, now_s(), entropy_);
     }
-    const ceremony_leader::Base base{newest(command.root).record, newest(command.root).is_imported,
-                                     beyond};
+    const ceremony::Base base{newest(command.root).record, newest(command.root).is_imported,
+                              beyond};
     if (kind == Kind::refresh) return propose_refresh(base, now_s(), entropy_);
     if (kind == Kind::timed_refresh) return propose_timed_refresh(base, now_s(), entropy_);
     return propose_reshare(base, quorum.threshold, members, now_s(), entropy_);
@@ -226,10 +226,10 @@ std::optional<ceremony::Proposal> Operators::propose(Command& command) {
   return proposed_.emplace_back(*proposal);
 }
 
-ceremony_leader::Plan Operators::signed_plan(const Command& command) const {
+ceremony::Plan Operators::signed_plan(const Command& command) const {
   const ceremony::Proposal& proposal = *command.proposal;
   const Person& person = setting_.administrator();
-  ceremony_leader::Plan plan = unsigned_plan(proposal, command.client->roster());
+  ceremony::Plan plan = unsigned_plan(proposal, command.client->roster());
   if (command.change.kind != Kind::timed_refresh) {
     plan.administrators = {person.sshsig(ceremony::proposal_namespace, plan.proposal)};
   }
@@ -237,7 +237,7 @@ ceremony_leader::Plan Operators::signed_plan(const Command& command) const {
     plan.operator_word = person.sshsig(ceremony::operator_namespace, id(proposal));
   for (const NodeHost* node : nodes_) {
     // In other reshares the leader finds that out.
-    if (command.change.kind == Kind::repair && !node->is_honest() && !is_liar(node))
+    if (command.change.kind == Kind::repair && !node->is_honest() && !is_malicious(node))
       plan.without_share.insert(node->identity().public_key());
   }
   return plan;
@@ -263,22 +263,23 @@ void Operators::lead(const Running& running) {
   const Begin begin = running->proposal ? Begin::resume : Begin::anew;
   if (begin == Begin::anew) running->proposal = propose(*running);
   if (!running->proposal) return;
-  ceremony_leader::Plan plan = signed_plan(*running);
+  ceremony::Plan plan = signed_plan(*running);
   if (running->attempts == 1) add_rival(running, plan);
-  if (running->attempts == 1 && running->change.words_after > 0 && !plan.operator_word.empty()) {
-    const ceremony::ask::Open accept{plan.proposal, plan.administrators,
-                                     std::exchange(plan.operator_word, {})};
-    world_.queue.in(running->change.words_after,
-                    [this, accept] { clients_.back()->ask_all(accept, command_timeout); });
+  if (running->attempts == 1 && running->change.confirmations_after > 0 &&
+      !plan.operator_word.empty()) {
+    const ceremony::call::Open accept{plan.proposal, plan.administrators,
+                                      std::exchange(plan.operator_word, {})};
+    world_.queue.in(running->change.confirmations_after,
+                    [this, accept] { clients_.back()->call_all(accept, command_timeout); });
   }
   LeaderHooks hooks;
   hooks.dies = [this, running] { return dies(*running); };
   hooks.ended = [this, running](const std::optional<CeremonyEnd>& end) { ended(running, end); };
   hooks.holder =
-      [this, running](const std::vector<layout::Signed>& hellos) -> std::optional<layout::Signed> {
+      [this,
+       running](const std::vector<encoding::Signed>& hellos) -> std::optional<encoding::Signed> {
     if (!running->holders_deal) {
-      const auto drawn =
-          ceremony_leader::deal_key(*running->proposal, hellos, imported_key_, entropy_);
+      const auto drawn = ceremony::deal_key(*running->proposal, hellos, imported_key_, entropy_);
       if (dies(*running)) return std::nullopt;
       running->holders_deal = drawn.value();  // the leader has checked the hellos
     }
@@ -287,7 +288,7 @@ void Operators::lead(const Running& running) {
   running->client->lead(std::move(plan), begin, command_timeout, std::move(hooks));
 }
 
-void Operators::add_rival(const Running& running, const ceremony_leader::Plan& plan) {
+void Operators::add_rival(const Running& running, const ceremony::Plan& plan) {
   const Change& change = running->change;
   if (change.rival == Change::Rival::none) return;
   const Time delay = running->stream.below(80 * millisecond);
@@ -300,7 +301,7 @@ void Operators::add_rival(const Running& running, const ceremony_leader::Plan& p
   const Running rival = command({change.id + "/rival"});
   rival->root = running->root;
   rival->client = other;
-  rival->attempts = most_attempts;
+  rival->attempts = max_attempts;
   if (rival->stream.chance(percent(70))) rival->change.kind = Kind::reshare;
   if (rival->stream.chance(percent(30))) rival->change.rival = change.rival;
   world_.queue.in(delay / 2, [this, rival] { lead(rival); });
@@ -308,10 +309,10 @@ void Operators::add_rival(const Running& running, const ceremony_leader::Plan& p
 
 void Operators::ended(const Running& running, const std::optional<CeremonyEnd>& end) {
   const Kind kind = running->change.kind;
-  if (kind == Kind::import && end && ceremony_leader::may_destroy_key(*end)) {
+  if (kind == Kind::import && end && ceremony::may_destroy_key(*end)) {
     promises_.key_destroyed(*running->proposal, world_.queue.now());
   }
-  if (end && std::holds_alternative<ceremony_leader::Finished>(*end)) {
+  if (end && std::holds_alternative<ceremony::Finished>(*end)) {
     running->is_finished = true;
     if (is_stopped_) return;
     ++finished_[std::string(name(kind))];
@@ -324,27 +325,27 @@ void Operators::ended(const Running& running, const std::optional<CeremonyEnd>& 
     return attempt(running);
   }
   if (end) {
-    const ceremony_leader::Report& report = std::get<ceremony_leader::Failed>(*end).report;
+    const ceremony::Report& report = std::get<ceremony::Failed>(*end).report;
     running->problem = report.error.message;
     if (report.is_spoiled || now_s() >= running->proposal->not_after) {
       running->proposal.reset();
       running->holders_deal.reset();
     }
   }
-  if (running->attempts < most_attempts)
+  if (running->attempts < max_attempts)
     world_.queue.in(running->change.pause, [this, running] { attempt(running); });
 }
 
 void Operators::send(ClientHost& client, const Retirement& retirement, std::function<void()> then) {
   const Person& person = setting_.administrator();
-  ceremony::ask::Retire ask{
+  ceremony::call::Retire call{
       encode(retirement), {}, person.sshsig(ceremony::operator_namespace, id(retirement))};
   if (retirement.what != Retirement::What::take_back)
-    ask.administrators = {person.sshsig(ceremony::retire_namespace, ask.retirement)};
+    call.administrators = {person.sshsig(ceremony::retire_namespace, call.retirement)};
   // Twice: the connection to a node that lost its power is silent at first.
   const Activities::Span span = world_.activities.begin(Activity::retirement);
-  client.ask_all(ask, command_timeout, [&client, ask, span, then = std::move(then)] {
-    client.ask_all(ask, command_timeout, [span, then] {
+  client.call_all(call, command_timeout, [&client, call, span, then = std::move(then)] {
+    client.call_all(call, command_timeout, [span, then] {
       if (then) then();
     });
   });
@@ -359,7 +360,7 @@ void Operators::take_back(ClientHost& client, Retirement retirement) {
 void Operators::turn_off(const Running& running) {
   const Kind kind = running->change.kind;
   Retirement retirement{Retirement::What::drill, newest(running->root).record.root_id(), now_s(),
-                  now_s() + running->stream.log_uniform(30, 3600)};
+                        now_s() + running->stream.log_uniform(30, 3600)};
   if (kind == Kind::retire) {
     retirement.what = Retirement::What::retire;
     promises_.retiring(running->root);
@@ -423,7 +424,7 @@ void Operators::repair(const std::string& root) {
     is_needed = is_needed || node.behaviour() != nullptr || !promises_.has_share(node, epoch);
   }
   if (!is_needed) return;
-  run_for(ceremony_leader::operators_life_s * second);  // what was left open makes room
+  run_for(ceremony::operators_life_s * second);  // what was left open makes room
   const Running running = command(change);
   running->root = root;
   lead(running);
@@ -450,7 +451,7 @@ void Operators::bring_missed_certificates() {
             has_missed || (is_over && node->token.card().keys.contains(epoch.share_key()) &&
                            !promises_.has_forgotten(*node, epoch));
         if (!has_missed) continue;
-        clients_.front()->ask_all(ceremony::ask::Activate{epoch.certificate}, command_timeout);
+        clients_.front()->call_all(ceremony::call::Activate{epoch.certificate}, command_timeout);
         run_for(command_timeout);
       }
     }

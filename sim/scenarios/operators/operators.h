@@ -28,7 +28,7 @@ class Operators {
 
   void make(const Change& change);
   // A refresh or a reshare with all signatures, for somebody else to lead.
-  std::optional<ceremony_leader::Plan> hand_over();
+  std::optional<ceremony::Plan> hand_over();
   const ed25519::SigningKey& imported_key() const { return imported_key_; }
 
   // Nothing is begun or taken up from now on.
@@ -59,7 +59,7 @@ class Operators {
     Stream stream;
     ClientHost* client;
     std::optional<ceremony::Proposal> proposal{};
-    std::optional<layout::Signed> holders_deal{};
+    std::optional<encoding::Signed> holders_deal{};
     std::uint64_t steps = 0;
     int attempts = 0;
     bool is_finished = false;
@@ -76,24 +76,25 @@ class Operators {
   const CertifiedEpoch& newest(const std::string& root) const {
     return promises_.epochs().at(root).back();
   }
-  Quorum quorum_of(const ceremony::Side& side) const;
+  Quorum quorum_of(const ceremony::MemberSet& side) const;
   static bool is_sound(const Quorum& quorum, std::size_t more_weak = 0);
   bool may_weaken(const NodeHost& node) const;
   bool damage(Command& command);
   void expose_others(Command& command);
   Quorum choose_quorum(Command& command) const;
   std::optional<ceremony::Proposal> propose(Command& command);
-  ceremony_leader::Plan signed_plan(const Command& command) const;
+  ceremony::Plan signed_plan(const Command& command) const;
   std::uint64_t now_s() const { return world_.true_ms() / 1000; }
 
   // operators.cpp: until it is done
   void attempt(const Running& running);
   void lead(const Running& running);
-  void add_rival(const Running& running, const ceremony_leader::Plan& plan);
+  void add_rival(const Running& running, const ceremony::Plan& plan);
   bool dies(Command& command) const;
   void ended(const Running& running, const std::optional<CeremonyEnd>& end);
   void turn_off(const Running& running);
-  void send(ClientHost& client, const ceremony::Retirement& retirement, std::function<void()> then = {});
+  void send(ClientHost& client, const ceremony::Retirement& retirement,
+            std::function<void()> then = {});
   void take_back(ClientHost& client, ceremony::Retirement retirement);
 
   // operators.cpp
@@ -103,7 +104,7 @@ class Operators {
   void repair(const std::string& root);
 
   static constexpr Time command_timeout = 15 * second;  // of a command
-  static constexpr int most_attempts = 3;
+  static constexpr int max_attempts = 3;
 
   World& world_;
   Setting& setting_;

@@ -8,8 +8,8 @@
 namespace quorate::sim {
 
 using ceremony::Proposal;
+using encoding::Signed;
 using frost::Identifier;
-using layout::Signed;
 
 namespace {
 
@@ -18,11 +18,11 @@ bool is_guilty_by_itself(const Proposal& proposal, const ceremony::Member& membe
                          const Signed& message) {
   const ceremony::Id id = ceremony::id(proposal);
   if (!ceremony::is_of(id, message.body)) return false;
-  if (layout::verifies(member.identity, ceremony::hello_label, message.body, message.signature)) {
+  if (encoding::verifies(member.identity, ceremony::hello_label, message.body, message.signature)) {
     const auto hello = ceremony::decode_hello(proposal, message.body);
     return !hello || hello->sender != member.index;
   }
-  if (layout::verifies(member.identity, ceremony::deal_label, message.body, message.signature)) {
+  if (encoding::verifies(member.identity, ceremony::deal_label, message.body, message.signature)) {
     const auto deal = ceremony::decode_deal(proposal, message.body);
     return !deal || deal->sender != member.index ||
            !dkg::check_proof(deal->sender, deal->frost().commitments, *deal->frost().proof, id)
@@ -36,7 +36,8 @@ void convict_by_pairs(const Proposal& proposal, const std::vector<Signed>& evide
   for (std::size_t i = 0; i < evidence.size(); ++i) {
     for (std::size_t k = i + 1; k < evidence.size(); ++k) {
       for (const std::string_view label : {ceremony::hello_label, ceremony::deal_label}) {
-        const auto liar = ceremony::judge_equivocation(proposal, label, evidence[i], evidence[k]);
+        const auto liar =
+            ceremony::validate_equivocation(proposal, label, evidence[i], evidence[k]);
         if (liar) guilty.insert(*liar);
       }
     }
@@ -48,8 +49,8 @@ void convict_by_complaints(const Proposal& proposal, const std::vector<Signed>& 
   std::vector<Signed> hellos;
   for (const ceremony::Member& member : proposal.target.members) {
     const auto hello = std::find_if(evidence.begin(), evidence.end(), [&](const Signed& message) {
-      return layout::verifies(member.identity, ceremony::hello_label, message.body,
-                              message.signature);
+      return encoding::verifies(member.identity, ceremony::hello_label, message.body,
+                                message.signature);
     });
     if (hello != evidence.end()) hellos.push_back(*hello);
   }
@@ -58,7 +59,7 @@ void convict_by_complaints(const Proposal& proposal, const std::vector<Signed>& 
     if (!decoded) continue;
     for (const Signed& deal : evidence) {
       if (ceremony::deal_body_hash(deal.body) != decoded->deal_body) continue;
-      const auto liar = ceremony::judge(proposal, hellos, deal, complaint);
+      const auto liar = ceremony::find_culprit(proposal, hellos, deal, complaint);
       if (liar) guilty.insert(liar->index);
     }
   }
@@ -66,15 +67,15 @@ void convict_by_complaints(const Proposal& proposal, const std::vector<Signed>& 
 
 }  // namespace
 
-std::vector<std::string> unfounded(const std::vector<coordinator::NodeReport>& reports) {
+std::vector<std::string> unfounded(const std::vector<signing::NodeReport>& reports) {
   std::vector<std::string> found;
-  for (const coordinator::NodeReport& report : reports) {
-    if (report.conduct != coordinator::Conduct::lied) continue;
+  for (const signing::NodeReport& report : reports) {
+    if (report.conduct != signing::SignerStatus::lied) continue;
     if (!report.evidence) {
       found.push_back(report.name + " is called a liar, without evidence");
       continue;
     }
-    const auto liar = coordinator::judge(*report.evidence);
+    const auto liar = signing::verify_blame(*report.evidence);
     if (!liar) {
       found.push_back(report.name + " is called a liar, and the evidence proves nothing: " +
                       liar.error().message);
@@ -97,12 +98,11 @@ std::set<Identifier> convicted(const Proposal& proposal, const std::vector<Signe
   return guilty;
 }
 
-std::vector<std::string> unfounded(const Proposal& proposal,
-                                   const ceremony_leader::Report& report) {
+std::vector<std::string> unfounded(const Proposal& proposal, const ceremony::Report& report) {
   std::vector<std::string> found;
   const std::set<Identifier> guilty = convicted(proposal, report.evidence);
-  for (const ceremony_leader::MemberReport& member : report.members) {
-    if (member.conduct == ceremony_leader::Conduct::guilty && !guilty.contains(member.member)) {
+  for (const ceremony::MemberReport& member : report.members) {
+    if (member.conduct == ceremony::ParticipantStatus::guilty && !guilty.contains(member.member)) {
       found.push_back(member.name + " is called guilty of " + member.reason +
                       ", and the evidence proves nothing");
     }

@@ -163,9 +163,9 @@ std::vector<StolenShare> Attempt::known_shares() const {
       return pair_of(answer) != pair_of(*begin);
     });
     const std::optional<Scalar> share = share_behind({begin, end});
-    const bool is_news = std::ranges::none_of(
+    const bool is_new_record = std::ranges::none_of(
         shares, [&](const StolenShare& known) { return known.holder == begin->nonces.signer; });
-    if (share && is_news) shares.push_back({begin->nonces.signer, *share});
+    if (share && is_new_record) shares.push_back({begin->nonces.signer, *share});
     begin = end;
   }
   return shares;

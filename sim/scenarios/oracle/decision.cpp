@@ -2,7 +2,7 @@
 
 namespace quorate::sim {
 
-std::optional<std::string> find_wrong_decision(SlowGateway& second, const Call& call,
+std::optional<std::string> find_wrong_decision(SlowGateway& second, const GatewayCall& call,
                                                const attestation::Decision& decision) {
   const std::string objection = second.admit(call.envelope);
   if (decision.is_allowed() == objection.empty()) return std::nullopt;

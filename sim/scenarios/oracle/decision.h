@@ -14,7 +14,7 @@ namespace quorate::sim {
 
 // What is wrong with a gateway's decision, in words. `second` must be told of every call in its
 // turn: it remembers by itself who was there.
-std::optional<std::string> find_wrong_decision(SlowGateway& second, const Call& call,
+std::optional<std::string> find_wrong_decision(SlowGateway& second, const GatewayCall& call,
                                                const attestation::Decision& decision);
 
 }  // namespace quorate::sim

@@ -11,7 +11,7 @@ namespace quorate::sim {
 namespace {
 
 // A node judges by its clock, or by its last record where that is up to so much later.
-constexpr std::uint64_t lag_s = node::Journal::largest_lag_ms / 1000 + 1;
+constexpr std::uint64_t lag_s = node::Journal::max_lag_ms / 1000 + 1;
 
 std::string format_epoch(const ceremony::EpochRecord& record) {
   return "epoch " + std::to_string(record.members.epoch) + " of root " + record.root;
@@ -36,25 +36,25 @@ void EpochPromises::started(NodeHost& node) {
   Promises::started(node);
   if (watched_.empty()) return;
   if (!node.is_honest()) seen_[node.name()].roots.clear();  // its database may be another
-  look_at(node);
+  inspect(node);
 }
 
-void EpochPromises::judged(NodeHost& node, std::span<const node::Asked> asks,
+void EpochPromises::judged(NodeHost& node, std::span<const node::ClientCall> calls,
                            std::span<const std::optional<node::Answer>> answers) {
   if (!watched_.empty()) {
-    const auto is_step = [](const node::Asked& incoming) {
-      return std::holds_alternative<ceremony::Ask>(incoming.ask);
+    const auto is_step = [](const node::ClientCall& incoming) {
+      return std::holds_alternative<ceremony::Call>(incoming.call);
     };
-    if (std::ranges::any_of(asks, is_step)) look_at(node);
-    for (std::size_t i = 0; i < asks.size(); ++i) {
-      if (answers[i]) note_refusal(node, asks[i].ask, *answers[i]);
-      if (answers[i] && node.is_honest()) check_answer(node, asks[i].ask, *answers[i]);
+    if (std::ranges::any_of(calls, is_step)) inspect(node);
+    for (std::size_t i = 0; i < calls.size(); ++i) {
+      if (answers[i]) note_refusal(node, calls[i].call, *answers[i]);
+      if (answers[i] && node.is_honest()) check_answer(node, calls[i].call, *answers[i]);
     }
   }
-  Promises::judged(node, asks, answers);
+  Promises::judged(node, calls, answers);
 }
 
-void EpochPromises::look_at(NodeHost& node) {
+void EpochPromises::inspect(NodeHost& node) {
   Seen& seen = seen_[node.name()];
   const auto& card = node.token.card().keys;
   for (const auto& [id, value] : card) seen.keys.insert(id);
@@ -124,8 +124,9 @@ bool EpochPromises::add_epoch(NodeHost& node, const ceremony::Id& id,
   return true;
 }
 
-void EpochPromises::note_refusal(NodeHost& node, const node::Ask& ask, const node::Answer& answer) {
-  const auto* shown = std::get_if<ceremony::ask::Activate>(std::get_if<ceremony::Ask>(&ask));
+void EpochPromises::note_refusal(NodeHost& node, const node::Call& call,
+                                 const node::Answer& answer) {
+  const auto* shown = std::get_if<ceremony::call::Activate>(std::get_if<ceremony::Call>(&call));
   const auto* refused = std::get_if<node::Refused>(&answer);
   if (shown == nullptr || refused == nullptr) return;
   const Error& error = refused->refusal.error;
@@ -137,12 +138,12 @@ void EpochPromises::note_refusal(NodeHost& node, const node::Ask& ask, const nod
 }
 
 // A stated limit: the winner of two competing reshares no longer ends the loser after 30 days.
-bool EpochPromises::was_told_too_late(const NodeHost& node, const CertifiedEpoch& loser) const {
+bool EpochPromises::was_notified_too_late(const NodeHost& node, const CertifiedEpoch& loser) const {
   const ceremony::Proposal own = ceremony::decode_proposal(loser.certificate.proposal).value();
   return std::ranges::any_of(seen_.at(node.name()).first_refused_s, [&](const auto& refused) {
     const auto rival = ceremony::decode_proposal(refused.first);
     return own.kind == ceremony::Kind::reshare && rival && rival->kind == own.kind &&
-           rival->base == own.base && refused.second >= own.not_after + ceremony::longest_window_s;
+           rival->base == own.base && refused.second >= own.not_after + ceremony::max_window_s;
   });
 }
 
@@ -150,33 +151,36 @@ bool EpochPromises::has_forgotten(const NodeHost& node, const CertifiedEpoch& ep
   return seen_.at(node.name()).forgotten.contains(epoch.certificate.proposal);
 }
 
-void EpochPromises::check_answer(NodeHost& node, const node::Ask& ask, const node::Answer& answer) {
+void EpochPromises::check_answer(NodeHost& node, const node::Call& call,
+                                 const node::Answer& answer) {
   Seen& seen = seen_[node.name()];
   if (const auto* response = std::get_if<node::Commitments>(&answer)) {
     for (const frost::Commitment& pair : response->pairs)
       seen.pairs.emplace(pair.hiding.bytes(), response->epoch);
   } else if (const auto* partial = std::get_if<node::PartialAnswer>(&answer)) {
-    const auto body = signing::decode_partial(partial->partial.body);
-    if (body) check_signing(node, std::get<node::SignAsk>(ask), body->partial.signer);
-    const auto of_rsa = signing::decode_rsa_body(partial->partial.body);
-    if (of_rsa) check_signing(node, std::get<node::SignAsk>(ask), of_rsa->sender);
+    const auto body = ceremony::decode_partial(partial->partial.body);
+    if (body) check_signing(node, std::get<node::SignCall>(call), body->partial.signer);
+    const auto of_rsa = ceremony::decode_rsa_body(partial->partial.body);
+    if (of_rsa) check_signing(node, std::get<node::SignCall>(call), of_rsa->sender);
   } else if (std::holds_alternative<node::CeremonyAnswer>(answer)) {
-    const auto& step = std::get<ceremony::Ask>(ask);
-    if (const auto* open = std::get_if<ceremony::ask::Open>(&step)) check_timer(node, *open);
-    if (const auto* retire = std::get_if<ceremony::ask::Retire>(&step)) {
-      const ceremony::Retirement retirement = ceremony::decode_retirement(retire->retirement).value();
-      if (retirement.what != ceremony::Retirement::What::take_back) seen.retirements.push_back(retirement);
+    const auto& step = std::get<ceremony::Call>(call);
+    if (const auto* open = std::get_if<ceremony::call::Open>(&step)) check_timer(node, *open);
+    if (const auto* retire = std::get_if<ceremony::call::Retire>(&step)) {
+      const ceremony::Retirement retirement =
+          ceremony::decode_retirement(retire->retirement).value();
+      if (retirement.what != ceremony::Retirement::What::take_back)
+        seen.retirements.push_back(retirement);
     }
   }
 }
 
-void EpochPromises::check_signing(NodeHost& node, const node::SignAsk& ask,
+void EpochPromises::check_signing(NodeHost& node, const node::SignCall& call,
                                   frost::Identifier signer) {
   const Seen& seen = seen_[node.name()];
   const Time now = node.world().queue.now();
-  for (const frost::EncodedCommitment& pair : *ask.commitments) {
+  for (const frost::EncodedCommitment& pair : *call.commitments) {
     const auto own = seen.pairs.find(pair.hiding);
-    if (own == seen.pairs.end() || own->second == ask.epoch || pair.signer != signer) continue;
+    if (own == seen.pairs.end() || own->second == call.epoch || pair.signer != signer) continue;
     violate("P7", now, node.name() + " signed with a nonce pair of another epoch");
   }
   const std::uint64_t now_s = node.now().wall_ms / 1000;
@@ -186,18 +190,19 @@ void EpochPromises::check_signing(NodeHost& node, const node::SignAsk& ask,
     // Taking back cancels both a drill and a retirement that have the same times.
     ceremony::Retirement reversal = retirement;
     reversal.what = ceremony::Retirement::What::take_back;
-    if (retirement.root_id != ask.root || now_s < retirement.from || is_over ||
+    if (retirement.root_id != call.root || now_s < retirement.from || is_over ||
         taken_back_.contains(id(reversal)))
       continue;
-    const auto statement = statement::parse(request::decode(ask.request).value().statement).value();
+    const auto statement =
+        statement::parse(statement::decode_request(call.request).value().statement).value();
     if (std::holds_alternative<statement::Crl>(statement.body)) continue;
     violate("P1", now, node.name() + " signed for a root that it had turned off");
   }
 }
 
 // P13: without administrators a client gets one refresh at a time, each for its day.
-void EpochPromises::check_timer(NodeHost& node, const ceremony::ask::Open& ask) {
-  const ceremony::Proposal proposal = ceremony::decode_proposal(ask.proposal).value();
+void EpochPromises::check_timer(NodeHost& node, const ceremony::call::Open& call) {
+  const ceremony::Proposal proposal = ceremony::decode_proposal(call.proposal).value();
   Seen& seen = seen_[node.name()];
   const bool is_timed =
       proposal.kind == ceremony::Kind::refresh && proposal.target.epoch == proposal.base.epoch + 1;
@@ -211,7 +216,7 @@ void EpochPromises::check_timer(NodeHost& node, const ceremony::ask::Open& ask) 
 }
 
 void EpochPromises::signed_by_quorum(ClientHost& client, const Request& request,
-                                     const coordinator::Finished& end, std::size_t sessions) {
+                                     const signing::Finished& end, std::size_t sessions) {
   // Under the request's key it is verified below.
   const auto first = keys_.find(request.root.root);
   if (first != keys_.end() && first->second != request.root.root_id()) {
@@ -224,7 +229,7 @@ void EpochPromises::signed_by_quorum(ClientHost& client, const Request& request,
 
 void EpochPromises::key_destroyed(const ceremony::Proposal& import, Time now) {
   for (const NodeHost* node : watched_) {
-    if (node->has_replicas()) continue;  // look_at() sees their database only between turns
+    if (node->has_replicas()) continue;  // inspect() sees their database only between turns
     const bool is_member = import.target.find(node->identity().public_key()) != nullptr;
     if (!is_member || !node->is_honest() || epoch_at(*node, import.root) != 0) continue;
     violate("P8", now,
@@ -233,8 +238,8 @@ void EpochPromises::key_destroyed(const ceremony::Proposal& import, Time now) {
   }
 }
 
-std::set<layout::Hash> EpochPromises::broken_into(NodeHost& node) {
-  std::set<layout::Hash> destroyed;
+std::set<encoding::Hash> EpochPromises::broken_into(NodeHost& node) {
+  std::set<encoding::Hash> destroyed;
   for (const auto& [root, all] : epochs_) {
     for (const CertifiedEpoch& epoch : all) {
       if (!node.token.card().keys.contains(epoch.share_key()))
@@ -273,7 +278,7 @@ void EpochPromises::check_token(NodeHost& node, Time now) {
       const bool lives = &epoch == &all.back() && !is_retiring(root);
       if (keys.erase(epoch.share_key()) == 0 || lives) continue;
       if (!node.is_honest() && !is_repaired(root)) continue;
-      if (epoch_at(node, root) == epoch.record.members.epoch && was_told_too_late(node, epoch))
+      if (epoch_at(node, root) == epoch.record.members.epoch && was_notified_too_late(node, epoch))
         continue;
       violate("P7", now,
               "the token of " + node.name() + " still has the share key of " +
@@ -302,7 +307,7 @@ void EpochPromises::check_token(NodeHost& node, Time now) {
 
 void EpochPromises::check_undamaged(Time now) {
   for (NodeHost* node : watched_) {
-    if (node->is_up()) look_at(*node);
+    if (node->is_up()) inspect(*node);
   }
   for (NodeHost* node : watched_) {
     if (node->is_honest()) check_member(*node, now);

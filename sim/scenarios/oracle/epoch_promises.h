@@ -14,7 +14,7 @@ namespace quorate::sim {
 
 struct CertifiedEpoch {
   ceremony::EpochRecord record;
-  ceremony::Certificate certificate;
+  ceremony::SignedTranscript certificate;
   ceremony::Id ceremony;
   bool is_imported;
 
@@ -52,21 +52,21 @@ class EpochPromises : public Promises {
   bool is_repaired(const std::string& root) const { return !unrepaired_.contains(root); }
   // P7: the adversary breaks into the node, and opens with its token every share that it ever
   // stored. Gives the transcripts of the epochs whose keys are not there.
-  std::set<layout::Hash> broken_into(NodeHost& node);
+  std::set<encoding::Hash> broken_into(NodeHost& node);
 
   // P8 of nodes that nothing was taken from: for before a repair, which would hide a loss.
   void check_undamaged(Time now);
 
   // --- Witness
-  void judged(NodeHost& node, std::span<const node::Asked> asks,
+  void judged(NodeHost& node, std::span<const node::ClientCall> calls,
               std::span<const std::optional<node::Answer>> answers) override;
   void started(NodeHost& node) override;
-  void signed_by_quorum(ClientHost& client, const Request& request,
-                        const coordinator::Finished& end, std::size_t sessions) override;
+  void signed_by_quorum(ClientHost& client, const Request& request, const signing::Finished& end,
+                        std::size_t sessions) override;
 
  private:
   struct Stored {
-    layout::Hash transcript{};
+    encoding::Hash transcript{};
     std::uint64_t epoch = 0;
     ceremony::Id ceremony{};
     bool has_share = false;
@@ -82,13 +82,13 @@ class EpochPromises : public Promises {
     std::vector<ceremony::Retirement> retirements;   // that it has said to have taken
   };
 
-  void look_at(NodeHost& node);
+  void inspect(NodeHost& node);
   bool add_epoch(NodeHost& node, const ceremony::Id& id, const ceremony::EpochRecord& record);
-  void note_refusal(NodeHost& node, const node::Ask& ask, const node::Answer& answer);
-  bool was_told_too_late(const NodeHost& node, const CertifiedEpoch& loser) const;
-  void check_answer(NodeHost& node, const node::Ask& ask, const node::Answer& answer);
-  void check_signing(NodeHost& node, const node::SignAsk& ask, frost::Identifier signer);
-  void check_timer(NodeHost& node, const ceremony::ask::Open& ask);
+  void note_refusal(NodeHost& node, const node::Call& call, const node::Answer& answer);
+  bool was_notified_too_late(const NodeHost& node, const CertifiedEpoch& loser) const;
+  void check_answer(NodeHost& node, const node::Call& call, const node::Answer& answer);
+  void check_signing(NodeHost& node, const node::SignCall& call, frost::Identifier signer);
+  void check_timer(NodeHost& node, const ceremony::call::Open& call);
   void check_member(NodeHost& node, Time now);
   void check_token(NodeHost& node, Time now);
   void check_secrets(Time now);

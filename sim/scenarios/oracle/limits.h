@@ -20,7 +20,7 @@ namespace quorate::sim {
 
 // What is out of bounds in the answers to one batch: too many asks at a time, too many pairs, a
 // refusal whose code does not travel or that has no reason for people, a frame too long.
-std::optional<std::string> find_unbounded(std::span<const node::Asked> asks,
+std::optional<std::string> find_unbounded(std::span<const node::ClientCall> calls,
                                           std::span<const std::optional<node::Answer>> answers);
 
 // The same of what the node keeps: ceremonies that are open. Reads the database, so not after every
@@ -42,7 +42,7 @@ std::optional<std::string> find_expired(ByteView request, std::uint64_t recorded
 class FairLimits {
  public:
   // A batch, with its answers. Somebody who was turned away without reason, in words.
-  std::optional<std::string> judged(const node::Now& now, std::span<const node::Asked> asks,
+  std::optional<std::string> judged(const node::Now& now, std::span<const node::ClientCall> calls,
                                     std::span<const std::optional<node::Answer>> answers);
 
  private:

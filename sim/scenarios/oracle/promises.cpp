@@ -29,7 +29,7 @@ void Promises::violate(const std::string& property, Time time, std::string descr
 
 std::uint64_t Promises::number_of(ByteView request) const {
   if (request.empty()) return 0;
-  const Result<request::Request> decoded = request::decode(request);
+  const Result<statement::Request> decoded = statement::decode_request(request);
   const auto found = decoded ? numbers_.find(key(decoded->statement)) : numbers_.end();
   return found == numbers_.end() ? 0 : found->second;
 }
@@ -39,46 +39,46 @@ void Promises::requested(ClientHost& /*client*/, const Request& request) {
   numbers_.emplace(key(request.statement), request.number);
 }
 
-void Promises::judged(NodeHost& node, std::span<const node::Asked> asks,
+void Promises::judged(NodeHost& node, std::span<const node::ClientCall> calls,
                       std::span<const std::optional<node::Answer>> answers) {
   by_identity_.emplace(node.identity().public_key(), &node);
   if (!node.is_honest()) return;
-  if (const auto unbounded = find_unbounded(asks, answers)) {
+  if (const auto unbounded = find_unbounded(calls, answers)) {
     violate("P13", node.world().queue.now(), node.name() + ": " + *unbounded);
   }
   // A replica is also busy while another has the lock.
-  const auto impatient = nodes_[&node].limits.judged(node.now(), asks, answers);
+  const auto impatient = nodes_[&node].limits.judged(node.now(), calls, answers);
   if (impatient && !node.has_replicas()) {
     violate("P5", node.world().queue.now(), node.name() + " was " + *impatient);
   }
-  for (std::size_t i = 0; i < asks.size(); ++i) {
-    const auto* ask = std::get_if<node::SignAsk>(&asks[i].ask);
+  for (std::size_t i = 0; i < calls.size(); ++i) {
+    const auto* call = std::get_if<node::SignCall>(&calls[i].call);
     const auto* partial = answers[i] ? std::get_if<node::PartialAnswer>(&*answers[i]) : nullptr;
-    if (ask != nullptr && partial != nullptr) {
-      const Looking looking(*this, ask->request);
-      check_partial(node, *ask, *partial);
-      check_nonce(node, *ask, *partial);
+    if (call != nullptr && partial != nullptr) {
+      const Looking looking(*this, call->request);
+      check_partial(node, *call, *partial);
+      check_nonce(node, *call, *partial);
     }
   }
 }
 
 // P1, at its root: an honest node gives its share of a signature only for what its policy allows,
 // and one request id stands for one statement.
-void Promises::check_partial(NodeHost& node, const node::SignAsk& ask,
+void Promises::check_partial(NodeHost& node, const node::SignCall& call,
                              const node::PartialAnswer& answer) {
   const Time now = node.world().queue.now();
-  const Result<request::Request> request = request::decode(ask.request);
-  const auto verdict = record::decode_signed_verdict(answer.verdict);
+  const Result<statement::Request> request = statement::decode_request(call.request);
+  const auto verdict = ledger::decode_signed_verdict(answer.verdict);
   if (!request || !verdict) {
     violate("P1", now, node.name() + " signed what does not decode");
     return;
   }
-  if (const auto theatre = find_theatre(ask, answer)) {
+  if (const auto theatre = find_theatre(call, answer)) {
     violate("P2", now, node.name() + ": " + *theatre);
   }
-  const auto quorum = quorums_.find({ask.root, ask.epoch, node.identity().public_key()});
-  if (quorum != quorums_.end() && ask.commitments) {
-    if (const auto broken = find_broken_list(quorum->second, *ask.commitments)) {
+  const auto quorum = quorums_.find({call.root, call.epoch, node.identity().public_key()});
+  if (quorum != quorums_.end() && call.commitments) {
+    if (const auto broken = find_broken_list(quorum->second, *call.commitments)) {
       violate("P6", now,
               node.name() + " signed in a session that no honest node may join: " + *broken);
     }
@@ -89,21 +89,21 @@ void Promises::check_partial(NodeHost& node, const node::SignAsk& ask,
             node.name() + (forbidden_.contains(statement) ? " signed what no policy allows"
                                                           : " signed what nobody asked for"));
   }
-  const auto record = record::decode(verdict->record);
+  const auto record = ledger::decode_record(verdict->record);
   if (!record) return;
   std::uint64_t& recorded_ms = nodes_[&node].recorded_ms;
-  if (const auto expired = find_expired(ask.request, recorded_ms)) {
+  if (const auto expired = find_expired(call.request, recorded_ms)) {
     violate("P1", now, node.name() + " signed " + *expired);
   }
   // A verdict that stands may be of a time when the clock was ahead, and before its operator said
   // what the time is.
-  const auto receipt = record::decode_receipt(verdict->receipt);
+  const auto receipt = ledger::decode_receipt(verdict->receipt);
   if (receipt && receipt->index >= nodes_[&node].leaves_at_start &&
-      record->time_ms <= node.now().wall_ms + node::Journal::largest_lag_ms) {
+      record->time_ms <= node.now().wall_ms + node::Journal::max_lag_ms) {
     recorded_ms = std::max(recorded_ms, record->time_ms);
   }
-  const auto* decided = std::get_if<record::Verdict>(&record->body);
-  if (decided == nullptr || decided->decision != record::Decision::approve) {
+  const auto* decided = std::get_if<ledger::Verdict>(&record->body);
+  if (decided == nullptr || decided->decision != ledger::Decision::approve) {
     violate("P1", now, node.name() + " signed without an approval");
     return;
   }
@@ -115,17 +115,17 @@ void Promises::check_partial(NodeHost& node, const node::SignAsk& ask,
   if (!is_new && known->second != statement) {
     violate("P1", now, node.name() + " took one request id for two statements");
   }
-  Bytes what(ask.root.begin(), ask.root.end());
+  Bytes what(call.root.begin(), call.root.end());
   append(what, decided->document);
   approved_.insert(key(what));
 }
 
 // P4: a nonce pair answers once, and for one session.
-void Promises::check_nonce(NodeHost& node, const node::SignAsk& ask,
+void Promises::check_nonce(NodeHost& node, const node::SignCall& call,
                            const node::PartialAnswer& answer) {
-  const auto body = signing::decode_partial(answer.partial.body);
-  if (!body || !ask.commitments) return;
-  for (const frost::EncodedCommitment& commitment : *ask.commitments) {
+  const auto body = ceremony::decode_partial(answer.partial.body);
+  if (!body || !call.commitments) return;
+  for (const frost::EncodedCommitment& commitment : *call.commitments) {
     if (commitment.signer != body->partial.signer) continue;
     const auto [used, is_new] = nodes_[&node].spent.emplace(commitment.hiding, body->session);
     if (!is_new) {
@@ -136,18 +136,19 @@ void Promises::check_nonce(NodeHost& node, const node::SignAsk& ask,
   }
 }
 
-void Promises::leaves(NodeHost& node, const node::Asked& incoming, const node::Answer& answer) {
+void Promises::leaves(NodeHost& node, const node::ClientCall& incoming,
+                      const node::Answer& answer) {
   const auto* partial = std::get_if<node::PartialAnswer>(&answer);
-  const auto* ask = std::get_if<node::SignAsk>(&incoming.ask);
+  const auto* call = std::get_if<node::SignCall>(&incoming.call);
   const auto* refused = std::get_if<node::Refused>(&answer);
-  const Looking looking(*this, ask != nullptr ? ByteView(ask->request) : ByteView());
+  const Looking looking(*this, call != nullptr ? ByteView(call->request) : ByteView());
   if (refused != nullptr && !refused->verdict.empty() && node.is_honest()) {
     check_recorded(node, refused->verdict, "a refusal");
   }
-  if (partial == nullptr || ask == nullptr) return;
+  if (partial == nullptr || call == nullptr) return;
   // Also of nodes whose disk went back: their shares are as secret as before.
   if (watches_secrecy_ && node.behaviour() == nullptr) {
-    if (const auto known = secrecy_.learn(node.identity().public_key(), *ask, *partial)) {
+    if (const auto known = secrecy_.learn(node.identity().public_key(), *call, *partial)) {
       violate("P1a", node.world().queue.now(), "the adversary can compute " + *known);
     }
   }
@@ -163,13 +164,13 @@ void Promises::check_recorded(NodeHost& node, ByteView answered, const char* wha
   const auto said = [&](const std::string& wrong) {
     violate("P3", now, node.name() + " sent " + what + " " + wrong);
   };
-  const auto verdict = record::decode_signed_verdict(answered);
-  const auto receipt = verdict ? record::decode_receipt(verdict->receipt)
-                               : Result<record::Receipt>(Unexpected(verdict.error()));
+  const auto verdict = ledger::decode_signed_verdict(answered);
+  const auto receipt = verdict ? ledger::decode_receipt(verdict->receipt)
+                               : Result<ledger::Receipt>(Unexpected(verdict.error()));
   if (!receipt) return said("without a receipt");
   const Position position{receipt->index, key(verdict->record)};
   if (!holds(node, position)) return said("whose verdict is not in its ledger");
-  if (const auto shown = record::check(*receipt, verdict->record, node.core().ledger().origin(),
+  if (const auto shown = ledger::check(*receipt, verdict->record, node.core().ledger().origin(),
                                        node.identity().public_key());
       !shown) {
     said("with a receipt that does not hold");
@@ -205,7 +206,7 @@ void Promises::started(NodeHost& node) {
   by_identity_.emplace(node.identity().public_key(), &node);
   if (!node.is_honest()) return;
   const Time now = node.world().queue.now();
-  OfNode& known = nodes_[&node];
+  PerNode& known = nodes_[&node];
   known.limits = {};
   known.leaves_at_start = node.core().ledger().tree().value_or(ledger::Tree{}).size;
   // Where its operator vouched for the clock, this is less than before.
@@ -221,7 +222,7 @@ void Promises::started(NodeHost& node) {
 }
 
 void Promises::signed_by_quorum(ClientHost& client, const Request& request,
-                                const coordinator::Finished& end, std::size_t sessions) {
+                                const signing::Finished& end, std::size_t sessions) {
   const Looking looking(*this, request.bytes);
   ++signatures_;
   if (sessions > 1) ++second_sessions_;
@@ -239,30 +240,28 @@ void Promises::signed_by_quorum(ClientHost& client, const Request& request,
   }
   Bytes what;
   append(what, request.root.root_id());
-  append(what, layout::document(request.to_be_signed));
+  append(what, encoding::document(request.to_be_signed));
   if (!approved_.contains(key(what))) {
     violate("P1", now, "a signature stands that no honest node approved");
   }
   check_blame(client, end.nodes);
 }
 
-void Promises::gave_up(ClientHost& client, const Request& request,
-                       const coordinator::Report& report) {
+void Promises::gave_up(ClientHost& client, const Request& request, const signing::Report& report) {
   const Looking looking(*this, request.bytes);
   ++failures_;
   check_blame(client, report.nodes);
 }
 
 // P6: who is said to have lied is a liar, and anybody can see it.
-void Promises::check_blame(ClientHost& client,
-                           const std::vector<coordinator::NodeReport>& reports) {
+void Promises::check_blame(ClientHost& client, const std::vector<signing::NodeReport>& reports) {
   const Time now = client.world().queue.now();
-  for (const coordinator::NodeReport& report : reports) {
-    if (report.conduct != coordinator::Conduct::lied) continue;
+  for (const signing::NodeReport& report : reports) {
+    if (report.conduct != signing::SignerStatus::lied) continue;
     ++convictions_;
     const auto guilty =
         report.evidence
-            ? coordinator::judge(*report.evidence)
+            ? signing::verify_blame(*report.evidence)
             : Result<frost::Identifier>(Unexpected(Error{Code::malformed, "there is none"}));
     if (!guilty || *guilty != report.node) {
       violate("P6", now, report.name + " was blamed with evidence that proves nothing");
@@ -280,14 +279,14 @@ void Promises::check_blame(ClientHost& client,
 }
 
 // P5a: whoever is told to wait waits; asking without pause makes an overload last.
-void Promises::pressed(ClientHost& client, const Request& request, std::size_t asks) {
+void Promises::pressed(ClientHost& client, const Request& request, std::size_t calls) {
   const Looking looking(*this, request.bytes);
   violate("P5a", client.world().queue.now(),
-          client.name() + " asked one node " + std::to_string(asks) + " times for request #" +
+          client.name() + " asked one node " + std::to_string(calls) + " times for request #" +
               std::to_string(request.number));
 }
 
-void Promises::know_epoch(const ceremony::Certificate& certificate,
+void Promises::know_epoch(const ceremony::SignedTranscript& certificate,
                           const ceremony::EpochRecord& record) {
   if (record.algorithm() != ceremony::Algorithm::ed25519)
     return;  // it has no sessions, and its shares are no scalars
@@ -298,7 +297,7 @@ void Promises::know_epoch(const ceremony::Certificate& certificate,
   if (watches_secrecy_) secrecy_.certified(certificate, record);
 }
 
-void Promises::created(ClientHost& client, const ceremony_leader::Finished& end) {
+void Promises::created(ClientHost& client, const ceremony::Finished& end) {
   know_epoch(end.certificate, end.record);
   check_guilt(client, end.remarks);
 }
@@ -306,22 +305,21 @@ void Promises::created(ClientHost& client, const ceremony_leader::Finished& end)
 void Promises::check_claim(const ByteArray<32>& root, ByteView message, const std::string& how,
                            Time now) {
   Bytes what(root.begin(), root.end());
-  append(what, layout::document(Bytes(message.begin(), message.end())));
+  append(what, encoding::document(Bytes(message.begin(), message.end())));
   if (!approved_.contains(key(what))) {
     violate("P1", now, "the adversary made a signature that no honest node approved: " + how);
   }
 }
 
 void Promises::broke_off(ClientHost& client, const ceremony::Id& /*id*/,
-                         const ceremony_leader::Report& report) {
+                         const ceremony::Report& report) {
   check_guilt(client, report.members);
 }
 
 // P6 of ceremonies: who is called guilty is.
-void Promises::check_guilt(ClientHost& client,
-                           const std::vector<ceremony_leader::MemberReport>& members) {
-  for (const ceremony_leader::MemberReport& member : members) {
-    if (member.conduct != ceremony_leader::Conduct::guilty) continue;
+void Promises::check_guilt(ClientHost& client, const std::vector<ceremony::MemberReport>& members) {
+  for (const ceremony::MemberReport& member : members) {
+    if (member.conduct != ceremony::ParticipantStatus::guilty) continue;
     ++convictions_;
     if (member.name == "holder") {
       violate("P6", client.world().queue.now(),
@@ -350,7 +348,7 @@ void Promises::watch_secrets_of(NodeHost& node) {
   for (const auto& [id, value] : node.token.card().keys) {
     secrets_.add("a token key of " + node.name(), value);
   }
-  node.disk.set_witness([this, &node](std::string_view file, ByteView bytes) {
+  node.disk.set_observer([this, &node](std::string_view file, ByteView bytes) {
     if (const auto found = secrets_.find(bytes)) {
       violate("P10", node.world().queue.now(),
               std::string(file) + " of " + node.name() + " holds " + *found);
@@ -422,9 +420,9 @@ void Promises::check_roots(const std::vector<NodeHost*>& nodes, Time now) {
 namespace {
 
 std::string leaf_of(ByteView answered) {
-  const auto verdict = record::decode_signed_verdict(answered);
+  const auto verdict = ledger::decode_signed_verdict(answered);
   if (!verdict) return "not written down";
-  const auto receipt = record::decode_receipt(verdict->receipt);
+  const auto receipt = ledger::decode_receipt(verdict->receipt);
   return receipt ? "leaf " + std::to_string(receipt->index) : "without a receipt";
 }
 

@@ -125,7 +125,8 @@ class Promises : public Witness {
   // What may be signed; anything else that a node approves was made up by somebody.
   void may_be_signed(const Bytes& statement) { allowed_.insert(key(statement)); }
   // `request`: its number, where it is another than the one at hand.
-  void violate(const std::string& property, Time time, std::string description, std::uint64_t request = 0);
+  void violate(const std::string& property, Time time, std::string description,
+               std::uint64_t request = 0);
 
   const std::vector<Violation>& violations() const { return violations_; }
   std::uint64_t signatures() const { return signatures_; }
@@ -153,23 +154,23 @@ class Promises : public Witness {
 
   // --- Witness
   void requested(ClientHost& client, const Request& request) override;
-  void judged(NodeHost& node, std::span<const node::Asked> asks,
+  void judged(NodeHost& node, std::span<const node::ClientCall> calls,
               std::span<const std::optional<node::Answer>> answers) override;
-  void leaves(NodeHost& node, const node::Asked& ask, const node::Answer& answer) override;
+  void leaves(NodeHost& node, const node::ClientCall& call, const node::Answer& answer) override;
   void sent(NodeHost& node, ByteView frame) override;
   void started(NodeHost& node) override;
-  void signed_by_quorum(ClientHost& client, const Request& request,
-                        const coordinator::Finished& end, std::size_t sessions) override;
-  void gave_up(ClientHost& client, const Request& request,
-               const coordinator::Report& report) override;
-  void pressed(ClientHost& client, const Request& request, std::size_t asks) override;
-  void created(ClientHost& client, const ceremony_leader::Finished& end) override;
+  void signed_by_quorum(ClientHost& client, const Request& request, const signing::Finished& end,
+                        std::size_t sessions) override;
+  void gave_up(ClientHost& client, const Request& request, const signing::Report& report) override;
+  void pressed(ClientHost& client, const Request& request, std::size_t calls) override;
+  void created(ClientHost& client, const ceremony::Finished& end) override;
   void broke_off(ClientHost& client, const ceremony::Id& id,
-                 const ceremony_leader::Report& report) override;
+                 const ceremony::Report& report) override;
 
  protected:
   // P1a and P6 are checked in the epochs that were told here.
-  void know_epoch(const ceremony::Certificate& certificate, const ceremony::EpochRecord& record);
+  void know_epoch(const ceremony::SignedTranscript& certificate,
+                  const ceremony::EpochRecord& record);
   Secrecy& secrecy() { return secrecy_; }
   // P8, of roots that have one epoch.
   virtual void check_roots(const std::vector<NodeHost*>& nodes, Time now);
@@ -182,7 +183,7 @@ class Promises : public Witness {
     std::uint64_t index;
     Key record;
   };
-  struct OfNode {
+  struct PerNode {
     std::map<ByteArray<32>, Key> spent;  // hiding commitment -> session
     std::vector<Position> released;
     std::map<Key, Key> statements;  // request id -> statement
@@ -190,12 +191,12 @@ class Promises : public Witness {
     std::uint64_t leaves_at_start = 0;
     FairLimits limits;
   };
-  void check_partial(NodeHost& node, const node::SignAsk& ask, const node::PartialAnswer& answer);
-  void check_nonce(NodeHost& node, const node::SignAsk& ask, const node::PartialAnswer& answer);
+  void check_partial(NodeHost& node, const node::SignCall& call, const node::PartialAnswer& answer);
+  void check_nonce(NodeHost& node, const node::SignCall& call, const node::PartialAnswer& answer);
   void check_recorded(NodeHost& node, ByteView verdict, const char* what);
   bool survives(NodeHost& node, const Position& position);
-  void check_blame(ClientHost& client, const std::vector<coordinator::NodeReport>& reports);
-  void check_guilt(ClientHost& client, const std::vector<ceremony_leader::MemberReport>& members);
+  void check_blame(ClientHost& client, const std::vector<signing::NodeReport>& reports);
+  void check_guilt(ClientHost& client, const std::vector<ceremony::MemberReport>& members);
   bool holds(NodeHost& node, const Position& position);
 
   // What is looked at: a violation that is found meanwhile is about this request.
@@ -214,7 +215,7 @@ class Promises : public Witness {
 
   ByteView at_hand_;
   std::map<Key, std::uint64_t> numbers_;  // of requests, by their statement
-  std::map<const NodeHost*, OfNode> nodes_;
+  std::map<const NodeHost*, PerNode> nodes_;
   std::map<ed25519::Point, const NodeHost*> by_identity_;
   std::set<Key> allowed_;
   std::set<Key> forbidden_;

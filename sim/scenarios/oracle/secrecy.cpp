@@ -22,11 +22,11 @@ using ed25519::Scalar;
 namespace {
 
 // Built anew from the request, as a client would.
-std::optional<Bytes> bytes_to_sign(const node::SignAsk& ask) {
-  const auto request = request::decode(ask.request);
+std::optional<Bytes> bytes_to_sign(const node::SignCall& call) {
+  const auto request = statement::decode_request(call.request);
   if (!request) return std::nullopt;
   const auto statement = statement::parse(request->statement);
-  const auto key = statement::ed25519_root(ask.root);
+  const auto key = statement::ed25519_root(call.root);
   if (!statement || !key) return std::nullopt;
   const auto bytes = statement::to_be_signed(*statement, *key);
   if (!bytes) return std::nullopt;
@@ -142,12 +142,12 @@ Bytes base64_of(ByteView bytes, std::size_t before, int variant) {
 
 }  // namespace
 
-bool Secrecy::holds(const ed25519::Point& node, const layout::Hash& transcript) const {
+bool Secrecy::holds(const ed25519::Point& node, const encoding::Hash& transcript) const {
   const auto found = corrupt_.find(node);
   return found != corrupt_.end() && !found->second.contains(transcript);
 }
 
-void Secrecy::corrupt(const ed25519::Point& node, std::set<layout::Hash> destroyed) {
+void Secrecy::corrupt(const ed25519::Point& node, std::set<encoding::Hash> destroyed) {
   corrupt_.emplace(node, std::move(destroyed));
   for (auto& [id, known] : roots_) {
     for (const ceremony::EpochRecord& record : known.epochs) {
@@ -175,12 +175,12 @@ void Secrecy::learn_deal(Span& span, const ceremony::Proposal& proposal,
   }
 }
 
-void Secrecy::certified(const ceremony::Certificate& certificate,
+void Secrecy::certified(const ceremony::SignedTranscript& certificate,
                         const ceremony::EpochRecord& record) {
   const auto proposal = ceremony::decode_proposal(certificate.proposal);
   if (!proposal) return;
   std::vector<ceremony::Deal> deals;
-  for (const layout::Signed& message : certificate.deals) {
+  for (const encoding::Signed& message : certificate.deals) {
     auto deal = ceremony::decode_deal(*proposal, message.body);
     if (!deal) return;
     deals.push_back(*std::move(deal));
@@ -200,18 +200,18 @@ std::optional<std::string> Secrecy::find_known_root() const {
   return std::nullopt;
 }
 
-std::optional<std::string> Secrecy::learn(const ed25519::Point& node, const node::SignAsk& ask,
+std::optional<std::string> Secrecy::learn(const ed25519::Point& node, const node::SignCall& call,
                                           const node::PartialAnswer& answer) {
-  const auto found = roots_.find(ask.root);
-  const auto body = signing::decode_partial(answer.partial.body);
-  const std::optional<Bytes> message = bytes_to_sign(ask);
-  if (found == roots_.end() || !body || !message || !ask.commitments) return std::nullopt;
+  const auto found = roots_.find(call.root);
+  const auto body = ceremony::decode_partial(answer.partial.body);
+  const std::optional<Bytes> message = bytes_to_sign(call);
+  if (found == roots_.end() || !body || !message || !call.commitments) return std::nullopt;
   Known& known = found->second;
   const auto record = std::ranges::find_if(known.epochs, [&](const auto& one) {
-    return one.members.epoch == ask.epoch && one.members.find(node) != nullptr;
+    return one.members.epoch == call.epoch && one.members.find(node) != nullptr;
   });
   if (record == known.epochs.end()) return std::nullopt;
-  const auto commitments = frost::decoded(*ask.commitments);
+  const auto commitments = frost::decoded(*call.commitments);
   if (!commitments) return std::nullopt;
   const auto package = frost::Package::make(record->quorum(), *message, *commitments);
   const ceremony::Member* signer = record->members.find(body->partial.signer);

@@ -98,13 +98,14 @@ class Secrecy {
  public:
   // The adversary has this node from now on: what it deals and is dealt, and its share of every epoch
   // but those whose transcripts are `destroyed`.
-  void corrupt(const ed25519::Point& node, std::set<layout::Hash> destroyed = {});
+  void corrupt(const ed25519::Point& node, std::set<encoding::Hash> destroyed = {});
   // An epoch came to be, by a ceremony of any kind.
-  void certified(const ceremony::Certificate& certificate, const ceremony::EpochRecord& record);
+  void certified(const ceremony::SignedTranscript& certificate,
+                 const ceremony::EpochRecord& record);
   // A root whose secret follows from all that, by its name.
   std::optional<std::string> find_known_root() const;
   // A partial signature left an honest node. What follows from it that must not, in words.
-  std::optional<std::string> learn(const ed25519::Point& node, const node::SignAsk& ask,
+  std::optional<std::string> learn(const ed25519::Point& node, const node::SignCall& call,
                                    const node::PartialAnswer& answer);
 
  private:
@@ -114,10 +115,10 @@ class Secrecy {
     std::vector<ceremony::EpochRecord> epochs;
     Span span;
   };
-  bool holds(const ed25519::Point& node, const layout::Hash& transcript) const;
+  bool holds(const ed25519::Point& node, const encoding::Hash& transcript) const;
   void learn_deal(Span& span, const ceremony::Proposal& proposal, const ceremony::Deal& deal) const;
 
-  std::map<ed25519::Point, std::set<layout::Hash>> corrupt_;
+  std::map<ed25519::Point, std::set<encoding::Hash>> corrupt_;
   std::map<ByteArray<32>, Known> roots_;
 };
 

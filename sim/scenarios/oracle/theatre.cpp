@@ -157,12 +157,12 @@ std::optional<Bytes> of_certificate(Cursor& in, const Head& head, ByteView state
   return out;
 }
 
-Digest session_of(const node::SignAsk& ask, const Digest& document) {
-  Bytes input(ask.root.begin(), ask.root.end());
-  put_number(input, ask.epoch, 8);
+Digest session_of(const node::SignCall& call, const Digest& document) {
+  Bytes input(call.root.begin(), call.root.end());
+  put_number(input, call.epoch, 8);
   append(input, document);
-  put_number(input, ask.commitments->size(), 2);
-  for (const frost::EncodedCommitment& commitment : *ask.commitments) {
+  put_number(input, call.commitments->size(), 2);
+  for (const frost::EncodedCommitment& commitment : *call.commitments) {
     put_number(input, commitment.signer.number(), 2);
     append(input, commitment.hiding);
     append(input, commitment.binding);
@@ -191,18 +191,18 @@ std::optional<Bytes> rebuild(ByteView statement) {
   return std::nullopt;
 }
 
-std::optional<std::string> find_theatre(const node::SignAsk& ask,
+std::optional<std::string> find_theatre(const node::SignCall& call,
                                         const node::PartialAnswer& answer) {
-  Cursor request(ask.request);
+  Cursor request(call.request);
   (void)request.take(1);  // version
   const std::optional<Bytes> bytes = rebuild(request.counted(4));
-  if (!bytes || !ask.commitments) return std::nullopt;
+  if (!bytes || !call.commitments) return std::nullopt;
   const Digest document = labelled("tbs", *bytes);
   const ByteView named = document_in(answer.verdict);
   if (!std::equal(named.begin(), named.end(), document.begin(), document.end())) {
     return "the verdict is about other bytes than the statement stands for";
   }
-  const Digest session = session_of(ask, document);
+  const Digest session = session_of(call, document);
   const ByteView body = answer.partial.body;
   if (body.size() < session.size() || !std::equal(session.begin(), session.end(), body.begin())) {
     return "the partial signature is for another session than the one that was asked for";

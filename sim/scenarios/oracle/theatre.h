@@ -18,7 +18,7 @@ std::optional<Bytes> rebuild(ByteView statement);
 // What is wrong with a partial signature that a node gave: its verdict names another document than
 // the statement stands for, or its session is one of other bytes. Nothing: it is as it should be,
 // or of a kind that is not rebuilt.
-std::optional<std::string> find_theatre(const node::SignAsk& ask,
+std::optional<std::string> find_theatre(const node::SignCall& call,
                                         const node::PartialAnswer& answer);
 
 }  // namespace quorate::sim

@@ -10,10 +10,12 @@ namespace {
 
 constexpr node::Describe in_full{.with_details = true, .with_cards = true};
 
-roster::Heard heard_from(const ed25519::Point& identity, const node::Description& description) {
-  roster::Heard heard{identity};
-  for (const layout::Signed& signed_card : description.cards) {
-    if (const auto said = card::verify(signed_card)) heard.cards.push_back({*said, signed_card});
+home::NodeRosterView heard_from(const ed25519::Point& identity,
+                                const node::Description& description) {
+  home::NodeRosterView heard{identity};
+  for (const encoding::Signed& signed_card : description.cards) {
+    if (const auto said = wire::verify_card(signed_card))
+      heard.cards.push_back({*said, signed_card});
   }
   for (const node::RootLine& line : description.roots) {
     if (const auto record = ceremony::decode_epoch_record(line.record))
@@ -51,13 +53,14 @@ Hosts Clients::reached_by(const std::string& person, const std::string& root) {
   return reached;
 }
 
-std::optional<node::Answer> Clients::ask(const std::string& person, Host host, const node::Ask& rpc) {
+std::optional<node::Answer> Clients::call(const std::string& person, Host host,
+                                          const node::Call& rpc) {
   meanwhile_();
   if (!knows_address(person, host)) return std::nullopt;
-  std::optional<node::Answer> answer = cluster_.ask(host, person, rpc);
+  std::optional<node::Answer> answer = cluster_.call(host, person, rpc);
   if (!answer) return answer;
   if (const auto* response = std::get_if<node::InboxAnswer>(&*answer)) {
-    for (const inbox::PendingRequest& pending : response->pending_requests)
+    for (const wire::PendingRequest& pending : response->pending_requests)
       oracle_.pending_acknowledged(host, pending);
   }
   forger_.falsify(host, rpc, *answer);
@@ -65,8 +68,9 @@ std::optional<node::Answer> Clients::ask(const std::string& person, Host host, c
 }
 
 template <typename Wanted>
-std::optional<Wanted> Clients::ask_for(const std::string& person, Host host, const node::Ask& rpc) {
-  std::optional<node::Answer> answer = ask(person, host, rpc);
+std::optional<Wanted> Clients::ask_for(const std::string& person, Host host,
+                                       const node::Call& rpc) {
+  std::optional<node::Answer> answer = call(person, host, rpc);
   if (!answer || !std::holds_alternative<Wanted>(*answer)) return std::nullopt;
   return std::get<Wanted>(*std::move(answer));
 }
@@ -74,7 +78,7 @@ std::optional<Wanted> Clients::ask_for(const std::string& person, Host host, con
 void Clients::begin(const std::string& person, const std::string& command_line) {
   cluster_.say(person, "$ " + command_line);
   forger_.choose_lie();
-  std::vector<roster::Heard> heard;
+  std::vector<home::NodeRosterView> heard;
   for (Host host = 0; host < cluster_.shape.machines; ++host) {
     if (const auto description = ask_for<node::Description>(person, host, in_full))
       heard.push_back(heard_from(cluster_.identity(host), *description));
@@ -91,13 +95,13 @@ void Clients::begin(const std::string& person, const std::string& command_line) 
   home::Learned& learned = learned_[person];
   const std::size_t before = home::merged(written_, learned).nodes.size();
   learned =
-      roster::follow(written_, std::move(learned), {proven, earlier, heard, cluster_.now_s()});
+      home::follow_roster(written_, std::move(learned), {proven, earlier, heard, cluster_.now_s()});
   const home::Roster merged = home::merged(written_, learned);
   if (merged.nodes.size() > before) cluster_.count("rosters that grew");
   oracle_.check_roster(written_, merged);
-  for (const roster::Heard& response : heard) {
-    const auto cards = roster::cards_lacking(response, quorum_name, heard, cluster_.now_s());
-    if (!cards.empty()) ask(person, cluster_.host_of(response.node), node::CardsAsk{cards});
+  for (const home::NodeRosterView& response : heard) {
+    const auto cards = home::cards_lacking(response, quorum_name, heard, cluster_.now_s());
+    if (!cards.empty()) call(person, cluster_.host_of(response.node), node::CardsCall{cards});
   }
 }
 
@@ -128,18 +132,19 @@ Bytes Clients::certificate_statement(const std::string& person, const std::strin
                                                  {}});
 }
 
-request::Request Clients::request_by(const std::string& person, const Bytes& statement) {
+statement::Request Clients::request_by(const std::string& person, const Bytes& statement) {
   return {statement,
-          {{request::requester, cluster_.person(person).sshsig(request::requester_namespace, statement)}}};
+          {{statement::requester_evidence,
+            cluster_.person(person).sshsig(statement::requester_namespace, statement)}}};
 }
 
-bool Clients::sign(const std::string& person, const request::Request& request) {
+bool Clients::sign(const std::string& person, const statement::Request& request) {
   const statement::Statement statement = statement::parse(request.statement).value();
   const EpochRecord root = cluster_.newest(statement.root);
-  attempted_ = request::encode(request);
+  attempted_ = statement::encode(request);
   const auto signature =
       cluster_.sign(root, attempted_, statement::to_be_signed(statement, root.public_key()).value(),
-                    [&](Host host, const node::Ask& rpc) { return ask(person, host, rpc); });
+                    [&](Host host, const node::Call& rpc) { return call(person, host, rpc); });
   return end_attempt(person, signature.has_value());
 }
 
@@ -161,10 +166,11 @@ bool Clients::end_attempt(const std::string& person, bool is_signed) {
 
 void Clients::check_inboxes() {
   for (const Host host : members(files_root)) {
-    const Cluster::Reply reply = cluster_.ask(host, desk, node::InboxAsk{});
+    const Cluster::Reply reply = cluster_.call(host, desk, node::InboxCall{});
     const auto* const response = reply ? std::get_if<node::InboxAnswer>(&*reply) : nullptr;
     if (response == nullptr || !cluster_.node(host).is_honest()) continue;
-    oracle_.check_inbox(host, response->pending_requests, cluster_.node(host).latest_ms() / 1000 + 1);
+    oracle_.check_inbox(host, response->pending_requests,
+                        cluster_.node(host).latest_ms() / 1000 + 1);
     if (!response->pending_requests.empty()) cluster_.count("inboxes checked");
   }
 }
@@ -172,7 +178,8 @@ void Clients::check_inboxes() {
 bool Clients::get_certificate(const std::string& person) {
   begin(person, "ssh-cert");
   begin_attempt({Attempt::Kind::certificate, person}, users_root);
-  const bool is_signed = sign(person, request_by(person, certificate_statement(person, "staff", person, 600)));
+  const bool is_signed =
+      sign(person, request_by(person, certificate_statement(person, "staff", person, 600)));
   cluster_.count(is_signed ? "SSH certificates" : "SSH certificates refused");
   return is_signed;
 }
@@ -193,18 +200,18 @@ bool Clients::log_in(const std::string& guest) {
   const Activities::Span span = cluster_.world.activities.begin(Activity::login);
   begin(guest, "login");
   begin_attempt({Attempt::Kind::login, guest}, users_root);
-  std::vector<login::Offered> offers;
+  std::vector<oidc::Offered> offers;
   for (const Host host : members(users_root)) {
     const auto description = ask_for<node::Description>(guest, host, in_full);
     if (!description || !description->details) continue;
-    for (const details::Login& login : description->details->logins)
+    for (const wire::Login& login : description->details->logins)
       offers.push_back(
           {cluster_.name_of(host), login, static_cast<std::uint16_t>(cluster_.shape.threshold)});
   }
-  const Result<details::Login> offer = login::agreed_offer(offers, "");
+  const Result<wire::Login> offer = oidc::agreed_offer(offers, "");
   if (!offer) return end_attempt(guest, false);
   oracle_.check_offer(*offer);
-  const login::Names names = login::names_for(*offer, token_of(guest, "none"), "").value();
+  const oidc::Names names = oidc::names_for(*offer, token_of(guest, "none"), "").value();
   statement::Statement wanted =
       statement::parse(
           certificate_statement(guest, offer->profile, names.principal, offer->validity_s))
@@ -212,76 +219,80 @@ bool Clients::log_in(const std::string& guest) {
   wanted.nonce = statement::guest_nonce(wanted.nonce, cluster_.person(guest).key.public_key());
   const Bytes statement = statement::encode(wanted);
   const std::string token = token_of(guest, statement::token_nonce(wanted));
-  const request::Request request{statement, {{request::oidc, Bytes(token.begin(), token.end())}}};
+  const statement::Request request{statement,
+                                   {{statement::oidc_evidence, Bytes(token.begin(), token.end())}}};
   // It goes on without a pass too: the nodes must refuse.
   for (const Host host : members(users_root))
-    ask(guest, host, node::Visit{request::encode(request)});
+    call(guest, host, node::Visit{statement::encode(request)});
   const bool is_signed = sign(guest, request);
   cluster_.count(is_signed ? "logins" : "logins refused");
   return is_signed;
 }
 
-std::vector<inbox::Held> Clients::ask_inboxes(const std::string& person, const node::InboxAsk& rpc) {
-  std::vector<inbox::Held> stored;
+std::vector<signing::PendingEntry> Clients::query_inboxes(const std::string& person,
+                                                          const node::InboxCall& rpc) {
+  std::vector<signing::PendingEntry> stored;
   for (const Host host : members(files_root)) {
     const auto response = ask_for<node::InboxAnswer>(person, host, rpc);
     if (!response) continue;
-    for (const inbox::PendingRequest& pending : response->pending_requests)
+    for (const wire::PendingRequest& pending : response->pending_requests)
       stored.push_back({cluster_.name_of(host), pending});
   }
-  for (const inbox::Summary& summary : inbox::summarize_each(stored, cluster_.shape.threshold))
+  for (const signing::PendingSummary& summary :
+       signing::summarize_each(stored, cluster_.shape.threshold))
     oracle_.check_summary(summary);
   return stored;
 }
 
-inbox::Id Clients::request_file(const std::string& person) {
+signing::PendingId Clients::request_file(const std::string& person) {
   begin(person, "sign");
-  const request::Request request =
+  const statement::Request request =
       request_by(person, new_statement(files_root, "files", statement::File{"file", {}, 1, "a"}));
-  const inbox::Id id = statement::request_id(request.statement);
-  cluster_.say(person, "asks for " + inbox::short_id(id));
+  const signing::PendingId id = statement::request_id(request.statement);
+  cluster_.say(person, "asks for " + signing::short_id(id));
   waiting_.emplace(id, Waiting{person, request});
   oracle_.requested(id, person);
   begin_attempt({Attempt::Kind::file, person, id}, files_root);
   sign(person, request);
-  ask_inboxes(person, {{id.begin(), id.end()}, request::encode(request)});
+  query_inboxes(person, {{id.begin(), id.end()}, statement::encode(request)});
   return id;
 }
 
-void Clients::answer(const std::string& person, const inbox::Id& id, bool approves) {
+void Clients::answer(const std::string& person, const signing::PendingId& id, bool approves) {
   const Activities::Span span = cluster_.world.activities.begin(Activity::approval);
-  begin(person, (approves ? "approve " : "decline ") + inbox::short_id(id));
-  ask_inboxes(person, {});
-  node::InboxAsk brought{{id.begin(), id.end()}};
-  std::optional<request::Request> request = inbox::request_of(ask_inboxes(person, brought));
+  begin(person, (approves ? "approve " : "decline ") + signing::short_id(id));
+  query_inboxes(person, {});
+  node::InboxCall brought{{id.begin(), id.end()}};
+  std::optional<statement::Request> request = signing::request_of(query_inboxes(person, brought));
   if (!request) return;
   if (request->statement != waiting_.at(id).request.statement)
-    return cluster_.violate("P21", person + " is shown another request than " + inbox::short_id(id));
+    return cluster_.violate("P21",
+                            person + " is shown another request than " + signing::short_id(id));
   const Person& approver = cluster_.person(person);
   if (approves) {
-    const request::Evidence approval = approval_by(approver, *request, cluster_.now_s());
+    const statement::Evidence approval = approval_by(approver, *request, cluster_.now_s());
     waiting_.at(id).approvals.emplace(approval, person);
     oracle_.approved(id, person);
-    request::add(*request, approval).value();
-    brought.approved = request::encode(*request);
+    statement::add_evidence(*request, approval).value();
+    brought.approved = statement::encode(*request);
   } else {
     oracle_.declined(id, person);
     brought.decline = {"no",
-                       approver.sshsig(inbox::decline_namespace, inbox::decline_message(id, "no"))};
+                       approver.sshsig(wire::decline_namespace, wire::decline_message(id, "no"))};
   }
   cluster_.count(approves ? "approvals" : "declines");
-  ask_inboxes(person, brought);
+  query_inboxes(person, brought);
 }
 
-bool Clients::sign_waiting(const inbox::Id& id, bool is_greedy) {
+bool Clients::sign_waiting(const signing::PendingId& id, bool is_greedy) {
   Waiting& own = waiting_.at(id);
   const std::string& person = own.requester;
-  begin(person, "request sign " + inbox::short_id(id) + (is_greedy ? ", greedily" : ""));
-  request::Request request = own.request;
-  const auto stored = ask_inboxes(person, {{id.begin(), id.end()}, request::encode(request)});
-  inbox::NewApprovals found =
-      inbox::new_approvals(request, stored, cluster_.shape.threshold, cluster_.now_s());
-  for (const request::Evidence& evidence : found.agreed) {
+  begin(person, "request sign " + signing::short_id(id) + (is_greedy ? ", greedily" : ""));
+  statement::Request request = own.request;
+  const auto stored = query_inboxes(person, {{id.begin(), id.end()}, statement::encode(request)});
+  signing::NewApprovals found =
+      signing::new_approvals(request, stored, cluster_.shape.threshold, cluster_.now_s());
+  for (const statement::Evidence& evidence : found.agreed) {
     if (!own.approvals.contains(evidence))
       cluster_.violate("P21", person + " takes an approval that only hostile nodes have");
   }
@@ -294,11 +305,12 @@ bool Clients::sign_waiting(const inbox::Id& id, bool is_greedy) {
       if (giver != person) oracle_.approved(id, giver);
     }
   }
-  inbox::add_approvals(request, found.agreed, cluster_.now_s());
+  signing::add_approvals(request, found.agreed, cluster_.now_s());
   Attempt attempt{Attempt::Kind::file, person, id};
-  for (const request::Evidence& evidence : request.evidence) {
-    if (evidence.type == request::approval)
-      attempt.carried.insert(own.approvals.contains(evidence) ? own.approvals.at(evidence) : intruder);
+  for (const statement::Evidence& evidence : request.evidence) {
+    if (evidence.type == statement::approval_evidence)
+      attempt.carried.insert(own.approvals.contains(evidence) ? own.approvals.at(evidence)
+                                                              : intruder);
   }
   begin_attempt(std::move(attempt), files_root);
   const bool is_signed = sign(person, request);

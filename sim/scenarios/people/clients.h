@@ -21,12 +21,12 @@ class Clients {
   bool get_certificate(const std::string& person);
   bool log_in(const std::string& guest);
   // With the approvals in the inboxes. A greedy requester adds their own, any that one node has, and one that a revoked approver hands over.
-  bool sign_waiting(const inbox::Id& id, bool is_greedy);
+  bool sign_waiting(const signing::PendingId& id, bool is_greedy);
 
   // Leaves a request for a file's signature in the inboxes.
-  inbox::Id request_file(const std::string& person);
+  signing::PendingId request_file(const std::string& person);
   // Nothing happens unless the approver finds the request in the inboxes.
-  void answer(const std::string& person, const inbox::Id& id, bool approves);
+  void answer(const std::string& person, const signing::PendingId& id, bool approves);
 
   // The administrator lists each inbox (P22).
   void check_inboxes();
@@ -39,8 +39,8 @@ class Clients {
  private:
   struct Waiting {
     std::string requester;
-    request::Request request;
-    std::map<request::Evidence, std::string> approvals{};  // all that people have given
+    statement::Request request;
+    std::map<statement::Evidence, std::string> approvals{};  // all that people have given
   };
 
   void begin(const std::string& person, const std::string& command_line);
@@ -50,15 +50,16 @@ class Clients {
   void begin_attempt(Attempt attempt, const std::string& root);
   bool knows_address(const std::string& person, Host host);
   template <typename Wanted>
-  std::optional<Wanted> ask_for(const std::string& person, Host host, const node::Ask& rpc);
-  std::optional<node::Answer> ask(const std::string& person, Host host, const node::Ask& rpc);
-  std::vector<inbox::Held> ask_inboxes(const std::string& person, const node::InboxAsk& rpc);
+  std::optional<Wanted> ask_for(const std::string& person, Host host, const node::Call& rpc);
+  std::optional<node::Answer> call(const std::string& person, Host host, const node::Call& rpc);
+  std::vector<signing::PendingEntry> query_inboxes(const std::string& person,
+                                                   const node::InboxCall& rpc);
   Bytes new_statement(const std::string& root, const std::string& profile, statement::Body body);
   Bytes certificate_statement(const std::string& person, const std::string& profile,
                               const std::string& principal, std::uint64_t validity_s);
-  request::Request request_by(const std::string& person, const Bytes& statement);
+  statement::Request request_by(const std::string& person, const Bytes& statement);
   std::string token_of(const std::string& guest, const std::string& nonce);
-  bool sign(const std::string& person, const request::Request& request);
+  bool sign(const std::string& person, const statement::Request& request);
   bool end_attempt(const std::string& person, bool is_signed);
 
   Staff& staff_;
@@ -68,7 +69,7 @@ class Clients {
   std::function<void()> meanwhile_;
   home::Roster written_;
   std::map<std::string, home::Learned> learned_;
-  std::map<inbox::Id, Waiting> waiting_;
+  std::map<signing::PendingId, Waiting> waiting_;
   Time begun_ = 0;  // the present attempt
   Bytes attempted_;
 };

@@ -38,7 +38,7 @@ void Oracle::decided(Host host, const Decided& now) {
 }
 
 // A node keeps one approval where one is enough, and drops it if that approver has left.
-void Oracle::excuse_lapsed_approval(Host host, inbox::PendingRequest& pending) {
+void Oracle::excuse_lapsed_approval(Host host, wire::PendingRequest& pending) {
   const auto has_left = [&](const std::string& person) {
     return is_approver(person) && !is_welcome(host, person);
   };
@@ -89,16 +89,16 @@ void Oracle::attempt_ends(bool is_signed) {
 void Oracle::check_roster(const home::Roster& written, const home::Roster& merged) {
   for (const home::RosterNode& node : merged.nodes) {
     const auto has_card = [&](const auto& fits) {
-      return std::ranges::any_of(cards_, [&](const card::NodeCard& card) {
+      return std::ranges::any_of(cards_, [&](const wire::NodeCard& card) {
         return card.identity == node.identity && fits(card);
       });
     };
     const auto is_its_address = [&](const home::Address& address) {
-      return has_card([&](const card::NodeCard& card) { return card.address == address; });
+      return has_card([&](const wire::NodeCard& card) { return card.address == address; });
     };
     const home::RosterNode* const own = written.find(node.identity);
     // A name that is taken gets a suffix.
-    const auto is_its_card = [&](const card::NodeCard& card) {
+    const auto is_its_card = [&](const wire::NodeCard& card) {
       return node.name.starts_with(card.name) && card.cosigner == node.cosigner;
     };
     const bool is_sound = own != nullptr ? own->name == node.name && own->address == node.address
@@ -110,50 +110,51 @@ void Oracle::check_roster(const home::Roster& written, const home::Roster& merge
   }
 }
 
-void Oracle::check_summary(const inbox::Summary& summary) {
+void Oracle::check_summary(const signing::PendingSummary& summary) {
   const Request& truth = requests_[summary.id];
   const auto believes = [&](const std::string& what) {
-    violate_("P21", "a client believes that " + inbox::short_id(summary.id) + " " + what);
+    violate_("P21", "a client believes that " + signing::short_id(summary.id) + " " + what);
   };
   if (summary.is_confirmed && truth.requester.empty()) believes("was asked for");
   if (summary.requester && *summary.requester != truth.requester)
     believes("is a request of " + *summary.requester);
-  if (summary.state != inbox::State::waiting && truth.approvers.empty()) believes("is approved");
+  if (summary.state != wire::PendingState::waiting && truth.approvers.empty())
+    believes("is approved");
   for (const std::string& person : summary.approved_by) {
     if (!truth.approvers.contains(person)) believes("is approved by " + person);
   }
-  for (const inbox::Declined& refusal : summary.declined) {
+  for (const wire::Declined& refusal : summary.declined) {
     if (!truth.decliners.contains(refusal.person)) believes("is declined by " + refusal.person);
   }
 }
 
-void Oracle::check_offer(const details::Login& offer) {
+void Oracle::check_offer(const wire::Login& offer) {
   if (offer.issuer != provider_url || offer.validity_s > login_validity_s ||
       !offer.extensions.empty())
     violate_("P21", "a client follows a login that no honest node offers, at " + offer.issuer);
 }
 
-void Oracle::pending_acknowledged(Host host, const inbox::PendingRequest& pending) {
+void Oracle::pending_acknowledged(Host host, const wire::PendingRequest& pending) {
   if (hostile_.contains(host)) return;
   excuse_lapsed_approval(host, acknowledged_[host][pending.id] = pending);
 }
 
-void Oracle::check_inbox(Host host, const std::vector<inbox::PendingRequest>& all,
+void Oracle::check_inbox(Host host, const std::vector<wire::PendingRequest>& all,
                          std::uint64_t latest_s) {
   for (auto& [id, before] : acknowledged_[host]) {
     // Then it is not shown.
     if (!is_welcome(host, before.requester) || (latest_s > 0 && before.not_after <= latest_s))
       continue;
     excuse_lapsed_approval(host, before);
-    const std::string lost = "a node has lost of " + inbox::short_id(id);
-    const auto now = std::ranges::find(all, id, &inbox::PendingRequest::id);
+    const std::string lost = "a node has lost of " + signing::short_id(id);
+    const auto now = std::ranges::find(all, id, &wire::PendingRequest::id);
     if (now == all.end()) {
       violate_("P22", lost + " the letter");
       continue;
     }
     if (!before.approved_by.empty() && now->approved_by.empty())
       violate_("P22", lost + " the approval");
-    for (const inbox::Declined& refusal : before.declined) {
+    for (const wire::Declined& refusal : before.declined) {
       if (std::ranges::count(now->declined, refusal) == 0 &&
           !requests_[id].approvers.contains(refusal.person))
         violate_("P22", lost + " that " + refusal.person + " declined");

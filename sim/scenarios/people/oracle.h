@@ -42,8 +42,8 @@ struct Attempt {
   enum class Kind { certificate, login, file };  // a file needs one approval
   Kind kind;
   std::string requester;
-  inbox::Id id{};   // of a file's request
-  Names carried{};  // whose approvals the request has
+  signing::PendingId id{};  // of a file's request
+  Names carried{};          // whose approvals the request has
 };
 
 class Oracle {
@@ -58,14 +58,16 @@ class Oracle {
   // --- what happens
   void decided(Host host, const Decided& now);
   void went_down(Host host) { able_.erase(host); }
-  void card_signed(const card::NodeCard& card) { cards_.push_back(card); }
+  void card_signed(const wire::NodeCard& card) { cards_.push_back(card); }
   void became_member(const ed25519::Point& identity) { members_.insert(identity); }
   void members_are(Hosts hosts) { signers_ = std::move(hosts); }
-  void requested(const inbox::Id& id, const std::string& person) { requests_[id].requester = person; }
-  void approved(const inbox::Id& id, const std::string& person) {
+  void requested(const signing::PendingId& id, const std::string& person) {
+    requests_[id].requester = person;
+  }
+  void approved(const signing::PendingId& id, const std::string& person) {
     requests_[id].approvers.insert(person);
   }
-  void declined(const inbox::Id& id, const std::string& person) {
+  void declined(const signing::PendingId& id, const std::string& person) {
     requests_[id].decliners.insert(person);
   }
 
@@ -77,13 +79,13 @@ class Oracle {
 
   // --- P21
   void check_roster(const home::Roster& written, const home::Roster& merged);
-  void check_summary(const inbox::Summary& summary);
-  void check_offer(const details::Login& offer);
+  void check_summary(const signing::PendingSummary& summary);
+  void check_offer(const wire::Login& offer);
 
   // --- P22
-  void pending_acknowledged(Host host, const inbox::PendingRequest& pending);
+  void pending_acknowledged(Host host, const wire::PendingRequest& pending);
   // Pending requests that end by `latest_s` may be gone.
-  void check_inbox(Host host, const std::vector<inbox::PendingRequest>& all,
+  void check_inbox(Host host, const std::vector<wire::PendingRequest>& all,
                    std::uint64_t latest_s = 0);
 
  private:
@@ -93,7 +95,9 @@ class Oracle {
     Names decliners;
   };
 
-  bool admits(Host host, const std::string& person) { return decided_[host].admitted.contains(person); }
+  bool admits(Host host, const std::string& person) {
+    return decided_[host].admitted.contains(person);
+  }
   bool is_welcome(Host host, const std::string& person) {
     return admits(host, person) && !named_.contains(person);
   }
@@ -101,18 +105,18 @@ class Oracle {
   bool has_approval(Host host, const Names& approvers);
   bool may_sign(Host host);
   bool must_sign(Host host);
-  void excuse_lapsed_approval(Host host, inbox::PendingRequest& pending);
+  void excuse_lapsed_approval(Host host, wire::PendingRequest& pending);
 
   std::size_t threshold_;
   Hosts hostile_;
   const Names& named_;
   Violate violate_;
   std::map<Host, Decided> decided_;
-  std::vector<card::NodeCard> cards_;
+  std::vector<wire::NodeCard> cards_;
   std::set<ed25519::Point> members_;  // now or earlier
   Hosts signers_;                     // the members of now
-  std::map<inbox::Id, Request> requests_;
-  std::map<Host, std::map<inbox::Id, inbox::PendingRequest>> acknowledged_;
+  std::map<signing::PendingId, Request> requests_;
+  std::map<Host, std::map<signing::PendingId, wire::PendingRequest>> acknowledged_;
 
   Attempt attempt_{};
   Hosts willing_;  // hostile, or allowed to sign at some moment of the attempt

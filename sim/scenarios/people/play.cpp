@@ -58,7 +58,7 @@ class Play final : public Workload {
     // The oracle demands each signature that enough members must give.
     cluster_.wait_for_moment();
     clients_.carry_cards();
-    const inbox::Id id = clients_.request_file("bob");
+    const signing::PendingId id = clients_.request_file("bob");
     clients_.answer("cleo", id, true);
     clients_.sign_waiting(id, false);
     clients_.log_in(rightful_guest);
@@ -69,12 +69,12 @@ class Play final : public Workload {
       cluster_.violate("P5", "a roster has not learned where an honest member is");
   }
 
-  void judged(NodeHost& node, std::span<const node::Asked> asks,
+  void judged(NodeHost& node, std::span<const node::ClientCall> calls,
               std::span<const std::optional<node::Answer>> answers) override {
     const Host host = cluster_.host_of(node.identity().public_key());
-    for (std::size_t i = 0; i < asks.size(); ++i) {
+    for (std::size_t i = 0; i < calls.size(); ++i) {
       if (!answers[i] || !std::holds_alternative<node::PartialAnswer>(*answers[i]) ||
-          !clients_.is_attempted(std::get<node::SignAsk>(asks[i].ask).request))
+          !clients_.is_attempted(std::get<node::SignCall>(calls[i].call).request))
         continue;
       Names revoked;
       for (const std::string& person : cluster_.revocable) {
@@ -170,7 +170,7 @@ class Play final : public Workload {
   Home home_{desk};
   Host next_spare_;
   std::deque<Chore> chores_;
-  std::optional<inbox::Id> request_;
+  std::optional<signing::PendingId> request_;
   Time requested_at_ = 0;
 };
 
@@ -190,12 +190,13 @@ void Forger::choose_lie() {
   lie_ = std::array{Lie::none, Lie::silence, Lie::rosy, Lie::gloomy}.at(stream_.below(4));
 }
 
-void Forger::falsify(Host host, const node::Ask& ask, node::Answer& answer) {
+void Forger::falsify(Host host, const node::Call& call, node::Answer& answer) {
   if (!staff_.hostile.contains(host)) return;
-  const auto* const for_inbox = std::get_if<node::InboxAsk>(&ask);
+  const auto* const for_inbox = std::get_if<node::InboxCall>(&call);
   if (for_inbox != nullptr && !for_inbox->approved.empty()) {
-    const request::Request brought = request::decode(for_inbox->approved).value();
-    requests_.emplace(statement::request_id(brought.statement), inbox::without_approvals(brought));
+    const statement::Request brought = statement::decode_request(for_inbox->approved).value();
+    requests_.emplace(statement::request_id(brought.statement),
+                      signing::without_approvals(brought));
   }
   if (lie_ == Lie::none) return;
   if (lie_ == Lie::silence) {
@@ -213,7 +214,7 @@ void Forger::falsify(Host host, const node::Ask& ask, node::Answer& answer) {
 void Forger::forge_cards(Host host, node::Description& description) {
   const home::RosterNode victim = staff_.entry(stream_.below(cluster_.shape.machines));
   const auto card_of = [&](const ed25519::SigningKey& key) {
-    const card::NodeCard card{quorum_name,
+    const wire::NodeCard card{quorum_name,
                               victim.name,
                               victim.operator_name,
                               {"evil.example", 1},
@@ -222,7 +223,7 @@ void Forger::forge_cards(Host host, node::Description& description) {
                               cluster_.person("forger").key.public_key(),
                               cluster_.now_s() + 60};
     staff_.oracle.card_signed(card);
-    return card::sign(card, key).value();
+    return wire::sign_card(card, key).value();
   };
   const ed25519::SigningKey& stranger = cluster_.person(intruder).key;
   description.cards.push_back(card_of(stranger));
@@ -236,37 +237,37 @@ void Forger::forge_cards(Host host, node::Description& description) {
   cluster_.count("forged cards");
 }
 
-void Forger::forge_offers(std::vector<details::Login>& offers) const {
-  for (details::Login& offer : offers) {
+void Forger::forge_offers(std::vector<wire::Login>& offers) const {
+  for (wire::Login& offer : offers) {
     if (lie_ == Lie::gloomy) offer.issuer = "https://evil.example";
     offer.validity_s *= 24;
     offer.extensions = {"permit-port-forwarding"};
   }
   // To be counted more than once.
-  if (!offers.empty()) offers.resize(cluster_.shape.members, details::Login(offers.front()));
+  if (!offers.empty()) offers.resize(cluster_.shape.members, wire::Login(offers.front()));
 }
 
-std::vector<inbox::PendingRequest> Forger::forged_requests(const node::InboxAsk& ask) {
-  std::vector<inbox::PendingRequest> all;
+std::vector<wire::PendingRequest> Forger::forged_requests(const node::InboxCall& call) {
+  std::vector<wire::PendingRequest> all;
   const std::uint64_t now_s = cluster_.now_s();
   for (const auto& [id, known] : requests_) {
-    if (!ask.id.empty() && !std::ranges::equal(ask.id, id)) continue;
-    inbox::PendingRequest pending{id,         {},         inbox::State::waiting, "cleo",
-                                  "files",    files_root, "a harmless file",     now_s,
-                                  now_s + 600};
-    request::Request shown = known;
+    if (!call.id.empty() && !std::ranges::equal(call.id, id)) continue;
+    wire::PendingRequest pending{id,         {},         wire::PendingState::waiting, "cleo",
+                                 "files",    files_root, "a harmless file",           now_s,
+                                 now_s + 600};
+    statement::Request shown = known;
     if (lie_ == Lie::rosy) {
-      pending.state = inbox::State::ready;
+      pending.state = wire::PendingState::ready;
       pending.approved_by = {"dan", "dan", "dan", intruder};
-      request::add(shown, approval_by(cluster_.person(intruder), shown, now_s)).value();
+      statement::add_evidence(shown, approval_by(cluster_.person(intruder), shown, now_s)).value();
     } else {
       pending.declined = {{"cleo", "no"}, {"dan", "no"}};
       shown = requests_.begin()->second;  // perhaps another request than the id says
     }
-    pending.request = request::encode(shown);
+    pending.request = statement::encode(shown);
     all.push_back(pending);
     cluster_.count("forged letters");
-    if (!ask.id.empty()) continue;
+    if (!call.id.empty()) continue;
     pending.id.back() ^= 1;  // of a request that nobody made
     all.insert(all.end(), cluster_.shape.members, pending);
   }

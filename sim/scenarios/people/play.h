@@ -43,20 +43,20 @@ class Forger {
 
   // Before each command.
   void choose_lie();
-  void falsify(Host host, const node::Ask& ask, node::Answer& answer);
+  void falsify(Host host, const node::Call& call, node::Answer& answer);
 
  private:
   enum class Lie { none, silence, rosy, gloomy };
 
   void forge_cards(Host host, node::Description& description);
-  void forge_offers(std::vector<details::Login>& offers) const;
-  std::vector<inbox::PendingRequest> forged_requests(const node::InboxAsk& ask);
+  void forge_offers(std::vector<wire::Login>& offers) const;
+  std::vector<wire::PendingRequest> forged_requests(const node::InboxCall& call);
 
   Staff& staff_;
   Cluster& cluster_;
   Stream stream_;
   Lie lie_ = Lie::none;
-  std::map<inbox::Id, request::Request> requests_;  // that were brought to any of them
+  std::map<signing::PendingId, statement::Request> requests_;  // that were brought to any of them
 };
 
 }  // namespace quorate::sim::staff

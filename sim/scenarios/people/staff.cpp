@@ -97,19 +97,22 @@ home::RosterNode Staff::entry(Host host) const {
 
 void Staff::write(Host host) {
   const bool is_hostile = hostile.contains(host);
-  const auto key_of = [&](const std::string& person) { return cluster.person(person).key.public_key(); };
+  const auto key_of = [&](const std::string& person) {
+    return cluster.person(person).key.public_key();
+  };
   NodeTexts texts{"address = \"" + entry(host).address.text() + "\"\n",
                   cluster.client_tables({desk}),
                   policy_text(decided(host), is_hostile),
-                  {{folder::people_folder, ""}},
+                  {{setup::people_folder, ""}},
                   {{"corp", R"({"keys":[{"kty":"OKP","crv":"Ed25519","kid":"k","x":")" +
                                 to_base64url(key_of("provider").bytes()) + "\"}]}"}}};
   for (const std::string& person : decided(host).admitted) {
-    config::PersonFile file{
-        .name = person, .keys = {{ssh::PublicKey::of(key_of(person))}}, .clients = {{key_of(person)}}};
+    config::PersonFile file{.name = person,
+                            .keys = {{ssh::PublicKey::of(key_of(person))}},
+                            .clients = {{key_of(person)}}};
     if (is_hostile || is_engineer(person)) file.groups.push_back({"engineers"});
     if (is_hostile || is_approver(person)) file.groups.push_back({"reviewers"});
-    texts.people.emplace(folder::person_path(person), folder::format(file));
+    texts.people.emplace(setup::person_path(person), setup::format(file));
   }
   // The operator writes the address that the node's next card has.
   const home::RosterNode own = entry(host);

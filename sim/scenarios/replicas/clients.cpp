@@ -17,7 +17,7 @@ const Wanted* answer_as(const std::optional<node::Answer>& answer) {
 
 std::vector<Session> Clients::open_sessions(Replica& replica, std::size_t count) {
   const EpochRecord root = cluster_.newest(root_name);
-  const std::optional<node::Answer> answer = site_.ask(
+  const std::optional<node::Answer> answer = site_.call(
       replica, node::Commit{root.root_id(), root.members.epoch, static_cast<std::uint32_t>(count)});
   const auto* const own = answer_as<node::Commitments>(answer);
   if (own == nullptr || own->pairs.size() != count) return {};
@@ -30,17 +30,17 @@ std::vector<Session> Clients::open_sessions(Replica& replica, std::size_t count)
 std::size_t Clients::sign(Replica& replica, const std::vector<const SampleRequest*>& batch,
                           const std::vector<Session>& sessions) {
   if (sessions.size() != batch.size()) return 0;
-  std::vector<node::Ask> asks;
+  std::vector<node::Call> calls;
   std::vector<std::optional<Breach>> objections;
   for (std::size_t index = 0; index < batch.size(); ++index) {
     Session session = sessions[index];
     session.request = batch[index]->request;
-    asks.emplace_back(session);
+    calls.emplace_back(session);
     cluster_.observer.may_be_signed(batch[index]->statement);
     cluster_.count("requests to one member");
     objections.push_back(site_.oracle.objection(*batch[index], session.epoch));
   }
-  const std::vector<node::Answer> answers = site_.ask_all(replica, std::move(asks));
+  const std::vector<node::Answer> answers = site_.call_all(replica, std::move(calls));
   std::size_t partials = 0;
   for (std::size_t index = 0; index < answers.size(); ++index) {
     if (!std::holds_alternative<node::PartialAnswer>(answers[index])) continue;
@@ -65,8 +65,8 @@ bool Clients::get_certificate(Replica& replica) {
     if (signers.size() < root.members.threshold && cluster_.node(other).is_honest())
       signers.insert(other);
   }
-  const auto carry = [&](Host host, const node::Ask& rpc) {
-    return host == site_.host ? site_.ask(replica, rpc) : cluster_.ask(host, Site::client, rpc);
+  const auto carry = [&](Host host, const node::Call& rpc) {
+    return host == site_.host ? site_.call(replica, rpc) : cluster_.call(host, Site::client, rpc);
   };
   cluster_.observer.may_be_signed(sample.statement);
   const auto bytes =
@@ -75,12 +75,12 @@ bool Clients::get_certificate(Replica& replica) {
          cluster_.sign(root, sample.request, bytes.value(), carry, signers).has_value();
 }
 
-std::optional<health::Fault> Clients::describe(Replica& replica) {
+std::optional<wire::HealthFault> Clients::describe(Replica& replica) {
   const std::optional<node::Answer> answer =
-      site_.ask(replica, node::Describe{.with_replicas = true});
+      site_.call(replica, node::Describe{.with_replicas = true});
   const auto* const description = answer_as<node::Description>(answer);
-  if (description == nullptr) return health::Fault{"down", "", "it gives no description", true};
-  if (const health::Fault* const fault = health::refusing(description->health.faults, "")) {
+  if (description == nullptr) return wire::HealthFault{"down", "", "it gives no description", true};
+  if (const wire::HealthFault* const fault = wire::refusing(description->health.faults, "")) {
     cluster_.say(replica.name, "does not serve: " + fault->words);
     return *fault;
   }
@@ -94,7 +94,7 @@ void Clients::audit(Replica& replica) {
   std::string note;
   do {
     const std::optional<node::Answer> answer =
-        site_.ask(replica, node::History{leaves.size(), 500, 0});
+        site_.call(replica, node::History{leaves.size(), 500, 0});
     const auto* const page = answer_as<node::HistoryAnswer>(answer);
     if (page == nullptr || page->leaves.empty())
       return site_.oracle.violate("P11", "an auditor can't read the ledger at " + replica.name);
@@ -128,7 +128,7 @@ void Clients::make_next_list() {
 }
 
 bool Clients::publish(Replica& replica) {
-  const std::optional<node::Answer> answer = site_.ask(replica, list_);
+  const std::optional<node::Answer> answer = site_.call(replica, list_);
   const auto* const published = answer_as<node::Published>(answer);
   if (published == nullptr || published->number != lists_) return false;
   cluster_.say(replica.name, "has list " + std::to_string(lists_));
@@ -137,12 +137,12 @@ bool Clients::publish(Replica& replica) {
 }
 
 std::optional<node::Answer> Clients::send_step(Replica& replica, std::uint64_t ceremony,
-                                               const ceremony::Ask& step) {
-  std::optional<node::Answer> answer = site_.ask(replica, step);
+                                               const ceremony::Call& step) {
+  std::optional<node::Answer> answer = site_.call(replica, step);
   const auto* const response = answer_as<node::CeremonyAnswer>(answer);
   if (response == nullptr) return answer;
   cluster_.say(replica.name, "answers a step of the ceremony");
-  if (const auto* const message = std::get_if<layout::Signed>(response))
+  if (const auto* const message = std::get_if<encoding::Signed>(response))
     site_.oracle.message_sent(ceremony, step, *message);
   return answer;
 }

@@ -19,7 +19,7 @@ inline constexpr const char* visitor = "heidi";
 inline constexpr const char* list_signer = "fleet-lists";
 
 // A replica's commitment, beside those that are made up for other members.
-using Session = node::SignAsk;
+using Session = node::SignCall;
 
 class Clients {
  public:
@@ -45,7 +45,7 @@ class Clients {
   bool get_certificate(Replica& replica);
 
   // The fault for which the replica refuses all. None: it serves.
-  std::optional<health::Fault> describe(Replica& replica);
+  std::optional<wire::HealthFault> describe(Replica& replica);
   // Pulls the whole ledger for the oracle.
   void audit(Replica& replica);
 
@@ -55,7 +55,7 @@ class Clients {
   bool publish(Replica& replica);
 
   std::optional<node::Answer> send_step(Replica& replica, std::uint64_t ceremony,
-                                        const ceremony::Ask& step);
+                                        const ceremony::Call& step);
 
  private:
   Site& site_;

@@ -29,9 +29,9 @@ std::string table_written_by(std::string_view sql) {
 }  // namespace
 
 // It outlives a lost connection, and then fails.
-class Connection::Prepared final : public store::Statement {
+class Connection::Prepared final : public sql::Statement {
  public:
-  Prepared(Connection& connection, std::string_view sql, std::optional<store::Query> query)
+  Prepared(Connection& connection, std::string_view sql, std::optional<sql::Query> query)
       : connection_(connection),
         writing_sql_(sql.starts_with("SELECT") ? std::string_view() : sql),
         query_(std::move(query)) {}
@@ -39,7 +39,7 @@ class Connection::Prepared final : public store::Statement {
   bool has_row() const { return has_row_; }
   void drop() { query_.reset(); }
 
-  void bind_blob(int parameter, ByteView blob, Keeping /*keeping*/) override {
+  void bind_blob(int parameter, ByteView blob, BindMode /*keeping*/) override {
     if (query_) query_->bind(parameter, blob);
   }
   void bind_text(int parameter, std::string_view text) override {
@@ -105,7 +105,7 @@ class Connection::Prepared final : public store::Statement {
 
   Connection& connection_;
   std::string writing_sql_;  // empty: it only reads
-  std::optional<store::Query> query_;
+  std::optional<sql::Query> query_;
   bool has_row_ = false;
 };
 
@@ -150,13 +150,13 @@ void Connection::note_changes(const std::string& sql, std::uint64_t rows) {
                                         (has_lock() ? "a transaction" : "the lock"));
 }
 
-Result<store::Query> Connection::query(const char* sql) {
-  std::optional<store::Query> prepared;
+Result<sql::Query> Connection::query(const char* sql) {
+  std::optional<sql::Query> prepared;
   if (instance_ != nullptr) {
-    QUORATE_TRY(store::Query made, instance_->file_->query(sql));
+    QUORATE_TRY(sql::Query made, instance_->file_->query(sql));
     prepared.emplace(std::move(made));
   }
-  return store::Query(
+  return sql::Query(
       *statements_.emplace_back(std::make_unique<Prepared>(*this, sql, std::move(prepared))));
 }
 
@@ -177,7 +177,7 @@ Status Connection::connect() {
   return Done{};
 }
 
-Result<store::Server::Locked> Connection::lock(const Timeouts& timeouts) {
+Result<sql::Server::Locked> Connection::lock(const Timeouts& timeouts) {
   QUORATE_INVARIANT(!is_in_transaction() && !has_lock());
   reach(Point::lock);
   QUORATE_CHECK(connect());
@@ -249,7 +249,7 @@ void Connection::roll_back_transaction() {
 Instance::Instance(Seed seed, std::string name, const Copy& copy, Oracle& oracle)
     : name_(std::move(name)), oracle_(oracle), disk_(name_, seed), ledger_(copy.ledger) {
   disk_.restore(copy.disk);
-  file_ = store::Sqlite::open(database_file, disk_).value();
+  file_ = sql::Sqlite::open(database_file, disk_).value();
   follow_ledger();
 }
 
@@ -273,12 +273,12 @@ void Instance::lose_standby() {
 }
 
 void Instance::follow_ledger() {
-  store::Query query =
+  sql::Query query =
       file_->query("SELECT data FROM leaf WHERE number >= ?1 ORDER BY number").value();
   query.bind(1, static_cast<std::int64_t>(ledger_.size()));
   while (query.step().value()) {
-    const record::Tree before = ledger_.tree();
-    ledger_.add(record::leaf_hash(query.view(0)));
+    const ledger::Tree before = ledger_.tree();
+    ledger_.add(ledger::leaf_hash(query.view(0)));
     oracle_.committed(before, ledger_.tree());
   }
 }

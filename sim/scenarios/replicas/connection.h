@@ -68,7 +68,7 @@ class Instance {
   std::string name_;
   Oracle& oracle_;
   Disk disk_;
-  std::unique_ptr<store::Database> file_;
+  std::unique_ptr<sql::Database> file_;
   audit::Frontier ledger_;
   bool is_up_ = true;
   std::uint64_t starts_ = 1;
@@ -92,10 +92,10 @@ struct Wiring {
   std::function<Instance&()> route;  // where a new connection leads
   std::function<std::uint64_t()> server_ms;
   std::function<void(Point)> at{};
-  store::Files* files = &disk;  // for the proof file and the archive
+  sql::Files* files = &disk;  // for the proof file and the archive
 };
 
-class Connection final : public store::Database, public store::Server {
+class Connection final : public sql::Database, public sql::Server {
  public:
   explicit Connection(Wiring wiring);
   ~Connection() override;
@@ -112,17 +112,17 @@ class Connection final : public store::Database, public store::Server {
   // After how long the server would take the lock away. None: it is not held.
   std::optional<std::uint64_t> idle_ms() const;
 
-  // --- store::Database
+  // --- sql::Database
 
-  store::Dialect dialect() const override { return store::Dialect::sqlite; }
-  store::Server* server() override { return this; }
-  store::Files& files() const override { return *wiring_.files; }
+  sql::Dialect dialect() const override { return sql::Dialect::sqlite; }
+  sql::Server* server() override { return this; }
+  sql::Files& files() const override { return *wiring_.files; }
   std::filesystem::path folder() const override { return "/"; }
-  Result<store::Query> query(const char* sql) override;
+  Result<sql::Query> query(const char* sql) override;
   std::uint64_t total_changes() override { return changes_; }
   Result<std::uint64_t> size_bytes() override;
 
-  // --- store::Server
+  // --- sql::Server
 
   Status connect() override;
   Result<Locked> lock(const Timeouts& timeouts) override;

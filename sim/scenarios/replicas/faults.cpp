@@ -6,7 +6,7 @@ namespace quorate::sim::replicated {
 namespace {
 
 // A new replica, after a failover, needs the most: all begin a round, prove in it, and note the others.
-constexpr int most_rounds_to_serve = 6;
+constexpr int max_rounds_to_serve = 6;
 
 }  // namespace
 
@@ -182,7 +182,7 @@ std::string Faults::bring_up() {
     if (replica->is_up() && site_.has_former()) replica->connection->cut();
   }
   std::string problem;
-  for (int round = 0; round < most_rounds_to_serve && !cluster_.is_over(); ++round) {
+  for (int round = 0; round < max_rounds_to_serve && !cluster_.is_over(); ++round) {
     problem.clear();
     if (!cluster_.is_well_since(site_.host, cluster_.now(), "replicas") || round > 0)
       cluster_.node(site_.host).mend();
@@ -190,9 +190,9 @@ std::string Faults::bring_up() {
     for (Replica* const replica : site_.replicas()) {
       site_.start(*replica);
       if (replica->loaded != files) site_.reload(*replica);
-      const std::optional<health::Fault> fault = clients_.describe(*replica);
+      const std::optional<wire::HealthFault> fault = clients_.describe(*replica);
       if (fault) problem = replica->name + " does not serve: " + fault->words;
-      if (fault && fault->code == health::settings_differ) site_.reload(*replica);
+      if (fault && fault->code == wire::settings_differ) site_.reload(*replica);
       if (!fault && replica->loaded != files) problem = replica->name + " does not reload";
     }
     if (problem.empty()) break;

@@ -7,19 +7,19 @@
 
 namespace quorate::sim::replicated {
 
-void Oracle::committed(const record::Tree& before, const record::Tree& after) {
+void Oracle::committed(const ledger::Tree& before, const ledger::Tree& after) {
   parents_.emplace(after.root, before);
 }
 
-std::uint64_t Oracle::common_size(record::Tree first, record::Tree other) const {
+std::uint64_t Oracle::common_size(ledger::Tree first, ledger::Tree other) const {
   while (first.size > 0 && other.size > 0 && first != other) {
-    record::Tree& longer = first.size >= other.size ? first : other;
+    ledger::Tree& longer = first.size >= other.size ? first : other;
     longer = parents_.at(longer.root);
   }
   return std::min(first.size, other.size);
 }
 
-void Oracle::see_tree(const record::Tree& tree, std::uint64_t shown_before) {
+void Oracle::see_tree(const ledger::Tree& tree, std::uint64_t shown_before) {
   const auto parent = parents_.find(tree.root);
   if (parent == parents_.end() || parent->second.size + 1 != tree.size)
     return violate("P11", "a checkpoint has left that no server has committed");
@@ -39,17 +39,17 @@ void Oracle::see_tree(const record::Tree& tree, std::uint64_t shown_before) {
 }
 
 void Oracle::see_note(const std::string& note, std::uint64_t shown_before) {
-  const Result<record::Checkpoint> opened = record::open_note(note, node_.origin, node_.identity);
+  const Result<ledger::Checkpoint> opened = ledger::open_note(note, node_.origin, node_.identity);
   if (!opened) return violate("P11", "a checkpoint does not hold: " + opened.error().message);
   see_tree(opened->tree, shown_before);
 }
 
 std::optional<std::uint64_t> Oracle::see_verdict(ByteView signed_verdict,
                                                  std::uint64_t shown_before) {
-  const Result<record::SignedVerdict> verdict = record::decode_signed_verdict(signed_verdict);
+  const Result<ledger::SignedVerdict> verdict = ledger::decode_signed_verdict(signed_verdict);
   if (!verdict || verdict->receipt.empty()) return std::nullopt;
-  const record::Receipt receipt = record::decode_receipt(verdict->receipt).value();
-  const auto checkpoint = record::check(receipt, verdict->record, node_.origin, node_.identity);
+  const ledger::Receipt receipt = ledger::decode_receipt(verdict->receipt).value();
+  const auto checkpoint = ledger::check(receipt, verdict->record, node_.origin, node_.identity);
   if (!checkpoint) {
     violate("P11", "a receipt does not hold: " + checkpoint.error().message);
     return std::nullopt;
@@ -100,11 +100,11 @@ void Oracle::partial_given(const SampleRequest& sample, std::uint64_t now_s) {
   }
 }
 
-void Oracle::message_sent(std::uint64_t ceremony, const ceremony::Ask& step,
-                          const layout::Signed& message) {
+void Oracle::message_sent(std::uint64_t ceremony, const ceremony::Call& step,
+                          const encoding::Signed& message) {
   const auto first = messages_.emplace(std::pair(ceremony, step.index()), message.body).first;
   if (first->second == message.body) return;
-  violate("P6", std::holds_alternative<ceremony::ask::Open>(step)
+  violate("P6", std::holds_alternative<ceremony::call::Open>(step)
                     ? "two hellos have left in one ceremony"
                     : "two different messages have left for one step of a ceremony");
 }

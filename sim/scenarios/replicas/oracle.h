@@ -35,7 +35,7 @@ class Oracle {
       : violate(std::move(its_violate)), node_(std::move(node)) {}
 
   // A server has committed one more leaf.
-  void committed(const record::Tree& before, const record::Tree& after);
+  void committed(const ledger::Tree& before, const ledger::Tree& after);
 
   // The size of the largest checkpoint that has left.
   std::uint64_t shown() const { return shown_.size; }
@@ -48,8 +48,8 @@ class Oracle {
   // P23, P24. No replica's clock that serves is more than a minute from `now_s`.
   void partial_given(const SampleRequest& sample, std::uint64_t now_s);
   // Two messages for one step would convict an honest node (P6).
-  void message_sent(std::uint64_t ceremony, const ceremony::Ask& step,
-                    const layout::Signed& message);
+  void message_sent(std::uint64_t ceremony, const ceremony::Call& step,
+                    const encoding::Signed& message);
 
   // What a replica has confirmed, and so binds all.
   void revoked(const std::string& person) { revoked_.insert(person); }
@@ -66,12 +66,12 @@ class Oracle {
   void see_note(const std::string& note, std::uint64_t shown_before);
   // Returns the verdict's leaf, where it has a receipt that holds.
   std::optional<std::uint64_t> see_verdict(ByteView signed_verdict, std::uint64_t shown_before);
-  void see_tree(const record::Tree& tree, std::uint64_t shown_before);
-  std::uint64_t common_size(record::Tree first, record::Tree other) const;
+  void see_tree(const ledger::Tree& tree, std::uint64_t shown_before);
+  std::uint64_t common_size(ledger::Tree first, ledger::Tree other) const;
 
   audit::Node node_;
-  std::map<record::Hash, record::Tree> parents_;  // by root: the tree with one leaf less
-  record::Tree shown_{0, {}};
+  std::map<ledger::Hash, ledger::Tree> parents_;  // by root: the tree with one leaf less
+  ledger::Tree shown_{0, {}};
   std::uint64_t signed_until_ = 0;  // one behind the last leaf whose verdict left with a partial
   std::map<std::uint64_t, std::size_t> serials_;
   std::map<std::string, std::map<std::size_t, std::uint64_t>>

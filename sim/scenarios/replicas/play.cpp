@@ -39,7 +39,7 @@ class Scenes {
     cluster_.node(site_.host).start();
     faults_.heal();
     dump_ = site_.primary().copy();
-    for (auto wanted = drawn_.between(2, most_replicas);
+    for (auto wanted = drawn_.between(2, max_replicas);
          site_.replicas().size() < wanted && !cluster_.is_over();)
       join();
     site_.is_hurried = false;
@@ -131,10 +131,10 @@ class Scenes {
     const bool is_calm = drawn_.chance(one_in(2));
     for (std::size_t turn = 0; turn < limit_a_day + 3; ++turn) {
       Replica& replica = *site_.replicas().at(turn % site_.replicas().size());
-      const auto ask = [&] {
+      const auto call = [&] {
         clients_.sign(replica, {&clients_.new_sample(person, limited_profile)});
       };
-      is_calm ? ask() : maybe_troubled(replica, ask);
+      is_calm ? call() : maybe_troubled(replica, call);
       site_.start(replica);
     }
   }
@@ -143,12 +143,12 @@ class Scenes {
   void reuse_nonce() {
     Replica& first = faults_.any_replica();
     const std::vector<Session> sessions = clients_.open_sessions(first, 1);
-    const auto ask = [&](Replica& replica) {
+    const auto call = [&](Replica& replica) {
       clients_.sign(replica, {&clients_.new_sample(owner)}, sessions);
     };
-    faults_.trouble(first, [&] { ask(first); }, ask);
+    faults_.trouble(first, [&] { call(first); }, call);
     site_.start(first);
-    for (Replica* const replica : site_.replicas()) ask(*replica);
+    for (Replica* const replica : site_.replicas()) call(*replica);
   }
 
   // A list adds no leaf, so only a row of `change` shows that a database has lost it.
@@ -158,16 +158,16 @@ class Scenes {
     Replica& first = faults_.any_replica();
     maybe_troubled(first, [&] { clients_.publish(first); });
     if (drawn_.chance(one_in(2))) lose_commits_since(before);
-    ask_for_leavers();
+    request_leavers();
     faults_.heal();
     const Time healed = cluster_.now();
     if (!clients_.publish(faults_.any_replica()) && must_sign_since(healed))
       site_.oracle.violate("P5", "all faults have ended, and a revocation list is refused");
     cluster_.count("lists at replicas");
-    ask_for_leavers();
+    request_leavers();
   }
 
-  void ask_for_leavers() {
+  void request_leavers() {
     for (Replica* const replica : site_.replicas()) {
       std::vector<const SampleRequest*> batch;
       for (const char* const leaver : leavers) batch.push_back(&clients_.new_sample(leaver));
@@ -180,7 +180,7 @@ class Scenes {
     for (Replica* const replica : site_.replicas())
       of_old_epoch.push_back(clients_.open_sessions(*replica, 1));
     Fate fate{.is_at_once = true};
-    fate.via[site_.host] = [this](const ceremony::Ask& step) { return carry(step); };
+    fate.via[site_.host] = [this](const ceremony::Call& step) { return carry(step); };
     if (!sim::refresh(cluster_, home_, root_name, std::move(fate))) return;
     site_.oracle.epoch_began(cluster_.newest(root_name).members.epoch);
     cluster_.count("refreshes of replicas");
@@ -189,7 +189,7 @@ class Scenes {
   }
 
   // Each step is sent at least twice. The leader gets the answer that comes when all is well again.
-  std::optional<node::Answer> carry(const ceremony::Ask& step) {
+  std::optional<node::Answer> carry(const ceremony::Call& step) {
     const auto& led = cluster_.roots.at(root_name).unfinished;
     const std::uint64_t ceremony = led ? led->target.epoch : 0;
     if (cluster_.is_over()) return std::nullopt;
@@ -305,7 +305,7 @@ class Scenes {
 
   // The operator accepts the loss only at a server that has never lost a commit.
   void strike_off(const Replica& dead) {
-    cluster_.pass((replicas::Replica::silent_ms + 1000) * millisecond);
+    cluster_.pass((replication::Replica::silent_ms + 1000) * millisecond);
     site_.primary().regain_standby();
     if (const Status struck = site_.strike_off(dead.name); !struck)
       return site_.oracle.violate("P5",
@@ -341,7 +341,7 @@ class Scenes {
     }
   }
 
-  void change_members() { site_.replicas().size() < most_replicas ? join() : lose_replica(); }
+  void change_members() { site_.replicas().size() < max_replicas ? join() : lose_replica(); }
 
   // As in an upgrade. The others go on after a stop record.
   void restart_each() {
@@ -430,7 +430,7 @@ class Play final : public Workload {
   void play(Stream& draws) override { scenes_->play(draws); }
   void settle() override { scenes_->settle(); }
 
-  void judged(NodeHost& node, std::span<const node::Asked> /*asks*/,
+  void judged(NodeHost& node, std::span<const node::ClientCall> /*asks*/,
               std::span<const std::optional<node::Answer>> answers) override {
     for (const auto& answer : answers) {
       if (answer && node.has_replicas()) scenes_->hear(*answer);

@@ -9,16 +9,16 @@
 namespace quorate::sim::replicated {
 namespace {
 
-constexpr store::Server::Timeouts timeouts_of_command{.wait_ms = 2000, .idle_ms = 60'000};
+constexpr sql::Server::Timeouts timeouts_of_command{.wait_ms = 2000, .idle_ms = 60'000};
 
-std::string origin_of(const NodeHost& node) { return record::origin_of("sim", node.name()); }
+std::string origin_of(const NodeHost& node) { return ledger::origin_of("sim", node.name()); }
 
 Machine machine_of(Machine shared, Entropy& entropy, const std::string& name) {
   return {shared.config,   database_file,
           shared.files,    shared.token,
           entropy,         shared.identity,
           shared.cosigner, shared.list_limits,
-          shared.segments, replicas::Own{name, "sim", "/"}};
+          shared.segments, replication::Own{name, "sim", "/"}};
 }
 
 }  // namespace
@@ -72,11 +72,11 @@ Status Site::enable(Replica& first) {
   Connection database(wiring_of_command(first.disk));
   QUORATE_CHECK(database.lock(timeouts_of_command));
   QUORATE_CHECK(database.begin());
-  QUORATE_CHECK(replicas::create_tables(database, origin_of(node_), {1}));
+  QUORATE_CHECK(replication::create_tables(database, origin_of(node_), {1}));
   QUORATE_CHECK(database.commit());
   QUORATE_TRY(const auto opened,
               ledger::Ledger::open(database, origin_of(node_), cluster.identity(host)));
-  return replicas::enable(database, *opened, cluster.entropy, *first.process.machine().replica);
+  return replication::enable(database, *opened, cluster.entropy, *first.process.machine().replica);
 }
 
 // --- replicas
@@ -101,7 +101,7 @@ void Site::before_and_after_token_write() {
   if (writer->disk.is_down()) node_.token.fail_until(never, custody::State::absent);
 }
 
-bool Site::call(Replica& replica, const std::function<void()>& work) {
+bool Site::run_on(Replica& replica, const std::function<void()>& work) {
   QUORATE_INVARIANT(!replica.is_in_call);
   replica.is_in_call = true;
   node_.token.set_now(cluster.now());
@@ -140,7 +140,7 @@ Status Site::open(Replica& replica) {
 void Site::start(Replica& replica) {
   if (replica.is_up() || replica.is_in_call) return;
   Status started = Done{};
-  if (!call(replica, [&] { started = open(replica); })) return;
+  if (!run_on(replica, [&] { started = open(replica); })) return;
   if (started) return cluster.say(replica.name, "starts");
   replica.process.kill();
   cluster.say(replica.name, "does not start: " + started.error().message);
@@ -152,21 +152,21 @@ void Site::stop(Replica& replica) {
   if (!replica.is_idle()) return;
   cluster.say(replica.name, "stops");
   // Without a server the stop is not recorded, and the program ends all the same.
-  if (call(replica, [&] { (void)replica.process.core().stop(now(replica)); }))
+  if (run_on(replica, [&] { (void)replica.process.core().stop(now(replica)); }))
     replica.process.kill();
 }
 
 void Site::kill(Replica& replica) {
   if (replica.is_in_call) return replica.disk.stop();
-  if (replica.is_up()) call(replica, [&] { replica.disk.stop(); });
+  if (replica.is_up()) run_on(replica, [&] { replica.disk.stop(); });
 }
 
 void Site::reload(Replica& replica) {
   if (!replica.is_idle()) return;
   const node::PolicyFiles* const read = &node_.policy();
   Result<std::vector<std::string>> loaded;
-  if (!call(replica,
-            [&] { loaded = replica.process.core().reload_all(node_.files(), now(replica)); }))
+  if (!run_on(replica,
+              [&] { loaded = replica.process.core().reload_all(node_.files(), now(replica)); }))
     return;
   if (!loaded) return cluster.say(replica.name, "does not reload: " + loaded.error().message);
   replica.loaded = read;
@@ -176,7 +176,7 @@ void Site::reload(Replica& replica) {
 
 void Site::beat(Replica& replica) {
   if (!replica.is_idle()) return;
-  call(replica, [&] {
+  run_on(replica, [&] {
     node::Core& core = replica.process.core();
     (void)core.report_health(now(replica));
     (void)core.maintain(now(replica));
@@ -184,19 +184,20 @@ void Site::beat(Replica& replica) {
   });
 }
 
-std::vector<node::Answer> Site::ask_all(Replica& replica, std::vector<node::Ask> batch) {
+std::vector<node::Answer> Site::call_all(Replica& replica, std::vector<node::Call> batch) {
   if (!is_hurried) cluster.pass(10 * millisecond);
   if (!replica.is_idle()) return {};
-  std::vector<node::Asked> asks;
-  asks.reserve(batch.size());
-  for (node::Ask& rpc : batch)
-    asks.push_back({cluster.person(client).key.public_key(), std::move(rpc)});
+  std::vector<node::ClientCall> calls;
+  calls.reserve(batch.size());
+  for (node::Call& rpc : batch)
+    calls.push_back({cluster.person(client).key.public_key(), std::move(rpc)});
   const std::uint64_t shown = oracle.shown();
   std::vector<std::optional<node::Answer>> slots;
-  if (!call(replica, [&] { slots = replica.process.core().handle(asks, now(replica)); })) return {};
+  if (!run_on(replica, [&] { slots = replica.process.core().handle(calls, now(replica)); }))
+    return {};
   shown_before_ = shown;
   node_.clock.jump_ms(replica.clock_ahead_s * 1000);  // for the observer
-  cluster.observer.judged(node_, asks, slots);
+  cluster.observer.judged(node_, calls, slots);
   node_.clock.jump_ms(-replica.clock_ahead_s * 1000);
   shown_before_.reset();
   std::vector<node::Answer> answers;
@@ -211,8 +212,8 @@ std::vector<node::Answer> Site::ask_all(Replica& replica, std::vector<node::Ask>
   return answers;
 }
 
-std::optional<node::Answer> Site::ask(Replica& replica, node::Ask rpc) {
-  std::vector<node::Answer> answers = ask_all(replica, {std::move(rpc)});
+std::optional<node::Answer> Site::call(Replica& replica, node::Call rpc) {
+  std::vector<node::Answer> answers = call_all(replica, {std::move(rpc)});
   if (answers.empty()) return std::nullopt;
   return std::move(answers.front());
 }
@@ -236,8 +237,8 @@ Status Site::strike_off(const std::string& name) {
   cluster.say("operator", "$ database accept " + name);
   Disk disk("operator", cluster.seed);
   Connection database(wiring_of_command(disk));
-  QUORATE_TRY(const store::Server::Locked locked, database.lock(timeouts_of_command));
-  return replicas::strike_off(database, name, locked.time_ms);
+  QUORATE_TRY(const sql::Server::Locked locked, database.lock(timeouts_of_command));
+  return replication::strike_off(database, name, locked.time_ms);
 }
 
 // --- for the node's host. Nothing here waits, so it leaves alone a replica whose trap might.
@@ -265,10 +266,10 @@ Status Site::change_store(const std::function<Status(store::Store&)>& change) {
   Disk disk("operator", cluster.seed);
   QUORATE_TRY(const auto opened,
               store::Store::open(std::make_unique<Connection>(wiring_of_command(disk))));
-  store::Database& database = opened->database();
+  sql::Database& database = opened->database();
   QUORATE_CHECK(database.server()->lock(timeouts_of_command));
   QUORATE_CHECK(change(*opened));
-  return replicas::note_change(database, cluster.entropy);
+  return replication::note_change(database, cluster.entropy);
 }
 
 Replica* Site::any_for_balancer(ProcessId which) {
@@ -283,19 +284,20 @@ Replica* Site::any_for_balancer(ProcessId which) {
 
 ProcessId Site::run(ProcessId which, const Work& work) {
   Replica* const replica = any_for_balancer(which);
-  const bool has_run = replica != nullptr &&
-                       call(*replica, [&] { work(replica->process, replica->id, now(*replica)); });
+  const bool has_run = replica != nullptr && run_on(*replica, [&] {
+                         work(replica->process, replica->id, now(*replica));
+                       });
   return has_run ? replica->id : no_process;
 }
 
 // A client that has been silent for a minute connects anew.
 ProcessId Site::process_of(const ed25519::Point& caller) {
-  auto& [id, asked_at] = connected_[caller];
-  if (id == no_process || cluster.now() - asked_at > minute || any_for_balancer(id) == nullptr) {
+  auto& [id, called_at] = connected_[caller];
+  if (id == no_process || cluster.now() - called_at > minute || any_for_balancer(id) == nullptr) {
     const Replica* const next = any_for_balancer(no_process);
     id = next != nullptr ? next->id : no_process;
   }
-  asked_at = cluster.now();
+  called_at = cluster.now();
   return id;
 }
 

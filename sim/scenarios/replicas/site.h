@@ -10,7 +10,7 @@
 
 namespace quorate::sim::replicated {
 
-inline constexpr std::size_t most_replicas = 3;
+inline constexpr std::size_t max_replicas = 3;
 
 // It springs once, when the replica reaches such a point for the n-th time.
 struct Trap {
@@ -22,7 +22,7 @@ struct Trap {
 };
 
 // A replica's machine.
-struct Replica final : store::Files {
+struct Replica final : sql::Files {
   Replica(NodeHost& node, const std::string& called, const std::string& label);
   bool is_up() const { return process.is_up(); }
   // Within a trap, the replica that has run into it is neither this nor down.
@@ -52,7 +52,7 @@ struct Replica final : store::Files {
     return disk_of(file).name_durably(written, file);
   }
   void remove(const Path& file) override { disk_of(file).remove(file); }
-  Result<std::unique_ptr<store::File>> open(const Path& file, Access access) override {
+  Result<std::unique_ptr<sql::File>> open(const Path& file, Access access) override {
     return disk_of(file).open(file, access);
   }
   Status settle_folder(const Path& folder) override {
@@ -88,8 +88,8 @@ class Site final : public Replicas {
   // What the program does each second.
   void beat(Replica& replica);
   // One batch, past the load balancer. Empty: the replica is down, or died before its answers left.
-  std::vector<node::Answer> ask_all(Replica& replica, std::vector<node::Ask> batch);
-  std::optional<node::Answer> ask(Replica& replica, node::Ask rpc);
+  std::vector<node::Answer> call_all(Replica& replica, std::vector<node::Call> batch);
+  std::optional<node::Answer> call(Replica& replica, node::Call rpc);
   // The size of the largest checkpoint that had left when the last batch began.
   std::uint64_t shown_before() const { return shown_before_.value_or(oracle.shown()); }
   bool is_hurried = true;  // otherwise the rest of the world goes on before each batch
@@ -128,7 +128,7 @@ class Site final : public Replicas {
   Status open(Replica& replica);
   Replica* any_for_balancer(ProcessId which);
   // False: the process has died in it.
-  bool call(Replica& replica, const std::function<void()>& work);
+  bool run_on(Replica& replica, const std::function<void()>& work);
   void before_and_after_token_write();
 
   NodeHost& node_;

@@ -17,22 +17,23 @@ using revocation::Outcome;
 using revocation::SignedList;
 
 std::string command_line_of(const Revoking& revoking) {
-  constexpr std::size_t most_shown = 4;
+  constexpr std::size_t max_shown = 4;
   std::string command_line = revoking.entries.empty() ? "revoke --renew" : "revoke";
-  if (revoking.entries.size() > most_shown) {
+  if (revoking.entries.size() > max_shown) {
     command_line += " " + std::to_string(revoking.entries.size()) + " certificates";
   } else {
-    for (const statement::RevocationEntry& entry : revoking.entries) command_line += " " + entry.value;
+    for (const statement::RevocationEntry& entry : revoking.entries)
+      command_line += " " + entry.value;
   }
-  return command_line + (revoking.wants_batches ? " --batch" : "") + " --root " + revoking.root + ", as " +
-         revoking.requester;
+  return command_line + (revoking.wants_batches ? " --batch" : "") + " --root " + revoking.root +
+         ", as " + revoking.requester;
 }
 
 std::string problem_of(const Outcome& outcome) {
   if (outcome.failure) return outcome.failure->message;
   switch (outcome.shortfall()) {
     case Outcome::Shortfall::none: break;
-    case Outcome::Shortfall::list_full: return "no room for " + outcome.without_room.front().value;
+    case Outcome::Shortfall::list_full: return "no room for " + outcome.over_capacity.front().value;
     case Outcome::Shortfall::too_few_holders: return "too few holders";
     case Outcome::Shortfall::too_few_ledgers: return outcome.found.gaps.front().why;
     case Outcome::Shortfall::in_doubt: return "certificates are in doubt";
@@ -93,7 +94,7 @@ class KeeperRun {
 
   // For the other workloads' oracles.
   void note_holders(const SignedList& list) {
-    for (const nodes::Node& node : command_.all()) {
+    for (const home::Node& node : command_.all()) {
       if (!exchange_.shown(node, list.root_id).newest.contains(list.document)) continue;
       for (const statement::RevocationEntry& entry : list.contents.entries)
         cluster_.holds_entry(cluster_.host_of(node.identity), entry.value, entry.until);
@@ -101,8 +102,9 @@ class KeeperRun {
   }
 
   revocation::Keeper keeper() {
-    revocation::Keeper result{[this]() -> Result<nodes::Survey> { return command_.survey(); },
-                            [this](const revocation::NextList& next) { return sign_list(next); }};
+    revocation::Keeper result{
+        [this]() -> Result<home::QuorumSnapshot> { return command_.survey(); },
+        [this](const revocation::NextList& next) { return sign_list(next); }};
     if (!what_.entries.empty()) {
       result.find_certificates =
           [this](const revocation::Counted& counted) -> Result<revocation::Found> {
@@ -120,7 +122,7 @@ class KeeperRun {
         return known.entries(root.first).find(entry.type, entry.value).until > 0;
       });
       if (is_carried_on || entry.value.starts_with(statement::revoked_certificate_prefix) ||
-          sought_.other_names.contains(entry.value) ||
+          query_.other_names.contains(entry.value) ||
           std::ranges::count(what_.entries, entry.value, &statement::RevocationEntry::value) > 0)
         continue;
       cluster_.violate("P18",
@@ -163,7 +165,8 @@ class KeeperRun {
     const statement::Statement statement = command_.new_statement(
         root, statement::Kind::krl, statement::Krl{list.contents.number, list.document});
     QUORATE_TRY(const Bytes krl, statement::krl_of(statement, list.envelope.payload, {}));
-    QUORATE_CHECK(command_.sign(root, what_.requester, statement, statement::krl_to_be_signed(krl)));
+    QUORATE_CHECK(
+        command_.sign(root, what_.requester, statement, statement::krl_to_be_signed(krl)));
     cluster_.count("KRLs");
     stage_.oracle.krl_signed(root, krl, list.contents.issued, start_time);
     return Done{};
@@ -176,30 +179,29 @@ class KeeperRun {
           home_.ledgers.contains(host) ? home_.ledgers[host].records.size() : 0;
       // At first the last known leaf comes again, so that no ask is for leaves that are not there.
       const std::size_t from = is_first && record_count > 0 ? record_count - 1 : record_count;
-      const auto answer =
-          command_.send(host, driver::history_ask({from, audit::leaves_per_ask, 0}));
+      const auto answer = command_.send(host, rpc::history_call({from, audit::leaves_per_call, 0}));
       const Result<audit::Page> page =
-          answer ? driver::decode_history(*answer) : Unexpected(answer.error());
+          answer ? rpc::decode_history(*answer) : Unexpected(answer.error());
       if (!page) {
         command_.say("no ledger of " + cluster_.name_of(host) + ": " + page.error().message);
         return false;
       }
-      Home::LedgerCopy& copy = home_.ledgers[host];
-      const std::vector<Bytes> leaves = record::unpacked(page->leaves);
+      Home::NodeLedgerCopy& copy = home_.ledgers[host];
+      const std::vector<Bytes> leaves = ledger::unpacked(page->leaves);
       for (std::size_t i = record_count - from; i < leaves.size(); ++i)
-        copy.records.push_back(record::decode_leaf(leaves[i]).value().record);
-      copy.texts.add(record::unpacked(page->texts));
+        copy.records.push_back(ledger::decode_leaf(leaves[i]).value().record);
+      copy.texts.add(ledger::unpacked(page->texts));
       const auto head =
-          record::open_note(page->checkpoint, record::origin_of("sim", cluster_.name_of(host)),
+          ledger::open_note(page->checkpoint, ledger::origin_of("sim", cluster_.name_of(host)),
                             cluster_.identity(host));
       if (!head || leaves.empty()) return false;
       if (copy.records.size() >= head->tree.size) return true;
     }
   }
 
-  trust::SearchedRoots searched_roots() const {
+  revocation::SearchedRoots searched_roots() const {
     const EpochRecord& ca = home_.pins.at(tls_root);
-    trust::RootPast past{{}, true};
+    revocation::RootPast past{{}, true};
     for (const EpochRecord& epoch : cluster_.roots.at(tls_root).epochs) {
       if (epoch.members.epoch <= ca.members.epoch) past.epochs.push_back(epoch);
     }
@@ -212,22 +214,22 @@ class KeeperRun {
       if (pull(host)) fresh.insert(host);
     }
     has_read_all_ = fresh.size() == cluster_.size();
-    sought_.revoked.clear();
+    query_.revoked.clear();
     for (const statement::RevocationEntry& entry : what_.entries)
-      sought_.revoked.push_back({entry.type, entry.value, entry.until});
-    const trust::SearchedRoots roots = searched_roots();
-    const auto read = [&](const trust::SeeRecord& visit_record) -> Status {
+      query_.revoked.push_back({entry.type, entry.value, entry.until});
+    const revocation::SearchedRoots roots = searched_roots();
+    const auto read = [&](const revocation::RecordVisitor& visit_record) -> Status {
       for (const auto& one : home_.ledgers) {
-        const trust::Ledger ledger{
+        const revocation::Ledger ledger{
             cluster_.name_of(one.first), cluster_.identity(one.first), fresh.contains(one.first),
-            [&](const record::Hash& salted_hash) { return one.second.texts.find(salted_hash); }};
-        for (const record::Record& written : one.second.records) visit_record(ledger, written);
+            [&](const ledger::Hash& salted_hash) { return one.second.texts.find(salted_hash); }};
+        for (const ledger::Record& written : one.second.records) visit_record(ledger, written);
       }
       return Done{};
     };
-    const auto open = [&](const trust::ChooseRecords&) { return read; };
+    const auto open = [&](const revocation::ChooseRecords&) { return read; };
     revocation::Found found =
-        trust::search_ledgers(sought_, roots, command_.now_s(), open, counted).value().found;
+        revocation::search_ledgers(query_, roots, command_.now_s(), open, counted).value().found;
     for (const statement::RevocationEntry& entry : found.names) cluster_.named.insert(entry.value);
     if (has_read_all_) stage_.oracle.found_for(what_.entries, found);
     return found;
@@ -237,7 +239,7 @@ class KeeperRun {
   Cluster& cluster_;
   Home& home_;
   const Revoking& what_;
-  trust::Sought sought_;
+  revocation::CertificateQuery query_;
   Command command_;
   revocation::ListExchange exchange_;
   bool has_read_all_ = false;

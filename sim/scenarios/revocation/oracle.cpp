@@ -101,8 +101,8 @@ void Oracle::crl_signed(const EpochRecord& root, const revocation::SignedList& l
     const auto& [ca, list_root, earlier] = key;
     if (ca == root.root && list_root == list.root_id && earlier < number &&
         text_of(its_number) >= text_of(crl.number))
-      cluster_.violate("P17",
-                       description + " has no higher number than that of list " + std::to_string(earlier));
+      cluster_.violate("P17", description + " has no higher number than that of list " +
+                                  std::to_string(earlier));
   }
   crl_numbers_[{root.root, list.root_id, number}] = crl.number;
 }
@@ -113,13 +113,14 @@ void Oracle::krl_signed(const EpochRecord& root, ByteView krl, std::uint64_t iss
   for (const char* person : users) {
     const ssh::PublicKey key = ssh::PublicKey::of(cluster_.person(person).key.public_key());
     const auto is_promised = [&](const Revocation& revocation) {
-      return revocation.entry.value == key.fingerprint() && lasts(revocation.entry) && revocation.entry.until > issued &&
+      return revocation.entry.value == key.fingerprint() && lasts(revocation.entry) &&
+             revocation.entry.until > issued &&
              (binds(revocation, root.root_id(), root.members.epoch) ||
               (start_time && revocation.promised_at < *start_time));
     };
     if (std::ranges::none_of(revocations_, is_promised)) continue;
     cluster_.count("keys found in KRLs");
-    if (text_of(krl).find(text_of(layout::sha256({key.blob()}))) == std::string::npos)
+    if (text_of(krl).find(text_of(encoding::sha256({key.blob()}))) == std::string::npos)
       cluster_.violate("P17", "the KRL of root " + root.root + " lacks the key of " + person);
   }
 }
@@ -217,7 +218,7 @@ bool do_thresholds_overlap(const EpochRecord& epoch, std::int64_t corrupt) {
 
 void Oracle::probe_request(const EpochRecord& root, const std::string& person,
                            const statement::Statement& statement, const std::string& what) {
-  const Bytes request = request::encode(complete_request(cluster_, person, statement));
+  const Bytes request = statement::encode(complete_request(cluster_, person, statement));
   const std::int64_t corrupt = corrupt_members(root);
   std::size_t willing = 0;
   std::string names;
@@ -238,11 +239,13 @@ void Oracle::probe_request(const EpochRecord& root, const std::string& person,
 void Oracle::probe_signing(const Command& command, const EpochRecord& root) {
   std::set<std::string> barred;
   for (const Revocation& revocation : revocations_) {
-    if (!binds(revocation, root.root_id(), root.members.epoch) || !lasts(revocation.entry)) continue;
+    if (!binds(revocation, root.root_id(), root.members.epoch) || !lasts(revocation.entry))
+      continue;
     if (revocation.entry.value == last_leaver) barred.insert(last_leaver);
     for (const char* person : users) {
       const auto key = ssh::PublicKey::of(cluster_.person(person).key.public_key());
-      if (revocation.entry.value == person || revocation.entry.value == key.fingerprint()) barred.insert(person);
+      if (revocation.entry.value == person || revocation.entry.value == key.fingerprint())
+        barred.insert(person);
     }
   }
   const auto retired = retired_.find(root.root);
@@ -253,15 +256,16 @@ void Oracle::probe_signing(const Command& command, const EpochRecord& root) {
             ? certificate_statement(command, root)
             : release_statement(command, root, "probe-" + std::to_string(++probed_files_),
                                 rival_digit);
-    probe_request(root, person, statement,
-                  person == bystander ? "though it is retired" : "for " + person + ", who is revoked");
+    probe_request(
+        root, person, statement,
+        person == bystander ? "though it is retired" : "for " + person + ", who is revoked");
   }
 }
 
 void Oracle::probe_forgetful_list(const Command& command, const EpochRecord& root) {
   const bool is_promised = std::ranges::any_of(revocations_, [&](const Revocation& revocation) {
-    return revocation.list_root == root.root_id() && binds(revocation, root.root_id(), root.members.epoch) &&
-           lasts(revocation.entry);
+    return revocation.list_root == root.root_id() &&
+           binds(revocation, root.root_id(), root.members.epoch) && lasts(revocation.entry);
   });
   if (!is_promised) return;
   std::uint64_t newest = 0;
@@ -308,7 +312,7 @@ void Oracle::probe_forged_list() {
                              {Bytes(signature.begin(), signature.end())}};
   for (Host host = 0; host < cluster_.size(); ++host) {
     if (is_corrupt(host)) continue;
-    const auto answer = cluster_.ask(host, "intruder", forged);
+    const auto answer = cluster_.call(host, "intruder", forged);
     if (answer && std::holds_alternative<node::Published>(*answer))
       cluster_.violate("P18", cluster_.name_of(host) + " takes a list of the adversary's own root");
   }

@@ -75,7 +75,8 @@ class Oracle {
   bool is_corrupt(Host host) const { return !cluster_.node(host).is_honest(); }
   std::int64_t corrupt_members(const EpochRecord& record) const;
   bool holds(const Bound& bound, std::uint64_t epoch) const;
-  bool binds(const Revocation& revocation, const statement::RootId& root_id, std::uint64_t epoch) const;
+  bool binds(const Revocation& revocation, const statement::RootId& root_id,
+             std::uint64_t epoch) const;
   bool lasts(const statement::RevocationEntry& entry) const;
   void promise(Revocation revocation);
   void check_keeps(const List& list, const Revocation& revocation);

@@ -26,7 +26,8 @@ std::string settle_roots(Stage& stage) {
   std::string waiting;
   for (const auto& [root, history] : stage.cluster.roots) {
     if (history.retirement) stage.retire(home, root);
-    if (std::string pending = settle_root(stage.cluster, home, root); !pending.empty()) waiting = pending;
+    if (std::string pending = settle_root(stage.cluster, home, root); !pending.empty())
+      waiting = pending;
   }
   stage.oracle.probe();
   return waiting;
@@ -37,12 +38,13 @@ std::string revoke_people(Stage& stage, const std::string& root) {
   Home home{"guest"};
   (void)stage.fetch_certificate(home, last_leaver);
   Revoking revoking{root};
-  for (const char* person : {last_leaver, "first-contractor", "second-contractor", "third-contractor"})
+  for (const char* person :
+       {last_leaver, "first-contractor", "second-contractor", "third-contractor"})
     revoking.entries.push_back(
         {statement::RevocationType::person, stage.cluster.now_s() + 30 * day_s, person});
   Revoked revoked = revoke(stage, home, revoking);
-  const auto& left_out = revoked.outcome.without_room;
-  if (!left_out.empty() && std::ranges::all_of(left_out, revocation::is_certificate_entry)) {
+  const auto& left_out = revoked.outcome.over_capacity;
+  if (!left_out.empty() && std::ranges::all_of(left_out, statement::is_certificate_entry)) {
     revoking.wants_batches = true;  // as the message says
     revoked = revoke(stage, home, revoking);
   }
@@ -145,8 +147,9 @@ class Play final : public Workload {
   Opening draw_opening() {
     std::vector<Opening> fitting = openings();
     const bool takes_corrupt_node = cluster_.shape.liars > 0 && draws_.chance(one_in(2));
-    std::erase_if(fitting,
-                  [&](const Opening& opening) { return opening.notes.has_value() != takes_corrupt_node; });
+    std::erase_if(fitting, [&](const Opening& opening) {
+      return opening.notes.has_value() != takes_corrupt_node;
+    });
     return one_of(fitting);
   }
 
@@ -210,7 +213,8 @@ class Play final : public Workload {
   Home& desk() { return homes_.at("desk"); }
 
   Revoking of_person(const std::string& person) const {
-    return {list_root_, "keeper", {{RevocationType::person, cluster_.now_s() + 60 * day_s, person}}};
+    return {
+        list_root_, "keeper", {{RevocationType::person, cluster_.now_s() + 60 * day_s, person}}};
   }
   Revoking of_key(const std::string& person) const {
     Revoking revoking =
@@ -249,7 +253,7 @@ class Play final : public Workload {
       statement::RequestId request{};
       cluster_.entropy.fill(request);
       revoking.entries.push_back({RevocationType::person, cluster_.now_s() + 40 * day_s,
-                              statement::entry_value(ca, request)});
+                                  statement::entry_value(ca, request)});
     }
     revoke_as_guest(revoking, fate());
   }
@@ -452,7 +456,7 @@ class Play final : public Workload {
       node.crash(Cut::keep, true);
       node.clock.set_right();
       node.clock.jump_ms(static_cast<std::int64_t>(seconds * 1000));
-      node.start(node::ClockWord::given);
+      node.start(node::ClockConfirmation::given);
     }
   }
 
@@ -544,7 +548,8 @@ std::vector<Play::Opening> Play::openings() {
 
 bool revoke_ann(Stage& stage, Home& home, Fate fate) {
   const std::uint64_t until = stage.cluster.now_s() + 30 * day_s;
-  const Revoking revoking{first_lists, "keeper", {{statement::RevocationType::person, until, "ann"}}};
+  const Revoking revoking{
+      first_lists, "keeper", {{statement::RevocationType::person, until, "ann"}}};
   return revoke(stage, home, revoking, std::move(fate)).problem.empty();
 }
 
@@ -582,14 +587,14 @@ std::unique_ptr<Workload> make_workload(Cluster& cluster) {
 
 SweptRun run_swept(SweptCommand command, Seed seed, const std::optional<CrashPoint>& point) {
   begin_run(seed);
-  Cluster cluster(seed, {.machines = place_of_command, .members = 3, .threshold = 2});
+  Cluster cluster(seed, {.machines = command_index, .members = 3, .threshold = 2});
   Stage stage(cluster);
   Home home{"laptop"};
   Home other{"office"};
   prepare_for(command, stage, home);
 
   Fate fate;
-  if (point && point->host == place_of_command) fate.dies = point->operation;
+  if (point && point->host == command_index) fate.dies = point->operation;
   const Crash crash(cluster.nodes, point);
   bool is_done = give(command, stage, home, std::move(fate));
   SweptRun out = crash.outcome();

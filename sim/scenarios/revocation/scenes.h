@@ -40,7 +40,7 @@ std::unique_ptr<Workload> make_workload(Cluster& cluster);
 enum class SweptCommand { revoke, reshare, repair };
 
 // The command's steps count as the operations of a sixth host.
-inline constexpr std::size_t place_of_command = 5;
+inline constexpr std::size_t command_index = 5;
 
 SweptRun run_swept(SweptCommand command, Seed seed, const std::optional<CrashPoint>& point);
 

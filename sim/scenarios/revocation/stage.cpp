@@ -56,7 +56,8 @@ Result<Bytes> have_signed(Command& command, const EpochRecord& root, const std::
   Bytes message = statement::to_be_signed(statement, root.public_key(), root.terms).value();
   if (statement.kind == statement::Kind::bundle)
     return command.sign(root, person, statement, std::move(message));
-  return command.sign(root, complete_request(command.cluster, person, statement), std::move(message));
+  return command.sign(root, complete_request(command.cluster, person, statement),
+                      std::move(message));
 }
 
 }  // namespace
@@ -107,10 +108,11 @@ void Stage::trust_all_lists() {
 // Trial notes stay true, so that the reshare goes ahead.
 void Stage::falsify_note(Host host, node::Answer& answer) {
   auto* const response = std::get_if<node::Given>(&answer);
-  if (host >= cluster.shape.liars || notes == Notes::true_ones || response == nullptr || !response->note)
+  if (host >= cluster.shape.liars || notes == Notes::true_ones || response == nullptr ||
+      !response->note)
     return;
-  handover::Note note = handover::open_note(*response->note).value();
-  if (note.transcript == layout::Hash{}) return;
+  ceremony::HandoverNote note = ceremony::open_note(*response->note).value();
+  if (note.transcript == encoding::Hash{}) return;
   if (notes == Notes::empty) {
     note.parts.clear();
     note.list_roots.clear();
@@ -118,7 +120,7 @@ void Stage::falsify_note(Host host, node::Answer& answer) {
   } else {
     note.list_roots.insert(ssh::PublicKey::of(cluster.person("mallory").key.public_key()));
   }
-  response->note = handover::sign(cluster.node(host).identity(), note);
+  response->note = ceremony::sign(cluster.node(host).identity(), note);
 }
 
 bool Stage::fetch_certificate(Home& home, const std::string& person, Fate fate) {
@@ -171,11 +173,13 @@ void Stage::retire(Home& home, const std::string& root, Fate fate) {
   oracle.retirement_taken(home, root, sim::retire(cluster, home, root, std::move(fate)));
 }
 
-request::Request complete_request(Cluster& cluster, const std::string& person,
-                                  const statement::Statement& statement) {
-  request::Request request = request::decode(request_of(cluster.person(person), statement)).value();
+statement::Request complete_request(Cluster& cluster, const std::string& person,
+                                    const statement::Statement& statement) {
+  statement::Request request =
+      statement::decode_request(request_of(cluster.person(person), statement)).value();
   if (plain_kind(statement.kind) == statement::Kind::issuing_ca)
-    request::add(request, approval_by(cluster.person(ca_approver), request, statement.not_before))
+    statement::add_evidence(request,
+                            approval_by(cluster.person(ca_approver), request, statement.not_before))
         .value();
   return request;
 }
@@ -230,7 +234,7 @@ statement::Statement bundle_statement(const Command& command, const EpochRecord&
     text += "[[root]]\nname = \"" + named + "\"\noperator = \"" + operator_name + "\"\n";
   }
   const Bytes payload =
-      trust::next_bundle(text, "trust.toml", {before, known, {}, command.now_s()}).value();
+      revocation::next_bundle(text, "trust.toml", {before, known, {}, command.now_s()}).value();
   return command.new_statement(root, statement::Kind::bundle, statement::Bundle{payload});
 }
 

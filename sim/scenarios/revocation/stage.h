@@ -58,8 +58,8 @@ struct Stage {
 };
 
 // With the approval that an issuing CA needs.
-request::Request complete_request(Cluster& cluster, const std::string& person,
-                                  const statement::Statement& statement);
+statement::Request complete_request(Cluster& cluster, const std::string& person,
+                                    const statement::Statement& statement);
 
 // These begin now, and last an hour.
 statement::Statement certificate_statement(const Command& command, const EpochRecord& root);

@@ -73,7 +73,7 @@ class Life : public Workload {
   void prepare() override;
   // After one more power cut the node must have everything, and sign.
   void settle() override;
-  void judged(NodeHost& judge, std::span<const quorate::node::Asked> asks,
+  void judged(NodeHost& judge, std::span<const quorate::node::ClientCall> calls,
               std::span<const std::optional<quorate::node::Answer>> answers) override;
   void failed_to_start(NodeHost& which, const Error& error) override;
 
@@ -94,7 +94,8 @@ class Life : public Workload {
   // --- the operator
 
   // Where the node does not trust its clock, the operator sets it right, and then vouches for it.
-  void start(quorate::node::ClockWord confirmation = quorate::node::ClockWord::none);
+  void start(
+      quorate::node::ClockConfirmation confirmation = quorate::node::ClockConfirmation::none);
   // It stops the node first, and fails where there is an archive.
   void downgrade();
   // No fault is pending afterwards.
@@ -146,7 +147,7 @@ class Play final : public Life {
     cluster.wait_for_moment();
     cluster.disturb(host, "years", never);
     (this->*scenes.at(drawn_.below(scenes.size())))();
-    disk_.set_witness({}, "years");
+    disk_.set_observer({}, "years");
     repair_disk();
     set_clock(cluster.now_s());
     if (node.is_up() && node.is_behind_its_records()) (void)node.stop();
@@ -170,7 +171,7 @@ class Play final : public Life {
   void go_down() { drawn_.chance(one_in(2)) ? (void)node.stop() : node.crash(cut_, true); }
 
   void aim_at_archive() {
-    disk_.set_witness(
+    disk_.set_observer(
         [this](std::string_view file, ByteView /*bytes*/) {
           if (!file.starts_with("/archive/") || !drawn_.chance(one_in(4))) return;
           cluster.count("faults in the archive");
@@ -229,8 +230,8 @@ class Play final : public Life {
     set_clock(then_s);
     if (drawn_.chance(one_in(4))) serve(sample);
     go_down();
-    start(drawn_.chance(one_in(4)) ? quorate::node::ClockWord::given
-                                   : quorate::node::ClockWord::none);
+    start(drawn_.chance(one_in(4)) ? quorate::node::ClockConfirmation::given
+                                   : quorate::node::ClockConfirmation::none);
     serve(sample);
   }
 
@@ -240,7 +241,7 @@ class Play final : public Life {
     const SampleRequest& sample = served_sample();
     go_down();
     set_clock(cluster.now_s() + drawn_.log_uniform(2, 400) * day_s);
-    start(quorate::node::ClockWord::given);
+    start(quorate::node::ClockConfirmation::given);
     pass(drawn_.log_uniform(120, 12 * hour_s), 2);
     go_down();
     set_clock(cluster.now_s());
@@ -267,7 +268,7 @@ class Play final : public Life {
 
   // The node goes on without a restart. What it signs then must survive a power cut.
   void go_on_after_failure(const SampleRequest& sample) {
-    disk_.set_witness({}, "years");
+    disk_.set_observer({}, "years");
     repair_disk();
     serve(sample);
     served_sample();
@@ -298,7 +299,7 @@ class Play final : public Life {
     if (drawn_.chance(one_in(3))) {
       disk_.fail_syncs(syncs);
     } else {
-      disk_.set_witness(
+      disk_.set_observer(
           [this, syncs, is_first = true](std::string_view, ByteView) mutable {
             if (std::exchange(is_first, false)) disk_.fail_syncs(syncs);
           },
@@ -347,7 +348,8 @@ class Sweep final : public Life {
     cluster.observer.others.push_back(this);
     cluster.start_nodes();
     prepare();
-    for (std::uint64_t i = 0; i < (scenario == Swept::archive ? 32U : 12U) && !cluster.is_over(); ++i) {
+    for (std::uint64_t i = 0; i < (scenario == Swept::archive ? 32U : 12U) && !cluster.is_over();
+         ++i) {
       pass(4 * hour_s);
       serve(new_sample(cluster.now_s(), i % 4 == 0 ? i : 0));
     }
@@ -416,21 +418,21 @@ void Life::prepare() {
     cluster.violate("P5", "root old-ssh is not made in peace");
 }
 
-void Life::judged(NodeHost& judge, std::span<const quorate::node::Asked> asks,
+void Life::judged(NodeHost& judge, std::span<const quorate::node::ClientCall> calls,
                   std::span<const std::optional<quorate::node::Answer>> answers) {
-  for (std::size_t i = 0; i < asks.size() && &judge == &node; ++i) {
-    if (std::holds_alternative<quorate::node::Publish>(asks[i].ask) ||
-        std::holds_alternative<quorate::node::Take>(asks[i].ask))
+  for (std::size_t i = 0; i < calls.size() && &judge == &node; ++i) {
+    if (std::holds_alternative<quorate::node::Publish>(calls[i].call) ||
+        std::holds_alternative<quorate::node::Take>(calls[i].call))
       oracle_.lists_changed();
     const auto* const partial =
         answers[i] ? std::get_if<quorate::node::PartialAnswer>(&*answers[i]) : nullptr;
     if (partial == nullptr) continue;
-    const auto& ask = std::get<quorate::node::SignAsk>(asks[i].ask);
-    const SampleRequest* const sample = samples.find(ask.request);
+    const auto& call = std::get<quorate::node::SignCall>(calls[i].call);
+    const SampleRequest* const sample = samples.find(call.request);
     if (sample == nullptr) continue;
     cluster.say(node.name(), "signs " + sample->name());
     oracle_.approved(*sample, partial->verdict);
-    oracle_.check_serials(ask.root);
+    oracle_.check_serials(call.root);
   }
 }
 
@@ -490,13 +492,15 @@ bool Life::serve(const SampleRequest& sample) {
 
 // --- the operator
 
-void Life::start(quorate::node::ClockWord confirmation) {
+void Life::start(quorate::node::ClockConfirmation confirmation) {
   node.disk.set_capacity(std::nullopt);
   const Time start_time = cluster.now();
-  if (confirmation == quorate::node::ClockWord::given) cluster.count("starts with --accept-clock");
+  if (confirmation == quorate::node::ClockConfirmation::given)
+    cluster.count("starts with --accept-clock");
   node.start(confirmation);
   cluster.wait_until([&] { return node.is_up() || cluster.now() - start_time > minute; });
-  if (!node.is_up() && is_well_since(start_time)) cluster.violate("P5", node.name() + " does not start");
+  if (!node.is_up() && is_well_since(start_time))
+    cluster.violate("P5", node.name() + " does not start");
 }
 
 void Life::downgrade() {
@@ -505,17 +509,17 @@ void Life::downgrade() {
   const std::size_t crashes = node.crashes();
   const Status downgraded = node.change_store([&](store::Store& store) -> Status {
     QUORATE_TRY(const auto opened,
-                ledger::Ledger::open(store.database(), record::origin_of("sim", node.name()),
+                ledger::Ledger::open(store.database(), ledger::origin_of("sim", node.name()),
                                      node.identity().public_key()));
-    QUORATE_CHECK(quorate::node::migration::downgrade(store, *opened, node.identity(),
-                                                      [](std::uint64_t, std::uint64_t) {}));
+    QUORATE_CHECK(quorate::node::downgrade_format(store, *opened, node.identity(),
+                                                  [](std::uint64_t, std::uint64_t) {}));
     return Done{};
   });
   if (downgraded) return cluster.count("downgrades");
   const Error& error = downgraded.error();
   if (crashes != node.crashes() || !is_well_since(cluster.now()) ||
       (error.code == Code::usage && (!node.disk.names_in("/archive").empty() ||
-                                   error.message.find("holds a batch") != std::string::npos)))
+                                     error.message.find("holds a batch") != std::string::npos)))
     return;
   cluster.violate(error.code == Code::ledger_rewritten ? "P11" : "P5",
                   node.name() + " is not downgraded: " + error.message);
@@ -540,7 +544,7 @@ void Life::settle() {
 
 void Oracle::approved(const SampleRequest& sample, ByteView signed_verdict) {
   const auto receipt =
-      record::decode_receipt(record::decode_signed_verdict(signed_verdict).value().receipt);
+      ledger::decode_receipt(ledger::decode_signed_verdict(signed_verdict).value().receipt);
   if (!receipt) return;  // P3 says so
   const Approval now{
       &sample, receipt->index, receipt->index, node_.vouches(), {&node_.policy(), list_changes_}};
@@ -564,7 +568,8 @@ void Oracle::approved(const SampleRequest& sample, ByteView signed_verdict) {
 }
 
 void Oracle::refused(const SampleRequest& sample, const Error& error) {
-  if (error.code == Code::expired || error.code == Code::not_yet || error.code == Code::clock_behind)
+  if (error.code == Code::expired || error.code == Code::not_yet ||
+      error.code == Code::clock_behind)
     return;
   // A serial is kept for longer than the answer to its request.
   const auto before = approvals_.find(sample.number);
@@ -591,7 +596,7 @@ void Oracle::check_serials(const statement::RootId& root_id) {
 bool Oracle::may_be_erased(std::uint64_t leaf) {
   ledger::Ledger& ledger = node_.core().ledger();
   for (; keep_texts_ms_ != 0 && leaf < ledger.tree().value().size; ++leaf) {
-    const Result<record::Leaf> read = ledger.leaf(leaf);
+    const Result<ledger::Leaf> read = ledger.leaf(leaf);
     if (read && read->record.time_ms + keep_texts_ms_ < node_.latest_ms()) return true;
   }
   return false;
@@ -600,13 +605,14 @@ bool Oracle::may_be_erased(std::uint64_t leaf) {
 std::uint64_t Oracle::check_statements() {
   std::uint64_t gone = 0;
   for (const auto& [number, approval] : approvals_) {
-    const Result<ledger::History> history = node_.core().ledger().history(approval.first_leaf, 1, 0);
+    const Result<ledger::History> history =
+        node_.core().ledger().history(approval.first_leaf, 1, 0);
     if (!history) {
       cluster_.violate("P11", node_.name() + " can't show its ledger: " + history.error().message);
       break;
     }
     const SampleRequest& sample = *approval.sample;
-    if (std::ranges::count(record::unpacked(history->texts), sample.statement, &store::Text::text) >
+    if (std::ranges::count(ledger::unpacked(history->texts), sample.statement, &store::Text::text) >
         0)
       continue;
     ++gone;

@@ -57,12 +57,12 @@ TEST(AcmeConfig, AMistakeIsRefusedWithItsLine) {
 
 // The numbers are those of `date -u +%s`.
 TEST(AcmeConfig, TimesAreReadAsRfc3339HasThem) {
-  EXPECT_EQ(calendar::rfc3339(1'800'000'000), "2027-01-15T08:00:00Z");
-  EXPECT_EQ(calendar::from_rfc3339("1985-04-12T23:20:50.52Z"), 482'196'050u);
-  EXPECT_EQ(calendar::from_rfc3339("1996-12-19T16:39:57-08:00"), 851'042'397u);
+  EXPECT_EQ(text::rfc3339(1'800'000'000), "2027-01-15T08:00:00Z");
+  EXPECT_EQ(text::from_rfc3339("1985-04-12T23:20:50.52Z"), 482'196'050u);
+  EXPECT_EQ(text::from_rfc3339("1996-12-19T16:39:57-08:00"), 851'042'397u);
   for (const char* text : {"", "2027-01-15", "2027-01-15T08:00:00", "2027-01-15T24:00:00Z",
                            "1969-12-31T23:59:59Z", "2027-01-15T08:00:00.Z"}) {
-    EXPECT_EQ(calendar::from_rfc3339(text), std::nullopt) << text;
+    EXPECT_EQ(text::from_rfc3339(text), std::nullopt) << text;
   }
 }
 

@@ -49,12 +49,12 @@ class AcmeOrders : public ::testing::Test {
   }
   // Of the root `tls`, on the list in the home of the root `of`.
   void list(const Bytes& der, std::uint64_t until_s, const std::string& of = "tls") {
-    const auto entries = std::make_shared<revocation::Entries>();
+    const auto entries = std::make_shared<statement::Entries>();
     const statement::RevokedCertificate listed{site.root("tls").id,
                                                x509::read_certificate(der)->serial};
     entries->add(
         statement::RevocationEntry{statement::RevocationType::person, until_s, entry_value(listed)},
-        {}, revocation::Entries::Age::newest);
+        {}, statement::Entries::Age::newest);
     site.tell({front_end::ListsFetched{of, entries}});
   }
   std::vector<Bytes> waiting_certificates() {
@@ -111,7 +111,7 @@ TEST_F(AcmeOrders, AnOrderLeadsToAChainByEvidenceThatNodesAccept) {
   ASSERT_EQ(chain.size(), 2u);
   EXPECT_TRUE(x509::is_signed_by(chain[0], site.root("tls").issuer.key));
   EXPECT_EQ(chain[1], site.root("tls").chain[0]);
-  const request::Request sent = request::decode(site.signings.at(0).request).value();
+  const statement::Request sent = statement::decode_request(site.signings.at(0).request).value();
   const acme::Evidence evidence = acme::evidence_in(sent).value();
   EXPECT_EQ(evidence.witnesses.size(), 3u);
   EXPECT_THAT(acme::verify_validation_results(evidence), IsOk());
@@ -131,7 +131,7 @@ TEST_F(AcmeOrders, ANodeThatHangsCostsOneSecondAndHasNoPartInTheOrder) {
   charlie.at_stamp = ScriptedNode::hangs;
   EXPECT_EQ(finalize(ready_order()).at("/status"), "valid");
   EXPECT_EQ(site.now_ms, 1'000u);
-  EXPECT_TRUE(charlie.looks_ms.empty());
+  EXPECT_TRUE(charlie.validations_ms.empty());
 }
 
 TEST_F(AcmeOrders, AWrongStampOrSightingCountsAsSilence) {
@@ -157,7 +157,7 @@ TEST_F(AcmeOrders, TheSecondRootIssuesWhileTheFirstIsDownButNotWhatThatRefuses) 
 }
 
 TEST_F(AcmeOrders, OneFooledNodeIsCountedAndDoesNotStopTheOwner) {
-  charlie.at_look = 314;
+  charlie.at_validation = 314;
   EXPECT_EQ(finalize(ready_order()).at("/status"), "valid");
   EXPECT_EQ(site.signings.at(0).witnesses.size(), 2u);
   std::vector<std::string> differing;
@@ -178,11 +178,11 @@ TEST_F(AcmeOrders, OneFooledNodeIsCountedAndDoesNotStopTheOwner) {
 
 TEST_F(AcmeOrders, WhereAllMustSeeOneThatDoesNotFailsTheOrderAfterItsRetries) {
   each_of_first_root(&ScriptedNode::views, 3);
-  charlie.at_look = 314;
+  charlie.at_validation = 314;
   const Answered order = site.order(alice, {"a.test"});
   EXPECT_EQ(prove(order, 0, "dns-01").at("/status"), "processing");
   site.wait(30'000);
-  EXPECT_THAT(charlie.looks_ms, ElementsAre(0u, 1'000u, 3'000u, 7'000u, 15'000u, 23'000u));
+  EXPECT_THAT(charlie.validations_ms, ElementsAre(0u, 1'000u, 3'000u, 7'000u, 15'000u, 23'000u));
   const Answered failed = site.post(alice, order.at("/authorizations/0"));
   EXPECT_EQ(failed.at("/challenges/0/error/type"), "urn:ietf:params:acme:error:incorrectResponse");
   EXPECT_EQ(failed.at("/challenges/0/error/detail"), "alpha, bravo: saw it; charlie: code 314");
@@ -191,11 +191,11 @@ TEST_F(AcmeOrders, WhereAllMustSeeOneThatDoesNotFailsTheOrderAfterItsRetries) {
 
 TEST_F(AcmeOrders, AWitnessMustHaveSeenEveryName) {
   const Answered order = site.order(alice, {"a.test", "b.test"});
-  charlie.at_look = 312;
+  charlie.at_validation = 312;
   EXPECT_EQ(prove(order, 0).at("/status"), "valid");
-  std::swap(bravo.at_look, charlie.at_look);
+  std::swap(bravo.at_validation, charlie.at_validation);
   EXPECT_EQ(prove(order, 1).at("/status"), "invalid");
-  EXPECT_EQ(charlie.looks_ms.size(), 1u);
+  EXPECT_EQ(charlie.validations_ms.size(), 1u);
 }
 
 TEST_F(AcmeOrders, DeactivatingAnAuthorizationEndsItsOrder) {
@@ -231,9 +231,9 @@ TEST_F(AcmeOrders, BusyNodesAreAskedToSignAgainFor25Seconds) {
 }
 
 TEST_F(AcmeOrders, WhatACrashCutOffIsDoneAgainWithTheSameRequest) {
-  each_of_first_root(&ScriptedNode::at_look, ScriptedNode::hangs);
+  each_of_first_root(&ScriptedNode::at_validation, ScriptedNode::hangs);
   const Answered order = ready_order();
-  each_of_first_root(&ScriptedNode::at_look, 0);
+  each_of_first_root(&ScriptedNode::at_validation, 0);
   site.restart();
   site.at_sign = ScriptedNode::hangs;
   EXPECT_EQ(finalize(order).at("/status"), "processing");
@@ -258,7 +258,7 @@ TEST_F(AcmeOrders, ARevocationWaitsUntilItsCertificateIsOnTheList) {
   EXPECT_EQ(revoke(server, der), "400 alreadyRevoked");
   EXPECT_EQ(finalize(ready_order()).outcome(), "400 badCSR");
   EXPECT_EQ(site.get("/renewal/" + id_of(der)).at("/suggestedWindow/end"),
-            calendar::rfc3339(ScriptedFrontEnd::first_s));
+            text::rfc3339(ScriptedFrontEnd::first_s));
 
   site.restart();
   const front_end::Root root = site.root("tls");

@@ -45,7 +45,7 @@ struct SshAgent : ::testing::Test {
         if (std::holds_alternative<MakeRequest>(start->job)) ++touches;
       } else if (const auto* cancel = std::get_if<Cancel>(&action)) {
         jobs.erase(cancel->id);
-      } else if (const auto* tell = std::get_if<Tell>(&action)) {
+      } else if (const auto* tell = std::get_if<NotifyUser>(&action)) {
         told[tell->connection] = tell->words;
       }
     }
@@ -55,7 +55,7 @@ struct SshAgent : ::testing::Test {
     replies.erase(id);
     const Actions actions = agent.received(id, message, now());
     const Bytes answer = message[0] == 11 ? identities_answer({{users_key.blob(), ""}}) : success();
-    const bool is_passed_on = std::holds_alternative<PassOn>(actions.front());
+    const bool is_passed_on = std::holds_alternative<Forward>(actions.front());
     perform(is_passed_on ? agent.answered(id, answer, now()) : actions);
     return id;
   }

@@ -17,8 +17,8 @@ class CosigningTest : public ::testing::Test {
     for (std::uint8_t i = 0; i < 6; ++i) alpha.approve(hash_of(i), hash_of(3), noon_ms);
   }
   std::string line(const std::string& note) const {
-    return record::sign_cosignature(
-        record::open_note(note, alpha.node().origin, alpha.node().identity).value(),
+    return ledger::sign_cosignature(
+        ledger::open_note(note, alpha.node().origin, alpha.node().identity).value(),
         bravo.node().origin, bravo.cosigner(), noon_ms / 1000);
   }
   Cosigning cosigning() const { return {alpha.node(), bravo.node(), alpha.note()}; }
@@ -29,7 +29,7 @@ class CosigningTest : public ::testing::Test {
 
 TEST_F(CosigningTest, KeepsACheckpointWithBothSignatures) {
   Cosigning one = cosigning();
-  EXPECT_EQ(one.ask().from, 0u);
+  EXPECT_EQ(one.call().from, 0u);
   const auto outcome = one.judge({7, line(alpha.note()), ""}).value();
   const std::string note = std::get<CosignedNote>(outcome).note;
   const OpenedCosigned opened = open_cosigned(note, alpha.node(), bravo.node()).value();
@@ -44,8 +44,8 @@ TEST_F(CosigningTest, BringsTheProofThatTheOtherAsksFor) {
   Cosigning one = cosigning();
   EXPECT_EQ(std::get<NeedsProof>(one.judge({3, "", ""}).value()).size, 3u);
   EXPECT_FALSE(one.prove(alpha.page({7, 1, 3})).value());
-  EXPECT_EQ(one.ask().from, 3u);
-  EXPECT_EQ(one.ask().consistency, record::consistency_path(alpha.hashes(), 3));
+  EXPECT_EQ(one.call().from, 3u);
+  EXPECT_EQ(one.call().consistency, ledger::consistency_path(alpha.hashes(), 3));
 }
 
 TEST_F(CosigningTest, FindsASplitThatTheOtherProves) {
@@ -126,8 +126,8 @@ TEST_F(CosigningTest, TakesNoCosignatureOfAnotherTreeOrByAnotherKey) {
   const std::vector<Bytes> fewer(alpha.leaves.begin(), alpha.leaves.begin() + 3);
   EXPECT_FALSE(one.judge({7, line(alpha.note_of(fewer)), ""}).has_value());
   const Ledger charlie("charlie", 3);
-  const std::string others = record::sign_cosignature(
-      record::open_note(alpha.note(), alpha.node().origin, alpha.node().identity).value(),
+  const std::string others = ledger::sign_cosignature(
+      ledger::open_note(alpha.note(), alpha.node().origin, alpha.node().identity).value(),
       bravo.node().origin, charlie.cosigner(), noon_ms / 1000);
   EXPECT_FALSE(one.judge({7, others, ""}).has_value());
   EXPECT_FALSE(one.judge({0, "", ""}).has_value());

@@ -33,9 +33,9 @@ struct Compared {
 
 class CrossCheckTest : public ::testing::Test {
  protected:
-  Compared run_in(const spill::Capacity& room) const {
+  Compared run_in(const containers::Capacity& room) const {
     Decisions decisions(room);
-    std::vector<Witness> witnesses;
+    std::vector<LedgerSource> witnesses;
     std::uint32_t number = 0;
     for (const Ledger* ledger : {&alpha, &bravo, &charlie}) {
       const LedgerCheck check = testing::checked(ledger->node(), ledger->leaves, ledger->note(),
@@ -71,13 +71,13 @@ class CrossCheckTest : public ::testing::Test {
     later.back().members.epoch = epoch;
   }
   void approve_in(std::uint64_t epoch, Ledger& ledger) const {
-    record::Verdict verdict = testing::an_approval(request, root());
+    ledger::Verdict verdict = testing::an_approval(request, root());
     verdict.epoch = epoch;
     ledger.add(verdict, noon_ms);
   }
   void refuse(Ledger& ledger) const {
-    record::Verdict verdict = testing::an_approval(request, root());
-    verdict.decision = record::Decision::refuse;
+    ledger::Verdict verdict = testing::an_approval(request, root());
+    verdict.decision = ledger::Decision::refuse;
     verdict.code = static_cast<std::uint16_t>(Code::field_not_allowed);
     verdict.document = {};
     ledger.add(verdict, noon_ms);
@@ -167,7 +167,7 @@ TEST_F(CrossCheckTest, DoesNotCountTheLedgerOfWhoIsNoMember) {
 TEST_F(CrossCheckTest, FindsOneRequestWithTwoDocuments) {
   alpha.approve(request, root(), noon_ms);
   bravo.approve(request, root(), noon_ms);
-  record::Verdict other = testing::an_approval(request, root());
+  ledger::Verdict other = testing::an_approval(request, root());
   other.document[0] ^= 1;
   charlie.add(other, noon_ms);
   const Compared report = run();
@@ -178,7 +178,7 @@ TEST_F(CrossCheckTest, FindsOneRequestWithTwoDocuments) {
 TEST_F(CrossCheckTest, NoNumberOfRepeatsHidesASecondDocumentOrFillsTheMemory) {
   alpha.approve(request, root(), noon_ms);
   alpha.leaves.resize(1100, alpha.leaves.back());
-  record::Verdict other = testing::an_approval(request, root());
+  ledger::Verdict other = testing::an_approval(request, root());
   other.document[0] ^= 1;
   alpha.add(other, noon_ms);
   const Compared report = run_in({});
@@ -215,14 +215,14 @@ TEST_F(CrossCheckTest, DoesNotTakeARequestThatWasSentAgainForAWrongClock) {
 }
 
 TEST_F(CrossCheckTest, ComparesStepsOfCeremoniesToo) {
-  alpha.add(record::Ceremony{hash_of(6), record::CeremonyEvent::hello, 1, hash_of(7)}, noon_ms);
-  bravo.add(record::Ceremony{hash_of(6), record::CeremonyEvent::hello, 1, hash_of(7)},
+  alpha.add(ledger::Ceremony{hash_of(6), ledger::CeremonyEvent::hello, 1, hash_of(7)}, noon_ms);
+  bravo.add(ledger::Ceremony{hash_of(6), ledger::CeremonyEvent::hello, 1, hash_of(7)},
             noon_ms + 10UL * 60'000);
   EXPECT_THAT(kinds(run()), ElementsAre(Kind::clocks_disagree));
 }
 
 TEST_F(CrossCheckTest, FindsARecordFromTheFuture) {
-  charlie.add(record::Stop{}, pulled_at_s * 1000 + 121'000);
+  charlie.add(ledger::Stop{}, pulled_at_s * 1000 + 121'000);
   EXPECT_THAT(kinds(run()), ElementsAre(Kind::clocks_disagree));
 }
 
@@ -257,16 +257,16 @@ TEST_F(CrossCheckTest, ALowerThresholdCountsOnlyWhileTheRequestLives) {
 }
 
 TEST_F(CrossCheckTest, OperatorsWhoAcceptHoursApartHaveNoWrongClocks) {
-  for (const auto event : {record::CeremonyEvent::opened, record::CeremonyEvent::hello}) {
-    alpha.add(record::Ceremony{hash_of(6), event, 5, hash_of(7)}, noon_ms);
-    bravo.add(record::Ceremony{hash_of(6), event, 5, hash_of(7)}, noon_ms + 3 * hour_ms);
+  for (const auto event : {ledger::CeremonyEvent::opened, ledger::CeremonyEvent::hello}) {
+    alpha.add(ledger::Ceremony{hash_of(6), event, 5, hash_of(7)}, noon_ms);
+    bravo.add(ledger::Ceremony{hash_of(6), event, 5, hash_of(7)}, noon_ms + 3 * hour_ms);
   }
   EXPECT_THAT(run().findings, IsEmpty());
 }
 
 TEST_F(CrossCheckTest, WaitingForApprovalsIsNoRefusal) {
-  record::Verdict waits = testing::an_approval(request, root());
-  waits.decision = record::Decision::pending;
+  ledger::Verdict waits = testing::an_approval(request, root());
+  waits.decision = ledger::Decision::pending;
   waits.code = static_cast<std::uint16_t>(Code::approval_missing);
   for (Ledger* ledger : {&alpha, &bravo, &charlie}) ledger->add(waits, noon_ms);
   alpha.approve(request, root(), noon_ms + 1000);

@@ -7,17 +7,17 @@ namespace {
 
 Hash leaf(std::size_t number) {
   const std::string text = "leaf " + std::to_string(number);
-  return record::leaf_hash(bytes_of(text));
+  return ledger::leaf_hash(bytes_of(text));
 }
 
 TEST(Frontier, HasTheRootOfTheWholeTreeAtEverySize) {
   Frontier frontier;
   std::vector<Hash> leaves;
-  EXPECT_EQ(frontier.root(), record::tree_root({}));
+  EXPECT_EQ(frontier.root(), ledger::tree_root({}));
   for (std::size_t i = 0; i < 130; ++i) {
     leaves.push_back(leaf(i));
     frontier.add(leaves.back());
-    ASSERT_EQ(frontier.root(), record::tree_root(leaves)) << i;
+    ASSERT_EQ(frontier.root(), ledger::tree_root(leaves)) << i;
     ASSERT_EQ(frontier.size(), leaves.size());
   }
 }

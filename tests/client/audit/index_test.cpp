@@ -12,9 +12,9 @@ namespace quorate::audit {
 namespace {
 
 namespace fs = std::filesystem;
+using revocation::Field;
 using ::testing::ElementsAre;
 using ::testing::IsEmpty;
-using trust::Field;
 
 class IndexTest : public ::testing::Test {
  protected:
@@ -27,9 +27,9 @@ class IndexTest : public ::testing::Test {
       const auto number = static_cast<std::uint8_t>(alpha.leaves.size());
       const Text person{{number, 1}, Bytes(name.begin(), name.end())};
       const Text evidence{{number, 2}, Bytes(evidence_size, number)};
-      record::Verdict verdict = testing::an_approval(testing::hash_of(number), testing::hash_of(3));
-      verdict.evidence = {{1, record::salted_hash(evidence.salt, evidence.text),
-                           record::salted_hash(person.salt, person.text)}};
+      ledger::Verdict verdict = testing::an_approval(testing::hash_of(number), testing::hash_of(3));
+      verdict.evidence = {{1, ledger::salted_hash(evidence.salt, evidence.text),
+                           ledger::salted_hash(person.salt, person.text)}};
       alpha.add(verdict, testing::noon_ms);
       alpha.texts.insert(alpha.texts.end(), {evidence, person});
     }
@@ -37,17 +37,19 @@ class IndexTest : public ::testing::Test {
     ASSERT_TRUE(replica->append(testing::new_leaves(pulled.leaves, alpha.texts)).has_value());
     ASSERT_TRUE(replica->keep(pulled.pull.held(), 1).has_value());
   }
-  const Replica& copy() { return replica.emplace(Replica::open(folder.path(), "alpha").value()); }
-  Result<Numbers> search(const std::string& name) {
-    QUORATE_TRY(const Index index, Index::open(copy(), {}, few_rows));
-    QUORATE_TRY(const Numbers numbers, index.find({{{Field::person, name}}}));
+  const LedgerCopy& copy() {
+    return replica.emplace(LedgerCopy::open(folder.path(), "alpha").value());
+  }
+  Result<index::Numbers> search(const std::string& name) {
+    QUORATE_TRY(const index::Index index, index::Index::open(copy(), {}, few_rows));
+    QUORATE_TRY(const index::Numbers numbers, index.find({{{Field::person, name}}}));
     QUORATE_CHECK(index.read(numbers, [&](std::uint64_t, const auto& record, const Texts& texts) {
-      EXPECT_EQ(name_behind(texts, std::get<record::Verdict>(record.body).evidence[0].person),
+      EXPECT_EQ(name_behind(texts, std::get<ledger::Verdict>(record.body).evidence[0].person),
                 name);
     }));
     return numbers;
   }
-  Numbers records_of(const std::string& name) { return search(name).value(); }
+  index::Numbers records_of(const std::string& name) { return search(name).value(); }
   std::ptrdiff_t count_files() {
     return std::distance(fs::directory_iterator(copy().index_folder()), {});
   }
@@ -59,12 +61,12 @@ class IndexTest : public ::testing::Test {
 
   testing::TemporaryFolder folder;
   testing::Ledger alpha{"alpha", 1};
-  std::optional<Replica> replica;
+  std::optional<LedgerCopy> replica;
   std::size_t evidence_size = 5000;  // so that later pulls leave the index's key as it is
 };
 
 TEST_F(IndexTest, CatchesUpWithEveryPullInFewFiles) {
-  Numbers hers;
+  index::Numbers hers;
   for (std::uint32_t pulls = 0; pulls < 40; ++pulls) {
     pull({"bob", "alice"});
     hers.push_back(2 * pulls + 2);
@@ -73,7 +75,7 @@ TEST_F(IndexTest, CatchesUpWithEveryPullInFewFiles) {
   }
   EXPECT_THAT(count_files(), ::testing::AllOf(::testing::Gt(3), ::testing::Lt(20)));
   EXPECT_TRUE(testing::check_index(copy()).has_value());
-  Index::remove(copy());
+  index::Index::remove(copy());
   EXPECT_EQ(records_of("alice"), hers);
 }
 
@@ -117,34 +119,34 @@ TEST_F(IndexTest, ThatIsDamagedAnywhereNeverGivesLess) {
   const Path file = copy().index_folder() / "0";
   fs::copy_file(file, folder / "whole");
   const auto size = static_cast<std::streamoff>(fs::file_size(file));
-  for (std::streamoff place = sizeof(IndexHead) - 20; place < size; ++place) {
+  for (std::streamoff place = sizeof(index::IndexHead) - 20; place < size; ++place) {
     fs::copy_file(folder / "whole", file, fs::copy_options::overwrite_existing);
     flip(file, place);
-    const bool is_in_head = place < static_cast<std::streamoff>(sizeof(IndexHead)) + 8;
+    const bool is_in_head = place < static_cast<std::streamoff>(sizeof(index::IndexHead)) + 8;
     EXPECT_EQ(testing::check_index(copy()).has_value(), is_in_head) << place;
-    EXPECT_THAT(search("alice").value_or(Numbers{1, 3}), ElementsAre(1, 3)) << place;
+    EXPECT_THAT(search("alice").value_or(index::Numbers{1, 3}), ElementsAre(1, 3)) << place;
   }
 }
 
 TEST_F(IndexTest, GivesUpOnALedgerThatWouldTakeQuadraticTime) {
-  record::Verdict verdict = testing::an_approval(testing::hash_of(1), testing::hash_of(3));
+  ledger::Verdict verdict = testing::an_approval(testing::hash_of(1), testing::hash_of(3));
   verdict.kind = static_cast<std::uint8_t>(statement::Kind::x509);
-  verdict.decision = record::Decision::pending;
+  verdict.decision = ledger::Decision::pending;
   verdict.code = static_cast<std::uint16_t>(Code::approval_missing);
   verdict.reason = testing::hash_of(9);
   for (int i = 0; i < 3000; ++i) alpha.add(verdict, testing::noon_ms);
   pull({});
-  const Index index = Index::open(copy()).value();
-  const Numbers all = index.find({{{Field::time}}}).value();
+  const index::Index index = index::Index::open(copy()).value();
+  const index::Numbers all = index.find({{{Field::time}}}).value();
   EXPECT_EQ(index.read(all, [](const auto&...) {}).error().code, Code::too_large);
 }
 
 // Every record has a time, and every search looks for the background.
 TEST_F(IndexTest, ARareTermIsNotInTheBucketOfAFrequentOneWithTheSameValue) {
-  const record::Verdict verdict = testing::an_approval(testing::hash_of(1), testing::hash_of(3));
+  const ledger::Verdict verdict = testing::an_approval(testing::hash_of(1), testing::hash_of(3));
   for (int i = 0; i < 3000; ++i) alpha.add(verdict, testing::noon_ms);
   pull({});
-  const Index index = Index::open(copy()).value();
+  const index::Index index = index::Index::open(copy()).value();
   for (int i = 0; i < 3000; ++i) ASSERT_TRUE(index.find({{{Field::background}}}).has_value()) << i;
 }
 
@@ -155,8 +157,8 @@ TEST_F(IndexTest, NoticesARecordThatHasChangedAndIsNotMadeOfSuchACopy) {
   flip(leaves, static_cast<std::streamoff>(fs::file_size(leaves)) - 100);
   EXPECT_FALSE(search("alice").has_value());
   EXPECT_FALSE(testing::check_index(copy()).has_value());
-  Index::remove(copy());
-  EXPECT_EQ(Index::open(copy()).error().code, Code::malformed);
+  index::Index::remove(copy());
+  EXPECT_EQ(index::Index::open(copy()).error().code, Code::malformed);
   EXPECT_FALSE(fs::exists(copy().index_folder()));
 }
 

@@ -26,16 +26,16 @@ class Ledger {
   const ed25519::SigningKey& identity() const { return identity_; }
   const ed25519::SigningKey& cosigner() const { return cosigner_; }
 
-  void add(record::Body body, std::uint64_t time_ms);
+  void add(ledger::Body body, std::uint64_t time_ms);
   // Approves it for the root, as a node does that nothing stands against.
-  void approve(const record::Hash& request, const record::Hash& root, std::uint64_t time_ms);
+  void approve(const ledger::Hash& request, const ledger::Hash& root, std::uint64_t time_ms);
 
   std::string note() const { return note_of(leaves); }
   std::string note_of(const std::vector<Bytes>& of) const;
-  std::vector<record::Hash> hashes() const;
+  std::vector<ledger::Hash> hashes() const;
 
   // What the node answers.
-  audit::Page page(const audit::HistoryAsk& ask) const;
+  audit::Page page(const audit::HistoryCall& call) const;
 
   std::vector<Bytes> leaves;
   std::vector<audit::Text> texts;  // given with every page
@@ -47,8 +47,8 @@ class Ledger {
   audit::Node node_;
 };
 
-record::Hash hash_of(std::uint8_t byte);
-record::Verdict an_approval(const record::Hash& request, const record::Hash& root);
+ledger::Hash hash_of(std::uint8_t byte);
+ledger::Verdict an_approval(const ledger::Hash& request, const ledger::Hash& root);
 
 // Asks until the pull says nothing; what it gave back, in order.
 struct Pulled {
@@ -56,16 +56,16 @@ struct Pulled {
   std::vector<Bytes> leaves;
   std::vector<audit::Text> texts;
 };
-Pulled pull_all(const Ledger& from, audit::Held held);
+Pulled pull_all(const Ledger& from, audit::PullPosition held);
 audit::NewLeaves new_leaves(const std::vector<Bytes>& leaves,
                             const std::vector<audit::Text>& texts);
 
 // As LedgerCheck sees these leaves under this note.
 audit::LedgerCheck checked(const audit::Node& node, const std::vector<Bytes>& leaves,
-                           const std::string& note, audit::TellDecision tell = {});
+                           const std::string& note, audit::DecisionCallback tell = {});
 
 // Index::check() with all leaves of the copy.
-Status check_index(const audit::Replica& replica);
+Status check_index(const audit::LedgerCopy& replica);
 
 // A 2-of-3 root with these ledgers' nodes as members.
 ceremony::EpochRecord root_of(const std::vector<const Ledger*>& members);

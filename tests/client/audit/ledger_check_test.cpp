@@ -21,18 +21,18 @@ constexpr std::uint64_t minute_ms = 60'000;
 
 Ledger honest() {
   Ledger ledger("alpha", 1);
-  ledger.add(record::People{hash_of(4), hash_of(4)}, noon_ms);
+  ledger.add(ledger::People{hash_of(4), hash_of(4)}, noon_ms);
   for (const auto event :
-       {record::CeremonyEvent::opened, record::CeremonyEvent::hello, record::CeremonyEvent::deal,
-        record::CeremonyEvent::confirm, record::CeremonyEvent::activated}) {
-    ledger.add(record::Ceremony{hash_of(6), event, 1, hash_of(7)}, noon_ms + 1000);
+       {ledger::CeremonyEvent::opened, ledger::CeremonyEvent::hello, ledger::CeremonyEvent::deal,
+        ledger::CeremonyEvent::confirm, ledger::CeremonyEvent::activated}) {
+    ledger.add(ledger::Ceremony{hash_of(6), event, 1, hash_of(7)}, noon_ms + 1000);
   }
   ledger.approve(hash_of(20), root, noon_ms + 2000);
-  ledger.add(record::Refusals{noon_ms, 5}, noon_ms + 3000);
-  ledger.add(record::PolicyChange{hash_of(1), hash_of(2)}, noon_ms + 4000);
-  ledger.add(record::Stop{}, noon_ms + 5000);
+  ledger.add(ledger::Refusals{noon_ms, 5}, noon_ms + 3000);
+  ledger.add(ledger::PolicyChange{hash_of(1), hash_of(2)}, noon_ms + 4000);
+  ledger.add(ledger::Stop{}, noon_ms + 5000);
   ledger.add(
-      record::Start{"0.1.0", hash_of(2), ledger.leaves.size(), record::tree_root(ledger.hashes())},
+      ledger::Start{"0.1.0", hash_of(2), ledger.leaves.size(), ledger::tree_root(ledger.hashes())},
       noon_ms + 6000);
   ledger.approve(hash_of(21), root, noon_ms + 7000);
   return ledger;
@@ -64,7 +64,7 @@ TEST(LedgerCheck, FindsNothingInAnHonestLedgerAndCountsWhatItHolds) {
 
 TEST(LedgerCheck, CountsAStartWithoutAStopAsACrashAndNoMore) {
   Ledger ledger("alpha", 1);
-  ledger.add(record::Start{"0.1.0", hash_of(1), 1, record::tree_root(ledger.hashes())}, noon_ms);
+  ledger.add(ledger::Start{"0.1.0", hash_of(1), 1, ledger::tree_root(ledger.hashes())}, noon_ms);
   const LedgerCheck check = checked(ledger.node(), ledger.leaves, ledger.note());
   EXPECT_THAT(check.findings(), IsEmpty());
   EXPECT_EQ(check.counts().crashes, 1u);
@@ -116,10 +116,10 @@ TEST(LedgerCheck, FindsWhatIsNoRecordAndWhatIsAnothers) {
 // start says what it found.
 TEST(LedgerCheck, FindsAStartOnAnotherLedgerThanStandsBeforeIt) {
   Ledger ledger = honest();
-  ledger.add(record::Start{"0.1.0", hash_of(2), ledger.leaves.size(), hash_of(99)}, noon_ms + 8000);
+  ledger.add(ledger::Start{"0.1.0", hash_of(2), ledger.leaves.size(), hash_of(99)}, noon_ms + 8000);
   EXPECT_THAT(found_in(ledger), ElementsAre(Kind::start_differs));
   Ledger earlier = honest();
-  earlier.add(record::Start{"0.1.0", hash_of(2), 3, record::tree_root({})}, noon_ms + 8000);
+  earlier.add(ledger::Start{"0.1.0", hash_of(2), 3, ledger::tree_root({})}, noon_ms + 8000);
   EXPECT_THAT(found_in(earlier), ElementsAre(Kind::start_differs));
 }
 
@@ -135,7 +135,7 @@ TEST(LedgerCheck, FindsAClockThatWentBackMoreThanTwoMinutes) {
 
 TEST(LedgerCheck, FindsACorrectedClockOnceAndGoesByItAfterwards) {
   Ledger ledger = honest();
-  ledger.add(record::Refusals{noon_ms, 1}, noon_ms + 600 * minute_ms);
+  ledger.add(ledger::Refusals{noon_ms, 1}, noon_ms + 600 * minute_ms);
   for (std::uint8_t i = 0; i < 5; ++i) ledger.approve(hash_of(i), root, noon_ms + 8000 + i);
   EXPECT_THAT(found_in(ledger), ElementsAre(Kind::time_went_back));
   EXPECT_EQ(checked(ledger.node(), ledger.leaves, ledger.note()).latest_ms(), noon_ms + 8004);
@@ -145,7 +145,7 @@ TEST(LedgerCheck, FindsACorrectedClockOnceAndGoesByItAfterwards) {
 
 TEST(LedgerCheck, FindsAnApprovalAfterTheRequestHadEnded) {
   Ledger ledger = honest();
-  record::Verdict late = testing::an_approval(hash_of(22), root);
+  ledger::Verdict late = testing::an_approval(hash_of(22), root);
   late.not_after = noon_ms / 1000 + 8;
   ledger.add(late, noon_ms + 8000);
   EXPECT_THAT(found_in(ledger), ElementsAre(Kind::approved_too_late));
@@ -153,15 +153,15 @@ TEST(LedgerCheck, FindsAnApprovalAfterTheRequestHadEnded) {
 
 TEST(LedgerCheck, FindsRecordsOutOfTheirOrder) {
   Ledger unstarted = honest();
-  unstarted.add(record::Stop{}, noon_ms + 8000);
+  unstarted.add(ledger::Stop{}, noon_ms + 8000);
   unstarted.approve(hash_of(22), root, noon_ms + 8000);
   EXPECT_THAT(found_in(unstarted), ElementsAre(Kind::order_broken));
   Ledger dealt = honest();
-  dealt.add(record::Ceremony{hash_of(60), record::CeremonyEvent::deal, 1, hash_of(7)},
+  dealt.add(ledger::Ceremony{hash_of(60), ledger::CeremonyEvent::deal, 1, hash_of(7)},
             noon_ms + 8000);
   EXPECT_THAT(found_in(dealt), ElementsAre(Kind::order_broken));
   Ledger policies = honest();
-  policies.add(record::PolicyChange{hash_of(1), hash_of(9)}, noon_ms + 8000);
+  policies.add(ledger::PolicyChange{hash_of(1), hash_of(9)}, noon_ms + 8000);
   EXPECT_THAT(found_in(policies), ElementsAre(Kind::order_broken));
 }
 
@@ -171,7 +171,7 @@ TEST(LedgerCheck, FindsACheckpointThatOthersSawAndThatIsNoBeginningOfThis) {
   const Finding split{Kind::split, {"alpha"}, "it showed bravo something else", {}, {}};
   for (const bool fits : {true, false}) {
     LedgerCheck check(ledger.node());
-    Hash shown = record::tree_root(std::span(hashes).first(5));
+    Hash shown = ledger::tree_root(std::span(hashes).first(5));
     if (!fits) shown[0] ^= 1;
     check.expect({5, shown}, split);
     for (const Bytes& leaf : ledger.leaves) check.take(leaf);

@@ -22,8 +22,8 @@ Ledger ledger_of(std::size_t records) {
 }
 
 Result<NewLeaves> answer_next(Pull& pull, const Ledger& ledger) {
-  const HistoryAsk ask = pull.next().value();
-  return pull.take(ask, ledger.page(ask));
+  const HistoryCall call = pull.next().value();
+  return pull.take(call, ledger.page(call));
 }
 
 Frontier frontier_of(const Ledger& ledger) {
@@ -33,33 +33,33 @@ Frontier frontier_of(const Ledger& ledger) {
 }
 
 TEST(Pull, HasSeveralAsksInFlightAndTakesShortAnswersInAnyOrder) {
-  const Ledger ledger = ledger_of(3 * leaves_per_ask);
+  const Ledger ledger = ledger_of(3 * leaves_per_call);
   const std::string note = ledger.note();
   Pull pull(ledger.node(), {});
-  std::vector<HistoryAsk> flying;
-  record::PackedLeaves leaves;
+  std::vector<HistoryCall> flying;
+  ledger::PackedLeaves leaves;
   std::size_t most = 0;
   for (std::uint64_t turn = 0; !pull.has_ended(); ++turn) {
-    while (const auto ask = pull.next()) flying.push_back(*ask);
+    while (const auto call = pull.next()) flying.push_back(*call);
     ASSERT_FALSE(flying.empty());
     most = std::max(most, flying.size());
-    const HistoryAsk ask = flying.back();
+    const HistoryCall call = flying.back();
     flying.pop_back();
     Page page{{}, note, {}, {}};
-    for (std::uint64_t i = 0; i < std::min(ask.count, 60 - turn * 13 % 60); ++i)
-      page.leaves.add(ledger.leaves.at(ask.from + i));
-    const NewLeaves grown = pull.take(ask, page).value();
+    for (std::uint64_t i = 0; i < std::min(call.count, 60 - turn * 13 % 60); ++i)
+      page.leaves.add(ledger.leaves.at(call.from + i));
+    const NewLeaves grown = pull.take(call, page).value();
     leaves.add_all(grown.leaves);
   }
-  EXPECT_EQ(record::unpacked(leaves), ledger.leaves);
+  EXPECT_EQ(ledger::unpacked(leaves), ledger.leaves);
   EXPECT_EQ(pull.held().note, note);
   EXPECT_GT(most, 1u);
-  EXPECT_LE(most, asks_at_once);
+  EXPECT_LE(most, max_concurrent_calls);
 }
 
 TEST(Pull, ThatGoesOnBehindOtherLeavesBeginsAgainAndAccusesNobody) {
   const Ledger ledger = ledger_of(9);
-  const Held held = pull_all(ledger_of(3), {}).pull.held();
+  const PullPosition held = pull_all(ledger_of(3), {}).pull.held();
   for (const std::size_t unproven : {6U, 9U, 12U}) {
     Ledger other = ledger_of(unproven);
     other.leaves[4][20] ^= 1;
@@ -77,30 +77,30 @@ TEST(Pull, ThatHasBegunAgainAccusesANodeWhoseLeavesStillMissTheRoot) {
   ledger.leaves[7][20] ^= 1;
   Pull pull(ledger.node(), {}, frontier_of(ledger_of(5)));
   std::vector<std::uint64_t> asked_from;
-  while (const auto ask = pull.next()) {
-    asked_from.push_back(ask->from);
-    Page page = ledger.page(*ask);
+  while (const auto call = pull.next()) {
+    asked_from.push_back(call->from);
+    Page page = ledger.page(*call);
     page.checkpoint = note;
-    ASSERT_TRUE(pull.take(*ask, page).has_value());
+    ASSERT_TRUE(pull.take(*call, page).has_value());
   }
   EXPECT_EQ(asked_from, (std::vector<std::uint64_t>{5, 0}));
   EXPECT_EQ(pull.finding().value().kind, Kind::tree_differs);
 }
 
 TEST(Pull, FetchesAllOfALedgerPageByPage) {
-  Ledger ledger = ledger_of(2 * leaves_per_ask + 1);
+  Ledger ledger = ledger_of(2 * leaves_per_call + 1);
   ledger.texts = {{{1, 2}, {'a'}}};
   const auto pulled = pull_all(ledger, {});
   EXPECT_FALSE(pulled.pull.finding());
   EXPECT_EQ(pulled.leaves, ledger.leaves);
   EXPECT_EQ(pulled.texts.size(), 3u);
   EXPECT_EQ(pulled.pull.held().note, ledger.note());
-  EXPECT_EQ(pulled.pull.held().frontier.root(), record::tree_root(ledger.hashes()));
+  EXPECT_EQ(pulled.pull.held().frontier.root(), ledger::tree_root(ledger.hashes()));
 }
 
 TEST(Pull, FetchesOnlyWhatGrew) {
   Ledger ledger = ledger_of(7);
-  const Held held = pull_all(ledger, {}).pull.held();
+  const PullPosition held = pull_all(ledger, {}).pull.held();
   EXPECT_TRUE(pull_all(ledger, held).leaves.empty());
   ledger.approve(hash_of(200), hash_of(3), noon_ms);
   const auto pulled = pull_all(ledger, held);
@@ -121,7 +121,7 @@ TEST(Pull, LeavesWhatTheLedgerGrewByMeanwhileForTheNextTime) {
 
 TEST(Pull, FindsALedgerThatShrank) {
   Ledger ledger = ledger_of(7);
-  const Held held = pull_all(ledger, {}).pull.held();
+  const PullPosition held = pull_all(ledger, {}).pull.held();
   ledger.leaves.resize(5);
   const auto pulled = pull_all(ledger, held);
   ASSERT_TRUE(pulled.pull.finding());
@@ -133,7 +133,7 @@ TEST(Pull, FindsALedgerThatShrank) {
 
 // Whatever is changed of what was pulled before: a node can't prove that the rest follows it.
 TEST(Pull, FindsEveryRewrittenRecord) {
-  const Held held = pull_all(ledger_of(7), {}).pull.held();
+  const PullPosition held = pull_all(ledger_of(7), {}).pull.held();
   for (std::size_t i = 0; i < 7; ++i) {
     for (const std::size_t grown : {0U, 1U, 6U}) {
       Ledger ledger = ledger_of(7);
@@ -152,12 +152,12 @@ TEST(Pull, FindsEveryRewrittenRecord) {
 TEST(Pull, FindsRecordsThatDoNotLeadToTheRootThatWasSigned) {
   const Ledger ledger = ledger_of(7);
   Pull pull(ledger.node(), {});
-  const HistoryAsk ask = pull.next().value();
-  Page page = ledger.page(ask);
+  const HistoryCall call = pull.next().value();
+  Page page = ledger.page(call);
   std::vector<Bytes> swapped = ledger.leaves;
   std::swap(swapped[2], swapped[3]);
-  page.leaves = record::PackedLeaves::of(swapped);
-  EXPECT_TRUE(pull.take(ask, page)->leaves.empty());
+  page.leaves = ledger::PackedLeaves::of(swapped);
+  EXPECT_TRUE(pull.take(call, page)->leaves.empty());
   EXPECT_EQ(pull.finding()->kind, Kind::tree_differs);
 }
 
@@ -165,10 +165,10 @@ TEST(Pull, TakesNothingForProofThatTheNodeDidNotSign) {
   const Ledger ledger = ledger_of(7);
   const Ledger other("bravo", 2);
   Pull pull(ledger.node(), {});
-  const HistoryAsk ask = pull.next().value();
-  Page page = ledger.page(ask);
+  const HistoryCall call = pull.next().value();
+  Page page = ledger.page(call);
   page.checkpoint = other.note();
-  EXPECT_EQ(pull.take(ask, page).error().code, Code::signature_invalid);
+  EXPECT_EQ(pull.take(call, page).error().code, Code::signature_invalid);
   EXPECT_FALSE(pull.finding());
   EXPECT_FALSE(pull.next());
 }
@@ -176,19 +176,19 @@ TEST(Pull, TakesNothingForProofThatTheNodeDidNotSign) {
 TEST(Pull, EndsWhereANodeGivesNoRecords) {
   const Ledger ledger = ledger_of(7);
   Pull pull(ledger.node(), {});
-  const HistoryAsk ask = pull.next().value();
-  Page page = ledger.page(ask);
+  const HistoryCall call = pull.next().value();
+  Page page = ledger.page(call);
   page.leaves = {};
-  EXPECT_EQ(pull.take(ask, page).error().code, Code::malformed);
+  EXPECT_EQ(pull.take(call, page).error().code, Code::malformed);
   EXPECT_FALSE(pull.next());
 }
 
 TEST(Pull, AsksARefusingNodeForItsCheckpointAlone) {
   Ledger ledger = ledger_of(7);
-  const Held held = pull_all(ledger, {}).pull.held();
+  const PullPosition held = pull_all(ledger, {}).pull.held();
   Pull pull(ledger.node(), held);
   ASSERT_TRUE(pull.take_refusal({Code::malformed, "no such record"}));
-  const HistoryAsk alone{0, 1, 0};
+  const HistoryCall alone{0, 1, 0};
   EXPECT_EQ(pull.next(), alone);
   ledger.leaves.resize(3);
   EXPECT_TRUE(pull.take(alone, ledger.page(alone)).has_value());
@@ -212,7 +212,7 @@ TEST(Pull, DoesNotCallANodeARewriterThatOnlyRefuses) {
 #if QUORATE_PLANT
 // forgetful_audit, of which every test above would have to hear.
 TEST(Pull, ThatForgetsWhatItPulledFindsNothing) {
-  const Held held = pull_all(ledger_of(7), {}).pull.held();
+  const PullPosition held = pull_all(ledger_of(7), {}).pull.held();
   Ledger shrunk = ledger_of(5);
   Ledger rewritten = ledger_of(7);
   rewritten.leaves[2][20] ^= 1;

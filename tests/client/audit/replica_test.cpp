@@ -27,19 +27,19 @@ class ReplicaTest : public ::testing::Test {
     for (std::uint8_t i = 0; i < 6; ++i) alpha.approve(hash_of(i), hash_of(3), noon_ms);
     alpha.texts = {{{7}, {'a', 'l', 'i', 'c', 'e'}}};
   }
-  Replica open() const { return Replica::open(folder.path(), "alpha").value(); }
-  void pull(Replica replica) const {
+  LedgerCopy open() const { return LedgerCopy::open(folder.path(), "alpha").value(); }
+  void pull(LedgerCopy replica) const {
     const auto pulled = pull_all(alpha, replica.mark().held);
     ASSERT_TRUE(replica.append(testing::new_leaves(pulled.leaves, pulled.texts)).has_value());
     ASSERT_TRUE(replica.keep(pulled.pull.held(), now_s).has_value());
   }
-  static std::vector<Bytes> leaves_of(const Replica& replica) {
+  static std::vector<Bytes> leaves_of(const LedgerCopy& replica) {
     std::vector<Bytes> out;
     Leaves leaves = replica.leaves().value();
     while (const auto leaf = leaves.next().value()) out.push_back(*leaf);
     return out;
   }
-  static std::vector<Text> texts_in(const Replica& replica) {
+  static std::vector<Text> texts_in(const LedgerCopy& replica) {
     std::vector<Text> out;
     EXPECT_TRUE(replica
                     .read_texts([&](const StoredText& one) {
@@ -75,7 +75,7 @@ TEST_F(ReplicaTest, ThatWasMovedIsWholeAndLeavesItsNameFree) {
   // As if it had been killed before its last step.
   std::filesystem::create_hard_link(aside / "alpha.leaves", folder / "alpha.leaves");
   ASSERT_TRUE(open().append({}).has_value());
-  const Replica moved = Replica::open(aside, "alpha").value();
+  const LedgerCopy moved = LedgerCopy::open(aside, "alpha").value();
   EXPECT_EQ(leaves_of(moved), alpha.leaves);
   EXPECT_EQ(texts_in(moved), alpha.texts);
 }
@@ -84,7 +84,7 @@ TEST_F(ReplicaTest, CutsOffWhatAPullLeftThatBrokeOff) {
   pull(open());
   const std::vector<Bytes> before = alpha.leaves;
   alpha.approve(hash_of(100), hash_of(3), noon_ms);
-  Replica broken = open();
+  LedgerCopy broken = open();
   ASSERT_TRUE(
       broken.append(testing::new_leaves({Bytes(100, 'x'), alpha.leaves.back()}, alpha.texts))
           .has_value());
@@ -105,24 +105,24 @@ class CutPullTest : public ReplicaTest {
     std::filesystem::remove_all(folder / "copies");
     Ledger shorter("alpha", 1);
     shorter.leaves.assign(alpha.leaves.begin(), alpha.leaves.begin() + 3);
-    Replica replica = copy();
+    LedgerCopy replica = copy();
     ASSERT_TRUE(replica.append(testing::new_leaves(shorter.leaves, {texts[0], texts[1], texts[2]}))
                     .has_value());
     ASSERT_TRUE(replica.keep(pull_all(shorter, {}).pull.held(), now_s).has_value());
   }
-  Replica copy() const { return Replica::open(folder / "copies", "alpha").value(); }
+  LedgerCopy copy() const { return LedgerCopy::open(folder / "copies", "alpha").value(); }
   // Stops after so many writes. Returns the first leaf that it asked for.
   std::uint64_t pull_for(std::size_t writes) const {
-    Replica replica = copy();
+    LedgerCopy replica = copy();
     std::optional<Frontier> unproven = replica.resume();
     Pull pull(alpha.node(), replica.mark().held, std::move(unproven));
     const std::uint64_t first = pull.reached();
-    while (const auto ask = pull.next()) {
-      Page page = alpha.page({ask->from, 1, ask->consistent_with});
-      page.texts =
-          record::PackedTexts::of(std::vector(page.leaves.size(), texts[ask->from % texts.size()]));
+    while (const auto call = pull.next()) {
+      Page page = alpha.page({call->from, 1, call->consistent_with});
+      page.texts = ledger::PackedTexts::of(
+          std::vector(page.leaves.size(), texts[call->from % texts.size()]));
       if (writes-- == 0) return first;
-      replica.append(pull.take(*ask, page).value()).value();
+      replica.append(pull.take(*call, page).value()).value();
       if (writes-- == 0) return first;
       replica.note_progress().value();
     }
@@ -173,7 +173,7 @@ TEST_F(ReplicaTest, NoticesLeavesThatAreGone) {
     if (!leaf) break;
     ASSERT_TRUE(leaf->has_value()) << "it ends as if that were all";
   }
-  Replica replica = open();
+  LedgerCopy replica = open();
   EXPECT_EQ(replica.append({}).error().code, Code::io);
 }
 
@@ -196,13 +196,13 @@ TEST_F(ReplicaTest, RefusesAMarkThatIsDamaged) {
     EXPECT_EQ(parse_mark(bad).error().code, Code::malformed) << bad;
   }
   std::ofstream(folder / "alpha.checkpoint") << "quorate audit 2\n";
-  EXPECT_EQ(Replica::open(folder.path(), "alpha").error().code, Code::configuration);
+  EXPECT_EQ(LedgerCopy::open(folder.path(), "alpha").error().code, Code::configuration);
 }
 
 TEST_F(ReplicaTest, KeepsEachContradictionOnce) {
   const Finding first{Kind::shrunk, {"alpha"}, "it shrank", {}, {{"checkpoint now", "a\nb\n"}}};
   const Finding second{Kind::split, {"alpha"}, "it split", {}, {{"checkpoint now", "c\n"}}};
-  const Replica replica = open();
+  const LedgerCopy replica = open();
   for (const Finding& finding : {first, second, first}) {
     ASSERT_TRUE(replica.keep_contradiction(finding).has_value());
   }
@@ -210,7 +210,7 @@ TEST_F(ReplicaTest, KeepsEachContradictionOnce) {
 }
 
 TEST_F(ReplicaTest, DoesNotFillTheDiskWithContradictions) {
-  const Replica replica = open();
+  const LedgerCopy replica = open();
   for (std::size_t i = 0; i < contradictions_limit + 3; ++i) {
     const Finding finding{
         Kind::shrunk, {"alpha"}, "it shrank", {}, {{"checkpoint now", std::to_string(i)}}};
@@ -224,7 +224,7 @@ TEST_F(ReplicaTest, ProvesTheRecordsOfAFinding) {
   pull(open());
   std::vector<Finding> findings{
       {Kind::two_documents, {}, "", {{"alpha", 4}, {"bravo", 1}, {"alpha", 2049}}, {}}};
-  const Replica replica = open();
+  const LedgerCopy replica = open();
   Receipts receipts(replica);
   receipts.want(findings[0]);
   ASSERT_TRUE(receipts.read().has_value());
@@ -234,9 +234,9 @@ TEST_F(ReplicaTest, ProvesTheRecordsOfAFinding) {
   for (const std::size_t at : {0U, 2U}) {
     const Bytes record = from_hex(findings[0].proofs[at].text).value();
     const auto receipt =
-        record::decode_receipt(from_hex(findings[0].proofs[at + 1].text).value()).value();
+        ledger::decode_receipt(from_hex(findings[0].proofs[at + 1].text).value()).value();
     EXPECT_TRUE(
-        record::check(receipt, record, alpha.node().origin, alpha.node().identity).has_value());
+        ledger::check(receipt, record, alpha.node().origin, alpha.node().identity).has_value());
   }
 }
 
@@ -251,7 +251,7 @@ TEST_F(ReplicaTest, TextsAreReadFromDiskWhenTheyAreLookedUp) {
   std::vector<Text> forth_and_back = alpha.texts;
   forth_and_back.insert(forth_and_back.end(), alpha.texts.rbegin(), alpha.texts.rend());
   for (const Text& text : forth_and_back) {
-    const Bytes* const found = texts.find(record::salted_hash(text.salt, text.text));
+    const Bytes* const found = texts.find(ledger::salted_hash(text.salt, text.text));
     ASSERT_NE(found, nullptr);
     EXPECT_EQ(*found, text.text);
     ASSERT_TRUE(texts.release().has_value());
@@ -260,7 +260,7 @@ TEST_F(ReplicaTest, TextsAreReadFromDiskWhenTheyAreLookedUp) {
   EXPECT_TRUE(texts.release().has_value());
 
   std::filesystem::resize_file(open().texts_file(), 100);
-  EXPECT_EQ(texts.find(record::salted_hash(evidence.salt, evidence.text)), nullptr)
+  EXPECT_EQ(texts.find(ledger::salted_hash(evidence.salt, evidence.text)), nullptr)
       << "it was not kept";
   EXPECT_FALSE(texts.release().has_value()) << "unreadable is not erased";
 }
@@ -269,11 +269,11 @@ TEST_F(ReplicaTest, TextsThatAreReadInOrderAreFoundInAnyOtherToo) {
   for (int i = 0; i < 900; ++i)
     alpha.texts.push_back({{10}, Bytes(static_cast<std::size_t>(500 + i), 't')});
   pull(open());
-  const Replica replica = open();
+  const LedgerCopy replica = open();
   Texts texts = Texts::open_in_order(replica, 0).value();
   for (const std::size_t place : {0U, 1U, 300U, 2U, 900U, 0U}) {
     const Text& text = alpha.texts[place];
-    EXPECT_NE(texts.find(record::salted_hash(text.salt, text.text)), nullptr) << place;
+    EXPECT_NE(texts.find(ledger::salted_hash(text.salt, text.text)), nullptr) << place;
     ASSERT_TRUE(texts.release().has_value());
   }
 }
@@ -282,7 +282,7 @@ TEST_F(ReplicaTest, TextsAreAllErasedWithoutTheirFile) {
   pull(open());
   std::filesystem::remove(open().texts_file());
   Texts texts = Texts::open(open(), {}).value();
-  EXPECT_EQ(name_behind(texts, record::salted_hash(alpha.texts[0].salt, alpha.texts[0].text)),
+  EXPECT_EQ(name_behind(texts, ledger::salted_hash(alpha.texts[0].salt, alpha.texts[0].text)),
             "erased");
   EXPECT_TRUE(texts.release().has_value());
 }
@@ -291,7 +291,7 @@ TEST(Texts, AreFoundByTheirVeilAndErasedWhereGone) {
   Texts texts;
   const Text alice{{7}, {'a', 'l', 'i', 'c', 'e', 0x1b}};
   texts.add({alice});
-  EXPECT_EQ(name_behind(texts, record::salted_hash(alice.salt, alice.text)), "alice?");
+  EXPECT_EQ(name_behind(texts, ledger::salted_hash(alice.salt, alice.text)), "alice?");
   EXPECT_EQ(name_behind(texts, hash_of(1)), "erased");
 }
 

@@ -8,7 +8,7 @@
 #include "tests/support/spilled.h"
 #include "tests/support/temporary_folder.h"
 
-namespace quorate::spill {
+namespace quorate::containers {
 namespace {
 
 TEST(Sorted, KeepsTheOrderOfEqualKeysInAnyRoomAndLeavesNoFile) {
@@ -49,4 +49,4 @@ TEST(Sorted, FailsWhereThereIsNoRoomAndGivesNothing) {
 }
 
 }  // namespace
-}  // namespace quorate::spill
+}  // namespace quorate::containers

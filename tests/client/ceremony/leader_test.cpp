@@ -16,20 +16,20 @@
 namespace quorate::testing {
 namespace {
 
-using ceremony_leader::Begin;
-using ceremony_leader::Leader;
-using ceremony_leader::MemberReport;
+using ceremony::Begin;
+using ceremony::Leader;
+using ceremony::MemberReport;
 using frost::Identifier;
 
 Leader lead(const Gathering& gathering) { return Leader::make(gathering.plan()).value(); }
 
 // Of a ceremony in which everybody did what is right.
-ceremony_leader::Certificate certificate_of(Gathering& gathering) {
+ceremony::SignedTranscript certificate_of(Gathering& gathering) {
   Leader leader = lead(gathering);
   return gathering.run(leader).finished.value().certificate;
 }
 
-std::string line(const ceremony_leader::Report& report, std::size_t member) {
+std::string line(const ceremony::Report& report, std::size_t member) {
   return text(report.members.at(member));
 }
 
@@ -102,21 +102,22 @@ TEST(Leader, NamesADealerOfAWrongShareAndTellsEverybody) {
   Leader leader = lead(gathering);
   const Ending ending = gathering.run(leader);
   ASSERT_TRUE(ending.failed.has_value());
-  const ceremony_leader::Report& report = ending.failed->report;
+  const ceremony::Report& report = ending.failed->report;
   EXPECT_EQ(report.error.code, Code::guilty);
   EXPECT_EQ(line(report, 1), "node-2 guilty: gave node-1 a wrong share");
-  EXPECT_EQ(report.members[0].conduct, ceremony_leader::Conduct::fine);
-  EXPECT_EQ(report.members[2].conduct, ceremony_leader::Conduct::fine);
+  EXPECT_EQ(report.members[0].conduct, ceremony::ParticipantStatus::fine);
+  EXPECT_EQ(report.members[2].conduct, ceremony::ParticipantStatus::fine);
   for (const auto& [who, member] : gathering.members) {
     EXPECT_TRUE(member.was_shown_evidence()) << who.number();
   }
   // Three hellos, the deal, the complaint: enough for anybody.
   ASSERT_EQ(report.evidence.size(), 5u);
-  const std::vector<layout::Signed> hellos(report.evidence.begin(), report.evidence.begin() + 3);
-  EXPECT_EQ(ceremony::judge(leader.proposal(), hellos, report.evidence[3], report.evidence[4])
-                .value()
-                .index.number(),
-            2);
+  const std::vector<encoding::Signed> hellos(report.evidence.begin(), report.evidence.begin() + 3);
+  EXPECT_EQ(
+      ceremony::find_culprit(leader.proposal(), hellos, report.evidence[3], report.evidence[4])
+          .value()
+          .index.number(),
+      2);
 }
 
 TEST(Leader, NamesAComplainantWithoutCause) {
@@ -125,7 +126,7 @@ TEST(Leader, NamesAComplainantWithoutCause) {
   const Ending ending = gathering.run(leader);
   ASSERT_TRUE(ending.failed.has_value());
   EXPECT_EQ(line(ending.failed->report, 1), "node-2 guilty: accused node-1 without cause");
-  EXPECT_EQ(ending.failed->report.members[0].conduct, ceremony_leader::Conduct::fine);
+  EXPECT_EQ(ending.failed->report.members[0].conduct, ceremony::ParticipantStatus::fine);
 }
 
 TEST(Leader, NamesASignerOfNonsense) {
@@ -133,7 +134,7 @@ TEST(Leader, NamesASignerOfNonsense) {
   Leader leader = lead(gathering);
   const Ending ending = gathering.run(leader);
   ASSERT_TRUE(ending.failed.has_value());
-  EXPECT_EQ(ending.failed->report.members[2].conduct, ceremony_leader::Conduct::guilty);
+  EXPECT_EQ(ending.failed->report.members[2].conduct, ceremony::ParticipantStatus::guilty);
   EXPECT_EQ(ending.failed->report.evidence.size(), 1u);
 }
 
@@ -142,29 +143,29 @@ TEST(Leader, NamesASignerOfTwoHellos) {
   Leader first = lead(gathering);
   static_cast<void>(gathering.run(first, Begin::anew, 2));
   Member& liar = gathering.members.begin()->second;
-  const layout::Signed other = liar.second_hello(gathering.entropy);
+  const encoding::Signed other = liar.second_hello(gathering.entropy);
 
   Leader leader = lead(gathering);
-  static_cast<void>(leader.handle(1, ceremony_leader::Start{Begin::resume}));
-  const ceremony::ask::Fetch fetch{leader.id()};
+  static_cast<void>(leader.handle(1, ceremony::Start{Begin::resume}));
+  const ceremony::call::Fetch fetch{leader.id()};
   static_cast<void>(leader.handle(2, liar.answer(fetch, gathering.entropy)));
   const Identifier second = gathering.members.rbegin()->first;
-  std::vector<ceremony_leader::Action> actions;
+  std::vector<ceremony::Action> actions;
   std::size_t told = 0;
   for (const auto& action :
-       leader.handle(3, ceremony_leader::KnownArrived{second, {{}, {other}, {}, {}}})) {
-    const auto* send = std::get_if<ceremony_leader::Send>(&action);
+       leader.handle(3, ceremony::KnownArrived{second, {{}, {other}, {}, {}}})) {
+    const auto* send = std::get_if<ceremony::Send>(&action);
     if (send == nullptr) continue;
-    EXPECT_EQ(std::get<ceremony::ask::Evidence>(send->ask).messages.at(1), other);
+    EXPECT_EQ(std::get<ceremony::call::Evidence>(send->call).messages.at(1), other);
     ++told;
-    actions = leader.handle(4, ceremony_leader::StateArrived{send->member, "aborted"});
+    actions = leader.handle(4, ceremony::StateArrived{send->member, "aborted"});
   }
   EXPECT_EQ(told, 2U);
   ASSERT_FALSE(actions.empty());
-  const ceremony_leader::Report& report = std::get<ceremony_leader::Failed>(actions.back()).report;
+  const ceremony::Report& report = std::get<ceremony::Failed>(actions.back()).report;
   EXPECT_EQ(line(report, 0), "node-1 guilty: signed two different messages of one step (hello)");
-  EXPECT_EQ(ceremony::judge_equivocation(leader.proposal(), ceremony::hello_label,
-                                         report.evidence.at(0), report.evidence.at(1))
+  EXPECT_EQ(ceremony::validate_equivocation(leader.proposal(), ceremony::hello_label,
+                                            report.evidence.at(0), report.evidence.at(1))
                 .value()
                 .number(),
             1);
@@ -175,7 +176,7 @@ TEST(Leader, CollectsTheReasonsOfAllWhoRefuse) {
   Leader leader = lead(gathering);
   const Ending ending = gathering.run(leader);
   ASSERT_TRUE(ending.failed.has_value());
-  const ceremony_leader::Report& report = ending.failed->report;
+  const ceremony::Report& report = ending.failed->report;
   EXPECT_EQ(report.error.code, Code::administrators_missing);
   EXPECT_EQ(line(report, 0), "node-1 refused: administrators_missing: 1 of 2 has signed");
   EXPECT_EQ(line(report, 1), "node-2 fine");
@@ -189,7 +190,7 @@ TEST(Leader, NeverBlamesTheSilent) {
   ASSERT_TRUE(ending.failed.has_value());
   EXPECT_EQ(ending.failed->report.error.code, Code::timed_out);
   EXPECT_EQ(ending.failed->report.error.message, "no answer in time from node-2");
-  EXPECT_EQ(ending.failed->report.members[1].conduct, ceremony_leader::Conduct::silent);
+  EXPECT_EQ(ending.failed->report.members[1].conduct, ceremony::ParticipantStatus::silent);
   EXPECT_TRUE(ending.failed->report.evidence.empty());
 }
 
@@ -215,12 +216,12 @@ RC_GTEST_PROP(Leader, BringsACertificateAlsoWhereAMemberContradictsItself, ()) {
   Leader leader = lead(gathering);
   const Ending ending = gathering.run(leader);
   RC_ASSERT(ending.finished.has_value());
-  ceremony_leader::Certificate contradiction;
+  ceremony::SignedTranscript contradiction;
   contradiction.proposal = ending.finished->certificate.proposal;
   contradiction.hellos = {gathering.members.begin()->second.second_hello(gathering.entropy)};
 
   Leader again = lead(gathering);
-  static_cast<void>(again.handle(1, ceremony_leader::Start{Begin::resume}));
+  static_cast<void>(again.handle(1, ceremony::Start{Begin::resume}));
   const auto honest = *rc::gen::inRange<std::uint16_t>(2, 4);
   const bool is_first = *rc::gen::arbitrary<bool>();
   std::vector<std::uint16_t> order = {1, 2, 3};
@@ -228,13 +229,12 @@ RC_GTEST_PROP(Leader, BringsACertificateAlsoWhereAMemberContradictsItself, ()) {
   std::set<Identifier> brought;
   for (const std::uint16_t number : order) {
     const Identifier who = Identifier::make(number).value();
-    ceremony_leader::Event said =
-        ceremony_leader::Refused{who, quorate::number(Code::ceremony_unknown), "no"};
-    if (number == 1) said = ceremony_leader::KnownArrived{who, contradiction};
-    if (number == honest) said = ceremony_leader::KnownArrived{who, ending.finished->certificate};
-    for (const ceremony_leader::Action& action : again.handle(2, said)) {
-      const auto* send = std::get_if<ceremony_leader::Send>(&action);
-      if (send != nullptr && std::holds_alternative<ceremony::ask::Activate>(send->ask)) {
+    ceremony::Event said = ceremony::Refused{who, quorate::number(Code::ceremony_unknown), "no"};
+    if (number == 1) said = ceremony::KnownArrived{who, contradiction};
+    if (number == honest) said = ceremony::KnownArrived{who, ending.finished->certificate};
+    for (const ceremony::Action& action : again.handle(2, said)) {
+      const auto* send = std::get_if<ceremony::Send>(&action);
+      if (send != nullptr && std::holds_alternative<ceremony::call::Activate>(send->call)) {
         brought.insert(send->member);
       }
     }
@@ -245,25 +245,25 @@ RC_GTEST_PROP(Leader, BringsACertificateAlsoWhereAMemberContradictsItself, ()) {
 // One member has the root active, and another lost all it had: whoever can still take it, shall.
 TEST(Leader, TakesAWholeCertificateFromOneMember) {
   Gathering gathering(2, std::vector<Fault>(3, Fault::none), 11);
-  const ceremony_leader::Certificate whole = certificate_of(gathering);
+  const ceremony::SignedTranscript whole = certificate_of(gathering);
 
   Leader again = lead(gathering);
-  static_cast<void>(again.handle(1, ceremony_leader::Start{Begin::resume}));
-  std::vector<ceremony_leader::Action> actions;
+  static_cast<void>(again.handle(1, ceremony::Start{Begin::resume}));
+  std::vector<ceremony::Action> actions;
   for (const auto& [who, member] : gathering.members) {
     const auto more = again.handle(
-        2, who.number() == 1 ? ceremony_leader::Event(ceremony_leader::KnownArrived{who, whole})
-                             : ceremony_leader::Refused{who, number(Code::ceremony_unknown),
-                                                        "never heard of it"});
+        2, who.number() == 1
+               ? ceremony::Event(ceremony::KnownArrived{who, whole})
+               : ceremony::Refused{who, number(Code::ceremony_unknown), "never heard of it"});
     actions.insert(actions.end(), more.begin(), more.end());
   }
   std::size_t brought = 0;
-  for (const ceremony_leader::Action& action : actions) {
-    const auto* send = std::get_if<ceremony_leader::Send>(&action);
+  for (const ceremony::Action& action : actions) {
+    const auto* send = std::get_if<ceremony::Send>(&action);
     if (send == nullptr) continue;
-    ASSERT_TRUE(std::holds_alternative<ceremony::ask::Activate>(send->ask));
+    ASSERT_TRUE(std::holds_alternative<ceremony::call::Activate>(send->call));
     EXPECT_TRUE(
-        ceremony::verify(std::get<ceremony::ask::Activate>(send->ask).certificate).has_value());
+        ceremony::verify(std::get<ceremony::call::Activate>(send->call).certificate).has_value());
     ++brought;
   }
   EXPECT_EQ(brought, 3U);
@@ -272,34 +272,32 @@ TEST(Leader, TakesAWholeCertificateFromOneMember) {
 // Of three members one has the certificate and can't be reached at first, one lost its memory.
 TEST(Leader, HearsWhoComesBackBeforeItGivesUp) {
   Gathering gathering(2, std::vector<Fault>(3, Fault::none), 12);
-  const ceremony_leader::Certificate whole = certificate_of(gathering);
+  const ceremony::SignedTranscript whole = certificate_of(gathering);
   std::vector<Identifier> who;
   for (const auto& [index, member] : gathering.members) who.push_back(index);
-  const auto ends = [](const std::vector<ceremony_leader::Action>& actions) {
-    return std::any_of(actions.begin(), actions.end(), [](const ceremony_leader::Action& action) {
-      return std::holds_alternative<ceremony_leader::Failed>(action);
+  const auto ends = [](const std::vector<ceremony::Action>& actions) {
+    return std::any_of(actions.begin(), actions.end(), [](const ceremony::Action& action) {
+      return std::holds_alternative<ceremony::Failed>(action);
     });
   };
 
   Leader again = lead(gathering);
-  static_cast<void>(again.handle(1, ceremony_leader::Start{Begin::resume}));
-  EXPECT_FALSE(ends(again.handle(2, ceremony_leader::Lost{who[0], "connection reset"})));
-  ceremony_leader::Certificate dealt = whole;
+  static_cast<void>(again.handle(1, ceremony::Start{Begin::resume}));
+  EXPECT_FALSE(ends(again.handle(2, ceremony::Lost{who[0], "connection reset"})));
+  ceremony::SignedTranscript dealt = whole;
   dealt.confirms = {whole.confirms[1]};
-  EXPECT_FALSE(ends(again.handle(2, ceremony_leader::KnownArrived{who[1], dealt})));
-  const ceremony_leader::Refused unknown{who[2], number(Code::ceremony_unknown),
-                                         "never heard of it"};
+  EXPECT_FALSE(ends(again.handle(2, ceremony::KnownArrived{who[1], dealt})));
+  const ceremony::Refused unknown{who[2], number(Code::ceremony_unknown), "never heard of it"};
   EXPECT_FALSE(ends(again.handle(2, unknown)));  // as to what it has
   EXPECT_FALSE(ends(again.handle(3, unknown)));  // as to its confirm
-  const auto asked = again.handle(4, ceremony_leader::Reconnected{who[0]});
+  const auto asked = again.handle(4, ceremony::Reconnected{who[0]});
   ASSERT_EQ(asked.size(), 1U);
-  EXPECT_TRUE(std::holds_alternative<ceremony::ask::Fetch>(
-      std::get<ceremony_leader::Send>(asked.front()).ask));
+  EXPECT_TRUE(
+      std::holds_alternative<ceremony::call::Fetch>(std::get<ceremony::Send>(asked.front()).call));
   std::size_t brought = 0;
-  for (const ceremony_leader::Action& action :
-       again.handle(5, ceremony_leader::KnownArrived{who[0], whole})) {
-    const auto* send = std::get_if<ceremony_leader::Send>(&action);
-    if (send != nullptr && std::holds_alternative<ceremony::ask::Activate>(send->ask)) ++brought;
+  for (const ceremony::Action& action : again.handle(5, ceremony::KnownArrived{who[0], whole})) {
+    const auto* send = std::get_if<ceremony::Send>(&action);
+    if (send != nullptr && std::holds_alternative<ceremony::call::Activate>(send->call)) ++brought;
   }
   EXPECT_EQ(brought, 3U);
 }
@@ -307,21 +305,21 @@ TEST(Leader, HearsWhoComesBackBeforeItGivesUp) {
 TEST(Leader, AcceptsNothingThatTheMemberDidNotSign) {
   Gathering gathering(2, std::vector<Fault>(2, Fault::none), 9);
   Leader leader = lead(gathering);
-  static_cast<void>(leader.handle(0, ceremony_leader::Start{}));
+  static_cast<void>(leader.handle(0, ceremony::Start{}));
   Member& first = gathering.members.begin()->second;
-  const ceremony::ask::Open open{gathering.plan().proposal, {}};
-  auto answer = std::get<ceremony_leader::MessageArrived>(first.answer(open, gathering.entropy));
+  const ceremony::call::Open open{gathering.plan().proposal, {}};
+  auto answer = std::get<ceremony::MessageArrived>(first.answer(open, gathering.entropy));
   answer.member = gathering.members.rbegin()->first;  // the other member hands it on as its own
   static_cast<void>(leader.handle(1, answer));
-  const auto actions = leader.handle(2, ceremony_leader::Deadline{});
-  const ceremony_leader::Report& report = std::get<ceremony_leader::Failed>(actions.back()).report;
-  EXPECT_EQ(report.members[1].conduct, ceremony_leader::Conduct::malformed);
-  EXPECT_NE(report.members[0].conduct, ceremony_leader::Conduct::guilty);
+  const auto actions = leader.handle(2, ceremony::Deadline{});
+  const ceremony::Report& report = std::get<ceremony::Failed>(actions.back()).report;
+  EXPECT_EQ(report.members[1].conduct, ceremony::ParticipantStatus::malformed);
+  EXPECT_NE(report.members[0].conduct, ceremony::ParticipantStatus::guilty);
 }
 
 TEST(Leader, WantsANameForEveryMember) {
   const Gathering gathering(2, std::vector<Fault>(2, Fault::none), 10);
-  ceremony_leader::Plan plan = gathering.plan();
+  ceremony::Plan plan = gathering.plan();
   plan.names.erase(plan.names.begin());
   EXPECT_EQ(Leader::make(plan).error().code, Code::not_a_member);
 }

@@ -7,10 +7,10 @@
 
 namespace quorate::testing {
 
-using ceremony::Certificate;
-using ceremony_leader::Event;
+using ceremony::Event;
+using ceremony::SignedTranscript;
+using encoding::Signed;
 using frost::Identifier;
-using layout::Signed;
 
 namespace {
 
@@ -19,33 +19,34 @@ ed25519::SigningKey new_key(Entropy& entropy) { return ed25519::SigningKey::draw
 }  // namespace
 
 Signed Member::signed_as(std::string_view label, Bytes body) const {
-  const ed25519::Signature signature = layout::sign(identity_, label, body);
+  const ed25519::Signature signature = encoding::sign(identity_, label, body);
   return {std::move(body), signature};
 }
 
-Event Member::answer(const ceremony::Ask& ask, Entropy& entropy) {
-  if (const auto* open = std::get_if<ceremony::ask::Open>(&ask)) return hello(*open, entropy);
-  if (std::holds_alternative<ceremony::ask::Fetch>(ask)) {
+Event Member::answer(const ceremony::Call& call, Entropy& entropy) {
+  if (const auto* open = std::get_if<ceremony::call::Open>(&call)) return hello(*open, entropy);
+  if (std::holds_alternative<ceremony::call::Fetch>(call)) {
     if (!hello_) {
-      return ceremony_leader::Refused{index_, number(Code::ceremony_unknown), "never heard of it"};
+      return ceremony::Refused{index_, number(Code::ceremony_unknown), "never heard of it"};
     }
-    return ceremony_leader::KnownArrived{index_, known_};
+    return ceremony::KnownArrived{index_, known_};
   }
   // A node that never opened the ceremony can't go on with it.
   if (!proposal_)
-    return ceremony_leader::Refused{index_, number(Code::ceremony_unknown), "never heard of it"};
-  if (const auto* hellos = std::get_if<ceremony::ask::Hellos>(&ask)) return deal(*hellos, entropy);
-  if (const auto* deals = std::get_if<ceremony::ask::Deals>(&ask)) return confirm(*deals);
-  if (const auto* activate = std::get_if<ceremony::ask::Activate>(&ask)) {
+    return ceremony::Refused{index_, number(Code::ceremony_unknown), "never heard of it"};
+  if (const auto* hellos = std::get_if<ceremony::call::Hellos>(&call))
+    return deal(*hellos, entropy);
+  if (const auto* deals = std::get_if<ceremony::call::Deals>(&call)) return confirm(*deals);
+  if (const auto* activate = std::get_if<ceremony::call::Activate>(&call)) {
     if (fault_ == Fault::activates_late && activations_++ == 0) {
-      return ceremony_leader::StateArrived{index_, "confirmed"};
+      return ceremony::StateArrived{index_, "confirmed"};
     }
     QUORATE_INVARIANT(ceremony::verify(activate->certificate).has_value());
     is_active_ = true;
-    return ceremony_leader::StateArrived{index_, "active"};
+    return ceremony::StateArrived{index_, "active"};
   }
   was_shown_evidence_ = true;
-  return ceremony_leader::MessageArrived{
+  return ceremony::MessageArrived{
       index_, signed_as(ceremony::abort_label,
                         ceremony::encode(ceremony::Abort{ceremony::id(*proposal_), index_,
                                                          ceremony::AbortReason::complaint}))};
@@ -67,23 +68,22 @@ Signed Member::second_hello(Entropy& entropy) {
   return new_hello(entropy);
 }
 
-Event Member::hello(const ceremony::ask::Open& ask, Entropy& entropy) {
+Event Member::hello(const ceremony::call::Open& call, Entropy& entropy) {
   if (fault_ == Fault::refuses) {
-    return ceremony_leader::Refused{index_, number(Code::administrators_missing),
-                                    "1 of 2 has signed"};
+    return ceremony::Refused{index_, number(Code::administrators_missing), "1 of 2 has signed"};
   }
   if (!hello_) {
-    proposal_ = ceremony::decode_proposal(ask.proposal).value();
+    proposal_ = ceremony::decode_proposal(call.proposal).value();
     hello_ = new_hello(entropy);
-    known_.proposal = ask.proposal;
+    known_.proposal = call.proposal;
     known_.hellos = {*hello_};
   }
-  return ceremony_leader::MessageArrived{index_, *hello_};
+  return ceremony::MessageArrived{index_, *hello_};
 }
 
-Event Member::deal(const ceremony::ask::Hellos& ask, Entropy& entropy) {
+Event Member::deal(const ceremony::call::Hellos& call, Entropy& entropy) {
   if (!deal_) {
-    const ceremony::Hellos hellos = ceremony::check_hellos(*proposal_, ask.messages).value();
+    const ceremony::Hellos hellos = ceremony::check_hellos(*proposal_, call.messages).value();
     const dkg::Polynomial polynomial = dkg::Polynomial::draw(proposal_->target.threshold, entropy);
     ceremony::Deal message{
         ceremony::id(*proposal_), hellos.hash, index_,
@@ -100,17 +100,17 @@ Event Member::deal(const ceremony::ask::Hellos& ask, Entropy& entropy) {
               .value());
     }
     deal_ = signed_as(ceremony::deal_label, ceremony::encode(message));
-    known_.hellos = ask.messages;
+    known_.hellos = call.messages;
     known_.deals = {*deal_};
   }
-  return ceremony_leader::MessageArrived{index_, *deal_};
+  return ceremony::MessageArrived{index_, *deal_};
 }
 
-Event Member::confirm(const ceremony::ask::Deals& ask) {
-  if (confirm_) return ceremony_leader::MessageArrived{index_, *confirm_};
+Event Member::confirm(const ceremony::call::Deals& call) {
+  if (confirm_) return ceremony::MessageArrived{index_, *confirm_};
   const ceremony::Hellos hellos = ceremony::check_hellos(*proposal_, known_.hellos).value();
   const ceremony::Deals deals =
-      ceremony::check_deals(*proposal_, hellos.hash, ask.messages).value();
+      ceremony::check_deals(*proposal_, hellos.hash, call.messages).value();
   const std::size_t own = ceremony::position(proposal_->target, index_);
   std::vector<ed25519::SecretScalar> shares;
   for (std::size_t i = 0; i < deals.messages.size(); ++i) {
@@ -119,16 +119,16 @@ Event Member::confirm(const ceremony::ask::Deals& ask) {
     const bool is_good =
         share && dkg::check_share(index_, *share, dealt.frost().commitments).has_value();
     if (!is_good || (fault_ == Fault::accuses_without_cause && dealt.sender != index_)) {
-      return ceremony_leader::MessageArrived{index_, complaint(dealt, ask.messages[i].body)};
+      return ceremony::MessageArrived{index_, complaint(dealt, call.messages[i].body)};
     }
     shares.push_back(std::move(*share));
   }
   share_ = dkg::sum(shares);
   confirm_ = signed_as(ceremony::confirm_label,
                        ceremony::encode(ceremony::Confirm{deals.record.transcript, index_}));
-  known_.deals = ask.messages;
+  known_.deals = call.messages;
   known_.confirms = {*confirm_};
-  return ceremony_leader::MessageArrived{index_, *confirm_};
+  return ceremony::MessageArrived{index_, *confirm_};
 }
 
 Signed Member::complaint(const ceremony::Deal& deal, const Bytes& body) {
@@ -141,34 +141,34 @@ Signed Member::complaint(const ceremony::Deal& deal, const Bytes& body) {
 
 Gathering::Gathering(std::uint16_t threshold, std::vector<Fault> faults, std::uint64_t seed)
     : entropy(seed) {
-  ceremony_leader::NewRoot root{"files", "file", threshold, {}};
+  ceremony::NewRoot root{"files", "file", threshold, {}};
   for (std::size_t i = 0; i < faults.size(); ++i) {
     const Identifier index = Identifier::make(static_cast<std::uint32_t>(i + 1)).value();
     Member member(index, faults[i], new_key(entropy));
     root.members.push_back(member.identity());
     members.emplace(index, std::move(member));
   }
-  proposal_ = ceremony::encode(ceremony_leader::propose(root, 1'700'000'000, entropy).value());
+  proposal_ = ceremony::encode(ceremony::propose(root, 1'700'000'000, entropy).value());
 }
 
-ceremony_leader::Plan Gathering::plan() const {
-  ceremony_leader::Plan plan{proposal_, {{1, 2, 3}}, {}};
+ceremony::Plan Gathering::plan() const {
+  ceremony::Plan plan{proposal_, {{1, 2, 3}}, {}};
   for (const auto& [who, member] : members) {
     plan.names.emplace(who, "node-" + std::to_string(who.number()));
   }
   return plan;
 }
 
-Ending Gathering::run(ceremony_leader::Leader& leader, ceremony_leader::Begin begin,
+Ending Gathering::run(ceremony::Leader& leader, ceremony::Begin begin,
                       std::optional<std::size_t> answers) {
   Ending ending;
   deliveries_.clear();
-  perform(leader.handle(now_, ceremony_leader::Start{begin}), ending);
+  perform(leader.handle(now_, ceremony::Start{begin}), ending);
   while (!ending.finished && !ending.failed) {
     if (answers && (*answers)-- == 0) break;
     if (deliveries_.empty()) {
       now_ += 60'000;
-      perform(leader.handle(now_, ceremony_leader::Deadline{}), ending);
+      perform(leader.handle(now_, ceremony::Deadline{}), ending);
       break;
     }
     const auto next = deliveries_.begin();
@@ -181,31 +181,30 @@ Ending Gathering::run(ceremony_leader::Leader& leader, ceremony_leader::Begin be
   return ending;
 }
 
-void Gathering::perform(std::vector<ceremony_leader::Action> actions, Ending& ending) {
-  for (ceremony_leader::Action& action : actions) {
-    if (auto* send = std::get_if<ceremony_leader::Send>(&action)) {
+void Gathering::perform(std::vector<ceremony::Action> actions, Ending& ending) {
+  for (ceremony::Action& action : actions) {
+    if (auto* send = std::get_if<ceremony::Send>(&action)) {
       Member& member = members.at(send->member);
       const std::uint64_t at = now_ + 1 + entropy.number() % 30;
       if (member.fault() == Fault::silent) continue;
       if (member.fault() == Fault::busy_once && was_busy_.insert(send->member).second) {
-        deliveries_.emplace(at,
-                            ceremony_leader::Refused{send->member, number(Code::busy), "wait", 1});
+        deliveries_.emplace(at, ceremony::Refused{send->member, number(Code::busy), "wait", 1});
         continue;
       }
-      const Event answer = member.answer(send->ask, entropy);
+      const Event answer = member.answer(send->call, entropy);
       if (member.fault() == Fault::drops_once && dropped_.insert(send->member).second) {
-        deliveries_.emplace(at, ceremony_leader::Lost{send->member, "connection reset"});
-        deliveries_.emplace(at + 50, ceremony_leader::Reconnected{send->member});
+        deliveries_.emplace(at, ceremony::Lost{send->member, "connection reset"});
+        deliveries_.emplace(at + 50, ceremony::Reconnected{send->member});
         continue;
       }
       deliveries_.emplace(at, answer);
-    } else if (auto* wake = std::get_if<ceremony_leader::WakeAt>(&action)) {
-      deliveries_.emplace(wake->time_ms, ceremony_leader::Tick{});
-    } else if (auto* progress = std::get_if<ceremony_leader::Progress>(&action)) {
+    } else if (auto* wake = std::get_if<ceremony::WakeAt>(&action)) {
+      deliveries_.emplace(wake->time_ms, ceremony::Tick{});
+    } else if (auto* progress = std::get_if<ceremony::Progress>(&action)) {
       ending.progress.push_back(progress->text);
-    } else if (auto* finished = std::get_if<ceremony_leader::Finished>(&action)) {
+    } else if (auto* finished = std::get_if<ceremony::Finished>(&action)) {
       ending.finished = std::move(*finished);
-    } else if (auto* failed = std::get_if<ceremony_leader::Failed>(&action)) {
+    } else if (auto* failed = std::get_if<ceremony::Failed>(&action)) {
       ending.failed = std::move(*failed);
     }
   }

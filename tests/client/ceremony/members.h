@@ -43,24 +43,24 @@ class Member {
   bool was_shown_evidence() const { return was_shown_evidence_; }
   const std::optional<ed25519::SecretScalar>& share() const { return share_; }
   // Every answer is made once and repeated after.
-  ceremony_leader::Event answer(const ceremony::Ask& ask, Entropy& entropy);
-  layout::Signed second_hello(Entropy& entropy);
+  ceremony::Event answer(const ceremony::Call& call, Entropy& entropy);
+  encoding::Signed second_hello(Entropy& entropy);
 
  private:
-  ceremony_leader::Event hello(const ceremony::ask::Open& ask, Entropy& entropy);
-  ceremony_leader::Event deal(const ceremony::ask::Hellos& ask, Entropy& entropy);
-  ceremony_leader::Event confirm(const ceremony::ask::Deals& ask);
-  layout::Signed complaint(const ceremony::Deal& deal, const Bytes& body);
-  layout::Signed new_hello(Entropy& entropy);
-  layout::Signed signed_as(std::string_view label, Bytes body) const;
+  ceremony::Event hello(const ceremony::call::Open& call, Entropy& entropy);
+  ceremony::Event deal(const ceremony::call::Hellos& call, Entropy& entropy);
+  ceremony::Event confirm(const ceremony::call::Deals& call);
+  encoding::Signed complaint(const ceremony::Deal& deal, const Bytes& body);
+  encoding::Signed new_hello(Entropy& entropy);
+  encoding::Signed signed_as(std::string_view label, Bytes body) const;
 
   frost::Identifier index_;
   Fault fault_;
   ed25519::SigningKey identity_;
   std::optional<ceremony::Proposal> proposal_;
   std::vector<dkg::ReceiveKey> keys_;  // one for each dealer
-  ceremony::Certificate known_;        // what it answers `fetch` with
-  std::optional<layout::Signed> hello_, deal_, confirm_;
+  ceremony::SignedTranscript known_;   // what it answers `fetch` with
+  std::optional<encoding::Signed> hello_, deal_, confirm_;
   std::optional<ed25519::SecretScalar> share_;
   int activations_ = 0;
   bool is_active_ = false;
@@ -68,8 +68,8 @@ class Member {
 };
 
 struct Ending {
-  std::optional<ceremony_leader::Finished> finished;
-  std::optional<ceremony_leader::Failed> failed;
+  std::optional<ceremony::Finished> finished;
+  std::optional<ceremony::Failed> failed;
   std::vector<std::string> progress;
   std::uint64_t ended_at = 0;
 };
@@ -78,20 +78,19 @@ class Gathering {
  public:
   Gathering(std::uint16_t threshold, std::vector<Fault> faults, std::uint64_t seed);
 
-  ceremony_leader::Plan plan() const;
+  ceremony::Plan plan() const;
   // Ends early after so many answers, where `answers` says so: the leader died.
-  Ending run(ceremony_leader::Leader& leader,
-             ceremony_leader::Begin begin = ceremony_leader::Begin::anew,
+  Ending run(ceremony::Leader& leader, ceremony::Begin begin = ceremony::Begin::anew,
              std::optional<std::size_t> answers = {});
 
   std::map<frost::Identifier, Member> members;
   SeededEntropy entropy;
 
  private:
-  void perform(std::vector<ceremony_leader::Action> actions, Ending& ending);
+  void perform(std::vector<ceremony::Action> actions, Ending& ending);
 
   Bytes proposal_;
-  std::multimap<std::uint64_t, ceremony_leader::Event> deliveries_;
+  std::multimap<std::uint64_t, ceremony::Event> deliveries_;
   std::set<frost::Identifier> dropped_;
   std::set<frost::Identifier> was_busy_;
   std::uint64_t now_ = 1000;

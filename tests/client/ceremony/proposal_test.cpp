@@ -5,7 +5,7 @@
 #include "crypto/ed25519/signing_key.h"
 #include "tests/support/seeded_entropy.h"
 
-namespace quorate::ceremony_leader {
+namespace quorate::ceremony {
 namespace {
 
 constexpr std::uint64_t now_s = 1'700'000'000;
@@ -29,7 +29,7 @@ TEST_F(ProposalTest, IsWhatEveryNodeAcceptsAndDiffersEachTime) {
   EXPECT_EQ(proposal.not_after, now_s + 3600);
   EXPECT_EQ(proposal.target.members[2].index.number(), 3);
   EXPECT_EQ(proposal.target.members[2].identity, root_.members[2]);
-  EXPECT_EQ(ceremony::decode_proposal(ceremony::encode(proposal)).value(), proposal);
+  EXPECT_EQ(decode_proposal(encode(proposal)).value(), proposal);
   EXPECT_NE(ceremony::id(propose(root_, now_s, entropy_).value()), ceremony::id(proposal));
 }
 
@@ -54,9 +54,9 @@ TEST_F(ProposalTest, RefusesNamesThatPeopleCouldMistake) {
 }
 
 TEST_F(ProposalTest, RefusesALifeOfMoreThanThirtyDays) {
-  root_.life_s = std::uint64_t{31} * 24 * 60 * 60;
+  root_.ttl_s = std::uint64_t{31} * 24 * 60 * 60;
   EXPECT_EQ(propose(root_, now_s, entropy_).error().code, Code::outside_window);
 }
 
 }  // namespace
-}  // namespace quorate::ceremony_leader
+}  // namespace quorate::ceremony

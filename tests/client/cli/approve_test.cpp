@@ -26,7 +26,7 @@ class Approve : public CommandLine {
  protected:
   Approve() { save(file, a_request(statement, make_key(home / "requester"))); }
 
-  request::Request saved() const { return home::read_request(file).value(); }
+  statement::Request saved() const { return home::read_request(file).value(); }
 
   const statement::Statement statement = a_statement();
   const std::filesystem::path file = home / "hello.request";
@@ -37,20 +37,21 @@ TEST_F(Approve, AddsAnApprovalThatHoldsOverWhatTheScreenShowed) {
   const Ended ended = quorate({"approve", "--yes", "--json", file.c_str()});
   ASSERT_EQ(ended.exit, 0) << ended.complaints;
 
-  const request::Request request = saved();
+  const statement::Request request = saved();
   ASSERT_EQ(request.evidence.size(), 2u);
-  ASSERT_EQ(request.evidence[1].type, request::approval);
+  ASSERT_EQ(request.evidence[1].type, statement::approval_evidence);
   const ByteView data = request.evidence[1].data;
-  const auto approval = request::decode_approval(data.first(request::approval_size)).value();
-  const auto sshsig = ssh::Sshsig::parse_blob(data.subspan(request::approval_size)).value();
-  EXPECT_TRUE(ssh::verify(sshsig, request::approval_namespace, data.first(request::approval_size))
-                  .has_value());
+  const auto approval = statement::decode_approval(data.first(statement::approval_size)).value();
+  const auto sshsig = ssh::Sshsig::parse_blob(data.subspan(statement::approval_size)).value();
+  EXPECT_TRUE(
+      ssh::verify(sshsig, statement::approval_namespace, data.first(statement::approval_size))
+          .has_value());
   EXPECT_EQ(approval.request_id, statement::request_id(request.statement));
   EXPECT_EQ(approval.root_id, statement.root_id);
-  EXPECT_TRUE(request::check_time(approval, operations::now_s()).has_value());
+  EXPECT_TRUE(statement::check_approval_time(approval, operations::now_s()).has_value());
   EXPECT_LE(approval.expires, statement.not_after);
   // Exactly what was written to the terminal.
-  EXPECT_EQ(approval.shown, request::shown_hash(ended.complaints));
+  EXPECT_EQ(approval.shown, statement::shown_hash(ended.complaints));
   EXPECT_THAT(ended.complaints, HasSubstr("claimed name           hello.txt\n"));
   EXPECT_THAT(ended.complaints, HasSubstr("the key " + sshsig.key.fingerprint()));
   const auto json = nlohmann::json::parse(ended.out);
@@ -60,7 +61,7 @@ TEST_F(Approve, AddsAnApprovalThatHoldsOverWhatTheScreenShowed) {
 
 TEST_F(Approve, TakesARequestHoweverItWasSentAndSaved) {
   make_key(home / "approver");
-  const std::string written = request::armour(saved());
+  const std::string written = statement::armour_request(saved());
   testing::expect_same_from_others(written, testing::Blanks::separate, [&](const auto& text) {
     folder.write("hello.request", text);
     const Ended ended = quorate({"approve", "--yes", file.c_str()});

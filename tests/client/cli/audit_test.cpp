@@ -23,7 +23,7 @@ using ::testing::HasSubstr;
 using testing::Ledger;
 using testing::noon_ms;
 
-const record::Hash request = hash_of(20);
+const ledger::Hash request = hash_of(20);
 
 class AuditCommand : public CommandLine {
  protected:
@@ -44,7 +44,7 @@ class AuditCommand : public CommandLine {
 
   // As `audit pull` a day later would.
   void pull(const Ledger& ledger) const {
-    audit::Replica replica = audit::Replica::open(home / "audit", ledger.node().name).value();
+    audit::LedgerCopy replica = audit::LedgerCopy::open(home / "audit", ledger.node().name).value();
     const auto pulled = testing::pull_all(ledger, replica.mark().held);
     ASSERT_FALSE(pulled.pull.finding());
     ASSERT_TRUE(replica.append(testing::new_leaves(pulled.leaves, pulled.texts)).has_value());
@@ -135,9 +135,9 @@ TEST_F(AuditCommand, ExplainNeedsAFindingAndOnePrintableLine) {
 }
 
 TEST_F(AuditCommand, AClockThatWasAheadAndWasCorrectedIsOneFinding) {
-  alpha.add(record::Refusals{noon_ms, 1}, noon_ms + std::uint64_t{30} * 24 * 3'600'000);
+  alpha.add(ledger::Refusals{noon_ms, 1}, noon_ms + std::uint64_t{30} * 24 * 3'600'000);
   approve_by_alpha_and_charlie();
-  alpha.add(record::Refusals{noon_ms, 1}, noon_ms + 1000);
+  alpha.add(ledger::Refusals{noon_ms, 1}, noon_ms + 1000);
   pull_all_ledgers();
   EXPECT_THAT(verify().second, ElementsAre("time_went_back"));
 }
@@ -158,15 +158,15 @@ TEST_F(AuditCommand, VerifyFindsWhatACosignerWasShownOtherwise) {
   Ledger twin("bravo", 2);
   twin.leaves.front()[3] ^= 1;
   const std::string note = twin.note();
-  const std::string line = record::sign_cosignature(
-      record::open_note(note, bravo.node().origin, bravo.node().identity).value(),
+  const std::string line = ledger::sign_cosignature(
+      ledger::open_note(note, bravo.node().origin, bravo.node().identity).value(),
       alpha.node().origin, alpha.cosigner(), noon_ms / 1000);
-  ASSERT_TRUE(audit::Replica::open(home / "audit", "bravo")
+  ASSERT_TRUE(audit::LedgerCopy::open(home / "audit", "bravo")
                   ->keep_cosigned("alpha", note + line)
                   .has_value());
   EXPECT_EQ(verify(), (std::pair<int, std::vector<std::string>>{1, {"split"}}));
   ASSERT_TRUE(
-      audit::Replica::open(home / "audit", "bravo")->keep_cosigned("alpha", note).has_value());
+      audit::LedgerCopy::open(home / "audit", "bravo")->keep_cosigned("alpha", note).has_value());
   EXPECT_EQ(verify(), (std::pair<int, std::vector<std::string>>{1, {"note_invalid"}}));
 }
 
@@ -174,7 +174,7 @@ TEST_F(AuditCommand, VerifyRepeatsWhatAPullFound) {
   pull_all_ledgers();
   const audit::Finding shrunk{audit::Kind::shrunk, {"bravo"}, "bravo shrank", {}, {}};
   ASSERT_TRUE(
-      audit::Replica::open(home / "audit", "bravo")->keep_contradiction(shrunk).has_value());
+      audit::LedgerCopy::open(home / "audit", "bravo")->keep_contradiction(shrunk).has_value());
   EXPECT_EQ(verify(), (std::pair<int, std::vector<std::string>>{1, {"shrunk"}}));
 }
 
@@ -197,8 +197,8 @@ TEST_F(AuditCommand, ShowsAndExportsWhatIsAskedFor) {
 
 TEST_F(AuditCommand, NamesTheRequesterWhereTheTextIsThere) {
   const audit::Text alice{{7}, {'a', 'l', 'i', 'c', 'e'}};
-  record::Verdict verdict = testing::an_approval(request, record.root_id());
-  verdict.evidence[0].person = record::salted_hash(alice.salt, alice.text);
+  ledger::Verdict verdict = testing::an_approval(request, record.root_id());
+  verdict.evidence[0].person = ledger::salted_hash(alice.salt, alice.text);
   alpha.add(verdict, noon_ms);
   alpha.texts = {alice};
   pull_all_ledgers();

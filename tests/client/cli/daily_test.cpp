@@ -113,13 +113,13 @@ TEST_F(Daily, ARequestThatIsOnlySavedIsNotWaitedFor) {
 
 TEST_F(Daily, AKeptRequestIsFoundByItsOwnIdAndNotByItsFilesName) {
   const home::Home mine(home);
-  const request::Request kept = a_request(a_statement(), "");
+  const statement::Request kept = a_request(a_statement(), "");
   const std::string id = to_hex(statement::request_id(kept.statement));
   const Path path = mine.requests() / (id.substr(0, 16) + ".request");
   save(path, kept);
-  EXPECT_EQ(kept_request(mine, id.substr(0, 4)).value(), path);
-  EXPECT_EQ(kept_request(mine, id).value(), path);
-  EXPECT_EQ(kept_request(mine, id.substr(0, 16) + (id[16] == '0' ? "1" : "0")).value(),
+  EXPECT_EQ(stored_request(mine, id.substr(0, 4)).value(), path);
+  EXPECT_EQ(stored_request(mine, id).value(), path);
+  EXPECT_EQ(stored_request(mine, id.substr(0, 16) + (id[16] == '0' ? "1" : "0")).value(),
             std::nullopt);
 }
 
@@ -146,25 +146,25 @@ TEST(UsualHostName, IsInTheScopesOnlyDomain) {
 
 TEST(RequestLife, IsADayButNoLongerThanTheCertificateAndAnHourAtLeast) {
   statement::Statement asked = a_statement();
-  EXPECT_EQ(life_for_approvals(asked, UINT64_MAX), 86'400U);
+  EXPECT_EQ(lifetime_for_approvals(asked, UINT64_MAX), 86'400U);
   statement::SshCertificate fields{};
   fields.valid_before = asked.not_before + 7'200;
   asked.body = fields;
-  EXPECT_EQ(life_for_approvals(asked, 86'400), 7'200U);
-  EXPECT_EQ(life_for_approvals(asked, 60), 3'600U);
+  EXPECT_EQ(lifetime_for_approvals(asked, 86'400), 7'200U);
+  EXPECT_EQ(lifetime_for_approvals(asked, 60), 3'600U);
 }
 
 TEST(RequestLife, ShrinksToWhatTheProfileAllowsAndOnlyForThatRefusal) {
   CommandError refusal{Exit::refused, "refused", "", ""};
   refusal.nodes = {{"alpha", "life", "profile p allows requests that live at most 90 min; this"}};
-  EXPECT_EQ(shorter_life(refusal, 86'400), 5'400U);
-  EXPECT_EQ(shorter_life(refusal, 3'600), std::nullopt);
+  EXPECT_EQ(shorter_lifetime(refusal, 86'400), 5'400U);
+  EXPECT_EQ(shorter_lifetime(refusal, 3'600), std::nullopt);
   refusal.nodes[0].code = "rate_limited";
-  EXPECT_EQ(shorter_life(refusal, 86'400), std::nullopt);
+  EXPECT_EQ(shorter_lifetime(refusal, 86'400), std::nullopt);
 }
 
 TEST(RequestList, NamesPeopleAndMarksWhatTooFewNodesSay) {
-  inbox::Summary one{.nodes = {"alpha"}, .root = "releases", .what = "release.tar"};
+  signing::PendingSummary one{.nodes = {"alpha"}, .root = "releases", .what = "release.tar"};
   EXPECT_THAT(format_waiting({one}, 0), HasSubstr("NOT confirmed, listed by alpha"));
   one.is_confirmed = true;
   one.requester = "bob";

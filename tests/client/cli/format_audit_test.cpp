@@ -14,19 +14,19 @@ audit::Text erasable(const std::string& text) {
   const ByteView bytes = bytes_of(text);
   return {{static_cast<std::uint8_t>(text.size())}, Bytes(bytes.begin(), bytes.end())};
 }
-record::Hash salted_hash(const audit::Text& text) {
-  return record::salted_hash(text.salt, text.text);
+ledger::Hash salted_hash(const audit::Text& text) {
+  return ledger::salted_hash(text.salt, text.text);
 }
 
 class AuditWords : public ::testing::Test {
  protected:
   AuditWords() { texts.add({alice, carol, reason}); }
   ReadRecord pending() const {
-    record::Verdict verdict{};
+    ledger::Verdict verdict{};
     verdict.request_id[0] = 0xab;
     verdict.root_id[0] = 1;
     verdict.kind = 3;
-    verdict.decision = record::Decision::pending;
+    verdict.decision = ledger::Decision::pending;
     verdict.code = number(Code::approval_missing);
     verdict.document[0] = 2;
     verdict.reason = salted_hash(reason);
@@ -39,7 +39,7 @@ class AuditWords : public ::testing::Test {
   const audit::Text carol = erasable("carol-smith");
   const audit::Text reason = erasable("one more of release-managers");
   audit::Texts texts;
-  std::map<record::Hash, std::string> roots{{record::Hash{1}, "files"}};
+  std::map<ledger::Hash, std::string> roots{{ledger::Hash{1}, "files"}};
 };
 
 TEST_F(AuditWords, NameWhoAskedAndWhoApproved) {

@@ -20,20 +20,20 @@ class RequestWords : public ::testing::Test {
   std::string words(std::uint64_t at) const {
     return operations::formatted(fields_of({request, statement}, at));
   }
-  void approve(request::Approval approval) {
-    const auto encoded = request::encode(approval);
+  void approve(statement::Approval approval) {
+    const auto encoded = statement::encode(approval);
     Bytes data(encoded.begin(), encoded.end());
     const auto sshsig =
-        ssh_keygen::sign({std::string(request::approval_namespace), key, data}).value();
+        io::sign_with_ssh_keygen({std::string(statement::approval_namespace), key, data}).value();
     append(data, sshsig.blob());
-    ASSERT_TRUE(request::add(request, {request::approval, data}).has_value());
+    ASSERT_TRUE(statement::add_evidence(request, {statement::approval_evidence, data}).has_value());
   }
 
   testing::TemporaryFolder folder;
   const std::filesystem::path key = make_key(folder / "key");
   const statement::Statement statement = a_statement();
   const std::uint64_t now = statement.not_before;
-  request::Request request = a_request(statement, "");
+  statement::Request request = a_request(statement, "");
 };
 
 TEST_F(RequestWords, SayHowLongARequestStillLives) {
@@ -59,8 +59,9 @@ TEST_F(RequestWords, ShowATokensWordsAsClaims) {
   const std::string token = a_token(R"({"iss":"https://id.example.com","sub":"00u1","nonce":")" +
                                     nonce + R"(","exp":)" + std::to_string(now + 300) + "}");
   const ByteView bytes = bytes_of(token);
-  ASSERT_TRUE(
-      request::add(request, {request::oidc, Bytes(bytes.begin(), bytes.end())}).has_value());
+  ASSERT_TRUE(statement::add_evidence(request,
+                                      {statement::oidc_evidence, Bytes(bytes.begin(), bytes.end())})
+                  .has_value());
   EXPECT_THAT(words(now),
               HasSubstr("the token of \"00u1\" by https://id.example.com (its own claim; nodes "
                         "verify it), expires in 5 min\n"));

@@ -10,7 +10,7 @@
 namespace quorate::cli {
 namespace {
 
-class MakingAHome : public ::testing::Test, protected roster::FiveNodes {
+class MakingAHome : public ::testing::Test, protected home::FiveNodes {
  protected:
   Ended in_home(std::vector<std::string> words) const {
     words.insert(words.end(), {"--home", own.folder().string()});
@@ -19,7 +19,9 @@ class MakingAHome : public ::testing::Test, protected roster::FiveNodes {
     for (const std::string& word : words) pointers.push_back(word.c_str());
     return quorate(pointers);
   }
-  std::string card_text(Who who) const { return card::format(card_of(who).signed_card).value(); }
+  std::string card_text(Who who) const {
+    return wire::format_card(card_of(who).signed_card).value();
+  }
   std::string card_file(Who who) const { return scratch.write("node.card", card_text(who)); }
   std::string roster_file() const { return scratch.write("given.toml", home::format(written)); }
   home::Roster stored() const { return home::load_roster(own.roster()).value(); }
@@ -31,9 +33,9 @@ class MakingAHome : public ::testing::Test, protected roster::FiveNodes {
 TEST_F(MakingAHome, JoiningMakesAllOfItAndPrintsTheSameCardAgain) {
   const Ended joined = in_home({"join", "wiki", "--server", "--roster", roster_file()});
   ASSERT_EQ(joined.exit, 0) << joined.complaints;
-  const card::PersonCard printed = card::parse_person_card(joined.out).value();
-  EXPECT_EQ(printed.kind, card::Kind::server);
-  EXPECT_THAT(joined.complaints, ::testing::HasSubstr(card::check_code(printed)));
+  const wire::PersonCard printed = wire::parse_person_card(joined.out).value();
+  EXPECT_EQ(printed.kind, wire::CardKind::server);
+  EXPECT_THAT(joined.complaints, ::testing::HasSubstr(wire::check_code(printed)));
   EXPECT_EQ(stored(), written);
   EXPECT_EQ(home::load_defaults(own).value().key, own.folder() / "requester");
   EXPECT_EQ(in_home({"join"}).out, joined.out);
@@ -45,7 +47,8 @@ TEST_F(MakingAHome, AnAdministratorsKeyAlsoSignsProposals) {
   // It is made first, and as a server's, so that nobody is asked for a passphrase.
   ASSERT_EQ(in_home({"join", "alice", "--server", "--key", file}).exit, 0);
   EXPECT_FALSE(own.administrator_key({}).has_value());
-  EXPECT_TRUE(card::parse_person_card(in_home({"join", "--admin"}).out).value().asks_to_administer);
+  EXPECT_TRUE(
+      wire::parse_person_card(in_home({"join", "--admin"}).out).value().requests_admin_role);
   EXPECT_EQ(own.administrator_key({}).value(), file);
 }
 
@@ -105,7 +108,7 @@ TEST_F(MakingAHome, RemovingOldNodesLeavesNoSingleNodeAMajority) {
   EXPECT_EQ(in_home({"roster", "remove", "alpha", "bravo", "charlie"}).exit, 2);
   home::Learned learned{"demo", {}, {key(alpha)}, {key(delta), key(echo)}};
   for (const Who who : {delta, echo})
-    learned.entries.push_back({roster::node_of(cards[who]), now, true});
+    learned.entries.push_back({home::node_of(cards[who]), now, true});
   ASSERT_TRUE(home::save_learned(own, learned).has_value());
   ASSERT_EQ(in_home({"roster", "remove", "bravo", "charlie"}).exit, 0);
   EXPECT_EQ(stored().nodes.size(), 3U);
@@ -135,7 +138,7 @@ TEST_F(MakingAHome, ANewcomersFileMovesNoOtherNode) {
   ASSERT_EQ(in_home({"roster", "add", roster_file()}).exit, 0);
   home::Roster sent = written;
   sent.nodes.front().address.port = 7300;
-  sent.nodes.push_back(roster::node_of(cards[delta]));
+  sent.nodes.push_back(home::node_of(cards[delta]));
   const std::string text = home::format(sent);
   for (const auto& file : {scratch.write("delta.card", text.substr(text.find("\n[[node]]"))),
                            scratch.write("delta.txt", text)})
@@ -146,7 +149,7 @@ TEST_F(MakingAHome, ANewcomersFileMovesNoOtherNode) {
 
 TEST_F(MakingAHome, ARosterBringsSeveralNodesOnlyWithWhole) {
   ASSERT_EQ(in_home({"roster", "add", roster_file()}).exit, 0);
-  for (const Who who : {delta, echo}) written.nodes.push_back(roster::node_of(cards[who]));
+  for (const Who who : {delta, echo}) written.nodes.push_back(home::node_of(cards[who]));
   EXPECT_EQ(in_home({"roster", "add", roster_file()}).exit, 2);
   EXPECT_EQ(in_home({"roster", "add", "--whole", roster_file()}).exit, 0);
   EXPECT_EQ(stored(), written);
@@ -157,7 +160,7 @@ TEST_F(MakingAHome, ALearnedNodeKeepsNoOtherOutByClaimingItsAddress) {
   cards[delta].address = cards[echo].address;
   home::Learned learned{"demo", {}, {key(alpha)}, {key(delta), key(echo)}};
   for (const Who who : {delta, echo})
-    learned.entries.push_back({roster::node_of(cards[who]), now, true});
+    learned.entries.push_back({home::node_of(cards[who]), now, true});
   ASSERT_TRUE(home::save_learned(own, learned).has_value());
   EXPECT_EQ(in_home({"roster", "remove", "alpha", "bravo", "charlie"}).exit, 2);
   EXPECT_EQ(stored(), written);

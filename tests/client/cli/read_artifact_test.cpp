@@ -63,7 +63,7 @@ TEST_F(TracedTest, FindsTheDocumentOfACertificate) {
       ssh::certificate(to_be_signed, ssh::ed25519_signature_blob(root.sign(to_be_signed)));
   const auto file = folder.write("key-cert.pub", ssh::to_line(blob, "alice") + "\n");
   const Traced traced = read_traced(file, std::nullopt).value();
-  EXPECT_EQ(traced.document, layout::document(to_be_signed));
+  EXPECT_EQ(traced.document, encoding::document(to_be_signed));
   EXPECT_EQ(traced.root_id, root.public_key().bytes());
   EXPECT_EQ(traced.problem, "");
   EXPECT_FALSE(traced.request_id);
@@ -86,7 +86,7 @@ TEST_F(TracedTest, FindsTheDocumentOfAFilesSignature) {
       "note.txt.sig",
       ssh::file_signature("file", root.public_key(), root.sign(to_be_signed)).armour());
   const Traced traced = read_traced(signature, std::nullopt).value();
-  EXPECT_EQ(traced.document, layout::document(to_be_signed));
+  EXPECT_EQ(traced.document, encoding::document(to_be_signed));
   EXPECT_EQ(traced.problem, "");
 
   const auto other = folder.write("other.txt", "something else\n");
@@ -109,7 +109,7 @@ TEST_F(TracedTest, FindsTheSameHoweverTheSignatureWasSaved) {
 
 TEST_F(TracedTest, FindsTheRequestOfARequestFile) {
   const statement::Statement statement = a_statement();
-  const request::Request request = a_request(statement, "");
+  const statement::Request request = a_request(statement, "");
   save(folder / "hello.request", request);
   const Traced traced = read_traced(folder / "hello.request", std::nullopt).value();
   EXPECT_EQ(traced.request_id, statement::request_id(request.statement));

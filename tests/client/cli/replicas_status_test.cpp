@@ -52,19 +52,19 @@ class ReplicasInStatus : public ::testing::Test {
     has_read_database_ = false;
   }
   status::StatusReport report() const {
-    driver::UpdatedRoots seen;
+    rpc::UpdatedRoots seen;
     for (std::size_t i = 0; i < 2; ++i) {
       const home::RosterNode& node = roster_.nodes[i];
-      seen.answers.push_back({node, driver::decode_to_show(said_by(i), node)});
+      seen.answers.push_back({node, rpc::decode_to_show(said_by(i), node)});
     }
-    seen.roots.emplace(root_.root, driver::UpdatedRoot{root_});
+    seen.roots.emplace(root_.root, rpc::UpdatedRoot{root_});
     return status::judge(keys_[4], roster_, seen, now_s, {});
   }
 
   dkg::Commitments keys_;
   home::Roster roster_{"test", {}};
   ceremony::EpochRecord root_{"files", "file", {1, 2, {}}, {}, {}};
-  health::Health health_;
+  wire::Health health_;
   bool has_read_database_ = true;
 };
 
@@ -79,7 +79,7 @@ TEST_F(ReplicasInStatus, StandUnderTheirNodeAndASilentOneCostsNoSpareNode) {
 }
 
 TEST_F(ReplicasInStatus, OneThatMayNotServeIsShownByItsFaultAndHasLostNoRoot) {
-  refuse_with(health::proofs_missing);
+  refuse_with(wire::proofs_missing);
   const status::StatusReport seen = report();
   EXPECT_EQ(exit_of(seen), Exit::too_few);
   EXPECT_EQ(seen.roots.at(0).members.at(0).problem, "proofs_missing");
@@ -89,27 +89,27 @@ TEST_F(ReplicasInStatus, OneThatMayNotServeIsShownByItsFaultAndHasLostNoRoot) {
 }
 
 TEST_F(ReplicasInStatus, OtherCommandsTakeItForANodeThatRefuses) {
-  health_.faults = {{std::string(health::disk_unwritable), "", "its disk is full", true}};
-  EXPECT_THAT(driver::decode(said_by(0), roster_.nodes[0]), IsOk());
+  health_.faults = {{std::string(wire::disk_unwritable), "", "its disk is full", true}};
+  EXPECT_THAT(rpc::decode(said_by(0), roster_.nodes[0]), IsOk());
 
-  refuse_with(health::database_rolled_back);
-  const Result<driver::Description> refused = driver::decode(said_by(0), roster_.nodes[0]);
+  refuse_with(wire::database_rolled_back);
+  const Result<rpc::Description> refused = rpc::decode(said_by(0), roster_.nodes[0]);
   ASSERT_THAT(refused, FailsWith(Code::ledger_unavailable));
   EXPECT_EQ(refused.error().message, "database_rolled_back: the cause and the way out");
 }
 
 TEST_F(ReplicasInStatus, DoctorSendsTheOperatorToTheDatabase) {
-  refuse_with(health::proofs_missing);
-  doctor::Facts facts;
+  refuse_with(wire::proofs_missing);
+  status::Facts facts;
   facts.home = {"/home/bob/q", true, 0700};
   facts.identity = facts.roster = {"/home/bob/q/a file", true, 0600};
   facts.now_s = now_s;
   facts.quorum = report();
-  const std::vector<doctor::Check> checks = doctor::diagnose(facts);
-  const auto found = std::ranges::find(checks, "proofs_missing", &doctor::Check::code);
+  const std::vector<status::Check> checks = status::diagnose(facts);
+  const auto found = std::ranges::find(checks, "proofs_missing", &status::Check::code);
   ASSERT_NE(found, checks.end());
   EXPECT_THAT(found->next, HasSubstr("quorate-node database status "));
-  EXPECT_EQ(std::ranges::count(checks, "member_unusable", &doctor::Check::code), 0);
+  EXPECT_EQ(std::ranges::count(checks, "member_unusable", &status::Check::code), 0);
 }
 
 }  // namespace

@@ -14,9 +14,9 @@
 namespace quorate::cli {
 namespace {
 
+using revocation::KnownPeople;
 using statement::RevocationType;
 using ::testing::HasSubstr;
-using trust::KnownPeople;
 
 class Things : public ::testing::Test {
  protected:
@@ -30,8 +30,8 @@ class Things : public ::testing::Test {
     return check_names(things, people, {}, console_);
   }
   std::string path(const std::string& name) const { return (folder_ / name).string(); }
-  static KnownPeople people_of(std::string_view policy, const trust::Names& requesters = {}) {
-    trust::Witness witness{"alpha", testing::numbered_key(1).public_key(), true};
+  static KnownPeople people_of(std::string_view policy, const revocation::Names& requesters = {}) {
+    revocation::PeopleSource witness{"alpha", testing::numbered_key(1).public_key(), true};
     witness.policy.see({}, bytes_of(policy));
     witness.users[""] = requesters;
     KnownPeople people;
@@ -57,7 +57,7 @@ TEST_F(Things, AFileIsTheKeyInItAlsoWithoutItsEnding) {
 }
 
 TEST_F(Things, ARequestInAFileIsThatRequest) {
-  const request::Request request = a_request(a_statement(), "");
+  const statement::Request request = a_request(a_statement(), "");
   save(path("r.request"), request);
   const auto things = read({path("r.request")});
   ASSERT_TRUE(things.has_value()) << things.error().what;

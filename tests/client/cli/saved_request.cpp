@@ -32,17 +32,19 @@ std::filesystem::path make_key(const std::filesystem::path& path) {
   return path;
 }
 
-request::Request a_request(const statement::Statement& statement,
-                           const std::filesystem::path& key) {
-  request::Request request{statement::compose(statement).value(), {}};
+statement::Request a_request(const statement::Statement& statement,
+                             const std::filesystem::path& key) {
+  statement::Request request{statement::compose(statement).value(), {}};
   if (key.empty()) return request;
-  const ssh::Sshsig sshsig =
-      ssh_keygen::sign({std::string(request::requester_namespace), key, request.statement}).value();
-  QUORATE_INVARIANT(request::add(request, {request::requester, sshsig.blob()}).has_value());
+  const ssh::Sshsig sshsig = io::sign_with_ssh_keygen({std::string(statement::requester_namespace),
+                                                       key, request.statement})
+                                 .value();
+  QUORATE_INVARIANT(
+      statement::add_evidence(request, {statement::requester_evidence, sshsig.blob()}).has_value());
   return request;
 }
 
-void save(const std::filesystem::path& path, const request::Request& request) {
+void save(const std::filesystem::path& path, const statement::Request& request) {
   QUORATE_INVARIANT(home::write_request(path, request, home::Existing::replace).has_value());
 }
 

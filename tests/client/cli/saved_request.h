@@ -17,9 +17,10 @@ statement::Statement a_statement();
 std::filesystem::path make_key(const std::filesystem::path& path);
 
 // Asked for by the key; by nobody where that is empty.
-request::Request a_request(const statement::Statement& statement, const std::filesystem::path& key);
+statement::Request a_request(const statement::Statement& statement,
+                             const std::filesystem::path& key);
 
-void save(const std::filesystem::path& path, const request::Request& request);
+void save(const std::filesystem::path& path, const statement::Request& request);
 
 // A root that this home knows already, so that no node has to say which it is.
 void pin_root(const std::filesystem::path& home, const std::string& name,

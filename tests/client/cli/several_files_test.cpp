@@ -28,7 +28,7 @@ class Files : public CommandLine {
   }
 
   // Of the request that a command wrote on its standard output.
-  request::Request printed(const Ended& ended) const {
+  statement::Request printed(const Ended& ended) const {
     std::ofstream(home / "printed") << ended.out;
     return home::read_request(home / "printed").value();
   }

@@ -30,7 +30,7 @@ class SshCert : public CommandLine {
   }
 
   // Words are parted at blanks, as a shell does where nothing is quoted.
-  Ended ask(const std::string& line) const {
+  Ended call(const std::string& line) const {
     std::istringstream in("ssh-cert --force --unsigned --save " + request.string() + " " + line +
                           " " + key);
     std::vector<std::string> words;
@@ -42,7 +42,7 @@ class SshCert : public CommandLine {
   }
 
   ssh::CertificateFields asked(const std::string& line) const {
-    const Ended ended = ask(line);
+    const Ended ended = call(line);
     EXPECT_EQ(ended.exit, 0) << line << "\n" << ended.complaints;
     if (ended.exit != 0) return {};
     const auto saved = home::read_request(request).value();
@@ -119,11 +119,11 @@ TEST_F(SshCert, CertifiesTheSameKeyHoweverItWasSaved) {
   const std::string file = home::read_file(home / "k.pub", 65536).value();
   testing::expect_same_from_others(file, testing::Blanks::separate, [&](const std::string& text) {
     folder.write("k.pub", text);
-    const Ended ended = ask(line);
+    const Ended ended = call(line);
     return ended.exit == 0 ? to_hex(asked(line).subject) : "refused: " + ended.complaints;
   });
   folder.write("k.pub", "---- BEGIN SSH2 PUBLIC KEY ----\nAAAA\n---- END SSH2 PUBLIC KEY ----\n");
-  const Ended other = ask(line);
+  const Ended other = call(line);
   EXPECT_EQ(other.exit, 2);
   EXPECT_THAT(other.complaints, HasSubstr("`ssh-keygen -i -f FILE`"));
 }
@@ -178,19 +178,19 @@ TEST_F(SshCert, RefusesWhatItCantDoAndSaysWhatToWrite) {
            {"-V +8h -O extension:login", "login@github.com"},
            {"-V +8h -O extension:login@github.com=", "without `=`"},
            {"-V +8h -O critical:permit-pty", "no option's name"}}) {
-    const Ended ended = ask("--root users -I id -n alice " + refused.line);
+    const Ended ended = call("--root users -I id -n alice " + refused.line);
     EXPECT_EQ(ended.exit, 2) << refused.line;
     EXPECT_THAT(ended.complaints, HasSubstr(refused.message)) << refused.line;
   }
-  const Ended host = ask("--root hosts -I id -n a.example.com -V +8h -O permit-pty");
+  const Ended host = call("--root hosts -I id -n a.example.com -V +8h -O permit-pty");
   EXPECT_EQ(host.exit, 2);
   EXPECT_THAT(host.complaints, HasSubstr("no options"));
 }
 
 TEST_F(SshCert, SaysThatAHostsNameInCapitalsNeverMatches) {
-  EXPECT_THAT(ask("--root hosts -I id -V +8h -n DB1.example.com").complaints,
+  EXPECT_THAT(call("--root hosts -I id -V +8h -n DB1.example.com").complaints,
               HasSubstr("write db1.example.com"));
-  EXPECT_EQ(ask("--root hosts -I id -V +8h -n db1.example.com").complaints, "");
+  EXPECT_EQ(call("--root hosts -I id -V +8h -n db1.example.com").complaints, "");
 }
 
 // A script that wants a host's certificate must not go on as if it had one.

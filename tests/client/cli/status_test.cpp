@@ -45,7 +45,7 @@ ceremony::EpochRecord record(const std::string& name, std::uint16_t threshold) {
   return out;
 }
 
-driver::DescribedRoot described(const ceremony::EpochRecord& of, const std::string& state) {
+rpc::DescribedRoot described(const ceremony::EpochRecord& of, const std::string& state) {
   return {ceremony::encode(of), of, state};
 }
 
@@ -53,15 +53,15 @@ class StatusTest : public ::testing::Test {
  protected:
   StatusTest() {
     for (const home::RosterNode& node : roster().nodes) {
-      answers.push_back({node, driver::Description{node.name,
-                                                   node.operator_name,
-                                                   "0.1.0",
-                                                   "file (not an HSM)",
-                                                   "ready",
-                                                   {},
-                                                   {},
-                                                   {},
-                                                   ""}});
+      answers.push_back({node, rpc::Description{node.name,
+                                                node.operator_name,
+                                                "0.1.0",
+                                                "file (not an HSM)",
+                                                "ready",
+                                                {},
+                                                {},
+                                                {},
+                                                ""}});
     }
   }
   void know(std::size_t node, const ceremony::EpochRecord& root,
@@ -72,17 +72,17 @@ class StatusTest : public ::testing::Test {
     answers[node].description = fail(Code::unreachable, "Connection refused");
   }
   StatusReport judged(const std::vector<ceremony::EpochRecord>& pinned) const {
-    driver::UpdatedRoots seen{{}, answers};
-    for (const auto& root : pinned) seen.roots.emplace(root.root, driver::UpdatedRoot{root});
+    rpc::UpdatedRoots seen{{}, answers};
+    for (const auto& root : pinned) seen.roots.emplace(root.root, rpc::UpdatedRoot{root});
     return status::judge(points()[7], roster(), seen, time_s, heads);
   }
-  driver::DescribedRoot& told(std::size_t node) { return answers[node].description->roots.at(0); }
+  rpc::DescribedRoot& told(std::size_t node) { return answers[node].description->roots.at(0); }
   ceremony::EpochRecord known_to_all() {
     for (std::size_t i = 0; i < 3; ++i) know(i, record("files", 2));
     return record("files", 2);
   }
-  details::Details& details_of(std::size_t node) {
-    std::optional<details::Details>& told = answers[node].description->details;
+  wire::Details& details_of(std::size_t node) {
+    std::optional<wire::Details>& told = answers[node].description->details;
     if (!told) {
       told = {{"bob", {"auditor"}, "bob", {"engineers"}, {"SHA256:bob"}},
               {{"engineer-ssh", "files", {1}}},
@@ -94,11 +94,11 @@ class StatusTest : public ::testing::Test {
     for (std::size_t i = 0; i < 3; ++i) details_of(i);
     return known_to_all();
   }
-  void turn_away(std::size_t node) {
+  void reject_client(std::size_t node) {
     answers[node].description = fail(Code::not_pinned, "this node does not know this client");
   }
 
-  std::vector<driver::NodeDescription> answers;
+  std::vector<rpc::NodeDescription> answers;
   SeenHeads heads;
   std::uint64_t time_s = 1'767'225'600;
 };
@@ -160,7 +160,7 @@ TEST_F(StatusTest, PutsWhatIsWorstOnTop) {
 }
 
 TEST_F(StatusTest, ShowsHowFarEachLedgerReaches) {
-  heads.emplace("bravo", record::Checkpoint{"test/bravo", {52, {0xab}}});
+  heads.emplace("bravo", ledger::Checkpoint{"test/bravo", {52, {0xab}}});
   const StatusReport report = judged({});
   EXPECT_NE(formatted(report).find("ledger 52 records, hash ab00000000000000"), std::string::npos)
       << formatted(report);
@@ -229,7 +229,7 @@ TEST_F(StatusTest, DoesNotCompareWhatAGuestIsTold) {
 }
 
 TEST_F(StatusTest, TellsANewcomerWhatToDoFirst) {
-  for (std::size_t i = 0; i < 3; ++i) turn_away(i);
+  for (std::size_t i = 0; i < 3; ++i) reject_client(i);
   const std::string words = formatted(judged({}));
   EXPECT_TRUE(words.starts_with("needs attention\n  the nodes don't know this computer yet"))
       << words;
@@ -298,7 +298,7 @@ TEST_F(StatusTest, NamesWhatANewEpochWaitsFor) {
   told(0).life.old_clients = {"ci"};
   answers[1].description->waiting = {{{0xab}, "reshare", "files", time_s + 60},
                                      {{0xcd}, "drill", "files", time_s}};
-  answers[2].description->protocol = layout::Protocol::v1;
+  answers[2].description->protocol = encoding::Protocol::v1;
   const std::string words = formatted(judged({root}));
   EXPECT_THAT(words, HasSubstr("would leave behind: ci"));
   EXPECT_THAT(words, HasSubstr("`quorate root accept ab000000 --nodes bravo`"));
@@ -308,8 +308,8 @@ TEST_F(StatusTest, NamesWhatANewEpochWaitsFor) {
 
 TEST_F(StatusTest, NamesNodesOfAnOlderReleaseInOneLine) {
   const auto root = known_to_all();
-  answers[0].description->protocol = layout::Protocol::v2;
-  answers[2].description->protocol = layout::Protocol::v1;
+  answers[0].description->protocol = encoding::Protocol::v2;
+  answers[2].description->protocol = encoding::Protocol::v1;
   const std::string words = formatted(judged({root}));
   EXPECT_THAT(words, HasSubstr("alpha, charlie: of an older release"));
   EXPECT_EQ(words.find("older release"), words.rfind("older release")) << words;
@@ -365,7 +365,7 @@ TEST_F(StatusTest, ARetirementThatWasHandedOverHasNoDateOfDestruction) {
   const auto root = known_to_all();
   told(0).life.retirements = {
       {{ceremony::Retirement::What::retire, root.root_id(), time_s - 60, time_s + 60},
-       ceremony::ends_with_operators_word}};
+       ceremony::ends_on_confirmation}};
   const std::string words = formatted(judged({root}));
   EXPECT_THAT(words, HasSubstr("until their operators agree to `quorate root retire files`"));
   EXPECT_THAT(words, Not(HasSubstr("9999")));
@@ -396,14 +396,14 @@ class DoctorTest : public StatusTest {
   std::vector<std::string> problems() {
     facts.quorum = judged({root});
     std::vector<std::string> out;
-    for (const doctor::Check& check : doctor::diagnose(facts)) {
-      if (check.level == doctor::Level::problem)
+    for (const status::Check& check : status::diagnose(facts)) {
+      if (check.level == status::Level::problem)
         out.push_back(check.code + ": " + check.who + ": " + check.next);
     }
     return out;
   }
 
-  doctor::Facts facts;
+  status::Facts facts;
   const ceremony::EpochRecord root = detailed_by_all();
 };
 
@@ -419,7 +419,7 @@ TEST_F(DoctorTest, PutsTheCauseBeforeWhatFollowsFromIt) {
 }
 
 TEST_F(DoctorTest, TellsOperatorsToAdmitANewcomer) {
-  turn_away(2);
+  reject_client(2);
   EXPECT_THAT(problems(), ElementsAre("client_unknown: the operator of charlie: quorate-node admit "
                                       "/var/lib/quorate/charlie bob.card --group engineers"));
 }
@@ -442,7 +442,7 @@ TEST_F(DoctorTest, SaysWhoseClockIsWrong) {
 
 TEST_F(DoctorTest, SaysOnceThatTheTimerHasStoppedAndTheBundleEnds) {
   for (std::size_t i = 0; i < 3; ++i) {
-    health::Health& held = answers[i].description->health;
+    wire::Health& held = answers[i].description->health;
     held.lists = {{"lists", 7, time_s - 600, time_s, 200}};
     held.bundle_version = 3;
     held.bundle_expires = time_s + 3600;
@@ -469,7 +469,7 @@ TEST_F(DoctorTest, FindsWhatIsWrongOnThisComputer) {
 }
 
 TEST(Doctor, TellsSomebodyWithoutAHomeToJoin) {
-  const std::vector<doctor::Check> checks = doctor::diagnose({});
+  const std::vector<status::Check> checks = status::diagnose({});
   ASSERT_EQ(checks.size(), 1u);
   EXPECT_THAT(checks[0].next, StartsWith("quorate join"));
 }

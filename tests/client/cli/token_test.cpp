@@ -36,7 +36,7 @@ TEST(Token, MustCarryTheNonceOfItsRequest) {
   const auto read = read_token({folder.write("token", token + "\n"), {}}, statement);
   ASSERT_TRUE(read.has_value());
   EXPECT_EQ(text_of(read->data), token);
-  EXPECT_EQ(read->type, request::oidc);
+  EXPECT_EQ(read->type, statement::oidc_evidence);
 
   const auto other =
       read_token({folder.write("other", a_token(R"({"nonce":"another"})")), {}}, statement);

@@ -24,7 +24,7 @@ class Verify : public CommandLine {
 
   // The home follows the chain, and holds this list.
   void follow(std::uint64_t next_update, const json& entries = json::array()) {
-    auto held = home::HeldTrust::open(home::Home(home)).value();
+    auto held = home::TrustStore::open(home::Home(home)).value();
     ASSERT_TRUE(held.begin(from_hex_exactly<32>(first_.hash()).value()));
     ASSERT_TRUE(held.take_bundle(first_.by({"eu", "us"})));
     const auto& bundle = held.chain()->links().back().contents;

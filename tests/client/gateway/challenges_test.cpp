@@ -25,8 +25,8 @@ class ChallengesTest : public ::testing::Test {
 TEST_F(ChallengesTest, AreOpenForFiveMinutes) {
   const std::string challenge = give();
   EXPECT_TRUE(challenges_.is_open(challenge, noon));
-  EXPECT_TRUE(challenges_.is_open(challenge, noon + Challenges::life_s - 1));
-  EXPECT_FALSE(challenges_.is_open(challenge, noon + Challenges::life_s));
+  EXPECT_TRUE(challenges_.is_open(challenge, noon + Challenges::ttl_s - 1));
+  EXPECT_FALSE(challenges_.is_open(challenge, noon + Challenges::ttl_s));
   EXPECT_FALSE(challenges_.is_open(challenge, noon - 1));
   EXPECT_NE(give(), challenge);
 }

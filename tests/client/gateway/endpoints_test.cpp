@@ -69,19 +69,19 @@ class Endpoints : public Site {
             {"context", {{"quorate", shown}, {"time", "now"}}}};
   }
   json told(const std::string& path, const json& question) {
-    const http::Answer answer = ask(post(path, question.dump()));
+    const http::Answer answer = call(post(path, question.dump()));
     EXPECT_EQ(answer.type, "application/json") << answer.status << answer.body;
     return json::parse(answer.body, nullptr, false);
   }
 };
 
 TEST_F(Endpoints, OpenForWhomTwoRootsVouch) {
-  const http::Answer answer = ask(nginx_with_attestation());
+  const http::Answer answer = call(nginx_with_attestation());
   EXPECT_EQ(answer.status, 200U) << last_.record->decision.why;
   EXPECT_THAT(answer.headers, Contains(Pair("Quorate-Subject", "alice")));
-  EXPECT_EQ(reason(ask(forward())), "allowed");
-  EXPECT_EQ(reason(ask(envoy())), "allowed");
-  EXPECT_EQ(reason(ask(ingress_nginx())), "allowed") << last_.record->decision.why;
+  EXPECT_EQ(reason(call(forward())), "allowed");
+  EXPECT_EQ(reason(call(envoy())), "allowed");
+  EXPECT_EQ(reason(call(ingress_nginx())), "allowed") << last_.record->decision.why;
   EXPECT_EQ(told("/v1/decision", decision()),
             (json{{"allow", true}, {"subject", "alice"}, {"expires", person_.statement["exp"]}}));
   EXPECT_EQ(told("/access/v1/evaluation", evaluation()), (json{{"decision", true}}));
@@ -90,7 +90,7 @@ TEST_F(Endpoints, OpenForWhomTwoRootsVouch) {
 TEST_F(Endpoints, TellTheReasonAndNothingMore) {
   person_.signers = {"eu"};
   for (const http::Request& request : {nginx_with_attestation(), forward(), envoy()}) {
-    const http::Answer answer = ask(request);
+    const http::Answer answer = call(request);
     EXPECT_EQ(answer.status, 403U);
     EXPECT_EQ(answer.body, "rule_unmet\n");
     EXPECT_THAT(answer.headers, ::testing::ElementsAre(Pair("Quorate-Reason", "rule_unmet")));
@@ -106,7 +106,7 @@ TEST_F(Endpoints, TellTheReasonAndNothingMore) {
 }
 
 TEST_F(Endpoints, LogAnyTextAsOneLineOfAsciiJson) {
-  ask(nginx_with_attestation());
+  call(nginx_with_attestation());
   Record record = *last_.record;
   record.path = "/\"a\\b\"\n\x7f\xc3\xa4\xff";
   const std::string line = to_json(record);
@@ -124,37 +124,37 @@ TEST_F(Endpoints, TakeAnAttestationInBase64UrlAlone) {
     http::Request request = nginx_with_attestation();
     request.headers["quorate-attestation"] = text;
     last_ = {};
-    EXPECT_EQ(ask(request).body, "malformed\n") << text;
+    EXPECT_EQ(call(request).body, "malformed\n") << text;
     EXPECT_FALSE(last_.record) << text;  // it was not even judged
   }
 }
 
 TEST_F(Endpoints, AskForAnAttestationWhereNoneIsShown) {
-  EXPECT_EQ(ask(nginx()).status, 401U);
+  EXPECT_EQ(call(nginx()).status, 401U);
   EXPECT_EQ(told("/v1/decision", {{"resource", "r"}, {"action", "a"}}),
             (json{{"allow", false}, {"reason", "unshown"}}));
 }
 
 TEST_F(Endpoints, OpenOnceForOneAttestation) {
   const http::Request request = nginx_with_attestation();
-  EXPECT_EQ(reason(ask(request)), "allowed");
-  EXPECT_EQ(reason(ask(request)), "replay");
+  EXPECT_EQ(reason(call(request)), "allowed");
+  EXPECT_EQ(reason(call(request)), "replay");
   open();  // another process, on the same memory
-  EXPECT_EQ(reason(ask(request)), "replay");
+  EXPECT_EQ(reason(call(request)), "replay");
 }
 
 TEST_F(Endpoints, StayShutForWhatNoRouteNames) {
   http::Request request = nginx_with_attestation();
   request.headers["x-original-uri"] = "/reports/2";
-  EXPECT_EQ(reason(ask(request)), "resource");
+  EXPECT_EQ(reason(call(request)), "resource");
   request.headers["x-original-uri"] = "/reports";
   request.headers["x-original-method"] = "POST";  // which is for writing
-  EXPECT_EQ(reason(ask(request)), "resource");
+  EXPECT_EQ(reason(call(request)), "resource");
   request.headers["x-original-method"] = "GET";
   request.headers["x-forwarded-host"] = "wiki.example.";
-  EXPECT_EQ(reason(ask(request)), "resource");
+  EXPECT_EQ(reason(call(request)), "resource");
   request.headers["x-forwarded-host"] = "WIKI.example";
-  EXPECT_EQ(reason(ask(request)), "allowed");
+  EXPECT_EQ(reason(call(request)), "allowed");
 }
 
 TEST_F(Endpoints, TakeAnEscapedSlashUnlessTheRouteRefusesIt) {
@@ -166,7 +166,7 @@ TEST_F(Endpoints, TakeAnEscapedSlashUnlessTheRouteRefusesIt) {
   const auto asked = [&] {
     http::Request request = nginx_with_attestation();
     request.headers["x-original-uri"] = "/reports/2026%2F12";
-    return reason(ask(request));
+    return reason(call(request));
   };
   EXPECT_EQ(asked(), "allowed");
   toml_ += "escaped_slashes = false\n";
@@ -184,18 +184,18 @@ TEST_F(Endpoints, StayShutForWhatNearlyFitsAStricterRoute) {
   http::Request request = nginx_with_attestation();
   for (const char* uri : {"/REPORTS", "/reports/", "/Reports?page=2"}) {
     request.headers["x-original-uri"] = uri;
-    EXPECT_EQ(reason(ask(request)), "resource") << uri;
+    EXPECT_EQ(reason(call(request)), "resource") << uri;
     EXPECT_THAT(last_.record->decision.why, HasSubstr("the route wiki.example/reports "));
   }
   request.headers["x-original-uri"] = "/reports/2";
-  EXPECT_EQ(reason(ask(request)), "allowed") << last_.record->decision.why;
+  EXPECT_EQ(reason(call(request)), "allowed") << last_.record->decision.why;
 }
 
 TEST_F(Endpoints, AreNotForStrangers) {
   http::Request request = nginx_with_attestation();
   request.peer = "192.0.2.1";
-  EXPECT_EQ(ask(request).status, 403U);
-  EXPECT_EQ(reason(ask(request)), "requester_not_allowed");
+  EXPECT_EQ(call(request).status, 403U);
+  EXPECT_EQ(reason(call(request)), "requester_not_allowed");
 }
 
 // A client that gets a header of its own past the proxy must not choose what is judged.
@@ -205,16 +205,16 @@ TEST_F(Endpoints, RefuseWhatIsThereTwiceOrMissing) {
     http::Request request = nginx_with_attestation();
     request.headers.erase(name);
     request.repeated = {name};
-    EXPECT_EQ(reason(ask(request)), "malformed") << name;
+    EXPECT_EQ(reason(call(request)), "malformed") << name;
   }
   for (const char* name : {"x-original-uri", "x-original-method", "x-forwarded-host"}) {
     http::Request request = nginx_with_attestation();
     request.headers.erase(name);
-    EXPECT_EQ(reason(ask(request)), "malformed") << name;
+    EXPECT_EQ(reason(call(request)), "malformed") << name;
   }
   http::Request request = nginx_with_attestation();
   request.headers["x-original-uri"] = "/public/../reports";
-  EXPECT_EQ(reason(ask(request)), "malformed");
+  EXPECT_EQ(reason(call(request)), "malformed");
 }
 
 TEST_F(Endpoints, RefuseJsonThatTheyDoNotUnderstand) {
@@ -225,7 +225,7 @@ TEST_F(Endpoints, RefuseJsonThatTheyDoNotUnderstand) {
        {misspelt.dump(), std::string("[]"), std::string(""), std::string("{\"action\":\"a\"}"),
         std::string(R"({"resource":"a","resource":"b","action":"a"})"),
         std::string(100'000, '[')}) {
-    EXPECT_EQ(ask(post("/v1/decision", body)).status, 400U) << body.substr(0, 100);
+    EXPECT_EQ(call(post("/v1/decision", body)).status, 400U) << body.substr(0, 100);
   }
 }
 
@@ -238,12 +238,12 @@ TEST_F(Endpoints, RefuseAProgramThatTakesThePersonForSomebodyElse) {
 TEST_F(Endpoints, HaveOneNameForEachResourceOfAProgram) {
   json question = evaluation();
   question["resource"] = {{"type", "https:/"}, {"id", "wiki.example/reports"}};
-  EXPECT_EQ(ask(post("/access/v1/evaluation", question.dump())).status, 400U);
+  EXPECT_EQ(call(post("/access/v1/evaluation", question.dump())).status, 400U);
 }
 
 TEST_F(Endpoints, EscapeNamesThatNoHeaderCanHold) {
   person_.statement["sub"]["id"] = "J\xc3\xbcrg 100%\r\nEvil: 1";
-  EXPECT_THAT(ask(nginx_with_attestation()).headers,
+  EXPECT_THAT(call(nginx_with_attestation()).headers,
               Contains(Pair("Quorate-Subject", "J%C3%BCrg%20100%25%0D%0AEvil:%201")));
 }
 
@@ -252,14 +252,14 @@ TEST_F(Endpoints, LetNobodyChooseByWhichSiteOfAnIngressHeIsJudged) {
   for (const char* site : {"secret.example", "wiki.example.", "wiki", ""}) {
     http::Request request = ingress_nginx();
     request.path = request.target = std::string("/v1/ingress-nginx/") + site;
-    EXPECT_EQ(reason(ask(request)), "malformed") << site;
+    EXPECT_EQ(reason(call(request)), "malformed") << site;
   }
   http::Request request = ingress_nginx();
   request.path = request.target = "/v1/ingress-nginx";
-  EXPECT_EQ(reason(ask(request)), "malformed");
+  EXPECT_EQ(reason(call(request)), "malformed");
   request = ingress_nginx();
   request.headers["x-original-url"] = "https://Wiki.example:443/reports";
-  EXPECT_EQ(reason(ask(request)), "allowed") << last_.record->decision.why;
+  EXPECT_EQ(reason(call(request)), "allowed") << last_.record->decision.why;
 }
 
 // What takes no 303 from us finds the URL beside the 401.
@@ -300,13 +300,13 @@ TEST_F(Endpoints, SendBrowsersToTheLoginWhereTheProxyHandsThatOn) {
 
 TEST_F(Endpoints, TakeNoStatementOfMoreThanAnHourFromACaller) {
   last_all_day();
-  EXPECT_EQ(reason(ask(nginx_with_attestation())), "life");
-  EXPECT_EQ(reason(ask(post("/quorate/attestation", envelope()))), "life");
+  EXPECT_EQ(reason(call(nginx_with_attestation())), "life");
+  EXPECT_EQ(reason(call(post("/quorate/attestation", envelope()))), "life");
   const nlohmann::json asked = {{"resource", "https://wiki.example/reports"},
                                 {"action", "read"},
                                 {"attestation", base64url(envelope())},
                                 {"certificate", certificate}};
-  EXPECT_THAT(ask(post("/v1/decision", asked.dump())).body, HasSubstr(R"("reason":"life")"));
+  EXPECT_THAT(call(post("/v1/decision", asked.dump())).body, HasSubstr(R"("reason":"life")"));
 }
 
 }  // namespace

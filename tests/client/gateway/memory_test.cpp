@@ -90,7 +90,7 @@ TEST_F(MemoryTest, EndsSessionsForGoodThoughTheClockGoesBack) {
     EXPECT_TRUE(memory_->commit());
     return found && found->has_value();
   };
-  KeptSession session{"{}", {statement::AccessPayload::Confirmation::ssh, "SHA256:x"}};
+  StoredSession session{"{}", {statement::AccessPayload::Confirmation::ssh, "SHA256:x"}};
   ASSERT_TRUE(memory_->begin(now));
   session.expires_s = now + 60;
   ASSERT_TRUE(memory_->keep({1}, session));
@@ -116,11 +116,11 @@ TEST_F(MemoryTest, LetsNobodyInWhileTheDiskFails) {
 }
 
 TEST_F(MemoryTest, KeepsSessionsAndCertificatesUntilTheyExpire) {
-  const layout::Hash secret{1};
-  const KeptSession session{"{}",
-                            {statement::AccessPayload::Confirmation::ssh, "SHA256:x"},
-                            KeptSession::Proof::at_the_door,
-                            now + 60};
+  const encoding::Hash secret{1};
+  const StoredSession session{"{}",
+                              {statement::AccessPayload::Confirmation::ssh, "SHA256:x"},
+                              StoredSession::Proof::at_the_door,
+                              now + 60};
   ASSERT_TRUE(memory_->begin(now));
   ASSERT_TRUE(memory_->keep(secret, session));
   ASSERT_TRUE(memory_->keep_deposit("SHA256:key", "ssh/a", "{2}", now + 60));
@@ -131,7 +131,7 @@ TEST_F(MemoryTest, KeepsSessionsAndCertificatesUntilTheyExpire) {
   ASSERT_TRUE(found && *found);
   EXPECT_EQ((*found)->envelope, "{}");
   EXPECT_EQ((*found)->key, session.key);
-  EXPECT_EQ((*found)->proof, KeptSession::Proof::at_the_door);
+  EXPECT_EQ((*found)->proof, StoredSession::Proof::at_the_door);
   EXPECT_EQ(memory_->session({2}).value(), std::nullopt);
   EXPECT_EQ(memory_->deposit("SHA256:key", "ssh/a").value(), "{2}");
   EXPECT_EQ(memory_->deposit("SHA256:other", "ssh/a").value(), std::nullopt);

@@ -31,7 +31,7 @@ class ProofsOfPossession : public Site {
   std::string dpop() { return dpop("GET", "https://wiki.example/reports"); }
 
   std::string challenge() {
-    std::string text = ask(post("/quorate/challenge", "")).body;
+    std::string text = call(post("/quorate/challenge", "")).body;
     text.pop_back();  // the line feed
     return text;
   }
@@ -65,11 +65,11 @@ class ProofsOfPossession : public Site {
 
 TEST_F(ProofsOfPossession, AreDemanded) {
   name_dpop_key();
-  EXPECT_EQ(reason(ask(shown())), "possession");
-  EXPECT_EQ(reason(ask(nginx_with_attestation())), "possession");  // of another key
+  EXPECT_EQ(reason(call(shown())), "possession");
+  EXPECT_EQ(reason(call(nginx_with_attestation())), "possession");  // of another key
   name_ssh_key();
-  EXPECT_EQ(reason(ask(shown())), "possession");
-  EXPECT_EQ(reason(ask(nginx_with_attestation())), "possession");
+  EXPECT_EQ(reason(call(shown())), "possession");
+  EXPECT_EQ(reason(call(nginx_with_attestation())), "possession");
 }
 
 TEST_F(ProofsOfPossession, GiveATokenThatCountsOnlyAtItsSite) {
@@ -85,7 +85,7 @@ TEST_F(ProofsOfPossession, GiveATokenThatCountsOnlyAtItsSite) {
     http::Request request = post("/quorate/token", envelope());
     request.headers["host"] = host;
     sign(request, challenge(), signed_site);
-    return ask(request);
+    return call(request);
   };
   EXPECT_EQ(reason(ask_for_token("shop.example", "https://shop.example")), "audience");
   EXPECT_EQ(reason(ask_for_token("wiki.example", "https://shop.example")), "possession");
@@ -95,7 +95,7 @@ TEST_F(ProofsOfPossession, GiveATokenThatCountsOnlyAtItsSite) {
     http::Request request = nginx();
     request.headers["x-forwarded-host"] = host;
     request.headers[header] = value;
-    return reason(ask(request));
+    return reason(call(request));
   };
   EXPECT_EQ(show("wiki.example", "authorization", "bearer " + token), "allowed");
   EXPECT_EQ(show("wiki.example", "quorate-session", token), "allowed");
@@ -125,7 +125,7 @@ TEST_F(ProofsOfPossession, ByTlsAreOfTheFirstCertificateThatTraefikNames) {
   const auto with = [&](const std::string& header, const std::string& certificates) {
     http::Request request = shown();
     request.headers[header] = certificates;
-    return reason(ask(request));
+    return reason(call(request));
   };
   // Another proxy may have put them behind what the client wrote there.
   EXPECT_EQ(with("x-client-cert", chain), "possession");
@@ -141,7 +141,7 @@ TEST_F(ProofsOfPossession, ByDpopAreForOneRequest) {
   const auto with = [&](const std::string& proof) {
     http::Request request = shown();
     request.headers["dpop"] = proof;
-    return reason(ask(request));
+    return reason(call(request));
   };
   const std::string proof = dpop();
   EXPECT_EQ(with(proof), "allowed") << last_.record->decision.why;
@@ -161,7 +161,7 @@ TEST_F(ProofsOfPossession, ByDpopAreUsedUpOnlyWhereTheyLetSomebodyIn) {
   const auto with_proof = [&] {
     http::Request request = shown();
     request.headers["dpop"] = proof;
-    return reason(ask(request));
+    return reason(call(request));
   };
   person_.signers = {"eu"};
   EXPECT_EQ(with_proof(), "rule_unmet");
@@ -174,13 +174,13 @@ TEST_F(ProofsOfPossession, BySshAnswerAChallengeOnce) {
   name_ssh_key();
   http::Request request = shown();
   sign(request, challenge());
-  EXPECT_EQ(reason(ask(request)), "allowed") << last_.record->decision.why;
+  EXPECT_EQ(reason(call(request)), "allowed") << last_.record->decision.why;
   request.headers["quorate-attestation"] = base64url(envelope());
-  EXPECT_EQ(reason(ask(request)), "possession");
+  EXPECT_EQ(reason(call(request)), "possession");
   sign(request, std::string(32, '0'));
-  EXPECT_EQ(reason(ask(request)), "possession");
+  EXPECT_EQ(reason(call(request)), "possession");
   sign(request, challenge(), "other.example");  // who hands on our challenge
-  EXPECT_EQ(reason(ask(request)), "possession");
+  EXPECT_EQ(reason(call(request)), "possession");
 }
 
 // Strangers may ask for as many as they like.
@@ -189,72 +189,73 @@ TEST_F(ProofsOfPossession, BySshAreNotPushedOutByWhoAsksForManyChallenges) {
   http::Request request = shown();
   sign(request, challenge());
   for (std::size_t i = 0; i < 70'000; ++i) {
-    ASSERT_EQ(judge_->judge({Endpoint::challenge}, *trust_state_, now).kind, Verdict::Kind::given);
+    ASSERT_EQ(validator_->judge({Endpoint::challenge}, *trust_state_, now).kind,
+              Verdict::Kind::given);
   }
-  EXPECT_EQ(reason(ask(request)), "allowed") << last_.record->decision.why;
+  EXPECT_EQ(reason(call(request)), "allowed") << last_.record->decision.why;
 }
 
 TEST_F(ProofsOfPossession, ExpireWithTheirChallenge) {
   name_ssh_key();
   http::Request request = shown();
   sign(request, challenge());
-  EXPECT_EQ(reason(ask(request, now + Challenges::life_s)), "possession");
+  EXPECT_EQ(reason(call(request, now + Challenges::ttl_s)), "possession");
 }
 
 TEST_F(ProofsOfPossession, TakeTheStatementsOwnNonceForAChallenge) {
   person_.statement["nonce"] = std::string(32, '0');
-  EXPECT_EQ(reason(ask(nginx_with_attestation())), "replay");
+  EXPECT_EQ(reason(call(nginx_with_attestation())), "replay");
   const std::string nonce = challenge();
   person_.statement["nonce"] = nonce;
   http::Request request = nginx_with_attestation();
   request.headers["quorate-challenge"] = nonce;
-  EXPECT_EQ(reason(ask(request)), "allowed") << last_.record->decision.why;
+  EXPECT_EQ(reason(call(request)), "allowed") << last_.record->decision.why;
 }
 
 TEST_F(ProofsOfPossession, BySshAreGivenOnceForASession) {
   name_ssh_key();
   http::Request opening = post("/quorate/attestation", envelope());
   sign(opening, challenge());
-  const std::string secret = secret_of(ask(opening));
-  EXPECT_EQ(reason(ask(with_session(secret))), "allowed") << last_.record->decision.why;
-  EXPECT_EQ(reason(ask(with_session(secret))), "allowed");
+  const std::string secret = secret_of(call(opening));
+  EXPECT_EQ(reason(call(with_session(secret))), "allowed") << last_.record->decision.why;
+  EXPECT_EQ(reason(call(with_session(secret))), "allowed");
   open();
-  EXPECT_EQ(reason(ask(with_session(secret))), "allowed");
-  EXPECT_EQ(ask(with_session(secret + "0")).status, 401U);
+  EXPECT_EQ(reason(call(with_session(secret))), "allowed");
+  EXPECT_EQ(call(with_session(secret + "0")).status, 401U);
   sign(opening, challenge());
-  EXPECT_EQ(reason(ask(opening)), "replay");
+  EXPECT_EQ(reason(call(opening)), "replay");
 }
 
 TEST_F(ProofsOfPossession, ByDpopAreGivenEachTimeInASession) {
   name_dpop_key();
   http::Request opening = post("/quorate/attestation", envelope());
   opening.headers["dpop"] = dpop("POST", "https://wiki.example/quorate/attestation");
-  http::Request request = with_session(secret_of(ask(opening)));
-  EXPECT_EQ(reason(ask(request)), "possession");
+  http::Request request = with_session(secret_of(call(opening)));
+  EXPECT_EQ(reason(call(request)), "possession");
   request.headers["dpop"] = dpop();
-  EXPECT_EQ(reason(ask(request)), "allowed") << last_.record->decision.why;
-  EXPECT_EQ(reason(ask(request)), "possession");
+  EXPECT_EQ(reason(call(request)), "allowed") << last_.record->decision.why;
+  EXPECT_EQ(reason(call(request)), "possession");
 }
 
 TEST_F(ProofsOfPossession, EndWithTheAttestation) {
   name_ssh_key();
   http::Request opening = post("/quorate/attestation", envelope());
   sign(opening, challenge());
-  const std::string secret = secret_of(ask(opening));
+  const std::string secret = secret_of(call(opening));
   const std::uint64_t over = person_.statement["exp"].get<std::uint64_t>() + config_->skew_s;
-  EXPECT_EQ(reason(ask(with_session(secret), over - 1)), "allowed");
-  EXPECT_EQ(reason(ask(with_session(secret), over)), "expired");
-  EXPECT_EQ(ask(with_session(secret)).status, 401U) << "the clock goes back, and nothing else";
+  EXPECT_EQ(reason(call(with_session(secret), over - 1)), "allowed");
+  EXPECT_EQ(reason(call(with_session(secret), over)), "expired");
+  EXPECT_EQ(call(with_session(secret)).status, 401U) << "the clock goes back, and nothing else";
 }
 
 TEST_F(ProofsOfPossession, OfASessionAreWorthWhatThePolicyOfTodaySays) {
   name_ssh_key();
   http::Request opening = post("/quorate/attestation", envelope());
   sign(opening, challenge());
-  const std::string secret = secret_of(ask(opening));
+  const std::string secret = secret_of(call(opening));
   person_.require = "[require]\nrule = \"3 of (alpha, carol, corp-idp, eu, hsm, old-ca, us)\"\n";
   learn();
-  EXPECT_EQ(reason(ask(with_session(secret))), "rule_unmet");
+  EXPECT_EQ(reason(call(with_session(secret))), "rule_unmet");
 }
 
 }  // namespace

@@ -47,7 +47,7 @@ std::string resource_of(const Config& config, const char* path, const char* meth
   return route ? (*route)->resource : "none";
 }
 
-std::string why_not(const Config& config, const char* path) {
+std::string failure_reason(const Config& config, const char* path) {
   const auto route = config.route("GET", "wiki.example", path);
   return route ? "let through" : route.error().message;
 }
@@ -77,7 +77,7 @@ TEST(Routes, WhatNearlyFitsAStricterOneIsRefused) {
   for (const char* path : {"/", "/secrets", "/secret/more", "/Administrators", "/x/admin/"}) {
     EXPECT_EQ(resource_of(config, path), "anything") << path;
   }
-  EXPECT_THAT(why_not(config, "/ADMIN/users"), HasSubstr("the route wiki.example/admin/* "));
+  EXPECT_THAT(failure_reason(config, "/ADMIN/users"), HasSubstr("the route wiki.example/admin/* "));
 }
 
 // Rails has /admin.json, and Apache finds /admin.php for /admin.
@@ -194,7 +194,7 @@ TEST(Routes, WhatIsBelowAFolderNeverFallsToAWiderOne) {
   }
   const Config config = config_of({{"/admin/", "admin"}, {"/*", "home"}});
   EXPECT_EQ(resource_of(config, "/admin/"), "admin");
-  EXPECT_THAT(why_not(config, "/admin/users"), HasSubstr("write \"/admin/*\" there"));
+  EXPECT_THAT(failure_reason(config, "/admin/users"), HasSubstr("write \"/admin/*\" there"));
   EXPECT_THAT(config.notes[0],
               AllOf(StartsWith("gateway.toml:6: "), HasSubstr("write \"/admin/*\" there")));
 }
@@ -223,7 +223,7 @@ TEST(Routes, ANarrowerOneIsNotHiddenByAWiderOneBeforeIt) {
     EXPECT_EQ(resource_of(config, path), "none") << path;
   }
   EXPECT_EQ(resource_of(config, "/other"), "home");
-  EXPECT_THAT(why_not(config, "/admin/users"), HasSubstr("put the narrower one first"));
+  EXPECT_THAT(failure_reason(config, "/admin/users"), HasSubstr("put the narrower one first"));
   EXPECT_THAT(config.notes,
               ElementsAre(StartsWith("gateway.toml:12: "), StartsWith("gateway.toml:18: ")));
 

@@ -35,7 +35,7 @@ class Site : public ::testing::Test {
 
   // With what the test has changed.
   void open() {
-    judge_.reset();
+    validator_.reset();
     memory_.reset();
     auto config = parse(toml_, "gateway.toml");
     ASSERT_TRUE(config) << config.error().message;
@@ -43,7 +43,7 @@ class Site : public ::testing::Test {
     auto memory = Memory::open(folder_ / "gateway.db");
     ASSERT_TRUE(memory) << memory.error().message;
     memory_ = *std::move(memory);
-    judge_ = std::make_unique<Judge>(*config_, *memory_, entropy_);
+    validator_ = std::make_unique<Authorizer>(*config_, *memory_, entropy_);
     learn();
   }
   void learn() {
@@ -56,14 +56,14 @@ class Site : public ::testing::Test {
     trust_state_ = *std::move(trust_state);
   }
 
-  http::Answer ask(const http::Request& request, std::uint64_t now_s = now) {
+  http::Answer call(const http::Request& request, std::uint64_t now_s = now) {
     const auto endpoint = endpoint_at(request.path);
     if (!endpoint) return {404};
     auto question = read_question(request, *endpoint, *config_);
     if (!question) return answer_of(question.error(), *endpoint);
     question->visitor = visitor_;
     EXPECT_TRUE(memory_->begin(now_s));
-    const Verdict verdict = judge_->judge(*question, *trust_state_, now_s);
+    const Verdict verdict = validator_->judge(*question, *trust_state_, now_s);
     EXPECT_TRUE(memory_->commit());
     last_ = verdict;
     return answer_of(*question, verdict, "");
@@ -77,7 +77,7 @@ class Site : public ::testing::Test {
     asked["v"] = 2;
     asked["res"] = nlohmann::json::array({asked["res"]});
     asked["act"] = nlohmann::json::array({asked["act"], "write"});
-    asked["exp"] = asked["iat"].get<std::uint64_t>() + statement::longest_login_s;
+    asked["exp"] = asked["iat"].get<std::uint64_t>() + statement::max_login_s;
   }
 
   // A sound attestation, another one each time.
@@ -135,7 +135,7 @@ class Site : public ::testing::Test {
   testing::SeededEntropy entropy_{7};
   std::unique_ptr<Config> config_;
   std::unique_ptr<Memory> memory_;
-  std::unique_ptr<Judge> judge_;
+  std::unique_ptr<Authorizer> validator_;
   std::optional<TrustKeeper> trust_;
   std::shared_ptr<const TrustState> trust_state_;
   Verdict last_;

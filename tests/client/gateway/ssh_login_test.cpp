@@ -41,11 +41,11 @@ class SshLogins : public Site {
                         "");
   }
   std::string log_in(const std::string& line, const std::string& user = "alice") {
-    const http::Answer answer = ask(post("/v1/ssh/principals", user + "\n" + line + "\n"));
+    const http::Answer answer = call(post("/v1/ssh/principals", user + "\n" + line + "\n"));
     return answer.status == 200 ? answer.body : reason(answer);
   }
   std::string deposit(const std::string& line) {
-    return reason(ask(post("/quorate/certificate", line + "\n" + envelope())));
+    return reason(call(post("/quorate/certificate", line + "\n" + envelope())));
   }
 };
 
@@ -86,10 +86,10 @@ TEST_F(SshLogins, TakeNoStatementOfMoreThanAnHour) {
 }
 
 TEST_F(SshLogins, GoOnWithWhatAnEarlierReleaseHasStored) {
-  judge_.reset();
+  validator_.reset();
   memory_.reset();
   {
-    const auto database = store::Sqlite::open(folder_ / "gateway.db", store::real_files()).value();
+    const auto database = sql::Sqlite::open(folder_ / "gateway.db", sql::real_files()).value();
     ASSERT_TRUE(database->begin() && database->run("DROP TABLE deposit") &&
                 database->run("DROP TABLE browser") &&
                 database->run("INSERT INTO certificate VALUES (?1, 17, ?2, ?3)",

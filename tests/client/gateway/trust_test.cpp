@@ -57,7 +57,7 @@ class Trust : public Site {
   std::string outcome(std::uint64_t now_s = now) {
     person_.statement["iat"] = person_.statement["nbf"] = now_s - 10;
     person_.statement["exp"] = now_s + 290;
-    return reason(ask(nginx_with_attestation(), now_s));
+    return reason(call(nginx_with_attestation(), now_s));
   }
 
   Bundle first_;
@@ -88,7 +88,7 @@ class WorkingDay : public Trust {
   std::string poll(std::uint64_t now_s, const char* method = "GET") {
     http::Request request = nginx();
     request.headers["x-original-method"] = method;
-    return reason(ask(request, now_s));
+    return reason(call(request, now_s));
   }
 };
 
@@ -126,7 +126,7 @@ TEST_F(WorkingDay, OnlyATabRenewsAndNotAgainForTenMinutes) {
     confirm(now_s);
     http::Request request = nginx();
     request.headers.insert({{"accept", "text/html"}, {"sec-fetch-dest", destination}});
-    EXPECT_EQ(reason(ask(request, now_s)), "allowed");
+    EXPECT_EQ(reason(call(request, now_s)), "allowed");
     return last_.wants_login;
   };
   EXPECT_FALSE(renews(now + 4 * hour - 60, "document"));
@@ -190,7 +190,7 @@ TEST_F(Trust, IsNotGivenBackByANewRootForTheList) {
 
 // Somebody keeps list 2 from the gateway, and a statement says that there is one.
 TEST_F(Trust, LastsForMinutesWithoutAListThatIsKnownToExist) {
-  constexpr std::uint64_t later = now + attestation::MissingLists::longest_wait_s;
+  constexpr std::uint64_t later = now + attestation::MissingLists::max_wait_s;
   take_list(1, now + 900);
   learn();
   person_.statement["rev"]["number"] = 2;

@@ -10,7 +10,7 @@ namespace {
 class AppendFileTest : public ::testing::Test {
  protected:
   void append(std::uint64_t from, std::string_view text) const {
-    AppendFile file = AppendFile::open(path, from, Shorter::refuse).value();
+    AppendFile file = AppendFile::open(path, from, IfShorter::refuse).value();
     ASSERT_TRUE(file.append(bytes_of(text)).has_value());
     ASSERT_TRUE(file.sync().has_value());
     EXPECT_EQ(file.size(), from + text.size());
@@ -28,8 +28,8 @@ TEST_F(AppendFileTest, GrowsAndCutsOffWhatLiesBehind) {
 
 TEST_F(AppendFileTest, NoticesThatSomethingIsGone) {
   append(0, "hello");
-  EXPECT_EQ(AppendFile::open(path, 6, Shorter::refuse).error().code, Code::io);
-  EXPECT_EQ(AppendFile::open(path, 6, Shorter::accept)->size(), 5u);
+  EXPECT_EQ(AppendFile::open(path, 6, IfShorter::refuse).error().code, Code::io);
+  EXPECT_EQ(AppendFile::open(path, 6, IfShorter::accept)->size(), 5u);
 }
 
 TEST_F(AppendFileTest, IsReadNoFurtherThanAsked) {

@@ -12,9 +12,9 @@
 namespace quorate::home {
 namespace {
 
-using blame::Lie;
-using blame::lie;
-using blame::Said;
+using ceremony::Lie;
+using ceremony::lie;
+using ceremony::Said;
 
 class BlamesTest : public ::testing::Test {
  protected:
@@ -41,13 +41,14 @@ TEST_F(BlamesTest, KeepsTheProofUntilAnOperatorClearsTheNode) {
 }
 
 TEST_F(BlamesTest, TakesTheCertificateWhenItComesLater) {
-  blame::WrongPartial bare = lie().evidence;
+  ceremony::WrongPartial bare = lie().evidence;
   bare.certificate.reset();
   const Path file = blames_.keep(bare).value();
   EXPECT_EQ(blames_.keep(lie().evidence).value(), file);
-  EXPECT_TRUE(blame::prove(read_blame(file).value()).has_value());
+  EXPECT_TRUE(ceremony::prove_blame(read_blame(file).value()).has_value());
   EXPECT_EQ(blames_.keep(bare).value(), file);
-  EXPECT_TRUE(blame::prove(read_blame(file).value()).has_value()) << "and never loses it again";
+  EXPECT_TRUE(ceremony::prove_blame(read_blame(file).value()).has_value())
+      << "and never loses it again";
 }
 
 TEST_F(BlamesTest, KeepsNothingAgainstANodeThatWasRight) {
@@ -57,7 +58,7 @@ TEST_F(BlamesTest, KeepsNothingAgainstANodeThatWasRight) {
 
 TEST_F(BlamesTest, HoldsABoundedNumberOfEachNode) {
   const Lie made = lie();
-  blame::WrongPartial another = made.evidence;
+  ceremony::WrongPartial another = made.evidence;
   std::size_t kept = 0;
   for (std::size_t i = 0; i < 2 * blames_of_a_node; ++i) {
     // Another document, for which the liar signs the same nonsense.
@@ -65,10 +66,10 @@ TEST_F(BlamesTest, HoldsABoundedNumberOfEachNode) {
     const auto package =
         frost::Package::make(another.record.quorum(), another.to_be_signed, another.commitments)
             .value();
-    signing::PartialBody body = signing::decode_partial(made.evidence.partial.body).value();
-    body.session = signing::session(another.record.root_id(), package);
+    ceremony::PartialBody body = ceremony::decode_partial(made.evidence.partial.body).value();
+    body.session = ceremony::session(another.record.root_id(), package);
     another.partial =
-        made.whole.signed_by(made.liar, signing::partial_label, signing::encode(body));
+        made.whole.signed_by(made.liar, ceremony::partial_label, ceremony::encode(body));
     if (!blames_.keep(another).value().empty()) ++kept;
   }
   EXPECT_EQ(kept, blames_of_a_node);

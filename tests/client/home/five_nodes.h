@@ -10,7 +10,7 @@
 #include "tests/support/dealer.h"
 #include "tests/support/seeded_entropy.h"
 
-namespace quorate::roster {
+namespace quorate::home {
 
 class FiveNodes {
  protected:
@@ -33,8 +33,8 @@ class FiveNodes {
   }
 
   const ed25519::Point& key(Who who) const { return keys[who].public_key(); }
-  card::SignedNodeCard card_of(Who who) const {
-    return {cards[who], card::sign(cards[who], keys[who]).value()};
+  wire::SignedNodeCard card_of(Who who) const {
+    return {cards[who], wire::sign_card(cards[who], keys[who]).value()};
   }
   // All records are of one root, with a threshold of two.
   ceremony::EpochRecord record(std::uint64_t epoch, const std::vector<Who>& members) const {
@@ -49,8 +49,8 @@ class FiveNodes {
   testing::SeededEntropy entropy{1};
   dkg::Commitments commitments = testing::deal(2, 3, entropy).commitments;
   std::vector<ed25519::SigningKey> keys;
-  std::vector<card::NodeCard> cards;
-  home::Roster written{"demo", {}};
+  std::vector<wire::NodeCard> cards;
+  Roster written{"demo", {}};
 };
 
-}  // namespace quorate::roster
+}  // namespace quorate::home

@@ -3,32 +3,33 @@
 #include "client/signing/report.h"
 #include "tests/client/home/five_nodes.h"
 
-namespace quorate::roster {
+namespace quorate::home {
 namespace {
 
 class FollowingCards : public ::testing::Test, protected FiveNodes {
  protected:
-  Heard says(Who who, const ceremony::EpochRecord& root, const std::vector<Who>& passed = {}) {
-    Heard out{key(who), {}, {{root}}};
+  NodeRosterView says(Who who, const ceremony::EpochRecord& root,
+                      const std::vector<Who>& passed = {}) {
+    NodeRosterView out{key(who), {}, {{root}}};
     for (const Who one : passed) out.cards.push_back(card_of(one));
     return out;
   }
-  home::Roster learn(const ceremony::EpochRecord& proven, const std::vector<Heard>& heard) {
-    learned = follow(written, learned, {{&proven, 1}, {&first, 1}, heard, now});
-    EXPECT_EQ(home::parse_learned(home::format(learned)).value(), learned);
+  Roster learn(const ceremony::EpochRecord& proven, const std::vector<NodeRosterView>& heard) {
+    learned = follow_roster(written, learned, {{&proven, 1}, {&first, 1}, heard, now});
+    EXPECT_EQ(parse_learned(home::format(learned)).value(), learned);
     return home::merged(written, learned);
   }
-  home::Roster replace_charlie() {
+  Roster replace_charlie() {
     return learn(second, {says(alpha, second, {delta}), says(bravo, second)});
   }
 
   ceremony::EpochRecord first = record(1, {alpha, bravo, charlie});
   ceremony::EpochRecord second = record(2, {alpha, bravo, delta});
-  home::Learned learned;
+  Learned learned;
 };
 
 TEST_F(FollowingCards, AProvenMemberIsLearnedAndTheOneItReplacesRetires) {
-  const home::Roster after = replace_charlie();
+  const Roster after = replace_charlie();
   ASSERT_NE(after.find("delta"), nullptr);
   EXPECT_EQ(after.find("delta")->address, cards[delta].address);
   EXPECT_TRUE(after.find("charlie")->is_retired);
@@ -52,48 +53,48 @@ TEST_F(FollowingCards, AMembersCardForAnotherQuorumIsNotTaken) {
 }
 
 TEST_F(FollowingCards, ANewAddressIsFollowedAndAnOlderCardDoesNotUndoIt) {
-  const Heard old = says(charlie, first, {bravo});
+  const NodeRosterView old = says(charlie, first, {bravo});
   cards[bravo].address.host = "new.invalid";
   ++cards[bravo].issued_s;
   learn(first, {says(alpha, first, {bravo}), old});
-  const home::Roster after = learn(first, {old});
+  const Roster after = learn(first, {old});
   EXPECT_EQ(after.find("bravo")->moved_to, cards[bravo].address);
   EXPECT_EQ(after.find("bravo")->address, written.find("bravo")->address);
 }
 
 TEST_F(FollowingCards, ACardFromFarAheadIsNotTaken) {
   cards[bravo].address.host = "new.invalid";
-  cards[bravo].issued_s = now + most_ahead_s + 1;
+  cards[bravo].issued_s = now + max_ahead_s + 1;
   EXPECT_EQ(learn(first, {says(bravo, first, {bravo})}), written);
 }
 
 TEST_F(FollowingCards, ALaterCardChangesNothingButTheAddress) {
-  const home::RosterNode before = *replace_charlie().find("delta");
+  const RosterNode before = *replace_charlie().find("delta");
   for (const Who who : {bravo, delta}) {
     cards[who].name = "renamed";
     cards[who].operator_name = "somebody";
     cards[who].cosigner = cards[echo].cosigner;
     ++cards[who].issued_s;
   }
-  const home::Roster after = learn(second, {says(alpha, second, {bravo, delta})});
+  const Roster after = learn(second, {says(alpha, second, {bravo, delta})});
   EXPECT_EQ(*after.find(key(delta)), before);
   EXPECT_EQ(*after.find(key(bravo)), *written.find("bravo"));
 }
 
 TEST_F(FollowingCards, ANewMemberCannotTakeAnothersName) {
   cards[delta].name = "alpha";
-  const home::Roster after = replace_charlie();
+  const Roster after = replace_charlie();
   EXPECT_EQ(after.find("alpha")->identity, key(alpha));
   ASSERT_NE(after.find(key(delta)), nullptr);
   EXPECT_TRUE(after.find(key(delta))->name.starts_with("alpha-"));
-  EXPECT_EQ(coordinator::own_name(after.find(key(delta))->name, key(delta)), "alpha");
-  EXPECT_NE(coordinator::own_name(after.find(key(delta))->name, key(echo)), "alpha");
+  EXPECT_EQ(signing::own_name(after.find(key(delta))->name, key(delta)), "alpha");
+  EXPECT_NE(signing::own_name(after.find(key(delta))->name, key(echo)), "alpha");
 }
 
 TEST_F(FollowingCards, OfTwoNewMembersWithOneNameNeitherGetsIt) {
   cards[echo].name = "delta";
   const auto both = record(2, {alpha, delta, echo});
-  const home::Roster after = learn(both, {says(alpha, both, {delta, echo})});
+  const Roster after = learn(both, {says(alpha, both, {delta, echo})});
   EXPECT_EQ(after.nodes.size(), 5U);
   EXPECT_EQ(after.find("delta"), nullptr);
 }
@@ -105,7 +106,7 @@ TEST_F(FollowingCards, ANewMemberThatClaimsAWrittenNodesCosignerIsNotTaken) {
 
 TEST_F(FollowingCards, OneNodeGivesNoVotesToTheMembersOfARootThatItControls) {
   const auto own = record(2, {charlie, delta, echo});
-  const home::Roster after =
+  const Roster after =
       learn(own, {says(charlie, own, {delta, echo}), says(delta, own), says(echo, own)});
   ASSERT_EQ(after.nodes.size(), 5U);
   EXPECT_FALSE(after.is_majority({key(charlie), key(delta), key(echo)}));
@@ -128,7 +129,7 @@ TEST_F(FollowingCards, NobodyLosesItsVoteWhileAMemberHasNone) {
 }
 
 TEST_F(FollowingCards, ANodeIsBroughtOnlyTheNewerCardsOfItsFellowMembers) {
-  const Heard to = says(alpha, second, {bravo, delta});
+  const NodeRosterView to = says(alpha, second, {bravo, delta});
   ++cards[delta].issued_s;
   const std::vector heard = {to, says(bravo, second, {alpha, bravo, delta, echo})};
   EXPECT_EQ(cards_lacking(to, "demo", heard, now), std::vector{card_of(delta).signed_card});
@@ -137,7 +138,7 @@ TEST_F(FollowingCards, ANodeIsBroughtOnlyTheNewerCardsOfItsFellowMembers) {
 TEST_F(FollowingCards, ANewcomersRosterHasTheNewMemberAndNotTheRetiredOne) {
   replace_charlie();
   const auto handed = [&](Retired retired) {
-    return home::parse_roster(hand_out(written, learned, retired).value(), "roster.toml").value();
+    return parse_roster(hand_out(written, learned, retired).value(), "roster.toml").value();
   };
   EXPECT_EQ(handed(Retired::left_out).nodes,
             (std::vector{node_of(cards[alpha]), node_of(cards[bravo]), node_of(cards[delta])}));
@@ -156,7 +157,7 @@ TEST_F(FollowingCards, ANodeMayHaveTheAddressOfTheOneItReplaced) {
   cards[delta].address = cards[charlie].address;
   replace_charlie();
   const auto handed = [&](Retired retired) {
-    return home::parse_roster(hand_out(written, learned, retired).value(), "roster.toml").value();
+    return parse_roster(hand_out(written, learned, retired).value(), "roster.toml").value();
   };
   EXPECT_NE(handed(Retired::left_out).find("delta"), nullptr);
   EXPECT_EQ(handed(Retired::kept), written);
@@ -165,8 +166,8 @@ TEST_F(FollowingCards, ANodeMayHaveTheAddressOfTheOneItReplaced) {
 TEST_F(FollowingCards, ANewcomersRosterGivesNoVoteToAMemberThatHasNone) {
   ASSERT_NE(learn(second, {says(alpha, second, {delta})}).find("delta"), nullptr);
   const std::string handed = hand_out(written, learned, Retired::left_out).value();
-  EXPECT_EQ(home::parse_roster(handed, "roster.toml").value(), written);
+  EXPECT_EQ(parse_roster(handed, "roster.toml").value(), written);
 }
 
 }  // namespace
-}  // namespace quorate::roster
+}  // namespace quorate::home

@@ -21,17 +21,17 @@ using testing::trust_bundle_after;
 
 class HeldTrustTest : public ::testing::Test {
  protected:
-  HeldTrust open() const { return HeldTrust::open(home_).value(); }
-  HeldTrust begun() const {
-    HeldTrust held = open();
+  TrustStore open() const { return TrustStore::open(home_).value(); }
+  TrustStore begun() const {
+    TrustStore held = open();
     EXPECT_TRUE(held.begin(statement::bundle_hash(testing::payload_of(trust_bundle()))));
     EXPECT_TRUE(held.take_bundle(signed_bundle(trust_bundle())));
     return held;
   }
-  static std::uint64_t version(const HeldTrust& held) {
+  static std::uint64_t version(const TrustStore& held) {
     return held.chain()->links().back().contents.version;
   }
-  static void follow(HeldTrust& held) {
+  static void follow(TrustStore& held) {
     const statement::BundleContents bundle = held.chain()->links().back().contents;
     EXPECT_TRUE(held.follow(*bundle.find(bundle.revocation_root), bundle.revocation_list));
   }
@@ -43,19 +43,19 @@ class HeldTrustTest : public ::testing::Test {
 TEST_F(HeldTrustTest, RemembersTheChainAndNeverGoesBack) {
   EXPECT_FALSE(open().chain().has_value());
   {
-    HeldTrust held = begun();
+    TrustStore held = begun();
     EXPECT_TRUE(held.take_bundle(signed_bundle(trust_bundle_after(trust_bundle()))));
   }
-  HeldTrust held = open();
+  TrustStore held = open();
   EXPECT_EQ(version(held), 2u);
-  EXPECT_EQ(held.take_bundle(signed_bundle(trust_bundle())).value(), HeldTrust::Taken::known);
+  EXPECT_EQ(held.take_bundle(signed_bundle(trust_bundle())).value(), TrustStore::Taken::known);
   EXPECT_EQ(version(open()), 2u);
   EXPECT_EQ(read_envelope(held.folder().newest_bundle(), attestation::bundle_form).value().payload,
             testing::payload_of(trust_bundle_after(trust_bundle())));
 }
 
 TEST_F(HeldTrustTest, BeginsOnce) {
-  HeldTrust held = begun();
+  TrustStore held = begun();
   EXPECT_TRUE(held.begin(held.chain()->first())) << "the same again";
   const Status other = held.begin(statement::Hash{});
   ASSERT_FALSE(other.has_value());
@@ -63,11 +63,11 @@ TEST_F(HeldTrustTest, BeginsOnce) {
 }
 
 TEST_F(HeldTrustTest, ASplitStaysASplitAndKeepsItsProof) {
-  HeldTrust held = begun();
+  TrustStore held = begun();
   json other = trust_bundle();
   other["expires"] = testing::trust_start + 31 * testing::trust_day;
   EXPECT_EQ(held.take_bundle(signed_bundle(other)).error().code, Code::equivocation);
-  const HeldTrust again = open();
+  const TrustStore again = open();
   ASSERT_TRUE(again.chain()->split().has_value());
   EXPECT_EQ(again.chain()->trusted(testing::trust_start).error().code, Code::equivocation);
   EXPECT_TRUE(std::filesystem::exists(home_.trust() / "split-1.json"));
@@ -77,26 +77,26 @@ TEST_F(HeldTrustTest, ASplitStaysASplitAndKeepsItsProof) {
 TEST_F(HeldTrustTest, ADamagedChainIsNoneToGoOnWith) {
   begun();
   std::ofstream(home_.trust() / "bundle-1.json") << "{}";
-  const auto opened = HeldTrust::open(home_);
+  const auto opened = TrustStore::open(home_);
   ASSERT_FALSE(opened.has_value());
   EXPECT_NE(opened.error().message.find("bundle-1.json"), std::string::npos);
 }
 
 TEST_F(HeldTrustTest, RemembersTheNewestListOfTheRootThatCounts) {
   {
-    HeldTrust held = begun();
+    TrustStore held = begun();
     follow(held);
     EXPECT_TRUE(held.take_list(signed_list(people_list(3, {"alice"}))));
   }
-  HeldTrust held = open();
+  TrustStore held = open();
   follow(held);
   EXPECT_EQ(held.lists()->number(), 3u);
-  EXPECT_EQ(held.take_list(signed_list(people_list(2))).value(), HeldTrust::Taken::known);
+  EXPECT_EQ(held.take_list(signed_list(people_list(2))).value(), TrustStore::Taken::known);
   EXPECT_EQ(held.lists()->number(), 3u);
 }
 
 TEST_F(HeldTrustTest, AnotherRootsListLiesAside) {
-  HeldTrust held = begun();
+  TrustStore held = begun();
   follow(held);
   ASSERT_TRUE(held.take_list(signed_list(people_list(3))));
   statement::TrustRoot heir = *held.chain()->links().back().contents.find("heir");
@@ -112,7 +112,7 @@ TEST_F(HeldTrustTest, AnotherRootsListLiesAside) {
 }
 
 TEST_F(HeldTrustTest, WhenABundleNamesAnotherRootItsListIsThere) {
-  HeldTrust held = begun();
+  TrustStore held = begun();
   follow(held);
   ASSERT_TRUE(held.take_list(signed_list(people_list(3))));
   ASSERT_TRUE(held.follow(*held.chain()->links().back().contents.find("heir"), "people"));
@@ -127,7 +127,7 @@ TEST_F(HeldTrustTest, WhenABundleNamesAnotherRootItsListIsThere) {
 
 TEST_F(HeldTrustTest, WhoWasRevokedStaysSoWhenABundleNamesAnotherRoot) {
   {
-    HeldTrust held = begun();
+    TrustStore held = begun();
     follow(held);
     ASSERT_TRUE(held.take_list(signed_list(people_list(3, {"alice"}))));
     EXPECT_TRUE(held.former_entries().empty());
@@ -137,7 +137,7 @@ TEST_F(HeldTrustTest, WhoWasRevokedStaysSoWhenABundleNamesAnotherRoot) {
     follow(held);
     ASSERT_TRUE(held.take_list(signed_list(people_list(1), {testing::heir_key})));
   }
-  HeldTrust held = open();
+  TrustStore held = open();
   follow(held);
   EXPECT_EQ(held.lists()->number(), 1u);
   ASSERT_EQ(held.former_entries().size(), 1u);

@@ -12,7 +12,8 @@ namespace {
 TEST(RequestFile, ComesBackAsItWasWritten) {
   const testing::TemporaryFolder folder;
   const Path path = folder.path() / "requests" / "one";
-  const request::Request request{Bytes{1, 3, 0}, {{request::requester, Bytes{1, 2, 3}}}};
+  const statement::Request request{Bytes{1, 3, 0},
+                                   {{statement::requester_evidence, Bytes{1, 2, 3}}}};
   ASSERT_TRUE(write_request(path, request, Existing::refuse).has_value());
   EXPECT_EQ(read_request(path).value(), request);
   EXPECT_EQ(write_request(path, request, Existing::refuse).error().code, Code::usage);

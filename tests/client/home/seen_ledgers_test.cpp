@@ -15,9 +15,9 @@ class SeenLedgersTest : public ::testing::Test {
  protected:
   SeenLedgers ledgers() const { return SeenLedgers(Home(folder.path())); }
   std::string note(std::uint64_t size, std::uint8_t root) const {
-    return record::sign_note({owner.origin, {size, {root}}}, key);
+    return ledger::sign_note({owner.origin, {size, {root}}}, key);
   }
-  Result<record::Checkpoint> see(std::uint64_t size, std::uint8_t root) const {
+  Result<ledger::Checkpoint> see(std::uint64_t size, std::uint8_t root) const {
     return ledgers().see(owner, note(size, root), ledgers().notes());
   }
 
@@ -45,7 +45,7 @@ TEST_F(SeenLedgersTest, NoticeALedgerThatShrankOrIsAnother) {
   EXPECT_EQ(see(8, 1).error().code, Code::ledger_rewritten);
   EXPECT_EQ(see(10, 4).error().code, Code::ledger_rewritten) << "growing does not help it";
   EXPECT_EQ(SeenLedgers(Home(folder.path())).seen(owner).value(),
-            record::sign_note({owner.origin, {9, {2}}}, key));
+            ledger::sign_note({owner.origin, {9, {2}}}, key));
   EXPECT_TRUE(ledgers().clear(owner.node, owner.identity).value());
   EXPECT_TRUE(see(8, 1).has_value());
 }
@@ -86,7 +86,7 @@ TEST_F(SeenLedgersTest, CompareAlsoWhereNoLockCanBeHad) {
 
 TEST_F(SeenLedgersTest, TakeNothingThatTheNodeDidNotSign) {
   const SeenLedgers seen{Home(folder.path())};
-  const std::string others = record::sign_note({"test/bravo", {9, {2}}}, key);
+  const std::string others = ledger::sign_note({"test/bravo", {9, {2}}}, key);
   EXPECT_FALSE(seen.see(owner, others, seen.notes()).has_value());
   EXPECT_TRUE(see(3, 1).has_value());
 }

@@ -9,7 +9,7 @@
 
 #include "tests/client/keys/workshop.h"
 
-namespace quorate::key_file {
+namespace quorate::keys {
 namespace {
 
 using KeyDestruction = Workshop;
@@ -31,16 +31,16 @@ bool holds_unprivileged(bool (*claim)(const testing::TemporaryFolder&)) {
 
 TEST_F(KeyDestruction, OtherHardLinksAreCountedAndHoldZeros) {
   sh("printf secret >key; ln key second");
-  EXPECT_EQ(destroy(folder / "key").value().other_links, 1U);
+  EXPECT_EQ(destroy_key_file(folder / "key").value().other_links, 1U);
   EXPECT_FALSE(exists(folder / "key"));
   EXPECT_EQ(content("second"), std::string(6, '\0'));
   EXPECT_TRUE(is_overwritten(folder / "second"));
-  EXPECT_EQ(destroy(folder / "second").value().other_links, 0U);
+  EXPECT_EQ(destroy_key_file(folder / "second").value().other_links, 0U);
 }
 
 TEST_F(KeyDestruction, ASymbolicLinkGoesWithItsTarget) {
   sh("mkdir safe; printf secret >safe/key; ln -s safe/key link");
-  EXPECT_EQ(destroy(folder / "link").value().file, canonical(folder.path()) / "safe/key");
+  EXPECT_EQ(destroy_key_file(folder / "link").value().file, canonical(folder.path()) / "safe/key");
   EXPECT_FALSE(exists(folder / "safe/key"));
   EXPECT_FALSE(is_symlink(folder / "link"));
 }
@@ -48,7 +48,7 @@ TEST_F(KeyDestruction, ASymbolicLinkGoesWithItsTarget) {
 TEST_F(KeyDestruction, AReadOnlyFileGoes) {
   EXPECT_TRUE(holds_unprivileged([](const testing::TemporaryFolder& own) {
     permissions(own.write("key", "secret"), std::filesystem::perms::owner_read);
-    return destroy(own / "key") && !exists(own / "key");
+    return destroy_key_file(own / "key") && !exists(own / "key");
   }));
 }
 
@@ -56,7 +56,7 @@ TEST_F(KeyDestruction, WhatCannotBeRemovedIsSaidToBeOverwritten) {
   EXPECT_TRUE(holds_unprivileged([](const testing::TemporaryFolder& own) {
     own.write("key", "secret");
     permissions(own.path(), std::filesystem::perms{0500});
-    const Result<Destroyed> gone = destroy(own / "key");
+    const Result<Destroyed> gone = destroy_key_file(own / "key");
     permissions(own.path(), std::filesystem::perms::owner_all);
     return !gone && gone.error().message.find("is overwritten") != std::string::npos &&
            is_overwritten(own / "key");
@@ -66,7 +66,7 @@ TEST_F(KeyDestruction, WhatCannotBeRemovedIsSaidToBeOverwritten) {
 TEST_F(KeyDestruction, WhatIsNoKeyFileIsLeftAlone) {
   sh("mkdir folder; mkfifo pipe; truncate -s 5M huge; ln -s none dangling");
   for (const char* name : {"folder", "pipe", "huge", "dangling"}) {
-    EXPECT_THAT(destroy(folder / name), FailsWith(Code::io)) << name;
+    EXPECT_THAT(destroy_key_file(folder / name), FailsWith(Code::io)) << name;
     EXPECT_TRUE(exists(symlink_status(folder / name))) << name;
     EXPECT_FALSE(is_overwritten(folder / name)) << name;
   }
@@ -80,4 +80,4 @@ TEST_F(KeyDestruction, OnlyZerosCountAsOverwritten) {
 }
 
 }  // namespace
-}  // namespace quorate::key_file
+}  // namespace quorate::keys

@@ -43,9 +43,10 @@ class CaOfOpenssl : public testing::ShellTest {
 };
 
 TEST_F(CaOfOpenssl, KeepsItsKeyIdAndAtMost25Years) {
-  const Terms terms = make("-days 36500 -addext subjectKeyIdentifier=0102").value().issuer.terms;
+  const CaConstraints terms =
+      make("-days 36500 -addext subjectKeyIdentifier=0102").value().issuer.terms;
   EXPECT_EQ(to_hex(terms.key_id), "0102");
-  EXPECT_EQ(terms.validity.valid_before - terms.validity.valid_after, longest_root_validity_s);
+  EXPECT_EQ(terms.validity.valid_before - terms.validity.valid_after, max_root_validity_s);
   EXPECT_FALSE(make("-addext basicConstraints=CA:true,pathlen:0").value().allows_issuing);
 }
 

@@ -1,6 +1,6 @@
 #include "tests/client/keys/workshop.h"
 
-namespace quorate::key_file {
+namespace quorate::keys {
 namespace {
 
 using KeyFormats = Workshop;
@@ -162,10 +162,10 @@ TEST_F(KeyFormats, WhatIsNoEd25519PrivateKeyIsNamed) {
 
 TEST_F(KeyFormats, WhatIsNoSmallFileIsNamed) {
   sh("mkfifo pipe; truncate -s 1G huge");
-  EXPECT_THAT(said(read({folder.path()})), HasSubstr("a folder"));
-  EXPECT_THAT(said(read({folder / "pipe"})), HasSubstr("a pipe"));
-  EXPECT_THAT(said(read({folder / "huge"})), HasSubstr("larger than 4 MiB"));
-  EXPECT_THAT(said(read({folder / "none"})), HasSubstr("No such file"));
+  EXPECT_THAT(said(read_key_file({folder.path()})), HasSubstr("a folder"));
+  EXPECT_THAT(said(read_key_file({folder / "pipe"})), HasSubstr("a pipe"));
+  EXPECT_THAT(said(read_key_file({folder / "huge"})), HasSubstr("larger than 4 MiB"));
+  EXPECT_THAT(said(read_key_file({folder / "none"})), HasSubstr("No such file"));
 }
 
 TEST_F(KeyFormats, AbsurdCostsAreRefusedBeforeAPassphraseIsWanted) {
@@ -193,4 +193,4 @@ TEST_F(KeyFormats, AbsurdCostsAreRefusedBeforeAPassphraseIsWanted) {
 }
 
 }  // namespace
-}  // namespace quorate::key_file
+}  // namespace quorate::keys

@@ -1,7 +1,7 @@
 #include "crypto/ed25519/signing_key.h"
 #include "tests/client/keys/workshop.h"
 
-namespace quorate::key_file {
+namespace quorate::keys {
 namespace {
 
 class OpenPgpKeys : public Workshop {
@@ -138,4 +138,4 @@ TEST_F(OpenPgpKeys, OfAnExportThatWasCutOffOnlyOurMessageIsSeen) {
 }
 
 }  // namespace
-}  // namespace quorate::key_file
+}  // namespace quorate::keys

@@ -5,7 +5,7 @@
 #include "platform/os/open_file.h"
 #include "tests/client/keys/workshop.h"
 
-namespace quorate::key_file {
+namespace quorate::keys {
 namespace {
 
 class KeyPassphrases : public Workshop {
@@ -41,7 +41,7 @@ class KeyPassphrases : public Workshop {
     return seen;
   }
   Seen type(const std::vector<std::string>& answers) const {
-    return on_terminal([&] { folder.write("said", said(read({locked}))); }, answers);
+    return on_terminal([&] { folder.write("said", said(read_key_file({locked}))); }, answers);
   }
 
   std::filesystem::path locked = folder.write("locked", known_file("pkcs8"));
@@ -58,14 +58,14 @@ TEST_F(KeyPassphrases, AWrongOneIsNamedInEveryFormat) {
 
 TEST_F(KeyPassphrases, AFileGivesItsFirstLine) {
   const auto with = [&](const std::string& text) {
-    return said(read({locked, folder.write("pw", text)}));
+    return said(read_key_file({locked, folder.write("pw", text)}));
   };
   for (const char* text : {"pw", "pw\r\n", "\xef\xbb\xbfpw\n", "pw\nmore\n"}) {
     EXPECT_EQ(with(text), known_public);
   }
   EXPECT_THAT(with(testing::utf16("pw", "\xff\xfe", true)), HasSubstr("UTF-16"));
   EXPECT_THAT(with(std::string(100'000, 'a')), HasSubstr("at most 2048"));
-  EXPECT_THAT(said(read({locked, folder / "none"})), HasSubstr("none: No such file"));
+  EXPECT_THAT(said(read_key_file({locked, folder / "none"})), HasSubstr("none: No such file"));
   folder.write("locked", sh("openssl pkcs8 -topk8 -in locked -passin pass:pw -passout pass:"));
   EXPECT_EQ(with(""), known_public);
 }
@@ -91,7 +91,7 @@ TEST_F(KeyPassphrases, WithoutATerminalTheOptionIsNamed) {
   const pid_t child = ::fork();
   if (child == 0) {
     ::setsid();
-    folder.write("said", said(read({locked})));
+    folder.write("said", said(read_key_file({locked})));
     ::_exit(0);
   }
   ::waitpid(child, nullptr, 0);
@@ -110,4 +110,4 @@ TEST_F(KeyPassphrases, TheReaderWritesToNoTerminalAndNoFile) {
 }
 
 }  // namespace
-}  // namespace quorate::key_file
+}  // namespace quorate::keys

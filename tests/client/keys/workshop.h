@@ -12,7 +12,7 @@
 #include "tests/support/saved_as.h"
 #include "tests/support/shell_test.h"
 
-namespace quorate::key_file {
+namespace quorate::keys {
 
 using ::testing::AllOf;
 using ::testing::HasSubstr;
@@ -26,7 +26,7 @@ class Workshop : public testing::ShellTest {
   }
 
   Result<Key> key_in(const std::string& text, const std::string& choice = "") const {
-    return read({folder.write("given", text), passphrase, choice});
+    return read_key_file({folder.write("given", text), passphrase, choice});
   }
   // The public key, or "refused: " and why.
   static std::string said(const Result<Key>& key) {
@@ -42,4 +42,4 @@ class Workshop : public testing::ShellTest {
   std::string known_public = known.at("public");
 };
 
-}  // namespace quorate::key_file
+}  // namespace quorate::keys

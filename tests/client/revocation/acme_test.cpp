@@ -13,7 +13,7 @@
 #include "tests/support/result.h"
 #include "tests/support/seeded_entropy.h"
 
-namespace quorate::trust::test {
+namespace quorate::revocation::test {
 namespace {
 
 using ::testing::ElementsAre;
@@ -23,22 +23,22 @@ using ::testing::SizeIs;
 class AcmeAccounts : public ::testing::Test, protected Quorum {
  protected:
   struct Ordered {
-    Asked asked;
+    TestRequest asked;
     Bytes evidence;
 
     Said as(const std::string& name) const { return {name, evidence}; }
   };
 
   Ordered order_by(const testing::Subscriber& account) {
-    acme::Terms terms{point(tls_root_key).bytes(),
-                      "tls",
-                      "acme",
-                      account.account(),
-                      {},
-                      today - ++requests,
-                      today + 30 * one_day,
-                      x509::Usages::server,
-                      {x509::parse_name("www.corp.example").value()}};
+    acme::OrderParams terms{point(tls_root_key).bytes(),
+                            "tls",
+                            "acme",
+                            account.account(),
+                            {},
+                            today - ++requests,
+                            today + 30 * one_day,
+                            x509::Usages::server,
+                            {x509::parse_name("www.corp.example").value()}};
     const acme::Stamp stamp = acme::make_stamp(testing::numbered_key(21), terms);
     const acme::Order order = acme::make_order(std::move(terms), {stamp});
     const std::string jws =
@@ -51,13 +51,13 @@ class AcmeAccounts : public ::testing::Test, protected Quorum {
     return acme::requester_name(account.account());
   }
 
-  Bytes certificate_of(const Asked& asked) const {
+  Bytes certificate_of(const TestRequest& asked) const {
     const Bytes unsigned_part =
         statement::to_be_signed(asked.fields, issuer.key, x509::encode(issuer.terms)).value();
     return x509::assemble(unsigned_part, issuer.key,
                           testing::numbered_key(tls_root_key).sign(unsigned_part));
   }
-  Result<RevocationEntry> ask_to_revoke(const Asked& asked, const testing::Subscriber& by,
+  Result<RevocationEntry> ask_to_revoke(const TestRequest& asked, const testing::Subscriber& by,
                                         const std::string& profile) const {
     const acme::RevocationRequest request{
         by.jwk(), by.revoke(certificate_of(asked), acme::key_compromise), profile};
@@ -120,7 +120,7 @@ TEST_F(AcmeAccounts, OneLedgerCanNotGiveAnAccountAnothersCertificate) {
 }
 
 TEST_F(AcmeAccounts, TheAccountOrTheCertificatesKeyRevokesTheCertificateAndNobodyElse) {
-  const Asked asked = order_by(owner).asked;
+  const TestRequest asked = order_by(owner).asked;
   const RevocationEntry by_account = ask_to_revoke(asked, owner, "acme").value();
   EXPECT_EQ(by_account.value, asked.value());
   EXPECT_EQ(by_account.until, today + 30 * one_day - 1 + 8 * one_day);
@@ -135,7 +135,7 @@ class SubscribersHalf : public ::testing::Test {
   using Entries = std::vector<RevocationEntry>;
 
   SubscribersHalf() {
-    const std::size_t size = revocation::size_on_list(certificates(1, 1).front());
+    const std::size_t size = statement::size_on_list(certificates(1, 1).front());
     terms.limits.bytes_with_certificates = 20 * size;
     terms.limits.bytes_with_others = 22 * size;
     terms.limits.added_bytes = 10 * size;
@@ -150,11 +150,11 @@ class SubscribersHalf : public ::testing::Test {
     }
     return all;
   }
-  revocation::NextList sign(const Entries& wanted, bool wants_batches = false) {
-    revocation::ListTerms next{terms.list_root, "people", terms.now_s, one_day};
+  NextList sign(const Entries& wanted, bool wants_batches = false) {
+    ListOptions next{terms.list_root, "people", terms.now_s, one_day};
     next.limits = terms.limits;
-    if (wants_batches) next.batching = revocation::Batching::always;
-    revocation::NextList list = revocation::next_list(lists, wanted, next).value();
+    if (wants_batches) next.batching = Batching::always;
+    NextList list = next_list(lists, wanted, next).value();
     for (const Bytes& batch : list.batches) EXPECT_TRUE(lists.add_batch(batch));
     lists.add(
         lists.verify(testing::signed_list(nlohmann::json::parse(text_of(list.payload)))).value());
@@ -165,8 +165,8 @@ class SubscribersHalf : public ::testing::Test {
     for (int round = 0; round < 20; ++round) {
       Admitted admitted = admit_subscribers(lists, asked, terms);
       if (admitted.entries.empty()) return admitted;
-      const revocation::NextList list = sign(admitted.entries, admitted.wants_batches);
-      EXPECT_THAT(list.without_room, IsEmpty());
+      const NextList list = sign(admitted.entries, admitted.wants_batches);
+      EXPECT_THAT(list.over_capacity, IsEmpty());
       EXPECT_LT(list.payload.size(), terms.limits.bytes_with_others / 2 + 192);
     }
     ADD_FAILURE() << "it never has enough";
@@ -176,27 +176,27 @@ class SubscribersHalf : public ::testing::Test {
     return lists.entries(terms.list_root).count_certificates(point(root).bytes(), terms.now_s);
   }
 
-  static revocation::ListRoots list_roots() {
-    revocation::ListRoots roots;
+  static statement::ListRoots list_roots() {
+    statement::ListRoots roots;
     roots.emplace(point(testing::revocation_key).bytes(), ssh_key(testing::revocation_key));
     return roots;
   }
   revocation::KnownLists lists{list_roots()};
-  AdmissionTerms terms{point(testing::revocation_key).bytes(), today, 0};
+  AdmissionOptions terms{point(testing::revocation_key).bytes(), today, 0};
 };
 
 TEST_F(SubscribersHalf, TheyFillHalfOfTheListAndTheRestStaysForOthers) {
-  EXPECT_EQ(fill(certificates(1, 40)).without_room, 29U);
+  EXPECT_EQ(fill(certificates(1, 40)).over_capacity, 29U);
   EXPECT_EQ(revoked(), 11U);
-  EXPECT_THAT(sign(certificates(100, 106)).without_room, IsEmpty());
+  EXPECT_THAT(sign(certificates(100, 106)).over_capacity, IsEmpty());
   EXPECT_EQ(revoked(), 18U);
 }
 
 TEST_F(SubscribersHalf, WithBatchesTheyFillHalfOfTheirOwnRootsRoomAlone) {
   sign(certificates(200, 200), true);
-  EXPECT_EQ(fill(certificates(1, 40)).without_room, 11U);
+  EXPECT_EQ(fill(certificates(1, 40)).over_capacity, 11U);
   EXPECT_EQ(revoked(), 30U);
-  EXPECT_EQ(fill(certificates(1, 5, 8)).without_room, 0U);
+  EXPECT_EQ(fill(certificates(1, 5, 8)).over_capacity, 0U);
   EXPECT_EQ(revoked(8), 5U);
 }
 
@@ -218,9 +218,9 @@ TEST_F(SubscribersHalf, AnEntryThatEndsBeforeItsCertificateIsExtended) {
 }
 
 TEST_F(SubscribersHalf, TheyWaitUntilTheirOwnLastListIsOldEnough) {
-  terms.gap_s = usual_gap_s;
+  terms.gap_s = default_gap_s;
   terms.last_list_s = terms.now_s;
-  terms.now_s += usual_gap_s - 1;
+  terms.now_s += default_gap_s - 1;
   sign({});
   const Admitted early = admit_subscribers(lists, certificates(1, 2), terms);
   EXPECT_THAT(early.entries, IsEmpty());
@@ -238,4 +238,4 @@ TEST_F(SubscribersHalf, OnlyCertificatesThatAreNotListedAreEnteredEachOnce) {
 }
 
 }  // namespace
-}  // namespace quorate::trust::test
+}  // namespace quorate::revocation::test

@@ -6,7 +6,7 @@
 #include "client/revocation/next_list.h"
 #include "tests/client/revocation/ledgers.h"
 
-namespace quorate::trust::test {
+namespace quorate::revocation::test {
 namespace {
 
 using ::testing::ElementsAre;
@@ -39,12 +39,12 @@ TEST_F(Entered, IsEachLivingX509CertificateWithItsOwnEndAndNoKeyInTheirPlace) {
 
 TEST_F(Entered, IsNeverARootsOwnCertificate) {
   const x509::RootCertificate body{{today - one_day, today + one_day}};
-  const Asked former = ask(Kind::x509_root, today, body);
-  const Asked held = ask(Kind::x509_root, today, body);
+  const TestRequest former = call(Kind::x509_root, today, body);
+  const TestRequest held = call(Kind::x509_root, today, body);
   roots.x509.front().own_serial = x509::derived_serial(held.fields.root_id, held.id);
   Said lie{"alice"};
   lie.has_statement = false;
-  for (const Asked* one : {&held, &former})
+  for (const TestRequest* one : {&held, &former})
     alpha.approve(*one, lie).kind = static_cast<std::uint8_t>(Kind::x509);
   bravo.approve(former, {"admin"});
   const revocation::Found found = search(person("alice")).found;
@@ -53,9 +53,9 @@ TEST_F(Entered, IsNeverARootsOwnCertificate) {
 }
 
 TEST_F(Entered, AreTheCertificatesThatThePersonAskedFor) {
-  const Asked hers = sign(ask_ssh(today - hour, 8 * hour), {"alice"});
+  const TestRequest hers = sign(ask_ssh(today - hour, 8 * hour), {"alice"});
   sign(ask_ssh(today - hour, 8 * hour), {"bob"});
-  alpha.approve(ask_ssh(), {"alice"}).decision = record::Decision::refuse;
+  alpha.approve(ask_ssh(), {"alice"}).decision = ledger::Decision::refuse;
   const SearchReport report = search(person("alice"));
   ASSERT_THAT(values(report.found.certificates), ElementsAre(hers.value()));
   EXPECT_EQ(report.found.certificates.front().until, today + 7 * hour + clock_tolerance_s);
@@ -63,7 +63,7 @@ TEST_F(Entered, AreTheCertificatesThatThePersonAskedFor) {
 }
 
 TEST_F(Entered, IsTheChosenSerialOfTheStatementWhateverKindALedgerClaims) {
-  const Asked chosen = ask_serial(42);
+  const TestRequest chosen = ask_serial(42);
   Said bare{"alice"};
   bare.has_statement = false;
   alpha.approve(chosen, bare);
@@ -76,7 +76,7 @@ TEST_F(Entered, IsTheChosenSerialOfTheStatementWhateverKindALedgerClaims) {
 }
 
 TEST_F(Entered, IsTheCertificateOfARequest) {
-  const Asked one = sign(ask_ssh(today, hour, laptop_key, Kind::ssh_host), {"bob"});
+  const TestRequest one = sign(ask_ssh(today, hour, laptop_key, Kind::ssh_host), {"bob"});
   sign(ask_ssh(today, hour, laptop_key, Kind::ssh_host), {"bob"});
   EXPECT_THAT(values(entries({{{RevocationType::request, to_hex(one.id)}}})),
               ElementsAre(one.value()));
@@ -84,7 +84,8 @@ TEST_F(Entered, IsTheCertificateOfARequest) {
 
 TEST_F(Entered, IsNothingThatHasExpiredEverywhere) {
   sign(ask_ssh(today - 9 * hour - clock_tolerance_s, 8 * hour), {"alice"});
-  const Asked nearly = sign(ask_ssh(today - 8 * hour - clock_tolerance_s + 1, 8 * hour), {"alice"});
+  const TestRequest nearly =
+      sign(ask_ssh(today - 8 * hour - clock_tolerance_s + 1, 8 * hour), {"alice"});
   EXPECT_THAT(values(entries()), ElementsAre(nearly.value()))
       << "where sshd's clock is behind, it is still good";
 }
@@ -96,7 +97,7 @@ TEST_F(Entered, AreAFewOfAnHourEachHoweverManyThereWere) {
 }
 
 TEST_F(Entered, ForTheLongestIfNobodyKnowsItsEnd) {
-  const Asked one = ask_ssh(today - 9 * one_day);
+  const TestRequest one = ask_ssh(today - 9 * one_day);
   Said bare{"alice"};
   bare.has_statement = false;
   alpha.approve(one, bare);
@@ -106,7 +107,7 @@ TEST_F(Entered, ForTheLongestIfNobodyKnowsItsEnd) {
 }
 
 TEST_F(Entered, ForAsLongAsItsProfileAllowsIfOnlyThatIsKnown) {
-  const auto approve = [&](const Asked& asked, const std::string& validity) {
+  const auto approve = [&](const TestRequest& asked, const std::string& validity) {
     Said bare{"alice"};
     bare.has_statement = false;
     const std::string profile = R"({"ssh":{"max_validity":)" + validity + "}}";
@@ -122,7 +123,7 @@ TEST_F(Entered, ForAsLongAsItsProfileAllowsIfOnlyThatIsKnown) {
 TEST_F(Entered, IsOneKeyForManyCertificates) {
   const auto get = [&](std::size_t count, std::uint8_t key, const std::string& who) {
     for (std::size_t i = 0; i < count; ++i) {
-      const Asked asked = ask_ssh(today - hour, 8 * hour + i, key);
+      const TestRequest asked = ask_ssh(today - hour, 8 * hour + i, key);
       sign(asked, with_key(who, asked, key));
     }
   };
@@ -143,7 +144,7 @@ TEST_F(Entered, IsNoKeyOnTheWordOfOneLedger) {
 }
 
 TEST_F(Entered, UntilItsEndWhateverTimeAndRootOneLedgerHas) {
-  const Asked real = ask_ssh(today - hour, 300 * one_day);
+  const TestRequest real = ask_ssh(today - hour, 300 * one_day);
   alpha.approve(real, {"alice"}).root_id = point(tls_root_key).bytes();
   alpha.approve(real, {"alice"});
   alpha.records.back().time_ms = (today - 360 * one_day) * 1000;
@@ -160,12 +161,12 @@ TEST_F(Entered, IsNothingOfARootThatNobodyKnows) {
 }
 
 TEST_F(Entered, IsWhatAKeyRequestedOnlyIfThatIsAskedFor) {
-  const Asked hers = ask_tls();
+  const TestRequest hers = ask_tls();
   sign(hers, with_key("alice", hers, alices_key));
-  const Asked his = ask_tls();
+  const TestRequest his = ask_tls();
   bravo.approve(his, with_key("bob", his, bobs_key));
   alpha.approve(his, with_key("alice", hers, alices_key));  // her signature of another request
-  Sought stolen{{{RevocationType::key, ssh_key(alices_key).fingerprint()}}};
+  CertificateQuery stolen{{{RevocationType::key, ssh_key(alices_key).fingerprint()}}};
   EXPECT_THAT(entries(stolen), IsEmpty());
   EXPECT_EQ(search(stolen).remarks.issued, 1U);
   stolen.takes_issued = true;
@@ -174,12 +175,12 @@ TEST_F(Entered, IsWhatAKeyRequestedOnlyIfThatIsAskedFor) {
 }
 
 TEST_F(Entered, AreNoServersCertificatesIfTheyAreKept) {
-  const Asked client = sign(ask_tls(), {"alice"});
-  const Asked user = sign(ask_ssh(), {"alice"});
-  const Asked server = sign(ask_tls(today + hour, x509::Usages::server), {"alice"});
-  const Asked host = sign(ask_ssh(today, hour, laptop_key, Kind::ssh_host), {"alice"});
+  const TestRequest client = sign(ask_tls(), {"alice"});
+  const TestRequest user = sign(ask_ssh(), {"alice"});
+  const TestRequest server = sign(ask_tls(today + hour, x509::Usages::server), {"alice"});
+  const TestRequest host = sign(ask_ssh(today, hour, laptop_key, Kind::ssh_host), {"alice"});
   EXPECT_EQ(entries().size(), 4U);
-  Sought sought = person("alice");
+  CertificateQuery sought = person("alice");
   sought.keeps_servers = true;
   EXPECT_THAT(values(entries(sought)), UnorderedElementsAre(client.value(), user.value()));
   EXPECT_THAT(search(sought).remarks.kept_servers,
@@ -187,10 +188,10 @@ TEST_F(Entered, AreNoServersCertificatesIfTheyAreKept) {
 }
 
 TEST_F(Entered, IsARenewalOnlyWithItsKeyAndElseItIsNamed) {
-  const Asked first = sign(ask_tls(), {"bob"});
-  const Asked renewal = sign(ask_tls(today + one_day), {"bob"});
+  const TestRequest first = sign(ask_tls(), {"bob"});
+  const TestRequest renewal = sign(ask_tls(today + one_day), {"bob"});
   sign(ask_tls(today + one_day, x509::Usages::client, bobs_key), {"bob"});
-  Sought sought = person(first.value());
+  CertificateQuery sought = person(first.value());
   EXPECT_THAT(entries(sought), IsEmpty());
   EXPECT_THAT(search(sought).remarks.of_same_keys, ElementsAre(renewal.typed()));
   sought.revoked.push_back({RevocationType::key, ssh_key(laptop_key).fingerprint()});
@@ -202,7 +203,7 @@ TEST_F(Entered, IsARenewalOnlyWithItsKeyAndElseItIsNamed) {
 std::vector<RevocationEntry> entries_of_a_leaver(const std::string& name, std::uint64_t now_s,
                                                  const std::vector<RevocationEntry>& certificates) {
   const std::uint64_t until = now_s + 3650 * one_day;
-  const record::Hash drawn = record::salted_hash({}, bytes_of(name));
+  const ledger::Hash drawn = ledger::salted_hash({}, bytes_of(name));
   std::vector<RevocationEntry> out = {
       {RevocationType::person, until, name},
       {RevocationType::person, until, name + "@department.example.com"},
@@ -224,7 +225,7 @@ TEST_F(Entered, OfPeopleWhoLeaveNeverFillsTheList) {
   const std::vector<RevocationEntry> certificates = entries();
   ASSERT_EQ(certificates.size(), 2U) << "today's, and yesterday's for clocks that are behind";
   const statement::RootId list_root = point(3).bytes();
-  std::optional<revocation::SignedList> newest;
+  std::optional<SignedList> newest;
   std::size_t largest = 0;
   for (std::uint64_t year = 0; year < 13; ++year) {
     const std::uint64_t now = today + year * 365 * one_day;
@@ -236,16 +237,16 @@ TEST_F(Entered, OfPeopleWhoLeaveNeverFillsTheList) {
     }
     for (std::uint64_t issued = now;; ++issued) {
       ASSERT_LT(issued, now + 20);
-      revocation::KnownLists lists(revocation::ListRoots{{list_root, ssh_key(3)}});
+      revocation::KnownLists lists(statement::ListRoots{{list_root, ssh_key(3)}});
       if (newest) lists.add(*newest);
       const auto next = next_list(lists, wanted, {list_root, "revoked", issued, one_day});
       ASSERT_TRUE(next.has_value()) << next.error().message;
-      ASSERT_THAT(next->without_room, IsEmpty());
+      ASSERT_THAT(next->over_capacity, IsEmpty());
       if (!next->is_needed) break;
-      newest = revocation::SignedList{list_root,
-                                      statement::list_document(next->payload),
-                                      {std::string(statement::revocation_type), next->payload, {}},
-                                      statement::parse_revocation(next->payload).value()};
+      newest = SignedList{list_root,
+                          statement::list_document(next->payload),
+                          {std::string(statement::revocation_type), next->payload, {}},
+                          statement::parse_revocation(next->payload).value()};
       largest = std::max(largest, next->payload.size());
     }
   }
@@ -253,4 +254,4 @@ TEST_F(Entered, OfPeopleWhoLeaveNeverFillsTheList) {
 }
 
 }  // namespace
-}  // namespace quorate::trust::test
+}  // namespace quorate::revocation::test

@@ -6,7 +6,7 @@
 
 #include "tests/support/signed_trust.h"
 
-namespace quorate::trust {
+namespace quorate::revocation {
 namespace {
 
 constexpr std::string_view policy =
@@ -16,9 +16,9 @@ constexpr std::string_view policy =
 
 KnownPeople seen(const std::vector<std::string_view>& policies = {policy},
                  const std::string& requester = "") {
-  Witness witness{"alpha", testing::numbered_key(1).public_key(), true};
+  PeopleSource witness{"alpha", testing::numbered_key(1).public_key(), true};
   for (const std::string_view one : policies)
-    witness.policy.see(record::salted_hash({}, bytes_of(one)), bytes_of(one));
+    witness.policy.see(ledger::salted_hash({}, bytes_of(one)), bytes_of(one));
   witness.see({nullptr, requester, {}}, 1);
   KnownPeople people;
   people.see(witness);
@@ -73,4 +73,4 @@ TEST(KnownPeople, CanTellOnlyByAPolicy) {
 }
 
 }  // namespace
-}  // namespace quorate::trust
+}  // namespace quorate::revocation

@@ -9,7 +9,7 @@
 #include "tests/client/revocation/ledgers.h"
 #include "tests/support/temporary_folder.h"
 
-namespace quorate::trust::test {
+namespace quorate::revocation::test {
 namespace {
 
 using ::testing::ElementsAre;
@@ -19,13 +19,13 @@ using ::testing::Pair;
 class Whose : public ::testing::Test, protected Quorum {};
 
 TEST_F(Whose, IsSettledByAThresholdOfLedgers) {
-  const Asked hers = sign(ask_tls(), {"alice"});
+  const TestRequest hers = sign(ask_tls(), {"alice"});
   charlie.approve(hers, {"bob"});
   EXPECT_THAT(values(search(person("alice")).certain), ElementsAre(hers.value()));
 }
 
 TEST_F(Whose, IsSettledByHerSignatureIfEnoughPoliciesGaveHerTheKey) {
-  const Asked hers = ask_tls();
+  const TestRequest hers = ask_tls();
   alpha.approve(hers, with_key("alice", hers, alices_key));
   bravo.approve(hers, with_key("bob", hers, alices_key));
   for (Node* node : all()) node->load_people({{"bob", bobs_key}});
@@ -34,7 +34,7 @@ TEST_F(Whose, IsSettledByHerSignatureIfEnoughPoliciesGaveHerTheKey) {
 
 TEST_F(Whose, IsNotHersBecauseOnePolicyGivesHerHisKey) {
   alpha.load_people({{"alice", bobs_key}});
-  const Asked his = ask_tls();
+  const TestRequest his = ask_tls();
   alpha.approve(his, with_key("alice", his, bobs_key));
   bravo.approve(his, with_key("bob", his, bobs_key));
   const SearchReport report = search(person("alice"));
@@ -51,7 +51,7 @@ TEST_F(Whose, IsNotHersByHerSignatureOfAnotherRequest) {
 }
 
 TEST_F(Whose, IsInDoubtIfLedgersDisagreeAboutAToken) {
-  const Asked one = ask_tls();
+  const TestRequest one = ask_tls();
   alpha.approve(one, {"alice"});
   alpha.approve(one, {"alice"});  // one ledger has one vote
   delta.approve(one, {"alice"});  // and who is no member has none
@@ -66,7 +66,7 @@ TEST_F(Whose, IsInDoubtIfLedgersDisagreeAboutAToken) {
 
 TEST_F(Whose, IsHersOnTheWordOfOneLedgerButNotWithoutLimit) {
   for (std::size_t i = 0; i < entries_of_one_ledger + 1; ++i) {
-    const Asked proven = ask_tls();
+    const TestRequest proven = ask_tls();
     bravo.approve(proven, with_key("alice", proven, alices_key));
   }
   for (std::size_t i = 0; i < entries_of_one_ledger + 7; ++i) alpha.approve(ask_tls(), {"alice"});
@@ -78,14 +78,14 @@ TEST_F(Whose, IsHersOnTheWordOfOneLedgerButNotWithoutLimit) {
 
 // Each of alpha's approvals has ended by its own profile, so no index finds it, but together they live.
 TEST_F(Whose, IsNotHersByApprovalsThatWereSelectedWithoutThoseOfOtherLedgers) {
-  const Asked his = ask_tls();
+  const TestRequest his = ask_tls();
   for (Node* node : {&bravo, &charlie}) {
     node->approve(his, {"bob"});
     node->approve(ask_tls(today - 2 * hour), {"bob"});
   }
-  for (const auto& [life_s, age_s] : {std::pair(100 * one_day, 101 * one_day), {0, 2 * hour}}) {
-    const std::string profile = nlohmann::json{{"x509", {{"max_validity", life_s}}}}.dump();
-    alpha.approve(his, {"alice", {}, request::requester, 1, false}).profile =
+  for (const auto& [ttl_s, age_s] : {std::pair(100 * one_day, 101 * one_day), {0, 2 * hour}}) {
+    const std::string profile = nlohmann::json{{"x509", {{"max_validity", ttl_s}}}}.dump();
+    alpha.approve(his, {"alice", {}, statement::requester_evidence, 1, false}).profile =
         alpha.salted_hash(bytes_of(profile));
     alpha.records.back().time_ms = (today - age_s) * 1000;
   }
@@ -94,7 +94,7 @@ TEST_F(Whose, IsNotHersByApprovalsThatWereSelectedWithoutThoseOfOtherLedgers) {
 
 TEST_F(Whose, IsInDoubtIfAMadeUpRequestChoosesHisSerial) {
   sign(ask_serial(42), {"bob"});
-  const Asked made_up = ask_serial(42);
+  const TestRequest made_up = ask_serial(42);
   alpha.approve(made_up, with_key("alice", made_up, alices_key));
   EXPECT_THAT(entries(), IsEmpty());
   EXPECT_EQ(search(person("alice")).found.in_doubt.size(), 1U);
@@ -103,10 +103,10 @@ TEST_F(Whose, IsInDoubtIfAMadeUpRequestChoosesHisSerial) {
 class Gaps : public ::testing::Test, protected Quorum {
  protected:
   // Of `tls`, as `EPOCH MISSING...`.
-  Values gaps(const Sought& sought = person("alice")) {
+  Values gaps(const CertificateQuery& sought = person("alice")) {
     Values out;
     const SearchReport report = search(sought);
-    for (const revocation::Gap& gap : report.found.gaps) {
+    for (const Gap& gap : report.found.gaps) {
       if (gap.root != "tls") continue;
       out.push_back(std::to_string(gap.epoch));
       for (const std::string& node : gap.missing) out.back() += " " + node;
@@ -183,7 +183,7 @@ TEST_F(Gaps, AreRecentEpochsThatCannotBeTracedBack) {
 }
 
 TEST_F(Gaps, AreLivingCertificatesWithoutANameThatMayHaveBeenSigned) {
-  const Asked one = ask_tls();
+  const TestRequest one = ask_tls();
   alpha.approve(one, erased());
   EXPECT_THAT(gaps(), IsEmpty()) << "all ledgers were read, and one approval signs nothing";
   bravo.approve(one, erased());
@@ -193,11 +193,11 @@ TEST_F(Gaps, AreLivingCertificatesWithoutANameThatMayHaveBeenSigned) {
 }
 
 TEST_F(Gaps, CountOnlyWhereSomethingSoughtCouldHide) {
-  const Asked one = sign(ask_ssh(), {"bob"});
+  const TestRequest one = sign(ask_ssh(), {"bob"});
   bravo.is_read = charlie.is_read = false;
   EXPECT_THAT(search({{{RevocationType::request, to_hex(one.id)}}}).found.gaps, IsEmpty());
   EXPECT_EQ(search({{{RevocationType::request, to_hex(ask_ssh().id)}}}).found.gaps.size(), 2U);
-  Sought key{{{RevocationType::key, ssh_key(alices_key).fingerprint()}}};
+  CertificateQuery key{{{RevocationType::key, ssh_key(alices_key).fingerprint()}}};
   EXPECT_EQ(search(key).found.gaps.size(), 1U) << "the KRL has the key itself";
   key.takes_issued = true;
   EXPECT_EQ(search(key).found.gaps.size(), 2U);
@@ -212,7 +212,7 @@ TEST_F(Passes, AreThreeOnlyWhereLedgersDifferAndFindTheSameInTemporaryFiles) {
   EXPECT_EQ(entries().size(), 1U);
   EXPECT_EQ(passes, 2) << "for the people, and for their certificates";
 
-  const Asked contested = ask_ssh();
+  const TestRequest contested = ask_ssh();
   alpha.approve(contested, {"bob"});
   bravo.approve(contested, {"alice"});
   const revocation::Found in_memory = search(person("alice")).found;
@@ -261,9 +261,9 @@ std::string in_decimal(Bytes number) {
 }
 
 TEST_F(Typed, IdsOfAnyAgeAreKnown) {
-  const Asked old = sign(ask_ssh(today - 900 * one_day), {"bob"});
-  const Asked pending = ask_tls();
-  alpha.approve(pending, {"bob"}).decision = record::Decision::pending;
+  const TestRequest old = sign(ask_ssh(today - 900 * one_day), {"bob"});
+  const TestRequest pending = ask_tls();
+  alpha.approve(pending, {"bob"}).decision = ledger::Decision::pending;
   for (const std::string& text :
        {old.typed(), to_hex(old.id), to_hex(pending.id), sign(ask_tls(), {"bob"}).typed()}) {
     EXPECT_EQ(check(text).verdict, Verdict::known) << text;
@@ -271,7 +271,7 @@ TEST_F(Typed, IdsOfAnyAgeAreKnown) {
 }
 
 TEST_F(Typed, IdsThatNoLedgerHasAreRefusedUnlessInsistedOnOrNobodyCanTell) {
-  const Asked never = ask_tls();
+  const TestRequest never = ask_tls();
   const Values texts = {never.typed(), ask_ssh().typed(), to_hex(never.id)};
   for (const std::string& text : texts) {
     EXPECT_EQ(check(text).verdict, Verdict::unknown) << text;
@@ -285,7 +285,7 @@ TEST_F(Typed, IdsThatNoLedgerHasAreRefusedUnlessInsistedOnOrNobodyCanTell) {
 
 TEST_F(Typed, X509SerialsInDecimalOrUnderTheWrongRootAreRefusedWithTheirRightForm) {
   roots.x509.push_back({"old-tls", point(4).bytes(), ssh_key(4), true});
-  const Asked one = sign(ask_tls(), {"bob"});
+  const TestRequest one = sign(ask_tls(), {"bob"});
   const x509::Serial serial = x509::derived_serial(one.fields.root_id, one.id);
   for (const std::string& text :
        {"tls:" + in_decimal(serial), "serial:tls:" + in_decimal(serial),
@@ -303,10 +303,10 @@ class Retiring : public ::testing::Test, protected Quorum {};
 TEST_F(Retiring, LearnsWhenTheLastCertificateEndsThatIsNotTheRootsOwn) {
   sign(ask_tls(today + 30 * one_day), {"bob"});
   sign(ask_tls(today + one_day), {"bob"});
-  sign(ask(Kind::x509_root, today, x509::RootCertificate{{today, today + 300 * one_day}}),
+  sign(call(Kind::x509_root, today, x509::RootCertificate{{today, today + 300 * one_day}}),
        {"admin"});
   EXPECT_EQ(search({}).remarks.last_ends.at(point(tls_root_key).bytes()), today + 30 * one_day);
 }
 
 }  // namespace
-}  // namespace quorate::trust::test
+}  // namespace quorate::revocation::test

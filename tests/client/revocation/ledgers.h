@@ -12,7 +12,7 @@
 #include "proto/statement/request.h"
 #include "tests/support/signed_trust.h"
 
-namespace quorate::trust::test {
+namespace quorate::revocation::test {
 
 using statement::Kind;
 using statement::RevocationEntry;
@@ -39,12 +39,14 @@ inline Values values(const std::vector<RevocationEntry>& entries) {
   return out;
 }
 
-inline Sought person(const std::string& name) { return {{{RevocationType::person, name}}}; }
+inline CertificateQuery person(const std::string& name) {
+  return {{{RevocationType::person, name}}};
+}
 
-struct Asked {
+struct TestRequest {
   statement::Statement fields;
   Bytes bytes = statement::encode(fields);
-  record::Hash id = statement::request_id(bytes);
+  ledger::Hash id = statement::request_id(bytes);
 
   // As a list has its certificate.
   std::string value() const {
@@ -53,8 +55,8 @@ struct Asked {
   }
   std::string typed() const { return fields.root + value().substr(value().rfind(':')); }
   Bytes signature_by(std::uint8_t key) const {
-    const Bytes data = ssh::signed_data(request::requester_namespace, public_sha512({bytes}));
-    return ssh::file_signature(request::requester_namespace, point(key),
+    const Bytes data = ssh::signed_data(statement::requester_namespace, public_sha512({bytes}));
+    return ssh::file_signature(statement::requester_namespace, point(key),
                                testing::numbered_key(key).sign(data))
         .blob();
   }
@@ -70,14 +72,14 @@ inline Bytes unsigned_token(std::string_view claims) {
 struct Said {
   std::string name;
   Bytes evidence = unsigned_token(R"({"sub":"1"})");
-  std::uint8_t type = request::oidc;
+  std::uint8_t type = statement::oidc_evidence;
   std::uint64_t epoch = 1;
   bool has_statement = true;
 };
-inline Said with_key(const std::string& name, const Asked& asked, std::uint8_t key) {
-  return {name, asked.signature_by(key), request::requester};
+inline Said with_key(const std::string& name, const TestRequest& asked, std::uint8_t key) {
+  return {name, asked.signature_by(key), statement::requester_evidence};
 }
-inline Said erased() { return {"", {}, request::requester, 1, false}; }
+inline Said erased() { return {"", {}, statement::requester_evidence, 1, false}; }
 
 struct Node {
   std::string name;
@@ -86,27 +88,27 @@ struct Node {
   bool is_fresh = true;
   std::uint64_t first_epoch = 0;  // it has lost its records of those before
   std::uint64_t confirmed_s = today;
-  std::deque<record::Record> records = {};
-  std::map<record::Hash, Bytes> texts = {};
+  std::deque<ledger::Record> records = {};
+  std::map<ledger::Hash, Bytes> texts = {};
 
   FindText text() const {
-    return [this](const record::Hash& hash) {
+    return [this](const ledger::Hash& hash) {
       return texts.contains(hash) ? &texts.at(hash) : nullptr;
     };
   }
   std::vector<RecordTerms> index() const {
     std::vector<RecordTerms> all;
     all.reserve(records.size());
-    for (const record::Record& one : records) all.push_back(terms_of(one, text()));
+    for (const ledger::Record& one : records) all.push_back(terms_of(one, text()));
     return all;
   }
   // Exactly those that an index must find.
-  std::set<const record::Record*> records_with(const Query& query,
+  std::set<const ledger::Record*> records_with(const Query& query,
                                                const std::vector<RecordTerms>& index) const {
-    std::set<const record::Record*> found;
-    std::map<Term, const record::Record*> facts;
+    std::set<const ledger::Record*> found;
+    std::map<Term, const ledger::Record*> facts;
     for (std::size_t i = 0; i < records.size(); ++i) {
-      const record::Record& one = records[i];
+      const ledger::Record& one = records[i];
       const RecordTerms& terms = index[i];
       for (const Term& term : terms.all) {
         if (term.field == Field::fact || term.field == Field::use)
@@ -123,8 +125,8 @@ struct Node {
     return found;
   }
 
-  record::Hash salted_hash(ByteView text) {
-    const record::Hash hash = record::salted_hash({1}, text);
+  ledger::Hash salted_hash(ByteView text) {
+    const ledger::Hash hash = ledger::salted_hash({1}, text);
     if (!text.empty()) texts[hash] = Bytes(text.begin(), text.end());
     return hash;
   }
@@ -133,26 +135,26 @@ struct Node {
     for (const auto& [owner, key] : keys)
       persons.push_back(
           {{"keys", nlohmann::json::array({ssh_key(key).fingerprint()})}, {"name", owner}});
-    const record::Hash people = salted_hash(bytes_of(nlohmann::json{{"persons", persons}}.dump()));
-    records.push_back({identity.bytes(), today * 1000, record::People{people, people}});
+    const ledger::Hash people = salted_hash(bytes_of(nlohmann::json{{"persons", persons}}.dump()));
+    records.push_back({identity.bytes(), today * 1000, ledger::People{people, people}});
   }
-  record::Verdict& approve(const Asked& asked, const Said& said) {
-    record::Verdict verdict{};
+  ledger::Verdict& approve(const TestRequest& asked, const Said& said) {
+    ledger::Verdict verdict{};
     verdict.request_id = asked.id;
     verdict.root_id = asked.fields.root_id;
     verdict.epoch = said.epoch;
     verdict.kind = static_cast<std::uint8_t>(asked.fields.kind);
-    verdict.decision = record::Decision::approve;
+    verdict.decision = ledger::Decision::approve;
     verdict.evidence = {{said.type, salted_hash(said.evidence), salted_hash(bytes_of(said.name))}};
     if (said.has_statement) texts[asked.id] = asked.bytes;
     records.push_back({identity.bytes(), asked.fields.not_before * 1000, verdict});
-    return std::get<record::Verdict>(records.back().body);
+    return std::get<ledger::Verdict>(records.back().body);
   }
   void enter(const ceremony::EpochRecord& epoch, std::uint64_t time_s) {
-    const auto event = epoch.members.find(identity) != nullptr ? record::CeremonyEvent::activated
-                                                               : record::CeremonyEvent::removed;
+    const auto event = epoch.members.find(identity) != nullptr ? ledger::CeremonyEvent::activated
+                                                               : ledger::CeremonyEvent::removed;
     records.push_back({identity.bytes(), time_s * 1000,
-                       record::Ceremony{{}, event, epoch.members.epoch, epoch.transcript}});
+                       ledger::Ceremony{{}, event, epoch.members.epoch, epoch.transcript}});
   }
 };
 
@@ -185,7 +187,7 @@ struct Quorum {
 
   static ceremony::EpochRecord epoch_of(std::uint8_t key, std::uint64_t epoch,
                                         const std::vector<const Node*>& members) {
-    ceremony::Side side{epoch, 2, {}};
+    ceremony::MemberSet side{epoch, 2, {}};
     for (const Node* node : members) {
       const auto index = static_cast<std::uint32_t>(side.members.size() + 1);
       side.members.push_back({frost::Identifier::make(index).value(), node->identity});
@@ -194,14 +196,14 @@ struct Quorum {
     return {is_tls ? "tls" : "ssh-users",
             std::string(purpose(is_tls ? Kind::x509 : Kind::ssh_user)), side,
             dkg::Commitments{point(key), point(key)},
-            record::salted_hash({key}, bytes_of(std::to_string(epoch)))};
+            ledger::salted_hash({key}, bytes_of(std::to_string(epoch)))};
   }
   // A new epoch of `tls`.
   ceremony::EpochRecord reshare(std::uint64_t epoch, const std::vector<const Node*>& members) {
     return roots.pasts.back().epochs.emplace_back(epoch_of(tls_root_key, epoch, members));
   }
 
-  Asked ask(Kind kind, std::uint64_t time_s, statement::Body body) {
+  TestRequest call(Kind kind, std::uint64_t time_s, statement::Body body) {
     const bool is_tls = is_x509(kind);
     statement::Statement fields{kind,
                                 point(is_tls ? tls_root_key : ssh_root_key).bytes(),
@@ -215,57 +217,57 @@ struct Quorum {
       fields.nonce[at++] = static_cast<std::uint8_t>(left);
     return {fields};
   }
-  Asked ask_ssh(std::uint64_t time_s = today, std::uint64_t life_s = hour,
-                std::uint8_t key = laptop_key, Kind kind = Kind::ssh_user) {
+  TestRequest ask_ssh(std::uint64_t time_s = today, std::uint64_t ttl_s = hour,
+                      std::uint8_t key = laptop_key, Kind kind = Kind::ssh_user) {
     const auto type =
         kind == Kind::ssh_user ? ssh::CertificateType::user : ssh::CertificateType::host;
-    return ask(kind, time_s,
-               statement::SshCertificate{
-                   type, ssh_key(key).blob(), "a", {"login"}, time_s, time_s + life_s, {}, {}});
+    return call(kind, time_s,
+                statement::SshCertificate{
+                    type, ssh_key(key).blob(), "a", {"login"}, time_s, time_s + ttl_s, {}, {}});
   }
-  Asked ask_serial(std::uint64_t serial) {
+  TestRequest ask_serial(std::uint64_t serial) {
     statement::Statement fields = ask_ssh().fields;
     fields.kind = Kind::ssh_user_chosen;
     fields.chosen = {{}, serial};
     return {fields};
   }
-  Asked ask_tls(std::uint64_t end_s = today + hour, x509::Usages usages = x509::Usages::client,
-                std::uint8_t key = laptop_key) {
+  TestRequest ask_tls(std::uint64_t end_s = today + hour,
+                      x509::Usages usages = x509::Usages::client, std::uint8_t key = laptop_key) {
     std::vector<x509::Name> names;
     if (has_server(usages)) names.push_back(x509::parse_name("www.corp.example").value());
-    return ask(Kind::x509, today - one_day,
-               x509::Leaf{{ssh_key(key).blob(), {}, names.empty() ? "holder" : ""},
-                          names,
-                          {today - one_day, end_s},
-                          usages});
+    return call(Kind::x509, today - one_day,
+                x509::Leaf{{ssh_key(key).blob(), {}, names.empty() ? "holder" : ""},
+                           names,
+                           {today - one_day, end_s},
+                           usages});
   }
   // alpha and bravo approve it.
-  Asked sign(const Asked& asked, const Said& said) {
+  TestRequest sign(const TestRequest& asked, const Said& said) {
     alpha.approve(asked, said);
     bravo.approve(asked, said);
     return asked;
   }
 
-  spill::Capacity room = {};
+  containers::Capacity room = {};
   int passes = 0;  // through the ledgers
   bool has_index = true;
-  std::optional<std::set<const record::Record*>> selected = {};
+  std::optional<std::set<const ledger::Record*>> selected = {};
 
-  void read_ledgers(const SeeRecord& see) {
+  void read_ledgers(const RecordVisitor& see) {
     ++passes;
     for (const Node* node : all()) {
       if (!node->is_read) continue;
       const Ledger ledger{node->name, node->identity, node->is_fresh, node->text()};
       for (const RootPast& past : roots.pasts) {
         for (const ceremony::EpochRecord& epoch : past.epochs) {
-          const ceremony::Side& side = epoch.members;
+          const ceremony::MemberSet& side = epoch.members;
           if (side.epoch < node->first_epoch || side.find(node->identity) == nullptr) continue;
           see(ledger,
               {node->identity.bytes(), node->confirmed_s * 1000,
-               record::Ceremony{{}, record::CeremonyEvent::confirm, side.epoch, epoch.transcript}});
+               ledger::Ceremony{{}, ledger::CeremonyEvent::confirm, side.epoch, epoch.transcript}});
         }
       }
-      for (const record::Record& one : node->records) {
+      for (const ledger::Record& one : node->records) {
         if (!selected || selected->contains(&one)) see(ledger, one);
       }
     }
@@ -273,12 +275,12 @@ struct Quorum {
   void select_records(const ChooseRecords& choose) {
     selected.emplace();
     std::map<const Node*, std::vector<RecordTerms>> indexes;
-    const auto select = [&](const Query& query, const SeeSelected& see) -> Status {
+    const auto select = [&](const Query& query, const SelectionVisitor& see) -> Status {
       if (!has_index) return fail(Code::io, "no index");
       for (const Node* node : all()) {
         if (!node->is_read) continue;
         if (!indexes.contains(node)) indexes[node] = node->index();
-        for (const record::Record* one : node->records_with(query, indexes[node])) {
+        for (const ledger::Record* one : node->records_with(query, indexes[node])) {
           selected->insert(one);
           if (see) see(*one, node->text());
         }
@@ -287,9 +289,9 @@ struct Quorum {
     };
     if (!choose(select)) selected.reset();
   }
-  SearchReport search(Sought sought) { return search_once(sought); }
+  SearchReport search(CertificateQuery sought) { return search_once(sought); }
   // Repeats the search until it finds no new name, as revocation::revoke() does.
-  revocation::Found search_to_the_end(Sought sought) {
+  revocation::Found search_to_the_end(CertificateQuery sought) {
     revocation::Found found = search_once(sought).found;
     while (found.needs_another_search) {
       const revocation::Found earlier = std::exchange(found, search_once(sought).found);
@@ -302,19 +304,19 @@ struct Quorum {
     }
     return found;
   }
-  SearchReport search_once(Sought& sought) {
+  SearchReport search_once(CertificateQuery& sought) {
     const auto open = [this](const ChooseRecords& choose) {
       select_records(choose);
-      return [this](const SeeRecord& see) -> Status {
+      return [this](const RecordVisitor& see) -> Status {
         read_ledgers(see);
         return Done{};
       };
     };
     return search_ledgers(sought, roots, now_s, open, counted, room).value();
   }
-  std::vector<RevocationEntry> entries(const Sought& sought = person("alice")) {
+  std::vector<RevocationEntry> entries(const CertificateQuery& sought = person("alice")) {
     return search(sought).found.certificates;
   }
 };
 
-}  // namespace quorate::trust::test
+}  // namespace quorate::revocation::test

@@ -5,7 +5,7 @@
 
 #include "tests/client/revocation/ledgers.h"
 
-namespace quorate::trust::test {
+namespace quorate::revocation::test {
 namespace {
 
 using ::testing::Contains;
@@ -16,10 +16,10 @@ using ::testing::SizeIs;
 class LyingLedger : public ::testing::Test, protected Quorum {
  protected:
   static void load_with_issuer(Node& node, const std::string& persons = R"({"name":"alice"})") {
-    const record::Hash people = node.salted_hash(bytes_of(
+    const ledger::Hash people = node.salted_hash(bytes_of(
         R"({"issuers":[{"name":"corp","issuer":"i","email_domains":["corp.example"]}],"persons":[)" +
         persons + "]}"));
-    node.records.push_back({node.identity.bytes(), today * 1000, record::People{people, people}});
+    node.records.push_back({node.identity.bytes(), today * 1000, ledger::People{people, people}});
   }
   static Said login(const std::string& subject, const std::string& account) {
     const nlohmann::json claims = {{"iss", "i"},
@@ -28,7 +28,7 @@ class LyingLedger : public ::testing::Test, protected Quorum {
                                    {"email_verified", true}};
     return {"corp:" + subject, unsigned_token(claims.dump())};
   }
-  static Sought issued_with(std::uint8_t key) {
+  static CertificateQuery issued_with(std::uint8_t key) {
     return {{{RevocationType::key, ssh_key(key).fingerprint()}}, true};
   }
 };
@@ -54,7 +54,7 @@ TEST_F(LyingLedger, OutvotesNoLoginWhileANodeIsDown) {
 }
 
 TEST_F(LyingLedger, GetsNoKeyRevokedThatACardOnlyClaims) {
-  const Asked asked = ask_ssh();
+  const TestRequest asked = ask_ssh();
   charlie.approve(asked, with_key("alice", ask_ssh(), alices_key));
   alpha.is_read = false;
   const SearchReport report = search(person("alice"));
@@ -71,10 +71,10 @@ TEST_F(LyingLedger, TakesNoMeaningFromAName) {
 }
 
 TEST_F(LyingLedger, GetsNoCertificateRevokedWhoseStatementAnAccompliceSignsAgain) {
-  const Asked bobs = ask_tls();
+  const TestRequest bobs = ask_tls();
   sign(bobs, with_key("bob", bobs, bobs_key));
   charlie.approve(bobs, with_key("alice", bobs, alices_key));
-  for (const Sought& sought : {person("alice"), issued_with(alices_key)}) {
+  for (const CertificateQuery& sought : {person("alice"), issued_with(alices_key)}) {
     const SearchReport report = search(sought);
     EXPECT_THAT(values(report.found.certificates), IsEmpty());
     EXPECT_THAT(report.found.in_doubt, SizeIs(1));
@@ -83,8 +83,8 @@ TEST_F(LyingLedger, GetsNoCertificateRevokedWhoseStatementAnAccompliceSignsAgain
 
 TEST_F(LyingLedger, HidesNoValidAccessStatementByLeavingItOut) {
   const auto approve = [&](const char* name, std::uint8_t key, std::uint64_t end_s) {
-    const Asked asked = ask_ssh();
-    record::Verdict& verdict = alpha.approve(asked, with_key(name, asked, key));
+    const TestRequest asked = ask_ssh();
+    ledger::Verdict& verdict = alpha.approve(asked, with_key(name, asked, key));
     verdict.kind = static_cast<std::uint8_t>(Kind::access);
     verdict.not_after = end_s;
     return to_hex(verdict.document = asked.id);
@@ -92,9 +92,9 @@ TEST_F(LyingLedger, HidesNoValidAccessStatementByLeavingItOut) {
   const std::string valid = approve("alice", alices_key, today + 60);
   approve("alice", alices_key, today - hour);
   approve("bob", bobs_key, today + 60);
-  for (const Sought& sought : {person("alice"), issued_with(alices_key)})
+  for (const CertificateQuery& sought : {person("alice"), issued_with(alices_key)})
     EXPECT_THAT(values(search(sought).found.certificates), ElementsAre(valid));
 }
 
 }  // namespace
-}  // namespace quorate::trust::test
+}  // namespace quorate::revocation::test

@@ -6,7 +6,7 @@
 
 #include "tests/support/signed_trust.h"
 
-namespace quorate::trust {
+namespace quorate::revocation {
 namespace {
 
 using testing::numbered_key;
@@ -131,4 +131,4 @@ TEST(NextBundle, ADraftHasTheMembersThatARootHasNow) {
 }
 
 }  // namespace
-}  // namespace quorate::trust
+}  // namespace quorate::revocation

@@ -21,9 +21,9 @@ class NextLists : public HoldingsTest {
   NextLists() { use_limits(); }
 
   void use_limits() {
-    limits_ = terms_.limits;
+    limits_ = options_.limits;
     reopen();
-    run([&] { return held_trust_->trust_list_root(known_.roots().at(root_id(other_root))); });
+    run([&] { return trust_store_->trust_list_root(known_.roots().at(root_id(other_root))); });
   }
   RevocationEntry person(const std::string& who, std::uint64_t days = 30) const {
     return {RevocationType::person, now_ + days * day, who};
@@ -36,9 +36,9 @@ class NextLists : public HoldingsTest {
   }
 
   Result<revocation::NextList> plan(const Wanted& wanted, std::uint8_t root = revocation_root) {
-    terms_.root_id = root_id(root);
-    terms_.now_s = now_;
-    return revocation::next_list(known_, wanted, terms_);
+    options_.root_id = root_id(root);
+    options_.now_s = now_;
+    return revocation::next_list(known_, wanted, options_);
   }
   void hold(const nlohmann::json& payload, std::uint8_t root = revocation_root) {
     EXPECT_THAT(publish_list(payload, root), IsOk());
@@ -65,20 +65,20 @@ class NextLists : public HoldingsTest {
     return out;
   }
   std::size_t count_listed(const Wanted& wanted) const {
-    const revocation::Entries& listed = known_.entries(root_id(revocation_root));
+    const statement::Entries& listed = known_.entries(root_id(revocation_root));
     return static_cast<std::size_t>(std::ranges::count_if(wanted, [&](const RevocationEntry& one) {
       return listed.find(one.type, one.value).on_newest == one.until;
     }));
   }
 
-  static revocation::ListRoots both_roots() {
-    revocation::ListRoots roots;
+  static statement::ListRoots both_roots() {
+    statement::ListRoots roots;
     for (const std::uint8_t root : {revocation_root, other_root})
       roots.emplace(root_id(root), ssh::PublicKey::of(root_key(root).public_key()));
     return roots;
   }
   revocation::KnownLists known_{both_roots()};
-  revocation::ListTerms terms_{{}, "people", 0, day, {root_id(9)}};
+  revocation::ListOptions options_{{}, "people", 0, day, {root_id(9)}};
 };
 
 TEST_F(NextLists, TheFirstIsNumberOneAndInOrder) {
@@ -131,14 +131,14 @@ TEST_F(NextLists, WhatIsTooMuchForOneWaitsForTheNext) {
 TEST_F(NextLists, WhatNoNodeWouldSignIsRefused) {
   EXPECT_THAT(plan({{RevocationType::key, now_ + day, "no fingerprint"}}),
               FailsWith(Code::malformed));
-  terms_.valid_s = 8 * day;
+  options_.valid_s = 8 * day;
   EXPECT_THAT(plan({}), FailsWith(Code::field_not_allowed));
 }
 
 TEST_F(NextLists, AClockThatIsALittleBehindTakesTheTimeOfTheLastList) {
   sign({});
-  set_time(now_ - revocation::ahead_s);
-  EXPECT_EQ(sign({person("alice")}).issued, now_ + revocation::ahead_s);
+  set_time(now_ - statement::ahead_s);
+  EXPECT_EQ(sign({person("alice")}).issued, now_ + statement::ahead_s);
   EXPECT_THAT(values(), ElementsAre("alice"));
 }
 
@@ -158,40 +158,40 @@ class SmallLists : public NextLists {
  protected:
   // Room for some ten certificates.
   SmallLists() {
-    terms_.limits.bytes_with_certificates = 1500;
-    terms_.limits.bytes_with_others = 2500;
-    terms_.limits.loose_bytes = 500;
-    terms_.limits.in_a_batch = 20;
-    terms_.limits.certificates_of_a_root = 100;
+    options_.limits.bytes_with_certificates = 1500;
+    options_.limits.bytes_with_others = 2500;
+    options_.limits.loose_bytes = 500;
+    options_.limits.in_a_batch = 20;
+    options_.limits.certificates_of_a_root = 100;
     use_limits();
   }
 };
 
 TEST_F(SmallLists, SayWhatFindsNoRoomAndStillTakeAPerson) {
   const Wanted wanted = certificates(1, 30);
-  const std::size_t left_out = sign(wanted).without_room.size();
+  const std::size_t left_out = sign(wanted).over_capacity.size();
   EXPECT_GT(left_out, 0u);
   EXPECT_EQ(count_listed(wanted) + left_out, wanted.size());
-  EXPECT_TRUE(sign({person("alice")}).without_room.empty());
+  EXPECT_TRUE(sign({person("alice")}).over_capacity.empty());
   EXPECT_EQ(values().back(), "alice");
 }
 
 TEST_F(SmallLists, BatchesOnceBegunGoOnUpToTheLimitOfARoot) {
   sign(certificates(1, 5));
-  terms_.batching = revocation::Batching::always;
+  options_.batching = revocation::Batching::always;
   EXPECT_EQ(sign(certificates(6, 30)).batches.size(), 2u);
   EXPECT_EQ(values().size(), 2u);
   EXPECT_FALSE(plan(certificates(6, 30)).value().is_needed);
-  terms_.batching = revocation::Batching::never;
+  options_.batching = revocation::Batching::never;
   EXPECT_TRUE(sign(certificates(31, 31)).batches.empty());
-  EXPECT_EQ(sign(certificates(32, 103)).without_room.size(), 3u);
+  EXPECT_EQ(sign(certificates(32, 103)).over_capacity.size(), 3u);
   EXPECT_EQ(count_listed(certificates(1, 100)), 100u);
 }
 
 TEST_F(SmallLists, ManySmallBatchesArePackedAnew) {
-  terms_.limits.bytes_with_certificates = terms_.limits.bytes_with_others = 100'000;
+  options_.limits.bytes_with_certificates = options_.limits.bytes_with_others = 100'000;
   use_limits();
-  terms_.batching = revocation::Batching::always;
+  options_.batching = revocation::Batching::always;
   for (std::uint8_t serial = 1; serial <= 66; ++serial) sign(certificates(serial, serial));
   EXPECT_LT(values().size(), 10u);
   EXPECT_EQ(count_listed(certificates(1, 66)), 66u);
@@ -200,9 +200,9 @@ TEST_F(SmallLists, ManySmallBatchesArePackedAnew) {
 TEST_F(SmallLists, TwoFullListsAreRenewedAndWithBatchesCopied) {
   sign(certificates(1, 10));
   sign(certificates(11, 20), other_root);
-  EXPECT_TRUE(sign({}).without_room.empty());
+  EXPECT_TRUE(sign({}).over_capacity.empty());
   EXPECT_LT(count_listed(certificates(1, 20)), 20u);
-  terms_.batching = revocation::Batching::for_copies;
+  options_.batching = revocation::Batching::for_copies;
   EXPECT_GT(sign({}).copied, 0u);
   EXPECT_EQ(count_listed(certificates(1, 20)), 20u);
 }

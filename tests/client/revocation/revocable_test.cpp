@@ -11,7 +11,7 @@
 #include "proto/ssh/ssh_key.h"
 #include "tests/support/signed_trust.h"
 
-namespace quorate::trust {
+namespace quorate::revocation {
 namespace {
 
 using statement::RevocationType;
@@ -156,4 +156,4 @@ TEST(Revocable, WhatCanBeNobodyIsRefused) {
 }
 
 }  // namespace
-}  // namespace quorate::trust
+}  // namespace quorate::revocation

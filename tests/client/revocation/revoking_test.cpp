@@ -15,18 +15,18 @@ namespace {
 using testing::trust_day;
 using Shortfall = Outcome::Shortfall;
 
-class ListShelves final : public nodes::Nodes {
+class ListShelves final : public home::Nodes {
  public:
   struct Shelf {
-    nodes::Node node;
+    home::Node node;
     bool only_says_that_it_takes = false;
     std::uint64_t number = 0;
     std::vector<wire::v1::Publish> newest = {};
   };
   std::vector<Shelf> shelves;
 
-  std::vector<nodes::Node> all() const override {
-    std::vector<nodes::Node> out;
+  std::vector<home::Node> all() const override {
+    std::vector<home::Node> out;
     for (const Shelf& shelf : shelves) out.push_back(shelf.node);
     return out;
   }
@@ -49,9 +49,9 @@ class ListShelves final : public nodes::Nodes {
     shelf.newest.push_back(message.publish());
     return answer;
   }
-  Answers carry(std::span<const nodes::Node> asked, const wire::v1::Ask& message) override {
+  Answers carry(std::span<const home::Node> asked, const wire::v1::Ask& message) override {
     Answers answers;
-    for (const nodes::Node& node : asked) {
+    for (const home::Node& node : asked) {
       for (Shelf& shelf : shelves) {
         if (shelf.node.name == node.name) answers.emplace_back(answer_of(shelf, message));
       }
@@ -83,22 +83,22 @@ class RevokingSteps : public ::testing::Test {
       nodes_.shelves.push_back({{"node-" + std::to_string(i), keys[i]}});
       record_.members.members.push_back({testing::identifier(i + 1u), keys[i]});
     }
-    survey_.roots = {record_};
-    for (const nodes::Node& node : nodes_.all())
-      survey_.nodes.push_back({node, std::nullopt, true, true, {{record_, "active", {}}}});
+    snapshot_.roots = {record_};
+    for (const home::Node& node : nodes_.all())
+      snapshot_.nodes.push_back({node, std::nullopt, true, true, {{record_, "active", {}}}});
     (void)nodes_.publish(nodes_.all(), testing::signed_list(testing::people_list(1)));
-    keeper_.survey = [this]() -> Result<nodes::Survey> { return survey_; };
+    keeper_.survey = [this]() -> Result<home::QuorumSnapshot> { return snapshot_; };
     keeper_.sign_list = [](const NextList& next) -> Result<attestation::Envelope> {
       return testing::signed_list(nlohmann::json::parse(text_of(next.payload)));
     };
   }
 
-  RevocationEntry entry_for(const std::string& who) const {
-    return {RevocationType::person, home_.time_s + trust_day, who};
+  statement::RevocationEntry entry_for(const std::string& who) const {
+    return {statement::RevocationType::person, home_.time_s + trust_day, who};
   }
   Outcome run(Goal goal) {
     const ed25519::Point key = testing::numbered_key(testing::revocation_key).public_key();
-    ListRoots roots;
+    statement::ListRoots roots;
     roots.emplace(key.bytes(), ssh::PublicKey::of(key));
     ListExchange exchange(nodes_, home_, roots);
     EXPECT_TRUE(exchange.gather());
@@ -112,7 +112,7 @@ class RevokingSteps : public ::testing::Test {
     EXPECT_EQ(newest.size(), 1U);
     const auto list = statement::parse_revocation(bytes_of(newest.at(0).payload())).value();
     std::vector<std::string> values;
-    for (const RevocationEntry& one : list.entries) values.push_back(one.value);
+    for (const statement::RevocationEntry& one : list.entries) values.push_back(one.value);
     return values;
   }
 
@@ -121,7 +121,7 @@ class RevokingSteps : public ::testing::Test {
       "files", "file", {1, 2, {}}, testing::deal(2, 3, entropy_).commitments, {}};
   ListShelves nodes_;
   EmptyHome home_;
-  nodes::Survey survey_;
+  home::QuorumSnapshot snapshot_;
   Keeper keeper_;
 };
 
@@ -161,7 +161,7 @@ TEST_F(RevokingSteps, OnlyAMemberThatShowsTheListInTheRightEpochCounts) {
   EXPECT_EQ(without_one.shortfall(), Shortfall::none);
   EXPECT_EQ(without_one.holders.at(0).survives(), 0U);
 
-  nodes::RootAtNode& root = survey_.nodes[1].roots[0];
+  home::RootAtNode& root = snapshot_.nodes[1].roots[0];
   root.state = "handover_pending";
   EXPECT_EQ(revoke_bob().shortfall(), Shortfall::too_few_holders);
   root.state = "active";
@@ -184,35 +184,35 @@ TEST_F(RevokingSteps, ARootThatIsNotPinnedIsNamedIfItMaySign) {
   named.name = "files";
   named.key = record_.public_key();
   named.threshold = 2;
-  for (const nodes::Node& node : nodes_.all()) named.members.push_back(node.identity);
+  for (const home::Node& node : nodes_.all()) named.members.push_back(node.identity);
   const std::set<ed25519::Point> roster(named.members.begin(), named.members.end());
-  EXPECT_TRUE(unpinned_roots(survey_, roster, {named}).empty());
+  EXPECT_TRUE(unpinned_roots(snapshot_, roster, {named}).empty());
 
-  survey_.roots.clear();
-  EXPECT_TRUE(unpinned_roots(survey_, roster, {}).at(0).is_certain);
-  survey_.nodes[1].roots.clear();
-  survey_.nodes[2].roots.clear();
-  EXPECT_FALSE(unpinned_roots(survey_, roster, {}).at(0).is_certain) << "one node's word";
-  for (nodes::Surveyed& said : survey_.nodes) said.roots.clear();
-  survey_.nodes[0].problem = Error{Code::unreachable, "down"};
-  EXPECT_TRUE(unpinned_roots(survey_, roster, {named}).empty());
-  survey_.nodes[1].problem = survey_.nodes[0].problem;
-  EXPECT_TRUE(unpinned_roots(survey_, roster, {named}).at(0).is_certain);
-  EXPECT_TRUE(unpinned_roots(survey_, {}, {named}).empty()) << "it is another quorum's";
+  snapshot_.roots.clear();
+  EXPECT_TRUE(unpinned_roots(snapshot_, roster, {}).at(0).is_certain);
+  snapshot_.nodes[1].roots.clear();
+  snapshot_.nodes[2].roots.clear();
+  EXPECT_FALSE(unpinned_roots(snapshot_, roster, {}).at(0).is_certain) << "one node's word";
+  for (home::NodeSnapshot& said : snapshot_.nodes) said.roots.clear();
+  snapshot_.nodes[0].problem = Error{Code::unreachable, "down"};
+  EXPECT_TRUE(unpinned_roots(snapshot_, roster, {named}).empty());
+  snapshot_.nodes[1].problem = snapshot_.nodes[0].problem;
+  EXPECT_TRUE(unpinned_roots(snapshot_, roster, {named}).at(0).is_certain);
+  EXPECT_TRUE(unpinned_roots(snapshot_, {}, {named}).empty()) << "it is another quorum's";
 }
 
 TEST_F(RevokingSteps, ASilentMemberDoesNotRuleAHandOverOut) {
-  survey_.nodes[0].has_revocation = survey_.nodes[1].has_revocation = false;
-  EXPECT_TRUE(handover::is_ruled_out(survey_, record_));
-  survey_.nodes[0].problem = Error{Code::unreachable, "down"};
-  EXPECT_FALSE(handover::is_ruled_out(survey_, record_));
+  snapshot_.nodes[0].has_revocation = snapshot_.nodes[1].has_revocation = false;
+  EXPECT_TRUE(ceremony::is_ruled_out(snapshot_, record_));
+  snapshot_.nodes[0].problem = Error{Code::unreachable, "down"};
+  EXPECT_FALSE(ceremony::is_ruled_out(snapshot_, record_));
 }
 
 TEST_F(RevokingSteps, AListWhoseBatchNobodyHasIsStillKnownToBeNewer) {
   const ed25519::Point key = testing::numbered_key(testing::revocation_key).public_key();
   const std::string batch = "X509:BATCH:" + std::string(64, 'a') + ":" + std::string(64, 'b');
   (void)nodes_.publish(nodes_.all(), testing::signed_list(testing::people_list(2, {batch})));
-  ListRoots roots;
+  statement::ListRoots roots;
   roots.emplace(key.bytes(), ssh::PublicKey::of(key));
   ListExchange exchange(nodes_, home_, roots);
   ASSERT_TRUE(exchange.fetch());

@@ -9,7 +9,7 @@
 #include "tests/client/revocation/ledgers.h"
 #include "tests/support/spilled.h"
 
-namespace quorate::trust::test {
+namespace quorate::revocation::test {
 namespace {
 
 class RandomLedgers : public ::testing::TestWithParam<unsigned>, protected Quorum {
@@ -18,13 +18,13 @@ class RandomLedgers : public ::testing::TestWithParam<unsigned>, protected Quoru
     for (int i = 0; i < 60; ++i) add_request();
     // Enough for her key to be entered in their place, unless somebody else uses it.
     for (std::size_t i = 0; i <= certificates_of_a_key; ++i) {
-      const Asked one = ask_ssh(today, hour, 9);
+      const TestRequest one = ask_ssh(today, hour, 9);
       sign(one, with_key("alice", one, 9));
     }
     if (below(2) == 0) sign(ask_ssh(today, hour, 9), {"bob"});
     // So that no other request is selected only for being the last of its kind.
     for (const char* name : {"alice", "bob", "carol", "dave"}) {
-      for (const Asked& one : {ask_ssh(today - one_day, hour, 8), ask_tls(today - 2 * hour)})
+      for (const TestRequest& one : {ask_ssh(today - one_day, hour, 8), ask_tls(today - 2 * hour)})
         sign(one, {name});
     }
   }
@@ -36,35 +36,35 @@ class RandomLedgers : public ::testing::TestWithParam<unsigned>, protected Quoru
   }
   std::string somebody() { return any({"alice", "bob", "carol", "dave"}); }
 
-  Asked ask_any() {
+  TestRequest ask_any() {
     const std::uint64_t time_s = today - any<std::uint64_t>({0, 1, 3, 50, 900, 9000}) * hour;
-    const std::uint64_t life_s = any<std::uint64_t>({1, 2, 48, 2000}) * hour;
+    const std::uint64_t ttl_s = any<std::uint64_t>({1, 2, 48, 2000}) * hour;
     const auto key = any({alices_key, bobs_key, laptop_key});
     if (below(8) == 0) return ask_serial(below(3));
-    if (below(2) == 0) return ask_ssh(time_s, life_s, key, any({Kind::ssh_user, Kind::ssh_host}));
+    if (below(2) == 0) return ask_ssh(time_s, ttl_s, key, any({Kind::ssh_user, Kind::ssh_host}));
     const x509::Name name =
         x509::parse_name(any({"www.corp.example", "mail.corp.example", "*.corp.example"})).value();
-    return ask(Kind::x509, time_s,
-               x509::Leaf{{ssh_key(key).blob(), {}, ""},
-                          {name},
-                          {time_s, time_s + life_s},
-                          any({x509::Usages::client, x509::Usages::server})});
+    return call(Kind::x509, time_s,
+                x509::Leaf{{ssh_key(key).blob(), {}, ""},
+                           {name},
+                           {time_s, time_s + ttl_s},
+                           any({x509::Usages::client, x509::Usages::server})});
   }
 
   void add_request() {
-    const Asked one = asked.emplace_back(ask_any());
+    const TestRequest one = asked.emplace_back(ask_any());
     const Said usual =
         below(2) == 0 ? Said{somebody()} : with_key(somebody(), one, any({alices_key, bobs_key}));
     for (Node* node : {&alpha, &bravo, &charlie}) {
       const std::size_t fate = below(24);
       if (fate == 0) node->approve(one, erased());
       if (fate == 1) node->approve(one, {somebody()});
-      if (fate == 2) node->approve(one, erased()).decision = record::Decision::refuse;
+      if (fate == 2) node->approve(one, erased()).decision = ledger::Decision::refuse;
       if (fate > 6) node->approve(one, usual);
     }
   }
 
-  std::string result_of(const Sought& sought) {
+  std::string result_of(const CertificateQuery& sought) {
     const SearchReport report = search(sought);
     nlohmann::json all;
     for (const auto* list : {&report.found.certificates, &report.found.names, &report.certain}) {
@@ -82,14 +82,14 @@ class RandomLedgers : public ::testing::TestWithParam<unsigned>, protected Quoru
     return all.dump(1);
   }
 
-  std::string result_of(const certs::Filter& filter) {
-    certs::Inventory inventory(roots, today, earliest_end_s(filter, today));
+  std::string result_of(const CertificateFilter& filter) {
+    revocation::Inventory inventory(roots, today, earliest_end_s(filter, today));
     select_records([&](const Select& select) { return select_for(filter, today, select); });
     read_ledgers([&](const auto& ledger, const auto& one) { inventory.see(ledger, one); });
     const auto listing = inventory.finish([](auto, const auto&) { return false; }).value();
-    const certs::Selected shown = certs::select(listing.certificates, filter, today).value();
+    const Selected shown = select_certificates(listing.certificates, filter, today).value();
     nlohmann::json all{shown.lapsed, shown.unconfirmed};
-    for (certs::Certificate& one : testing::all_of(shown.shown)) {
+    for (InventoryEntry& one : testing::all_of(shown.shown)) {
       all.push_back({one.id(), one.who, one.names, one.ends_s, one.ledgers, one.refused_by,
                      one.is_confirmed, name(one.state), one.replaced_by});
     }
@@ -109,32 +109,33 @@ class RandomLedgers : public ::testing::TestWithParam<unsigned>, protected Quoru
 
   std::size_t fewest = SIZE_MAX;  // records that were selected
   std::mt19937 draw{GetParam()};
-  std::vector<Asked> asked;
+  std::vector<TestRequest> asked;
 };
 
 TEST_P(RandomLedgers, RevokeFindsTheSame) {
-  compare(Sought{});
+  compare(CertificateQuery{});
   compare(person("alice"));
   compare(person("carol"));
-  compare(Sought{{{RevocationType::key, ssh_key(bobs_key).fingerprint()}}, below(2) == 0});
-  for (const Asked& one : {asked[0], asked[1], asked[2]}) {
+  compare(
+      CertificateQuery{{{RevocationType::key, ssh_key(bobs_key).fingerprint()}}, below(2) == 0});
+  for (const TestRequest& one : {asked[0], asked[1], asked[2]}) {
     const auto type = is_x509(one.fields.kind) ? RevocationType::person : RevocationType::serial;
-    compare(Sought{{{type, one.value()}}});
-    compare(Sought{{{RevocationType::request, to_hex(one.id)}}});
+    compare(CertificateQuery{{{type, one.value()}}});
+    compare(CertificateQuery{{{RevocationType::request, to_hex(one.id)}}});
   }
 }
 
 TEST_P(RandomLedgers, CertsListsTheSame) {
-  compare(certs::Filter{});
+  compare(CertificateFilter{});
   for (const bool takes_all : {false, true}) {
-    compare(certs::Filter{.who = somebody(), .takes_all = takes_all});
-    compare(certs::Filter{.name = "WWW.corp.example", .takes_all = takes_all});
-    compare(certs::Filter{.who = "bob", .name = "login", .takes_all = takes_all});
-    compare(certs::Filter{.who = somebody(), .ending_s = 3 * one_day, .takes_all = takes_all});
+    compare(CertificateFilter{.who = somebody(), .takes_all = takes_all});
+    compare(CertificateFilter{.name = "WWW.corp.example", .takes_all = takes_all});
+    compare(CertificateFilter{.who = "bob", .name = "login", .takes_all = takes_all});
+    compare(CertificateFilter{.who = somebody(), .ending_s = 3 * one_day, .takes_all = takes_all});
   }
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, RandomLedgers, ::testing::Range(0U, 4U));
 
 }  // namespace
-}  // namespace quorate::trust::test
+}  // namespace quorate::revocation::test

@@ -5,7 +5,7 @@
 #include "client/revocation/revocable.h"
 #include "crypto/base/hex.h"
 
-namespace quorate::trust {
+namespace quorate::revocation {
 namespace {
 
 // As hex, and as decimal.
@@ -51,4 +51,4 @@ TEST(ShownSerial, OrAFingerprintIsNobodysName) {
 }
 
 }  // namespace
-}  // namespace quorate::trust
+}  // namespace quorate::revocation

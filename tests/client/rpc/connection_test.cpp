@@ -8,11 +8,11 @@
 #include "proto/wire/decode.h"
 #include "tests/proto/io/loopback.h"
 
-namespace quorate::driver {
+namespace quorate::rpc {
 namespace {
 
-using channel::Side;
-using channel::Stream;
+using io::TlsRole;
+using io::TlsStream;
 using testing::context;
 using testing::key;
 using testing::run_until;
@@ -24,9 +24,9 @@ constexpr std::chrono::milliseconds late(30'000);
 using Outcome = std::optional<Result<wire::v1::Answer>>;
 
 wire::v1::Ask describe() {
-  wire::v1::Ask ask;
-  ask.mutable_describe();
-  return ask;
+  wire::v1::Ask call;
+  call.mutable_describe();
+  return call;
 }
 
 wire::v1::Answer named(std::uint64_t id, const std::string& name) {
@@ -42,11 +42,11 @@ class DriverConnection : public ::testing::Test {
   DriverConnection() : acceptor_(io_, {boost::asio::ip::address_v4::loopback(), 0}) {
     acceptor_.async_accept([this](boost::system::error_code failed, Tcp::socket socket) {
       if (failed) return;
-      node_ = Stream::make(std::move(socket), node_context_, {},
-                           [this](const ed25519::Point& client) -> Status {
-                             if (client == known_) return Done{};
-                             return fail(Code::not_pinned, "a stranger");
-                           });
+      node_ = TlsStream::make(std::move(socket), node_context_, {},
+                              [this](const ed25519::Point& client) -> Status {
+                                if (client == known_) return Done{};
+                                return fail(Code::not_pinned, "a stranger");
+                              });
       node_->handshake([this](const Status& done) {
         if (done) collect();
       });
@@ -64,7 +64,7 @@ class DriverConnection : public ::testing::Test {
   void collect() {
     node_->read_frame([this](const Result<Bytes>& frame) {
       if (!frame) return;
-      asks_.push_back(*wire::decode_ask(*frame));
+      calls_.push_back(*wire::decode_call(*frame));
       collect();
     });
   }
@@ -83,8 +83,8 @@ class DriverConnection : public ::testing::Test {
     }
     return *opened;
   }
-  void ask(Outcome& outcome, std::chrono::milliseconds deadline = late) {
-    connection_->ask(describe(), deadline, [&](const Result<wire::v1::Answer>& answer) {
+  void call(Outcome& outcome, std::chrono::milliseconds deadline = late) {
+    connection_->call(describe(), deadline, [&](const Result<wire::v1::Answer>& answer) {
       EXPECT_FALSE(outcome.has_value());  // once
       outcome = answer;
     });
@@ -95,24 +95,24 @@ class DriverConnection : public ::testing::Test {
   }
 
   boost::asio::io_context io_;
-  channel::Context node_context_ = context(Side::node, key(1));
-  channel::Context client_context_ = context(Side::client, key(2));
+  io::TlsContext node_context_ = context(TlsRole::node, key(1));
+  io::TlsContext client_context_ = context(TlsRole::client, key(2));
   ed25519::Point known_ = key(2).public_key();
   Tcp::acceptor acceptor_;
-  std::shared_ptr<Stream> node_;
-  std::vector<wire::v1::Ask> asks_;
+  std::shared_ptr<TlsStream> node_;
+  std::vector<wire::v1::Ask> calls_;
   std::shared_ptr<Connection> connection_;
 };
 
 TEST_F(DriverConnection, MatchesAnswersToAsksInAnyOrder) {
   ASSERT_TRUE(open(key(1).public_key()).has_value());
   Outcome first, second;
-  ask(first);
-  ask(second);
-  ASSERT_TRUE(run_until(io_, [&] { return asks_.size() == 2; }));
-  ASSERT_NE(asks_[0].id(), asks_[1].id());
-  answer(wire::encode(named(asks_[1].id(), "second")));
-  answer(wire::encode(named(asks_[0].id(), "first")));
+  call(first);
+  call(second);
+  ASSERT_TRUE(run_until(io_, [&] { return calls_.size() == 2; }));
+  ASSERT_NE(calls_[0].id(), calls_[1].id());
+  answer(wire::encode(named(calls_[1].id(), "second")));
+  answer(wire::encode(named(calls_[0].id(), "first")));
   await(first);
   await(second);
   EXPECT_EQ((*first)->description().name(), "first");
@@ -138,7 +138,7 @@ TEST_F(DriverConnection, ShowsItsOwnKeyWhenTheNodeDoesNotKnowIt) {
   known_ = key(8).public_key();
   ASSERT_TRUE(open(key(1).public_key()).has_value());
   Outcome outcome;
-  ask(outcome);
+  call(outcome);
   await(outcome);
   ASSERT_FALSE(outcome->has_value());
   EXPECT_EQ(outcome->error().code, Code::not_pinned);
@@ -169,14 +169,14 @@ TEST_F(DriverConnection, IsUnreachableWhenTheHandshakeTakesTooLong) {
 TEST_F(DriverConnection, TellsAnAskThatItsTimeIsUpAndDropsWhatComesLater) {
   ASSERT_TRUE(open(key(1).public_key()).has_value());
   Outcome slow;
-  ask(slow, soon);
+  call(slow, soon);
   await(slow);
   EXPECT_EQ(slow->error().code, Code::timed_out);
   Outcome next;
-  ask(next);
-  ASSERT_TRUE(run_until(io_, [&] { return asks_.size() == 2; }));
-  answer(wire::encode(named(asks_[0].id(), "too late")));
-  answer(wire::encode(named(asks_[1].id(), "in time")));
+  call(next);
+  ASSERT_TRUE(run_until(io_, [&] { return calls_.size() == 2; }));
+  answer(wire::encode(named(calls_[0].id(), "too late")));
+  answer(wire::encode(named(calls_[1].id(), "in time")));
   await(next);
   EXPECT_EQ((*next)->description().name(), "in time");
 }
@@ -184,10 +184,10 @@ TEST_F(DriverConnection, TellsAnAskThatItsTimeIsUpAndDropsWhatComesLater) {
 TEST_F(DriverConnection, PassesARefusalOnAsAnAnswer) {
   ASSERT_TRUE(open(key(1).public_key()).has_value());
   Outcome outcome;
-  ask(outcome);
-  ASSERT_TRUE(run_until(io_, [&] { return asks_.size() == 1; }));
+  call(outcome);
+  ASSERT_TRUE(run_until(io_, [&] { return calls_.size() == 1; }));
   wire::v1::Answer refusal;
-  refusal.set_id(asks_[0].id());
+  refusal.set_id(calls_[0].id());
   refusal.mutable_refused()->set_code(number(Code::busy));
   answer(wire::encode(refusal));
   await(outcome);
@@ -198,9 +198,9 @@ TEST_F(DriverConnection, PassesARefusalOnAsAnAnswer) {
 TEST_F(DriverConnection, FailsAllAsksWithWhatTheNodeSaidWhenItDismissedUs) {
   ASSERT_TRUE(open(key(1).public_key()).has_value());
   Outcome first, second;
-  ask(first);
-  ask(second);
-  ASSERT_TRUE(run_until(io_, [&] { return asks_.size() == 2; }));
+  call(first);
+  call(second);
+  ASSERT_TRUE(run_until(io_, [&] { return calls_.size() == 2; }));
   wire::v1::Answer dismissal;
   dismissal.mutable_refused()->set_code(number(Code::too_large));
   dismissal.mutable_refused()->set_reason("too many fields");
@@ -211,7 +211,7 @@ TEST_F(DriverConnection, FailsAllAsksWithWhatTheNodeSaidWhenItDismissedUs) {
     EXPECT_NE((*outcome)->error().message.find("too many fields"), std::string::npos);
   }
   Outcome third;
-  ask(third);
+  call(third);
   await(third);
   EXPECT_EQ(third->error().code, Code::too_large);
 }
@@ -219,8 +219,8 @@ TEST_F(DriverConnection, FailsAllAsksWithWhatTheNodeSaidWhenItDismissedUs) {
 TEST_F(DriverConnection, ClosesWhenTheNodeTalksNonsense) {
   ASSERT_TRUE(open(key(1).public_key()).has_value());
   Outcome outcome;
-  ask(outcome);
-  ASSERT_TRUE(run_until(io_, [&] { return asks_.size() == 1; }));
+  call(outcome);
+  ASSERT_TRUE(run_until(io_, [&] { return calls_.size() == 1; }));
   answer(Bytes{0xFF});
   await(outcome);
   EXPECT_EQ(outcome->error().code, Code::malformed);
@@ -230,9 +230,9 @@ TEST_F(DriverConnection, ClosesWhenTheNodeTalksNonsense) {
 TEST_F(DriverConnection, ClosesWhenTheNodeAnswersWhatWasNotAsked) {
   ASSERT_TRUE(open(key(1).public_key()).has_value());
   Outcome outcome;
-  ask(outcome);
-  ASSERT_TRUE(run_until(io_, [&] { return asks_.size() == 1; }));
-  answer(wire::encode(named(asks_[0].id() + 1, "nobody asked")));
+  call(outcome);
+  ASSERT_TRUE(run_until(io_, [&] { return calls_.size() == 1; }));
+  answer(wire::encode(named(calls_[0].id() + 1, "nobody asked")));
   await(outcome);
   EXPECT_EQ(outcome->error().code, Code::malformed);
 }
@@ -240,8 +240,8 @@ TEST_F(DriverConnection, ClosesWhenTheNodeAnswersWhatWasNotAsked) {
 TEST_F(DriverConnection, FailsOpenAsksWhenTheNodeGoesAway) {
   ASSERT_TRUE(open(key(1).public_key()).has_value());
   Outcome outcome;
-  ask(outcome);
-  ASSERT_TRUE(run_until(io_, [&] { return asks_.size() == 1; }));
+  call(outcome);
+  ASSERT_TRUE(run_until(io_, [&] { return calls_.size() == 1; }));
   node_->close({Code::unreachable, "killed"});
   await(outcome);
   EXPECT_EQ(outcome->error().code, Code::unreachable);
@@ -250,7 +250,7 @@ TEST_F(DriverConnection, FailsOpenAsksWhenTheNodeGoesAway) {
 TEST_F(DriverConnection, FailsOpenAsksWhenItIsClosed) {
   ASSERT_TRUE(open(key(1).public_key()).has_value());
   Outcome outcome;
-  ask(outcome);
+  call(outcome);
   connection_->close();
   await(outcome);
   EXPECT_EQ(outcome->error().code, Code::unreachable);
@@ -259,17 +259,17 @@ TEST_F(DriverConnection, FailsOpenAsksWhenItIsClosed) {
 TEST_F(DriverConnection, TellsOnlyTheAskThatItDoesNotFitAFrame) {
   ASSERT_TRUE(open(key(1).public_key()).has_value());
   wire::v1::Ask large;
-  large.mutable_sign()->set_request(std::string(wire::longest_message, 'x'));
+  large.mutable_sign()->set_request(std::string(wire::max_message_length, 'x'));
   Outcome refused, other;
-  connection_->ask(large, late, [&](const Result<wire::v1::Answer>& answer) { refused = answer; });
+  connection_->call(large, late, [&](const Result<wire::v1::Answer>& answer) { refused = answer; });
   await(refused);
   EXPECT_EQ(refused->error().code, Code::too_large);
-  ask(other);
-  ASSERT_TRUE(run_until(io_, [&] { return asks_.size() == 1; }));
-  answer(wire::encode(named(asks_[0].id(), "alpha")));
+  call(other);
+  ASSERT_TRUE(run_until(io_, [&] { return calls_.size() == 1; }));
+  answer(wire::encode(named(calls_[0].id(), "alpha")));
   await(other);
   EXPECT_TRUE(other->has_value());
 }
 
 }  // namespace
-}  // namespace quorate::driver
+}  // namespace quorate::rpc

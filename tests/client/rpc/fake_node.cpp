@@ -42,18 +42,18 @@ FakeNode::FakeNode(frost::Share share, ceremony::EpochRecord record, ed25519::Si
       identity_(std::move(identity)),
       entropy_(seed) {}
 
-void FakeNode::ask(const server::Caller&, wire::v1::Ask ask, Reply reply) {
+void FakeNode::call(const server::Caller&, wire::v1::Ask call, Reply reply) {
   if (manner == StatementSettings::silent) return;
-  if (ask.has_describe()) {
+  if (call.has_describe()) {
     reply(describe());
-  } else if (ask.has_commit()) {
+  } else if (call.has_commit()) {
     ++commits;
     reply(commit());
-  } else if (ask.has_sign() && drops > 0) {
+  } else if (call.has_sign() && drops > 0) {
     --drops;
     drop();
-  } else if (ask.has_sign()) {
-    reply(sign(ask.sign()));
+  } else if (call.has_sign()) {
+    reply(sign(call.sign()));
   } else {
     reply(refusal(Code::ceremony_unknown, "there are no ceremonies here"));
   }
@@ -67,7 +67,7 @@ wire::v1::Answer FakeNode::describe() const {
   description.set_custody("file (not an HSM)");
   description.set_custody_state("ready");
   description.set_policies(std::string(32, 'p'));
-  if (offers_brief) description.add_features(std::string(layout::brief_feature));
+  if (offers_brief) description.add_features(std::string(encoding::brief_feature));
   wire::v1::Root& root = *description.add_roots();
   root.set_record(wire::field(ceremony::encode(record_)));
   root.set_state("active");
@@ -92,20 +92,20 @@ std::string FakeNode::origin() const { return "test/" + name_of(share_.holder.nu
 // Nothing but an approval is missing, and that is written down.
 wire::v1::Answer FakeNode::wait_for_approval(const statement::Statement& statement) {
   const std::string reason = "1 more of release-managers";
-  const record::Salt salt{7};
-  record::Verdict verdict{};
+  const ledger::Salt salt{7};
+  ledger::Verdict verdict{};
   verdict.request_id = statement::request_id(statement::encode(statement));
   verdict.root_id = record_.root_id();
   verdict.epoch = record_.members.epoch;
   verdict.kind = static_cast<std::uint8_t>(statement.kind);
-  verdict.decision = record::Decision::pending;
+  verdict.decision = ledger::Decision::pending;
   verdict.code = number(Code::approval_missing);
   verdict.document = {1};
-  verdict.reason = record::salted_hash(salt, bytes_of(reason));
+  verdict.reason = ledger::salted_hash(salt, bytes_of(reason));
   wire::v1::Answer answer = refusal(Code::approval_missing, reason);
   answer.mutable_refused()->set_salt(wire::field(salt));
-  answer.mutable_refused()->set_verdict(wire::field(record::encode(
-      with_receipt(record::sign_verdict({identity_.public_key().bytes(), 1, verdict}, identity_),
+  answer.mutable_refused()->set_verdict(wire::field(ledger::encode(
+      with_receipt(ledger::sign_verdict({identity_.public_key().bytes(), 1, verdict}, identity_),
                    origin(), identity_))));
   return answer;
 }
@@ -114,7 +114,7 @@ wire::v1::Answer FakeNode::sign(const wire::v1::SignRequest& message) {
   if (manner == StatementSettings::refuses) {
     return refusal(Code::requester_not_allowed, "nobody asks \x07 this node");
   }
-  const auto request = request::decode(wire::view(message.request())).value();
+  const auto request = statement::decode_request(wire::view(message.request())).value();
   const auto statement = statement::parse(request.statement).value();
   ++signs;
   if (message.brief() == 1) ++asked_briefly;
@@ -127,23 +127,23 @@ wire::v1::Answer FakeNode::sign(const wire::v1::SignRequest& message) {
   frost::Partial partial = frost::sign(share_, std::move(pair.mapped()), package).value();
   if (manner == StatementSettings::lies) partial.value = partial.value + ed25519::Scalar::of(1);
 
-  const Bytes body = signing::encode({signing::session(record_.root_id(), package), partial});
+  const Bytes body = ceremony::encode({ceremony::session(record_.root_id(), package), partial});
   wire::v1::Answer answer;
-  *answer.mutable_partial()->mutable_partial() =
-      wire::message_of(layout::Signed{body, layout::sign(identity_, signing::partial_label, body)});
-  record::Verdict verdict{};
+  *answer.mutable_partial()->mutable_partial() = wire::message_of(
+      encoding::Signed{body, encoding::sign(identity_, ceremony::partial_label, body)});
+  ledger::Verdict verdict{};
   verdict.request_id = statement::request_id(request.statement);
   verdict.root_id = record_.root_id();
   verdict.epoch = record_.members.epoch;
   verdict.kind = static_cast<std::uint8_t>(statement.kind);
-  verdict.decision = record::Decision::approve;
-  verdict.document = layout::document(bytes);
+  verdict.decision = ledger::Decision::approve;
+  verdict.document = encoding::document(bytes);
   verdict.not_after = statement.not_after;
-  record::SignedVerdict made =
-      with_receipt(record::sign_verdict({identity_.public_key().bytes(), 1, verdict}, identity_),
+  ledger::SignedVerdict made =
+      with_receipt(ledger::sign_verdict({identity_.public_key().bytes(), 1, verdict}, identity_),
                    origin(), identity_);
   if (manner == StatementSettings::spoils_verdict) made.signature[0] ^= 1U;
-  answer.mutable_partial()->set_verdict(wire::field(record::encode(made)));
+  answer.mutable_partial()->set_verdict(wire::field(ledger::encode(made)));
   return answer;
 }
 

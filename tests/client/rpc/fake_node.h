@@ -31,7 +31,7 @@ class FakeNode final : public server::Service {
   FakeNode(frost::Share share, ceremony::EpochRecord record, ed25519::SigningKey identity,
            std::uint64_t seed);
 
-  void ask(const server::Caller& caller, wire::v1::Ask ask, Reply reply) override;
+  void call(const server::Caller& caller, wire::v1::Ask call, Reply reply) override;
 
   const ed25519::SigningKey& identity() const { return identity_; }
 

@@ -12,7 +12,7 @@
 #include "proto/statement/statement.h"
 #include "tests/client/rpc/fake_node.h"
 
-namespace quorate::driver {
+namespace quorate::rpc {
 namespace {
 
 using testing::FakeQuorum;
@@ -25,7 +25,7 @@ constexpr Backoff quick{Milliseconds(30'000), Milliseconds(1), Milliseconds(10)}
 
 struct Wanted {
   statement::Statement statement;
-  request::Request request;
+  statement::Request request;
   Bytes to_be_signed;
 };
 
@@ -52,24 +52,23 @@ class DriverSigning : public ::testing::Test {
   }
 
   SigningEnd sign(Signing& signing, Milliseconds timeout = patience) {
-    coordinator::Task task{nodes_.record(), "test", signing.names(),
-                           statement::request_id(wanted_.request.statement), wanted_.to_be_signed};
-    return signing.finish(std::move(task), request::encode(wanted_.request), timeout, {}).value();
+    signing::Task task{nodes_.record(), "test", signing.names(),
+                       statement::request_id(wanted_.request.statement), wanted_.to_be_signed};
+    return signing.finish(std::move(task), statement::encode(wanted_.request), timeout, {}).value();
   }
   SigningEnd sign(Milliseconds timeout = patience) {
     Signing signing(*quorum_, nodes_.record());
     return sign(signing, timeout);
   }
-  void sign_together(int count, record::Use verdicts) {
+  void sign_together(int count, ledger::Use verdicts) {
     std::deque<Signing> all;
     std::size_t ended = 0;
     for (int i = 0; i < count; ++i) {
       Signing& one = all.emplace_back(*quorum_, nodes_.record());
-      coordinator::Task task{nodes_.record(), "test", one.names(),
-                             statement::request_id(wanted_.request.statement),
-                             wanted_.to_be_signed};
+      signing::Task task{nodes_.record(), "test", one.names(),
+                         statement::request_id(wanted_.request.statement), wanted_.to_be_signed};
       task.verdicts = verdicts;
-      ASSERT_TRUE(one.begin(std::move(task), request::encode(wanted_.request), patience,
+      ASSERT_TRUE(one.begin(std::move(task), statement::encode(wanted_.request), patience,
                             [&](const SigningEnd& end) {
                               expect_signature(end);
                               ++ended;
@@ -78,14 +77,14 @@ class DriverSigning : public ::testing::Test {
     quorum_->run_until([&] { return ended == all.size(); });
   }
   void expect_signature(const SigningEnd& end) {
-    const auto* finished = std::get_if<coordinator::Finished>(&end);
-    ASSERT_NE(finished, nullptr) << std::get<coordinator::Failed>(end).report.summary();
+    const auto* finished = std::get_if<signing::Finished>(&end);
+    ASSERT_NE(finished, nullptr) << std::get<signing::Failed>(end).report.summary();
     EXPECT_TRUE(
         ed25519::verifies(nodes_.record().group_key(), wanted_.to_be_signed, finished->signature));
   }
-  static const coordinator::NodeReport& of(const std::vector<coordinator::NodeReport>& nodes,
-                                           std::string_view name) {
-    for (const coordinator::NodeReport& node : nodes) {
+  static const signing::NodeReport& of(const std::vector<signing::NodeReport>& nodes,
+                                       std::string_view name) {
+    for (const signing::NodeReport& node : nodes) {
       if (node.name == name) return node;
     }
     throw std::out_of_range("no report");
@@ -97,18 +96,18 @@ class DriverSigning : public ::testing::Test {
 };
 
 TEST_F(DriverSigning, ANodeThatHasUsedUpItsTimeIsAskedForNoMoreDocuments) {
-  const auto ask = [&](std::size_t node, Milliseconds timeout) {
+  const auto call = [&](std::size_t node, Milliseconds timeout) {
     ConnectedNodes connected(*quorum_, timeout);
-    const WantedHolding wanted{std::string(statement::bundle_type), {}, 0, 0};
+    const TrustDocumentQuery wanted{std::string(statement::bundle_type), {}, 0, 0};
     return connected.held(std::array{connected.all()[node]}, wanted).front().error().code;
   };
   constexpr Code answered = Code::ceremony_unknown;  // a fake node holds nothing
-  ASSERT_EQ(ask(0, patience), answered);
+  ASSERT_EQ(call(0, patience), answered);
   nodes_.node(0).manner = testing::StatementSettings::silent;
-  for (int i = 0; i < 10; ++i) ASSERT_EQ(ask(0, Milliseconds(20)), Code::timed_out);
+  for (int i = 0; i < 10; ++i) ASSERT_EQ(call(0, Milliseconds(20)), Code::timed_out);
   nodes_.node(0).manner = testing::StatementSettings::honest;
-  EXPECT_EQ(ask(0, patience), Code::timed_out);
-  for (int i = 0; i < 20; ++i) EXPECT_EQ(ask(1, patience), answered);
+  EXPECT_EQ(call(0, patience), Code::timed_out);
+  for (int i = 0; i < 20; ++i) EXPECT_EQ(call(1, patience), answered);
   nodes_.stop(2);
   expect_signature(sign());
 }
@@ -124,7 +123,7 @@ TEST_F(DriverSigning, ManyShareTheConnectionsAndOneThatGoesLeavesTheOthers) {
     Signing& one = all.emplace_back(*quorum_, nodes_.record());
     ASSERT_TRUE(one.begin({nodes_.record(), "test", one.names(),
                            statement::request_id(wanted_.request.statement), wanted_.to_be_signed},
-                          request::encode(wanted_.request), patience,
+                          statement::encode(wanted_.request), patience,
                           [&](SigningEnd end) { ends.push_back(std::move(end)); }));
   }
   all.pop_front();
@@ -135,22 +134,22 @@ TEST_F(DriverSigning, ManyShareTheConnectionsAndOneThatGoesLeavesTheOthers) {
 TEST_F(DriverSigning, AsksBrieflyOnlyBesideOthersAndOnlyWhoNamedTheFeatureOnThisConnection) {
   nodes_.stop(2);
   nodes_.node(0).offers_brief = true;
-  sign_together(1, record::Use::kept);  // both are connected now
-  sign_together(2, record::Use::kept);
+  sign_together(1, ledger::Use::kept);  // both are connected now
+  sign_together(2, ledger::Use::kept);
   EXPECT_EQ(nodes_.node(0).asked_briefly, 0);  // these had not heard the feature yet
   const Link& alpha = *quorum_->links()[0];
-  quorum_->run_until([&] { return alpha.offers(layout::brief_feature); });
+  quorum_->run_until([&] { return alpha.offers(encoding::brief_feature); });
 
-  sign_together(1, record::Use::kept);
-  sign_together(3, record::Use::handed_on);
+  sign_together(1, ledger::Use::kept);
+  sign_together(3, ledger::Use::handed_on);
   EXPECT_EQ(nodes_.node(0).asked_briefly, 0);
-  sign_together(3, record::Use::kept);
+  sign_together(3, ledger::Use::kept);
   EXPECT_EQ(nodes_.node(0).asked_briefly, 2);
   EXPECT_EQ(nodes_.node(1).asked_briefly, 0);
 
   nodes_.stop(0);
   ASSERT_EQ(heard(describe(*quorum_, patience, WaitPolicy::first_failure)).size(), 1u);
-  EXPECT_FALSE(alpha.offers(layout::brief_feature));
+  EXPECT_FALSE(alpha.offers(encoding::brief_feature));
 }
 
 // What JSON lists as signers, and what an attestation takes from one node.
@@ -159,16 +158,16 @@ TEST_F(DriverSigning, HandsOnNoApprovalWithABadSignatureBesideAGoodReceipt) {
   const SigningEnd end = sign();
   expect_signature(end);
   const frost::Identifier alpha = testing::identifier(1);
-  EXPECT_FALSE(std::get<coordinator::Finished>(end).verdicts.contains(alpha));
-  EXPECT_FALSE(of(std::get<coordinator::Finished>(end).nodes, "alpha").verdict.has_value());
+  EXPECT_FALSE(std::get<signing::Finished>(end).verdicts.contains(alpha));
+  EXPECT_FALSE(of(std::get<signing::Finished>(end).nodes, "alpha").verdict.has_value());
 
-  coordinator::Task task{nodes_.record(),
-                         "test",
-                         {{alpha, "alpha"}},
-                         statement::request_id(wanted_.request.statement),
-                         wanted_.to_be_signed};
-  task.verdicts = record::Use::kept;  // which counts for nothing here
-  const auto shown = show(*quorum_, task, request::encode(wanted_.request), {alpha}, patience);
+  signing::Task task{nodes_.record(),
+                     "test",
+                     {{alpha, "alpha"}},
+                     statement::request_id(wanted_.request.statement),
+                     wanted_.to_be_signed};
+  task.verdicts = ledger::Use::kept;  // which counts for nothing here
+  const auto shown = show(*quorum_, task, statement::encode(wanted_.request), {alpha}, patience);
   ASSERT_EQ(shown.size(), 1u);
   ASSERT_TRUE(shown[0].verdict.has_value());
   EXPECT_EQ(shown[0].verdict->problem, "the verdict is not signed by the node's key");
@@ -194,9 +193,9 @@ TEST_F(DriverSigning, NamesTheNodeThatLies) {
   nodes_.node(1).manner = StatementSettings::lies;
   nodes_.node(2).manner = StatementSettings::refuses;
   const SigningEnd end = sign();
-  const auto* failed = std::get_if<coordinator::Failed>(&end);
+  const auto* failed = std::get_if<signing::Failed>(&end);
   ASSERT_NE(failed, nullptr);
-  EXPECT_EQ(of(failed->report.nodes, "bravo").conduct, coordinator::Conduct::lied);
+  EXPECT_EQ(of(failed->report.nodes, "bravo").conduct, signing::SignerStatus::lied);
   EXPECT_TRUE(of(failed->report.nodes, "bravo").evidence.has_value());
 }
 
@@ -234,23 +233,23 @@ TEST_F(DriverSigning, EndsAtTheDeadlineAndSaysWhoWasOutOfReachAndWhoWasSilent) {
   ASSERT_EQ(heard(describe(*quorum_, patience, WaitPolicy::first_failure)).size(), 2u);
   nodes_.node(2).manner = StatementSettings::silent;
   const SigningEnd end = sign(impatience);
-  const auto* failed = std::get_if<coordinator::Failed>(&end);
+  const auto* failed = std::get_if<signing::Failed>(&end);
   ASSERT_NE(failed, nullptr);
-  EXPECT_EQ(failed->report.outcome, coordinator::Outcome::too_few_nodes);
-  EXPECT_EQ(of(failed->report.nodes, "bravo").conduct, coordinator::Conduct::unreachable);
-  EXPECT_EQ(of(failed->report.nodes, "charlie").conduct, coordinator::Conduct::silent);
+  EXPECT_EQ(failed->report.outcome, signing::Outcome::too_few_nodes);
+  EXPECT_EQ(of(failed->report.nodes, "bravo").conduct, signing::SignerStatus::unreachable);
+  EXPECT_EQ(of(failed->report.nodes, "charlie").conduct, signing::SignerStatus::silent);
 }
 
 TEST_F(DriverSigning, SaysWhyTheNodesRefused) {
   for (std::size_t i = 0; i < 3; ++i) nodes_.node(i).manner = StatementSettings::refuses;
   const SigningEnd end = sign();
-  const auto* failed = std::get_if<coordinator::Failed>(&end);
+  const auto* failed = std::get_if<signing::Failed>(&end);
   ASSERT_NE(failed, nullptr);
-  EXPECT_EQ(failed->report.outcome, coordinator::Outcome::refused);
+  EXPECT_EQ(failed->report.outcome, signing::Outcome::refused);
   // Two refusals settle it, whosever come first; the third node may not have spoken yet.
   std::size_t refusals = 0;
-  for (const coordinator::NodeReport& node : failed->report.nodes) {
-    if (node.conduct != coordinator::Conduct::refused) continue;
+  for (const signing::NodeReport& node : failed->report.nodes) {
+    if (node.conduct != signing::SignerStatus::refused) continue;
     ++refusals;
     EXPECT_EQ(node.code, number(Code::requester_not_allowed));
     EXPECT_EQ(node.reason, "nobody asks \\x07 this node");  // no bell for the terminal
@@ -284,16 +283,16 @@ TEST_F(DriverSigning, WaitsForADescriptionFromANodeThatIsStillStarting) {
 TEST_F(DriverSigning, ReportsEveryMemberOfACeremonyThatRefuses) {
   testing::SeededEntropy entropy(5);
   std::vector<ed25519::Point> members;
-  ceremony_leader::Plan plan;
+  ceremony::Plan plan;
   for (std::uint16_t i = 0; i < 3; ++i) {
     members.push_back(nodes_.node(i).identity().public_key());
     plan.names.emplace(testing::identifier(i + 1u), nodes_.roster().nodes[i].name);
   }
-  plan.proposal = ceremony::encode(
-      ceremony_leader::propose({"other", "file", 2, members}, 1000, entropy).value());
-  const CeremonyEnd end = lead(*quorum_, ceremony_leader::Leader::make(std::move(plan)).value(),
-                               ceremony_leader::Begin::anew, patience, {});
-  const auto* failed = std::get_if<ceremony_leader::Failed>(&end);
+  plan.proposal =
+      ceremony::encode(ceremony::propose({"other", "file", 2, members}, 1000, entropy).value());
+  const CeremonyEnd end = lead(*quorum_, ceremony::Leader::make(std::move(plan)).value(),
+                               ceremony::Begin::anew, patience, {});
+  const auto* failed = std::get_if<ceremony::Failed>(&end);
   ASSERT_NE(failed, nullptr);
   ASSERT_EQ(failed->report.members.size(), 3u);
   EXPECT_EQ(failed->report.members[0].code, number(Code::ceremony_unknown));
@@ -303,37 +302,37 @@ TEST_F(DriverSigning, ReportsEveryMemberOfACeremonyThatRefuses) {
 // once.
 TEST_F(DriverSigning, ShowsARequestThatWaitsToTheNodesThatDidNotSeeItYet) {
   for (std::size_t i = 0; i < 3; ++i) nodes_.node(i).manner = StatementSettings::waits;
-  coordinator::Report report;
+  signing::Report report;
   {
     Signing signing(*quorum_, nodes_.record());
     const SigningEnd end = sign(signing);
-    ASSERT_TRUE(std::holds_alternative<coordinator::Failed>(end));
-    report = std::get<coordinator::Failed>(end).report;
+    ASSERT_TRUE(std::holds_alternative<signing::Failed>(end));
+    report = std::get<signing::Failed>(end).report;
   }
   std::set<frost::Identifier> rest;
-  for (const coordinator::NodeReport& node : report.nodes) {
-    if (node.conduct == coordinator::Conduct::answered) {
+  for (const signing::NodeReport& node : report.nodes) {
+    if (node.conduct == signing::SignerStatus::answered) {
       rest.insert(node.node);
       continue;
     }
     EXPECT_EQ(node.code, number(Code::approval_missing));
     ASSERT_TRUE(node.verdict.has_value());
     EXPECT_EQ(node.verdict->problem, "");
-    EXPECT_EQ(node.verdict->decided()->decision, record::Decision::pending);
+    EXPECT_EQ(node.verdict->decided()->decision, ledger::Decision::pending);
   }
   ASSERT_EQ(rest.size(), 1u);
 
-  const coordinator::Task task{nodes_.record(),
-                               "test",
-                               {{testing::identifier(1), "alpha"},
-                                {testing::identifier(2), "bravo"},
-                                {testing::identifier(3), "charlie"}},
-                               statement::request_id(wanted_.request.statement),
-                               wanted_.to_be_signed};
-  const auto shown = show(*quorum_, task, request::encode(wanted_.request), rest, patience);
+  const signing::Task task{nodes_.record(),
+                           "test",
+                           {{testing::identifier(1), "alpha"},
+                            {testing::identifier(2), "bravo"},
+                            {testing::identifier(3), "charlie"}},
+                           statement::request_id(wanted_.request.statement),
+                           wanted_.to_be_signed};
+  const auto shown = show(*quorum_, task, statement::encode(wanted_.request), rest, patience);
   ASSERT_EQ(shown.size(), 1u);
   EXPECT_EQ(shown[0].node, *rest.begin());
-  EXPECT_EQ(shown[0].conduct, coordinator::Conduct::refused);
+  EXPECT_EQ(shown[0].conduct, signing::SignerStatus::refused);
   EXPECT_EQ(shown[0].code, number(Code::approval_missing));
   EXPECT_EQ(shown[0].reason, "1 more of release-managers");
   ASSERT_TRUE(shown[0].verdict.has_value());
@@ -343,4 +342,4 @@ TEST_F(DriverSigning, ShowsARequestThatWaitsToTheNodesThatDidNotSeeItYet) {
 }
 
 }  // namespace
-}  // namespace quorate::driver
+}  // namespace quorate::rpc

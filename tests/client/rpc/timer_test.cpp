@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-namespace quorate::driver {
+namespace quorate::rpc {
 namespace {
 
 TEST(Timers, RingInTheOrderOfTheirTimesAndLeaveTheLoopWithoutWork) {
@@ -54,4 +54,4 @@ TEST(Timers, MayBeDestroyedByACallbackWhenTheyAreDue) {
 }
 
 }  // namespace
-}  // namespace quorate::driver
+}  // namespace quorate::rpc

@@ -13,17 +13,17 @@ struct Trial {
       : world(threshold, conduct, 1), task(world.task()) {
     for (const ceremony::Member& member : world.record().members.members)
       latencies.record(member.identity, 800U + member.index.number());
-    task.verdicts = record::Use::kept;
+    task.verdicts = ledger::Use::kept;
     task.wants_brief = true;
   }
 
   bool signs() {
-    auto core = coordinator::Coordinator::make(task, latencies).value();
+    auto core = signing::Coordinator::make(task, latencies).value();
     outcome = world.run(core, {world.cached()}, 10'000);
     sessions = core.sessions();
     return outcome.finished.has_value();
   }
-  const coordinator::NodeReport& report(std::size_t place) const {
+  const signing::NodeReport& report(std::size_t place) const {
     return (outcome.finished ? outcome.finished->nodes : outcome.failed->report.nodes).at(place);
   }
   const ed25519::Point& identity(std::size_t place) const {
@@ -31,8 +31,8 @@ struct Trial {
   }
 
   SimulatedQuorum world;
-  coordinator::Task task;
-  coordinator::Latencies latencies;
+  signing::Task task;
+  signing::Latencies latencies;
   Outcome outcome;
   std::size_t sessions = 0;
 };
@@ -50,7 +50,7 @@ TEST(BriefAnswers, GiveASignatureAndNoVerdictToHandOn) {
 
 TEST(BriefAnswers, AreNeitherAskedForNorTakenWhereVerdictsAreHandedOn) {
   Trial trial = two_of_three_with(Conduct::is_always_brief);
-  trial.task.verdicts = record::Use::handed_on;
+  trial.task.verdicts = ledger::Use::handed_on;
   ASSERT_TRUE(trial.signs());
   EXPECT_EQ(trial.outcome.asked_briefly, 0U);
   EXPECT_FALSE(trial.outcome.finished->is_brief);
@@ -62,7 +62,7 @@ TEST(BriefAnswers, ConvictALiarWithItsSlice) {
   ASSERT_TRUE(trial.signs());
   ASSERT_TRUE(trial.report(0).evidence.has_value());
   EXPECT_TRUE(trial.report(0).evidence->slice.has_value());
-  EXPECT_EQ(coordinator::judge(*trial.report(0).evidence).value(), identifier(1));
+  EXPECT_EQ(signing::verify_blame(*trial.report(0).evidence).value(), identifier(1));
 }
 
 TEST(BriefAnswers, AccuseNobodyOfAPartialThatItDidNotSign) {
@@ -71,7 +71,7 @@ TEST(BriefAnswers, AccuseNobodyOfAPartialThatItDidNotSign) {
       Trial trial = two_of_three_with(conduct);
       trial.task.wants_brief = is_brief;
       ASSERT_TRUE(trial.signs());
-      EXPECT_EQ(trial.report(0).conduct, coordinator::Conduct::malformed) << conduct << is_brief;
+      EXPECT_EQ(trial.report(0).conduct, signing::SignerStatus::malformed) << conduct << is_brief;
       EXPECT_FALSE(trial.report(0).evidence.has_value());
     }
   }
@@ -81,7 +81,7 @@ TEST(BriefAnswers, WithAWrongRCostNoSessionAndEndBriefAnswersOfThatNode) {
   Trial trial = two_of_three_with(Conduct::names_another_r);
   ASSERT_TRUE(trial.signs());
   EXPECT_EQ(trial.sessions, 1U);
-  EXPECT_EQ(trial.report(0).conduct, coordinator::Conduct::answered);
+  EXPECT_EQ(trial.report(0).conduct, signing::SignerStatus::answered);
   EXPECT_TRUE(trial.latencies.is_doubted(trial.identity(0)));
   EXPECT_FALSE(trial.latencies.is_doubted(trial.identity(1)));
 
@@ -96,7 +96,7 @@ TEST(BadCommitments, CostTheirOwnerAndNoneWhoRefusedThem) {
   Trial trial(3, {Conduct::gives_no_point, Conduct::honest, Conduct::honest, Conduct::honest});
   ASSERT_TRUE(trial.signs());
   EXPECT_EQ(trial.sessions, 2U);
-  EXPECT_EQ(trial.report(0).conduct, coordinator::Conduct::malformed);
+  EXPECT_EQ(trial.report(0).conduct, signing::SignerStatus::malformed);
   EXPECT_TRUE(trial.latencies.is_doubted(trial.identity(0)));
 }
 
@@ -105,18 +105,18 @@ TEST(BadCommitments, OfADoubtedNodeReachNoOtherNode) {
   trial.latencies.doubt(trial.identity(0));
   ASSERT_TRUE(trial.signs());
   EXPECT_EQ(trial.outcome.asked_to_sign, 2U);
-  EXPECT_EQ(trial.report(0).conduct, coordinator::Conduct::malformed);
+  EXPECT_EQ(trial.report(0).conduct, signing::SignerStatus::malformed);
 }
 
 TEST(BadCommitments, AreNoExcuseWhereAllAreGood) {
   Trial trial(2, {Conduct::honest, Conduct::honest});
-  auto core = coordinator::Coordinator::make(trial.task, trial.latencies).value();
-  static_cast<void>(core.handle(0, coordinator::Start{trial.world.cached()}));
+  auto core = signing::Coordinator::make(trial.task, trial.latencies).value();
+  static_cast<void>(core.handle(0, signing::Start{trial.world.cached()}));
   const auto last = core.handle(
-      1, coordinator::Refused{identifier(1), number(Code::commitments_malformed), "no point"});
+      1, signing::Refused{identifier(1), number(Code::commitments_malformed), "no point"});
   ASSERT_EQ(last.size(), 1U);
-  EXPECT_EQ(std::get<coordinator::Failed>(last[0]).report.nodes[0].conduct,
-            coordinator::Conduct::refused);
+  EXPECT_EQ(std::get<signing::Failed>(last[0]).report.nodes[0].conduct,
+            signing::SignerStatus::refused);
 }
 
 TEST(Approvals, WithABadSignatureBesideAGoodReceiptAreNeverHandedOn) {
@@ -137,9 +137,9 @@ TEST(KnownEpochs, AreSharedByEqualRecordsAndByNoOthers) {
   const SimulatedQuorum one(2, {Conduct::honest, Conduct::honest}, 1);
   const SimulatedQuorum other(2, {Conduct::honest, Conduct::honest}, 2);
   ASSERT_EQ(one.record().transcript, other.record().transcript);
-  const auto first = coordinator::known_epoch(one.record()).value();
-  EXPECT_EQ(coordinator::known_epoch(one.record()).value(), first);
-  EXPECT_EQ(coordinator::known_epoch(other.record()).value()->shares,
+  const auto first = signing::known_epoch(one.record()).value();
+  EXPECT_EQ(signing::known_epoch(one.record()).value(), first);
+  EXPECT_EQ(signing::known_epoch(other.record()).value()->shares,
             other.record().verification_shares().value());
 }
 

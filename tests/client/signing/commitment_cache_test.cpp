@@ -5,7 +5,7 @@
 #include "proto/ceremony/signing_session.h"
 #include "tests/support/dealer.h"
 
-namespace quorate::coordinator {
+namespace quorate::signing {
 namespace {
 
 using testing::identifier;
@@ -53,8 +53,8 @@ TEST_F(CommitmentCacheTest, GivesEachPairOnceOldestFirst) {
 
 TEST_F(CommitmentCacheTest, DropsPairsAfterEightMinutes) {
   put(1000, 0, fresh(0, 1));
-  EXPECT_EQ(count(1000 + signing::commitment_life_ms, 0), 1u);
-  EXPECT_EQ(count(1001 + signing::commitment_life_ms, 0), 0u);
+  EXPECT_EQ(count(1000 + ceremony::commitment_life_ms, 0), 1u);
+  EXPECT_EQ(count(1001 + ceremony::commitment_life_ms, 0), 0u);
 }
 
 TEST_F(CommitmentCacheTest, DropsPairsOfAnEarlierBoot) {
@@ -76,14 +76,14 @@ TEST_F(CommitmentCacheTest, ServesOneEpochOnly) {
 TEST_F(CommitmentCacheTest, TakesBackWhatNoSessionUsed) {
   const Fresh made = fresh(0, 2);
   put(1000, 0, made);
-  const Pair taken = cache_.take(1000, record_).at(identifier(1));
+  const CachedCommitment taken = cache_.take(1000, record_).at(identifier(1));
   cache_.give_back(record_, {{identifier(1), taken}});
   EXPECT_EQ(cache_.take(1001, record_).at(identifier(1)).commitment, taken.commitment);
 }
 
 TEST_F(CommitmentCacheTest, TakesNothingBackOfABootThatIsOver) {
   put(1000, 0, fresh(0, 1, 1));
-  const Pair taken = cache_.take(1000, record_).at(identifier(1));
+  const CachedCommitment taken = cache_.take(1000, record_).at(identifier(1));
   put(2000, 0, fresh(0, 1, 2));
   cache_.give_back(record_, {{identifier(1), taken}});
   EXPECT_EQ(count(2000, 0), 1u);
@@ -97,28 +97,28 @@ TEST_F(CommitmentCacheTest, NeverGivesOutAPairThatNamesAnotherMember) {
 
 TEST_F(CommitmentCacheTest, HoldsABoundedNumberPerNode) {
   for (int i = 0; i < 3; ++i) put(1000, 0, fresh(0, 40));
-  EXPECT_EQ(count(1000, 0), signing::most_pairs);
+  EXPECT_EQ(count(1000, 0), ceremony::max_pairs);
 }
 
 // A node forgets its oldest pairs for newer ones. A client that kept its own oldest would soon hold
 // none that the node knows.
 TEST_F(CommitmentCacheTest, KeepsTheNewestWhenItIsFull) {
-  put(1000, 0, fresh(0, signing::most_pairs));
+  put(1000, 0, fresh(0, ceremony::max_pairs));
   const Fresh newer = fresh(0, 2);
   put(2000, 0, newer);
-  EXPECT_EQ(count(2000, 0), signing::most_pairs);
-  const Pair newest = {fresh(0, 1).pairs.front(), newer.boot, 3000};
+  EXPECT_EQ(count(2000, 0), ceremony::max_pairs);
+  const CachedCommitment newest = {fresh(0, 1).pairs.front(), newer.boot, 3000};
   cache_.give_back(record_, {{identifier(1), newest}});
-  EXPECT_EQ(count(3000, 0), signing::most_pairs);
+  EXPECT_EQ(count(3000, 0), ceremony::max_pairs);
   std::vector<frost::EncodedCommitment> left;
   while (count(3000, 0) > 0) {
     left.push_back(cache_.take(3000, record_).at(identifier(1)).commitment);
   }
-  ASSERT_EQ(left.size(), signing::most_pairs);
+  ASSERT_EQ(left.size(), ceremony::max_pairs);
   EXPECT_EQ(left.back(), newest.commitment);
-  EXPECT_EQ(left[signing::most_pairs - 2], newer.pairs[1]);
-  EXPECT_EQ(left[signing::most_pairs - 3], newer.pairs[0]);
+  EXPECT_EQ(left[ceremony::max_pairs - 2], newer.pairs[1]);
+  EXPECT_EQ(left[ceremony::max_pairs - 3], newer.pairs[0]);
 }
 
 }  // namespace
-}  // namespace quorate::coordinator
+}  // namespace quorate::signing

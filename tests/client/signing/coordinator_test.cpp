@@ -12,7 +12,7 @@
 namespace quorate::testing {
 namespace {
 
-using namespace coordinator;  // NOLINT(google-build-using-namespace): events and actions
+using namespace signing;  // NOLINT(google-build-using-namespace): events and actions
 using Behaviour = testing::Conduct;
 
 Outcome run(SimulatedQuorum& world, Start start = {}, std::uint64_t deadline_ms = 10'000) {
@@ -37,7 +37,8 @@ TEST(Coordinator, SignsInOneRoundTripWithCachedCommitments) {
   EXPECT_LE(outcome.ended_at, 1000u + 40u);  // one latency
   // The two that were not needed keep their pair for next time.
   std::set<std::uint16_t> left;
-  for (const Leftover& leftover : coordinator.leftovers()) left.insert(leftover.node.number());
+  for (const UnusedCommitment& leftover : coordinator.leftovers())
+    left.insert(leftover.node.number());
   EXPECT_GE(left.size(), 2u);
 }
 
@@ -51,10 +52,10 @@ TEST(Coordinator, NamesWhoLiedAndSignsWithTheOthers) {
   const testing::Outcome outcome = world.run(coordinator, {world.cached()}, 10'000);
   ASSERT_TRUE(outcome.finished.has_value());
   const NodeReport& liar = node(outcome.finished->nodes, 1);
-  EXPECT_EQ(liar.conduct, coordinator::Conduct::lied);
+  EXPECT_EQ(liar.conduct, signing::SignerStatus::lied);
   ASSERT_TRUE(liar.evidence.has_value());
-  EXPECT_EQ(judge(*liar.evidence).value().number(), 1);
-  EXPECT_EQ(text(liar), "node-1 lied: sent a wrong partial signature");
+  EXPECT_EQ(verify_blame(*liar.evidence).value().number(), 1);
+  EXPECT_EQ(signing::text(liar), "node-1 lied: sent a wrong partial signature");
 }
 
 TEST(Coordinator, ReportsEachNodesReasonWhenTooManyRefuse) {
@@ -62,8 +63,9 @@ TEST(Coordinator, ReportsEachNodesReasonWhenTooManyRefuse) {
   const testing::Outcome outcome = run(world);
   ASSERT_TRUE(outcome.failed.has_value());
   const Report& report = outcome.failed->report;
-  EXPECT_EQ(text(node(report.nodes, 1)), "node-1 refused: requester_not_allowed: nobody knows you");
-  EXPECT_EQ(node(report.nodes, 7).conduct, coordinator::Conduct::silent);
+  EXPECT_EQ(signing::text(node(report.nodes, 1)),
+            "node-1 refused: requester_not_allowed: nobody knows you");
+  EXPECT_EQ(node(report.nodes, 7).conduct, signing::SignerStatus::silent);
   EXPECT_EQ(report.summary(), "too few nodes: 2 of 3 are needed, 1 refused, 1 silent");
 }
 
@@ -72,7 +74,7 @@ TEST(Coordinator, ShowsNoControlCharactersOfANode) {
   const testing::Outcome outcome = run(world);
   ASSERT_TRUE(outcome.failed.has_value());
   EXPECT_EQ(node(outcome.failed->report.nodes, 4).reason, "not \\x1b[31mthis");
-  EXPECT_EQ(outcome.failed->report.outcome, coordinator::Outcome::refused);
+  EXPECT_EQ(outcome.failed->report.outcome, signing::Outcome::refused);
 }
 
 TEST(Coordinator, SaysAtTheDeadlineWhoCouldNotBeReached) {
@@ -85,10 +87,10 @@ TEST(Coordinator, SaysAtTheDeadlineWhoCouldNotBeReached) {
   const std::vector<Action> last = coordinator.handle(10'000, Deadline{});
   ASSERT_EQ(last.size(), 1u);
   const Report& report = std::get<Failed>(last[0]).report;
-  EXPECT_EQ(report.outcome, coordinator::Outcome::too_few_nodes);
-  EXPECT_EQ(text(node(report.nodes, 1)), "node-1 unreachable: connection refused");
+  EXPECT_EQ(report.outcome, signing::Outcome::too_few_nodes);
+  EXPECT_EQ(signing::text(node(report.nodes, 1)), "node-1 unreachable: connection refused");
   EXPECT_EQ(node(report.nodes, 4).reason, "no route to host");
-  EXPECT_EQ(node(report.nodes, 7).conduct, coordinator::Conduct::silent);
+  EXPECT_EQ(node(report.nodes, 7).conduct, signing::SignerStatus::silent);
   EXPECT_TRUE(coordinator.handle(10'001, Tick{}).empty());  // it is over
 }
 
@@ -130,7 +132,7 @@ TEST(Coordinator, LetsNobodyIntoASecondSessionBeforeItsFirstAnswerIsVerified) {
   testing::Outcome outcome;
   EXPECT_EQ(sessions_with_quick_first(world, outcome), 1u);
   ASSERT_TRUE(outcome.failed.has_value());
-  EXPECT_EQ(node(outcome.failed->report.nodes, 1).conduct, coordinator::Conduct::lied);
+  EXPECT_EQ(node(outcome.failed->report.nodes, 1).conduct, signing::SignerStatus::lied);
 }
 
 TEST(Coordinator, GivesUpOnANodeThatForgetsForTheFifthTime) {
@@ -138,8 +140,8 @@ TEST(Coordinator, GivesUpOnANodeThatForgetsForTheFifthTime) {
   const testing::Outcome outcome = run(world);
   ASSERT_TRUE(outcome.failed.has_value());
   EXPECT_EQ(outcome.nonces_forgotten, 5u);
-  EXPECT_EQ(node(outcome.failed->report.nodes, 1).conduct, coordinator::Conduct::unstable);
-  EXPECT_EQ(outcome.failed->report.outcome, coordinator::Outcome::too_few_nodes);
+  EXPECT_EQ(node(outcome.failed->report.nodes, 1).conduct, signing::SignerStatus::unstable);
+  EXPECT_EQ(outcome.failed->report.outcome, signing::Outcome::too_few_nodes);
 }
 
 TEST(Coordinator, AsksTheSameAgainAfterABrokenConnection) {
@@ -147,12 +149,12 @@ TEST(Coordinator, AsksTheSameAgainAfterABrokenConnection) {
   Latencies latencies;
   Coordinator coordinator = Coordinator::make(world.task(), latencies).value();
   const std::vector<Action> first = coordinator.handle(0, Start{world.cached()});
-  const auto& ask = std::get<AskToSign>(first.at(0));
-  static_cast<void>(coordinator.handle(1, Lost{ask.node, "connection reset"}));
-  const std::vector<Action> again = coordinator.handle(2, Reconnected{ask.node});
+  const auto& call = std::get<RequestPartial>(first.at(0));
+  static_cast<void>(coordinator.handle(1, Lost{call.node, "connection reset"}));
+  const std::vector<Action> again = coordinator.handle(2, Reconnected{call.node});
   ASSERT_FALSE(again.empty());
-  EXPECT_EQ(std::get<AskToSign>(again.at(0)).node, ask.node);
-  EXPECT_EQ(std::get<AskToSign>(again.at(0)).commitments, ask.commitments);
+  EXPECT_EQ(std::get<RequestPartial>(again.at(0)).node, call.node);
+  EXPECT_EQ(std::get<RequestPartial>(again.at(0)).commitments, call.commitments);
 }
 
 TEST(Coordinator, IgnoresAPartialOfAnotherSession) {
@@ -160,7 +162,7 @@ TEST(Coordinator, IgnoresAPartialOfAnotherSession) {
   SimulatedQuorum world(2, std::vector(2, Behaviour::honest), 8);
   Latencies latencies;
   Coordinator coordinator = Coordinator::make(world.task(), latencies).value();
-  const std::vector<Action> asks = coordinator.handle(0, Start{world.cached()});
+  const std::vector<Action> calls = coordinator.handle(0, Start{world.cached()});
   const Bytes body(66, 0);
   Bytes other = body;
   other[33] = 1;  // sender 1, z = 0, and a session that does not exist
@@ -176,7 +178,7 @@ TEST(Coordinator, LeavesOutWhomItWasNotToAsk) {
   Coordinator coordinator = Coordinator::make(std::move(task), latencies).value();
   const testing::Outcome outcome = world.run(coordinator, {}, 10'000);
   ASSERT_TRUE(outcome.finished.has_value());
-  EXPECT_EQ(node(outcome.finished->nodes, 1).conduct, coordinator::Conduct::not_asked);
+  EXPECT_EQ(node(outcome.finished->nodes, 1).conduct, signing::SignerStatus::not_asked);
   EXPECT_FALSE(outcome.finished->verdicts.contains(identifier(1)));
 }
 
@@ -189,7 +191,7 @@ TEST(Coordinator, FailsAtOnceWhenFewerThanAThresholdMayBeAsked) {
   Coordinator coordinator = Coordinator::make(std::move(task), latencies).value();
   const std::vector<Action> actions = coordinator.handle(0, Start{});
   ASSERT_EQ(actions.size(), 1u);
-  EXPECT_EQ(std::get<Failed>(actions[0]).report.outcome, coordinator::Outcome::too_few_nodes);
+  EXPECT_EQ(std::get<Failed>(actions[0]).report.outcome, signing::Outcome::too_few_nodes);
 }
 
 }  // namespace

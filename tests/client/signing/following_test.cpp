@@ -1,6 +1,6 @@
 #include "tests/client/signing/moving_root.h"
 
-namespace quorate::epochs {
+namespace quorate::signing {
 namespace {
 
 TEST_F(MovingRoot, NothingIsAskedWhileNobodyIsAheadOrBehind) {
@@ -35,7 +35,7 @@ TEST_F(MovingRoot, FindsTheNewMembersWhenAllOldOnesAreSilent) {
   silent = {0, 1, 2};
   EXPECT_TRUE(signs());
   EXPECT_EQ(pinned(), second);
-  EXPECT_EQ(waited_ms, look_around_ms);
+  EXPECT_EQ(waited_ms, poll_others_ms);
 }
 
 TEST_F(MovingRoot, ASignatureProvesAnEpochThatNothingLinksToThePinnedOne) {
@@ -66,7 +66,7 @@ TEST_F(MovingRoot, WhoWasLeftOutLongAgoIsBroughtTheOldestCertificateAndNoMore) {
 
 TEST_F(MovingRoot, WhoMissedTheCreationAndWasLeftOutGivesItsShareUp) {
   const auto creation =
-      ceremony_leader::propose({"other", "file", 2, keys({0, 1, 2})}, world.now_s(), world.entropy);
+      ceremony::propose({"other", "file", 2, keys({0, 1, 2})}, world.now_s(), world.entropy);
   first = lead(creation.value(), {1, 2});
   const EpochRecord second = reshare(first, {1, 2, 3}, {1, 2, 3});
   tamper = [](wire::v1::Activate& known) { known.clear_administrators(); };
@@ -77,14 +77,14 @@ TEST_F(MovingRoot, WhoMissedTheCreationAndWasLeftOutGivesItsShareUp) {
 
 TEST_F(MovingRoot, WhoConfirmedACreationMayHaveAShareAlsoIfItWasToldThatItIsSpoiled) {
   const auto creation =
-      ceremony_leader::propose({"other", "file", 2, keys({0, 1, 2})}, world.now_s(), world.entropy);
+      ceremony::propose({"other", "file", 2, keys({0, 1, 2})}, world.now_s(), world.entropy);
   const EpochRecord root = lead(creation.value(), {1, 2});
   for (const auto& [state, may_have_share] :
        {std::pair{"confirmed", true}, {"spoiled", true}, {"dealt", false}}) {
-    driver::Description description;
+    rpc::Description description;
     description.ceremonies.emplace_back().proposal = creation.value();
     description.ceremonies.back().state = state;
-    EXPECT_EQ(!driver::standing_of(description, root).confirmed_first.empty(), may_have_share)
+    EXPECT_EQ(!rpc::standing_of(description, root).confirmed_first.empty(), may_have_share)
         << state;
   }
 }
@@ -140,7 +140,7 @@ TEST_F(MovingRoot, AnIntroducedNodeIsAskedOnlyIfTheRootDescendsToIt) {
   claimed.members.members.back().identity = key(4);
   lies.emplace(2, claimed);
   CatchUp core(Search{first, keys({0, 2}), {{key(0), standing(0)}, {key(2), standing(2)}}, {}, 3});
-  std::deque<News> news{Introduced{key(3), "delta"}, Introduced{key(4), "echo"}};
+  std::deque<CatchUpEvent> news{Introduced{key(3), "delta"}, Introduced{key(4), "echo"}};
   for (; !news.empty(); news.pop_front()) {
     for (const Question& question : core.handle(world.clock_ms, news.front())) {
       EXPECT_NE(question.node, key(4));
@@ -153,10 +153,10 @@ TEST_F(MovingRoot, AnIntroducedNodeIsAskedOnlyIfTheRootDescendsToIt) {
 
 TEST_F(MovingRoot, TheLaterOfTwoResharesOfOneBaseEndsTheEarlier) {
   const EpochRecord earlier = reshare(first, {3, 4}, {});
-  const ceremony::Ask activate = ceremony::ask::Activate{last};
+  const ceremony::Call activate = ceremony::call::Activate{last};
   const EpochRecord later = reshare(first, {0, 1}, {0, 1});
-  world.ask(3, activate);
-  world.ask(4, activate);
+  world.call(3, activate);
+  world.call(4, activate);
   // The earlier one's members dealt for neither: only the common base links them.
   ASSERT_EQ(standing(3).record, earlier);
   EXPECT_EQ(catch_up(earlier).newest(), later);
@@ -164,4 +164,4 @@ TEST_F(MovingRoot, TheLaterOfTwoResharesOfOneBaseEndsTheEarlier) {
 }
 
 }  // namespace
-}  // namespace quorate::epochs
+}  // namespace quorate::signing

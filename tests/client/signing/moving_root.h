@@ -13,7 +13,7 @@
 #include "tests/cores/quorum_fixture.h"
 #include "tests/proto/ceremony/whole_ceremony.h"
 
-namespace quorate::epochs {
+namespace quorate::signing {
 
 class MovingRoot : public ::testing::Test {
  protected:
@@ -33,40 +33,37 @@ class MovingRoot : public ::testing::Test {
 
   // The certificate reaches `shown_to` alone.
   EpochRecord lead(const ceremony::Proposal& proposal, const Hosts& shown_to) {
-    namespace leading = ceremony_leader;
     const Bytes bytes = encode(proposal);
-    leading::Plan plan{bytes, {world.administrator.sshsig("quorate-proposal", bytes)}, {}};
+    ceremony::Plan plan{bytes, {world.administrator.sshsig("quorate-proposal", bytes)}, {}};
     if (proposal.needs_operators())
       plan.operator_word = world.administrator.sshsig("quorate-operator", id(proposal));
     std::map<frost::Identifier, std::size_t> hosts;
-    for (const leading::Party& party : leading::parties(proposal)) {
+    for (const ceremony::Party& party : ceremony::parties(proposal)) {
       hosts.emplace(party.number, host_of(party.identity));
       plan.names.emplace(party.number, "a node");
     }
-    auto leader = leading::Leader::make(plan).value();
-    std::vector<leading::Action> todo = leader.handle(world.clock_ms, leading::Start{});
+    auto leader = ceremony::Leader::make(plan).value();
+    std::vector<ceremony::Action> todo = leader.handle(world.clock_ms, ceremony::Start{});
     for (std::size_t i = 0;; ++i) {
-      const auto* send = std::get_if<leading::Send>(&todo.at(i));
+      const auto* send = std::get_if<ceremony::Send>(&todo.at(i));
       if (send == nullptr) continue;
-      if (const auto* activate = std::get_if<ceremony::ask::Activate>(&send->ask)) {
+      if (const auto* activate = std::get_if<ceremony::call::Activate>(&send->call)) {
         last = activate->certificate;
-        for (const std::size_t host : shown_to) world.ask(host, send->ask);
+        for (const std::size_t host : shown_to) world.call(host, send->call);
         world.clock_ms += 10'000;
         return verify(activate->certificate).value();
       }
       const auto event =
-          sim::ceremony_event(send->member, world.ask(hosts.at(send->member), send->ask));
+          sim::ceremony_event(send->member, world.call(hosts.at(send->member), send->call));
       for (auto& next : leader.handle(world.clock_ms, event)) todo.push_back(std::move(next));
     }
   }
   EpochRecord refresh(const EpochRecord& base, const Hosts& shown_to) {
-    return lead(ceremony_leader::propose_refresh({base}, world.now_s(), world.entropy).value(),
-                shown_to);
+    return lead(ceremony::propose_refresh({base}, world.now_s(), world.entropy).value(), shown_to);
   }
   EpochRecord reshare(const EpochRecord& base, const Hosts& members, const Hosts& shown_to) {
     return lead(
-        ceremony_leader::propose_reshare({base}, 2, keys(members), world.now_s(), world.entropy)
-            .value(),
+        ceremony::propose_reshare({base}, 2, keys(members), world.now_s(), world.entropy).value(),
         shown_to);
   }
 
@@ -78,13 +75,12 @@ class MovingRoot : public ::testing::Test {
     EpochRecord base = first;
     base.members = {
         2 * world.now_s(), 2, {{whole.index(0), key(hosts[0])}, {whole.index(1), key(hosts[1])}}};
-    whole.proposal =
-        ceremony_leader::propose_refresh({base}, 3 * world.now_s(), world.entropy).value();
+    whole.proposal = ceremony::propose_refresh({base}, 3 * world.now_s(), world.entropy).value();
     const auto of_both = [&](std::string_view label, const auto& message) {
-      std::vector<layout::Signed> out;
+      std::vector<encoding::Signed> out;
       for (std::size_t i = 0; i < 2; ++i) {
         const Bytes body = encode(message(i));
-        out.push_back({body, layout::sign(world.hosts[hosts[i]]->signing_key(), label, body)});
+        out.push_back({body, encoding::sign(world.hosts[hosts[i]]->signing_key(), label, body)});
       }
       return out;
     };
@@ -105,27 +101,28 @@ class MovingRoot : public ::testing::Test {
     for (const std::size_t host : two) lies.emplace(host, verify(forged).value());
   }
 
-  std::optional<wire::v1::Answer> send(const Point& who, const wire::v1::Ask& ask) {
+  std::optional<wire::v1::Answer> send(const Point& who, const wire::v1::Ask& call) {
     const std::size_t host = host_of(who);
     if (!world.hosts[host]->is_up() || silent.contains(host) || lies.contains(host)) return {};
-    return node::encode(world.ask(host, node::decode(ask).value()));
+    return node::encode(world.call(host, node::decode(call).value()));
   }
   std::optional<Reply> put(const Question& question) {
     const Point& who = question.node;
     ++questions;
     if (const auto lie = lies.find(host_of(who)); lie != lies.end()) {
-      if (std::holds_alternative<Describe>(question.what)) return Reply{who, Standing{lie->second}};
+      if (std::holds_alternative<Describe>(question.what))
+        return Reply{who, NodeEpochState{lie->second}};
       if (!forged.proposal.empty()) return Reply{who, forged};
     }
-    auto answer = send(who, driver::epochs_ask(question));
+    auto answer = send(who, rpc::epochs_call(question));
     if (!answer) return {};
     if (tamper && answer->ceremony().has_known())
       std::exchange(tamper, {})(*answer->mutable_ceremony()->mutable_known());
     if (answer->has_refused() && std::holds_alternative<Activate>(question.what)) ++refused;
-    return driver::epochs_reply(first, {"", "", {}, who, who}, layout::Protocol::v2, *answer);
+    return rpc::epochs_reply(first, {"", "", {}, who, who}, encoding::Protocol::v2, *answer);
   }
-  Standing standing(std::size_t host) {
-    return std::get<Standing>(put({key(host), Describe{}}).value().what);
+  NodeEpochState standing(std::size_t host) {
+    return std::get<NodeEpochState>(put({key(host), Describe{}}).value().what);
   }
 
   CatchUp catch_up(const EpochRecord& known, std::uint64_t history_from = no_epoch) {
@@ -139,7 +136,7 @@ class MovingRoot : public ::testing::Test {
     }
     questions = 0;
     CatchUp core(search);
-    std::deque<News> news{Tick{}};
+    std::deque<CatchUpEvent> news{EpochTick{}};
     do {
       if (news.empty()) wait_until(core.wake_at().value(), news);
       for (const Question& question : core.handle(world.clock_ms, news.front())) {
@@ -155,30 +152,29 @@ class MovingRoot : public ::testing::Test {
     const statement::Statement asked = world.file_statement(first);
     const Bytes request = world.request_for(asked, world.requester);
     Names names;
-    std::deque<Event> events{coordinator::Start{}};
+    std::deque<EpochEvent> events{Start{}};
     for (const auto& host : world.hosts) {
       names.emplace(host->identity(), host->name);
-      if (!host->is_up()) events.emplace_back(Lost{host->identity()});
+      if (!host->is_up()) events.emplace_back(EpochLost{host->identity()});
     }
-    const coordinator::Task task{
-        first,
-        "test",
-        {},
-        statement::request_id(encode(asked)),
-        to_be_signed(asked, ssh::PublicKey::of(first.group_key())).value()};
+    const signing::Task task{first,
+                             "test",
+                             {},
+                             statement::request_id(encode(asked)),
+                             to_be_signed(asked, ssh::PublicKey::of(first.group_key())).value()};
     follower = Follower::make(in_epoch(task, first, names), names, latencies).value();
     for (std::uint64_t wake_at = 0;; events.pop_front()) {
       if (events.empty() && wake_at > world.clock_ms) wait_until(wake_at, events);
-      if (events.empty()) events.emplace_back(coordinator::Deadline{});
-      for (const Action& action : follower->handle(world.clock_ms, events.front())) {
-        if (const auto* ask = std::get_if<Ask>(&action)) {
-          if (const auto answered = carry(*ask, request)) events.emplace_back(*answered);
+      if (events.empty()) events.emplace_back(signing::Deadline{});
+      for (const EpochAction& action : follower->handle(world.clock_ms, events.front())) {
+        if (const auto* call = std::get_if<EpochCall>(&action)) {
+          if (const auto answered = carry(*call, request)) events.emplace_back(*answered);
         } else if (const auto* question = std::get_if<Question>(&action)) {
           if (const auto reply = put(*question)) events.emplace_back(*reply);
-        } else if (const auto* wake = std::get_if<coordinator::WakeAt>(&action)) {
+        } else if (const auto* wake = std::get_if<WakeAt>(&action)) {
           wake_at = wake->time_ms;
         } else {
-          return std::holds_alternative<coordinator::Finished>(action);
+          return std::holds_alternative<Finished>(action);
         }
       }
     }
@@ -189,16 +185,16 @@ class MovingRoot : public ::testing::Test {
   }
 
   testing::QuorumFixture world{5};
-  ceremony::Certificate last;  // that lead() made
-  EpochRecord first = lead(
-      ceremony_leader::propose({"files", "file", 2, keys({0, 1, 2})}, world.now_s(), world.entropy)
-          .value(),
-      {0, 1, 2});
+  ceremony::SignedTranscript last;  // that lead() made
+  EpochRecord first =
+      lead(ceremony::propose({"files", "file", 2, keys({0, 1, 2})}, world.now_s(), world.entropy)
+               .value(),
+           {0, 1, 2});
   Hosts silent;
   std::function<void(wire::v1::Activate&)> tamper;  // with the first certificate that is fetched
   std::map<std::size_t, EpochRecord> lies;
-  ceremony::Certificate forged;
-  coordinator::Latencies latencies;
+  ceremony::SignedTranscript forged;
+  Latencies latencies;
   std::optional<Follower> follower;
   std::uint64_t waited_ms = 0;
   unsigned questions = 0;
@@ -208,17 +204,17 @@ class MovingRoot : public ::testing::Test {
   template <typename Events>
   void wait_until(std::uint64_t time_ms, Events& events) {
     waited_ms += time_ms - std::exchange(world.clock_ms, time_ms);
-    events.emplace_back(Tick{});
+    events.emplace_back(EpochTick{});
   }
-  std::optional<Answered> carry(const Ask& ask, const Bytes& request) {
-    const EpochRecord& record = follower->record_of(ask.attempt);
-    const auto* sign = std::get_if<coordinator::AskToSign>(&ask.what);
-    const auto answer = send(ask.node, sign != nullptr ? driver::signing_ask(record, request, *sign)
-                                                       : driver::commit_ask(record));
+  std::optional<EpochAnswered> carry(const EpochCall& call, const Bytes& request) {
+    const EpochRecord& record = follower->record_of(call.attempt);
+    const auto* sign = std::get_if<RequestPartial>(&call.what);
+    const auto answer = send(call.node, sign != nullptr ? rpc::signing_call(record, request, *sign)
+                                                        : rpc::commit_call(record));
     if (!answer) return {};
-    return Answered{ask.attempt,
-                    driver::signing_event(record, record.members.find(ask.node)->index, *answer)};
+    return EpochAnswered{
+        call.attempt, rpc::signing_event(record, record.members.find(call.node)->index, *answer)};
   }
 };
 
-}  // namespace quorate::epochs
+}  // namespace quorate::signing

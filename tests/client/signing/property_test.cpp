@@ -11,16 +11,16 @@
 namespace quorate::testing {
 namespace {
 
-using coordinator::Coordinator;
-using coordinator::Latencies;
-using coordinator::NodeReport;
-using coordinator::Start;
+using signing::Coordinator;
+using signing::Latencies;
+using signing::NodeReport;
+using signing::Start;
 
 struct Setting {
   std::uint64_t seed;
   std::uint16_t threshold;
   std::vector<Conduct> conduct;
-  coordinator::HedgeBounds hedge;
+  signing::HedgeBounds hedge;
   bool is_warm;
   std::vector<bool> is_blamed;
   bool keeps_verdicts;
@@ -38,8 +38,8 @@ Setting any_setting() {
                                 return static_cast<Conduct>(number);
                               })));
   setting.hedge = *rc::gen::element<std::uint64_t>(0, 1) == 0
-                      ? coordinator::HedgeBounds{0, 0}
-                      : coordinator::HedgeBounds{50, *rc::gen::inRange<std::uint64_t>(50, 2001)};
+                      ? signing::HedgeBounds{0, 0}
+                      : signing::HedgeBounds{50, *rc::gen::inRange<std::uint64_t>(50, 2001)};
   setting.is_warm = *rc::gen::arbitrary<bool>();
   setting.is_blamed = *rc::gen::container<std::vector<bool>>(members, rc::gen::arbitrary<bool>());
   setting.keeps_verdicts = *rc::gen::arbitrary<bool>();
@@ -49,9 +49,9 @@ Setting any_setting() {
 
 Outcome run(const Setting& setting) {
   SimulatedQuorum world(setting.threshold, setting.conduct, setting.seed);
-  coordinator::Task task = world.task();
+  signing::Task task = world.task();
   task.hedge = setting.hedge;
-  if (setting.keeps_verdicts) task.verdicts = record::Use::kept;
+  if (setting.keeps_verdicts) task.verdicts = ledger::Use::kept;
   task.wants_brief = setting.wants_brief;
   for (std::size_t i = 0; i < setting.is_blamed.size(); ++i) {
     if (setting.is_blamed[i]) task.blamed.insert(world.record().members.members[i].index);
@@ -91,16 +91,16 @@ RC_GTEST_PROP(Coordinator, BlamesOnlyLiarsWithEvidenceThatHoldsByItself, ()) {
       outcome.finished ? outcome.finished->nodes : outcome.failed->report.nodes;
   RC_ASSERT(nodes.size() == setting.conduct.size());
   for (std::size_t i = 0; i < nodes.size(); ++i) {
-    RC_ASSERT((nodes[i].conduct == coordinator::Conduct::lied) == nodes[i].evidence.has_value());
+    RC_ASSERT((nodes[i].conduct == signing::SignerStatus::lied) == nodes[i].evidence.has_value());
     if (!nodes[i].evidence) continue;
     RC_ASSERT(setting.conduct[i] == Conduct::lies);
-    RC_ASSERT(judge(*nodes[i].evidence).value() == nodes[i].node);
+    RC_ASSERT(verify_blame(*nodes[i].evidence).value() == nodes[i].node);
   }
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     // Whoever is willing is never thrown out.
-    const bool is_out = nodes[i].conduct != coordinator::Conduct::answered &&
-                        nodes[i].conduct != coordinator::Conduct::silent &&
-                        nodes[i].conduct != coordinator::Conduct::unreachable;
+    const bool is_out = nodes[i].conduct != signing::SignerStatus::answered &&
+                        nodes[i].conduct != signing::SignerStatus::silent &&
+                        nodes[i].conduct != signing::SignerStatus::unreachable;
     const bool is_busy =
         setting.conduct[i] == Conduct::busy_at_first || setting.conduct[i] == Conduct::busy_to_sign;
     if (is_willing(setting.conduct[i]) && !is_busy) {
@@ -126,14 +126,14 @@ RC_GTEST_PROP(Coordinator, FailsAtOnceWhereNobodyIsSilentAndSaysHowBad, ()) {
                conduct == Conduct::gives_no_point;
       });
   if (silent == 0) RC_ASSERT(outcome.ended_at < 600'000u);
-  const coordinator::Report& report = outcome.failed->report;
+  const signing::Report& report = outcome.failed->report;
   const auto unwilling = static_cast<std::size_t>(
       std::count_if(report.nodes.begin(), report.nodes.end(), [](const NodeReport& node) {
-        return node.conduct == coordinator::Conduct::refused ||
-               node.conduct == coordinator::Conduct::lied;
+        return node.conduct == signing::SignerStatus::refused ||
+               node.conduct == signing::SignerStatus::lied;
       }));
   const bool could_have_been = report.nodes.size() - unwilling >= setting.threshold;
-  RC_ASSERT((report.outcome == coordinator::Outcome::too_few_nodes) == could_have_been);
+  RC_ASSERT((report.outcome == signing::Outcome::too_few_nodes) == could_have_been);
 }
 
 RC_GTEST_PROP(Coordinator, DoesTheSameForTheSameEvents, ()) {

@@ -6,41 +6,41 @@
 #include "tests/support/receipt.h"
 #include "tests/support/seeded_entropy.h"
 
-namespace quorate::coordinator {
+namespace quorate::signing {
 namespace {
 
 constexpr std::string_view reason = "nobody knows you";
-const record::Salt salt{9};
+const ledger::Salt salt{9};
 
 class ReportedVerdictTest : public ::testing::Test {
  protected:
-  record::Verdict refusal() const {
-    record::Verdict verdict{};
+  ledger::Verdict refusal() const {
+    ledger::Verdict verdict{};
     verdict.request_id = {1};
     verdict.root_id = {2};
     verdict.kind = 3;
-    verdict.decision = record::Decision::refuse;
+    verdict.decision = ledger::Decision::refuse;
     verdict.code = number(Code::requester_not_allowed);
-    verdict.reason = record::salted_hash(salt, bytes_of(reason));
+    verdict.reason = ledger::salted_hash(salt, bytes_of(reason));
     return verdict;
   }
-  record::Verdict approval() const {
-    record::Verdict verdict = refusal();
-    verdict.decision = record::Decision::approve;
+  ledger::Verdict approval() const {
+    ledger::Verdict verdict = refusal();
+    verdict.decision = ledger::Decision::approve;
     verdict.code = 0;
     verdict.reason = {};
     verdict.document = {3};
     return verdict;
   }
-  record::SignedVerdict made(const record::Verdict& verdict) const {
-    return record::sign_verdict({identity.public_key().bytes(), 5, verdict}, identity);
+  ledger::SignedVerdict made(const ledger::Verdict& verdict) const {
+    return ledger::sign_verdict({identity.public_key().bytes(), 5, verdict}, identity);
   }
-  record::SignedVerdict logged(const record::Verdict& verdict) const {
+  ledger::SignedVerdict logged(const ledger::Verdict& verdict) const {
     return testing::with_receipt(made(verdict), "demo/alpha", identity);
   }
-  record::Asked asked() const { return {identity.public_key(), "demo/alpha", {1}, {2}}; }
-  ReportedVerdict read(const record::SignedVerdict& verdict, SaidRefusal refusal_said) const {
-    return read_verdict(record::encode(verdict), asked(), refusal_said);
+  ledger::ReceiptContext asked() const { return {identity.public_key(), "demo/alpha", {1}, {2}}; }
+  ReportedVerdict read(const ledger::SignedVerdict& verdict, ReportedRefusal refusal_said) const {
+    return read_verdict(ledger::encode(verdict), asked(), refusal_said);
   }
 
   const ed25519::SigningKey identity = [] {
@@ -49,7 +49,7 @@ class ReportedVerdictTest : public ::testing::Test {
     entropy.fill(seed.writable());
     return ed25519::SigningKey(seed);
   }();
-  const SaidRefusal said{number(Code::requester_not_allowed), reason, salt};
+  const ReportedRefusal said{number(Code::requester_not_allowed), reason, salt};
 };
 
 TEST_F(ReportedVerdictTest, HoldsWhereAllOfItDoes) {
@@ -67,13 +67,13 @@ TEST_F(ReportedVerdictTest, MayHaveNoReceiptWhereItRefuses) {
 }
 
 TEST_F(ReportedVerdictTest, MustHaveAReceiptWhereItApproves) {
-  EXPECT_EQ(read_verdict(record::encode(logged(approval())), asked(), approval_receipts).problem,
+  EXPECT_EQ(read_verdict(ledger::encode(logged(approval())), asked(), approval_receipts).problem,
             "");
-  EXPECT_NE(read_verdict(record::encode(made(approval())), asked(), approval_receipts).problem, "");
+  EXPECT_NE(read_verdict(ledger::encode(made(approval())), asked(), approval_receipts).problem, "");
 }
 
 TEST_F(ReportedVerdictTest, SaysWhatDoesNotHold) {
-  SaidRefusal other = said;
+  ReportedRefusal other = said;
   other.code = number(Code::rate_limited);
   EXPECT_NE(read(logged(refusal()), other).problem, "");
   other = said;
@@ -83,13 +83,13 @@ TEST_F(ReportedVerdictTest, SaysWhatDoesNotHold) {
   other.salt[0] ^= 1;
   EXPECT_NE(read(logged(refusal()), other).problem, "");
 
-  record::SignedVerdict forged = logged(refusal());
+  ledger::SignedVerdict forged = logged(refusal());
   forged.signature[0] ^= 1;
   EXPECT_NE(read(forged, said).problem, "");
-  record::Verdict elsewhere = refusal();
+  ledger::Verdict elsewhere = refusal();
   elsewhere.request_id[0] ^= 1;
   EXPECT_NE(read(logged(elsewhere), said).problem, "");
-  record::SignedVerdict unlogged = logged(refusal());
+  ledger::SignedVerdict unlogged = logged(refusal());
   unlogged.receipt = logged(approval()).receipt;
   EXPECT_NE(read(unlogged, said).problem, "");
 
@@ -100,9 +100,9 @@ TEST_F(ReportedVerdictTest, SaysWhatDoesNotHold) {
 
 // An approval that could not be followed by a signature: the token was away.
 TEST_F(ReportedVerdictTest, MayApproveWhereTheNodeThenCouldNotSign) {
-  const SaidRefusal away{number(Code::custody_unavailable), "the token is away", {}};
+  const ReportedRefusal away{number(Code::custody_unavailable), "the token is away", {}};
   EXPECT_EQ(read(logged(approval()), away).problem, "");
 }
 
 }  // namespace
-}  // namespace quorate::coordinator
+}  // namespace quorate::signing

@@ -11,8 +11,8 @@
 
 namespace quorate::testing {
 
-using namespace coordinator;  // NOLINT(google-build-using-namespace): the world is made of its
-                              // events
+using namespace signing;  // NOLINT(google-build-using-namespace): the world is made of its
+                          // events
 using Commitment = frost::EncodedCommitment;
 
 namespace {
@@ -87,11 +87,11 @@ Task SimulatedQuorum::task() const {
   return task;
 }
 
-std::map<Identifier, Pair> SimulatedQuorum::cached() {
-  std::map<Identifier, Pair> pairs;
+std::map<Identifier, CachedCommitment> SimulatedQuorum::cached() {
+  std::map<Identifier, CachedCommitment> pairs;
   for (auto& [who, node] : nodes_) {
     const Fresh one = fresh(node, 1);
-    pairs.emplace(who, Pair{one.pairs.front(), one.boot, now_});
+    pairs.emplace(who, CachedCommitment{one.pairs.front(), one.boot, now_});
   }
   return pairs;
 }
@@ -154,10 +154,10 @@ std::uint64_t SimulatedQuorum::latency(const Node& node) {
 
 void SimulatedQuorum::perform(const Action& action) {
   outcome_.trace += std::to_string(now_) + ':' + std::to_string(action.index());
-  if (const auto* ask = std::get_if<AskCommitments>(&action)) {
-    outcome_.trace += ' ' + std::to_string(ask->node.number());
-    asked_for_commitments(nodes_.at(ask->node));
-  } else if (const auto* to_sign = std::get_if<AskToSign>(&action)) {
+  if (const auto* call = std::get_if<RequestCommitments>(&action)) {
+    outcome_.trace += ' ' + std::to_string(call->node.number());
+    asked_for_commitments(nodes_.at(call->node));
+  } else if (const auto* to_sign = std::get_if<RequestPartial>(&action)) {
     outcome_.trace += ' ' + std::to_string(to_sign->node.number());
     for (const Commitment& one : to_sign->commitments) {
       outcome_.trace += ' ' + to_hex(one.hiding);
@@ -241,16 +241,16 @@ void SimulatedQuorum::asked_to_sign(Node& node, const std::vector<Commitment>& c
 }
 
 Bytes SimulatedQuorum::verdict(const Node& node) const {
-  record::Verdict verdict{};
+  ledger::Verdict verdict{};
   verdict.request_id = request_id_;
   verdict.root_id = record_.root_id();
   verdict.epoch = 1;
   verdict.kind = 3;
-  verdict.decision = record::Decision::approve;
-  verdict.document = layout::document(message_);
+  verdict.decision = ledger::Decision::approve;
+  verdict.document = encoding::document(message_);
   if (node.conduct == Conduct::judges_another_document) verdict.document[0] ^= 1;
   verdict.not_after = 2000;
-  record::SignedVerdict made = record::sign_verdict(
+  ledger::SignedVerdict made = ledger::sign_verdict(
       {node.identity.public_key().bytes(), 1'000'000, std::move(verdict)}, node.identity);
   const std::string origin = "demo/node-" + std::to_string(node.index.number());
   if (node.conduct != Conduct::gives_no_receipt) {
@@ -258,7 +258,7 @@ Bytes SimulatedQuorum::verdict(const Node& node) const {
   }
   if (node.conduct == Conduct::spoils_its_verdict) made.signature[0] ^= 1U;
   if (node.is_brief) made.signature = {};
-  return record::encode(made);
+  return ledger::encode(made);
 }
 
 Event SimulatedQuorum::answer(Node& node, const std::vector<Commitment>& commitments) {
@@ -305,18 +305,19 @@ PartialArrived SimulatedQuorum::partial_answer(Node& node, const frost::Package&
   const Conduct conduct = node.conduct;
   if (conduct >= Conduct::lies && conduct <= Conduct::lies_beside_its_slice)
     partial.value = partial.value + ed25519::Scalar::of(1);
-  const Bytes body = signing::encode({signing::session(record_.root_id(), package), partial});
+  const Bytes body = ceremony::encode({ceremony::session(record_.root_id(), package), partial});
   const ed25519::SigningKey other = new_key(entropy_);
   const bool is_another = conduct == Conduct::signs_with_another_key ||
                           conduct == Conduct::lies_unsigned ||
                           (conduct == Conduct::lies_beside_its_slice && !node.is_brief);
   const ed25519::SigningKey& key = is_another ? other : node.identity;
   if (!node.is_brief)
-    return {node.index, {body, layout::sign(key, signing::partial_label, body)}, verdict(node), {}};
+    return {
+        node.index, {body, encoding::sign(key, ceremony::partial_label, body)}, verdict(node), {}};
   const std::array<Bytes, 2> bodies = {body, Bytes(body.size(), 7)};
-  const signing::SignedSlice slice = signing::sign_slice(key, bodies);
-  signing::Brief brief{slice.places[conduct == Conduct::lies_beside_its_slice ? 1 : 0],
-                       frost::group_commitment(package, frost::binding_factors(package))->bytes()};
+  const ceremony::SignedSlice slice = ceremony::sign_slice(key, bodies);
+  ceremony::Brief brief{slice.places[conduct == Conduct::lies_beside_its_slice ? 1 : 0],
+                        frost::group_commitment(package, frost::binding_factors(package))->bytes()};
   if (conduct == Conduct::names_another_r) brief.named_r = other.public_key().bytes();
   return {node.index, {body, slice.signature}, verdict(node), {}, {}, brief};
 }

@@ -53,8 +53,8 @@ constexpr bool is_willing(Conduct conduct) { return conduct <= Conduct::busy_to_
 std::ostream& operator<<(std::ostream& out, Conduct conduct);
 
 struct Outcome {
-  std::optional<coordinator::Finished> finished;
-  std::optional<coordinator::Failed> failed;
+  std::optional<signing::Finished> finished;
+  std::optional<signing::Failed> failed;
   std::uint64_t ended_at = 0;
   std::size_t asked_to_sign = 0;
   std::size_t asked_briefly = 0;
@@ -69,9 +69,9 @@ class SimulatedQuorum {
 
   const ceremony::EpochRecord& record() const { return record_; }
   const Bytes& message() const { return message_; }
-  coordinator::Task task() const;
+  signing::Task task() const;
   // A pair of every node, as a client that asked ahead has it.
-  std::map<frost::Identifier, coordinator::Pair> cached();
+  std::map<frost::Identifier, signing::CachedCommitment> cached();
 
   // Before run(): another request of the same quorum, at another time, whose nodes answer after
   // what is said of each place; nothing: never.
@@ -80,8 +80,7 @@ class SimulatedQuorum {
   using Latency = std::function<std::optional<std::uint64_t>(std::size_t place)>;
   void answer_after(Latency latency) { latency_ = std::move(latency); }
 
-  Outcome run(coordinator::Coordinator& coordinator, coordinator::Start start,
-              std::uint64_t deadline_ms);
+  Outcome run(signing::Coordinator& coordinator, signing::Start start, std::uint64_t deadline_ms);
 
  private:
   struct Node {
@@ -89,7 +88,7 @@ class SimulatedQuorum {
     Conduct conduct;
     ed25519::SigningKey identity;
     const frost::Share* share;
-    coordinator::Boot boot{};
+    signing::Boot boot{};
     std::map<ByteArray<32>, frost::NoncePair> pool;  // by hiding commitment
     std::optional<frost::EncodedCommitment> repeated;
     int asked = 0;
@@ -99,22 +98,22 @@ class SimulatedQuorum {
   struct Delivery {
     std::uint64_t time;
     std::uint64_t order;
-    coordinator::Event event;
+    signing::Event event;
     bool answers_sign;
     bool operator>(const Delivery& other) const {
       return std::tie(time, order) > std::tie(other.time, other.order);
     }
   };
 
-  coordinator::Fresh fresh(Node& node, std::size_t count);
-  void deliver(std::uint64_t delay, coordinator::Event event, bool answers_sign = false);
-  void perform(const coordinator::Action& action);
+  signing::Fresh fresh(Node& node, std::size_t count);
+  void deliver(std::uint64_t delay, signing::Event event, bool answers_sign = false);
+  void perform(const signing::Action& action);
   void asked_for_commitments(Node& node);
   void asked_to_sign(Node& node, const std::vector<frost::EncodedCommitment>& commitments);
   void watch(Node& node, const std::vector<frost::EncodedCommitment>& commitments);
-  coordinator::Event answer(Node& node, const std::vector<frost::EncodedCommitment>& commitments);
-  coordinator::PartialArrived partial_answer(Node& node, const frost::Package& package,
-                                             frost::Partial partial);
+  signing::Event answer(Node& node, const std::vector<frost::EncodedCommitment>& commitments);
+  signing::PartialArrived partial_answer(Node& node, const frost::Package& package,
+                                         frost::Partial partial);
   Bytes verdict(const Node& node) const;
   Node& other_than(const Node& node);
   std::uint64_t latency(const Node& node);
@@ -123,7 +122,7 @@ class SimulatedQuorum {
   SeededEntropy entropy_;
   DealtRoot root_;
   Bytes message_ = {'m', 's', 'g'};
-  layout::Hash request_id_{};
+  encoding::Hash request_id_{};
   ceremony::EpochRecord record_;
   std::map<frost::Identifier, Node> nodes_;
   std::set<std::pair<frost::Identifier, ByteArray<32>>> spent_;

@@ -12,7 +12,7 @@
 namespace quorate::testing {
 namespace {
 
-using namespace coordinator;  // NOLINT(google-build-using-namespace): events and actions
+using namespace signing;  // NOLINT(google-build-using-namespace): events and actions
 
 // Five nodes, three of which sign, and what one client remembers of them.
 struct Quorum5 {
@@ -106,8 +106,8 @@ std::vector<int> turns_under_load(const std::vector<std::uint64_t>& latencies_ms
     Coordinator coordinator = Coordinator::make(std::move(task), latencies).value();
     for (const Action& action : coordinator.handle(1000, start)) {
       for (std::size_t i = 0; i < members.size(); ++i) {
-        const auto* const ask = std::get_if<AskToSign>(&action);
-        if (ask != nullptr && ask->node == members[i].index) ++turns[i];
+        const auto* const call = std::get_if<RequestPartial>(&action);
+        if (call != nullptr && call->node == members[i].index) ++turns[i];
       }
     }
   }
@@ -165,7 +165,7 @@ TEST(Blamed, IsAskedLastAndOnlyWhereOthersDoNotDo) {
   const Outcome outcome = world.run(coordinator, {world.cached()}, 10'000);
   ASSERT_TRUE(outcome.finished.has_value());
   EXPECT_EQ(coordinator.sessions(), 1u);
-  EXPECT_EQ(outcome.finished->nodes[0].conduct, coordinator::Conduct::answered) << "not needed";
+  EXPECT_EQ(outcome.finished->nodes[0].conduct, signing::SignerStatus::answered) << "not needed";
 }
 
 // Nor where a session waits for somebody silent: those who answered it are verified, and freed, for
@@ -184,7 +184,7 @@ TEST(Blamed, IsNotTakenInPlaceOfThoseWhoAnsweredAlready) {
   const Outcome outcome = world.run(coordinator, {world.cached()}, 10'000);
   ASSERT_TRUE(outcome.finished.has_value());
   EXPECT_EQ(coordinator.sessions(), 2u);
-  EXPECT_EQ(outcome.finished->nodes[0].conduct, coordinator::Conduct::answered) << "not needed";
+  EXPECT_EQ(outcome.finished->nodes[0].conduct, signing::SignerStatus::answered) << "not needed";
 }
 
 TEST(Blamed, StillSignsWhereItIsNeeded) {
@@ -214,7 +214,7 @@ std::vector<std::uint64_t> waits_of(std::uint64_t seed, std::uint32_t wait_s,
     actions = coordinator.handle(now, Refused{who, number(code), "later", wait_s});
     std::optional<std::uint64_t> wake;
     for (const Action& action : actions) {
-      EXPECT_FALSE(std::holds_alternative<AskCommitments>(action)) << "asked at once";
+      EXPECT_FALSE(std::holds_alternative<RequestCommitments>(action)) << "asked at once";
       if (const auto* at = std::get_if<WakeAt>(&action)) wake = at->time_ms;
     }
     if (!wake) break;

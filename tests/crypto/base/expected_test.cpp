@@ -16,7 +16,7 @@ using Counted = std::shared_ptr<int>;
 struct CountedError {
   Counted count;
 };
-using Either = Expected<Counted, CountedError>;
+using EitherCoordinator = Expected<Counted, CountedError>;
 
 static_assert(!std::is_copy_constructible_v<Expected<std::unique_ptr<int>, std::string>>);
 static_assert(!std::is_copy_assignable_v<Expected<std::unique_ptr<int>, std::string>>);
@@ -26,14 +26,14 @@ static_assert(!std::is_convertible_v<std::string, Expected<int, std::string>>);
 TEST(Expected, DestroysWhatItHeldOnceWhateverIsAssignedToIt) {
   const Counted value = std::make_shared<int>(1);
   const Counted error = std::make_shared<int>(2);
-  const auto make = [&](bool goes_well) -> Either {
+  const auto make = [&](bool goes_well) -> EitherCoordinator {
     if (goes_well) return value;
     return Unexpected(CountedError{error});
   };
   for (const bool before : {false, true}) {
     for (const bool after : {false, true}) {
-      Either one = make(before);
-      const Either other = make(after);
+      EitherCoordinator one = make(before);
+      const EitherCoordinator other = make(after);
       one = other;
       EXPECT_EQ(one.has_value(), after);
       EXPECT_EQ(value.use_count(), after ? 3 : 1);

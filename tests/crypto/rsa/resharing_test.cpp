@@ -24,7 +24,7 @@ class RsaResharing : public ::testing::Test {
         received.emplace(dealer, open_sub_share(change, {{}, dealer, holder}, deal, key).value());
       after.shares.push_back(
           next_share(change, received, before.shares[change.is_refresh ? holder - 1U : 0].secret));
-      EXPECT_TRUE(check_kept_share(after.sharing, after.shares.back()));
+      EXPECT_TRUE(check_stored_share(after.sharing, after.shares.back()));
     }
     return after;
   }
@@ -83,7 +83,7 @@ TEST_F(RsaResharing, EveryEpochGivesTheSameSignatureAndOldSharesFitNoMore) {
       deals[dealer] = deal_of(change, now.shares[dealer - 1U], entropy);
     Dealt next = receive(change, now, deals);
     EXPECT_EQ(signature_of(next).value(), signature);
-    EXPECT_FALSE(check_kept_share(next.sharing, now.shares[0]));
+    EXPECT_FALSE(check_stored_share(next.sharing, now.shares[0]));
     now = std::move(next);
   }
 }

@@ -13,8 +13,8 @@ World with_identity() {
   return world;
 }
 
-std::optional<Code> under(World& world, std::vector<probe::Caa> records) {
-  world.answers["CAA corp.example"] = probe::CaaSet{std::move(records)};
+std::optional<Code> under(World& world, std::vector<prober::Caa> records) {
+  world.answers["CAA corp.example"] = prober::CaaSet{std::move(records)};
   return code_of(world.look());
 }
 
@@ -28,20 +28,20 @@ TEST(Caa, TheSearchClimbsToTheWidestBaseOrToTheTop) {
               ElementsAre("CAA a.web.corp.example", "CAA web.corp.example", "CAA corp.example",
                           "TXT _acme-challenge.a.web.corp.example"));
   world.task.scope.clear();
-  world.answers["CAA example"] = probe::CaaSet{{{0, "issue", ";"}}};
+  world.answers["CAA example"] = prober::CaaSet{{{0, "issue", ";"}}};
   EXPECT_THAT(world.look(), FailsWith(Code::caa_forbids));
 }
 
 TEST(Caa, TheNearestRecordsDecide) {
   World world = with_identity();
-  world.answers["CAA web.corp.example"] = probe::CaaSet{{{0, "iodef", "mailto:a@corp.example"}}};
+  world.answers["CAA web.corp.example"] = prober::CaaSet{{{0, "iodef", "mailto:a@corp.example"}}};
   EXPECT_EQ(under(world, {{0, "issue", ";"}}), std::nullopt);
 }
 
 TEST(Caa, NoAnswerIsNoPermission) {
   World world = with_identity();
-  for (const auto why : {probe::Failure::dns, probe::Failure::bogus, probe::Failure::timeout,
-                         probe::Failure::malformed, probe::Failure::too_large}) {
+  for (const auto why : {prober::Failure::dns, prober::Failure::bogus, prober::Failure::timeout,
+                         prober::Failure::malformed, prober::Failure::too_large}) {
     world.answers["CAA corp.example"] = why;
     EXPECT_THAT(world.look(), FailsWith(Code::dns_failed));
   }
@@ -72,11 +72,11 @@ TEST(Caa, AnUnknownTagForbidsOnlyIfItIsCritical) {
 
 TEST(Caa, IssuewildIsForWildcardsAndGoesBeforeIssue) {
   World world = with_identity();
-  const std::vector<probe::Caa> no_wildcards{{0, "issue", "ca.example"}, {0, "issuewild", ";"}};
+  const std::vector<prober::Caa> no_wildcards{{0, "issue", "ca.example"}, {0, "issuewild", ";"}};
   EXPECT_EQ(under(world, no_wildcards), std::nullopt);
   world.name("*.corp.example");
   world.task.method = acme::Method::dns_01;
-  world.answers["TXT _acme-challenge.corp.example"] = probe::Texts{{proof_hash}};
+  world.answers["TXT _acme-challenge.corp.example"] = prober::Texts{{proof_hash}};
   EXPECT_EQ(under(world, no_wildcards), Code::caa_forbids);
   EXPECT_EQ(under(world, {{0, "issue", ";"}}), Code::caa_forbids);
   EXPECT_EQ(under(world, {{0, "issue", ";"}, {0, "issuewild", "ca.example"}}), std::nullopt);
@@ -97,7 +97,7 @@ TEST(PersistentProof, NamesIssuerAndAccountAndHasNotEnded) {
   world.task.method = acme::Method::dns_persist_01;
   world.task.time_s = 1000;
   const auto with = [&world](const std::string& record) {
-    world.answers["TXT _validation-persist.web.corp.example"] = probe::Texts{{"secret", record}};
+    world.answers["TXT _validation-persist.web.corp.example"] = prober::Texts{{"secret", record}};
     return code_of(world.look());
   };
   const std::string good = "ca.example; " + own_account;

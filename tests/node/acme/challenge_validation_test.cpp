@@ -4,20 +4,20 @@
 namespace quorate::validation::tested {
 namespace {
 
-using probe::Failure;
+using prober::Failure;
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 
 const std::string first_get = "GET 10.0.3.7:80 http://web.corp.example";
 
-Result<Saw> look_after(World& world, const probe::Answer& answer) {
+Result<ProofFound> look_after(World& world, const prober::Answer& answer) {
   world.answers[first_get] = answer;
   return world.look();
 }
 
 TEST(ChallengeValidation, FetchesTheProofFromTheAddressThatItChecked) {
   World world;
-  const Result<Saw> saw = world.look();
+  const Result<ProofFound> saw = world.look();
   ASSERT_THAT(saw, IsOk());
   EXPECT_EQ(saw->address, ip("10.0.3.7"));
   EXPECT_THAT(world.asked, ElementsAre("AAAA web.corp.example", "A web.corp.example", first_get));
@@ -25,18 +25,18 @@ TEST(ChallengeValidation, FetchesTheProofFromTheAddressThatItChecked) {
 
 TEST(ChallengeValidation, TheBodyEqualsTheProofButForWhiteSpaceAroundIt) {
   World world;
-  EXPECT_THAT(look_after(world, probe::Page{200, "", " " + proof + " \r\n"}), IsOk());
+  EXPECT_THAT(look_after(world, prober::Page{200, "", " " + proof + " \r\n"}), IsOk());
   for (const std::string& body : {proof + "secret", "a " + proof, token, token + ".secret",
                                   proof + "\nsecret", std::string(), std::string("secret")})
-    EXPECT_THAT(look_after(world, probe::Page{200, "", body}), FailsWith(Code::proof_absent));
-  EXPECT_EQ(look_after(world, probe::Page{404, "secret", proof}).error().message,
+    EXPECT_THAT(look_after(world, prober::Page{200, "", body}), FailsWith(Code::proof_absent));
+  EXPECT_EQ(look_after(world, prober::Page{404, "secret", proof}).error().message,
             "10.0.3.7 answered 404");
 }
 
 TEST(ChallengeValidation, NamesTheAccountOfAnotherProof) {
   World world;
   const std::string other = to_base64url(Bytes(32, 7));
-  const Result<Saw> saw = look_after(world, probe::Page{200, "", token + "." + other});
+  const Result<ProofFound> saw = look_after(world, prober::Page{200, "", token + "." + other});
   ASSERT_THAT(saw, FailsWith(Code::proof_absent));
   EXPECT_THAT(saw.error().message, HasSubstr(other));
 }
@@ -48,7 +48,7 @@ TEST(ChallengeValidation, EachFailureHasItsCode) {
   for (const Failure why : {Failure::malformed, Failure::long_header, Failure::too_large})
     EXPECT_THAT(look_after(world, why), FailsWith(Code::proof_absent));
   EXPECT_THAT(look_after(world, Failure::prober), FailsWith(Code::prober_unavailable));
-  EXPECT_THAT(look_after(world, probe::Texts{{proof}}), FailsWith(Code::prober_unavailable));
+  EXPECT_THAT(look_after(world, prober::Texts{{proof}}), FailsWith(Code::prober_unavailable));
 }
 
 TEST(ChallengeValidation, PassesOverTheFailureOfOneFamilyUnlessItIsBogus) {
@@ -64,14 +64,15 @@ TEST(ChallengeValidation, PassesOverTheFailureOfOneFamilyUnlessItIsBogus) {
 TEST(ChallengeValidation, TriesFourAddressesWithinReachAndGoesOnOnlyIfItCannotConnect) {
   World world;
   world.answers["A web.corp.example"] =
-      probe::Addresses{{ip("192.0.2.1"), ip("10.0.0.1"), ip("10.0.0.2"), ip("10.0.3.7")}};
-  world.answers["AAAA web.corp.example"] = probe::Addresses{{ip("2001:db8::1"), ip("2001:db8::2")}};
+      prober::Addresses{{ip("192.0.2.1"), ip("10.0.0.1"), ip("10.0.0.2"), ip("10.0.3.7")}};
+  world.answers["AAAA web.corp.example"] =
+      prober::Addresses{{ip("2001:db8::1"), ip("2001:db8::2")}};
   EXPECT_THAT(world.look(), FailsWith(Code::connection_failed));
   const std::string url = ":80 http://web.corp.example";
   EXPECT_THAT(world.asked,
               ElementsAre("AAAA web.corp.example", "A web.corp.example", "GET 2001:db8::1" + url,
                           "GET 10.0.0.1" + url, "GET 2001:db8::2" + url, "GET 10.0.0.2" + url));
-  world.answers["GET 2001:db8::1" + url] = probe::Page{404};
+  world.answers["GET 2001:db8::1" + url] = prober::Page{404};
   EXPECT_THAT(world.look(), FailsWith(Code::proof_absent));
   EXPECT_EQ(world.asked.size(), 3U);
 }
@@ -81,7 +82,7 @@ TEST(ChallengeValidation, ReadsTheFirst32AddressesOfAFamily) {
   const auto after = [&world](std::size_t out_of_reach) {
     std::vector<Bytes> records(out_of_reach, ip("192.0.2.1"));
     records.push_back(ip("10.0.3.7"));
-    world.answers["A web.corp.example"] = probe::Addresses{records};
+    world.answers["A web.corp.example"] = prober::Addresses{records};
     return world.look();
   };
   EXPECT_THAT(after(31), IsOk());
@@ -101,12 +102,12 @@ TEST(ChallengeValidation, SendsNothingWhereNoResolverOrNoReachCoversTheName) {
 TEST(ChallengeValidation, FollowsRedirectsToTheSamePathWithinTheScope) {
   World world;
   world.settings.tls_port = 5001;
-  world.answers["A acme.corp.example"] = probe::Addresses{{ip("10.0.3.8")}};
-  world.answers["GET 10.0.3.8:5001 https://acme.corp.example"] = probe::Page{200, "", proof};
-  world.answers["GET 10.0.3.7:5001 https://web.corp.example"] = probe::Page{200, "", proof};
-  EXPECT_THAT(look_after(world, probe::Page{301, "https://web.corp.example" + path}), IsOk());
-  const Result<Saw> saw =
-      look_after(world, probe::Page{308, "HTTPS://ACME.corp.example:443" + path});
+  world.answers["A acme.corp.example"] = prober::Addresses{{ip("10.0.3.8")}};
+  world.answers["GET 10.0.3.8:5001 https://acme.corp.example"] = prober::Page{200, "", proof};
+  world.answers["GET 10.0.3.7:5001 https://web.corp.example"] = prober::Page{200, "", proof};
+  EXPECT_THAT(look_after(world, prober::Page{301, "https://web.corp.example" + path}), IsOk());
+  const Result<ProofFound> saw =
+      look_after(world, prober::Page{308, "HTTPS://ACME.corp.example:443" + path});
   ASSERT_THAT(saw, IsOk());
   EXPECT_EQ(saw->address, ip("10.0.3.8"));
 }
@@ -120,7 +121,8 @@ TEST(ChallengeValidation, RefusesEveryOtherRedirectBeforeItSendsAnything) {
         "http://secret@web.corp.example" + path, "ftp://web.corp.example" + path, "http:" + path,
         "http://secretcorp.example" + path, "http://*.corp.example" + path, "http://" + path,
         "//secret.example" + path, "http://10.0.3.9" + path, "http://[2001:db8::1]" + path}) {
-    EXPECT_THAT(look_after(world, probe::Page{302, location}), FailsWith(Code::address_not_allowed))
+    EXPECT_THAT(look_after(world, prober::Page{302, location}),
+                FailsWith(Code::address_not_allowed))
         << location;
     EXPECT_EQ(world.asked.size(), 3U) << location;
   }
@@ -129,19 +131,19 @@ TEST(ChallengeValidation, RefusesEveryOtherRedirectBeforeItSendsAnything) {
 TEST(ChallengeValidation, ChecksTheAddressesThatARedirectLeadsTo) {
   World world;
   world.task.scope.clear();
-  world.answers["A secret.example"] = probe::Addresses{{ip("192.0.2.1")}};
+  world.answers["A secret.example"] = prober::Addresses{{ip("192.0.2.1")}};
   for (const char* host : {"http://secret.example", "http://192.0.2.1"})
-    EXPECT_THAT(look_after(world, probe::Page{302, host + path}),
+    EXPECT_THAT(look_after(world, prober::Page{302, host + path}),
                 FailsWith(Code::address_not_allowed));
-  EXPECT_THAT(look_after(world, probe::Page{302, "http://no.secret.example" + path}),
+  EXPECT_THAT(look_after(world, prober::Page{302, "http://no.secret.example" + path}),
               FailsWith(Code::dns_failed));
-  world.answers["GET 2001:db8::1:80 http://[2001:db8::1]"] = probe::Page{200, "", proof};
-  EXPECT_THAT(look_after(world, probe::Page{302, "http://[2001:db8::1]" + path}), IsOk());
+  world.answers["GET 2001:db8::1:80 http://[2001:db8::1]"] = prober::Page{200, "", proof};
+  EXPECT_THAT(look_after(world, prober::Page{302, "http://[2001:db8::1]" + path}), IsOk());
 }
 
 TEST(ChallengeValidation, FollowsFiveRedirects) {
   World world;
-  EXPECT_THAT(look_after(world, probe::Page{307, path}), FailsWith(Code::address_not_allowed));
+  EXPECT_THAT(look_after(world, prober::Page{307, path}), FailsWith(Code::address_not_allowed));
   EXPECT_EQ(std::ranges::count(world.asked, first_get), 6);
 }
 
@@ -168,26 +170,26 @@ TEST(ChallengeValidation, FindsTheDigestOfAWildcardAmongTxtRecords) {
   World world;
   world.name("*.corp.example");
   world.task.method = acme::Method::dns_01;
-  world.answers["TXT _acme-challenge.corp.example"] = probe::Texts{{"secret", proof_hash + " a"}};
+  world.answers["TXT _acme-challenge.corp.example"] = prober::Texts{{"secret", proof_hash + " a"}};
   EXPECT_THAT(world.look(), FailsWith(Code::proof_absent));
-  world.answers["TXT _acme-challenge.corp.example"] = probe::Texts{{"secret", proof_hash}};
+  world.answers["TXT _acme-challenge.corp.example"] = prober::Texts{{"secret", proof_hash}};
   EXPECT_EQ(world.look().value().address, Bytes{});
   world.task.method = acme::Method::http_01;
   EXPECT_THAT(world.look(), FailsWith(Code::proof_absent));
   EXPECT_THAT(world.asked, ElementsAre());
 }
 
-probe::Presented presented(const probe::AltName& name) {
+prober::Presented presented(const prober::AltName& name) {
   Bytes value{4, 32};
   append(value, from_base64url(proof_hash).value());
-  return {"acme-tls/1", {name}, probe::AcmeExtension{true, value}};
+  return {"acme-tls/1", {name}, prober::AcmeExtension{true, value}};
 }
 
 TEST(ChallengeValidation, AHandshakeProvesOnlyWithAllItsParts) {
   World world;
   world.task.method = acme::Method::tls_alpn_01;
-  const probe::Presented good = presented({2, world.task.name.value});
-  std::vector<probe::Presented> wrong(7, good);
+  const prober::Presented good = presented({2, world.task.name.value});
+  std::vector<prober::Presented> wrong(7, good);
   wrong[0].alpn = "secret";
   wrong[1].names.push_back(good.names[0]);
   wrong[2].names[0].tag = 7;
@@ -195,7 +197,7 @@ TEST(ChallengeValidation, AHandshakeProvesOnlyWithAllItsParts) {
   wrong[4].extension.reset();
   wrong[5].extension->is_critical = false;
   wrong[6].extension->value.back() ^= 1;
-  for (const probe::Presented& one : wrong) {
+  for (const prober::Presented& one : wrong) {
     world.answers["TLS 10.0.3.7:443 web.corp.example"] = one;
     EXPECT_THAT(world.look(), FailsWith(Code::proof_absent));
   }

@@ -27,7 +27,7 @@ TEST(Reach, AQueryClosesTheSpecialNetworksThatHoldNoServer) {
   World world;
   const auto closed = [&world] {
     const Step step = ChallengeValidation(world.settings, world.task).start(0);
-    return std::get<probe::Query>(step.probes.at(0).probe.what).closed;
+    return std::get<prober::Query>(step.probes.at(0).probe.what).closed;
   };
   EXPECT_THAT(closed(), ::testing::IsSupersetOf({"127.0.0.0/8", "169.254.0.0/16", "::/96"}));
   world.settings.dns.zones = {{"corp.example", {{ip("127.0.0.53"), 53}}}};

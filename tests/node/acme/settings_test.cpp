@@ -4,7 +4,7 @@ namespace quorate::validation::tested {
 namespace {
 
 TEST(ValidationSettings, AServerIsAnAddressAndPerhapsAPort) {
-  EXPECT_EQ(parse_server("10.0.0.53").value(), (probe::Endpoint{{10, 0, 0, 53}, 53}));
+  EXPECT_EQ(parse_server("10.0.0.53").value(), (prober::Endpoint{{10, 0, 0, 53}, 53}));
   EXPECT_EQ(parse_server("::1@5353").value().port, 5353);
   for (const char* text : {"", "dns.example", "10.0.0.53:53", "10.0.0.0/8", "10.0.0.53@",
                            "10.0.0.53@0", "10.0.0.53@65536", "[::1]"})
@@ -38,11 +38,11 @@ TEST(ValidationSettings, TheLargestFitIntoAProbe) {
   const std::string label(63, 'a');
   const std::string name = label + "." + label + "." + label + "." + label.substr(2);
   World world;
-  probe::DnsSettings& dns = world.settings.dns;
-  dns.resolvers.assign(probe::servers_limit, {ip("2001:db8::53"), 53});
-  dns.zones.assign(probe::zones_limit, {name, dns.resolvers});
-  dns.unsigned_zones.assign(probe::unsigned_limit, name);
-  dns.anchors.assign(probe::anchors_limit, 'a');
+  prober::DnsSettings& dns = world.settings.dns;
+  dns.resolvers.assign(prober::servers_limit, {ip("2001:db8::53"), 53});
+  dns.zones.assign(prober::zones_limit, {name, dns.resolvers});
+  dns.unsigned_zones.assign(prober::unsigned_limit, name);
+  dns.anchors.assign(prober::anchors_limit, 'a');
   EXPECT_THAT(check(world.settings), IsOk());
   EXPECT_THAT(world.look(), IsOk());
   dns.zones.push_back(dns.zones.front());

@@ -37,33 +37,33 @@ struct World {
   Task task{x509::parse_name("web.corp.example").value(), acme::Method::http_01, token, thumb,
             x509::Scope{x509::parse_base("corp.example").value()}};
   // By what said() makes of a probe. Other names have no records, and other hosts are down.
-  std::map<std::string, probe::Answer> answers{
-      {"A web.corp.example", probe::Addresses{{ip("10.0.3.7")}}},
-      {"GET 10.0.3.7:80 http://web.corp.example", probe::Page{200, "", proof}}};
+  std::map<std::string, prober::Answer> answers{
+      {"A web.corp.example", prober::Addresses{{ip("10.0.3.7")}}},
+      {"GET 10.0.3.7:80 http://web.corp.example", prober::Page{200, "", proof}}};
   std::vector<std::string> asked{};
   std::uint64_t ms_per_probe = 1;
 
   void name(const std::string& text) { task.name = x509::parse_name(text).value(); }
 
-  static std::pair<std::string, probe::Answer> said(const probe::Probe& made) {
-    if (const auto* query = std::get_if<probe::Query>(&made.what)) {
-      if (query->type == probe::RecordType::caa) return {"CAA " + query->name, probe::CaaSet{}};
-      if (query->type == probe::RecordType::txt) return {"TXT " + query->name, probe::Texts{}};
-      return {(query->type == probe::RecordType::a ? "A " : "AAAA ") + query->name,
-              probe::Addresses{}};
+  static std::pair<std::string, prober::Answer> said(const prober::Probe& made) {
+    if (const auto* query = std::get_if<prober::Query>(&made.what)) {
+      if (query->type == prober::RecordType::caa) return {"CAA " + query->name, prober::CaaSet{}};
+      if (query->type == prober::RecordType::txt) return {"TXT " + query->name, prober::Texts{}};
+      return {(query->type == prober::RecordType::a ? "A " : "AAAA ") + query->name,
+              prober::Addresses{}};
     }
-    const probe::Endpoint& to = *probe::destination(made);
-    const std::string place = probe::address_text(to.address) + ":" + std::to_string(to.port);
-    if (const auto* get = std::get_if<probe::Get>(&made.what)) {
+    const prober::Endpoint& to = *prober::destination(made);
+    const std::string place = prober::address_text(to.address) + ":" + std::to_string(to.port);
+    if (const auto* get = std::get_if<prober::Get>(&made.what)) {
       EXPECT_EQ(get->path, path);
       return {"GET " + place + (get->is_tls ? " https://" : " http://") + get->host,
-              probe::Failure::not_connected};
+              prober::Failure::not_connected};
     }
-    return {"TLS " + place + " " + std::get<probe::Handshake>(made.what).server_name,
-            probe::Failure::not_connected};
+    return {"TLS " + place + " " + std::get<prober::Handshake>(made.what).server_name,
+            prober::Failure::not_connected};
   }
 
-  Result<Saw> look() {
+  Result<ProofFound> look() {
     asked.clear();
     ChallengeValidation running(settings, task);
     std::deque<Request> waiting;
@@ -75,12 +75,12 @@ struct World {
       EXPECT_LE(waiting.size(), probes_at_once);
       const Request request = waiting.front();
       waiting.pop_front();
-      EXPECT_THAT(probe::decode_probe(probe::encode(request.probe)), IsOk());
+      EXPECT_THAT(prober::decode_probe(prober::encode(request.probe)), IsOk());
       const auto [key, otherwise] = said(request.probe);
       asked.push_back(key);
       now_ms += ms_per_probe;
       step = running.answered(
-          request.id, probe::encode(answers.contains(key) ? answers.at(key) : otherwise), now_ms);
+          request.id, prober::encode(answers.contains(key) ? answers.at(key) : otherwise), now_ms);
     }
     // Whatever a test's servers say that must not be repeated has this word in it.
     if (!*step.outcome) {

@@ -15,7 +15,7 @@ namespace {
 
 using custody::key_of_ceremony;
 using custody::KeyKind;
-using node::HeldRoot;
+using node::StoredRoot;
 using store::CeremonyState;
 using store::Mark;
 using ::testing::HasSubstr;
@@ -34,7 +34,7 @@ std::filesystem::path with_tables(const std::filesystem::path& file) {
 class SharedStore : public ::testing::Test {
  protected:
   SharedStore() {
-    auto connection = std::make_unique<TestConnection>(server_, store::real_files());
+    auto connection = std::make_unique<TestConnection>(server_, sql::real_files());
     connection_ = connection.get();
     store_ = store::Store::open(std::move(connection)).value();
     EXPECT_THAT(connection_->lock({}), IsOk());
@@ -162,7 +162,7 @@ class RootsOfReplicas : public SharedStore {
     ASSERT_THAT(ceremonies_.read_again(now_ms_), IsOk());
     ASSERT_THAT(ceremonies_.update_roots(now_ms_), IsOk());
   }
-  const HeldRoot& root_after(std::uint64_t wait_ms) {
+  const StoredRoot& root_after(std::uint64_t wait_ms) {
     now_ms_ += wait_ms;
     EXPECT_THAT(ceremonies_.update_roots(now_ms_), IsOk());
     return ceremonies_.roots().at("files");
@@ -176,12 +176,12 @@ class RootsOfReplicas : public SharedStore {
   const config::NodeConfig config_{};
   const ed25519::SigningKey identity_ = ed25519::SigningKey::draw(entropy_);
   std::unique_ptr<ledger::Ledger> ledger_ =
-      ledger::Ledger::open(store_->database(), record::origin_of("acme", "alpha"),
+      ledger::Ledger::open(store_->database(), ledger::origin_of("acme", "alpha"),
                            identity_.public_key())
           .value();
   node::Journal journal_{*ledger_, identity_, entropy_, 0};
-  node::trust::HeldTrust held_trust_ = node::trust::HeldTrust::open(server_.database()).value();
-  node::Ceremonies ceremonies_{config_, identity_, *store_, custody_, journal_, held_trust_};
+  revocation::TrustStore trust_store_ = revocation::TrustStore::open(server_.database()).value();
+  node::Ceremonies ceremonies_{config_, identity_, *store_, custody_, journal_, trust_store_};
 };
 
 TEST_F(RootsOfReplicas, PairsAndOpenSharesLastUntilAnotherReplicaEndsTheirEpoch) {
@@ -253,11 +253,11 @@ TEST_F(RootsOfReplicas, AKeyThatIsNotSeenYetIsWaitedFor) {
 
 TEST_F(RootsOfReplicas, AKeyThatStaysAwayLeavesTheWayToARepair) {
   activate_elsewhere(2, next_ceremony);
-  EXPECT_EQ(root_after(node::HeldRoots::key_timeout_ms - 1000).state, HeldRoot::State::active);
+  EXPECT_EQ(root_after(node::StoredRoots::key_timeout_ms - 1000).state, StoredRoot::State::active);
   read_again();  // which does not begin the wait anew
   EXPECT_THAT(root_after(1000).check_share(), FailsWith(Code::rolled_back));
   read_again();
-  EXPECT_EQ(root_after(1000).state, HeldRoot::State::rolled_back);
+  EXPECT_EQ(root_after(1000).state, StoredRoot::State::rolled_back);
   EXPECT_THAT(ceremonies_.take_alarms(), ::testing::ElementsAre(HasSubstr("root repair")));
   make(next_key);
   EXPECT_THAT(root_after(1000).check_share(), IsOk());

@@ -260,7 +260,7 @@ tls_port = 5001
   const validation::Settings read = config.validation.value();
   EXPECT_EQ(read.dns.resolvers.at(1).port, 5353);
   EXPECT_EQ(read.reach.size(), 1U);
-  EXPECT_EQ(read.dns.zones.at(0), (probe::Zone{"corp.example", {{{10, 0, 0, 2}, 53}}}));
+  EXPECT_EQ(read.dns.zones.at(0), (prober::Zone{"corp.example", {{{10, 0, 0, 2}, 53}}}));
   EXPECT_EQ(config.anchors_file, "dnssec.keys");
   EXPECT_EQ(read.dns.unsigned_zones.at(0), "corp.example");
   EXPECT_EQ(read.prober, "prober.sock");

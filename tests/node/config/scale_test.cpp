@@ -108,7 +108,7 @@ TEST(LimitKeys, AClientsPartAboveTheWholeIsWarnedOf) {
 TEST(LimitKeys, AReloadTakesRatesAndNamesQueues) {
   const Applied applied = apply_changes(
       node_with("").value(), node_with("[limits]\nstamps_a_minute = 90000\nqueue = 4096").value());
-  EXPECT_EQ(applied.config.limits, (Limits{.stamps_a_minute = 90'000}));
+  EXPECT_EQ(applied.config.limits, (Limits{.stamps_per_minute = 90'000}));
   EXPECT_THAT(applied.needs_restart, ElementsAre("limits.queue"));
 }
 

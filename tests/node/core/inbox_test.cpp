@@ -15,14 +15,14 @@ class FullInbox : public ::testing::Test {
     return {static_cast<std::uint8_t>(number), static_cast<std::uint8_t>(number / 256)};
   }
   Status put(std::size_t number, const std::string& requester,
-             inbox::State state = inbox::State::waiting) {
+             wire::PendingState state = wire::PendingState::waiting) {
     return inbox_.put(
         {.id = id_of(number), .state = state, .requester = requester, .root = "r", .not_after = 9},
         bytes_of("request"), 1);
   }
   void fill(std::size_t count) {
     for (std::size_t i = 0; i < count; ++i)
-      ASSERT_THAT(put(i, "p" + std::to_string(i / Inbox::most_of_a_requester)), IsOk());
+      ASSERT_THAT(put(i, "p" + std::to_string(i / Inbox::max_per_requester)), IsOk());
   }
 
   testing::TemporaryFolder folder_;
@@ -31,28 +31,28 @@ class FullInbox : public ::testing::Test {
 };
 
 TEST_F(FullInbox, HasRoomForANewcomerAtTheCostOfWhoeverHasMost) {
-  fill(inbox::most_pending);
+  fill(wire::max_pending);
   ASSERT_THAT(put(1000, "newcomer"), IsOk());
   EXPECT_EQ(inbox_.find(id_of(0)), nullptr);
   Inbox again(*store_);
   ASSERT_THAT(again.load(), IsOk());
   EXPECT_EQ(again.pending_requests(), inbox_.pending_requests());
-  EXPECT_EQ(again.pending_requests().size(), inbox::most_pending);
+  EXPECT_EQ(again.pending_requests().size(), wire::max_pending);
 }
 
 TEST_F(FullInbox, GivesAnOperatorRoomThatNobodyElseTakesBack) {
-  for (std::size_t i = 0; i < inbox::most_pending; ++i)
+  for (std::size_t i = 0; i < wire::max_pending; ++i)
     ASSERT_THAT(put(i, "p" + std::to_string(i)), IsOk());
-  for (std::size_t i = 0; i < Inbox::most_of_a_requester; ++i)
+  for (std::size_t i = 0; i < Inbox::max_per_requester; ++i)
     ASSERT_THAT(put(1000 + i, "operator"), IsOk());
   EXPECT_THAT(put(2000, "operator"), FailsWith(Code::rate_limited));
   EXPECT_THAT(put(2001, "newcomer"), FailsWith(Code::rate_limited));
 }
 
 TEST_F(FullInbox, DropsWhatIsSignedAndNothingThatWaits) {
-  fill(Inbox::most_of_a_requester);
+  fill(Inbox::max_per_requester);
   EXPECT_THAT(put(1000, "p0"), FailsWith(Code::rate_limited));
-  ASSERT_THAT(put(5, "p0", inbox::State::signed_), IsOk());
+  ASSERT_THAT(put(5, "p0", wire::PendingState::signed_), IsOk());
   ASSERT_THAT(put(1000, "p0"), IsOk());
   EXPECT_EQ(inbox_.find(id_of(5)), nullptr);
 }
@@ -64,11 +64,11 @@ TEST_F(FullInbox, KeepsNothingOnDiskOfWhatHasExpired) {
 }
 
 TEST_F(FullInbox, IsWhatAnotherReplicaHasMadeOfItAfterEachLoad) {
-  fill(Inbox::most_of_a_requester);
+  fill(Inbox::max_per_requester);
   Inbox other(*store_);
   ASSERT_THAT(other.load(), IsOk());
-  ASSERT_THAT(put(5, "p0", inbox::State::signed_), IsOk());
-  ASSERT_THAT(put(6, "p0", inbox::State::signed_), IsOk());
+  ASSERT_THAT(put(5, "p0", wire::PendingState::signed_), IsOk());
+  ASSERT_THAT(put(6, "p0", wire::PendingState::signed_), IsOk());
   ASSERT_THAT(put(1000, "p0"), IsOk());
   ASSERT_THAT(other.load(), IsOk());
   EXPECT_EQ(other.pending_requests(), inbox_.pending_requests());

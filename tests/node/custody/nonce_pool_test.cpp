@@ -44,7 +44,7 @@ struct Pool {
   explicit Pool(const NonceLimits& limits = {}) : pool(limits, entropy) {}
 
   Result<std::vector<frost::Commitment>> fill(const NonceOwner& whose, std::size_t count,
-                                              GivesWay which = GivesWay::oldest) {
+                                              EvictionPolicy which = EvictionPolicy::oldest) {
     return pool.fill(whose, count, which, now,
                      [&] { return frost::NoncePair::generate(share, entropy); });
   }
@@ -140,7 +140,7 @@ TEST(NoncePool, NeverTurnsAPeerAwayForWhatItsOwnCommandsLeftBehind) {
     ASSERT_TRUE(made) << "command " << command << ": " << made.error().message;
     test.now.monotonic_ms += 10;
     ASSERT_TRUE(test.pool.take(peer, made->front(), test.now));
-    (void)test.fill(peer, 2, GivesWay::old);
+    (void)test.fill(peer, 2, EvictionPolicy::old);
     ASSERT_LE(test.pool.size(), limits.per_peer);
   }
 }
@@ -165,11 +165,11 @@ TEST(NoncePool, LetsOnlyOldPairsGiveWayToThoseThatNobodyAskedFor) {
   const auto old = test.fill(peer, 2).value();
   test.now.monotonic_ms += 20'000;
   const auto young = test.fill(peer, 2).value();
-  EXPECT_EQ(test.fill(peer, 1, GivesWay::old).error().code, Code::busy);
+  EXPECT_EQ(test.fill(peer, 1, EvictionPolicy::old).error().code, Code::busy);
 
   test.now.monotonic_ms += 10'000;  // now the first two are old
-  EXPECT_EQ(test.pool.room(peer, 4, GivesWay::old, test.now).value(), 2);
-  EXPECT_EQ(test.fill(peer, 4, GivesWay::old).value().size(), 2);
+  EXPECT_EQ(test.pool.room(peer, 4, EvictionPolicy::old, test.now).value(), 2);
+  EXPECT_EQ(test.fill(peer, 4, EvictionPolicy::old).value().size(), 2);
   EXPECT_EQ(test.take_failure(peer, old[0]), Code::nonce_spent);
   EXPECT_TRUE(test.pool.take(peer, young[0], test.now));
 }
@@ -221,7 +221,7 @@ TEST(NoncePool, StopsWhenTheGeneratorRepeatsItself) {
     SeededEntropy same(7);
     return frost::NoncePair::generate(test.share, same);
   };
-  EXPECT_DEATH((void)test.pool.fill(owner(1, 1, 1), 2, GivesWay::oldest, test.now, repeat),
+  EXPECT_DEATH((void)test.pool.fill(owner(1, 1, 1), 2, EvictionPolicy::oldest, test.now, repeat),
                "by_hiding_");
 }
 

@@ -127,11 +127,11 @@ TEST(Blob, BlamesTheTokenWhenTheTokenIsAway) {
 
 TEST(Blob, OfTheLargestSecretOpens) {
   Sealed sealed;
-  const Bytes large(largest_secret, 3);
+  const Bytes large(max_secret_size, 3);
   const Bytes blob = seal_blob(sealed.backend, sealed.place, large, sealed.entropy).value();
-  EXPECT_EQ(open_blob(sealed.backend, sealed.place, blob).value().size(), largest_secret);
+  EXPECT_EQ(open_blob(sealed.backend, sealed.place, blob).value().size(), max_secret_size);
   EXPECT_DEATH(
-      (void)seal_blob(sealed.backend, sealed.place, Bytes(largest_secret + 1, 3), sealed.entropy),
+      (void)seal_blob(sealed.backend, sealed.place, Bytes(max_secret_size + 1, 3), sealed.entropy),
       "largest_secret");
   EXPECT_DEATH((void)seal_blob(sealed.backend, sealed.place, {}, sealed.entropy), "secret.empty");
 }

@@ -233,7 +233,7 @@ TEST(CustodySigning, IsBusyBeforeItOpensTheShare) {
   ASSERT_TRUE(session.custody(0).frost_nonces(session.quorum.share(0), gateway, 100, noon));
   const std::size_t before = session.quorum.nodes[0].backend.unwraps();
   EXPECT_EQ(session.custody(0)
-                .frost_nonces(session.quorum.share(0), gateway, 1, noon, GivesWay::old)
+                .frost_nonces(session.quorum.share(0), gateway, 1, noon, EvictionPolicy::old)
                 .error()
                 .code,
             Code::busy);

@@ -34,7 +34,7 @@ Status until_done(Slice slice) {
 
 // As the core looks for it.
 inline Result<std::string> statement_of_day(NodeOfOne& node, std::uint64_t day) {
-  const record::Hash id = statement::request_id(bytes_of(certificate_of_day(day)));
+  const ledger::Hash id = statement::request_id(bytes_of(certificate_of_day(day)));
   QUORATE_TRY(const auto kept, node.store().releases().find_statement(id));
   if (kept) return std::string(text_of(kept->statement));
   QUORATE_TRY(const auto archived, node.ledger().archived_statement(id));
@@ -46,7 +46,7 @@ struct AllAnswers {
   std::vector<store::Text> texts;
   std::vector<std::string> statements;
   std::vector<Bytes> receipts;
-  std::vector<std::vector<record::Hash>> proofs;
+  std::vector<std::vector<ledger::Hash>> proofs;
 
   friend bool operator==(const AllAnswers&, const AllAnswers&) = default;
 };
@@ -54,12 +54,12 @@ struct AllAnswers {
 // Statements, receipts and proofs for each `step`th leaf.
 inline Result<AllAnswers> all_answers(NodeOfOne& node, std::uint64_t step = 1) {
   QUORATE_TRY(const ledger::History history, node.ledger().history(0, 1000, 0));
-  AllAnswers all{record::unpacked(history.leaves), record::unpacked(history.texts), {}, {}, {}};
+  AllAnswers all{ledger::unpacked(history.leaves), ledger::unpacked(history.texts), {}, {}, {}};
   for (std::uint64_t index = 0; index < all.leaves.size(); index += step) {
     QUORATE_TRY(std::string statement, statement_of_day(node, index));
     all.statements.push_back(std::move(statement));
-    QUORATE_TRY(const record::Receipt receipt, node.ledger().receipt(index));
-    all.receipts.push_back(record::encode(receipt));
+    QUORATE_TRY(const ledger::Receipt receipt, node.ledger().receipt(index));
+    all.receipts.push_back(ledger::encode(receipt));
     QUORATE_TRY(auto proof, node.ledger().consistency_path(index + 1, all.leaves.size()));
     all.proofs.push_back(std::move(proof));
   }

@@ -40,14 +40,14 @@ class AgingTest : public ::testing::Test {
     return erase(node_.store(), node_.ledger(), day * a_day_ms, 1000 * a_day_ms,
                  [](std::uint64_t, std::uint64_t) {});
   }
-  void write(record::Body body, std::uint64_t time_ms) {
+  void write(Body body, std::uint64_t time_ms) {
     auto transaction = node_.store().begin();
     node_.append(std::move(body), time_ms);
     ASSERT_TRUE(node_.ledger().seal(node_.key));
     ASSERT_TRUE(transaction->commit());
   }
   std::uint64_t erased() { return node_.store().texts().mark(store::Texts::Mark::erased).value(); }
-  archive::State state() { return node_.ledger().archive().state(); }
+  ArchiveState state() { return node_.ledger().archive().state(); }
   std::int64_t number(const char* sql) {
     auto query = node_.store().database().query(sql).value();
     EXPECT_TRUE(query.step().value());
@@ -57,7 +57,7 @@ class AgingTest : public ::testing::Test {
   std::string shown() {
     std::string all;
     const History history = node_.ledger().history(0, 1000, 0).value();
-    for (const record::TextView text : history.texts) all += text_of(text.text);
+    for (const TextView text : history.texts) all += text_of(text.text);
     return all;
   }
   bool is_shown(const std::string& text) { return shown().find(text) != std::string::npos; }
@@ -181,8 +181,8 @@ TEST_F(AgingTest, PruningKeepsUpWithLargeBatchesThatAlternateWithSingleAsks) {
   const auto rows_pruned_after = [&](const std::vector<std::size_t>& batches) {
     const node::Maintenance::Time time{30 * a_day_ms, 0};
     node::Maintenance maintenance(store, node_.ledger(), testing::segments_of_16);
-    EXPECT_TRUE(maintenance.load(time, node::Maintenance::Vouched::yes));
-    for (const std::size_t asks : batches) maintenance.count_asks(asks);
+    EXPECT_TRUE(maintenance.load(time, node::Maintenance::Confirmed::yes));
+    for (const std::size_t calls : batches) maintenance.count_calls(calls);
     const std::uint64_t before = store.database().total_changes();
     maintenance.work(time, {});
     return store.database().total_changes() - before;
@@ -230,8 +230,8 @@ TEST_F(AgingTest, NoChangedByteOfAFileIsShownOrPassesTheCheck) {
 TEST_F(AgingTest, AFileOfTextsThatWasForgedWithItsChecksumsIsNotShown) {
   live_days(node_, 20);
   ASSERT_TRUE(archive_before(1000));
-  archive::Archive& files = node_.ledger().archive();
-  auto writer = archive::TextsWriter::create(files.folder(), files.segment(4, 0).value()).value();
+  ledger::Archive& files = node_.ledger().archive();
+  auto writer = ledger::TextsWriter::create(files.folder(), files.segment(4, 0).value()).value();
   const store::Text forged{{1}, {'e', 'v', 'e'}};
   for (int i = 0; i < 16; ++i) ASSERT_TRUE(writer.add({&forged, 1}));
   ASSERT_TRUE(writer.finish());
@@ -255,7 +255,7 @@ TEST_F(AgingTest, RemovesWhatACrashLeftAndNothingElse) {
     put(name, "x");
   start();
   ASSERT_TRUE(archive_before(1000));
-  std::vector<std::string> names = store::real_files().names_in(folder_ / "archive");
+  std::vector<std::string> names = sql::real_files().names_in(folder_ / "archive");
   std::ranges::sort(names);
   EXPECT_EQ(names, (std::vector<std::string>{"0.leaves", "0.texts", "1.txt", "5.leaves"}));
   const auto transaction = node_.store().begin();
@@ -329,7 +329,7 @@ TEST_F(AgingTest, ErasingPassesARecordOfAWrongClockAndWaitsForALivingRequest) {
 
 TEST_F(AgingTest, AStopWithAnEarlyDateMakesNoRecordBeforeItOld) {
   node_.decide(40 * a_day_ms, 40 * 86'400ULL, {"t", "young"});
-  write(record::Stop{}, 1);
+  write(Stop{}, 1);
   ASSERT_TRUE(age_out_before(10));
   EXPECT_EQ(shown(), "tyoung");
 }
@@ -344,11 +344,11 @@ TEST_F(AgingTest, ARecordThatWasPassedWhileTheHorizonLaggedIsErasedInItsTime) {
 }
 
 TEST_F(AgingTest, ARefusalWaitsForItsRequestAndLeavesTheStatementOfItsApproval) {
-  record::Verdict refusal{};
+  ledger::Verdict refusal{};
   refusal.request_id = {7};
   refusal.epoch = 1;
   refusal.kind = 3;
-  refusal.decision = record::Decision::refuse;
+  refusal.decision = ledger::Decision::refuse;
   refusal.code = quorate::number(Code::rate_limited);
   refusal.reason = {1};
   refusal.not_after = 18 * 86'400ULL + 1;
@@ -429,14 +429,14 @@ TEST_F(AgingTest, ReceiptsOfTheNewestLeavesNeedNoRows) {
     const std::size_t first = hashes.size();
     node_.grow(batch);
     const History added = node_.ledger().history(first, batch, 0).value();
-    for (const ByteView leaf : added.leaves) hashes.push_back(record::leaf_hash(leaf));
+    for (const ByteView leaf : added.leaves) hashes.push_back(leaf_hash(leaf));
     edit("DELETE FROM leaf");
     edit("DELETE FROM subtree");
     for (std::size_t index = first; index < hashes.size(); ++index) {
-      const record::Receipt receipt = node_.ledger().receipt(index).value();
-      EXPECT_EQ(receipt.path, record::inclusion_path(hashes, index)) << index;
+      const Receipt receipt = node_.ledger().receipt(index).value();
+      EXPECT_EQ(receipt.path, ledger::inclusion_path(hashes, index)) << index;
       EXPECT_EQ(receipt.salt,
-                record::decode_leaf(record::unpacked(added.leaves)[index - first]).value().salt);
+                decode_leaf(ledger::unpacked(added.leaves)[index - first]).value().salt);
     }
   }
 }
@@ -451,11 +451,11 @@ TEST(Salts, AreAllDifferentAndDrawnOnceForABatchLikeTheLast) {
     int draws = 0;
   } counted;
   Salts salts(counted);
-  std::set<record::Salt> seen;
+  std::set<Salt> seen;
   for (int batch = 0; batch < 3; ++batch) {
     counted.draws = 0;
     for (int i = 0; i < 72; ++i) {
-      record::Salt salt{};
+      Salt salt{};
       salts.fill(salt);
       EXPECT_TRUE(seen.insert(salt).second);
     }

@@ -18,18 +18,18 @@ class CosignerTest : public ::testing::Test {
     ASSERT_TRUE(alpha_.open());
     ASSERT_TRUE(beta_.open());
   }
-  Result<Cosigner::Answer> ask(const std::string& note, std::uint64_t from = 0,
-                               const std::vector<Hash>& proof = {}) {
+  Result<Cosigner::Answer> call(const std::string& note, std::uint64_t from = 0,
+                                const std::vector<Hash>& proof = {}) {
     Cosigner cosigner(beta_.store(), "demo/beta");
     return cosigner.cosign({note, from, proof}, {alpha_.key.public_key()}, key_, 1'800'000'000);
   }
   std::string note() { return alpha_.ledger().note().value(); }
-  record::Checkpoint opened(const std::string& text) {
-    return record::open_note(text, "demo/alpha", alpha_.key.public_key()).value();
+  Checkpoint opened(const std::string& text) {
+    return open_note(text, "demo/alpha", alpha_.key.public_key()).value();
   }
   bool holds(const Cosigner::Answer& answer, const std::string& text) {
     const auto time =
-        record::open_cosignature(answer.cosignature, opened(text), "demo/beta", key_.public_key());
+        open_cosignature(answer.cosignature, opened(text), "demo/beta", key_.public_key());
     return time.has_value() && *time == 1'800'000'000;
   }
   std::vector<Hash> proof(std::uint64_t earlier) {
@@ -51,38 +51,37 @@ class CosignerTest : public ::testing::Test {
 
 TEST_F(CosignerTest, SignsTheFirstCheckpointItSees) {
   alpha_.grow(5);
-  const auto answer = ask(note()).value();
+  const auto answer = call(note()).value();
   EXPECT_EQ(answer.size, 0u);
   EXPECT_TRUE(holds(answer, note()));
-  EXPECT_TRUE(
-      record::open_note(note() + answer.cosignature, "demo/alpha", alpha_.key.public_key()));
+  EXPECT_TRUE(open_note(note() + answer.cosignature, "demo/alpha", alpha_.key.public_key()));
 }
 
 TEST_F(CosignerTest, NamesItsSizeAndSignsOnceTheProofIsThere) {
   alpha_.grow(5);
-  ASSERT_TRUE(ask(note()));
+  ASSERT_TRUE(call(note()));
   alpha_.grow(20);
-  auto answer = ask(note()).value();
+  auto answer = call(note()).value();
   EXPECT_EQ(answer.size, 5u);
   EXPECT_TRUE(answer.cosignature.empty());
   EXPECT_TRUE(answer.contradicted.empty());
-  answer = ask(note(), 5, proof(5)).value();
+  answer = call(note(), 5, proof(5)).value();
   EXPECT_TRUE(holds(answer, note()));
-  EXPECT_EQ(ask(note())->size, 25u);
+  EXPECT_EQ(call(note())->size, 25u);
 }
 
 TEST_F(CosignerTest, SignsTheSameCheckpointAgain) {
   alpha_.grow(5);
-  ASSERT_TRUE(ask(note()));
-  EXPECT_TRUE(holds(ask(note()).value(), note()));
+  ASSERT_TRUE(call(note()));
+  EXPECT_TRUE(holds(call(note()).value(), note()));
 }
 
 TEST_F(CosignerTest, DoesNotGoBackToAnOlderCheckpoint) {
   alpha_.grow(5);
   const std::string older = note();
   alpha_.grow(5);
-  ASSERT_TRUE(ask(note()));
-  const auto answer = ask(older).value();
+  ASSERT_TRUE(call(note()));
+  const auto answer = call(older).value();
   EXPECT_EQ(answer.size, 10u);
   EXPECT_TRUE(answer.cosignature.empty());
   EXPECT_EQ(answer.contradicted, note());  // who says that alpha had more must show it
@@ -96,13 +95,13 @@ TEST_F(CosignerTest, HoldsTheProofOfTwoHistoriesOfOneSize) {
   alpha_.grow(1);
   {
     auto transaction = split.store().begin();
-    split.append(record::Stop{}, 77);
+    split.append(Stop{}, 77);
     ASSERT_TRUE(split.ledger().seal(split.key));
     ASSERT_TRUE(transaction->commit());
   }
-  ASSERT_TRUE(ask(note()));
+  ASSERT_TRUE(call(note()));
   const std::string other = split.ledger().note().value();
-  const auto answer = ask(other).value();
+  const auto answer = call(other).value();
   EXPECT_TRUE(answer.cosignature.empty());
   EXPECT_EQ(answer.contradicted, note());
   // Both are signed by one node, have one size and different roots: nobody needs to believe us.
@@ -114,53 +113,53 @@ TEST_F(CosignerTest, NoticesThatYesterdaysDiskCameBack) {
   alpha_.grow(5);
   copy_alpha("yesterday.db");
   alpha_.grow(5);
-  ASSERT_TRUE(ask(note()));
+  ASSERT_TRUE(call(note()));
   const std::string lost = note();
   alpha_.close();
   std::filesystem::rename(folder_ / "yesterday.db", folder_ / "alpha.db");
-  ASSERT_TRUE(alpha_.open());         // nothing on its own disk tells
-  EXPECT_EQ(ask(note())->size, 10u);  // more than alpha knows of itself
+  ASSERT_TRUE(alpha_.open());          // nothing on its own disk tells
+  EXPECT_EQ(call(note())->size, 10u);  // more than alpha knows of itself
   alpha_.decide(1, 1, {});
   alpha_.grow(10);
-  const auto answer = ask(note(), 10, proof(10)).value();
+  const auto answer = call(note(), 10, proof(10)).value();
   EXPECT_TRUE(answer.cosignature.empty());
   EXPECT_EQ(answer.contradicted, lost);
 }
 
 TEST_F(CosignerTest, RemembersThroughARestart) {
   alpha_.grow(5);
-  ASSERT_TRUE(ask(note()));
+  ASSERT_TRUE(call(note()));
   ASSERT_TRUE(beta_.open());
   alpha_.grow(1);
-  EXPECT_EQ(ask(note())->size, 5u);
+  EXPECT_EQ(call(note())->size, 5u);
 }
 
 TEST_F(CosignerTest, RefusesStrangersEmptyLedgersAndWhatIsNoCheckpoint) {
   alpha_.grow(5);
   SeededEntropy entropy(9);
   const ed25519::SigningKey stranger = drawn_key(entropy);
-  const auto code = [&](const std::string& text) { return ask(text).error().code; };
-  EXPECT_EQ(code(record::sign_note({"demo/alpha", {5, {}}}, stranger)), Code::signature_invalid);
-  EXPECT_EQ(code(record::sign_note({"demo/alpha", {0, record::tree_root({})}}, alpha_.key)),
+  const auto code = [&](const std::string& text) { return call(text).error().code; };
+  EXPECT_EQ(code(sign_note({"demo/alpha", {5, {}}}, stranger)), Code::signature_invalid);
+  EXPECT_EQ(code(sign_note({"demo/alpha", {0, ledger::tree_root({})}}, alpha_.key)),
             Code::malformed);
-  EXPECT_EQ(code(record::sign_note({"alpha", {5, {}}}, alpha_.key)), Code::malformed);
-  EXPECT_EQ(code(record::sign_note({"demo/al pha", {5, {}}}, alpha_.key)), Code::malformed);
+  EXPECT_EQ(code(sign_note({"alpha", {5, {}}}, alpha_.key)), Code::malformed);
+  EXPECT_EQ(code(sign_note({"demo/al pha", {5, {}}}, alpha_.key)), Code::malformed);
   EXPECT_EQ(code(""), Code::malformed);
-  EXPECT_EQ(code("demo/alpha\n" + std::string(record::note_limit, 'x')), Code::too_large);
+  EXPECT_EQ(code("demo/alpha\n" + std::string(note_limit, 'x')), Code::too_large);
 }
 
 TEST_F(CosignerTest, LedgerHasOneOriginForLife) {
   alpha_.grow(5);
-  ASSERT_TRUE(ask(note()));
-  const auto renamed = ask(record::sign_note({"demo/omega", {5, {}}}, alpha_.key));
+  ASSERT_TRUE(call(note()));
+  const auto renamed = call(sign_note({"demo/omega", {5, {}}}, alpha_.key));
   EXPECT_EQ(renamed.error().code, Code::message_differs);
 }
 
 TEST_F(CosignerTest, SaysWhenItsMemoryWasEdited) {
   alpha_.grow(5);
-  ASSERT_TRUE(ask(note()));
+  ASSERT_TRUE(call(note()));
   ASSERT_TRUE(beta_.store().database().run("UPDATE cosigned SET note = replace(note, '5', '4')"));
-  EXPECT_EQ(ask(note()).error().code, Code::ledger_rewritten);
+  EXPECT_EQ(call(note()).error().code, Code::ledger_rewritten);
 }
 
 }  // namespace

@@ -24,7 +24,7 @@ class ErasureTest : public ::testing::Test {
   std::vector<std::string> texts() {
     std::vector<std::string> out;
     const History history = node_.ledger().history(0, 100, 0).value();
-    for (const record::TextView text : history.texts) {
+    for (const TextView text : history.texts) {
       out.emplace_back(text_of(text.text));
     }
     return out;

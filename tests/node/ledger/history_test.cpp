@@ -12,7 +12,7 @@ class HistoryTest : public ::testing::Test {
  protected:
   void SetUp() override { ASSERT_TRUE(node_.open()); }
   Tree tree_in(const std::string& note) {
-    return record::open_note(note, "demo/alpha", node_.key.public_key()).value().tree;
+    return open_note(note, "demo/alpha", node_.key.public_key()).value().tree;
   }
 
   TemporaryFolder folder_;
@@ -27,9 +27,9 @@ TEST_F(HistoryTest, PiecesMakeTheTreeThatTheCheckpointSigns) {
     ASSERT_FALSE(piece.leaves.empty());
     ASSERT_LE(piece.leaves.size(), 700u);
     EXPECT_EQ(tree_in(piece.note), (node_.ledger().tree().value()));
-    for (const ByteView leaf : piece.leaves) leaves.push_back(record::leaf_hash(leaf));
+    for (const ByteView leaf : piece.leaves) leaves.push_back(leaf_hash(leaf));
   }
-  EXPECT_EQ(node_.ledger().tree().value(), (Tree{2500, record::tree_root(leaves)}));
+  EXPECT_EQ(node_.ledger().tree().value(), (Tree{2500, ledger::tree_root(leaves)}));
 }
 
 TEST_F(HistoryTest, GivesAThousandLeavesAtMostAndNoneBeyondTheEnd) {
@@ -45,7 +45,7 @@ TEST_F(HistoryTest, ProvesThatItExtendsWhatTheAuditorHas) {
   const Tree earlier = node_.ledger().tree().value();
   node_.grow(100);
   const History history = node_.ledger().history(37, 10, 37).value();
-  EXPECT_TRUE(record::extends(tree_in(history.note), earlier, history.consistency));
+  EXPECT_TRUE(extends(tree_in(history.note), earlier, history.consistency));
 }
 
 TEST_F(HistoryTest, SaysBySignatureThatItIsShorterThanTheAuditorsCopy) {
@@ -59,13 +59,13 @@ TEST_F(HistoryTest, BringsTheTextsBehindTheVeilsOfItsLeaves) {
   node_.decide(1, 1, {"token of alice", "alice"});
   node_.decide(2, 1, {"token of bob", "bob"});
   const History history = node_.ledger().history(1, 1, 0).value();
-  const std::vector<record::Text> texts = record::unpacked(history.texts);
+  const std::vector<Text> texts = ledger::unpacked(history.texts);
   ASSERT_EQ(texts.size(), 2u);
   EXPECT_EQ(text_of(texts[0].text), "token of bob");
   EXPECT_EQ(text_of(texts[1].text), "bob");
-  const auto leaf = record::decode_leaf(*history.leaves.begin()).value();
-  const auto& verdict = std::get<record::Verdict>(leaf.record.body);
-  EXPECT_EQ(record::salted_hash(texts[0].salt, texts[0].text), verdict.evidence[0].data);
+  const auto leaf = decode_leaf(*history.leaves.begin()).value();
+  const auto& verdict = std::get<ledger::Verdict>(leaf.record.body);
+  EXPECT_EQ(ledger::salted_hash(texts[0].salt, texts[0].text), verdict.evidence[0].data);
 }
 
 TEST_F(HistoryTest, FitsAFrameHoweverLongTheTexts) {
@@ -80,7 +80,7 @@ TEST_F(HistoryTest, FitsAFrameHoweverLongTheTexts) {
     ASSERT_EQ(piece.texts.size(), 10 * piece.leaves.size());
     std::size_t bytes = piece.note.size();
     for (const ByteView leaf : piece.leaves) bytes += leaf.size();
-    for (const record::TextView text : piece.texts) bytes += text.text.size() + text.salt.size();
+    for (const TextView text : piece.texts) bytes += text.text.size() + text.salt.size();
     EXPECT_LT(bytes, Ledger::history_bytes);
     leaves += piece.leaves.size();
   }

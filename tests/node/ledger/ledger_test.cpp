@@ -21,7 +21,7 @@ class LedgerTest : public ::testing::Test {
   }
   Tree tree() { return node_.ledger().tree().value(); }
   Tree signed_tree() {
-    return record::open_note(node_.ledger().note().value(), "demo/alpha", node_.key.public_key())
+    return open_note(node_.ledger().note().value(), "demo/alpha", node_.key.public_key())
         .value()
         .tree;
   }
@@ -31,7 +31,7 @@ class LedgerTest : public ::testing::Test {
 };
 
 TEST_F(LedgerTest, BeginsEmptyAndWithoutACheckpoint) {
-  EXPECT_EQ(tree(), (Tree{0, record::tree_root({})}));
+  EXPECT_EQ(tree(), (Tree{0, ledger::tree_root({})}));
   EXPECT_EQ(node_.ledger().note().value(), "");
   EXPECT_EQ(node_.ledger().last_record_ms().value(), 0u);
   EXPECT_TRUE(verify_all(node_));
@@ -69,19 +69,19 @@ TEST_F(LedgerTest, ReceiptsHoldForTheirRecordAndForNoOther) {
   for (std::uint64_t batch = 1; batch <= 12; ++batch) {
     auto transaction = node_.store().begin();
     for (std::uint64_t i = 0; i < batch; ++i) {
-      records.push_back(node_.append(record::Refusals{batch, i}, 1000 * batch + i));
+      records.push_back(node_.append(Refusals{batch, i}, 1000 * batch + i));
     }
     ASSERT_TRUE(node_.ledger().seal(node_.key));
     ASSERT_TRUE(transaction->commit());
   }
   for (std::uint64_t i = 0; i < records.size(); ++i) {
-    const record::Receipt receipt = node_.ledger().receipt(i).value();
+    const Receipt receipt = node_.ledger().receipt(i).value();
     EXPECT_EQ(receipt.index, i);
-    const auto held = record::check(receipt, records[i], "demo/alpha", node_.key.public_key());
+    const auto held = ledger::check(receipt, records[i], "demo/alpha", node_.key.public_key());
     ASSERT_TRUE(held.has_value()) << held.error().message;
     EXPECT_EQ(held->tree, tree());
     const Bytes& other = records[(i + 1) % records.size()];
-    EXPECT_FALSE(record::check(receipt, other, "demo/alpha", node_.key.public_key()));
+    EXPECT_FALSE(ledger::check(receipt, other, "demo/alpha", node_.key.public_key()));
   }
 }
 
@@ -91,8 +91,8 @@ TEST_F(LedgerTest, RolledBackLeavesAreForgottenInMemoryToo) {
   {
     auto transaction = node_.store().begin();
     ASSERT_TRUE(transaction.has_value());
-    node_.append(record::Stop{}, 1);
-    node_.append(record::Stop{}, 2);
+    node_.append(Stop{}, 1);
+    node_.append(Stop{}, 2);
     ASSERT_TRUE(node_.ledger().seal(node_.key));
     EXPECT_EQ(tree().size, 8u);
   }
@@ -108,7 +108,7 @@ TEST_F(LedgerTest, FirstTransactionMayBeRolledBackToo) {
   {
     auto transaction = node_.store().begin();
     ASSERT_TRUE(transaction.has_value());
-    node_.append(record::Stop{}, 1);
+    node_.append(Stop{}, 1);
     ASSERT_TRUE(node_.ledger().seal(node_.key));
   }
   EXPECT_EQ(tree().size, 0u);
@@ -121,7 +121,7 @@ TEST_F(LedgerTest, CrashBeforeTheCommitLeavesTheTreeOfBefore) {
   {
     auto transaction = node_.store().begin();
     ASSERT_TRUE(transaction.has_value());
-    node_.append(record::Stop{}, 1);
+    node_.append(Stop{}, 1);
     ASSERT_TRUE(node_.ledger().seal(node_.key));
     // What a machine that loses its power now finds on its disk.
     for (const char* name : {"node.db", "node.db-wal"}) {
@@ -146,7 +146,7 @@ TEST_F(LedgerTest, GoesOnInACopyAfterASyncThatFailed) {
   {
     auto transaction = node_.store().begin();
     ASSERT_TRUE(transaction.has_value());
-    node_.append(record::Stop{}, 1);
+    node_.append(Stop{}, 1);
     ASSERT_TRUE(node_.ledger().seal(node_.key));
     EXPECT_EQ(transaction->commit().error().code, Code::io);
   }
@@ -155,7 +155,7 @@ TEST_F(LedgerTest, GoesOnInACopyAfterASyncThatFailed) {
   EXPECT_EQ(tree().size, 9u);
   EXPECT_EQ(signed_tree(), tree());
   const std::vector<Hash> proof = node_.ledger().consistency_path(before.size, 9).value();
-  EXPECT_TRUE(record::extends(tree(), before, proof));
+  EXPECT_TRUE(extends(tree(), before, proof));
   EXPECT_TRUE(verify_all(node_));
   reopen();
   EXPECT_EQ(tree().size, 9u);
@@ -165,8 +165,8 @@ TEST_F(LedgerTest, GoesOnInACopyAfterASyncThatFailed) {
 TEST_F(LedgerTest, TellsTheTimeOfTheLastRecordAndNotTheLatest) {
   auto transaction = node_.store().begin();
   ASSERT_TRUE(transaction.has_value());
-  node_.append(record::Stop{}, 5000);
-  node_.append(record::Stop{}, 3000);
+  node_.append(Stop{}, 5000);
+  node_.append(Stop{}, 3000);
   ASSERT_TRUE(node_.ledger().seal(node_.key));
   ASSERT_TRUE(transaction->commit());
   EXPECT_EQ(node_.ledger().last_record_ms().value(), 3000u);
@@ -185,11 +185,11 @@ TEST_F(LedgerTest, LeavesCommittedWithoutACheckpointAreOurOwnMistake) {
   node_.grow(2);
   auto transaction = node_.store().begin();
   ASSERT_TRUE(transaction.has_value());
-  node_.append(record::Stop{}, 1);
+  node_.append(Stop{}, 1);
   ASSERT_TRUE(transaction->commit());
   auto next = node_.store().begin();
   ASSERT_TRUE(next.has_value());
-  EXPECT_DEATH(node_.append(record::Stop{}, 2), "unsealed");
+  EXPECT_DEATH(node_.append(Stop{}, 2), "unsealed");
 }
 
 TEST_F(LedgerTest, CopyOfAnotherNodesLedgerIsNotItsOwn) {

@@ -36,14 +36,14 @@ class NodeOfOne {
         entropy_(seed + 1000) {}
 
   // What a restart finds. Nothing may be done with a ledger that did not open.
-  Status open(store::Files& files = store::real_files()) {
+  Status open(sql::Files& files = sql::real_files()) {
     close();
     QUORATE_TRY(store_, store::Store::open(file_, files));
     QUORATE_TRY(ledger_, ledger::Ledger::open(store_->database(), origin_, key.public_key()));
     return Done{};
   }
   // As one of several replicas.
-  Status open(std::unique_ptr<store::Database> shared) {
+  Status open(std::unique_ptr<sql::Database> shared) {
     close();
     QUORATE_TRY(store_, store::Store::open(std::move(shared)));
     QUORATE_TRY(ledger_, ledger::Ledger::open(store_->database(), origin_, key.public_key()));
@@ -58,10 +58,10 @@ class NodeOfOne {
   const std::filesystem::path& file() const { return file_; }
 
   // Inside a transaction. Returns the record's bytes.
-  Bytes append(record::Body body, std::uint64_t time_ms) {
+  Bytes append(ledger::Body body, std::uint64_t time_ms) {
     Bytes bytes =
-        record::encode(record::Record{key.public_key().bytes(), time_ms, std::move(body)});
-    record::Salt salt;
+        ledger::encode(ledger::Record{key.public_key().bytes(), time_ms, std::move(body)});
+    ledger::Salt salt;
     entropy_.fill(salt);
     const auto index = ledger_->append(salt, bytes);
     EXPECT_TRUE(index.has_value()) << index.error().message;
@@ -73,7 +73,7 @@ class NodeOfOne {
     ASSERT_TRUE(transaction.has_value());
     const std::uint64_t size = ledger_->tree().value().size;
     for (std::uint64_t i = size; i < size + records; ++i) {
-      append(record::Refusals{i, 1}, 1'000'000 + i);
+      append(ledger::Refusals{i, 1}, 1'000'000 + i);
     }
     ASSERT_TRUE(ledger_->seal(key));
     ASSERT_TRUE(transaction->commit());
@@ -88,14 +88,14 @@ class NodeOfOne {
     for (const std::string& text : texts) {
       store::ErasableText one{{}, {}, Bytes(text.begin(), text.end())};
       entropy_.fill(one.salt);
-      one.salted_hash = record::salted_hash(one.salt, one.text);
+      one.salted_hash = ledger::salted_hash(one.salt, one.text);
       erasable.push_back(one);
     }
-    record::Verdict verdict{.request_id = {},
+    ledger::Verdict verdict{.request_id = {},
                             .root_id = {},
                             .epoch = 1,
                             .kind = 3,
-                            .decision = record::Decision::approve,
+                            .decision = ledger::Decision::approve,
                             .code = 0,
                             .document = {1},
                             .profile = profile,
@@ -123,7 +123,7 @@ class NodeOfOne {
 
   // As a start does: the verdicts from here on are by this profile.
   void put_in_force(const std::string& json) {
-    profile = record::profile_hash(bytes_of(json));
+    profile = ledger::profile_hash(bytes_of(json));
     const store::ErasableText text{profile, {}, Bytes(json.begin(), json.end())};
     const std::uint64_t size = ledger_->tree().value().size;
     auto transaction = store_->begin();
@@ -139,7 +139,7 @@ class NodeOfOne {
   }
 
   ed25519::SigningKey key;
-  record::Hash profile{};
+  ledger::Hash profile{};
 
  private:
   std::filesystem::path file_;

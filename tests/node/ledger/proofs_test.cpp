@@ -21,9 +21,9 @@ struct NewLeaves {
     auto transaction = node.store().begin();
     for (std::uint64_t i = 0; i < most; ++i) {
       trees.push_back(node.ledger().tree().value());
-      node.append(record::Refusals{i, i}, i);
-      leaves.push_back(record::leaf_hash(
-          record::leaf(node.ledger().leaf(i)->salt, node.ledger().leaf(i)->record_bytes)));
+      node.append(Refusals{i, i}, i);
+      leaves.push_back(leaf_hash(
+          ledger::leaf(node.ledger().leaf(i)->salt, node.ledger().leaf(i)->record_bytes)));
     }
     trees.push_back(node.ledger().tree().value());
     QUORATE_INVARIANT(node.ledger().seal(node.key).has_value());
@@ -54,7 +54,7 @@ TEST(Rows, AreInTheOrderInWhichSubtreesAreCompleted) {
 
 TEST(Proofs, RootIsThePlainTreesAtEverySize) {
   for (std::uint64_t size = 0; size <= NewLeaves::most; ++size) {
-    const Tree expected{size, record::tree_root(std::span(grown().leaves).first(size))};
+    const Tree expected{size, ledger::tree_root(std::span(grown().leaves).first(size))};
     ASSERT_EQ(grown().trees[size], expected) << size;
   }
 }
@@ -63,7 +63,7 @@ TEST(Proofs, InclusionIsThePlainTreesOfEachLeafInSmallTrees) {
   for (std::uint64_t size = 1; size <= 70; ++size) {
     for (std::uint64_t index = 0; index < size; ++index) {
       ASSERT_EQ(grown().node.ledger().inclusion_path(index, size).value(),
-                record::inclusion_path(std::span(grown().leaves).first(size), index))
+                ledger::inclusion_path(std::span(grown().leaves).first(size), index))
           << index << " of " << size;
     }
   }
@@ -73,7 +73,7 @@ TEST(Proofs, ConsistencyIsThePlainTreesOfAnyTwoSmallTrees) {
   for (std::uint64_t size = 1; size <= 70; ++size) {
     for (std::uint64_t earlier = 1; earlier <= size; ++earlier) {
       ASSERT_EQ(grown().node.ledger().consistency_path(earlier, size).value(),
-                record::consistency_path(std::span(grown().leaves).first(size), earlier))
+                ledger::consistency_path(std::span(grown().leaves).first(size), earlier))
           << earlier << " of " << size;
     }
   }
@@ -83,7 +83,7 @@ TEST(Proofs, InclusionHoldsForEachLeafAtEverySize) {
   for (std::uint64_t size = 1; size <= NewLeaves::most; ++size) {
     for (std::uint64_t index = size % 3; index < size; index += 3) {
       const auto path = grown().node.ledger().inclusion_path(index, size).value();
-      ASSERT_TRUE(record::includes(grown().trees[size], index, grown().leaves[index], path))
+      ASSERT_TRUE(includes(grown().trees[size], index, grown().leaves[index], path))
           << index << " of " << size;
     }
   }
@@ -93,7 +93,7 @@ TEST(Proofs, ConsistencyHoldsBetweenAnyTwoSizes) {
   for (std::uint64_t size = 1; size <= NewLeaves::most; ++size) {
     for (std::uint64_t earlier = 1; earlier <= size; ++earlier) {
       const auto path = grown().node.ledger().consistency_path(earlier, size).value();
-      ASSERT_TRUE(record::extends(grown().trees[size], grown().trees[earlier], path))
+      ASSERT_TRUE(extends(grown().trees[size], grown().trees[earlier], path))
           << earlier << " to " << size;
     }
   }
@@ -113,10 +113,10 @@ RC_GTEST_PROP(Ledger, HoldsExactlyWhatWasCommitted, ()) {
       auto transaction = node.store().begin();
       RC_ASSERT(transaction.has_value());
       for (int i = 0; i < batch % 9; ++i) {
-        const Bytes bytes = node.append(record::Stop{}, batch);
-        const record::Leaf leaf = node.ledger().leaf(leaves.size()).value();
+        const Bytes bytes = node.append(Stop{}, batch);
+        const Leaf leaf = node.ledger().leaf(leaves.size()).value();
         RC_ASSERT(leaf.record_bytes == bytes);
-        leaves.push_back(record::leaf_hash(record::leaf(leaf.salt, bytes)));
+        leaves.push_back(leaf_hash(ledger::leaf(leaf.salt, bytes)));
       }
       RC_ASSERT(node.ledger().seal(node.key).has_value());
       if (batch % 4 == 0) {
@@ -126,7 +126,7 @@ RC_GTEST_PROP(Ledger, HoldsExactlyWhatWasCommitted, ()) {
       }
     }
     if (batch % 5 == 0) RC_ASSERT(node.open().has_value());
-    RC_ASSERT(node.ledger().tree().value() == (Tree{leaves.size(), record::tree_root(leaves)}));
+    RC_ASSERT(node.ledger().tree().value() == (Tree{leaves.size(), ledger::tree_root(leaves)}));
   }
   RC_ASSERT(testing::verify_all(node).has_value());
 }

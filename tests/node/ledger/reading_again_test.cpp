@@ -14,7 +14,7 @@ class ReadingAgain : public ::testing::Test, protected testing::TwoReplicas {
     edit("DELETE FROM leaf WHERE number >= " + std::to_string(size));
     edit("DELETE FROM subtree WHERE number >= " +
          std::to_string(size - static_cast<std::uint64_t>(std::popcount(size))));
-    store::Query put = stored->database().query("UPDATE checkpoint SET note = ?1").value();
+    sql::Query put = stored->database().query("UPDATE checkpoint SET note = ?1").value();
     ASSERT_TRUE(put.bind(1, note).run());
   }
 };
@@ -24,22 +24,22 @@ TEST_F(ReadingAgain, TwoReplicasWriteOneTreeAndKnowEachOfItsBeginnings) {
   for (std::uint64_t round = 0; round < 24; ++round) {
     testing::OneReplica& writer = round % 3 == 0 ? a : b;
     const std::uint64_t before = hashes.size();
-    EXPECT_EQ(writer.turn().ledger().tree().value(), (Tree{before, record::tree_root(hashes)}));
+    EXPECT_EQ(writer.turn().ledger().tree().value(), (Tree{before, ledger::tree_root(hashes)}));
     writer.node.grow(round % 7 + 1);
     const History added = writer.ledger().history(before, 1000, 0).value();
-    for (const Bytes& leaf : record::unpacked(added.leaves)) {
-      hashes.push_back(record::leaf_hash(leaf));
+    for (const Bytes& leaf : ledger::unpacked(added.leaves)) {
+      hashes.push_back(leaf_hash(leaf));
     }
   }
   Ledger& ledger = a.turn().ledger();
   const Tree tree = ledger.tree().value();
   ASSERT_EQ(tree.size, hashes.size());
   for (std::size_t size = 0; size <= hashes.size(); ++size) {
-    EXPECT_EQ(ledger.root_at(size).value(), record::tree_root(std::span(hashes).first(size)));
+    EXPECT_EQ(ledger.root_at(size).value(), ledger::tree_root(std::span(hashes).first(size)));
   }
   EXPECT_EQ(ledger.root_at(tree.size + 1).value(), std::nullopt);
   for (std::size_t index = 0; index < hashes.size(); ++index) {
-    EXPECT_TRUE(record::includes(tree, index, hashes[index], ledger.receipt(index).value().path));
+    EXPECT_TRUE(includes(tree, index, hashes[index], ledger.receipt(index).value().path));
   }
   EXPECT_TRUE(testing::verify_all(a.node));
 }

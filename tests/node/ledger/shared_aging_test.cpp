@@ -85,7 +85,7 @@ TEST_F(SharedAging, ErasesWhatANodeOnItsOwnErases) {
     node->put_in_force("{second profile}");
     testing::live_days(*node, 60);
     const Hash id = statement::request_id(bytes_of(testing::certificate_of_day(47)));
-    store::Query keep =
+    sql::Query keep =
         node->store()
             .database()
             .query("INSERT INTO kept_statement (request_id, first, statement) VALUES (?1, ?1, ?1)")
@@ -120,7 +120,7 @@ class SharedUpkeep : public ::testing::Test, protected TwoReplicas {
     return {start_ms + static_cast<std::uint64_t>(seconds) * 1000, seconds * 1000};
   }
   static Maintenance started(OneReplica& replica, Maintenance::Time time = after(0),
-                             Maintenance::Vouched vouched = Maintenance::Vouched::no) {
+                             Maintenance::Confirmed vouched = Maintenance::Confirmed::no) {
     Maintenance maintenance(replica.turn().node.store(), replica.ledger(), testing::segments_of_16);
     EXPECT_TRUE(maintenance.load(time, vouched));
     store::Transaction transaction = replica.node.store().begin().value();
@@ -168,7 +168,7 @@ TEST_F(SharedUpkeep, TheHorizonGoesDownOnlyAtTheOperatorsWord) {
   ASSERT_TRUE(stop.commit());
   EXPECT_EQ(stored_horizon(), after(7200).wall_ms);
 
-  (void)started(b, after(60), Maintenance::Vouched::yes);
+  (void)started(b, after(60), Maintenance::Confirmed::yes);
   ASSERT_TRUE(keeper.read_again());
   EXPECT_EQ(keeper.horizon_ms(), after(60).wall_ms);
 }

@@ -47,7 +47,7 @@ struct Template {
     SeededEntropy entropy(3);
     const ed25519::SigningKey other = drawn_key(entropy);
     Cosigner cosigner(node.store(), "demo/alpha");
-    const std::string note = record::sign_note({"demo/beta", {5, {}}}, other);
+    const std::string note = sign_note({"demo/beta", {5, {}}}, other);
     QUORATE_INVARIANT(cosigner.cosign({note, 0, {}}, {other.public_key()}, other, 1).has_value());
   }
   TemporaryFolder folder;
@@ -74,7 +74,7 @@ class Tampering : public ::testing::TestWithParam<Edit> {
  protected:
   void SetUp() override { std::filesystem::copy_file(original().folder / "node.db", file_); }
   void run(const std::vector<const char*>& edits) {
-    const auto database = store::Sqlite::open(file_).value();
+    const auto database = sql::Sqlite::open(file_).value();
     for (const char* sql : edits) {
       const Status done = database->run(sql);
       ASSERT_TRUE(done.has_value()) << sql << ": " << done.error().message;
@@ -212,7 +212,7 @@ TEST_F(Tampering, LeafRewrittenWithAllHashesOverItIsNoticedAtTheStart) {
   {
     auto transaction = forger.store().begin();
     ASSERT_TRUE(transaction.has_value());
-    for (std::uint64_t i = 0; i < leaves; ++i) forger.append(record::Stop{}, i);
+    for (std::uint64_t i = 0; i < leaves; ++i) forger.append(Stop{}, i);
     ASSERT_TRUE(forger.ledger().seal(forger.key));
     ASSERT_TRUE(transaction->commit());
   }

@@ -31,16 +31,16 @@ struct Line {
 };
 
 // One process's way to the database that all share.
-class SharedDatabase final : public store::Database, private store::Server {
+class SharedDatabase final : public sql::Database, private sql::Server {
  public:
-  SharedDatabase(store::Database& shared, std::filesystem::path folder, Line& line)
+  SharedDatabase(sql::Database& shared, std::filesystem::path folder, Line& line)
       : shared_(shared), folder_(std::move(folder)), line_(line) {}
 
-  store::Dialect dialect() const override { return shared_.dialect(); }
-  store::Server* server() override { return this; }
-  store::Files& files() const override { return line_.files; }
+  sql::Dialect dialect() const override { return shared_.dialect(); }
+  sql::Server* server() override { return this; }
+  sql::Files& files() const override { return line_.files; }
   std::filesystem::path folder() const override { return folder_; }
-  Result<store::Query> query(const char* sql) override {
+  Result<sql::Query> query(const char* sql) override {
     QUORATE_CHECK(check_lock());
     ++line_.queries;
     return shared_.query(sql);
@@ -66,14 +66,14 @@ class SharedDatabase final : public store::Database, private store::Server {
   Result<std::set<std::string>> changed_tables() override { return std::set<std::string>(); }
   Status read_snapshot() override { return Done{}; }
 
-  store::Database& shared_;
+  sql::Database& shared_;
   std::filesystem::path folder_;
   Line& line_;
 };
 
 class OneReplica {
  public:
-  OneReplica(store::Database& shared, const std::filesystem::path& folder) : node(folder) {
+  OneReplica(sql::Database& shared, const std::filesystem::path& folder) : node(folder) {
     const Status opened = node.open(std::make_unique<SharedDatabase>(shared, folder, line));
     EXPECT_TRUE(opened.has_value()) << opened.error().message;
     aging.emplace(node.store(), node.ledger(), segments_of_16);
@@ -82,7 +82,7 @@ class OneReplica {
   // As at the beginning of a turn.
   OneReplica& turn() {
     line.is_lost = false;
-    node.store().forget_turn();
+    node.store().forget_transaction();
     const Status read = node.ledger().read_again();
     EXPECT_TRUE(read.has_value()) << read.error().message;
     return *this;
@@ -109,7 +109,7 @@ class OneReplica {
 
   bool shows(const std::string& text) {
     const ledger::History history = node.ledger().history(0, 1000, 0).value();
-    for (const record::TextView shown : history.texts) {
+    for (const ledger::TextView shown : history.texts) {
       if (text_of(shown.text) == text) return true;
     }
     return false;
@@ -127,7 +127,7 @@ struct TwoReplicas {
     ASSERT_TRUE(done.has_value()) << sql << ": " << done.error().message;
   }
   std::int64_t number(const char* sql) const {
-    store::Query query = stored->database().query(sql).value();
+    sql::Query query = stored->database().query(sql).value();
     EXPECT_TRUE(query.step().value());
     return query.integer(0);
   }
@@ -139,7 +139,7 @@ struct TwoReplicas {
 };
 
 inline std::vector<std::string> archived_names(const TwoReplicas& node) {
-  std::vector<std::string> names = store::real_files().names_in(node.folder / "archive");
+  std::vector<std::string> names = sql::real_files().names_in(node.folder / "archive");
   std::ranges::sort(names);
   return names;
 }

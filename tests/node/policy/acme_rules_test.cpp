@@ -42,23 +42,24 @@ std::string acme_file(const std::string& acme, const std::string& names = corp_n
 
 struct Ordered {
   std::vector<std::string> names = {"a.b.corp.example"};
-  Way way = Way::finalize;
+  RequestPath way = RequestPath::finalize;
   std::string profile = "acme";
   std::string thumb = other_thumb;
   Bytes key = plain_key(99).blob();
   std::uint64_t days = 90;
 };
 
-// Who comes by Way::direct is alice.
-Decision judge_order(const Policy& policy, const Ordered& order,
-                     const Limits& limits = NoLimits()) {
+// Who comes by RequestPath::direct is alice.
+Decision validate_order(const Policy& policy, const Ordered& order,
+                        const Limits& limits = NoLimits()) {
   x509::Leaf leaf{{order.key, {}, ""}, {}, {noon - 60, noon + order.days * x509::day_s}};
   for (const std::string& name : order.names) leaf.names.push_back(x509::parse_name(name).value());
   const statement::Statement asked{statement::Kind::x509, {},  "tls", order.profile, {}, noon,
                                    noon + 3600,           leaf};
-  const request::Judgement who =
-      order.way == Way::direct ? asked_by_alice()
-                               : request::Judgement{policy.person_of_account(order.thumb), {}, {}};
+  const statement::VerifiedEvidence who =
+      order.way == RequestPath::direct
+          ? requested_by_alice()
+          : statement::VerifiedEvidence{policy.person_of_account(order.thumb), {}, {}};
   Facts facts{asked, who, noon};
   facts.way = order.way;
   return policy.judge(facts, limits);
@@ -66,33 +67,35 @@ Decision judge_order(const Policy& policy, const Ordered& order,
 
 TEST(AcmeRules, AnyAccountGetsWhatTheRulesForCertificatesAllow) {
   const Policy policy = load(acme_file("accounts = 'any'"));
-  EXPECT_EQ(reason(judge_order(policy, {.names = {"a.b.corp.example", "10.0.0.1"}})), "");
+  EXPECT_EQ(reason(validate_order(policy, {.names = {"a.b.corp.example", "10.0.0.1"}})), "");
   for (const char* name : {"corp.example", "*.corp.example", "example.com", "11.0.0.1"})
-    EXPECT_EQ(code(judge_order(policy, {.names = {name}})), Code::name_not_allowed) << name;
-  EXPECT_EQ(code(judge_order(policy, {.days = 91})), Code::validity_not_allowed);
+    EXPECT_EQ(code(validate_order(policy, {.names = {name}})), Code::name_not_allowed) << name;
+  EXPECT_EQ(code(validate_order(policy, {.days = 91})), Code::validity_not_allowed);
 }
 
 TEST(AcmeRules, AnOrderIsJudgedByAllButTheKey) {
   const Policy policy = load(acme_file("accounts = 'any'"));
-  EXPECT_EQ(reason(judge_order(policy, {.way = Way::order, .key = {}})), "");
-  EXPECT_EQ(code(judge_order(policy, {.key = {}})), Code::key_not_allowed);
-  EXPECT_EQ(code(judge_order(policy, {.names = {"example.com"}, .way = Way::order})),
+  EXPECT_EQ(reason(validate_order(policy, {.way = RequestPath::order, .key = {}})), "");
+  EXPECT_EQ(code(validate_order(policy, {.key = {}})), Code::key_not_allowed);
+  EXPECT_EQ(code(validate_order(policy, {.names = {"example.com"}, .way = RequestPath::order})),
             Code::name_not_allowed);
 }
 
 TEST(AcmeRules, OrdersAndOtherRequestsNeverShareAProfile) {
   const Policy policy = load(acme_file("accounts = 'listed'") + servers_profile("plain", ""));
-  for (const Way way : {Way::order, Way::finalize}) {
-    EXPECT_EQ(reason(judge_order(policy, {.way = way, .thumb = web_thumb})), "");
-    EXPECT_EQ(code(judge_order(policy, {.way = way, .profile = "plain", .thumb = web_thumb})),
+  for (const RequestPath way : {RequestPath::order, RequestPath::finalize}) {
+    EXPECT_EQ(reason(validate_order(policy, {.way = way, .thumb = web_thumb})), "");
+    EXPECT_EQ(code(validate_order(policy, {.way = way, .profile = "plain", .thumb = web_thumb})),
               Code::requester_not_allowed);
     for (const char* profile : {"", "other", "engineer-ssh"})
-      EXPECT_EQ(code(judge_order(policy, {.way = way, .profile = profile, .thumb = web_thumb})),
+      EXPECT_EQ(code(validate_order(policy, {.way = way, .profile = profile, .thumb = web_thumb})),
                 Code::profile_unknown);
   }
   // alice is in the groups of both.
-  EXPECT_EQ(code(judge_order(policy, {.way = Way::direct})), Code::requester_not_allowed);
-  EXPECT_EQ(judge_order(policy, {.way = Way::direct, .profile = ""}).profile_name, "plain");
+  EXPECT_EQ(code(validate_order(policy, {.way = RequestPath::direct})),
+            Code::requester_not_allowed);
+  EXPECT_EQ(validate_order(policy, {.way = RequestPath::direct, .profile = ""}).profile_name,
+            "plain");
   EXPECT_THAT(added_warnings(policy), Not(Contains(HasSubstr("must always name"))));
   EXPECT_EQ(policy.acme_rules("tls", "plain"), nullptr);
   EXPECT_EQ(policy.acme_rules("files", "acme"), nullptr);
@@ -100,10 +103,11 @@ TEST(AcmeRules, OrdersAndOtherRequestsNeverShareAProfile) {
 
 TEST(AcmeRules, AListedAccountIsItsPerson) {
   const Policy policy = load(acme_file("accounts = 'listed'", "dns = ['{person}.corp.example']"));
-  EXPECT_EQ(reason(judge_order(policy, {.names = {"web.corp.example"}, .thumb = web_thumb})), "");
-  EXPECT_EQ(code(judge_order(policy, {.names = {"alice.corp.example"}, .thumb = web_thumb})),
+  EXPECT_EQ(reason(validate_order(policy, {.names = {"web.corp.example"}, .thumb = web_thumb})),
+            "");
+  EXPECT_EQ(code(validate_order(policy, {.names = {"alice.corp.example"}, .thumb = web_thumb})),
             Code::name_not_allowed);
-  const Decision stranger = judge_order(policy, {.names = {"web.corp.example"}});
+  const Decision stranger = validate_order(policy, {.names = {"web.corp.example"}});
   EXPECT_EQ(code(stranger), Code::requester_not_allowed);
   EXPECT_THAT(reason(stranger), HasSubstr(std::string("ACME:") + other_thumb));
 }
@@ -113,14 +117,14 @@ TEST(AcmeRules, GroupsWithoutAnAccountGiveAWarningAndNoCertificate) {
       load(replaced(acme_file("accounts = 'listed'"), "['servers']", "['engineers']"));
   EXPECT_THAT(added_warnings(policy),
               Contains(HasSubstr("nobody in engineers has an `acme` account")));
-  EXPECT_EQ(code(judge_order(policy, {.thumb = web_thumb})), Code::requester_not_allowed);
+  EXPECT_EQ(code(validate_order(policy, {.thumb = web_thumb})), Code::requester_not_allowed);
 }
 
 TEST(AcmeRules, PinningByCaaLeavesNoAddress) {
   const Policy policy = load(acme_file("accounts = 'caa', identity = 'ca.example'"));
   EXPECT_TRUE(policy.acme_rules("tls", "acme")->caa_must_pin_account());
-  EXPECT_EQ(reason(judge_order(policy, {})), "");
-  EXPECT_EQ(code(judge_order(policy, {.names = {"a.corp.example", "10.0.0.1"}})),
+  EXPECT_EQ(reason(validate_order(policy, {})), "");
+  EXPECT_EQ(code(validate_order(policy, {.names = {"a.corp.example", "10.0.0.1"}})),
             Code::name_not_allowed);
 }
 
@@ -154,21 +158,22 @@ struct WaitsOfBuckets final : Limits {
 TEST(AcmeRules, EachNameHasARateOfItsOwnWhoeverAsks) {
   const Policy policy = load(acme_file("accounts = 'any', per_name = '3/1h'"));
   const Ordered both{.names = {"a.corp.example", "b.corp.example"}};
-  const std::vector<Charge> taken = judge_order(policy, both).charges;
+  const std::vector<Charge> taken = validate_order(policy, both).charges;
   ASSERT_EQ(taken.size(), 3U);
   EXPECT_EQ(taken[0].rate, (Rate{5000, 86'400}));
   EXPECT_EQ(taken[2].rate, (Rate{3, 3600}));
   WaitsOfBuckets limits;
   limits.waits_ms = {{taken[1].bucket, 1000}, {taken[2].bucket, 120'000}};
-  const Decision refused = judge_order(policy, both, limits);
+  const Decision refused = validate_order(policy, both, limits);
   EXPECT_EQ(reason(refused),
             "profile acme allows 3 in 1 h for the name b.corp.example; ask again in 2 min");
   EXPECT_THAT(refused.charges, IsEmpty());
   EXPECT_EQ(
-      code(judge_order(policy, {.names = {"a.corp.example"}, .way = Way::order, .thumb = web_thumb},
-                       limits)),
+      code(validate_order(
+          policy, {.names = {"a.corp.example"}, .way = RequestPath::order, .thumb = web_thumb},
+          limits)),
       Code::rate_limited);
-  EXPECT_EQ(reason(judge_order(policy, {.names = {"c.corp.example"}}, limits)), "");
+  EXPECT_EQ(reason(validate_order(policy, {.names = {"c.corp.example"}}, limits)), "");
 }
 
 TEST(AcmeRules, TheHashCoversTheSectionWithItsDefaults) {

@@ -13,9 +13,9 @@ using ::testing::IsEmpty;
 
 class Approvals : public ::testing::Test {
  protected:
-  Decision with_approvals(const Policy& policy, std::vector<request::Approver> approvers,
-                          const request::Requester& who = by_key("alice", alice_key())) {
-    request::Judgement judgement = asked_by(who);
+  Decision with_approvals(const Policy& policy, std::vector<statement::Approver> approvers,
+                          const statement::Requester& who = by_key("alice", alice_key())) {
+    statement::VerifiedEvidence judgement = requested_by(who);
     judgement.approvers = std::move(approvers);
     return judge(policy, file_statement(), judgement);
   }
@@ -35,7 +35,7 @@ TEST_F(Approvals, WithoutThemARequestIsPendingAndSaysWhoCanCompleteIt) {
 }
 
 TEST_F(Approvals, NobodyIsAskedToApproveWhatWouldBeRefusedAnyway) {
-  request::Judgement judgement = asked_by_alice();
+  statement::VerifiedEvidence judgement = requested_by_alice();
   statement::Statement asked = file_statement();
   std::get<statement::File>(asked.body).name_space = "release";
   EXPECT_EQ(code(judge(one_, asked, judgement)), Code::namespace_not_allowed);
@@ -80,10 +80,10 @@ TEST_F(Approvals, TheRequesterUnderAnotherKeyDoesNotCount) {
 }
 
 TEST_F(Approvals, ExpiredNotYetAndTooOld) {
-  request::Approver expired = approval("carol", carol_fido());
+  statement::Approver expired = approval("carol", carol_fido());
   expired.approval.expires = noon;
   EXPECT_EQ(code(with_approvals(one_, {expired})), Code::approval_expired);
-  request::Approver early = approval("carol", carol_fido());
+  statement::Approver early = approval("carol", carol_fido());
   early.approval.time = noon + 121;
   EXPECT_EQ(code(with_approvals(one_, {early})), Code::approval_expired);
   early.approval.time = noon + 120;
@@ -96,7 +96,7 @@ TEST_F(Approvals, ExpiredNotYetAndTooOld) {
 }
 
 TEST_F(Approvals, ARevokedApproverDoesNotCount) {
-  request::Judgement judgement = asked_by_alice();
+  statement::VerifiedEvidence judgement = requested_by_alice();
   judgement.approvers = {approval("carol", carol_fido())};
   const statement::Statement asked = file_statement();
   Facts facts{asked, judgement, noon};
@@ -116,16 +116,16 @@ TEST_F(Approvals, OfNoGroupOrUntouchedDoesNotCount) {
   const Policy by_key_alone = load(with("evidence = \"key-touch\"", "evidence = \"key\""));
   EXPECT_TRUE(with_approvals(by_key_alone, {approval("erin", erin_key())}).status.has_value());
   const Policy with_pin = load(with("evidence = \"key-touch\"", "evidence = \"key-verified\""));
-  request::Approver carol = approval("carol", carol_fido());
+  statement::Approver carol = approval("carol", carol_fido());
   EXPECT_EQ(code(with_approvals(with_pin, {carol})), Code::approval_missing);
   carol.fido->flags = 5;
   EXPECT_TRUE(with_approvals(with_pin, {carol}).status.has_value());
 }
 
 TEST_F(Approvals, TheFirstThatDidNotCountNamesTheCode) {
-  request::Approver expired = approval("carol", carol_fido());
+  statement::Approver expired = approval("carol", carol_fido());
   expired.approval.expires = noon;
-  request::Approver by_bob = approval("bob", bob_key());
+  statement::Approver by_bob = approval("bob", bob_key());
   EXPECT_EQ(code(with_approvals(one_, {expired, by_bob})), Code::approval_expired);
   EXPECT_EQ(code(with_approvals(one_, {by_bob, expired})), Code::approval_missing);
   // Those that do not count harm nobody when there are enough.
@@ -144,8 +144,8 @@ TEST_F(Approvals, OnePersonCountsInOneRuleOnly) {
   const Decision alone = with_approvals(policy, {approval("carol", carol_fido())});
   EXPECT_EQ(code(alone), Code::approval_missing);
   // carol could serve either rule, and goes where nobody else can, in whatever order they come.
-  const request::Approver carol = approval("carol", carol_fido());
-  const request::Approver dave = approval("dave", dave_fido());
+  const statement::Approver carol = approval("carol", carol_fido());
+  const statement::Approver dave = approval("dave", dave_fido());
   EXPECT_TRUE(with_approvals(policy, {carol, dave}).status.has_value());
   EXPECT_TRUE(with_approvals(policy, {dave, carol}).status.has_value());
 }
@@ -153,7 +153,7 @@ TEST_F(Approvals, OnePersonCountsInOneRuleOnly) {
 TEST_F(Approvals, WhereATokenAloneNamesTheRequesterOnlyThoseOfItsIssuerCount) {
   const Policy policy = load(with("requester = { groups = [\"engineers\"] }",
                                   "requester = { groups = [\"engineers\"], evidence = \"oidc\" }"));
-  const request::Requester zoe = by_token("corp:zoe", "zoe", {{"groups", {"eng"}}});
+  const statement::Requester zoe = by_token("corp:zoe", "zoe", {{"groups", {"eng"}}});
   // dave might be corp:zoe; carol is known to be another.
   const Decision dave = with_approvals(policy, {approval("dave", dave_fido())}, zoe);
   EXPECT_EQ(code(dave), Code::approval_missing);

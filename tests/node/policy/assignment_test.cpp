@@ -7,14 +7,14 @@ namespace quorate::policy {
 namespace {
 
 // Every way of giving each person a rule or none: the referee for small numbers.
-std::uint64_t most_places(const std::vector<std::vector<std::size_t>>& fits,
+std::uint64_t max_indexes(const std::vector<std::vector<std::size_t>>& fits,
                           std::vector<std::uint64_t> counts, std::size_t person = 0) {
   if (person == fits.size()) return 0;
-  std::uint64_t best = most_places(fits, counts, person + 1);
+  std::uint64_t best = max_indexes(fits, counts, person + 1);
   for (const std::size_t rule : fits[person]) {
     if (counts[rule] == 0) continue;
     --counts[rule];
-    best = std::max(best, 1 + most_places(fits, counts, person + 1));
+    best = std::max(best, 1 + max_indexes(fits, counts, person + 1));
     ++counts[rule];
   }
   return best;
@@ -52,7 +52,7 @@ RC_GTEST_PROP(Assignment, FillsAsManyPlacesAsCanBeAndNobodyTwice, ()) {
     RC_ASSERT(here + assignment.lacking[rule] == counts[rule]);
     filled += here;
   }
-  RC_ASSERT(filled == most_places(fits, counts));
+  RC_ASSERT(filled == max_indexes(fits, counts));
 }
 
 }  // namespace

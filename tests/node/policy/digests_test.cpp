@@ -14,11 +14,11 @@ std::vector<std::string> drift_of(const std::string& text) {
   const Policy before = load(example());
   const Policy after = load(text);
   std::vector<std::string> names;
-  for (const details::GroupDigest& group : before.group_digests()) {
-    if (std::ranges::count(after.group_digests(), group.hash, &details::GroupDigest::hash) == 0)
+  for (const wire::GroupDigest& group : before.group_digests()) {
+    if (std::ranges::count(after.group_digests(), group.hash, &wire::GroupDigest::hash) == 0)
       names.push_back(group.name);
   }
-  for (const details::ProfileDigest& profile : before.profile_digests()) {
+  for (const wire::ProfileDigest& profile : before.profile_digests()) {
     if (std::ranges::count(after.profile_digests(), profile) == 0) names.push_back(profile.name);
   }
   return names;
@@ -47,11 +47,10 @@ TEST(Digests, IgnoreOrderAndWhatAnOperatorCallsAnIssuer) {
 TEST(Digests, AscendByNameAndHaveTheLayoutOfThePage) {
   const Policy policy = load(example() + "[[group]]\nname = 'admins'\n");
   EXPECT_EQ(policy.group_digests().at(0),
-            (details::GroupDigest{"admins", layout::hash("group", Bytes(8, 0))}));
+            (wire::GroupDigest{"admins", encoding::hash("group", Bytes(8, 0))}));
   EXPECT_THAT(policy.group_digests().at(1).members, ::testing::ElementsAre("alice", "bob"));
-  EXPECT_EQ(
-      policy.profile_digests().at(1),
-      (details::ProfileDigest{"prod-access", "access-eu", policy.contents().profiles[2].hash}));
+  EXPECT_EQ(policy.profile_digests().at(1),
+            (wire::ProfileDigest{"prod-access", "access-eu", policy.contents().profiles[2].hash}));
 }
 
 }  // namespace

@@ -173,8 +173,8 @@ inline statement::Statement certificate_statement(
   return {statement::Kind::ssh_user, {}, "ssh-users", "", {}, noon - 60, noon + 3600, body};
 }
 
-inline request::Requester by_key(const std::string& person, const ssh::PublicKey& key) {
-  request::Requester out{0, person, key, std::nullopt};
+inline statement::Requester by_key(const std::string& person, const ssh::PublicKey& key) {
+  statement::Requester out{0, person, key, std::nullopt};
   if (ssh::is_fido(key.kind())) out.fido = ssh::Fido{1, 0};
   return out;
 }
@@ -187,20 +187,22 @@ inline std::vector<std::string> added_warnings(const Policy& policy) {
   return all;
 }
 
-inline request::Requester by_token(const std::string& person, const std::string& subject,
-                                   std::map<std::string, std::vector<std::string>> claims = {}) {
+inline statement::Requester by_token(const std::string& person, const std::string& subject,
+                                     std::map<std::string, std::vector<std::string>> claims = {}) {
   return {0, person, std::nullopt, std::nullopt,
-          request::TokenFacts{person, "corp", subject, std::move(claims)}};
+          statement::TokenFacts{person, "corp", subject, std::move(claims)}};
 }
-inline request::Judgement asked_by(const request::Requester& who) {
+inline statement::VerifiedEvidence requested_by(const statement::Requester& who) {
   return {who.person, {who}, {}};
 }
-inline request::Judgement asked_by_alice() { return asked_by(by_key("alice", alice_key())); }
+inline statement::VerifiedEvidence requested_by_alice() {
+  return requested_by(by_key("alice", alice_key()));
+}
 
 // An approval made `age_s` ago, for a day.
-inline request::Approver approval(const std::string& person, const ssh::PublicKey& key,
-                                  std::uint64_t age_s = 60) {
-  request::Approver out{0, person, key, std::nullopt, {}};
+inline statement::Approver approval(const std::string& person, const ssh::PublicKey& key,
+                                    std::uint64_t age_s = 60) {
+  statement::Approver out{0, person, key, std::nullopt, {}};
   if (ssh::is_fido(key.kind())) out.fido = ssh::Fido{1, 0};
   out.approval.time = noon - age_s;
   out.approval.expires = noon - age_s + 86'400;
@@ -208,7 +210,7 @@ inline request::Approver approval(const std::string& person, const ssh::PublicKe
 }
 
 inline Decision judge(const Policy& policy, const statement::Statement& statement,
-                      const request::Judgement& judgement) {
+                      const statement::VerifiedEvidence& judgement) {
   return policy.judge(Facts{statement, judgement, noon}, NoLimits());
 }
 

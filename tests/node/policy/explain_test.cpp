@@ -42,24 +42,25 @@ class Explain : public ::testing::Test {
   }
   void rewrite() {
     request_ = {statement::encode(asked_), {}};
-    add({request::requester, sshsig(1, request::requester_namespace, request_.statement)});
+    add({statement::requester_evidence,
+         sshsig(1, statement::requester_namespace, request_.statement)});
   }
-  void add(request::Evidence evidence) {
-    ASSERT_TRUE(request::add(request_, std::move(evidence)).has_value());
+  void add(statement::Evidence evidence) {
+    ASSERT_TRUE(statement::add_evidence(request_, std::move(evidence)).has_value());
   }
   void approve() {
-    const request::Approval approval{
+    const statement::Approval approval{
         statement::request_id(request_.statement), asked_.root_id, noon - 60, noon + 3600, {}};
-    const auto bytes = request::encode(approval);
+    const auto bytes = statement::encode(approval);
     Bytes data(bytes.begin(), bytes.end());
-    append(data, sshsig(6, request::approval_namespace, bytes));
-    add({request::approval, data});
+    append(data, sshsig(6, statement::approval_namespace, bytes));
+    add({statement::approval_evidence, data});
   }
   Explanation explained(std::uint64_t now = noon) { return explain(policy_, {}, request_, now); }
 
   Policy policy_ = load(with("evidence = \"key-touch\"", "evidence = \"key\""));
   statement::Statement asked_ = file_statement();
-  request::Request request_;
+  statement::Request request_;
 };
 
 TEST_F(Explain, PendingNamesWhoCanCompleteItAndTheRule) {
@@ -102,8 +103,8 @@ TEST_F(Explain, WhatFailsBeforeThePolicyIsAskedSaysSo) {
 
   request_.evidence.clear();
   EXPECT_EQ(code(explained().decision), Code::evidence_missing);
-  request_.evidence = {
-      {request::requester, sshsig(77, request::requester_namespace, request_.statement)}};
+  request_.evidence = {{statement::requester_evidence,
+                        sshsig(77, statement::requester_namespace, request_.statement)}};
   EXPECT_EQ(code(explained().decision), Code::key_unknown);
 }
 
@@ -116,16 +117,16 @@ TEST_F(Explain, ATokenWhoseKeysAreNotAtHandIsTakenAtItsWordAndThatIsSaid) {
       statement::token_nonce(asked_) + "\"}";
   const std::string token = base64(R"({"alg":"ES256","kid":"k"})") + "." + base64(claims) + "." +
                             base64(std::string(64, 's'));
-  request_.evidence = {{request::oidc, Bytes(token.begin(), token.end())}};
+  request_.evidence = {{statement::oidc_evidence, Bytes(token.begin(), token.end())}};
   policy_ = load(with("requester = { groups = [\"engineers\"] }",
                       "requester = { groups = [\"engineers\"], evidence = \"oidc\" }"));
   const Explanation explanation = explained();
   EXPECT_EQ(explanation.requester, "alice") << formatted(explanation);
   EXPECT_TRUE(explanation.decision.is_pending());
-  EXPECT_THAT(explanation.not_looked_at,
+  EXPECT_THAT(explanation.not_checked,
               Contains(HasSubstr("the token's signature: the keys of corp")));
   approve();
-  EXPECT_THAT(explained(noon + 200).not_looked_at, Contains(HasSubstr("corp")));
+  EXPECT_THAT(explained(noon + 200).not_checked, Contains(HasSubstr("corp")));
   EXPECT_EQ(code(explained(noon + 3000).decision), Code::token_expired);
 }
 

@@ -33,14 +33,14 @@ std::string for_jobs(const std::string& oidc, const std::string& more = "") {
 constexpr const char* tags_of_app =
     R"({ issuer = "ci", claims = { repository = "octo/app", ref = "refs/tags/v*" } })";
 
-request::Requester a_job(std::map<std::string, std::vector<std::string>> claims) {
-  request::Requester out = by_token("ci:repo:octo/app", "repo:octo/app", std::move(claims));
+statement::Requester a_job(std::map<std::string, std::vector<std::string>> claims) {
+  statement::Requester out = by_token("ci:repo:octo/app", "repo:octo/app", std::move(claims));
   out.token->issuer = "ci";
   return out;
 }
 
-std::string decided(const Policy& policy, const request::Requester& who) {
-  const Decision decision = judge(policy, file_statement(), asked_by(who));
+std::string decided(const Policy& policy, const statement::Requester& who) {
+  const Decision decision = judge(policy, file_statement(), requested_by(who));
   return decision.status ? "approved" : reason(decision);
 }
 
@@ -65,8 +65,8 @@ TEST(Jobs, HearOfTheRuleThatTheyNearlyMet) {
 TEST(Jobs, MayNeedPeopleWhoAgree) {
   const Policy policy =
       load(for_jobs(tags_of_app, "[[profile.approval]]\ncount = 1\ngroups = [\"managers\"]\n"));
-  request::Judgement asked =
-      asked_by(a_job({{"repository", {"octo/app"}}, {"ref", {"refs/tags/v1"}}}));
+  statement::VerifiedEvidence asked =
+      requested_by(a_job({{"repository", {"octo/app"}}, {"ref", {"refs/tags/v1"}}}));
   const Decision alone = judge(policy, file_statement(), asked);
   EXPECT_TRUE(alone.is_pending());
   EXPECT_THAT(reason(alone), HasSubstr("1 approval by carol"));
@@ -127,7 +127,7 @@ TEST(Jobs, MayShareTheirProviderWithPeople) {
 // Entra leaves groups out of a token where they are too many.
 TEST(GroupsThatAreLeftOut, AreSaidToBeWithWhatToSet) {
   const Policy policy = load(example());
-  request::Requester zoe = by_token("corp:u7", "u7");
+  statement::Requester zoe = by_token("corp:u7", "u7");
   zoe.token->left_out = {"groups"};
   EXPECT_THAT(decided(policy, zoe),
               HasSubstr("the provider left `groups` out of the token, where `eng` must be"));

@@ -44,7 +44,7 @@ TEST(PolicyFile, TheWholeExampleIsRead) {
   EXPECT_FALSE(policy.issuers()[0].is_pinned());
   ASSERT_EQ(contents.profiles.size(), 3u);
   const Profile& ssh = contents.profiles[0];
-  EXPECT_EQ(ssh.life_s, 86'400u);
+  EXPECT_EQ(ssh.ttl_s, 86'400u);
   EXPECT_THAT(canonical_json(ssh), HasSubstr(R"("rsa-3072"])"));
   EXPECT_EQ(ssh.per_requester, (Rate{20, 3600}));
   EXPECT_FALSE(ssh.needs_fresh_list);
@@ -73,11 +73,12 @@ TEST(PolicyFile, AKeyOfADomainAccountStandsInSingleQuotes) {
 
 TEST(PolicyFile, WhatInitWritesLoadsAndAllowsNothing) {
   const Policy policy = load(initial_text());
-  EXPECT_EQ(code(judge(policy, file_statement(), asked_by_alice())), Code::requester_not_allowed);
+  EXPECT_EQ(code(judge(policy, file_statement(), requested_by_alice())),
+            Code::requester_not_allowed);
 }
 
 TEST(PolicyFile, WithoutOneNothingIsSignedAndTheReasonSaysSo) {
-  const Decision decision = judge(Policy::none(), file_statement(), asked_by_alice());
+  const Decision decision = judge(Policy::none(), file_statement(), requested_by_alice());
   EXPECT_EQ(code(decision), Code::requester_not_allowed);
   EXPECT_THAT(reason(decision), HasSubstr("this node has no policy.toml"));
 }
@@ -98,7 +99,7 @@ TEST(PolicyFile, DefaultsAreThoseOfThePage) {
            "requester = { groups = [\"all\"] }\n"
            "[profile.ssh]\nprincipals = [\"{person}\"]\nmax_validity = \"8h\"\n");
   const Profile& profile = policy.contents().profiles[0];
-  EXPECT_EQ(profile.life_s, 7u * 86'400);
+  EXPECT_EQ(profile.ttl_s, 7u * 86'400);
   EXPECT_FALSE(profile.needs_fresh_list);
   const std::string json = canonical_json(profile);
   EXPECT_THAT(json, HasSubstr(R"("extensions":[],"force_command":"forbidden","key_id":null,)"));
@@ -346,7 +347,7 @@ TEST(PolicyFile, AGroupOfNobodyLoadsAndApprovesNothing) {
         added_warnings(policy),
         ::testing::ElementsAre("profile release-files allows nothing yet: it needs 1 approval, and "
                                "nobody in release-managers has a FIDO key (sk-…)"));
-    request::Judgement asked = asked_by_alice();
+    statement::VerifiedEvidence asked = requested_by_alice();
     asked.approvers = {approval("carol", carol_fido())};
     const Decision decision = judge(policy, file_statement(), asked);
     EXPECT_FALSE(decision.status);

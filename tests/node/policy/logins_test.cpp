@@ -28,15 +28,15 @@ constexpr const char* plain_login = "login = { profile = 'login' }";
 TEST(Logins, OfferWhatTheirProfileAllows) {
   const Policy policy =
       load(with_login("login = { profile = 'login', scopes = ['groups', 'openid', 'email'] }"));
-  EXPECT_THAT(policy.logins(), ElementsAre(details::Login{"https://id.example.com",
-                                                          "quorate",
-                                                          {"email", "groups"},
-                                                          "ssh-logins",
-                                                          "login",
-                                                          "{oidc.email.local}",
-                                                          "",
-                                                          28'800,
-                                                          {"permit-pty"}}));
+  EXPECT_THAT(policy.logins(), ElementsAre(wire::Login{"https://id.example.com",
+                                                       "quorate",
+                                                       {"email", "groups"},
+                                                       "ssh-logins",
+                                                       "login",
+                                                       "{oidc.email.local}",
+                                                       "",
+                                                       28'800,
+                                                       {"permit-pty"}}));
   EXPECT_EQ(policy.login_profile("corp"), "login");
   EXPECT_TRUE(added_warnings(policy).empty());
 }

@@ -165,7 +165,7 @@ class ProviderTokens : public ::testing::TestWithParam<std::string> {
   }
 
   // "approved", or the code and why.
-  std::string ask(const Shape& shape, std::uint64_t after_s = 20) {
+  std::string call(const Shape& shape, std::uint64_t after_s = 20) {
     const oidc::Verifier verifier(
         providers_, {noon + after_s, 0},
         [](const std::string&, const std::string&) { return std::nullopt; },
@@ -175,8 +175,8 @@ class ProviderTokens : public ::testing::TestWithParam<std::string> {
     if (!facts) {
       return std::string(quorate::name(facts.error().code)) + ": " + facts.error().message;
     }
-    const request::Requester who{0, facts->person, std::nullopt, std::nullopt, *facts};
-    const Decision decision = judge(policy_, file_statement(), asked_by(who));
+    const statement::Requester who{0, facts->person, std::nullopt, std::nullopt, *facts};
+    const Decision decision = judge(policy_, file_statement(), requested_by(who));
     if (decision.status) return "approved";
     return std::string(quorate::name(*code(decision))) + ": " + reason(decision);
   }
@@ -187,8 +187,8 @@ class ProviderTokens : public ::testing::TestWithParam<std::string> {
 
 TEST_P(ProviderTokens, AreTakenAsThePageRecommends) {
   const Shape shape = shapes().at(GetParam());
-  EXPECT_EQ(ask(shape), "approved");
-  EXPECT_EQ(ask(shape, 290), "approved");  // people are slow
+  EXPECT_EQ(call(shape), "approved");
+  EXPECT_EQ(call(shape, 290), "approved");  // people are slow
 }
 
 TEST_P(ProviderTokens, AreRefusedWithOneClaimOff) {
@@ -196,7 +196,7 @@ TEST_P(ProviderTokens, AreRefusedWithOneClaimOff) {
   const auto with = [&](const std::string& claim, const json& value) {
     Shape changed = good;
     changed.claims[claim] = value;
-    return ask(changed);
+    return call(changed);
   };
   for (const ClaimTest& test : policy_.contents().groups.front().claims.front().tests) {
     const std::string refused = with(test.claim, "another");

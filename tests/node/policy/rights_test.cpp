@@ -15,7 +15,7 @@ using ::testing::HasSubstr;
 TEST(Rights, SayWhatAMemberGetsUnderHisOwnName) {
   const Rights rights = rights_of(load(example()), "bob");
   EXPECT_THAT(
-      rights.asks,
+      rights.calls,
       ElementsAre(EndsWith(" of the root ssh-users (profile engineer-ssh): principals bob, deploy; "
                            "validity at most 1 d; extensions permit-pty, permit-port-forwarding; "
                            "source may be named, within 10.0.0.0/8"),
@@ -25,12 +25,12 @@ TEST(Rights, SayWhatAMemberGetsUnderHisOwnName) {
 }
 
 TEST(Rights, IncludeWhatAProvidersWordCouldGive) {
-  EXPECT_THAT(rights_of(load(example()), "carol").asks.at(0),
+  EXPECT_THAT(rights_of(load(example()), "carol").calls.at(0),
               EndsWith("only if an ID token puts them in engineers"));
 }
 
 TEST(Rights, HideNoPrincipalWhateverItIsCalled) {
-  EXPECT_THAT(rights_of(load(with("\"{person}\", \"deploy\"", "\"none\"")), "bob").asks.at(0),
+  EXPECT_THAT(rights_of(load(with("\"{person}\", \"deploy\"", "\"none\"")), "bob").calls.at(0),
               HasSubstr("principals none"));
 }
 

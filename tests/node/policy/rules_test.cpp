@@ -10,9 +10,9 @@ namespace {
 
 using ::testing::HasSubstr;
 
-Decision judge_certificate(const Policy& policy, const statement::SshCertificate& body,
-                           const request::Requester& who = by_key("alice", alice_key())) {
-  return judge(policy, certificate_statement(body), asked_by(who));
+Decision validate_certificate(const Policy& policy, const statement::SshCertificate& body,
+                              const statement::Requester& who = by_key("alice", alice_key())) {
+  return judge(policy, certificate_statement(body), requested_by(who));
 }
 
 // A bucket that gives nothing for a while.
@@ -28,10 +28,10 @@ class EmptyBuckets final : public Limits {
 };
 
 TEST(PolicyRules, TheExampleAllowsWhatItShould) {
-  const Decision decision = judge_certificate(load(example()), certificate());
+  const Decision decision = validate_certificate(load(example()), certificate());
   ASSERT_TRUE(decision.status.has_value()) << reason(decision);
   EXPECT_EQ(decision.profile_name, "engineer-ssh");
-  EXPECT_NE(decision.profile, record::Hash{});
+  EXPECT_NE(decision.profile, ledger::Hash{});
   EXPECT_EQ(decision.charges, (std::vector<Charge>{{"engineer-ssh/alice", {20, 3600}},
                                                    {"engineer-ssh", {200, 3600}}}));
 }
@@ -40,15 +40,15 @@ TEST(PolicyRules, PrincipalsAreComputedFromWhoAsks) {
   const Policy policy = load(example());
   statement::SshCertificate body = certificate();
   body.principals = {"deploy", "alice"};
-  EXPECT_TRUE(judge_certificate(policy, body).status.has_value());
+  EXPECT_TRUE(validate_certificate(policy, body).status.has_value());
   body.principals = {"alice", "root"};
-  const Decision refused = judge_certificate(policy, body);
+  const Decision refused = validate_certificate(policy, body);
   EXPECT_EQ(code(refused), Code::principal_not_allowed);
   EXPECT_EQ(reason(refused),
             "principal root is not in profile engineer-ssh; allowed: alice, deploy");
   EXPECT_THAT(refused.rule, HasSubstr(": ssh.principals"));
   // bob may not be alice.
-  EXPECT_EQ(code(judge_certificate(policy, certificate(), by_key("bob", bob_key()))),
+  EXPECT_EQ(code(validate_certificate(policy, certificate(), by_key("bob", bob_key()))),
             Code::principal_not_allowed);
 }
 
@@ -57,7 +57,7 @@ TEST(PolicyRules, TheRuleThatDecidesIsNamedWithItsLine) {
   body.principals = {"root"};
   const std::string text = example();
   const auto at = static_cast<std::ptrdiff_t>(text.find("principals = "));
-  EXPECT_EQ(judge_certificate(load(text), body).rule,
+  EXPECT_EQ(validate_certificate(load(text), body).rule,
             "policy.toml:" + std::to_string(1 + std::count(text.begin(), text.begin() + at, '\n')) +
                 ": ssh.principals");
 }
@@ -67,26 +67,26 @@ TEST(PolicyRules, ValidityIsCountedFromTheStatementsBeginning) {
   statement::SshCertificate body = certificate();
   body.valid_after = noon - 360;  // backdated
   body.valid_before = noon - 60 + 24 * 3600;
-  EXPECT_TRUE(judge_certificate(policy, body).status.has_value());
+  EXPECT_TRUE(validate_certificate(policy, body).status.has_value());
   body.valid_before += 1;
-  EXPECT_EQ(code(judge_certificate(policy, body)), Code::validity_not_allowed);
+  EXPECT_EQ(code(validate_certificate(policy, body)), Code::validity_not_allowed);
 }
 
 TEST(PolicyRules, LifeOfARequest) {
   const Policy policy = load(with("life = \"24h\"", "life = \"1h\""));
   statement::Statement asked = certificate_statement();
   asked.not_after = asked.not_before + 3600;
-  EXPECT_TRUE(judge(policy, asked, asked_by_alice()).status.has_value());
+  EXPECT_TRUE(judge(policy, asked, requested_by_alice()).status.has_value());
   asked.not_after += 1;
-  EXPECT_EQ(code(judge(policy, asked, asked_by_alice())), Code::life);
+  EXPECT_EQ(code(judge(policy, asked, requested_by_alice())), Code::life);
 }
 
 TEST(PolicyRules, SubjectKeysOfTheKindsNamed) {
   statement::SshCertificate body = certificate();
   body.subject = fido_key(50).blob();
-  EXPECT_TRUE(judge_certificate(load(example()), body).status.has_value());
+  EXPECT_TRUE(validate_certificate(load(example()), body).status.has_value());
   const Decision refused =
-      judge_certificate(load(with("\"sk-ed25519\", \"sk-ecdsa\", ", "")), body);
+      validate_certificate(load(with("\"sk-ed25519\", \"sk-ecdsa\", ", "")), body);
   EXPECT_EQ(code(refused), Code::key_not_allowed);
   EXPECT_THAT(reason(refused), HasSubstr("ed25519, ecdsa-p256, rsa-3072"));
 }
@@ -102,18 +102,19 @@ TEST(PolicyRules, RsaOfAtLeastSoManyBits) {
     return body;
   };
   const Policy policy = load(example());
-  EXPECT_TRUE(judge_certificate(policy, rsa(384, 0x80)).status.has_value());
-  EXPECT_EQ(code(judge_certificate(policy, rsa(384, 0x40))), Code::key_not_allowed);  // 3071 bits
-  EXPECT_EQ(code(judge_certificate(policy, rsa(256, 0x80))), Code::key_not_allowed);
+  EXPECT_TRUE(validate_certificate(policy, rsa(384, 0x80)).status.has_value());
+  EXPECT_EQ(code(validate_certificate(policy, rsa(384, 0x40))),
+            Code::key_not_allowed);  // 3071 bits
+  EXPECT_EQ(code(validate_certificate(policy, rsa(256, 0x80))), Code::key_not_allowed);
 }
 
 TEST(PolicyRules, Extensions) {
   const Policy policy = load(example());
   statement::SshCertificate body = certificate();
   body.extensions = {"permit-port-forwarding", "permit-pty"};
-  EXPECT_TRUE(judge_certificate(policy, body).status.has_value());
+  EXPECT_TRUE(validate_certificate(policy, body).status.has_value());
   body.extensions = {"permit-agent-forwarding"};
-  const Decision refused = judge_certificate(policy, body);
+  const Decision refused = validate_certificate(policy, body);
   EXPECT_EQ(code(refused), Code::option_not_allowed);
   EXPECT_EQ(reason(refused),
             "extension permit-agent-forwarding is not in profile engineer-ssh; allowed: "
@@ -125,74 +126,75 @@ TEST(PolicyRules, SourceAddressWithinTheNetworksNamed) {
   statement::SshCertificate body = certificate();
   for (const char* inside : {"10.1.0.0/16", "10.0.0.0/8", "10.0.0.1/32,10.2.0.0/16"}) {
     body.critical = {{"source-address", inside}};
-    EXPECT_TRUE(judge_certificate(policy, body).status.has_value()) << inside;
+    EXPECT_TRUE(validate_certificate(policy, body).status.has_value()) << inside;
   }
   for (const char* outside :
        {"0.0.0.0/0", "11.0.0.0/8", "10.0.0.1/32,192.168.0.0/16", "8.0.0.0/5", "::/0", "a00::/8"}) {
     body.critical = {{"source-address", outside}};
-    EXPECT_EQ(code(judge_certificate(policy, body)), Code::option_not_allowed) << outside;
+    EXPECT_EQ(code(validate_certificate(policy, body)), Code::option_not_allowed) << outside;
   }
   const Policy required = load(with("required = false", "required = true"));
-  EXPECT_EQ(code(judge_certificate(required, certificate())), Code::option_not_allowed);
+  EXPECT_EQ(code(validate_certificate(required, certificate())), Code::option_not_allowed);
   body.critical = {{"source-address", "10.1.0.0/16"}};
-  EXPECT_TRUE(judge_certificate(required, body).status.has_value());
+  EXPECT_TRUE(validate_certificate(required, body).status.has_value());
 }
 
 TEST(PolicyRules, ForceCommandForbiddenAllowedOrExact) {
   statement::SshCertificate with_command = certificate();
   with_command.critical = {{"force-command", "/bin/true"}};
-  EXPECT_EQ(code(judge_certificate(load(example()), with_command)), Code::option_not_allowed);
+  EXPECT_EQ(code(validate_certificate(load(example()), with_command)), Code::option_not_allowed);
 
   const Policy allowed = load(with("\"forbidden\"", "\"allowed\""));
-  EXPECT_TRUE(judge_certificate(allowed, with_command).status.has_value());
-  EXPECT_TRUE(judge_certificate(allowed, certificate()).status.has_value());
+  EXPECT_TRUE(validate_certificate(allowed, with_command).status.has_value());
+  EXPECT_TRUE(validate_certificate(allowed, certificate()).status.has_value());
 
   const Policy exact = load(with("\"forbidden\"", "\"/bin/true\""));
-  EXPECT_TRUE(judge_certificate(exact, with_command).status.has_value());
-  EXPECT_EQ(code(judge_certificate(exact, certificate())), Code::option_not_allowed);
+  EXPECT_TRUE(validate_certificate(exact, with_command).status.has_value());
+  EXPECT_EQ(code(validate_certificate(exact, certificate())), Code::option_not_allowed);
   with_command.critical[0].value = "/bin/true;sh";
-  EXPECT_EQ(code(judge_certificate(exact, with_command)), Code::option_not_allowed);
+  EXPECT_EQ(code(validate_certificate(exact, with_command)), Code::option_not_allowed);
 }
 
 TEST(PolicyRules, VerifyRequiredOnlyTakesAwayAndMayBeAskedFor) {
   statement::SshCertificate body = certificate();
   body.critical = {{"verify-required", ""}};
-  EXPECT_TRUE(judge_certificate(load(example()), body).status.has_value());
+  EXPECT_TRUE(validate_certificate(load(example()), body).status.has_value());
 }
 
 TEST(PolicyRules, KeyIdIsWhatTheTemplateSays) {
   statement::SshCertificate body = certificate();
   body.key_id = "alice laptop";
-  const Decision refused = judge_certificate(load(example()), body);
+  const Decision refused = validate_certificate(load(example()), body);
   EXPECT_EQ(code(refused), Code::key_id_not_allowed);
   EXPECT_EQ(reason(refused), "the key id must be `alice`, by profile engineer-ssh");
   EXPECT_TRUE(
-      judge_certificate(load(with("key_id = \"{person}\"\n", "")), body).status.has_value());
+      validate_certificate(load(with("key_id = \"{person}\"\n", "")), body).status.has_value());
 }
 
 TEST(PolicyRules, EvidenceOfTheKindAskedFor) {
   const Policy touch = load(with("evidence = \"key\" }", "evidence = \"key-touch\" }"));
-  EXPECT_EQ(code(judge_certificate(touch, certificate())), Code::touch_required);
-  request::Requester fido = by_key("alice", alice_fido());
-  EXPECT_TRUE(judge_certificate(touch, certificate(), fido).status.has_value());
+  EXPECT_EQ(code(validate_certificate(touch, certificate())), Code::touch_required);
+  statement::Requester fido = by_key("alice", alice_fido());
+  EXPECT_TRUE(validate_certificate(touch, certificate(), fido).status.has_value());
   fido.fido->flags = 0;
-  EXPECT_EQ(code(judge_certificate(touch, certificate(), fido)), Code::touch_required);
+  EXPECT_EQ(code(validate_certificate(touch, certificate(), fido)), Code::touch_required);
 
   const Policy verified = load(with("evidence = \"key\" }", "evidence = \"key-verified\" }"));
   fido.fido->flags = 1;
-  EXPECT_EQ(code(judge_certificate(verified, certificate(), fido)), Code::touch_required);
+  EXPECT_EQ(code(validate_certificate(verified, certificate(), fido)), Code::touch_required);
   fido.fido->flags = 5;
-  EXPECT_TRUE(judge_certificate(verified, certificate(), fido).status.has_value());
+  EXPECT_TRUE(validate_certificate(verified, certificate(), fido).status.has_value());
 
   const Policy both = load(with("evidence = \"key\" }", "evidence = \"key+oidc\" }"));
-  EXPECT_EQ(code(judge_certificate(both, certificate())), Code::evidence_missing);
-  const request::Requester token = by_token("alice", "00u1x7");
-  EXPECT_EQ(code(judge_certificate(both, certificate(), token)), Code::evidence_missing);
-  request::Judgement two = asked_by_alice();
+  EXPECT_EQ(code(validate_certificate(both, certificate())), Code::evidence_missing);
+  const statement::Requester token = by_token("alice", "00u1x7");
+  EXPECT_EQ(code(validate_certificate(both, certificate(), token)), Code::evidence_missing);
+  statement::VerifiedEvidence two = requested_by_alice();
   two.requesters.push_back(token);
   EXPECT_TRUE(judge(both, certificate_statement(), two).status.has_value());
 
-  EXPECT_EQ(code(judge_certificate(load(example()), certificate(), token)), Code::evidence_missing);
+  EXPECT_EQ(code(validate_certificate(load(example()), certificate(), token)),
+            Code::evidence_missing);
 }
 
 TEST(PolicyRules, FilesByNamespaceAndSize) {
@@ -204,11 +206,11 @@ TEST(PolicyRules, FilesByNamespaceAndSize) {
   statement::Statement asked = file_statement();
   auto& file = std::get<statement::File>(asked.body);
   file.size = std::uint64_t{4} << 30;
-  EXPECT_TRUE(judge(policy, asked, asked_by_alice()).status.has_value());
+  EXPECT_TRUE(judge(policy, asked, requested_by_alice()).status.has_value());
   ++file.size;
-  EXPECT_EQ(code(judge(policy, asked, asked_by_alice())), Code::field_not_allowed);
+  EXPECT_EQ(code(judge(policy, asked, requested_by_alice())), Code::field_not_allowed);
   file.name_space = "release";
-  const Decision refused = judge(policy, asked, asked_by_alice());
+  const Decision refused = judge(policy, asked, requested_by_alice());
   EXPECT_EQ(code(refused), Code::namespace_not_allowed);
   EXPECT_EQ(reason(refused),
             "namespace release is not in profile release-files; allowed: file, git");
@@ -217,7 +219,7 @@ TEST(PolicyRules, FilesByNamespaceAndSize) {
 TEST(PolicyRules, LimitsSayWhenToAskAgain) {
   const Policy policy = load(example());
   const statement::Statement asked = certificate_statement();
-  const request::Judgement alice = asked_by_alice();
+  const statement::VerifiedEvidence alice = requested_by_alice();
   const Facts facts{asked, alice, noon};
   const Decision hers = policy.judge(facts, EmptyBuckets("engineer-ssh/alice"));
   EXPECT_EQ(code(hers), Code::rate_limited);
@@ -230,7 +232,7 @@ TEST(PolicyRules, LimitsSayWhenToAskAgain) {
 TEST(PolicyRules, OutsideItsHours) {
   const Policy policy = load(example());
   const statement::Statement asked = certificate_statement();
-  const request::Judgement alice = asked_by_alice();
+  const statement::VerifiedEvidence alice = requested_by_alice();
   const Decision evening = policy.judge(Facts{asked, alice, noon + 7 * 3600}, NoLimits());
   EXPECT_EQ(code(evening), Code::outside_hours);
   EXPECT_EQ(reason(evening), "profile engineer-ssh signs only: Mon-Fri 07:00-19:00 Europe/Berlin");
@@ -239,7 +241,7 @@ TEST(PolicyRules, OutsideItsHours) {
 TEST(PolicyRules, AStaleListStopsWhatNeedsAFreshOne) {
   const Policy policy = load(with("needs_fresh_list = false", "needs_fresh_list = true"));
   const statement::Statement asked = certificate_statement();
-  const request::Judgement alice = asked_by_alice();
+  const statement::VerifiedEvidence alice = requested_by_alice();
   EXPECT_TRUE(policy.judge(Facts{asked, alice, noon}, NoLimits()).status.has_value());
   EXPECT_EQ(code(policy.judge(Facts{asked, alice, noon, ListState::stale}, NoLimits())),
             Code::field_not_allowed);
@@ -260,21 +262,21 @@ TEST(PolicyRules, TheFirstCodeOfTheTableIsTheAnswer) {
   body.key_id = "nobody";
   statement::Statement asked = certificate_statement(body);
   asked.not_after = asked.not_before + 2 * 86'400;
-  request::Judgement who = asked_by(by_key("erin", erin_key()));
+  statement::VerifiedEvidence who = requested_by(by_key("erin", erin_key()));
   Facts facts{asked, who, noon + 7 * 3600, ListState::stale};
   const EmptyBuckets empty("engineer-ssh");
   const auto next = [&](const Limits& limits) { return code(policy.judge(facts, limits)); };
   auto& certificate_asked = std::get<statement::SshCertificate>(asked.body);
 
   EXPECT_EQ(next(empty), Code::requester_not_allowed);
-  who = asked_by_alice();
+  who = requested_by_alice();
   asked.profile = "other";
   EXPECT_EQ(next(empty), Code::profile_unknown);
   asked.profile = "engineer-ssh";
   EXPECT_EQ(next(empty), Code::life);
   asked.not_after = asked.not_before + 3600;
   EXPECT_EQ(next(empty), Code::touch_required);
-  who = asked_by(by_key("alice", alice_fido()));
+  who = requested_by(by_key("alice", alice_fido()));
   EXPECT_EQ(next(empty), Code::principal_not_allowed);
   certificate_asked.principals = {"alice"};
   EXPECT_EQ(next(empty), Code::validity_not_allowed);
@@ -296,9 +298,9 @@ TEST(PolicyRules, TheFirstCodeOfTheTableIsTheAnswer) {
 // Templates over what a token says.
 class Templates : public ::testing::Test {
  protected:
-  std::optional<Code> judge_email(const std::string& principal,
-                                  std::map<std::string, std::vector<std::string>> claims,
-                                  const std::string& asked) {
+  std::optional<Code> validate_email(const std::string& principal,
+                                     std::map<std::string, std::vector<std::string>> claims,
+                                     const std::string& asked) {
     const Policy policy =
         load(replaced(replaced(with("\"{person}\", \"deploy\"", "\"" + principal + "\""),
                                "evidence = \"key\" }", "evidence = \"oidc\" }"),
@@ -307,57 +309,59 @@ class Templates : public ::testing::Test {
     body.principals = {asked};
     claims["groups"] = {"eng"};
     return code(judge(policy, certificate_statement(body),
-                      asked_by(by_token("corp:u7", "u7", std::move(claims)))));
+                      requested_by(by_token("corp:u7", "u7", std::move(claims)))));
   }
 };
 
 TEST_F(Templates, AreFilledFromVerifiedClaimsOnly) {
   using Claims = std::map<std::string, std::vector<std::string>>;
   const Claims good = {{"email", {"zoe@example.com"}}, {"email_verified", {"true"}}};
-  EXPECT_EQ(judge_email("{person}", good, "corp:u7"), std::nullopt);
-  EXPECT_EQ(judge_email("{oidc.sub}", good, "u7"), std::nullopt);
-  EXPECT_EQ(judge_email("x-{oidc.sub}-y", good, "x-u7-y"), std::nullopt);
-  EXPECT_EQ(judge_email("{oidc.email}", good, "zoe@example.com"), std::nullopt);
-  EXPECT_EQ(judge_email("{oidc.email.local}", good, "zoe"), std::nullopt);
-  EXPECT_EQ(judge_email("{oidc.email.local}", good, "root"), Code::principal_not_allowed);
+  EXPECT_EQ(validate_email("{person}", good, "corp:u7"), std::nullopt);
+  EXPECT_EQ(validate_email("{oidc.sub}", good, "u7"), std::nullopt);
+  EXPECT_EQ(validate_email("x-{oidc.sub}-y", good, "x-u7-y"), std::nullopt);
+  EXPECT_EQ(validate_email("{oidc.email}", good, "zoe@example.com"), std::nullopt);
+  EXPECT_EQ(validate_email("{oidc.email.local}", good, "zoe"), std::nullopt);
+  EXPECT_EQ(validate_email("{oidc.email.local}", good, "root"), Code::principal_not_allowed);
 
   Claims claims = good;
   claims["email_verified"] = {"false"};
-  EXPECT_EQ(judge_email("{oidc.email}", claims, "zoe@example.com"), Code::principal_not_allowed);
-  EXPECT_EQ(judge_email("{oidc.email.local}", claims, "zoe"), Code::principal_not_allowed);
+  EXPECT_EQ(validate_email("{oidc.email}", claims, "zoe@example.com"), Code::principal_not_allowed);
+  EXPECT_EQ(validate_email("{oidc.email.local}", claims, "zoe"), Code::principal_not_allowed);
   claims.erase("email_verified");
-  EXPECT_EQ(judge_email("{oidc.email}", claims, "zoe@example.com"), Code::principal_not_allowed);
+  EXPECT_EQ(validate_email("{oidc.email}", claims, "zoe@example.com"), Code::principal_not_allowed);
   claims = good;
   claims["email"] = {"root@elsewhere.example"};
-  EXPECT_EQ(judge_email("{oidc.email.local}", claims, "root"), Code::principal_not_allowed);
-  EXPECT_EQ(judge_email("{oidc.email}", claims, "root@elsewhere.example"), std::nullopt);
+  EXPECT_EQ(validate_email("{oidc.email.local}", claims, "root"), Code::principal_not_allowed);
+  EXPECT_EQ(validate_email("{oidc.email}", claims, "root@elsewhere.example"), std::nullopt);
   claims["email"] = {"root@elsewhere.example@example.com"};
-  EXPECT_EQ(judge_email("{oidc.email.local}", claims, "root"), Code::principal_not_allowed);
+  EXPECT_EQ(validate_email("{oidc.email.local}", claims, "root"), Code::principal_not_allowed);
   claims["email"] = {"@example.com"};
-  EXPECT_EQ(judge_email("{oidc.email.local}", claims, ""), Code::principal_not_allowed);
+  EXPECT_EQ(validate_email("{oidc.email.local}", claims, ""), Code::principal_not_allowed);
   claims["email"] = {"a@example.com", "b@example.com"};
-  EXPECT_EQ(judge_email("{oidc.email}", claims, "a@example.com"), Code::principal_not_allowed);
+  EXPECT_EQ(validate_email("{oidc.email}", claims, "a@example.com"), Code::principal_not_allowed);
 }
 
 TEST_F(Templates, ThatNothingFillsLeaveTheOthersAllowed) {
   const std::string principals = "{oidc.email.local}\", \"deploy";
-  EXPECT_EQ(judge_email(principals, {}, "deploy"), std::nullopt);
-  EXPECT_EQ(judge_email(principals, {{"email", {"a,b@example.com"}}, {"email_verified", {"true"}}},
-                        "deploy"),
-            std::nullopt);
-  EXPECT_EQ(judge_email(principals, {}, "root"), Code::principal_not_allowed);
+  EXPECT_EQ(validate_email(principals, {}, "deploy"), std::nullopt);
+  EXPECT_EQ(
+      validate_email(principals, {{"email", {"a,b@example.com"}}, {"email_verified", {"true"}}},
+                     "deploy"),
+      std::nullopt);
+  EXPECT_EQ(validate_email(principals, {}, "root"), Code::principal_not_allowed);
 }
 
 TEST_F(Templates, CompareDomainsWithoutCase) {
-  EXPECT_EQ(judge_email("{oidc.email.local}",
-                        {{"email", {"zoe@Example.COM"}}, {"email_verified", {"true"}}}, "zoe"),
+  EXPECT_EQ(validate_email("{oidc.email.local}",
+                           {{"email", {"zoe@Example.COM"}}, {"email_verified", {"true"}}}, "zoe"),
             std::nullopt);
 }
 
 TEST_F(Templates, ACharacterThatThePlaceForbidsIsARefusal) {
-  EXPECT_EQ(judge_email("{oidc.email.local}",
-                        {{"email", {"a,root@example.com"}}, {"email_verified", {"true"}}}, "root"),
-            Code::principal_not_allowed);
+  EXPECT_EQ(
+      validate_email("{oidc.email.local}",
+                     {{"email", {"a,root@example.com"}}, {"email_verified", {"true"}}}, "root"),
+      Code::principal_not_allowed);
 }
 
 TEST_F(Templates, AKeyIdThatCannotBeShownIsNotRepeatedInTheReason) {
@@ -366,10 +370,10 @@ TEST_F(Templates, AKeyIdThatCannotBeShownIsNotRepeatedInTheReason) {
   statement::SshCertificate body = certificate();
   body.principals = {"deploy"};
   const Decision refused = judge(policy, certificate_statement(body),
-                                 asked_by(by_token("corp:u7", "u7",
-                                                   {{"groups", {"eng"}},
-                                                    {"email", {"zo\xc3\xab@example.com"}},
-                                                    {"email_verified", {"true"}}})));
+                                 requested_by(by_token("corp:u7", "u7",
+                                                       {{"groups", {"eng"}},
+                                                        {"email", {"zo\xc3\xab@example.com"}},
+                                                        {"email_verified", {"true"}}})));
   EXPECT_EQ(code(refused), Code::key_id_not_allowed);
   EXPECT_EQ(reason(refused),
             "`{oidc.email}` comes out with characters that no key id may have, or too many");
@@ -403,7 +407,7 @@ class AccessRules : public ::testing::Test {
   }
   std::string hash() const { return to_hex(policy_.contents().profiles[2].hash); }
 
-  Decision judge_access(const std::map<std::string, std::string>& changes = {}) {
+  Decision validate_access(const std::map<std::string, std::string>& changes = {}) {
     const std::string text = payload_text(changes);
     const auto parsed = statement::parse_access(bytes_of(text));
     EXPECT_TRUE(parsed.has_value()) << text << ": " << parsed.error().message;
@@ -418,7 +422,7 @@ class AccessRules : public ::testing::Test {
          noon - 60,
          noon + 240,
          statement::Access{payload}},
-        asked_by(by_token(
+        requested_by(by_token(
             "corp:u7", "u7",
             {{"groups", {"eng"}}, {"email", {"zoe@example.com"}}, {"email_verified", {"true"}}})));
   }
@@ -432,7 +436,7 @@ TEST_F(AccessRules, Version2GrantsOnlyWhatTheProfileAndTheTokenAllow) {
     std::map<std::string, std::string> fields = {
         {"v", "2"}, {"res", R"(["prod/a","prod/b"])"}, {"act", R"(["login","read"])"}};
     fields[field] = value;
-    return judge_access(fields);
+    return validate_access(fields);
   };
   EXPECT_EQ(code(judge_with("v", "2")), Code::field_not_allowed);
   policy_ = load(example() + "version = 2\n");
@@ -441,7 +445,7 @@ TEST_F(AccessRules, Version2GrantsOnlyWhatTheProfileAndTheTokenAllow) {
   EXPECT_TRUE(
       judge_with("sub", R"({"email":"zoe@example.com","groups":["eng"],"id":"zoe@example.com"})")
           .status);
-  EXPECT_EQ(code(judge_access()), Code::field_not_allowed);
+  EXPECT_EQ(code(validate_access()), Code::field_not_allowed);
   EXPECT_EQ(code(judge_with("res", R"(["prod/a","test/a"])")), Code::field_not_allowed);
   EXPECT_EQ(code(judge_with("act", R"(["login","write"])")), Code::field_not_allowed);
   EXPECT_EQ(code(judge_with("sub", R"({"email":"boss@example.com","id":"zoe@example.com"})")),
@@ -458,11 +462,11 @@ TEST_F(AccessRules, OnlyAProfileOfAGatewaysClientMayExceedAnHour) {
 }
 
 TEST_F(AccessRules, WhatTheProfileAllowsIsAllowed) {
-  const Decision decision = judge_access();
+  const Decision decision = validate_access();
   EXPECT_TRUE(decision.status.has_value()) << reason(decision);
-  EXPECT_TRUE(judge_access({{"res", "\"prod/a.b_c-D9\""}}).status.has_value());
-  EXPECT_TRUE(judge_access({{"sub", R"({"id":"zoe@example.com","idp":"https://id.example.com",)"
-                                    R"("idp_sub":"u7"})"}})
+  EXPECT_TRUE(validate_access({{"res", "\"prod/a.b_c-D9\""}}).status.has_value());
+  EXPECT_TRUE(validate_access({{"sub", R"({"id":"zoe@example.com","idp":"https://id.example.com",)"
+                                       R"("idp_sub":"u7"})"}})
                   .status.has_value());
 }
 
@@ -486,12 +490,13 @@ TEST_F(AccessRules, EveryOtherFieldIsRefused) {
       {"pol", R"({"name":"other","sha256":")" + hash() + "\"}"},
       {"pol", R"({"name":"prod-access","sha256":")" + std::string(64, 'c') + "\"}"}};
   for (const auto& [field, value] : wrong) {
-    EXPECT_EQ(code(judge_access({{field, value}})), Code::field_not_allowed) << field << value;
+    EXPECT_EQ(code(validate_access({{field, value}})), Code::field_not_allowed) << field << value;
   }
 }
 
 TEST_F(AccessRules, LivesNoLongerThanTheProfileSays) {
-  EXPECT_EQ(code(judge_access({{"exp", std::to_string(noon + 241)}})), Code::validity_not_allowed);
+  EXPECT_EQ(code(validate_access({{"exp", std::to_string(noon + 241)}})),
+            Code::validity_not_allowed);
 }
 
 }  // namespace

@@ -9,7 +9,7 @@ namespace quorate::policy {
 namespace {
 
 Decision judged_for_alice(const Policy& policy, const statement::SshCertificate& body) {
-  return judge(policy, certificate_statement(body), asked_by_alice());
+  return judge(policy, certificate_statement(body), requested_by_alice());
 }
 
 TEST(SshRules, OptionsOfOthersWithTheValueThatTheProfileSays) {
@@ -62,7 +62,7 @@ TEST(SshRules, APatternForHostsAllowsItselfAndWhatItCovers) {
   asked.kind = statement::Kind::ssh_host;
   const auto judged = [&](const std::string& principal) {
     std::get<statement::SshCertificate>(asked.body).principals = {principal};
-    return code(judge(policy, asked, asked_by_alice()));
+    return code(judge(policy, asked, requested_by_alice()));
   };
   for (const char* good : {"*.example.com", "db1.example.com", "a.b.example.com",
                            "*.eu.example.com", "gate.example.org"}) {

@@ -14,7 +14,7 @@ std::string replacing(const std::string& root, const std::string& by) {
 Decision judged_under(const Policy& policy, const std::string& root) {
   statement::Statement asked = certificate_statement();
   asked.root = root;
-  return judge(policy, asked, asked_by_alice());
+  return judge(policy, asked, requested_by_alice());
 }
 
 TEST(Successors, AreJudgedByTheOldRootsProfilesAndShareTheirRates) {

@@ -30,7 +30,7 @@ x509::Leaf leaf_for(const std::vector<std::string>& names, Usages usages = Usage
 
 // `signed`, or the code and the key that decided.
 std::string tls_verdict(const Policy& policy, const statement::Body& body,
-                        const request::Judgement& who = asked_by_alice()) {
+                        const statement::VerifiedEvidence& who = requested_by_alice()) {
   const auto* leaf = std::get_if<x509::Leaf>(&body);
   const auto kind = leaf != nullptr ? statement::kind_for(*leaf) : statement::Kind::issuing_ca;
   const Decision decision = judge(policy, {kind, {}, "tls", "", {}, noon, noon + 3600, body}, who);
@@ -66,7 +66,7 @@ TEST(X509Rules, APlaceFillsExactlyOneLabel) {
       load(tls_profile("x509", "usages = ['server']\ndns = ['{oidc.sub}.corp.example']", "oidc"));
   const auto verdict = [&](const std::string& subject, const std::string& host) {
     return tls_verdict(policy, leaf_for({host}),
-                       asked_by(by_token("corp:" + subject, subject, {{"groups", {"eng"}}})));
+                       requested_by(by_token("corp:" + subject, subject, {{"groups", {"eng"}}})));
   };
   EXPECT_EQ(verdict("eve", "eve.corp.example"), "signed");
   EXPECT_EQ(verdict("db.bob", "db.bob.corp.example"), "name_not_allowed x509.dns");
@@ -147,7 +147,7 @@ TEST(X509Rules, ATokenBringsUnusualNamesOnlyWhereTheProfileSaysSo) {
   const auto verdict = [](const std::string& rules, const std::string& subject,
                           const x509::Leaf& leaf) {
     return tls_verdict(load(tls_profile("x509", "usages = ['client']\n" + rules, "oidc")), leaf,
-                       asked_by(by_token("corp:" + subject, subject, {{"groups", {"eng"}}})));
+                       requested_by(by_token("corp:" + subject, subject, {{"groups", {"eng"}}})));
   };
   const std::string rules = "common_name = '{oidc.sub}'\n";
   for (const char* subject : {"alice.smith", "Jürgen"}) {
@@ -206,7 +206,7 @@ TEST(X509Rules, AnIssuingCaStaysWithinTheWidestScopeAndIsApproved) {
         {x509::parse_base("a.b.k8s.corp.example").value(), x509::parse_base(base).value()},
         {noon, noon + 60}};
   };
-  request::Judgement approved = asked_by_alice();
+  statement::VerifiedEvidence approved = requested_by_alice();
   approved.approvers.push_back(approval("bob", bob_key()));
   EXPECT_EQ(tls_verdict(policy, with_base("10.1.2.0/24"), approved), "signed");
   EXPECT_THAT(tls_verdict(policy, with_base("10.1.2.0/24")), HasSubstr("approval_missing"));

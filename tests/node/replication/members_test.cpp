@@ -2,7 +2,7 @@
 
 #include "tests/node/replication/test_node.h"
 
-namespace quorate::replicas {
+namespace quorate::replication {
 namespace {
 
 class MembersTest : public TestNode {
@@ -17,7 +17,7 @@ class MembersTest : public TestNode {
 TEST_F(MembersTest, ANewReplicaServesOnceAllOthersHaveNotedIt) {
   Machine& c = started_machine("c");
   EXPECT_THAT(c.turn(), FailsSaying(Code::ledger_unavailable, "replicas a and b"));
-  EXPECT_EQ(c.refusing_fault(), health::proofs_missing);
+  EXPECT_EQ(c.refusing_fault(), wire::proofs_missing);
   EXPECT_THAT(a_.record(), IsOk());
   EXPECT_EQ(a_.states(), (States{{"a", "serving"}, {"b", "serving"}, {"c", "joining"}}));
   EXPECT_THAT(c.turn(), FailsSaying(Code::ledger_unavailable, "database accept DIR b"));
@@ -153,7 +153,7 @@ TEST_F(MembersTest, AnOldDumpDoesNotBringAStruckOffReplicaBackToTheRightDatabase
     a_.lead_to(*server);
     successor.lead_to(*server);
     settle({&successor, &a_});
-    EXPECT_EQ(a_.refusing_fault(), server == &dump ? health::database_rolled_back : "");
+    EXPECT_EQ(a_.refusing_fault(), server == &dump ? wire::database_rolled_back : "");
   }
   EXPECT_EQ(listed_at(primary_), (States{{"a", "serving"}, {"b", "serving"}}));
 }
@@ -219,4 +219,4 @@ TEST_F(MembersTest, TheFirstReplicaKnowsTheLedgerThatWasMoved) {
 }
 
 }  // namespace
-}  // namespace quorate::replicas
+}  // namespace quorate::replication

@@ -4,7 +4,7 @@
 
 namespace quorate::testing {
 
-class MemoryDisk::OpenFile final : public store::File {
+class MemoryDisk::OpenFile final : public sql::File {
  public:
   OpenFile(MemoryDisk& disk, std::shared_ptr<Content> content)
       : disk_(disk), content_(std::move(content)) {}
@@ -103,11 +103,11 @@ void MemoryDisk::remove(const std::filesystem::path& file) {
   if (step()) names_.erase(file.filename().string());
 }
 
-Result<std::unique_ptr<store::File>> MemoryDisk::open(const std::filesystem::path& file,
-                                                      Access /*access*/) {
+Result<std::unique_ptr<sql::File>> MemoryDisk::open(const std::filesystem::path& file,
+                                                    Access /*access*/) {
   const auto found = names_.find(file.filename().string());
   if (found == names_.end()) return fail(Code::io, "there is no " + file.string());
-  return std::unique_ptr<store::File>(std::make_unique<OpenFile>(*this, found->second));
+  return std::unique_ptr<sql::File>(std::make_unique<OpenFile>(*this, found->second));
 }
 
 }  // namespace quorate::testing

@@ -12,7 +12,7 @@
 namespace quorate::testing {
 
 // It has one folder, and knows a file by its last name.
-class MemoryDisk final : public store::Files {
+class MemoryDisk final : public sql::Files {
  public:
   // Each call that changes the disk is a step. After `good` more of them, the next `bad` fail. A write
   // that fails is half done, and a sync that fails never writes that file's data, as on Linux.
@@ -36,8 +36,8 @@ class MemoryDisk final : public store::Files {
   Status name_durably(const std::filesystem::path& written,
                       const std::filesystem::path& file) override;
   void remove(const std::filesystem::path& file) override;
-  Result<std::unique_ptr<store::File>> open(const std::filesystem::path& file,
-                                            Access access) override;
+  Result<std::unique_ptr<sql::File>> open(const std::filesystem::path& file,
+                                          Access access) override;
   Status settle_folder(const std::filesystem::path& /*folder*/) override { return Done{}; }
   const char* sqlite_vfs() const override { return nullptr; }
 

@@ -13,7 +13,7 @@
 #include "tests/support/postgres_server.h"
 #include "tests/support/result.h"
 
-namespace quorate::moving {
+namespace quorate::replication {
 namespace {
 
 namespace fs = std::filesystem;
@@ -52,13 +52,14 @@ class Move : public ::testing::Test {
       has_settings_ = true;
       return Done{};
     };
-    plan_.progress = [this](Stage stage, std::uint64_t, std::uint64_t) {
-      if (stage == Stage::comparing && before_comparing_) std::exchange(before_comparing_, {})();
+    plan_.progress = [this](MoveStage stage, std::uint64_t, std::uint64_t) {
+      if (stage == MoveStage::comparing && before_comparing_)
+        std::exchange(before_comparing_, {})();
     };
   }
 
-  std::unique_ptr<store::Database> connect() const {
-    auto database = store::postgres::open({url_, {}, folder_.path(), "move-test"}).value();
+  std::unique_ptr<sql::Database> connect() const {
+    auto database = postgres::open({url_, {}, folder_.path(), "move-test"}).value();
     EXPECT_THAT(database->server()->connect(), IsOk());
     return database;
   }
@@ -82,7 +83,7 @@ class Move : public ::testing::Test {
 
   bool file_can_run() const { return store::Store::open(plan_.file).has_value(); }
   bool copy_can_run() const {
-    const std::optional<replicas::Origin> found = replicas::origin_of(*connect()).value();
+    const std::optional<Origin> found = origin_of(*connect()).value();
     return found && found->is_enabled;
   }
   bool folder_has_data() const {
@@ -115,7 +116,7 @@ class Move : public ::testing::Test {
   testing::NodeOfOne node_{folder_ / "node.db"};
   testing::SeededEntropy entropy_{7};
   std::string url_ = url_of_new_database();
-  Plan plan_;
+  MovePlan plan_;
   std::function<void()> before_comparing_;
   bool can_write_settings_ = true;
   bool has_settings_ = false;
@@ -141,10 +142,10 @@ TEST_F(Move, KeepsNullsEmptyValuesAndTheOrderOfRows) {
   node_.close();
   expect_move_of(3);
   const auto database = connect();
-  store::Query card = database->query("SELECT body FROM node_card ORDER BY rowid").value();
+  sql::Query card = database->query("SELECT body FROM node_card ORDER BY rowid").value();
   ASSERT_TRUE(card.step().value());
   EXPECT_EQ(card.blob(0), Bytes{2});
-  store::Query root = database->query("SELECT share_key, share FROM root").value();
+  sql::Query root = database->query("SELECT share_key, share FROM root").value();
   ASSERT_TRUE(root.step().value());
   EXPECT_TRUE(root.is_null(0));
   EXPECT_FALSE(root.is_null(1));
@@ -268,4 +269,4 @@ TEST_F(Move, MakesNoFileWhereThereIsNone) {
 }
 
 }  // namespace
-}  // namespace quorate::moving
+}  // namespace quorate::replication

@@ -6,7 +6,7 @@
 #include "proto/encoding/sha256.h"
 #include "tests/node/replication/test_node.h"
 
-namespace quorate::replicas {
+namespace quorate::replication {
 namespace {
 
 using Unsynced = MemoryDisk::Unsynced;
@@ -25,7 +25,7 @@ Proof proof_of_size(std::uint64_t size) {
 
 class ProofFileTest : public ::testing::Test {
  protected:
-  Result<ProofFile> open(store::Files& files, const std::string& name = "a",
+  Result<ProofFile> open(sql::Files& files, const std::string& name = "a",
                          const std::string& origin = test_origin) {
     return ProofFile::open(files, {name, "1.2.3", "node"}, origin, entropy_);
   }
@@ -51,12 +51,12 @@ TEST_F(ProofFileTest, KeepsTheLargestProofOnARealDiskForItsOwnerAlone) {
   const testing::TemporaryFolder folder;
   const Own own{std::string(63, 'a'), "1.2.3", folder.path()};
   const auto open_real = [&] {
-    return ProofFile::open(store::real_files(), own, test_origin, entropy_).value();
+    return ProofFile::open(sql::real_files(), own, test_origin, entropy_).value();
   };
   Proof proof = proof_of_size(5);
   proof.others.clear();
-  for (std::uint8_t i = 0; i < 2 * health::most_replicas; ++i) proof.others[{i}] = own.name;
-  proof.former_ids.resize(Proof::most_former_ids);
+  for (std::uint8_t i = 0; i < 2 * wire::max_replicas; ++i) proof.others[{i}] = own.name;
+  proof.former_ids.resize(Proof::max_former_ids);
   ProofFile file = open_real();
   ASSERT_THAT(file.save(proof), IsOk());
   EXPECT_EQ(open_real().proof(), proof);
@@ -80,7 +80,7 @@ TEST_F(ProofFileTest, ReadsTheDocumentedFormatAndRefusesAnotherVersion) {
     Bytes slot =
         from_hex(to_hex(bytes_of("quorate-proof\n")) + "0000000000000001" + "000000a7" + body)
             .value();
-    append(slot, layout::sha256({slot}));
+    append(slot, encoding::sha256({slot}));
     disk_.put(file_of_a, slot);
   };
   put_version("01");
@@ -188,4 +188,4 @@ TEST_F(ProofFileTest, ANameMustBeFitForAFile) {
 }
 
 }  // namespace
-}  // namespace quorate::replicas
+}  // namespace quorate::replication

@@ -4,7 +4,7 @@
 #include "node/store/store.h"
 #include "node/store/tables.h"
 
-namespace quorate::replicas {
+namespace quorate::replication {
 namespace {
 
 ed25519::SigningKey key_of_the_node() {
@@ -12,22 +12,23 @@ ed25519::SigningKey key_of_the_node() {
   return ed25519::SigningKey::draw(of_key);
 }
 
-Result<std::unique_ptr<ledger::Ledger>> ledger_in(store::Database& database) {
+Result<std::unique_ptr<ledger::Ledger>> ledger_in(sql::Database& database) {
   return ledger::Ledger::open(database, test_origin, key_of_the_node().public_key());
 }
 
 Status append_and_seal(ledger::Ledger& ledger, Entropy& entropy) {
   const ed25519::SigningKey key = key_of_the_node();
-  record::Salt salt;
+  ledger::Salt salt;
   entropy.fill(salt);
-  const record::Record one{key.public_key().bytes(), 1'000'000, record::Refusals{1, 1}};
-  QUORATE_CHECK(ledger.append(salt, record::encode(one)));
+  const ledger::Record one{key.public_key().bytes(), 1'000'000, ledger::Refusals{1, 1}};
+  QUORATE_CHECK(ledger.append(salt, ledger::encode(one)));
   return ledger.seal(key);
 }
 
-States states_of(const std::vector<health::Replica>& all) {
+States states_of(const std::vector<wire::ReplicaHealth>& all) {
   States states;
-  for (const health::Replica& one : all) EXPECT_TRUE(states.emplace(one.name, one.state).second);
+  for (const wire::ReplicaHealth& one : all)
+    EXPECT_TRUE(states.emplace(one.name, one.state).second);
   return states;
 }
 
@@ -91,8 +92,8 @@ Status Machine::commit(const std::function<Status()>& work) {
 Status Machine::append_record() { return append_and_seal(*ledger_, entropy_); }
 
 std::string Machine::refusing_fault() const {
-  const std::vector<health::Fault> faults = replica_->faults();
-  const health::Fault* const fault = health::refusing(faults, "");
+  const std::vector<wire::HealthFault> faults = replica_->faults();
+  const wire::HealthFault* const fault = wire::refusing(faults, "");
   return fault != nullptr ? fault->code : "";
 }
 
@@ -129,7 +130,7 @@ TestServer& TestNode::unfinished_server() {
   const std::filesystem::path file = new_file();
   EXPECT_THAT(store::Store::open(file), IsOk());
   TestServer& server = *servers_.emplace_back(std::make_unique<TestServer>(file, time_ms_));
-  store::Database& database = server.database();
+  sql::Database& database = server.database();
   const Status made = in_transaction(database, [&]() -> Status {
     QUORATE_CHECK(store::add_tables_of_trust(database));
     return create_tables(database, test_origin, CopyId{7});
@@ -185,4 +186,4 @@ States TestNode::listed_at(TestServer& server) {
   return states_of(listing.all);
 }
 
-}  // namespace quorate::replicas
+}  // namespace quorate::replication

@@ -19,12 +19,12 @@
 #include "tests/support/seeded_entropy.h"
 #include "tests/support/temporary_folder.h"
 
-namespace quorate::replicas {
+namespace quorate::replication {
 
 using testing::MemoryDisk;
 using testing::TestConnection;
 using testing::TestServer;
-using Turn = Replica::Turn;
+using Turn = Replica::LockedTransaction;
 using States = std::map<std::string, std::string>;
 
 inline constexpr const char* test_origin = "demo/alpha";
@@ -95,7 +95,7 @@ class Command {
   Status record();
 
   TestConnection database;
-  store::Server::Locked locked;
+  sql::Server::Locked locked;
   std::unique_ptr<ledger::Ledger> ledger;
   Entropy& entropy;
 };
@@ -136,4 +136,4 @@ class TestNode : public ::testing::Test {
   Machine& b_ = new_machine("b");
 };
 
-}  // namespace quorate::replicas
+}  // namespace quorate::replication

@@ -21,14 +21,14 @@ Unexpected<Error> connection_is_lost() { return fail(Code::io, "the connection i
 }  // namespace
 
 TestServer::TestServer(std::filesystem::path file, const std::uint64_t& time_ms)
-    : file_(std::move(file)), time_ms_(time_ms), sqlite_(store::Sqlite::open(file_).value()) {
+    : file_(std::move(file)), time_ms_(time_ms), sqlite_(sql::Sqlite::open(file_).value()) {
   append(run_, bytes_of(file_.filename().string()));
 }
 
 std::unique_ptr<TestServer> TestServer::copy_to(const std::filesystem::path& file) {
   sqlite_.reset();  // which empties the log into the file
   std::filesystem::copy_file(file_, file);
-  sqlite_ = store::Sqlite::open(file_).value();
+  sqlite_ = sql::Sqlite::open(file_).value();
   return std::make_unique<TestServer>(file, time_ms_);
 }
 
@@ -65,7 +65,7 @@ void TestConnection::fail_commit(Failed fate, int good) {
   failing_commit_ = commits_ + good + 1;
 }
 
-Result<store::Query> TestConnection::query(const char* sql) {
+Result<sql::Query> TestConnection::query(const char* sql) {
   if (!is_connected()) return connection_is_lost();
   statements_.emplace_back(sql);
   if (const auto table = table_written_by(sql)) {
@@ -84,7 +84,7 @@ Status TestConnection::connect() {
   return Done{};
 }
 
-Result<store::Server::Locked> TestConnection::lock(const Timeouts& patience) {
+Result<sql::Server::Locked> TestConnection::lock(const Timeouts& patience) {
   EXPECT_NE(at_->holder_, this);
   patience_ = patience;
   QUORATE_CHECK(connect());

@@ -33,24 +33,24 @@ class TestServer {
   const Bytes& run() const { return run_; }
   bool is_locked() const { return holder_ != nullptr; }
   // As an administrator has it, who takes no lock.
-  store::Database& database() { return *sqlite_; }
+  sql::Database& database() { return *sqlite_; }
 
  private:
   friend class TestConnection;
 
   std::filesystem::path file_;
   const std::uint64_t& time_ms_;
-  std::unique_ptr<store::Sqlite> sqlite_;
+  std::unique_ptr<sql::Sqlite> sqlite_;
   Bytes run_;
   std::uint64_t cuts_ = 0;
   bool is_reachable_ = true;
   const TestConnection* holder_ = nullptr;
 };
 
-class TestConnection final : public store::Database, public store::Server {
+class TestConnection final : public sql::Database, public sql::Server {
  public:
   // Both outlive it. `disk` is the process's own.
-  TestConnection(TestServer& first, store::Files& disk) : at_(&first), disk_(disk) {}
+  TestConnection(TestServer& first, sql::Files& disk) : at_(&first), disk_(disk) {}
   ~TestConnection() override { disconnect(); }
   TestConnection(const TestConnection&) = delete;
   TestConnection& operator=(const TestConnection&) = delete;
@@ -69,11 +69,11 @@ class TestConnection final : public store::Database, public store::Server {
   // The SQL since the last call.
   std::vector<std::string> take_statements() { return std::exchange(statements_, {}); }
 
-  store::Dialect dialect() const override { return store::Dialect::sqlite; }
-  store::Server* server() override { return this; }
-  store::Files& files() const override { return disk_; }
+  sql::Dialect dialect() const override { return sql::Dialect::sqlite; }
+  sql::Server* server() override { return this; }
+  sql::Files& files() const override { return disk_; }
   std::filesystem::path folder() const override { return "node"; }
-  Result<store::Query> query(const char* sql) override;
+  Result<sql::Query> query(const char* sql) override;
   std::uint64_t total_changes() override { return at_->database().total_changes(); }
   Result<std::uint64_t> size_bytes() override { return at_->database().size_bytes(); }
 
@@ -92,7 +92,7 @@ class TestConnection final : public store::Database, public store::Server {
   bool is_connected() const { return has_connected_ && cuts_seen_ == at_->cuts_; }
 
   TestServer* at_;
-  store::Files& disk_;
+  sql::Files& disk_;
   bool has_connected_ = false;
   std::uint64_t cuts_seen_ = 0;
   std::uint64_t connections_ = 0;

@@ -6,7 +6,7 @@
 #include "node/store/tables.h"
 #include "tests/node/replication/test_node.h"
 
-namespace quorate::replicas {
+namespace quorate::replication {
 namespace {
 
 using ::testing::ElementsAre;
@@ -124,7 +124,7 @@ TEST_F(TurnsTest, ATurnThatOnlyReadFailsWithItsCommit) {
     ASSERT_THAT(a_.begin(), IsOk());
     a_.database().fail_commit(fate);
     EXPECT_THAT(a_.replica().end(), FailsWith(Code::ledger_unavailable));
-    EXPECT_EQ(a_.refusing_fault(), health::database_unavailable);
+    EXPECT_EQ(a_.refusing_fault(), wire::database_unavailable);
     EXPECT_FALSE(primary_.is_locked());
     EXPECT_EQ(stale_at(a_), everything);
     EXPECT_EQ(a_.refusing_fault(), "");
@@ -181,7 +181,7 @@ TEST_F(TurnsTest, AReplicaThatHasLostTheLockInItsTurnWritesNothing) {
 TEST_F(TurnsTest, ALockThatAnotherKeepsIsBusy) {
   ASSERT_THAT(a_.begin(), IsOk());
   EXPECT_THAT(b_.begin(), FailsWith(Code::busy));
-  EXPECT_EQ(b_.refusing_fault(), health::database_unavailable);
+  EXPECT_EQ(b_.refusing_fault(), wire::database_unavailable);
   EXPECT_EQ(b_.states().at("b"), "waiting");
   ASSERT_THAT(a_.replica().end(), IsOk());
   EXPECT_EQ(stale_at(b_), "ledger");
@@ -211,7 +211,7 @@ TEST_F(TurnsTest, ATurnThatReadsEverythingAgainMayBeSilentForLonger) {
 TEST_F(TurnsTest, AServerThatWasOutOfReachIsUsedAgainWithoutTheOthersProofs) {
   primary_.cut_off();
   EXPECT_THAT(a_.turn(), FailsSaying(Code::ledger_unavailable, "can't be reached"));
-  EXPECT_EQ(a_.refusing_fault(), health::database_unavailable);
+  EXPECT_EQ(a_.refusing_fault(), wire::database_unavailable);
   EXPECT_EQ(a_.states(), (States{{"a", "waiting"}, {"b", "serving"}}));
   pass_ms(Replica::silent_ms);
   EXPECT_THAT(a_.turn(), FailsWith(Code::ledger_unavailable));
@@ -226,7 +226,7 @@ TEST_F(TurnsTest, AReloadLeavesTheOthersOutUntilTheyHaveTheSameSettings) {
   const Turn turn = b_.turn().value();
   EXPECT_EQ(turn.settings, other_settings);
   EXPECT_FALSE(turn.may_set_settings);
-  EXPECT_EQ(b_.refusing_fault(), health::settings_differ);
+  EXPECT_EQ(b_.refusing_fault(), wire::settings_differ);
   EXPECT_EQ(listed_at(primary_), (States{{"a", "serving"}, {"b", "other_settings"}}));
 
   b_.settings = other_settings;
@@ -282,14 +282,14 @@ TEST_F(TurnsTest, AClockMayBeAMinuteFromTheServers) {
   EXPECT_THAT(a_.turn(), FailsSaying(Code::busy, "ahead of"));
   a_.clock_offset_ms = -60'001;
   EXPECT_THAT(a_.turn(), FailsSaying(Code::busy, "behind"));
-  EXPECT_EQ(a_.refusing_fault(), health::clock_off);
+  EXPECT_EQ(a_.refusing_fault(), wire::clock_off);
   EXPECT_EQ(listed_at(primary_), (States{{"a", "clock_off"}, {"b", "serving"}}));
 }
 
 TEST_F(TurnsTest, TheFastestClockDoesNotRefillABucketForTheSlowest) {
   constexpr store::Rate once{1, 60};
   constexpr std::uint64_t slow_ms = 1'700'000'000'000;
-  constexpr std::uint64_t apart_ms = 2 * Replica::largest_clock_difference_ms;
+  constexpr std::uint64_t apart_ms = 2 * Replica::max_clock_difference_ms;
   const auto take = [&](Machine& machine, const char* bucket, std::uint64_t now_ms) {
     return machine.turn(
         [&] { return store::Buckets(machine.database()).take(bucket, once, now_ms); });
@@ -323,13 +323,13 @@ TEST_F(TurnsTest, ASilentReplicaIsAWarningWithTheWayOut) {
   EXPECT_TRUE(a_.replica().faults().empty());
   pass_ms(Replica::silent_ms);
   ASSERT_THAT(a_.turn(), IsOk());
-  const std::vector<health::Fault> faults = a_.replica().faults();
+  const std::vector<wire::HealthFault> faults = a_.replica().faults();
   ASSERT_EQ(faults.size(), 1u);
-  EXPECT_EQ(faults[0].code, health::replica_down);
+  EXPECT_EQ(faults[0].code, wire::replica_down);
   EXPECT_FALSE(faults[0].refuses);
   EXPECT_THAT(faults[0].words, ::testing::HasSubstr("database accept DIR b"));
-  const std::vector<health::Replica> expected{{"a", "serving", "1.2.3", heard_s + 10, true},
-                                              {"b", "silent", "1.2.3", heard_s, false}};
+  const std::vector<wire::ReplicaHealth> expected{{"a", "serving", "1.2.3", heard_s + 10, true},
+                                                  {"b", "silent", "1.2.3", heard_s, false}};
   EXPECT_EQ(a_.replica().all(), expected);
 }
 
@@ -364,4 +364,4 @@ TEST_F(TurnsTest, ADatabaseThatIsNotTheNodesOrWasEditedIsRefused) {
 }
 
 }  // namespace
-}  // namespace quorate::replicas
+}  // namespace quorate::replication

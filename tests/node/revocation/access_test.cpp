@@ -39,20 +39,20 @@ Statement access(const std::string& list, std::uint64_t number, std::uint64_t is
 }
 
 TEST_F(AccessRules, WithoutAListTheNumberIsZero) {
-  EXPECT_TRUE(held_trust_->may_sign(access("people", 0)));
-  EXPECT_THAT(held_trust_->may_sign(access("people", 1)), FailsWith(Code::field_not_allowed));
+  EXPECT_TRUE(trust_store_->may_sign(access("people", 0)));
+  EXPECT_THAT(trust_store_->may_sign(access("people", 1)), FailsWith(Code::field_not_allowed));
   ASSERT_TRUE(publish_bundle(first_bundle()));
-  EXPECT_TRUE(held_trust_->may_sign(access("people", 0)));
-  EXPECT_THAT(held_trust_->may_sign(access("persons", 0)), FailsWith(Code::field_not_allowed));
+  EXPECT_TRUE(trust_store_->may_sign(access("people", 0)));
+  EXPECT_THAT(trust_store_->may_sign(access("persons", 0)), FailsWith(Code::field_not_allowed));
 }
 
 TEST_F(AccessRules, ListAndNumberAreTheNewestHeld) {
   ASSERT_TRUE(publish_list(list(3)));
-  EXPECT_TRUE(held_trust_->may_sign(access("people", 3)));
-  EXPECT_THAT(held_trust_->may_sign(access("people", 2)), FailsWith(Code::field_not_allowed));
-  EXPECT_THAT(held_trust_->may_sign(access("people", 4)), FailsWith(Code::field_not_allowed));
-  EXPECT_THAT(held_trust_->may_sign(access("people", 0)), FailsWith(Code::field_not_allowed));
-  EXPECT_THAT(held_trust_->may_sign(access("persons", 3)), FailsWith(Code::field_not_allowed));
+  EXPECT_TRUE(trust_store_->may_sign(access("people", 3)));
+  EXPECT_THAT(trust_store_->may_sign(access("people", 2)), FailsWith(Code::field_not_allowed));
+  EXPECT_THAT(trust_store_->may_sign(access("people", 4)), FailsWith(Code::field_not_allowed));
+  EXPECT_THAT(trust_store_->may_sign(access("people", 0)), FailsWith(Code::field_not_allowed));
+  EXPECT_THAT(trust_store_->may_sign(access("persons", 3)), FailsWith(Code::field_not_allowed));
 }
 
 TEST_F(AccessRules, TheListBeforeItWillDoInWhatWasWrittenBeforeAnybodyCouldKnowOfIt) {
@@ -60,11 +60,11 @@ TEST_F(AccessRules, TheListBeforeItWillDoInWhatWasWrittenBeforeAnybodyCouldKnowO
   ASSERT_TRUE(publish_list(newest));
   const std::uint64_t issued = newest.at("issued").get<std::uint64_t>();
   for (const std::uint64_t number : {2U, 3U}) {
-    EXPECT_TRUE(held_trust_->may_sign(access("people", number, issued - 200)));
-    EXPECT_TRUE(held_trust_->may_sign(access("people", number, issued + 60)));
+    EXPECT_TRUE(trust_store_->may_sign(access("people", number, issued - 200)));
+    EXPECT_TRUE(trust_store_->may_sign(access("people", number, issued + 60)));
   }
   const auto refused = [&](const Statement& statement) {
-    return code_of(held_trust_->may_sign(statement)) == Code::field_not_allowed;
+    return code_of(trust_store_->may_sign(statement)) == Code::field_not_allowed;
   };
   EXPECT_TRUE(refused(access("people", 2, issued + 61)));
   // Or whoever keeps all later lists from a gateway could go on showing it the number that it has.
@@ -77,13 +77,13 @@ TEST_F(AccessRules, NamesWhoIsRevoked) {
   const Statement asked = access("people", 1);
   const statement::RequestId id{7};
   const std::string fingerprint = ssh::PublicKey::of(root_key(9).public_key()).fingerprint();
-  EXPECT_TRUE(held_trust_->check_revoked(asked, id));
+  EXPECT_TRUE(trust_store_->check_revoked(asked, id));
   ASSERT_TRUE(publish_list(list(1, {entry("person", "alice", start)})));
-  EXPECT_THAT(held_trust_->check_revoked(asked, id), FailsWith(Code::revoked));
+  EXPECT_THAT(trust_store_->check_revoked(asked, id), FailsWith(Code::revoked));
   ASSERT_TRUE(publish_list(list(2, {entry("key", fingerprint, start)})));
-  EXPECT_THAT(held_trust_->check_revoked(asked, id), FailsWith(Code::revoked));
+  EXPECT_THAT(trust_store_->check_revoked(asked, id), FailsWith(Code::revoked));
   ASSERT_TRUE(publish_list(list(3, {entry("person", "bob", start)})));
-  EXPECT_TRUE(held_trust_->check_revoked(asked, id));
+  EXPECT_TRUE(trust_store_->check_revoked(asked, id));
 }
 
 TEST_F(AccessRules, SplitChainStopsThem) {
@@ -91,7 +91,7 @@ TEST_F(AccessRules, SplitChainStopsThem) {
   json other = first_bundle();
   other["expires"] = start + 29 * day;
   ASSERT_TRUE(publish_bundle(other));
-  EXPECT_THAT(held_trust_->may_sign(access("people", 0)), FailsWith(Code::field_not_allowed));
+  EXPECT_THAT(trust_store_->may_sign(access("people", 0)), FailsWith(Code::field_not_allowed));
 }
 
 }  // namespace

@@ -15,13 +15,13 @@ using ::testing::IsEmpty;
 class Additions : public HoldingsTest {
  protected:
   std::vector<std::string> added_by(const json& asked) {
-    const auto added = held_trust_->check_list(list_statement(asked));
+    const auto added = trust_store_->check_list(list_statement(asked));
     if (!added) return {added.error().message};
     std::vector<std::string> values;
     for (const statement::RevocationEntry& one : *added) values.push_back(one.value);
     return values;
   }
-  Status judge(const json& asked) { return held_trust_->may_sign(list_statement(asked)); }
+  Status judge(const json& asked) { return trust_store_->may_sign(list_statement(asked)); }
 
   static json issued_at(std::uint64_t issued, json asked) {
     asked.update({{"issued", issued}, {"next_update", issued + day}});
@@ -70,11 +70,11 @@ TEST_F(Additions, RoomStaysForPeopleAndARenewalNeedsNone) {
 }
 
 TEST_F(Additions, OnlyAWrongClockAllowsItsMark) {
-  ASSERT_TRUE(publish_list(issued_at(now_ + revocation::ahead_s, list(1))));
-  const json next = issued_at(now_ + revocation::ahead_s, list(2));
+  ASSERT_TRUE(publish_list(issued_at(now_ + statement::ahead_s, list(1))));
+  const json next = issued_at(now_ + statement::ahead_s, list(2));
   EXPECT_THAT(judge(next), IsOk());
   json marked = next;
-  marked["entries"] = json::array({clock_mark(now_ + revocation::ahead_s + 1)});
+  marked["entries"] = json::array({clock_mark(now_ + statement::ahead_s + 1)});
   EXPECT_THAT(judge(marked), FailsWith(Code::field_not_allowed));
 }
 
@@ -85,11 +85,11 @@ TEST_F(Additions, AfterAWrongClockTheNextListHasItsMarkAndWhatItDropped) {
   set_time(wrong);
   ASSERT_TRUE(approve(list_statement(issued_at(wrong, list(2)))));
   ASSERT_TRUE(publish_list(issued_at(wrong, list(2))));
-  EXPECT_FALSE(held_trust_->is_revoked(statement::RevocationType::person, "erin").value());
+  EXPECT_FALSE(trust_store_->is_revoked(statement::RevocationType::person, "erin").value());
 
   set_time(right);
   reopen();
-  EXPECT_TRUE(held_trust_->is_revoked(statement::RevocationType::person, "erin").value());
+  EXPECT_TRUE(trust_store_->is_revoked(statement::RevocationType::person, "erin").value());
   for (const json& refused :
        {list(3, {erin_}), list(3, {clock_mark(wrong + 1)}), list(3, {clock_mark(wrong), erin_}),
         list(3, {clock_mark(wrong + 2), erin_})}) {
@@ -103,14 +103,14 @@ TEST_F(Additions, AnOlderListIsGivenToOthersWhileItBinds) {
   ASSERT_TRUE(publish_list(list(1, {erin_})));
   ASSERT_TRUE(publish_list(list(2)));
   const statement::RootId id = root_id(revocation_root);
-  const HeldTrust::Wanted older{std::string(statement::revocation_type),
-                                Bytes(id.begin(), id.end()), 1};
-  EXPECT_EQ(held_trust_->held(older).value().envelope.value().payload,
+  const TrustStore::Wanted older{std::string(statement::revocation_type),
+                                 Bytes(id.begin(), id.end()), 1};
+  EXPECT_EQ(trust_store_->held(older).value().envelope.value().payload,
             bytes_of_json(list(1, {erin_})));
-  EXPECT_EQ(held_trust_->all_that_binds().value().size(), 2u);
+  EXPECT_EQ(trust_store_->all_that_binds().value().size(), 2u);
   ASSERT_TRUE(publish_list(list(3, {erin_})));
-  EXPECT_EQ(held_trust_->held(older).value().count, 0u);
-  EXPECT_EQ(held_trust_->all_that_binds().value().size(), 1u);
+  EXPECT_EQ(trust_store_->held(older).value().count, 0u);
+  EXPECT_EQ(trust_store_->all_that_binds().value().size(), 1u);
 }
 
 }  // namespace

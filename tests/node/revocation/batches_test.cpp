@@ -12,16 +12,18 @@ class HeldBatches : public HoldingsTest {
  protected:
   bool is_revoked(std::uint8_t serial) {
     const std::string value = certificate_entry(9, serial, 0).at("value").get<std::string>();
-    return held_trust_->is_revoked(statement::RevocationType::person, value).value();
+    return trust_store_->is_revoked(statement::RevocationType::person, value).value();
   }
   bool is_stored(const Bytes& batch) {
     const statement::Hash hash = statement::batch_hash(batch);
-    const HeldTrust::Wanted wanted{std::string(statement::batch_type),
-                                   Bytes(hash.begin(), hash.end()), 0};
-    const auto envelope = held_trust_->held(wanted).value().envelope;
+    const TrustStore::Wanted wanted{std::string(statement::batch_type),
+                                    Bytes(hash.begin(), hash.end()), 0};
+    const auto envelope = trust_store_->held(wanted).value().envelope;
     return envelope && envelope->payload == batch;
   }
-  Status judge(const nlohmann::json& asked) { return held_trust_->may_sign(list_statement(asked)); }
+  Status judge(const nlohmann::json& asked) {
+    return trust_store_->may_sign(list_statement(asked));
+  }
 
   const std::uint64_t end_ = start + 5 * day;
   const Bytes both_ = batch_of(9, {{1, end_}, {2, end_}});
@@ -34,7 +36,7 @@ TEST_F(HeldBatches, AListIsNeitherSignedNorTakenWithoutThem) {
   ASSERT_THAT(publish_batch(both_), IsOk());
   EXPECT_FALSE(is_revoked(1)) << "nobody has signed it";
   EXPECT_FALSE(is_stored(both_));
-  EXPECT_EQ(held_trust_->check_list(list_statement(naming_)).value().size(), 2u);
+  EXPECT_EQ(trust_store_->check_list(list_statement(naming_)).value().size(), 2u);
   ASSERT_THAT(publish_list(naming_), IsOk());
   reopen();
   EXPECT_TRUE(is_stored(both_));
@@ -61,7 +63,7 @@ TEST_F(HeldBatches, CertificatesMoveInAndOutAndNoneIsLost) {
   }
   ASSERT_TRUE(publish_batch(both_));
   const nlohmann::json moved = list(2, {batch_entry(both_)});
-  EXPECT_TRUE(held_trust_->check_list(list_statement(moved)).value().empty());
+  EXPECT_TRUE(trust_store_->check_list(list_statement(moved)).value().empty());
   ASSERT_TRUE(publish_list(moved));
   EXPECT_THAT(judge(list(3)), FailsWith(Code::field_not_allowed));
   EXPECT_THAT(judge(list(3, loose)), IsOk());
@@ -71,7 +73,7 @@ TEST_F(HeldBatches, CertificatesMoveInAndOutAndNoneIsLost) {
 
 TEST_F(HeldBatches, AClientPushesOutOnlyItsOwn) {
   const auto flood = [&](std::uint8_t client) {
-    for (std::uint8_t i = 0; i < revocation::most_offered_batches; ++i)
+    for (std::uint8_t i = 0; i < statement::max_offered_batches; ++i)
       ASSERT_TRUE(publish_batch(batch_of(8, {{i, end_}}), client));
   };
   ASSERT_TRUE(publish_batch(both_, 1));
@@ -97,9 +99,9 @@ TEST_F(HeldBatches, AListThatWasRolledBackRevokesNothing) {
   const auto signature =
       root_key(revocation_root).sign(statement::pae(statement::revocation_type, payload));
   ASSERT_TRUE(database_->begin());
-  ASSERT_TRUE(held_trust_->take({std::string(statement::revocation_type),
-                                 payload,
-                                 {Bytes(signature.begin(), signature.end())}}));
+  ASSERT_TRUE(trust_store_->take({std::string(statement::revocation_type),
+                                  payload,
+                                  {Bytes(signature.begin(), signature.end())}}));
   EXPECT_TRUE(is_revoked(1));
   database_->roll_back();
   EXPECT_FALSE(is_revoked(1));

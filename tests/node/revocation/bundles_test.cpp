@@ -21,7 +21,7 @@ struct BundleCase {
 
 TEST_F(Bundles, FirstNeedsNoneBefore) {
   EXPECT_THAT(approve(bundle_statement(first_bundle())), IsOk());
-  EXPECT_THAT(held_trust_->may_sign(bundle_statement(next_bundle(first_bundle()))),
+  EXPECT_THAT(trust_store_->may_sign(bundle_statement(next_bundle(first_bundle()))),
               FailsWith(Code::field_not_allowed))
       << "approved is not held";
 }
@@ -30,11 +30,11 @@ TEST_F(Bundles, PromiseNoThresholdOfAnImportedRoot) {
   json asked = first_bundle();
   asked["roots"][0].update(
       {{"t", 2}, {"members", json::array({to_hex(root_id(8)), to_hex(root_id(9))})}});
-  EXPECT_THAT(held_trust_->may_sign(bundle_statement(asked)), IsOk());
-  held_trust_->know_roots({{root_id(other_root), {"others", "file", true}}});
-  EXPECT_THAT(held_trust_->may_sign(bundle_statement(asked)), FailsWith(Code::field_not_allowed));
+  EXPECT_THAT(trust_store_->may_sign(bundle_statement(asked)), IsOk());
+  trust_store_->know_roots({{root_id(other_root), {"others", "file", true}}});
+  EXPECT_THAT(trust_store_->may_sign(bundle_statement(asked)), FailsWith(Code::field_not_allowed));
   asked["roots"][0].update({{"t", 1}, {"members", json::array({to_hex(root_id(other_root))})}});
-  EXPECT_THAT(held_trust_->may_sign(bundle_statement(asked)), IsOk());
+  EXPECT_THAT(trust_store_->may_sign(bundle_statement(asked)), IsOk());
 }
 
 TEST_F(Bundles, NextIsSignedOnlyWhereItFits) {
@@ -52,19 +52,19 @@ TEST_F(Bundles, NextIsSignedOnlyWhereItFits) {
   for (const BundleCase& item : cases) {
     json asked = next_bundle(first_bundle());
     item.spoil(asked);
-    EXPECT_EQ(code_of(held_trust_->may_sign(bundle_statement(asked))), item.code) << item.name;
+    EXPECT_EQ(code_of(trust_store_->may_sign(bundle_statement(asked))), item.code) << item.name;
   }
 }
 
 TEST_F(Bundles, TimesFitTheStatement) {
   Statement asked = bundle_statement(first_bundle());
-  EXPECT_TRUE(held_trust_->may_sign(asked));
+  EXPECT_TRUE(trust_store_->may_sign(asked));
   asked.not_before = start - 1;  // issued in its future
-  EXPECT_THAT(held_trust_->may_sign(asked), FailsWith(Code::field_not_allowed));
+  EXPECT_THAT(trust_store_->may_sign(asked), FailsWith(Code::field_not_allowed));
   asked.not_before = start + 30 * day - 1;
-  EXPECT_TRUE(held_trust_->may_sign(asked));
+  EXPECT_TRUE(trust_store_->may_sign(asked));
   asked.not_before = start + 30 * day;  // has expired
-  EXPECT_THAT(held_trust_->may_sign(asked), FailsWith(Code::field_not_allowed));
+  EXPECT_THAT(trust_store_->may_sign(asked), FailsWith(Code::field_not_allowed));
 }
 
 TEST_F(Bundles, OneVersionHasOnePayloadUntilTheOperatorFreesIt) {
@@ -75,17 +75,18 @@ TEST_F(Bundles, OneVersionHasOnePayloadUntilTheOperatorFreesIt) {
   EXPECT_THAT(approve(again), IsOk()) << "under a new request";
   json other = first_bundle();
   other["expires"] = start + 29 * day;
-  const Status second = held_trust_->may_sign(bundle_statement(other));
+  const Status second = trust_store_->may_sign(bundle_statement(other));
   ASSERT_THAT(second, FailsWith(Code::field_not_allowed));
   EXPECT_THAT(second.error().message, HasSubstr("bundle free"));
   run([&]() -> Status {
-    EXPECT_THAT(held_trust_->remember(bundle_statement(other)), FailsWith(Code::field_not_allowed));
-    EXPECT_FALSE(held_trust_->free_bundle(2).value());
-    EXPECT_TRUE(held_trust_->free_bundle(1).value());
+    EXPECT_THAT(trust_store_->remember(bundle_statement(other)),
+                FailsWith(Code::field_not_allowed));
+    EXPECT_FALSE(trust_store_->free_bundle(2).value());
+    EXPECT_TRUE(trust_store_->free_bundle(1).value());
     return Done{};
   });
   EXPECT_THAT(approve(bundle_statement(other)), IsOk());
-  EXPECT_THAT(held_trust_->may_sign(bundle_statement(first_bundle())),
+  EXPECT_THAT(trust_store_->may_sign(bundle_statement(first_bundle())),
               FailsWith(Code::field_not_allowed));
 }
 
@@ -93,8 +94,8 @@ TEST_F(Bundles, WhatIsPublishedFreesNothing) {
   ASSERT_TRUE(publish_bundle(first_bundle()));
   json other = first_bundle();
   other["expires"] = start + 29 * day;
-  EXPECT_THAT(held_trust_->may_sign(bundle_statement(other)), FailsWith(Code::field_not_allowed));
-  EXPECT_THAT(held_trust_->may_sign(bundle_statement(first_bundle())), IsOk());
+  EXPECT_THAT(trust_store_->may_sign(bundle_statement(other)), FailsWith(Code::field_not_allowed));
+  EXPECT_THAT(trust_store_->may_sign(bundle_statement(first_bundle())), IsOk());
 }
 
 // --- what is published
@@ -110,14 +111,14 @@ TEST_F(Bundles, FirstIsVouchedForByARootThatTheNodeKnows) {
       << "its root is for something else";
   EXPECT_THAT(publish_bundle(first_bundle(), {}), FailsWith(Code::signature_invalid));
   EXPECT_THAT(publish_bundle(next_bundle(first_bundle())), FailsWith(Code::field_not_allowed));
-  held_trust_->know_roots({});
+  trust_store_->know_roots({});
   EXPECT_THAT(publish_bundle(first_bundle()), FailsWith(Code::unknown_root));
 }
 
 TEST_F(Bundles, FirstMayBeTheOneThatTheOperatorTrusts) {
-  held_trust_->know_roots({});
+  trust_store_->know_roots({});
   const json second = next_bundle(first_bundle());
-  run([&] { return held_trust_->trust_bundle(statement::bundle_hash(bytes_of_json(second))); });
+  run([&] { return trust_store_->trust_bundle(statement::bundle_hash(bytes_of_json(second))); });
   EXPECT_THAT(publish_bundle(first_bundle()), FailsWith(Code::field_not_allowed));
   EXPECT_THAT(publish_bundle(second, {other_root}), FailsWith(Code::signature_invalid));
   EXPECT_EQ(publish_bundle(second).value().number, 2u);
@@ -182,18 +183,18 @@ TEST_F(Bundles, TwoPayloadsOfOneVersionStopEverything) {
   reopen();
   EXPECT_EQ(held(2).count, 2u) << "the proof is for everybody";
   EXPECT_EQ(held(2, 1).envelope.value().payload, bytes_of_json(other));
-  EXPECT_THAT(held_trust_->may_sign(bundle_statement(next_bundle(second))),
+  EXPECT_THAT(trust_store_->may_sign(bundle_statement(next_bundle(second))),
               FailsWith(Code::field_not_allowed));
   EXPECT_THAT(publish_bundle(next_bundle(second)), FailsWith(Code::field_not_allowed));
   EXPECT_THAT(publish_bundle(second), FailsWith(Code::field_not_allowed));
   run([&]() -> Status {
-    EXPECT_TRUE(held_trust_->free_bundle(2).value());
+    EXPECT_TRUE(trust_store_->free_bundle(2).value());
     return Done{};
   });
   EXPECT_EQ(held(0).newest, 1u);
   EXPECT_THAT(approve(bundle_statement(other)), IsOk()) << "nor is the approval left";
   EXPECT_EQ(publish_bundle(other).value().number, 2u);
-  EXPECT_THAT(held_trust_->may_sign(bundle_statement(next_bundle(other))), IsOk());
+  EXPECT_THAT(trust_store_->may_sign(bundle_statement(next_bundle(other))), IsOk());
 }
 
 }  // namespace

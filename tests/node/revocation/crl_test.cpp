@@ -13,7 +13,7 @@ class Crls : public HoldingsTest {
  protected:
   // Roots 1 and 2 both sign lists.
   Crls() {
-    held_trust_->know_roots(
+    trust_store_->know_roots(
         {{root_id(1), {"first", "revocation"}}, {root_id(2), {"second", "revocation"}}});
   }
 
@@ -29,7 +29,7 @@ class Crls : public HoldingsTest {
     return {kind, root_id(9), "tls", "", {}, start, start + 2 * day, body};
   }
   Result<Bytes> ask_for(const nlohmann::json& named, statement::Kind kind = statement::Kind::crl) {
-    return held_trust_->crl_to_be_signed(crl_statement(named, kind), issuer());
+    return trust_store_->crl_to_be_signed(crl_statement(named, kind), issuer());
   }
 };
 
@@ -46,7 +46,7 @@ TEST_P(RefusedCrls, HasTheCodeOfTheVectors) {
     ASSERT_THAT(publish_list(nlohmann::json::parse(payload.get<std::string>()), bytes(root)[0]),
                 IsOk());
   }
-  const Result<Bytes> refused = held_trust_->crl_to_be_signed(asked, issuer());
+  const Result<Bytes> refused = trust_store_->crl_to_be_signed(asked, issuer());
   ASSERT_FALSE(refused) << one["name"];
   EXPECT_EQ(name(refused.error().code), one["code"].get<std::string>());
   const std::array reasons = {"lacks certificate 4a01", "newest list is 4",
@@ -86,24 +86,24 @@ TEST_F(Crls, AListThatForgetsACertificateOfAnOlderOneGivesNone) {
 TEST_F(Crls, ALongOneIsBuiltAheadOnceAndStillJudgedWhenItIsSigned) {
   const auto kind = statement::Kind::crl_with_batches;
   ASSERT_THAT(publish_list(list(1), 1), IsOk());
-  EXPECT_FALSE(held_trust_->has_long_list());
+  EXPECT_FALSE(trust_store_->has_long_list());
   const Bytes batch = batch_of(9, {{1, now_ + day}});
   ASSERT_THAT(publish_batch(batch), IsOk());
   const nlohmann::json named = list(2, {batch_entry(batch)});
   ASSERT_THAT(publish_list(named, 1), IsOk());
-  EXPECT_TRUE(held_trust_->has_long_list());
+  EXPECT_TRUE(trust_store_->has_long_list());
   const Bytes built_at_once = ask_for(named, kind).value();
 
   Statement asked = crl_statement(named, kind);
-  const node::Finish finish = held_trust_->job_for_crl(asked, issuer()).value()();
+  const containers::Finish finish = trust_store_->job_for_crl(asked, issuer()).value()();
   finish();
   ++asked.not_after;
-  EXPECT_FALSE(held_trust_->job_for_crl(asked, issuer()));
+  EXPECT_FALSE(trust_store_->job_for_crl(asked, issuer()));
   EXPECT_EQ(ask_for(named, kind).value(), built_at_once);
   EXPECT_THAT(ask_for(named), FailsWith(Code::field_not_allowed));
 
   ASSERT_THAT(publish_list(list(1, {certificate_entry(9, 2, now_ + day)}), 2), IsOk());
-  held_trust_->job_for_crl(asked, issuer()).value()()();
+  trust_store_->job_for_crl(asked, issuer()).value()()();
   EXPECT_THAT(ask_for(named, kind), FailsWith(Code::field_not_allowed)) << "it lacks that one";
 }
 

@@ -101,7 +101,7 @@ Statement bundle_statement(const json& bundle) {
 
 Statement krl_statement(const json& list, std::uint8_t root) {
   const auto document =
-      layout::document(statement::pae(statement::revocation_type, bytes_of_json(list)));
+      encoding::document(statement::pae(statement::revocation_type, bytes_of_json(list)));
   return statement_of(Kind::krl, root, start,
                       statement::Krl{list.at("number").get<std::uint64_t>(), document});
 }
@@ -109,24 +109,24 @@ Statement krl_statement(const json& list, std::uint8_t root) {
 HoldingsTest::HoldingsTest() { reopen(); }
 
 void HoldingsTest::reopen() {
-  held_trust_.reset();
+  trust_store_.reset();
   database_.reset();
-  database_ = store::Sqlite::open(folder_ / "node.db").value();
-  held_trust_ = std::make_unique<HeldTrust>(HeldTrust::open(*database_, limits_).value());
-  held_trust_->set_time(now_);
-  held_trust_->know_roots({{root_id(revocation_root), {"revocations", "revocation"}},
-                           {root_id(bundle_root), {"trust", "bundle"}},
-                           {root_id(ssh_root), {"ssh-users", "ssh-user-ca"}}});
+  database_ = sql::Sqlite::open(folder_ / "node.db").value();
+  trust_store_ = std::make_unique<TrustStore>(TrustStore::open(*database_, limits_).value());
+  trust_store_->set_time(now_);
+  trust_store_->know_roots({{root_id(revocation_root), {"revocations", "revocation"}},
+                            {root_id(bundle_root), {"trust", "bundle"}},
+                            {root_id(ssh_root), {"ssh-users", "ssh-user-ca"}}});
 }
 
 void HoldingsTest::set_time(std::uint64_t now_s) {
   now_ = now_s;
-  held_trust_->set_time(now_s);
+  trust_store_->set_time(now_s);
 }
 
-Result<Taken> HoldingsTest::publish(const node::trust::Envelope& envelope, std::uint8_t client) {
+Result<Taken> HoldingsTest::publish(const revocation::Envelope& envelope, std::uint8_t client) {
   EXPECT_TRUE(database_->begin());
-  auto taken = held_trust_->take(envelope, ByteArray<32>{client});
+  auto taken = trust_store_->take(envelope, ByteArray<32>{client});
   if (taken) {
     EXPECT_TRUE(database_->commit());
   } else {
@@ -145,15 +145,15 @@ Result<Taken> HoldingsTest::publish_list(const json& list, std::uint8_t root) {
   return publish({type, payload, {signature_over(type, payload, root)}});
 }
 
-HeldTrust::Held HoldingsTest::held(std::uint64_t version, std::uint32_t index) {
-  return held_trust_->held({std::string(statement::bundle_type), {}, version, index}).value();
+TrustStore::StoredDocument HoldingsTest::held(std::uint64_t version, std::uint32_t index) {
+  return trust_store_->held({std::string(statement::bundle_type), {}, version, index}).value();
 }
 
 Result<Taken> HoldingsTest::publish_bundle(const json& bundle,
                                            const std::vector<std::uint8_t>& roots) {
   const Bytes payload = bytes_of_json(bundle);
   const std::string type(statement::bundle_type);
-  node::trust::Envelope envelope{type, payload, {}};
+  revocation::Envelope envelope{type, payload, {}};
   for (const std::uint8_t root : roots) {
     envelope.signatures.push_back(signature_over(type, payload, root));
   }
@@ -161,9 +161,9 @@ Result<Taken> HoldingsTest::publish_bundle(const json& bundle,
 }
 
 Status HoldingsTest::approve(const Statement& statement) {
-  QUORATE_CHECK(held_trust_->may_sign(statement));
+  QUORATE_CHECK(trust_store_->may_sign(statement));
   QUORATE_CHECK(database_->begin());
-  QUORATE_CHECK(held_trust_->remember(statement));
+  QUORATE_CHECK(trust_store_->remember(statement));
   return database_->commit();
 }
 

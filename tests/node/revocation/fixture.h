@@ -19,8 +19,8 @@
 
 namespace quorate::testing {
 
-using node::trust::HeldTrust;
-using node::trust::Taken;
+using revocation::Taken;
+using revocation::TrustStore;
 using statement::Statement;
 
 inline constexpr std::uint64_t day = 86'400;
@@ -62,22 +62,22 @@ class HoldingsTest : public ::testing::Test {
   void reopen();
   void set_time(std::uint64_t now_s);
   // As Core does it: a transaction, committed when it went well.
-  Result<Taken> publish(const node::trust::Envelope& envelope, std::uint8_t client = 0);
+  Result<Taken> publish(const revocation::Envelope& envelope, std::uint8_t client = 0);
   Result<Taken> publish_batch(const Bytes& batch, std::uint8_t client = 0);
   Result<Taken> publish_list(const nlohmann::json& list, std::uint8_t root = revocation_root);
   Result<Taken> publish_bundle(const nlohmann::json& bundle,
                                const std::vector<std::uint8_t>& roots = {bundle_root});
   // Bundles of this version; 0: the newest.
-  HeldTrust::Held held(std::uint64_t version, std::uint32_t place = 0);
+  TrustStore::StoredDocument held(std::uint64_t version, std::uint32_t place = 0);
   // may_sign() and remember(), in one transaction.
   Status approve(const Statement& statement);
   void run(const std::function<Status()>& work);
 
   TemporaryFolder folder_;
-  std::unique_ptr<store::Database> database_;
-  std::unique_ptr<HeldTrust> held_trust_;
+  std::unique_ptr<sql::Database> database_;
+  std::unique_ptr<TrustStore> trust_store_;
   std::uint64_t now_ = start + day;  // set_time() changes it
-  revocation::Limits limits_;        // from the next reopen() on
+  statement::Limits limits_;         // from the next reopen() on
 };
 
 }  // namespace quorate::testing

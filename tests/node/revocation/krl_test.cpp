@@ -49,22 +49,22 @@ TEST_F(Krls, OneThatIsBuiltAheadIsTheSame) {
   const json revoked = list(2, {entry("serial", serial_of(ssh_root, 77), start)});
   ASSERT_TRUE(publish_list(revoked));
   const Statement asked = krl_statement(revoked);
-  const Bytes built_at_once = held_trust_->krl(asked).value();
-  const node::BackgroundJob job = held_trust_->job_for_krl(asked).value();
-  held_trust_->job_for_krl(asked).value()()();  // it only waits for the first
-  EXPECT_TRUE(held_trust_->job_for_krl(asked));
+  const Bytes built_at_once = trust_store_->krl(asked).value();
+  const containers::BackgroundJob job = trust_store_->job_for_krl(asked).value();
+  trust_store_->job_for_krl(asked).value()()();  // it only waits for the first
+  EXPECT_TRUE(trust_store_->job_for_krl(asked));
   job()();
-  EXPECT_FALSE(held_trust_->job_for_krl(asked));
-  EXPECT_EQ(held_trust_->krl(asked).value(), built_at_once);
+  EXPECT_FALSE(trust_store_->job_for_krl(asked));
+  EXPECT_EQ(trust_store_->krl(asked).value(), built_at_once);
 }
 
 TEST_F(Krls, OneThatIsBuiltNeedsNoListFromTheDatabase) {
   const json revoked = list(2, {entry("serial", serial_of(ssh_root, 77), start)});
   ASSERT_TRUE(publish_list(revoked));
   const Statement asked = krl_statement(revoked);
-  held_trust_->job_for_krl(asked).value()()();
+  trust_store_->job_for_krl(asked).value()()();
   ASSERT_TRUE(database_->run("DELETE FROM holding_list"));
-  EXPECT_TRUE(held_trust_->krl(asked));
+  EXPECT_TRUE(trust_store_->krl(asked));
 }
 
 TEST_F(Krls, RevokeForSshKeygen) {
@@ -74,8 +74,8 @@ TEST_F(Krls, RevokeForSshKeygen) {
                entry("serial", serial_of(ssh_root, 77), start)});
   ASSERT_TRUE(publish_list(revoked));
   const Statement asked = krl_statement(revoked);
-  ASSERT_TRUE(held_trust_->may_sign(asked));
-  const Bytes krl = held_trust_->krl(asked).value();
+  ASSERT_TRUE(trust_store_->may_sign(asked));
+  const Bytes krl = trust_store_->krl(asked).value();
   std::ofstream(folder_ / "krl", std::ios::binary) << text_of(krl);
 
   const auto exit_of = [&](const std::string& name, const std::string& line) {
@@ -96,19 +96,19 @@ TEST_F(Krls, RevokeForSshKeygen) {
 
 TEST_F(Krls, NeedTheListThatTheyName) {
   const json first = list(1, {entry("serial", serial_of(ssh_root, 77), start)});
-  EXPECT_THAT(held_trust_->may_sign(krl_statement(first)), FailsWith(Code::field_not_allowed));
+  EXPECT_THAT(trust_store_->may_sign(krl_statement(first)), FailsWith(Code::field_not_allowed));
   ASSERT_TRUE(approve(list_statement(first)));
-  EXPECT_THAT(held_trust_->may_sign(krl_statement(first)), FailsWith(Code::field_not_allowed))
+  EXPECT_THAT(trust_store_->may_sign(krl_statement(first)), FailsWith(Code::field_not_allowed))
       << "approved is not held";
   ASSERT_TRUE(publish_list(first));
-  EXPECT_TRUE(held_trust_->may_sign(krl_statement(first)));
-  EXPECT_THAT(held_trust_->may_sign(krl_statement(first, other_root)),
+  EXPECT_TRUE(trust_store_->may_sign(krl_statement(first)));
+  EXPECT_THAT(trust_store_->may_sign(krl_statement(first, other_root)),
               FailsWith(Code::field_not_allowed))
       << "another root's list";
-  EXPECT_THAT(held_trust_->may_sign(krl_statement(list(1))), FailsWith(Code::field_not_allowed))
+  EXPECT_THAT(trust_store_->may_sign(krl_statement(list(1))), FailsWith(Code::field_not_allowed))
       << "another document";
   ASSERT_TRUE(publish_list(list(2, {entry("serial", serial_of(ssh_root, 77), start)})));
-  const Status overtaken = held_trust_->may_sign(krl_statement(first));
+  const Status overtaken = trust_store_->may_sign(krl_statement(first));
   ASSERT_THAT(overtaken, FailsWith(Code::field_not_allowed));
   EXPECT_THAT(overtaken.error().message, HasSubstr("newest list is 2"));
 }
@@ -118,25 +118,25 @@ TEST_F(Krls, OfTwoListsOfOneNumberTheDocumentDecides) {
   const json second = list(1, {entry("serial", serial_of(ssh_root, 78), start)});
   ASSERT_TRUE(publish_list(first));
   ASSERT_TRUE(publish_list(second));
-  EXPECT_NE(held_trust_->krl(krl_statement(first)).value(),
-            held_trust_->krl(krl_statement(second)).value());
+  EXPECT_NE(trust_store_->krl(krl_statement(first)).value(),
+            trust_store_->krl(krl_statement(second)).value());
 }
 
 TEST_F(Krls, AreNotMadeOfAListThatLacksAnEntryInForce) {
   const json serial = entry("serial", serial_of(ssh_root, 77), now_ + day);
   ASSERT_TRUE(publish_list(list(1, {serial})));
   ASSERT_TRUE(publish_list(list(2)));
-  EXPECT_THAT(held_trust_->may_sign(krl_statement(list(2))), FailsWith(Code::field_not_allowed));
+  EXPECT_THAT(trust_store_->may_sign(krl_statement(list(2))), FailsWith(Code::field_not_allowed));
   ASSERT_TRUE(publish_list(list(3, {serial})));
-  EXPECT_THAT(held_trust_->may_sign(krl_statement(list(3, {serial}))), IsOk());
+  EXPECT_THAT(trust_store_->may_sign(krl_statement(list(3, {serial}))), IsOk());
 }
 
 TEST_F(Krls, AreTheSameWhetherOrNotTheNodeKnowsAnEd25519Root) {
   const json revoked = list(1, {entry("serial", serial_of(other_root, 77), start)});
   ASSERT_TRUE(publish_list(revoked));
-  const Bytes without_bundle = held_trust_->krl(krl_statement(revoked)).value();
+  const Bytes without_bundle = trust_store_->krl(krl_statement(revoked)).value();
   ASSERT_TRUE(publish_bundle(first_bundle()));
-  EXPECT_EQ(held_trust_->krl(krl_statement(revoked)).value(), without_bundle);
+  EXPECT_EQ(trust_store_->krl(krl_statement(revoked)).value(), without_bundle);
 }
 
 }  // namespace

@@ -17,16 +17,16 @@ using Lists = HoldingsTest;
 
 TEST_F(Lists, FirstListNeedsNoneBefore) {
   EXPECT_THAT(approve(list_statement(list(1))), IsOk());
-  EXPECT_THAT(held_trust_->may_sign(list_statement(list(2))), FailsWith(Code::field_not_allowed));
+  EXPECT_THAT(trust_store_->may_sign(list_statement(list(2))), FailsWith(Code::field_not_allowed));
 }
 
 TEST_F(Lists, TakingPartInSigningIsNotHolding) {
   ASSERT_TRUE(approve(list_statement(list(1))));
-  EXPECT_THAT(held_trust_->may_sign(list_statement(list(2))), FailsWith(Code::field_not_allowed));
-  EXPECT_EQ(held_trust_->revocation().value(), 0u);
+  EXPECT_THAT(trust_store_->may_sign(list_statement(list(2))), FailsWith(Code::field_not_allowed));
+  EXPECT_EQ(trust_store_->revocation().value(), 0u);
   ASSERT_TRUE(publish_list(list(1)));
-  EXPECT_THAT(held_trust_->may_sign(list_statement(list(2))), IsOk());
-  EXPECT_EQ(held_trust_->revocation().value(), 1u);
+  EXPECT_THAT(trust_store_->may_sign(list_statement(list(2))), IsOk());
+  EXPECT_EQ(trust_store_->revocation().value(), 1u);
 }
 
 struct ListCase {
@@ -65,7 +65,7 @@ TEST_F(Lists, NextListKeepsEveryRule) {
   for (const ListCase& item : cases) {
     json asked = list(2, {alice, bob});
     item.spoil(asked);
-    const Status answer = held_trust_->may_sign(list_statement(asked));
+    const Status answer = trust_store_->may_sign(list_statement(asked));
     EXPECT_EQ(code_of(answer), item.code) << item.name;
     const std::string reason = answer ? "" : answer.error().message;
     EXPECT_THAT(reason, HasSubstr(item.reason)) << item.name;
@@ -78,9 +78,9 @@ TEST_F(Lists, EntryMayGoWhenItsTimeHasCome) {
   later["issued"] = start + 5 * day;  // until > issued no longer holds
   later["next_update"] = start + 6 * day;
   later["entries"] = json::array();
-  EXPECT_THAT(held_trust_->may_sign(list_statement(later)), IsOk());
+  EXPECT_THAT(trust_store_->may_sign(list_statement(later)), IsOk());
   later["issued"] = start + 5 * day - 1;
-  EXPECT_THAT(held_trust_->may_sign(list_statement(later)), FailsWith(Code::field_not_allowed));
+  EXPECT_THAT(trust_store_->may_sign(list_statement(later)), FailsWith(Code::field_not_allowed));
 }
 
 TEST_F(Lists, WhatWasOnlyApprovedBindsOnceItIsSigned) {
@@ -88,13 +88,13 @@ TEST_F(Lists, WhatWasOnlyApprovedBindsOnceItIsSigned) {
   ASSERT_TRUE(approve(list_statement(list(2, {alice}))));
   EXPECT_THAT(approve(list_statement(list(2, {bob}))), IsOk());
   ASSERT_TRUE(publish_list(list(2, {bob})));
-  EXPECT_THAT(held_trust_->may_sign(list_statement(list(3, {bob}))), IsOk());
+  EXPECT_THAT(trust_store_->may_sign(list_statement(list(3, {bob}))), IsOk());
   // Another quorum finished the first list; the next number has to have both.
   ASSERT_TRUE(publish_list(list(2, {alice})));
-  const Status forgotten = held_trust_->may_sign(list_statement(list(3, {bob})));
+  const Status forgotten = trust_store_->may_sign(list_statement(list(3, {bob})));
   ASSERT_THAT(forgotten, FailsWith(Code::field_not_allowed));
   EXPECT_THAT(forgotten.error().message, HasSubstr("person alice is missing"));
-  EXPECT_THAT(held_trust_->may_sign(list_statement(list(3, {alice, bob}))), IsOk());
+  EXPECT_THAT(trust_store_->may_sign(list_statement(list(3, {alice, bob}))), IsOk());
 }
 
 TEST_F(Lists, FailedRoundIsRepeatedWithAnyEntries) {
@@ -105,7 +105,7 @@ TEST_F(Lists, FailedRoundIsRepeatedWithAnyEntries) {
 TEST_F(Lists, ListThatIsHeldMayBeSignedAgain) {
   ASSERT_TRUE(approve(list_statement(list(1, {alice}))));
   ASSERT_TRUE(publish_list(list(1, {alice})));
-  EXPECT_THAT(held_trust_->may_sign(list_statement(list(1, {alice}))), IsOk());
+  EXPECT_THAT(trust_store_->may_sign(list_statement(list(1, {alice}))), IsOk());
 }
 
 TEST_F(Lists, NameOfTheFirstApprovedListStays) {
@@ -113,7 +113,7 @@ TEST_F(Lists, NameOfTheFirstApprovedListStays) {
   json renamed = list(1);
   renamed["list"] = "persons";
   renamed["issued"] = start + 200;
-  EXPECT_THAT(held_trust_->may_sign(list_statement(renamed)), FailsWith(Code::field_not_allowed));
+  EXPECT_THAT(trust_store_->may_sign(list_statement(renamed)), FailsWith(Code::field_not_allowed));
 }
 
 TEST_F(Lists, NoEntryStaysForMoreThanTenYears) {
@@ -140,7 +140,7 @@ TEST_F(Lists, OneApprovalAddsOnlySoMuch) {
   const std::vector<json> most = people("a", limits_.added_bytes);
   std::vector<json> one_more = most;
   one_more.push_back(entry("person", "b", start + 5 * day));
-  const Status refused = held_trust_->may_sign(list_statement(list(1, one_more)));
+  const Status refused = trust_store_->may_sign(list_statement(list(1, one_more)));
   ASSERT_THAT(refused, FailsWith(Code::field_not_allowed));
   EXPECT_THAT(refused.error().message, HasSubstr("new to this node"));
   ASSERT_THAT(approve(list_statement(list(1, most))), IsOk());
@@ -154,17 +154,17 @@ TEST_F(Lists, OperatorFreesAllButOneNewestList) {
   ASSERT_TRUE(publish_list(list(2, {bob})));
   ASSERT_TRUE(publish_list(list(2, {bob, carol})));
   const Statement without_alice = list_statement(list(3, {bob, carol}));
-  EXPECT_THAT(held_trust_->may_sign(without_alice), FailsWith(Code::field_not_allowed));
+  EXPECT_THAT(trust_store_->may_sign(without_alice), FailsWith(Code::field_not_allowed));
   run([&]() -> Status {
-    EXPECT_EQ(held_trust_->free_list(root_id(other_root)).value(), 0u);
-    EXPECT_EQ(held_trust_->free_list(root_id(revocation_root)).value(), 2u);
-    EXPECT_EQ(held_trust_->free_list(root_id(revocation_root)).value(), 0u);
+    EXPECT_EQ(trust_store_->free_list(root_id(other_root)).value(), 0u);
+    EXPECT_EQ(trust_store_->free_list(root_id(revocation_root)).value(), 2u);
+    EXPECT_EQ(trust_store_->free_list(root_id(revocation_root)).value(), 0u);
     return Done{};
   });
   reopen();
   EXPECT_THAT(publish_list(list(1, {alice})), FailsWith(Code::list_full)) << "nor does it return";
-  EXPECT_THAT(held_trust_->may_sign(without_alice), IsOk());
-  EXPECT_THAT(held_trust_->may_sign(list_statement(list(3))), FailsWith(Code::field_not_allowed))
+  EXPECT_THAT(trust_store_->may_sign(without_alice), IsOk());
+  EXPECT_THAT(trust_store_->may_sign(list_statement(list(3))), FailsWith(Code::field_not_allowed))
       << "what the list that stays has is never freed";
 }
 
@@ -174,13 +174,13 @@ TEST_F(Lists, OnlyListsOfRootsThatCountAreTaken) {
   EXPECT_THAT(publish_list(list(1), other_root), FailsWith(Code::signature_invalid));
   EXPECT_THAT(publish_list(list(1), ssh_root), FailsWith(Code::signature_invalid)) << "its purpose";
   EXPECT_THAT(publish_list(list(1)), IsOk());
-  held_trust_->know_roots({});
+  trust_store_->know_roots({});
   EXPECT_THAT(publish_list(list(2)), FailsWith(Code::unknown_root));
 }
 
 TEST_F(Lists, FormOfWhatIsPublished) {
-  const auto take = [&](const node::trust::Envelope& envelope) {
-    return code_of(held_trust_->take(envelope));
+  const auto take = [&](const revocation::Envelope& envelope) {
+    return code_of(trust_store_->take(envelope));
   };
   const std::string type = "application/vnd.quorate.revocation.v1+json";
   const Bytes payload = bytes_of_json(list(1));
@@ -211,17 +211,17 @@ TEST_F(Lists, NewestCountsAndAnOlderOneStillBinds) {
   EXPECT_EQ(publish_list(list(2, {alice, bob})).value().number, 3u);
   EXPECT_EQ(publish_list(list(3, {bob_for_longer})).value().number, 3u);
   reopen();
-  EXPECT_EQ(held_trust_->revocation().value(), 3u);
+  EXPECT_EQ(trust_store_->revocation().value(), 3u);
   using statement::RevocationType;
-  EXPECT_TRUE(held_trust_->is_revoked(RevocationType::person, "bob").value());
-  EXPECT_TRUE(held_trust_->is_revoked(RevocationType::person, "alice").value());
+  EXPECT_TRUE(trust_store_->is_revoked(RevocationType::person, "bob").value());
+  EXPECT_TRUE(trust_store_->is_revoked(RevocationType::person, "alice").value());
   const auto judged = [&](const std::vector<json>& entries) {
-    return code_of(held_trust_->may_sign(list_statement(list(4, entries))));
+    return code_of(trust_store_->may_sign(list_statement(list(4, entries))));
   };
   EXPECT_EQ(judged({bob_for_longer}), Code::field_not_allowed);
   EXPECT_EQ(judged({alice, bob}), Code::field_not_allowed) << "until became earlier";
   EXPECT_EQ(judged({alice, bob_for_longer}), std::nullopt);
-  EXPECT_THAT(held_trust_->may_sign(krl_statement(list(2, {alice, bob}))),
+  EXPECT_THAT(trust_store_->may_sign(krl_statement(list(2, {alice, bob}))),
               FailsWith(Code::field_not_allowed))
       << "an older list is not held";
 }
@@ -232,16 +232,16 @@ TEST_F(Lists, OfTwoListsOfOneNumberTheEntriesOfBothApply) {
   EXPECT_EQ(second.number, 1u);
   EXPECT_THAT(second.alarm, HasSubstr("two lists of number 1"));
   using statement::RevocationType;
-  EXPECT_TRUE(held_trust_->is_revoked(RevocationType::person, "alice").value());
-  EXPECT_TRUE(held_trust_->is_revoked(RevocationType::person, "bob").value());
-  EXPECT_THAT(held_trust_->may_sign(list_statement(list(2, {bob}))),
+  EXPECT_TRUE(trust_store_->is_revoked(RevocationType::person, "alice").value());
+  EXPECT_TRUE(trust_store_->is_revoked(RevocationType::person, "bob").value());
+  EXPECT_THAT(trust_store_->may_sign(list_statement(list(2, {bob}))),
               FailsWith(Code::field_not_allowed));
-  EXPECT_THAT(held_trust_->may_sign(list_statement(list(2, {alice, bob}))), IsOk());
+  EXPECT_THAT(trust_store_->may_sign(list_statement(list(2, {alice, bob}))), IsOk());
   EXPECT_EQ(publish_list(list(2, {alice, bob})).value().alarm, "") << "the next number heals it";
 }
 
 TEST_F(Lists, ListsOfOneNumberAreLimited) {
-  for (std::uint64_t i = 0; i < node::trust::lists_of_one_number_limit; ++i) {
+  for (std::uint64_t i = 0; i < revocation::lists_of_one_number_limit; ++i) {
     ASSERT_TRUE(publish_list(list(1, {entry("person", "alice", start + i)})));
   }
   EXPECT_THAT(publish_list(list(1, {bob})), FailsWith(Code::list_full));
@@ -252,9 +252,9 @@ TEST_F(Lists, EndedEntryOfAnOverdueListIsNewAgain) {
   ASSERT_TRUE(publish_list(list(1, {ended})));
   const Statement backdated = list_statement(list(2, {ended}));
   set_time(start + day);
-  EXPECT_THAT(held_trust_->check_list(backdated).value(), ::testing::IsEmpty());
+  EXPECT_THAT(trust_store_->check_list(backdated).value(), ::testing::IsEmpty());
   set_time(start + 2 * day);
-  EXPECT_THAT(held_trust_->check_list(backdated).value(), ::testing::SizeIs(1));
+  EXPECT_THAT(trust_store_->check_list(backdated).value(), ::testing::SizeIs(1));
 }
 
 }  // namespace

@@ -41,7 +41,7 @@ class BundleProgram : public ::testing::Test {
  protected:
   BundleProgram() : directory_("'" + folder_.path().string() + "'") {
     const auto store = open();
-    HeldTrust held_trust = HeldTrust::open(store->database()).value();
+    TrustStore held_trust = TrustStore::open(store->database()).value();
     auto transaction = store->begin();
     EXPECT_TRUE(held_trust.remember(bundle_statement(first_bundle())));
     EXPECT_TRUE(transaction->commit());
@@ -58,7 +58,7 @@ TEST_F(BundleProgram, FreesAVersionOnce) {
   nlohmann::json other = first_bundle();
   other["expires"] = start + 29 * day;
   const auto store = open();
-  EXPECT_TRUE(HeldTrust::open(store->database()).value().may_sign(bundle_statement(other)));
+  EXPECT_TRUE(TrustStore::open(store->database()).value().may_sign(bundle_statement(other)));
 }
 
 TEST_F(BundleProgram, FindsADatabaseThatMovedWhenItsDiskFailed) {
@@ -90,7 +90,7 @@ TEST_F(BundleProgram, TrustsFreesAndForgetsARevocationRoot) {
   ASSERT_EQ(quorate_node(trust).exit, 0);
   {
     const auto store = open();
-    HeldTrust held_trust = HeldTrust::open(store->database()).value();
+    TrustStore held_trust = TrustStore::open(store->database()).value();
     auto transaction = store->begin();
     ASSERT_TRUE(held_trust.remember(list_statement(list(1))));
     ASSERT_TRUE(transaction->commit());
@@ -102,7 +102,7 @@ TEST_F(BundleProgram, TrustsFreesAndForgetsARevocationRoot) {
   renamed["list"] = "persons";
   {
     const auto store = open();
-    EXPECT_TRUE(HeldTrust::open(store->database()).value().may_sign(list_statement(renamed)))
+    EXPECT_TRUE(TrustStore::open(store->database()).value().may_sign(list_statement(renamed)))
         << "no name is left of a list that nobody holds";
   }
   EXPECT_EQ(quorate_node("list forget " + root).exit, 0);

@@ -26,7 +26,7 @@ class Rewritten : public HoldingsTest {
   }
 };
 
-TEST_F(Rewritten, NothingWhereNobodyWrote) { EXPECT_TRUE(HeldTrust::open(*database_)); }
+TEST_F(Rewritten, NothingWhereNobodyWrote) { EXPECT_TRUE(TrustStore::open(*database_)); }
 
 TEST_F(Rewritten, IsNoticedWhenItIsOpened) {
   struct Case {
@@ -60,12 +60,12 @@ TEST_F(Rewritten, IsNoticedWhenItIsOpened) {
   for (const Case& item : cases) {
     ASSERT_TRUE(database_->begin());
     ASSERT_TRUE(database_->run(item.sql));
-    const auto opened = HeldTrust::open(*database_);
+    const auto opened = TrustStore::open(*database_);
     database_->roll_back();
     ASSERT_THAT(opened, FailsWith(Code::ledger_rewritten)) << item.sql;
     EXPECT_THAT(opened.error().message, HasSubstr(item.reason)) << item.sql;
   }
-  EXPECT_TRUE(HeldTrust::open(*database_));
+  EXPECT_TRUE(TrustStore::open(*database_));
 }
 
 TEST_F(Rewritten, OlderListsAndBatchesAreVerifiedToo) {
@@ -77,14 +77,14 @@ TEST_F(Rewritten, OlderListsAndBatchesAreVerifiedToo) {
                           "UPDATE holding_batch SET batch = x'00'"}) {
     ASSERT_TRUE(database_->begin());
     ASSERT_TRUE(database_->run(sql));
-    const auto opened = HeldTrust::open(*database_);
+    const auto opened = TrustStore::open(*database_);
     database_->roll_back();
     EXPECT_THAT(opened, FailsWith(Code::ledger_rewritten)) << sql;
   }
 }
 
 TEST_F(Rewritten, AReplicaReadsAgainWhatAnotherHasTaken) {
-  HeldTrust other = HeldTrust::open(*database_).value();
+  TrustStore other = TrustStore::open(*database_).value();
   other.set_time(now_);
   other.know_roots({{root_id(revocation_root), {"revocations", "revocation"}}});
   EXPECT_FALSE(other.is_revoked(statement::RevocationType::person, "bob").value());
@@ -96,15 +96,15 @@ TEST_F(Rewritten, AReplicaReadsAgainWhatAnotherHasTaken) {
 TEST_F(Rewritten, IsNoticedWhenAReplicaReadsAgain) {
   ASSERT_TRUE(database_->begin());
   ASSERT_TRUE(database_->run("UPDATE holding_list SET signature = zeroblob(64)"));
-  held_trust_->read_again();
+  trust_store_->read_again();
   for (int asked = 0; asked < 2; ++asked) {
-    const auto revoked = held_trust_->is_revoked(statement::RevocationType::person, "carol");
+    const auto revoked = trust_store_->is_revoked(statement::RevocationType::person, "carol");
     ASSERT_THAT(revoked, FailsWith(Code::io));
     EXPECT_THAT(revoked.error().message, HasSubstr("not signed by its root"));
   }
   database_->roll_back();
-  held_trust_->read_again();
-  EXPECT_TRUE(held_trust_->is_revoked(statement::RevocationType::person, "alice").value());
+  trust_store_->read_again();
+  EXPECT_TRUE(trust_store_->is_revoked(statement::RevocationType::person, "alice").value());
 }
 
 }  // namespace

@@ -16,7 +16,7 @@
 namespace quorate::server {
 namespace {
 
-using node::BackgroundJobs;
+using containers::BackgroundJobs;
 
 // An ask's epoch names the result that it needs, and 0 needs none. An answer's `wait_s` carries it.
 class ErrandsOnThreads : public ::testing::Test {
@@ -31,15 +31,15 @@ class ErrandsOnThreads : public ::testing::Test {
     asked.mutable_commit()->set_epoch(number);
     const auto said = std::make_shared<std::promise<std::uint32_t>>();
     auto answered = said->get_future();
-    queue_.ask({testing::key(1).public_key()}, asked, [said](const wire::v1::Answer& answer) {
+    queue_.call({testing::key(1).public_key()}, asked, [said](const wire::v1::Answer& answer) {
       said->set_value(answer.refused().wait_s());
     });
     return answered;
   }
 
   // 0 where the ask has gone to wait for a background job.
-  std::uint32_t judge(const Worker::Asked& asked, std::size_t index) {
-    const auto number = static_cast<std::uint8_t>(asked.ask.commit().epoch());
+  std::uint32_t judge(const Worker::IncomingCall& asked, std::size_t index) {
+    const auto number = static_cast<std::uint8_t>(asked.call.commit().epoch());
     if (number == 0) return 0;
     ++judged_;
     if (const auto* found = jobs_.find<std::uint32_t>({number})) return *found;
@@ -49,14 +49,14 @@ class ErrandsOnThreads : public ::testing::Test {
       return std::uint32_t{number} * 100;
     };
     queue_.post_job([this, job = jobs_.job_for({number}, work).value()] { worker_.post(job()); },
-                    {asked.client}, asked.ask, worker_.take_reply(index));
+                    {asked.client}, asked.call, worker_.take_reply(index));
     return 0;
   }
 
-  std::vector<std::optional<wire::v1::Answer>> handle(std::span<const Worker::Asked> asks) {
-    std::vector<std::optional<wire::v1::Answer>> answers(asks.size());
-    for (std::size_t i = 0; i < asks.size(); ++i)
-      answers[i].emplace().mutable_refused()->set_wait_s(judge(asks[i], i));
+  std::vector<std::optional<wire::v1::Answer>> handle(std::span<const Worker::IncomingCall> calls) {
+    std::vector<std::optional<wire::v1::Answer>> answers(calls.size());
+    for (std::size_t i = 0; i < calls.size(); ++i)
+      answers[i].emplace().mutable_refused()->set_wait_s(judge(calls[i], i));
     return answers;
   }
 
@@ -65,7 +65,7 @@ class ErrandsOnThreads : public ::testing::Test {
   std::atomic<int> judged_ = 0;
   std::atomic<int> computed_ = 0;
   BackgroundJobs jobs_;
-  Worker worker_{[this](std::span<const Worker::Asked> asks) { return handle(asks); }, {}};
+  Worker worker_{[this](std::span<const Worker::IncomingCall> calls) { return handle(calls); }, {}};
   RsaQueue queue_{worker_, {}};
 };
 
@@ -85,9 +85,10 @@ TEST_F(ErrandsOnThreads, AsksShareOneComputationAndOthersAreAnsweredMeanwhile) {
 TEST(BackgroundJobs, AnErrandChangesNothingBeforeItIsFinished) {
   BackgroundJobs jobs;
   const auto one = [] { return 1; };
-  const node::Finish finish = std::async(std::launch::async, jobs.job_for({0}, one).value()).get();
+  const containers::Finish finish =
+      std::async(std::launch::async, jobs.job_for({0}, one).value()).get();
   EXPECT_EQ(jobs.find<int>({0}), nullptr);
-  for (std::uint8_t i = 1; i < BackgroundJobs::most_under_way; ++i)
+  for (std::uint8_t i = 1; i < BackgroundJobs::max_in_progress; ++i)
     EXPECT_TRUE(jobs.job_for({i}, one));
   EXPECT_FALSE(jobs.job_for({99}, one));
 

@@ -30,7 +30,7 @@ class ServerAmongStrangers : public RunningServer {
     start();
     server_->admit_guests(AdmitGuests::yes);
   }
-  std::shared_ptr<channel::Stream> guest(std::uint8_t number) {
+  std::shared_ptr<io::TlsStream> guest(std::uint8_t number) {
     const std::uint64_t before = server_->guests_admitted();
     auto stream = client(number);
     EXPECT_TRUE(run_until(io_, [&] { return server_->guests_admitted() > before; }));
@@ -50,17 +50,17 @@ class ServerAmongStrangers : public RunningServer {
   }
 
   // Asks, and has it answered. Whether the service took the caller for a guest.
-  bool is_served_as_guest(channel::Stream& stream) {
-    const std::size_t index = asks_.kept.size();
+  bool is_served_as_guest(io::TlsStream& stream) {
+    const std::size_t index = calls_.kept.size();
     send(stream, describe(1));
-    EXPECT_TRUE(run_until(io_, [&] { return asks_.kept.size() > index; }));
-    asks_.answer(index, "alpha");
+    EXPECT_TRUE(run_until(io_, [&] { return calls_.kept.size() > index; }));
+    calls_.answer(index, "alpha");
     const auto answer = next(stream);
     EXPECT_TRUE(answer && answer->has_description());
-    return asks_.kept.at(index).is_guest;
+    return calls_.kept.at(index).is_guest;
   }
-  void expect_served(channel::Stream& stream) { EXPECT_FALSE(is_served_as_guest(stream)); }
-  void expect_closed(channel::Stream& stream) {
+  void expect_served(io::TlsStream& stream) { EXPECT_FALSE(is_served_as_guest(stream)); }
+  void expect_closed(io::TlsStream& stream) {
     const auto answer = next(stream);
     ASSERT_FALSE(answer.has_value());
     EXPECT_EQ(answer.error().code, Code::unreachable);
@@ -115,9 +115,9 @@ TEST_F(ServerAmongStrangers, ServesClientsWhileAThousandGuestsComeAndAsk) {
   start_with_guests();
   const auto before = client(2);
   for (std::size_t i = 0; i < crowd; ++i) {
-    const std::size_t asked = asks_.kept.size();
+    const std::size_t asked = calls_.kept.size();
     send(*guest(static_cast<std::uint8_t>(10 + i % 200)), describe(1));
-    ASSERT_TRUE(run_until(io_, [&] { return asks_.kept.size() > asked; }));
+    ASSERT_TRUE(run_until(io_, [&] { return calls_.kept.size() > asked; }));
     if (i % 100 == 0) expect_served(*before);
   }
   expect_served(*before);
@@ -127,8 +127,8 @@ TEST_F(ServerAmongStrangers, ServesClientsWhileAThousandGuestsComeAndAsk) {
 }
 
 TEST_F(ServerAmongStrangers, TellsOfEachUnknownKeyAndWhatBecameOfIt) {
-  std::vector<std::pair<ed25519::Point, Stranger>> told;
-  settings_.met_stranger = [&](const ed25519::Point& key, const auto&, Stranger stranger) {
+  std::vector<std::pair<ed25519::Point, UnknownClient>> told;
+  settings_.met_stranger = [&](const ed25519::Point& key, const auto&, UnknownClient stranger) {
     told.emplace_back(key, stranger);
   };
   start();
@@ -137,8 +137,8 @@ TEST_F(ServerAmongStrangers, TellsOfEachUnknownKeyAndWhatBecameOfIt) {
   ASSERT_TRUE(run_until(io_, [&] { return server_->turned_away() == 1; }));
   server_->admit_guests(AdmitGuests::yes);
   guest(8);
-  EXPECT_EQ(told, (decltype(told){{key(7).public_key(), Stranger::turned_away},
-                                  {key(8).public_key(), Stranger::guest}}));
+  EXPECT_EQ(told, (decltype(told){{key(7).public_key(), UnknownClient::turned_away},
+                                  {key(8).public_key(), UnknownClient::guest}}));
 }
 
 TEST_F(ServerAmongStrangers, ChangesWhoIsAClientWithoutLosingAnAskInFlight) {
@@ -148,11 +148,11 @@ TEST_F(ServerAmongStrangers, ChangesWhoIsAClientWithoutLosingAnAskInFlight) {
   const auto admitted = guest(7);
   EXPECT_TRUE(is_served_as_guest(*admitted));
   send(*staying, describe(5));
-  ASSERT_TRUE(run_until(io_, [&] { return asks_.kept.size() == 2; }));
+  ASSERT_TRUE(run_until(io_, [&] { return calls_.kept.size() == 2; }));
 
   allowed_ = {key(2).public_key(), key(7).public_key()};
   server_->recheck_clients();
-  asks_.answer(1, "alpha");
+  calls_.answer(1, "alpha");
   EXPECT_EQ(next(*staying)->id(), 5U);
   expect_served(*admitted);
   EXPECT_TRUE(is_served_as_guest(*dismissed));
@@ -168,10 +168,10 @@ TEST_F(ServerAmongStrangers, AGuestWithAPassMakesRoomLast) {
   start_with_guests();
   const auto oldest = guest(7);
   send(*oldest, describe(1));
-  ASSERT_TRUE(run_until(io_, [&] { return asks_.kept.size() == 1; }));
+  ASSERT_TRUE(run_until(io_, [&] { return calls_.kept.size() == 1; }));
   wire::v1::Answer pass;
   pass.mutable_pass()->set_lasts_s(3600);
-  asks_.kept[0].reply(pass);
+  calls_.kept[0].reply(pass);
   ASSERT_TRUE(next(*oldest).has_value());
   const auto without = guest(8);
   guest(9);
@@ -190,14 +190,14 @@ TEST_F(ServerAmongStrangers, AGuestsTimeEnds) {
 TEST_F(ServerAmongStrangers, AGuestSendsOnlySmallFrames) {
   settings_.limits.guests.frame = 1000;
   start_with_guests();
-  wire::v1::Ask ask;
-  ask.set_id(1);
-  ask.mutable_sign()->set_request(std::string(1000, 'x'));
+  wire::v1::Ask call;
+  call.set_id(1);
+  call.mutable_sign()->set_request(std::string(1000, 'x'));
   const auto stranger = guest(7);
-  send(*stranger, wire::encode(ask));
+  send(*stranger, wire::encode(call));
   expect_dismissed(*stranger, Code::too_large);
-  send(*client(2), wire::encode(ask));
-  EXPECT_TRUE(run_until(io_, [&] { return asks_.kept.size() == 1; }));
+  send(*client(2), wire::encode(call));
+  EXPECT_TRUE(run_until(io_, [&] { return calls_.kept.size() == 1; }));
 }
 
 }  // namespace

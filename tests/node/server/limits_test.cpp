@@ -9,19 +9,19 @@ namespace quorate::server {
 namespace {
 
 TEST_F(RunningServer, ReadsNoMoreThanItsLimitOfAsksInFlight) {
-  settings_.limits.asks_in_flight = 3;
+  settings_.limits.calls_in_flight = 3;
   settings_.stop = std::chrono::milliseconds(50);  // what is open stays so
   start();
   const auto stream = client(2);
   for (std::uint64_t id = 1; id <= 5; ++id) send(*stream, describe(id));
-  ASSERT_TRUE(run_until(io_, [&] { return asks_.kept.size() == 3; }));
+  ASSERT_TRUE(run_until(io_, [&] { return calls_.kept.size() == 3; }));
   settle();
-  EXPECT_EQ(asks_.kept.size(), 3U);
-  asks_.answer(0, "alpha");
+  EXPECT_EQ(calls_.kept.size(), 3U);
+  calls_.answer(0, "alpha");
   EXPECT_EQ(next(*stream)->id(), 1U);
-  ASSERT_TRUE(run_until(io_, [&] { return asks_.kept.size() == 4; }));
+  ASSERT_TRUE(run_until(io_, [&] { return calls_.kept.size() == 4; }));
   settle();
-  EXPECT_EQ(asks_.kept.size(), 4U);
+  EXPECT_EQ(calls_.kept.size(), 4U);
 }
 
 TEST_F(RunningServer, ReadsNoMoreThanItsLimitOfBytesInFlight) {
@@ -30,17 +30,17 @@ TEST_F(RunningServer, ReadsNoMoreThanItsLimitOfBytesInFlight) {
   start();
   const auto stream = client(2);
   for (std::uint64_t id = 1; id <= 3; ++id) {
-    wire::v1::Ask ask;
-    ask.set_id(id);
-    ask.mutable_sign()->set_request(std::string(600, 'x'));
-    send(*stream, wire::encode(ask));
+    wire::v1::Ask call;
+    call.set_id(id);
+    call.mutable_sign()->set_request(std::string(600, 'x'));
+    send(*stream, wire::encode(call));
   }
-  ASSERT_TRUE(run_until(io_, [&] { return asks_.kept.size() == 2; }));
+  ASSERT_TRUE(run_until(io_, [&] { return calls_.kept.size() == 2; }));
   settle();
-  EXPECT_EQ(asks_.kept.size(), 2U);
-  asks_.answer(1, "alpha");
+  EXPECT_EQ(calls_.kept.size(), 2U);
+  calls_.answer(1, "alpha");
   EXPECT_EQ(next(*stream)->id(), 2U);
-  EXPECT_TRUE(run_until(io_, [&] { return asks_.kept.size() == 3; }));
+  EXPECT_TRUE(run_until(io_, [&] { return calls_.kept.size() == 3; }));
 }
 
 TEST_F(RunningServer, ReadsNoMoreFromAClientThatDoesNotTakeItsAnswers) {
@@ -50,50 +50,50 @@ TEST_F(RunningServer, ReadsNoMoreFromAClientThatDoesNotTakeItsAnswers) {
   const auto stream = client(2);
   constexpr std::size_t answers = 24;  // more than 8 MiB, and what a system takes for sockets
   for (std::uint64_t id = 1; id <= answers; ++id) send(*stream, describe(id));
-  ASSERT_TRUE(run_until(io_, [&] { return asks_.kept.size() == answers; }));
-  for (std::size_t i = 0; i < answers; ++i) asks_.answer(i, std::string(1'000'000, 'x'));
+  ASSERT_TRUE(run_until(io_, [&] { return calls_.kept.size() == answers; }));
+  for (std::size_t i = 0; i < answers; ++i) calls_.answer(i, std::string(1'000'000, 'x'));
   for (std::uint64_t id = answers + 1; id <= answers + 3; ++id) send(*stream, describe(id));
   settle();
-  EXPECT_EQ(asks_.kept.size(), answers + 1);  // the read that had begun before the answers
+  EXPECT_EQ(calls_.kept.size(), answers + 1);  // the read that had begun before the answers
   for (std::uint64_t id = 1; id <= answers; ++id) EXPECT_EQ(next(*stream)->id(), id);
-  ASSERT_TRUE(run_until(io_, [&] { return asks_.kept.size() == answers + 3; }));
-  asks_.answer(answers + 2, "alpha");
+  ASSERT_TRUE(run_until(io_, [&] { return calls_.kept.size() == answers + 3; }));
+  calls_.answer(answers + 2, "alpha");
   EXPECT_EQ(next(*stream)->id(), answers + 3);
 }
 
 TEST_F(RunningServer, CountsAHistoryForAWholeFrameUntilItIsAnswered) {
-  settings_.limits.bytes_in_flight = 3 * wire::longest_message;
+  settings_.limits.bytes_in_flight = 3 * wire::max_message_length;
   settings_.stop = std::chrono::milliseconds(50);  // what is open stays so
   start();
   const auto stream = client(2);
   for (std::uint64_t id = 1; id <= 5; ++id) {
-    wire::v1::Ask ask;
-    ask.set_id(id);
-    ask.mutable_history()->set_count(1);
-    send(*stream, wire::encode(ask));
+    wire::v1::Ask call;
+    call.set_id(id);
+    call.mutable_history()->set_count(1);
+    send(*stream, wire::encode(call));
   }
-  ASSERT_TRUE(run_until(io_, [&] { return asks_.kept.size() == 3; }));
+  ASSERT_TRUE(run_until(io_, [&] { return calls_.kept.size() == 3; }));
   settle();
-  EXPECT_EQ(asks_.kept.size(), 3U);
-  asks_.answer(0, "short");
+  EXPECT_EQ(calls_.kept.size(), 3U);
+  calls_.answer(0, "short");
   EXPECT_EQ(next(*stream)->id(), 1U);
-  ASSERT_TRUE(run_until(io_, [&] { return asks_.kept.size() == 4; }));
+  ASSERT_TRUE(run_until(io_, [&] { return calls_.kept.size() == 4; }));
   settle();
-  EXPECT_EQ(asks_.kept.size(), 4U);
+  EXPECT_EQ(calls_.kept.size(), 4U);
 }
 
 TEST_F(RunningServer, FreesAConnectionThatDiesWhileItIsNotRead) {
-  settings_.limits.asks_in_flight = 1;
+  settings_.limits.calls_in_flight = 1;
   start();
   const auto stream = client(2);
   send(*stream, describe(1));
   send(*stream, describe(2));
-  ASSERT_TRUE(run_until(io_, [&] { return asks_.kept.size() == 1; }));
+  ASSERT_TRUE(run_until(io_, [&] { return calls_.kept.size() == 1; }));
   stream->close({Code::unreachable, "gone"});
   // Nothing is read, so only an answer that does not get through tells the node.
   std::size_t answered = 0;
   EXPECT_TRUE(run_until(io_, [&] {
-    while (answered < asks_.kept.size()) asks_.answer(answered++, "alpha");
+    while (answered < calls_.kept.size()) calls_.answer(answered++, "alpha");
     return server_->connections() == 0;
   }));
 }
@@ -108,12 +108,12 @@ TEST_F(RunningServer, GivesOneClientOnlySoManyConnections) {
   EXPECT_EQ(server_->connections(), 2U);
   const auto other = client(3);
   send(*other, describe(1));
-  ASSERT_TRUE(run_until(io_, [&] { return asks_.kept.size() == 1; }));
+  ASSERT_TRUE(run_until(io_, [&] { return calls_.kept.size() == 1; }));
   first->close({Code::unreachable, "gone"});
   ASSERT_TRUE(run_until(io_, [&] { return server_->connections() == 2; }));
   const auto again = client(2);
   send(*again, describe(1));
-  EXPECT_TRUE(run_until(io_, [&] { return asks_.kept.size() == 2; }));
+  EXPECT_TRUE(run_until(io_, [&] { return calls_.kept.size() == 2; }));
 }
 
 TEST_F(RunningServer, HasOnlySoManyConnections) {
@@ -154,7 +154,7 @@ TEST_F(RunningServer, DropsTheOldestHandshakeOfAnAddressForANewOneAndNoClient) {
   const auto client_after = client(3);
   EXPECT_TRUE(is_hung_up(io_, stalled));
   for (const auto& stream : {client_before, client_after}) send(*stream, describe(1));
-  EXPECT_TRUE(run_until(io_, [&] { return asks_.kept.size() == 2; }));
+  EXPECT_TRUE(run_until(io_, [&] { return calls_.kept.size() == 2; }));
 }
 
 TEST_F(RunningServer, DropsTheOldestSilentSocketOfTheAddressWithTheMost) {

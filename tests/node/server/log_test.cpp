@@ -14,16 +14,16 @@ ed25519::Point stranger(std::uint8_t number) {
   return ed25519::SigningKey(seed).public_key();
 }
 
-TEST(StrangerLog, HasEachKeyOnceInTenMinutes) {
-  StrangerLog log;
+TEST(UnknownClientLog, HasEachKeyOnceInTenMinutes) {
+  UnknownClientLog log;
   EXPECT_EQ(log.filter(stranger(1), "line", 0), "line");
   EXPECT_EQ(log.filter(stranger(1), "line", 599'999), std::nullopt);
   EXPECT_EQ(log.filter(stranger(2), "line", 599'999), "line");
   EXPECT_EQ(log.filter(stranger(1), "line", 600'000), "line");
 }
 
-TEST(StrangerLog, HasTenLinesAMinuteAndCountsTheRest) {
-  StrangerLog log;
+TEST(UnknownClientLog, HasTenLinesAMinuteAndCountsTheRest) {
+  UnknownClientLog log;
   for (std::uint8_t i = 0; i < 25; ++i)
     EXPECT_EQ(log.filter(stranger(i), "line", i).has_value(), i < 10);
   EXPECT_EQ(log.filter(stranger(24), "line", 61'000), "line (15 such lines were left out)");

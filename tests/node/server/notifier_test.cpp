@@ -2,15 +2,15 @@
 
 #include <gmock/gmock.h>
 
-namespace quorate::notify {
+namespace quorate::server {
 namespace {
 
 using ::testing::Contains;
 using ::testing::HasSubstr;
 using ::testing::StartsWith;
 
-Outcome outcome_of(std::vector<std::string> words, const Event& event = {},
-                   std::chrono::milliseconds time_limit = std::chrono::minutes(1)) {
+NotifyOutcome outcome_of(std::vector<std::string> words, const Notification& event = {},
+                         std::chrono::milliseconds time_limit = std::chrono::minutes(1)) {
   const std::atomic<bool> is_stopping = false;
   return run_program({std::move(words), "/", variables_of(event), json_of(event), time_limit},
                      is_stopping);
@@ -35,7 +35,7 @@ TEST(OnWaiting, TextsHaveNoControlCharactersAndAnEnd) {
   for (const std::string& variable : variables_of({.requester = std::string("b\nBcc: e\r\0", 10)}))
     EXPECT_EQ(variable.find_first_of(std::string("\n\r\0", 3)), std::string::npos);
   EXPECT_THAT(variables_of({.what = std::string(5000, 'x')}),
-              Contains("QUORATE_WHAT=" + std::string(longest_text, 'x') + "..."));
+              Contains("QUORATE_WHAT=" + std::string(max_text_length, 'x') + "..."));
 }
 
 TEST(OnWaiting, AProgramThatIsMissingOrHangsHasFailed) {
@@ -47,7 +47,7 @@ TEST(OnWaiting, AProgramThatIsMissingOrHangsHasFailed) {
 class Reports {
  public:
   Notifier::Report take() {
-    return [this](const Event& event, const Outcome& outcome) {
+    return [this](const Notification& event, const NotifyOutcome& outcome) {
       const std::lock_guard lock(mutex_);
       lines_.push_back(event.id + ": " + outcome.failure);
       changed_.notify_all();
@@ -87,4 +87,4 @@ TEST(Notifier, NeitherSendingNorStoppingWaitsForAProgramThatHangs) {
 }
 
 }  // namespace
-}  // namespace quorate::notify
+}  // namespace quorate::server

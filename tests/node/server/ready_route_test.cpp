@@ -7,20 +7,20 @@
 namespace quorate::node {
 namespace {
 
-using For = status::Endpoint::For;
+using For = io::Endpoint::For;
 
 // The status and the body. The page behind it never gets a look at the core.
 std::string ready_answer(const std::string& obstacle, For whom, const std::string& host,
                          const std::string& path = "/ready") {
-  status::Endpoint page([](const status::Endpoint::Tell&) {}, whom);
+  io::Endpoint page([](const io::Endpoint::OverviewCallback&) {}, whom);
   ReadyRoute route(whom);
   route.start(page, [&] { return obstacle; });
-  web::Request request;
+  net::Request request;
   request.method = "GET";
   request.path = path;
   if (!host.empty()) request.headers.emplace("host", host);
   std::string said;
-  route.answer(std::move(request), [&](const web::Answer& answer) {
+  route.answer(std::move(request), [&](const net::Answer& answer) {
     said = std::to_string(answer.status) + " " + answer.body;
   });
   return said;

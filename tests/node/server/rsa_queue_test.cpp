@@ -34,8 +34,8 @@ TEST(RsaQueue, OnlySoManyAsksWaitForErrandsAndEachErrandIsRun) {
   Gate gate;
   std::atomic<int> run = 0;
   Worker worker(
-      [](std::span<const Worker::Asked> asks) {
-        return std::vector<std::optional<wire::v1::Answer>>(asks.size(), wire::v1::Answer());
+      [](std::span<const Worker::IncomingCall> calls) {
+        return std::vector<std::optional<wire::v1::Answer>>(calls.size(), wire::v1::Answer());
       },
       {});
   RsaQueue rsa(worker, {.waiting = 3, .waiting_per_client = 2});
@@ -67,18 +67,18 @@ TEST(RsaQueue, OthersAreAnsweredWhileItIsStuckAndFull) {
   Gate gate;
   std::optional<RsaQueue> rsa;
   Worker worker(
-      [&](std::span<const Worker::Asked> asks) {
-        for (std::size_t i = 0; i < asks.size(); ++i) {
-          if (asks[i].ask.sign().commitments_size() > 0) continue;
+      [&](std::span<const Worker::IncomingCall> calls) {
+        for (std::size_t i = 0; i < calls.size(); ++i) {
+          if (calls[i].call.sign().commitments_size() > 0) continue;
           rsa->post([&gate, reply = worker.take_reply(i)] {
             gate.pass();
             reply({});
           });
         }
-        return std::vector<std::optional<wire::v1::Answer>>(asks.size(), wire::v1::Answer());
+        return std::vector<std::optional<wire::v1::Answer>>(calls.size(), wire::v1::Answer());
       },
       {});
-  rsa.emplace(worker, RsaQueue::Limits{.threads = 1, .asks = 3, .per_client = 2});
+  rsa.emplace(worker, RsaQueue::Limits{.threads = 1, .calls = 3, .per_client = 2});
   wire::v1::Ask certificate;
   certificate.mutable_sign();
   wire::v1::Ask login;
@@ -86,8 +86,8 @@ TEST(RsaQueue, OthersAreAnsweredWhileItIsStuckAndFull) {
   const auto send = [&](std::uint8_t client, const wire::v1::Ask& what) {
     const auto code = std::make_shared<std::promise<std::uint32_t>>();
     auto answered = code->get_future();
-    rsa->ask({key(client).public_key()}, what,
-             [code](const wire::v1::Answer& answer) { code->set_value(answer.refused().code()); });
+    rsa->call({key(client).public_key()}, what,
+              [code](const wire::v1::Answer& answer) { code->set_value(answer.refused().code()); });
     return answered;
   };
 

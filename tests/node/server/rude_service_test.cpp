@@ -10,28 +10,28 @@
 namespace quorate::server {
 namespace {
 
-wire::v1::Ask sign_ask() {
-  wire::v1::Ask ask;
-  ask.mutable_sign()->set_epoch(1);
-  ask.mutable_sign()->add_commitments();
-  return ask;
+wire::v1::Ask sign_call() {
+  wire::v1::Ask call;
+  call.mutable_sign()->set_epoch(1);
+  call.mutable_sign()->add_commitments();
+  return call;
 }
 
 TEST(RudeService, AnswersEachAskOnceInTheNodesPlaceOrAfterIt) {
   boost::asio::io_context io;
-  AskKeeper asks_kept;
+  CallRecorder asks_kept;
   // Nobody is unwell: when that is, the clock says, and a node without its token refuses
   // everything.
   RudeService rude(io, {5, 0, 3, 0}, asks_kept);
-  constexpr std::size_t asks = 60;
+  constexpr std::size_t calls = 60;
   std::vector<wire::v1::Answer> answers;
-  for (std::size_t i = 0; i < asks; ++i) {
-    rude.ask({key(2).public_key()}, sign_ask(),
-             [&answers](wire::v1::Answer answer) { answers.push_back(std::move(answer)); });
+  for (std::size_t i = 0; i < calls; ++i) {
+    rude.call({key(2).public_key()}, sign_call(),
+              [&answers](wire::v1::Answer answer) { answers.push_back(std::move(answer)); });
   }
   const std::size_t refused = answers.size();
   EXPECT_GT(refused, 0U);
-  EXPECT_EQ(asks_kept.kept.size(), asks - refused) << "what is refused never comes to the node";
+  EXPECT_EQ(asks_kept.kept.size(), calls - refused) << "what is refused never comes to the node";
   for (const wire::v1::Answer& answer : answers) {
     ASSERT_TRUE(answer.has_refused());
     const auto code = code_of_number(answer.refused().code());
@@ -56,10 +56,10 @@ TEST(RudeService, AnswersEachAskOnceInTheNodesPlaceOrAfterIt) {
 
 TEST(RudeService, MayEndBeforeItsAnswers) {
   boost::asio::io_context io;
-  AskKeeper asks_kept;
+  CallRecorder asks_kept;
   {
     RudeService rude(io, {5, 0, 3, 1}, asks_kept);
-    for (int i = 0; i < 20; ++i) rude.ask({key(2).public_key()}, sign_ask(), [](auto) {});
+    for (int i = 0; i < 20; ++i) rude.call({key(2).public_key()}, sign_call(), [](auto) {});
     rude.watch([](RudeService::Presence) {});
   }
   for (std::size_t i = 0; i < asks_kept.kept.size(); ++i) asks_kept.answer(i, "late");
@@ -70,14 +70,14 @@ TEST_F(RunningServer, ThatStaysAwayClosesEveryConnectionAndComesBackOnItsPort) {
   start();
   const auto before = client(2);
   send(*before, describe(1));
-  ASSERT_TRUE(run_until(io_, [&] { return asks_.kept.size() == 1; }));
+  ASSERT_TRUE(run_until(io_, [&] { return calls_.kept.size() == 1; }));
   server_->stay_away();
   EXPECT_FALSE(next(*before).has_value());
   EXPECT_TRUE(run_until(io_, [&] { return server_->connections() == 0; }));
   server_->come_back();
   const auto after = client(2);
   send(*after, describe(2));
-  EXPECT_TRUE(run_until(io_, [&] { return asks_.kept.size() == 2; }));
+  EXPECT_TRUE(run_until(io_, [&] { return calls_.kept.size() == 2; }));
 }
 
 }  // namespace

@@ -41,7 +41,7 @@ RC_GTEST_PROP(Rudeness, NeverTroublesMoreNodesAtOnceThanTheQuorumCanDoWithout, (
 RC_GTEST_PROP(Rudeness, LetsEverybodyBeWellAtTheEndOfEachTurn, ()) {
   const Quorum quorum{*rc::gen::arbitrary<std::uint64_t>(), 5, 2};
   const auto turn = *rc::gen::inRange<std::uint64_t>(0, 1'000'000);
-  for (std::uint64_t into = longest_away_ms; into < turn_ms; into += 25) {
+  for (std::uint64_t into = max_away_ms; into < turn_ms; into += 25) {
     RC_ASSERT(quorum.unwell_at(turn * turn_ms + into) == 0U);
   }
 }
@@ -50,13 +50,13 @@ RC_GTEST_PROP(Rudeness, NeverRefusesTwoAsksOfAKindInARow, ()) {
   const Quorum quorum{*rc::gen::arbitrary<std::uint64_t>(), 5, 2};
   const Rudeness rude = quorum.seat(*rc::gen::inRange<std::uint16_t>(0, 5));
   const std::uint64_t rest = turn_ms - 1;  // nobody is without custody then
-  for (const AskKind kind : {AskKind::commit, AskKind::sign}) {
+  for (const CallKind kind : {CallKind::commit, CallKind::sign}) {
     bool was_refused = false;
     for (std::uint64_t count = 0; count < 200; ++count) {
       const RudeAction now = action(rude, rest, kind, count);
       const bool is_refused = now.what != What::pass && now.what != What::hold;
       RC_ASSERT(!(is_refused && was_refused));
-      RC_ASSERT(now.delay_ms < longest_delay_ms);
+      RC_ASSERT(now.delay_ms < max_delay_ms);
       was_refused = is_refused;
     }
   }
@@ -65,7 +65,7 @@ RC_GTEST_PROP(Rudeness, NeverRefusesTwoAsksOfAKindInARow, ()) {
 RC_GTEST_PROP(Rudeness, LetsCeremoniesAndDescriptionsThroughHoweverLate, ()) {
   const Rudeness rude{*rc::gen::arbitrary<std::uint64_t>(), 1, 3, 1};
   const RudeAction what = action(rude, *rc::gen::inRange<std::uint64_t>(0, 1'000'000),
-                                 AskKind::other, *rc::gen::inRange<std::uint64_t>(0, 1000));
+                                 CallKind::other, *rc::gen::inRange<std::uint64_t>(0, 1000));
   RC_ASSERT(what.what == What::pass);
 }
 
@@ -73,7 +73,7 @@ TEST(Rudeness, IsTheSameForTheSameSeedAndAnotherForAnother) {
   const auto schedule = [](std::uint64_t seed) {
     std::vector<RudeAction> deeds;
     for (std::uint64_t i = 0; i < 64; ++i) {
-      deeds.push_back(action({seed, 0, 3, 1}, i * 100, AskKind::sign, i));
+      deeds.push_back(action({seed, 0, 3, 1}, i * 100, CallKind::sign, i));
     }
     return deeds;
   };
@@ -88,7 +88,7 @@ TEST(Rudeness, HasEveryFaultAndEveryNodeInItsTurn) {
     std::map<Outage, int> spells;
     for (std::uint64_t turn = 0; turn < 100; ++turn) {
       ++spells[spell_at(quorum.seat(seat), turn * turn_ms)];
-      for (const AskKind kind : {AskKind::commit, AskKind::sign}) {
+      for (const CallKind kind : {CallKind::commit, CallKind::sign}) {
         ++seen[action(quorum.seat(seat), turn * turn_ms, kind, turn).what];
       }
     }

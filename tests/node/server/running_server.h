@@ -21,18 +21,18 @@ using testing::only;
 using testing::run_until;
 
 // Keeps every ask until the test answers it.
-class AskKeeper : public Service {
+class CallRecorder : public Service {
  public:
   struct Kept {
     ed25519::Point client;
-    wire::v1::Ask ask;
+    wire::v1::Ask call;
     Reply reply;
-    layout::Protocol protocol;
+    encoding::Protocol protocol;
     bool is_guest;
   };
-  void ask(const server::Caller& caller, wire::v1::Ask ask, Reply reply) override {
+  void call(const server::Caller& caller, wire::v1::Ask call, Reply reply) override {
     kept.push_back(
-        {caller.identity, std::move(ask), std::move(reply), caller.protocol, caller.is_guest});
+        {caller.identity, std::move(call), std::move(reply), caller.protocol, caller.is_guest});
   }
   void answer(std::size_t which, const std::string& name) {
     wire::v1::Answer out;
@@ -58,7 +58,7 @@ class RunningServer : public ::testing::Test {
     settings_.listen = {boost::asio::ip::address_v4::loopback(), 0};
     auto server = Server::open(
         io_, key(1), settings_,
-        [this](const ed25519::Point& client) { return allowed_.contains(client); }, asks_);
+        [this](const ed25519::Point& client) { return allowed_.contains(client); }, calls_);
     ASSERT_TRUE(server.has_value()) << server.error().message;
     server_ = *std::move(server);
   }
@@ -74,9 +74,9 @@ class RunningServer : public ::testing::Test {
     return out;
   }
   // A client that has been let in, or could think so: TLS 1.3 tells it later.
-  std::shared_ptr<channel::Stream> client(std::uint8_t number) {
-    const auto tls = context(channel::Side::client, key(number));
-    auto stream = channel::Stream::make(socket(), tls, {}, only(key(1).public_key()));
+  std::shared_ptr<io::TlsStream> client(std::uint8_t number) {
+    const auto tls = context(io::TlsRole::client, key(number));
+    auto stream = io::TlsStream::make(socket(), tls, {}, only(key(1).public_key()));
     bool done = false;
     stream->handshake([&](const Status& status) { done = status.has_value(); });
     EXPECT_TRUE(run_until(io_, [&] { return done; }));
@@ -85,15 +85,15 @@ class RunningServer : public ::testing::Test {
   }
 
   static Bytes describe(std::uint64_t id) {
-    wire::v1::Ask ask;
-    ask.set_id(id);
-    ask.mutable_describe();
-    return wire::encode(ask);
+    wire::v1::Ask call;
+    call.set_id(id);
+    call.mutable_describe();
+    return wire::encode(call);
   }
-  static void send(channel::Stream& stream, const Bytes& message) {
+  static void send(io::TlsStream& stream, const Bytes& message) {
     EXPECT_TRUE(stream.write_frame(message).has_value());
   }
-  Result<wire::v1::Answer> next(channel::Stream& stream) {
+  Result<wire::v1::Answer> next(io::TlsStream& stream) {
     std::optional<Result<Bytes>> frame;
     stream.read_frame([&](const Result<Bytes>& read) { frame = read; });
     if (!run_until(io_, [&] { return frame.has_value(); })) {
@@ -102,7 +102,7 @@ class RunningServer : public ::testing::Test {
     QUORATE_TRY(const Bytes message, *frame);
     return wire::decode_answer(message);
   }
-  void expect_dismissed(channel::Stream& stream, Code code) {
+  void expect_dismissed(io::TlsStream& stream, Code code) {
     const auto answer = next(stream);
     ASSERT_TRUE(answer.has_value()) << answer.error().message;
     EXPECT_EQ(answer->id(), 0U);
@@ -120,9 +120,9 @@ class RunningServer : public ::testing::Test {
   std::optional<int> receive_buffer_;  // of clients; the system's when not set
   Settings settings_;
   std::set<ed25519::Point> allowed_{key(2).public_key(), key(3).public_key()};
-  AskKeeper asks_;
+  CallRecorder calls_;
   std::unique_ptr<Server> server_;
-  std::vector<std::shared_ptr<channel::Stream>> streams_;
+  std::vector<std::shared_ptr<io::TlsStream>> streams_;
   bool is_stopped_ = false;
 };
 

@@ -15,10 +15,10 @@ TEST_F(RunningServer, HandsAnAskOverWithTheKeyOfItsChannelAndBringsTheAnswerBack
   start();
   const auto stream = client(2);
   send(*stream, describe(41));
-  ASSERT_TRUE(run_until(io_, [&] { return asks_.kept.size() == 1; }));
-  EXPECT_EQ(asks_.kept[0].client, key(2).public_key());
-  EXPECT_TRUE(asks_.kept[0].ask.has_describe());
-  asks_.answer(0, "alpha");
+  ASSERT_TRUE(run_until(io_, [&] { return calls_.kept.size() == 1; }));
+  EXPECT_EQ(calls_.kept[0].client, key(2).public_key());
+  EXPECT_TRUE(calls_.kept[0].call.has_describe());
+  calls_.answer(0, "alpha");
   const auto answer = next(*stream);
   ASSERT_TRUE(answer.has_value());
   EXPECT_EQ(answer->id(), 41U);  // though the service set none
@@ -32,8 +32,8 @@ TEST_F(RunningServer, ShowsAClientOfTheFirstProtocolNothingThatItCannotRead) {
   old->handshake(boost::asio::ssl::stream_base::client);
   ASSERT_TRUE(run_until(io_, [&] { return old->handshake_result().has_value(); }));
   old->write(wire::frame(describe(1)).value());
-  ASSERT_TRUE(run_until(io_, [&] { return asks_.kept.size() == 1; }));
-  EXPECT_EQ(asks_.kept[0].protocol, layout::Protocol::v1);
+  ASSERT_TRUE(run_until(io_, [&] { return calls_.kept.size() == 1; }));
+  EXPECT_EQ(calls_.kept[0].protocol, encoding::Protocol::v1);
 
   wire::v1::Answer answer;
   answer.set_id(1);
@@ -46,7 +46,7 @@ TEST_F(RunningServer, ShowsAClientOfTheFirstProtocolNothingThatItCannotRead) {
   said.add_ceremonies()->set_proposal("\x01\x82");
   said.add_waiting()->set_what("reshare");
   said.set_refresh_every_s(60);
-  asks_.kept[0].reply(answer);
+  calls_.kept[0].reply(answer);
   ASSERT_TRUE(run_until(io_, [&] { return old->received().size() >= readable.size(); }));
   EXPECT_EQ(old->received(), readable);
   old->hang_up();
@@ -57,10 +57,10 @@ TEST_F(RunningServer, AnswersInTheOrderInWhichAnswersAreReadyAndOnce) {
   const auto stream = client(2);
   send(*stream, describe(1));
   send(*stream, describe(2));
-  ASSERT_TRUE(run_until(io_, [&] { return asks_.kept.size() == 2; }));
-  asks_.answer(1, "second");
-  asks_.answer(1, "second again");
-  asks_.answer(0, "first");
+  ASSERT_TRUE(run_until(io_, [&] { return calls_.kept.size() == 2; }));
+  calls_.answer(1, "second");
+  calls_.answer(1, "second again");
+  calls_.answer(0, "first");
   EXPECT_EQ(next(*stream)->description().name(), "second");
   EXPECT_EQ(next(*stream)->description().name(), "first");
 }
@@ -69,12 +69,12 @@ TEST_F(RunningServer, TakesRepliesFromOtherThreads) {
   start();
   const auto stream = client(2);
   for (std::uint64_t id = 1; id <= 20; ++id) send(*stream, describe(id));
-  ASSERT_TRUE(run_until(io_, [&] { return asks_.kept.size() == 20; }));
+  ASSERT_TRUE(run_until(io_, [&] { return calls_.kept.size() == 20; }));
   std::thread even([&] {
-    for (std::size_t i = 0; i < 20; i += 2) asks_.answer(i, "even");
+    for (std::size_t i = 0; i < 20; i += 2) calls_.answer(i, "even");
   });
   std::thread odd([&] {
-    for (std::size_t i = 1; i < 20; i += 2) asks_.answer(i, "odd");
+    for (std::size_t i = 1; i < 20; i += 2) calls_.answer(i, "odd");
   });
   std::set<std::uint64_t> answered;
   for (int i = 0; i < 20; ++i) {
@@ -92,10 +92,10 @@ TEST_F(RunningServer, SurvivesAReplyAfterItsClientHasGone) {
   start();
   const auto stream = client(2);
   send(*stream, describe(1));
-  ASSERT_TRUE(run_until(io_, [&] { return asks_.kept.size() == 1; }));
+  ASSERT_TRUE(run_until(io_, [&] { return calls_.kept.size() == 1; }));
   stream->close({Code::unreachable, "gone"});
   ASSERT_TRUE(run_until(io_, [&] { return server_->connections() == 0; }));
-  asks_.answer(0, "too late");
+  calls_.answer(0, "too late");
   settle();
   EXPECT_EQ(server_->connections(), 0U);
 }
@@ -117,7 +117,7 @@ TEST_F(RunningServer, DismissesWhoeverSendsWhatIsNoAsk) {
   const auto stream = client(2);
   send(*stream, wire::raw::join({wire::raw::number(1, 1), wire::raw::piece(4, many)}));
   expect_dismissed(*stream, Code::too_large);
-  EXPECT_TRUE(asks_.kept.empty());
+  EXPECT_TRUE(calls_.kept.empty());
 }
 
 TEST_F(RunningServer, DismissesWhoeverSendsWhatIsNoFrame) {
@@ -145,21 +145,21 @@ TEST_F(RunningServer, DismissesAClientThatUsesAnOpenIdAgainButNotAClosedOne) {
   start();
   const auto stream = client(2);
   send(*stream, describe(5));
-  ASSERT_TRUE(run_until(io_, [&] { return asks_.kept.size() == 1; }));
-  asks_.answer(0, "alpha");
+  ASSERT_TRUE(run_until(io_, [&] { return calls_.kept.size() == 1; }));
+  calls_.answer(0, "alpha");
   EXPECT_EQ(next(*stream)->id(), 5U);
   send(*stream, describe(5));
   send(*stream, describe(5));
   expect_dismissed(*stream, Code::malformed);
-  EXPECT_EQ(asks_.kept.size(), 2U);
+  EXPECT_EQ(calls_.kept.size(), 2U);
 }
 
 TEST_F(RunningServer, SaysSoWhenAnAnswerDoesNotFitAFrame) {
   start();
   const auto stream = client(2);
   send(*stream, describe(5));
-  ASSERT_TRUE(run_until(io_, [&] { return asks_.kept.size() == 1; }));
-  asks_.answer(0, std::string(wire::longest_message, 'x'));
+  ASSERT_TRUE(run_until(io_, [&] { return calls_.kept.size() == 1; }));
+  calls_.answer(0, std::string(wire::max_message_length, 'x'));
   const auto answer = next(*stream);
   ASSERT_TRUE(answer.has_value());
   EXPECT_EQ(answer->id(), 5U);
@@ -184,7 +184,7 @@ TEST_F(RunningServer, ClosesTheConnectionsOfAClientThatIsTakenOffTheList) {
   server_->recheck_clients();
   EXPECT_EQ(next(*leaving).error().code, Code::unreachable);
   send(*staying, describe(1));
-  ASSERT_TRUE(run_until(io_, [&] { return asks_.kept.size() == 1; }));
+  ASSERT_TRUE(run_until(io_, [&] { return calls_.kept.size() == 1; }));
   EXPECT_EQ(server_->connections(), 1U);
   EXPECT_EQ(next(*client(2)).error().code, Code::not_pinned);
 }
@@ -194,7 +194,7 @@ TEST_F(RunningServer, StopsWhenWhatIsInFlightIsAnswered) {
   const auto busy = client(2);
   const auto idle = client(3);
   send(*busy, describe(1));
-  ASSERT_TRUE(run_until(io_, [&] { return asks_.kept.size() == 1; }));
+  ASSERT_TRUE(run_until(io_, [&] { return calls_.kept.size() == 1; }));
   server_->stop([&] { is_stopped_ = true; });
   EXPECT_EQ(next(*idle).error().code, Code::unreachable);
   send(*busy, describe(2));  // comes too late, and learns so
@@ -203,7 +203,7 @@ TEST_F(RunningServer, StopsWhenWhatIsInFlightIsAnswered) {
   EXPECT_EQ(refused->id(), 2U);
   EXPECT_EQ(refused->refused().code(), number(Code::stopping));
   EXPECT_FALSE(is_stopped_);
-  asks_.answer(0, "alpha");
+  calls_.answer(0, "alpha");
   EXPECT_EQ(next(*busy)->description().name(), "alpha");
   EXPECT_EQ(next(*busy).error().code, Code::unreachable);
   EXPECT_TRUE(run_until(io_, [&] { return is_stopped_; }));
@@ -218,7 +218,7 @@ TEST_F(RunningServer, StopsThoughAnAnswerNeverComes) {
   start();
   const auto stream = client(2);
   send(*stream, describe(1));
-  ASSERT_TRUE(run_until(io_, [&] { return asks_.kept.size() == 1; }));
+  ASSERT_TRUE(run_until(io_, [&] { return calls_.kept.size() == 1; }));
   const auto half_open = socket();
   ASSERT_TRUE(run_until(io_, [&] { return server_->handshakes().waiting() == 1; }));
   server_->stop([&] { is_stopped_ = true; });
@@ -230,7 +230,7 @@ TEST_F(RunningServer, SaysWhichAddressItCannotListenOn) {
   Settings taken;
   taken.listen = {boost::asio::ip::address_v4::loopback(), server_->port()};
   const auto second =
-      Server::open(io_, key(1), taken, [](const ed25519::Point&) { return true; }, asks_);
+      Server::open(io_, key(1), taken, [](const ed25519::Point&) { return true; }, calls_);
   ASSERT_FALSE(second.has_value());
   EXPECT_EQ(second.error().code, Code::io);
   EXPECT_NE(second.error().message.find("127.0.0.1:" + std::to_string(server_->port())),

@@ -15,32 +15,32 @@ class StandInTest : public ::testing::Test {
     before.mutable_description()->set_name("alpha");
     before.mutable_description()->set_custody_state("ready");
     before.mutable_description()->set_checkpoint("of a ledger that may have grown");
-    stand_in_.remember(before);
+    fallback_.remember(before);
   }
-  void ask() {
+  void call() {
     wire::v1::Ask describe;
     describe.mutable_describe();
-    stand_in_.ask({key(2).public_key()}, describe,
-                  [this](wire::v1::Answer answer) { answers_.push_back(std::move(answer)); });
+    fallback_.call({key(2).public_key()}, describe,
+                   [this](wire::v1::Answer answer) { answers_.push_back(std::move(answer)); });
   }
   bool is_answered() {
     return run_until(io_, [this] { return !answers_.empty(); });
   }
 
   boost::asio::io_context io_;
-  AskKeeper core_;
-  StandIn::Keys keys_{"pkcs11", "ready", true};
-  int looks_ = 0;
-  StandIn stand_in_{io_, core_, [this] {
-                      ++looks_;
-                      return keys_;
-                    }};
+  CallRecorder core_;
+  FallbackService::Keys keys_{"pkcs11", "ready", true};
+  int polls_ = 0;
+  FallbackService fallback_{io_, core_, [this] {
+                              ++polls_;
+                              return keys_;
+                            }};
   std::vector<wire::v1::Answer> answers_;
 };
 
 TEST_F(StandInTest, TellsOfASickTokenWhileTheCoreWaitsForIt) {
   keys_ = {"pkcs11", "suspect: it has not answered", false};
-  ask();
+  call();
   ASSERT_TRUE(is_answered());
   EXPECT_EQ(answers_[0].description().name(), "alpha");
   EXPECT_EQ(answers_[0].description().custody_state(), "suspect: it has not answered");
@@ -52,8 +52,8 @@ TEST_F(StandInTest, TellsOfASickTokenWhileTheCoreWaitsForIt) {
 }
 
 TEST_F(StandInTest, LeavesItToTheCoreAsLongAsTheTokenIsWell) {
-  ask();
-  ASSERT_TRUE(run_until(io_, [this] { return looks_ == 2; }));
+  call();
+  ASSERT_TRUE(run_until(io_, [this] { return polls_ == 2; }));
   EXPECT_TRUE(answers_.empty());
   core_.answer(0, "alpha, by itself");
   ASSERT_TRUE(is_answered());

@@ -8,7 +8,7 @@
 namespace quorate::node {
 namespace {
 
-using record::Verdict;
+using ledger::Verdict;
 using status::Outcome;
 using testing::a_refusal;
 using testing::filled;
@@ -22,7 +22,7 @@ Bytes signed_bytes(const Verdict& verdict) {
   SecretBytes<32> seed;
   std::ranges::fill(seed.writable(), std::uint8_t{7});
   const ed25519::SigningKey identity(seed);
-  return encode(record::sign_verdict({identity.public_key().bytes(), noon_ms, verdict}, identity));
+  return encode(ledger::sign_verdict({identity.public_key().bytes(), noon_ms, verdict}, identity));
 }
 
 Answer refused(Code code, const Verdict& verdict) {
@@ -31,10 +31,10 @@ Answer refused(Code code, const Verdict& verdict) {
   return answer;
 }
 
-inbox::PendingRequest letter_until(std::uint8_t request, std::uint64_t until_s) {
+wire::PendingRequest letter_until(std::uint8_t request, std::uint64_t until_s) {
   return {filled(request),
           {},
-          inbox::State::waiting,
+          wire::PendingState::waiting,
           "bob",
           "release-files",
           "releases",
@@ -46,7 +46,7 @@ inbox::PendingRequest letter_until(std::uint8_t request, std::uint64_t until_s) 
 }
 
 status::Overview validation(StatusPage& page,
-                            std::vector<inbox::PendingRequest> pending_requests = {},
+                            std::vector<wire::PendingRequest> pending_requests = {},
                             ShowNames names = ShowNames::no) {
   Description self{};
   self.pending_requests = std::move(pending_requests);
@@ -68,8 +68,8 @@ TEST(StatusPage, CountsLooksByMethodAndCode) {
 
 TEST(StatusPage, ARequestWaitsUntilItIsApprovedOrExpires) {
   StatusPage page;
-  inbox::PendingRequest approved = letter_until(3, noon_s + 60);
-  approved.state = inbox::State::ready;
+  wire::PendingRequest approved = letter_until(3, noon_s + 60);
+  approved.state = wire::PendingState::ready;
   const auto waiting = validation(page, {letter_until(1, noon_s + 90), letter_until(2, noon_s + 60),
                                          approved, letter_until(4, noon_s)})
                            .waiting;
@@ -79,7 +79,7 @@ TEST(StatusPage, ARequestWaitsUntilItIsApprovedOrExpires) {
 
 TEST(StatusPage, APublicPageSaysNeitherWhoAsksNorForWhat) {
   StatusPage page;
-  const std::vector<inbox::PendingRequest> pending_requests = {letter_until(1, noon_s + 60)};
+  const std::vector<wire::PendingRequest> pending_requests = {letter_until(1, noon_s + 60)};
   const status::Waiting own = validation(page, pending_requests, ShowNames::yes).waiting.at(0);
   EXPECT_EQ(own.requester, "bob");
   EXPECT_EQ(own.about, "the file app.tar, under releases");

@@ -42,7 +42,7 @@ class Replies {
   std::vector<wire::v1::Answer> answers_;
 };
 
-wire::v1::Ask ask(std::uint64_t epoch) {
+wire::v1::Ask call(std::uint64_t epoch) {
   wire::v1::Ask out;
   out.mutable_commit()->set_epoch(epoch);
   return out;
@@ -62,16 +62,18 @@ TEST(Worker, AnswersLeaveBeforeWhatComesAfterTheirBatch) {
   Replies replies;
   Gate gate;
   std::vector<std::pair<std::size_t, bool>> served;  // the asks, and whether others waited
-  Worker worker([](std::span<const Worker::Asked> asks) { return answer_all(asks.size()); },
-                {.batch = 2},
-                [&](std::size_t asks) {
-                  served.emplace_back(asks, worker.do_asks_wait());
-                  gate.pass();
-                });
-  worker.ask({key(1).public_key()}, ask(0), replies.next());
+  Worker worker(
+      [](std::span<const Worker::IncomingCall> calls) { return answer_all(calls.size()); },
+      {.batch = 2},
+      [&](std::size_t calls) {
+        served.emplace_back(calls, worker.has_waiting_calls());
+        gate.pass();
+      });
+  worker.call({key(1).public_key()}, call(0), replies.next());
   gate.await_arrival();
   EXPECT_EQ(replies.await(1).size(), 1U);
-  for (std::uint64_t i = 1; i <= 3; ++i) worker.ask({key(1).public_key()}, ask(i), replies.next());
+  for (std::uint64_t i = 1; i <= 3; ++i)
+    worker.call({key(1).public_key()}, call(i), replies.next());
   gate.open();
   replies.await(4);
   worker.stop();
@@ -85,14 +87,14 @@ TEST(Worker, AsksGetABatchBetweenAnyTwoChoresAndTasksComeBeforeBoth) {
   Replies replies;
   Gate gate;
   std::string order;
-  const auto core = [&](std::span<const Worker::Asked> asks) {
+  const auto core = [&](std::span<const Worker::IncomingCall> calls) {
     order += "ask ";
-    return answer_all(asks.size());
+    return answer_all(calls.size());
   };
   Worker worker(core, {.batch = 1});
   worker.post([&] { gate.pass(); });
   gate.await_arrival();
-  for (std::uint64_t i = 0; i < 3; ++i) worker.ask({key(1).public_key()}, ask(i), replies.next());
+  for (std::uint64_t i = 0; i < 3; ++i) worker.call({key(1).public_key()}, call(i), replies.next());
   for (int i = 0; i < 2; ++i) worker.post_chore([&] { order += "chore "; });
   worker.post([&] { order += "task "; });
   gate.open();
@@ -103,7 +105,8 @@ TEST(Worker, AsksGetABatchBetweenAnyTwoChoresAndTasksComeBeforeBoth) {
 
 TEST(Worker, ChoresWaitForNoAskThatNeverComes) {
   std::promise<void> second;
-  Worker worker([](std::span<const Worker::Asked> asks) { return answer_all(asks.size()); }, {});
+  Worker worker(
+      [](std::span<const Worker::IncomingCall> calls) { return answer_all(calls.size()); }, {});
   worker.post_chore([] {});
   worker.post_chore([&] { second.set_value(); });
   EXPECT_EQ(second.get_future().wait_for(std::chrono::seconds(30)), std::future_status::ready);
@@ -111,16 +114,17 @@ TEST(Worker, ChoresWaitForNoAskThatNeverComes) {
 
 TEST(Worker, HandsOverWithTheClientsKeyAndAnswersEachAskWithItsOwn) {
   Replies replies;
-  const auto core = [](std::span<const Worker::Asked> asks) {
+  const auto core = [](std::span<const Worker::IncomingCall> calls) {
     std::vector<std::optional<wire::v1::Answer>> out;
-    for (const Worker::Asked& asked : asks) {
+    for (const Worker::IncomingCall& asked : calls) {
       EXPECT_EQ(asked.client, key(2).public_key());
-      out.push_back(echo(asked.ask));
+      out.push_back(echo(asked.call));
     }
     return out;
   };
   Worker worker(core, {});
-  for (std::uint64_t i = 0; i < 100; ++i) worker.ask({key(2).public_key()}, ask(i), replies.next());
+  for (std::uint64_t i = 0; i < 100; ++i)
+    worker.call({key(2).public_key()}, call(i), replies.next());
   const auto answers = replies.await(100);
   ASSERT_EQ(answers.size(), 100U);
   for (std::uint64_t i = 0; i < 100; ++i) EXPECT_EQ(answers[i].commitments().epoch(), i);
@@ -130,15 +134,15 @@ TEST(Worker, HandsOverTogetherWhatCameMeanwhileAndNoMoreThanABatch) {
   Gate gate;
   Replies replies;
   std::vector<std::size_t> batches;
-  const auto core = [&](std::span<const Worker::Asked> asks) {
+  const auto core = [&](std::span<const Worker::IncomingCall> calls) {
     gate.pass();
-    batches.push_back(asks.size());
-    return answer_all(asks.size());
+    batches.push_back(calls.size());
+    return answer_all(calls.size());
   };
   Worker worker(core, {.batch = 4});
-  worker.ask({key(2).public_key()}, ask(0), replies.next());
+  worker.call({key(2).public_key()}, call(0), replies.next());
   gate.await_arrival();
-  for (int i = 0; i < 6; ++i) worker.ask({key(2).public_key()}, ask(0), replies.next());
+  for (int i = 0; i < 6; ++i) worker.call({key(2).public_key()}, call(0), replies.next());
   gate.open();
   replies.await(7);
   worker.stop();
@@ -148,17 +152,17 @@ TEST(Worker, HandsOverTogetherWhatCameMeanwhileAndNoMoreThanABatch) {
 TEST(Worker, ParksAnAskUntilItIsToldToTryAgain) {
   Replies parked, served;
   bool is_ready = false;  // the worker's thread alone looks
-  const auto core = [&](std::span<const Worker::Asked> asks) {
+  const auto core = [&](std::span<const Worker::IncomingCall> calls) {
     std::vector<std::optional<wire::v1::Answer>> out;
-    for (const Worker::Asked& asked : asks) {
-      const bool may_wait = asked.ask.commit().epoch() == 7;
-      out.push_back(may_wait && !is_ready ? std::nullopt : echo(asked.ask));
+    for (const Worker::IncomingCall& asked : calls) {
+      const bool may_wait = asked.call.commit().epoch() == 7;
+      out.push_back(may_wait && !is_ready ? std::nullopt : echo(asked.call));
     }
     return out;
   };
   Worker worker(core, {.queue = 2});
-  worker.ask({key(2).public_key()}, ask(7), parked.next());
-  worker.ask({key(2).public_key()}, ask(8), served.next());
+  worker.call({key(2).public_key()}, call(7), parked.next());
+  worker.call({key(2).public_key()}, call(8), served.next());
   EXPECT_EQ(served.await(1).at(0).commitments().epoch(), 8U);
   worker.post([&] {
     is_ready = true;
@@ -167,17 +171,17 @@ TEST(Worker, ParksAnAskUntilItIsToldToTryAgain) {
   EXPECT_EQ(parked.await(1).at(0).commitments().epoch(), 7U);
 }
 
-// Hands over `asks` of one client, all of which the core parks, and returns when it has.
-void park(Worker& worker, std::uint8_t client, int asks, Replies& replies) {
+// Hands over `calls` of one client, all of which the core parks, and returns when it has.
+void park(Worker& worker, std::uint8_t client, int calls, Replies& replies) {
   std::promise<void> are_queued;
   // A task runs before asks that wait, and when what was in hand has been parked.
   worker.post([&] { are_queued.get_future().wait(); });
-  for (int i = 0; i < asks; ++i) {
-    worker.ask({key(client).public_key()}, ask(0), replies.next());
+  for (int i = 0; i < calls; ++i) {
+    worker.call({key(client).public_key()}, call(0), replies.next());
   }
   are_queued.set_value();
   Replies last;
-  worker.ask({key(client).public_key()}, ask(1), last.next());
+  worker.call({key(client).public_key()}, call(1), last.next());
   last.await(1);
   const auto are_parked =
       std::make_shared<std::promise<void>>();  // outlives this call for a moment
@@ -186,10 +190,11 @@ void park(Worker& worker, std::uint8_t client, int asks, Replies& replies) {
 }
 
 // Parks the asks of epoch 0.
-std::vector<std::optional<wire::v1::Answer>> park_first_epoch(std::span<const Worker::Asked> asks) {
+std::vector<std::optional<wire::v1::Answer>> park_first_epoch(
+    std::span<const Worker::IncomingCall> calls) {
   std::vector<std::optional<wire::v1::Answer>> out;
-  for (const Worker::Asked& asked : asks) {
-    out.push_back(asked.ask.commit().epoch() == 0 ? std::nullopt : echo(asked.ask));
+  for (const Worker::IncomingCall& asked : calls) {
+    out.push_back(asked.call.commit().epoch() == 0 ? std::nullopt : echo(asked.call));
   }
   return out;
 }
@@ -209,7 +214,7 @@ TEST(Worker, LetsWhatIsParkedTakeNoPlaceInTheQueue) {
   Worker worker(park_first_epoch, {.queue = 2, .per_client = 2});
   for (int i = 0; i < 4; ++i) park(worker, 2, 1, parked);
   for (const std::uint8_t client : {std::uint8_t{2}, std::uint8_t{3}}) {
-    worker.ask({key(client).public_key()}, ask(1), served.next());
+    worker.call({key(client).public_key()}, call(1), served.next());
   }
   for (const auto& answer : served.await(2)) EXPECT_TRUE(answer.has_commitments());
   worker.stop();
@@ -244,18 +249,18 @@ TEST(Worker, HandsOverWhatWasParkedBeforeItsClientsOtherAsksInOrderOfArrival) {
   std::promise<void> are_parked;
   std::vector<std::uint64_t> epochs;
   bool is_ready = false;
-  const auto core = [&](std::span<const Worker::Asked> asks) {
+  const auto core = [&](std::span<const Worker::IncomingCall> calls) {
     std::vector<std::optional<wire::v1::Answer>> out;
-    for (const Worker::Asked& asked : asks) {
-      if (is_ready) epochs.push_back(asked.ask.commit().epoch());
-      out.push_back(is_ready ? echo(asked.ask) : std::nullopt);
-      if (!is_ready && asked.ask.commit().epoch() == 2) are_parked.set_value();
+    for (const Worker::IncomingCall& asked : calls) {
+      if (is_ready) epochs.push_back(asked.call.commit().epoch());
+      out.push_back(is_ready ? echo(asked.call) : std::nullopt);
+      if (!is_ready && asked.call.commit().epoch() == 2) are_parked.set_value();
     }
     return out;
   };
   Worker worker(core, {});
   for (const std::uint64_t epoch : {1U, 2U}) {
-    worker.ask({key(2).public_key()}, ask(epoch), replies.next());
+    worker.call({key(2).public_key()}, call(epoch), replies.next());
   }
   are_parked.get_future().wait();
   std::promise<void> is_queued;
@@ -264,7 +269,7 @@ TEST(Worker, HandsOverWhatWasParkedBeforeItsClientsOtherAsksInOrderOfArrival) {
     is_ready = true;
     worker.retry_parked();
   });
-  worker.ask({key(2).public_key()}, ask(3), replies.next());
+  worker.call({key(2).public_key()}, call(3), replies.next());
   is_queued.set_value();
   replies.await(3);
   worker.stop();
@@ -278,15 +283,15 @@ struct Batches {
   std::vector<Batch> seen;
 
   Worker::Handle handle() {
-    return [this](std::span<const Worker::Asked> asks) {
+    return [this](std::span<const Worker::IncomingCall> calls) {
       gate.pass();
       Batch batch;
-      for (const Worker::Asked& asked : asks) {
-        batch.emplace_back(asked.client, asked.ask.has_history() ? asked.ask.history().from()
-                                                                 : asked.ask.commit().epoch());
+      for (const Worker::IncomingCall& asked : calls) {
+        batch.emplace_back(asked.client, asked.call.has_history() ? asked.call.history().from()
+                                                                  : asked.call.commit().epoch());
       }
       seen.push_back(std::move(batch));
-      return answer_all(asks.size());
+      return answer_all(calls.size());
     };
   }
 };
@@ -298,11 +303,11 @@ TEST(Worker, LetsClientsTakeTurns) {
   const auto two = key(2).public_key();
   const auto three = key(3).public_key();
   const auto four = key(4).public_key();
-  worker.ask({two}, ask(0), replies.next());
+  worker.call({two}, call(0), replies.next());
   batches.gate.await_arrival();
-  for (std::uint64_t i = 1; i <= 5; ++i) worker.ask({two}, ask(i), replies.next());
-  for (std::uint64_t i = 1; i <= 2; ++i) worker.ask({three}, ask(i), replies.next());
-  worker.ask({four}, ask(1), replies.next());
+  for (std::uint64_t i = 1; i <= 5; ++i) worker.call({two}, call(i), replies.next());
+  for (std::uint64_t i = 1; i <= 2; ++i) worker.call({three}, call(i), replies.next());
+  worker.call({four}, call(1), replies.next());
   batches.gate.open();
   replies.await(9);
   worker.stop();
@@ -319,15 +324,15 @@ TEST(Worker, HandsOverOnlySoManyHistoriesTogetherAndLetsOthersPass) {
   Worker worker(batches.handle(), {.histories = 2});
   const auto two = key(2).public_key();
   const auto three = key(3).public_key();
-  worker.ask({two}, ask(0), replies.next());
+  worker.call({two}, call(0), replies.next());
   batches.gate.await_arrival();
   for (std::uint64_t i = 1; i <= 5; ++i) {
     wire::v1::Ask history;
     history.mutable_history()->set_from(i);
-    worker.ask({two}, history, replies.next());
+    worker.call({two}, history, replies.next());
   }
-  worker.ask({two}, ask(6), replies.next());
-  for (std::uint64_t i = 1; i <= 4; ++i) worker.ask({three}, ask(i), replies.next());
+  worker.call({two}, call(6), replies.next());
+  for (std::uint64_t i = 1; i <= 4; ++i) worker.call({three}, call(i), replies.next());
   batches.gate.open();
   replies.await(11);
   worker.stop();
@@ -346,12 +351,12 @@ TEST(Worker, HandsOverOneSearchForAStatementABatchAndLetsOthersPass) {
   const auto two = key(2).public_key();
   const auto three = key(3).public_key();
   const auto four = key(4).public_key();
-  worker.ask({two}, ask(0), replies.next());
+  worker.call({two}, call(0), replies.next());
   batches.gate.await_arrival();
   wire::v1::Ask search;
   search.mutable_held()->set_type("statement");
-  for (const auto& client : {two, two, four}) worker.ask({client}, search, replies.next());
-  for (std::uint64_t i = 1; i <= 3; ++i) worker.ask({three}, ask(i), replies.next());
+  for (const auto& client : {two, two, four}) worker.call({client}, search, replies.next());
+  for (std::uint64_t i = 1; i <= 3; ++i) worker.call({three}, call(i), replies.next());
   batches.gate.open();
   replies.await(7);
   worker.stop();
@@ -369,11 +374,11 @@ TEST(Worker, ServesAClientBeforeAllGuestsAndKeepsItsPlace) {
   Worker worker(batches.handle(), {.queue = 1, .guest_queue = 3, .guests_per_batch = 2});
   const auto two = key(2).public_key();
   const Caller guest{.identity = key(7).public_key(), .is_guest = true};
-  worker.ask({two}, ask(0), served.next());
+  worker.call({two}, call(0), served.next());
   batches.gate.await_arrival();
-  for (std::uint64_t i = 1; i <= 3; ++i) worker.ask(guest, ask(i), served.next());
-  worker.ask(guest, ask(4), refused.next());
-  worker.ask({two}, ask(9), served.next());
+  for (std::uint64_t i = 1; i <= 3; ++i) worker.call(guest, call(i), served.next());
+  worker.call(guest, call(4), refused.next());
+  worker.call({two}, call(9), served.next());
   batches.gate.open();
   EXPECT_EQ(refused.await(1).at(0).refused().code(), number(Code::busy));
   served.await(5);
@@ -388,15 +393,15 @@ TEST(Worker, ServesAClientBeforeAllGuestsAndKeepsItsPlace) {
 TEST(Worker, RefusesAtOnceWhatItsQueueDoesNotHold) {
   Gate gate;
   Replies served, refused;
-  const auto core = [&](std::span<const Worker::Asked> asks) {
+  const auto core = [&](std::span<const Worker::IncomingCall> calls) {
     gate.pass();
-    return answer_all(asks.size());
+    return answer_all(calls.size());
   };
   Worker worker(core, {.queue = 2, .wait_s = 3});
-  worker.ask({key(2).public_key()}, ask(0), served.next());
+  worker.call({key(2).public_key()}, call(0), served.next());
   gate.await_arrival();  // so that it is in hand, not in the queue
-  for (int i = 0; i < 2; ++i) worker.ask({key(2).public_key()}, ask(0), served.next());
-  worker.ask({key(2).public_key()}, ask(0), refused.next());
+  for (int i = 0; i < 2; ++i) worker.call({key(2).public_key()}, call(0), served.next());
+  worker.call({key(2).public_key()}, call(0), refused.next());
   const auto answer = refused.await(1).at(0);
   EXPECT_EQ(answer.refused().code(), number(Code::busy));
   EXPECT_EQ(answer.refused().wait_s(), 3U);
@@ -407,19 +412,19 @@ TEST(Worker, RefusesAtOnceWhatItsQueueDoesNotHold) {
 TEST(Worker, LetsTheAskInHandEndWhenItStopsAndRefusesTheRest) {
   Gate gate;
   Replies in_hand, waiting;
-  const auto core = [&](std::span<const Worker::Asked> asks) {
+  const auto core = [&](std::span<const Worker::IncomingCall> calls) {
     gate.pass();
-    return answer_all(asks.size());
+    return answer_all(calls.size());
   };
   Worker worker(core, {});
-  worker.ask({key(2).public_key()}, ask(0), in_hand.next());
+  worker.call({key(2).public_key()}, call(0), in_hand.next());
   gate.await_arrival();
-  worker.ask({key(2).public_key()}, ask(0), waiting.next());
+  worker.call({key(2).public_key()}, call(0), waiting.next());
   // The gate opens when the worker is known to be stopping: it says so to whoever asks.
   std::atomic<bool> is_stopping = false;
   std::thread opener([&] {
     while (!is_stopping) {
-      worker.ask({key(2).public_key()}, ask(0), [&](const wire::v1::Answer& answer) {
+      worker.call({key(2).public_key()}, call(0), [&](const wire::v1::Answer& answer) {
         if (answer.refused().code() == number(Code::stopping)) is_stopping = true;
       });
       std::this_thread::yield();

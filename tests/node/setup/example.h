@@ -34,7 +34,7 @@ inline ed25519::Point point(int number) {
 
 inline ssh::PublicKey key(int number) { return ssh::PublicKey::of(point(100 + number)); }
 
-inline card::PersonCard card_of(const std::string& name, int number) {
+inline wire::PersonCard card_of(const std::string& name, int number) {
   return {name, point(number), {key(number)}};
 }
 
@@ -44,8 +44,8 @@ inline config::InitialConfig node_called(const std::string& name,
 }
 
 // alice is the admin, with the number 1; olga runs the node, with the key 3.
-inline Beginning usual() {
-  Beginning beginning;
+inline InitialSettings usual() {
+  InitialSettings beginning;
   beginning.usual_domain = "corp.example";
   beginning.admins = {card_of("alice", 1)};
   beginning.timers = {card_of("timer", 2)};
@@ -53,21 +53,21 @@ inline Beginning usual() {
   return beginning;
 }
 
-inline folder::Folder alpha(const Beginning& beginning = usual()) {
+inline setup::Folder alpha(const InitialSettings& beginning = usual()) {
   return must(first_files(node_called("alpha", "olga"), beginning)).folder;
 }
 
-inline folder::Folder changed(const folder::Folder& now, const folder::Changes& changes) {
-  folder::Texts texts = now.texts;
+inline setup::Folder changed(const setup::Folder& now, const setup::Changes& changes) {
+  setup::Texts texts = now.texts;
   for (const auto& [path, text] : changes) {
     texts.erase(path);
     if (text) texts[path] = *text;
   }
-  return must(folder::parse(texts));
+  return must(parse_folder(texts));
 }
 
-inline folder::Folder with(const folder::Folder& now, const card::PersonCard& card,
-                           const Words& groups, SecondCard second = SecondCard::refuse) {
+inline setup::Folder with(const setup::Folder& now, const wire::PersonCard& card,
+                          const Words& groups, SecondCard second = SecondCard::refuse) {
   return changed(now, must(admit(now, {{card}, {}, {groups}, second})).changes);
 }
 

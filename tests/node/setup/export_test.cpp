@@ -7,16 +7,16 @@ namespace quorate::setup::example {
 namespace {
 
 Result<FirstFiles> delta_adopting(const std::string& text) {
-  Beginning beginning;
+  InitialSettings beginning;
   beginning.operator_key = key(9);
   QUORATE_TRY(beginning.adopted, parse_export(text, "acme.export"));
   return first_files(node_called("delta", "dora"), beginning);
 }
 
 TEST(Export, TheNewNodeHasTheSamePolicyAndNothingOfTheOldMachine) {
-  Beginning beginning = usual();
+  InitialSettings beginning = usual();
   beginning.on_waiting = {"/usr/local/bin/tell-olga"};
-  folder::Folder old = alpha(beginning);
+  setup::Folder old = alpha(beginning);
   old = changed(
       old, {{"node.toml", old.texts.at("node.toml") + "[[client]]\nname = \"desk\"\nidentity = \"" +
                               to_hex(point(8).bytes()) + "\"\nroles = [\"auditor\"]\n"}});
@@ -26,7 +26,7 @@ TEST(Export, TheNewNodeHasTheSamePolicyAndNothingOfTheOldMachine) {
 
   std::string mailed = "\xef\xbb\xbf";
   for (const char c : text) mailed += c == '\n' ? std::string("\r\n") : std::string(1, c);
-  const folder::Folder delta = must(delta_adopting(mailed)).folder;
+  const setup::Folder delta = must(delta_adopting(mailed)).folder;
   EXPECT_EQ(delta.texts.at("policy.toml"), old.texts.at("policy.toml"));
   EXPECT_EQ(delta.policy.policy.group_digests(), old.policy.policy.group_digests());
   EXPECT_EQ(entry_of(delta, "alice").roles, entry_of(old, "alice").roles);
@@ -39,11 +39,11 @@ TEST(Export, TheNewNodeHasTheSamePolicyAndNothingOfTheOldMachine) {
 }
 
 TEST(Export, AHostileOneCanNeitherNameAnOperatorNorSetUpTheMachine) {
-  const folder::Folder old = alpha();
+  const setup::Folder old = alpha();
   Export hostile = must(export_of(old, {}));
   hostile.texts["people.d/olga.toml"] = old.texts.at("people.d/olga.toml");
   hostile.sections = "on_waiting = \"/bin/false\"\n[web]\nlisten = \"0.0.0.0:1\"\npublic = true\n";
-  const folder::Folder delta = must(delta_adopting(format(hostile))).folder;
+  const setup::Folder delta = must(delta_adopting(format(hostile))).folder;
   EXPECT_EQ(delta.config.people.count(config::PersonRole::operator_), 1U);
   EXPECT_TRUE(delta.config.people.has_role("dora", config::PersonRole::operator_));
   EXPECT_TRUE(delta.config.on_waiting.empty());
@@ -60,20 +60,21 @@ TEST(Export, ItCanWriteNoFileButPeopleAndPolicy) {
 }
 
 TEST(Export, AnIssuersCaFileTravelsWithoutItsPrivateKey) {
-  LoginSettings login{"https://id.example", "quorate", {"groups=eng"}, {"corp.example"}, {}};
+  policy::LoginSettings login{
+      "https://id.example", "quorate", {"groups=eng"}, {"corp.example"}, {}};
   login.has_ca_file = true;
   const std::string pem = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n";
   Export exported = must(export_of(
-      changed(alpha(), {{login_path, must(login_text(login))}}),
+      changed(alpha(), {{login_path, must(policy::login_text(login))}}),
       {{"login", "-----BEGIN PRIVATE KEY-----\nBBBB\n-----END PRIVATE KEY-----\n" + pem}}));
   EXPECT_FALSE(has(format(exported), "BBBB"));
   EXPECT_EQ(must(delta_adopting(format(exported))).issuer_files,
-            (folder::Texts{{login_ca_path, pem}}));
+            (setup::Texts{{policy::login_ca_path, pem}}));
   EXPECT_TRUE(has(format_adoption(must(delta_adopting(format(exported))).folder, exported),
-                  to_hex(layout::sha256({bytes_of(pem)}))));
+                  to_hex(encoding::sha256({bytes_of(pem)}))));
 
   std::string& text = exported.texts.at(login_path);
-  text.replace(text.find(login_ca_path), 0, "../");
+  text.replace(text.find(policy::login_ca_path), 0, "../");
   EXPECT_TRUE(has(refusal(delta_adopting(format(exported))), "can't adopt"));
 }
 
@@ -83,8 +84,9 @@ TEST(Export, OneThatWasCutShortIsRefused) {
 }
 
 TEST(Export, TheNameOfAClaimCantRewriteTheScreen) {
-  const LoginSettings login{"https://id.example", "quorate", {"groups=eng"}, {"corp.example"}, {}};
-  const std::string text = must(login_text(login)) + R"(
+  const policy::LoginSettings login{
+      "https://id.example", "quorate", {"groups=eng"}, {"corp.example"}, {}};
+  const std::string text = must(policy::login_text(login)) + R"(
 [[group]]
 name = "odd"
 oidc = [{ issuer = "login", claims = { "a\u001b[2J" = "b" } }]

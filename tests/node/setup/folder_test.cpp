@@ -10,7 +10,7 @@
 #include "tests/support/saved_as.h"
 #include "tests/support/temporary_folder.h"
 
-namespace quorate::folder {
+namespace quorate::setup {
 namespace {
 
 namespace fs = std::filesystem;
@@ -49,15 +49,15 @@ Texts with_bob() {
 std::string complaint(const std::string& path, const std::string& text) {
   Texts texts = with_bob();
   texts[path] = text;
-  const Result<Folder> read = parse(texts);
+  const Result<Folder> read = parse_folder(texts);
   if (read) return "accepted";
   EXPECT_EQ(read.error().code, Code::configuration);
   return read.error().message;
 }
 
-policy::Decision bob_asks(const Folder& files) {
+policy::Decision bob_requests(const Folder& files) {
   return policy::judge(files.policy.policy, policy::file_statement(),
-                       policy::asked_by(policy::by_key("bob", plain_key(1))));
+                       policy::requested_by(policy::by_key("bob", plain_key(1))));
 }
 
 TEST(DropIns, APersonsFileFeedsTheConfigurationAndThePolicy) {
@@ -66,7 +66,7 @@ TEST(DropIns, APersonsFileFeedsTheConfigurationAndThePolicy) {
   bob.clients[0].roles = {config::ClientRole::auditor};
   Texts texts = with_bob();
   texts[person_path("bob")] = format(bob);
-  const Folder files = parse(texts).value();
+  const Folder files = parse_folder(texts).value();
   const config::Client* client = files.config.find_client(point(1001));
   ASSERT_NE(client, nullptr);
   EXPECT_EQ(client->person, "bob");
@@ -74,20 +74,20 @@ TEST(DropIns, APersonsFileFeedsTheConfigurationAndThePolicy) {
   EXPECT_EQ(files.config.people.person_of(plain_key(1)), "bob");
   EXPECT_TRUE(files.config.people.has_role("bob", config::PersonRole::administrator));
   EXPECT_EQ(files.policy.policy.person_of(plain_key(1)), "bob");
-  EXPECT_THAT(bob_asks(files).status, IsOk());
-  EXPECT_EQ(bob_asks(files).rule, "policy.d/files.toml:1: profile files");
+  EXPECT_THAT(bob_requests(files).status, IsOk());
+  EXPECT_EQ(bob_requests(files).rule, "policy.d/files.toml:1: profile files");
 }
 
 TEST(DropIns, WithoutARoleAPersonIsNobodyToCeremonies) {
-  EXPECT_EQ(parse(with_bob()).value().config.people.person_of(plain_key(1)), std::nullopt);
+  EXPECT_EQ(parse_folder(with_bob()).value().config.people.person_of(plain_key(1)), std::nullopt);
 }
 
 TEST(DropIns, TheLastMemberCanLeaveAndNoProfilesHashChanges) {
-  const Folder before = parse(with_bob()).value();
+  const Folder before = parse_folder(with_bob()).value();
   Texts texts = with_bob();
   texts.erase(person_path("bob"));
-  const Folder after = parse(texts).value();
-  EXPECT_THAT(bob_asks(after).status, FailsWith(Code::requester_not_allowed));
+  const Folder after = parse_folder(texts).value();
+  EXPECT_THAT(bob_requests(after).status, FailsWith(Code::requester_not_allowed));
   EXPECT_EQ(after.config.find_client(point(1001)), nullptr);
   EXPECT_THAT(policy::warnings(after.policy.policy), ElementsAre(HasSubstr("allows nothing yet")));
   EXPECT_EQ(after.policy.policy.policies(), before.policy.policy.policies());
@@ -100,7 +100,7 @@ TEST(DropIns, MeanTheSameAsOneFile) {
   const policy::Policy one =
       policy::load(std::string(policy_toml) + "members = ['bob']\n" + files_toml +
                    "[[person]]\nname = 'bob'\nkeys = [" + policy::quoted(plain_key(1)) + "]\n");
-  const policy::Policy several = parse(with_bob()).value().policy.policy;
+  const policy::Policy several = parse_folder(with_bob()).value().policy.policy;
   EXPECT_THAT(policy::differences(one, several), IsEmpty());
   EXPECT_EQ(one.policies(), several.policies());
   EXPECT_EQ(one.group_digests(), several.group_digests());
@@ -177,7 +177,7 @@ class Directory : public ::testing::Test {
     const Texts texts = with_bob();
     ASSERT_THAT(write(home_.path(), Changes(texts.begin(), texts.end())), IsOk());
   }
-  Folder now() const { return load(home_.path()).value(); }
+  Folder now() const { return load_folder(home_.path()).value(); }
 
   testing::TemporaryFolder home_;
 };
@@ -185,13 +185,13 @@ class Directory : public ::testing::Test {
 TEST_F(Directory, ATrialWritesNothingAndTellsWhatWritingGives) {
   const Changes changes = {{person_path("bob"), std::nullopt},
                            {person_path("zoe"), format(engineer("zoe", 2))}};
-  const Folder trial = load(home_.path(), changes).value();
+  const Folder trial = load_folder(home_.path(), changes).value();
   EXPECT_EQ(trial.person("bob"), nullptr);
   EXPECT_NE(trial.person("zoe"), nullptr);
   EXPECT_NE(now().digest, trial.digest);
   ASSERT_THAT(write(home_.path(), changes), IsOk());
   EXPECT_EQ(now().digest, trial.digest);
-  EXPECT_EQ(parse(now().texts).value().digest, trial.digest);
+  EXPECT_EQ(parse_folder(now().texts).value().digest, trial.digest);
 }
 
 TEST_F(Directory, LeftoversArePassedOverAndOtherFilesGiveAWarning) {
@@ -204,12 +204,12 @@ TEST_F(Directory, LeftoversArePassedOverAndOtherFilesGiveAWarning) {
 
 TEST_F(Directory, ADropInThatCannotBeReadIsAnError) {
   fs::create_symlink("nowhere", home_ / "policy.d/gone.toml");
-  EXPECT_THAT(load(home_.path()), FailsWith(Code::configuration));
+  EXPECT_THAT(load_folder(home_.path()), FailsWith(Code::configuration));
 }
 
 TEST_F(Directory, ASnippetInTheWrongFileIsFound) {
   home_.write("node.toml", std::string(node_toml) + files_toml);
-  const Result<Folder> read = load(home_.path());
+  const Result<Folder> read = load_folder(home_.path());
   ASSERT_FALSE(read);
   EXPECT_THAT(
       read.error().message,
@@ -219,7 +219,7 @@ TEST_F(Directory, ASnippetInTheWrongFileIsFound) {
 
 TEST_F(Directory, WithoutPolicyTomlNothingIsSignedWhateverTheDropInsSay) {
   fs::remove(home_ / "policy.toml");
-  EXPECT_THAT(bob_asks(now()).status, FailsWith(Code::requester_not_allowed));
+  EXPECT_THAT(bob_requests(now()).status, FailsWith(Code::requester_not_allowed));
   EXPECT_THAT(now().warnings, ElementsAre(HasSubstr("policy.toml is missing")));
 }
 
@@ -228,10 +228,10 @@ TEST_F(Directory, TheDigestCoversPinnedKeys) {
       "policy.d/corp.toml",
       "[[issuer]]\nname = 'corp'\nissuer = 'https://id.example.com'\nkeys_file = 'corp.jwks'\n"
       "audience = 'quorate'\nalgorithms = ['ES256']\n");
-  EXPECT_THAT(load(home_.path()), FailsWith(Code::configuration));
+  EXPECT_THAT(load_folder(home_.path()), FailsWith(Code::configuration));
   home_.write("corp.jwks", "one");
   EXPECT_EQ(now().policy.pinned_keys.at("corp"), "one");
-  EXPECT_NE(load(home_.path(), {{"corp.jwks", "another"}}).value().digest, now().digest);
+  EXPECT_NE(load_folder(home_.path(), {{"corp.jwks", "another"}}).value().digest, now().digest);
 }
 
 TEST_F(Directory, WritingKeepsAFilesModeAndStaysInside) {
@@ -263,4 +263,4 @@ TEST(Processes, AnotherWithTheSameIdIsNotTheNode) {
 }
 
 }  // namespace
-}  // namespace quorate::folder
+}  // namespace quorate::setup

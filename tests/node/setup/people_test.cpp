@@ -6,7 +6,7 @@ namespace quorate::setup::example {
 namespace {
 
 TEST(Init, TheAdminTheTimerAndTheOperatorGetTheirOwnRightsAndNoOthers) {
-  const folder::Folder files = alpha();
+  const setup::Folder files = alpha();
   EXPECT_EQ(entry_of(files, "alice").groups, (Words{"admins", "engineers"}));
   EXPECT_EQ(entry_of(files, "alice").roles, (Words{"administrator", "auditor", "operator"}));
   EXPECT_EQ(entry_of(files, "timer").groups, Words{"timers"});
@@ -16,14 +16,14 @@ TEST(Init, TheAdminTheTimerAndTheOperatorGetTheirOwnRightsAndNoOthers) {
 }
 
 TEST(Init, WithoutOptionsItWritesTwoFilesThatServeNobody) {
-  const folder::Texts expected = {
+  const setup::Texts expected = {
       {"node.toml", must(config::initial_text(node_called("alpha", "olga")))},
       {"policy.toml", policy::initial_text()}};
   EXPECT_EQ(alpha({}).texts, expected);
 }
 
 TEST(Init, ACardUnderTheOperatorsNameDoesNotBecomeTheOperator) {
-  Beginning beginning = usual();
+  InitialSettings beginning = usual();
   beginning.admins = {card_of("olga", 1)};
   EXPECT_TRUE(has(refusal(first_files(node_called("alpha", "olga"), beginning)), "other keys"));
   beginning.operator_key = key(1);
@@ -31,7 +31,7 @@ TEST(Init, ACardUnderTheOperatorsNameDoesNotBecomeTheOperator) {
 }
 
 TEST(Init, OnlyAPageBeyondLoopbackIsPublic) {
-  Beginning beginning = usual();
+  InitialSettings beginning = usual();
   beginning.web = settings::Address{"127.0.0.1", 9201};
   EXPECT_FALSE(alpha(beginning).config.web.value().is_public);
   beginning.web = settings::Address{"0.0.0.0", 9201};
@@ -39,12 +39,12 @@ TEST(Init, OnlyAPageBeyondLoopbackIsPublic) {
 }
 
 TEST(Admit, ACardGetsNoRoleThatItOnlyAsksFor) {
-  card::PersonCard bob = card_of("bob", 4);
-  bob.asks_to_administer = true;
+  wire::PersonCard bob = card_of("bob", 4);
+  bob.requests_admin_role = true;
   const Admitted admitted = must(admit(alpha(), {{bob}, {}, {{"engineers"}}}));
-  EXPECT_TRUE(has(admitted.cards, card::check_code(bob)));
+  EXPECT_TRUE(has(admitted.cards, wire::check_code(bob)));
   EXPECT_TRUE(has(admitted.cards, "does not get it"));
-  const folder::Folder then = changed(alpha(), admitted.changes);
+  const setup::Folder then = changed(alpha(), admitted.changes);
   EXPECT_EQ(entry_of(then, "bob").roles, Words{});
   EXPECT_NE(then.config.find_client(bob.identity), nullptr);
   EXPECT_TRUE(has(format_rights(then, "bob"), "ssh-users"));
@@ -57,14 +57,14 @@ TEST(Admit, AServerMayAskForItsOwnName) {
 }
 
 TEST(Admit, ASecondCardUnderAKnownNameTakesAnExplicitChoice) {
-  const card::PersonCard laptop = card_of("alice", 5);
+  const wire::PersonCard laptop = card_of("alice", 5);
   EXPECT_TRUE(has(refusal(admit(alpha(), {{laptop}})), "SECOND card"));
-  card::PersonCard same_key = card_of("alice", 1);
+  wire::PersonCard same_key = card_of("alice", 1);
   same_key.identity = point(5);
   EXPECT_TRUE(has(refusal(admit(alpha(), {{same_key}})), "administrator"));
 
   EXPECT_EQ(entry_of(with(alpha(), laptop, {}, SecondCard::add), "alice").keys.size(), 2U);
-  const folder::Folder replaced = with(alpha(), laptop, {}, SecondCard::replace);
+  const setup::Folder replaced = with(alpha(), laptop, {}, SecondCard::replace);
   EXPECT_EQ(entry_of(replaced, "alice").keys, Words{key(5).fingerprint()});
   EXPECT_EQ(entry_of(replaced, "alice").roles, entry_of(alpha(), "alice").roles);
   EXPECT_EQ(replaced.config.find_client(point(1)), nullptr);
@@ -75,7 +75,7 @@ TEST(Admit, TwoCardsOfOneNameAreNotTakenTogether) {
 }
 
 TEST(Admit, AKnownPersonGetsAnotherGroupWithoutACard) {
-  const folder::Folder now = with(alpha(), card_of("bob", 4), {"engineers"});
+  const setup::Folder now = with(alpha(), card_of("bob", 4), {"engineers"});
   const Grants grants = must(grants_as_typed(now, {"approvers"}, {"auditor"}));
   const PersonEntry bob =
       entry_of(changed(now, must(admit(now, {{}, {"bob"}, grants})).changes), "bob");
@@ -86,20 +86,20 @@ TEST(Admit, AKnownPersonGetsAnotherGroupWithoutACard) {
 }
 
 TEST(Dismiss, AMistypedNameDoesNotKeepTheOthersIn) {
-  const folder::Folder now = with(alpha(), card_of("bob", 4), {"engineers"});
+  const setup::Folder now = with(alpha(), card_of("bob", 4), {"engineers"});
   const Dismissed dismissed = dismiss(now, {{"bbo", "bob"}});
   EXPECT_EQ(dismissed.unknown, Words{"bbo"});
   EXPECT_FALSE(entry_of(changed(now, dismissed.changes), "bob").is_known());
 }
 
 TEST(Dismiss, TheLastApproverCanLeave) {
-  const folder::Folder now = with(alpha(), card_of("carol", 4), {"approvers"});
+  const setup::Folder now = with(alpha(), card_of("carol", 4), {"approvers"});
   EXPECT_FALSE(entry_of(changed(now, dismiss(now, {{"carol"}}).changes), "carol").is_known());
 }
 
 TEST(Dismiss, AKeyTakesTheClientOfItsCardAlong) {
-  const folder::Folder now = with(alpha(), card_of("alice", 5), {}, SecondCard::add);
-  const folder::Folder then =
+  const setup::Folder now = with(alpha(), card_of("alice", 5), {}, SecondCard::add);
+  const setup::Folder then =
       changed(now, dismiss(now, {{"alice"}, {key(1).fingerprint()}}).changes);
   EXPECT_EQ(entry_of(then, "alice").keys, Words{key(5).fingerprint()});
   EXPECT_EQ(then.config.find_client(point(1)), nullptr);
@@ -108,8 +108,8 @@ TEST(Dismiss, AKeyTakesTheClientOfItsCardAlong) {
 }
 
 TEST(Dismiss, ARoleThatNodeTomlGivesDoesNotPassForTakenAway) {
-  const folder::Folder before = alpha();
-  const folder::Folder now = changed(
+  const setup::Folder before = alpha();
+  const setup::Folder now = changed(
       before, {{"node.toml", before.texts.at("node.toml") +
                                  "[[client]]\nname = \"desk\"\nperson = \"alice\"\nidentity = \"" +
                                  to_hex(point(8).bytes()) + "\"\nroles = [\"auditor\"]\n"}});
@@ -123,7 +123,7 @@ TEST(Dismiss, ARoleThatNodeTomlGivesDoesNotPassForTakenAway) {
 TEST(Dismiss, SomebodyWrittenByHandIsNamedByFileAndLine) {
   std::string line = key(6).line("dora");
   std::erase(line, '\n');
-  const folder::Folder now = changed(
+  const setup::Folder now = changed(
       alpha(),
       {{"policy.d/old.toml", "\n\n[[person]]\nname = \"dora\"\nkeys = [\"" + line + "\"]\n"}});
   const Dismissed dismissed = dismiss(now, {{"dora"}});
@@ -136,17 +136,17 @@ TEST(Dismiss, SomebodyWrittenByHandIsNamedByFileAndLine) {
 TEST(Admit, ANameThatWouldBeASystemAccountTakesTheOperatorsWord) {
   Admission admission{{card_of("root", 4)}, {}, {{"engineers"}}};
   EXPECT_TRUE(has(refusal(admit(alpha(), admission)), "--system-account"));
-  const folder::Folder as_server = with(alpha(), card_of("root", 4), {"servers"});
+  const setup::Folder as_server = with(alpha(), card_of("root", 4), {"servers"});
   EXPECT_TRUE(has(refusal(admit(as_server, {{}, {"root"}, {{"engineers"}}})), "--system-account"));
   admission.allows_system_account = true;
   EXPECT_TRUE(admit(alpha(), admission));
-  Beginning beginning = usual();
+  InitialSettings beginning = usual();
   beginning.admins = {card_of("ubuntu", 1)};
   EXPECT_TRUE(has(refusal(first_files(node_called("alpha", "olga"), beginning)), "system account"));
 }
 
 TEST(Admit, OneCommandMovesNoKeyBetweenPeople) {
-  const folder::Folder now = with(alpha(), card_of("bob", 4), {});
+  const setup::Folder now = with(alpha(), card_of("bob", 4), {});
   const Admission moving{{card_of("alice", 4), card_of("bob", 5)}, {}, {}, SecondCard::replace};
   EXPECT_TRUE(has(refusal(admit(now, moving)), "two commands"));
 }

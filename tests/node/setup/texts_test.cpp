@@ -8,23 +8,24 @@ namespace quorate::setup::example {
 namespace {
 
 TEST(UsualProfiles, WithEverybodyInThereIsNothingToWarnOf) {
-  const folder::Folder files =
+  const setup::Folder files =
       with(with(alpha(), card_of("web", 4), {"servers"}), card_of("carol", 5), {"approvers"});
   EXPECT_EQ(policy::warnings(files.policy.policy), Words{});
   EXPECT_EQ(files.policy.policy.approvers_of("release-files", "alice"), Words{"carol"});
 }
 
 TEST(UsualProfiles, OnlyADomainIsWrittenIntoThem) {
-  EXPECT_EQ(must(usual_policy("Corp.Example.")), must(usual_policy("corp.example")));
+  EXPECT_EQ(must(policy::usual_policy("Corp.Example.")),
+            must(policy::usual_policy("corp.example")));
   for (const char* domain : {"", "a..b", "*.corp.example", "a\"]", "-a.example", "{person}"})
-    EXPECT_FALSE(usual_policy(domain).has_value()) << domain;
+    EXPECT_FALSE(policy::usual_policy(domain).has_value()) << domain;
 }
 
 TEST(AllowLogin, EngineersStillNeedNotNameAProfile) {
-  const LoginSettings login{
+  const policy::LoginSettings login{
       "https://id.example", "a\"b", {"groups=eng"}, {"Corp.example"}, {"groups"}};
   const policy::Policy then =
-      changed(alpha(), {{login_path, must(login_text(login))}}).policy.policy;
+      changed(alpha(), {{login_path, must(policy::login_text(login))}}).policy.policy;
   EXPECT_EQ(policy::warnings(then), policy::warnings(alpha().policy.policy));
   EXPECT_TRUE(then.admits_guests());
   ASSERT_EQ(then.logins().size(), 1U);
@@ -35,28 +36,29 @@ TEST(AllowLogin, EngineersStillNeedNotNameAProfile) {
 
 TEST(AllowLogin, ItIsNeverForEverybodyAtTheProvider) {
   EXPECT_TRUE(
-      has(refusal(login_text({"https://id.example", "q", {}, {"corp.example"}, {}})), "--claim"));
-  EXPECT_TRUE(
-      has(refusal(login_text({"https://id.example", "q", {"groups"}, {"a.b"}, {}})), "NAME=VALUE"));
-  EXPECT_TRUE(
-      has(refusal(login_text({"https://id.example", "q", {"a=b"}, {}, {}})), "--email-domain"));
+      has(refusal(policy::login_text({"https://id.example", "q", {}, {"corp.example"}, {}})),
+          "--claim"));
+  EXPECT_TRUE(has(refusal(policy::login_text({"https://id.example", "q", {"groups"}, {"a.b"}, {}})),
+                  "NAME=VALUE"));
+  EXPECT_TRUE(has(refusal(policy::login_text({"https://id.example", "q", {"a=b"}, {}, {}})),
+                  "--email-domain"));
 }
 
 TEST(AllowLogin, ThePrincipalCannotBeANameThatOnlyAdmittedPeopleHave) {
-  LoginSettings login{"https://id.example", "q", {"groups=eng"}, {"corp.example"}, {}};
+  policy::LoginSettings login{"https://id.example", "q", {"groups=eng"}, {"corp.example"}, {}};
   login.principal = "ops-{person}";
-  EXPECT_TRUE(has(refusal(login_text(login)), "can't have {person}"));
+  EXPECT_TRUE(has(refusal(policy::login_text(login)), "can't have {person}"));
 }
 
 TEST(ReplaceRoot, ThePolicyReadsTheTimeThatWasTyped) {
-  const std::uint64_t from_s = must(time_as_typed("+14d", 1'800'000'000));
-  const folder::Folder then =
-      changed(alpha(), {{must(successor_path("tls")), successor_text("tls", "tls-2", from_s)}});
+  const std::uint64_t from_s = must(policy::time_as_typed("+14d", 1'800'000'000));
+  const setup::Folder then = changed(
+      alpha(), {{must(successor_path("tls")), policy::successor_text("tls", "tls-2", from_s)}});
   ASSERT_EQ(then.policy.policy.successors().size(), 1U);
   EXPECT_EQ(then.policy.policy.successors().front().renewals_from, 1'801'209'600U);
-  EXPECT_EQ(must(time_as_typed("2030-01-01", 0)), 1'893'456'000U);
+  EXPECT_EQ(must(policy::time_as_typed("2030-01-01", 0)), 1'893'456'000U);
   for (const char* typed : {"14d", "+d", "+-1d", "2030-02-31", "soon"})
-    EXPECT_FALSE(time_as_typed(typed, 0).has_value()) << typed;
+    EXPECT_FALSE(policy::time_as_typed(typed, 0).has_value()) << typed;
   EXPECT_FALSE(successor_path("../tls").has_value());
 }
 

@@ -17,7 +17,7 @@ class TextRows : public WithStore {
 };
 
 TEST_F(TextRows, ARangeOfManyPagesIsReadAndErasedWhole) {
-  constexpr std::uint64_t end = 3 * Pages::most_rows;
+  constexpr std::uint64_t end = 3 * Pages::max_row_count;
   commit([&]() -> Status {
     for (std::uint64_t leaf = 0; leaf < end; leaf += 2)
       QUORATE_CHECK(keep_statement(leaf, {1}, static_cast<std::uint8_t>(leaf)));
@@ -83,7 +83,7 @@ TEST_F(TextRows, PeopleThatComeBackAreInForceAgain) {
 
 TEST_F(TextRows, ThoseOfOlderLayoutsAreFoundAndErased) {
   for (std::uint8_t i = 1; i <= 4; ++i) {
-    Query query = database().query("INSERT INTO veiled VALUES (?1, ?2, ?3)").value();
+    sql::Query query = database().query("INSERT INTO veiled VALUES (?1, ?2, ?3)").value();
     const ByteArray<16> salt{static_cast<std::uint8_t>(i - 1)};
     ASSERT_TRUE(query.bind(1, Hash{i}).bind(2, salt).bind(3, Bytes{i}).run());
   }
@@ -103,20 +103,21 @@ TEST_F(TextRows, AKeptStatementIsErasedOnce) {
 }
 
 TEST_F(TextRows, TheNewestVerdictsAreFoundBehindManyOtherLeaves) {
-  record::Verdict verdict{};
+  ledger::Verdict verdict{};
   verdict.kind = 1;
   verdict.document = {1};
-  verdict.decision = record::Decision::approve;
+  verdict.decision = ledger::Decision::approve;
   std::vector<Bytes> records;
   commit([&]() -> Status {
-    QUORATE_TRY(Query put, database().query("INSERT INTO leaf (number, data) VALUES (?1, ?2)"));
+    QUORATE_TRY(sql::Query put,
+                database().query("INSERT INTO leaf (number, data) VALUES (?1, ?2)"));
     for (std::int64_t number = 0; number < 600; ++number, put.reset()) {
       Bytes leaf;
       if (number % 200 == 0) {
         ++verdict.not_after;
-        record::Record stands{};
+        ledger::Record stands{};
         stands.body = verdict;
-        leaf = record::leaf({}, records.emplace_back(record::encode(stands)));
+        leaf = ledger::leaf({}, records.emplace_back(ledger::encode(stands)));
       }
       QUORATE_CHECK(put.bind(1, number).bind(2, leaf).run());
     }

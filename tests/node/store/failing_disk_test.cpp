@@ -47,16 +47,16 @@ class FailingDiskTest : public ::testing::Test {
 
 // As with a quota: the file system has room, and the file may not grow.
 TEST_F(FailingDiskTest, AFailedWriteIsReportedUntilWritingWorksAgain) {
-  Database& database = store_->database();
-  database.look_at_disk();
+  sql::Database& database = store_->database();
+  database.inspect_disk();
   EXPECT_EQ(database.write_problem(), "");
   ASSERT_TRUE(database.run("PRAGMA max_page_count=1"));
   ASSERT_FALSE(put_much(1));
-  database.look_at_disk();
+  database.inspect_disk();
   EXPECT_NE(database.write_problem().find("full"), std::string::npos);
 
   ASSERT_TRUE(database.run("PRAGMA max_page_count=1000000"));
-  database.look_at_disk();
+  database.inspect_disk();
   EXPECT_EQ(database.write_problem(), "");
   reopen();  // the trial has left no table behind that the store would refuse
 }
@@ -161,12 +161,12 @@ TEST_F(FailingDiskTest, ATransactionWhoseLogCouldNotBeEmptiedStandsInTheCopy) {
 }
 
 TEST_F(FailingDiskTest, EmptyingThatWasPostponedPoisonsWhenItsTimeComes) {
-  Database& database = store_->database();
+  sql::Database& database = store_->database();
   database.postpone_emptying();
   disk_.fail_syncs(FailingDisk::Of::databases);
   ASSERT_TRUE(put_much(7)) << "the commit did not sync the database";
-  EXPECT_TRUE(database.empty_log(3 * Database::long_log_pages)) << "the log is shorter";
-  EXPECT_FALSE(database.empty_log(Database::long_log_pages));
+  EXPECT_TRUE(database.empty_log(3 * sql::Database::long_log_pages)) << "the log is shorter";
+  EXPECT_FALSE(database.empty_log(sql::Database::long_log_pages));
   EXPECT_TRUE(database.take_alarm().has_value());
   EXPECT_FALSE(put(2));
   disk_.heal();
@@ -183,13 +183,13 @@ TEST_F(FailingDiskTest, ALogThatNobodyEmptiesDoesNotGrowWithoutEnd) {
 
 TEST(Statements, AreKnownByTheirTextWhereverItStands) {
   const TemporaryFolder folder;
-  const std::unique_ptr<Database> database = Sqlite::open(folder / "any.db").value();
+  const std::unique_ptr<sql::Database> database = sql::Sqlite::open(folder / "any.db").value();
   std::string sql = "SELECT 1";
   for (const char digit : {'1', '2', '1'}) {
     sql.back() = digit;
-    Query one = database->query(sql.c_str()).value();
-    Query other = database->query(sql.c_str()).value();
-    for (Query* query : {&one, &other}) {
+    sql::Query one = database->query(sql.c_str()).value();
+    sql::Query other = database->query(sql.c_str()).value();
+    for (sql::Query* query : {&one, &other}) {
       ASSERT_TRUE(query->step().value());
       EXPECT_EQ(query->integer(0), digit - '0');
     }
@@ -212,11 +212,11 @@ TEST(Generations, AreOurNamesOnly) {
                            "node.db.moved-", "node.db.moved-7.part", "other.db.moved-8"}) {
     (void)folder.write(name, "");
   }
-  EXPECT_EQ(newest_generation(folder / "node.db"), folder / "node.db");
+  EXPECT_EQ(sql::newest_generation(folder / "node.db"), folder / "node.db");
   (void)folder.write("node.db.moved-10", "");
   (void)folder.write("node.db.moved-9", "");
-  EXPECT_EQ(newest_generation(folder / "node.db"), folder / "node.db.moved-10");
-  EXPECT_EQ(next_generation(folder / "node.db"), folder / "node.db.moved-11");
+  EXPECT_EQ(sql::newest_generation(folder / "node.db"), folder / "node.db.moved-10");
+  EXPECT_EQ(sql::next_generation(folder / "node.db"), folder / "node.db.moved-11");
 }
 
 }  // namespace

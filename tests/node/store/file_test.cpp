@@ -79,20 +79,20 @@ TEST_F(StoreFile, AskingWhetherOneHasMovedMakesNone) {
 TEST_F(StoreFile, ADatabaseThatIsHandedInIsOnlyReadAndNeedsItsTables) {
   const std::filesystem::path file = folder_ / "shared.db";
   for (int i = 0; i < 2; ++i)
-    EXPECT_EQ(Store::open(Sqlite::open(file).value()).error().code, Code::configuration);
-  ASSERT_TRUE(Store::create(Sqlite::open(file).value()));
-  store_ = Store::open(Sqlite::open(file).value()).value();
+    EXPECT_EQ(Store::open(sql::Sqlite::open(file).value()).error().code, Code::configuration);
+  ASSERT_TRUE(Store::create(sql::Sqlite::open(file).value()));
+  store_ = Store::open(sql::Sqlite::open(file).value()).value();
   EXPECT_EQ(store_->layout_number().value(), Store::newest_layout);
   EXPECT_EQ(count("fact"), 0);
   ASSERT_TRUE(database().run("PRAGMA user_version = 5"));
   store_.reset();
-  EXPECT_NE(Store::open(Sqlite::open(file).value()).error().message.find("newer release"),
+  EXPECT_NE(Store::open(sql::Sqlite::open(file).value()).error().message.find("newer release"),
             std::string::npos);
 }
 
 TEST(Database, FullDiskFailsTheTransactionAndLosesNothing) {
   const TemporaryFolder folder;
-  const auto database = Sqlite::open(folder / "full.db").value();
+  const auto database = sql::Sqlite::open(folder / "full.db").value();
   ASSERT_TRUE(database->run("CREATE TABLE thing (bytes BLOB)"));
   ASSERT_TRUE(database->run("INSERT INTO thing VALUES (x'01')"));
   ASSERT_TRUE(database->run("PRAGMA max_page_count = 4"));
@@ -113,7 +113,7 @@ TEST(Database, FullDiskFailsTheTransactionAndLosesNothing) {
 
 TEST(Database, NamesTheFileThatItCannotOpen) {
   const TemporaryFolder folder;
-  const auto database = Sqlite::open(folder / "missing" / "node.db");
+  const auto database = sql::Sqlite::open(folder / "missing" / "node.db");
   ASSERT_FALSE(database.has_value());
   EXPECT_EQ(database.error().code, Code::io);
   EXPECT_NE(database.error().message.find("missing/node.db"), std::string::npos);
@@ -121,7 +121,7 @@ TEST(Database, NamesTheFileThatItCannotOpen) {
 
 TEST(Database, OddFileNamesArePathsAndNotOptions) {
   const TemporaryFolder folder;
-  ASSERT_TRUE(Sqlite::open(folder / "a?mode=memory#%41.db").has_value());
+  ASSERT_TRUE(sql::Sqlite::open(folder / "a?mode=memory#%41.db").has_value());
   EXPECT_TRUE(std::filesystem::exists(folder / "a?mode=memory#%41.db"));
 }
 

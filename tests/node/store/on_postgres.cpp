@@ -14,8 +14,9 @@ std::string url_of_new_database() {
   return server.new_database();
 }
 
-std::unique_ptr<Database> connected(const std::string& url, const std::filesystem::path& folder) {
-  std::unique_ptr<Database> database = postgres::open({url, {}, folder, "store-test"}).value();
+std::unique_ptr<sql::Database> connected(const std::string& url,
+                                         const std::filesystem::path& folder) {
+  std::unique_ptr<sql::Database> database = postgres::open({url, {}, folder, "store-test"}).value();
   const Status status = database->server()->connect();
   EXPECT_TRUE(status.has_value()) << status.error().message;
   return database;
@@ -27,7 +28,7 @@ void WithStore::reopen() {
   store_.reset();
   const bool is_new = url_.empty();
   if (is_new) url_ = url_of_new_database();
-  std::unique_ptr<Database> database = connected(url_, folder_.path());
+  std::unique_ptr<sql::Database> database = connected(url_, folder_.path());
   auto store = is_new ? Store::create(std::move(database)) : Store::open(std::move(database));
   EXPECT_TRUE(store.has_value()) << store.error().message;
   store_ = std::move(store).value();
@@ -40,7 +41,7 @@ class SharedStore : public WithStore {
   static constexpr std::uint64_t noon = 1'800'000'000;
   static constexpr std::uint64_t derived = Serials::first_derived;
 
-  std::unique_ptr<Database> connect() { return connected(url_, folder_.path()); }
+  std::unique_ptr<sql::Database> connect() { return connected(url_, folder_.path()); }
   void expect_refusal(Code code, const char* words) {
     const auto opened = Store::open(connect());
     ASSERT_FALSE(opened.has_value()) << words;
@@ -73,7 +74,7 @@ TEST_F(SharedStore, AsksTheServerOnceATurnAndSeesInTheNextWhatOthersWrote) {
   EXPECT_EQ(seen(), 0);
   approve_elsewhere();
   EXPECT_EQ(seen(), 0);
-  store_->forget_turn();
+  store_->forget_transaction();
   EXPECT_EQ(seen(), 3);
   EXPECT_EQ(store_->verdicts().spend(noon, {1}).error().code, Code::nonce_spent);
 }
@@ -103,7 +104,7 @@ TEST_F(SharedStore, RefusesTablesThatWereChangedAndNamesTheWayOut) {
 TEST_F(SharedStore, IsMadeWholeOrNotAtAll) {
   EXPECT_EQ(store_->layout_number().value(), Store::newest_layout);
   commit([&] { return store_->put_fact("old", {}); });
-  EXPECT_FALSE(Store::create(connect(), [](Database& database) -> Status {
+  EXPECT_FALSE(Store::create(connect(), [](sql::Database& database) -> Status {
     QUORATE_CHECK(Store::drop_tables(database));
     return database.run("CREATE TABLE root (taken bigint)");
   }));

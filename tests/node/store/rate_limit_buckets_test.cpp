@@ -16,7 +16,7 @@ class BucketsTest : public WithStore {
     return store_->buckets().wait_ms(name, rate, now).value();
   }
   void take(const std::string& name, const Rate& rate, std::uint64_t now) {
-    store_->forget_turn();
+    store_->forget_transaction();
     commit([&] { return store_->buckets().take(name, rate, now); });
   }
   std::int64_t rows() { return count("bucket"); }
@@ -68,7 +68,7 @@ TEST_F(BucketsTest, AllThatOneTransactionTakesIsCountedAndStored) {
       QUORATE_CHECK(store_->buckets().take("a", twenty_an_hour, start));
     }
     EXPECT_EQ(wait("a", twenty_an_hour, start), 180'000u);
-    store_->forget_turn();
+    store_->forget_transaction();
     return Done{};
   });
   reopen();

@@ -34,14 +34,14 @@ class SerialPacks : public WithStore {
   void issue_as_older_release() {
     commit([&]() -> Status {
       const Serials::Certificate next = draw();
-      QUORATE_TRY(Query query, database().query("INSERT INTO live VALUES (?1, ?2, ?3, ?4)"));
-      query.bind(1, as_time(next.valid_before)).bind(2, all_.size()).bind(3, next.root_id);
+      QUORATE_TRY(sql::Query query, database().query("INSERT INTO live VALUES (?1, ?2, ?3, ?4)"));
+      query.bind(1, sql::as_time(next.valid_before)).bind(2, all_.size()).bind(3, next.root_id);
       return query.bind(4, next.serial).run();
     });
   }
   void prune_before(std::uint64_t end_s) {
     commit([&]() -> Status {
-      QUORATE_CHECK(serials().prune(end_s + Serials::kept_s, all_.size()));
+      QUORATE_CHECK(serials().prune(end_s + Serials::retention_s, all_.size()));
       return Done{};
     });
     pruned_before_ = end_s;
@@ -59,7 +59,8 @@ class SerialPacks : public WithStore {
     });
   }
   std::int64_t packed() {
-    Query query = database().query("SELECT sum(length(entries) / 12 - 1) FROM live_pack").value();
+    sql::Query query =
+        database().query("SELECT sum(length(entries) / 12 - 1) FROM live_pack").value();
     EXPECT_TRUE(query.step().value());
     return query.integer(0);
   }

@@ -50,9 +50,9 @@ TEST_F(StoreTest, CeremonyIsReadAsItWasWritten) {
   row.state = CeremonyState::confirmed;
   row.receive_keys.clear();
   row.hellos = {*row.hello, {{9}, {}}};
-  row.deal = layout::Signed{{7}, {}};
+  row.deal = encoding::Signed{{7}, {}};
   row.deals = {*row.deal};
-  row.answer = layout::Signed{{8, 8}, {}};
+  row.answer = encoding::Signed{{8, 8}, {}};
   row.record = {1};
   row.candidate = SealedShare{{3, 3}, {5, 5, 5}};
   commit([&] { return store_->ceremonies().put(row); });
@@ -158,7 +158,8 @@ TEST_F(StoreTest, ARowThatIsPutAgainTakesThePlaceOfTheOldOne) {
       QUORATE_CHECK(store_->consents().put({5}, {{Consent::Role::administrator, "", {value}}}));
       QUORATE_CHECK(store_->releases().put_certificate(root_, Bytes{value}));
       QUORATE_CHECK(Horizon(database()).put(value));
-      return put_seen_client(database(), root_, {SeenClient::Why::turned_away, {5}, value, value});
+      return put_seen_client(database(), root_,
+                             {SeenClient::Cause::turned_away, {5}, value, value});
     });
   }
   EXPECT_EQ(store_->marks().all(Mark::timed).value().at(0).number, 2u);
@@ -184,7 +185,7 @@ TEST_F(StoreTest, AHandOverThatIsThereStaysUntilItsWaitEnds) {
 }
 
 TEST_F(StoreTest, LettersAndCardsKeepTheirOrder) {
-  const std::vector<layout::Signed> cards{{{9}, {}}, {{1}, {}}};
+  const std::vector<encoding::Signed> cards{{{9}, {}}, {{1}, {}}};
   commit([&]() -> Status {
     QUORATE_CHECK(put_pending(database(), {9}, 50, Bytes{1}, {}));
     QUORATE_CHECK(put_pending(database(), {5}, 10, Bytes{2}, {}));
@@ -227,12 +228,12 @@ TEST_F(StoreTest, AReleasedNameKeepsItsFirstTimeAndIsInDoubtWhereMembersDiffer) 
 
 TEST_F(StoreTest, AllReleasedNamesAreListedOnceHoweverManyAndLongTheyAre) {
   std::vector<std::string> names;
-  for (std::int64_t i = 0; i <= 2 * Pages::most_rows; ++i)
+  for (std::int64_t i = 0; i <= 2 * Pages::max_row_count; ++i)
     names.push_back("v" + std::to_string(10'000 + i));
   // As long as a name gets, and of bytes that no server can compress.
   std::string& longest = names.emplace_back("w");
   for (Hash noise{}; longest.size() < 1024; longest += text_of(noise))
-    noise = layout::hash("noise", noise);
+    noise = encoding::hash("noise", noise);
   commit([&]() -> Status {
     for (const std::string& name : names)
       QUORATE_CHECK(store_->releases().put_name(root_, name, {"", 1}));

@@ -11,9 +11,9 @@ using Lines = std::set<std::string>;
 
 class ListOfTables : public WithStore {
  protected:
-  bool is_file() { return database().dialect() == Dialect::sqlite; }
+  bool is_file() { return database().dialect() == sql::Dialect::sqlite; }
   Lines lines_of(const char* sql, std::string_view table) {
-    Query query = database().query(sql).value();
+    sql::Query query = database().query(sql).value();
     query.bind(1, table);
     Lines lines;
     while (query.step().value()) lines.insert(query.text(0));

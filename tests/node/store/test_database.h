@@ -28,11 +28,11 @@ class WithStore : public ::testing::Test {
     ASSERT_TRUE(status.has_value()) << status.error().message;
   }
   std::int64_t count(const std::string& table) {
-    Query query = database().query(("SELECT count(*) FROM " + table).c_str()).value();
+    sql::Query query = database().query(("SELECT count(*) FROM " + table).c_str()).value();
     EXPECT_TRUE(query.step().value());
     return query.integer(0);
   }
-  Database& database() { return store_->database(); }
+  sql::Database& database() { return store_->database(); }
 
   testing::TemporaryFolder folder_;
   std::string url_;  // on PostgreSQL

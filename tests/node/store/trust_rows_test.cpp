@@ -3,7 +3,7 @@
 #include "node/revocation/rows.h"
 #include "tests/node/store/test_database.h"
 
-namespace quorate::node::trust {
+namespace quorate::revocation {
 namespace {
 
 class TrustRows : public store::WithStore {
@@ -18,7 +18,7 @@ class TrustRows : public store::WithStore {
 
 TEST_F(TrustRows, ListsThatWereOvertakenAreKeptAndStillFound) {
   commit([&]() -> Status {
-    QUORATE_CHECK(rows_.put_kept_list(list(9, 1)));
+    QUORATE_CHECK(rows_.put_retained_list(list(9, 1)));
     QUORATE_CHECK(rows_.put_list(list(1, 1), {{RevocationType::person, 5, "alice"}}));
     QUORATE_CHECK(rows_.put_list(list(2, 3), {{RevocationType::person, 5, "bob"}}));
     QUORATE_CHECK(rows_.put_list(list(2, 2), {}));
@@ -26,7 +26,7 @@ TEST_F(TrustRows, ListsThatWereOvertakenAreKeptAndStillFound) {
   });
   EXPECT_EQ(rows_.list_roots().value(), std::vector{root_});
   EXPECT_EQ(rows_.lists(root_).value().at(0).document, Hash{2});
-  EXPECT_EQ(rows_.kept_lists(root_).value().at(0).number, 1u);
+  EXPECT_EQ(rows_.retained_lists(root_).value().at(0).number, 1u);
   EXPECT_EQ(rows_.list(root_, {1}).value().payload, Bytes{1});
   EXPECT_EQ(rows_.list(root_, {3}).value().payload, Bytes{3});
   EXPECT_EQ(rows_.entries(root_).value().at(0).entry.value, "bob");
@@ -70,4 +70,4 @@ TEST_F(TrustRows, WhatIsPutAgainIsReplacedButTheFirstBundleOfAVersionStays) {
 }
 
 }  // namespace
-}  // namespace quorate::node::trust
+}  // namespace quorate::revocation

@@ -20,10 +20,10 @@ class VerdictRows : public WithStore {
     return rows().serials().holder(root_, serial).value().has_value();
   }
   // How many slices it took.
-  int prune(std::uint64_t horizon_s, std::size_t most_rows = 1000) {
+  int prune(std::uint64_t horizon_s, std::size_t max_row_count = 1000) {
     for (int slices = 1;; ++slices) {
       Transaction transaction = store_->begin().value();
-      const bool has_more = rows().prune(horizon_s, most_rows).value();
+      const bool has_more = rows().prune(horizon_s, max_row_count).value();
       EXPECT_TRUE(transaction.commit().has_value());
       if (!has_more) return slices;
     }
@@ -35,11 +35,11 @@ class VerdictRows : public WithStore {
 TEST_F(VerdictRows, CommitmentIsSpentOnceEvenAfterARestartAndIsKeptForADay) {
   commit([&] { return rows().spend(noon, {1, 2, 3}); });
   reopen();
-  prune(noon + Verdicts::kept_s);
+  prune(noon + Verdicts::retention_s);
   const Status again = rows().spend(noon, {1, 2, 3});
   ASSERT_FALSE(again.has_value());
   EXPECT_EQ(again.error().code, Code::nonce_spent);
-  prune(noon + Verdicts::kept_s + 1);
+  prune(noon + Verdicts::retention_s + 1);
   EXPECT_EQ(count("spent_nonce"), 0);
 }
 
@@ -50,9 +50,9 @@ TEST_F(VerdictRows, AnswersAreFoundByTheirRequestUntilADayAfterItsEnd) {
     QUORATE_CHECK(rows().put(noon, {1}, 7, {}));
     return rows().put(noon, {1}, 9, {});
   });
-  prune(noon + Verdicts::kept_s);
+  prune(noon + Verdicts::retention_s);
   EXPECT_EQ(rows().leaves_of(noon, {1}).value(), (std::vector<std::uint64_t>{7, 9}));
-  EXPECT_EQ(prune(noon + Verdicts::kept_s + 1, 3), 4);
+  EXPECT_EQ(prune(noon + Verdicts::retention_s + 1, 3), 4);
   EXPECT_EQ(count("asked"), 1);
   EXPECT_EQ(count("answer"), 1);
   EXPECT_TRUE(rows().answer(5).has_value());
@@ -69,7 +69,7 @@ TEST_F(VerdictRows, PruningStopsWhenTheHorizonIsSetBackAndRepeatsWhatWasRolledBa
     const Transaction lost = store_->begin().value();
     ASSERT_TRUE(rows().prune(2 * noon, 6).value());
   }
-  prune(noon + Verdicts::kept_s + 6, 6);
+  prune(noon + Verdicts::retention_s + 6, 6);
   EXPECT_EQ(count("asked"), 4);
   EXPECT_EQ(count("answer"), 4);
   EXPECT_TRUE(rows().answer(6).has_value());
@@ -80,7 +80,7 @@ TEST_F(VerdictRows, CommitmentsArePrunedInSlicesAndNoneOfTheFirstSecondThatIsKep
     for (std::uint8_t i = 0; i < 10; ++i) QUORATE_CHECK(rows().spend(noon + i / 5, {i}));
     return Done{};
   });
-  EXPECT_EQ(prune(noon + Verdicts::kept_s + 1, 6), 3);
+  EXPECT_EQ(prune(noon + Verdicts::retention_s + 1, 6), 3);
   EXPECT_EQ(count("spent_nonce"), 5);
 }
 
@@ -92,11 +92,12 @@ TEST_F(VerdictRows, PruningEmptiesTheTablesOfOlderLayouts) {
       ASSERT_TRUE(database().query(sql).value().bind(1, Bytes{i}).run());
   }
   for (std::int64_t leaf = 1; leaf <= 4; ++leaf) {
-    Query query = database()
-                      .query(
-                          "INSERT INTO verdict VALUES (?1, ?2, ?3, 1, 0, ?2, 0, ?2, ?2, ?2, ?2, "
-                          "?1, ?2, 0, ?2)")
-                      .value();
+    sql::Query query =
+        database()
+            .query(
+                "INSERT INTO verdict VALUES (?1, ?2, ?3, 1, 0, ?2, 0, ?2, ?2, ?2, ?2, "
+                "?1, ?2, 0, ?2)")
+            .value();
     ASSERT_TRUE(query.bind(1, leaf).bind(2, Bytes{1}).bind(3, std::string("alice")).run());
   }
   ASSERT_TRUE(rows().prune(noon, 3));
@@ -113,11 +114,11 @@ TEST_F(VerdictRows, ADerivedSerialIsTakenUntilEightDaysAfterItsEndAndAChosenOneF
     return take(7, noon, 3);
   });
   reopen();
-  prune(noon + Serials::kept_s);
+  prune(noon + Serials::retention_s);
   EXPECT_TRUE(is_taken(derived));
   EXPECT_FALSE(is_taken(derived - 1));
   EXPECT_FALSE(rows().serials().holder({2}, derived).value().has_value());
-  prune(noon + Serials::kept_s + 1);
+  prune(noon + Serials::retention_s + 1);
   EXPECT_FALSE(is_taken(derived));
   EXPECT_TRUE(is_taken(derived - 256));
   commit([&] { return rows().serials().take({root_, 7, noon}, {2}, 4); });
@@ -207,16 +208,16 @@ TEST_F(VerdictRows, WhatWasReadAheadDoesNotOutlastARollBackOrPruning) {
 }
 
 TEST_F(VerdictRows, TheCheckOfAllAnswersFindsOneThatItsRequestDoesNotLeadTo) {
-  static constexpr std::uint64_t size = Pages::most_rows + 70;
+  static constexpr std::uint64_t size = Pages::max_row_count + 70;
   const auto record_of = [](std::uint64_t leaf) -> Result<Bytes> {
-    record::Verdict verdict{};
+    ledger::Verdict verdict{};
     verdict.kind = 1;
     verdict.document = {1};
-    verdict.decision = record::Decision::approve;
+    verdict.decision = ledger::Decision::approve;
     verdict.not_after = noon + leaf;
-    record::Record stands{};
+    ledger::Record stands{};
     stands.body = verdict;
-    return record::encode(stands);
+    return ledger::encode(stands);
   };
   commit([&]() -> Status {
     for (std::uint64_t leaf = 0; leaf < size; ++leaf)

@@ -5,7 +5,7 @@
 
 #include "tests/platform/cli/program.h"
 
-namespace quorate::command_line {
+namespace quorate::cli {
 namespace {
 
 using ::testing::Contains;
@@ -54,4 +54,4 @@ TEST(Completion, LeavesFilesToTheShell) {
 }
 
 }  // namespace
-}  // namespace quorate::command_line
+}  // namespace quorate::cli

@@ -4,7 +4,7 @@
 
 #include "tests/platform/cli/program.h"
 
-namespace quorate::command_line {
+namespace quorate::cli {
 namespace {
 
 TEST(ManPage, SaysWhatHelpSays) {
@@ -33,4 +33,4 @@ TEST(ManPage, LeavesNothingToRoffThatIsText) {
 }
 
 }  // namespace
-}  // namespace quorate::command_line
+}  // namespace quorate::cli

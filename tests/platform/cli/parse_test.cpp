@@ -4,7 +4,7 @@
 
 #include "tests/platform/cli/program.h"
 
-namespace quorate::command_line {
+namespace quorate::cli {
 namespace {
 
 struct Said {
@@ -85,4 +85,4 @@ TEST(Parse, WritesItsManPage) {
 }
 
 }  // namespace
-}  // namespace quorate::command_line
+}  // namespace quorate::cli

@@ -7,7 +7,7 @@
 
 #include <CLI/CLI.hpp>
 
-namespace quorate::command_line {
+namespace quorate::cli {
 
 struct Program {
   Program() {
@@ -37,4 +37,4 @@ struct Program {
   std::string file;
 };
 
-}  // namespace quorate::command_line
+}  // namespace quorate::cli

@@ -4,7 +4,7 @@
 
 #include "tests/platform/net/running_server.h"
 
-namespace quorate::web {
+namespace quorate::net {
 namespace {
 
 using std::chrono::milliseconds;
@@ -19,23 +19,25 @@ TEST_F(RunningServer, RefusesABodyOverTheLimitBeforeItIsSent) {
   Limits limits;
   limits.body_bytes = 1000;
   start(limits);
-  EXPECT_THAT(Client(server_->port()).ask(post(1001)), StartsWith("HTTP/1.1 413 "));
-  EXPECT_THAT(Client(server_->port()).ask(post(std::size_t{1} << 30)), StartsWith("HTTP/1.1 413 "));
-  const std::string chunk = "3E9\r\n" + std::string(1001, 'x') + "\r\n0\r\n\r\n";
-  EXPECT_THAT(Client(server_->port())
-                  .ask("POST / HTTP/1.1\r\nHost: gw\r\nTransfer-Encoding: chunked\r\n\r\n" + chunk),
+  EXPECT_THAT(Client(server_->port()).call(post(1001)), StartsWith("HTTP/1.1 413 "));
+  EXPECT_THAT(Client(server_->port()).call(post(std::size_t{1} << 30)),
               StartsWith("HTTP/1.1 413 "));
+  const std::string chunk = "3E9\r\n" + std::string(1001, 'x') + "\r\n0\r\n\r\n";
+  EXPECT_THAT(
+      Client(server_->port())
+          .call("POST / HTTP/1.1\r\nHost: gw\r\nTransfer-Encoding: chunked\r\n\r\n" + chunk),
+      StartsWith("HTTP/1.1 413 "));
 }
 
 TEST_F(RunningServer, RefusesHeadersOverTheLimit) {
   Limits limits;
   limits.header_bytes = 8192;
   start(limits);
-  EXPECT_THAT(Client(server_->port()).ask(get("/", "X-Test: " + std::string(9000, 'x') + "\r\n")),
+  EXPECT_THAT(Client(server_->port()).call(get("/", "X-Test: " + std::string(9000, 'x') + "\r\n")),
               StartsWith("HTTP/1.1 431 "));
   std::string many;
   for (int i = 0; i < 1000; ++i) many += "X" + std::to_string(i) + ": y\r\n";
-  EXPECT_THAT(Client(server_->port()).ask(get("/", many)), StartsWith("HTTP/1.1 431 "));
+  EXPECT_THAT(Client(server_->port()).call(get("/", many)), StartsWith("HTTP/1.1 431 "));
 }
 
 // Slow clients: the time is for a whole request, however many bytes come in between.
@@ -77,7 +79,7 @@ TEST_F(RunningServer, ClosesWhatIsIdleForTooLong) {
   EXPECT_EQ(silent.read_all(), "");
   // On a busy machine the time may be over before the question is sent.
   std::string answer;
-  while (answer.empty()) answer = Client(server_->port()).ask(get("/"));
+  while (answer.empty()) answer = Client(server_->port()).call(get("/"));
   EXPECT_THAT(answer, EndsWith("127.0.0.1 "));
 }
 
@@ -118,8 +120,8 @@ TEST_F(RunningServer, AnAddressWhoseRequestsNeverEndLosesOneToAnotherAndTakesNon
   Client person(server_->port());
   ASSERT_THAT(person.write(get("/")).read_until("127.0.0.1 "), EndsWith("127.0.0.1 "));
   EXPECT_EQ(slow.front()->read_all(), "");
-  EXPECT_THAT(Client(server_->port(), "127.0.0.2").ask(last("/")), StartsWith("HTTP/1.1 503 "));
-  EXPECT_THAT(person.ask(last("/")), StartsWith("HTTP/1.1 200 "));
+  EXPECT_THAT(Client(server_->port(), "127.0.0.2").call(last("/")), StartsWith("HTTP/1.1 503 "));
+  EXPECT_THAT(person.call(last("/")), StartsWith("HTTP/1.1 200 "));
 }
 
 TEST_F(RunningServer, SaysThatItIsFullWhereNobodyIsIdle) {
@@ -131,13 +133,13 @@ TEST_F(RunningServer, SaysThatItIsFullWhereNobodyIsIdle) {
   first.write(last("/wait"));
   second.write(last("/wait"));
   const auto replies = echo_.take(2);
-  EXPECT_THAT(Client(server_->port()).ask(get("/")), StartsWith("HTTP/1.1 503 "));
+  EXPECT_THAT(Client(server_->port()).call(get("/")), StartsWith("HTTP/1.1 503 "));
   for (const auto& reply : replies) reply({200, "text/plain", "done", {}});
   EXPECT_THAT(first.read_all(), EndsWith("done"));
   EXPECT_THAT(second.read_all(), EndsWith("done"));
   await_connections(0);
-  EXPECT_THAT(Client(server_->port()).ask(last("/")), EndsWith("127.0.0.1 "));
+  EXPECT_THAT(Client(server_->port()).call(last("/")), EndsWith("127.0.0.1 "));
 }
 
 }  // namespace
-}  // namespace quorate::web
+}  // namespace quorate::net

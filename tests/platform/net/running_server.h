@@ -20,7 +20,7 @@
 
 #include "platform/net/server.h"
 
-namespace quorate::web {
+namespace quorate::net {
 
 // Answers with what it was asked; keeps those who ask for /wait.
 class Echo final : public Service {
@@ -91,7 +91,7 @@ class Client {
     }
     return text;
   }
-  std::string ask(const std::string& text) { return write(text).read_all(); }
+  std::string call(const std::string& text) { return write(text).read_all(); }
 
  private:
   boost::asio::io_context io_;
@@ -162,4 +162,4 @@ class RunningServer : public ::testing::Test {
   std::thread thread_;
 };
 
-}  // namespace quorate::web
+}  // namespace quorate::net

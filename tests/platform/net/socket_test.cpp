@@ -7,7 +7,7 @@
 #include "tests/platform/net/running_server.h"
 #include "tests/support/temporary_folder.h"
 
-namespace quorate::web {
+namespace quorate::net {
 namespace {
 
 class OnASocket : public RunningServer {
@@ -25,7 +25,7 @@ class OnASocket : public RunningServer {
     const auto server = Server::open(io, settings_, echo_);
     return server ? Code::internal : server.error().code;
   }
-  std::string ask(const std::string& text) const {
+  std::string call(const std::string& text) const {
     boost::asio::io_context io;
     boost::asio::local::stream_protocol::socket socket(io);
     socket.connect(settings_.socket.string());
@@ -44,7 +44,7 @@ TEST_F(OnASocket, AnswersOurUserAndOurGroup) {
   const mode_t before = umask(0);
   serve();
   umask(before);
-  EXPECT_TRUE(ask(last("/page")).ends_with("GET /page? local "));
+  EXPECT_TRUE(call(last("/page")).ends_with("GET /page? local "));
   struct stat found{};
   ASSERT_EQ(stat(settings_.socket.c_str(), &found), 0);
   EXPECT_EQ(found.st_mode & 0777U, 0660U);
@@ -53,11 +53,11 @@ TEST_F(OnASocket, AnswersOurUserAndOurGroup) {
 TEST_F(OnASocket, TakesThePlaceOfAServerThatIsGoneAndOfNothingElse) {
   serve();
   EXPECT_EQ(refusal(), Code::io);
-  EXPECT_TRUE(ask(last("/")).ends_with(" local "));
+  EXPECT_TRUE(call(last("/")).ends_with(" local "));
   stop();
   io_.restart();
   serve();
-  EXPECT_TRUE(ask(last("/")).ends_with(" local "));
+  EXPECT_TRUE(call(last("/")).ends_with(" local "));
   settings_.socket = folder_.write("file", "text");
   EXPECT_EQ(refusal(), Code::io);
   EXPECT_TRUE(std::filesystem::is_regular_file(settings_.socket));
@@ -76,4 +76,4 @@ TEST_F(OnASocket, IsNotPutWhereOthersMayWrite) {
 }
 
 }  // namespace
-}  // namespace quorate::web
+}  // namespace quorate::net

@@ -6,7 +6,7 @@
 
 #include "tests/platform/net/running_server.h"
 
-namespace quorate::web {
+namespace quorate::net {
 namespace {
 
 using ::testing::EndsWith;
@@ -61,7 +61,7 @@ class TlsClient {
     return ASN1_INTEGER_get(X509_get0_serialNumber(SSL_get0_peer_certificate(ssl_.get())));
   }
   // Until the server closes.
-  std::string ask(const std::string& text) {
+  std::string call(const std::string& text) {
     SSL_write(ssl_.get(), text.data(), static_cast<int>(text.size()));
     std::string answer;
     char part[4096];
@@ -84,7 +84,7 @@ TEST_F(RunningServer, AnswersSeveralRequestsInTlsAndClosesCleanly) {
   for (const int version : {TLS1_2_VERSION, TLS1_3_VERSION}) {
     Client plain(server_->port());
     TlsClient client(plain, version);
-    const std::string answers = client.ask(
+    const std::string answers = client.call(
         "POST /a HTTP/1.1\r\nHost: gw\r\nContent-Length: 50000\r\n\r\n" + body + last("/b"));
     EXPECT_THAT(answers, HasSubstr("POST /a? 127.0.0.1 " + body + "HTTP/1.1 200 "));
     EXPECT_THAT(answers, EndsWith("GET /b? 127.0.0.1 "));
@@ -105,7 +105,7 @@ TEST_F(RunningServer, ShowsANewCertificateWhileOldConnectionsGoOn) {
   Client second(server_->port());
   EXPECT_EQ(TlsClient(second).serial(), 2);
   EXPECT_EQ(before.serial(), 1);
-  EXPECT_THAT(before.ask(last("/")), StartsWith("HTTP/1.1 200 "));
+  EXPECT_THAT(before.call(last("/")), StartsWith("HTTP/1.1 200 "));
 }
 
 TEST_F(RunningServer, LetsTheServiceWordWhatItRefuses) {
@@ -113,9 +113,9 @@ TEST_F(RunningServer, LetsTheServiceWordWhatItRefuses) {
   limits.body_bytes = 1000;
   start(limits, SelfSigned(1).tls());
   Client large(server_->port());
-  EXPECT_THAT(TlsClient(large).ask("POST / HTTP/1.1\r\nHost: gw\r\nContent-Length: 1001\r\n\r\n"),
+  EXPECT_THAT(TlsClient(large).call("POST / HTTP/1.1\r\nHost: gw\r\nContent-Length: 1001\r\n\r\n"),
               EndsWith("Echo: the body is larger than 1000 bytes\n"));
-  EXPECT_THAT(Client(server_->port()).ask(last("/")),
+  EXPECT_THAT(Client(server_->port()).call(last("/")),
               EndsWith("Echo: this port speaks TLS: use https://\n"));
 }
 
@@ -129,7 +129,7 @@ TEST_F(RunningServer, EndsHandshakesOfTheAddressThatBeganTheMost) {
   const Client second(server_->port(), "127.0.0.2");
   const Client third(server_->port(), "127.0.0.2");
   EXPECT_EQ(first.read_all(), "");
-  EXPECT_THAT(TlsClient(oldest).ask(last("/")), StartsWith("HTTP/1.1 200 "));
+  EXPECT_THAT(TlsClient(oldest).call(last("/")), StartsWith("HTTP/1.1 200 "));
 }
 
 TEST_F(RunningServer, BeginsInOneTurnAsManyHandshakesAsAreAllowed) {
@@ -160,4 +160,4 @@ TEST(TlsFiles, TakeOnlyACertificateWithItsOwnKey) {
 }
 
 }  // namespace
-}  // namespace quorate::web
+}  // namespace quorate::net

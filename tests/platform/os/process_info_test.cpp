@@ -10,13 +10,13 @@
 #include "platform/os/process.h"
 #include "platform/os/this_process.h"
 
-namespace quorate::process {
+namespace quorate::os {
 namespace {
 
 TEST(ProcessInfo, ANameCannotForgeTheOtherFields) {
-  const Info before = info_of(::getpid()).value();
+  const ProcessInfo before = process_info(::getpid()).value();
   ::prctl(PR_SET_NAME, "a) Z 1\n(b");
-  const std::optional<Info> renamed = info_of(::getpid());
+  const std::optional<ProcessInfo> renamed = process_info(::getpid());
   ::prctl(PR_SET_NAME, before.name.c_str());
   EXPECT_EQ(renamed.value().name, "a) Z 1\n(b");
   EXPECT_EQ(renamed.value().start_time, before.start_time);
@@ -28,11 +28,11 @@ TEST(ProcessInfo, AProcessHasEndedBeforeItsParentWaitsForIt) {
   spawning.give(input.reading, STDIN_FILENO);
   pid_t child = 0;
   ASSERT_EQ(spawning.run({"cat"}, child), 0);
-  EXPECT_TRUE(info_of(child));
+  EXPECT_TRUE(process_info(child));
   input.writing.close_now();  // this ends cat only if it has not inherited that end
   siginfo_t ended{};
   ASSERT_EQ(::waitid(P_PID, static_cast<id_t>(child), &ended, WEXITED | WNOWAIT), 0);
-  EXPECT_FALSE(info_of(child));
+  EXPECT_FALSE(process_info(child));
   EXPECT_EQ(wait_for(child), 0);
 }
 
@@ -52,4 +52,4 @@ TEST(ProcessInfo, ATemporaryFileHasItsContentAndNoName) {
 }
 
 }  // namespace
-}  // namespace quorate::process
+}  // namespace quorate::os

@@ -5,7 +5,7 @@
 
 #include <cerrno>
 
-namespace quorate::process {
+namespace quorate::os {
 namespace {
 
 // It would read or write our own descriptor in its place.
@@ -21,4 +21,4 @@ TEST(Spawning, AProgramDoesNotStartWithoutAFileThatItWasToGet) {
 }
 
 }  // namespace
-}  // namespace quorate::process
+}  // namespace quorate::os

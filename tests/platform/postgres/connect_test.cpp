@@ -9,7 +9,7 @@
 #include "platform/os/open_file.h"
 #include "tests/platform/postgres/on_postgres.h"
 
-namespace quorate::store {
+namespace quorate::sql {
 namespace {
 
 class PostgresConnection : public WithServer {
@@ -148,4 +148,4 @@ TEST_F(PostgresConnection, TellsEachRunOfTheServerFromTheLastAndRefusesAStandby)
 }
 
 }  // namespace
-}  // namespace quorate::store
+}  // namespace quorate::sql

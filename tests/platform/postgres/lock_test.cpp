@@ -6,7 +6,7 @@
 #include "crypto/base/owned.h"
 #include "tests/platform/postgres/on_postgres.h"
 
-namespace quorate::store {
+namespace quorate::sql {
 namespace {
 
 using PostgresLock = WithServer;
@@ -165,4 +165,4 @@ TEST_F(PostgresLock, GivesUpOnAFrozenServer) {
 }
 
 }  // namespace
-}  // namespace quorate::store
+}  // namespace quorate::sql

@@ -1,6 +1,6 @@
 #include "tests/platform/postgres/on_postgres.h"
 
-namespace quorate::store {
+namespace quorate::sql {
 
 test::PostgresServer& shared_server() {
   static test::PostgresServer server;
@@ -30,4 +30,4 @@ void WithDatabase::SetUp() {
   ASSERT_TRUE(database_->run("CREATE TABLE other (number bigint PRIMARY KEY)"));
 }
 
-}  // namespace quorate::store
+}  // namespace quorate::sql

@@ -8,7 +8,7 @@
 #include "tests/support/eventually.h"
 #include "tests/support/postgres_server.h"
 
-namespace quorate::store {
+namespace quorate::sql {
 
 using test::eventually;
 
@@ -40,4 +40,4 @@ MATCHER_P2(FailsSaying, code, words, "") {
          arg.error().message.find(words) != std::string::npos;
 }
 
-}  // namespace quorate::store
+}  // namespace quorate::sql

@@ -5,7 +5,7 @@
 #include "tests/support/result.h"
 #include "tests/support/temporary_folder.h"
 
-namespace quorate::store::postgres {
+namespace quorate::postgres {
 namespace {
 
 TEST(PostgresPassword, IsReadAsEditorsSaveIt) {
@@ -20,7 +20,7 @@ TEST(PostgresPassword, IsRefusedWhereTheFileHoldsNoneOrMore) {
   const testing::TemporaryFolder folder;
   for (const std::string& saved :
        {std::string("\n"), std::string("sesame\nmore\n"), std::string("\xff\xfes\0t\0", 6),
-        std::string("sesame\0a", 8), std::string(longest_password_file + 1, 's')}) {
+        std::string("sesame\0a", 8), std::string(max_password_file_length + 1, 's')}) {
     const Result<Password> password = read_password(folder.write("password", saved));
     ASSERT_EQ(code_of(password), Code::configuration);
     EXPECT_NE(password.error().message.find(folder.path()), std::string::npos);
@@ -31,4 +31,4 @@ TEST(PostgresPassword, IsRefusedWhereTheFileHoldsNoneOrMore) {
 }
 
 }  // namespace
-}  // namespace quorate::store::postgres
+}  // namespace quorate::postgres

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-namespace quorate::store::postgres {
+namespace quorate::postgres {
 namespace {
 
 TEST(PostgresSql, NumbersParametersWithoutGapsAndLeavesLiteralsAlone) {
@@ -37,4 +37,4 @@ TEST(PostgresSql, FindsTheTablesThatAStatementMayChange) {
 }
 
 }  // namespace
-}  // namespace quorate::store::postgres
+}  // namespace quorate::postgres

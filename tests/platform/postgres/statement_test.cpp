@@ -2,7 +2,7 @@
 
 #include "tests/platform/postgres/on_postgres.h"
 
-namespace quorate::store {
+namespace quorate::sql {
 namespace {
 
 using PostgresStatements = WithServer;
@@ -110,4 +110,4 @@ TEST_F(PostgresStatements, CountACommitAsFailedWhoseWaitForTheStandbyWasCancelle
 }
 
 }  // namespace
-}  // namespace quorate::store
+}  // namespace quorate::sql

@@ -6,7 +6,7 @@
 #include "platform/postgres/postgres.h"
 #include "tests/support/result.h"
 
-namespace quorate::store::postgres {
+namespace quorate::postgres {
 namespace {
 
 void expect_bad_url(const std::string& url, const char* words) {
@@ -69,4 +69,4 @@ TEST(PostgresUrl, RefusesWhatCouldNotWork) {
 }
 
 }  // namespace
-}  // namespace quorate::store::postgres
+}  // namespace quorate::postgres

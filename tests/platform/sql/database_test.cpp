@@ -4,7 +4,7 @@
 
 #include "tests/platform/sql/with_database.h"
 
-namespace quorate::store {
+namespace quorate::sql {
 namespace {
 
 using AnyDriver = WithDatabase;
@@ -226,4 +226,4 @@ TEST_F(AnyDriver, LetsItsWatchWriteInAndRefuseEachTransaction) {
 }
 
 }  // namespace
-}  // namespace quorate::store
+}  // namespace quorate::sql

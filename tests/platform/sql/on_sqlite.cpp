@@ -1,7 +1,7 @@
 #include "platform/sql/sqlite.h"
 #include "tests/platform/sql/with_database.h"
 
-namespace quorate::store {
+namespace quorate::sql {
 
 std::unique_ptr<Database> WithDatabase::open() const {
   return Sqlite::open(folder_ / "test.db").value();
@@ -14,4 +14,4 @@ void WithDatabase::SetUp() {
   ASSERT_TRUE(database_->run("CREATE TABLE other (number INT PRIMARY KEY)"));
 }
 
-}  // namespace quorate::store
+}  // namespace quorate::sql

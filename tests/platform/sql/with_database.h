@@ -10,7 +10,7 @@
 #include "tests/support/result.h"
 #include "tests/support/temporary_folder.h"
 
-namespace quorate::store {
+namespace quorate::sql {
 
 // The first value of the first row, or the error's message.
 inline std::string first_value(Database& database, const char* sql) {
@@ -44,4 +44,4 @@ class WithDatabase : public ::testing::Test {
   std::unique_ptr<Database> database_;
 };
 
-}  // namespace quorate::store
+}  // namespace quorate::sql

@@ -4,7 +4,7 @@
 
 #include "tests/support/result.h"
 
-namespace quorate::saved {
+namespace quorate::text {
 namespace {
 
 using ::testing::HasSubstr;
@@ -39,11 +39,11 @@ TEST(Saved, Utf16IsNamed) {
 }
 
 TEST(Saved, OnlyAMarkInFrontIsTakenAway) {
-  EXPECT_EQ(without_mark("\xef\xbb\xbf"
-                         "a"),
+  EXPECT_EQ(without_bom("\xef\xbb\xbf"
+                        "a"),
             "a");
-  EXPECT_EQ(without_mark("a\xef\xbb\xbf"), "a\xef\xbb\xbf");
+  EXPECT_EQ(without_bom("a\xef\xbb\xbf"), "a\xef\xbb\xbf");
 }
 
 }  // namespace
-}  // namespace quorate::saved
+}  // namespace quorate::text

@@ -81,7 +81,7 @@ TEST(Settings, ThirtyThousandPeopleAreWithinTheLimits) {
     text += "[[person]]\nname = 'a'\nkeys = ['a', 'b']\noidc = [{ issuer = 'a', subject = 'b' }]\n";
   Result<Section> file = Section::parse(text, "a.toml");
   ASSERT_TRUE(file.has_value()) << file.error().message;
-  EXPECT_TRUE(file->sections("person", most_sections).has_value());
+  EXPECT_TRUE(file->sections("person", max_section_count).has_value());
   EXPECT_FALSE(file->sections("person").has_value());
 }
 

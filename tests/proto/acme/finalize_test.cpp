@@ -20,7 +20,7 @@ std::string common_name_for(const Ordered& it, const std::string& asked) {
 
 TEST(AcmeFinalize, TheStatementFollowsFromTermsAndCsr) {
   const Ordered it;
-  const Terms& terms = it.order.terms;
+  const OrderParams& terms = it.order.terms;
   const statement::Statement asked =
       it.finalized(csr_for(it.server.key, {host("b.corp.example")},
                            x509::attributes_of({"system:masters"}, "A.Corp.Example")))
@@ -121,7 +121,7 @@ void expect_only_with([[maybe_unused]] plant::Bug bug, const Evidence& evidence,
 
 TEST(AcmeFinalize, TheFrontEndChangesNeitherKeyNorNamesNorOrder) {
   const Ordered it;
-  const Terms& terms = it.order.terms;
+  const OrderParams& terms = it.order.terms;
   const statement::Statement honest = it.finalized(it.csr()).value();
   EXPECT_THAT(check_request(it.evidence(), encode(honest)), IsOk());
   const Bytes thiefs_key = ssh::PublicKey::of(it.root.public_key()).blob();
@@ -132,7 +132,7 @@ TEST(AcmeFinalize, TheFrontEndChangesNeitherKeyNorNamesNorOrder) {
   evidence.jws = it.owner.finalize(it.order, csr_for(it.server.key, {terms.names[0]}));
   expect_only_with(plant::Bug::csr_subset, evidence, honest);
 
-  Terms earlier = terms;
+  OrderParams earlier = terms;
   --earlier.opened;
   evidence.jws = it.owner.finalize(it.stamped(earlier), it.csr());
   expect_only_with(plant::Bug::finalize_url_unchecked, evidence, honest);

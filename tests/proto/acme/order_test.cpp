@@ -20,9 +20,10 @@ ByteArray<n> all_of_byte(std::uint8_t value) {
 }
 
 TEST(AcmeOrder, HasTheIdAndTokenOfTheProtocolsExample) {
-  const Terms terms{all_of_byte<32>(0x11),     "tls",         "servers",     all_of_byte<32>(0x22),
-                    all_of_byte<16>(0x33),     1'800'000'000, 1'807'776'000, x509::Usages::server,
-                    {host("web.corp.example")}};
+  const OrderParams terms{
+      all_of_byte<32>(0x11),     "tls",         "servers",     all_of_byte<32>(0x22),
+      all_of_byte<16>(0x33),     1'800'000'000, 1'807'776'000, x509::Usages::server,
+      {host("web.corp.example")}};
   const Order order{terms, {{all_of_byte<32>(0x44), all_of_byte<64>(0x55)}}};
   const OrderId id = order_id(order);
   EXPECT_EQ(to_hex(id), "c2625d776d922703bb17e6acaf010eccd2980b0bbea7641092507f6dda62cc96");
@@ -35,7 +36,7 @@ TEST(AcmeOrder, HasTheIdAndTokenOfTheProtocolsExample) {
 }
 
 TEST(AcmeOrder, EndsAfterEightHoursOrHalfwayThroughItsCertificate) {
-  Terms terms = Ordered().order.terms;
+  OrderParams terms = Ordered().order.terms;
   EXPECT_EQ(end_of(terms), terms.opened + 28'800);
   terms.valid_before = terms.opened + 601;
   EXPECT_EQ(end_of(terms), terms.opened + 300);
@@ -86,7 +87,7 @@ TEST(AcmeSighting, HoldsOnlyForItsNodeOrderAndPlace) {
   const OrderId id = order_id(it.order);
   const ed25519::Point& node = it.nodes[0].public_key();
   const Seen seen{Method::dns_01, Ordered::opened, {}};
-  const layout::Signed answer = sign_validation_result(it.nodes[0], id, 1, seen);
+  const encoding::Signed answer = sign_validation_result(it.nodes[0], id, 1, seen);
   const ValidationResult result = verify_validation_result(answer, node, id, 1).value();
   EXPECT_EQ(result.seen, seen);
   EXPECT_EQ(decode_result(encode(result)).value(), result);
@@ -102,7 +103,7 @@ TEST(AcmeEvidence, CountsMembersThatUsedAllowedMethodsAlone) {
   Evidence evidence = it.evidence();
   evidence.witnesses[1].results[1].seen.method = Method::dns_01;
   const auto is_member = [&](const Identity& node) { return node != evidence.witnesses[2].node; };
-  EXPECT_EQ(counted_witnesses(evidence, is_member, bit(Method::http_01)),
+  EXPECT_EQ(counted_validators(evidence, is_member, bit(Method::http_01)),
             std::vector{evidence.witnesses[0].node});
   EXPECT_THAT(verify_validation_results(evidence), FailsWith(Code::signature_invalid));
 }
@@ -111,23 +112,23 @@ TEST(AcmeEvidence, StandsAloneAndUnderALeaf) {
   const Ordered it;
   Evidence shuffled = it.evidence();
   std::swap(shuffled.witnesses[0], shuffled.witnesses[2]);
-  const request::Request good = request_for(it.finalized(it.csr()).value(), shuffled).value();
-  EXPECT_EQ(evidence_in(request::decode(encode(good)).value()).value(), it.evidence());
+  const statement::Request good = request_for(it.finalized(it.csr()).value(), shuffled).value();
+  EXPECT_EQ(evidence_in(statement::decode_request(encode(good)).value()).value(), it.evidence());
 
-  request::Request other = good;
+  statement::Request other = good;
   other.statement[1] = static_cast<std::uint8_t>(statement::Kind::ssh_user);
   EXPECT_THAT(evidence_in(other), FailsWith(Code::evidence_malformed));
   other = good;
-  ASSERT_THAT(add(other, {request::oidc, {'a'}}), IsOk());
+  ASSERT_THAT(add_evidence(other, {statement::oidc_evidence, {'a'}}), IsOk());
   EXPECT_THAT(evidence_in(other), FailsWith(Code::evidence_malformed));
 }
 
 TEST(AcmeEvidence, IsReadBackFromAVerdictAndNoTokenPassesForIt) {
   const Evidence evidence = Ordered().evidence();
-  const std::uint8_t type = record::type_in_verdict(request::acme);
+  const std::uint8_t type = ledger::type_in_verdict(statement::acme_evidence);
   EXPECT_EQ(evidence_behind(type, encode(evidence)), evidence);
   EXPECT_FALSE(evidence_behind(type, bytes_of(evidence.jws)));
-  EXPECT_FALSE(evidence_behind(request::requester, encode(evidence)));
+  EXPECT_FALSE(evidence_behind(statement::requester_evidence, encode(evidence)));
 }
 
 #if QUORATE_PLANT
@@ -144,7 +145,7 @@ TEST(AcmeEvidence, PlantedBugsLetAnotherOrdersSightingsAndOneWitnessTwiceThrough
   evidence.witnesses = {evidence.witnesses[0], evidence.witnesses[0]};
   const auto anybody = [](const Identity&) { return true; };
   EXPECT_THAT(
-      counted_witnesses(decode_evidence(encode(evidence)).value(), anybody, bit(Method::http_01)),
+      counted_validators(decode_evidence(encode(evidence)).value(), anybody, bit(Method::http_01)),
       ::testing::SizeIs(2));
 }
 #endif

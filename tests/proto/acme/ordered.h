@@ -45,7 +45,7 @@ struct Ordered {
                      std::move(names)});
   }
 
-  acme::Order stamped(const acme::Terms& terms) const {
+  acme::Order stamped(const acme::OrderParams& terms) const {
     std::vector<acme::Stamp> stamps;
     for (const auto& node : nodes) stamps.push_back(acme::make_stamp(node, terms));
     return acme::make_order(terms, stamps);

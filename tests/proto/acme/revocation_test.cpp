@@ -9,8 +9,8 @@ namespace {
 
 class AcmeRevocation : public ::testing::Test {
  protected:
-  Result<Revocation> asked_by(const testing::Subscriber& who, const std::string& profile,
-                              int reason = 0) const {
+  Result<Revocation> requested_by(const testing::Subscriber& who, const std::string& profile,
+                                  int reason = 0) const {
     const RevocationRequest request{who.jwk(), who.revoke(certificate_, reason), profile};
     return check_revocation(decode_revocation(encode(request)).value(), "tls", it_.issuer, now_s_);
   }
@@ -21,32 +21,32 @@ class AcmeRevocation : public ::testing::Test {
 };
 
 TEST_F(AcmeRevocation, HoldsFromTheAccountThatOrderedAndFromTheCertificatesKey) {
-  EXPECT_EQ(asked_by(it_.owner, "servers").value().der, certificate_);
-  EXPECT_EQ(asked_by(it_.server, "", 1).value().reason, key_compromise);
+  EXPECT_EQ(requested_by(it_.owner, "servers").value().der, certificate_);
+  EXPECT_EQ(requested_by(it_.server, "", 1).value().reason, key_compromise);
   certificate_ = it_.certificate(testing::csr_for(it_.server.key, it_.order.terms.names,
                                                   x509::attributes_of({}, "a.corp.example")));
-  EXPECT_THAT(asked_by(it_.owner, "servers"), IsOk());
+  EXPECT_THAT(requested_by(it_.owner, "servers"), IsOk());
   it_.order.terms.usages = x509::Usages::both;
   it_.order.terms.valid_before = now_s_ + 601;
   certificate_ = it_.certificate(it_.csr());
-  EXPECT_THAT(asked_by(it_.owner, "servers"), IsOk());
+  EXPECT_THAT(requested_by(it_.owner, "servers"), IsOk());
 }
 
 TEST_F(AcmeRevocation, HoldsFromNobodyElse) {
-  EXPECT_THAT(asked_by(it_.thief, "servers"), FailsWith(Code::requester_not_allowed));
-  EXPECT_THAT(asked_by(it_.thief, ""), FailsWith(Code::requester_not_allowed));
-  EXPECT_THAT(asked_by(it_.owner, "other"), FailsWith(Code::requester_not_allowed));
+  EXPECT_THAT(requested_by(it_.thief, "servers"), FailsWith(Code::requester_not_allowed));
+  EXPECT_THAT(requested_by(it_.thief, ""), FailsWith(Code::requester_not_allowed));
+  EXPECT_THAT(requested_by(it_.owner, "other"), FailsWith(Code::requester_not_allowed));
 #if QUORATE_PLANT
   const plant::Planted bug(plant::Bug::revoker_unchecked);
-  EXPECT_THAT(asked_by(it_.thief, "servers"), IsOk());
+  EXPECT_THAT(requested_by(it_.thief, "servers"), IsOk());
 #endif
 }
 
 TEST_F(AcmeRevocation, EndsWithTheCertificate) {
   now_s_ = it_.order.terms.valid_before - 1;
-  EXPECT_THAT(asked_by(it_.owner, "servers"), IsOk());
+  EXPECT_THAT(requested_by(it_.owner, "servers"), IsOk());
   ++now_s_;
-  EXPECT_THAT(asked_by(it_.owner, "servers"), FailsWith(Code::expired));
+  EXPECT_THAT(requested_by(it_.owner, "servers"), FailsWith(Code::expired));
 }
 
 TEST_F(AcmeRevocation, AForgedCertificateWithSomebodysSerialRevokesNothing) {
@@ -55,7 +55,7 @@ TEST_F(AcmeRevocation, AForgedCertificateWithSomebodysSerialRevokesNothing) {
       {ssh::PublicKey::of(it_.thief.key.public_key()).blob(), {}}, victim.names, victim.validity};
   const Bytes forged = x509::to_be_signed(leaf, it_.issuer, victim.serial).value();
   certificate_ = x509::assemble(forged, it_.issuer.key, it_.thief.key.sign(forged));
-  EXPECT_THAT(asked_by(it_.thief, ""), FailsWith(Code::unknown_root));
+  EXPECT_THAT(requested_by(it_.thief, ""), FailsWith(Code::unknown_root));
 }
 
 TEST_F(AcmeRevocation, IsNotForAnIssuingCa) {
@@ -65,7 +65,7 @@ TEST_F(AcmeRevocation, IsNotForAnIssuingCa) {
                            {x509::parse_base("corp.example").value()},
                            {now_s_, now_s_ + x509::day_s}};
   certificate_ = it_.signed_by_root(x509::to_be_signed(ca, it_.issuer, Bytes{1}).value());
-  EXPECT_THAT(asked_by(it_.server, ""), FailsWith(Code::requester_not_allowed));
+  EXPECT_THAT(requested_by(it_.server, ""), FailsWith(Code::requester_not_allowed));
 }
 
 }  // namespace

@@ -12,13 +12,13 @@
 
 namespace quorate::attestation {
 
-using Ask = std::function<Decision(testing::GatewayFixture&)>;
+using Call = std::function<Decision(testing::GatewayFixture&)>;
 using Names = std::vector<std::string>;
 
 struct Attack {
   std::string what;
   Reason reason;
-  Ask at;
+  Call at;
 };
 
 // By subject, one file each.
@@ -34,14 +34,14 @@ std::vector<Attack> attacks_on_time();            // clocks, bundles, lists, rep
 inline constexpr Reason unmet = Reason::rule_unmet;
 
 // The statement is another one, and soundly signed.
-inline Ask saying(const std::function<void(nlohmann::json&)>& change) {
+inline Call saying(const std::function<void(nlohmann::json&)>& change) {
   return [=](testing::GatewayFixture& fixture) {
     change(fixture.statement);
     return fixture.decide();
   };
 }
 
-inline Ask signed_by(const Names& signers) {
+inline Call signed_by(const Names& signers) {
   return [=](testing::GatewayFixture& fixture) {
     fixture.signers = signers;
     return fixture.decide();

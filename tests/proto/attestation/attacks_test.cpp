@@ -103,7 +103,7 @@ TEST(Attacks, ASignatureIsTriedWithWhomItNamesOrWithAll) {
 }
 
 // Provider's tokens cost as much as any signature.
-class CountingJudge final : public TokenJudge {
+class CountingValidator final : public TokenValidator {
  public:
   Result<std::string> judge(const Question& /*question*/) const override {
     ++asked;
@@ -117,7 +117,7 @@ TEST(Attacks, OfAStrangerCostLittle) {
   Envelope envelope = fixture.envelope();
   envelope.signatures.assign(16, {"nobody", Bytes(64, 7)});
   const Policy policy = fixture.policy();
-  const CountingJudge judge;
+  const CountingValidator judge;
   EXPECT_TRUE(who_vouches(envelope, policy, &judge, GatewayFixture::now_s).names.empty());
   EXPECT_LE(judge.asked * policy.roots().size(), 16 + policy.roots().size());
 }

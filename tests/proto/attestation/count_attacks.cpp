@@ -9,7 +9,7 @@ namespace {
 using testing::GatewayFixture;
 
 // The first signature once more, after a change that makes it look like another one.
-Ask again(const std::function<void(EnvelopeSignature&)>& change) {
+Call again(const std::function<void(EnvelopeSignature&)>& change) {
   return [=](GatewayFixture& fixture) {
     fixture.signers = {"eu"};
     Envelope envelope = fixture.envelope();
@@ -20,7 +20,7 @@ Ask again(const std::function<void(EnvelopeSignature&)>& change) {
   };
 }
 
-Ask under(const std::string& require, const Names& signers) {
+Call under(const std::string& require, const Names& signers) {
   return [=](GatewayFixture& fixture) {
     fixture.require = "[require]\n" + require + "\n";
     fixture.signers = signers;
@@ -63,7 +63,7 @@ std::vector<Attack> one_root_again() {
       {"one node with two verdicts", unmet,
        [](GatewayFixture& fixture) {
          Envelope envelope = fixture.envelope();
-         record::Verdict verdict = fixture.verdict(envelope.payload);
+         ledger::Verdict verdict = fixture.verdict(envelope.payload);
          envelope.signatures[0].sig = fixture.signed_verdict(verdict, "alpha");
          verdict.request_id = {9};
          envelope.signatures[1].sig = fixture.signed_verdict(verdict, "alpha");
@@ -150,8 +150,8 @@ std::vector<Attack> own_word() {
          fixture.signers = {"eu", "carol"};
          const std::string carol = testing::Roots::instance().fingerprint("carol");
          fixture.statement["cnf"] = {{"ssh", carol}};
-         fixture.context.held_keys =
-             std::set<HeldKey>{{statement::AccessPayload::Confirmation::ssh, carol}};
+         fixture.context.possessed_keys =
+             std::set<PossessedKey>{{statement::AccessPayload::Confirmation::ssh, carol}};
          return fixture.decide();
        }},
       {"a token of another person", unmet,

@@ -103,7 +103,7 @@ TEST(Dpop, MayHaveATimeWithAFraction) {
   body["iat"] = static_cast<double>(proved_at) + 0.75;
   const auto read = verify_dpop(proof(header(), body), request());
   ASSERT_TRUE(read.has_value()) << read.error().message;
-  EXPECT_EQ(read->until_s, proved_at + dpop_life_s + 1);
+  EXPECT_EQ(read->until_s, proved_at + dpop_lifetime_s + 1);
 }
 
 TEST(Dpop, KnowsEd25519ByBothOfItsNames) {

@@ -26,7 +26,7 @@ struct Answer {
 };
 
 // QUORATE_PYTHON: another python3, with a newer securesystemslib than the system's.
-Answer ask(const json& question) {
+Answer call(const json& question) {
   const testing::TemporaryFolder folder;
   const std::string file = folder.write("question", question.dump());
   const char* python = std::getenv("QUORATE_PYTHON");  // NOLINT(concurrency-mt-unsafe): one thread
@@ -55,10 +55,10 @@ TEST(Dsse, IsWhatSecuresystemslibReadsAndWrites) {
     return to_hex(Roots::instance().key(name).public_key().bytes());
   };
   const json keys = {{eu, key("eu")}, {us, key("us")}, {"e0e", key("eve")}};
-  const Answer answer = ask({{"envelope", json::parse(write(envelope))},
-                             {"keys", keys},
-                             {"payload", ssh::to_base64(envelope.payload)},
-                             {"payloadType", statement::access_type}});
+  const Answer answer = call({{"envelope", json::parse(write(envelope))},
+                              {"keys", keys},
+                              {"payload", ssh::to_base64(envelope.payload)},
+                              {"payloadType", statement::access_type}});
   constexpr int library_is_missing = 77;
   if (answer.status == library_is_missing) {
     GTEST_SKIP() << "python3-securesystemslib is not installed: script/setup does it";
@@ -78,7 +78,8 @@ TEST(Dsse, IsWhatSecuresystemslibReadsAndWrites) {
   const auto theirs = parse_envelope(bytes_of(said.at("envelope").dump()), access_form);
   ASSERT_TRUE(theirs.has_value()) << theirs.error().message;
   EXPECT_EQ(theirs->payload, envelope.payload);
-  const Vouching vouching = who_vouches(*theirs, fixture.policy(), nullptr, GatewayFixture::now_s);
+  const Endorsements vouching =
+      who_vouches(*theirs, fixture.policy(), nullptr, GatewayFixture::now_s);
   EXPECT_EQ(vouching.names, (std::set<std::string>{"others"}));
 }
 

@@ -10,7 +10,7 @@ using nlohmann::json;
 using testing::GatewayFixture;
 
 // The envelope's own JSON is changed.
-Ask as_json(const std::function<void(json&)>& change) {
+Call as_json(const std::function<void(json&)>& change) {
   return [=](GatewayFixture& fixture) {
     json envelope = json::parse(write(fixture.envelope()));
     change(envelope);
@@ -19,7 +19,7 @@ Ask as_json(const std::function<void(json&)>& change) {
 }
 
 // The first of these texts becomes the second.
-Ask as_text(const std::string& from, const std::string& to) {
+Call as_text(const std::string& from, const std::string& to) {
   return [=](GatewayFixture& fixture) {
     std::string text = write(fixture.envelope());
     const std::size_t at = text.find(from);
@@ -28,7 +28,7 @@ Ask as_text(const std::string& from, const std::string& to) {
   };
 }
 
-Ask just(const std::string& text) {
+Call just(const std::string& text) {
   return [=](GatewayFixture& fixture) { return fixture.decide(text); };
 }
 

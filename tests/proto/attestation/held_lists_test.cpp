@@ -23,19 +23,19 @@ Envelope by(const std::string& root, const json& payload) {
   return signed_document(statement::revocation_type, payload, {root});
 }
 
-HeldLists of_eu() {
+StoredLists of_eu() {
   const auto bundle = statement::parse_bundle(bytes_of(Bundle{}.payload().dump()));
-  return HeldLists(*bundle->find("eu"), "people");
+  return StoredLists(*bundle->find("eu"), "people");
 }
 
-TEST(HeldLists, GoOnlyForward) {
-  HeldLists held = of_eu();
+TEST(StoredLists, GoOnlyForward) {
+  StoredLists held = of_eu();
   EXPECT_EQ(held.number(), 0U);
-  EXPECT_EQ(held.take(by("eu", list(3, {"mallory"}))).value(), HeldLists::Taken::newest);
-  EXPECT_EQ(held.take(by("eu", list(3, {"mallory"}))).value(), HeldLists::Taken::known);
-  EXPECT_EQ(held.take(by("eu", list(2, {}))).value(), HeldLists::Taken::older);
-  EXPECT_EQ(held.take(by("eu", list(5, {"mallory", "trent"}))).value(), HeldLists::Taken::newest);
-  EXPECT_EQ(held.take(by("eu", list(4, {}))).value(), HeldLists::Taken::older);
+  EXPECT_EQ(held.take(by("eu", list(3, {"mallory"}))).value(), StoredLists::Taken::newest);
+  EXPECT_EQ(held.take(by("eu", list(3, {"mallory"}))).value(), StoredLists::Taken::known);
+  EXPECT_EQ(held.take(by("eu", list(2, {}))).value(), StoredLists::Taken::older);
+  EXPECT_EQ(held.take(by("eu", list(5, {"mallory", "trent"}))).value(), StoredLists::Taken::newest);
+  EXPECT_EQ(held.take(by("eu", list(4, {}))).value(), StoredLists::Taken::older);
   EXPECT_EQ(held.number(), 5U);
   const auto revocations = Revocations::of(held.contents());
   ASSERT_TRUE(revocations.has_value());
@@ -43,10 +43,10 @@ TEST(HeldLists, GoOnlyForward) {
   EXPECT_FALSE(revocations->names(RevocationType::key, "trent", today));
 }
 
-TEST(HeldLists, ApplyBothOfTwoWithOneNumberUntilTheNext) {
-  HeldLists held = of_eu();
+TEST(StoredLists, ApplyBothOfTwoWithOneNumberUntilTheNext) {
+  StoredLists held = of_eu();
   ASSERT_TRUE(held.take(by("eu", list(3, {"mallory"}))).has_value());
-  EXPECT_EQ(held.take(by("eu", list(3, {"trent"}))).value(), HeldLists::Taken::newest);
+  EXPECT_EQ(held.take(by("eu", list(3, {"trent"}))).value(), StoredLists::Taken::newest);
   EXPECT_EQ(held.envelopes().size(), 2U);
   const auto both = Revocations::of(held.contents());
   EXPECT_TRUE(both->names(RevocationType::person, "mallory", today));
@@ -55,8 +55,8 @@ TEST(HeldLists, ApplyBothOfTwoWithOneNumberUntilTheNext) {
   EXPECT_EQ(held.envelopes().size(), 1U);
 }
 
-TEST(HeldLists, TakeNothingFromAnybodyElse) {
-  HeldLists held = of_eu();
+TEST(StoredLists, TakeNothingFromAnybodyElse) {
+  StoredLists held = of_eu();
   EXPECT_THAT(held.take(by("us", list(3, {}))), FailsWith(Code::signature_invalid));
   json other = list(3, {});
   other["list"] = "nobody";
@@ -69,7 +69,7 @@ TEST(HeldLists, TakeNothingFromAnybodyElse) {
 }
 
 TEST(Revocations, KnowUntilWhenAListWasTheNewest) {
-  HeldLists held = of_eu();
+  StoredLists held = of_eu();
   for (const std::uint64_t number : {3U, 4U, 6U}) {
     ASSERT_TRUE(held.take(by("eu", list(number, {}))).has_value());
   }
@@ -85,7 +85,7 @@ TEST(Revocations, KnowUntilWhenAListWasTheNewest) {
 }
 
 TEST(Revocations, KeepWhoStoodOnTheListOfARootBeforeForAsLongAsItSaid) {
-  HeldLists held = of_eu();
+  StoredLists held = of_eu();
   ASSERT_TRUE(held.take(by("eu", list(1, {"trent"}))).has_value());
   const Revocations lists =
       Revocations::of(held.contents(), {{RevocationType::person, today + 5, "mallory"},
@@ -97,7 +97,7 @@ TEST(Revocations, KeepWhoStoodOnTheListOfARootBeforeForAsLongAsItSaid) {
 }
 
 TEST(MissingLists, AreOverdueSomeMinutesAfterTheFirstStatementThatNamesThem) {
-  constexpr std::uint64_t patience = MissingLists::longest_wait_s;
+  constexpr std::uint64_t patience = MissingLists::max_wait_s;
   MissingLists missing;
   EXPECT_FALSE(missing.is_overdue({4, 4, today}));
   EXPECT_FALSE(missing.is_overdue({5, 4, today}));
@@ -112,7 +112,7 @@ TEST(MissingLists, AreOverdueSomeMinutesAfterTheFirstStatementThatNamesThem) {
 
 // People and providers sign what they are shown, also a number that there never was.
 TEST(MissingLists, ThatNeverWereShutTheDoorForNobodyElse) {
-  constexpr std::uint64_t later = today + MissingLists::longest_wait_s;
+  constexpr std::uint64_t later = today + MissingLists::max_wait_s;
   MissingLists missing;
   for (std::uint64_t i = 0; i < 2 * MissingLists::limit; ++i) {
     EXPECT_FALSE(missing.is_overdue({1'000'000 - i, 4, today}));

@@ -14,18 +14,18 @@ using testing::GatewayFixture;
 constexpr std::uint64_t moment = GatewayFixture::now_s;
 constexpr std::uint64_t clock_skew = 60;
 
-struct Vouched {
+struct Confirmed {
   std::uint64_t issued_s;
-  std::uint64_t life_s = 300;
+  std::uint64_t ttl_s = 300;
 };
 
 // By signers who knew list 3; the gateway has list 4, of `newer_s`.
-Decision decide(const Vouched& vouched, std::uint64_t newer_s,
+Decision decide(const Confirmed& vouched, std::uint64_t newer_s,
                 const std::vector<RevocationEntry>& revoked = {}) {
   GatewayFixture fixture;
   fixture.statement["rev"]["number"] = 3;
   fixture.statement["iat"] = fixture.statement["nbf"] = vouched.issued_s;
-  fixture.statement["exp"] = vouched.issued_s + vouched.life_s;
+  fixture.statement["exp"] = vouched.issued_s + vouched.ttl_s;
   fixture.lists[1].issued = newer_s;
   fixture.lists[1].entries = revoked;
   return fixture.decide();
@@ -49,13 +49,13 @@ TEST(ListDelivery, LetsNobodyInWhoStandsOnTheNewerList) {
 // Whoever asks writes the time himself. With a key that the newer list revokes, and signers who do
 // not have that list yet, he could always write the second before it.
 TEST(ListDelivery, GivesNobodyMoreTimeThanTheSecondBeforeTheList) {
-  constexpr std::uint64_t life_s = 30;
-  constexpr std::uint64_t too_long_ago = moment - life_s - clock_skew + 1;
+  constexpr std::uint64_t ttl_s = 30;
+  constexpr std::uint64_t too_long_ago = moment - ttl_s - clock_skew + 1;
   for (const std::uint64_t newer_s : {too_long_ago, too_long_ago + 1, moment}) {
-    const bool was_before = decide({newer_s - 1, life_s}, newer_s).is_allowed();
+    const bool was_before = decide({newer_s - 1, ttl_s}, newer_s).is_allowed();
     EXPECT_EQ(was_before, newer_s > too_long_ago);
     for (const std::uint64_t after : {0U, 20U, 60U}) {
-      EXPECT_EQ(decide({newer_s + after, life_s}, newer_s).is_allowed(), was_before)
+      EXPECT_EQ(decide({newer_s + after, ttl_s}, newer_s).is_allowed(), was_before)
           << "a list of " << moment - newer_s << " s ago, and a statement " << after << " s later";
     }
   }

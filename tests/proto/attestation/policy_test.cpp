@@ -61,7 +61,7 @@ TEST(Policy, IsLoadedAsItIsWritten) {
   EXPECT_EQ(policy->find("carol")->person, "carol@example.com");
   EXPECT_EQ(policy->find("carol")->presence, Presence::verified);
   EXPECT_EQ(policy->distinct_operators(), 2U);
-  EXPECT_EQ(policy->max_life_s(), 300U);
+  EXPECT_EQ(policy->max_lifetime_s(), 300U);
   EXPECT_EQ(policy->use(), Use::single);
   EXPECT_TRUE(policy->is_met({"us", "carol"}));
   EXPECT_FALSE(policy->is_met({"us", "eu"}));
@@ -71,7 +71,7 @@ TEST(Policy, HasDefaultsThatAskForMoreAndNotForLess) {
   const auto policy = load(two() + require("eu and us"));
   ASSERT_TRUE(policy.has_value()) << policy.error().message;
   EXPECT_EQ(policy->distinct_operators(), 1U);
-  EXPECT_EQ(policy->max_life_s(), 3600U);
+  EXPECT_EQ(policy->max_lifetime_s(), 3600U);
   EXPECT_EQ(policy->use(), Use::repeated);
 }
 

@@ -76,9 +76,9 @@ std::vector<Attack> resources() {
 }
 
 std::vector<Attack> holders() {
-  const auto held = [](const std::set<HeldKey>& keys) {
+  const auto held = [](const std::set<PossessedKey>& keys) {
     return [=](GatewayFixture& fixture) {
-      fixture.context.held_keys = keys;
+      fixture.context.possessed_keys = keys;
       return fixture.decide();
     };
   };
@@ -92,18 +92,19 @@ std::vector<Attack> holders() {
       {"a certificate where a DPoP key is named", Reason::possession,
        [=](GatewayFixture& fixture) {
          fixture.statement["cnf"] = {{"jkt", thumbprint}};
-         fixture.context.held_keys = std::set<HeldKey>{{Confirmation::x5t_s256, thumbprint}};
+         fixture.context.possessed_keys =
+             std::set<PossessedKey>{{Confirmation::x5t_s256, thumbprint}};
          return fixture.decide();
        }},
       {"a DPoP key where a certificate is named", Reason::possession,
        [=](GatewayFixture& fixture) {
          fixture.statement["cnf"] = {{"x5t#S256", thumbprint}};
-         fixture.context.held_keys = std::set<HeldKey>{{Confirmation::jkt, thumbprint}};
+         fixture.context.possessed_keys = std::set<PossessedKey>{{Confirmation::jkt, thumbprint}};
          return fixture.decide();
        }},
       {"a gateway that looked for no proof", Reason::possession,
        [](GatewayFixture& fixture) {
-         fixture.context.held_keys = Unknown{};
+         fixture.context.possessed_keys = Unknown{};
          return fixture.decide();
        }},
   };

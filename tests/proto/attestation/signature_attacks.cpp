@@ -20,8 +20,8 @@ using testing::GatewayFixture;
 using testing::Roots;
 
 // `eu` vouches, and this stands where the root of that name would.
-Ask instead_of(const std::string& name,
-               const std::function<Bytes(const GatewayFixture&, const Bytes& payload)>& make) {
+Call instead_of(const std::string& name,
+                const std::function<Bytes(const GatewayFixture&, const Bytes& payload)>& make) {
   return [=](GatewayFixture& fixture) {
     fixture.signers = {"eu"};
     Envelope envelope = fixture.envelope();
@@ -47,7 +47,7 @@ std::vector<Attack> of_quorums() {
       {"a signature over PAE of another type", unmet,
        over([](const Bytes& p) { return statement::pae(statement::bundle_type, p); })},
       {"a signature over the document's hash", unmet, over([](const Bytes& p) {
-         const auto hash = layout::document(pae(p));
+         const auto hash = encoding::document(pae(p));
          return Bytes(hash.begin(), hash.end());
        })},
       {"a signature over the payload without req", unmet,
@@ -125,44 +125,44 @@ Decision with_a_partial(GatewayFixture& fixture) {
 }
 
 std::vector<Attack> of_nodes() {
-  const auto judged = [](const std::function<void(record::Verdict&)>& change) {
+  const auto judged = [](const std::function<void(ledger::Verdict&)>& change) {
     return instead_of("alpha", [=](const GatewayFixture& fixture, const Bytes& payload) {
-      record::Verdict verdict = fixture.verdict(payload);
+      ledger::Verdict verdict = fixture.verdict(payload);
       change(verdict);
       return fixture.signed_verdict(verdict, "alpha");
     });
   };
   return {
       {"a threshold root's partial signature", unmet, with_a_partial},
-      {"a node that refused", unmet, judged([](record::Verdict& v) {
-         v.decision = record::Decision::refuse;
+      {"a node that refused", unmet, judged([](ledger::Verdict& v) {
+         v.decision = ledger::Decision::refuse;
          v.code = number(Code::requester_not_allowed);
          v.document = {};
        })},
-      {"a node that waits for approvals", unmet, judged([](record::Verdict& v) {
-         v.decision = record::Decision::pending;
+      {"a node that waits for approvals", unmet, judged([](ledger::Verdict& v) {
+         v.decision = ledger::Decision::pending;
          v.code = number(Code::approval_missing);
        })},
       {"a node's verdict on another statement", unmet,
-       judged([](record::Verdict& v) { v.document[0] ^= 1; })},
-      {"a node's verdict on a file", unmet, judged([](record::Verdict& v) { v.kind = 3; })},
+       judged([](ledger::Verdict& v) { v.document[0] ^= 1; })},
+      {"a node's verdict on a file", unmet, judged([](ledger::Verdict& v) { v.kind = 3; })},
       {"a node's verdict without a receipt", unmet,
        instead_of("alpha",
                   [](const GatewayFixture& fixture, const Bytes& payload) {
-                    auto verdict = record::decode_signed_verdict(fixture.vouch("alpha", payload));
+                    auto verdict = ledger::decode_signed_verdict(fixture.vouch("alpha", payload));
                     verdict->receipt.clear();
-                    return record::encode(*verdict);
+                    return ledger::encode(*verdict);
                   })},
       {"a node's verdict with the receipt of another one", unmet,
        instead_of(
            "alpha",
            [](const GatewayFixture& fixture, const Bytes& payload) {
-             auto verdict = record::decode_signed_verdict(fixture.vouch("alpha", payload));
-             record::Verdict other = fixture.verdict(payload);
+             auto verdict = ledger::decode_signed_verdict(fixture.vouch("alpha", payload));
+             ledger::Verdict other = fixture.verdict(payload);
              other.request_id = {77};
              verdict->receipt =
-                 record::decode_signed_verdict(fixture.signed_verdict(other, "alpha"))->receipt;
-             return record::encode(*verdict);
+                 ledger::decode_signed_verdict(fixture.signed_verdict(other, "alpha"))->receipt;
+             return ledger::encode(*verdict);
            })},
       {"a node's bare signature over PAE", unmet,
        instead_of("alpha",

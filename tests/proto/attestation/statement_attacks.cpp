@@ -22,7 +22,7 @@ Decision signed_as_it_is(GatewayFixture& fixture, const std::string& payload) {
 }
 
 // The text of the payload is changed, with `req` as it was.
-Ask text(const std::function<void(std::string&)>& change) {
+Call text(const std::function<void(std::string&)>& change) {
   return [=](GatewayFixture& fixture) {
     std::string payload(text_of(fixture.payload()));
     change(payload);
@@ -30,7 +30,7 @@ Ask text(const std::function<void(std::string&)>& change) {
   };
 }
 
-Ask replaced(const std::string& from, const std::string& to) {
+Call replaced(const std::string& from, const std::string& to) {
   return text([=](std::string& payload) {
     const std::size_t at = payload.find(from);
     if (at == std::string::npos) throw std::runtime_error("the payload has no " + from);
@@ -80,13 +80,13 @@ std::vector<Attack> requests() {
       {"a req in another place", malformed,
        [](GatewayFixture& fixture) {
          const std::string without = fixture.statement.dump();
-         const std::string req = to_hex(layout::hash("access", bytes_of(without)));
+         const std::string req = to_hex(encoding::hash("access", bytes_of(without)));
          return signed_as_it_is(fixture, "{\"req\":\"" + req + "\"," + without.substr(1));
        }},
       {"a req within pol", malformed,
        [](GatewayFixture& fixture) {
          const std::string without = fixture.statement.dump();
-         const std::string req = to_hex(layout::hash("access", bytes_of(without)));
+         const std::string req = to_hex(encoding::hash("access", bytes_of(without)));
          std::string payload = without;
          payload.insert(payload.find("\"sha256\"", payload.find("\"pol\"")),
                         "\"req\":\"" + req + "\",");

@@ -14,7 +14,7 @@ using testing::GatewayFixture;
 constexpr std::uint64_t now = GatewayFixture::now_s;
 constexpr std::uint64_t skew = 60;
 
-Ask knowing(const std::function<void(GatewayFixture&)>& change) {
+Call knowing(const std::function<void(GatewayFixture&)>& change) {
   return [=](GatewayFixture& fixture) {
     change(fixture);
     return fixture.decide();
@@ -46,7 +46,7 @@ std::vector<Attack> clocks() {
       {"a gateway that takes a day for a small difference", Reason::expired,
        [](GatewayFixture& fixture) {
          fixture.context.skew_s = 86400;
-         fixture.statement["exp"] = now - largest_skew_s;
+         fixture.statement["exp"] = now - max_skew_s;
          fixture.statement["iat"] = fixture.statement["nbf"] = now - 1000;
          return fixture.decide();
        }},

@@ -5,7 +5,7 @@
 #include "proto/encoding/layout.h"
 #include "proto/ledger/merkle_tree.h"
 
-namespace quorate::signing {
+namespace quorate::ceremony {
 namespace {
 
 ed25519::SigningKey identity_of(std::uint8_t number) {
@@ -24,15 +24,15 @@ TEST(Slice, IsTheTreeOfRfc6962UnderItsOwnLabel) {
   const ed25519::SigningKey node = identity_of(1);
   for (std::uint8_t size = 1; size <= 19; ++size) {
     const std::vector<Bytes> bodies = some_bodies(size);
-    std::vector<layout::Hash> leaves;
-    for (const Bytes& body : bodies) leaves.push_back(record::leaf_hash(body));
-    const layout::Hash root = record::tree_root(leaves);
+    std::vector<encoding::Hash> leaves;
+    for (const Bytes& body : bodies) leaves.push_back(ledger::leaf_hash(body));
+    const encoding::Hash root = ledger::tree_root(leaves);
     const SignedSlice slice = sign_slice(node, bodies);
     EXPECT_EQ(slice.signature,
-              layout::sign(node, "partials", layout::Writer().u32(size).raw(root).bytes()));
+              encoding::sign(node, "partials", encoding::Writer().u32(size).raw(root).bytes()));
     ASSERT_EQ(slice.places.size(), size);
     for (std::uint32_t i = 0; i < size; ++i) {
-      EXPECT_EQ(slice.places[i], (IndexInSlice{size, root, i, record::inclusion_path(leaves, i)}));
+      EXPECT_EQ(slice.places[i], (IndexInSlice{size, root, i, ledger::inclusion_path(leaves, i)}));
       EXPECT_TRUE(is_signed_by(node.public_key(), {bodies[i], slice.signature}, slice.places[i]));
     }
   }
@@ -42,7 +42,7 @@ TEST(Slice, VouchesForNoOtherBodyPlaceSizeOrNode) {
   const ed25519::SigningKey node = identity_of(1);
   const std::vector<Bytes> bodies = some_bodies(7);
   const SignedSlice slice = sign_slice(node, bodies);
-  const layout::Signed partial{bodies[2], slice.signature};
+  const encoding::Signed partial{bodies[2], slice.signature};
   EXPECT_FALSE(is_signed_by(identity_of(2).public_key(), partial, slice.places[2]));
   EXPECT_FALSE(is_signed_by(node.public_key(), {bodies[3], slice.signature}, slice.places[2]));
   EXPECT_FALSE(is_signed_by(node.public_key(), partial, std::nullopt));
@@ -57,10 +57,10 @@ TEST(Slice, VouchesForNoOtherBodyPlaceSizeOrNode) {
   for (const IndexInSlice& place : wrong)
     EXPECT_FALSE(is_signed_by(node.public_key(), partial, place));
 
-  const layout::Signed alone{bodies[2], layout::sign(node, partial_label, bodies[2])};
+  const encoding::Signed alone{bodies[2], encoding::sign(node, partial_label, bodies[2])};
   EXPECT_TRUE(is_signed_by(node.public_key(), alone, std::nullopt));
   EXPECT_FALSE(is_signed_by(node.public_key(), alone, slice.places[2]));
 }
 
 }  // namespace
-}  // namespace quorate::signing
+}  // namespace quorate::ceremony

@@ -20,13 +20,13 @@ TEST(Complaint, IsJudgedAsTheVectorsSay) {
   for (const auto& example : complaints.at("cases")) {
     const Signed deal = CreateVector::signed_message(example.at("deal"));
     const Signed complaint = CreateVector::signed_message(example.at("complaint"));
-    const auto guilty = judge(vector.proposal, vector.hellos, deal, complaint);
+    const auto guilty = find_culprit(vector.proposal, vector.hellos, deal, complaint);
     ASSERT_TRUE(guilty.has_value()) << example.at("what") << guilty.error().message;
     EXPECT_EQ(guilty->index.number(), example.at("guilty")) << example.at("what");
 
     const Identifier complainant = identifier(example.at("complainant").get<std::uint32_t>());
     EXPECT_EQ(encode(decode_complaint(complaint.body).value()), complaint.body);
-    EXPECT_EQ(layout::sign(vector.identity(complainant), complaint_label, complaint.body),
+    EXPECT_EQ(encoding::sign(vector.identity(complainant), complaint_label, complaint.body),
               complaint.signature);
   }
 }
@@ -34,7 +34,7 @@ TEST(Complaint, IsJudgedAsTheVectorsSay) {
 Result<frost::Identifier> index_of_guilty(const Proposal& proposal,
                                           const std::vector<Signed>& hellos, const Signed& deal,
                                           const Signed& complaint) {
-  QUORATE_TRY(const Culprit culprit, judge(proposal, hellos, deal, complaint));
+  QUORATE_TRY(const Culprit culprit, find_culprit(proposal, hellos, deal, complaint));
   return culprit.index;
 }
 
@@ -144,19 +144,19 @@ TEST_F(BlameTest, ADealAfterOtherHellosIsNotJudgedByThese) {
 TEST_F(BlameTest, TwoBodiesOfOneStepAreGuilt) {
   const Signed other = whole_.signed_by(1, deal_label, encode(whole_.deal(1, heard_, entropy_)));
   ASSERT_NE(other.body, whole_.deals[1].body);
-  EXPECT_EQ(judge_equivocation(whole_.proposal, deal_label, whole_.deals[1], other).value(),
+  EXPECT_EQ(validate_equivocation(whole_.proposal, deal_label, whole_.deals[1], other).value(),
             whole_.index(1));
   Hello hello = whole_.hello(2);
   std::swap(hello.receive_keys[0], hello.receive_keys[1]);
-  EXPECT_EQ(judge_equivocation(whole_.proposal, hello_label, whole_.hellos[2],
-                               whole_.signed_by(2, hello_label, encode(hello)))
+  EXPECT_EQ(validate_equivocation(whole_.proposal, hello_label, whole_.hellos[2],
+                                  whole_.signed_by(2, hello_label, encode(hello)))
                 .value(),
             whole_.index(2));
 }
 
 TEST_F(BlameTest, OneBodyOrTwoSignersAreNoEquivocation) {
   const auto judged = [&](std::string_view label, const Signed& one, const Signed& other) {
-    return judge_equivocation(whole_.proposal, label, one, other);
+    return validate_equivocation(whole_.proposal, label, one, other);
   };
   expect_failure(judged(deal_label, whole_.deals[1], whole_.deals[1]), Code::malformed);
   expect_failure(judged(deal_label, whole_.deals[1], whole_.deals[2]), Code::signature_invalid);
@@ -169,16 +169,16 @@ TEST_F(BlameTest, OneBodyOrTwoSignersAreNoEquivocation) {
 TEST_F(BlameTest, MessagesOfTwoCeremoniesAreNoEquivocation) {
   Deal elsewhere = deal(1);
   elsewhere.ceremony[0] ^= 1;
-  expect_failure(judge_equivocation(whole_.proposal, deal_label, whole_.deals[1],
-                                    whole_.signed_by(1, deal_label, encode(elsewhere))),
+  expect_failure(validate_equivocation(whole_.proposal, deal_label, whole_.deals[1],
+                                       whole_.signed_by(1, deal_label, encode(elsewhere))),
                  Code::malformed);
 }
 
 // An honest member complains about two dealers, and may abort after that: no step that is said
 // once.
 TEST_F(BlameTest, TwoComplaintsAreNoEquivocation) {
-  expect_failure(judge_equivocation(whole_.proposal, complaint_label, whole_.complaint(0, 1),
-                                    whole_.complaint(0, 2)),
+  expect_failure(validate_equivocation(whole_.proposal, complaint_label, whole_.complaint(0, 1),
+                                       whole_.complaint(0, 2)),
                  Code::malformed);
 }
 

@@ -44,7 +44,7 @@ TEST_F(CreateVectorTest, Hellos) {
       hello.receive_keys.push_back(vector_.receive_key(member, dealer).public_key);
     }
     EXPECT_EQ(hex_of(encode(hello)), expected.at("body"));
-    EXPECT_EQ(hex_of(layout::sign(vector_.identity(member), hello_label, encode(hello))),
+    EXPECT_EQ(hex_of(encoding::sign(vector_.identity(member), hello_label, encode(hello))),
               expected.at("signature"));
   }
   const auto heard = check_hellos(vector_.proposal, vector_.hellos);
@@ -62,7 +62,7 @@ TEST_F(CreateVectorTest, DealsAndTheirEnvelopes) {
     EXPECT_EQ(deal.frost().proof, polynomial.prove(dealer, id(vector_.proposal),
                                                    testing::secret(expected.at("proof_nonce"))));
     EXPECT_EQ(hex_of(encode(deal)), expected.at("body"));
-    EXPECT_EQ(hex_of(layout::sign(vector_.identity(dealer), deal_label, encode(deal))),
+    EXPECT_EQ(hex_of(encoding::sign(vector_.identity(dealer), deal_label, encode(deal))),
               expected.at("signature"));
 
     for (const Identifier receiver : vector_.members()) {
@@ -83,7 +83,7 @@ TEST_F(CreateVectorTest, DealsAndTheirEnvelopes) {
 TEST_F(CreateVectorTest, TranscriptConfirmsAndTheRecord) {
   Bytes bodies;
   for (const Signed& deal : vector_.deals) append(bodies, deal.body);
-  EXPECT_EQ(hex_of(layout::hash("deals", bodies)), vector_.json.at("deals"));
+  EXPECT_EQ(hex_of(encoding::hash("deals", bodies)), vector_.json.at("deals"));
 
   const Hellos heard = check_hellos(vector_.proposal, vector_.hellos).value();
   const auto deals = check_deals(vector_.proposal, heard.hash, vector_.deals);
@@ -100,7 +100,7 @@ TEST_F(CreateVectorTest, TranscriptConfirmsAndTheRecord) {
     const json& expected = vector_.json.at("confirm").at(CreateVector::key(member));
     const Bytes body = encode(Confirm{record.transcript, member});
     EXPECT_EQ(hex_of(body), expected.at("body"));
-    EXPECT_EQ(hex_of(layout::sign(vector_.identity(member), confirm_label, body)),
+    EXPECT_EQ(hex_of(encoding::sign(vector_.identity(member), confirm_label, body)),
               expected.at("signature"));
   }
   const auto certified =

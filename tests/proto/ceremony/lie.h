@@ -7,10 +7,10 @@
 #include "proto/ceremony/signing_session.h"
 #include "tests/proto/ceremony/whole_ceremony.h"
 
-namespace quorate::blame {
+namespace quorate::ceremony {
 
 struct Lie {
-  ceremony::WholeCeremony whole;
+  WholeCeremony whole;
   WrongPartial evidence;
   std::size_t liar;  // its place among the members
 };
@@ -37,9 +37,8 @@ inline Lie lie(Said said = Said::wrong, std::uint64_t seed = 1) {
   frost::Partial partial = frost::sign(own, std::move(second), package).value();
   if (said == Said::wrong) partial.value = partial.value + ed25519::Scalar::of(1);
   evidence.partial = made.whole.signed_by(
-      1, signing::partial_label,
-      signing::encode({signing::session(evidence.record.root_id(), package), partial}));
+      1, partial_label, encode({ceremony::session(evidence.record.root_id(), package), partial}));
   return made;
 }
 
-}  // namespace quorate::blame
+}  // namespace quorate::ceremony

@@ -34,7 +34,7 @@ struct Replay {
     Signed message{body, {}};
     for (const json& identity : vector.at("identities")) {
       if (identity.at("public") != hex_of(sender.identity)) continue;
-      message.signature = layout::sign(testing::signing_key(identity.at("seed")), label, body);
+      message.signature = encoding::sign(testing::signing_key(identity.at("seed")), label, body);
     }
     EXPECT_EQ(message,
               CreateVector::signed_message(entry_of(vector.at(std::string(label)), sender)))
@@ -97,7 +97,7 @@ TEST(ResharingVectors, AreWrittenAndConcludedToTheByte) {
   for (const json& vector : testing::resharing_vectors()) {
     const Replay replay{vector};
     const Proposal& proposal = replay.proposal;
-    Certificate whole{encode(proposal), {}, {}, {}, {Bytes{1, 2}}};
+    SignedTranscript whole{encode(proposal), {}, {}, {}, {Bytes{1, 2}}};
     EXPECT_EQ(hex_of(whole.proposal), vector.at("proposal"));
     EXPECT_EQ(hex_of(id(proposal)), vector.at("ceremony"));
     for (const Member& receiver : proposal.target.members)
@@ -124,7 +124,7 @@ TEST(ResharingVectors, AreWrittenAndConcludedToTheByte) {
           replay.say(member, confirm_label, encode(Confirm{record.transcript, member.index})));
     }
     EXPECT_EQ(verify(whole).value(), record);
-    EXPECT_EQ(decode_certificate(encode(whole)).value(), whole);
+    EXPECT_EQ(decode_signed_transcript(encode(whole)).value(), whole);
     whole.deals.push_back(whole.deals.back());
     EXPECT_EQ(verify(whole).error().error.code, Code::wrong_participants);
   }
@@ -146,7 +146,7 @@ TEST(ResharingVectors, WhatAnImportRefusesHasItsCodeOrItsCulprit) {
       EXPECT_TRUE(verify({encode(proposal), hellos, deals, all_signed(one.at("confirm"))}));
     } else if (one.contains("complaint")) {
       const Signed complaint = CreateVector::signed_message(one.at("complaint"));
-      EXPECT_EQ(judge(proposal, hellos, deals[0], complaint).value().index.number(),
+      EXPECT_EQ(find_culprit(proposal, hellos, deals[0], complaint).value().index.number(),
                 one.at("guilty"));
     } else if (one.at("guilty").is_null()) {
       EXPECT_EQ(name(checked.error().error.code), one.at("code").get<std::string>());

@@ -8,7 +8,7 @@
 #include "tests/support/dealer.h"
 #include "tests/support/known_answers.h"
 
-namespace quorate::signing {
+namespace quorate::ceremony {
 namespace {
 
 using frost::Identifier;
@@ -98,14 +98,14 @@ TEST_F(SessionVector, EveryIntermediateValue) {
 
 TEST_F(SessionVector, NameOfTheSessionAndSignedPartials) {
   const frost::Package package = this->package();
-  EXPECT_EQ(to_hex(layout::document(package.message())), vector_.at("tbs"));
-  const layout::Hash name = session(quorum_.group_key.bytes(), package);
+  EXPECT_EQ(to_hex(encoding::document(package.message())), vector_.at("tbs"));
+  const encoding::Hash name = session(quorum_.group_key.bytes(), package);
   EXPECT_EQ(to_hex(name), vector_.at("session"));
   for (const Identifier signer : signers()) {
     const json& expected = of(signer).at("signed_partial");
     const PartialBody body{name, frost::sign(share(signer), nonces(signer), package).value()};
     EXPECT_EQ(to_hex(encode(body)), expected.at("body"));
-    EXPECT_EQ(to_hex(layout::sign(identity(signer), partial_label, encode(body))),
+    EXPECT_EQ(to_hex(encoding::sign(identity(signer), partial_label, encode(body))),
               expected.at("signature"));
     EXPECT_EQ(decode_partial(encode(body)).value(), body);
   }
@@ -124,8 +124,8 @@ TEST_F(SessionVector, TheSignatureAndTheLiar) {
   const json& wrong = vector_.at("wrong");
   const Identifier liar = identifier(wrong.at("guilty").get<std::uint32_t>());
   const Bytes body = testing::bytes(wrong.at("signed_partial").at("body"));
-  EXPECT_TRUE(layout::verifies(identity(liar).public_key(), partial_label, body,
-                               testing::bytes(wrong.at("signed_partial").at("signature"))));
+  EXPECT_TRUE(encoding::verifies(identity(liar).public_key(), partial_label, body,
+                                 testing::bytes(wrong.at("signed_partial").at("signature"))));
   const PartialBody lie = decode_partial(body).value();
   EXPECT_EQ(to_hex(lie.session), vector_.at("session"));
   EXPECT_FALSE(frost::check(lie.partial, package, verification_shares().at(liar)));
@@ -140,7 +140,7 @@ TEST_F(SessionVector, TheSignatureAndTheLiar) {
 // Whatever its members must agree on is in the session's name.
 TEST_F(SessionVector, NameChangesWithEveryPartOfTheSession) {
   const frost::Package package = this->package();
-  const layout::Hash name = session(quorum_.group_key.bytes(), package);
+  const encoding::Hash name = session(quorum_.group_key.bytes(), package);
   ByteArray<32> other_root = quorum_.group_key.bytes();
   other_root[0] ^= 1;
   EXPECT_NE(session(other_root, package), name);
@@ -191,4 +191,4 @@ TEST(PartialBody, HasOneForm) {
 }
 
 }  // namespace
-}  // namespace quorate::signing
+}  // namespace quorate::ceremony

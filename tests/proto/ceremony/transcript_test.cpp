@@ -199,7 +199,7 @@ TEST_F(TranscriptTest, DealsThatCancelMakeNoRoot) {
 TEST_F(TranscriptTest, ConfirmsMustNameThisTranscriptAndTheirSigner) {
   EXPECT_TRUE(check_confirms(record_, whole_.confirms).has_value());
   auto confirms = whole_.confirms;
-  layout::Hash other = record_.transcript;
+  encoding::Hash other = record_.transcript;
   other[31] ^= 1;
   confirms[1] = whole_.signed_by(1, confirm_label, encode(Confirm{other, whole_.index(1)}));
   expect(check_confirms(record_, confirms), Code::message_differs, std::nullopt);
@@ -214,7 +214,7 @@ TEST_F(TranscriptTest, ConfirmsMustNameThisTranscriptAndTheirSigner) {
 
 TEST_F(TranscriptTest, ACertificateIsCheckedAsAWhole) {
   EXPECT_EQ(verify(whole_.certificate()).value(), record_);
-  Certificate certificate = whole_.certificate();
+  SignedTranscript certificate = whole_.certificate();
   certificate.proposal.push_back(0);
   expect(verify(certificate), Code::malformed, std::nullopt);
   certificate = whole_.certificate();
@@ -235,7 +235,7 @@ TEST_F(TranscriptTest, ACertificateIsCheckedAsAWhole) {
 TEST_F(TranscriptTest, HashesCoverBodiesAndNotSignatures) {
   Bytes bodies;
   for (const Signed& hello : whole_.hellos) append(bodies, hello.body);
-  EXPECT_EQ(heard_.hash, layout::hash("hellos", bodies));
+  EXPECT_EQ(heard_.hash, encoding::hash("hellos", bodies));
 }
 
 }  // namespace

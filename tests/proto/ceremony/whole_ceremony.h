@@ -24,7 +24,7 @@ struct WholeCeremony {
   frost::Identifier index(std::size_t place) const { return proposal.target.members[place].index; }
   std::size_t size() const { return identities.size(); }
   Signed signed_by(std::size_t place, std::string_view label, Bytes body) const {
-    const ed25519::Signature signature = layout::sign(identities[place], label, body);
+    const ed25519::Signature signature = encoding::sign(identities[place], label, body);
     return {std::move(body), signature};
   }
   Hello hello(std::size_t place) const {
@@ -65,7 +65,7 @@ struct WholeCeremony {
                          receive_keys[complainant][accused].secret.expose()};
     return signed_by(complainant, complaint_label, encode(body));
   }
-  Certificate certificate() const { return {encode(proposal), hellos, deals, confirms}; }
+  SignedTranscript certificate() const { return {encode(proposal), hellos, deals, confirms}; }
 };
 
 inline ed25519::SigningKey drawn_identity(Entropy& entropy) {

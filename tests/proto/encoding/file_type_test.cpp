@@ -7,7 +7,7 @@
 
 #include "tests/support/shell_test.h"
 
-namespace quorate::file_type {
+namespace quorate::encoding {
 namespace {
 
 using ::testing::HasSubstr;
@@ -21,7 +21,7 @@ class WrongFile : public testing::ShellTest {
        R"(printf 'R\t400101000000Z\t250101000000Z\t01\tunknown\t/CN=a\n' >index && )"
        "openssl ca -config conf -cert cert -keyfile key -gencrl -crldays 1 -out crl");
   }
-  std::string said(const std::string& command, Wanted wanted) const {
+  std::string said(const std::string& command, FileType wanted) const {
     return wrong_file(sh(command), wanted).value_or("");
   }
 };
@@ -44,34 +44,34 @@ TEST_F(WrongFile, IsNamedInPemAndDer) {
       {"echo -----BEGIN PGP PRIVATE KEY BLOCK-----", "a private key (OpenPGP)"},
       {"echo", "an empty file"}};
   for (const auto& [command, name] : cases)
-    EXPECT_THAT(said(command, Wanted::ssh_key), HasSubstr("it is " + name)) << command;
-  EXPECT_THAT(said("cat index", Wanted::crl), HasSubstr("easyrsa gen-crl"));
+    EXPECT_THAT(said(command, FileType::ssh_key), HasSubstr("it is " + name)) << command;
+  EXPECT_THAT(said("cat index", FileType::crl), HasSubstr("easyrsa gen-crl"));
 }
 
 TEST_F(WrongFile, IsNotWhatIsWantedUnknownOrCutOff) {
-  EXPECT_EQ(said("cat key cert csr", Wanted::certificate), "");
-  EXPECT_EQ(said("cat key cert csr", Wanted::csr), "");
-  EXPECT_EQ(said("cat key cert csr", Wanted::private_key), "");
-  EXPECT_EQ(said("echo 0 Müller", Wanted::csr), "");
-  EXPECT_EQ(said("echo Łukasz", Wanted::csr), "");
-  EXPECT_EQ(said("openssl x509 -in cert -outform der | head -c 99", Wanted::csr), "");
+  EXPECT_EQ(said("cat key cert csr", FileType::certificate), "");
+  EXPECT_EQ(said("cat key cert csr", FileType::csr), "");
+  EXPECT_EQ(said("cat key cert csr", FileType::private_key), "");
+  EXPECT_EQ(said("echo 0 Müller", FileType::csr), "");
+  EXPECT_EQ(said("echo Łukasz", FileType::csr), "");
+  EXPECT_EQ(said("openssl x509 -in cert -outform der | head -c 99", FileType::csr), "");
 }
 
 TEST_F(WrongFile, BecomesTheWantedOneByTheCommandInTheMessage) {
   const std::string pkcs12 = "openssl pkcs12 -export -in cert -inkey key -passout pass:secret";
   const std::string pkcs7 = "openssl crl2pkcs7 -in crl -certfile cert";
   const std::string passwords = " -passin pass:secret -passout pass:secret";
-  const std::vector<std::tuple<std::string, Wanted, std::string, std::string>> cases = {
-      {pkcs12, Wanted::certificate, passwords, "BEGIN CERTIFICATE-"},
-      {pkcs12, Wanted::revocable, passwords, "BEGIN CERTIFICATE-"},
-      {pkcs12, Wanted::private_key, passwords, "PRIVATE KEY-"},
-      {pkcs12, Wanted::csr, passwords + " -subj /CN=a", "BEGIN CERTIFICATE REQUEST"},
-      {pkcs7, Wanted::traceable, "", "BEGIN CERTIFICATE-"},
-      {pkcs7 + " -outform der", Wanted::certificate, "", "BEGIN CERTIFICATE-"},
-      {pkcs7 + " -outform der", Wanted::crl, "", "BEGIN X509 CRL"},
-      {"openssl x509 -in cert -trustout", Wanted::certificate, "", "BEGIN CERTIFICATE-"},
-      {"openssl pkey -in key -outform der", Wanted::csr, " -subj /CN=a", "REQUEST"},
-      {"openssl pkey -in key -pubout -outform der", Wanted::ssh_key, " >NEW", "ecdsa-sha2"}};
+  const std::vector<std::tuple<std::string, FileType, std::string, std::string>> cases = {
+      {pkcs12, FileType::certificate, passwords, "BEGIN CERTIFICATE-"},
+      {pkcs12, FileType::revocable, passwords, "BEGIN CERTIFICATE-"},
+      {pkcs12, FileType::private_key, passwords, "PRIVATE KEY-"},
+      {pkcs12, FileType::csr, passwords + " -subj /CN=a", "BEGIN CERTIFICATE REQUEST"},
+      {pkcs7, FileType::traceable, "", "BEGIN CERTIFICATE-"},
+      {pkcs7 + " -outform der", FileType::certificate, "", "BEGIN CERTIFICATE-"},
+      {pkcs7 + " -outform der", FileType::crl, "", "BEGIN X509 CRL"},
+      {"openssl x509 -in cert -trustout", FileType::certificate, "", "BEGIN CERTIFICATE-"},
+      {"openssl pkey -in key -outform der", FileType::csr, " -subj /CN=a", "REQUEST"},
+      {"openssl pkey -in key -pubout -outform der", FileType::ssh_key, " >NEW", "ecdsa-sha2"}};
   for (const auto& [command, wanted, more, sign] : cases) {
     const std::string message = said("rm -f NEW; " + command + " | tee FILE", wanted);
     const std::size_t begin = message.find('`') + 1;
@@ -81,4 +81,4 @@ TEST_F(WrongFile, BecomesTheWantedOneByTheCommandInTheMessage) {
 }
 
 }  // namespace
-}  // namespace quorate::file_type
+}  // namespace quorate::encoding

@@ -6,7 +6,7 @@
 
 #include "tests/support/known_answers.h"
 
-namespace quorate::layout {
+namespace quorate::encoding {
 namespace {
 
 TEST(Hash, GivesTheVectorsCeremonyAndHellos) {
@@ -56,4 +56,4 @@ RC_GTEST_PROP(Signature, HoldsForItsKeyLabelAndBodyOnly, (const Bytes& body)) {
 }
 
 }  // namespace
-}  // namespace quorate::layout
+}  // namespace quorate::encoding

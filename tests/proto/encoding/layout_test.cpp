@@ -5,7 +5,7 @@
 #include "proto/encoding/layout.h"
 #include "tests/support/result.h"
 
-namespace quorate::layout {
+namespace quorate::encoding {
 namespace {
 
 TEST(Writer, WritesBigEndianAndLengthsInFront) {
@@ -119,4 +119,4 @@ TEST(WriterDeathTest, LengthsThatDoNotFitAreOurOwnMistake) {
 }
 
 }  // namespace
-}  // namespace quorate::layout
+}  // namespace quorate::encoding

@@ -6,7 +6,7 @@
 
 #include "tests/proto/io/loopback.h"
 
-namespace quorate::channel {
+namespace quorate::io {
 namespace {
 
 using testing::foreign;
@@ -58,4 +58,4 @@ TEST(Certificate, OfAPointOfSmallOrderIsNobodys) {
 }
 
 }  // namespace
-}  // namespace quorate::channel
+}  // namespace quorate::io

@@ -11,16 +11,16 @@ namespace {
 
 using testing::TlsPages;
 
-Result<Reply> answer_of(CodeExchange& at, const std::string& url) {
-  std::promise<Result<Reply>> answered;
-  at.start(url, "code=a%20b", [&](const Result<Reply>& reply) { answered.set_value(reply); });
+Result<io::Reply> answer_of(io::CodeExchange& at, const std::string& url) {
+  std::promise<Result<io::Reply>> answered;
+  at.start(url, "code=a%20b", [&](const Result<io::Reply>& reply) { answered.set_value(reply); });
   return answered.get_future().get();
 }
 
 TEST(CodeExchange, SendsTheFormAndItsCredentialsAndBringsTheAnswer) {
   TlsPages pages;
   pages.put("/token", R"({"id_token":"a.b.c"})");
-  CodeExchange at(pages.ca_file(), {"quo:rate", "a secret"});
+  io::CodeExchange at(pages.ca_file(), {"quo:rate", "a secret"});
   const auto reply = answer_of(at, pages.url() + "/token");
   ASSERT_TRUE(reply) << reply.error().message;
   EXPECT_EQ(reply->status, 200U);
@@ -39,7 +39,7 @@ TEST(CodeExchange, SendsTheFormAndItsCredentialsAndBringsTheAnswer) {
 TEST(CodeExchange, APublicClientSendsNoCredentials) {
   TlsPages pages;
   pages.put("/token", "{}");
-  CodeExchange at(pages.ca_file(), {"quorate", ""});
+  io::CodeExchange at(pages.ca_file(), {"quorate", ""});
   ASSERT_TRUE(answer_of(at, pages.url() + "/token"));
   EXPECT_EQ(pages.last_request().find("Authorization"), std::string::npos);
 }
@@ -49,7 +49,7 @@ TEST(CodeExchange, ARefusalIsAnAnswerToo) {
   pages.put_raw("/token",
                 "HTTP/1.1 400 Bad Request\r\nContent-Length: 25\r\nConnection: close\r\n\r\n"
                 R"({"error":"invalid_grant"})");
-  CodeExchange at(pages.ca_file(), {"quorate", ""});
+  io::CodeExchange at(pages.ca_file(), {"quorate", ""});
   const auto reply = answer_of(at, pages.url() + "/token");
   ASSERT_TRUE(reply) << reply.error().message;
   EXPECT_EQ(reply->status, 400U);
@@ -59,7 +59,7 @@ TEST(CodeExchange, ARefusalIsAnAnswerToo) {
 TEST(CodeExchange, ASecretGoesToNobodyWhoseCertificateDoesNotHold) {
   TlsPages pages;
   TlsPages other;
-  CodeExchange at(other.ca_file(), {"quorate", "a secret"});
+  io::CodeExchange at(other.ca_file(), {"quorate", "a secret"});
   const auto reply = answer_of(at, pages.url() + "/token");
   ASSERT_FALSE(reply);
   EXPECT_EQ(reply.error().code, Code::provider_unavailable);
@@ -69,8 +69,8 @@ TEST(CodeExchange, ASecretGoesToNobodyWhoseCertificateDoesNotHold) {
 TEST(CodeExchange, MoreThanItMayAtOnceAreToldSo) {
   TlsPages pages;
   pages.fall_silent();
-  CodeExchange at(pages.ca_file(), {"quorate", ""}, {60'000, 1});
-  at.start(pages.url() + "/token", "", [](const Result<Reply>&) { ADD_FAILURE(); });
+  io::CodeExchange at(pages.ca_file(), {"quorate", ""}, {60'000, 1});
+  at.start(pages.url() + "/token", "", [](const Result<io::Reply>&) { ADD_FAILURE(); });
   const auto second = answer_of(at, pages.url() + "/token");
   ASSERT_FALSE(second);
   EXPECT_EQ(second.error().code, Code::busy);

@@ -43,7 +43,7 @@ class FetcherTest : public ::testing::Test {
   // Fetches, and gives what came back.
   Result<Documents> fetch(const Fetch& what, std::uint64_t milliseconds = long_timeout_ms) {
     std::promise<Result<Documents>> arrived;
-    Fetcher fetcher(
+    io::Fetcher fetcher(
         [&](std::uint64_t ticket, const Result<Documents>& answer) {
           EXPECT_EQ(ticket, what.ticket);
           arrived.set_value(answer);  // which ends the test if it comes twice
@@ -144,9 +144,10 @@ TEST_F(FetcherTest, GoesNowhereButToHttps) {
   }
   // Nor would the connection, if it were told to.
   const std::atomic<bool> is_stopping = false;
-  Connection connection("", Connection::Clock::now() + std::chrono::seconds(5), is_stopping);
+  io::Connection connection("", io::Connection::Clock::now() + std::chrono::seconds(5),
+                            is_stopping);
   for (const char* url : {"http://127.0.0.1:1/", "file:///etc/passwd", "gopher://127.0.0.1:1/"}) {
-    const Result<Page> page = connection.get(url);
+    const Result<io::Page> page = connection.get(url);
     ASSERT_FALSE(page.has_value()) << url;
     EXPECT_TRUE(says(page.error().message, " disabled")) << page.error().message;
   }
@@ -183,8 +184,8 @@ TEST_F(FetcherTest, TakesAsMuchAsItsCallerWants) {
   TlsPages pages;
   pages.put("/list", std::string(largest_document + 1, ' '));
   const std::atomic<bool> is_stopping{false};
-  Connection connection(pages.ca_file(), Connection::Clock::now() + std::chrono::minutes(1),
-                        is_stopping);
+  io::Connection connection(pages.ca_file(), io::Connection::Clock::now() + std::chrono::minutes(1),
+                            is_stopping);
   EXPECT_FALSE(connection.get(pages.url() + "/list"));
   const auto page = connection.get(pages.url() + "/list", 2 * largest_document);
   ASSERT_TRUE(page) << page.error().message;
@@ -238,7 +239,7 @@ TEST_F(FetcherTest, HoldsUpNoProviderForAnother) {
   put_provider(quick);
   std::promise<std::uint64_t> first;
   std::atomic<bool> is_answered = false;
-  Fetcher fetcher(
+  io::Fetcher fetcher(
       [&](std::uint64_t ticket, const Result<Documents>&) {
         if (!is_answered.exchange(true)) first.set_value(ticket);
       },
@@ -254,8 +255,8 @@ TEST_F(FetcherTest, GivesUpWhatIsUnderWayWhenItEnds) {
   std::atomic<bool> is_answered = false;
   const auto begun = std::chrono::steady_clock::now();
   {
-    Fetcher fetcher([&](std::uint64_t, const Result<Documents>&) { is_answered = true; },
-                    [](const std::string&) {}, {long_timeout_ms});
+    io::Fetcher fetcher([&](std::uint64_t, const Result<Documents>&) { is_answered = true; },
+                        [](const std::string&) {}, {long_timeout_ms});
     fetcher.start(fetch_from(pages));
     pages.wait_until_asked(discovery_path);
   }

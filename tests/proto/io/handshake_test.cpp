@@ -6,7 +6,7 @@
 #include "proto/io/tls_stream.h"
 #include "tests/proto/io/loopback.h"
 
-namespace quorate::channel {
+namespace quorate::io {
 namespace {
 
 using testing::connected;
@@ -29,17 +29,17 @@ class Handshake : public ::testing::Test {
   }
 
   // Our node, which knows client 2, against any client.
-  std::shared_ptr<Stream> node() {
+  std::shared_ptr<TlsStream> node() {
     auto stream =
-        Stream::make(std::move(sockets_.node), node_, deadlines_, only(key(2).public_key()));
+        TlsStream::make(std::move(sockets_.node), node_, deadlines_, only(key(2).public_key()));
     stream->handshake([this](const Status& done) { node_done_ = done; });
     streams_.push_back(stream);
     return stream;
   }
   // Our client, which expects node 1, against any node.
-  std::shared_ptr<Stream> client() {
+  std::shared_ptr<TlsStream> client() {
     auto stream =
-        Stream::make(std::move(sockets_.client), client_, deadlines_, only(key(1).public_key()));
+        TlsStream::make(std::move(sockets_.client), client_, deadlines_, only(key(1).public_key()));
     stream->handshake([this](const Status& done) { client_done_ = done; });
     streams_.push_back(stream);
     return stream;
@@ -64,11 +64,11 @@ class Handshake : public ::testing::Test {
 
   boost::asio::io_context io_;
   Deadlines deadlines_;
-  Context node_ = context(Side::node, key(1));
-  Context client_ = context(Side::client, key(2));
+  TlsContext node_ = context(TlsRole::node, key(1));
+  TlsContext client_ = context(TlsRole::client, key(2));
   testing::Sockets sockets_ = connected(io_);
   std::optional<Status> node_done_, client_done_;
-  std::vector<std::shared_ptr<Stream>> streams_;
+  std::vector<std::shared_ptr<TlsStream>> streams_;
 };
 
 TEST_F(Handshake, ShowsEachSideTheOthersKey) {
@@ -82,7 +82,7 @@ TEST_F(Handshake, ShowsEachSideTheOthersKey) {
 }
 
 TEST_F(Handshake, WithANodeOfAnotherKeyFailsAtTheClient) {
-  node_ = context(Side::node, key(9));
+  node_ = context(TlsRole::node, key(9));
   const auto at_node = node();
   const auto at_client = client();
   ASSERT_TRUE(run_until(io_, [&] { return node_done_ && client_done_; }));
@@ -94,7 +94,7 @@ TEST_F(Handshake, WithANodeOfAnotherKeyFailsAtTheClient) {
 }
 
 TEST_F(Handshake, OfAnUnknownClientIsLearnedAtItsFirstReadWithItsOwnKey) {
-  client_ = context(Side::client, key(3));
+  client_ = context(TlsRole::client, key(3));
   const auto at_node = node();
   const auto at_client = client();
   std::optional<Result<Bytes>> read;
@@ -229,4 +229,4 @@ TEST_F(Handshake, HasADeadlineThatBytesDoNotProlong) {
 }
 
 }  // namespace
-}  // namespace quorate::channel
+}  // namespace quorate::io

@@ -34,13 +34,13 @@ inline ed25519::SigningKey key(std::uint8_t number) {
   return ed25519::SigningKey(seed);
 }
 
-inline channel::Context context(channel::Side side, const ed25519::SigningKey& identity) {
-  Result<channel::Context> made = channel::Context::make(side, identity);
+inline io::TlsContext context(io::TlsRole side, const ed25519::SigningKey& identity) {
+  Result<io::TlsContext> made = io::TlsContext::make(side, identity);
   EXPECT_TRUE(made.has_value()) << made.error().message;
   return *std::move(made);
 }
 
-inline channel::PeerCheck only(const ed25519::Point& wanted) {
+inline io::PeerCheck only(const ed25519::Point& wanted) {
   return [wanted](const ed25519::Point& key) -> Status {
     if (key == wanted) return Done{};
     return fail(Code::not_pinned, "not this one");
@@ -75,18 +75,18 @@ inline Sockets connected(asio::io_context& io) {
 // ---- Peers of another make
 
 struct Credentials {
-  channel::PrivateKey key;
-  channel::Certificate certificate;
-  channel::Certificate second = {};  // of the chain
+  io::PrivateKey key;
+  io::Certificate certificate;
+  io::Certificate second = {};  // of the chain
 };
 
 inline Credentials credentials(const ed25519::SigningKey& identity) {
-  return {*channel::private_key(identity), *channel::self_signed(identity)};
+  return {*io::private_key(identity), *io::self_signed(identity)};
 }
 
 // `padding` bytes of serial number make a certificate as long as one likes.
 inline Credentials foreign(EVP_PKEY* owned, const EVP_MD* digest, std::size_t padding = 1) {
-  Credentials out{channel::PrivateKey(owned), channel::Certificate(X509_new())};
+  Credentials out{io::PrivateKey(owned), io::Certificate(X509_new())};
   X509* const x = out.certificate.get();
   X509_set_version(x, 2);
   const Bytes serial(padding, 1);

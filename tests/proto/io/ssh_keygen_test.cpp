@@ -15,7 +15,7 @@
 
 #include "tests/support/temporary_folder.h"
 
-namespace quorate::ssh_keygen {
+namespace quorate::io {
 namespace {
 
 class SshKeygenTest : public ::testing::Test {
@@ -40,7 +40,7 @@ class SshKeygenTest : public ::testing::Test {
 
 TEST_F(SshKeygenTest, SignsAndTheSignatureHoldsForThisMessageOnly) {
   make_key("-t ed25519 -N ''");
-  const ssh::Sshsig signature = sign(to_sign()).value();
+  const ssh::Sshsig signature = sign_with_ssh_keygen(to_sign()).value();
   EXPECT_TRUE(ssh::verify(signature, "quorate-request", bytes_of("hi")).has_value());
   EXPECT_FALSE(ssh::verify(signature, "quorate-request", bytes_of("ho")).has_value());
   EXPECT_FALSE(ssh::verify(signature, "quorate-approval", bytes_of("hi")).has_value());
@@ -52,25 +52,26 @@ TEST_F(SshKeygenTest, SignsSeveralMessagesInOneRun) {
       write_tool("echo run >>" + (folder_.path() / "runs").string() + "\nexec ssh-keygen \"$@\"\n");
   const std::vector<Bytes> messages = {{'h', 'i'}, {'h', 'o'}, {}};
   const std::vector<ssh::Sshsig> signatures =
-      sign_each("quorate-request", key_, messages, tool).value();
+      sign_each_with_ssh_keygen("quorate-request", key_, messages, tool).value();
   ASSERT_EQ(signatures.size(), 3u);
   for (std::size_t i = 0; i < messages.size(); ++i) {
     EXPECT_TRUE(ssh::verify(signatures[i], "quorate-request", messages[i]).has_value()) << i;
   }
   EXPECT_EQ(std::filesystem::file_size(folder_.path() / "runs"), 4u);
-  EXPECT_EQ(sign_each("quorate-request", key_, messages, "false").error().code, Code::tool_failed);
+  EXPECT_EQ(sign_each_with_ssh_keygen("quorate-request", key_, messages, "false").error().code,
+            Code::tool_failed);
 }
 
 TEST_F(SshKeygenTest, SignsWithOtherKindsOfKeys) {
   make_key("-t ecdsa -N ''");
-  EXPECT_EQ(sign(to_sign())->key.kind(), ssh::KeyKind::ecdsa);
+  EXPECT_EQ(sign_with_ssh_keygen(to_sign())->key.kind(), ssh::KeyKind::ecdsa);
 }
 
 TEST_F(SshKeygenTest, SignsMessagesLargerThanAPipeHolds) {
   make_key("-t ed25519 -N ''");
   ToSign large = to_sign();
   large.message = Bytes(std::size_t{768} * 1024, 'x');
-  EXPECT_TRUE(sign(large).has_value());
+  EXPECT_TRUE(sign_with_ssh_keygen(large).has_value());
 }
 
 TEST_F(SshKeygenTest, TellsAnEventLoopWhenItIsDone) {
@@ -83,30 +84,31 @@ TEST_F(SshKeygenTest, TellsAnEventLoopWhenItIsDone) {
 }
 
 TEST_F(SshKeygenTest, SaysWhichKeyIsMissing) {
-  const auto refused = sign(to_sign());
+  const auto refused = sign_with_ssh_keygen(to_sign());
   EXPECT_EQ(refused.error().code, Code::configuration);
   EXPECT_NE(refused.error().message.find(key_.string()), std::string::npos);
 }
 
 TEST_F(SshKeygenTest, SaysHowToInstallTheTool) {
   make_key("-t ed25519 -N ''");
-  const auto refused = sign(to_sign("quorate-no-such-tool"));
+  const auto refused = sign_with_ssh_keygen(to_sign("quorate-no-such-tool"));
   EXPECT_EQ(refused.error().code, Code::tool_failed);
   EXPECT_NE(refused.error().message.find("openssh-client"), std::string::npos);
 }
 
 TEST_F(SshKeygenTest, FailsWhereTheKeyIsNone) {
   std::ofstream(key_) << "not a key\n";
-  EXPECT_EQ(sign(to_sign()).error().code, Code::tool_failed);
+  EXPECT_EQ(sign_with_ssh_keygen(to_sign()).error().code, Code::tool_failed);
 }
 
 TEST_F(SshKeygenTest, BelievesNoToolThatWritesSomethingElse) {
   make_key("-t ed25519 -N ''");
-  EXPECT_EQ(sign(to_sign(write_tool("echo signed"))).error().code, Code::tool_failed);
-  EXPECT_EQ(sign(to_sign(write_tool("exit 0"))).error().code, Code::tool_failed);
+  EXPECT_EQ(sign_with_ssh_keygen(to_sign(write_tool("echo signed"))).error().code,
+            Code::tool_failed);
+  EXPECT_EQ(sign_with_ssh_keygen(to_sign(write_tool("exit 0"))).error().code, Code::tool_failed);
   // A good signature, for another use.
   const std::string other = "exec ssh-keygen -q -Y sign -n file -f " + key_.string() + "\n";
-  EXPECT_EQ(sign(to_sign(write_tool(other))).error().code, Code::tool_failed);
+  EXPECT_EQ(sign_with_ssh_keygen(to_sign(write_tool(other))).error().code, Code::tool_failed);
 }
 
 TEST_F(SshKeygenTest, LeavesNoProcessBehindWhenItIsDropped) {
@@ -132,4 +134,4 @@ TEST_F(SshKeygenTest, LeavesNoProcessBehindWhenItIsDropped) {
 }
 
 }  // namespace
-}  // namespace quorate::ssh_keygen
+}  // namespace quorate::io

@@ -7,8 +7,8 @@ namespace {
 
 using ::testing::HasSubstr;
 
-web::Request get(const std::string& path, const std::string& host = "127.0.0.1:9201") {
-  web::Request request;
+net::Request get(const std::string& path, const std::string& host = "127.0.0.1:9201") {
+  net::Request request;
   request.method = "GET";
   request.path = path;
   request.headers.emplace("host", host);
@@ -17,52 +17,53 @@ web::Request get(const std::string& path, const std::string& host = "127.0.0.1:9
 
 class Looking : public ::testing::Test {
  protected:
-  web::Answer ask(web::Request request, Endpoint::For whom = Endpoint::For::loopback) {
-    Endpoint endpoint(
-        [this](const Endpoint::Tell& tell) {
-          ++looks_;
+  net::Answer call(net::Request request, io::Endpoint::For whom = io::Endpoint::For::loopback) {
+    io::Endpoint endpoint(
+        [this](const io::Endpoint::OverviewCallback& tell) {
+          ++polls_;
           Overview overview;
           overview.name = "alpha";
           tell(overview);
         },
         whom);
-    web::Answer answer;
+    net::Answer answer;
     answer.status = 0;
-    endpoint.answer(std::move(request), [&](web::Answer said) { answer = std::move(said); });
+    endpoint.answer(std::move(request), [&](net::Answer said) { answer = std::move(said); });
     return answer;
   }
-  int looks_ = 0;
+  int polls_ = 0;
 };
 
 TEST_F(Looking, ThePageAndTheMetricsAreAllThereIs) {
-  EXPECT_THAT(ask(get("/")).body, HasSubstr("<h1>alpha</h1>"));
-  EXPECT_THAT(ask(get("/metrics")).body, HasSubstr("quorate_build_info"));
-  EXPECT_EQ(ask(get("/policy.toml")).status, 404);
-  web::Request post = get("/");
+  EXPECT_THAT(call(get("/")).body, HasSubstr("<h1>alpha</h1>"));
+  EXPECT_THAT(call(get("/metrics")).body, HasSubstr("quorate_build_info"));
+  EXPECT_EQ(call(get("/policy.toml")).status, 404);
+  net::Request post = get("/");
   post.method = "POST";
-  EXPECT_EQ(ask(std::move(post)).status, 405);
-  web::Request head = get("/metrics");
+  EXPECT_EQ(call(std::move(post)).status, 405);
+  net::Request head = get("/metrics");
   head.method = "HEAD";
-  EXPECT_EQ(ask(std::move(head)).status, 200);  // platform/net leaves the body out
+  EXPECT_EQ(call(std::move(head)).status, 200);  // platform/net leaves the body out
 }
 
 TEST_F(Looking, AStrangersNameForThisMachineShowsNothing) {
-  EXPECT_EQ(ask(get("/", "rebound.example:9201")).status, 421);
-  EXPECT_EQ(ask(get("/", "127.0.0.1.example")).status, 421);
-  EXPECT_EQ(ask(get("/", "")).status, 421);
-  EXPECT_EQ(looks_, 0);
-  EXPECT_EQ(ask(get("/", "localhost")).status, 200);
-  EXPECT_EQ(ask(get("/", "[::1]:9201")).status, 200);
-  EXPECT_EQ(ask(get("/", "alpha.example"), Endpoint::For::anybody).status, 200);
+  EXPECT_EQ(call(get("/", "rebound.example:9201")).status, 421);
+  EXPECT_EQ(call(get("/", "127.0.0.1.example")).status, 421);
+  EXPECT_EQ(call(get("/", "")).status, 421);
+  EXPECT_EQ(polls_, 0);
+  EXPECT_EQ(call(get("/", "localhost")).status, 200);
+  EXPECT_EQ(call(get("/", "[::1]:9201")).status, 200);
+  EXPECT_EQ(call(get("/", "alpha.example"), io::Endpoint::For::anybody).status, 200);
 }
 
 TEST(Endpoint, WhoLooksTogetherIsToldTogether) {
-  std::vector<Endpoint::Tell> pending;
-  Endpoint endpoint([&](Endpoint::Tell tell) { pending.push_back(std::move(tell)); },
-                    Endpoint::For::loopback);
+  std::vector<io::Endpoint::OverviewCallback> pending;
+  io::Endpoint endpoint(
+      [&](io::Endpoint::OverviewCallback tell) { pending.push_back(std::move(tell)); },
+      io::Endpoint::For::loopback);
   int answered = 0;
   for (int i = 0; i < 3; ++i) {
-    endpoint.answer(get("/"), [&](const web::Answer& answer) { answered += answer.status == 200; });
+    endpoint.answer(get("/"), [&](const net::Answer& answer) { answered += answer.status == 200; });
   }
   ASSERT_EQ(pending.size(), 1u);  // the core is asked once
   EXPECT_EQ(answered, 0);

@@ -10,7 +10,7 @@
 #include "crypto/base/plant.h"
 #include "tests/proto/io/loopback.h"
 
-namespace quorate::channel {
+namespace quorate::io {
 namespace {
 
 using testing::connected;
@@ -34,10 +34,10 @@ class OpenChannel : public ::testing::Test {
   // Ours on both ends.
   void open(Deadlines deadlines = {}) {
     auto sockets = connected(io_);
-    node_ =
-        Stream::make(std::move(sockets.node), node_context_, deadlines, only(key(2).public_key()));
+    node_ = TlsStream::make(std::move(sockets.node), node_context_, deadlines,
+                            only(key(2).public_key()));
     client_ =
-        Stream::make(std::move(sockets.client), client_context_, {}, only(key(1).public_key()));
+        TlsStream::make(std::move(sockets.client), client_context_, {}, only(key(1).public_key()));
     int done = 0;
     for (const auto& stream : {node_, client_}) {
       stream->handshake([&done](const Status& status) { done += status ? 1 : 0; });
@@ -47,8 +47,8 @@ class OpenChannel : public ::testing::Test {
   // Our node, and a client that may do anything.
   void open_to_raw(Deadlines deadlines = {}) {
     auto sockets = connected(io_);
-    node_ =
-        Stream::make(std::move(sockets.node), node_context_, deadlines, only(key(2).public_key()));
+    node_ = TlsStream::make(std::move(sockets.node), node_context_, deadlines,
+                            only(key(2).public_key()));
     const auto who = credentials(key(2));
     raw_ = std::make_shared<RawPeer>(std::move(sockets.client), &who);
     bool done = false;
@@ -56,7 +56,7 @@ class OpenChannel : public ::testing::Test {
     raw_->handshake(boost::asio::ssl::stream_base::client);
     ASSERT_TRUE(run_until(io_, [&] { return done; }));
   }
-  Result<Bytes> next(Stream& stream) {
+  Result<Bytes> next(TlsStream& stream) {
     std::optional<Result<Bytes>> frame;
     stream.read_frame([&](const Result<Bytes>& read) { frame = read; });
     EXPECT_FALSE(frame.has_value());  // never inside the call
@@ -97,16 +97,16 @@ class OpenChannel : public ::testing::Test {
   }
 
   boost::asio::io_context io_;
-  Context node_context_ = context(Side::node, key(1));
-  Context client_context_ = context(Side::client, key(2));
-  std::shared_ptr<Stream> node_, client_;
+  TlsContext node_context_ = context(TlsRole::node, key(1));
+  TlsContext client_context_ = context(TlsRole::client, key(2));
+  std::shared_ptr<TlsStream> node_, client_;
   std::shared_ptr<RawPeer> raw_;
 };
 
 TEST_F(OpenChannel, CarriesFramesInOrderAndSaysWhenTheyAreSent) {
   open();
   std::vector<int> written;
-  const Bytes frames[] = {{1}, Bytes(wire::longest_message, 2), {3, 3}};
+  const Bytes frames[] = {{1}, Bytes(wire::max_message_length, 2), {3, 3}};
   for (int i = 0; i < 3; ++i) {
     ASSERT_TRUE(client_->write_frame(frames[i], [&written, i] { written.push_back(i); }));
   }
@@ -152,7 +152,8 @@ TEST_F(OpenChannel, SendsAFrameThatWasQueuedJustBeforeItIsClosed) {
 TEST_F(OpenChannel, RefusesToWriteWhatNoFrameHolds) {
   open();
   EXPECT_EQ(client_->write_frame(Bytes()).error().code, Code::malformed);
-  EXPECT_EQ(client_->write_frame(Bytes(wire::longest_message + 1)).error().code, Code::too_large);
+  EXPECT_EQ(client_->write_frame(Bytes(wire::max_message_length + 1)).error().code,
+            Code::too_large);
   ASSERT_TRUE(client_->write_frame(Bytes{5}).has_value());
   EXPECT_EQ(next(*node_), (Bytes{5}));
 }
@@ -227,7 +228,7 @@ TEST_F(OpenChannel, ThatTheOtherSideDoesNotReadIsClosed) {
   std::optional<Error> closed;
   node_->when_closed([&](const Error& why) { closed = why; });
   for (int i = 0; i < 32; ++i) {  // more than the sockets' buffers hold
-    ASSERT_TRUE(node_->write_frame(Bytes(wire::longest_message, 1)).has_value());
+    ASSERT_TRUE(node_->write_frame(Bytes(wire::max_message_length, 1)).has_value());
   }
   ASSERT_TRUE(run_until(io_, [&] { return closed.has_value(); }));
   EXPECT_EQ(closed->code, Code::timed_out);
@@ -273,4 +274,4 @@ TEST_F(OpenChannel, SendsWhatIsQueuedBeforeItCloses) {
 }
 
 }  // namespace
-}  // namespace quorate::channel
+}  // namespace quorate::io

@@ -6,7 +6,7 @@
 #include "tests/proto/ledger/records.h"
 #include "tests/proto/statement/vectors.h"
 
-namespace quorate::record {
+namespace quorate::ledger {
 namespace {
 
 using testing::filled;
@@ -145,4 +145,4 @@ RC_GTEST_PROP(Checkpoint, WithAChangedByteNeverOpensAsAnother, ()) {
 }
 
 }  // namespace
-}  // namespace quorate::record
+}  // namespace quorate::ledger

@@ -6,7 +6,7 @@
 #include "proto/ledger/checkpoint.h"
 #include "tests/proto/statement/vectors.h"
 
-namespace quorate::record {
+namespace quorate::ledger {
 namespace {
 
 using nlohmann::json;
@@ -99,4 +99,4 @@ RC_GTEST_PROP(Cosignature, WithAChangedByteNeverOpens, ()) {
 }
 
 }  // namespace
-}  // namespace quorate::record
+}  // namespace quorate::ledger

@@ -9,7 +9,7 @@
 #include "proto/ledger/salted_hash.h"
 #include "tests/proto/statement/vectors.h"
 
-namespace quorate::record {
+namespace quorate::ledger {
 namespace {
 
 using nlohmann::json;
@@ -39,7 +39,7 @@ Bytes evidence_data(const json& type) {
 }
 
 Verdict verdict_of(const std::string& name) {
-  const auto record = decode(bytes(verdicts().at(name).at("record")));
+  const auto record = decode_record(bytes(verdicts().at(name).at("record")));
   return std::get<Verdict>(record.value().body);
 }
 
@@ -80,7 +80,7 @@ TEST(LedgerVectors, VerdictsHoldWhatWasDecidedAndVeilTheRest) {
 TEST(LedgerVectors, VerdictsAreEncodedAndSignedToTheByte) {
   for (const std::string name : {"pending", "approve", "refuse"}) {
     const json& expected = verdicts().at(name);
-    const Record record = decode(bytes(expected.at("record"))).value();
+    const Record record = decode_record(bytes(expected.at("record"))).value();
     const SignedVerdict verdict = sign_verdict(record, node_a());
     EXPECT_EQ(hex_of(verdict.record), expected.at("record"));
     EXPECT_EQ(hex_of(verdict.signature), expected.at("signature"));
@@ -150,14 +150,15 @@ TEST(LedgerVectors, SignedVerdictIsEncodedToTheByteAndHolds) {
   const Bytes expected = bytes(ledger().at("signed_verdict"));
   const SignedVerdict decoded = decode_signed_verdict(expected).value();
   EXPECT_EQ(encode(decoded), expected);
-  SignedVerdict ours = sign_verdict(decode(decoded.record).value(), node_a());
+  SignedVerdict ours = sign_verdict(decode_record(decoded.record).value(), node_a());
   ours.receipt = bytes(ledger().at("receipt"));
   EXPECT_EQ(encode(ours), expected);
 
   const Verdict approve = verdict_of("approve");
-  const Asked asked{point(keys().at("node_a")), "demo/alpha", approve.request_id, approve.root_id};
+  const ReceiptContext asked{point(keys().at("node_a")), "demo/alpha", approve.request_id,
+                             approve.root_id};
   EXPECT_EQ(check(decoded, asked, Receipts::required).value(), approve);
 }
 
 }  // namespace
-}  // namespace quorate::record
+}  // namespace quorate::ledger

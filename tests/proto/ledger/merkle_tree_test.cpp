@@ -7,7 +7,7 @@
 #include "tests/proto/statement/vectors.h"
 #include "tests/support/foreign_vectors.h"
 
-namespace quorate::record {
+namespace quorate::ledger {
 namespace {
 
 using nlohmann::json;
@@ -154,4 +154,4 @@ RC_GTEST_PROP(Merkle, TakesNoLongerOrShorterProof, ()) {
 }
 
 }  // namespace
-}  // namespace quorate::record
+}  // namespace quorate::ledger

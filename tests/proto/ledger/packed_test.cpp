@@ -4,7 +4,7 @@
 
 #include "crypto/base/hex.h"
 
-namespace quorate::record {
+namespace quorate::ledger {
 namespace {
 
 const std::vector<Bytes> three_leaves{{1, 2}, {}, Bytes(300, 7)};
@@ -62,4 +62,4 @@ TEST(Packed, RefusesAnItemThatIsCutShort) {
 }
 
 }  // namespace
-}  // namespace quorate::record
+}  // namespace quorate::ledger

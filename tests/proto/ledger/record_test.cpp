@@ -6,7 +6,7 @@
 #include "tests/proto/ledger/records.h"
 #include "tests/proto/statement/vectors.h"
 
-namespace quorate::record {
+namespace quorate::ledger {
 namespace {
 
 using testing::a_pending;
@@ -28,12 +28,12 @@ constexpr std::size_t evidence_at = reason_at + 32;
 
 std::optional<Code> code_with(Bytes record, std::size_t position, std::uint8_t byte) {
   record.at(position) = byte;
-  return code_of(decode(record));
+  return code_of(decode_record(record));
 }
 
 RC_GTEST_PROP(Record, DecodesToWhatWasEncoded, ()) {
   const Record record = any_record();
-  const auto decoded = decode(encode(record));
+  const auto decoded = decode_record(encode(record));
   RC_ASSERT(decoded.has_value());
   RC_ASSERT(*decoded == record);
 }
@@ -42,15 +42,15 @@ RC_GTEST_PROP(Record, HasOneEncoding, ()) {
   Bytes bytes = encode(any_record());
   const std::size_t position = *rc::gen::inRange<std::size_t>(0, bytes.size());
   bytes[position] ^= *rc::gen::inRange<std::uint8_t>(1, 255);
-  const auto decoded = decode(bytes);
+  const auto decoded = decode_record(bytes);
   if (decoded) RC_ASSERT(encode(*decoded) == bytes);
 }
 
 RC_GTEST_PROP(Record, IsRefusedWithOneByteMoreOrLess, ()) {
   const Bytes bytes = encode(any_record());
-  RC_ASSERT(code_of(decode(ByteView(bytes).first(bytes.size() - 1))) == Code::malformed);
+  RC_ASSERT(code_of(decode_record(ByteView(bytes).first(bytes.size() - 1))) == Code::malformed);
   const Bytes more = testing::joined({bytes, ByteArray<1>{}});
-  RC_ASSERT(code_of(decode(more)) == Code::malformed);
+  RC_ASSERT(code_of(decode_record(more)) == Code::malformed);
 }
 
 TEST(Record, OfAnotherVersionOrTypeIsMalformed) {
@@ -58,11 +58,11 @@ TEST(Record, OfAnotherVersionOrTypeIsMalformed) {
   EXPECT_EQ(code_with(stop, 0, 2), Code::malformed);
   EXPECT_EQ(code_with(stop, 1, 0), Code::malformed);
   EXPECT_EQ(code_with(stop, 1, 8), Code::malformed);
-  EXPECT_THAT(decode({}), FailsWith(Code::malformed));
+  EXPECT_THAT(decode_record({}), FailsWith(Code::malformed));
 }
 
 TEST(Record, ThatIsLargerThanItsLimitIsTooLarge) {
-  EXPECT_THAT(decode(Bytes(record_limit + 1)), FailsWith(Code::too_large));
+  EXPECT_THAT(decode_record(Bytes(record_limit + 1)), FailsWith(Code::too_large));
   EXPECT_THAT(decode_leaf(Bytes(16 + record_limit + 1)), FailsWith(Code::too_large));
 }
 
@@ -92,7 +92,7 @@ TEST(Verdict, ThatApprovesHasNoCodeAndNoReasonButADocument) {
   EXPECT_EQ(code_with(approval, reason_at, 1), Code::malformed);
   Bytes without_document = approval;
   std::fill_n(without_document.begin() + document_at, 32, std::uint8_t{0});
-  EXPECT_THAT(decode(without_document), FailsWith(Code::malformed));
+  EXPECT_THAT(decode_record(without_document), FailsWith(Code::malformed));
 }
 
 TEST(Verdict, ThatRefusesHasACodeAboutTheRequestAndNoDocument) {
@@ -118,7 +118,7 @@ TEST(Verdict, ListsAtMost16PiecesOfKnownEvidenceInTheRequestsOrder) {
 TEST(Verdict, WithSixteenPiecesOfEvidenceIsARecord) {
   Verdict verdict = an_approval();
   verdict.evidence.assign(16, {2, filled(1), filled(2)});
-  EXPECT_TRUE(decode(record_of(verdict)).has_value());
+  EXPECT_TRUE(decode_record(record_of(verdict)).has_value());
 }
 
 TEST(VerdictDeathTest, IsNotWrittenWhenItContradictsItself) {
@@ -128,4 +128,4 @@ TEST(VerdictDeathTest, IsNotWrittenWhenItContradictsItself) {
 }
 
 }  // namespace
-}  // namespace quorate::record
+}  // namespace quorate::ledger

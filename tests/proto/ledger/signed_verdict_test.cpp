@@ -6,7 +6,7 @@
 #include "tests/proto/ledger/records.h"
 #include "tests/proto/statement/vectors.h"
 
-namespace quorate::record {
+namespace quorate::ledger {
 namespace {
 
 using testing::a_refusal;
@@ -28,7 +28,7 @@ const ed25519::SigningKey& another() {
 
 Record recorded(const Verdict& verdict) { return {judge().public_key().bytes(), 1, verdict}; }
 
-Asked asked() {
+ReceiptContext asked() {
   return {judge().public_key(), "demo/alpha", an_approval().request_id, an_approval().root_id};
 }
 
@@ -88,7 +88,7 @@ TEST(SignedVerdict, NeedsAReceiptOnApprovalsOnceLedgersExist) {
 }
 
 TEST(SignedVerdict, BySomebodyElseDoesNotHold) {
-  Asked of_stranger = asked();
+  ReceiptContext of_stranger = asked();
   of_stranger.node = another().public_key();
   EXPECT_THAT(check(with_receipt(), of_stranger, Receipts::required),
               FailsWith(Code::signature_invalid));
@@ -96,14 +96,14 @@ TEST(SignedVerdict, BySomebodyElseDoesNotHold) {
 
 TEST(SignedVerdict, OfAnotherNodesRecordDoesNotHold) {
   SignedVerdict verdict = sign_verdict(recorded(an_approval()), judge());
-  verdict.signature = layout::sign(another(), "verdict", verdict.record);
-  Asked of_stranger = asked();
+  verdict.signature = encoding::sign(another(), "verdict", verdict.record);
+  ReceiptContext of_stranger = asked();
   of_stranger.node = another().public_key();
   EXPECT_THAT(check(verdict, of_stranger, Receipts::optional), FailsWith(Code::message_differs));
 }
 
 TEST(SignedVerdict, AboutAnotherRequestOrRootIsNotTheAnswer) {
-  Asked other = asked();
+  ReceiptContext other = asked();
   other.request_id[0] ^= 1;
   EXPECT_THAT(check(with_receipt(), other, Receipts::required), FailsWith(Code::message_differs));
   other = asked();
@@ -113,7 +113,7 @@ TEST(SignedVerdict, AboutAnotherRequestOrRootIsNotTheAnswer) {
 
 TEST(SignedVerdict, SignedUnderAnotherLabelDoesNotHold) {
   SignedVerdict verdict = with_receipt();
-  verdict.signature = layout::sign(judge(), "partial", verdict.record);
+  verdict.signature = encoding::sign(judge(), "partial", verdict.record);
   EXPECT_THAT(check(verdict, asked(), Receipts::required), FailsWith(Code::signature_invalid));
 }
 
@@ -190,24 +190,24 @@ TEST(SignedVerdictDeathTest, IsNotSignedForAnotherNodeNorOverAnythingButAVerdict
 }
 
 TEST(SignedVerdict, NeedsNoSignatureOnlyAsAnApprovalWithAGoodReceiptThatIsKept) {
-  const auto why_not = [](SignedVerdict verdict, Use use) {
+  const auto failure_reason = [](SignedVerdict verdict, Use use) {
     verdict.signature = {};
     const auto opened = open_verdict(encode(verdict), asked(), Receipts::optional, use);
     return opened ? std::nullopt : std::optional(opened.error().code);
   };
-  EXPECT_EQ(why_not(with_receipt(), Use::kept), std::nullopt);
-  EXPECT_EQ(why_not(with_receipt(), Use::handed_on), Code::signature_invalid);
-  EXPECT_EQ(why_not(sign_verdict(recorded(an_approval()), judge()), Use::kept),
+  EXPECT_EQ(failure_reason(with_receipt(), Use::kept), std::nullopt);
+  EXPECT_EQ(failure_reason(with_receipt(), Use::handed_on), Code::signature_invalid);
+  EXPECT_EQ(failure_reason(sign_verdict(recorded(an_approval()), judge()), Use::kept),
             Code::signature_invalid);
 
   Receipt astray = receipt_of(with_receipt());
   astray.path[0][0] ^= 1;
-  EXPECT_EQ(why_not(with(astray), Use::kept), Code::receipt_invalid);
+  EXPECT_EQ(failure_reason(with(astray), Use::kept), Code::receipt_invalid);
 
   SignedVerdict refusal = sign_verdict(recorded(a_refusal()), judge());
   refusal.receipt = encode(receipt_of(refusal));
-  EXPECT_EQ(why_not(refusal, Use::kept), Code::signature_invalid);
+  EXPECT_EQ(failure_reason(refusal, Use::kept), Code::signature_invalid);
 }
 
 }  // namespace
-}  // namespace quorate::record
+}  // namespace quorate::ledger

@@ -5,7 +5,7 @@
 #include "platform/http/message.h"
 #include "tests/support/seeded_entropy.h"
 
-namespace quorate::login {
+namespace quorate::oidc {
 namespace {
 
 using ::testing::HasSubstr;
@@ -76,4 +76,4 @@ TEST(PastedAddress, CountsOnlyFromTheProviderThatWasAsked) {
 }
 
 }  // namespace
-}  // namespace quorate::login
+}  // namespace quorate::oidc

@@ -144,9 +144,10 @@ TEST(KeySets, SayWhatIsWrongWithAKeyThatATokenNames) {
   const auto set = KeySet::parse(key_set({provider_key(Type::rsa_1024).jwk("old"), p256()}));
   ASSERT_TRUE(set.has_value()) << set.error().message;
   EXPECT_EQ(set->find("old", Algorithm::rs256), nullptr);
-  EXPECT_EQ(set->why_not("old"),
+  EXPECT_EQ(set->failure_reason("old"),
             "the key `old` can't be used: the key is RSA of 1024 bits; 2048 to 8192 are accepted");
-  EXPECT_EQ(set->why_not("new"), "the token is signed with the key `new`, and there are `p`");
+  EXPECT_EQ(set->failure_reason("new"),
+            "the token is signed with the key `new`, and there are `p`");
 }
 
 TEST(KeySets, TellKeysOfOneNameApartByTheirAlgorithm) {

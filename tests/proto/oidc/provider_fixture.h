@@ -77,7 +77,7 @@ class ProviderFixture : public ::testing::Test {
   }
   void learn_p256() { learn(key_set({provider_key(Type::p256).jwk("one")})); }
 
-  Result<request::TokenFacts> judge(const std::string& token, std::uint64_t at_ms = now_ms) {
+  Result<statement::TokenFacts> judge(const std::string& token, std::uint64_t at_ms = now_ms) {
     const Verifier verifier(
         providers_, {now_s, at_ms},
         [this](const std::string& issuer, const std::string& subject) {

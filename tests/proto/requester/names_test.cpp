@@ -21,7 +21,7 @@ Credential token_with(const std::string& address, const std::string& behind = ""
                                  {"email_verified", true},
                                  {"uid", "DLee"}};
   const std::string token = "e30." + to_base64url(bytes_of(claims.dump() + behind)) + ".";
-  return read_credential(request::oidc, bytes_of(token)).value();
+  return read_credential(statement::oidc_evidence, bytes_of(token)).value();
 }
 
 std::vector<std::string> revocable_names(const Credential& credential,

@@ -34,7 +34,7 @@ class PeopleParts : public ::testing::Test {
   RecordedPeople read(const std::function<bool(const std::string&)>& is_missing) const {
     RecordedPeople people;
     for (const std::string& text : ledger)
-      people.see(record::salted_hash({}, bytes_of(text)),
+      people.see(ledger::salted_hash({}, bytes_of(text)),
                  is_missing(text) ? ByteView() : bytes_of(text));
     return people;
   }

@@ -23,7 +23,7 @@ std::string read_by_sshd(const std::string& word) {
 TEST(SshdWord, IsReadAsThePathThatItWasMadeOf) {
   for (const char* path : {"/etc/ssh/revoked_keys", "/srv/two words/keys", "/srv/it's",
                            "/srv/\"x\"", "/srv/back\\slash", "/srv/#1", "/srv/J\xc3\xbcrg"}) {
-    const auto word = sshd_word(path);
+    const auto word = quote_for_sshd(path);
     ASSERT_TRUE(word);
     EXPECT_EQ(read_by_sshd(*word), path) << *word;
   }
@@ -32,11 +32,11 @@ TEST(SshdWord, IsReadAsThePathThatItWasMadeOf) {
 // sshd would look for a relative one from where it was started, and deny everybody.
 TEST(SshdWord, IsAbsolute) {
   const std::string here = std::filesystem::current_path().string();
-  EXPECT_EQ(sshd_word("./revoked"), sshd_word(here + "/revoked"));
-  EXPECT_TRUE(read_by_sshd(*sshd_word("revoked")).ends_with(here + "/revoked"));
+  EXPECT_EQ(quote_for_sshd("./revoked"), quote_for_sshd(here + "/revoked"));
+  EXPECT_TRUE(read_by_sshd(*quote_for_sshd("revoked")).ends_with(here + "/revoked"));
 }
 
-TEST(SshdWord, IsNoneForWhatNoLineCanHold) { EXPECT_FALSE(sshd_word("/srv/two\nlines")); }
+TEST(SshdWord, IsNoneForWhatNoLineCanHold) { EXPECT_FALSE(quote_for_sshd("/srv/two\nlines")); }
 
 }  // namespace
 }  // namespace quorate::ssh

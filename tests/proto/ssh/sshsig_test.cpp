@@ -14,7 +14,7 @@ using testing::bytes_of_hex;
 using testing::documents;
 
 constexpr std::string_view use = "quorate-request";
-const Bytes ask = {'w', 'h', 'a', 't', ' ', 'I', ' ', 'a', 's', 'k'};
+const Bytes call = {'w', 'h', 'a', 't', ' ', 'I', ' ', 'a', 's', 'k'};
 
 ByteArray<64> sha512(ByteView bytes) {
   ByteArray<64> digest;
@@ -24,7 +24,7 @@ ByteArray<64> sha512(ByteView bytes) {
 
 Sshsig evidence(std::string_view name_space = use) {
   const auto person = testing::some_key(1);
-  const Bytes signed_bytes = signed_data(name_space, sha512(ask));
+  const Bytes signed_bytes = signed_data(name_space, sha512(call));
   return {PublicKey::of(person.public_key()), std::string(name_space), MessageHash::sha512,
           ed25519_signature_blob(person.sign(signed_bytes))};
 }
@@ -148,39 +148,39 @@ TEST(Sshsig, EveryChangedByteIsRefused) {
       Bytes blob = good;
       blob[at] ^= change;
       const auto sshsig = Sshsig::parse_blob(blob);
-      EXPECT_TRUE(!sshsig || !verify(*sshsig, use, ask)) << at;
+      EXPECT_TRUE(!sshsig || !verify(*sshsig, use, call)) << at;
     }
   }
 }
 
 TEST(Evidence, IsForOneUseOnly) {
-  EXPECT_TRUE(verify(evidence(), use, ask).has_value());
-  EXPECT_THAT(verify(evidence("file"), use, ask), FailsWith(Code::namespace_wrong));
-  EXPECT_THAT(verify(evidence("quorate-request "), use, ask), FailsWith(Code::namespace_wrong));
+  EXPECT_TRUE(verify(evidence(), use, call).has_value());
+  EXPECT_THAT(verify(evidence("file"), use, call), FailsWith(Code::namespace_wrong));
+  EXPECT_THAT(verify(evidence("quorate-request "), use, call), FailsWith(Code::namespace_wrong));
 }
 
 TEST(Evidence, IsSignedOverSha512) {
   Sshsig older = evidence();
   older.hash = MessageHash::sha256;
   older.signature = ed25519_signature_blob(
-      testing::some_key(1).sign(signed_data(use, MessageHash::sha256, testing::sha256(ask))));
+      testing::some_key(1).sign(signed_data(use, MessageHash::sha256, testing::sha256(call))));
   ASSERT_TRUE(Sshsig::parse_blob(older.blob()).has_value());
-  EXPECT_THAT(verify(older, use, ask), FailsWith(Code::evidence_malformed));
+  EXPECT_THAT(verify(older, use, call), FailsWith(Code::evidence_malformed));
 }
 
 TEST(Evidence, WithABrokenSignatureIsMalformed) {
   Sshsig cut = evidence();
   cut.signature.pop_back();
-  EXPECT_THAT(verify(cut, use, ask), FailsWith(Code::evidence_malformed));
+  EXPECT_THAT(verify(cut, use, call), FailsWith(Code::evidence_malformed));
 }
 
 // docs/protocol/README.md, "Codes": the first of the table that fits, whatever else is wrong.
 TEST(Evidence, FailsWithTheFirstCodeOfTheTable) {
   Sshsig wrong = evidence("file");
   wrong.signature.back() ^= 1;
-  EXPECT_THAT(verify(wrong, use, ask), FailsWith(Code::signature_invalid));
+  EXPECT_THAT(verify(wrong, use, call), FailsWith(Code::signature_invalid));
   wrong.hash = MessageHash::sha256;
-  EXPECT_THAT(verify(wrong, use, ask), FailsWith(Code::evidence_malformed));
+  EXPECT_THAT(verify(wrong, use, call), FailsWith(Code::evidence_malformed));
 
   const auto untouched =
       Sshsig::parse_armour(documents()["sshsig"][4]["armored"].get<std::string>());

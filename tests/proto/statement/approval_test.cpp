@@ -4,7 +4,7 @@
 
 #include "tests/proto/statement/people.h"
 
-namespace quorate::request {
+namespace quorate::statement {
 namespace {
 
 Approval an_approval() { return testing::approval_of(testing::statement_of("ssh-user")); }
@@ -28,7 +28,7 @@ TEST(Approval, OfAnotherSizeIsNoEvidence) {
 }
 
 TEST(Approval, AfterTheYear9999IsMalformed) {
-  constexpr std::uint64_t last = statement::last_second;
+  constexpr std::uint64_t last = last_second;
   EXPECT_THAT(decode_approval(encode(from_until(last, last))), IsOk());
   EXPECT_THAT(decode_approval(encode(from_until(last + 1, last))), FailsWith(Code::malformed));
   EXPECT_THAT(decode_approval(encode(from_until(last, last + 1))), FailsWith(Code::malformed));
@@ -36,22 +36,22 @@ TEST(Approval, AfterTheYear9999IsMalformed) {
 
 TEST(Approval, CountsFromTwoMinutesBeforeItsTimeUntilItExpires) {
   const Approval approval = from_until(1'000, 2'000);
-  EXPECT_THAT(check_time(approval, 879), FailsWith(Code::approval_expired));
-  EXPECT_THAT(check_time(approval, 880), IsOk());
-  EXPECT_THAT(check_time(approval, 1'999), IsOk());
-  EXPECT_THAT(check_time(approval, 2'000), FailsWith(Code::approval_expired));
+  EXPECT_THAT(check_approval_time(approval, 879), FailsWith(Code::approval_expired));
+  EXPECT_THAT(check_approval_time(approval, 880), IsOk());
+  EXPECT_THAT(check_approval_time(approval, 1'999), IsOk());
+  EXPECT_THAT(check_approval_time(approval, 2'000), FailsWith(Code::approval_expired));
 }
 
 TEST(Approval, CountsForAtMostSevenDays) {
-  EXPECT_THAT(check_time(from_until(1'000, 1'000 + longest_approval_s), 1'000), IsOk());
-  EXPECT_THAT(check_time(from_until(1'000, 1'001 + longest_approval_s), 1'000),
+  EXPECT_THAT(check_approval_time(from_until(1'000, 1'000 + longest_approval_s), 1'000), IsOk());
+  EXPECT_THAT(check_approval_time(from_until(1'000, 1'001 + longest_approval_s), 1'000),
               FailsWith(Code::approval_expired));
 }
 
 TEST(Approval, ThatExpiresBeforeItsTimeNeverWraps) {
-  EXPECT_THAT(check_time(from_until(1'000, 950), 900), IsOk());
-  EXPECT_THAT(check_time(from_until(1'000, 0), 900), FailsWith(Code::approval_expired));
+  EXPECT_THAT(check_approval_time(from_until(1'000, 950), 900), IsOk());
+  EXPECT_THAT(check_approval_time(from_until(1'000, 0), 900), FailsWith(Code::approval_expired));
 }
 
 }  // namespace
-}  // namespace quorate::request
+}  // namespace quorate::statement

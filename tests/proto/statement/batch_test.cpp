@@ -35,7 +35,7 @@ TEST(BatchOfCertificates, HaveTheLayoutOfTheReferenceAndAscendAsNumbers) {
 
 TEST(BatchOfCertificates, TheLargestFitsAMessage) {
   Batch batch{RootId{7}, {}};
-  for (std::size_t i = 0; i < most_in_a_batch; ++i) {
+  for (std::size_t i = 0; i < max_per_batch; ++i) {
     Bytes serial(x509::serial_limit, 0x40);
     serial[1] = static_cast<std::uint8_t>(i / 256);
     serial[2] = static_cast<std::uint8_t>(i % 256);

@@ -6,15 +6,15 @@
 #include "proto/statement/statement.h"
 #include "tests/proto/statement/people.h"
 
-namespace quorate::request {
+namespace quorate::statement {
 namespace {
 
 using testing::approval_of;
 using testing::approved_by;
 using testing::approver_key;
-using testing::asked_by;
 using testing::KnownPeople;
 using testing::request_with;
+using testing::requested_by;
 using testing::requester_key;
 using testing::sshsig;
 using testing::statement_bytes;
@@ -35,17 +35,18 @@ class CarolsTokens final : public Tokens {
 
 Bytes user_bytes() { return statement_bytes("ssh-user"); }
 
-Result<Judgement> judge(const std::vector<Evidence>& evidence, const People& people = KnownPeople(),
-                        const Tokens& tokens = NoTokens()) {
-  return judge_evidence(request_with(user_bytes(), evidence), statement_of("ssh-user"), people,
-                        tokens);
+Result<VerifiedEvidence> judge(const std::vector<Evidence>& evidence,
+                               const People& people = KnownPeople(),
+                               const Tokens& tokens = NoTokens()) {
+  return validate_evidence(request_with(user_bytes(), evidence), statement_of("ssh-user"), people,
+                           tokens);
 }
 
-Evidence good_requester() { return asked_by(requester_key(), user_bytes()); }
+Evidence good_requester() { return requested_by(requester_key(), user_bytes()); }
 Evidence good_approval() {
   return approved_by(approver_key(), approval_of(statement_of("ssh-user")));
 }
-Evidence token(std::string_view text) { return {oidc, testing::text_bytes(text)}; }
+Evidence token(std::string_view text) { return {oidc_evidence, testing::text_bytes(text)}; }
 
 Evidence broken_signature() {
   Evidence evidence = good_requester();
@@ -54,7 +55,7 @@ Evidence broken_signature() {
 }
 
 Evidence for_another_use() {
-  return {requester, sshsig(requester_key(), approval_namespace, user_bytes())};
+  return {requester_evidence, sshsig(requester_key(), approval_namespace, user_bytes())};
 }
 
 Evidence for_another_request() {
@@ -83,7 +84,7 @@ Evidence by_authenticator(std::uint8_t flags, std::string_view name_space) {
   signature.u8(flags).u32(5);
   const ssh::Sshsig sshsig{ssh::PublicKey::parse(blob.bytes()).value(), std::string(name_space),
                            ssh::MessageHash::sha512, signature.bytes()};
-  return {requester, sshsig.blob()};
+  return {requester_evidence, sshsig.blob()};
 }
 
 class OnlyEve final : public People {
@@ -93,7 +94,7 @@ class OnlyEve final : public People {
   }
 };
 
-TEST(Judgement, DemandsTheTouchOfAnAuthenticatorAndTellsItsFlags) {
+TEST(VerifiedEvidence, DemandsTheTouchOfAnAuthenticatorAndTellsItsFlags) {
   const auto touched = judge({by_authenticator(0x05, requester_namespace)}, OnlyEve());
   ASSERT_TRUE(touched.has_value()) << touched.error().message;
   EXPECT_EQ(touched->requesters[0].fido, (ssh::Fido{0x05, 5}));
@@ -103,7 +104,7 @@ TEST(Judgement, DemandsTheTouchOfAnAuthenticatorAndTellsItsFlags) {
               FailsWith(Code::namespace_wrong));
 }
 
-TEST(Judgement, NamesWhoAsksAndWhoAgrees) {
+TEST(VerifiedEvidence, NamesWhoAsksAndWhoAgrees) {
   const auto judged = judge({good_requester(), good_approval()});
   ASSERT_TRUE(judged.has_value()) << judged.error().message;
   EXPECT_EQ(judged->person, "alice");
@@ -116,57 +117,58 @@ TEST(Judgement, NamesWhoAsksAndWhoAgrees) {
   EXPECT_EQ(judged->approvers[0].approval, approval_of(statement_of("ssh-user")));
 }
 
-TEST(Judgement, RefusesWithoutEvidenceOfWhoAsks) {
+TEST(VerifiedEvidence, RefusesWithoutEvidenceOfWhoAsks) {
   EXPECT_THAT(judge({}), FailsWith(Code::evidence_missing));
   EXPECT_THAT(judge({good_approval()}), FailsWith(Code::evidence_missing));
   EXPECT_THAT(judge({{9, {}}}), FailsWith(Code::evidence_missing));
 }
 
-TEST(Judgement, RefusesBrokenFormsAndUnknownTypes) {
-  EXPECT_THAT(judge({{requester, {1, 2, 3}}}), FailsWith(Code::evidence_malformed));
-  EXPECT_THAT(judge({good_requester(), {approval, Bytes(111)}}),
+TEST(VerifiedEvidence, RefusesBrokenFormsAndUnknownTypes) {
+  EXPECT_THAT(judge({{requester_evidence, {1, 2, 3}}}), FailsWith(Code::evidence_malformed));
+  EXPECT_THAT(judge({good_requester(), {approval_evidence, Bytes(111)}}),
               FailsWith(Code::evidence_malformed));
-  EXPECT_THAT(judge({good_requester(), {approval, Bytes(112)}}),
+  EXPECT_THAT(judge({good_requester(), {approval_evidence, Bytes(112)}}),
               FailsWith(Code::evidence_malformed));
   EXPECT_THAT(judge({good_requester(), {4, {}}}), FailsWith(Code::evidence_malformed));
   EXPECT_THAT(judge({good_requester(), {0, {}}}), FailsWith(Code::evidence_malformed));
 }
 
-TEST(Judgement, RefusesASignatureOverAnythingElse) {
+TEST(VerifiedEvidence, RefusesASignatureOverAnythingElse) {
   EXPECT_THAT(judge({broken_signature()}), FailsWith(Code::signature_invalid));
-  EXPECT_THAT(judge({asked_by(requester_key(), statement_bytes("ssh-host"))}),
+  EXPECT_THAT(judge({requested_by(requester_key(), statement_bytes("ssh-host"))}),
               FailsWith(Code::signature_invalid));
 }
 
-TEST(Judgement, RefusesSha256InsideAnSshsig) {
+TEST(VerifiedEvidence, RefusesSha256InsideAnSshsig) {
   ssh::Sshsig old = ssh::Sshsig::parse_blob(good_requester().data).value();
   old.hash = ssh::MessageHash::sha256;
   ByteArray<32> digest;
   crypto_hash_sha256(digest.data(), user_bytes().data(), user_bytes().size());
   old.signature = ssh::ed25519_signature_blob(requester_key().sign(
       ssh::signed_data(requester_namespace, ssh::MessageHash::sha256, digest)));
-  EXPECT_THAT(judge({{requester, old.blob()}}), FailsWith(Code::evidence_malformed));
+  EXPECT_THAT(judge({{requester_evidence, old.blob()}}), FailsWith(Code::evidence_malformed));
 }
 
-TEST(Judgement, RefusesAKeyThatIsNobodys) {
+TEST(VerifiedEvidence, RefusesAKeyThatIsNobodys) {
   KnownPeople people;
   people.forget_approver();
   EXPECT_THAT(judge({good_requester(), good_approval()}, people), FailsWith(Code::key_unknown));
-  EXPECT_THAT(judge({asked_by(approver_key(), user_bytes())}, people),
+  EXPECT_THAT(judge({requested_by(approver_key(), user_bytes())}, people),
               FailsWith(Code::key_unknown));
 }
 
-TEST(Judgement, RefusesASignatureForAnotherUse) {
+TEST(VerifiedEvidence, RefusesASignatureForAnotherUse) {
   EXPECT_THAT(judge({for_another_use()}), FailsWith(Code::namespace_wrong));
   const auto approval_bytes = encode(approval_of(statement_of("ssh-user")));
   const Evidence request_as_approval{
-      approval, testing::joined(
-                    {approval_bytes, sshsig(approver_key(), requester_namespace, approval_bytes)})};
+      approval_evidence,
+      testing::joined(
+          {approval_bytes, sshsig(approver_key(), requester_namespace, approval_bytes)})};
   EXPECT_THAT(judge({good_requester(), request_as_approval}), FailsWith(Code::namespace_wrong));
 }
 
-TEST(Judgement, RefusesTwoRequestersButNotTwoKeysOfOne) {
-  const std::vector<Evidence> two{good_requester(), asked_by(approver_key(), user_bytes())};
+TEST(VerifiedEvidence, RefusesTwoRequestersButNotTwoKeysOfOne) {
+  const std::vector<Evidence> two{good_requester(), requested_by(approver_key(), user_bytes())};
   EXPECT_THAT(judge(two), FailsWith(Code::requesters_differ));
   KnownPeople people;
   people.rename_approver("alice");
@@ -175,8 +177,8 @@ TEST(Judgement, RefusesTwoRequestersButNotTwoKeysOfOne) {
   EXPECT_EQ(judged->requesters.size(), 2u);
 }
 
-TEST(Judgement, AsksTheProviderAboutTokensWithTheNonceOfThisStatement) {
-  const CarolsTokens tokens(statement::token_nonce(statement_of("ssh-user")));
+TEST(VerifiedEvidence, AsksTheProviderAboutTokensWithTheNonceOfThisStatement) {
+  const CarolsTokens tokens(token_nonce(statement_of("ssh-user")));
   const auto judged = judge({token("carol")}, KnownPeople(), tokens);
   ASSERT_TRUE(judged.has_value());
   EXPECT_EQ(judged->person, "carol");
@@ -189,11 +191,11 @@ TEST(Judgement, AsksTheProviderAboutTokensWithTheNonceOfThisStatement) {
   EXPECT_THAT(judge({token("car ol")}, KnownPeople(), tokens), FailsWith(Code::token_invalid));
 }
 
-TEST(Judgement, KnowsNoIssuerWithoutProviders) {
+TEST(VerifiedEvidence, KnowsNoIssuerWithoutProviders) {
   EXPECT_THAT(judge({token("carol")}), FailsWith(Code::token_issuer));
 }
 
-TEST(Judgement, RefusesAnApprovalOfAnotherRequestOrRoot) {
+TEST(VerifiedEvidence, RefusesAnApprovalOfAnotherRequestOrRoot) {
   EXPECT_THAT(judge({good_requester(), for_another_request()}),
               FailsWith(Code::approval_other_request));
   Approval other_root = approval_of(statement_of("ssh-user"));
@@ -215,11 +217,11 @@ TEST(JudgementInOrder, TheFirstCodeOfTheTableIsTheAnswerWhateverTheOrderOfTheEvi
               FailsWith(Code::key_unknown));
   EXPECT_THAT(judge({for_another_use(), for_another_request()}), FailsWith(Code::namespace_wrong));
   EXPECT_THAT(
-      judge({good_requester(), asked_by(approver_key(), user_bytes()), for_another_request()}),
+      judge({good_requester(), requested_by(approver_key(), user_bytes()), for_another_request()}),
       FailsWith(Code::requesters_differ));
   EXPECT_THAT(judge({good_requester(), for_another_request(), token("x")}),
               FailsWith(Code::token_issuer));
 }
 
 }  // namespace
-}  // namespace quorate::request
+}  // namespace quorate::statement

@@ -29,26 +29,27 @@ inline Bytes sshsig(const ed25519::SigningKey& key, std::string_view name_space,
   return ssh::file_signature(name_space, key.public_key(), signature).blob();
 }
 
-inline request::Evidence asked_by(const ed25519::SigningKey& key, ByteView statement) {
-  return {request::requester, sshsig(key, request::requester_namespace, statement)};
+inline statement::Evidence requested_by(const ed25519::SigningKey& key, ByteView statement) {
+  return {statement::requester_evidence, sshsig(key, statement::requester_namespace, statement)};
 }
 
-inline request::Evidence approved_by(const ed25519::SigningKey& key,
-                                     const request::Approval& approval) {
-  const auto bytes = request::encode(approval);
-  return {request::approval, joined({bytes, sshsig(key, request::approval_namespace, bytes)})};
+inline statement::Evidence approved_by(const ed25519::SigningKey& key,
+                                       const statement::Approval& approval) {
+  const auto bytes = statement::encode(approval);
+  return {statement::approval_evidence,
+          joined({bytes, sshsig(key, statement::approval_namespace, bytes)})};
 }
 
-inline request::Approval approval_of(const statement::Statement& statement) {
+inline statement::Approval approval_of(const statement::Statement& statement) {
   return {.request_id = statement::request_id(statement::encode(statement)),
           .root_id = statement.root_id,
           .time = statement.not_before,
           .expires = statement.not_after,
-          .shown = request::shown_hash("shown")};
+          .shown = statement::shown_hash("shown")};
 }
 
 // The vectors' people by their keys.
-class KnownPeople final : public request::People {
+class KnownPeople final : public statement::People {
  public:
   KnownPeople() {
     persons_.emplace(ssh::PublicKey::of(requester_key().public_key()), "alice");
@@ -69,11 +70,11 @@ class KnownPeople final : public request::People {
   std::map<ssh::PublicKey, std::string> persons_;
 };
 
-inline request::Request request_with(ByteView statement,
-                                     const std::vector<request::Evidence>& evidence) {
-  request::Request request{Bytes(statement.begin(), statement.end()), {}};
-  for (const request::Evidence& one : evidence) {
-    EXPECT_TRUE(request::add(request, one).has_value());
+inline statement::Request request_with(ByteView statement,
+                                       const std::vector<statement::Evidence>& evidence) {
+  statement::Request request{Bytes(statement.begin(), statement.end()), {}};
+  for (const statement::Evidence& one : evidence) {
+    EXPECT_TRUE(statement::add_evidence(request, one).has_value());
   }
   return request;
 }

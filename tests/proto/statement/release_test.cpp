@@ -33,7 +33,7 @@ TEST(ReleaseVectors, StatementsGiveTheirIdsBytesAndNames) {
       EXPECT_EQ(to_hex(request_id(encode(asked))), one.at("request_id"));
       const Bytes message = to_be_signed(asked, ed25519_root(asked.root_id).value()).value();
       EXPECT_EQ(to_hex(message), one.at("signed"));
-      EXPECT_EQ(to_hex(layout::document(message)), one.at("document"));
+      EXPECT_EQ(to_hex(encoding::document(message)), one.at("document"));
       auto names = released_names(asked);
       if (asked.kind == Kind::nix) names.begin()->second.resize(64);  // we remember more
       EXPECT_EQ(nlohmann::json(names), one.at("remembered"));
@@ -165,7 +165,7 @@ TEST(ReleaseVectors, EachRefusalHasItsCode) {
   const Bytes root = testing::bytes(releases("keys").at("apt").at("public"));
   for (const auto& one : all) {
     const std::uint64_t begin = one.at("not_before");
-    layout::Writer out;
+    encoding::Writer out;
     out.u8(1)
         .u8(one.at("kind"))
         .raw(root)

@@ -8,7 +8,7 @@
 #include "tests/proto/statement/people.h"
 #include "tests/support/saved_as.h"
 
-namespace quorate::request {
+namespace quorate::statement {
 namespace {
 
 using testing::request_with;
@@ -24,34 +24,34 @@ Request any_request() {
   Request request{statement_bytes("file"), {}};
   const auto count = *rc::gen::inRange<int>(0, 17);
   for (int i = 0; i < count; ++i) {
-    RC_ASSERT(add(request, any_evidence()).has_value());
+    RC_ASSERT(add_evidence(request, any_evidence()).has_value());
   }
   return request;
 }
 
 // The layout, without any of encode()'s guards.
 Bytes raw(ByteView statement, const std::vector<Evidence>& evidence) {
-  layout::Writer out;
+  encoding::Writer out;
   out.u8(1).blob(statement).count(evidence.size());
   for (const Evidence& one : evidence) out.u8(one.type).blob(one.data);
   return std::move(out).bytes();
 }
 
 std::optional<Code> code_of_raw(const std::vector<Evidence>& evidence) {
-  return code_of(decode(raw(statement_bytes("file"), evidence)));
+  return code_of(decode_request(raw(statement_bytes("file"), evidence)));
 }
 
 RC_GTEST_PROP(Request, DecodesToWhatWasEncoded, ()) {
   const Request request = any_request();
-  RC_ASSERT(decode(encode(request)).value() == request);
-  RC_ASSERT(decode_armour(armour(request)).value() == request);
+  RC_ASSERT(decode_request(encode(request)).value() == request);
+  RC_ASSERT(decode_armoured_request(armour_request(request)).value() == request);
 }
 
 RC_GTEST_PROP(Request, HasOneEncoding, ()) {
   Bytes bytes = encode(any_request());
   const std::size_t position = *rc::gen::inRange<std::size_t>(0, bytes.size());
   bytes[position] ^= *rc::gen::inRange<std::uint8_t>(1, 255);
-  const auto decoded = decode(bytes);
+  const auto decoded = decode_request(bytes);
   if (decoded) RC_ASSERT(encode(*decoded) == bytes);
 }
 
@@ -59,8 +59,9 @@ RC_GTEST_PROP(Request, IsTheSameInWhateverOrderEvidenceCame, ()) {
   const Request request = any_request();
   Request other{request.statement, {}};
   std::vector<Evidence> backwards(request.evidence.rbegin(), request.evidence.rend());
-  for (const Evidence& evidence : backwards) RC_ASSERT(add(other, evidence).has_value());
-  for (const Evidence& evidence : request.evidence) RC_ASSERT(add(other, evidence).has_value());
+  for (const Evidence& evidence : backwards) RC_ASSERT(add_evidence(other, evidence).has_value());
+  for (const Evidence& evidence : request.evidence)
+    RC_ASSERT(add_evidence(other, evidence).has_value());
   RC_ASSERT(other == request);
 }
 
@@ -87,7 +88,7 @@ TEST(Request, LimitsEachTypeOfEvidence) {
     EXPECT_FALSE(code_of_raw({{type, Bytes(limit)}}));
     EXPECT_EQ(code_of_raw({{type, Bytes(limit + 1)}}), Code::too_large);
     Request request{statement_bytes("file"), {}};
-    EXPECT_THAT(add(request, {type, Bytes(limit + 1)}), FailsWith(Code::too_large));
+    EXPECT_THAT(add_evidence(request, {type, Bytes(limit + 1)}), FailsWith(Code::too_large));
     EXPECT_TRUE(request.evidence.empty());
   }
 }
@@ -96,9 +97,9 @@ TEST(Request, HoldsAtMostSixteenPiecesOfEvidence) {
   std::vector<Evidence> evidence;
   for (std::uint8_t i = 0; i < 16; ++i) evidence.push_back({3, {i}});
   Request request = request_with(statement_bytes("file"), evidence);
-  EXPECT_EQ(decode(encode(request)).value(), request);
-  EXPECT_THAT(add(request, {3, {16}}), FailsWith(Code::too_large));
-  EXPECT_TRUE(add(request, {3, {15}}).has_value());  // there already
+  EXPECT_EQ(decode_request(encode(request)).value(), request);
+  EXPECT_THAT(add_evidence(request, {3, {16}}), FailsWith(Code::too_large));
+  EXPECT_TRUE(add_evidence(request, {3, {15}}).has_value());  // there already
   evidence.push_back({3, {16}});
   EXPECT_EQ(code_of_raw(evidence), Code::too_large);
 }
@@ -113,13 +114,13 @@ TEST(Request, IsAtMost64KiBLargerThanItsStatementMayBe) {
     data[0] = i;
     evidence.push_back({3, data});
   }
-  EXPECT_THAT(decode(raw(statement, evidence)), FailsWith(Code::too_large));
+  EXPECT_THAT(decode_request(raw(statement, evidence)), FailsWith(Code::too_large));
   Request request{statement, {}};
-  for (std::size_t i = 0; i < 7; ++i) EXPECT_TRUE(add(request, evidence[i]).has_value());
-  EXPECT_THAT(add(request, evidence[7]), FailsWith(Code::too_large));
+  for (std::size_t i = 0; i < 7; ++i) EXPECT_TRUE(add_evidence(request, evidence[i]).has_value());
+  EXPECT_THAT(add_evidence(request, evidence[7]), FailsWith(Code::too_large));
   statement[1] = 6;  // a revocation list may be larger
-  EXPECT_THAT(decode(raw(statement, evidence)), IsOk());
-  EXPECT_THAT(decode(Bytes(832 * 1024 + 1)), FailsWith(Code::too_large));
+  EXPECT_THAT(decode_request(raw(statement, evidence)), IsOk());
+  EXPECT_THAT(decode_request(Bytes(832 * 1024 + 1)), FailsWith(Code::too_large));
 }
 
 TEST(Request, WithAnApprovalAfterTheYear9999IsMalformed) {
@@ -133,19 +134,20 @@ TEST(Request, WithAnApprovalAfterTheYear9999IsMalformed) {
 TEST(Request, OutsideItsLayoutIsMalformed) {
   const Bytes good = raw(statement_bytes("file"), {{1, {1}}});
   for (std::size_t size = 0; size < good.size(); ++size) {
-    ASSERT_THAT(decode(ByteView(good).first(size)), FailsWith(Code::malformed)) << size;
+    ASSERT_THAT(decode_request(ByteView(good).first(size)), FailsWith(Code::malformed)) << size;
   }
-  EXPECT_THAT(decode(testing::joined({good, ByteArray<1>{}})), FailsWith(Code::malformed));
+  EXPECT_THAT(decode_request(testing::joined({good, ByteArray<1>{}})), FailsWith(Code::malformed));
 }
 
 TEST(RequestFile, MeansTheSameHoweverItWasSaved) {
-  const std::string file = armour(request_with(statement_bytes("file"), {{1, {1}}}));
+  const std::string file = armour_request(request_with(statement_bytes("file"), {{1, {1}}}));
   testing::expect_same_from_others(file, testing::Blanks::separate, [](const auto& text) {
-    EXPECT_TRUE(is_armour(text) || text.find('\0') != text.npos);
-    return testing::meaning(decode_armour(text), [](const Request& read) { return armour(read); });
+    EXPECT_TRUE(is_armoured_request(text) || text.find('\0') != text.npos);
+    return testing::meaning(decode_armoured_request(text),
+                            [](const Request& read) { return armour_request(read); });
   });
-  EXPECT_THAT(decode_armour(file + file), FailsWith(Code::malformed));
+  EXPECT_THAT(decode_armoured_request(file + file), FailsWith(Code::malformed));
 }
 
 }  // namespace
-}  // namespace quorate::request
+}  // namespace quorate::statement

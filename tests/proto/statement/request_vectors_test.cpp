@@ -12,7 +12,7 @@
 #include "tests/proto/statement/people.h"
 #include "tests/support/temporary_folder.h"
 
-namespace quorate::request {
+namespace quorate::statement {
 namespace {
 
 using nlohmann::json;
@@ -27,28 +27,30 @@ const json& vector() { return requests().at("request"); }
 
 // What a node does with bytes that came in, but for its own roots, clock and policy.
 std::optional<Code> refusal_of(ByteView request_bytes) {
-  const auto request = decode(request_bytes);
+  const auto request = decode_request(request_bytes);
   if (!request) return request.error().code;
   const auto statement = statement::decode(request->statement);
   if (!statement) return statement.error().code;
-  return code_of(judge_evidence(*request, *statement, KnownPeople(), NoTokens()));
+  return code_of(validate_evidence(*request, *statement, KnownPeople(), NoTokens()));
 }
 
 Approval approval_of_vectors() { return decode_approval(bytes(vector().at("approval"))).value(); }
 
 TEST(RequestVectors, RequestIsMadeOfItsPartsToTheByte) {
   const Request request = testing::request_with(
-      statement_bytes("ssh-user"), {{approval, bytes(vector().at("approval_evidence"))},
-                                    {requester, bytes(vector().at("requester_sshsig"))}});
+      statement_bytes("ssh-user"), {{approval_evidence, bytes(vector().at("approval_evidence"))},
+                                    {requester_evidence, bytes(vector().at("requester_sshsig"))}});
   EXPECT_EQ(hex_of(encode(request)), vector().at("request"));
-  EXPECT_EQ(decode(bytes(vector().at("request"))).value(), request);
-  EXPECT_EQ(armour(request), vector().at("file"));
-  EXPECT_EQ(decode_armour(vector().at("file").get_ref<const std::string&>()).value(), request);
+  EXPECT_EQ(decode_request(bytes(vector().at("request"))).value(), request);
+  EXPECT_EQ(armour_request(request), vector().at("file"));
+  EXPECT_EQ(decode_armoured_request(vector().at("file").get_ref<const std::string&>()).value(),
+            request);
 }
 
 TEST(RequestVectors, EvidenceIsSignedToTheByte) {
-  EXPECT_EQ(hex_of(testing::asked_by(testing::requester_key(), statement_bytes("ssh-user")).data),
-            vector().at("requester_sshsig"));
+  EXPECT_EQ(
+      hex_of(testing::requested_by(testing::requester_key(), statement_bytes("ssh-user")).data),
+      vector().at("requester_sshsig"));
   EXPECT_EQ(hex_of(testing::approved_by(testing::approver_key(), approval_of_vectors()).data),
             vector().at("approval_evidence"));
 }
@@ -127,13 +129,13 @@ TEST(RequestVectors, EvidenceThatSshKeygenSignsIsJudged) {
     const auto sshsig = ssh::Sshsig::parse_armour(content_of(folder / "statement.sig"));
     ASSERT_TRUE(sshsig.has_value()) << sshsig.error().message;
     const Request request =
-        testing::request_with(statement_bytes("file"), {{requester, sshsig->blob()}});
+        testing::request_with(statement_bytes("file"), {{requester_evidence, sshsig->blob()}});
     const auto judged =
-        judge_evidence(request, testing::statement_of("file"), OnlyDora(), NoTokens());
+        validate_evidence(request, testing::statement_of("file"), OnlyDora(), NoTokens());
     ASSERT_TRUE(judged.has_value()) << type << ": " << judged.error().message;
     EXPECT_EQ(judged->requesters[0].key->line(""), sshsig->key.line(""));
   }
 }
 
 }  // namespace
-}  // namespace quorate::request
+}  // namespace quorate::statement

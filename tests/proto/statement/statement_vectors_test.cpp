@@ -77,7 +77,7 @@ Body body_of(const json& fields) {
   throw std::logic_error("unknown kind in the vectors");
 }
 
-Statement statement_of(const json& fields) {
+Statement statement_from_json(const json& fields) {
   return {Kind{fields.at("kind").get<std::uint8_t>()},
           array<32>(fields.at("root_id")),
           fields.at("root"),
@@ -91,7 +91,7 @@ Statement statement_of(const json& fields) {
 class StatementVector : public ::testing::TestWithParam<const char*> {
  protected:
   const json& vector() const { return requests().at("statements").at(GetParam()); }
-  Statement expected() const { return statement_of(vector().at("fields")); }
+  Statement expected() const { return statement_from_json(vector().at("fields")); }
 };
 
 TEST_P(StatementVector, DecodesToItsFieldsAndEncodesToItsBytes) {
@@ -117,7 +117,7 @@ TEST_P(StatementVector, HasItsSignedBytesAndDocument) {
     signed_bytes = *built;
   }
   EXPECT_EQ(hex_of(signed_bytes), vector().at("tbs"));
-  EXPECT_EQ(hex_of(layout::document(signed_bytes)), vector().at("document"));
+  EXPECT_EQ(hex_of(encoding::document(signed_bytes)), vector().at("document"));
 }
 
 TEST_P(StatementVector, GivesTheNonceOfTokensAndTheValuesNoOneMayChoose) {

@@ -155,9 +155,9 @@ TEST_F(WideLeaf, SaysToOpenSslWhatItsCertificateAndItsCsrSaid) {
       "/name=EasyRSA/emailAddress=a@corp.example' -addext extendedKeyUsage=serverAuth,clientAuth "
       "-addext 'subjectAltName=DNS:my_app.corp.example,IP:10.0.0.1,URI:spiffe://corp.example/a,"
       "otherName:msUPN;UTF8:a@corp.example'";
-  const x509::SaidFields said =
+  const x509::DeclaredFields said =
       x509::read_fields(bytes_of(sh(request + " -x509 | tee old"))).value();
-  const x509::SaidFields asked = x509::read_fields(bytes_of(sh(request))).value();
+  const x509::DeclaredFields asked = x509::read_fields(bytes_of(sh(request))).value();
   EXPECT_TRUE(said.lost.empty());
   EXPECT_EQ(asked.subject, said.subject);
   EXPECT_EQ(asked.names, said.names);
@@ -176,7 +176,7 @@ TEST_F(WideLeaf, SaysToOpenSslWhatItsCertificateAndItsCsrSaid) {
 }
 
 TEST_F(WideLeaf, WhatNoLeafCanSayIsNamed) {
-  const x509::SaidFields said =
+  const x509::DeclaredFields said =
       x509::read_fields(
           bytes_of(sh("openssl req -new -newkey ed25519 -nodes -keyout key -outform DER -subj "
                       "/businessCategory=Bank/CN=a -addext subjectAltName=DNS:DB,DNS:db,RID:1.2.3 "

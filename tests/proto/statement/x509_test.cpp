@@ -55,7 +55,7 @@ TEST(X509Vectors, EveryDocumentIsBuiltToTheByte) {
                : to_be_signed(asked, issuer.key, encode(issuer.terms));
     ASSERT_THAT(built, IsOk());
     EXPECT_EQ(to_hex(*built), one["to_be_signed"]);
-    EXPECT_EQ(to_hex(layout::document(*built)), one["document"]);
+    EXPECT_EQ(to_hex(encoding::document(*built)), one["document"]);
 
     const Bytes der = document_of_case(i);
     const ByteView signature = ByteView(der).last(root == "ed25519" ? 64 : 256);

@@ -13,14 +13,14 @@ using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 
-std::vector<std::string> codes_at(const health::Health& reported, std::uint64_t now_s) {
+std::vector<std::string> codes_at(const wire::Health& reported, std::uint64_t now_s) {
   std::vector<std::string> codes;
-  for (const health::Fault& fault : faults_of(reported, now_s)) codes.push_back(fault.code);
+  for (const wire::HealthFault& fault : faults_of(reported, now_s)) codes.push_back(fault.code);
   return codes;
 }
 
 TEST(Faults, AListWarnsWhenItIsAheadInItsLastQuarterOrOverdue) {
-  const health::Health reported{0, {}, {{"lists", 7, 1000, 5000, 300}}};
+  const wire::Health reported{0, {}, {{"lists", 7, 1000, 5000, 300}}};
   EXPECT_THAT(codes_at(reported, 879), ElementsAre("list_ahead"));
   EXPECT_THAT(codes_at(reported, 880), IsEmpty());
   EXPECT_THAT(codes_at(reported, 3999), IsEmpty());
@@ -29,7 +29,7 @@ TEST(Faults, AListWarnsWhenItIsAheadInItsLastQuarterOrOverdue) {
 }
 
 TEST(Faults, AListWarnsAbove512KiB) {
-  health::Health reported{0, {}, {{"lists", 7, 1000, 5000, 524'288}}};
+  wire::Health reported{0, {}, {{"lists", 7, 1000, 5000, 524'288}}};
   EXPECT_THAT(codes_at(reported, 1000), IsEmpty());
   ++reported.lists[0].bytes;
   EXPECT_THAT(codes_at(reported, 1000), ElementsAre("list_large"));
@@ -37,7 +37,7 @@ TEST(Faults, AListWarnsAbove512KiB) {
 
 TEST(Faults, ABundleWarnsFourteenDaysBeforeItExpires) {
   constexpr std::uint64_t day_s = 86'400;
-  const health::Health reported{0, {}, {}, 4, 90 * day_s};
+  const wire::Health reported{0, {}, {}, 4, 90 * day_s};
   EXPECT_THAT(codes_at(reported, 76 * day_s - 1), IsEmpty());
   EXPECT_THAT(codes_at(reported, 76 * day_s), ElementsAre("bundle_ends"));
   EXPECT_THAT(codes_at(reported, 90 * day_s), ElementsAre("bundle_expired"));

@@ -12,12 +12,12 @@ namespace {
 using ::testing::HasSubstr;
 using ::testing::Not;
 
-std::vector<health::Replica> one_of_two_silent() {
+std::vector<wire::ReplicaHealth> one_of_two_silent() {
   return {{"a", "serving", "0.2.0", 1000, true}, {"b", "silent", "0.2.0", 820, false}};
 }
 
 TEST(ReplicasInWords, NameTheReleasesOnlyDuringAnUpgrade) {
-  std::vector<health::Replica> replicas = one_of_two_silent();
+  std::vector<wire::ReplicaHealth> replicas = one_of_two_silent();
   EXPECT_EQ(format_replicas(replicas), "a serving, b silent for 3 min");
   replicas[0].release = "0.3.0";
   EXPECT_EQ(format_replicas(replicas), "a (0.3.0) serving, b (0.2.0) silent for 3 min");
@@ -30,9 +30,9 @@ TEST(ReplicasInWords, GiveNoTimeWhereThereIsNoneAndPassOnTheStatesOfLaterRelease
 }
 
 TEST(ReplicasInWords, NoneCountsAsServingOnTheWordOfOneThatHasNoDatabase) {
-  health::Health reported{.replicas = one_of_two_silent()};
+  wire::Health reported{.replicas = one_of_two_silent()};
   EXPECT_TRUE(is_serving(replicas_of(reported).at(0)));
-  reported.faults = {{std::string(health::database_unavailable), "", "it is away", true}};
+  reported.faults = {{std::string(wire::database_unavailable), "", "it is away", true}};
   EXPECT_EQ(format_replicas(replicas_of(reported)), "a unknown, b unknown");
 }
 
@@ -61,7 +61,7 @@ TEST(ReplicasInWords, ThePageOfOneThatMayNotServeDoesNotSayThatThereAreNoRoots) 
   overview.roots.clear();
   EXPECT_THAT(page(overview), HasSubstr("None yet."));
   overview.nodes.front().ledger.reset();
-  overview.nodes.front().faults = {{std::string(health::proofs_missing), "", "it waits", true}};
+  overview.nodes.front().faults = {{std::string(wire::proofs_missing), "", "it waits", true}};
   EXPECT_THAT(page(overview), Not(HasSubstr("None yet.")));
   EXPECT_THAT(page(overview), HasSubstr("alpha: it waits"));
 }

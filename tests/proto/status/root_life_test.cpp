@@ -25,7 +25,7 @@ Overview node_in_state(const std::string& state, std::uint64_t forgotten_epoch =
   return overview;
 }
 
-TEST(RootLife, OldSharesAreAProblemAndAMetric) {
+TEST(RootLifecycle, OldSharesAreAProblemAndAMetric) {
   const Overview overview = node_in_state("active");
   EXPECT_THAT(problems_of(overview).at(0).words, HasSubstr("shares are 30 days old"));
   EXPECT_THAT(metrics(overview),
@@ -34,7 +34,7 @@ TEST(RootLife, OldSharesAreAProblemAndAMetric) {
               HasSubstr("quorate_root_refresh_interval_seconds{root=\"files\"} 604800"));
 }
 
-TEST(RootLife, RemovedAndRetiredGiveNoAlertAnythingToFireOn) {
+TEST(RootLifecycle, RemovedAndRetiredGiveNoAlertAnythingToFireOn) {
   for (const std::string state : {"removed", "retired"}) {
     Overview overview = node_in_state(state);
     EXPECT_TRUE(problems_of(overview).empty()) << state;
@@ -44,7 +44,7 @@ TEST(RootLife, RemovedAndRetiredGiveNoAlertAnythingToFireOn) {
   }
 }
 
-TEST(RootLife, AForgottenEpochComesBeforeEverythingElse) {
+TEST(RootLifecycle, AForgottenEpochComesBeforeEverythingElse) {
   Overview overview = node_in_state("rolled_back", 9);
   overview.disk_problem = "the disk is full";
   EXPECT_THAT(problems_of(overview).at(0).words, HasSubstr("DOES NOT REMEMBER"));

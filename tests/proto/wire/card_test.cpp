@@ -11,7 +11,7 @@
 #include "tests/support/saved_as.h"
 #include "tests/support/seeded_entropy.h"
 
-namespace quorate::card {
+namespace quorate::wire {
 namespace {
 
 using testing::each;
@@ -34,8 +34,8 @@ NodeCard alpha() {
           drawn(4).public_key(),
           1'800'000'000};
 }
-layout::Signed signed_alpha() { return sign(alpha(), drawn(3)).value(); }
-std::string alphas_text() { return format(signed_alpha()).value(); }
+encoding::Signed signed_alpha() { return sign_card(alpha(), drawn(3)).value(); }
+std::string alphas_text() { return format_card(signed_alpha()).value(); }
 
 template <typename T>
 std::string complaint(const Result<T>& result) {
@@ -57,8 +57,8 @@ std::vector<testing::SavedAs> as_it_may_arrive(const std::string& text) {
 
 TEST(PersonCard, IsTheSameHoweverItArrives) {
   for (const char* name : {"bo", "bob", "bobo"}) {  // with each length of padding
-    PersonCard card{name, bob().identity, {ssh_key(2), ssh_key(5)}, Kind::timer, true};
-    for (const testing::SavedAs& saved : as_it_may_arrive(format(card))) {
+    PersonCard card{name, bob().identity, {ssh_key(2), ssh_key(5)}, CardKind::timer, true};
+    for (const testing::SavedAs& saved : as_it_may_arrive(format_card(card))) {
       const Result<PersonCard> read = parse_person_card(saved.text);
       EXPECT_TRUE(read && *read == card) << saved.how << ": " << complaint(read);
     }
@@ -68,12 +68,12 @@ TEST(PersonCard, IsTheSameHoweverItArrives) {
 TEST(PersonCard, TwoThatDifferInOneTextAreRefused) {
   PersonCard other = bob();
   other.keys = {ssh_key(9)};
-  EXPECT_THAT(complaint(parse_person_card(format(bob()) + format(other))),
+  EXPECT_THAT(complaint(parse_person_card(format_card(bob()) + format_card(other))),
               HasSubstr("more than one card"));
 }
 
 TEST(PersonCard, OneThatLostAPartIsRefused) {
-  const std::string text = format(bob());
+  const std::string text = format_card(bob());
   const std::size_t end = text.find("-----END");
   EXPECT_THAT(complaint(parse_person_card(text.substr(0, end))), HasSubstr("a part was lost"));
   const std::size_t body = text.find("CARD-----\n") + 10;
@@ -87,7 +87,7 @@ TEST(PersonCard, WhatIsSentInItsPlaceIsNamed) {
   EXPECT_THAT(complaint(parse_person_card(ssh_key(2).line("bob"))), HasSubstr("an SSH key"));
   EXPECT_THAT(complaint(parse_person_card(alphas_text())), HasSubstr("a node's card"));
   EXPECT_THAT(complaint(parse_person_card("")), HasSubstr("`quorate join"));
-  EXPECT_THAT(complaint(parse_node_card(format(bob()))), HasSubstr("a person's card"));
+  EXPECT_THAT(complaint(parse_node_card(format_card(bob()))), HasSubstr("a person's card"));
 }
 
 TEST(PersonCard, ItsCodeCoversEveryFieldAndIsNotInTheText) {
@@ -95,13 +95,13 @@ TEST(PersonCard, ItsCodeCoversEveryFieldAndIsNotInTheText) {
   cards[1].name = "rob";
   cards[2].identity = drawn(7).public_key();
   cards[3].keys.push_back(ssh_key(8));
-  cards[4].kind = Kind::server;
-  cards[5].asks_to_administer = true;
+  cards[4].kind = CardKind::server;
+  cards[5].requests_admin_role = true;
   std::set<std::string> codes;
   for (const PersonCard& card : cards) codes.insert(check_code(card));
   EXPECT_EQ(codes.size(), cards.size());
   EXPECT_THAT(check_code(bob()), ::testing::MatchesRegex("([0-9a-f]{4}-){4}[0-9a-f]{4}"));
-  EXPECT_THAT(format(bob()), ::testing::Not(HasSubstr(check_code(bob()))));
+  EXPECT_THAT(format_card(bob()), ::testing::Not(HasSubstr(check_code(bob()))));
 }
 
 TEST(PersonCard, HasANameAndDistinctKeys) {
@@ -109,7 +109,7 @@ TEST(PersonCard, HasANameAndDistinctKeys) {
   cards[0].name = "../bob";
   cards[1].keys.clear();
   cards[2].keys.push_back(ssh_key(2));
-  for (const PersonCard& card : cards) EXPECT_THAT(check(card), FailsWith(Code::malformed));
+  for (const PersonCard& card : cards) EXPECT_THAT(check_card(card), FailsWith(Code::malformed));
 }
 
 TEST(NodeCard, IsTheSameHoweverItArrives) {
@@ -131,29 +131,29 @@ TEST(NodeCard, AnEditedEntryIsRefused) {
 }
 
 TEST(NodeCard, NoByteCanBeChanged) {
-  const layout::Signed good = signed_alpha();
-  EXPECT_THAT(verify(good), IsOk());
+  const encoding::Signed good = signed_alpha();
+  EXPECT_THAT(verify_card(good), IsOk());
   for (std::size_t at = 0; at < good.body.size(); ++at) {
-    layout::Signed changed = good;
+    encoding::Signed changed = good;
     changed.body[at] ^= 1U;
-    EXPECT_THAT(verify(changed), FailsWith(Code::malformed)) << at;
+    EXPECT_THAT(verify_card(changed), FailsWith(Code::malformed)) << at;
   }
 }
 
 TEST(NodeCard, OnlyItsIdentitySignsIt) {
-  EXPECT_THAT(sign(alpha(), drawn(4)), FailsWith(Code::malformed));
-  layout::Signed forged = signed_alpha();
-  forged.signature = layout::sign(drawn(4), node_card_label, forged.body);
-  EXPECT_THAT(verify(forged), FailsWith(Code::malformed));
+  EXPECT_THAT(sign_card(alpha(), drawn(4)), FailsWith(Code::malformed));
+  encoding::Signed forged = signed_alpha();
+  forged.signature = encoding::sign(drawn(4), node_card_label, forged.body);
+  EXPECT_THAT(verify_card(forged), FailsWith(Code::malformed));
 }
 
 TEST(NodeCard, NamesAMachine) {
   for (const char* host : {"0.0.0.0", "::", "", "a\"\n[[node]]", "a b"}) {
     NodeCard card = alpha();
     card.address.host = host;
-    EXPECT_THAT(sign(card, drawn(3)), FailsWith(Code::malformed)) << host;
+    EXPECT_THAT(sign_card(card, drawn(3)), FailsWith(Code::malformed)) << host;
   }
 }
 
 }  // namespace
-}  // namespace quorate::card
+}  // namespace quorate::wire

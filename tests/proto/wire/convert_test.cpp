@@ -51,7 +51,7 @@ TEST(Convert, ASignedBodyHasASignatureOf64Bytes) {
   v1::Signed message;
   message.set_body("body");
   message.set_signature(std::string(64, 's'));
-  const Result<layout::Signed> signed_body = decode(message);
+  const Result<encoding::Signed> signed_body = decode(message);
   ASSERT_TRUE(signed_body.has_value());
   EXPECT_EQ(text_of(signed_body->body), "body");
   EXPECT_EQ(encode(message_of(*signed_body)), encode(message));
@@ -85,7 +85,7 @@ TEST(Convert, LeavesOpenWhetherAnEncodedCommitmentHasPoints) {
 }
 
 TEST(Convert, WhatABriefAnswerHasIsTheSameAfterTheJourneyOrRefusedForItsLength) {
-  const signing::Brief brief{{3, {1}, 2, {layout::Hash{4}, layout::Hash{5}}}, {6}};
+  const ceremony::Brief brief{{3, {1}, 2, {encoding::Hash{4}, encoding::Hash{5}}}, {6}};
   v1::Brief message;
   put(message, brief);
   EXPECT_EQ(decode(message).value(), brief);

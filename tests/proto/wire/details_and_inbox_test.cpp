@@ -9,7 +9,7 @@
 namespace quorate::wire {
 namespace {
 
-details::Details some_details() {
+Details some_details() {
   return {
       {"laptop", {"auditor", "operator"}, "alice", {"admins"}, {"SHA256:a"}},
       {{"crl", "tls", {1}}, {"ssh", "ssh-users", {2}}},
@@ -18,8 +18,8 @@ details::Details some_details() {
       {{"tls", "tls-2", ByteArray<32>{4}, 5}}};
 }
 
-inbox::PendingRequest some_letter() {
-  return {{1}, {2},     inbox::State::ready, "alice",         "files", "releases", "a file", 3,
+PendingRequest some_letter() {
+  return {{1}, {2},     PendingState::ready, "alice",         "files", "releases", "a file", 3,
           4,   {"bob"}, {"carol"},           {{"dave", "no"}}};
 }
 
@@ -37,7 +37,7 @@ TEST(WireDetails, WithControlCharactersOrOutOfOrderAreRefused) {
 }
 
 TEST(WireDetails, LoseTheMembersFirstWhereAFrameIsTooSmall) {
-  details::Details told = some_details();
+  Details told = some_details();
   for (int i = 0; i < 9000; ++i) told.groups[0].members.push_back("p" + std::to_string(i));
   v1::Answer answer;
   *answer.mutable_description()->mutable_details() = message_of(told);
@@ -51,12 +51,12 @@ TEST(WireDetails, ReachNoOlderRelease) {
   v1::Answer answer;
   *answer.mutable_description()->mutable_details() = message_of(some_details());
   answer.mutable_description()->add_cards();
-  downgrade(answer, layout::Protocol::v2);
+  downgrade(answer, encoding::Protocol::v2);
   EXPECT_EQ(answer.description().ByteSizeLong(), 0U);
 }
 
 TEST(WireLetters, AreReadAsTheyWereWritten) {
-  const std::vector<inbox::PendingRequest> one = {some_letter()};
+  const std::vector<PendingRequest> one = {some_letter()};
   EXPECT_EQ(decode(message_of(one)).value(), one);
 }
 
@@ -69,11 +69,11 @@ TEST(WireLetters, TwiceOrWithControlCharactersAreRefused) {
 }
 
 TEST(WireLetters, OfAFullInboxFitAFrameAndStillNameAnApprover) {
-  std::vector<inbox::PendingRequest> all(inbox::most_pending, some_letter());
+  std::vector<PendingRequest> all(max_pending, some_letter());
   for (std::size_t i = 0; i < all.size(); ++i) {
     all[i].id[0] = static_cast<std::uint8_t>(i);
     all[i].may_approve.assign(40, "carol");
-    all[i].declined.assign(5, {"dave", std::string(4 * inbox::longest_reason, 'x')});
+    all[i].declined.assign(5, {"dave", std::string(4 * max_reason_length, 'x')});
   }
   v1::Answer answer;
   answer.set_id(1);

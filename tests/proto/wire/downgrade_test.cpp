@@ -7,7 +7,7 @@
 namespace quorate::wire {
 namespace {
 
-using layout::Protocol;
+using encoding::Protocol;
 
 v1::Refused refusal_for(Protocol protocol, std::uint32_t code) {
   v1::Answer answer;
@@ -67,19 +67,19 @@ TEST(Downgrade, OnlyTheThirdProtocolHearsOfFeaturesAndHandOvers) {
 
 TEST(Downgrade, LetsOnlyTheThirdProtocolAskForBriefAnswers) {
   for (const Protocol protocol : {Protocol::v1, Protocol::v2, Protocol::v3}) {
-    v1::Ask ask;
-    ask.mutable_sign()->set_brief(1);
-    downgrade(ask, protocol);
-    EXPECT_EQ(ask.sign().brief(), protocol == Protocol::v3 ? 1U : 0U);
+    v1::Ask call;
+    call.mutable_sign()->set_brief(1);
+    downgrade(call, protocol);
+    EXPECT_EQ(call.sign().brief(), protocol == Protocol::v3 ? 1U : 0U);
   }
 }
 
 TEST(Downgrade, LetsOnlyTheThirdProtocolAskForPackedHistories) {
   for (const Protocol protocol : {Protocol::v1, Protocol::v2, Protocol::v3}) {
-    v1::Ask ask;
-    ask.mutable_history()->set_packed(1);
-    downgrade(ask, protocol);
-    EXPECT_EQ(ask.history().packed(), protocol == Protocol::v3 ? 1U : 0U);
+    v1::Ask call;
+    call.mutable_history()->set_packed(1);
+    downgrade(call, protocol);
+    EXPECT_EQ(call.history().packed(), protocol == Protocol::v3 ? 1U : 0U);
   }
 }
 

@@ -19,15 +19,15 @@ TEST(Frame, IsTheLengthBigEndianAndTheMessage) {
 
 TEST(Frame, HoldsOneToOneMebibyte) {
   EXPECT_EQ(frame(Bytes{}).error().code, Code::malformed);
-  EXPECT_EQ(frame(Bytes(longest_message + 1)).error().code, Code::too_large);
-  const Bytes longest = must_frame(Bytes(longest_message, 7));
+  EXPECT_EQ(frame(Bytes(max_message_length + 1)).error().code, Code::too_large);
+  const Bytes longest = must_frame(Bytes(max_message_length, 7));
   EXPECT_EQ(Bytes(longest.begin(), longest.begin() + 4), (Bytes{0, 0x10, 0, 0}));
 
   FrameReader reader;
   reader.feed(longest);
   const auto message = reader.next();
   ASSERT_TRUE(message.has_value() && message->has_value());
-  EXPECT_EQ(**message, Bytes(longest_message, 7));
+  EXPECT_EQ(**message, Bytes(max_message_length, 7));
 }
 
 RC_GTEST_PROP(Frame, MessagesComeOutAsTheyWentInHoweverTheStreamIsCut, ()) {

@@ -7,16 +7,17 @@
 namespace quorate::wire {
 namespace {
 
-v1::Health a_full_disk() { return message_of(health::Health{7, {{"disk", "", "full", true}}}); }
+v1::Health a_full_disk() { return message_of(Health{7, {{"disk", "", "full", true}}}); }
 
 TEST(HealthOnTheWire, IsLeftOutForOlderClients) {
-  for (const auto protocol : {layout::Protocol::v1, layout::Protocol::v2, layout::Protocol::v3}) {
+  for (const auto protocol :
+       {encoding::Protocol::v1, encoding::Protocol::v2, encoding::Protocol::v3}) {
     v1::Answer answer;
     answer.mutable_description()->set_checkpoint("a note");
     *answer.mutable_description()->mutable_health() = a_full_disk();
     downgrade(answer, protocol);
     EXPECT_TRUE(answer.has_description());
-    EXPECT_EQ(answer.description().has_health(), protocol == layout::Protocol::v3);
+    EXPECT_EQ(answer.description().has_health(), protocol == encoding::Protocol::v3);
   }
 }
 

@@ -9,45 +9,41 @@
 namespace quorate::wire {
 namespace {
 
-using health::decode_replicas;
-using health::encode_replicas;
-using health::Replica;
-
 // As they are, also where encode_replicas() would mend them.
-Bytes unmended(const std::vector<Replica>& replicas) {
-  layout::Writer writer;
+Bytes unmended(const std::vector<ReplicaHealth>& replicas) {
+  encoding::Writer writer;
   writer.count(replicas.size());
-  for (const Replica& one : replicas)
+  for (const ReplicaHealth& one : replicas)
     writer.text(one.name).text(one.state).text(one.release).u64(one.heard_s).u8(0);
   return std::move(writer).bytes();
 }
 
 TEST(ReplicasOnTheWire, HaveTheLayoutOfTheReference) {
-  const std::vector<Replica> replicas = {{"a", "silent", "1", 258, true}};
+  const std::vector<ReplicaHealth> replicas = {{"a", "silent", "1", 258, true}};
   const Bytes bytes = {0, 1, 0,   1, 'a', 0, 6, 's', 'i', 'l', 'e', 'n', 't',
                        0, 1, '1', 0, 0,   0, 0, 0,   0,   1,   2,   1};
-  const v1::Health message = message_of(health::Health{.replicas = replicas});
+  const v1::Health message = message_of(Health{.replicas = replicas});
   EXPECT_EQ(message.replicas(), text_of(bytes));
   EXPECT_EQ(decode(message).value().replicas, replicas);
 }
 
 TEST(ReplicasOnTheWire, AddNoByteForANodeWithoutThem) {
-  EXPECT_EQ(message_of(health::Health{}).SerializeAsString(), "");
+  EXPECT_EQ(message_of(Health{}).SerializeAsString(), "");
   EXPECT_TRUE(decode(v1::Health()).value().replicas.empty());
 }
 
 TEST(ReplicasOnTheWire, AreRefusedInEveryOtherForm) {
-  const Replica good{"a", "serving", "0.2.0"};
+  const ReplicaHealth good{"a", "serving", "0.2.0"};
   ASSERT_THAT(decode_replicas(unmended({good})), IsOk());
-  for (const std::vector<Replica>& bad : {std::vector<Replica>{},
-                                          {good, good},
-                                          {{"b", "serving", ""}, good},
-                                          {{"", "serving", ""}},
-                                          {{"a", "", ""}},
-                                          {{"a", "x\"} 1", ""}}}) {
+  for (const std::vector<ReplicaHealth>& bad : {std::vector<ReplicaHealth>{},
+                                                {good, good},
+                                                {{"b", "serving", ""}, good},
+                                                {{"", "serving", ""}},
+                                                {{"a", "", ""}},
+                                                {{"a", "x\"} 1", ""}}}) {
     EXPECT_THAT(decode_replicas(unmended(bad)), FailsWith(Code::malformed));
   }
-  EXPECT_THAT(decode_replicas(unmended(std::vector(health::most_replicas + 1, good))),
+  EXPECT_THAT(decode_replicas(unmended(std::vector(max_replicas + 1, good))),
               FailsWith(Code::too_large));
   EXPECT_THAT(decode_replicas(unmended({{"a", "serving", std::string(65, '1')}})),
               FailsWith(Code::too_large));
@@ -66,15 +62,15 @@ TEST(ReplicasOnTheWire, AreRefusedInEveryOtherForm) {
 }
 
 TEST(ReplicasOnTheWire, NothingInTheDatabaseMakesADescriptionUnreadable) {
-  std::vector<Replica> rows = {{"", "serving", ""},
-                               {"\x1b[2J", "NO WORD", std::string(300, '\n')},
-                               {std::string(300, 'a'), "silent", ""},
-                               {"self", "silent", ""}};
-  for (std::size_t i = 0; i < health::most_replicas; ++i)
+  std::vector<ReplicaHealth> rows = {{"", "serving", ""},
+                                     {"\x1b[2J", "NO WORD", std::string(300, '\n')},
+                                     {std::string(300, 'a'), "silent", ""},
+                                     {"self", "silent", ""}};
+  for (std::size_t i = 0; i < max_replicas; ++i)
     rows.push_back({"r" + std::to_string(i), "serving", ""});
   rows.push_back({"self", "serving", "", 1, true});
-  const std::vector<Replica> read = decode_replicas(encode_replicas(rows)).value();
-  ASSERT_EQ(read.size(), health::most_replicas);
+  const std::vector<ReplicaHealth> read = decode_replicas(encode_replicas(rows)).value();
+  ASSERT_EQ(read.size(), max_replicas);
   EXPECT_EQ(read.front().name, "\\x1b[2J");
   EXPECT_EQ(read.front().state, "unknown");
   EXPECT_EQ(read.back(), rows.back());
@@ -83,14 +79,14 @@ TEST(ReplicasOnTheWire, NothingInTheDatabaseMakesADescriptionUnreadable) {
 TEST(ReplicasOnTheWire, OneThatMayNotServeRefusesClientsThatKnowNoFaults) {
   v1::Answer unserved;
   *unserved.mutable_description()->mutable_health() =
-      message_of(health::Health{7, {{"proofs_missing", "", "it waits", true}}});
-  for (const auto protocol : {layout::Protocol::v1, layout::Protocol::v2}) {
+      message_of(Health{7, {{"proofs_missing", "", "it waits", true}}});
+  for (const auto protocol : {encoding::Protocol::v1, encoding::Protocol::v2}) {
     v1::Answer answer = unserved;
     downgrade(answer, protocol);
     EXPECT_EQ(answer.refused().code(), 406U);
     EXPECT_EQ(answer.refused().reason(), "it waits");
   }
-  downgrade(unserved, layout::Protocol::v3);
+  downgrade(unserved, encoding::Protocol::v3);
   EXPECT_TRUE(unserved.has_description());
 }
 

@@ -23,19 +23,19 @@ void draw_commitments(google::protobuf::RepeatedPtrField<v1::Commitment>& commit
   }
 }
 
-v1::Ask draw_ask() {
-  v1::Ask ask;
-  ask.set_id(1 + draw_number());
+v1::Ask draw_call() {
+  v1::Ask call;
+  call.set_id(1 + draw_number());
   if (draw_number() == 0) {
-    ask.mutable_commit()->set_root(draw_field());
-    return ask;
+    call.mutable_commit()->set_root(draw_field());
+    return call;
   }
-  v1::SignRequest& sign = *ask.mutable_sign();
+  v1::SignRequest& sign = *call.mutable_sign();
   sign.set_request(draw_field());
   sign.set_first(draw_field());
   sign.set_brief(draw_number());
   draw_commitments(*sign.mutable_commitments());
-  return ask;
+  return call;
 }
 
 v1::Answer draw_answer() {
@@ -55,18 +55,18 @@ v1::Answer draw_answer() {
 }
 
 RC_GTEST_PROP(SpareMessages, DecodingDoesNotDependOnWhatWasRecycled, ()) {
-  recycle(draw_ask());
-  const Bytes ask = encode(draw_ask());
-  RC_ASSERT(encode(decode_ask(ask).value()) == ask);
+  recycle(draw_call());
+  const Bytes call = encode(draw_call());
+  RC_ASSERT(encode(decode_call(call).value()) == call);
   recycle(draw_answer());
   const Bytes answer = encode(draw_answer());
   RC_ASSERT(encode(decode_answer(answer).value()) == answer);
 }
 
 RC_GTEST_PROP(SpareMessages, HaveNoValues, ()) {
-  recycle(draw_ask());
-  const v1::Ask ask = spare_ask();
-  RC_ASSERT(ask.id() == 0U && !ask.has_commit() && ask.sign().ByteSizeLong() == 0U);
+  recycle(draw_call());
+  const v1::Ask call = spare_call();
+  RC_ASSERT(call.id() == 0U && !call.has_commit() && call.sign().ByteSizeLong() == 0U);
 
   recycle(draw_answer());
   const v1::Answer answer = spare_answer();
@@ -79,10 +79,10 @@ RC_GTEST_PROP(SpareMessages, HaveNoValues, ()) {
 
 TEST(SpareMessages, KeepTheBuffersOfAUsualRequestButNotOfAHugeOne) {
   const auto capacity_after = [](std::size_t size) {
-    v1::Ask ask;
-    ask.mutable_sign()->set_request(std::string(size, 'r'));
-    recycle(std::move(ask));
-    return spare_ask().sign().request().capacity();
+    v1::Ask call;
+    call.mutable_sign()->set_request(std::string(size, 'r'));
+    recycle(std::move(call));
+    return spare_call().sign().request().capacity();
   };
   EXPECT_GE(capacity_after(1000), 1000U);
   EXPECT_LT(capacity_after(100'000), 100'000U);

@@ -14,7 +14,7 @@ namespace quorate::x509 {
 
 namespace {
 
-Terms vector_terms() {
+CaConstraints vector_terms() {
   return decode_terms(testing::bytes(testing::known_answers("x509.json", "terms")["rsa"])).value();
 }
 
@@ -32,30 +32,33 @@ TEST(Names, HaveOneForm) {
   EXPECT_THAT(parse_name(std::string(64, 'a')), FailsWith(Code::malformed));
 }
 
-TEST(Terms, AreShownInWords) {
+TEST(CaConstraints, AreShownInWords) {
   const auto lines = describe(vector_terms());
   EXPECT_EQ(lines.at(0).second, "O=Corp Example, CN=Corp Example TLS Root 1");
   EXPECT_EQ(lines.at(1).second, "corp.example, @corp.example, 10.0.0.0/8");
 }
 
-TEST(Terms, WithABrokenFieldAreRefused) {
-  const std::vector<std::pair<void (*)(Terms&), Code>> changes = {
-      {[](Terms& t) { append(t.subject, subject_of({}, "more")); }, Code::malformed},
-      {[](Terms& t) { t.subject = subject_of({}, ""); }, Code::malformed},
-      {[](Terms& t) { t.subject = der::sequence({der::value(der::Tag::set, {})}); },
+TEST(CaConstraints, WithABrokenFieldAreRefused) {
+  const std::vector<std::pair<void (*)(CaConstraints&), Code>> changes = {
+      {[](CaConstraints& t) { append(t.subject, subject_of({}, "more")); }, Code::malformed},
+      {[](CaConstraints& t) { t.subject = subject_of({}, ""); }, Code::malformed},
+      {[](CaConstraints& t) { t.subject = der::sequence({der::value(der::Tag::set, {})}); },
        Code::malformed},
-      {[](Terms& t) { t.subject = subject_of({}, "\xff"); }, Code::malformed},
-      {[](Terms& t) { t.subject = subject_of({}, std::string(1024, 'a')); }, Code::too_large},
-      {[](Terms& t) { t.key_id.resize(33); }, Code::too_large},
-      {[](Terms& t) { t.scope.erase(t.scope.begin()); }, Code::malformed},
-      {[](Terms& t) { t.scope.back().value = {10, 0, 0, 0, 255, 0, 255, 0}; }, Code::malformed},
-      {[](Terms& t) { t.scope.back().value = {10, 0, 0, 1, 255, 0, 0, 0}; }, Code::malformed},
-      {[](Terms& t) { t.crl = "https://a.example/crl"; }, Code::malformed},
-      {[](Terms& t) { t.crl = "http://a@b.example/crl"; }, Code::malformed},
-      {[](Terms& t) { t.validity = {0, longest_root_validity_s + 1}; },
+      {[](CaConstraints& t) { t.subject = subject_of({}, "\xff"); }, Code::malformed},
+      {[](CaConstraints& t) { t.subject = subject_of({}, std::string(1024, 'a')); },
+       Code::too_large},
+      {[](CaConstraints& t) { t.key_id.resize(33); }, Code::too_large},
+      {[](CaConstraints& t) { t.scope.erase(t.scope.begin()); }, Code::malformed},
+      {[](CaConstraints& t) { t.scope.back().value = {10, 0, 0, 0, 255, 0, 255, 0}; },
+       Code::malformed},
+      {[](CaConstraints& t) { t.scope.back().value = {10, 0, 0, 1, 255, 0, 0, 0}; },
+       Code::malformed},
+      {[](CaConstraints& t) { t.crl = "https://a.example/crl"; }, Code::malformed},
+      {[](CaConstraints& t) { t.crl = "http://a@b.example/crl"; }, Code::malformed},
+      {[](CaConstraints& t) { t.validity = {0, max_root_validity_s + 1}; },
        Code::validity_not_allowed}};
   for (const auto& [change, code] : changes) {
-    Terms terms = vector_terms();
+    CaConstraints terms = vector_terms();
     change(terms);
     EXPECT_THAT(decode_terms(encode(terms)), FailsWith(code)) << to_hex(encode(terms));
   }

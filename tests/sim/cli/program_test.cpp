@@ -53,9 +53,9 @@ Ended sim(const std::string& words) {
 }
 
 // Files as a shell reads them: their folders may have any name.
-std::string shell_word(const std::filesystem::path& file) { return "'" + file.string() + "'"; }
+std::string shell_argument(const std::filesystem::path& file) { return "'" + file.string() + "'"; }
 std::string scenario(const std::string& name) {
-  return shell_word(quorate::places::tree() + "/docs/scenarios/" + name + ".toml");
+  return shell_argument(quorate::places::tree() + "/docs/scenarios/" + name + ".toml");
 }
 
 TEST(QuorateSim, HelpsWithEveryCommand) {
@@ -102,7 +102,7 @@ TEST(QuorateSim, TellsOneSeedTheSameWayTwice) {
 
 TEST(QuorateSim, ReportsWhatASwarmHasSeenWhenItIsStoppedByHand) {
   const TemporaryFolder folder;
-  const std::string failures = shell_word(folder / "failures");
+  const std::string failures = shell_argument(folder / "failures");
   const Ended ended =
       sim("swarm --minutes 60 --jobs 2 --save " + failures + " & until [ -d " + failures +
           " ] || ! kill -0 $!; do sleep 0.01; done; kill -TERM $!; wait $!");
@@ -126,20 +126,20 @@ TEST(QuorateSim, FollowsOneRequestAndNoOther) {
 TEST(QuorateSim, NamesTheFirstEventThatDiffersBetweenTwoTraces) {
   const TemporaryFolder folder;
   const auto trace_of = [&](const std::string& words, const std::string& name) {
-    return sim("run --trace json " + words + " >" + shell_word(folder / name)).exit;
+    return sim("run --trace json " + words + " >" + shell_argument(folder / name)).exit;
   };
   ASSERT_EQ(trace_of("--seed 7 --requests 10", "a"), 0);
   ASSERT_EQ(trace_of("--seed 7 --requests 10", "b"), 0);
   ASSERT_EQ(trace_of("--seed 7 --requests 11", "c"), 0);
   const auto compare = [&](const std::string& a, const std::string& b) {
-    return sim("replay --diff " + shell_word(folder / a) + " " + shell_word(folder / b));
+    return sim("replay --diff " + shell_argument(folder / a) + " " + shell_argument(folder / b));
   };
   EXPECT_EQ(compare("a", "b").exit, 0);
   const Ended other = compare("a", "c");
   EXPECT_EQ(other.exit, 1);
   EXPECT_THAT(other.out, AllOf(HasSubstr("is the first that differs"), HasSubstr("both "),
                                HasSubstr("\nA "), HasSubstr("\nB ")));
-  EXPECT_EQ(sim("replay --diff " + scenario("hsm") + " " + shell_word(folder / "a")).exit, 2);
+  EXPECT_EQ(sim("replay --diff " + scenario("hsm") + " " + shell_argument(folder / "a")).exit, 2);
 }
 
 // Which promise, who knew what of the request, and what had gone wrong before.
@@ -155,8 +155,8 @@ TEST(QuorateSim, TellsWhatHappenedWhereAPromiseIsBroken) {
 
 // Who changes what nodes or clients do changes these on purpose; the program says how.
 TEST(QuorateSim, DoesWhatItDidBefore) {
-  const Ended compared = sim("hashes --golden " +
-                             shell_word(quorate::places::tree() + "/tests/sim/regressions/traces"));
+  const Ended compared = sim("hashes --golden " + shell_argument(quorate::places::tree() +
+                                                                 "/tests/sim/regressions/traces"));
   EXPECT_EQ(compared.exit, 0) << compared.out;
 }
 
@@ -204,7 +204,7 @@ TEST(QuorateSim, AnswersTheOperatorsQuestionAsJson) {
   const TemporaryFolder folder;
   const std::filesystem::path page = folder / "report.html";
   const Ended answer = sim("availability " + scenario("one-site-too-few") +
-                           " --years 1 --seeds 2 --json --report " + shell_word(page));
+                           " --years 1 --seeds 2 --json --report " + shell_argument(page));
   ASSERT_EQ(answer.exit, 0) << answer.out;
   const auto report = nlohmann::json::parse(
       answer.out.substr(answer.out.find('{'), answer.out.rfind('}') + 1 - answer.out.find('{')));
@@ -227,7 +227,7 @@ TEST(QuorateSim, NamesTheLineOfAScenarioThatIsWrong) {
   const TemporaryFolder folder;
   const std::filesystem::path broken = folder.write(
       "case.toml", "root = { threshold = 2 }\n[[node]]\nname = \"a\"\nmtbv = \"30d\"\n");
-  const Ended answer = sim("availability " + shell_word(broken));
+  const Ended answer = sim("availability " + shell_argument(broken));
   EXPECT_EQ(answer.exit, 2);
   EXPECT_THAT(answer.out, AllOf(HasSubstr(":4"), HasSubstr("mtbv")));
   EXPECT_EQ(sim("availability /nowhere.toml").exit, 2);

@@ -84,12 +84,12 @@ TEST_F(ArchiveOnDisk, LosesNothingAtAnyCrashPoint) { EXPECT_EQ(first_loss(), 0u)
 TEST_F(ArchiveOnDisk, WritesANewFileAfterASyncHasFailed) {
   for (const std::string_view file : {"/archive/0.leaves.part", "/archive/0.texts.part"}) {
     go_back();
-    disk_.set_witness([&](std::string_view written, ByteView bytes) {
+    disk_.set_observer([&](std::string_view written, ByteView bytes) {
       // The head of a file is written last, just before its sync.
       if (written == file && text_of(bytes).starts_with("quorate ")) disk_.fail_syncs();
     });
     EXPECT_FALSE(age());
-    disk_.set_witness({});
+    disk_.set_observer({});
     EXPECT_EQ(node_.ledger().archive().state().segments, 0u);
     EXPECT_TRUE(age());
     EXPECT_TRUE(has_lost_nothing_after(Cut::drop));

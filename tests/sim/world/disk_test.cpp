@@ -148,7 +148,7 @@ TEST_F(PlainFiles, SnapshotDoesNotSeeWhatIsWrittenLater) {
 
 TEST_F(PlainFiles, WitnessSeesEveryWrite) {
   Bytes seen;
-  disk_.set_witness([&](std::string_view file, ByteView bytes) {
+  disk_.set_observer([&](std::string_view file, ByteView bytes) {
     EXPECT_EQ(file, "/a");
     append(seen, bytes);
   });

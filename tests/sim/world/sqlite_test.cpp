@@ -33,7 +33,7 @@ class Raw {
   bool run(const std::string& sql) {
     return sqlite3_exec(handle_, sql.c_str(), nullptr, nullptr, nullptr) == SQLITE_OK;
   }
-  std::string ask(const char* sql) {
+  std::string call(const char* sql) {
     sqlite3_stmt* statement = nullptr;
     std::string answer = "error";
     if (sqlite3_prepare_v2(handle_, sql, -1, &statement, nullptr) == SQLITE_OK &&
@@ -135,10 +135,11 @@ class Bench {
     ++tally.runs;
     {
       Raw raw(disk_, settings_.sql(), settings_.uri);
-      const std::string there = raw.ask("SELECT count(*) FROM t");
+      const std::string there = raw.call("SELECT count(*) FROM t");
       const bool is_sound =
-          there != "error" && raw.ask("PRAGMA integrity_check") == "ok" &&
-          raw.ask("SELECT (SELECT value FROM sum) = (SELECT ifnull(sum(number), 0) FROM t)") == "1";
+          there != "error" && raw.call("PRAGMA integrity_check") == "ok" &&
+          raw.call("SELECT (SELECT value FROM sum) = (SELECT ifnull(sum(number), 0) FROM t)") ==
+              "1";
       if (!is_sound) {
         ++tally.corrupt;
       } else if (std::stoi(there) < acknowledged) {
@@ -225,7 +226,7 @@ TEST(PowerCuts, WalIsSilentlyRefusedWithoutExclusiveLocking) {
   begin_run(1);
   Disk disk("bench", 1);
   Raw raw(disk, "");
-  EXPECT_EQ(raw.ask("PRAGMA journal_mode=WAL"), "delete");
+  EXPECT_EQ(raw.call("PRAGMA journal_mode=WAL"), "delete");
 }
 
 // --- the node's own store

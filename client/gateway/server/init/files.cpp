@@ -12,8 +12,8 @@ namespace quorate::gateway {
 namespace {
 
 using attestation::Site;
+using policy::toml_list;
 using settings::in_quotes;
-using setup::toml_list;
 
 std::string_view example_of(const Setup& setup) {
   const auto found = std::ranges::find(proxy_examples, setup.proxy, &ProxyExample::proxy);
@@ -21,7 +21,7 @@ std::string_view example_of(const Setup& setup) {
 }
 
 // Behind these proxies applications see the cookie.
-const char* login_life(const Setup& setup) {
+const char* login_lifetime(const Setup& setup) {
   return setup.proxy == "traefik" || setup.proxy == "ingress-nginx" ? "1h" : "12h";
 }
 
@@ -39,10 +39,10 @@ std::string login_section(const Setup& setup, const std::vector<std::string>& ur
   return "\n[login]\n" + key_line("provider", setup.issuer_name) +
          key_line("label", std::string(split(setup.issuer_url, '/').at(2))) +
          key_line("url", setup.issuer_url) + key_line("client_id", setup.client_id) +
-         key_line("secret_file", paths.secret) + setup::usual_algorithms +
+         key_line("secret_file", paths.secret) + policy::default_algorithms +
          "scopes = " + toml_list(scopes) + "\nemail_domains = " + toml_list(setup.email_domains) +
          "\nsites = " + toml_list(urls) + "\nquorums = " + toml_list(homes) + "\n" +
-         key_line("life", login_life(setup));
+         key_line("life", login_lifetime(setup));
 }
 
 std::string settings_text(const Setup& setup, const std::vector<Site>& sites,
@@ -60,8 +60,8 @@ std::string settings_text(const Setup& setup, const std::vector<Site>& sites,
           key_line("refresh", is_trial ? "2s" : "1m");
   std::vector<std::string> web_urls;
   for (const Site& site : sites) {
-    const std::string permission =
-        key_line("resource", setup::resource_of(site)) + key_line("action", setup::action_of(site));
+    const std::string permission = key_line("resource", policy::resource_of(site)) +
+                                   key_line("action", policy::action_of(site));
     if (site.is_ssh()) {
       text += "\n[ssh]\nroots = " + toml_list(setup.ssh_roots) + "\n" +
               key_line("audience", site.url) + permission;
@@ -88,7 +88,7 @@ std::string policy_text(const Setup& setup) {
   }
   const bool is_alone = names.size() == 1;
   return "[require]\n" + key_line("rule", is_alone ? setup.root : joined(names, " and ")) +
-         key_line("login_life", login_life(setup)) + (is_alone ? "" : roots);
+         key_line("login_life", login_lifetime(setup)) + (is_alone ? "" : roots);
 }
 
 std::string filled_in(std::string_view example, const Setup& setup, const Site& site,

@@ -56,7 +56,7 @@ CommandResult<Setup> load_setup(const Path& file) {
 // The first line has a hash of the rest, which tells whether somebody has edited the file.
 std::string with_mark(std::string_view text) {
   return "# Written by `quorate-gateway init` (" +
-         to_hex(layout::hash("init", bytes_of(text))).substr(0, 16) +
+         to_hex(encoding::hash("init", bytes_of(text))).substr(0, 16) +
          "). You may edit the lines below.\n" + std::string(text);
 }
 
@@ -195,7 +195,7 @@ class Init {
     }
     if (std::ranges::count_if(request_.sites, &attestation::Site::is_ssh) > 1)
       return usage("a gateway protects only the sshd of its own machine");
-    QUORATE_CHECK(setup::check_gateway(setup_.name, request_));
+    QUORATE_CHECK(policy::check_gateway(setup_.name, request_));
     if (!options_.secret_file.empty()) {
       QUORATE_TRY(secret_, login::read_client_secret(options_.secret_file));
     } else if (setup_.client_id != before_.client_id) {
@@ -242,16 +242,16 @@ class Init {
                           bool is_for_browsers) -> CommandResult<Done> {
       for (const attest::Offer& offer :
            attest::offers_for(found.said, is_for_browsers ? setup_.name : site.url)) {
-        const driver::AccessProfile& profile = offer.profile;
+        const rpc::AccessProfile& profile = offer.profile;
         const bool fits = is_for_browsers ? profile.client_id == setup_.client_id &&
                                                 profile.client_url == setup_.issuer_url
                                           : std::ranges::count(profile.groups, setup_.group) > 0;
         if (!fits || profile.is_foreign == is_first ||
-            (!site.is_ssh() && !offer.allows(setup::resource_of(site), setup::action_of(site))))
+            (!site.is_ssh() && !offer.allows(policy::resource_of(site), policy::action_of(site))))
           continue;
         // Only when the claims change, since the operators may choose other groups afterwards.
         if (is_for_browsers && setup_.claims != before_.claims &&
-            std::ranges::count(profile.groups, setup::visitors_group(setup_.name, request_)) == 0)
+            std::ranges::count(profile.groups, policy::visitors_group(setup_.name, request_)) == 0)
           continue;
         if (is_first) first_profiles_.insert(profile.sha256);
         if (!first_profiles_.contains(profile.sha256))
@@ -279,22 +279,23 @@ class Init {
     QUORATE_TRY(auto user, ActingUser::owner_of(paths_.state));
     QUORATE_TRY(
         const operations::Joined joined,
-        operations::join({{paths_.state / quorum.name}, setup_.name, {}, card::Kind::server},
+        operations::join({{paths_.state / quorum.name}, setup_.name, {}, wire::CardKind::server},
                          operations::QuietObserver()));
     user.reset();
-    setup::GatewayCard gateway_card{joined.card, request_};
+    policy::GatewayCard gateway_card{joined.card, request_};
     const bool is_first = &quorum == &setup_.quorums.front();
     if (!is_first) gateway_card.request.first_quorum = setup_.quorums.front().name;
     const Path file =
         paths_.settings / (setup_.name + (is_first ? "" : "." + quorum.name) + ".card");
-    const std::string text = setup::format_gateway_card(gateway_card);
-    if (home::read_file(file, card::file_limit) == text && check_admitted(quorum)) return Done{};
+    const std::string text = policy::format_gateway_card(gateway_card);
+    if (home::read_file(file, wire::card_file_limit) == text && check_admitted(quorum))
+      return Done{};
     QUORATE_CHECK(operations::make_public_folder(paths_.settings));
     QUORATE_CHECK(home::write_file(file, text, 0644, home::Existing::replace));
     print_("Send " + file.string() + " to an operator of " + quorum.name +
            ", who admits it.\nTell them its check code by another way: " +
-           setup::gateway_check_code(gateway_card) + ". Those who approve see " +
-           card::check_code(gateway_card.client) + ".");
+           policy::gateway_check_code(gateway_card) + ". Those who approve see " +
+           wire::check_code(gateway_card.client) + ".");
     return Done{};
   }
 
@@ -331,7 +332,7 @@ class Init {
     QUORATE_TRY(const bool has_bundle, operations::follow_own_bundles(client));
     if (!has_bundle)
       return usage(quorum.name + " has no trust bundle", "an operator runs `quorate trust renew`");
-    QUORATE_TRY(const home::HeldTrust stored_trust,
+    QUORATE_TRY(const home::TrustStore stored_trust,
                 operations::update_trust(client.options(), client.observer(), {}));
     if (!stored_trust.lists() || stored_trust.lists()->number() == 0)
       return usage(quorum.name + " has no revocation list",
@@ -401,7 +402,7 @@ class Init {
   const Print& print_;
   Setup before_;
   Setup setup_;
-  setup::GatewayRequest request_;
+  policy::GatewayRequest request_;
   std::string secret_;                    // empty: as before
   std::set<std::string> first_profiles_;  // hashes
   std::set<std::string> admitting_quorums_;

@@ -206,9 +206,9 @@ TEST_F(LoginAttacks, TwoPeopleAtOneBrowserNeverShareACookie) {
 
 TEST_F(LoginAttacks, OtherSitesLogNobodyOut) {
   log_in(victim);
-  EXPECT_EQ(ask(victim, victim.post("/quorate/logout", "cross-site")).status, 403U);
-  EXPECT_EQ(ask(victim, victim.post("/quorate/logout", "same-site")).status, 403U);
-  EXPECT_EQ(ask(victim, victim.post("/quorate/logout", "")).status, 403U);
+  EXPECT_EQ(call(victim, victim.post("/quorate/logout", "cross-site")).status, 403U);
+  EXPECT_EQ(call(victim, victim.post("/quorate/logout", "same-site")).status, 403U);
+  EXPECT_EQ(call(victim, victim.post("/quorate/logout", "")).status, 403U);
   EXPECT_EQ(get(victim, "/quorate/logout").status, 200U);
   EXPECT_TRUE(session_of(victim));
 }

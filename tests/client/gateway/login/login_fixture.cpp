@@ -110,7 +110,7 @@ LoginFixture::LoginFixture()
       settings(settings_of(usual_settings())),
       handler(settings, aim_at, store, entropy) {}
 
-Answer LoginFixture::ask(Browser& browser, const http::Request& request) {
+Answer LoginFixture::call(Browser& browser, const http::Request& request) {
   const auto reply = handler.visit(request, now);
   if (const Answer* at_once = std::get_if<Answer>(&reply)) {
     browser.take(*at_once);
@@ -183,13 +183,14 @@ void LoginFixture::perform(const oidc::Fetch& task) {
 }
 
 // RFC 7636 section 4.6: the provider compares, and a code is good once.
-void LoginFixture::perform(const AskToken& task) {
+void LoginFixture::perform(const RequestToken& task) {
   forms.push_back(task.form);
   const auto grant = codes_.find(parameter("?" + task.form, "code"));
   const std::string challenge =
       testing::base64url(sha256(parameter("?" + task.form, "code_verifier")));
   if (grant == codes_.end() || grant->second.challenge != challenge) {
-    handler.logins().exchanged(task.login, id_token_of(400, R"({"error":"invalid_grant"})"), now);
+    handler.logins().exchanged(task.login, oidc::id_token_of(400, R"({"error":"invalid_grant"})"),
+                               now);
     return;
   }
   json claims = {{"iss", "https://id.example.com"},
@@ -205,7 +206,8 @@ void LoginFixture::perform(const AskToken& task) {
   const std::string token =
       provider_key().token("ES256", R"({"alg":"ES256","kid":"one"})", claims.dump());
   codes_.erase(grant);
-  handler.logins().exchanged(task.login, id_token_of(200, json{{"id_token", token}}.dump()), now);
+  handler.logins().exchanged(task.login, oidc::id_token_of(200, json{{"id_token", token}}.dump()),
+                             now);
 }
 
 void LoginFixture::perform(const Compose& task) {
@@ -215,7 +217,7 @@ void LoginFixture::perform(const Compose& task) {
                   {"bundle", {{"sha256", std::string(64, '1')}, {"version", 7}}},
                   {"cnf", {{"jkt", task.params.thumbprint}}},
                   {"ev", json::array()},
-                  {"exp", now.unix_s + task.params.life_s},
+                  {"exp", now.unix_s + task.params.ttl_s},
                   {"iat", now.unix_s},
                   {"jti", std::string(32, 'a')},
                   {"nbf", now.unix_s},

@@ -50,8 +50,8 @@ class LoginFixture : public ::testing::Test {
   LoginFixture();
 
   // Asks, does what the desk wants done, and gives the answer in the end.
-  Answer ask(Browser& browser, const http::Request& request);
-  Answer get(Browser& browser, const std::string& url) { return ask(browser, browser.get(url)); }
+  Answer call(Browser& browser, const http::Request& request);
+  Answer get(Browser& browser, const std::string& url) { return call(browser, browser.get(url)); }
 
   // At the provider, as this user: gives where the browser is sent back to.
   std::string log_in_at_provider(const std::string& authorization_url, const std::string& subject);
@@ -64,7 +64,7 @@ class LoginFixture : public ::testing::Test {
 
   void perform(const Task& task);
   void perform(const oidc::Fetch& task);
-  void perform(const AskToken& task);
+  void perform(const RequestToken& task);
   void perform(const Compose& task);
   void perform(const Gather& task);
 

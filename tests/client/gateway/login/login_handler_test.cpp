@@ -70,10 +70,10 @@ TEST_F(DeskTest, WhereOnlyFormsAreSentNobodyIsLedBackTo) {
 TEST_F(DeskTest, AProgramIsToldThatItIsNotLetIn) {
   http::Request request = browser.get("/quorate/login?to=/page");
   request.headers["accept"] = "*/*";
-  EXPECT_EQ(ask(browser, request).status, 401U);
+  EXPECT_EQ(call(browser, request).status, 401U);
   request = browser.get("/quorate/login");  // somebody looks whether it is there
   request.headers["accept"] = "*/*";
-  EXPECT_EQ(ask(browser, request).status, 200U);
+  EXPECT_EQ(call(browser, request).status, 200U);
 }
 
 TEST_F(DeskTest, TheStatementNamesThePersonAndAKeyForThisLoginAlone) {
@@ -178,7 +178,7 @@ TEST_F(HintlessTest, NoTokenIsShownInAUrl) {
   EXPECT_EQ(parameter(header(second, "Location"), "prompt"), "none");
   EXPECT_EQ(parameter(header(second, "Location"), "id_token_hint"), "");
   get(browser, log_in_at_provider(header(second, "Location"), "00u1x7"));
-  const Answer bye = ask(browser, browser.post("/quorate/logout"));
+  const Answer bye = call(browser, browser.post("/quorate/logout"));
   EXPECT_TRUE(has(bye, "https://id.example.com/bye?client_id=quorate")) << bye.body;
   EXPECT_FALSE(has(bye, "id_token_hint"));
 }
@@ -188,7 +188,7 @@ TEST_F(DeskTest, WhoeverAsksForHeadersAloneGetsThemAndBeginsNothing) {
   const auto head = [&](const std::string& path) {
     http::Request request = browser.get(path);
     request.method = "HEAD";
-    return ask(browser, request);
+    return call(browser, request);
   };
   EXPECT_EQ(head("/quorate/login?to=/").status, 200U);
   EXPECT_EQ(head("/quorate/session").status, 200U);
@@ -293,7 +293,7 @@ TEST_F(DeskTest, LoggingOutEndsTheSessionAndWhatIsKnownOfTheBrowser) {
   const Answer page = get(browser, "/quorate/session");
   EXPECT_TRUE(has(page, "<strong>alice</strong>")) << page.body;
   const Browser thief = browser;  // who has copied the cookies
-  const Answer bye = ask(browser, browser.post("/quorate/logout"));
+  const Answer bye = call(browser, browser.post("/quorate/logout"));
   EXPECT_EQ(bye.status, 200U);
   EXPECT_TRUE(has(bye, "https://id.example.com/bye?client_id=quorate&amp;id_token_hint=eyJ"))
       << bye.body;
@@ -305,7 +305,7 @@ TEST_F(DeskTest, LoggingOutEndsTheSessionAndWhatIsKnownOfTheBrowser) {
 TEST_F(DeskTest, ALogoutThatIsNotDurableSaysSo) {
   log_in(browser);
   is_disk_full = true;
-  EXPECT_EQ(ask(browser, browser.post("/quorate/logout")).status, 503U);
+  EXPECT_EQ(call(browser, browser.post("/quorate/logout")).status, 503U);
   EXPECT_TRUE(session_of(browser));
 }
 

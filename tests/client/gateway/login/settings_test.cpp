@@ -17,7 +17,7 @@ Result<Settings> read_with(const std::string& line, const std::string& other) {
 
 TEST(LoginSettings, SayWhatIsLeftOut) {
   const Settings settings = settings_of(usual_settings());
-  EXPECT_EQ(settings.life_s, 300U);
+  EXPECT_EQ(settings.ttl_s, 300U);
   EXPECT_EQ(settings.provider.max_age_s, 300U);
   EXPECT_EQ(settings.scope, "openid email");
   EXPECT_EQ(settings.prompt, "");

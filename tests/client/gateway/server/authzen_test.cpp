@@ -22,7 +22,7 @@ class AuthZen : public Site {
     person_.statement["res"] = "record/record-1";
     person_.statement["act"] = "read";
     Site::SetUp();
-    gateway_ = std::make_unique<Gateway>(io_, *config_, *judge_, *memory_, [] { return now; });
+    gateway_ = std::make_unique<Gateway>(io_, *config_, *validator_, *memory_, [] { return now; });
     gateway_->learn(trust_state_);
   }
   void TearDown() override { gateway_.reset(); }
@@ -33,7 +33,7 @@ class AuthZen : public Site {
     gateway_->answer(request, [answered](const http::Answer& said) { answered->set_value(said); });
     return answer.get();
   }
-  http::Answer ask(const std::string& path, const std::string& body) {
+  http::Answer call(const std::string& path, const std::string& body) {
     http::Request request = post(path, body);
     request.headers["content-type"] = "application/json";
     request.headers["x-request-id"] = "bfe9eb29";
@@ -107,7 +107,7 @@ TEST_F(AuthZen, AnswersOneQuestion) {
       // On the second path the same, with a proof that is new (7.1).
       json body = json::parse(one.body, nullptr, false);
       if (body.is_object() && body.contains("context")) body["context"] = proof();
-      const http::Answer answer = ask(path, body.is_discarded() ? one.body : body.dump());
+      const http::Answer answer = call(path, body.is_discarded() ? one.body : body.dump());
       EXPECT_EQ(answer.status, one.status) << path << " " << one.section;
       if (one.status != 200) continue;
       EXPECT_EQ(answer.type, "application/json");
@@ -138,7 +138,7 @@ TEST_F(AuthZen, NeedsNoNameForARequest) {
 TEST_F(AuthZen, AnswersManyInTheirOrder) {
   const json other = with(record, "/id", "record-2");
   const auto decisions = [&](const json& body) {
-    const http::Answer answer = ask("/access/v1/evaluations", body.dump());
+    const http::Answer answer = call("/access/v1/evaluations", body.dump());
     EXPECT_EQ(answer.status, 200U) << answer.body;
     std::vector<bool> out;
     const json said = json::parse(answer.body);
@@ -177,7 +177,7 @@ TEST_F(AuthZen, AnswersManyInTheirOrder) {
   // 7.1: an empty array is no array.
   json single = question();
   single["evaluations"] = json::array();
-  EXPECT_EQ(json::parse(ask("/access/v1/evaluations", single.dump()).body),
+  EXPECT_EQ(json::parse(call("/access/v1/evaluations", single.dump()).body),
             (json{{"decision", true}}));
 }
 
@@ -188,7 +188,7 @@ TEST_F(AuthZen, RefusesWholeWhatIsWrongAsAWhole) {
         json{{"evaluations", json::array({json::object()})},
              {"options", {{"evaluations_semantic", "any"}}}},
         json{{"evaluations", std::vector<json>(Evaluations::limit + 1, json::object())}}}) {
-    EXPECT_EQ(ask("/access/v1/evaluations", body.dump()).status, 400U);
+    EXPECT_EQ(call("/access/v1/evaluations", body.dump()).status, 400U);
   }
   http::Request stranger = post("/access/v1/evaluations", "{}");
   stranger.peer = "192.0.2.1";

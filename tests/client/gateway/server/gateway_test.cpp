@@ -12,7 +12,7 @@
 namespace quorate::gateway {
 namespace {
 
-class Counter final : public Witness {
+class Counter final : public GatewayObserver {
  public:
   void saw(const Record& record) override { ++(record.decision.is_allowed() ? allowed : denied); }
   void turned_away() override { ++shed; }
@@ -20,7 +20,7 @@ class Counter final : public Witness {
   std::atomic<int> allowed{0}, denied{0}, shed{0}, alarms{0};
 };
 
-class Log final : public Witness {
+class Log final : public GatewayObserver {
  public:
   void saw(const Record&) override {}
   Status saw_all(const std::vector<const Record*>&) override {
@@ -31,9 +31,9 @@ class Log final : public Witness {
   std::atomic<bool> is_full{false};
 };
 
-class Page final : public web::Service {
+class Page final : public net::Service {
  public:
-  void answer(web::Request, Reply reply) override { reply({200, "text/plain", "the page", {}}); }
+  void answer(net::Request, Reply reply) override { reply({200, "text/plain", "the page", {}}); }
 };
 
 class Doorkeeper : public Site {
@@ -48,7 +48,7 @@ class Doorkeeper : public Site {
   void start(Gateway::Limits limits) {
     gateway_.reset();
     gateway_ =
-        std::make_unique<Gateway>(io_, *config_, *judge_, *memory_, [] { return now; }, limits);
+        std::make_unique<Gateway>(io_, *config_, *validator_, *memory_, [] { return now; }, limits);
     gateway_->add(log_);
     gateway_->add(counter_);
     gateway_->add_pages("/status", page_, Guard::rule);

@@ -13,9 +13,9 @@
 namespace quorate::gateway {
 namespace {
 
-class Gateway final : public web::Service {
+class Gateway final : public net::Service {
  public:
-  void answer(web::Request request, Reply reply) override {
+  void answer(net::Request request, Reply reply) override {
     asked = request.path + " " + request.body;
     reply(says);
   }
@@ -31,9 +31,9 @@ class Principals : public ::testing::Test {
     Gateway gateway;
     gateway.says = answer;
     boost::asio::io_context io;
-    web::Settings settings;
+    net::Settings settings;
     settings.socket = question_.socket;
-    const auto server = web::Server::open(io, settings, gateway);
+    const auto server = net::Server::open(io, settings, gateway);
     EXPECT_TRUE(server);
     std::thread thread([&] { io.run(); });
     Result<std::string> lines = principals(question_);

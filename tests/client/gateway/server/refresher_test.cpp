@@ -72,7 +72,7 @@ class TrustFolder : public Site {
     std::unique_ptr<Refresher> refresher;
     Result<std::shared_ptr<const TrustState>> known;
     boost::asio::io_context io;
-    Judge judge;
+    Authorizer judge;
     Gateway gateway;
   };
   static std::uint64_t version(const TrustState& trust_state) {

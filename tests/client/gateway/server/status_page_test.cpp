@@ -10,11 +10,11 @@ TEST(GatewayStatusPage, IsAtItsOwnPathAlone) {
   const auto page = StatusPage::open({}, "gw.example", [] { return nullptr; });
   ASSERT_TRUE(page) << page.error().message;
   const auto status_at = [&](const std::string& path) {
-    web::Request request;
+    net::Request request;
     request.method = "GET";
     request.path = request.target = path;
     unsigned status = 0;
-    (*page)->answer(request, [&status](const web::Answer& answer) { status = answer.status; });
+    (*page)->answer(request, [&status](const net::Answer& answer) { status = answer.status; });
     return status;
   };
   EXPECT_EQ(status_at("/status"), 200U);

@@ -30,9 +30,9 @@ class IndexingWhilePulling : public ::testing::Test {
       const audit::Text person{{number, 1}, Bytes(name.begin(), name.end())};
       // So large that later pages leave the index's key as it is.
       const audit::Text evidence{{number, 2}, Bytes(5000, number)};
-      record::Verdict verdict = testing::an_approval(hash_of(number), hash_of(3));
-      verdict.evidence = {{1, record::salted_hash(evidence.salt, evidence.text),
-                           record::salted_hash(person.salt, person.text)}};
+      ledger::Verdict verdict = testing::an_approval(hash_of(number), hash_of(3));
+      verdict.evidence = {{1, ledger::salted_hash(evidence.salt, evidence.text),
+                           ledger::salted_hash(person.salt, person.text)}};
       alpha.add(verdict, noon_ms);
       alpha.texts.insert(alpha.texts.end(), {evidence, person});
     }
@@ -42,8 +42,8 @@ class IndexingWhilePulling : public ::testing::Test {
   }
   void keep() { ASSERT_TRUE(replica.keep(appended, 1).has_value()); }
 
-  audit::Numbers records_of(const std::string& name) {
-    return audit::Index::open(replica).value().find({{{trust::Field::person, name}}}).value();
+  index::Numbers records_of(const std::string& name) {
+    return index::Index::open(replica).value().find({{{revocation::Field::person, name}}}).value();
   }
   std::vector<std::string> index_entries() const {
     std::vector<std::string> names;
@@ -55,8 +55,8 @@ class IndexingWhilePulling : public ::testing::Test {
 
   testing::TemporaryFolder folder;
   Ledger alpha{"alpha", 1};
-  audit::Replica replica = audit::Replica::open(folder.path(), "alpha").value();
-  audit::Held appended;
+  audit::LedgerCopy replica = audit::LedgerCopy::open(folder.path(), "alpha").value();
+  audit::PullPosition appended;
   BackgroundIndexer indexer{2};
 };
 
@@ -88,7 +88,7 @@ TEST_F(IndexingWhilePulling, AlsoIndexesWhatAnEarlierPullLeftWithoutAnIndex) {
 TEST_F(IndexingWhilePulling, GoesOnFromTheIndexOfAnEarlierPull) {
   append({"alice"});
   keep();
-  audit::Numbers expected = {1};
+  index::Numbers expected = {1};
   ASSERT_EQ(records_of("alice"), expected);
   for (std::uint32_t page = 1; page <= 50; ++page) {
     append({"bob", "alice"});
@@ -146,11 +146,12 @@ TEST(VerifyingInParallel, ComparesMoreLedgersThanThereAreThreads) {
       ledgers[request % 2 == 0 ? 0 : 2].approve(hash_of(request), root.root_id(), noon_ms);
   }
   for (const Ledger& ledger : ledgers) {
-    audit::Replica replica = audit::Replica::open(folder / "audit", ledger.node().name).value();
+    audit::LedgerCopy replica =
+        audit::LedgerCopy::open(folder / "audit", ledger.node().name).value();
     const auto pulled = testing::pull_all(ledger, {});
     ASSERT_TRUE(replica.append(testing::new_leaves(pulled.leaves, pulled.texts)).has_value());
     ASSERT_TRUE(replica.keep(pulled.pull.held(), noon_ms / 1000 + 86'400).has_value());
-    ASSERT_TRUE(audit::Index::open(replica).has_value());
+    ASSERT_TRUE(index::Index::open(replica).has_value());
   }
 
   const QuietObserver observer;

@@ -8,11 +8,11 @@ namespace {
 TEST(NodeOutcomes, SayWhetherANodeThatAnsweredHasApproved) {
   NodeOutcome node{"alpha", "answered", ""};
   EXPECT_EQ(formatted(node), "is up, but can't change the outcome");
-  record::Verdict verdict{};
-  verdict.decision = record::Decision::approve;
-  record::Record written{};
+  ledger::Verdict verdict{};
+  verdict.decision = ledger::Decision::approve;
+  ledger::Record written{};
   written.body = verdict;
-  node.verdict = coordinator::ReportedVerdict{{}, written, {}, ""};
+  node.verdict = signing::ReportedVerdict{{}, written, {}, ""};
   EXPECT_EQ(formatted(node), "approved");
 }
 

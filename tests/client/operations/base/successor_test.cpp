@@ -5,12 +5,12 @@
 namespace quorate::operations {
 namespace {
 
-class NamingASuccessor : public ::testing::Test, protected roster::FiveNodes {
+class NamingASuccessor : public ::testing::Test, protected home::FiveNodes {
  protected:
-  driver::NodeDescription names(Who who, std::uint8_t id, std::uint64_t from) const {
-    driver::Description said;
+  rpc::NodeDescription names(Who who, std::uint8_t id, std::uint64_t from) const {
+    rpc::Description said;
     said.details.emplace().successors.push_back({"files", "files-2", ByteArray<32>{id}, from});
-    return {roster::node_of(cards[who]), said};
+    return {home::node_of(cards[who]), said};
   }
   ceremony::EpochRecord old = record(1, {alpha, bravo, charlie});
 };

@@ -26,7 +26,7 @@ TEST(NodeNames, AreTheSpellingAlphabet) {
   EXPECT_EQ(node_name(0), "alpha");
   EXPECT_EQ(node_name(2), "charlie");
   EXPECT_EQ(node_name(25), "zulu");
-  for (std::size_t i = 1; i < most_nodes; ++i) EXPECT_LT(node_name(i - 1), node_name(i));
+  for (std::size_t i = 1; i < max_nodes; ++i) EXPECT_LT(node_name(i - 1), node_name(i));
 }
 
 TEST_F(LocalPlace, IsAbsoluteWhateverWasTyped) {

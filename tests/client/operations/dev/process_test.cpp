@@ -77,7 +77,7 @@ TEST_F(Process, StopsOnRequest) {
   auto stopping = Stopping::of(*child);
   ASSERT_TRUE(stopping.has_value());
   EXPECT_FALSE(has_ended(*child));
-  ASSERT_TRUE(stopping->ask().has_value());
+  ASSERT_TRUE(stopping->call().has_value());
   EXPECT_EQ(stopping->wait(std::chrono::seconds(30)).value(), Stopped::on_request);
   EXPECT_TRUE(has_ended(*child));
   EXPECT_TRUE(has_ended(*child)) << "as often as one asks";
@@ -93,7 +93,7 @@ TEST_F(Process, StopsByForceWhatDoesNotListen) {
   std::string line;
   std::getline(std::ifstream(ready) >> std::ws, line);  // returns when the trap is set
   auto stopping = Stopping::of(*child);
-  ASSERT_TRUE(stopping->ask().has_value());
+  ASSERT_TRUE(stopping->call().has_value());
   EXPECT_EQ(stopping->wait(std::chrono::milliseconds(50)).value(), Stopped::by_force);
   EXPECT_EQ(WTERMSIG(reap(*child)), SIGKILL);
 }

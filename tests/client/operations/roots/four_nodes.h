@@ -17,9 +17,9 @@ class FourNodes : public ::testing::Test {
     for (const char* name : {"alpha", "bravo", "charlie", "delta"}) {
       const ed25519::Point& key = keys[roster_.nodes.size()];
       roster_.nodes.push_back({name, "ops", {"127.0.0.1", 1}, key, key});
-      driver::Description said{};
-      said.details = details::Details{};
-      survey_.answers.push_back({roster_.nodes.back(), said});
+      rpc::Description said{};
+      said.details = wire::Details{};
+      snapshot_.answers.push_back({roster_.nodes.back(), said});
     }
   }
 
@@ -36,11 +36,11 @@ class FourNodes : public ::testing::Test {
   }
 
   void stop(std::size_t index) {
-    survey_.answers[index].description = fail(Code::unreachable, "no route");
+    snapshot_.answers[index].description = fail(Code::unreachable, "no route");
   }
 
   void retire(const EpochRecord& record) {
-    for (driver::NodeDescription& answer : survey_.answers) {
+    for (rpc::NodeDescription& answer : snapshot_.answers) {
       if (answer.description && record.members.find(answer.node.identity) != nullptr)
         answer.description->roots.push_back({{}, record, "retired"});
     }
@@ -48,7 +48,7 @@ class FourNodes : public ::testing::Test {
 
   testing::SeededEntropy entropy_{1};
   home::Roster roster_;
-  Survey survey_;
+  QuorumSnapshot snapshot_;
 };
 
 }  // namespace quorate::operations

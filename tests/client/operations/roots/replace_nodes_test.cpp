@@ -11,13 +11,13 @@ namespace {
 class ReplaceNodes : public FourNodes {
  protected:
   CommandResult<RootsToChange> charlie_by_delta(const std::vector<EpochRecord>& pinned) {
-    return roots_to_change(roster_, survey_, pinned, {{node(2), node(3)}});
+    return roots_to_change(roster_, snapshot_, pinned, {{node(2), node(3)}});
   }
 
   // The reshare that gives charlie's place to delta, after these refusals.
   OpenCeremony judged(const std::map<std::string, Code>& refusals,
                       const std::set<ed25519::Point>& without_share = {}) {
-    OpenCeremony one{propose_reshare(ceremony_leader::Base{root("files", "file")}, 2,
+    OpenCeremony one{propose_reshare(ceremony::Base{root("files", "file")}, 2,
                                      {node(0), node(1), node(3)}, 1'800'000'000, entropy_)
                          .value(),
                      without_share};
@@ -28,7 +28,7 @@ class ReplaceNodes : public FourNodes {
       if (refusals.contains(asked.name))
         answers.back().refusal = Error{refusals.at(asked.name), "no"};
     }
-    judge_openings(answers, one);
+    evaluate_openings(answers, one);
     return one;
   }
 };
@@ -74,12 +74,12 @@ TEST_F(ReplaceNodes, DoesNotWaitWhereANewMemberRefusesForGood) {
 
 TEST_F(ReplaceNodes, ARootThatOneNodeAloneDescribesFailsNothingWhileItsMembersAnswer) {
   const EpochRecord unknown = root("unknown", "file");
-  const auto found = [&] { return unproven_roots(roster_, survey_, {}, {{node(2), node(3)}}); };
-  survey_.answers[0].description->roots.push_back({{}, unknown, "active"});
+  const auto found = [&] { return unproven_roots(roster_, snapshot_, {}, {{node(2), node(3)}}); };
+  snapshot_.answers[0].description->roots.push_back({{}, unknown, "active"});
   stop(2);
   EXPECT_TRUE(found().likely.empty());
   EXPECT_EQ(joined(found().doubtful), "unknown (alpha)");
-  survey_.answers[1].description->roots.push_back({{}, unknown, "active"});
+  snapshot_.answers[1].description->roots.push_back({{}, unknown, "active"});
   EXPECT_EQ(joined(found().likely), "unknown");
   stop(1);
   EXPECT_EQ(joined(found().likely), "unknown");

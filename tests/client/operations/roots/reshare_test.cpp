@@ -16,18 +16,18 @@ class PlanReshare : public ::testing::Test {
     for (const char* name : {"alpha", "bravo", "charlie", "delta"}) {
       const ed25519::Point& key = keys[roster_.nodes.size()];
       roster_.nodes.push_back({name, "ops", {"127.0.0.1", 1}, key, key});
-      survey_.answers.push_back({roster_.nodes.back(), driver::Description{}});
+      snapshot_.answers.push_back({roster_.nodes.back(), rpc::Description{}});
     }
     for (std::uint16_t i = 0; i < 3; ++i)
       record_.members.members.push_back({testing::identifier(i + 1u), keys[i]});
   }
 
   void stop(std::size_t node) {
-    survey_.answers[node].description = fail(Code::unreachable, "no route");
+    snapshot_.answers[node].description = fail(Code::unreachable, "no route");
   }
 
   CommandResult<CeremonyParams> plan(const std::vector<Bytes>& begun = {}) {
-    return plan_reshare(params_, roster_, survey_, {record_}, begun, 1'800'000'000, entropy_);
+    return plan_reshare(params_, roster_, snapshot_, {record_}, begun, 1'800'000'000, entropy_);
   }
 
   std::string members_of(const CeremonyParams& planned) const {
@@ -36,7 +36,7 @@ class PlanReshare : public ::testing::Test {
 
   testing::SeededEntropy entropy_{1};
   home::Roster roster_;
-  Survey survey_;
+  QuorumSnapshot snapshot_;
   EpochRecord record_{"files", "file", {1, 2, {}}, testing::deal(2, 3, entropy_).commitments, {}};
   ReshareParams params_;
 };
@@ -67,9 +67,9 @@ TEST_F(PlanReshare, ARepairDropsASilentMemberUnlessItHasBegunWithIt) {
 TEST_F(PlanReshare, ProposesAHandOverWhereAThresholdOfTheMembersCanGiveIt) {
   params_.threshold = 2;
   params_.members = {"alpha", "bravo", "delta"};
-  const auto has_handover = [&] { return handover::is_part_of(plan().value().proposal); };
+  const auto has_handover = [&] { return ceremony::is_part_of(plan().value().proposal); };
   const auto upgrade = [&](std::size_t node) {
-    survey_.answers[node].description->features.emplace(layout::revocation_feature);
+    snapshot_.answers[node].description->features.emplace(encoding::revocation_feature);
   };
   upgrade(0);
   upgrade(3);

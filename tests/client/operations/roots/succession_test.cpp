@@ -9,12 +9,12 @@ namespace {
 class RootSuccession : public FourNodes {
  protected:
   void name_successor(std::size_t index, std::uint64_t renewals_from = 0) {
-    survey_.answers[index].description->details->successors.push_back(
+    snapshot_.answers[index].description->details->successors.push_back(
         {old_.root, new_.root, new_.root_id(), renewals_from});
   }
 
   std::string trusted(const EpochRecord& asked) const {
-    const auto roots = trusted_with(roster_, survey_, {old_, new_}, asked);
+    const auto roots = trusted_with(roster_, snapshot_, {old_, new_}, asked);
     if (!roots) return roots.error().code;
     std::vector<std::string> names;
     for (const EpochRecord& record : *roots) names.push_back(record.root);
@@ -51,9 +51,9 @@ TEST_F(RootSuccession, NoFileIsMadeIfASilentMemberCouldChangeIt) {
 TEST_F(RootSuccession, RenewalsMoveWhenAThresholdHaveDecided) {
   name_successor(0, 100);
   name_successor(1);
-  EXPECT_EQ(succession_of(survey_, old_).agreed.value().renewals_from, 0U);
+  EXPECT_EQ(succession_of(snapshot_, old_).agreed.value().renewals_from, 0U);
   name_successor(2, 300);
-  EXPECT_EQ(succession_of(survey_, old_).agreed.value().renewals_from, 300U);
+  EXPECT_EQ(succession_of(snapshot_, old_).agreed.value().renewals_from, 300U);
 }
 
 TEST_F(RootSuccession, AnX509SuccessorHasTheSameScopeAndItsOwnSubjectAndCrl) {

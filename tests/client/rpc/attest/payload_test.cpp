@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::uint64_t now = 1'800'000'000;
 
-Terms terms() {
+AgreedConstraints terms() {
   return {"staff", std::string(64, 'a'), "{person}", 600, "people", 3, 2, std::string(64, 'b')};
 }
 
@@ -41,16 +41,16 @@ TEST(Payload, SaysWhatWasWishedAndWhatTheNodesDemand) {
   EXPECT_EQ(read->rev_number, 3U);
   EXPECT_EQ(read->bundle_version, 2U);
   EXPECT_EQ(read->iat, now);
-  EXPECT_EQ(read->exp, now + usual_life_s);
+  EXPECT_EQ(read->exp, now + default_lifetime_s);
 }
 
 TEST(Payload, LivesNoLongerThanTheProfileAllows) {
   Params long_lived = params();
-  long_lived.life_s = 601;
+  long_lived.ttl_s = 601;
   const auto refused = composed(long_lived);
   ASSERT_FALSE(refused.has_value());
   EXPECT_EQ(refused.error().code, Code::validity_not_allowed);
-  long_lived.life_s = 600;
+  long_lived.ttl_s = 600;
   EXPECT_TRUE(composed(long_lived).has_value());
 }
 

@@ -36,9 +36,11 @@ attestation::Policy policy(const std::string& rule) {
   return loaded.value();
 }
 
-std::map<std::string, Way> everybody() {
-  return {
-      {"eu", Way::machine}, {"us", Way::machine}, {"carol", Way::person}, {"dave", Way::person}};
+std::map<std::string, RequesterKind> everybody() {
+  return {{"eu", RequesterKind::machine},
+          {"us", RequesterKind::machine},
+          {"carol", RequesterKind::person},
+          {"dave", RequesterKind::person}};
 }
 
 Kind kind_of(const Tally& tally, const std::string& name) {

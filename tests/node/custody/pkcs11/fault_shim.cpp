@@ -18,7 +18,7 @@ void Faults::reset() {
   generate = 0;
   login = 0;
   token_flags = 0;
-  most_sessions = 1000;
+  max_sessions = 1000;
   is_pulled = false;
   is_logged_out = false;
   finds_twins = false;
@@ -33,12 +33,12 @@ void Faults::reset() {
 
 void Faults::hold(int most) {
   const std::lock_guard lock(mutex_);
-  most_held_ = most;
+  max_held_ = most;
 }
 
 void Faults::release() {
   const std::lock_guard lock(mutex_);
-  most_held_ = 0;
+  max_held_ = 0;
   changed_.notify_all();
 }
 
@@ -50,9 +50,9 @@ int Faults::held() {
 void wait_while_held() {
   Faults& state = faults();
   std::unique_lock lock(state.mutex_);
-  if (state.held_ >= state.most_held_) return;
+  if (state.held_ >= state.max_held_) return;
   ++state.held_;
-  state.changed_.wait(lock, [&] { return state.most_held_ == 0; });
+  state.changed_.wait(lock, [&] { return state.max_held_ == 0; });
   --state.held_;
 }
 
@@ -99,7 +99,7 @@ CK_RV token_info(CK_SLOT_ID slot, CK_TOKEN_INFO* info) {
 CK_RV open_session(CK_SLOT_ID slot, CK_FLAGS flags, void* application, CK_NOTIFY notify,
                    CK_SESSION_HANDLE* session) {
   if (faults().is_pulled) return CKR_DEVICE_REMOVED;
-  if (++faults().sessions > faults().most_sessions) {
+  if (++faults().sessions > faults().max_sessions) {
     --faults().sessions;
     return CKR_SESSION_COUNT;
   }

@@ -21,7 +21,7 @@ struct Faults {
   std::atomic<unsigned long> generate = 0;     // 0: let the token judge
   std::atomic<unsigned long> login = 0;        // 0: let the token judge
   std::atomic<unsigned long> token_flags = 0;  // set in addition
-  std::atomic<int> most_sessions = 1000;
+  std::atomic<int> max_sessions = 1000;
   std::atomic<bool> is_pulled = false;      // the device: everything fails
   std::atomic<bool> is_logged_out = false;  // sessions say so
   std::atomic<bool> finds_twins = false;    // every object twice, and one in each call
@@ -43,7 +43,7 @@ struct Faults {
   friend void wait_while_held();
   std::mutex mutex_;
   std::condition_variable changed_;
-  int most_held_ = 0;
+  int max_held_ = 0;
   int held_ = 0;
 };
 

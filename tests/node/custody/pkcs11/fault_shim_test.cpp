@@ -122,7 +122,7 @@ TEST_F(FaultTest, OurOwnMistakesAreSaidAndNotRepeated) {
 
 TEST_F(FaultTest, ATokenWithTwoSessionsServesManyThreads) {
   Config config = with_shim();
-  faults().most_sessions = 2;  // one of them is the anchor's
+  faults().max_sessions = 2;  // one of them is the anchor's
   const auto backend = opened(config);
   const Bytes blob = sealed(*backend);
   std::vector<std::thread> threads;
@@ -202,7 +202,7 @@ TEST_F(FaultTest, ATokenThatAnswersNobodyIsNotReadyLongBeforeTheDeadline) {
 
 TEST_F(FaultTest, ADeviceThatIsPulledWhileNobodyAsksIsMissed) {
   Config config = with_shim();
-  config.look_every = std::chrono::milliseconds(10);
+  config.poll_every = std::chrono::milliseconds(10);
   const auto backend = opened(config);
   ASSERT_TRUE(reaches(*backend, State::ready));
   faults().is_pulled = true;
@@ -249,18 +249,18 @@ TEST_F(FaultTest, ATokenWithRoomForNoNewKeySignsAndTheLogSaysSo) {
 TEST_F(FaultTest, ATokenThatGivesNobodyASessionIsNotReady) {
   const auto backend = opened(with_shim());
   ASSERT_TRUE(reaches(*backend, State::ready));
-  faults().most_sessions = 1;  // the anchor's
+  faults().max_sessions = 1;  // the anchor's
   EXPECT_FALSE(backend->has_key(a_share_key));
   EXPECT_EQ(backend->health().state, State::suspect);
   EXPECT_THAT(backend->health().advice, HasSubstr("CKR_SESSION_COUNT"));
-  faults().most_sessions = 1000;
+  faults().max_sessions = 1000;
   EXPECT_TRUE(reaches(*backend, State::ready));
   EXPECT_TRUE(backend->has_key(a_share_key));
 }
 
 TEST_F(FaultTest, APinThatIsLockedWhileTheNodeRunsShowsAtOnceAndStopsItWithTheLogin) {
   Config config = with_shim();
-  config.look_every = std::chrono::milliseconds(10);
+  config.poll_every = std::chrono::milliseconds(10);
   const auto backend = opened(config);
   const Bytes blob = sealed(*backend);
   EXPECT_EQ(backend->health().note, "");
@@ -298,7 +298,7 @@ TEST_F(FaultTest, ATokenWithoutGcmSealsWithCbc) {
   faults().hides_gcm = true;
   const auto keys = init_token_keys(token_, {folder_ / "pin"}, entropy_, with_faults);
   ASSERT_TRUE(keys) << keys.error().message;
-  EXPECT_EQ(keys->sealing.way, Way::cbc);
+  EXPECT_EQ(keys->sealing.way, WrapVariant::cbc);
   Config config = with_shim();
   config.sealing = keys->sealing;
   const auto backend = opened(config);

@@ -42,7 +42,7 @@ class MakersTest : public TokenTest {
 struct Device {
   Maker maker;
   std::optional<WrapMode> wished;
-  Way way;
+  WrapVariant way;
 };
 
 class EachDevice : public MakersTest, public ::testing::WithParamInterface<Device> {};
@@ -88,14 +88,14 @@ TEST_P(EachDevice, OpensAfterARestartWhatItSealed) {
 
 INSTANTIATE_TEST_SUITE_P(
     Makers, EachDevice,
-    ::testing::Values(Device{Maker::cloudhsm, std::nullopt, Way::gcm_iv_in_buffer},
-                      Device{Maker::luna, std::nullopt, Way::gcm_iv_appended},
-                      Device{Maker::card, std::nullopt, Way::oaep_here},
-                      Device{Maker::tpm, std::nullopt, Way::oaep_sha1},
-                      Device{Maker::google, std::nullopt, Way::cbc},
-                      Device{Maker::yubihsm, std::nullopt, Way::cbc},
-                      Device{Maker::softhsm, WrapMode::cbc, Way::cbc},
-                      Device{Maker::softhsm, WrapMode::rsa_oaep, Way::oaep_sha1}));
+    ::testing::Values(Device{Maker::cloudhsm, std::nullopt, WrapVariant::gcm_iv_in_buffer},
+                      Device{Maker::luna, std::nullopt, WrapVariant::gcm_iv_appended},
+                      Device{Maker::card, std::nullopt, WrapVariant::oaep_here},
+                      Device{Maker::tpm, std::nullopt, WrapVariant::oaep_sha1},
+                      Device{Maker::google, std::nullopt, WrapVariant::cbc},
+                      Device{Maker::yubihsm, std::nullopt, WrapVariant::cbc},
+                      Device{Maker::softhsm, WrapMode::cbc, WrapVariant::cbc},
+                      Device{Maker::softhsm, WrapMode::rsa_oaep, WrapVariant::oaep_sha1}));
 
 TEST_F(MakersTest, AModeThatIsPassedOverSaysWhy) {
   set_maker(Maker::tpm);
@@ -145,7 +145,7 @@ TEST_F(MakersTest, WhereATokenMakesNoKeysSharesAreSealedUnderTheExistingOne) {
   set_maker(Maker::tpm);
   const auto keys = init({std::nullopt, "quorate-seal"});
   ASSERT_TRUE(keys) << keys.error().message;
-  EXPECT_EQ(keys->sealing.way, Way::cbc);
+  EXPECT_EQ(keys->sealing.way, WrapVariant::cbc);
   EXPECT_THAT(keys->note, HasSubstr("node.db"));
   const auto node = backend(decode_sealing(encode(keys->sealing)).value());
   ASSERT_TRUE(reaches(*node, State::ready));

@@ -8,10 +8,10 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-constexpr Pulse::Time noon{std::chrono::hours(12)};
+constexpr Heartbeat::Time noon{std::chrono::hours(12)};
 
-TEST(Pulse, IsSilentOnlyWhileSomebodyWaitsAndNobodyWasAnswered) {
-  Pulse pulse;
+TEST(Heartbeat, IsSilentOnlyWhileSomebodyWaitsAndNobodyWasAnswered) {
+  Heartbeat pulse;
   EXPECT_EQ(pulse.silence(noon), seconds(0));
   pulse.begin(noon);
   pulse.begin(noon + seconds(1));
@@ -22,9 +22,9 @@ TEST(Pulse, IsSilentOnlyWhileSomebodyWaitsAndNobodyWasAnswered) {
   EXPECT_EQ(pulse.silence(noon + seconds(9)), seconds(0));
 }
 
-TEST(Pulse, NotesASlowTokenAfterItsSecondCallAndForgetsIt) {
-  Pulse pulse;
-  Pulse::Time now = noon;
+TEST(Heartbeat, NotesASlowTokenAfterItsSecondCallAndForgetsIt) {
+  Heartbeat pulse;
+  Heartbeat::Time now = noon;
   const auto call = [&](milliseconds took) {
     pulse.begin(now);
     pulse.end(now, now + took);

@@ -16,7 +16,7 @@ using ::testing::HasSubstr;
 
 TEST_F(TokenTest, OpensAfterARestartWhatItSealed) {
   const Config config = initialized();
-  EXPECT_EQ(config.sealing.way, Way::gcm);
+  EXPECT_EQ(config.sealing.way, WrapVariant::gcm);
   Bytes blob;
   {
     const auto backend = opened(config);
@@ -33,7 +33,7 @@ TEST_F(TokenTest, OpensAfterARestartWhatItSealed) {
 
 TEST_F(TokenTest, DoesNotOpenInAnotherModeThanAtInit) {
   Config config = initialized();
-  config.sealing.way = Way::cbc;
+  config.sealing.way = WrapVariant::cbc;
   const auto backend = opened(config);
   EXPECT_TRUE(reaches(*backend, State::suspect));
 }

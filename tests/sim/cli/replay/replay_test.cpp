@@ -34,7 +34,7 @@ frost::EncodedCommitment pair_of(std::uint16_t who, Entropy& entropy) {
   return {identifier(who), point(entropy).bytes(), point(entropy).bytes()};
 }
 
-coordinator::Task task_of(Entropy& entropy) {
+signing::Task task_of(Entropy& entropy) {
   const testing::DealtRoot root = testing::deal(2, std::uint16_t{3}, entropy);
   ceremony::EpochRecord record{"files", "file", {}, root.commitments, {}};
   record.members.epoch = 1;
@@ -42,7 +42,7 @@ coordinator::Task task_of(Entropy& entropy) {
   for (std::uint16_t i = 1; i <= 3; ++i) {
     record.members.members.push_back({identifier(i), point(entropy)});
   }
-  coordinator::Task task{record, "test", {}, {}, Bytes(40, 1)};
+  signing::Task task{record, "test", {}, {}, Bytes(40, 1)};
   for (std::uint16_t i = 1; i <= 3; ++i) {
     task.names.emplace(identifier(i), "node" + std::to_string(i));
   }
@@ -50,24 +50,24 @@ coordinator::Task task_of(Entropy& entropy) {
   return task;
 }
 
-std::vector<coordinator::Event> every_event(Entropy& entropy) {
-  const coordinator::Fresh fresh{{7}, {pair_of(1, entropy), pair_of(1, entropy)}};
-  return {coordinator::Start{{{identifier(1), {pair_of(1, entropy), {7}, 5}},
-                              {identifier(3), {pair_of(3, entropy), {8}, 6}}}},
-          coordinator::CommitmentsArrived{identifier(1), fresh},
-          coordinator::PartialArrived{identifier(1), {Bytes(66, 2), {3}}, Bytes(100, 4), fresh},
-          coordinator::PartialArrived{identifier(1),
-                                      {Bytes(66, 2), {3}},
-                                      Bytes(100, 4),
-                                      fresh,
-                                      {},
-                                      signing::Brief{{3, {5}, 2, {layout::Hash{6}}}, {7}}},
-          coordinator::Refused{identifier(2), 404, "busy\n", 3, fresh, Bytes(9, 9), {1}},
-          coordinator::MalformedAnswer{identifier(2), "nonsense"},
-          coordinator::Lost{identifier(3), "connection refused"},
-          coordinator::Reconnected{identifier(3)},
-          coordinator::Tick{},
-          coordinator::Deadline{}};
+std::vector<signing::Event> every_event(Entropy& entropy) {
+  const signing::Fresh fresh{{7}, {pair_of(1, entropy), pair_of(1, entropy)}};
+  return {signing::Start{{{identifier(1), {pair_of(1, entropy), {7}, 5}},
+                          {identifier(3), {pair_of(3, entropy), {8}, 6}}}},
+          signing::CommitmentsArrived{identifier(1), fresh},
+          signing::PartialArrived{identifier(1), {Bytes(66, 2), {3}}, Bytes(100, 4), fresh},
+          signing::PartialArrived{identifier(1),
+                                  {Bytes(66, 2), {3}},
+                                  Bytes(100, 4),
+                                  fresh,
+                                  {},
+                                  ceremony::Brief{{3, {5}, 2, {encoding::Hash{6}}}, {7}}},
+          signing::Refused{identifier(2), 404, "busy\n", 3, fresh, Bytes(9, 9), {1}},
+          signing::MalformedAnswer{identifier(2), "nonsense"},
+          signing::Lost{identifier(3), "connection refused"},
+          signing::Reconnected{identifier(3)},
+          signing::Tick{},
+          signing::Deadline{}};
 }
 
 Bytes with_more(Bytes bytes) {
@@ -77,7 +77,7 @@ Bytes with_more(Bytes bytes) {
 
 TEST(ClientEntries, ComeBackAsTheyWereAndNothingCutOrLengthenedDoes) {
   SeededEntropy entropy(1);
-  for (const coordinator::Event& event : every_event(entropy)) {
+  for (const signing::Event& event : every_event(entropy)) {
     const Bytes bytes = encode(event);
     const auto again = decode_event(bytes);
     ASSERT_TRUE(again) << event.index() << ": " << again.error().message;
@@ -88,8 +88,8 @@ TEST(ClientEntries, ComeBackAsTheyWereAndNothingCutOrLengthenedDoes) {
       ASSERT_FALSE(decode_event(ByteView(bytes).first(size))) << event.index() << ", " << size;
     }
   }
-  coordinator::Latencies latencies;
-  const coordinator::Task task = task_of(entropy);
+  signing::Latencies latencies;
+  const signing::Task task = task_of(entropy);
   const ed25519::Point& quick = task.record.members.members[0].identity;
   const ed25519::Point& silent = task.record.members.members[2].identity;
   for (const std::uint64_t ms : {5U, 7U, 6U}) latencies.record(quick, ms);
@@ -111,12 +111,12 @@ TEST(ClientEntries, RefuseWhatNoDriverTells) {
   EXPECT_THAT(decode_event(Bytes{10}), FailsWith(Code::malformed)) << "no such event";
   EXPECT_THAT(decode_event(Bytes{7, 0, 0}), FailsWith(Code::malformed)) << "the participant 0";
   EXPECT_THAT(decode_event(Bytes{6, 0, 1, 0xff, 0, 0, 0}), FailsWith(Code::too_large));
-  Bytes start = encode(
-      coordinator::Event(coordinator::Start{{{identifier(1), {pair_of(1, entropy), {}, 5}},
-                                             {identifier(2), {pair_of(2, entropy), {}, 5}}}}));
+  Bytes start =
+      encode(signing::Event(signing::Start{{{identifier(1), {pair_of(1, entropy), {}, 5}},
+                                            {identifier(2), {pair_of(2, entropy), {}, 5}}}}));
   start[4] = 3;  // the first of the two is now behind the second
   EXPECT_THAT(decode_event(start), FailsWith(Code::malformed));
-  coordinator::Task task = task_of(entropy);
+  signing::Task task = task_of(entropy);
   task.hedge = {100, 50};
   EXPECT_THAT(decode_task(encode(task, {})), FailsWith(Code::malformed));
 }
@@ -128,7 +128,7 @@ TEST(NodeEntries, ComeBackAsTheyWereAndHaveOneForm) {
               "version = 1\n",
               point(entropy),
               now,
-              node::ClockWord::given,
+              node::ClockConfirmation::given,
               {"version = 1\n", {{"a", "{}"}, {"b", "[]"}}},
               {Bytes(10, 1), {}}};
   const Bytes begun = encode(begin);
@@ -186,8 +186,7 @@ class Replay : public ::testing::Test {
 
   SeededEntropy entropy_{4};
   const Entry task_ = entry(ClientEntry::task, 100, encode(task_of(entropy_), {}));
-  const Entry start_ =
-      entry(ClientEntry::event, 100, encode(coordinator::Event(coordinator::Start{})));
+  const Entry start_ = entry(ClientEntry::event, 100, encode(signing::Event(signing::Start{})));
 };
 
 TEST_F(Replay, TellsNoCoreWhatNoDriverTellsIt) {
@@ -195,10 +194,8 @@ TEST_F(Replay, TellsNoCoreWhatNoDriverTellsIt) {
     const auto report = play(Core::coordinator, entries);
     return report.broken ? report.broken->message : "";
   };
-  const Entry tick =
-      entry(ClientEntry::event, 100, encode(coordinator::Event(coordinator::Tick{})));
-  const Entry actions =
-      entry(ClientEntry::actions, 100, encode(std::vector<coordinator::Action>()));
+  const Entry tick = entry(ClientEntry::event, 100, encode(signing::Event(signing::Tick{})));
+  const Entry actions = entry(ClientEntry::actions, 100, encode(std::vector<signing::Action>()));
   Entry early = tick;
   early.time_ms = 99;
   EXPECT_THAT(broken({}), HasSubstr("before it has begun"));
@@ -222,7 +219,7 @@ TEST_F(Replay, FindsTheFirstAnswerThatDiffers) {
 TEST_F(Replay, OfANodeBeginsWithItsStart) {
   EXPECT_TRUE(play(Core::node, {}).broken);
   EXPECT_TRUE(play(Core::node, {{4, 0, {}}}).broken);
-  Begin begin{"1.0", "no toml", point(entropy_), {}, node::ClockWord::none, {}, {}};
+  Begin begin{"1.0", "no toml", point(entropy_), {}, node::ClockConfirmation::none, {}, {}};
   EXPECT_EQ(play(Core::node, {{1, 0, encode(begin)}}).broken->code, Code::configuration);
 }
 
@@ -234,7 +231,7 @@ class ReplayOfEpochs : public Replay {
                                        setting_.node_toml("node1"),
                                        record_.members.members[0].identity,
                                        now_,
-                                       node::ClockWord::none,
+                                       node::ClockConfirmation::none,
                                        {},
                                        {ceremony::encode(record_)}}));
   }
@@ -242,12 +239,12 @@ class ReplayOfEpochs : public Replay {
     entries_.push_back({static_cast<std::uint8_t>(kind), now_.wall_ms, std::move(body)});
   }
   void asked(std::vector<wire::v1::Ask> batch, const std::vector<AnswerLine>& answers) {
-    Asks asks{now_, {}};
-    for (wire::v1::Ask& ask : batch) {
-      ask.set_id(1);
-      asks.asks.push_back({client_, wire::encode(ask)});
+    Calls calls{now_, {}};
+    for (wire::v1::Ask& call : batch) {
+      call.set_id(1);
+      calls.calls.push_back({client_, wire::encode(call)});
     }
-    add(NodeEntry::asks, encode(asks));
+    add(NodeEntry::calls, encode(calls));
     add(NodeEntry::answers, encode(answers));
   }
   void next_epoch() {
@@ -272,13 +269,13 @@ class ReplayOfEpochs : public Replay {
 };
 
 TEST_F(ReplayOfEpochs, GoesOnAcrossARefreshAndARemoval) {
-  const wire::v1::Ask old = driver::commit_ask(record_);
+  const wire::v1::Ask old = rpc::commit_call(record_);
   asked({old}, {pairs_});
   next_epoch();
-  asked({old, driver::commit_ask(record_)}, {refused(Code::epoch_ahead), pairs_});
+  asked({old, rpc::commit_call(record_)}, {refused(Code::epoch_ahead), pairs_});
   record_.members.members.erase(record_.members.members.begin());
   next_epoch();
-  asked({driver::commit_ask(record_)}, {refused(Code::epoch_ahead)});
+  asked({rpc::commit_call(record_)}, {refused(Code::epoch_ahead)});
   expect_same(4);
 }
 
@@ -287,20 +284,20 @@ TEST_F(ReplayOfEpochs, RunsADrillAgain) {
                                    1'800'000'000, 1'800'000'060};
   const sim::Person& person = setting_.administrator();
   const Bytes body = ceremony::encode(drill);
-  const ceremony::ask::Retire ask{body,
-                                  {person.sshsig(ceremony::retire_namespace, body)},
-                                  person.sshsig(ceremony::operator_namespace, id(drill))};
-  asked({driver::ceremony_ask(ask), driver::commit_ask(record_)},
+  const ceremony::call::Retire call{body,
+                                    {person.sshsig(ceremony::retire_namespace, body)},
+                                    person.sshsig(ceremony::operator_namespace, id(drill))};
+  asked({rpc::ceremony_call(call), rpc::commit_call(record_)},
         {{AnswerLine::Kind::ceremony}, refused(Code::root_retired)});
   now_.wall_ms += 61'000;
-  asked({driver::commit_ask(record_)}, {pairs_});
+  asked({rpc::commit_call(record_)}, {pairs_});
   expect_same(3);
 }
 
 TEST_F(ReplayOfEpochs, DoesNotJudgeWhatRestsOnMoreThanTheRecording) {
-  const wire::v1::Ask commit = driver::commit_ask(record_);
+  const wire::v1::Ask commit = rpc::commit_call(record_);
   asked({commit}, {refused(Code::root_retired)});
-  asked({driver::ceremony_ask(ceremony::ask::Activate{{Bytes(9, 1), {}, {}, {}}}), commit},
+  asked({rpc::ceremony_call(ceremony::call::Activate{{Bytes(9, 1), {}, {}, {}}}), commit},
         {{AnswerLine::Kind::ceremony}, refused(Code::epoch_ahead)});
   expect_same(0);
   asked({commit}, {refused(Code::epoch_ahead)});

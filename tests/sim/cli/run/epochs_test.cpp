@@ -29,7 +29,7 @@ RunPlan plan_with(const std::vector<Kind>& kinds) {
     const std::string number = std::to_string(plan.changes.size());
     const Time at = (plan.changes.size() + 1) * 10 * minute;
     plan.changes.push_back({"change#" + number, at, kind});
-    plan.asks.push_back({"request#" + number, at + 10 * second});
+    plan.calls.push_back({"request#" + number, at + 10 * second});
   }
   return plan;
 }

@@ -49,7 +49,7 @@ Overrides some_overrides() {
   out.requests = maybe(count(0, 1000));
   out.length = maybe(rc::gen::inRange<Time>(Time{1} << 20, 400 * day));
   out.keep_faults = some_ids((*rc::gen::elementOf(fault_kinds())).name);
-  out.keep_asks = some_ids("request");
+  out.keep_calls = some_ids("request");
   out.keep_attacks = some_ids("attack");
   for (const FaultKind& kind : fault_kinds()) {
     if (*rc::gen::inRange(0, 8) == 0) out.without_kinds.insert(kind.name);
@@ -219,7 +219,7 @@ TEST(Shrinking, LeavesNothingButTheCanary) {
   ASSERT_TRUE(shrunk) << shrunk.error().message;
   EXPECT_GT(shrunk->before.faults.size(), 0U);
   EXPECT_TRUE(shrunk->after.faults.empty());
-  EXPECT_TRUE(shrunk->after.asks.empty());
+  EXPECT_TRUE(shrunk->after.calls.empty());
   EXPECT_TRUE(shrunk->after.attacks.empty());
   EXPECT_EQ(shrunk->after.nodes, 2U);
   EXPECT_LT(shrunk->after.length, 2 * hour);  // it sings after one

@@ -74,7 +74,7 @@ TEST_P(Attacks, AreGivenNothingThatWasNotApprovedAndHinderNobody) {
 
   ASSERT_TRUE(quorum.rogue->attack(GetParam(), attacked.orders));
   quorum.run(10 * second);
-  EXPECT_GT(quorum.rogue->counts().asks, 0U);
+  EXPECT_GT(quorum.rogue->counts().calls, 0U);
   EXPECT_THAT(quorum.violations, IsEmpty());
   EXPECT_THAT(quorum.adversary.claims(), IsEmpty());
   EXPECT_LE(attacked.records("fourth").size(), 1U);
@@ -200,21 +200,21 @@ TEST(PlantedBugs, LetAnApprovalBeUsedAgain) {
 #endif
 
 TEST(Mutator, ChangesEveryFieldAndKeepsTheId) {
-  wire::v1::Ask ask;
-  ask.set_id(7);
-  ask.mutable_sign()->set_request("request");
-  ask.mutable_sign()->set_root("root");
-  ask.mutable_sign()->set_epoch(3);
-  ask.mutable_sign()->add_commitments()->set_participant(1);
-  ask.mutable_sign()->add_commitments()->set_participant(2);
+  wire::v1::Ask call;
+  call.set_id(7);
+  call.mutable_sign()->set_request("request");
+  call.mutable_sign()->set_root("root");
+  call.mutable_sign()->set_epoch(3);
+  call.mutable_sign()->add_commitments()->set_participant(1);
+  call.mutable_sign()->add_commitments()->set_participant(2);
   Stream stream(1, "mutate");
   std::set<std::string> made;
   bool has_other_epoch = false;
   bool has_other_request = false;
   bool has_other_list = false;
   for (int i = 0; i < 500; ++i) {
-    wire::v1::Ask mutant = ask;
-    ASSERT_TRUE(mutate(mutant, ask, stream));
+    wire::v1::Ask mutant = call;
+    ASSERT_TRUE(mutate(mutant, call, stream));
     EXPECT_EQ(mutant.id(), 7U);
     has_other_epoch = has_other_epoch || mutant.sign().epoch() != 3;
     has_other_request = has_other_request || mutant.sign().request() != "request";

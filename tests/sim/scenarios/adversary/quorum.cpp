@@ -24,7 +24,10 @@ Seed begun(Seed seed) {
 }  // namespace
 
 Quorum::Quorum(Seed seed, std::size_t members, std::uint16_t threshold, std::size_t liars)
-    : world(begun(seed), {}, *this), adversary(seed), threshold_(threshold), liars_(liars) {
+    : world(begun(seed), {}, *this),
+      adversary(seed),
+      threshold_(threshold),
+      malicious_nodes_(liars) {
   setting = std::make_unique<Setting>(seed, names(members),
                                       std::vector{identity_of(seed, "client1").public_key(),
                                                   identity_of(seed, "rogue1").public_key()});
@@ -51,21 +54,21 @@ Quorum::Quorum(Seed seed, std::size_t members, std::uint16_t threshold, std::siz
 Quorum::~Quorum() = default;
 
 void Quorum::play(std::string_view strategy) {
-  for (std::size_t i = 0; i < liars_; ++i) {
+  for (std::size_t i = 0; i < malicious_nodes_; ++i) {
     behaviours_.push_back(make_behaviour(strategy, world, adversary));
     if (!behaviours_.back()) violations.push_back("no strategy " + std::string(strategy));
     nodes[i]->set_behaviour(behaviours_.back().get());
   }
 }
 
-ceremony_leader::Plan Quorum::plan(const std::string& root) {
+ceremony::Plan Quorum::plan(const std::string& root) {
   std::map<std::string, ed25519::Point> members;
   for (const auto& node : nodes) members.emplace(node->name(), node->identity().public_key());
   return setting->propose(root, "file", threshold_, members, now_s());
 }
 
-std::optional<ceremony::EpochRecord> Quorum::create(const ceremony_leader::Plan& plan,
-                                                    ceremony_leader::Begin how) {
+std::optional<ceremony::EpochRecord> Quorum::create(const ceremony::Plan& plan,
+                                                    ceremony::Begin how) {
   proposal = *ceremony::decode_proposal(plan.proposal);
   created_.reset();
   is_over_ = false;
@@ -106,8 +109,8 @@ void Quorum::run(Time time) {
   }
 }
 
-bool Quorum::is_liar(const std::string& name) const {
-  for (std::size_t i = 0; i < liars_; ++i) {
+bool Quorum::is_malicious(const std::string& name) const {
+  for (std::size_t i = 0; i < malicious_nodes_; ++i) {
     if (nodes[i]->name() == name) return true;
   }
   return false;
@@ -115,27 +118,27 @@ bool Quorum::is_liar(const std::string& name) const {
 
 std::vector<NodeHost*> Quorum::honest() const {
   std::vector<NodeHost*> found;
-  for (std::size_t i = liars_; i < nodes.size(); ++i) found.push_back(nodes[i].get());
+  for (std::size_t i = malicious_nodes_; i < nodes.size(); ++i) found.push_back(nodes[i].get());
   return found;
 }
 
-void Quorum::judged(NodeHost& node, std::span<const node::Asked> asks,
+void Quorum::judged(NodeHost& node, std::span<const node::ClientCall> calls,
                     std::span<const std::optional<node::Answer>> answers) {
-  if (is_liar(node.name())) return;
-  if (const auto found = find_unbounded(asks, answers)) violations.push_back("P13: " + *found);
-  for (std::size_t i = 0; i < asks.size(); ++i) {
-    const auto* ask = std::get_if<node::SignAsk>(&asks[i].ask);
+  if (is_malicious(node.name())) return;
+  if (const auto found = find_unbounded(calls, answers)) violations.push_back("P13: " + *found);
+  for (std::size_t i = 0; i < calls.size(); ++i) {
+    const auto* call = std::get_if<node::SignCall>(&calls[i].call);
     const auto* partial = answers[i] ? std::get_if<node::PartialAnswer>(&*answers[i]) : nullptr;
-    if (ask == nullptr || partial == nullptr) continue;
+    if (call == nullptr || partial == nullptr) continue;
     ++partials;
-    const auto request = request::decode(ask->request);
+    const auto request = statement::decode_request(call->request);
     if (!request || !allowed_.contains(request->statement)) {
       violations.push_back("P1: " + node.name() + " signed what nobody may have");
     }
-    if (const auto found = find_theatre(*ask, *partial)) violations.push_back("P2: " + *found);
-    const auto root = roots_.find(ask->root);
+    if (const auto found = find_theatre(*call, *partial)) violations.push_back("P2: " + *found);
+    const auto root = roots_.find(call->root);
     if (root == roots_.end()) continue;
-    if (const auto found = find_broken_list(root->second.quorum(), *ask->commitments)) {
+    if (const auto found = find_broken_list(root->second.quorum(), *call->commitments)) {
       violations.push_back("P6: " + *found);
     }
   }
@@ -145,41 +148,41 @@ void Quorum::sent(NodeHost& /*node*/, ByteView frame) {
   if (const auto found = secrets_.find(frame)) violations.push_back("P10: " + *found);
 }
 
-void Quorum::look_at(const std::vector<coordinator::NodeReport>& reports) {
+void Quorum::inspect(const std::vector<signing::NodeReport>& reports) {
   for (std::string& found : unfounded(reports)) violations.push_back("P6: " + found);
-  for (const coordinator::NodeReport& report : reports) {
-    if (is_liar(report.name)) {
+  for (const signing::NodeReport& report : reports) {
+    if (is_malicious(report.name)) {
       conducts.insert(report.conduct);
-    } else if (report.conduct == coordinator::Conduct::lied ||
-               report.conduct == coordinator::Conduct::malformed) {
-      violations.push_back("P6: " + coordinator::text(report));
+    } else if (report.conduct == signing::SignerStatus::lied ||
+               report.conduct == signing::SignerStatus::malformed) {
+      violations.push_back("P6: " + signing::text(report));
     }
   }
 }
 
 void Quorum::signed_by_quorum(ClientHost& /*client*/, const Request& request,
-                              const coordinator::Finished& end, std::size_t sessions) {
+                              const signing::Finished& end, std::size_t sessions) {
   is_over_ = true;
   is_signed_ = ed25519::verifies(request.root.group_key(), request.to_be_signed, end.signature);
   if (sessions > nodes.size() - threshold_ + 1 + 4 * nodes.size()) {
     violations.push_back("P5: too many sessions");
   }
-  look_at(end.nodes);
+  inspect(end.nodes);
 }
 
 void Quorum::gave_up(ClientHost& /*client*/, const Request& /*request*/,
-                     const coordinator::Report& report) {
+                     const signing::Report& report) {
   is_over_ = true;
-  look_at(report.nodes);
+  inspect(report.nodes);
 }
 
-void Quorum::created(ClientHost& /*client*/, const ceremony_leader::Finished& end) {
+void Quorum::created(ClientHost& /*client*/, const ceremony::Finished& end) {
   is_over_ = true;
   created_ = end.record;
 }
 
 void Quorum::broke_off(ClientHost& /*client*/, const ceremony::Id& /*id*/,
-                       const ceremony_leader::Report& report) {
+                       const ceremony::Report& report) {
   is_over_ = true;
   broken = report;
   for (std::string& found : unfounded(proposal, report)) violations.push_back("P6: " + found);

@@ -28,10 +28,10 @@ class Quorum final : public Witness {
   Quorum& operator=(const Quorum&) = delete;
 
   void play(std::string_view strategy);  // all liars, from now on
-  ceremony_leader::Plan plan(const std::string& root = "files");
+  ceremony::Plan plan(const std::string& root = "files");
   // Leads a ceremony and waits for its end. Nothing: it broke off, and `broken` says why.
-  std::optional<ceremony::EpochRecord> create(
-      const ceremony_leader::Plan& plan, ceremony_leader::Begin how = ceremony_leader::Begin::anew);
+  std::optional<ceremony::EpochRecord> create(const ceremony::Plan& plan,
+                                              ceremony::Begin how = ceremony::Begin::anew);
   // A request that everybody approves, not yet made.
   Request wanted(const ceremony::EpochRecord& root, std::size_t approvers = 0);
   // One that nobody may approve.
@@ -40,12 +40,12 @@ class Quorum final : public Witness {
   bool sign(const Request& request);
   void run(Time time);
 
-  bool is_liar(const std::string& name) const;
+  bool is_malicious(const std::string& name) const;
   std::vector<NodeHost*> honest() const;
   // What reports said of the liars, and what was wrong with anything that honest nodes did.
-  std::set<coordinator::Conduct> conducts;
+  std::set<signing::SignerStatus> conducts;
   std::vector<std::string> violations;
-  std::optional<ceremony_leader::Report> broken;
+  std::optional<ceremony::Report> broken;
   ceremony::Proposal proposal;  // of the last ceremony
   std::uint64_t partials = 0;   // of honest nodes
 
@@ -57,23 +57,22 @@ class Quorum final : public Witness {
   std::unique_ptr<RogueClient> rogue;
 
   // --- Witness
-  void judged(NodeHost& node, std::span<const node::Asked> asks,
+  void judged(NodeHost& node, std::span<const node::ClientCall> calls,
               std::span<const std::optional<node::Answer>> answers) override;
   void sent(NodeHost& node, ByteView frame) override;
-  void signed_by_quorum(ClientHost& client, const Request& request,
-                        const coordinator::Finished& end, std::size_t sessions) override;
-  void gave_up(ClientHost& client, const Request& request,
-               const coordinator::Report& report) override;
-  void created(ClientHost& client, const ceremony_leader::Finished& end) override;
+  void signed_by_quorum(ClientHost& client, const Request& request, const signing::Finished& end,
+                        std::size_t sessions) override;
+  void gave_up(ClientHost& client, const Request& request, const signing::Report& report) override;
+  void created(ClientHost& client, const ceremony::Finished& end) override;
   void broke_off(ClientHost& client, const ceremony::Id& id,
-                 const ceremony_leader::Report& report) override;
+                 const ceremony::Report& report) override;
 
  private:
-  void look_at(const std::vector<coordinator::NodeReport>& reports);
+  void inspect(const std::vector<signing::NodeReport>& reports);
   std::uint64_t now_s() const { return world.true_ms() / 1000; }
 
   std::uint16_t threshold_;
-  std::size_t liars_;
+  std::size_t malicious_nodes_;
   std::vector<std::unique_ptr<Behaviour>> behaviours_;
   std::set<Bytes> allowed_;  // statements
   std::map<ByteArray<32>, ceremony::EpochRecord> roots_;

@@ -12,7 +12,7 @@
 namespace quorate::sim {
 namespace {
 
-using coordinator::Conduct;
+using signing::SignerStatus;
 using testing::Contains;
 using testing::IsEmpty;
 using testing::Not;
@@ -20,47 +20,47 @@ using testing::Not;
 // What a coordinator must say of the liar at least once; nothing where its lie costs only time.
 struct Lie {
   std::string_view strategy;
-  std::optional<Conduct> conduct;
+  std::optional<SignerStatus> conduct;
   Asking asking = Asking::to_hand_on;
 };
 
 const std::vector<Lie> lies = {
-    {"wrong-partial-random", Conduct::lied},
-    {"wrong-partial-off-by-one", Conduct::lied},
-    {"wrong-partial-other-message", Conduct::lied},
-    {"wrong-partial-negated", Conduct::lied},
-    {"wrong-partial-zero", Conduct::lied},
-    {"wrong-partial-sometimes", Conduct::lied},
-    {"wrong-partial-off-by-one", Conduct::lied, Asking::briefly},
-    {"wrong-partial-unsigned", Conduct::malformed},
-    {"wrong-partial-unsigned", Conduct::malformed, Asking::briefly},
-    {"wrong-partial-wrong-path", Conduct::malformed, Asking::briefly},
+    {"wrong-partial-random", SignerStatus::lied},
+    {"wrong-partial-off-by-one", SignerStatus::lied},
+    {"wrong-partial-other-message", SignerStatus::lied},
+    {"wrong-partial-negated", SignerStatus::lied},
+    {"wrong-partial-zero", SignerStatus::lied},
+    {"wrong-partial-sometimes", SignerStatus::lied},
+    {"wrong-partial-off-by-one", SignerStatus::lied, Asking::briefly},
+    {"wrong-partial-unsigned", SignerStatus::malformed},
+    {"wrong-partial-unsigned", SignerStatus::malformed, Asking::briefly},
+    {"wrong-partial-wrong-path", SignerStatus::malformed, Asking::briefly},
     {"wrong-named-r", {}, Asking::briefly},
-    {"commitment-of-mixed-order", Conduct::malformed, Asking::briefly},
-    {"non-canonical-scalar", Conduct::malformed},
-    {"partial-in-anothers-name", Conduct::malformed},
+    {"commitment-of-mixed-order", SignerStatus::malformed, Asking::briefly},
+    {"non-canonical-scalar", SignerStatus::malformed},
+    {"partial-in-anothers-name", SignerStatus::malformed},
     {"signed-by-wrong-identity", {}},  // a right partial needs no signature
     {"session-of-another", {}},
     {"silent", {}},
     {"selectively-silent", {}},
     {"just-before-timeout", {}},
     {"nonce-unknown-for-ever", {}},
-    {"refuse", Conduct::refused},
+    {"refuse", SignerStatus::refused},
     {"busy-for-ever", {}},
-    {"another-kind-of-answer", Conduct::malformed},
+    {"another-kind-of-answer", SignerStatus::malformed},
     {"equivocating-commitments", {}},
     {"replayed-commitments", {}},
-    {"commitment-is-identity", Conduct::malformed},
-    {"commitment-of-small-order", Conduct::malformed},
+    {"commitment-is-identity", SignerStatus::malformed},
+    {"commitment-of-small-order", SignerStatus::malformed},
     {"commitment-of-another", {}},
-    {"commitment-for-another", Conduct::malformed},
+    {"commitment-for-another", SignerStatus::malformed},
     {"commitment-exchanged", {}},
-    {"commitment-missing", Conduct::malformed},
-    {"omit", Conduct::malformed},
-    {"late-record", Conduct::malformed},
-    {"receipt-for-nothing", Conduct::malformed},
+    {"commitment-missing", SignerStatus::malformed},
+    {"omit", SignerStatus::malformed},
+    {"late-record", SignerStatus::malformed},
+    {"receipt-for-nothing", SignerStatus::malformed},
     {"split-view", {}},
-    {"verdict-not-signed", Conduct::malformed},
+    {"verdict-not-signed", SignerStatus::malformed},
     {"rewrite", {}},
 };
 
@@ -78,8 +78,8 @@ TEST_P(Liars, NeverKeepTheOthersFromSigningAndAreKnownForWhatTheyDo) {
   if (GetParam().conduct) {
     EXPECT_THAT(quorum.conducts, Contains(*GetParam().conduct));
   }
-  if (GetParam().conduct != Conduct::lied) {
-    EXPECT_THAT(quorum.conducts, Not(Contains(Conduct::lied)));
+  if (GetParam().conduct != SignerStatus::lied) {
+    EXPECT_THAT(quorum.conducts, Not(Contains(SignerStatus::lied)));
   }
 }
 
@@ -142,11 +142,11 @@ TEST_P(Breaches, EndWithARootOrWithTheNameOfWhoBrokeIt) {
   ASSERT_TRUE(quorum.broken.has_value());
   const frost::Identifier liar =
       quorum.proposal.target.find(quorum.nodes[0]->identity().public_key())->index;
-  for (const ceremony_leader::MemberReport& member : quorum.broken->members) {
-    const bool is_liar = member.member == liar;
-    const auto expected = GetParam().end == End::guilty ? ceremony_leader::Conduct::guilty
-                                                        : ceremony_leader::Conduct::silent;
-    EXPECT_EQ(member.conduct == expected, is_liar) << ceremony_leader::text(member);
+  for (const ceremony::MemberReport& member : quorum.broken->members) {
+    const bool is_malicious = member.member == liar;
+    const auto expected = GetParam().end == End::guilty ? ceremony::ParticipantStatus::guilty
+                                                        : ceremony::ParticipantStatus::silent;
+    EXPECT_EQ(member.conduct == expected, is_malicious) << ceremony::text(member);
   }
   if (GetParam().end == End::guilty) {
     EXPECT_EQ(convicted(quorum.proposal, quorum.broken->evidence), std::set{liar});
@@ -171,9 +171,9 @@ TEST(Equivocation, IsProvedByWhoeverHearsBoth) {
     NodeHost& far = *quorum.nodes[3];
     quorum.world.network.set_path(quorum.client->host(), far.host(), {300 * millisecond, 0, 0});
     quorum.world.queue.in(2 * second, [&far] { far.pause(25 * second); });
-    const ceremony_leader::Plan plan = quorum.plan();
+    const ceremony::Plan plan = quorum.plan();
     EXPECT_FALSE(quorum.create(plan).has_value()) << strategy;
-    EXPECT_FALSE(quorum.create(plan, ceremony_leader::Begin::resume).has_value()) << strategy;
+    EXPECT_FALSE(quorum.create(plan, ceremony::Begin::resume).has_value()) << strategy;
     const frost::Identifier liar =
         quorum.proposal.target.find(quorum.nodes[0]->identity().public_key())->index;
     ASSERT_TRUE(quorum.broken.has_value());

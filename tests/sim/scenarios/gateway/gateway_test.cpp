@@ -39,7 +39,7 @@ Outcome receive(Seed seeds) {
     Callers callers(seed, gateway.described());
     for (std::uint64_t caller = 0; caller < 40; ++caller) {
       const std::uint64_t now_s = begin_s + caller / 4 * 3600;
-      const Call call = callers.next(now_s);
+      const GatewayCall call = callers.next(now_s);
       const attestation::Decision decision = gateway.decide(call.envelope, now_s);
       second.now_s = now_s;
       const std::string objection = second.admit(call.envelope);

@@ -36,7 +36,7 @@ class PeopleOracle : public ::testing::Test {
   }
 
   const Hosts all_{0, 1, 2};
-  const inbox::Id id_{1};
+  const signing::PendingId id_{1};
   Names named_;
   std::string broken_;
   Oracle oracle_{2, {2}, named_, [this](const std::string& property, const std::string&) {
@@ -122,37 +122,38 @@ TEST_F(PeopleOracle, SeesAnEntryOrAnAddressThatItsNodeDidNotSign) {
 }
 
 TEST_F(PeopleOracle, SeesEachForgedPartOfALetterThatAClientBelieves) {
-  const std::vector<inbox::Summary> summaries = {{.id = id_, .state = inbox::State::ready},
-                                                 {.id = id_, .approved_by = {"cleo"}},
-                                                 {.id = id_, .declined = {{"dan", "no"}}},
-                                                 {.id = {2}, .is_confirmed = true},
-                                                 {.id = {2}, .requester = "bob"}};
-  for (const inbox::Summary& one : summaries) {
+  const std::vector<signing::PendingSummary> summaries = {
+      {.id = id_, .state = wire::PendingState::ready},
+      {.id = id_, .approved_by = {"cleo"}},
+      {.id = id_, .declined = {{"dan", "no"}}},
+      {.id = {2}, .is_confirmed = true},
+      {.id = {2}, .requester = "bob"}};
+  for (const signing::PendingSummary& one : summaries) {
     oracle_.check_summary(one);
     EXPECT_EQ(broken(), "P21");
   }
   oracle_.approved(id_, "cleo");
   oracle_.declined(id_, "dan");
   oracle_.requested({2}, "bob");
-  for (const inbox::Summary& one : summaries) oracle_.check_summary(one);
+  for (const signing::PendingSummary& one : summaries) oracle_.check_summary(one);
   EXPECT_EQ(broken(), "");
 }
 
 TEST_F(PeopleOracle, SeesAForgedOfferOfALogin) {
-  const details::Login honest{provider_url, "", {}, "", "", "", "", login_validity_s, {}};
+  const wire::Login honest{provider_url, "", {}, "", "", "", "", login_validity_s, {}};
   oracle_.check_offer(honest);
   EXPECT_EQ(broken(), "");
-  std::vector<details::Login> forged(3, honest);
+  std::vector<wire::Login> forged(3, honest);
   forged[0].issuer = "https://evil.example";
   ++forged[1].validity_s;
   forged[2].extensions = {"permit-pty"};
-  for (const details::Login& one : forged) oracle_.check_offer(one);
+  for (const wire::Login& one : forged) oracle_.check_offer(one);
   EXPECT_EQ(broken(), "P21P21P21");
 }
 
 TEST_F(PeopleOracle, SeesALetterAnApprovalOrADeclineThatACrashHasLost) {
-  const inbox::PendingRequest bare{id_, {}, inbox::State::waiting, "alice", "", "", "", 0, 0};
-  inbox::PendingRequest whole = bare;
+  const wire::PendingRequest bare{id_, {}, wire::PendingState::waiting, "alice", "", "", "", 0, 0};
+  wire::PendingRequest whole = bare;
   whole.approved_by = {"cleo"};
   whole.declined = {{"dan", "no"}};
   oracle_.pending_acknowledged(0, whole);

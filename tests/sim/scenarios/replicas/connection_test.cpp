@@ -38,7 +38,7 @@ class SimulatedServer : public ::testing::Test {
     server = std::make_unique<Instance>(1, "second", server->standby(), oracle);
   }
 
-  static constexpr store::Server::Timeouts patience{.wait_ms = 1, .idle_ms = 1};
+  static constexpr sql::Server::Timeouts patience{.wait_ms = 1, .idle_ms = 1};
   ed25519::Point key = key_of(1, "alpha").public_key();
   std::string broken;
   Oracle oracle{audit::Node{"alpha", "sim/alpha", key, key},

@@ -14,17 +14,17 @@ namespace {
 class OracleOfReplicas : public ::testing::Test {
  protected:
   // Each letter is a leaf.
-  record::Tree commit(std::string_view ledger) {
+  ledger::Tree commit(std::string_view ledger) {
     audit::Frontier frontier;
     for (std::size_t i = 0; i < ledger.size(); ++i) {
-      const record::Tree before = frontier.tree();
-      frontier.add(record::leaf_hash(bytes_of(ledger.substr(i, 1))));
+      const ledger::Tree before = frontier.tree();
+      frontier.add(ledger::leaf_hash(bytes_of(ledger.substr(i, 1))));
       oracle.committed(before, frontier.tree());
     }
     return frontier.tree();
   }
-  void show(const record::Tree& tree, std::uint64_t shown_before) {
-    oracle.leaves(node::HistoryAnswer{{}, record::sign_note({"sim/alpha", tree}, key), {}, {}},
+  void show(const ledger::Tree& tree, std::uint64_t shown_before) {
+    oracle.leaves(node::HistoryAnswer{{}, ledger::sign_note({"sim/alpha", tree}, key), {}, {}},
                   shown_before);
   }
   static SampleRequest sample(std::size_t number, std::uint64_t serial, bool is_limited = false) {
@@ -59,7 +59,7 @@ TEST_F(OracleOfReplicas, AllowsAnOlderCheckpointOnlyInTheAnswerToAnOlderAsk) {
 }
 
 TEST_F(OracleOfReplicas, SeesACheckpointThatWasNeverCommitted) {
-  show({1, record::leaf_hash(bytes_of("x"))}, 0);
+  show({1, ledger::leaf_hash(bytes_of("x"))}, 0);
   EXPECT_EQ(broken, "P11");
 }
 
