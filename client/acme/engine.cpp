@@ -130,10 +130,10 @@ void Engine::resume() {
   }
 }
 
-OrProblem<const Root*> Engine::root_of(const acme::OrderParams& terms) const {
-  const auto known = roots_.find(terms.root);
-  if (known == roots_.end() || known->second.id != terms.root_id || known->second.chain.empty()) {
-    return unavailable("the root " + terms.root + " can't be asked now");
+OrProblem<const Root*> Engine::root_of(const acme::OrderParams& params) const {
+  const auto known = roots_.find(params.root);
+  if (known == roots_.end() || known->second.id != params.root_id || known->second.chain.empty()) {
+    return unavailable("the root " + params.root + " can't be asked now");
   }
   return &known->second;
 }

@@ -194,7 +194,7 @@ class Engine {
   void respond(HttpCallId http_call, const OrProblem<http::Answer>& answer);
   void log(Log::Level level, std::string_view text);
   // The root of these terms, if it is known and can be asked.
-  OrProblem<const Root*> root_of(const acme::OrderParams& terms) const;
+  OrProblem<const Root*> root_of(const acme::OrderParams& params) const;
   Documents documents() const { return {config_.url, config_.identity, now_.unix_s}; }
 
   // routes.cpp: from a request to the function that serves it.

@@ -39,16 +39,16 @@ Result<Invitation> decode_invitation(std::string_view id, ByteView bytes) {
 
 }  // namespace
 
-Result<Invitation> add_invitation(const std::filesystem::path& folder, InvitationOptions terms,
+Result<Invitation> add_invitation(const std::filesystem::path& folder, InvitationOptions options,
                                   Entropy& entropy) {
-  if (terms.name.empty() || terms.name.size() > invitation_name_limit ||
-      !is_printable(terms.name)) {
+  if (options.name.empty() || options.name.size() > invitation_name_limit ||
+      !is_printable(options.name)) {
     return fail(Code::usage, "an invitation's name has 1 to 64 characters of printable ASCII");
   }
-  if (terms.uses == 0) return fail(Code::usage, "an invitation has at least one use");
+  if (options.uses == 0) return fail(Code::usage, "an invitation has at least one use");
   ByteArray<16> id{};
   entropy.fill(id);
-  Invitation invitation{to_hex(id), std::move(terms), {}};
+  Invitation invitation{to_hex(id), std::move(options), {}};
   entropy.fill(invitation.key.writable());
   invitation.key.writable()[0] &= 0x7f;  // else its text could begin with -, and pass for an option
   encoding::Writer head;

@@ -31,7 +31,7 @@ struct Invitation {
 
 // `folder` is that of acme.db. It is durable when this returns, and a running front end takes it
 // at once. `usage` for such a name or no uses; `io`.
-Result<Invitation> add_invitation(const std::filesystem::path& folder, InvitationOptions terms,
+Result<Invitation> add_invitation(const std::filesystem::path& folder, InvitationOptions options,
                                   Entropy& entropy);
 
 // `id` may be any text. None where there is no such file, or it is damaged.

@@ -46,9 +46,9 @@ std::vector<acme::NodeValidation> chosen_validations(const StoredOrder& order, c
 
 CertificateRow certificate_to_be(const StoredOrder& order, const Root& root,
                                  const statement::RequestId& request) {
-  const acme::OrderParams& terms = order.order.terms;
+  const acme::OrderParams& params = order.order.terms;
   encoding::Writer names;
-  x509::write(names, terms.names);
+  x509::write(names, params.names);
   std::string issuers;
   for (const Bytes& der : root.chain) issuers += x509::pem(x509::certificate_label, der);
   return {.root = root.id,
@@ -57,9 +57,9 @@ CertificateRow certificate_to_be(const StoredOrder& order, const Root& root,
           .account = order.row.account,
           .names = encoding::sha256({names.bytes()}),
           .profile = order.row.profile,
-          .node_profile = terms.profile,
-          .valid_after_s = terms.opened - acme::backdating_s,
-          .valid_before_s = terms.valid_before,
+          .node_profile = params.profile,
+          .valid_after_s = params.opened - acme::backdating_s,
+          .valid_before_s = params.valid_before,
           .der = {},
           .issuers = std::move(issuers)};
 }
@@ -104,7 +104,8 @@ OrProblem<Issuance> Engine::prepare_issuance(const StoredOrder& order, const std
   if (!to_be_signed) return bad_csr(to_be_signed.error().message);
   acme::Evidence evidence{order.order, jwk, jws, chosen_validations(order, *root, failures)};
   std::vector<NodeKey> witnesses;
-  for (const acme::NodeValidation& witness : evidence.witnesses) witnesses.push_back(witness.node);
+  for (const acme::NodeValidation& validation : evidence.witnesses)
+    witnesses.push_back(validation.node);
   if (witnesses.size() < root->threshold) {
     return unauthorized("too few of the nodes that saw the proofs are members still; order again");
   }
@@ -129,9 +130,9 @@ void Engine::begin_issuance(Issuance issuance) {
 
 // The same JWS gives the same statement, so nodes that signed before the crash sign nothing new.
 void Engine::resume_issuance(StoredOrder& order) {
-  const acme::OrderParams& terms = order.order.terms;
-  const bool may_come = config_.root(terms.root) != nullptr && now_.unix_s < order.row.ends_s;
-  if (!root_of(terms) && may_come) return;
+  const acme::OrderParams& params = order.order.terms;
+  const bool may_come = config_.root(params.root) != nullptr && now_.unix_s < order.row.ends_s;
+  if (!root_of(params) && may_come) return;
   OrProblem<Issuance> issuance = prepare_issuance(order, order.row.jwk, order.row.jws);
   if (!issuance) return fail_order(order, issuance.error());
   begin_issuance(*std::move(issuance));

@@ -137,7 +137,7 @@ Reply Engine::new_order(const Post& post, const Profile& usual) {
     return refuse("invalidProfile", 400, "`profile` must be " + enumerated(names, " or "));
   }
   QUORATE_TRY(Identifiers identifiers, identifiers_in(post.payload));
-  acme::OrderParams& terms = opening.terms;
+  acme::OrderParams& params = opening.terms;
   QUORATE_TRY(opening.wanted_end_s, valid_before_for(post.payload, *opening.profile, now_.unix_s));
   QUORATE_TRY(const std::string replaces, text_member(post.payload, "replaces"));
   if (replaces.size() > max_shown_identifier_length) return malformed("`replaces` is too long");
@@ -145,19 +145,19 @@ Reply Engine::new_order(const Post& post, const Profile& usual) {
   QUORATE_CHECK(check_capacity());
   QUORATE_CHECK(
       charge(orders_, post, "new orders", 1 + opening.row.identifiers.size() / bytes_of_a_charge));
-  terms.account = post.key.account();
-  entropy_.fill(terms.random);
-  terms.opened = now_.unix_s;
-  terms.usages = opening.profile->is_for_clients_too ? x509::Usages::both : x509::Usages::server;
-  terms.names = std::move(identifiers.names);
-  terms.has_common_name = opening.profile->has_common_name;
+  params.account = post.key.account();
+  entropy_.fill(params.random);
+  params.opened = now_.unix_s;
+  params.usages = opening.profile->is_for_clients_too ? x509::Usages::both : x509::Usages::server;
+  params.names = std::move(identifiers.names);
+  params.has_common_name = opening.profile->has_common_name;
 
   Json echo = Json::object();
   if (!text_member(post.payload, "notAfter").value_or("").empty()) {
     echo["notAfter"] = text::rfc3339(opening.wanted_end_s - 1);
   }
   if (!text_member(post.payload, "notBefore").value_or("").empty()) {
-    echo["notBefore"] = text::rfc3339(terms.opened - acme::backdating_s);
+    echo["notBefore"] = text::rfc3339(params.opened - acme::backdating_s);
   }
   // It changes nothing here, so any account may name any certificate.
   if (!replaces.empty()) echo["replaces"] = replaces;

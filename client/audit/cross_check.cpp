@@ -29,10 +29,10 @@ std::uint64_t distance(std::uint64_t a, std::uint64_t b) { return a > b ? a - b 
 
 class CrossCheck {
  public:
-  CrossCheck(const std::vector<LedgerSource>& witnesses,
+  CrossCheck(const std::vector<LedgerSource>& sources,
              const std::vector<ceremony::EpochRecord>& roots,
              const std::set<ed25519::Point>& retired, const IsUsable& is_usable)
-      : sources_(witnesses), retired_(retired), is_usable_(is_usable) {
+      : sources_(sources), retired_(retired), is_usable_(is_usable) {
     for (const ceremony::EpochRecord& root : roots)
       roots_[root.root_id()].emplace(root.members.epoch, &root);
   }
@@ -135,9 +135,8 @@ class CrossCheck {
     const ceremony::EpochRecord& root = *counts.front().record;
     const std::size_t needed = root.members.threshold;
     std::set<std::string> approved;
-    for (const LedgerSource& witness : sources_) {
-      if (counts.front().approved.contains(witness.node.identity))
-        approved.insert(witness.node.name);
+    for (const LedgerSource& source : sources_) {
+      if (counts.front().approved.contains(source.node.identity)) approved.insert(source.node.name);
     }
     const Approved& first = entries.front().approved;
     const bool may_come = std::ranges::any_of(
@@ -145,17 +144,17 @@ class CrossCheck {
     std::set<ed25519::Point> refusing = declined_;
     for (const Entry& entry : entries) refusing.erase(entry.witness->node.identity);
     const auto is_ruled_out = [&](const EpochCount& count) {
-      const ceremony::MemberSet& side = count.record->members;
-      return std::ranges::count_if(side.members, [&](const ceremony::Member& member) {
+      const ceremony::MemberSet& member_set = count.record->members;
+      return std::ranges::count_if(member_set.members, [&](const ceremony::Member& member) {
                return !refusing.contains(member.identity);
-             }) < side.threshold;
+             }) < member_set.threshold;
     };
     std::vector<std::string> refused;
     std::vector<std::string> silent;
-    for (const LedgerSource& witness : sources_) {
-      const std::string& name = witness.node.name;
-      if (root.members.find(witness.node.identity) == nullptr || approved.contains(name)) continue;
-      (refusing.contains(witness.node.identity) ? refused : silent).push_back(name);
+    for (const LedgerSource& source : sources_) {
+      const std::string& name = source.node.name;
+      if (root.members.find(source.node.identity) == nullptr || approved.contains(name)) continue;
+      (refusing.contains(source.node.identity) ? refused : silent).push_back(name);
     }
     const bool is_impossible = std::ranges::all_of(counts, is_ruled_out);
     const bool may_be_at_retired =
@@ -278,19 +277,19 @@ class CrossCheck {
 
   void compare_clocks() {
     for (std::size_t i = 0; i < sources_.size(); ++i) {
-      const LedgerSource& witness = sources_[i];
+      const LedgerSource& source = sources_[i];
       // Against our own: nobody can have written records after we read them.
-      if (witness.latest_ms > witness.pulled_at_s * 1000 + clock_skew_ms) {
+      if (source.latest_ms > source.pulled_at_s * 1000 + clock_skew_ms) {
         report(Finding{Kind::clocks_disagree,
-                       {witness.node.name},
-                       witness.node.name + " wrote a record " +
-                           std::to_string((witness.latest_ms - witness.pulled_at_s * 1000) / 1000) +
+                       {source.node.name},
+                       source.node.name + " wrote a record " +
+                           std::to_string((source.latest_ms - source.pulled_at_s * 1000) / 1000) +
                            " s after it was pulled from it, by this machine's clock",
                        {},
                        {},
-                       std::to_string(witness.latest_ms)});
+                       std::to_string(source.latest_ms)});
       }
-      for (std::size_t j = i + 1; j < sources_.size(); ++j) compare(witness, sources_[j]);
+      for (std::size_t j = i + 1; j < sources_.size(); ++j) compare(source, sources_[j]);
     }
   }
 
@@ -318,12 +317,12 @@ DecisionCallback Decisions::of_ledger(std::uint32_t ledger) {
   };
 }
 
-Result<CrossReport> cross_check(const std::vector<LedgerSource>& witnesses,
+Result<CrossReport> cross_check(const std::vector<LedgerSource>& sources,
                                 const Decisions& decisions,
                                 const std::vector<ceremony::EpochRecord>& roots,
                                 const std::set<ed25519::Point>& retired,
                                 const IsUsable& is_usable) {
-  return CrossCheck(witnesses, roots, retired, is_usable).run(decisions);
+  return CrossCheck(sources, roots, retired, is_usable).run(decisions);
 }
 
 std::vector<EpochCount> count_approvals(const Epochs& epochs,
@@ -336,18 +335,20 @@ std::vector<EpochCount> count_approvals(const Epochs& epochs,
   std::vector<EpochCount> counts;
   const ceremony::MemberSet* before = nullptr;
   for (auto it = epochs.lower_bound(*named.begin()); it != epochs.end(); ++it) {
-    const ceremony::MemberSet& side = it->second->members;
-    const bool is_refresh =
-        before != nullptr && before->threshold == side.threshold && before->members == side.members;
-    before = &side;
-    if (is_refresh && !named.contains(side.epoch)) continue;  // it would count the same again
+    const ceremony::MemberSet& member_set = it->second->members;
+    const bool is_refresh = before != nullptr && before->threshold == member_set.threshold &&
+                            before->members == member_set.members;
+    before = &member_set;
+    if (is_refresh && !named.contains(member_set.epoch)) continue;  // it would count the same again
     EpochCount count{it->second, {}};
-    bool may_be_later = side.epoch <= *named.rbegin();
+    bool may_be_later = member_set.epoch <= *named.rbegin();
     for (const Approval& approval : approvals) {
       // The epoch of a reshare is the time at which it was proposed.
-      const bool has_lasted = approval.epoch < side.epoch && side.epoch < approval.not_after;
+      const bool has_lasted =
+          approval.epoch < member_set.epoch && member_set.epoch < approval.not_after;
       may_be_later = may_be_later || has_lasted;
-      if ((approval.epoch == side.epoch || has_lasted) && side.find(approval.node) != nullptr) {
+      if ((approval.epoch == member_set.epoch || has_lasted) &&
+          member_set.find(approval.node) != nullptr) {
         count.approved.insert(approval.node);
       }
     }

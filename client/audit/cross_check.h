@@ -112,7 +112,7 @@ using IsUsable = std::function<bool(const Approved& approved, const Bytes* state
 // `roots`: those that this auditor trusts, a record for each epoch; of others nobody knows the threshold.
 // `retired`: nodes whose ledgers may never be pulled again, so that no request waits for them.
 // Decisions of a ledger that is no witness are passed over. Fails with `io` if there is no room.
-Result<CrossReport> cross_check(const std::vector<LedgerSource>& witnesses,
+Result<CrossReport> cross_check(const std::vector<LedgerSource>& sources,
                                 const Decisions& decisions,
                                 const std::vector<ceremony::EpochRecord>& roots,
                                 const std::set<ed25519::Point>& retired = {},

@@ -46,18 +46,18 @@ std::size_t hash_whole_texts(ByteView stretch, const Take& on_text) {
 
 }  // namespace
 
-Result<Texts> Texts::open_in_order(const LedgerCopy& replica, std::uint64_t offset) {
+Result<Texts> Texts::open_in_order(const LedgerCopy& ledger_copy, std::uint64_t offset) {
   Texts texts;
-  texts.size_ = replica.texts_size();
+  texts.size_ = ledger_copy.texts_size();
   if (texts.size_ <= offset) return texts;
   texts.begin_ = texts.window_.end = offset;
-  texts.unindexed_ = &replica;
-  QUORATE_TRY(texts.file_, home::FileReader::open(replica.texts_file(), 0));
+  texts.unindexed_ = &ledger_copy;
+  QUORATE_TRY(texts.file_, home::FileReader::open(ledger_copy.texts_file(), 0));
   return texts;
 }
 
-Result<Texts> Texts::open(const LedgerCopy& replica, const containers::Capacity& capacity) {
-  QUORATE_TRY(Texts texts, open_in_order(replica, 0));
+Result<Texts> Texts::open(const LedgerCopy& ledger_copy, const containers::Capacity& capacity) {
+  QUORATE_TRY(Texts texts, open_in_order(ledger_copy, 0));
   if (texts.unindexed_ != nullptr) QUORATE_CHECK(texts.make_index(capacity));
   return texts;
 }
@@ -84,8 +84,8 @@ Status Texts::make_index(const containers::Capacity& capacity) const {
   });
 }
 
-bool Texts::is_damaged(const LedgerCopy& replica) {
-  return !replica.read_texts([](const StoredText&) {});
+bool Texts::is_damaged(const LedgerCopy& ledger_copy) {
+  return !ledger_copy.read_texts([](const StoredText&) {});
 }
 
 bool Texts::add_stored(ByteView stretch) {

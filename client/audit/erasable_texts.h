@@ -28,11 +28,11 @@ class Texts {
  public:
   // Reads through the replica's file once. Fails with `io` and `malformed`; is_damaged() tells
   // whether that was the file's fault, or there was no room for the index.
-  static Result<Texts> open(const LedgerCopy& replica, const containers::Capacity& capacity);
-  static bool is_damaged(const LedgerCopy& replica);
+  static Result<Texts> open(const LedgerCopy& ledger_copy, const containers::Capacity& capacity);
+  static bool is_damaged(const LedgerCopy& ledger_copy);
   // For whoever looks them up in the order of the file, from this offset on. It makes the index only once
   // a text is not among the next ones. The replica must outlive it.
-  static Result<Texts> open_in_order(const LedgerCopy& replica, std::uint64_t offset);
+  static Result<Texts> open_in_order(const LedgerCopy& ledger_copy, std::uint64_t offset);
 
   // These stay in memory.
   void add(const std::vector<Text>& texts);

@@ -124,16 +124,16 @@ Path LedgerCopy::file(std::string_view suffix) const {
 }
 
 Result<LedgerCopy> LedgerCopy::open(const Path& folder, const std::string& node) {
-  LedgerCopy replica(folder, node, Mark{});
-  const Path path = replica.file("checkpoint");
-  if (!is_there(path)) return replica;
+  LedgerCopy ledger_copy(folder, node, Mark{});
+  const Path path = ledger_copy.file("checkpoint");
+  if (!is_there(path)) return ledger_copy;
   QUORATE_TRY(const std::string text, home::read_file(path, mark_limit));
   Result<Mark> mark = parse_mark(text);
   if (!mark) {
     return fail(Code::configuration, path.string() + " is damaged: " + mark.error().message);
   }
-  replica.mark_ = *std::move(mark);
-  return replica;
+  ledger_copy.mark_ = *std::move(mark);
+  return ledger_copy;
 }
 
 Result<Leaves> LedgerCopy::leaves(std::uint64_t first, std::uint64_t offset) const {

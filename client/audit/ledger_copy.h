@@ -166,7 +166,7 @@ inline constexpr std::size_t receipts_limit = 64;
 class Receipts {
  public:
   // The replica must outlive this object.
-  explicit Receipts(const LedgerCopy& replica) : ledger_copy_(&replica) {}
+  explicit Receipts(const LedgerCopy& ledger_copy) : ledger_copy_(&ledger_copy) {}
 
   void want(const Finding& finding);
   // Reads the leaves once, if any is wanted. After a failure there are no proofs.

@@ -47,11 +47,11 @@ class Carrier {
 
   void gather_notes(const std::vector<Node>& givers) {
     std::vector<Result<encoding::Signed>> responses = nodes_.give_notes(givers, reshare_);
-    std::optional<Result<ceremony::SignedTranscript>> certificate;
+    std::optional<Result<ceremony::SignedTranscript>> transcript;
     for (std::size_t i = 0; i < givers.size(); ++i) {
       if (!responses[i] && responses[i].error().code == Code::epoch_behind) {
-        if (!certificate) certificate = nodes_.fetch_certificate(member_, reshare_.transcript);
-        if (*certificate && nodes_.activate(givers[i], **certificate))
+        if (!transcript) transcript = nodes_.fetch_certificate(member_, reshare_.transcript);
+        if (*transcript && nodes_.activate(givers[i], **transcript))
           responses[i] = nodes_.give_notes({&givers[i], 1}, reshare_).front();
       }
       if (auto offer = offer_of(givers[i], responses[i])) offers_.push_back(*std::move(offer));

@@ -20,16 +20,16 @@ struct Carried {
 };
 
 // Also to nodes that have left the root, because others may need their notes.
-Carried carry_handover(home::Nodes& nodes, const home::QuorumSnapshot& survey,
+Carried carry_handover(home::Nodes& nodes, const home::QuorumSnapshot& snapshot,
                        const ceremony::EpochRecord& root);
 
 // Before a reshare: whether its hand-over would succeed. Afterwards the old shares are gone, and a
 // member that can't be told signs nothing.
 
 // Whether a threshold of the root's members can give notes, by their release.
-bool is_possible(const home::QuorumSnapshot& survey, const ceremony::EpochRecord& base);
+bool is_possible(const home::QuorumSnapshot& snapshot, const ceremony::EpochRecord& base);
 // Whether so many say that they can't that the rest are too few. A silent member may be able to.
-bool is_ruled_out(const home::QuorumSnapshot& survey, const ceremony::EpochRecord& base);
+bool is_ruled_out(const home::QuorumSnapshot& snapshot, const ceremony::EpochRecord& base);
 
 // Why the notes would not count at one new member. With neither of the two, too few give one.
 struct HandoverObstacle {
@@ -38,7 +38,7 @@ struct HandoverObstacle {
   bool is_retirement = false;                    // that it would have to take first
 };
 // Asks both sides for trial notes. Members of an older release do not wait, and are passed over.
-std::vector<HandoverObstacle> try_notes(home::Nodes& nodes, const home::QuorumSnapshot& survey,
+std::vector<HandoverObstacle> try_notes(home::Nodes& nodes, const home::QuorumSnapshot& snapshot,
                                         const ceremony::EpochRecord& base, const MemberSet& target);
 
 }  // namespace quorate::ceremony

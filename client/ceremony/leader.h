@@ -92,7 +92,7 @@ using Event = std::variant<Start, MessageArrived, KnownArrived, StateArrived, Re
                            MalformedAnswer, Lost, Reconnected, Tick, Deadline>;
 
 enum class ParticipantStatus { fine, silent, unreachable, refused, aborted, malformed, guilty };
-std::string_view name(ParticipantStatus conduct);
+std::string_view name(ParticipantStatus participant_status);
 
 struct MemberReport {
   Identifier member;
@@ -207,7 +207,7 @@ class Leader {
   bool take_complaint(Member& member, const Signed& message);
   void convict(Member& member, ceremony::Role role, const std::string& reason,
                std::vector<Signed> proof);
-  void fail_in(Member& member, Step step, ParticipantStatus conduct, const Error& error,
+  void fail_in(Member& member, Step step, ParticipantStatus participant_status, const Error& error,
                std::uint32_t code = 0);
 
   // leader_answers.cpp: what members had

@@ -239,10 +239,10 @@ void Leader::convict(Member& member, ceremony::Role role, const std::string& rea
 }
 
 // Ends this run, unless a reshare can do without that step of this member.
-void Leader::fail_in(Member& member, Step step, ParticipantStatus conduct, const Error& error,
-                     std::uint32_t code) {
+void Leader::fail_in(Member& member, Step step, ParticipantStatus participant_status,
+                     const Error& error, std::uint32_t code) {
   if (member.conduct != ParticipantStatus::guilty) {
-    member.conduct = conduct;
+    member.conduct = participant_status;
     member.code = code;
     member.reason = error.message;
   }
@@ -256,8 +256,8 @@ void Leader::fail_in(Member& member, Step step, ParticipantStatus conduct, const
     return;
   }
   is_spoiled_ = is_spoiled_ || (member.has_ended && step != Step::activate);
-  break_with(
-      {error.code, text(MemberReport{member.number, member.name, conduct, code, error.message})});
+  break_with({error.code, text(MemberReport{member.number, member.name, participant_status, code,
+                                            error.message})});
 }
 
 // A ceremony that is taken up again: what is made of the messages that its members have kept.
@@ -352,8 +352,8 @@ void Leader::take_known(Step step, const std::vector<Signed>& messages) {
 
 // How a ceremony's outcome reads.
 
-std::string_view name(ParticipantStatus conduct) {
-  switch (conduct) {
+std::string_view name(ParticipantStatus participant_status) {
+  switch (participant_status) {
     case ParticipantStatus::fine: return "fine";
     case ParticipantStatus::silent: return "silent";
     case ParticipantStatus::unreachable: return "unreachable";
@@ -408,8 +408,9 @@ void Leader::report_progress() {
 }
 
 MemberReport Leader::report_of(const Member& member) {
-  const auto line = [&](ParticipantStatus conduct, std::uint32_t code, const std::string& reason) {
-    return MemberReport{member.number, member.name, conduct, code, reason};
+  const auto line = [&](ParticipantStatus participant_status, std::uint32_t code,
+                        const std::string& reason) {
+    return MemberReport{member.number, member.name, participant_status, code, reason};
   };
   if (member.conduct != ParticipantStatus::fine)
     return line(member.conduct, member.code, member.reason);

@@ -11,11 +11,11 @@ namespace quorate::ceremony {
 namespace {
 
 // The smallest index above `after` that the side does not have.
-frost::Identifier free_index(const MemberSet& side, std::uint16_t after) {
+frost::Identifier free_index(const MemberSet& member_set, std::uint16_t after) {
   for (std::uint32_t number = after + 1U;; ++number) {
     const Result<frost::Identifier> index = frost::Identifier::make(number);
     QUORATE_INVARIANT(index.has_value());  // counted from 0 past at most 128 members
-    if (side.find(*index) == nullptr) return *index;
+    if (member_set.find(*index) == nullptr) return *index;
   }
 }
 

@@ -111,14 +111,14 @@ Result<std::vector<revocation::Holders>> count_change_holders(
     const ChangeExchange::NamesByChange& changes) {
   for (bool is_first = true;; is_first = false) {
     const std::map<ed25519::Point, Status> in_force = exchange.query_in_force(changes);
-    QUORATE_TRY(const home::QuorumSnapshot survey, take_snapshot());
+    QUORATE_TRY(const home::QuorumSnapshot snapshot, take_snapshot());
     // A member that waits does not count, and its hand-over may bring it a rival.
     bool has_handed_over = false;
-    for (const ceremony::EpochRecord& root : survey.roots)
+    for (const ceremony::EpochRecord& root : snapshot.roots)
       has_handed_over |=
-          is_first && !ceremony::carry_handover(nodes, survey, root).finished.empty();
+          is_first && !ceremony::carry_handover(nodes, snapshot, root).finished.empty();
     if (has_handed_over) continue;
-    return revocation::count_holders(survey, [&](const home::Node& node) -> Status {
+    return revocation::count_holders(snapshot, [&](const home::Node& node) -> Status {
       const auto found = in_force.find(node.identity);
       if (found != in_force.end()) return found->second;
       return fail(Code::unreachable, "it has only just joined the roster");

@@ -155,16 +155,16 @@ bool was_imported(const Client& client, const EpochRecord& record) {
   return client.is_imported(record.root) || record.origin() == ceremony::Origin::imported;
 }
 
-Json constraints_json(const x509::CaConstraints& terms) {
+Json constraints_json(const x509::CaConstraints& constraints) {
   Json scope = Json::array();
-  for (const x509::Base& base : terms.scope) scope.push_back(x509::text(base));
-  return {{"subject", x509::subject_text(terms.subject)},
+  for (const x509::Base& base : constraints.scope) scope.push_back(x509::text(base));
+  return {{"subject", x509::subject_text(constraints.subject)},
           {"scope", scope},
-          {"valid_after", terms.validity.valid_after},
-          {"valid_before", terms.validity.valid_before},
-          {"issuing", terms.issuing != x509::Issuing::none},
-          {"mutual_tls", terms.issuing == x509::Issuing::mutual_tls},
-          {"crl", terms.crl}};
+          {"valid_after", constraints.validity.valid_after},
+          {"valid_before", constraints.validity.valid_before},
+          {"issuing", constraints.issuing != x509::Issuing::none},
+          {"mutual_tls", constraints.issuing == x509::Issuing::mutual_tls},
+          {"crl", constraints.crl}};
 }
 
 }  // namespace
@@ -241,7 +241,7 @@ Json jwk(const EpochRecord& record) {
 }
 
 std::string format_root(const Client& client, const EpochRecord& record) {
-  const ceremony::MemberSet& side = record.members;
+  const ceremony::MemberSet& member_set = record.members;
   std::string text;
   const auto add = [&](std::string_view field, const std::string& value) {
     text += padded(field, 12) + " " + value + "\n";
@@ -249,9 +249,10 @@ std::string format_root(const Client& client, const EpochRecord& record) {
   add("root", record.root);
   add("purpose", record.purpose);
   add("algorithm", record.algorithm_name());
-  add("threshold", std::to_string(side.threshold) + " of " + std::to_string(side.members.size()));
-  add("members", names_of(client.roster(), identities_of(side)));
-  add("epoch", std::to_string(side.epoch));
+  add("threshold",
+      std::to_string(member_set.threshold) + " of " + std::to_string(member_set.members.size()));
+  add("members", names_of(client.roster(), identities_of(member_set)));
+  add("epoch", std::to_string(member_set.epoch));
   const std::optional<std::size_t> left = status::reshares_left(record);
   if (left)
     add("reshares", *left == 0 ? "none left" : "at least " + std::to_string(*left) + " left");

@@ -123,30 +123,30 @@ void add_new_root(CLI::App& command, RootParams& params, const std::string& purp
   add_number(command, {"--threshold", "how many nodes must sign", "T"}, params.threshold, {2, 64});
 }
 
-void add_constraints(CLI::App& command, CaConstraintParams& terms) {
+void add_constraints(CLI::App& command, CaConstraintParams& constraints) {
   add_text(command,
            {"--subject",
             "x509-ca: its name, as in \"O=Example, CN=Example TLS Root 1\"; also takes OU, C, ST, "
             "L, DC and serialNumber",
             "DN"},
-           Need::optional, terms.subject);
+           Need::optional, constraints.subject);
   add_list(
       command,
       {"--scope", "x509-ca: the domains, @mail-domains and networks that it may certify, or `any`",
        "A,B,..."},
-      Need::optional, terms.scope);
+      Need::optional, constraints.scope);
   add_text(command,
            {"-V,--valid", "x509-ca: when it expires, such as 2040-12-31 (default: +10y)", "END"},
-           Need::optional, terms.validity);
+           Need::optional, constraints.validity);
   add_text(command,
            {"--crl", "x509-ca: the http:// address that will serve its NAME.crl.der", "URL"},
-           Need::optional, terms.crl);
+           Need::optional, constraints.crl);
   add_flag(command,
            {"--issuing", "x509-ca: let it sign issuing CAs; it then signs no client certificates"},
-           terms.is_issuing);
+           constraints.is_issuing);
   add_text(command,
            {"--usage", "with --issuing: `both` allows CAs for mutual TLS (default: server)", "U"},
-           Need::optional, terms.usage, {"server", "both"});
+           Need::optional, constraints.usage, {"server", "both"});
 }
 
 void add_dealing(CLI::App& command, DealingParams& params, const std::string& purposes) {

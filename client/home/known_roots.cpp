@@ -139,10 +139,10 @@ Status KnownRoots::pin(const ceremony::EpochRecord& record) const {
   return is_new ? write(record) : Done{};
 }
 
-Result<ceremony::EpochRecord> KnownRoots::pin(const ceremony::SignedTranscript& certificate) const {
-  auto record = ceremony::verify(certificate);
+Result<ceremony::EpochRecord> KnownRoots::pin(const ceremony::SignedTranscript& transcript) const {
+  auto record = ceremony::verify(transcript);
   if (!record) return Unexpected(record.error().error);
-  QUORATE_TRY(const ceremony::Proposal proposal, ceremony::decode_proposal(certificate.proposal));
+  QUORATE_TRY(const ceremony::Proposal proposal, ceremony::decode_proposal(transcript.proposal));
   QUORATE_TRY(const OpenFile lock, lock_folder(folder_));
   QUORATE_TRY(const bool is_new, is_new_record(*record));
   // The mark first: no crash leaves an imported root without it.
@@ -151,8 +151,7 @@ Result<ceremony::EpochRecord> KnownRoots::pin(const ceremony::SignedTranscript& 
   QUORATE_TRY(const ceremony::EpochRecord pinned, find(record->root));
   if (pinned == *record) {
     QUORATE_CHECK(write_file(certificate_path(folder_, record->root),
-                             to_hex(ceremony::encode(certificate)) + '\n', 0600,
-                             Existing::replace));
+                             to_hex(ceremony::encode(transcript)) + '\n', 0600, Existing::replace));
   }
   return std::move(*record);
 }
@@ -210,13 +209,13 @@ Result<ceremony::SignedTranscript> KnownRoots::certificate(
   if (!content.empty() && content.back() == '\n') content.pop_back();
   const Result<Bytes> bytes = from_hex(content);
   if (!bytes) return missing(": " + display(path) + " is damaged");
-  Result<ceremony::SignedTranscript> certificate = ceremony::decode_signed_transcript(*bytes);
-  if (!certificate) return missing(": " + display(path) + " is damaged");
-  const auto certified = ceremony::verify(*certificate);
+  Result<ceremony::SignedTranscript> transcript = ceremony::decode_signed_transcript(*bytes);
+  if (!transcript) return missing(": " + display(path) + " is damaged");
+  const auto certified = ceremony::verify(*transcript);
   if (!certified || *certified != record) {
     return missing(": " + display(path) + " is that of another root or epoch");
   }
-  return certificate;
+  return transcript;
 }
 
 Result<ceremony::EpochRecord> agreed_record(std::string_view name, const Roster& roster,

@@ -43,7 +43,7 @@ class KnownRoots {
   Status pin(const ceremony::EpochRecord& record) const;
   // Verifies the certificate, then pins what it certifies, and keeps it for certificate(), and
   // marks an import. Anybody can make a certificate: the caller has reason to trust its record.
-  Result<ceremony::EpochRecord> pin(const ceremony::SignedTranscript& certificate) const;
+  Result<ceremony::EpochRecord> pin(const ceremony::SignedTranscript& transcript) const;
 
   // The certificate of this record, as pin() kept it. `evidence_missing` where there is none, or
   // the file does not hold it: nothing rests on it here, and it can be fetched again.

@@ -164,9 +164,9 @@ Result<ceremony::SignedTranscript> Nodes::fetch_certificate(const Node& node,
   return wire::decode(answers.front()->ceremony().known());
 }
 
-Status Nodes::activate(const Node& node, const ceremony::SignedTranscript& certificate) {
+Status Nodes::activate(const Node& node, const ceremony::SignedTranscript& transcript) {
   v1::Ask message;
-  *message.mutable_ceremony()->mutable_activate() = wire::message_of(certificate);
+  *message.mutable_ceremony()->mutable_activate() = wire::message_of(transcript);
   return check_answer(call({&node, 1}, message).front(), v1::Answer::kCeremony);
 }
 

@@ -77,7 +77,7 @@ class Nodes {  // NOLINT(cppcoreguidelines-special-member-functions): its heirs 
 
   Result<ceremony::SignedTranscript> fetch_certificate(const Node& node,
                                                        const encoding::Hash& transcript);
-  Status activate(const Node& node, const ceremony::SignedTranscript& certificate);
+  Status activate(const Node& node, const ceremony::SignedTranscript& transcript);
 
  protected:
   using Answers = std::vector<Result<wire::v1::Answer>>;

@@ -166,25 +166,26 @@ Result<audit::Hash> Index::hash_texts_before(std::uint64_t end) const {
   return encoding::sha256({bytes_of(index_version), bytes_of(is_complete ? "+" : "-"), bytes});
 }
 
-Result<Index> Index::load(const audit::LedgerCopy& replica) {
-  if (replica.mark().held.frontier.size() > UINT32_MAX)
+Result<Index> Index::load(const audit::LedgerCopy& ledger_copy) {
+  if (ledger_copy.mark().held.frontier.size() > UINT32_MAX)
     return fail(Code::too_large, "it has too many records for an index");
-  QUORATE_TRY(home::FileReader leaves, home::FileReader::open(replica.leaves_file(), 0));
-  Index index(replica, std::move(leaves));
-  index.texts_size_ = replica.texts_size();
+  QUORATE_TRY(home::FileReader leaves, home::FileReader::open(ledger_copy.leaves_file(), 0));
+  Index index(ledger_copy, std::move(leaves));
+  index.texts_size_ = ledger_copy.texts_size();
   if (index.texts_size_ > 0) {
-    QUORATE_TRY(index.texts_, home::FileReader::open(replica.texts_file(), 0));
+    QUORATE_TRY(index.texts_, home::FileReader::open(ledger_copy.texts_file(), 0));
   }
   QUORATE_TRY(const audit::Hash first,
               index.hash_texts_before(std::min(index.texts_size_, hashed_texts)));
   std::copy_n(first.begin(), index.key_.size(), index.key_.begin());
   for (audit::Frontier reached;;) {
     auto file =
-        IndexFile::open(replica.index_folder() / std::to_string(reached.size()), index.key_);
+        IndexFile::open(ledger_copy.index_folder() / std::to_string(reached.size()), index.key_);
     if (!file) return index;
     const IndexHead& head = file->head();
     const bool fits = head.begin == reached.size() && head.root_before == reached.root() &&
-                      head.begin < head.end && head.end <= replica.mark().held.frontier.size() &&
+                      head.begin < head.end &&
+                      head.end <= ledger_copy.mark().held.frontier.size() &&
                       head.texts_size <= index.texts_size_;
     if (!fits) return index;
     QUORATE_TRY(const audit::Hash tail, index.hash_texts_before(head.texts_size));
@@ -194,29 +195,29 @@ Result<Index> Index::load(const audit::LedgerCopy& replica) {
   }
 }
 
-Result<Index> Index::open(const audit::LedgerCopy& replica, const Progress& progress,
+Result<Index> Index::open(const audit::LedgerCopy& ledger_copy, const Progress& progress,
                           std::size_t rows_per_file) {
-  QUORATE_TRY(Index index, load(replica));
+  QUORATE_TRY(Index index, load(ledger_copy));
   const bool is_new = index.files_.empty();
-  if (is_new) remove(replica);
+  if (is_new) remove(ledger_copy);
   const IndexHead before = index.last_head();
-  Status extended = index.extend(before, replica.index_folder(), progress, rows_per_file);
+  Status extended = index.extend(before, ledger_copy.index_folder(), progress, rows_per_file);
   // The damage may be in an existing index file rather than in the copy, so rebuild from scratch.
   if (!extended && extended.error().code == Code::malformed && !is_new) {
     index.files_.clear();
-    extended = index.extend({}, replica.index_folder(), progress, rows_per_file);
+    extended = index.extend({}, ledger_copy.index_folder(), progress, rows_per_file);
   }
   if (extended && index.last_head() != before) index.remove_other_files();
   if (extended) return index;
   // Discard an index of a damaged copy. Also discard an unfinished new index, which may occupy disk
   // space that an unindexed search needs.
-  if (is_new || extended.error().code == Code::malformed) remove(replica);
+  if (is_new || extended.error().code == Code::malformed) remove(ledger_copy);
   return Unexpected(extended.error());
 }
 
-Status Index::write_part(const audit::LedgerCopy& replica, const std::optional<audit::Mark>& begin,
-                         const audit::Path& folder) {
-  QUORATE_TRY(Index index, load(replica));
+Status Index::write_part(const audit::LedgerCopy& ledger_copy,
+                         const std::optional<audit::Mark>& begin, const audit::Path& folder) {
+  QUORATE_TRY(Index index, load(ledger_copy));
   IndexHead head = index.last_head();
   index.files_.clear();  // a part is not merged with files that it does not own
   if (begin) {
@@ -294,14 +295,14 @@ void Index::remove_other_files() const {
   }
 }
 
-void Index::remove(const audit::LedgerCopy& replica) {
+void Index::remove(const audit::LedgerCopy& ledger_copy) {
   std::error_code ignored;  // harmless, since `load()` validates leftover files
-  std::filesystem::remove_all(replica.index_folder(), ignored);
+  std::filesystem::remove_all(ledger_copy.index_folder(), ignored);
 }
 
-Status Index::check(const audit::LedgerCopy& replica,
+Status Index::check(const audit::LedgerCopy& ledger_copy,
                     const std::function<void(const LeafCallback&)>& read_leaves) {
-  const Result<Index> index = load(replica);
+  const Result<Index> index = load(ledger_copy);
   Result<Builder> builder = index ? Builder::after(*index, {}) : Unexpected(index.error());
   Rows stored;
   Rows rebuilt;

@@ -120,18 +120,18 @@ class Index {
   using Take =
       std::function<void(std::uint64_t number, ledger::Record record, const audit::Texts& texts)>;
 
-  // Opens the index, and first indexes any records that it lacks. `replica` must have been pulled,
+  // Opens the index, and first indexes any records that it lacks. `ledger_copy` must have been pulled,
   // and must outlive the index. Fails with `io`, with `malformed` if the ledger copy is damaged, or
   // with `too_large` if the copy has 2^32 or more records or a record has over 1,000 terms.
-  static Result<Index> open(const audit::LedgerCopy& replica, const Progress& progress = {},
+  static Result<Index> open(const audit::LedgerCopy& ledger_copy, const Progress& progress = {},
                             std::size_t rows_per_file = usual_rows_of_a_file);
-  // Writes index files for the records from `begin` to the end of `replica` into a separate folder,
+  // Writes index files for the records from `begin` to the end of `ledger_copy` into a separate folder,
   // so that several threads can each index a part. Without `begin`, the part starts where the
   // existing index ends. Fails like `open()`.
-  static Status write_part(const audit::LedgerCopy& replica,
+  static Status write_part(const audit::LedgerCopy& ledger_copy,
                            const std::optional<audit::Mark>& begin, const audit::Path& folder);
   // Deletes the whole index, ignoring errors.
-  static void remove(const audit::LedgerCopy& replica);
+  static void remove(const audit::LedgerCopy& ledger_copy);
   // Deletes everything in the index's folder that is not part of this index. Another command may
   // still be writing an entry with a temporary name, so that is deleted only if it is an hour older
   // than the last index file. `open()` calls this whenever it has indexed new records.
@@ -141,7 +141,7 @@ class Index {
   // supplies the leaves, so that an audit reads the copy only once: `read_leaves` is called exactly
   // once, and must pass every leaf to its argument in order. Fails like `open()`, and with
   // `malformed` if the index differs from the records.
-  static Status check(const audit::LedgerCopy& replica,
+  static Status check(const audit::LedgerCopy& ledger_copy,
                       const std::function<void(const LeafCallback&)>& read_leaves);
 
   // Returns the records that match any term of `query`, and possibly others whose hashes collide.
@@ -161,10 +161,10 @@ class Index {
   class Builder;
   static constexpr std::size_t usual_rows_of_a_file = 2'500'000;
 
-  Index(const audit::LedgerCopy& replica, home::FileReader leaves)
-      : ledger_copy_(&replica), leaves_(std::move(leaves)) {}
+  Index(const audit::LedgerCopy& ledger_copy, home::FileReader leaves)
+      : ledger_copy_(&ledger_copy), leaves_(std::move(leaves)) {}
   // Opens the longest chain of existing files that matches the ledger copy. Writes nothing.
-  static Result<Index> load(const audit::LedgerCopy& replica);
+  static Result<Index> load(const audit::LedgerCopy& ledger_copy);
   // Hashes the index version and up to 4 KiB of the texts file that precede offset `end`.
   Result<audit::Hash> hash_texts_before(std::uint64_t end) const;
   // Indexes the records from `head.end` on. If the index has files, `head` must be the last one's.

@@ -17,9 +17,9 @@ using statement::RevocationType;
 // single ledgers, writes the entries and reports the gaps.
 class Certificates::Selection {
  public:
-  Selection(const Certificates& read, const Coverage& coverage, const PeopleSources& witnesses,
+  Selection(const Certificates& read, const Coverage& coverage, const PeopleSources& sources,
             Entries& out)
-      : read_(read), coverage_(coverage), sources_(witnesses), out_(out) {}
+      : read_(read), coverage_(coverage), sources_(sources), out_(out) {}
 
   Status run() && {
     for (const auto& [id, certificate] : read_.certificates_) {
@@ -214,7 +214,7 @@ class Certificates::Selection {
         resolve_ownership({candidate.id->root_id, candidate.claims, certificate.statement},
                           read_.people_, coverage_, sources_);
     if (ownership == Ownership::refuted) {
-      for (const PeopleSource* witness : accusers) ++out_.remarks.refuted[witness->node];
+      for (const PeopleSource* source : accusers) ++out_.remarks.refuted[source->node];
     } else if (read_.keeps_servers_ && is_server(certificate.kind) &&
                !(certificate.is_issued && read_.takes_issued_)) {
       out_.remarks.kept_servers.push_back(as_typed(candidate) + " (" + certificate.names + ")");
@@ -419,9 +419,9 @@ class Certificates::Selection {
   Entries& out_;
 };
 
-Status Certificates::add_entries(const Coverage& coverage, const PeopleSources& witnesses,
+Status Certificates::add_entries(const Coverage& coverage, const PeopleSources& sources,
                                  Entries& out) const {
-  return Selection(*this, coverage, witnesses, out).run();
+  return Selection(*this, coverage, sources, out).run();
 }
 
 }  // namespace quorate::revocation

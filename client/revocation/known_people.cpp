@@ -31,18 +31,18 @@ std::optional<Filled> filled_in(std::string_view pattern, std::string_view name)
 
 }  // namespace
 
-void KnownPeople::see(const PeopleSource& witness) {
-  can_tell_ |= witness.policy.is_complete();
-  for (const auto& [name, person] : witness.policy.persons()) {
+void KnownPeople::see(const PeopleSource& source) {
+  can_tell_ |= source.policy.is_complete();
+  for (const auto& [name, person] : source.policy.persons()) {
     see_name(name);
-    if (person.part && witness.is_fresh) present_.insert(name);
+    if (person.part && source.is_fresh) present_.insert(name);
     for (const std::string& credential : person.ever) see_name(credential);
   }
-  for (const auto& [credential, users] : witness.users) {
+  for (const auto& [credential, users] : source.users) {
     see_name(credential);
     for (const std::string& name : users) see_name(name);
   }
-  for (const oidc::Issuer& issuer : witness.policy.in_force().issuers) {
+  for (const oidc::Issuer& issuer : source.policy.in_force().issuers) {
     if (issuer.binding == oidc::Binding::audience) job_prefixes_.insert(issuer.name + ":");
   }
 }

@@ -14,7 +14,7 @@ namespace quorate::revocation {
 class KnownPeople {
  public:
   // Adds the names and credentials in one node's recorded policies and verdicts.
-  void see(const PeopleSource& witness);
+  void see(const PeopleSource& source);
   // Adds a name that a node reports as current, even if no recorded policy has it. Call this after
   // `see()`.
   void see_present(const std::string& name);

@@ -162,7 +162,7 @@ class Certificates {
   // Decides which certificates to revoke, and adds the result to `out`. The reported gaps include
   // those of `coverage` that could conceal a match, and unexpired certificates that cannot be
   // attributed or listed because their texts were erased. Fails with `io`.
-  Status add_entries(const Coverage& coverage, const PeopleSources& witnesses, Entries& out) const;
+  Status add_entries(const Coverage& coverage, const PeopleSources& sources, Entries& out) const;
 
  private:
   class Selection;

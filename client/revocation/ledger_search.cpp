@@ -10,10 +10,10 @@ namespace {
 
 using statement::RevocationType;
 
-PeopleSource& source_for(PeopleSources& witnesses, const Ledger& ledger) {
-  auto known = witnesses.find(ledger.identity);
-  if (known == witnesses.end())
-    known = witnesses.emplace(ledger.identity, PeopleSource{ledger.node, ledger.identity}).first;
+PeopleSource& source_for(PeopleSources& sources, const Ledger& ledger) {
+  auto known = sources.find(ledger.identity);
+  if (known == sources.end())
+    known = sources.emplace(ledger.identity, PeopleSource{ledger.node, ledger.identity}).first;
   known->second.is_fresh |= ledger.is_fresh;
   return known->second;
 }
@@ -74,14 +74,14 @@ void add_other_names(const Revocable& target, CertificateQuery& query, SearchRep
 // The gap is omitted if the report already has one.
 void find_unknown_policies(const SearchedRoots& roots, const revocation::Counted& counted,
                            SearchReport& report) {
-  const PeopleSources& witnesses = report.persons.witnesses();
+  const PeopleSources& sources = report.persons.witnesses();
   for (const RootPast& past : roots.pasts) {
     if (past.epochs.empty() || !counted.contains(past.epochs.back().root_id())) continue;
     const ceremony::EpochRecord& root = past.epochs.back();
     Gap gap{root.root, root.members.epoch};
     for (const ceremony::Member& member : root.members.members) {
-      const auto source = witnesses.find(member.identity);
-      if (source == witnesses.end() || !source->second.is_fresh ||
+      const auto source = sources.find(member.identity);
+      if (source == sources.end() || !source->second.is_fresh ||
           !source->second.policy.is_complete())
         gap.missing.push_back(name_of(roots.node_names, member.identity));
     }
@@ -99,15 +99,15 @@ Result<PeopleSources> read_people_sources(const OpenLedgers& open, const Names& 
   Query query = background_query(names);
   query.terms.insert({{Field::background, "people"}, {Field::use}});
   const ReadLedgers read = open([&](const Select& select) { return select(query, {}); });
-  PeopleSources witnesses;
+  PeopleSources sources;
   // For each ledger, the version of its issuer settings when its first ID token was seen.
   std::map<PeopleSource*, std::uint64_t> first_issuers;
   const auto see_authors = [&](const Ledger& ledger, const ledger::Record& record) {
-    PeopleSource& witness = source_for(witnesses, ledger);
+    PeopleSource& source = source_for(sources, ledger);
     for (const Author& author : authors_of(record, ledger.text)) {
-      witness.see(author, record.time_ms);
+      source.see(author, record.time_ms);
       if (author.credential && author.credential->token)
-        first_issuers.emplace(&witness, witness.policy.issuers_version());
+        first_issuers.emplace(&source, source.policy.issuers_version());
     }
   };
   QUORATE_CHECK(read([&](const Ledger& ledger, const ledger::Record& record) {
@@ -116,7 +116,7 @@ Result<PeopleSources> read_people_sources(const OpenLedgers& open, const Names& 
     if (change == nullptr) return see_authors(ledger, record);
     for (const ledger::Hash& hash : {change->before, change->now}) {
       const Bytes* const text = ledger.text(hash);
-      source_for(witnesses, ledger).policy.see(hash, text != nullptr ? *text : ByteView());
+      source_for(sources, ledger).policy.see(hash, text != nullptr ? *text : ByteView());
     }
   }));
   // Nodes refuse logins by their current issuer settings, so names that were derived from a token
@@ -131,7 +131,7 @@ Result<PeopleSources> read_people_sources(const OpenLedgers& open, const Names& 
     }
   }
   if (!first_issuers.empty()) QUORATE_CHECK(read(see_authors));
-  return witnesses;
+  return sources;
 }
 
 Result<SearchReport> search_ledgers(CertificateQuery& query, const SearchedRoots& roots,
@@ -143,9 +143,8 @@ Result<SearchReport> search_ledgers(CertificateQuery& query, const SearchedRoots
   const Names& revoked = query.other_names = query.people();
   if (!revoked.empty()) {
     LedgerCoverage coverage(roots.pasts, roots.node_names, now_s);
-    QUORATE_TRY(PeopleSources witnesses, read_people_sources(open, revoked, &coverage));
-    persons = {std::move(witnesses), believed_epochs(coverage.finish(counted), roots),
-               query.spared};
+    QUORATE_TRY(PeopleSources sources, read_people_sources(open, revoked, &coverage));
+    persons = {std::move(sources), believed_epochs(coverage.finish(counted), roots), query.spared};
   }
   for (const Revocable& target : query.revoked) {
     if (target.type == RevocationType::person && !names_one_certificate(target))
@@ -170,14 +169,14 @@ Result<SearchReport> search_ledgers(CertificateQuery& query, const SearchedRoots
   Certificates certificates(narrowed, roots, now_s, capacity);
   LedgerCoverage seen(roots.pasts, roots.node_names, now_s);
   const auto visit = [&](const Ledger& ledger, const ledger::Record& record) {
-    PeopleSource& witness = source_for(persons.witnesses(), ledger);
+    PeopleSource& source = source_for(persons.witnesses(), ledger);
     seen.see(ledger, record);
-    certificates.see(record, witness, ledger.text);
+    certificates.see(record, source, ledger.text);
     if (revoked.empty()) return;
     const auto approved =
         is_certificate(record) ? read_approval(record, ledger.text) : std::nullopt;
     for (const Author& author : authors_of(record, ledger.text)) {
-      witness.see(author, record.time_ms);
+      source.see(author, record.time_ms);
       if (approved && approved->ends_s > now_s) persons.check_requester(author, revoked);
     }
   };

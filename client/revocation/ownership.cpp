@@ -12,8 +12,8 @@ namespace {
 class OwnershipResolver {
  public:
   OwnershipResolver(const ClaimedCertificate& certificate, const std::set<std::string>& revoked,
-                    const Coverage& coverage, const PeopleSources& witnesses)
-      : certificate_(certificate), revoked_(revoked), coverage_(coverage), sources_(witnesses) {}
+                    const Coverage& coverage, const PeopleSources& sources)
+      : certificate_(certificate), revoked_(revoked), coverage_(coverage), sources_(sources) {}
 
   Ownership run() {
     const std::vector<const Claim*>& claims = certificate_.claims;
@@ -46,9 +46,9 @@ class OwnershipResolver {
   }
 
   bool is_named_by_enough(const Claim& claim) const {
-    return enough_sources_agree(claim, [&](const PeopleSource& witness) {
+    return enough_sources_agree(claim, [&](const PeopleSource& source) {
       return std::ranges::any_of(certificate_.claims, [&](const Claim* other) {
-        return other->by == &witness && other->names == Claim::Names::revoked;
+        return other->by == &source && other->names == Claim::Names::revoked;
       });
     });
   }
@@ -58,8 +58,8 @@ class OwnershipResolver {
   bool has_proof(const Claim& claim) const {
     const auto is_revoked = [&](const std::string& name) { return revoked_.contains(name); };
     return std::ranges::any_of(claim.signatures, [&](const Signature& signature) {
-      const auto has_given = [&](const PeopleSource& witness) {
-        return std::ranges::any_of(witness.policy.holders(signature.signer), is_revoked);
+      const auto has_given = [&](const PeopleSource& source) {
+        return std::ranges::any_of(source.policy.holders(signature.signer), is_revoked);
       };
       // Anybody can sign somebody else's statement after the fact. So a signature proves nothing if
       // another claim names a different requester and lacks this signer.
@@ -83,8 +83,8 @@ class OwnershipResolver {
         return true;
       if (revoked_.contains(signature.signer)) return false;
       if (claim.person.starts_with(acme::requester_prefix)) return true;
-      return enough_sources_agree(claim, [&](const PeopleSource& witness) {
-        const std::string owner = witness.policy.last_owner(signature.signer);
+      return enough_sources_agree(claim, [&](const PeopleSource& source) {
+        const std::string owner = source.policy.last_owner(signature.signer);
         return !owner.empty() && !revoked_.contains(owner);
       });
     });
@@ -107,9 +107,9 @@ bool Signature::verifies(ByteView statement) const {
 
 Ownership resolve_ownership(const ClaimedCertificate& certificate,
                             const std::set<std::string>& revoked, const Coverage& coverage,
-                            const PeopleSources& witnesses) {
+                            const PeopleSources& sources) {
   if (QUORATE_PLANTED(one_ledger_decides)) return Ownership::proven;
-  return OwnershipResolver(certificate, revoked, coverage, witnesses).run();
+  return OwnershipResolver(certificate, revoked, coverage, sources).run();
 }
 
 }  // namespace quorate::revocation

@@ -62,6 +62,6 @@ enum class Ownership {
 // credentials. At least one claim must be `Claim::Names::revoked`.
 Ownership resolve_ownership(const ClaimedCertificate& certificate,
                             const std::set<std::string>& revoked, const Coverage& coverage,
-                            const PeopleSources& witnesses);
+                            const PeopleSources& sources);
 
 }  // namespace quorate::revocation

@@ -21,9 +21,9 @@ const Value& value_at(const std::map<std::string, Value>& all, const std::string
 }
 
 // Returns true if `name` was removed from the node's policy while it had `credential`.
-bool has_left_with(const PeopleSource& witness, const std::string& name,
+bool has_left_with(const PeopleSource& source, const std::string& name,
                    const std::string& credential) {
-  const auto* person = witness.policy.find(name);
+  const auto* person = source.policy.find(name);
   return person != nullptr && !person->part &&
          std::ranges::binary_search(person->credentials, credential);
 }
@@ -68,8 +68,8 @@ void PeopleSource::see(const Author& author, std::uint64_t time_ms) {
   if (is_subject(author.name) && author.name != names.credential) add({"", author.name}, false);
 }
 
-Persons::Persons(PeopleSources witnesses, const std::vector<Coverage::Epoch>& epochs, Names spared)
-    : sources_(std::move(witnesses)),
+Persons::Persons(PeopleSources sources, const std::vector<Coverage::Epoch>& epochs, Names spared)
+    : sources_(std::move(sources)),
       epochs_(epochs.rbegin(), epochs.rend()),
       spared_(std::move(spared)) {
   // Epochs with a threshold of fresh ledger copies take precedence, newest first, because the
@@ -245,8 +245,8 @@ Person Persons::person_of(const std::string& owner) const {
     take_bearers(next);
     pending.merge(former_names(next));
     for (const std::string& credential : credentials_of(next)) {
-      const auto has_used = [&](const PeopleSource& witness) {
-        return witness.users.contains(credential);
+      const auto has_used = [&](const PeopleSource& source) {
+        return source.users.contains(credential);
       };
       if (!is_key(credential)) person.requesters.insert(credential);
       if (is_key(credential) && enough_sources_agree(Unread::disagree, has_used))
@@ -332,22 +332,22 @@ void Persons::check_requester(const Author& author, const Names& revoked) {
 
 // Records doubts for the links that this node's policy suggests: a credential whose owner the
 // policies do not establish, or one that passed from a removed name to another name.
-void Persons::guess_by_policy(const PeopleSource& witness, const std::string& name) {
-  Names credentials = value_at(witness.policy.persons(), name).ever;
+void Persons::guess_by_policy(const PeopleSource& source, const std::string& name) {
+  Names credentials = value_at(source.policy.persons(), name).ever;
   credentials.insert(name);
   for (const std::string& credential : credentials) {
-    const std::span<const std::string> holders = witness.policy.holders(credential);
+    const std::span<const std::string> holders = source.policy.holders(credential);
     if (!is_key(credential) && owner_of(credential) == credential) {
-      const std::string owner = witness.policy.last_owner(credential);
-      doubts_[credential == name ? owner : credential].ledgers[witness.node] =
+      const std::string owner = source.policy.last_owner(credential);
+      doubts_[credential == name ? owner : credential].ledgers[source.node] =
           "its policy gave " + credential + " to " + (credential == name ? owner : name);
     }
     for (std::size_t i = 1; i < holders.size(); ++i) {
       const auto& [from, to] = std::tie(holders[i - 1], holders[i]);
-      if ((from != name && to != name) || !has_left_with(witness, from, credential) ||
+      if ((from != name && to != name) || !has_left_with(source, from, credential) ||
           owner_of(credential) == from)
         continue;
-      doubts_[from == name ? to : from].ledgers[witness.node] =
+      doubts_[from == name ? to : from].ledgers[source.node] =
           joined(std::array<std::string, 5>{to, "got", credential, "from", from}, " ");
     }
   }

@@ -77,7 +77,7 @@ class Persons {
   Persons() = default;
   // `epochs` are the epochs whose members may vote, oldest first. `spared` are the names that the
   // user has declared to be other people; they are not linked to anybody.
-  Persons(PeopleSources witnesses, const std::vector<Coverage::Epoch>& epochs, Names spared = {});
+  Persons(PeopleSources sources, const std::vector<Coverage::Epoch>& epochs, Names spared = {});
   PeopleSources& witnesses() { return sources_; }
 
   // Returns every person whom `text` could mean. A person who has that name in the policies comes
@@ -123,8 +123,8 @@ class Persons {
   bool are_one(const Names& owners) const;
   // Collects everything that belongs to `owner`, following the links transitively.
   Person person_of(const std::string& owner) const;
-  void guess_by_policy(const PeopleSource& witness, const std::string& name);
-  void guess_by_logins(const PeopleSource& witness, const std::string& name);
+  void guess_by_policy(const PeopleSource& source, const std::string& name);
+  void guess_by_logins(const PeopleSource& source, const std::string& name);
 
   PeopleSources sources_;
   std::vector<Coverage::Epoch> epochs_;  // in order of precedence for `owner_of()`

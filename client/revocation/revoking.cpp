@@ -365,14 +365,14 @@ class Revoking {
 
 }  // namespace
 
-std::vector<Holders> count_holders(const home::QuorumSnapshot& survey,
+std::vector<Holders> count_holders(const home::QuorumSnapshot& snapshot,
                                    const std::function<Status(const home::Node&)>& holds) {
   std::vector<Holders> all;
-  for (const ceremony::EpochRecord& record : survey.roots) {
-    if (survey.is_retired(record)) continue;
+  for (const ceremony::EpochRecord& record : snapshot.roots) {
+    if (snapshot.is_retired(record)) continue;
     Holders& holders = all.emplace_back(Holders{record});
     for (const ceremony::Member& member : record.members.members) {
-      const home::NodeSnapshot* response = survey.find(member.identity);
+      const home::NodeSnapshot* response = snapshot.find(member.identity);
       if (response == nullptr) {
         holders.absent.push_back(
             {to_hex(member.identity.bytes()).substr(0, 16),
@@ -440,12 +440,12 @@ std::optional<statement::RootId> lacking_list(const ListExchange& exchange, cons
   return std::nullopt;
 }
 
-std::vector<UnpinnedRoot> unpinned_roots(const home::QuorumSnapshot& survey,
+std::vector<UnpinnedRoot> unpinned_roots(const home::QuorumSnapshot& snapshot,
                                          const std::set<ed25519::Point>& roster,
                                          const std::vector<statement::TrustRoot>& bundle_roots) {
   std::map<statement::RootId, UnpinnedRoot> found;
   std::map<statement::RootId, std::set<ed25519::Point>> members;
-  for (const home::NodeSnapshot& response : survey.nodes) {
+  for (const home::NodeSnapshot& response : snapshot.nodes) {
     for (const home::RootAtNode& root : response.roots) {
       if (root.state == "retired" || root.record.members.find(response.node.identity) == nullptr)
         continue;
@@ -459,7 +459,7 @@ std::vector<UnpinnedRoot> unpinned_roots(const home::QuorumSnapshot& survey,
     const std::optional<statement::RootId> id = root.root_id();
     const auto is_ours = [&](const ed25519::Point& member) { return roster.contains(member); };
     const auto is_unheard = [&](const ed25519::Point& member) {
-      const home::NodeSnapshot* response = survey.find(member);
+      const home::NodeSnapshot* response = snapshot.find(member);
       return response == nullptr || response->problem.has_value();
     };
     const bool may_sign_unheard =
@@ -468,7 +468,7 @@ std::vector<UnpinnedRoot> unpinned_roots(const home::QuorumSnapshot& survey,
     if (id && (found.contains(*id) || may_sign_unheard))
       found.insert_or_assign(*id, UnpinnedRoot{root.name, true});
   }
-  for (const ceremony::EpochRecord& record : survey.roots) found.erase(record.root_id());
+  for (const ceremony::EpochRecord& record : snapshot.roots) found.erase(record.root_id());
   std::vector<UnpinnedRoot> out;
   for (auto& [id, root] : found) out.push_back(std::move(root));
   return out;

@@ -63,12 +63,12 @@ struct Holders {
 };
 
 // Counts the holders of a list or signed change, for each root that is not retired. A member counts
-// if `holds` succeeds for it, and `survey` shows it in the root's current epoch and not waiting for
+// if `holds` succeeds for it, and `snapshot` shows it in the root's current epoch and not waiting for
 // a hand-over.
 //
-// `survey` must have been taken after the responses on which `holds` relies. Otherwise a member
+// `snapshot` must have been taken after the responses on which `holds` relies. Otherwise a member
 // might have left the epoch before it stored the document.
-std::vector<Holders> count_holders(const home::QuorumSnapshot& survey,
+std::vector<Holders> count_holders(const home::QuorumSnapshot& snapshot,
                                    const std::function<Status(const home::Node&)>& holds);
 
 // Returns a revocation root whose newest list `node` should store but does not, or nullopt if the
@@ -95,7 +95,7 @@ struct UnpinnedRoot {
 // Returns the roots that may sign but are missing from `survey.roots`. These are the unretired
 // roots that one of their members describes, and the bundle's roots that have a member in `roster`
 // and at least a threshold of members that did not respond.
-std::vector<UnpinnedRoot> unpinned_roots(const home::QuorumSnapshot& survey,
+std::vector<UnpinnedRoot> unpinned_roots(const home::QuorumSnapshot& snapshot,
                                          const std::set<ed25519::Point>& roster,
                                          const std::vector<statement::TrustRoot>& bundle_roots);
 

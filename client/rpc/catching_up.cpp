@@ -11,8 +11,8 @@ namespace {
 
 signing::Search search_of(const NodeConnections& quorum, const ceremony::EpochRecord& known,
                           const std::vector<NodeDescription>& answers,
-                          const CatchingUp::Options& terms) {
-  signing::Search search{known, {}, {}, {}, terms.roster_size, terms.history_from};
+                          const CatchingUp::Options& options) {
+  signing::Search search{known, {}, {}, {}, options.roster_size, options.history_from};
   for (const auto& link : quorum.links()) {
     search.nodes.push_back(link->node().identity);
     if (link->node().is_learned) search.uncounted.insert(link->node().identity);
@@ -55,10 +55,10 @@ std::optional<ceremony::EpochRecord> oldest_described(const std::string& name,
   return std::nullopt;
 }
 
-UpdatedRoots update_once(NodeConnections& quorum, UpdatingRoots::Options terms,
+UpdatedRoots update_once(NodeConnections& quorum, UpdatingRoots::Options options,
                          std::vector<NodeDescription> answers) {
   std::optional<UpdatedRoots> out;
-  UpdatingRoots updating(quorum, std::move(terms), std::move(answers),
+  UpdatingRoots updating(quorum, std::move(options), std::move(answers),
                          [&](UpdatedRoots updated) { out = std::move(updated); });
   quorum.run_until([&] { return out.has_value(); });
   return *std::move(out);
@@ -178,16 +178,16 @@ signing::Reply epochs_reply(const ceremony::EpochRecord& root, const home::Roste
 }
 
 CatchingUp::CatchingUp(NodeConnections& quorum, const ceremony::EpochRecord& known,
-                       std::vector<NodeDescription> answers, Options terms,
+                       std::vector<NodeDescription> answers, Options options,
                        std::function<void()> settled)
     : quorum_(quorum),
       answers_(std::move(answers)),
-      core_(search_of(quorum, known, answers_, terms)),
+      core_(search_of(quorum, known, answers_, options)),
       settled_(std::move(settled)),
       wake_(quorum.loop()),
       deadline_(quorum.loop()) {
   for (const auto& link : quorum_.links()) listen_to(*link);
-  deadline_.after(terms.timeout, [this] { settle(); });
+  deadline_.after(options.timeout, [this] { settle(); });
   // Before the first look, after which nothing may seem worth waiting for.
   introduce(known);
   for (const NodeDescription& answer : answers_) {
@@ -269,11 +269,11 @@ std::vector<NodeDescription> catch_up(NodeConnections& quorum, const ceremony::E
   return catching_up.answers();
 }
 
-UpdatingRoots::UpdatingRoots(NodeConnections& quorum, Options terms,
+UpdatingRoots::UpdatingRoots(NodeConnections& quorum, Options options,
                              std::vector<NodeDescription> answers,
                              std::function<void(UpdatedRoots)> done)
     : quorum_(quorum),
-      options_(std::move(terms)),
+      options_(std::move(options)),
       done_(std::move(done)),
       updated_{{}, std::move(answers)},
       turn_(quorum.loop()) {
@@ -312,13 +312,13 @@ bool UpdatingRoots::begin(const std::string& name) {
   // Half of what is left, so that a node that stalls one root does not leave the next without time.
   const Milliseconds spent(NodeConnections::now_ms() - began_at_);
   const Milliseconds left = std::max(options_.timeout - spent, Milliseconds(0));
-  CatchingUp::Options terms{names_.empty() ? left : left / 2, options_.roster.written()};
+  CatchingUp::Options options{names_.empty() ? left : left / 2, options_.roster.written()};
   const ceremony::EpochRecord record = quorum_.newest(*std::move(known));
   if (home::agreed_import(record, descriptions) == home::Imported::disputed &&
       !options_.known.is_imported(name)) {
-    terms.history_from = record.members.epoch;
+    options.history_from = record.members.epoch;
   }
-  catching_up_.emplace(quorum_, record, updated_.answers, terms, [this, name, is_trusted] {
+  catching_up_.emplace(quorum_, record, updated_.answers, options, [this, name, is_trusted] {
     updated_.answers = catching_up_->answers();
     if (is_trusted) {
       keep(name);
@@ -364,16 +364,16 @@ void UpdatingRoots::keep(const std::string& name) {
   }
 }
 
-UpdatedRoots update_roots(NodeConnections& quorum, UpdatingRoots::Options terms,
+UpdatedRoots update_roots(NodeConnections& quorum, UpdatingRoots::Options options,
                           std::vector<NodeDescription> answers) {
-  UpdatedRoots out = update_once(quorum, terms, std::move(answers));
+  UpdatedRoots out = update_once(quorum, options, std::move(answers));
   RosterUpdater* const keeper = quorum.keeper();
   if (keeper == nullptr) return out;
-  const Milliseconds brief = std::min(terms.timeout, Milliseconds(2000));
+  const Milliseconds brief = std::min(options.timeout, Milliseconds(2000));
   keeper->learn(quorum);
   if (complete_answers(quorum, out.answers, brief)) {
-    terms.roster = keeper->roster();
-    out = update_once(quorum, terms, std::move(out.answers));
+    options.roster = keeper->roster();
+    out = update_once(quorum, options, std::move(out.answers));
     keeper->learn(quorum);
     complete_answers(quorum, out.answers, brief);
   }

@@ -34,7 +34,7 @@ class CatchingUp {
   };
   // Nodes that failed in `answers` are not waited for again; those that it lacks are asked.
   CatchingUp(NodeConnections& quorum, const ceremony::EpochRecord& known,
-             std::vector<NodeDescription> answers, Options terms,
+             std::vector<NodeDescription> answers, Options options,
              std::function<void()> settled = {});
   CatchingUp(const CatchingUp&) = delete;
   CatchingUp& operator=(const CatchingUp&) = delete;
@@ -97,7 +97,7 @@ class UpdatingRoots {
   };
   // `done` is called once, by the loop, unless this goes before that. A pin that can't be read is
   // passed over, and not replaced.
-  UpdatingRoots(NodeConnections& quorum, Options terms, std::vector<NodeDescription> answers,
+  UpdatingRoots(NodeConnections& quorum, Options options, std::vector<NodeDescription> answers,
                 std::function<void(UpdatedRoots)> done);
 
  private:
@@ -118,7 +118,7 @@ class UpdatingRoots {
 
 // On a quorum's own loop. Where the quorum has a keeper, the roster learns from the nodes' cards, new
 // members are asked too, and each node is brought the cards that it lacks.
-UpdatedRoots update_roots(NodeConnections& quorum, UpdatingRoots::Options terms,
+UpdatedRoots update_roots(NodeConnections& quorum, UpdatingRoots::Options options,
                           std::vector<NodeDescription> answers);
 
 }  // namespace quorate::rpc

@@ -198,9 +198,9 @@ void RosterUpdater::add_earlier_records(std::span<const ceremony::EpochRecord> r
   for (const ceremony::EpochRecord& record : records) {
     for (ceremony::EpochRecord& past_record : known.history(record).records)
       earlier_->push_back(std::move(past_record));
-    const Result<ceremony::SignedTranscript> certificate = known.certificate(record);
-    if (!certificate) continue;
-    const Result<ceremony::Proposal> proposal = ceremony::decode_proposal(certificate->proposal);
+    const Result<ceremony::SignedTranscript> transcript = known.certificate(record);
+    if (!transcript) continue;
+    const Result<ceremony::Proposal> proposal = ceremony::decode_proposal(transcript->proposal);
     if (proposal && proposal->kind == ceremony::Kind::reshare)
       earlier_->push_back(ceremony::base_of(*proposal));
   }

@@ -4,18 +4,18 @@
 
 namespace quorate::rpc {
 
-Round::Round(NodeConnections& quorum, std::vector<Question> questions, Options terms,
+Round::Round(NodeConnections& quorum, std::vector<Question> questions, Options options,
              std::function<void(Answers)> settled)
     : questions_(std::move(questions)),
-      wait_policy_(terms.wait_policy),
-      enough_(terms.enough),
-      user_(terms.user),
+      wait_policy_(options.wait_policy),
+      enough_(options.enough),
+      user_(options.user),
       settled_(std::move(settled)),
       deadline_(quorum.loop()) {
   answers_.resize(questions_.size());
   failures_.resize(questions_.size());
   ended_ms_.resize(questions_.size(), began_ms_);
-  deadline_.after(terms.timeout, [this] { settle(); });
+  deadline_.after(options.timeout, [this] { settle(); });
   for (std::size_t i = 0; i < questions_.size(); ++i) call(i);
   look();
 }

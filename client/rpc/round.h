@@ -33,7 +33,7 @@ class Round {
     std::size_t enough = SIZE_MAX;  // with so many answers, the other nodes are not waited for
     std::size_t user = 0;           // NodeConnections::new_user(), for a round beside another
   };
-  Round(NodeConnections& quorum, std::vector<Question> questions, Options terms,
+  Round(NodeConnections& quorum, std::vector<Question> questions, Options options,
         std::function<void(Answers)> settled);
   Round(const Round&) = delete;
   Round& operator=(const Round&) = delete;

@@ -447,17 +447,17 @@ bool has_threshold(const EpochRecord& record, const std::set<Point>& nodes) {
   return std::ranges::count_if(record.members.members, is_present) >= record.members.threshold;
 }
 
-void SignedTranscripts::add(const ceremony::SignedTranscript& certificate,
+void SignedTranscripts::add(const ceremony::SignedTranscript& transcript,
                             const EpochRecord& record) {
   if (by_transcript_.contains(record.transcript)) return;
-  const Result<ceremony::Proposal> proposal = ceremony::decode_proposal(certificate.proposal);
+  const Result<ceremony::Proposal> proposal = ceremony::decode_proposal(transcript.proposal);
   if (!proposal || proposal->target != record.members || !ceremony::check(*proposal)) return;
-  const auto verified = ceremony::verify(certificate, *proposal);
+  const auto verified = ceremony::verify(transcript, *proposal);
   if (!verified || *verified != record) return;
-  Certified certified{certificate, record, std::nullopt, {}, proposal->is_imported()};
+  Certified certified{transcript, record, std::nullopt, {}, proposal->is_imported()};
   if (proposal->kind == ceremony::Kind::refresh || proposal->kind == ceremony::Kind::reshare) {
     certified.base = ceremony::base_of(*proposal);
-    for (const encoding::Signed& deal : certificate.deals) {
+    for (const encoding::Signed& deal : transcript.deals) {
       const ceremony::Member* const dealer = ceremony::signer_of_deal(*proposal, deal);
       if (dealer != nullptr) certified.dealers.insert(dealer->identity);
     }

@@ -73,7 +73,7 @@ class SignedTranscripts {
  public:
   // Stores the transcript if it verifies and yields exactly `record`, and ignores it otherwise. The
   // first valid copy is kept. The administrators' signatures are not verified.
-  void add(const ceremony::SignedTranscript& certificate, const EpochRecord& record);
+  void add(const ceremony::SignedTranscript& transcript, const EpochRecord& record);
   // Returns the transcript for exactly this record, or nullptr.
   const Certified* find(const EpochRecord& record) const;
 

@@ -247,10 +247,10 @@ void Coordinator::leave_session(const Node& node) {
 
 // Excludes a node for the rest of the request. This ends the request if fewer than t nodes remain,
 // so callers that continue must allow for `finished_`.
-void Coordinator::exclude(Identifier node_id, SignerStatus conduct, std::string reason,
+void Coordinator::exclude(Identifier node_id, SignerStatus signer_status, std::string reason,
                           std::uint32_t code) {
   leave_session(nodes_.at(node_id));
-  leave_out(node_id, conduct, std::move(reason), code);
+  leave_out(node_id, signer_status, std::move(reason), code);
   fail_if_hopeless();
 }
 

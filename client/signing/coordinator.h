@@ -108,7 +108,7 @@ class Coordinator : public SignerPool {
   void free_with(Identifier node_id, Node& node, const Fresh& fresh);
   void free(Identifier node_id, Node& node);
   void leave_session(const Node& node);
-  void exclude(Identifier node_id, SignerStatus conduct, std::string reason,
+  void exclude(Identifier node_id, SignerStatus signer_status, std::string reason,
                std::uint32_t code = 0);
   void plan_wake();
 

@@ -9,8 +9,8 @@
 
 namespace quorate::signing {
 
-std::string_view name(SignerStatus conduct) {
-  switch (conduct) {
+std::string_view name(SignerStatus signer_status) {
+  switch (signer_status) {
     case SignerStatus::answered: return "answered";
     case SignerStatus::silent: return "silent";
     case SignerStatus::unreachable: return "unreachable";
@@ -33,12 +33,12 @@ std::string text(const NodeReport& report) {
 std::string Report::summary() const {
   std::string out = outcome == Outcome::refused ? "refused: " : "too few nodes: ";
   out += std::to_string(threshold) + " of " + std::to_string(nodes.size()) + " are needed";
-  for (const SignerStatus conduct :
+  for (const SignerStatus signer_status :
        {SignerStatus::refused, SignerStatus::lied, SignerStatus::unreachable, SignerStatus::silent,
         SignerStatus::unstable, SignerStatus::malformed, SignerStatus::not_asked}) {
     const auto count = std::ranges::count_if(
-        nodes, [&](const NodeReport& node) { return node.conduct == conduct; });
-    if (count > 0) out += ", " + std::to_string(count) + ' ' + std::string(name(conduct));
+        nodes, [&](const NodeReport& node) { return node.conduct == signer_status; });
+    if (count > 0) out += ", " + std::to_string(count) + ' ' + std::string(name(signer_status));
   }
   return out;
 }

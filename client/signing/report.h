@@ -41,7 +41,7 @@ enum class SignerStatus {
 };
 
 // Returns the status as it is displayed, such as "answered" or "not asked".
-std::string_view name(SignerStatus conduct);
+std::string_view name(SignerStatus signer_status);
 
 // A verdict's index in the node's ledger and that ledger's size, according to the receipt.
 struct LedgerPosition {

@@ -154,11 +154,11 @@ std::uint64_t SignerPool::pause_ms(const Node& node, std::uint32_t wait_s) const
   return pause + mixed % (pause / 2 + 1);
 }
 
-void SignerPool::leave_out(Identifier node_id, SignerStatus conduct, std::string reason,
+void SignerPool::leave_out(Identifier node_id, SignerStatus signer_status, std::string reason,
                            std::uint32_t code) {
   Node& node = nodes_.at(node_id);
   node.state = State::excluded;
-  node.conduct = conduct;
+  node.conduct = signer_status;
   node.reason = std::move(reason);
   node.code = code;
 }

@@ -117,7 +117,7 @@ class SignerPool {
   void keep_verdict(Node& node, const Refused& event) const;
   // Makes a busy node idle and schedules its retry.
   void let_rest(Node& node, const Refused& busy) const;
-  void leave_out(Identifier node_id, SignerStatus conduct, std::string reason,
+  void leave_out(Identifier node_id, SignerStatus signer_status, std::string reason,
                  std::uint32_t code = 0);
 
   // Ends the request with `Failed` if exclusions have left fewer than t nodes.

@@ -64,16 +64,16 @@ struct Activation::Certified {
 };
 
 CeremonyReply Activation::on(const ceremony::call::Activate& call) {
-  const ceremony::SignedTranscript& certificate = call.certificate;
-  QUORATE_TRY(const Proposal proposal, ceremony::decode_proposal(certificate.proposal));
+  const ceremony::SignedTranscript& transcript = call.certificate;
+  QUORATE_TRY(const Proposal proposal, ceremony::decode_proposal(transcript.proposal));
   QUORATE_CHECK(ceremony::check(proposal));
-  if (certificate.confirms.empty()) return fail(Code::wrong_participants, "nobody has confirmed");
+  if (transcript.confirms.empty()) return fail(Code::wrong_participants, "nobody has confirmed");
   QUORATE_TRY(const ceremony::Confirm first,
-              ceremony::decode_confirm(certificate.confirms.front().body));
+              ceremony::decode_confirm(transcript.confirms.front().body));
   EpochRecord claimed = base_of(proposal);
   claimed.members = proposal.target;
   claimed.transcript = first.transcript;
-  const Certified certified{certificate, proposal, ceremony::id(proposal), std::move(claimed),
+  const Certified certified{transcript, proposal, ceremony::id(proposal), std::move(claimed),
                             arithmetic_};
   const bool is_member = proposal.target.find(identity_.public_key()) != nullptr;
 
@@ -119,10 +119,10 @@ CeremonyReply Activation::supersede(const Certified& certified) {
   QUORATE_TRY(const bool has_skipped, has_skipped_handover(proposal, certified.claimed));
   if (has_skipped) {
     // Without these checks, anybody could fabricate transcripts and fill the disk with them.
-    const ceremony::SignedTranscript& certificate = certified.certificate;
+    const ceremony::SignedTranscript& transcript = certified.certificate;
     QUORATE_TRY(const Consents consents,
-                consent_.administrators(ceremony::proposal_namespace, certificate.proposal,
-                                        certificate.administrators));
+                consent_.administrators(ceremony::proposal_namespace, transcript.proposal,
+                                        transcript.administrators));
     if (consent_.proposer(consents)) {
       QUORATE_TRY(const std::vector<MemberSet> quorums, who_may_evict(certified));
       QUORATE_CHECK(certified.check_dealt_by_one_of(quorums));
@@ -236,14 +236,14 @@ Result<std::vector<MemberSet>> Activation::who_may_evict(const Certified& certif
 // Handles a transcript whose epoch excludes this node. The node need not have taken part in the
 // ceremony, so it checks the administrators and the dealers here, before it destroys its share.
 CeremonyReply Activation::give_share_up(const Certified& certified, CeremonyRow row) {
-  const ceremony::SignedTranscript& certificate = certified.certificate;
+  const ceremony::SignedTranscript& transcript = certified.certificate;
   const auto not_a_member =
       refuse(Code::not_a_member, "this node is not among the members of the proposal");
   if (certified.proposal.makes_key()) return not_a_member;
   QUORATE_TRY(const std::vector<MemberSet> quorums, who_may_evict(certified));
   if (quorums.empty()) return not_a_member;
   const Result<Consents> consents = consent_.administrators(
-      ceremony::proposal_namespace, certificate.proposal, certificate.administrators);
+      ceremony::proposal_namespace, transcript.proposal, transcript.administrators);
   if (!QUORATE_PLANTED(unchecked_eviction)) {
     if (certified.proposal.kind == Kind::import) {
       return refuse(Code::base_differs, "an import takes a root from none of its members");
@@ -268,21 +268,21 @@ CeremonyReply Activation::give_share_up(const Certified& certified, CeremonyRow 
 // Makes the verified `record` the root's current epoch, and marks older shares for destruction.
 Status Activation::write_epoch(const Certified& certified, const EpochRecord& record,
                                CeremonyRow row) {
-  const ceremony::SignedTranscript& certificate = certified.certificate;
-  if (!ceremony::is_of_first_protocol(certificate.proposal))
+  const ceremony::SignedTranscript& transcript = certified.certificate;
+  if (!ceremony::is_of_first_protocol(transcript.proposal))
     QUORATE_CHECK(store_.bar_older_releases());
   if (!row.receive_keys.empty()) {
     QUORATE_CHECK(store_.marks().put({Mark::receive_key_to_destroy, row.id, row.root}));
   }
   row.id = certified.id;
-  row.proposal = certificate.proposal;
+  row.proposal = transcript.proposal;
   row.root = record.root;
   row.not_after = certified.proposal.not_after;
   row.state = CeremonyState::active;
   row.receive_keys.clear();
-  row.hellos = certificate.hellos;
-  row.deals = certificate.deals;
-  row.confirms = certificate.confirms;
+  row.hellos = transcript.hellos;
+  row.deals = transcript.deals;
+  row.confirms = transcript.confirms;
   row.record = ceremony::encode(record);
   QUORATE_CHECK(store_.ceremonies().put(row));
   QUORATE_CHECK(

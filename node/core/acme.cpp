@@ -7,16 +7,16 @@
 namespace quorate::node {
 namespace {
 
-Status check_opened(const acme::OrderParams& terms, std::uint64_t now_s) {
-  const std::uint64_t apart_s = std::max(terms.opened, now_s) - std::min(terms.opened, now_s);
+Status check_opened(const acme::OrderParams& params, std::uint64_t now_s) {
+  const std::uint64_t apart_s = std::max(params.opened, now_s) - std::min(params.opened, now_s);
   if (apart_s <= statement::clock_skew_s) return Done{};
-  const bool is_ahead = terms.opened > now_s;
+  const bool is_ahead = params.opened > now_s;
   return fail(is_ahead ? Code::not_yet : Code::expired,
               "the order is dated " + std::to_string(apart_s) + " s " +
                   (is_ahead ? "ahead of" : "behind") + " this node's clock");
 }
 
-Result<acme::Method> allowed_method(const Validate& call, const acme::OrderParams& terms,
+Result<acme::Method> allowed_method(const Validate& call, const acme::OrderParams& params,
                                     const policy::AcmeRules& rules) {
   const std::optional<acme::Method> method = acme::method_of_number(call.method);
   if (!method)
@@ -25,8 +25,8 @@ Result<acme::Method> allowed_method(const Validate& call, const acme::OrderParam
   const std::string method_name(acme::name(*method));
   if (!acme::has(rules.method_bits(), *method))
     return fail(Code::field_not_allowed,
-                "profile " + terms.profile + " does not allow " + method_name);
-  const x509::Name& name = terms.names[call.place];
+                "profile " + params.profile + " does not allow " + method_name);
+  const x509::Name& name = params.names[call.place];
   if (!acme::has(acme::methods_for(name), *method))
     return fail(Code::field_not_allowed,
                 method_name + " can't prove control of " + x509::text(name));
@@ -64,13 +64,13 @@ Answered<Stamped> AcmeOrders::stamp(const ed25519::Point& client, const Stamp& c
                                     const Now& now) {
   if (!stamps_.count(client.bytes(), config_.limits.stamps_per_minute, ticks(now)))
     return refuse({Code::busy, "this client asks for stamps too often"});
-  QUORATE_TRY(const acme::OrderParams terms, acme::decode_terms(call.terms));
-  const statement::Statement trial = acme::trial_statement(terms);
+  QUORATE_TRY(const acme::OrderParams params, acme::decode_terms(call.terms));
+  const statement::Statement trial = acme::trial_statement(params);
   QUORATE_TRY(const Root* const root, root_for_order(trial, now));
-  QUORATE_CHECK(check_opened(terms, time_s(journal_, now)));
-  QUORATE_TRY(const policy::AcmeRules* const rules, validator_.validate_order(terms, trial, now));
+  QUORATE_CHECK(check_opened(params, time_s(journal_, now)));
+  QUORATE_TRY(const policy::AcmeRules* const rules, validator_.validate_order(params, trial, now));
   const Demand demand = demand_of(*rules, root->record.members);
-  return Stamped{acme::make_stamp(identity_, terms).signature, demand.methods, demand.views};
+  return Stamped{acme::make_stamp(identity_, params).signature, demand.methods, demand.views};
 }
 
 Answered<Done> AcmeOrders::begin_validation(const ClientCall& incoming, const Now& now) {
@@ -79,23 +79,23 @@ Answered<Done> AcmeOrders::begin_validation(const ClientCall& incoming, const No
                                ticks(now)))
     return refuse({Code::busy, "this client asks for looks too often"});
   QUORATE_TRY(const acme::Order order, acme::decode_order(call.order));
-  const acme::OrderParams& terms = order.terms;
-  if (call.place >= terms.names.size())
+  const acme::OrderParams& params = order.terms;
+  if (call.place >= params.names.size())
     return refuse(Code::malformed, "the order has no name at place " + std::to_string(call.place));
   QUORATE_CHECK(check_own_stamp(order, identity_.public_key()));
   const std::uint64_t now_s = time_s(journal_, now);
-  if (now_s >= acme::end_of(terms)) return refuse(Code::expired, "the order has ended");
-  const statement::Statement trial = acme::trial_statement(terms);
+  if (now_s >= acme::end_of(params)) return refuse(Code::expired, "the order has ended");
+  const statement::Statement trial = acme::trial_statement(params);
   QUORATE_TRY(const Root* const root, root_for_order(trial, now));
-  QUORATE_TRY(const policy::AcmeRules* const rules, validator_.validate_order(terms, trial, now));
-  QUORATE_TRY(const acme::Method method, allowed_method(call, terms, *rules));
+  QUORATE_TRY(const policy::AcmeRules* const rules, validator_.validate_order(params, trial, now));
+  QUORATE_TRY(const acme::Method method, allowed_method(call, params, *rules));
   QUORATE_TRY(x509::CaConstraints root_terms, x509::decode_terms(root->record.terms));
   const acme::OrderId id = acme::order_id(order);
   validation::Task task{
-      terms.names[call.place],
+      params.names[call.place],
       method,
       acme::token(id, call.place),
-      acme::thumb(terms.account),
+      acme::thumb(params.account),
       std::move(root_terms.scope),
       rules->identity,
       rules->caa_must_pin_account() ? validation::Pinning::caa : validation::Pinning::none,

@@ -68,8 +68,8 @@ Result<CeremonyCall> decode_open(const v1::Open& message) {
 }
 
 Result<CeremonyCall> decode_activate(const v1::Activate& message) {
-  QUORATE_TRY(ceremony::SignedTranscript certificate, wire::decode(message));
-  return CeremonyCall(ceremony::call::Activate{std::move(certificate)});
+  QUORATE_TRY(ceremony::SignedTranscript transcript, wire::decode(message));
+  return CeremonyCall(ceremony::call::Activate{std::move(transcript)});
 }
 
 Result<CeremonyCall> decode_reject(const v1::Reject& message) {
@@ -158,13 +158,13 @@ void put(v1::Commitments& message, const Commitments& commitments) {
     wire::put(*message.add_pairs(), frost::encoded(pair));
 }
 
-void put(v1::AccessTerms& message, const AccessConstraints& terms) {
-  const revocation::References& references = terms.references;
+void put(v1::AccessTerms& message, const AccessConstraints& constraints) {
+  const revocation::References& references = constraints.references;
   message.set_list(references.list);
   message.set_list_number(references.list_number);
   message.set_bundle_version(references.bundle_version);
   if (references.bundle_version > 0) message.set_bundle(wire::field(references.bundle));
-  for (const policy::AccessProfile& profile : terms.profiles) {
+  for (const policy::AccessProfile& profile : constraints.profiles) {
     v1::AccessProfile& line =
         profile.is_version_2 ? *message.add_profiles_v2() : *message.add_profiles();
     line.set_foreign(profile.is_foreign ? 1 : 0);

@@ -136,10 +136,10 @@ Status Describer::add_certificates(RootLine& line, const Root& root, std::uint64
   const RootId id = root.record.root_id();
   QUORATE_TRY(const Bytes stored, parts_.store.releases().certificate(id));
   const auto own = x509::read_certificate(stored);
-  QUORATE_TRY(const x509::CaConstraints terms, x509::decode_terms(root.record.terms));
+  QUORATE_TRY(const x509::CaConstraints constraints, x509::decode_terms(root.record.terms));
   QUORATE_TRY(const auto chain, RootCertificates(parts_.store, roots_).stored_chain(id));
-  line.ending =
-      x509::ending_of(own ? own->validity.valid_before : 0, terms, root.life.is_imported(), chain);
+  line.ending = x509::ending_of(own ? own->validity.valid_before : 0, constraints,
+                                root.life.is_imported(), chain);
   QUORATE_TRY(const auto servers, store::server_certificates(parts_.store.database(), id, now_s));
   for (const store::ServerCertificate& server : servers) {
     QUORATE_TRY(const bool revoked,

@@ -190,19 +190,19 @@ Status RequestValidator::validate_trial(const std::string& person, const ssh::Pu
 }
 
 Answered<const policy::AcmeRules*> RequestValidator::validate_order(
-    const acme::OrderParams& terms, const statement::Statement& trial, const Now& now) {
+    const acme::OrderParams& params, const statement::Statement& trial, const Now& now) {
   ValidatedRequest evaluation{};
   evaluation.statement = trial;
   evaluation.way = policy::RequestPath::order;
-  evaluation.requester = subscriber_called(policy_.person_of_account(acme::thumb(terms.account)));
-  QUORATE_CHECK(check_names({acme::requester_name(terms.account)}));
+  evaluation.requester = subscriber_called(policy_.person_of_account(acme::thumb(params.account)));
+  QUORATE_CHECK(check_names({acme::requester_name(params.account)}));
   QUORATE_CHECK(to_be_signed(evaluation));  // enforces the root's constraints
   QUORATE_TRY(const std::uint64_t time_ms, journal_.validation_time_ms(now.wall_ms));
   QUORATE_CHECK(validate_policy(evaluation, time_ms, policy::ListAdds::nothing));
   if (!evaluation.decision.status)
     return Unexpected(
         Refusal{refusal(evaluation.decision.status.error()).error, evaluation.wait_s});
-  const policy::AcmeRules* const rules = policy_.acme_rules(terms.root, terms.profile);
+  const policy::AcmeRules* const rules = policy_.acme_rules(params.root, params.profile);
   QUORATE_INVARIANT(rules != nullptr);  // only an ACME profile can accept an order
   return rules;
 }
@@ -278,7 +278,7 @@ Status RequestValidator::identify_requester(ValidatedRequest& evaluation, const 
 Status RequestValidator::identify_subscriber(ValidatedRequest& evaluation, const Root& root,
                                              const Time& time) {
   QUORATE_TRY(const acme::Evidence evidence, acme::evidence_in(evaluation.request));
-  const acme::OrderParams& terms = evidence.order.terms;
+  const acme::OrderParams& params = evidence.order.terms;
   if (!validation_results_.count(evaluation.client, config_.limits.results_per_minute,
                                  time.monotonic_ms,
                                  std::max(acme::count_results(evidence), limits::min_results))) {
@@ -288,16 +288,17 @@ Status RequestValidator::identify_subscriber(ValidatedRequest& evaluation, const
   QUORATE_CHECK(check_own_stamp(evidence.order, self_));
   // The order's expiry needs its own check. The statement's time has been checked, but the
   // statement is matched to the order only at the end.
-  if (time.wall_ms / 1000 >= acme::end_of(terms)) return fail(Code::expired, "the order has ended");
+  if (time.wall_ms / 1000 >= acme::end_of(params))
+    return fail(Code::expired, "the order has ended");
   // If the profile was removed after the order was stamped, default requirements apply here. The
   // policy then refuses the request with a more useful reason.
   const ceremony::MemberSet& members = root.record.members;
-  const policy::AcmeRules* const rules = policy_.acme_rules(terms.root, terms.profile);
+  const policy::AcmeRules* const rules = policy_.acme_rules(params.root, params.profile);
   QUORATE_CHECK(check_witnesses(evidence, self_, members,
                                 rules != nullptr ? demand_of(*rules, members)
                                                  : Demand{~acme::Methods{0}, members.threshold}));
   QUORATE_CHECK(acme::check_request(evidence, evaluation.request.statement));
-  evaluation.requester = subscriber_called(policy_.person_of_account(acme::thumb(terms.account)));
+  evaluation.requester = subscriber_called(policy_.person_of_account(acme::thumb(params.account)));
   return Done{};
 }
 

@@ -144,7 +144,7 @@ class RequestValidator {
   // Checks an ACME order against revocations, the root's constraints and the policy, and returns
   // its profile's rules. `trial` is the statement that the order would lead to. Control of the
   // names is not checked here.
-  Answered<const policy::AcmeRules*> validate_order(const acme::OrderParams& terms,
+  Answered<const policy::AcmeRules*> validate_order(const acme::OrderParams& params,
                                                     const statement::Statement& trial,
                                                     const Now& now);
 
@@ -192,7 +192,7 @@ class RequestValidator {
                                  std::uint64_t time_ms);
   // Counts the distinct, unrevoked persons who have `role` in node.toml, and who signed the request
   // or a currently valid approval of it.
-  Result<std::size_t> count_agreeing(const statement::VerifiedEvidence& judgement,
+  Result<std::size_t> count_agreeing(const statement::VerifiedEvidence& verified,
                                      config::PersonRole role, std::uint64_t now_s);
   Result<ProtectedEntries> protected_entries();
   Status check_protected(const ValidatedRequest& evaluation,

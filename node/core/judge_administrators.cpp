@@ -51,15 +51,15 @@ Status RequestValidator::validate_self_signature(ValidatedRequest& evaluation, c
     QUORATE_TRY(const bool is_known, certificates_.is_known_from_constraints(*chain, root));
     if (is_known) needed = 1;
   } else {
-    QUORATE_TRY(const x509::CaConstraints terms, x509::decode_terms(root.record.terms));
+    QUORATE_TRY(const x509::CaConstraints constraints, x509::decode_terms(root.record.terms));
     // One administrator suffices, because enough of them signed this validity period in the root's
     // proposal.
-    if (validity_of(*evaluation.statement) == terms.validity) needed = 1;
+    if (validity_of(*evaluation.statement) == constraints.validity) needed = 1;
     // This node's operator agreed to the proposal too. Any operator may therefore request the first
     // certificate of a root that was not imported, without further approval.
     QUORATE_TRY(const Bytes stored, store_.releases().certificate(root.record.root_id()));
     if (evaluation.statement->kind == statement::Kind::x509_root &&
-        validity_of(*evaluation.statement) == terms.validity && stored.empty() &&
+        validity_of(*evaluation.statement) == constraints.validity && stored.empty() &&
         !root.life.is_imported() && is_operator(person))
       return Done{};
   }
@@ -73,13 +73,13 @@ Status RequestValidator::validate_self_signature(ValidatedRequest& evaluation, c
                                           " more of its administrators");
 }
 
-Result<std::size_t> RequestValidator::count_agreeing(const statement::VerifiedEvidence& judgement,
+Result<std::size_t> RequestValidator::count_agreeing(const statement::VerifiedEvidence& verified,
                                                      PersonRole role, std::uint64_t now_s) {
   std::vector<ssh::PublicKey> keys;
-  for (const statement::Requester& signer : judgement.requesters) {
+  for (const statement::Requester& signer : verified.requesters) {
     if (signer.key) keys.push_back(*signer.key);
   }
-  for (const statement::Approver& approver : judgement.approvers) {
+  for (const statement::Approver& approver : verified.approvers) {
     if (statement::check_approval_time(approver.approval, now_s)) keys.push_back(approver.key);
   }
   std::set<std::string> counted;

@@ -52,14 +52,14 @@ bool RequestValidator::is_operator(const std::string& person) const {
 Status RequestValidator::identify_among_operators(ValidatedRequest& evaluation,
                                                   const statement::Tokens& tokens,
                                                   std::uint64_t now_s) {
-  QUORATE_TRY(statement::VerifiedEvidence judgement,
+  QUORATE_TRY(statement::VerifiedEvidence verified,
               statement::validate_evidence(evaluation.request, *evaluation.statement,
                                            AnyKey(policy_, config_.people), tokens));
   std::vector<std::string> token_keys;
   Status is_claimable = Done{};
   const auto* const change = std::get_if<statement::Change>(&evaluation.statement->body);
   if (change != nullptr) {
-    for (const statement::Requester& signer : judgement.requesters) {
+    for (const statement::Requester& signer : verified.requesters) {
       if ((!signer.key || signer.key->blob() != change->proposer) &&
           !QUORATE_PLANTED(proposer_unchecked))
         return fail(Code::requesters_differ, "only the key that a change names can propose it");
@@ -76,25 +76,25 @@ Status RequestValidator::identify_among_operators(ValidatedRequest& evaluation,
   }
   // For a claim, keep only current approvals by the invitation's token. For any other request, drop
   // the approvals of unknown keys.
-  std::erase_if(judgement.approvers, [&](const statement::Approver& approver) {
+  std::erase_if(verified.approvers, [&](const statement::Approver& approver) {
     if (!evaluation.claim) return requester::is_key(approver.person);
     return std::ranges::count(token_keys, text_of(approver.key.blob())) == 0 ||
            !statement::check_approval_time(approver.approval, now_s);
   });
   // These checks fail before `evaluation.requester` is set. No verdict is then recorded, so unknown
   // parties cannot fill the ledger.
-  if (evaluation.claim && judgement.approvers.empty())
+  if (evaluation.claim && verified.approvers.empty())
     return fail(Code::key_unknown, "this node has no open invitation of that name for that token");
   QUORATE_CHECK(is_claimable);
-  if (!evaluation.claim && requester::is_key(judgement.person)) {
+  if (!evaluation.claim && requester::is_key(verified.person)) {
     QUORATE_TRY(const std::size_t agreeing,
-                count_agreeing(judgement, config::PersonRole::operator_, now_s));
+                count_agreeing(verified, config::PersonRole::operator_, now_s));
     // Only a change is bound to its proposer's key. Any other approved statement could be replayed
     // under an unlimited number of new keys.
     if (agreeing == 0 || change == nullptr)
-      return fail(Code::key_unknown, "the key " + judgement.person + " is nobody's here");
+      return fail(Code::key_unknown, "the key " + verified.person + " is nobody's here");
   }
-  evaluation.requester = std::move(judgement);
+  evaluation.requester = std::move(verified);
   return Done{};
 }
 

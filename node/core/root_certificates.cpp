@@ -99,11 +99,11 @@ Result<revocation::Taken> RootCertificates::take_chain(const Publish& call, std:
 
 Result<bool> RootCertificates::is_known_from_constraints(const x509::Chain& chain,
                                                          const Root& root) {
-  QUORATE_TRY(const x509::CaConstraints terms, x509::decode_terms(root.record.terms));
+  QUORATE_TRY(const x509::CaConstraints constraints, x509::decode_terms(root.record.terms));
   QUORATE_TRY(const auto stored, stored_chain(root.record.root_id()));
   return !stored && root.life.is_imported() && chain.certificates.size() == 1 &&
          x509::is_self_signed(chain.certificates.front()) &&
-         x509::common_validity(chain) == terms.validity;
+         x509::common_validity(chain) == constraints.validity;
 }
 
 Result<TrustDocument> RootCertificates::held(const TrustDocumentQuery& call) {

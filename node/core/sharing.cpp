@@ -95,10 +95,10 @@ Status Core::ReplicaSync::try_to_start(const Now& now) {
 }
 
 Status Core::ReplicaSync::in_locked_transaction(Length length, const Now& now, const Work& work) {
-  QUORATE_TRY(const LockedTransaction turn, replica_->begin(settings_, length, now.wall_ms));
-  stale_ |= turn.stale;
+  QUORATE_TRY(const LockedTransaction transaction, replica_->begin(settings_, length, now.wall_ms));
+  stale_ |= transaction.stale;
   core_.store_.forget_transaction();
-  Status done = work(turn);
+  Status done = work(transaction);
   core_.store_.forget_transaction();
   Status ended = replica_->end();
   if (!ended) {
@@ -110,10 +110,11 @@ Status Core::ReplicaSync::in_locked_transaction(Length length, const Now& now, c
 }
 
 Status Core::ReplicaSync::serve(Length length, const Now& now, const Work& work) {
-  Status served = in_locked_transaction(length, now, [&](const LockedTransaction& turn) -> Status {
-    QUORATE_CHECK(prepare_to_serve(turn, now));
-    return work(turn);
-  });
+  Status served =
+      in_locked_transaction(length, now, [&](const LockedTransaction& transaction) -> Status {
+        QUORATE_CHECK(prepare_to_serve(transaction, now));
+        return work(transaction);
+      });
   if (served) {
     served_at_ms_ = ticks(now);
   } else if (ticks(now) - served_at_ms_ >= replication::Replica::silent_ms) {
@@ -124,9 +125,9 @@ Status Core::ReplicaSync::serve(Length length, const Now& now, const Work& work)
   return served;
 }
 
-Status Core::ReplicaSync::prepare_to_serve(const LockedTransaction& turn, const Now& now) {
-  const bool sets_settings = !has_started_ && (turn.may_set_settings || was_reloaded_);
-  if (turn.settings != settings_ && !sets_settings) {
+Status Core::ReplicaSync::prepare_to_serve(const LockedTransaction& transaction, const Now& now) {
+  const bool sets_settings = !has_started_ && (transaction.may_set_settings || was_reloaded_);
+  if (transaction.settings != settings_ && !sets_settings) {
     return fail(Code::busy,
                 "this replica's policy, clients or `address` are not those in force at the node: "
                 "give all replicas the same, and reload each");
@@ -289,8 +290,8 @@ bool Core::ReplicaSync::maintain(const Now& now) {
   if (!has_started_ || !core_.maintenance_.is_due(time)) return false;
   bool has_worked = false;
   bool is_more_due = false;
-  const Status served = serve(Length::usual, now, [&](const LockedTransaction& turn) {
-    has_worked = turn.is_keeper;
+  const Status served = serve(Length::usual, now, [&](const LockedTransaction& transaction) {
+    has_worked = transaction.is_keeper;
     if (has_worked) {
       is_more_due = core_.work_on_maintenance(now);
     } else {
@@ -327,10 +328,10 @@ Status Core::ReplicaSync::take_policy(PolicyFiles files, const config::NodeConfi
   }
   PolicyFiles before = core_.policy_.files();
   const encoding::Hash hash_before = settings_;
-  Status reloaded =
-      in_locked_transaction(Length::usual, now, [&](const LockedTransaction& turn) -> Status {
-        if (turn.settings == settings_) {
-          QUORATE_CHECK(prepare_to_serve(turn, now));
+  Status reloaded = in_locked_transaction(
+      Length::usual, now, [&](const LockedTransaction& transaction) -> Status {
+        if (transaction.settings == settings_) {
+          QUORATE_CHECK(prepare_to_serve(transaction, now));
           settings_ = next;
           return core_.policy_.take(std::move(files), [this] { return set_settings(); }, now);
         }
@@ -339,7 +340,7 @@ Status Core::ReplicaSync::take_policy(PolicyFiles files, const config::NodeConfi
         settings_ = next;
         // This replica's old policy was not the one in force, so it cannot record a policy change. If
         // the new settings differ from the node's, it records a start, which names the whole policy.
-        return turn.settings == next ? Status(Done{}) : write_start(now);
+        return transaction.settings == next ? Status(Done{}) : write_start(now);
       });
   if (reloaded) return reloaded;
   // Restore the old settings. If the commit took effect despite the error, this replica now differs

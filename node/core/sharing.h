@@ -64,7 +64,7 @@ class Core::ReplicaSync {
 
  private:
   using LockedTransaction = replication::Replica::LockedTransaction;
-  using Work = std::function<Status(const LockedTransaction& turn)>;
+  using Work = std::function<Status(const LockedTransaction& transaction)>;
 
   ReplicaSync(Core& core, std::unique_ptr<replication::Replica> replica,
               ClockConfirmation clock_confirmation);
@@ -74,7 +74,7 @@ class Core::ReplicaSync {
   // Like `in_locked_transaction()`, but first ensures that this replica has the node's settings, is up to date,
   // and has recorded its start.
   Status serve(replication::Length length, const Now& now, const Work& work);
-  Status prepare_to_serve(const LockedTransaction& turn, const Now& now);
+  Status prepare_to_serve(const LockedTransaction& transaction, const Now& now);
   Status read_again(const Now& now);
   Status follow_ledger();
   Status write_start(const Now& now);

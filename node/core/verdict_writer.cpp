@@ -20,16 +20,16 @@ struct AcceptedEvidence {
 };
 
 // Returns each verified piece of evidence with the person it identifies, in request order.
-std::vector<AcceptedEvidence> accepted_evidence(const statement::VerifiedEvidence& judgement) {
+std::vector<AcceptedEvidence> accepted_evidence(const statement::VerifiedEvidence& verification) {
   std::vector<AcceptedEvidence> verified;
-  verified.reserve(judgement.requesters.size() + judgement.approvers.size());
+  verified.reserve(verification.requesters.size() + verification.approvers.size());
   const auto add = [&](const auto& item) {
     const auto at = std::ranges::lower_bound(verified, item.evidence, {}, &AcceptedEvidence::place);
     if (at == verified.end() || at->place != item.evidence)
       verified.insert(at, AcceptedEvidence{item.evidence, &item.person});
   };
-  for (const statement::Requester& item : judgement.requesters) add(item);
-  for (const statement::Approver& item : judgement.approvers) add(item);
+  for (const statement::Requester& item : verification.requesters) add(item);
+  for (const statement::Approver& item : verification.approvers) add(item);
   return verified;
 }
 
@@ -42,11 +42,11 @@ bool is_listed(const std::vector<StoredVerdict>& verdicts, const encoding::Hash&
 // Returns the time until which an approving verdict may be reused: the earliest expiry among the
 // statement and the approvals that counted.
 std::uint64_t valid_until(const statement::Statement& stmt,
-                          const statement::VerifiedEvidence& judgement,
+                          const statement::VerifiedEvidence& verified,
                           const policy::Decision& decision) {
   std::uint64_t until = stmt.not_after;
   for (const std::size_t counted : decision.approvals) {
-    until = std::min(until, judgement.approvers[counted].approval.expires);
+    until = std::min(until, verified.approvers[counted].approval.expires);
   }
   return until;
 }

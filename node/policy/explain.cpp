@@ -55,8 +55,8 @@ Status explain_order(Explanation& out, const Policy& policy, const statement::Re
   QUORATE_CHECK(acme::check_request(evidence, request.statement));
   out.requester = policy.person_of_account(acme::thumb(evidence.order.terms.account));
   QUORATE_CHECK(statement::decode(request.statement));
-  const statement::VerifiedEvidence judgement{out.requester, {}, {}};
-  Facts facts{statement, judgement, now_s};
+  const statement::VerifiedEvidence verified{out.requester, {}, {}};
+  Facts facts{statement, verified, now_s};
   facts.way = RequestPath::finalize;
   out.decision = policy.judge(facts, NoLimits());
   return Done{};
@@ -83,19 +83,19 @@ Status explain_into(Explanation& out, const Policy& policy,
   oidc::Providers providers;
   QUORATE_CHECK(providers.configure(policy.issuers(), pinned));
   const BelievingTokens tokens(policy, providers, now_s);
-  const Result<statement::VerifiedEvidence> judgement =
+  const Result<statement::VerifiedEvidence> verified =
       statement::validate_evidence(request, statement, policy, tokens);
   if (!tokens.believed().empty()) {
     out.not_checked.push_back("the token's signature: the keys of " + tokens.believed() +
                               " are fetched by the running node only");
   }
-  if (!judgement) return Unexpected(judgement.error());
-  out.requester = judgement->person;
+  if (!verified) return Unexpected(verified.error());
+  out.requester = verified->person;
   QUORATE_CHECK(statement::decode(request.statement));
 
-  out.decision = policy.judge(Facts{statement, *judgement, now_s}, NoLimits());
+  out.decision = policy.judge(Facts{statement, *verified, now_s}, NoLimits());
   for (const std::size_t index : out.decision.approvals) {
-    out.approved_by.push_back(judgement->approvers[index].person);
+    out.approved_by.push_back(verified->approvers[index].person);
   }
   return Done{};
 }

@@ -145,9 +145,9 @@ requester::People Policy::people() const {
 }
 
 bool Policy::takes_clients(const ledger::Hash& profile,
-                           const statement::VerifiedEvidence& judgement) const {
+                           const statement::VerifiedEvidence& verified) const {
   const auto found = std::ranges::find(contents_->profiles, profile, &Profile::hash);
-  return found != contents_->profiles.end() && check_clients(*found, judgement, *contents_);
+  return found != contents_->profiles.end() && check_clients(*found, verified, *contents_);
 }
 
 const AcmeRules* Policy::acme_rules(std::string_view root, std::string_view profile) const {

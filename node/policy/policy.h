@@ -128,7 +128,7 @@ class Policy final : public statement::People {
   requester::People people() const;
   // Whether the profile of this hash takes tokens of the requester's OAuth clients.
   bool takes_clients(const ledger::Hash& profile,
-                     const statement::VerifiedEvidence& judgement) const;
+                     const statement::VerifiedEvidence& verified) const;
   // Null unless this root has such a profile, with [profile.acme]: judge() then says what is wrong.
   // It lives as long as this Policy.
   const AcmeRules* acme_rules(std::string_view root, std::string_view profile) const;

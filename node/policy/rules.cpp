@@ -153,13 +153,13 @@ bool is_member(const std::string& person, const std::vector<std::string>& groups
       groups, [&](const std::string& name) { return contents.group(name)->has_member(person); });
 }
 
-bool is_in(const std::vector<std::string>& groups, const statement::VerifiedEvidence& judgement,
+bool is_in(const std::vector<std::string>& groups, const statement::VerifiedEvidence& verified,
            const Contents& contents) {
   return std::any_of(groups.begin(), groups.end(), [&](const std::string& name) {
     const Group& group = *contents.group(name);
-    if (group.has_member(judgement.person)) return true;
+    if (group.has_member(verified.person)) return true;
     return std::any_of(group.claims.begin(), group.claims.end(), [&](const ClaimRule& rule) {
-      return std::any_of(judgement.requesters.begin(), judgement.requesters.end(),
+      return std::any_of(verified.requesters.begin(), verified.requesters.end(),
                          [&](const Requester& requester) {
                            return requester.token && fits(*requester.token, rule);
                          });
@@ -168,12 +168,12 @@ bool is_in(const std::vector<std::string>& groups, const statement::VerifiedEvid
 }
 
 std::string claim_that_is_off(const std::vector<std::string>& groups,
-                              const statement::VerifiedEvidence& judgement,
+                              const statement::VerifiedEvidence& verified,
                               const Contents& contents) {
   Miss nearest;
   for (const std::string& name : groups) {
     for (const ClaimRule& rule : contents.group(name)->claims) {
-      for (const Requester& requester : judgement.requesters) {
+      for (const Requester& requester : verified.requesters) {
         if (!requester.token || requester.token->issuer != rule.issuer) continue;
         const Miss miss = miss_of(*requester.token, rule);
         if (miss.count == 0) return {};
@@ -184,15 +184,15 @@ std::string claim_that_is_off(const std::vector<std::string>& groups,
   return nearest.first == nullptr ? "" : describe_miss(nearest);
 }
 
-Identity identity_of(const statement::VerifiedEvidence& judgement, const Contents& contents) {
+Identity identity_of(const statement::VerifiedEvidence& verified, const Contents& contents) {
   const statement::Naming none;
   const auto bearer = std::ranges::find_if(
-      judgement.requesters, [](const Requester& requester) { return requester.token.has_value(); });
-  const auto* const token = bearer == judgement.requesters.end() ? nullptr : &*bearer->token;
+      verified.requesters, [](const Requester& requester) { return requester.token.has_value(); });
+  const auto* const token = bearer == verified.requesters.end() ? nullptr : &*bearer->token;
   const oidc::Issuer* const issuer = token == nullptr ? nullptr : contents.issuer(token->issuer);
   Identity identity =
-      statement::identity_of(judgement.person, token, issuer == nullptr ? none : issuer->naming());
-  const Person* const person = contents.person(judgement.person);
+      statement::identity_of(verified.person, token, issuer == nullptr ? none : issuer->naming());
+  const Person* const person = contents.person(verified.person);
   identity.own_account = {person == nullptr ? "" : person->own_account, "no account"};
   return identity;
 }
@@ -207,9 +207,9 @@ Check check_lifetime(const Case& context) {
                     "; this one lives " + format_duration(lifetime_s));
 }
 
-Status check_clients(const Profile& profile, const statement::VerifiedEvidence& judgement,
+Status check_clients(const Profile& profile, const statement::VerifiedEvidence& verified,
                      const Contents& contents) {
-  for (const Requester& requester : judgement.requesters) {
+  for (const Requester& requester : verified.requesters) {
     if (!requester.token) continue;
     std::optional<OAuthClient> client;
     if (!requester.token->named_client.empty())

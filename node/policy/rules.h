@@ -83,17 +83,17 @@ std::string format_duration(std::uint64_t seconds);
 bool is_member(const std::string& person, const std::vector<std::string>& groups,
                const Contents& contents);
 // Whether the requester belongs to one of the groups, by name or by what his token says.
-bool is_in(const std::vector<std::string>& groups, const statement::VerifiedEvidence& judgement,
+bool is_in(const std::vector<std::string>& groups, const statement::VerifiedEvidence& verified,
            const Contents& contents);
 // Why a token did not put the requester into one of the groups: the claim that is off, with what it
 // says and what it must be. Empty where no token could have, or all is well.
 std::string claim_that_is_off(const std::vector<std::string>& groups,
-                              const statement::VerifiedEvidence& judgement,
+                              const statement::VerifiedEvidence& verified,
                               const Contents& contents);
-Identity identity_of(const statement::VerifiedEvidence& judgement, const Contents& contents);
+Identity identity_of(const statement::VerifiedEvidence& verified, const Contents& contents);
 
 // `token_audience` unless every token is of the profile's OAuthClient, or of none if it names none.
-Status check_clients(const Profile& profile, const statement::VerifiedEvidence& judgement,
+Status check_clients(const Profile& profile, const statement::VerifiedEvidence& verified,
                      const Contents& contents);
 
 // rules.cpp, in the order of the codes

@@ -20,10 +20,10 @@ struct Replica::LockedTransactions::Planted {
   // The caller does not hear what has become stale, and writes what it decided without the lock.
   static void take_lock_again(LockedTransactions& turns) {
     if (turns.phase_ != Phase::serving || turns.has_lock_ || turns.has_failed_) return;
-    const Result<LockedTransaction> turn = turns.enter(Length::ceremony);
+    const Result<LockedTransaction> transaction = turns.enter(Length::ceremony);
     turns.stale_ = Stale::all();
     turns.phase_ = Phase::serving;
-    turns.has_failed_ = !turn;
+    turns.has_failed_ = !transaction;
   }
 };
 

@@ -71,9 +71,9 @@ Result<Replica::LockedTransaction> Replica::LockedTransactions::begin(const ledg
   QUORATE_INVARIANT(phase_ == Phase::outside && !database_.is_in_transaction());
   settings_ = settings;
   clock_ms_ = clock_ms;
-  Result<LockedTransaction> turn = enter(length);
+  Result<LockedTransaction> transaction = enter(length);
   QUORATE_IF_PLANTED(hello_outside_turn, Planted::give_lock_back(*this, length));
-  return turn;
+  return transaction;
 }
 
 Result<Replica::LockedTransaction> Replica::LockedTransactions::enter(Length length) {
@@ -91,13 +91,13 @@ Result<Replica::LockedTransaction> Replica::LockedTransactions::enter(Length len
   if (std::exchange(was_locked_out_, false)) let_in_ms_ = locked_.time_ms;
   has_lock_ = true;
   phase_ = Phase::admitting;
-  Result<LockedTransaction> turn = admit();
-  if (turn) return turn;
+  Result<LockedTransaction> transaction = admit();
+  if (transaction) return transaction;
   leave();
   // Admission ended early, and the ledger in memory is no longer that of `left_`.
   if (left_ != position()) is_proved_ = false;
   if (refusal_) return Unexpected(refusal_->error);
-  return fail_transaction(unavailable(turn.error()));
+  return fail_transaction(unavailable(transaction.error()));
 }
 
 Result<Replica::LockedTransaction> Replica::LockedTransactions::admit() {

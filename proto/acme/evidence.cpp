@@ -13,10 +13,10 @@ static_assert(ledger::type_in_verdict(statement::acme_evidence) == statement::oi
 // The evidence begins with the order's length in four bytes, and so with the 00 that auditors go by.
 static_assert(order_limit < std::size_t{1} << 24);
 
-Result<NodeValidation> read_node_validation(encoding::Reader& in, const OrderParams& terms) {
+Result<NodeValidation> read_node_validation(encoding::Reader& in, const OrderParams& params) {
   NodeValidation out{};
   QUORATE_TRY(out.node, in.array<32>("a witness"));
-  for (const x509::Name& ordered_name : terms.names) {
+  for (const x509::Name& ordered_name : params.names) {
     QUORATE_TRY(ValidationResult result, read_validation_result(in));
     if (!has(methods_for(ordered_name), result.seen.method)) {
       return fail(Code::malformed, std::string(name(result.seen.method)) + " can't prove `" +
@@ -41,10 +41,10 @@ Result<Evidence> read_evidence(ByteView bytes) {
   if (count * out.order.terms.names.size() > results_limit)
     return fail(Code::too_large, "it has more than 400 sightings");
   for (std::uint16_t i = 0; i < count; ++i) {
-    QUORATE_TRY(NodeValidation witness, read_node_validation(in, out.order.terms));
-    if (i > 0 && witness.node <= out.witnesses.back().node && !QUORATE_PLANTED(witness_twice))
+    QUORATE_TRY(NodeValidation validation, read_node_validation(in, out.order.terms));
+    if (i > 0 && validation.node <= out.witnesses.back().node && !QUORATE_PLANTED(witness_twice))
       return fail(Code::malformed, "the witnesses ascend by their keys, each once");
-    out.witnesses.push_back(std::move(witness));
+    out.witnesses.push_back(std::move(validation));
   }
   QUORATE_CHECK(in.finish("the evidence"));
   return out;
@@ -79,9 +79,9 @@ Bytes encode(const Evidence& evidence) {
   encoding::Writer out;
   out.blob(encode(evidence.order)).blob(bytes_of(evidence.jwk)).blob(bytes_of(evidence.jws));
   out.count(evidence.witnesses.size());
-  for (const NodeValidation& witness : evidence.witnesses) {
-    out.raw(witness.node);
-    for (const ValidationResult& result : witness.results) write(out, result);
+  for (const NodeValidation& validation : evidence.witnesses) {
+    out.raw(validation.node);
+    for (const ValidationResult& result : validation.results) write(out, result);
   }
   return std::move(out).bytes();
 }
@@ -125,11 +125,11 @@ std::size_t count_results(const Evidence& evidence) {
 
 Status verify_validation_results(const Evidence& evidence) {
   const OrderId id = order_id(evidence.order);
-  for (const NodeValidation& witness : evidence.witnesses) {
-    const Result<ed25519::Point> node = ed25519::Point::parse(witness.node);
-    for (std::size_t index = 0; index < witness.results.size(); ++index) {
-      if (node && is_validation_result(*node, id, index, witness.results[index])) continue;
-      return fail(Code::signature_invalid, "the witness " + to_hex(witness.node) +
+  for (const NodeValidation& validation : evidence.witnesses) {
+    const Result<ed25519::Point> node = ed25519::Point::parse(validation.node);
+    for (std::size_t index = 0; index < validation.results.size(); ++index) {
+      if (node && is_validation_result(*node, id, index, validation.results[index])) continue;
+      return fail(Code::signature_invalid, "the witness " + to_hex(validation.node) +
                                                " did not sign its sighting of the name at place " +
                                                std::to_string(index) + " of this order");
     }
@@ -144,9 +144,9 @@ std::vector<Identity> counted_validators(const Evidence& evidence,
     return has(allowed, result.seen.method);
   };
   std::vector<Identity> out;
-  for (const NodeValidation& witness : evidence.witnesses) {
-    if (is_member(witness.node) && std::ranges::all_of(witness.results, is_allowed))
-      out.push_back(witness.node);
+  for (const NodeValidation& validation : evidence.witnesses) {
+    if (is_member(validation.node) && std::ranges::all_of(validation.results, is_allowed))
+      out.push_back(validation.node);
   }
   return out;
 }

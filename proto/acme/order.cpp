@@ -42,32 +42,32 @@ std::string_view usual_mistake(std::string_view value) {
   return value.ends_with('.') ? "an identifier has no dot at its end" : "";
 }
 
-std::string common_name_for(const OrderParams& terms, const std::string& of_csr) {
+std::string common_name_for(const OrderParams& params, const std::string& of_csr) {
   // To whoever lets a client in, the common name says who it is, and no proof was about that.
-  if (!terms.has_common_name && terms.usages != x509::Usages::server) return {};
+  if (!params.has_common_name && params.usages != x509::Usages::server) return {};
   std::string first;
-  for (const Name& name : terms.names) {
+  for (const Name& name : params.names) {
     if (name.type != NameType::host || name.value.size() > common_name_limit) continue;
     if (text_of(name.value) == of_csr) return of_csr;
-    if (first.empty() && terms.has_common_name) first = text_of(name.value);
+    if (first.empty() && params.has_common_name) first = text_of(name.value);
   }
   return first;
 }
 
 }  // namespace
 
-Stamp make_stamp(const ed25519::SigningKey& identity, const OrderParams& terms) {
-  return {identity.public_key().bytes(), encoding::sign(identity, stamp_label, encode(terms))};
+Stamp make_stamp(const ed25519::SigningKey& identity, const OrderParams& params) {
+  return {identity.public_key().bytes(), encoding::sign(identity, stamp_label, encode(params))};
 }
 
-bool is_stamp(const ed25519::Point& node, const OrderParams& terms, ByteView signature) {
-  return encoding::verifies(node, stamp_label, encode(terms), signature);
+bool is_stamp(const ed25519::Point& node, const OrderParams& params, ByteView signature) {
+  return encoding::verifies(node, stamp_label, encode(params), signature);
 }
 
-Order make_order(OrderParams terms, std::vector<Stamp> stamps) {
+Order make_order(OrderParams params, std::vector<Stamp> stamps) {
   std::sort(stamps.begin(), stamps.end(),
             [](const Stamp& a, const Stamp& b) { return a.node < b.node; });
-  return {std::move(terms), std::move(stamps)};
+  return {std::move(params), std::move(stamps)};
 }
 
 Bytes encode(const Order& order) {
@@ -162,17 +162,17 @@ Status check_names(const std::vector<Name>& names) {
   return Done{};
 }
 
-Status check_form(const OrderParams& terms) {
-  if (!encoding::is_name(terms.root) || !encoding::is_name(terms.profile))
+Status check_form(const OrderParams& params) {
+  if (!encoding::is_name(params.root) || !encoding::is_name(params.profile))
     return fail(Code::malformed, "an order names a root and a profile");
-  if (terms.opened < backdating_s || terms.opened > statement::last_second ||
-      terms.valid_before > statement::last_second)
+  if (params.opened < backdating_s || params.opened > statement::last_second ||
+      params.valid_before > statement::last_second)
     return fail(Code::malformed, "the times of an order lie within the years 1970 to 9999");
-  if (terms.valid_before < terms.opened + shortest_validity_s)
+  if (params.valid_before < params.opened + shortest_validity_s)
     return fail(Code::malformed, "the certificate of an order lasts for at least 600 seconds");
-  if (terms.usages != x509::Usages::server && terms.usages != x509::Usages::both)
+  if (params.usages != x509::Usages::server && params.usages != x509::Usages::both)
     return fail(Code::malformed, "an order is for a server, or for a server and a client");
-  return check_names(terms.names);
+  return check_names(params.names);
 }
 
 Result<OrderParams> decode_terms(ByteView bytes) {
@@ -198,40 +198,40 @@ Result<OrderParams> decode_terms(ByteView bytes) {
   return out;
 }
 
-Bytes encode(const OrderParams& terms) {
+Bytes encode(const OrderParams& params) {
   encoding::Writer out;
-  out.u8(terms.has_common_name ? 2 : 1).raw(terms.root_id).str(terms.root).str(terms.profile);
-  out.raw(terms.account).raw(terms.random).u64(terms.opened).u64(terms.valid_before);
-  out.u8(static_cast<std::uint8_t>(terms.usages));
-  x509::write(out, terms.names);
+  out.u8(params.has_common_name ? 2 : 1).raw(params.root_id).str(params.root).str(params.profile);
+  out.raw(params.account).raw(params.random).u64(params.opened).u64(params.valid_before);
+  out.u8(static_cast<std::uint8_t>(params.usages));
+  x509::write(out, params.names);
   return std::move(out).bytes();
 }
 
-std::uint64_t end_of(const OrderParams& terms) {
-  return terms.opened + std::min(longest_order_s, (terms.valid_before - terms.opened) / 2);
+std::uint64_t end_of(const OrderParams& params) {
+  return params.opened + std::min(longest_order_s, (params.valid_before - params.opened) / 2);
 }
 
-statement::Statement statement_of(const OrderParams& terms, Bytes key,
+statement::Statement statement_of(const OrderParams& params, Bytes key,
                                   const std::string& common_name) {
-  x509::Leaf leaf{{std::move(key), x509::attributes_of({}, common_name_for(terms, common_name))},
-                  terms.names,
-                  {terms.opened - backdating_s, terms.valid_before},
-                  terms.usages};
+  x509::Leaf leaf{{std::move(key), x509::attributes_of({}, common_name_for(params, common_name))},
+                  params.names,
+                  {params.opened - backdating_s, params.valid_before},
+                  params.usages};
   ByteArray<16> nonce;
-  std::copy_n(terms.account.begin(), nonce.size(), nonce.begin());
+  std::copy_n(params.account.begin(), nonce.size(), nonce.begin());
   const auto kind =
       form_of(leaf) == x509::Form::plain ? statement::Kind::x509 : statement::Kind::x509_wide;
-  return {kind,  terms.root_id, terms.root,    terms.profile,
-          nonce, terms.opened,  end_of(terms), std::move(leaf)};
+  return {kind,  params.root_id, params.root,    params.profile,
+          nonce, params.opened,  end_of(params), std::move(leaf)};
 }
 
-statement::Statement trial_statement(const OrderParams& terms) {
+statement::Statement trial_statement(const OrderParams& params) {
   // Derived, and no constant, so that it is a key in the simulator's group too.
   static const Bytes stand_in = [] {
     ByteArray<32> seed = encoding::sha256({bytes_of("the key of no certificate")});
     return ssh::PublicKey::of(ed25519::SigningKey(SecretBytes<32>(seed)).public_key()).blob();
   }();
-  return statement_of(terms, stand_in, "");
+  return statement_of(params, stand_in, "");
 }
 
 std::string_view name(Method method) {

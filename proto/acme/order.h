@@ -111,27 +111,27 @@ std::vector<x509::Name> in_order(std::vector<x509::Name> names);
 // The part of check_form() that is about the names. `malformed`, `too_large`.
 Status check_names(const std::vector<x509::Name>& names);
 // `malformed`, `too_large`.
-Status check_form(const OrderParams& terms);
+Status check_form(const OrderParams& params);
 // Fails as check_form() does. encode(decode_terms(x)) = x.
 Result<OrderParams> decode_terms(ByteView bytes);
 
 // All that follows takes terms that check_form() passed.
 
-Bytes encode(const OrderParams& terms);
+Bytes encode(const OrderParams& params);
 
 // 8 hours after `opened`, or halfway to `valid_before` if that is sooner. From this second on the
 // order has ended.
-std::uint64_t end_of(const OrderParams& terms);
+std::uint64_t end_of(const OrderParams& params);
 
 // Of kind 8, or 30 with underscores.
 // `key` is the CSR's, as an SSH blob. `common_name` is the CSR's in lower case, or empty; it
 // is left out unless the usage is a server's alone, and it is one of the hosts and short enough.
 // With `has_common_name` the usages don't matter, and the first such host stands in for it.
-statement::Statement statement_of(const OrderParams& terms, Bytes key,
+statement::Statement statement_of(const OrderParams& params, Bytes key,
                                   const std::string& common_name);
 // The same while there is no CSR yet: with an Ed25519 key that stands in
 // for the CSR's. For asking whether root and profile would allow the order; never for signing.
-statement::Statement trial_statement(const OrderParams& terms);
+statement::Statement trial_statement(const OrderParams& params);
 
 using Identity = ByteArray<32>;  // a node's identity key, as bytes
 using OrderId = ByteArray<32>;
@@ -146,8 +146,8 @@ struct Stamp {
   friend bool operator==(const Stamp&, const Stamp&) = default;
 };
 
-Stamp make_stamp(const ed25519::SigningKey& identity, const OrderParams& terms);
-[[nodiscard]] bool is_stamp(const ed25519::Point& node, const OrderParams& terms,
+Stamp make_stamp(const ed25519::SigningKey& identity, const OrderParams& params);
+[[nodiscard]] bool is_stamp(const ed25519::Point& node, const OrderParams& params,
                             ByteView signature);
 
 struct Order {
@@ -158,7 +158,7 @@ struct Order {
 };
 
 // Puts the stamps of different nodes into their order.
-Order make_order(OrderParams terms, std::vector<Stamp> stamps);
+Order make_order(OrderParams params, std::vector<Stamp> stamps);
 Bytes encode(const Order& order);
 // Verifies no stamp. `malformed`, `too_large`. encode(decode_order(x)) = x.
 Result<Order> decode_order(ByteView bytes);

@@ -41,20 +41,20 @@ bool is_for_tls(const x509::DeclaredFields& fields) {
   return !fields.is_ca && (fields.usages || std::ranges::none_of(fields.lost, is_usage));
 }
 
-// `terms` has root, profile and account. The certificate says the rest of what the statement holds.
-bool was_ordered_under(OrderParams terms, const x509::Certificate& certificate,
+// `params` has root, profile and account. The certificate says the rest of what the statement holds.
+bool was_ordered_under(OrderParams params, const x509::Certificate& certificate,
                        const x509::DeclaredFields& fields) {
   if (!certificate.key || !fields.usages) return false;
-  terms.opened = certificate.validity.valid_after + backdating_s;
-  terms.valid_before = certificate.validity.valid_before;
-  terms.usages = *fields.usages;
-  terms.names = fields.names;
-  if (!check_form(terms)) return false;
+  params.opened = certificate.validity.valid_after + backdating_s;
+  params.valid_before = certificate.validity.valid_before;
+  params.usages = *fields.usages;
+  params.names = fields.names;
+  if (!check_form(params)) return false;
   const x509::Holder holder(certificate.key->blob(), fields.subject);
-  terms.has_common_name = !holder.common_name().empty();
+  params.has_common_name = !holder.common_name().empty();
   const Bytes statement_bytes =
-      statement::encode(statement_of(terms, holder.key, holder.common_name()));
-  return x509::derived_serial(terms.root_id, statement::request_id(statement_bytes)) ==
+      statement::encode(statement_of(params, holder.key, holder.common_name()));
+  return x509::derived_serial(params.root_id, statement::request_id(statement_bytes)) ==
          certificate.serial;
 }
 
@@ -151,16 +151,16 @@ Result<Revocation> check_revocation(const RevocationRequest& request, const std:
     return fail(Code::expired, "the certificate has expired");
 
   if (certificate.key == key->ssh_key() || QUORATE_PLANTED(revoker_unchecked)) return revocation;
-  OrderParams terms;
-  terms.root_id = *root_id;
-  terms.root = root;
-  terms.profile = request.profile;
+  OrderParams params;
+  params.root_id = *root_id;
+  params.root = root;
+  params.profile = request.profile;
   AccountKey orderer = *key;
   for (const KeyChange& change : request.changes) {
     QUORATE_TRY(orderer, key_before(orderer, change));
   }
-  terms.account = orderer.account();
-  if (was_ordered_under(std::move(terms), certificate, *fields)) return revocation;
+  params.account = orderer.account();
+  if (was_ordered_under(std::move(params), certificate, *fields)) return revocation;
   return fail(Code::requester_not_allowed,
               "only the certificate's own key, or the account key that ordered it, can revoke it");
 }

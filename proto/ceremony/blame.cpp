@@ -229,15 +229,15 @@ Result<WrongPartial> decode_blame(ByteView bytes) {
   if (has_certificate > 1) {
     return fail(Code::malformed, "certificate: expected 0 or 1 in front of it");
   }
-  std::optional<ceremony::SignedTranscript> certificate;
+  std::optional<ceremony::SignedTranscript> transcript;
   if (has_certificate == 1) {
     QUORATE_TRY(const ByteView inside, in.blob(certificate_limit, "certificate"));
-    QUORATE_TRY(certificate, decode_signed_transcript(inside));
+    QUORATE_TRY(transcript, decode_signed_transcript(inside));
   }
   QUORATE_CHECK(in.finish("the evidence"));
   return WrongPartial{std::move(record),      Bytes(to_be_signed.begin(), to_be_signed.end()),
                       std::move(commitments), std::move(partial),
-                      std::move(certificate), std::move(proof),
+                      std::move(transcript),  std::move(proof),
                       std::move(slice)};
 }
 

@@ -219,8 +219,8 @@ bool needs_integrations(const EpochRecord& record) {
   if (record.terms.empty())
     return record.algorithm() == Algorithm::rsa &&
            fits_purpose(statement::Kind::cosign, record.purpose);
-  const Result<x509::CaConstraints> terms = x509::decode_terms(record.terms);
-  return terms && terms->issuing == x509::Issuing::mutual_tls;
+  const Result<x509::CaConstraints> constraints = x509::decode_terms(record.terms);
+  return constraints && constraints->issuing == x509::Issuing::mutual_tls;
 }
 
 std::string root_name(ByteView record) {
@@ -238,9 +238,9 @@ RsaKey RsaKey::of(Origin origin, rsa::Sharing sharing) {
   return {origin, std::move(sharing), id};
 }
 
-Status check_rsa_members(const MemberSet& side) {
-  const std::size_t count = side.members.size();
-  if (count > 0 && count <= rsa::max_members && side.members.back().index.number() == count)
+Status check_rsa_members(const MemberSet& member_set) {
+  const std::size_t count = member_set.members.size();
+  if (count > 0 && count <= rsa::max_members && member_set.members.back().index.number() == count)
     return Done{};
   return fail(Code::limits, "an RSA root has at most 32 members, numbered from 1 without a gap");
 }

@@ -45,7 +45,7 @@ inline Origin origin_of(const Proposal& proposal) {
 ByteArray<32> rsa_root_id(ByteView modulus);
 
 // `limits`, unless they are at most 32 and numbered from 1 without a gap.
-Status check_rsa_members(const MemberSet& side);
+Status check_rsa_members(const MemberSet& member_set);
 
 void write_rsa_key(encoding::Writer& writer, const RsaKey& key);
 // Judges sizes and ranges. Whether the numbers fit each other is judged in the ceremony.

@@ -22,11 +22,11 @@ std::string line(std::string label, const std::string& text) {
   return text.empty() ? "" : "  " + label + text + "\n";
 }
 
-// The members of `side` that `but` does not have.
-std::string format_members(const MemberSet& side, const MemberSet& but, const Names& names) {
+// The members of `member_set` that `but` does not have.
+std::string format_members(const MemberSet& member_set, const MemberSet& but, const Names& names) {
   std::vector<std::string> known;
   std::vector<std::string> unknown;
-  for (const Member& member : side.members) {
+  for (const Member& member : member_set.members) {
     if (but.find(member.identity) != nullptr) continue;
     if (const auto named = names.nodes.find(member.identity); named != names.nodes.end()) {
       known.push_back(named->second);
@@ -41,8 +41,9 @@ std::string format_members(const MemberSet& side, const MemberSet& but, const Na
   return joined(known);
 }
 
-std::string format_quorum(const MemberSet& side, const Names& names) {
-  return "any " + std::to_string(side.threshold) + " of " + format_members(side, {}, names);
+std::string format_quorum(const MemberSet& member_set, const Names& names) {
+  return "any " + std::to_string(member_set.threshold) + " of " +
+         format_members(member_set, {}, names);
 }
 
 std::string format_signers(std::string_view name_space, ByteView body,

@@ -16,9 +16,9 @@ using frost::Identifier;
 
 namespace {
 
-void write(encoding::Writer& writer, const MemberSet& side) {
-  writer.u64(side.epoch).u16(side.threshold).count(side.members.size());
-  for (const Member& member : side.members) {
+void write(encoding::Writer& writer, const MemberSet& member_set) {
+  writer.u64(member_set.epoch).u16(member_set.threshold).count(member_set.members.size());
+  for (const Member& member : member_set.members) {
     writer.u16(member.index.number()).raw(member.identity.bytes());
   }
 }
@@ -31,9 +31,9 @@ Status check_ascending(const std::vector<Identifier>& indices, std::string_view 
 }
 
 Result<MemberSet> read_member_set(encoding::Reader& reader) {
-  MemberSet side;
-  QUORATE_TRY(side.epoch, reader.u64("epoch"));
-  QUORATE_TRY(side.threshold, reader.u16("threshold"));
+  MemberSet member_set;
+  QUORATE_TRY(member_set.epoch, reader.u64("epoch"));
+  QUORATE_TRY(member_set.threshold, reader.u16("threshold"));
   QUORATE_TRY(const std::uint16_t count, reader.count(max_members, "members"));
   std::vector<Identifier> indices;
   std::set<Point> identities;
@@ -46,10 +46,10 @@ Result<MemberSet> read_member_set(encoding::Reader& reader) {
       return fail(Code::malformed, "two members have one identity key");
     }
     indices.push_back(index);
-    side.members.push_back({index, identity});
+    member_set.members.push_back({index, identity});
   }
   QUORATE_CHECK(check_ascending(indices, "member indices"));
-  return side;
+  return member_set;
 }
 
 Status read_base(encoding::Reader& reader, Proposal& proposal) {
@@ -109,8 +109,8 @@ Result<Kind> kind_of(std::uint8_t number) {
   return fail(Code::malformed, "no ceremony of kind " + std::to_string(number));
 }
 
-Status check_quorum(const MemberSet& side) {
-  const Status sizes = frost::check_sizes(side.threshold, side.members.size());
+Status check_quorum(const MemberSet& member_set) {
+  const Status sizes = frost::check_sizes(member_set.threshold, member_set.members.size());
   if (!sizes) return fail(Code::limits, sizes.error().message);
   return Done{};
 }
@@ -188,8 +188,8 @@ Status check_constraints(const Proposal& proposal) {
     return fail(Code::limits,
                 "only a root of purpose x509-ca has terms, and only it or one for OpenPGP or "
                 "cosign is RSA");
-  const Result<x509::CaConstraints> terms = x509::decode_terms(proposal.terms);
-  if (!terms) return fail(Code::limits, terms.error().message);
+  const Result<x509::CaConstraints> constraints = x509::decode_terms(proposal.terms);
+  if (!constraints) return fail(Code::limits, constraints.error().message);
   return Done{};
 }
 

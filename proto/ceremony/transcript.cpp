@@ -193,9 +193,9 @@ bool is_of(const Id& ceremony, ByteView body) {
          std::equal(ceremony.begin(), ceremony.end(), body.begin());
 }
 
-std::size_t position(const MemberSet& side, Identifier member) {
-  for (std::size_t i = 0; i < side.members.size(); ++i) {
-    if (side.members[i].index == member) return i;
+std::size_t position(const MemberSet& member_set, Identifier member) {
+  for (std::size_t i = 0; i < member_set.members.size(); ++i) {
+    if (member_set.members[i].index == member) return i;
   }
   QUORATE_INVARIANT(false);
 }
@@ -351,13 +351,13 @@ Result<EpochRecord> conclude(const Proposal& proposal, const std::vector<Deal>& 
   QUORATE_INVARIANT(false);
 }
 
-Bytes encode(const SignedTranscript& certificate) {
+Bytes encode(const SignedTranscript& transcript) {
   encoding::Writer out;
-  out.blob(certificate.proposal);
-  put(out, certificate.hellos);
-  put(out, certificate.deals);
-  put(out, certificate.confirms);
-  if (!is_create(certificate.proposal)) write_administrators(out, certificate.administrators);
+  out.blob(transcript.proposal);
+  put(out, transcript.hellos);
+  put(out, transcript.deals);
+  put(out, transcript.confirms);
+  if (!is_create(transcript.proposal)) write_administrators(out, transcript.administrators);
   return std::move(out).bytes();
 }
 
@@ -367,30 +367,30 @@ Result<SignedTranscript> decode_signed_transcript(ByteView bytes) {
   }
   encoding::Reader in(bytes);
   QUORATE_TRY(const ByteView proposal, in.blob(body_limit, "proposal"));
-  SignedTranscript certificate{Bytes(proposal.begin(), proposal.end()), {}, {}, {}};
-  QUORATE_TRY(certificate.hellos, read(in, "hellos"));
-  QUORATE_TRY(certificate.deals, read(in, "deals"));
-  QUORATE_TRY(certificate.confirms, read(in, "confirms"));
+  SignedTranscript transcript{Bytes(proposal.begin(), proposal.end()), {}, {}, {}};
+  QUORATE_TRY(transcript.hellos, read(in, "hellos"));
+  QUORATE_TRY(transcript.deals, read(in, "deals"));
+  QUORATE_TRY(transcript.confirms, read(in, "confirms"));
   if (!is_create(proposal)) {
-    QUORATE_TRY(certificate.administrators, read_administrators(in));
+    QUORATE_TRY(transcript.administrators, read_administrators(in));
   }
   QUORATE_CHECK(in.finish("the certificate"));
-  return certificate;
+  return transcript;
 }
 
-Checked<EpochRecord> verify(const SignedTranscript& certificate) {
-  const Result<Proposal> proposal = decode_proposal(certificate.proposal);
+Checked<EpochRecord> verify(const SignedTranscript& transcript) {
+  const Result<Proposal> proposal = decode_proposal(transcript.proposal);
   if (!proposal) return Unexpected(Fault{proposal.error(), std::nullopt});
   if (const Status form = check(*proposal); !form) {
     return Unexpected(Fault{form.error(), std::nullopt});
   }
-  return verify(certificate, *proposal);
+  return verify(transcript, *proposal);
 }
 
-Checked<EpochRecord> verify(const SignedTranscript& certificate, const Proposal& proposal) {
-  QUORATE_TRY(const Hellos hellos, check_hellos(proposal, certificate.hellos));
-  QUORATE_TRY(Deals deals, check_deals(proposal, hellos.hash, certificate.deals));
-  QUORATE_CHECK(check_confirms(deals.record, certificate.confirms));
+Checked<EpochRecord> verify(const SignedTranscript& transcript, const Proposal& proposal) {
+  QUORATE_TRY(const Hellos hellos, check_hellos(proposal, transcript.hellos));
+  QUORATE_TRY(Deals deals, check_deals(proposal, hellos.hash, transcript.deals));
+  QUORATE_CHECK(check_confirms(deals.record, transcript.confirms));
   return std::move(deals.record);
 }
 

@@ -89,7 +89,7 @@ encoding::Hash deal_body_hash(ByteView deal_body);
 [[nodiscard]] bool is_of(const Id& ceremony, ByteView body);
 
 // The place of a member in the ascending list, where its envelope and receive key stand.
-[[nodiscard]] std::size_t position(const MemberSet& side, frost::Identifier member);
+[[nodiscard]] std::size_t position(const MemberSet& member_set, frost::Identifier member);
 
 // A finished ceremony as it travels and is kept: proposal, transcript, and every member's signature
 // on it. It convinces later, too: whoever brings it, a member that confirmed must take the root on.
@@ -108,16 +108,16 @@ struct SignedTranscript {
 // Checks everything public again and returns the record that it certifies. Administrators and time
 // are not judged. It proves who signed, and not that anybody has a share: all points in it are
 // public, so identity keys are enough to make one.
-Checked<EpochRecord> verify(const SignedTranscript& certificate);
+Checked<EpochRecord> verify(const SignedTranscript& transcript);
 // The same for who has decoded and checked its proposal.
-Checked<EpochRecord> verify(const SignedTranscript& certificate, const Proposal& proposal);
+Checked<EpochRecord> verify(const SignedTranscript& transcript, const Proposal& proposal);
 
 inline constexpr std::size_t certificate_limit = std::size_t{2} * 1024 * 1024;
 
 // For files: blob proposal ‖ list(hello) ‖ list(deal) ‖ list(confirm), each of them blob body ‖
 // raw64 signature; then, unless it is of kind `create`, list(blob administrator).
 // decode_signed_transcript() is strict and judges nothing: `malformed`, `too_large`.
-Bytes encode(const SignedTranscript& certificate);
+Bytes encode(const SignedTranscript& transcript);
 Result<SignedTranscript> decode_signed_transcript(ByteView bytes);
 
 namespace call {

@@ -58,7 +58,7 @@ int select_protocol(SSL*, const unsigned char** chosen, unsigned char* chosen_si
   return SSL_TLSEXT_ERR_OK;
 }
 
-Status set_up(SSL_CTX* tls, TlsRole side, const ed25519::SigningKey& identity) {
+Status set_up(SSL_CTX* tls, TlsRole role, const ed25519::SigningKey& identity) {
   QUORATE_TRY(const PrivateKey key, private_key(identity));
   QUORATE_TRY(const Certificate certificate, self_signed(identity));
   SSL_CTX_set_options(tls, SSL_OP_NO_TICKET | SSL_OP_NO_COMPRESSION);
@@ -67,9 +67,9 @@ Status set_up(SSL_CTX* tls, TlsRole side, const ed25519::SigningKey& identity) {
   SSL_CTX_set_cert_verify_callback(tls, verify, nullptr);
   SSL_CTX_set_verify(
       tls,
-      side == TlsRole::node ? SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT : SSL_VERIFY_PEER,
+      role == TlsRole::node ? SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT : SSL_VERIFY_PEER,
       nullptr);
-  if (side == TlsRole::node) SSL_CTX_set_alpn_select_cb(tls, select_protocol, nullptr);
+  if (role == TlsRole::node) SSL_CTX_set_alpn_select_cb(tls, select_protocol, nullptr);
   const ByteView offer = bytes_of(protocols);
   // SSL_CTX_set_alpn_protos is the one that returns 0 for success.
   const bool done =
@@ -81,7 +81,7 @@ Status set_up(SSL_CTX* tls, TlsRole side, const ed25519::SigningKey& identity) {
       SSL_CTX_set1_client_sigalgs_list(tls, "ed25519") == 1 &&
       SSL_CTX_use_certificate(tls, certificate.get()) == 1 &&
       SSL_CTX_use_PrivateKey(tls, key.get()) == 1 &&
-      (side == TlsRole::node ||
+      (role == TlsRole::node ||
        SSL_CTX_set_alpn_protos(tls, offer.data(), static_cast<unsigned>(offer.size())) == 0);
   if (!done) return fail(Code::internal, "OpenSSL does not take our TLS settings");
   return Done{};
@@ -93,14 +93,14 @@ Unexpected<Error> openssl_failed(std::string_view doing) {
 
 }  // namespace
 
-TlsContext::TlsContext(TlsRole side, const ed25519::Point& identity, SSL_CTX* owned)
-    : side_(side), identity_(identity), tls_(std::make_unique<boost::asio::ssl::context>(owned)) {}
+TlsContext::TlsContext(TlsRole role, const ed25519::Point& identity, SSL_CTX* owned)
+    : side_(role), identity_(identity), tls_(std::make_unique<boost::asio::ssl::context>(owned)) {}
 
-Result<TlsContext> TlsContext::make(TlsRole side, const ed25519::SigningKey& identity) {
+Result<TlsContext> TlsContext::make(TlsRole role, const ed25519::SigningKey& identity) {
   SSL_CTX* const tls = SSL_CTX_new(TLS_method());
   if (tls == nullptr) return fail(Code::internal, "OpenSSL failed to make a TLS context");
-  TlsContext context(side, identity.public_key(), tls);
-  QUORATE_CHECK(set_up(tls, side, identity));
+  TlsContext context(role, identity.public_key(), tls);
+  QUORATE_CHECK(set_up(tls, role, identity));
   return context;
 }
 

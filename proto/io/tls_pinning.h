@@ -32,14 +32,14 @@ using PeerCheck = std::function<Status(const ed25519::Point&)>;
 class TlsContext {
  public:
   // Fails with `internal` when OpenSSL does. The identity is not kept beyond OpenSSL's own copy.
-  static Result<TlsContext> make(TlsRole side, const ed25519::SigningKey& identity);
+  static Result<TlsContext> make(TlsRole role, const ed25519::SigningKey& identity);
 
   TlsRole side() const { return side_; }
   const ed25519::Point& identity() const { return identity_; }
 
  private:
   friend class TlsStream;
-  TlsContext(TlsRole side, const ed25519::Point& identity, SSL_CTX* owned);
+  TlsContext(TlsRole role, const ed25519::Point& identity, SSL_CTX* owned);
 
   TlsRole side_;
   ed25519::Point identity_;

@@ -203,13 +203,13 @@ Result<ceremony::SignedTranscript> decode(const v1::Activate& message) {
   }
   if (message.proposal().size() > ceremony::largest_proposal)
     return fail(Code::too_large, "a proposal has at most 32 KiB");
-  ceremony::SignedTranscript certificate;
-  append(certificate.proposal, view(message.proposal()));
-  QUORATE_TRY(certificate.hellos, decode(message.hellos()));
-  QUORATE_TRY(certificate.deals, decode(message.deals()));
-  QUORATE_TRY(certificate.confirms, decode(message.confirms()));
-  QUORATE_TRY(certificate.administrators, decode_administrators(message.administrators()));
-  return certificate;
+  ceremony::SignedTranscript transcript;
+  append(transcript.proposal, view(message.proposal()));
+  QUORATE_TRY(transcript.hellos, decode(message.hellos()));
+  QUORATE_TRY(transcript.deals, decode(message.deals()));
+  QUORATE_TRY(transcript.confirms, decode(message.confirms()));
+  QUORATE_TRY(transcript.administrators, decode_administrators(message.administrators()));
+  return transcript;
 }
 
 Result<ceremony::RootLifecycle> decode(const v1::Root& message) {
@@ -247,13 +247,13 @@ Result<ceremony::Waiting> decode(const v1::Waiting& message) {
                            message.not_after()};
 }
 
-v1::Activate message_of(const ceremony::SignedTranscript& certificate) {
+v1::Activate message_of(const ceremony::SignedTranscript& transcript) {
   v1::Activate message;
-  message.set_proposal(field(certificate.proposal));
-  for (const auto& hello : certificate.hellos) *message.add_hellos() = message_of(hello);
-  for (const auto& deal : certificate.deals) *message.add_deals() = message_of(deal);
-  for (const auto& confirm : certificate.confirms) *message.add_confirms() = message_of(confirm);
-  for (const Bytes& blob : certificate.administrators) message.add_administrators(field(blob));
+  message.set_proposal(field(transcript.proposal));
+  for (const auto& hello : transcript.hellos) *message.add_hellos() = message_of(hello);
+  for (const auto& deal : transcript.deals) *message.add_deals() = message_of(deal);
+  for (const auto& confirm : transcript.confirms) *message.add_confirms() = message_of(confirm);
+  for (const Bytes& blob : transcript.administrators) message.add_administrators(field(blob));
   return message;
 }
 

@@ -51,7 +51,7 @@ Result<ceremony::Waiting> decode(const v1::Waiting& message);
 Result<std::vector<Bytes>> decode_administrators(
     const google::protobuf::RepeatedPtrField<std::string>& signatures);
 
-v1::Activate message_of(const ceremony::SignedTranscript& certificate);
+v1::Activate message_of(const ceremony::SignedTranscript& transcript);
 v1::Root message_of(const ceremony::RootLifecycle& lifecycle);  // without record and state
 v1::Waiting message_of(const ceremony::Waiting& waiting);
 

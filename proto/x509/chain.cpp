@@ -230,7 +230,7 @@ bool replaces(const SignedChain& incoming, const SignedChain& stored) {
   return text_of(to_be_signed(incoming)) > text_of(to_be_signed(stored));
 }
 
-Ending ending_of(std::uint64_t own_until_s, const CaConstraints& terms, bool is_imported,
+Ending ending_of(std::uint64_t own_until_s, const CaConstraints& constraints, bool is_imported,
                  const std::optional<SignedChain>& stored) {
   if (stored && !stored->chain.certificates.empty()) {
     return {common_validity(stored->chain).valid_before,
@@ -238,7 +238,7 @@ Ending ending_of(std::uint64_t own_until_s, const CaConstraints& terms, bool is_
   }
   if (stored || !is_imported || own_until_s == 0) return {own_until_s, Ending::Of::own};
   // A renewal of the self-signed certificate has not moved the end of the one that clients have.
-  return {std::min(own_until_s, terms.validity.valid_before), Ending::Of::not_kept};
+  return {std::min(own_until_s, constraints.validity.valid_before), Ending::Of::not_kept};
 }
 
 std::string_view text(Ending::Of kind) {

@@ -84,7 +84,7 @@ struct Ending {
   Of of = Of::own;
 };
 // `own_until_s` is of the self-signed certificate that the nodes hold, or 0.
-Ending ending_of(std::uint64_t own_until_s, const CaConstraints& terms, bool is_imported,
+Ending ending_of(std::uint64_t own_until_s, const CaConstraints& constraints, bool is_imported,
                  const std::optional<SignedChain>& stored);
 // `own certificate`, `certificate chain`, ...
 std::string_view text(Ending::Of kind);

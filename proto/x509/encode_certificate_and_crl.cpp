@@ -110,9 +110,9 @@ Bytes root_extensions(const Issuer& issuer) {
   return out;
 }
 
-Bytes crl_points(const CaConstraints& terms) {
-  if (terms.crl.empty()) return {};
-  const Bytes uri = der::value(der::primitive(6), {bytes_of(terms.crl)});
+Bytes crl_points(const CaConstraints& constraints) {
+  if (constraints.crl.empty()) return {};
+  const Bytes uri = der::value(der::primitive(6), {bytes_of(constraints.crl)});
   const Bytes full_name = der::value(der::constructed(0), {uri});
   return extension(Extension::crl_points, Critical::no,
                    sequence({sequence({der::value(der::constructed(0), {full_name})})}));
@@ -123,11 +123,11 @@ struct Certified {
   ssh::PublicKey key;
 };
 
-Result<Certified> certified(const Holder& holder, const CaConstraints& terms) {
+Result<Certified> certified(const Holder& holder, const CaConstraints& constraints) {
   QUORATE_TRY(ssh::PublicKey key, certifiable_key(holder.key));
   Bytes subject = der_of(holder.subject);
   // Such a certificate is self-issued, and neither name constraints nor path lengths apply to it.
-  if (is_same_subject(subject, terms.subject))
+  if (is_same_subject(subject, constraints.subject))
     return fail(Code::field_not_allowed,
                 "the subject is the root's own: choose another common name");
   return Certified{std::move(subject), std::move(key)};

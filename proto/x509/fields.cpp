@@ -256,28 +256,28 @@ Bytes der_time(std::uint64_t seconds) {
   return der::value(der::Tag::generalized_time, {bytes_of(digits)});
 }
 
-Status check_form(const CaConstraints& terms) {
-  QUORATE_CHECK(check_subject(terms.subject));
-  if (terms.key_id.size() > key_id_limit)
+Status check_form(const CaConstraints& constraints) {
+  QUORATE_CHECK(check_subject(constraints.subject));
+  if (constraints.key_id.size() > key_id_limit)
     return fail(Code::too_large, "a root's key id has at most 32 bytes");
-  QUORATE_CHECK(check_form(terms.scope));
-  if (terms.crl.size() > crl_address_limit)
+  QUORATE_CHECK(check_form(constraints.scope));
+  if (constraints.crl.size() > crl_address_limit)
     return fail(Code::too_large, "the CRL's address has at most 255 characters");
-  if (!terms.crl.empty() && !is_crl_address(terms.crl)) {
+  if (!constraints.crl.empty() && !is_crl_address(constraints.crl)) {
     return fail(Code::malformed,
                 "the CRL's address is http://HOST/PATH (not https: a CRL is signed), with the host "
                 "in lower case and a path of letters, digits and ._/~-");
   }
-  return check_validity(terms.validity, max_root_validity_s);
+  return check_validity(constraints.validity, max_root_validity_s);
 }
 
-Bytes encode(const CaConstraints& terms) {
+Bytes encode(const CaConstraints& constraints) {
   encoding::Writer out;
-  out.blob(terms.subject).blob(terms.key_id);
-  write(out, terms.validity);
-  out.u8(static_cast<std::uint8_t>(terms.issuing));
-  write(out, terms.scope);
-  out.text(terms.crl);
+  out.blob(constraints.subject).blob(constraints.key_id);
+  write(out, constraints.validity);
+  out.u8(static_cast<std::uint8_t>(constraints.issuing));
+  write(out, constraints.scope);
+  out.text(constraints.crl);
   return std::move(out).bytes();
 }
 
@@ -299,18 +299,18 @@ Result<CaConstraints> decode_terms(ByteView bytes) {
   return out;
 }
 
-std::vector<std::pair<std::string, std::string>> describe(const CaConstraints& terms) {
+std::vector<std::pair<std::string, std::string>> describe(const CaConstraints& constraints) {
   std::vector<std::pair<std::string, std::string>> out = {
-      {"subject", subject_text(terms.subject)},
-      {"scope", text(terms.scope)},
-      {"valid after", text::utc(terms.validity.valid_after)},
-      {"valid before", text::utc(terms.validity.valid_before)},
+      {"subject", subject_text(constraints.subject)},
+      {"scope", text(constraints.scope)},
+      {"valid after", text::utc(constraints.validity.valid_after)},
+      {"valid before", text::utc(constraints.validity.valid_before)},
       {"certifies",
-       terms.issuing == Issuing::none ? "servers and clients" : "servers and issuing CAs"},
-      {"CRL address", terms.crl.empty() ? "none" : terms.crl}};
-  if (terms.issuing == Issuing::mutual_tls)
+       constraints.issuing == Issuing::none ? "servers and clients" : "servers and issuing CAs"},
+      {"CRL address", constraints.crl.empty() ? "none" : constraints.crl}};
+  if (constraints.issuing == Issuing::mutual_tls)
     out.emplace_back("mutual TLS", std::string("an issuing CA ") + mutual_tls_warning);
-  if (!terms.key_id.empty()) out.emplace_back("key id", to_hex(terms.key_id));
+  if (!constraints.key_id.empty()) out.emplace_back("key id", to_hex(constraints.key_id));
   return out;
 }
 

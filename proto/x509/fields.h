@@ -161,14 +161,14 @@ struct CaConstraints {
 };
 
 // `malformed`, `too_large`, `validity_not_allowed`: each names the field.
-Status check_form(const CaConstraints& terms);
+Status check_form(const CaConstraints& constraints);
 // For terms that check_form() passed.
-Bytes encode(const CaConstraints& terms);
+Bytes encode(const CaConstraints& constraints);
 // Fails as check_form() does. encode(decode_terms(x)) = x.
 Result<CaConstraints> decode_terms(ByteView bytes);
 
 // Every field, for whoever signs the proposal: what it is called, and what it says. Printable ASCII.
-std::vector<std::pair<std::string, std::string>> describe(const CaConstraints& terms);
+std::vector<std::pair<std::string, std::string>> describe(const CaConstraints& constraints);
 
 // A root, as far as its documents depend on it.
 struct Issuer {

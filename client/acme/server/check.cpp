@@ -33,11 +33,11 @@ struct CheckedNode {
   std::string code = "unreachable";
   std::string reason = "it is not in the roster";
 
-  void take_stamp(const acme::OrderParams& terms, const rpc::AcmeAnswer& answer) {
+  void take_stamp(const acme::OrderParams& params, const rpc::AcmeAnswer& answer) {
     const auto* stamped = std::get_if<rpc::StampGiven>(&answer);
     if (stamped == nullptr) return take_failure(answer);
     const ed25519::Point& identity = link->node().identity;
-    if (!acme::is_stamp(identity, terms, stamped->stamp))
+    if (!acme::is_stamp(identity, params, stamped->stamp))
       return take_failure(Error{Code::signature_invalid, "its stamp does not verify"});
     std::ranges::copy(stamped->stamp,
                       stamp.emplace(acme::Stamp{identity.bytes(), {}}).signature.begin());
@@ -73,14 +73,14 @@ struct CheckedRoot {
 };
 
 void gather_stamps(rpc::NodeConnections& quorum, rpc::AcmeCalls& calls,
-                   const acme::OrderParams& terms, std::vector<CheckedNode>& nodes) {
+                   const acme::OrderParams& params, std::vector<CheckedNode>& nodes) {
   std::size_t open = 0;
   for (CheckedNode& node : nodes) {
     if (node.link == nullptr) continue;
     ++open;
-    calls.stamp(*node.link, encode(terms), stamp_timeout,
-                [&open, &terms, asked = &node](const rpc::AcmeAnswer& answer) {
-                  asked->take_stamp(terms, answer);
+    calls.stamp(*node.link, encode(params), stamp_timeout,
+                [&open, &params, asked = &node](const rpc::AcmeAnswer& answer) {
+                  asked->take_stamp(params, answer);
                   --open;
                 });
   }
@@ -88,17 +88,17 @@ void gather_stamps(rpc::NodeConnections& quorum, rpc::AcmeCalls& calls,
 }
 
 void gather_validations(rpc::NodeConnections& quorum, rpc::AcmeCalls& calls,
-                        const acme::OrderParams& terms, std::vector<CheckedNode>& nodes) {
+                        const acme::OrderParams& params, std::vector<CheckedNode>& nodes) {
   constexpr acme::Method method = acme::Method::http_01;
   std::vector<acme::Stamp> stamps;
   for (const CheckedNode& node : nodes) {
     if (node.stamp) stamps.push_back(*node.stamp);
   }
   if (stamps.empty()) return;
-  const Bytes order = encode(acme::make_order(terms, stamps));
+  const Bytes order = encode(acme::make_order(params, stamps));
   std::size_t open = 0;
   for (CheckedNode& node : nodes) {
-    if (!node.stamp || !acme::has(node.methods & acme::methods_for(terms.names[0]), method))
+    if (!node.stamp || !acme::has(node.methods & acme::methods_for(params.names[0]), method))
       continue;
     ++open;
     calls.validate(*node.link, {order, 0, static_cast<std::uint32_t>(method)}, validation_timeout,
@@ -130,21 +130,21 @@ CheckedRoot judged(std::vector<CheckedNode> nodes, std::size_t threshold) {
           std::move(nodes)};
 }
 
-CommandResult<CheckedRoot> check_root(const Path& home, acme::OrderParams terms) {
+CommandResult<CheckedRoot> check_root(const Path& home, acme::OrderParams params) {
   const operations::QuietObserver observer;  // what goes wrong is in the result
   QUORATE_TRY(operations::Client client, operations::Client::open({home, 5, {}, {}}, observer));
   QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
   auto answers = rpc::describe(*quorum, stamp_timeout, rpc::WaitPolicy::first_failure);
-  QUORATE_TRY(const ceremony::EpochRecord record, client.newest_root(terms.root, answers));
-  terms.root_id = record.root_id();
+  QUORATE_TRY(const ceremony::EpochRecord record, client.newest_root(params.root, answers));
+  params.root_id = record.root_id();
   std::vector<CheckedNode> nodes;
   for (const ceremony::Member& member : record.members.members) {
     nodes.push_back(
         {operations::node_name(client.roster(), member.identity), quorum->find(member.identity)});
   }
   rpc::AcmeCalls calls(*quorum);
-  gather_stamps(*quorum, calls, terms, nodes);
-  gather_validations(*quorum, calls, terms, nodes);
+  gather_stamps(*quorum, calls, params, nodes);
+  gather_validations(*quorum, calls, params, nodes);
   return judged(std::move(nodes), record.members.threshold);
 }
 
@@ -183,13 +183,13 @@ Result<acme::OrderParams> trial_order_params(const std::string& typed, const Pro
   Result<x509::Name> wanted = acme::name_of_identifier("ip", typed);
   if (!wanted) wanted = acme::name_of_identifier("dns", typed);
   if (!wanted) return fail(Code::usage, "NAME: " + wanted.error().message);
-  acme::OrderParams terms;
-  terms.names = {*wanted};
-  terms.usages = profile.is_for_clients_too ? x509::Usages::both : x509::Usages::server;
+  acme::OrderParams params;
+  params.names = {*wanted};
+  params.usages = profile.is_for_clients_too ? x509::Usages::both : x509::Usages::server;
   SystemEntropy entropy;
-  entropy.fill(terms.account);  // nothing is finalized, so no key needs to be behind it
-  entropy.fill(terms.random);
-  return terms;
+  entropy.fill(params.account);  // nothing is finalized, so no key needs to be behind it
+  entropy.fill(params.random);
+  return params;
 }
 
 }  // namespace
@@ -199,17 +199,17 @@ Result<Printed> run_check(const CheckOptions& options) {
   const Profile* const profile =
       options.profile.empty() ? &config.profiles.front() : config.profile(options.profile);
   if (profile == nullptr) return fail(Code::usage, "acme.toml has no profile " + options.profile);
-  QUORATE_TRY(acme::OrderParams terms, trial_order_params(options.name, *profile));
+  QUORATE_TRY(acme::OrderParams params, trial_order_params(options.name, *profile));
   Printed out;
   nlohmann::json roots = nlohmann::json::array();
   for (const front_end::Source& source : profile->from) {
     const RootSettings& root = *config.root(source.root);
     if (root.leave_by_s) continue;
-    terms.root = source.root;
-    terms.profile = source.profile;
-    terms.opened = operations::now_s();
-    terms.valid_before = terms.opened + profile->validity_s;
-    const CommandResult<CheckedRoot> result = check_root(options.folder / root.home, terms);
+    params.root = source.root;
+    params.profile = source.profile;
+    params.opened = operations::now_s();
+    params.valid_before = params.opened + profile->validity_s;
+    const CommandResult<CheckedRoot> result = check_root(options.folder / root.home, params);
     const CheckedRoot checked = result ? *result : unchecked(result.error());
     roots.push_back(add_root(source, checked, out.text));
     if (out.exit == 0) out.exit = static_cast<int>(checked.exit);
@@ -250,14 +250,14 @@ bool stops_every_order(const rpc::AcmeRefusal& refusal) {
 
 std::vector<std::string> try_order(rpc::NodeConnections& quorum, const Trial& trial,
                                    const x509::Scope& scope, status::RootStatus& root) {
-  acme::OrderParams terms;
-  terms.root_id = root.record.root_id();
-  terms.root = trial.source.root;
-  terms.profile = trial.source.profile;
-  terms.opened = operations::now_s();
-  terms.valid_before = terms.opened + trial.validity_s;
-  terms.usages = trial.is_for_clients_too ? x509::Usages::both : x509::Usages::server;
-  terms.names = {name_within(scope)};
+  acme::OrderParams params;
+  params.root_id = root.record.root_id();
+  params.root = trial.source.root;
+  params.profile = trial.source.profile;
+  params.opened = operations::now_s();
+  params.valid_before = params.opened + trial.validity_s;
+  params.usages = trial.is_for_clients_too ? x509::Usages::both : x509::Usages::server;
+  params.names = {name_within(scope)};
   std::vector<std::string> lines;
   std::size_t open = 0;
   rpc::AcmeCalls calls(quorum);
@@ -265,15 +265,15 @@ std::vector<std::string> try_order(rpc::NodeConnections& quorum, const Trial& tr
     rpc::Link* const link = quorum.find(root.record.members.members[i].identity);
     if (link == nullptr || !root.members[i].is_usable) continue;
     ++open;
-    calls.stamp(*link, acme::encode(terms), trial_timeout, [&, i](const rpc::AcmeAnswer& answer) {
+    calls.stamp(*link, acme::encode(params), trial_timeout, [&, i](const rpc::AcmeAnswer& answer) {
       --open;
       const auto* const refusal = std::get_if<rpc::AcmeRefusal>(&answer);
       if (refusal == nullptr || !stops_every_order(*refusal)) return;
       status::MemberStatus& member = root.members[i];
       member.is_usable = false;
       member.problem = printable(refusal->reason.substr(0, max_trial_reason_length));
-      lines.push_back(member.name + " refuses orders for the profile " + terms.profile + " of " +
-                      terms.root + ": " + member.problem);
+      lines.push_back(member.name + " refuses orders for the profile " + params.profile + " of " +
+                      params.root + ": " + member.problem);
     });
   }
   quorum.run_until([&] { return open == 0; });

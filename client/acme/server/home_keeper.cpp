@@ -61,12 +61,12 @@ bool carry_handovers(rpc::NodeConnections& quorum, const rpc::UpdatedRoots& foun
   for (const auto& [name, root] : found.roots) {
     if (root.is_pinned) records.push_back(root.record);
   }
-  const home::QuorumSnapshot survey = rpc::snapshot_of(records, found.answers);
+  const home::QuorumSnapshot snapshot = rpc::snapshot_of(records, found.answers);
   rpc::ConnectedNodes connected(quorum, keeper_timeout);
   bool has_helped = false;
   for (const ceremony::EpochRecord& record : records)
     has_helped =
-        !ceremony::carry_handover(connected, survey, record).finished.empty() || has_helped;
+        !ceremony::carry_handover(connected, snapshot, record).finished.empty() || has_helped;
   return has_helped;
 }
 

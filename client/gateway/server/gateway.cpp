@@ -143,7 +143,7 @@ void Gateway::note(const std::string& peer, Endpoint endpoint, const Error& erro
   record.endpoint = endpoint;
   record.peer = peer;
   record.decision.why = error.message;
-  for (GatewayObserver* witness : observers_) witness->saw(record);
+  for (GatewayObserver* observer : observers_) observer->saw(record);
 }
 
 net::Answer Gateway::unreadable(const net::Request& request, Endpoint endpoint,
@@ -194,7 +194,7 @@ void Gateway::call(const net::Request& request, Endpoint endpoint, Reply reply,
 }
 
 void Gateway::reject_client(const VerdictCallback& on_verdict) {
-  for (GatewayObserver* witness : observers_) witness->turned_away();
+  for (GatewayObserver* observer : observers_) observer->turned_away();
   on_verdict({Verdict::Kind::unavailable});
 }
 
@@ -271,12 +271,12 @@ Status Gateway::notify_observers(const std::vector<Verdict>& verdicts) {
     if (verdict.record && verdict.kind != Verdict::Kind::unavailable)
       records.push_back(&*verdict.record);
   }
-  for (GatewayObserver* witness : observers_) QUORATE_CHECK(witness->saw_all(records));
+  for (GatewayObserver* observer : observers_) QUORATE_CHECK(observer->saw_all(records));
   return Done{};
 }
 
 void Gateway::raise_alarm(const std::string& message) {
-  for (GatewayObserver* witness : observers_) witness->alarm(message);
+  for (GatewayObserver* observer : observers_) observer->alarm(message);
 }
 
 // None where the memory could not be written: then nobody of them was let in.

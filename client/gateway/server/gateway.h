@@ -83,7 +83,7 @@ class Gateway final : public net::Service {
   // Before the server listens. Of several prefixes that fit the longest counts.
   void add_pages(std::string path_prefix, net::Service& pages, Guard guard);
   void use(Browsers& browsers) { browsers_ = &browsers; }
-  void add(GatewayObserver& witness) { observers_.push_back(&witness); }
+  void add(GatewayObserver& observer) { observers_.push_back(&observer); }
 
   // From any thread: the next batch rests on this. What is under way keeps what it began with.
   // Nothing: the door stays shut.

@@ -72,21 +72,22 @@ Result<Choice> choose_profile(const Params& params, const attest::Found& found,
   if (best) return *std::move(best);
   if (!params.refused_profiles.empty())
     return fail(Code::profile_unknown, "no other profile allows " + target.resource);
-  const Result<attest::AgreedConstraints> terms = attest::terms_of(found, settings.login.profile);
-  if (!terms && !found.missing.empty()) return Unexpected(found.missing.begin()->second);
-  if (!terms && !login_offers(found, settings.config, settings.login).empty())
+  const Result<attest::AgreedConstraints> constraints =
+      attest::terms_of(found, settings.login.profile);
+  if (!constraints && !found.missing.empty()) return Unexpected(found.missing.begin()->second);
+  if (!constraints && !login_offers(found, settings.config, settings.login).empty())
     return fail(Code::profile_unknown, "no profile that enough roots have alike allows " +
                                            target.action + " on " + target.resource);
-  QUORATE_CHECK(terms);
-  return Choice{*terms, {target.resource}, {target.action}};
+  QUORATE_CHECK(constraints);
+  return Choice{*constraints, {target.resource}, {target.action}};
 }
 
 Result<Bytes> write(const Params& params, const std::string& audience, const Choice& choice,
                     std::uint64_t now_s, Entropy& entropy) {
-  const attest::AgreedConstraints& terms = choice.terms;
-  const auto subject = statement::Template::parse(terms.subject);
+  const attest::AgreedConstraints& constraints = choice.terms;
+  const auto subject = statement::Template::parse(constraints.subject);
   if (!subject) {
-    return fail(Code::malformed, "the nodes write people as " + terms.subject +
+    return fail(Code::malformed, "the nodes write people as " + constraints.subject +
                                      ", which this gateway does not understand");
   }
   attest::Params out;
@@ -100,8 +101,8 @@ Result<Bytes> write(const Params& params, const std::string& audience, const Cho
   out.subject = params.identity.subject.text;
   out.key_kind = attest::Params::Confirmation::jkt;
   out.key = params.thumbprint;
-  out.ttl_s = std::min(params.ttl_s, terms.max_lifetime_s);
-  return attest::compose(out, terms, now_s, entropy);
+  out.ttl_s = std::min(params.ttl_s, constraints.max_lifetime_s);
+  return attest::compose(out, constraints, now_s, entropy);
 }
 
 }  // namespace

@@ -18,8 +18,8 @@ CommandResult<Client> open_gateway_home(const Path& home) {
 }
 
 CommandResult<Done> add_access_roots(Client& client, attest::Found& found) {
-  QuorumSnapshot survey;
-  const CommandResult<std::vector<EpochRecord>> roots = list_roots(client, &survey);
+  QuorumSnapshot snapshot;
+  const CommandResult<std::vector<EpochRecord>> roots = list_roots(client, &snapshot);
   const auto too_few =
       command_error({Code::too_few_nodes, "too few of its nodes answer and know this client"});
   if (!roots) return roots.error().exit == Exit::too_few ? too_few : Unexpected(roots.error());
@@ -32,14 +32,14 @@ CommandResult<Done> add_access_roots(Client& client, attest::Found& found) {
       return response.description && record.members.find(response.node.identity) != nullptr;
     };
     if (record.purpose != purpose || record.algorithm() == ceremony::Algorithm::rsa ||
-        is_retired(client.roster(), survey, record) ||
-        std::ranges::count_if(survey.answers, answers) < record.members.threshold)
+        is_retired(client.roster(), snapshot, record) ||
+        std::ranges::count_if(snapshot.answers, answers) < record.members.threshold)
       continue;
     std::string name = home->name;
     if (std::ranges::count(found.sources, name, &attest::RootSource::root) > 0)
       name += "-" + std::to_string(found.sources.size() + 1);
     found.sources.push_back({name, home, record});
-    attest::add_constraints(found.sources.back(), survey.answers, found);
+    attest::add_constraints(found.sources.back(), snapshot.answers, found);
   }
   if (found.sources.size() > known) return Done{};
   if (roots->empty() || std::ranges::count(*roots, purpose, &EpochRecord::purpose) > 0)

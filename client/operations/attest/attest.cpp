@@ -95,15 +95,16 @@ std::string name_in(const Path& key) {
 }
 
 CommandResult<std::string> person_of(const home::Home& home, const AttestParams& params,
-                                     const attest::AgreedConstraints& terms) {
+                                     const attest::AgreedConstraints& constraints) {
   if (!params.person.empty()) return params.person;
-  if (terms.subject == "{person}" && params.credentials.wants_key()) {
+  if (constraints.subject == "{person}" && params.credentials.wants_key()) {
     QUORATE_TRY(const Path key, home.requester_key(params.credentials.key));
     const std::string name = name_in(key);
     if (!name.empty()) return name;
   }
-  return usage("who is this about? The profile " + terms.profile + " writes " + terms.subject,
-               "give your name or address in that form with --sub");
+  return usage(
+      "who is this about? The profile " + constraints.profile + " writes " + constraints.subject,
+      "give your name or address in that form with --sub");
 }
 
 CommandResult<attestation::PossessedKey> key_of(const home::Home& home,
@@ -118,7 +119,7 @@ CommandResult<attestation::PossessedKey> key_of(const home::Home& home,
 }
 
 CommandResult<attest::Params> params_of(const home::Home& home, const AttestParams& params,
-                                        const attest::AgreedConstraints& terms) {
+                                        const attest::AgreedConstraints& constraints) {
   if (params.audience.empty() || params.resource.empty() || params.action.empty()) {
     return usage("give --aud, --res and --act: they say which gateway is to allow what",
                  "or use --from to continue with a statement that --save wrote");
@@ -127,7 +128,7 @@ CommandResult<attest::Params> params_of(const home::Home& home, const AttestPara
   payload_params.audience = params.audience;
   payload_params.resources = {params.resource};
   payload_params.actions = {params.action};
-  QUORATE_TRY(payload_params.person, person_of(home, params, terms));
+  QUORATE_TRY(payload_params.person, person_of(home, params, constraints));
   payload_params.issuer = optional(params.provider);
   payload_params.subject = optional(params.provider_subject);
   QUORATE_TRY(const attestation::PossessedKey key, key_of(home, params));
@@ -143,17 +144,17 @@ CommandResult<attest::Params> params_of(const home::Home& home, const AttestPara
 
 CommandResult<attestation::Envelope> compose(const home::Home& home, const AttestParams& params,
                                              const Found& found) {
-  const Result<attest::AgreedConstraints> terms = attest::terms_of(found, params.profile);
-  if (!terms) {
+  const Result<attest::AgreedConstraints> constraints = attest::terms_of(found, params.profile);
+  if (!constraints) {
     const bool is_nobody_there = found.said.empty() && !found.missing.empty();
-    return command_error(terms.error(), is_nobody_there
-                                            ? "`quorate status` shows which nodes answer"
-                                            : "name a profile with --profile; operators add "
-                                              "profiles with [profile.access] to policy.toml");
+    return command_error(constraints.error(),
+                         is_nobody_there ? "`quorate status` shows which nodes answer"
+                                         : "name a profile with --profile; operators add "
+                                           "profiles with [profile.access] to policy.toml");
   }
-  QUORATE_TRY(const attest::Params payload_params, params_of(home, params, *terms));
+  QUORATE_TRY(const attest::Params payload_params, params_of(home, params, *constraints));
   SystemEntropy entropy;
-  QUORATE_TRY(const Bytes payload, attest::compose(payload_params, *terms, now_s(), entropy));
+  QUORATE_TRY(const Bytes payload, attest::compose(payload_params, *constraints, now_s(), entropy));
   return attest::begun_with(payload);
 }
 

@@ -8,17 +8,18 @@
 
 namespace quorate::operations {
 
-void BackgroundIndexer::offer(const audit::LedgerCopy& replica, const audit::Frontier& appended) {
-  Draft& draft = drafts_[replica.node()];
-  const audit::Mark& begin = draft.end ? *draft.end : replica.mark();
+void BackgroundIndexer::offer(const audit::LedgerCopy& ledger_copy,
+                              const audit::Frontier& appended) {
+  Draft& draft = drafts_[ledger_copy.node()];
+  const audit::Mark& begin = draft.end ? *draft.end : ledger_copy.mark();
   if (draft.is_discarded || appended.size() < begin.held.frontier.size() + part_records_) return;
   if (draft.folder.empty()) {
-    std::string name = replica.index_folder() / "pulling-XXXXXX";
-    if (!home::make_folder(replica.index_folder()) || ::mkdtemp(name.data()) == nullptr)
-      return discard(replica);
+    std::string name = ledger_copy.index_folder() / "pulling-XXXXXX";
+    if (!home::make_folder(ledger_copy.index_folder()) || ::mkdtemp(name.data()) == nullptr)
+      return discard(ledger_copy);
     draft.folder = name;
   }
-  queue_part(draft, replica.snapshot(appended));
+  queue_part(draft, ledger_copy.snapshot(appended));
 }
 
 void BackgroundIndexer::queue_part(Draft& draft, audit::LedgerCopy snapshot) {
@@ -46,16 +47,17 @@ void BackgroundIndexer::index_queued_parts() {
   --busy_threads_;
 }
 
-void BackgroundIndexer::discard(const audit::LedgerCopy& replica) {
-  drafts_[replica.node()].is_discarded = true;
+void BackgroundIndexer::discard(const audit::LedgerCopy& ledger_copy) {
+  drafts_[ledger_copy.node()].is_discarded = true;
 }
 
-void BackgroundIndexer::finish(const audit::LedgerCopy& replica,
+void BackgroundIndexer::finish(const audit::LedgerCopy& ledger_copy,
                                const index::Index::Progress& progress) {
   namespace fs = std::filesystem;
-  Draft& draft = drafts_[replica.node()];
+  Draft& draft = drafts_[ledger_copy.node()];
   if (draft.folder.empty()) return;
-  if (!draft.is_discarded) queue_part(draft, replica.snapshot(replica.mark().held.frontier));
+  if (!draft.is_discarded)
+    queue_part(draft, ledger_copy.snapshot(ledger_copy.mark().held.frontier));
   for (std::future<void>& thread : std::exchange(threads_, {})) {
     while (thread.wait_for(std::chrono::seconds(1)) == std::future_status::timeout) {
       if (progress) progress(draft.records_done);
@@ -66,7 +68,7 @@ void BackgroundIndexer::finish(const audit::LedgerCopy& replica,
   for (fs::directory_iterator file(draft.folder, failed), end;
        !draft.is_discarded && !failed && file != end; file.increment(failed)) {
     std::error_code ignored;
-    fs::rename(file->path(), replica.index_folder() / file->path().filename(), ignored);
+    fs::rename(file->path(), ledger_copy.index_folder() / file->path().filename(), ignored);
   }
   fs::remove_all(draft.folder, failed);
 }

@@ -29,11 +29,11 @@ class BackgroundIndexer {
   explicit BackgroundIndexer(std::uint64_t part_records = 170'000) : part_records_(part_records) {}
 
   // `appended` is the tree of all that was appended to the copy. Never waits.
-  void offer(const audit::LedgerCopy& replica, const audit::Frontier& appended);
+  void offer(const audit::LedgerCopy& ledger_copy, const audit::Frontier& appended);
   // Nothing more of this copy is indexed, and finish() throws its files away.
-  void discard(const audit::LedgerCopy& replica);
+  void discard(const audit::LedgerCopy& ledger_copy);
   // Indexes the last part, waits for the threads, and moves this copy's files into its index.
-  void finish(const audit::LedgerCopy& replica, const index::Index::Progress& progress = {});
+  void finish(const audit::LedgerCopy& ledger_copy, const index::Index::Progress& progress = {});
 
  private:
   // The new files of one copy.

@@ -104,18 +104,19 @@ Status select_wanted(const Wanted& wanted, const revocation::Select& select) {
 }
 
 CommandResult<std::set<std::string>> find_who(const Client& client,
-                                              const std::vector<audit::LedgerCopy>& replicas,
+                                              const std::vector<audit::LedgerCopy>& ledger_copies,
                                               const std::string& typed) {
   const auto open = [&](const ChooseRecords& choose) -> revocation::ReadLedgers {
-    const auto reader = std::make_shared<RecordReader>(client, replicas, choose);
+    const auto reader = std::make_shared<RecordReader>(client, ledger_copies, choose);
     return [&, reader](const revocation::RecordVisitor& on_record) -> Status {
-      for (const audit::LedgerCopy& replica : replicas) {
+      for (const audit::LedgerCopy& ledger_copy : ledger_copies) {
         revocation::Ledger ledger{
-            replica.node(), owner_of(replica, client.roster()).identity, false, {}};
-        QUORATE_CHECK(reader->read(replica, [&](const ReadRecord& read, const audit::Texts& texts) {
-          ledger.text = std::cref(texts);
-          on_record(ledger, read.record);
-        }));
+            ledger_copy.node(), owner_of(ledger_copy, client.roster()).identity, false, {}};
+        QUORATE_CHECK(
+            reader->read(ledger_copy, [&](const ReadRecord& read, const audit::Texts& texts) {
+              ledger.text = std::cref(texts);
+              on_record(ledger, read.record);
+            }));
       }
       return Done{};
     };
@@ -126,15 +127,15 @@ CommandResult<std::set<std::string>> find_who(const Client& client,
 // `audit show` writes only the start of an id.
 CommandResult<ledger::Hash> whole_request_id(const Client& client, const std::string& start) {
   if (const auto id = from_hex_exactly<32>(start)) return *id;
-  QUORATE_TRY(const std::vector<audit::LedgerCopy> replicas, open_with_former(client));
+  QUORATE_TRY(const std::vector<audit::LedgerCopy> ledger_copies, open_with_former(client));
   containers::Sorted<ledger::Hash> found(containers::Capacity{client.home().audit().string()});
-  const RecordReader reader(client, replicas, [&](const revocation::Select& select) -> Status {
+  const RecordReader reader(client, ledger_copies, [&](const revocation::Select& select) -> Status {
     QUORATE_TRY(const auto prefix, from_hex_exactly<revocation::request_prefix>(
                                        start.substr(0, 2 * revocation::request_prefix)));
     return select({{{revocation::Field::request, revocation::request_term(prefix)}}}, {});
   });
-  for (const audit::LedgerCopy& replica : replicas) {
-    QUORATE_CHECK(reader.read(replica, [&](const ReadRecord& read, const audit::Texts&) {
+  for (const audit::LedgerCopy& ledger_copy : ledger_copies) {
+    QUORATE_CHECK(reader.read(ledger_copy, [&](const ReadRecord& read, const audit::Texts&) {
       const auto* verdict = std::get_if<ledger::Verdict>(&read.record.body);
       if (verdict != nullptr && to_hex(verdict->request_id).starts_with(start))
         found.add(verdict->request_id, verdict->request_id);
@@ -164,22 +165,22 @@ bool is_statement_of(const attestation::Envelope& envelope, const ledger::Hash& 
 
 CommandResult<Done> find_records(const Client& client, const RecordFilter& filter,
                                  const MatchCallback& on_match) {
-  QUORATE_TRY(const std::vector<audit::LedgerCopy> replicas, open_with_former(client));
+  QUORATE_TRY(const std::vector<audit::LedgerCopy> ledger_copies, open_with_former(client));
   QUORATE_TRY(const RootNames roots, root_names(client));
   QUORATE_TRY(Wanted wanted, parse(filter, roots));
-  QUORATE_CHECK(check_pulled(replicas));
+  QUORATE_CHECK(check_pulled(ledger_copies));
   if (!filter.who.empty()) {
-    QUORATE_TRY(wanted.who, find_who(client, replicas, filter.who));
+    QUORATE_TRY(wanted.who, find_who(client, ledger_copies, filter.who));
   }
-  const RecordReader reader(client, replicas, [&](const revocation::Select& select) {
+  const RecordReader reader(client, ledger_copies, [&](const revocation::Select& select) {
     return select_wanted(wanted, select);
   });
-  for (const audit::LedgerCopy& replica : replicas) {
-    if (!replica.is_pulled()) {
-      client.observer().warn("nothing was pulled of " + replica.node() +
+  for (const audit::LedgerCopy& ledger_copy : ledger_copies) {
+    if (!ledger_copy.is_pulled()) {
+      client.observer().warn("nothing was pulled of " + ledger_copy.node() +
                              ": `quorate audit pull` fetches its records");
     }
-    QUORATE_CHECK(reader.read(replica, [&](const ReadRecord& read, const audit::Texts& texts) {
+    QUORATE_CHECK(reader.read(ledger_copy, [&](const ReadRecord& read, const audit::Texts& texts) {
       if (fits(read.record, wanted, texts)) on_match(read, {texts, roots});
     }));
   }
@@ -230,8 +231,8 @@ CommandResult<std::set<std::string>> requesters_called(const Client& client,
   // Nobody is revoked here, so one ledger's word for a login is enough.
   for (const ceremony::EpochRecord& candidate : records)
     epochs.push_back({candidate.members, true, candidate.members.threshold});
-  QUORATE_TRY(revocation::PeopleSources witnesses, revocation::read_people_sources(open, {text}));
-  revocation::Persons persons(std::move(witnesses), epochs);
+  QUORATE_TRY(revocation::PeopleSources sources, revocation::read_people_sources(open, {text}));
+  revocation::Persons persons(std::move(sources), epochs);
   std::vector<revocation::Person> matches = persons.called(text);
   for (const std::string& subject : persons.subjects_ever(text)) {
     const auto has_it = [&](const revocation::Person& person) {

@@ -20,24 +20,24 @@ audit::Node audit_node(const home::Roster& roster, const home::RosterNode& node)
 namespace {
 
 // The first line of a note is its origin, which has the quorum's name of that time.
-Result<ledger::Checkpoint> checkpoint_of(const audit::LedgerCopy& replica,
+Result<ledger::Checkpoint> checkpoint_of(const audit::LedgerCopy& ledger_copy,
                                          const ed25519::Point& identity) {
-  const std::string& note = replica.mark().held.note;
+  const std::string& note = ledger_copy.mark().held.note;
   return ledger::open_note(note, note.substr(0, note.find('\n')), identity);
 }
 
 // The identity key that signed the copy's checkpoint. None if it is empty or damaged.
-std::optional<ed25519::Point> signer_of(const audit::LedgerCopy& replica,
+std::optional<ed25519::Point> signer_of(const audit::LedgerCopy& ledger_copy,
                                         const home::Roster& roster) {
-  if (!replica.is_pulled()) return std::nullopt;
-  const home::RosterNode* node = roster.find(replica.node());
-  if (node != nullptr && checkpoint_of(replica, node->identity)) return node->identity;
-  Result<audit::Leaves> leaves = replica.leaves();
+  if (!ledger_copy.is_pulled()) return std::nullopt;
+  const home::RosterNode* node = roster.find(ledger_copy.node());
+  if (node != nullptr && checkpoint_of(ledger_copy, node->identity)) return node->identity;
+  Result<audit::Leaves> leaves = ledger_copy.leaves();
   if (!leaves) return std::nullopt;
   const auto first = ledger::decode_leaf(leaves->next().value_or(std::nullopt).value_or(Bytes()));
   if (!first) return std::nullopt;
   const auto named = ed25519::Point::parse(first->record.node);
-  if (!named || !checkpoint_of(replica, *named)) return std::nullopt;
+  if (!named || !checkpoint_of(ledger_copy, *named)) return std::nullopt;
   return *named;
 }
 
@@ -70,26 +70,27 @@ std::vector<Path> marks_of_copies(const Client& client) {
 
 Result<NodeLedgerCopy> open_signed_copy(const Path& folder, const std::string& name,
                                         const home::Roster& roster) {
-  QUORATE_TRY(audit::LedgerCopy replica, audit::LedgerCopy::open(folder, name));
-  const std::optional<ed25519::Point> identity = signer_of(replica, roster);
+  QUORATE_TRY(audit::LedgerCopy ledger_copy, audit::LedgerCopy::open(folder, name));
+  const std::optional<ed25519::Point> identity = signer_of(ledger_copy, roster);
   if (!identity) return fail(Code::signature_invalid, "its node has not signed its checkpoint");
-  QUORATE_TRY(const ledger::Checkpoint checkpoint, checkpoint_of(replica, *identity));
-  if (replica.mark().held.frontier.tree() != checkpoint.tree)
+  QUORATE_TRY(const ledger::Checkpoint checkpoint, checkpoint_of(ledger_copy, *identity));
+  if (ledger_copy.mark().held.frontier.tree() != checkpoint.tree)
     return fail(Code::malformed, "its records are not those that were pulled");
   std::error_code failed;
-  if (std::filesystem::file_size(replica.leaves_file(), failed) < replica.mark().leaves_bytes ||
+  if (std::filesystem::file_size(ledger_copy.leaves_file(), failed) <
+          ledger_copy.mark().leaves_bytes ||
       failed)
     return fail(Code::malformed, "some of its records are missing");
   const home::RosterNode* node = roster.find(name);
   const bool is_former = node == nullptr || node->identity != *identity;
-  return NodeLedgerCopy{std::move(replica), *identity, is_former};
+  return NodeLedgerCopy{std::move(ledger_copy), *identity, is_former};
 }
 
-Status check_records(const audit::LedgerCopy& replica) {
-  QUORATE_TRY(audit::Leaves leaves, replica.leaves());
+Status check_records(const audit::LedgerCopy& ledger_copy) {
+  QUORATE_TRY(audit::Leaves leaves, ledger_copy.leaves());
   for (audit::Frontier frontier;;) {
     QUORATE_TRY(const std::optional<Bytes> leaf, leaves.next());
-    if (!leaf && frontier == replica.mark().held.frontier) return Done{};
+    if (!leaf && frontier == ledger_copy.mark().held.frontier) return Done{};
     if (!leaf) return fail(Code::malformed, "its records are not those that were pulled");
     frontier.add(ledger::leaf_hash(*leaf));
   }
@@ -115,7 +116,7 @@ void tell_progress(const Client& client, const char* verb, const audit::LedgerCo
 CommandResult<std::vector<audit::LedgerCopy>> open_ledger_copies(
     const Client& client, std::map<std::string, Error>* damaged) {
   const std::vector<std::string>& names = client.options().nodes;
-  std::vector<audit::LedgerCopy> replicas;
+  std::vector<audit::LedgerCopy> ledger_copies;
   for (const home::RosterNode& node : client.roster().nodes) {
     if (!names.empty() && std::ranges::find(names, node.name) == names.end()) continue;
     Result<audit::LedgerCopy> opened = audit::LedgerCopy::open(client.home().audit(), node.name);
@@ -124,22 +125,22 @@ CommandResult<std::vector<audit::LedgerCopy>> open_ledger_copies(
       damaged->emplace(node.name, opened.error());
       continue;
     }
-    QUORATE_TRY(audit::LedgerCopy replica, std::move(opened));
+    QUORATE_TRY(audit::LedgerCopy ledger_copy, std::move(opened));
     // The new node must not be blamed for it.
-    if (signer_of(replica, client.roster()).value_or(node.identity) != node.identity) {
+    if (signer_of(ledger_copy, client.roster()).value_or(node.identity) != node.identity) {
       return usage(
           "the ledger of " + node.name +
               " that is kept here was signed with another identity key than the roster has",
           "if a new machine has taken that name, run `quorate audit pull`, which sets that copy "
           "aside");
     }
-    replicas.push_back(std::move(replica));
+    ledger_copies.push_back(std::move(ledger_copy));
   }
-  return replicas;
+  return ledger_copies;
 }
 
-CommandResult<Done> check_pulled(const std::vector<audit::LedgerCopy>& replicas) {
-  if (std::ranges::any_of(replicas, &audit::LedgerCopy::is_pulled)) return Done{};
+CommandResult<Done> check_pulled(const std::vector<audit::LedgerCopy>& ledger_copies) {
+  if (std::ranges::any_of(ledger_copies, &audit::LedgerCopy::is_pulled)) return Done{};
   return command_error(
       Error{Code::configuration, "no ledger was pulled yet"},
       "run `quorate audit pull`; nodes give their ledgers to clients with the role auditor");
@@ -180,13 +181,13 @@ std::string reason_of(const ledger::Verdict& verdict, const audit::Texts& texts)
 
 CommandResult<Done> set_former_copies_aside(const Client& client) {
   for (const home::RosterNode& node : client.roster().nodes) {
-    const Result<audit::LedgerCopy> replica =
+    const Result<audit::LedgerCopy> ledger_copy =
         audit::LedgerCopy::open(client.home().audit(), node.name);
-    if (!replica) continue;  // whoever reads it says so
-    const std::optional<ed25519::Point> signer = signer_of(*replica, client.roster());
+    if (!ledger_copy) continue;  // whoever reads it says so
+    const std::optional<ed25519::Point> signer = signer_of(*ledger_copy, client.roster());
     if (!signer || *signer == node.identity) continue;
     const Path target = former_folder(client) / to_hex(signer->bytes());
-    QUORATE_CHECK(replica->move_to(target));
+    QUORATE_CHECK(ledger_copy->move_to(target));
     client.observer().note("the roster has a new identity key for " + node.name +
                            ": the ledger of the former node is now kept in " + display(target));
   }
@@ -209,24 +210,25 @@ std::optional<audit::Finding> compare_with_seen(const Client& client, const audi
 }
 
 CommandResult<std::vector<audit::LedgerCopy>> open_with_former(const Client& client) {
-  QUORATE_TRY(std::vector<audit::LedgerCopy> replicas, open_ledger_copies(client));
-  if (!client.options().nodes.empty()) return replicas;
+  QUORATE_TRY(std::vector<audit::LedgerCopy> ledger_copies, open_ledger_copies(client));
+  if (!client.options().nodes.empty()) return ledger_copies;
   for (const Path& file : marks_of_copies(client)) {
-    Result<audit::LedgerCopy> replica =
+    Result<audit::LedgerCopy> ledger_copy =
         audit::LedgerCopy::open(file.parent_path(), file.stem().string());
-    const auto signer = replica ? signer_of(*replica, client.roster()) : std::nullopt;
-    if (signer && client.roster().find(*signer) == nullptr) replicas.push_back(*std::move(replica));
+    const auto signer = ledger_copy ? signer_of(*ledger_copy, client.roster()) : std::nullopt;
+    if (signer && client.roster().find(*signer) == nullptr)
+      ledger_copies.push_back(*std::move(ledger_copy));
   }
-  return replicas;
+  return ledger_copies;
 }
 
-audit::Node owner_of(const audit::LedgerCopy& replica, const home::Roster& roster) {
-  const std::optional<ed25519::Point> signer = signer_of(replica, roster);
-  const home::RosterNode* node = signer ? roster.find(*signer) : roster.find(replica.node());
+audit::Node owner_of(const audit::LedgerCopy& ledger_copy, const home::Roster& roster) {
+  const std::optional<ed25519::Point> signer = signer_of(ledger_copy, roster);
+  const home::RosterNode* node = signer ? roster.find(*signer) : roster.find(ledger_copy.node());
   if (node != nullptr) return audit_node(roster, *node);
-  const std::string& note = replica.mark().held.note;
+  const std::string& note = ledger_copy.mark().held.note;
   // Its cosigner's key is not known any more, and is not needed to read its own ledger.
-  return {replica.node(), note.substr(0, note.find('\n')), signer.value(), signer.value()};
+  return {ledger_copy.node(), note.substr(0, note.find('\n')), signer.value(), signer.value()};
 }
 
 LedgerCopies all_ledger_copies(const Client& client) {
@@ -253,12 +255,13 @@ void check_all_records(LedgerCopies& copies) {
   });
 }
 
-index::Index::Progress indexing_progress(const Client& client, const audit::LedgerCopy& replica) {
-  return [&](std::uint64_t done) { tell_progress(client, "indexing ", replica, done); };
+index::Index::Progress indexing_progress(const Client& client,
+                                         const audit::LedgerCopy& ledger_copy) {
+  return [&](std::uint64_t done) { tell_progress(client, "indexing ", ledger_copy, done); };
 }
 
-Result<index::Index> open_index(const Client& client, const audit::LedgerCopy& replica) {
-  return index::Index::open(replica, indexing_progress(client, replica));
+Result<index::Index> open_index(const Client& client, const audit::LedgerCopy& ledger_copy) {
+  return index::Index::open(ledger_copy, indexing_progress(client, ledger_copy));
 }
 
 ChooseRecords records_with(revocation::Query query) {

@@ -21,7 +21,7 @@ audit::Node audit_node(const home::Roster& roster, const home::RosterNode& node)
 CommandResult<std::vector<audit::LedgerCopy>> open_ledger_copies(
     const Client& client, std::map<std::string, Error>* damaged = nullptr);
 // Fails with `configuration` if all of them are empty.
-CommandResult<Done> check_pulled(const std::vector<audit::LedgerCopy>& replicas);
+CommandResult<Done> check_pulled(const std::vector<audit::LedgerCopy>& ledger_copies);
 
 struct PulledNode {
   std::string node;
@@ -118,14 +118,15 @@ void check_all_records(LedgerCopies& copies);
 // open_ledger_copies(), and without --nodes also the copies of nodes that are not in the roster any more.
 CommandResult<std::vector<audit::LedgerCopy>> open_with_former(const Client& client);
 // Whose ledger one of those is.
-audit::Node owner_of(const audit::LedgerCopy& replica, const home::Roster& roster);
+audit::Node owner_of(const audit::LedgerCopy& ledger_copy, const home::Roster& roster);
 
 // Reads from the copies of the ledgers the records that a search needs, by their indexes. If one copy can
 // have no index, as in a read-only home, it reads all records of all copies, with the same result.
 
 // Brings the copy's index up to date, and reports its progress. Fails as index::Index::open() does.
-Result<index::Index> open_index(const Client& client, const audit::LedgerCopy& replica);
-index::Index::Progress indexing_progress(const Client& client, const audit::LedgerCopy& replica);
+Result<index::Index> open_index(const Client& client, const audit::LedgerCopy& ledger_copy);
+index::Index::Progress indexing_progress(const Client& client,
+                                         const audit::LedgerCopy& ledger_copy);
 
 using revocation::ChooseRecords;
 ChooseRecords records_with(revocation::Query query);

@@ -93,28 +93,29 @@ CommandResult<Done> set_aside_unless_busy(const Client& client) {
 }
 
 // In bytes: what lies behind the checkpoint. Nothing proves it, so a node can make it any size.
-std::uint64_t size_of_rest(const audit::LedgerCopy& replica) {
+std::uint64_t size_of_rest(const audit::LedgerCopy& ledger_copy) {
   const auto behind = [](const Path& file, std::uint64_t proven) -> std::uint64_t {
     std::error_code failed;
     const std::uint64_t size = std::filesystem::file_size(file, failed);
     return failed ? 0 : size - std::min(size, proven);
   };
-  return behind(replica.leaves_file(), replica.mark().leaves_bytes) +
-         behind(replica.texts_file(), replica.mark().texts_bytes);
+  return behind(ledger_copy.leaves_file(), ledger_copy.mark().leaves_bytes) +
+         behind(ledger_copy.texts_file(), ledger_copy.mark().texts_bytes);
 }
 
-bool crowds_the_disk(const audit::LedgerCopy& replica) {
+bool crowds_the_disk(const audit::LedgerCopy& ledger_copy) {
   std::error_code ignored;  // then all figures are the largest
-  return size_of_rest(replica) > std::filesystem::space(replica.room().folder, ignored).available;
+  return size_of_rest(ledger_copy) >
+         std::filesystem::space(ledger_copy.room().folder, ignored).available;
 }
 
 // Why this pull leaves the copy as it is.
-std::optional<Error> reason_to_leave(const audit::LedgerCopy& replica, const Locks& locks,
+std::optional<Error> reason_to_leave(const audit::LedgerCopy& ledger_copy, const Locks& locks,
                                      PullTime time) {
   constexpr std::uint64_t hashed_in_a_moment = std::uint64_t{64} << 20;
-  if (!locks.contains(replica.node()))
-    return Error{Code::busy, "another command is pulling it into " + replica.room().folder};
-  if (time == PullTime::limited && size_of_rest(replica) > hashed_in_a_moment)
+  if (!locks.contains(ledger_copy.node()))
+    return Error{Code::busy, "another command is pulling it into " + ledger_copy.room().folder};
+  if (time == PullTime::limited && size_of_rest(ledger_copy) > hashed_in_a_moment)
     return Error{Code::timed_out, "there is no time to go on where a long pull broke off"};
   return std::nullopt;
 }
@@ -369,12 +370,12 @@ class Pulling {
     indexer_.finish(puller.replica, indexing_progress(client_, puller.replica));
   }
 
-  void index(const audit::LedgerCopy& replica) {
-    const Result<index::Index> opened = open_index(client_, replica);
+  void index(const audit::LedgerCopy& ledger_copy) {
+    const Result<index::Index> opened = open_index(client_, ledger_copy);
     if (opened) return opened->remove_other_files();  // after a long pull, open() had nothing to do
     report_.has_failed_to_index |= opened.error().code != Code::too_large;
     client_.observer().warn(
-        "searches will be slow, since the ledger of " + replica.node() +
+        "searches will be slow, since the ledger of " + ledger_copy.node() +
         " has no index: " + opened.error().message +
         (opened.error().code == Code::io
              ? ". Check that the disk has room, and that you can write to audit/index in the home"
@@ -501,18 +502,18 @@ CommandResult<PullReport> pull_ledgers(Client& client, PullFor purpose, PullTime
   QUORATE_TRY(Locks locks, lock_copies(client, time));
   QUORATE_CHECK(set_aside_unless_busy(client));
   std::map<std::string, Error> damaged;
-  QUORATE_TRY(std::vector<audit::LedgerCopy> replicas, open_ledger_copies(client, &damaged));
+  QUORATE_TRY(std::vector<audit::LedgerCopy> ledger_copies, open_ledger_copies(client, &damaged));
   std::vector<Puller> pullers;
-  for (audit::LedgerCopy& replica : replicas) {
-    const home::RosterNode* const node = client.roster().find(replica.node());
+  for (audit::LedgerCopy& ledger_copy : ledger_copies) {
+    const home::RosterNode* const node = client.roster().find(ledger_copy.node());
     audit::Node owner = audit_node(client.roster(), *node);
-    const std::optional<Error> left = reason_to_leave(replica, locks, time);
-    std::optional<audit::Frontier> unproven = left ? std::nullopt : replica.resume();
+    const std::optional<Error> left = reason_to_leave(ledger_copy, locks, time);
+    std::optional<audit::Frontier> unproven = left ? std::nullopt : ledger_copy.resume();
     if (unproven) {
       client.observer().note("going on with " + owner.name + " behind record " +
                              std::to_string(unproven->size()) + ", where a pull broke off");
     }
-    audit::Pull pull(owner, replica.mark().held, std::move(unproven));
+    audit::Pull pull(owner, ledger_copy.mark().held, std::move(unproven));
     PulledNode report{owner.name};
     report.is_retired = node->is_retired;
     report.is_locked = !locks.contains(node->name);
@@ -520,7 +521,7 @@ CommandResult<PullReport> pull_ledgers(Client& client, PullFor purpose, PullTime
       report.problem = NodeOutcome{owner.name, std::string(name(left->code)), left->message};
       report.is_cut_short = time == PullTime::limited;
     }
-    pullers.push_back(Puller{nullptr, std::move(owner), std::move(replica), std::move(pull),
+    pullers.push_back(Puller{nullptr, std::move(owner), std::move(ledger_copy), std::move(pull),
                              now_s(), std::move(report)});
     if (!left) pullers.back().lock = std::move(locks.at(node->name));
   }

@@ -36,7 +36,7 @@ void add_once(std::vector<std::string>& names, const std::vector<std::string>& m
 
 // Of a signature over a file there may be several requests: the same bytes, asked for again.
 CommandResult<std::set<Hash>> requests_of(const Client& client,
-                                          const std::vector<audit::LedgerCopy>& replicas,
+                                          const std::vector<audit::LedgerCopy>& ledger_copies,
                                           const Traced& traced) {
   if (traced.request_id) return std::set<Hash>{*traced.request_id};
   std::set<Hash> documents{traced.document};
@@ -45,9 +45,9 @@ CommandResult<std::set<Hash>> requests_of(const Client& client,
   revocation::Query query;
   for (const Hash& document_hash : documents)
     query.terms.insert({revocation::Field::document, std::string(text_of(document_hash))});
-  const RecordReader reader(client, replicas, records_with(query));
-  for (const audit::LedgerCopy& replica : replicas) {
-    QUORATE_CHECK(reader.read(replica, [&](const ReadRecord& read, const audit::Texts&) {
+  const RecordReader reader(client, ledger_copies, records_with(query));
+  for (const audit::LedgerCopy& ledger_copy : ledger_copies) {
+    QUORATE_CHECK(reader.read(ledger_copy, [&](const ReadRecord& read, const audit::Texts&) {
       const auto* verdict = std::get_if<ledger::Verdict>(&read.record.body);
       if (verdict == nullptr || verdict->root_id != traced.root_id) return;
       if (documents.contains(verdict->document)) requests.insert(verdict->request_id);
@@ -79,13 +79,13 @@ Status add_order(const Client& client, const Traced& traced, const ledger::Verdi
   QUORATE_CHECK(check_is_statement_of(client, traced, *statement_bytes));
   QUORATE_CHECK(acme::check_request(*evidence, *statement_bytes));
   QUORATE_CHECK(acme::verify_validation_results(*evidence));
-  const acme::OrderParams& terms = evidence->order.terms;
-  if (!order) order = TracedOrder{terms.account};
+  const acme::OrderParams& params = evidence->order.terms;
+  if (!order) order = TracedOrder{params.account};
   for (const acme::NodeValidation& witness : evidence->witnesses) {
     QUORATE_TRY(const ed25519::Point identity, ed25519::Point::parse(witness.node));
-    for (std::size_t index = 0; index < terms.names.size(); ++index) {
+    for (std::size_t index = 0; index < params.names.size(); ++index) {
       TracedValidation validation{node_name(client.roster(), identity),
-                                  x509::text(terms.names[index]), witness.results[index].seen};
+                                  x509::text(params.names[index]), witness.results[index].seen};
       if (std::ranges::count(order->results, validation) == 0)
         order->results.push_back(std::move(validation));
     }
@@ -94,18 +94,18 @@ Status add_order(const Client& client, const Traced& traced, const ledger::Verdi
 }
 
 CommandResult<ArtifactHistory> look_up(const Client& client,
-                                       const std::vector<audit::LedgerCopy>& replicas,
+                                       const std::vector<audit::LedgerCopy>& ledger_copies,
                                        const Traced& traced) {
   ArtifactHistory history;
-  QUORATE_TRY(history.requests, requests_of(client, replicas, traced));
+  QUORATE_TRY(history.requests, requests_of(client, ledger_copies, traced));
   if (history.requests.empty()) return history;
   revocation::Query query;
   for (const Hash& id : history.requests)
     query.terms.insert({revocation::Field::request, revocation::request_term(id)});
-  const RecordReader reader(client, replicas, records_with(query));
-  for (const audit::LedgerCopy& replica : replicas) {
-    const ed25519::Point identity = owner_of(replica, client.roster()).identity;
-    QUORATE_CHECK(reader.read(replica, [&](const ReadRecord& read, const audit::Texts& texts) {
+  const RecordReader reader(client, ledger_copies, records_with(query));
+  for (const audit::LedgerCopy& ledger_copy : ledger_copies) {
+    const ed25519::Point identity = owner_of(ledger_copy, client.roster()).identity;
+    QUORATE_CHECK(reader.read(ledger_copy, [&](const ReadRecord& read, const audit::Texts& texts) {
       const auto* found = std::get_if<ledger::Verdict>(&read.record.body);
       if (found == nullptr || !history.requests.contains(found->request_id)) return;
       const ledger::Verdict& verdict = *found;
@@ -350,12 +350,12 @@ CommandResult<Trace> trace_artifact(Client& client, Traced artifact, bool is_off
   if (!is_offline) {
     QUORATE_TRY(trace.findings, pull_or_warn(client, "not pulled: "));
   }
-  QUORATE_TRY(const std::vector<audit::LedgerCopy> replicas, open_with_former(client));
-  QUORATE_CHECK(check_pulled(replicas));
+  QUORATE_TRY(const std::vector<audit::LedgerCopy> ledger_copies, open_with_former(client));
+  QUORATE_CHECK(check_pulled(ledger_copies));
   QUORATE_TRY(const auto pinned, client.roots());
   QUORATE_TRY(trace.traced, attribute(std::move(artifact), pinned));
   const Traced& traced = trace.traced;
-  QUORATE_TRY(trace.history, look_up(client, replicas, traced));
+  QUORATE_TRY(trace.history, look_up(client, ledger_copies, traced));
   QUORATE_TRY(trace.roots, root_names(client));
   QUORATE_TRY(trace.conclusion, conclude(client, traced, trace.history));
   if (trace.conclusion.is_good && traced.first_document) {

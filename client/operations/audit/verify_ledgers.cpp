@@ -78,18 +78,18 @@ class Verifying {
       : client_(client), decisions_(containers::Capacity{client.home().audit().string()}) {}
 
   CommandResult<Verification> run() {
-    QUORATE_TRY(const std::vector<audit::LedgerCopy> replicas, open_with_former(client_));
+    QUORATE_TRY(const std::vector<audit::LedgerCopy> ledger_copies, open_with_former(client_));
     QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, known_epochs(client_));
-    QUORATE_CHECK(check_pulled(replicas));
+    QUORATE_CHECK(check_pulled(ledger_copies));
     QUORATE_TRY(audit::SeenChanges seen, audit::read_seen_changes(client_.home().audit()));
     changes_ = audit::ChangeCheck(std::move(seen));
-    for (const audit::LedgerCopy& replica : replicas) {
-      if (!replica.is_pulled()) {
+    for (const audit::LedgerCopy& ledger_copy : ledger_copies) {
+      if (!ledger_copy.is_pulled()) {
         // A machine that burnt can't be pulled any more.
-        if (!client_.roster().find(replica.node())->is_retired)
-          out_.missing.push_back(replica.node());
+        if (!client_.roster().find(ledger_copy.node())->is_retired)
+          out_.missing.push_back(ledger_copy.node());
       } else {
-        QUORATE_CHECK(prepare(replica));
+        QUORATE_CHECK(prepare(ledger_copy));
       }
     }
     read_all();
@@ -100,9 +100,9 @@ class Verifying {
     for (const home::RosterNode& node : client_.roster().nodes) {
       if (node.is_retired) retired.insert(node.identity);
     }
-    for (const audit::LedgerSource& witness : sources_) {
-      if (client_.roster().find(witness.node.identity) == nullptr)
-        retired.insert(witness.node.identity);
+    for (const audit::LedgerSource& source : sources_) {
+      if (client_.roster().find(source.node.identity) == nullptr)
+        retired.insert(source.node.identity);
     }
     // A change has two signers or more, so one ledger may be out of date.
     std::multiset<std::uint64_t> pulled_s;
@@ -123,7 +123,7 @@ class Verifying {
     if (failed_texts_) return Unexpected(*failed_texts_);
     texts_.clear();
     sources_.clear();
-    QUORATE_CHECK(list_findings(replicas));
+    QUORATE_CHECK(list_findings(ledger_copies));
     return std::move(out_);
   }
 
@@ -146,9 +146,9 @@ class Verifying {
     std::atomic<std::uint64_t> records_done = 0;
   };
 
-  Status list_findings(const std::vector<audit::LedgerCopy>& replicas) {
+  Status list_findings(const std::vector<audit::LedgerCopy>& ledger_copies) {
     const containers::Sorted<audit::Finding> across = std::exchange(out_.across.findings, {});
-    std::vector<audit::Receipts> receipts(replicas.begin(), replicas.end());
+    std::vector<audit::Receipts> receipts(ledger_copies.begin(), ledger_copies.end());
     QUORATE_CHECK(across.each([&](const audit::Finding& finding) {
       for (audit::Receipts& of_one : receipts) of_one.want(finding);
     }));
@@ -177,19 +177,19 @@ class Verifying {
   // Most audits need no text, so the file is opened at the first call. A damaged file counts as
   // erased, which never hides a finding. But a full or failing disk must not make one.
   std::function<const Bytes*(const ledger::Hash&)> texts_on_demand(
-      const audit::LedgerCopy& replica) {
+      const audit::LedgerCopy& ledger_copy) {
     texts_.push_back(std::make_shared<TextsOnDemand>());
-    return
-        [this, &replica, texts = texts_.back()](const ledger::Hash& salted_hash) -> const Bytes* {
-          if (!*texts) {
-            texts->emplace(audit::Texts::open(replica, replica.room()));
-            if (!(*texts)->has_value() && !audit::Texts::is_damaged(replica))
-              failed_texts_ = (*texts)->error();
-          }
-          if (!(*texts)->has_value()) return nullptr;
-          release(*texts);
-          return (*texts)->value().find(salted_hash);
-        };
+    return [this, &ledger_copy,
+            texts = texts_.back()](const ledger::Hash& salted_hash) -> const Bytes* {
+      if (!*texts) {
+        texts->emplace(audit::Texts::open(ledger_copy, ledger_copy.room()));
+        if (!(*texts)->has_value() && !audit::Texts::is_damaged(ledger_copy))
+          failed_texts_ = (*texts)->error();
+      }
+      if (!(*texts)->has_value()) return nullptr;
+      release(*texts);
+      return (*texts)->value().find(salted_hash);
+    };
   }
 
   void release(TextsOnDemand& texts) {
@@ -197,7 +197,7 @@ class Verifying {
     if (const Status read = texts->value().release(); !read) failed_texts_ = read.error();
   }
 
-  CommandResult<Done> prepare(const audit::LedgerCopy& replica) {
+  CommandResult<Done> prepare(const audit::LedgerCopy& ledger_copy) {
     const auto number = static_cast<std::uint32_t>(readings_.size());
     const auto on_decision = [this, number](const ledger::Hash& request_id,
                                             const audit::Approved* approved) {
@@ -205,9 +205,10 @@ class Verifying {
           request_id, approved != nullptr ? std::optional(*approved) : std::nullopt);
     };
     Reading& reading = readings_.emplace_back(
-        replica, number, audit::LedgerCheck(owner_of(replica, client_.roster()), on_decision));
+        ledger_copy, number,
+        audit::LedgerCheck(owner_of(ledger_copy, client_.roster()), on_decision));
     if (client_.roster().find(reading.check.node().identity) == nullptr) return Done{};
-    return expect_what_others_saw(replica, reading.check, reading.verified);
+    return expect_what_others_saw(ledger_copy, reading.check, reading.verified);
   }
 
   // Each ledger on a thread of its own. Only a few run at once, since each may take 50 MB.
@@ -239,43 +240,44 @@ class Verifying {
   }
 
   CommandResult<Done> conclude(Reading& reading) {
-    const audit::LedgerCopy& replica = reading.replica;
+    const audit::LedgerCopy& ledger_copy = reading.replica;
     audit::LedgerCheck& check = reading.check;
-    check.finish(replica.mark().held.note);
+    check.finish(ledger_copy.mark().held.note);
     reading.verified.counts = check.counts();
-    QUORATE_TRY(std::vector<audit::Finding> earlier, replica.contradictions());
+    QUORATE_TRY(std::vector<audit::Finding> earlier, ledger_copy.contradictions());
     add(std::move(earlier));
-    if (!reading.leaves || check.frontier() != replica.mark().held.frontier) {
-      find_damage(replica, reading.leaves);
+    if (!reading.leaves || check.frontier() != ledger_copy.mark().held.frontier) {
+      find_damage(ledger_copy, reading.leaves);
       return Done{};
     }
     add(check.take_findings());
-    if (!reading.index) remove_index(replica, reading.index.error());
-    sources_.push_back({check.node(), reading.number, replica.mark().pulled_at_s, check.recent(),
-                        check.shared(), check.latest_ms(), texts_on_demand(replica)});
+    if (!reading.index) remove_index(ledger_copy, reading.index.error());
+    sources_.push_back({check.node(), reading.number, ledger_copy.mark().pulled_at_s,
+                        check.recent(), check.shared(), check.latest_ms(),
+                        texts_on_demand(ledger_copy)});
     out_.ledgers.push_back(std::move(reading.verified));
     return Done{};
   }
 
   // A wrong index accuses nobody, and the next search makes a new one.
-  void remove_index(const audit::LedgerCopy& replica, const Error& cause) const {
-    index::Index::remove(replica);
+  void remove_index(const audit::LedgerCopy& ledger_copy, const Error& cause) const {
+    index::Index::remove(ledger_copy);
     client_.observer().warn(
-        "the index of " + replica.node() +
+        "the index of " + ledger_copy.node() +
         " could not be verified, so the next search makes a new one: " + cause.message);
   }
 
   // The pull saw these records lead to the root that the node signed. Where they don't any more, it
   // is this disk that changed them, and nothing that they say now is held against anybody.
-  void find_damage(const audit::LedgerCopy& replica, const Status& read) {
+  void find_damage(const audit::LedgerCopy& ledger_copy, const Status& read) {
     const std::string reason =
         read ? "its records are not those that were pulled" : read.error().message;
-    find(audit::Kind::file_damaged, replica.node(),
-         "the copy of " + replica.node() + " was damaged on this disk: " + reason +
+    find(audit::Kind::file_damaged, ledger_copy.node(),
+         "the copy of " + ledger_copy.node() + " was damaged on this disk: " + reason +
              "; move its files away, and pull again",
-         {{"checkpoint pulled", replica.mark().held.note}});
-    out_.damaged.push_back(replica.node());
-    index::Index::remove(replica);  // so that searches notice it, too
+         {{"checkpoint pulled", ledger_copy.mark().held.note}});
+    out_.damaged.push_back(ledger_copy.node());
+    index::Index::remove(ledger_copy);  // so that searches notice it, too
   }
 
   // With a lock for each decision, the threads would spend a fifth of their time waiting.
@@ -315,23 +317,24 @@ class Verifying {
   }
 
   // Checkpoints of this ledger that other nodes cosigned, and the last one that `status` saw.
-  CommandResult<Done> expect_what_others_saw(const audit::LedgerCopy& replica,
+  CommandResult<Done> expect_what_others_saw(const audit::LedgerCopy& ledger_copy,
                                              audit::LedgerCheck& check, VerifiedLedger& verified) {
     for (const home::RosterNode& other : client_.roster().nodes) {
-      if (other.name == replica.node()) continue;
-      QUORATE_TRY(const std::optional<std::string> note, replica.cosigned(other.name));
+      if (other.name == ledger_copy.node()) continue;
+      QUORATE_TRY(const std::optional<std::string> note, ledger_copy.cosigned(other.name));
       if (!note) continue;
       const Result<audit::OpenedCosigned> opened =
           audit::open_cosigned(*note, check.node(), audit_node(client_.roster(), other));
       if (!opened) {
-        find(audit::Kind::note_invalid, replica.node(),
-             "the checkpoint of " + replica.node() + " that " + other.name +
+        find(audit::Kind::note_invalid, ledger_copy.node(),
+             "the checkpoint of " + ledger_copy.node() + " that " + other.name +
                  " cosigned is not valid: " + opened.error().message,
              {{"checkpoint", *note}});
         continue;
       }
       verified.cosigned_by.push_back(other.name);
-      expect(replica, check, opened->checkpoint.tree, {"checkpoint shown to " + other.name, *note});
+      expect(ledger_copy, check, opened->checkpoint.tree,
+             {"checkpoint shown to " + other.name, *note});
     }
     const audit::Node& node = check.node();
     QUORATE_TRY(const std::string note,
@@ -339,20 +342,21 @@ class Verifying {
     const Result<ledger::Checkpoint> checkpoint =
         ledger::open_note(note, node.origin, node.identity);
     if (checkpoint) {
-      expect(replica, check, checkpoint->tree, {"checkpoint shown to `quorate status`", note});
+      expect(ledger_copy, check, checkpoint->tree, {"checkpoint shown to `quorate status`", note});
     }
     return Done{};
   }
 
-  void expect(const audit::LedgerCopy& replica, audit::LedgerCheck& check, const ledger::Tree& tree,
-              audit::Proof proof) {
-    if (tree.size > replica.mark().held.frontier.size()) return;  // the next pull brings it
-    audit::Finding otherwise{audit::Kind::split,
-                             {replica.node()},
-                             replica.node() + " signed a ledger of " + std::to_string(tree.size) +
-                                 " records that is not a beginning of the one that was pulled",
-                             {},
-                             {std::move(proof), {"checkpoint pulled", replica.mark().held.note}}};
+  void expect(const audit::LedgerCopy& ledger_copy, audit::LedgerCheck& check,
+              const ledger::Tree& tree, audit::Proof proof) {
+    if (tree.size > ledger_copy.mark().held.frontier.size()) return;  // the next pull brings it
+    audit::Finding otherwise{
+        audit::Kind::split,
+        {ledger_copy.node()},
+        ledger_copy.node() + " signed a ledger of " + std::to_string(tree.size) +
+            " records that is not a beginning of the one that was pulled",
+        {},
+        {std::move(proof), {"checkpoint pulled", ledger_copy.mark().held.note}}};
     otherwise.subject = otherwise.proofs.front().name + " " + to_hex(tree.root);
     check.expect(tree, std::move(otherwise));
   }

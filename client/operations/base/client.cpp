@@ -256,9 +256,9 @@ CommandResult<home::QuorumSnapshot> Client::survey(rpc::ConnectedNodes& connecte
   if (const CommandResult<Done> updated = update_roots({}, responses); !updated)
     observer_->warn(updated.error().what);
   QUORATE_TRY(std::vector<ceremony::EpochRecord> records, roots());
-  home::QuorumSnapshot survey = rpc::snapshot_of(std::move(records), responses);
+  home::QuorumSnapshot snapshot = rpc::snapshot_of(std::move(records), responses);
   if (answers != nullptr) *answers = std::move(responses);
-  return survey;
+  return snapshot;
 }
 
 std::string node_name(const home::Roster& roster, const ed25519::Point& identity) {

@@ -119,14 +119,14 @@ CommandResult<ListRoot> fetch_lists(Client& client, const std::string& named, Fu
   QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
   rpc::ConnectedNodes connected(*quorum, client.options().timeout());
   std::vector<rpc::NodeDescription> answers;
-  QUORATE_TRY(const home::QuorumSnapshot survey, client.survey(connected, &answers));
+  QUORATE_TRY(const home::QuorumSnapshot snapshot, client.survey(connected, &answers));
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> pinned, revocation_roots(client));
   QUORATE_TRY(home::TrustStore opened, with_newest_bundle(client, pinned.size(), answers));
   auto stored_trust = std::make_unique<home::TrustStore>(std::move(opened));
   // Somebody else's new revocation root must not make a timer ask which one is meant.
-  if (choice.size() != 1 || survey.is_retired(choice.front())) choice = pinned;
+  if (choice.size() != 1 || snapshot.is_retired(choice.front())) choice = pinned;
   if (choice.size() > 1)
-    std::erase_if(choice, [&](const auto& candidate) { return survey.is_retired(candidate); });
+    std::erase_if(choice, [&](const auto& candidate) { return snapshot.is_retired(candidate); });
   QUORATE_TRY(ceremony::EpochRecord record,
               named.empty() ? choose_list_root(client, *stored_trust, choice, answers)
                             : client.root(named));
@@ -143,12 +143,12 @@ CommandResult<ListRoot> fetch_lists(Client& client, const std::string& named, Fu
 
 std::vector<revocation::UnpinnedRoot> unpinned_roots(const Client& client, const ListRoot& root) {
   const auto* bundle = root.held->newest_bundle();
-  const home::QuorumSnapshot survey =
+  const home::QuorumSnapshot snapshot =
       rpc::snapshot_of(client.roots().value_or(std::vector<ceremony::EpochRecord>()), root.answers);
   std::set<ed25519::Point> roster;
   for (const home::RosterNode& node : client.roster().nodes) roster.insert(node.identity);
   return revocation::unpinned_roots(
-      survey, roster,
+      snapshot, roster,
       bundle != nullptr ? bundle->contents.roots : std::vector<statement::TrustRoot>());
 }
 

@@ -23,7 +23,7 @@ struct FoundCeremony {
   Identities open_at{};
 };
 
-CommandResult<FoundCeremony> find_ceremony(const Client& client, const QuorumSnapshot& survey,
+CommandResult<FoundCeremony> find_ceremony(const Client& client, const QuorumSnapshot& snapshot,
                                            const std::string& typed) {
   std::map<ceremony::Id, FoundCeremony> all;
   std::vector<ceremony::Id> ids;
@@ -33,7 +33,7 @@ CommandResult<FoundCeremony> find_ceremony(const Client& client, const QuorumSna
     Identities& nodes = all.try_emplace(id, FoundCeremony{id}).first->second.*where;
     if (nodes.empty() || nodes.back() != targets.back()) nodes.push_back(targets.back());
   };
-  for (const rpc::NodeDescription& answer : survey.answers) {
+  for (const rpc::NodeDescription& answer : snapshot.answers) {
     targets.push_back(answer.node.identity);
     if (!answer.description) continue;
     for (const ceremony::Waiting& waiting : answer.description->waiting)
@@ -44,7 +44,7 @@ CommandResult<FoundCeremony> find_ceremony(const Client& client, const QuorumSna
   }
   // The ceremony may wait at a node that was named, and is silent.
   if (!client.options().nodes.empty()) {
-    QUORATE_CHECK(check_present(client.roster(), survey, targets,
+    QUORATE_CHECK(check_present(client.roster(), snapshot, targets,
                                 "`quorate status` shows which nodes answer"));
   }
   const Result<ceremony::Id> id = ceremony::id_as_typed(typed, ids);
@@ -85,8 +85,8 @@ CommandResult<Done> check_has_handover(const Client& client, const WaitingFile& 
   ClientOptions options = client.options();
   options.nodes.clear();
   QUORATE_TRY(Client of_all, Client::open(options, client.observer()));
-  QUORATE_TRY(const QuorumSnapshot survey, take_snapshot(of_all));
-  if (ceremony::is_ruled_out(rpc::snapshot_of({}, survey.answers), base_of(*proposal)))
+  QUORATE_TRY(const QuorumSnapshot snapshot, take_snapshot(of_all));
+  if (ceremony::is_ruled_out(rpc::snapshot_of({}, snapshot.answers), base_of(*proposal)))
     return Done{};
   return rejection(
       std::string(name(Code::handover_pending)),
@@ -184,8 +184,8 @@ CommandResult<OperatorResult> accept_ceremony(Client& client, const AcceptParams
       return OperatorResult{summary.id, {}, std::move(file)};
     }
   }
-  QUORATE_TRY(const QuorumSnapshot survey, take_snapshot(client));
-  QUORATE_TRY(const FoundCeremony found, find_ceremony(client, survey, typed));
+  QUORATE_TRY(const QuorumSnapshot snapshot, take_snapshot(client));
+  QUORATE_TRY(const FoundCeremony found, find_ceremony(client, snapshot, typed));
   if (found.waits_at.empty() && params.sends_nothing) {
     return rejection("not_waiting",
                      "no node that answers waits for its operator to accept " +
@@ -193,7 +193,7 @@ CommandResult<OperatorResult> accept_ceremony(Client& client, const AcceptParams
                      "`quorate status` shows the ceremonies that wait");
   }
   if (found.waits_at.empty()) return OperatorResult{.id = found.id, .open_at = found.open_at};
-  (void)client.learn_roots(survey.answers);  // so that a root to be retired is shown by its name
+  (void)client.learn_roots(snapshot.answers);  // so that a root to be retired is shown by its name
   if (!params.file) {
     QUORATE_TRY(file, fetch_waiting(client, found));
   }
@@ -208,10 +208,10 @@ CommandResult<std::vector<OperatorResult>> accept_all_ceremonies(Client& client,
   // Else any node could put a proposal of its own between the others.
   if (client.options().nodes.empty())
     return usage("--all needs the nodes that you operate", "add --nodes NAME");
-  QUORATE_TRY(const QuorumSnapshot survey, take_snapshot(client));
+  QUORATE_TRY(const QuorumSnapshot snapshot, take_snapshot(client));
   std::map<ceremony::Id, FoundCeremony> found;
-  for (const rpc::NodeDescription& answer : survey.answers) {
-    QUORATE_CHECK(check_present(client.roster(), survey, {answer.node.identity},
+  for (const rpc::NodeDescription& answer : snapshot.answers) {
+    QUORATE_CHECK(check_present(client.roster(), snapshot, {answer.node.identity},
                                 "`quorate status` shows which nodes answer"));
     for (const ceremony::Waiting& waiting : answer.description->waiting)
       found.try_emplace(waiting.id, FoundCeremony{waiting.id})
@@ -253,8 +253,8 @@ CommandResult<std::vector<OperatorResult>> accept_all_ceremonies(Client& client,
 
 CommandResult<OperatorResult> reject_ceremony(Client& client, const std::string& typed_id,
                                               const std::optional<Path>& key) {
-  QUORATE_TRY(const QuorumSnapshot survey, take_snapshot(client));
-  QUORATE_TRY(const FoundCeremony found, find_ceremony(client, survey, typed_id));
+  QUORATE_TRY(const QuorumSnapshot snapshot, take_snapshot(client));
+  QUORATE_TRY(const FoundCeremony found, find_ceremony(client, snapshot, typed_id));
   QUORATE_TRY(Bytes signature,
               sign_id(client.home(), key, "--key", ceremony::reject_namespace, found.id));
   std::set<ed25519::Point> nodes(found.waits_at.begin(), found.waits_at.end());

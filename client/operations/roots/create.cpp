@@ -59,8 +59,8 @@ CommandResult<ceremony::Proposal> propose_creation(const Client& client, const R
 CommandResult<EpochRecord> lead_creation(Client& client, const RootParams& params,
                                          const Bytes& terms) {
   QUORATE_TRY(const ceremony::Proposal proposal, propose_creation(client, params, terms));
-  QUORATE_TRY(const QuorumSnapshot survey, take_snapshot(client));
-  return lead_ceremony(client, survey, {proposal, params.signers});
+  QUORATE_TRY(const QuorumSnapshot snapshot, take_snapshot(client));
+  return lead_ceremony(client, snapshot, {proposal, params.signers});
 }
 
 namespace {
@@ -70,16 +70,16 @@ x509::Issuing issuing_of(const CaConstraintParams& params) {
   return params.usage == "both" ? x509::Issuing::mutual_tls : x509::Issuing::servers;
 }
 
-CommandResult<Bytes> finished_constraints(x509::CaConstraints terms,
+CommandResult<Bytes> finished_constraints(x509::CaConstraints constraints,
                                           const CaConstraintParams& params) {
   if (!params.usage.empty() && !params.is_issuing)
     return usage(
         "--usage says what the root's issuing CAs may certify",
         "add --issuing, or leave --usage out: other roots certify both servers and clients");
-  terms.issuing = issuing_of(params);
-  terms.crl = params.crl;
-  if (const Status form = x509::check_form(terms); !form) return usage(form.error().message);
-  return x509::encode(terms);
+  constraints.issuing = issuing_of(params);
+  constraints.crl = params.crl;
+  if (const Status form = x509::check_form(constraints); !form) return usage(form.error().message);
+  return x509::encode(constraints);
 }
 
 }  // namespace
@@ -96,14 +96,14 @@ CommandResult<Bytes> terms_of(const CaConstraintParams& params, std::string_view
     return usage(
         "an X.509 root needs a scope, which can never be changed",
         "--scope corp.example,10.0.0.0/8 limits what it may certify; --scope any sets no limit");
-  x509::CaConstraints terms;
-  QUORATE_TRY(terms.subject, x509::typed_subject(params.subject));
-  QUORATE_TRY(terms.scope, x509::typed_scope(params.scope));
-  QUORATE_TRY(terms.validity,
+  x509::CaConstraints constraints;
+  QUORATE_TRY(constraints.subject, x509::typed_subject(params.subject));
+  QUORATE_TRY(constraints.scope, x509::typed_scope(params.scope));
+  QUORATE_TRY(constraints.validity,
               x509_validity(params.validity.empty() ? "+10y" : params.validity, now_s()));
-  if (terms.validity.valid_after > now_s())
+  if (constraints.validity.valid_after > now_s())
     return usage("a root is valid from the moment it is made", "give only the end with -V");
-  return finished_constraints(std::move(terms), params);
+  return finished_constraints(std::move(constraints), params);
 }
 
 CommandResult<Bytes> terms_of(const CaConstraintParams& params, const x509::ExistingCa& ca) {
@@ -113,23 +113,25 @@ CommandResult<Bytes> terms_of(const CaConstraintParams& params, const x509::Exis
   if (params.is_issuing && !ca.allows_issuing)
     return usage("the certificate has path length 0, so no client would accept a CA below it",
                  "leave --issuing out");
-  x509::CaConstraints terms = ca.issuer.terms;
-  terms.issuing = issuing_of(params);
-  if (terms.issuing == x509::Issuing::mutual_tls) {
-    if (const Status fits = check_chain(ca.chain, {ca.issuer.key, terms}); !fits)
+  x509::CaConstraints constraints = ca.issuer.terms;
+  constraints.issuing = issuing_of(params);
+  if (constraints.issuing == x509::Issuing::mutual_tls) {
+    if (const Status fits = check_chain(ca.chain, {ca.issuer.key, constraints}); !fits)
       return usage(fits.error().message, "leave --usage out, or make a new root for mutual TLS");
   }
   if (params.scope.empty()) {
-    terms.scope = ca.inherited;
-    return finished_constraints(std::move(terms), params);
+    constraints.scope = ca.inherited;
+    return finished_constraints(std::move(constraints), params);
   }
   QUORATE_TRY(x509::Scope scope, x509::typed_scope(params.scope));
-  const auto is_inside = [&](const x509::Base& base) { return x509::covers(terms.scope, base); };
-  if (!terms.scope.empty() && (scope.empty() || !std::ranges::all_of(scope, is_inside)))
+  const auto is_inside = [&](const x509::Base& base) {
+    return x509::covers(constraints.scope, base);
+  };
+  if (!constraints.scope.empty() && (scope.empty() || !std::ranges::all_of(scope, is_inside)))
     return usage("--scope is wider than the certificate's name constraints: " +
-                 x509::text(terms.scope));
-  terms.scope = std::move(scope);
-  return finished_constraints(std::move(terms), params);
+                 x509::text(constraints.scope));
+  constraints.scope = std::move(scope);
+  return finished_constraints(std::move(constraints), params);
 }
 
 void announce_constraints(const Observer& observer, ByteView terms) {

@@ -42,14 +42,14 @@ CommandResult<DealingOutcome> deal_new_key(Client& client, const DealingParams& 
   if (params.signers.made.empty()) announce_constraints(client.observer(), proposal.terms);
   warn_of_final_after(client.observer(), params);
 
-  QUORATE_TRY(const QuorumSnapshot survey, take_snapshot(client));
-  QUORATE_CHECK(check_present(client.roster(), survey, identities_of(proposal.target),
+  QUORATE_TRY(const QuorumSnapshot snapshot, take_snapshot(client));
+  QUORATE_CHECK(check_present(client.roster(), snapshot, identities_of(proposal.target),
                               "dealing needs every member"));
   if (own)
     client.observer().warn(
         "the whole key will be on this machine for a moment, and an intruder could copy it then; "
         "to avoid that, use `quorate dealer` on a machine without a network");
-  return lead_dealing(client, survey, proposal, params.signers, own ? &*own : nullptr);
+  return lead_dealing(client, snapshot, proposal, params.signers, own ? &*own : nullptr);
 }
 
 }  // namespace
@@ -125,12 +125,12 @@ Result<ed25519::SigningKey> local_dealer(const Client& client, const std::string
   return home::load_or_create_identity(local_dealer_path(client, root), entropy);
 }
 
-CommandResult<DealingOutcome> lead_dealing(Client& client, const QuorumSnapshot& survey,
+CommandResult<DealingOutcome> lead_dealing(Client& client, const QuorumSnapshot& snapshot,
                                            const ceremony::Proposal& proposal,
                                            const Signers& signers, const Dealer* dealer) {
   if (signers.waits_for_operators) {
     QUORATE_TRY(const Signers accepted,
-                await_consent(client, survey, {proposal, signers}, signers));
+                await_consent(client, snapshot, {proposal, signers}, signers));
     QUORATE_TRY(const QuorumSnapshot later, take_snapshot(client));
     return lead_dealing(client, later, proposal, accepted, dealer);
   }
@@ -142,7 +142,7 @@ CommandResult<DealingOutcome> lead_dealing(Client& client, const QuorumSnapshot&
     return fail(Code::evidence_missing, "the dealer has not dealt yet");
   };
   CommandResult<EpochRecord> record =
-      lead_ceremony(client, survey, {proposal, signers, {}, dealing_once(client, deal)});
+      lead_ceremony(client, snapshot, {proposal, signers, {}, dealing_once(client, deal)});
   if (!record && to_dealer) return *std::move(to_dealer);
   if (!record) return Unexpected(record.error());
   std::error_code ignored;  // a dealer's identity that stays behind is harmless
@@ -181,8 +181,8 @@ CommandResult<EpochRecord> lead_dealt(Client& client, const std::string& root, c
         "the members have a later ceremony with this dealer; end it with: quorate root reject " +
             ceremony::short_id(id(led_proposal)));
   };
-  QUORATE_TRY(const QuorumSnapshot survey, take_snapshot(client));
-  return lead_ceremony(client, survey, {proposal, std::nullopt, {}, dealing_once(client, bring)});
+  QUORATE_TRY(const QuorumSnapshot snapshot, take_snapshot(client));
+  return lead_ceremony(client, snapshot, {proposal, std::nullopt, {}, dealing_once(client, bring)});
 }
 
 CommandResult<Done> protect_secrets(const Observer& observer) {

@@ -61,7 +61,7 @@ Result<ed25519::SigningKey> local_dealer(const Client& client, const std::string
 
 // Leads the ceremony. `dealer` deals at most once for a proposal, because the home keeps its deal.
 // If `dealer` is null, it stops when the offline dealer is needed.
-CommandResult<DealingOutcome> lead_dealing(Client& client, const QuorumSnapshot& survey,
+CommandResult<DealingOutcome> lead_dealing(Client& client, const QuorumSnapshot& snapshot,
                                            const ceremony::Proposal& proposal,
                                            const Signers& signers, const Dealer* dealer);
 

@@ -235,8 +235,8 @@ CommandResult<DealingOutcome> share_key(Client& client, const Import& job,
 // share. Succeeds only when every requested member has said on its own connection that it has one.
 CommandResult<EpochRecord> settle_import(Client& client, const ceremony::NewRoot& root,
                                          bool skips_refresh) {
-  QUORATE_TRY(QuorumSnapshot survey, take_snapshot(client));
-  QUORATE_TRY(const ceremony::Base base, find_base(client, survey, root.name));
+  QUORATE_TRY(QuorumSnapshot snapshot, take_snapshot(client));
+  QUORATE_TRY(const ceremony::Base base, find_base(client, snapshot, root.name));
   if (!base.is_imported || base.record.purpose != root.purpose ||
       !has_members(base.record.members, root.threshold, root.members)) {
     return usage(
@@ -244,12 +244,12 @@ CommandResult<EpochRecord> settle_import(Client& client, const ceremony::NewRoot
         "`quorate root show " + root.name + "` shows it");
   }
   const bool is_settled = std::ranges::all_of(root.members, [&](const auto& node) {
-    return survey.has_share(node, base.record) &&
+    return snapshot.has_share(node, base.record) &&
            (skips_refresh ||
-            (survey.root_at(node, base.record)->life.kind & ceremony::imported_bit) != 0);
+            (snapshot.root_at(node, base.record)->life.kind & ceremony::imported_bit) != 0);
   });
   if (is_settled) return base.record;
-  CommandResult<EpochRecord> refreshed = lead_refresh(client, survey, base, std::nullopt);
+  CommandResult<EpochRecord> refreshed = lead_refresh(client, snapshot, base, std::nullopt);
   if (!refreshed)
     refreshed.error().next =
         "the root can sign, and the key file is untouched: run `quorate root refresh " + root.name +

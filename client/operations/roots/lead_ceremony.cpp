@@ -93,14 +93,14 @@ CommandResult<std::optional<Proposal>> find_in_home(const Client& client,
 }
 
 CommandResult<std::optional<Proposal>> find_at_receivers(Client& client,
-                                                         const QuorumSnapshot& survey,
+                                                         const QuorumSnapshot& snapshot,
                                                          const CeremonyParams& params) {
   // People sign only a proposal that a threshold of nodes show, so an honest node checked its times.
   const auto is_witnessed = [&](const ceremony::Id& ceremony) {
     if (!params.signers || params.proposal.kind == Kind::create) return true;
     return std::ranges::count_if(
                params.proposal.target.members, [&](const ceremony::Member& member) {
-                 const rpc::Description* description = survey.of(member.identity);
+                 const rpc::Description* description = snapshot.of(member.identity);
                  return description != nullptr &&
                         (std::ranges::count(description->waiting, ceremony,
                                             &ceremony::Waiting::id) > 0 ||
@@ -121,7 +121,7 @@ CommandResult<std::optional<Proposal>> find_at_receivers(Client& client,
   };
   std::set<ceremony::Id> fetched;
   for (const ed25519::Point& node : identities_of(params.proposal.target)) {
-    const rpc::Description* description = survey.of(node);
+    const rpc::Description* description = snapshot.of(node);
     if (description == nullptr) continue;
     for (const rpc::DescribedCeremony& described : description->ceremonies)
       consider(described.proposal, reached_in(described.state));
@@ -142,11 +142,11 @@ CommandResult<std::optional<Proposal>> find_at_receivers(Client& client,
 // It may differ from `params` only in nonce, times, epoch and indices, because a dishonest node
 // could show a proposal of its own in order to get it signed.
 CommandResult<std::optional<Unfinished>> find_unfinished(Client& client,
-                                                         const QuorumSnapshot& survey,
+                                                         const QuorumSnapshot& snapshot,
                                                          const CeremonyParams& params) {
   QUORATE_TRY(std::optional<Proposal> proposal, find_in_home(client, params));
   if (!proposal) {
-    QUORATE_TRY(proposal, find_at_receivers(client, survey, params));
+    QUORATE_TRY(proposal, find_at_receivers(client, snapshot, params));
   }
   if (!proposal) return std::optional<Unfinished>();
   Unfinished found{*std::move(proposal)};
@@ -339,21 +339,22 @@ CommandResult<Done> endorse(const Client& client, const Signers& signers,
 
 }  // namespace
 
-CommandResult<EpochRecord> lead_ceremony(Client& client, const QuorumSnapshot& survey,
+CommandResult<EpochRecord> lead_ceremony(Client& client, const QuorumSnapshot& snapshot,
                                          const CeremonyParams& params) {
   // Nodes that follow a root need their operators for every kind of ceremony.
   if (params.signers && params.signers->made.empty() && !params.proposal.needs_operators() &&
       client.followed_root()) {
     CeremonyParams accepted = params;
-    QUORATE_TRY(accepted.signers, await_consent(client, survey, params, *params.signers));
-    return lead_ceremony(client, survey, accepted);
+    QUORATE_TRY(accepted.signers, await_consent(client, snapshot, params, *params.signers));
+    return lead_ceremony(client, snapshot, accepted);
   }
-  QUORATE_CHECK(check_releases(client.roster(), survey, params.proposal));
-  QUORATE_CHECK(check_founders_know_lists(client, survey, params.proposal));
+  QUORATE_CHECK(check_releases(client.roster(), snapshot, params.proposal));
+  QUORATE_CHECK(check_founders_know_lists(client, snapshot, params.proposal));
   const ceremony::MemberSet& target = params.proposal.target;
   if (params.proposal.needs_operators() && target.members.size() == target.threshold)
     client.observer().warn(no_spare_member);
-  QUORATE_TRY(const std::optional<Unfinished> unfinished, find_unfinished(client, survey, params));
+  QUORATE_TRY(const std::optional<Unfinished> unfinished,
+              find_unfinished(client, snapshot, params));
   Unfinished to_lead = unfinished.value_or(Unfinished{params.proposal});
   QUORATE_TRY(rpc::CeremonyEnd end,
               lead_once(client, params, to_lead, unfinished ? Begin::resume : Begin::anew));
@@ -375,11 +376,12 @@ CommandResult<EpochRecord> lead_ceremony(Client& client, const QuorumSnapshot& s
   return finished.record;
 }
 
-CommandResult<Unfinished> ceremony_to_lead(Client& client, const QuorumSnapshot& survey,
+CommandResult<Unfinished> ceremony_to_lead(Client& client, const QuorumSnapshot& snapshot,
                                            const CeremonyParams& params) {
-  QUORATE_CHECK(check_releases(client.roster(), survey, params.proposal));
-  QUORATE_CHECK(check_founders_know_lists(client, survey, params.proposal));
-  QUORATE_TRY(const std::optional<Unfinished> unfinished, find_unfinished(client, survey, params));
+  QUORATE_CHECK(check_releases(client.roster(), snapshot, params.proposal));
+  QUORATE_CHECK(check_founders_know_lists(client, snapshot, params.proposal));
+  QUORATE_TRY(const std::optional<Unfinished> unfinished,
+              find_unfinished(client, snapshot, params));
   return unfinished.value_or(Unfinished{params.proposal});
 }
 

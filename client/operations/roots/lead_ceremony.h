@@ -79,7 +79,7 @@ struct CeremonyParams {
 // Returns when the new epoch is active at every member. If an equivalent ceremony was interrupted,
 // that one is resumed: operators have accepted it, and members that have confirmed it may enter no
 // other. If it turns out to be spoiled, the new proposal is used after all.
-CommandResult<EpochRecord> lead_ceremony(Client& client, const QuorumSnapshot& survey,
+CommandResult<EpochRecord> lead_ceremony(Client& client, const QuorumSnapshot& snapshot,
                                          const CeremonyParams& params);
 
 struct Unfinished {
@@ -87,7 +87,7 @@ struct Unfinished {
   std::vector<Bytes> administrators{};  // their signatures as the nodes hold them, not verified
 };
 // The ceremony that lead_ceremony() would resume, or else that of `params`.
-CommandResult<Unfinished> ceremony_to_lead(Client& client, const QuorumSnapshot& survey,
+CommandResult<Unfinished> ceremony_to_lead(Client& client, const QuorumSnapshot& snapshot,
                                            const CeremonyParams& params);
 
 // The names of the roster's nodes and of the pinned roots, for showing a proposal.

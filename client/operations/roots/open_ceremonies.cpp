@@ -29,12 +29,12 @@ bool is_over(const OpenCeremony& opening) {
          });
 }
 
-void request_open(Client& client, const QuorumSnapshot& survey, const Signers& signers,
+void request_open(Client& client, const QuorumSnapshot& snapshot, const Signers& signers,
                   OpenCeremony& opening) {
   if (!opening.proposal.needs_operators() && !client.followed_root()) return;
   Identities nodes = identities_of(opening.proposal.target);
   for (const ed25519::Point& node : identities_of(opening.proposal.base)) {
-    if (opening.proposal.target.find(node) == nullptr && survey.of(node) != nullptr)
+    if (opening.proposal.target.find(node) == nullptr && snapshot.of(node) != nullptr)
       nodes.push_back(node);
   }
   const auto answers = call_step(client, nodes, signers.made.at(id(opening.proposal)));
@@ -42,7 +42,7 @@ void request_open(Client& client, const QuorumSnapshot& survey, const Signers& s
   opening.failure = answers.error();
 }
 
-CommandResult<Done> sign_and_send(Client& client, const QuorumSnapshot& survey, Signers& signers,
+CommandResult<Done> sign_and_send(Client& client, const QuorumSnapshot& snapshot, Signers& signers,
                                   std::vector<ceremony::call::Open> calls,
                                   const std::vector<OpenCeremony*>& ceremonies) {
   // The administrator's key may also be an operator's, so this can be a node's consent.
@@ -56,7 +56,7 @@ CommandResult<Done> sign_and_send(Client& client, const QuorumSnapshot& survey, 
   const home::Proposals proposals(client.home());
   for (const OpenCeremony* opening : ceremonies)
     QUORATE_CHECK(proposals.keep(id(opening->proposal), encode(opening->proposal)));
-  for (OpenCeremony* opening : ceremonies) request_open(client, survey, signers, *opening);
+  for (OpenCeremony* opening : ceremonies) request_open(client, snapshot, signers, *opening);
   return Done{};
 }
 
@@ -163,7 +163,7 @@ void evaluate_openings(const std::vector<StepAnswer>& answers, OpenCeremony& cer
 }
 
 CommandResult<std::vector<OpenCeremony>> open_ceremonies(Client& client,
-                                                         const QuorumSnapshot& survey,
+                                                         const QuorumSnapshot& snapshot,
                                                          const std::vector<CeremonyParams>& plans,
                                                          Signers& signers) {
   std::vector<OpenCeremony> opened;
@@ -171,13 +171,13 @@ CommandResult<std::vector<OpenCeremony>> open_ceremonies(Client& client,
   std::vector<OpenCeremony*> to_send;
   std::vector<ceremony::call::Open> calls;
   for (const CeremonyParams& plan : plans) {
-    QUORATE_TRY(Unfinished to_lead, ceremony_to_lead(client, survey, plan));
+    QUORATE_TRY(Unfinished to_lead, ceremony_to_lead(client, snapshot, plan));
     calls.push_back({encode(to_lead.proposal), std::move(to_lead.administrators)});
     opened.push_back({std::move(to_lead.proposal), plan.without_share});
     to_send.push_back(&opened.back());
   }
-  QUORATE_CHECK(
-      sign_and_send(client, survey, signers, std::exchange(calls, {}), std::exchange(to_send, {})));
+  QUORATE_CHECK(sign_and_send(client, snapshot, signers, std::exchange(calls, {}),
+                              std::exchange(to_send, {})));
   const home::Proposals proposals(client.home());
   for (std::size_t i = 0; i < plans.size(); ++i) {
     if (!is_over(opened[i]) || opened[i].proposal == plans[i].proposal) continue;
@@ -188,7 +188,7 @@ CommandResult<std::vector<OpenCeremony>> open_ceremonies(Client& client,
     calls.push_back({encode(plans[i].proposal), {}});
     to_send.push_back(&opened[i]);
   }
-  QUORATE_CHECK(sign_and_send(client, survey, signers, std::move(calls), to_send));
+  QUORATE_CHECK(sign_and_send(client, snapshot, signers, std::move(calls), to_send));
 
   std::vector<std::string> files;
   for (const OpenCeremony& opening : opened)
@@ -201,7 +201,7 @@ CommandResult<std::vector<OpenCeremony>> open_ceremonies(Client& client,
   return opened;
 }
 
-void wait_for_operators(Client& client, const QuorumSnapshot& survey, const Signers& signers,
+void wait_for_operators(Client& client, const QuorumSnapshot& snapshot, const Signers& signers,
                         std::vector<OpenCeremony>& opened, WaitPolicy wait_policy,
                         const std::function<CommandResult<Done>(std::size_t)>& lead) {
   const std::uint64_t began_ms = rpc::NodeConnections::now_ms();
@@ -232,16 +232,16 @@ void wait_for_operators(Client& client, const QuorumSnapshot& survey, const Sign
     if (is_last || !quorum) return give_up_waiting(client, opened);
     (*quorum)->run_for(rpc::Milliseconds(waited_ms < 120'000 ? 500 : 5000));
     for (OpenCeremony& opening : opened) {
-      if (opening.waits()) request_open(client, survey, signers, opening);
+      if (opening.waits()) request_open(client, snapshot, signers, opening);
     }
   }
 }
 
-CommandResult<Signers> await_consent(Client& client, const QuorumSnapshot& survey,
+CommandResult<Signers> await_consent(Client& client, const QuorumSnapshot& snapshot,
                                      const CeremonyParams& plan, Signers signers) {
   signers.waits_for_operators = false;
-  QUORATE_TRY(std::vector<OpenCeremony> opened, open_ceremonies(client, survey, {plan}, signers));
-  wait_for_operators(client, survey, signers, opened, WaitPolicy::until_expired,
+  QUORATE_TRY(std::vector<OpenCeremony> opened, open_ceremonies(client, snapshot, {plan}, signers));
+  wait_for_operators(client, snapshot, signers, opened, WaitPolicy::until_expired,
                      [](std::size_t) -> CommandResult<Done> { return Done{}; });
   if (auto failure = failure_of(client, opened)) return Unexpected(*std::move(failure));
   return signers;

@@ -30,7 +30,7 @@ struct OpenCeremony {
 // ones, unless a node has ended them. All are signed and kept in the home, and those that need
 // operators are sent to the nodes.
 CommandResult<std::vector<OpenCeremony>> open_ceremonies(Client& client,
-                                                         const QuorumSnapshot& survey,
+                                                         const QuorumSnapshot& snapshot,
                                                          const std::vector<CeremonyParams>& plans,
                                                          Signers& signers);
 
@@ -46,12 +46,12 @@ enum class WaitPolicy {
 // Tells the observer what the operators have to type, and calls `lead` with the index of each ceremony
 // once it has their consent: in the order of `opened`, and none while that of a revocation root waits.
 // When the time is over, it leads those that were held back. Those that still wait get a `failure`.
-void wait_for_operators(Client& client, const QuorumSnapshot& survey, const Signers& signers,
+void wait_for_operators(Client& client, const QuorumSnapshot& snapshot, const Signers& signers,
                         std::vector<OpenCeremony>& opened, WaitPolicy wait_policy,
                         const std::function<CommandResult<Done>(std::size_t)>& lead);
 
 // Both for one ceremony: returns when the operators have accepted it, with the signers that resume it.
-CommandResult<Signers> await_consent(Client& client, const QuorumSnapshot& survey,
+CommandResult<Signers> await_consent(Client& client, const QuorumSnapshot& snapshot,
                                      const CeremonyParams& plan, Signers signers);
 
 // What to report for all of them; none if none has failed. A failure that waiting does not mend comes first.

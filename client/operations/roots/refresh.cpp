@@ -9,17 +9,17 @@ namespace quorate::operations {
 
 namespace {
 
-CommandResult<Done> check_all_have_shares(const Client& client, const QuorumSnapshot& survey,
+CommandResult<Done> check_all_have_shares(const Client& client, const QuorumSnapshot& snapshot,
                                           const EpochRecord& record) {
   const Identities members = identities_of(record.members);
-  QUORATE_CHECK(check_present(client.roster(), survey, members,
+  QUORATE_CHECK(check_present(client.roster(), snapshot, members,
                               "a refresh needs every member, but signing still works; to continue "
                               "without a member, use `quorate root reshare`"));
   const auto lost = std::ranges::find_if(
-      members, [&](const auto& node) { return !survey.has_share(node, record); });
+      members, [&](const auto& node) { return !snapshot.has_share(node, record); });
   if (lost == members.end()) return Done{};
   const std::string node = node_name(client.roster(), *lost);
-  const rpc::DescribedRoot* root = survey.root_at(*lost, record);
+  const rpc::DescribedRoot* root = snapshot.root_at(*lost, record);
   if (root != nullptr && root->state == "retired") {
     return command_error({Code::root_retired, record.root + " is retired at " + node});
   }
@@ -38,12 +38,12 @@ struct Schedule {
   Identities unwilling{};
 };
 
-Schedule schedule_of(const QuorumSnapshot& survey, const EpochRecord& record) {
+Schedule schedule_of(const QuorumSnapshot& snapshot, const EpochRecord& record) {
   Schedule schedule;
   for (const ed25519::Point& node : identities_of(record.members)) {
-    const rpc::DescribedRoot* root = survey.root_at(node, record);
-    if (!survey.has_share(node, record)) continue;
-    const rpc::Description& description = *survey.of(node);
+    const rpc::DescribedRoot* root = snapshot.root_at(node, record);
+    if (!snapshot.has_share(node, record)) continue;
+    const rpc::Description& description = *snapshot.of(node);
     if (root->life.refresh_due == 0) schedule.unwilling.push_back(node);
     schedule.is_wanted = schedule.is_wanted || root->life.refresh_due != 0;
     schedule.due = std::max(schedule.due, root->life.refresh_due);
@@ -64,18 +64,19 @@ Schedule schedule_of(const QuorumSnapshot& survey, const EpochRecord& record) {
   return schedule;
 }
 
-TimedRefresh run_timer(Client& client, QuorumSnapshot& survey, const std::string& name,
+TimedRefresh run_timer(Client& client, QuorumSnapshot& snapshot, const std::string& name,
                        const RefreshParams& params) {
   if (std::ranges::count(params.excepted, name) > 0) return {"no_timer", "left out by --except"};
-  const CommandResult<ceremony::Base> base = find_base(client, survey, name);
+  const CommandResult<ceremony::Base> base = find_base(client, snapshot, name);
   if (!base) return {"overdue", base.error().what};
   const EpochRecord& record = base->record;
 
   const Identities members = identities_of(record.members);
-  if (std::ranges::none_of(members, [&](const auto& node) { return survey.of(node) != nullptr; })) {
+  if (std::ranges::none_of(members,
+                           [&](const auto& node) { return snapshot.of(node) != nullptr; })) {
     return {"overdue", "none of its members answers"};
   }
-  const Schedule schedule = schedule_of(survey, record);
+  const Schedule schedule = schedule_of(snapshot, record);
   const std::string late = schedule.is_overdue ? "overdue" : "postponed";
   if (!schedule.is_wanted)
     return {"no_timer", "no member has a share and `refresh_every` in its node.toml"};
@@ -88,9 +89,9 @@ TimedRefresh run_timer(Client& client, QuorumSnapshot& survey, const std::string
                       names_of(client.roster(), schedule.unwilling)};
   }
   // Old clients only delay it: otherwise one that never upgrades could block refreshes for ever.
-  const CommandResult<Done> clients = check_old_clients(survey, record, params.left_behind);
+  const CommandResult<Done> clients = check_old_clients(snapshot, record, params.left_behind);
   if (!clients && !schedule.is_overdue_everywhere) return {late, clients.error().what};
-  const CommandResult<EpochRecord> next = lead_refresh(client, survey, *base, std::nullopt);
+  const CommandResult<EpochRecord> next = lead_refresh(client, snapshot, *base, std::nullopt);
   if (!next) return {late, next.error().what};
   if (!clients)
     client.observer().warn("warning: the refresh was overdue and went ahead, although " +
@@ -102,10 +103,10 @@ TimedRefresh run_timer(Client& client, QuorumSnapshot& survey, const std::string
 
 CommandResult<std::vector<TimedRefresh>> refresh_due_roots(Client& client,
                                                            const RefreshParams& params) {
-  QUORATE_TRY(QuorumSnapshot survey, take_snapshot(client));
+  QUORATE_TRY(QuorumSnapshot snapshot, take_snapshot(client));
   std::vector<EpochRecord> roots;
   if (params.name.empty()) {
-    QUORATE_CHECK(client.learn_roots(survey.answers));
+    QUORATE_CHECK(client.learn_roots(snapshot.answers));
     QUORATE_TRY(roots, client.known_roots().list());
   } else {
     QUORATE_TRY(roots.emplace_back(), client.root(params.name));
@@ -114,27 +115,27 @@ CommandResult<std::vector<TimedRefresh>> refresh_due_roots(Client& client,
     return command_error({Code::too_few_nodes, "no root is known here, and the nodes show none"});
   std::vector<TimedRefresh> runs;
   for (const EpochRecord& root : roots)
-    runs.emplace_back(run_timer(client, survey, root.root, params)).root = root.root;
+    runs.emplace_back(run_timer(client, snapshot, root.root, params)).root = root.root;
   return runs;
 }
 
 CommandResult<EpochRecord> refresh_root(Client& client, const RefreshParams& params) {
-  QUORATE_TRY(QuorumSnapshot survey, take_snapshot(client));
-  QUORATE_TRY(const ceremony::Base base, find_base(client, survey, params.name));
-  QUORATE_CHECK(check_all_have_shares(client, survey, base.record));
-  QUORATE_CHECK(check_old_clients(survey, base.record, params.left_behind));
-  return lead_refresh(client, survey, base, params.signers);
+  QUORATE_TRY(QuorumSnapshot snapshot, take_snapshot(client));
+  QUORATE_TRY(const ceremony::Base base, find_base(client, snapshot, params.name));
+  QUORATE_CHECK(check_all_have_shares(client, snapshot, base.record));
+  QUORATE_CHECK(check_old_clients(snapshot, base.record, params.left_behind));
+  return lead_refresh(client, snapshot, base, params.signers);
 }
 
-CommandResult<EpochRecord> lead_refresh(Client& client, const QuorumSnapshot& survey,
+CommandResult<EpochRecord> lead_refresh(Client& client, const QuorumSnapshot& snapshot,
                                         ceremony::Base base,
                                         const std::optional<Signers>& signers) {
-  QUORATE_CHECK(check_all_have_shares(client, survey, base.record));
-  base.beyond = survey.bounds(base.record.root, identities_of(base.record.members));
+  QUORATE_CHECK(check_all_have_shares(client, snapshot, base.record));
+  base.beyond = snapshot.bounds(base.record.root, identities_of(base.record.members));
   const auto propose = signers ? ceremony::propose_refresh : ceremony::propose_timed_refresh;
   SystemEntropy entropy;
   QUORATE_TRY(const ceremony::Proposal proposal, propose(base, now_s(), entropy));
-  return lead_ceremony(client, survey, {proposal, signers});
+  return lead_ceremony(client, snapshot, {proposal, signers});
 }
 
 }  // namespace quorate::operations

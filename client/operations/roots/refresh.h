@@ -25,7 +25,7 @@ CommandResult<std::vector<TimedRefresh>> refresh_due_roots(Client& client,
                                                            const RefreshParams& params);
 
 // Only the ceremony. Without `signers` it is a timed refresh.
-CommandResult<EpochRecord> lead_refresh(Client& client, const QuorumSnapshot& survey,
+CommandResult<EpochRecord> lead_refresh(Client& client, const QuorumSnapshot& snapshot,
                                         ceremony::Base base, const std::optional<Signers>& signers);
 
 }  // namespace quorate::operations

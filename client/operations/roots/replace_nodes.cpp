@@ -121,31 +121,31 @@ void report_failure(const Client& client, ReplacedNodes& out, CommandError reaso
 }
 
 CommandResult<CeremonyParams> prepare_root(Client& client, const ReplaceParams& params,
-                                           QuorumSnapshot& survey,
+                                           QuorumSnapshot& snapshot,
                                            const RootsToChange::Root& root) {
-  QUORATE_TRY(const ceremony::Base base, find_base(client, survey, root.record.root));
-  return prepare_reshare(client, reshare_of(client, params, root), survey, base);
+  QUORATE_TRY(const ceremony::Base base, find_base(client, snapshot, root.record.root));
+  return prepare_reshare(client, reshare_of(client, params, root), snapshot, base);
 }
 
-CommandResult<Done> settle_root(Client& client, const QuorumSnapshot& survey,
+CommandResult<Done> settle_root(Client& client, const QuorumSnapshot& snapshot,
                                 const EpochRecord& record, ReplacedNodes& out) {
-  QUORATE_CHECK(settle_reshare(client, survey, record));
+  QUORATE_CHECK(settle_reshare(client, snapshot, record));
   // The earlier run may have ended between the hand-over and this.
   for (std::string& item : republish(client, record)) out.undelivered.insert(std::move(item));
   return Done{};
 }
 
-CommandResult<Done> reshare_each(Client& client, ReplaceParams& params, QuorumSnapshot& survey,
+CommandResult<Done> reshare_each(Client& client, ReplaceParams& params, QuorumSnapshot& snapshot,
                                  const RootsToChange& wanted, ReplacedNodes& out) {
   std::vector<CeremonyParams> plans;
   std::vector<std::size_t> indexes;  // of each plan in `wanted`, and in `out`
   for (const RootsToChange::Root& root : wanted.roots) {
     out.roots.push_back({root.record, ReplacedNodes::State::failed});
     if (root.is_done) {
-      const CommandResult<Done> settled = settle_root(client, survey, root.record, out);
+      const CommandResult<Done> settled = settle_root(client, snapshot, root.record, out);
       if (settled) out.roots.back().state = ReplacedNodes::State::done_before;
       if (!settled) report_failure(client, out, settled.error());
-    } else if (CommandResult<CeremonyParams> plan = prepare_root(client, params, survey, root)) {
+    } else if (CommandResult<CeremonyParams> plan = prepare_root(client, params, snapshot, root)) {
       plans.push_back(*std::move(plan));
       indexes.push_back(out.roots.size() - 1);
     } else {
@@ -153,7 +153,7 @@ CommandResult<Done> reshare_each(Client& client, ReplaceParams& params, QuorumSn
     }
   }
   QUORATE_TRY(std::vector<OpenCeremony> opened,
-              open_ceremonies(client, survey, plans, params.signers));
+              open_ceremonies(client, snapshot, plans, params.signers));
   const auto lead = [&](std::size_t index) -> CommandResult<Done> {
     const std::size_t position = indexes[index];
     const ReshareParams reshare = reshare_of(client, params, wanted.roots[position]);
@@ -163,7 +163,7 @@ CommandResult<Done> reshare_each(Client& client, ReplaceParams& params, QuorumSn
     out.roots[position] = {std::move(done.record), ReplacedNodes::State::reshared};
     return Done{};
   };
-  wait_for_operators(client, survey, params.signers, opened, params.wait_policy, lead);
+  wait_for_operators(client, snapshot, params.signers, opened, params.wait_policy, lead);
   if (auto failure = failure_of(client, opened)) report_failure(client, out, *std::move(failure));
   return Done{};
 }
@@ -268,13 +268,13 @@ CommandResult<Done> name_members_in_bundle(Client& client, const ReplaceParams& 
 }  // namespace
 
 CommandResult<RootsToChange> roots_to_change(const home::Roster& roster,
-                                             const QuorumSnapshot& survey,
+                                             const QuorumSnapshot& snapshot,
                                              const std::vector<EpochRecord>& pinned,
                                              const std::vector<Replacement>& replacements) {
   RootsToChange out;
   std::set<ed25519::Point> used;
   for (const EpochRecord& record : pinned) {
-    if (is_retired(roster, survey, record)) continue;
+    if (is_retired(roster, snapshot, record)) continue;
     RootsToChange::Root root{record, identities_of(record.members), true};
     bool is_concerned = false;
     for (const Replacement& replacement : replacements) {
@@ -305,7 +305,7 @@ CommandResult<RootsToChange> roots_to_change(const home::Roster& roster,
   return out;
 }
 
-UnprovenRoots unproven_roots(const home::Roster& roster, const QuorumSnapshot& survey,
+UnprovenRoots unproven_roots(const home::Roster& roster, const QuorumSnapshot& snapshot,
                              const std::vector<EpochRecord>& pinned,
                              const std::vector<Replacement>& replacements) {
   const auto leaves = [&](const ed25519::Point& node) {
@@ -313,7 +313,7 @@ UnprovenRoots unproven_roots(const home::Roster& roster, const QuorumSnapshot& s
   };
   const auto is_silent = [&](const ed25519::Point& node) {
     const home::RosterNode* const known = roster.find(node);
-    return known != nullptr && !known->is_retired && !leaves(node) && survey.of(node) == nullptr;
+    return known != nullptr && !known->is_retired && !leaves(node) && snapshot.of(node) == nullptr;
   };
   const auto is_unproven = [&](const rpc::DescribedRoot& root) {
     return root.state != "retired" && root.state != "removed" &&
@@ -321,14 +321,14 @@ UnprovenRoots unproven_roots(const home::Roster& roster, const QuorumSnapshot& s
            std::ranges::count(pinned, root.record.root_id(), &EpochRecord::root_id) == 0;
   };
   std::map<ByteArray<32>, std::set<ed25519::Point>> describing;
-  for (const auto& [node, description] : survey.answers) {
+  for (const auto& [node, description] : snapshot.answers) {
     if (!description) continue;
     for (const rpc::DescribedRoot& root : description->roots) {
       if (is_unproven(root)) describing[root.record.root_id()].insert(node.identity);
     }
   }
   UnprovenRoots out;
-  for (const auto& [node, description] : survey.answers) {
+  for (const auto& [node, description] : snapshot.answers) {
     if (!description || leaves(node.identity)) continue;
     for (const rpc::DescribedRoot& root : description->roots) {
       if (!is_unproven(root)) continue;
@@ -346,14 +346,14 @@ UnprovenRoots unproven_roots(const home::Roster& roster, const QuorumSnapshot& s
 CommandResult<ReplacedNodes> replace_nodes(Client& client, ReplaceParams params) {
   if (!client.options().nodes.empty())
     return usage("--replace can't take --nodes: every member of each root has to be asked");
-  QUORATE_TRY(QuorumSnapshot survey, take_snapshot(client));
-  QUORATE_CHECK(client.learn_roots(survey.answers));
-  if (!params.root.empty()) QUORATE_CHECK(client.newest_root(params.root, survey.answers));
+  QUORATE_TRY(QuorumSnapshot snapshot, take_snapshot(client));
+  QUORATE_CHECK(client.learn_roots(snapshot.answers));
+  if (!params.root.empty()) QUORATE_CHECK(client.newest_root(params.root, snapshot.answers));
   QUORATE_TRY(std::vector<EpochRecord> pinned, client.roots());
   if (pinned.empty()) {
     Identities all;
-    for (const rpc::NodeDescription& answer : survey.answers) all.push_back(answer.node.identity);
-    QUORATE_CHECK(check_present(client.roster(), survey, all,
+    for (const rpc::NodeDescription& answer : snapshot.answers) all.push_back(answer.node.identity);
+    QUORATE_CHECK(check_present(client.roster(), snapshot, all,
                                 "`quorate status` shows which nodes answer, and what is wrong"));
   }
   QUORATE_TRY(const TypedReplacements typed,
@@ -364,13 +364,13 @@ CommandResult<ReplacedNodes> replace_nodes(Client& client, ReplaceParams params)
     std::erase_if(pinned,
                   [&](const EpochRecord& candidate) { return candidate.root != params.root; });
   QUORATE_TRY(const RootsToChange wanted,
-              roots_to_change(client.roster(), survey, pinned, typed.all));
+              roots_to_change(client.roster(), snapshot, pinned, typed.all));
   QUORATE_CHECK(add_newcomers(client, typed));
   // Learning has brought certificates to nodes that were behind, and the roster may be longer.
-  QUORATE_TRY(survey, take_snapshot(client));
+  QUORATE_TRY(snapshot, take_snapshot(client));
 
   ReplacedNodes out;
-  QUORATE_CHECK(reshare_each(client, params, survey, wanted, out));
+  QUORATE_CHECK(reshare_each(client, params, snapshot, wanted, out));
   const auto has_succeeded = [](const ReplacedNodes::Root& root) {
     return root.state != ReplacedNodes::State::failed;
   };
@@ -386,7 +386,7 @@ CommandResult<ReplacedNodes> replace_nodes(Client& client, ReplaceParams params)
   }
   for (CommandError& error : undone) report_failure(client, out, std::move(error));
   if (params.root.empty()) {
-    const UnprovenRoots unproven = unproven_roots(client.roster(), survey, pinned, typed.all);
+    const UnprovenRoots unproven = unproven_roots(client.roster(), snapshot, pinned, typed.all);
     if (auto failure = failure_of_unproven(client, unproven))
       report_failure(client, out, *std::move(failure));
   }

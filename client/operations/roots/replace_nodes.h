@@ -24,7 +24,7 @@ struct RootsToChange {
 // The roots among `pinned` that have a node of `replacements` and are not retired. Asks nothing. Fails
 // with `usage` if a root would lose a member, or if a replacement concerns no root.
 CommandResult<RootsToChange> roots_to_change(const home::Roster& roster,
-                                             const QuorumSnapshot& survey,
+                                             const QuorumSnapshot& snapshot,
                                              const std::vector<EpochRecord>& pinned,
                                              const std::vector<Replacement>& replacements);
 
@@ -34,7 +34,7 @@ struct UnprovenRoots {
   std::set<std::string> doubtful;  // `ROOT (NODE)`: one node's word, which may be made up
 };
 // What only the leavers describe is not heard at all. Asks nothing.
-UnprovenRoots unproven_roots(const home::Roster& roster, const QuorumSnapshot& survey,
+UnprovenRoots unproven_roots(const home::Roster& roster, const QuorumSnapshot& snapshot,
                              const std::vector<EpochRecord>& pinned,
                              const std::vector<Replacement>& replacements);
 

@@ -26,14 +26,14 @@ namespace {
 
 // The members that answer, and any machine that has taken a lost member's name in the roster.
 CommandResult<Identities> members_after_repair(const home::Roster& roster,
-                                               const QuorumSnapshot& survey,
+                                               const QuorumSnapshot& snapshot,
                                                const EpochRecord& record, const Identities& lost,
                                                const std::vector<Bytes>& unfinished,
                                                std::uint64_t now) {
   Identities members;
   std::size_t replaced = 0;
   for (const Point& node : identities_of(record.members)) {
-    if (survey.of(node) != nullptr) members.push_back(node);
+    if (snapshot.of(node) != nullptr) members.push_back(node);
     if (roster.find(node) == nullptr) ++replaced;
   }
   for (const Point& node : lost) {
@@ -60,21 +60,21 @@ CommandResult<Identities> members_after_repair(const home::Roster& roster,
   return members;
 }
 
-CommandResult<Done> check_who_leaves(const home::Roster& roster, const QuorumSnapshot& survey,
+CommandResult<Done> check_who_leaves(const home::Roster& roster, const QuorumSnapshot& snapshot,
                                      const ceremony::Proposal& proposal) {
   Identities old;
   for (const Point& node : identities_of(proposal.base)) {
-    if (survey.of(node) != nullptr && absence_reason(roster, survey, node)) old.push_back(node);
+    if (snapshot.of(node) != nullptr && absence_reason(roster, snapshot, node)) old.push_back(node);
   }
   if (old.size() < proposal.base.threshold) return Done{};
-  return check_present(roster, survey, old,
+  return check_present(roster, snapshot, old,
                        "nodes of an older release keep their shares, and these are enough to sign");
 }
 
-Identities waiting_members(const QuorumSnapshot& survey, const EpochRecord& record) {
+Identities waiting_members(const QuorumSnapshot& snapshot, const EpochRecord& record) {
   Identities waiting = identities_of(record.members);
   std::erase_if(waiting, [&](const Point& node) {
-    const rpc::DescribedRoot* root = survey.root_at(node, record);
+    const rpc::DescribedRoot* root = snapshot.root_at(node, record);
     return root == nullptr || root->life.handovers.empty();
   });
   return waiting;
@@ -82,14 +82,14 @@ Identities waiting_members(const QuorumSnapshot& survey, const EpochRecord& reco
 
 // Whether an earlier run of this command, from any home, got as far as the new epoch.
 bool is_only_handover_left(const ReshareParams& params, const home::Roster& roster,
-                           const QuorumSnapshot& survey, const EpochRecord& record) {
-  if (params.is_without_handover || waiting_members(survey, record).empty()) return false;
+                           const QuorumSnapshot& snapshot, const EpochRecord& record) {
+  if (params.is_without_handover || waiting_members(snapshot, record).empty()) return false;
   if (params.lost.empty()) {
     const auto members = identities_of(roster, params.members, "--members");
     return members && has_members(record.members, params.threshold, *members);
   }
   return std::ranges::all_of(params.lost, [&](const std::string& lost) {
-    return survey.has_share(roster.find(lost)->identity, record);
+    return snapshot.has_share(roster.find(lost)->identity, record);
   });
 }
 
@@ -104,8 +104,8 @@ void forget_proposals_of(const Client& client, const EpochRecord& record,
 
 // The newest epoch with a member that `record` lacks. If `base` has none, an earlier run may have
 // been cut off after its ceremony.
-EpochRecord epoch_of_leavers(Client& client, const QuorumSnapshot& survey, const EpochRecord& base,
-                             const EpochRecord& record) {
+EpochRecord epoch_of_leavers(Client& client, const QuorumSnapshot& snapshot,
+                             const EpochRecord& base, const EpochRecord& record) {
   const auto has_leaver = [&](const EpochRecord& epoch) {
     return std::ranges::any_of(epoch.members.members, [&](const ceremony::Member& member) {
       return record.members.find(member.identity) == nullptr;
@@ -114,7 +114,7 @@ EpochRecord epoch_of_leavers(Client& client, const QuorumSnapshot& survey, const
   const auto quorum = client.quorum();
   if (has_leaver(base) || !quorum) return base;
   std::vector<rpc::Link*> answering;
-  for (const rpc::NodeDescription& answer : survey.answers) {
+  for (const rpc::NodeDescription& answer : snapshot.answers) {
     if (answer.description) answering.push_back((*quorum)->find(answer.node.identity));
   }
   TracedFrom traced_from;
@@ -128,15 +128,15 @@ EpochRecord epoch_of_leavers(Client& client, const QuorumSnapshot& survey, const
 }
 
 // Only they know which certificates they signed, and their machines may be switched off soon.
-void pull_ledgers_of_leavers(Client& client, const QuorumSnapshot& survey, const EpochRecord& base,
-                             const EpochRecord& record) {
+void pull_ledgers_of_leavers(Client& client, const QuorumSnapshot& snapshot,
+                             const EpochRecord& base, const EpochRecord& record) {
   const bool signs_certificates = !record.terms.empty() || record.purpose.starts_with("ssh-");
   std::vector<home::RosterNode> others = client.roster().nodes;
   std::erase_if(others, [&](const home::RosterNode& node) {
     return record.members.find(node.identity) != nullptr;
   });
   if (!signs_certificates || others.empty()) return;
-  const EpochRecord before = epoch_of_leavers(client, survey, base, record);
+  const EpochRecord before = epoch_of_leavers(client, snapshot, base, record);
   std::vector<std::string> leavers;
   for (const home::RosterNode& node : others) {
     if (before.members.find(node.identity) != nullptr) leavers.push_back(node.name);
@@ -230,13 +230,13 @@ CommandResult<Done> publish_all_lists(Client& client, const Identities& members)
 }
 
 // Fails, naming what is missing, unless the notes of the present members would count at each of `target`.
-CommandResult<Done> check_handover_would_work(Client& client, const QuorumSnapshot& survey,
+CommandResult<Done> check_handover_would_work(Client& client, const QuorumSnapshot& snapshot,
                                               const EpochRecord& base,
                                               const ceremony::MemberSet& target) {
   QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
   rpc::ConnectedNodes connected(*quorum, client.options().timeout());
   const auto obstacles =
-      ceremony::try_notes(connected, rpc::snapshot_of({base}, survey.answers), base, target);
+      ceremony::try_notes(connected, rpc::snapshot_of({base}, snapshot.answers), base, target);
   if (obstacles.empty()) return Done{};
   CommandError out{
       Exit::refused, std::string(name(Code::note_invalid)),
@@ -270,30 +270,30 @@ std::vector<std::string> republish(Client& client, const EpochRecord& record) {
 }
 
 CommandResult<CeremonyParams> plan_reshare(const ReshareParams& params, const home::Roster& roster,
-                                           const QuorumSnapshot& survey, ceremony::Base base,
+                                           const QuorumSnapshot& snapshot, ceremony::Base base,
                                            const std::vector<Bytes>& unfinished, std::uint64_t now,
                                            Entropy& entropy) {
   const EpochRecord& record = base.record;
   QUORATE_TRY(Identities members, identities_of(roster, params.members, "--members"));
   QUORATE_TRY(const Identities lost, identities_of(roster, params.lost, "--lost"));
   if (!lost.empty()) {
-    QUORATE_TRY(members, members_after_repair(roster, survey, record, lost, unfinished, now));
+    QUORATE_TRY(members, members_after_repair(roster, snapshot, record, lost, unfinished, now));
   }
-  base.beyond = survey.bounds(record.root, members);
-  base.beyond.epoch =
-      std::max(base.beyond.epoch, survey.bounds(record.root, identities_of(record.members)).epoch);
+  base.beyond = snapshot.bounds(record.root, members);
+  base.beyond.epoch = std::max(base.beyond.epoch,
+                               snapshot.bounds(record.root, identities_of(record.members)).epoch);
   const std::uint16_t threshold = lost.empty() ? params.threshold : record.members.threshold;
   QUORATE_TRY(auto proposal, propose_reshare(base, threshold, members, now, entropy));
   QUORATE_CHECK(
-      check_present(roster, survey, members,
+      check_present(roster, snapshot, members,
                     "every member of the new quorum must answer; those who leave need not"));
-  QUORATE_CHECK(check_who_leaves(roster, survey, proposal));
-  QUORATE_CHECK(check_old_clients(survey, record, params.left_behind));
+  QUORATE_CHECK(check_who_leaves(roster, snapshot, proposal));
+  QUORATE_CHECK(check_old_clients(snapshot, record, params.left_behind));
   std::set<Point> without_share(lost.begin(), lost.end());
   if (!params.is_without_handover &&
-      ceremony::is_possible(rpc::snapshot_of({}, survey.answers), record)) {
+      ceremony::is_possible(rpc::snapshot_of({}, snapshot.answers), record)) {
     ceremony::add_to(proposal);
-    for (const Point& node : waiting_members(survey, record)) without_share.insert(node);
+    for (const Point& node : waiting_members(snapshot, record)) without_share.insert(node);
   }
   return CeremonyParams{proposal, params.signers, std::move(without_share)};
 }
@@ -327,33 +327,34 @@ std::vector<std::string> pull_ledgers_of(const Client& client,
 }
 
 CommandResult<CeremonyParams> prepare_reshare(Client& client, const ReshareParams& params,
-                                              QuorumSnapshot& survey, const ceremony::Base& base) {
+                                              QuorumSnapshot& snapshot,
+                                              const ceremony::Base& base) {
   QUORATE_TRY(const std::vector<Bytes> unfinished, home::Proposals(client.home()).unfinished());
   // A member that waits can't deal. If it can't be helped, the others may be enough.
-  if (!waiting_members(survey, base.record).empty()) {
+  if (!waiting_members(snapshot, base.record).empty()) {
     (void)hand_over(client, params.name);
-    QUORATE_TRY(survey, take_snapshot(client));
+    QUORATE_TRY(snapshot, take_snapshot(client));
   }
   SystemEntropy entropy;
   QUORATE_TRY(CeremonyParams plan,
-              plan_reshare(params, client.roster(), survey, base, unfinished, now_s(), entropy));
+              plan_reshare(params, client.roster(), snapshot, base, unfinished, now_s(), entropy));
   if (ceremony::is_part_of(plan.proposal)) {
     // A member that lacks a batch could not give the list that names it.
-    (void)client.learn_roots(survey.answers);
+    (void)client.learn_roots(snapshot.answers);
     if (const auto published = publish_all_lists(client, {}); !published)
       client.observer().warn(published.error().what);
-    QUORATE_CHECK(check_handover_would_work(client, survey, base.record, plan.proposal.target));
+    QUORATE_CHECK(check_handover_would_work(client, snapshot, base.record, plan.proposal.target));
   }
   return plan;
 }
 
-CommandResult<Done> settle_reshare(Client& client, const QuorumSnapshot& survey,
+CommandResult<Done> settle_reshare(Client& client, const QuorumSnapshot& snapshot,
                                    const EpochRecord& record) {
   const Identities members = identities_of(record.members);
-  QUORATE_CHECK(check_present(client.roster(), survey, members,
+  QUORATE_CHECK(check_present(client.roster(), snapshot, members,
                               "run the same command again when they answer"));
   for (const Point& node : members) {
-    if (survey.has_share(node, record)) continue;
+    if (snapshot.has_share(node, record)) continue;
     const std::string called = node_name(client.roster(), node);
     return command_error(
         {Code::too_few_nodes, called + " has no share of " + record.root + " in its newest epoch"},
@@ -362,7 +363,7 @@ CommandResult<Done> settle_reshare(Client& client, const QuorumSnapshot& survey,
   }
   QUORATE_TRY(const std::vector<Bytes> unfinished, home::Proposals(client.home()).unfinished());
   std::vector<std::string> warned_of;
-  if (!waiting_members(survey, record).empty())
+  if (!waiting_members(snapshot, record).empty())
     QUORATE_CHECK(welcome_members(client, record, true, warned_of));
   forget_proposals_of(client, record, unfinished);
   return Done{};
@@ -375,26 +376,26 @@ CommandResult<Reshared> reshare_root(Client& client, const ReshareParams& params
   // A mistyped name is reported before any node is asked.
   QUORATE_CHECK(is_repair ? identities_of(client.roster(), params.lost, "--lost")
                           : identities_of(client.roster(), params.members, "--members"));
-  QUORATE_TRY(QuorumSnapshot survey, take_snapshot(client));
-  QUORATE_TRY(const ceremony::Base base, find_base(client, survey, params.name));
+  QUORATE_TRY(QuorumSnapshot snapshot, take_snapshot(client));
+  QUORATE_TRY(const ceremony::Base base, find_base(client, snapshot, params.name));
   QUORATE_TRY(const std::vector<Bytes> unfinished, home::Proposals(client.home()).unfinished());
   std::vector<std::string> undone;
-  if (is_only_handover_left(params, client.roster(), survey, base.record)) {
+  if (is_only_handover_left(params, client.roster(), snapshot, base.record)) {
     const CommandResult<Done> welcomed = welcome_members(client, base.record, true, undone);
     if (!params.is_one_of_several)
-      pull_ledgers_of_leavers(client, survey, base.record, base.record);
+      pull_ledgers_of_leavers(client, snapshot, base.record, base.record);
     QUORATE_CHECK(welcomed);
     forget_proposals_of(client, base.record, unfinished);
     return Reshared{base.record, true, std::move(undone)};
   }
-  QUORATE_TRY(const CeremonyParams plan, prepare_reshare(client, params, survey, base));
+  QUORATE_TRY(const CeremonyParams plan, prepare_reshare(client, params, snapshot, base));
   if (params.signers.waits_for_operators) {
     ReshareParams accepted = params;
-    QUORATE_TRY(accepted.signers, await_consent(client, survey, plan, params.signers));
+    QUORATE_TRY(accepted.signers, await_consent(client, snapshot, plan, params.signers));
     return reshare_root(client, accepted);  // days may have passed, so it checks everything again
   }
   const bool has_handover = ceremony::is_part_of(plan.proposal);
-  QUORATE_TRY(EpochRecord record, lead_ceremony(client, survey, plan));
+  QUORATE_TRY(EpochRecord record, lead_ceremony(client, snapshot, plan));
   const auto is_new = [&](const ceremony::Member& member) {
     return base.record.members.find(member.identity) == nullptr;
   };
@@ -402,26 +403,26 @@ CommandResult<Reshared> reshare_root(Client& client, const ReshareParams& params
     client.observer().warn("a new member signs once its policy.toml has a profile for " +
                            record.root + ", for clients that have it in their roster.toml");
   const CommandResult<Done> welcomed = welcome_members(client, record, has_handover, undone);
-  if (!params.is_one_of_several) pull_ledgers_of_leavers(client, survey, base.record, record);
+  if (!params.is_one_of_several) pull_ledgers_of_leavers(client, snapshot, base.record, record);
   // The receivers of a rival reshare hold shares until they see this ceremony's certificate.
   Identities all;
   for (const home::RosterNode& node : client.roster().nodes) all.push_back(node.identity);
-  if (survey.bounds(record.root, all).epoch > base.record.members.epoch) {
-    QUORATE_TRY(survey, take_snapshot(client));
-    (void)find_base(client, survey, record.root);
+  if (snapshot.bounds(record.root, all).epoch > base.record.members.epoch) {
+    QUORATE_TRY(snapshot, take_snapshot(client));
+    (void)find_base(client, snapshot, record.root);
   }
   QUORATE_CHECK(welcomed);
   return Reshared{std::move(record), has_handover, std::move(undone)};
 }
 
-CommandResult<Done> check_founders_know_lists(Client& client, const QuorumSnapshot& survey,
+CommandResult<Done> check_founders_know_lists(Client& client, const QuorumSnapshot& snapshot,
                                               const ceremony::Proposal& proposal) {
   if (!proposal.makes_key() && proposal.kind != ceremony::Kind::import) return Done{};
   const Identities members = identities_of(proposal.target);
-  const bool has_list_root = std::ranges::any_of(survey.answers, [](const auto& response) {
+  const bool has_list_root = std::ranges::any_of(snapshot.answers, [](const auto& response) {
     return response.description && !response.description->health.lists.empty();
   });
-  if (has_list_root) QUORATE_CHECK(client.learn_roots(survey.answers));
+  if (has_list_root) QUORATE_CHECK(client.learn_roots(snapshot.answers));
   QUORATE_TRY(home::TrustStore stored_trust, home::TrustStore::open(client.home()));
   // Those who sign a successor's first list must be able to check it.
   const bool signs_lists = fits_purpose(statement::Kind::revocation, proposal.purpose);

@@ -29,12 +29,12 @@ struct Reshared {
 CommandResult<Reshared> reshare_root(Client& client, const ReshareParams& params);
 
 // Does what comes before the ceremony of a reshare, and changes no share: brings the nodes all lists,
-// and checks that the hand-over would work. It may take `survey` again.
+// and checks that the hand-over would work. It may take `snapshot` again.
 CommandResult<CeremonyParams> prepare_reshare(Client& client, const ReshareParams& params,
-                                              QuorumSnapshot& survey, const ceremony::Base& base);
+                                              QuorumSnapshot& snapshot, const ceremony::Base& base);
 // For a root that has the wanted members: does what an interrupted reshare has left undone. Fails
 // with exit code 3 unless every member answers and can sign afterwards.
-CommandResult<Done> settle_reshare(Client& client, const QuorumSnapshot& survey,
+CommandResult<Done> settle_reshare(Client& client, const QuorumSnapshot& snapshot,
                                    const EpochRecord& record);
 // Brings the members all lists and the root's certificate. It warns of failures, and returns for each
 // what they may lack.
@@ -45,7 +45,7 @@ std::vector<std::string> pull_ledgers_of(const Client& client,
 
 // The ceremony to lead, or why none may begin. `unfinished` are the home's unfinished proposals.
 CommandResult<CeremonyParams> plan_reshare(const ReshareParams& params, const home::Roster& roster,
-                                           const QuorumSnapshot& survey, ceremony::Base base,
+                                           const QuorumSnapshot& snapshot, ceremony::Base base,
                                            const std::vector<Bytes>& unfinished, std::uint64_t now,
                                            Entropy& entropy);
 
@@ -53,7 +53,7 @@ CommandResult<CeremonyParams> plan_reshare(const ReshareParams& params, const ho
 
 // A new root has no hand-over. So this brings its members the lists, and fails with `too_few_holders`
 // if those that lack one could sign by themselves. It does nothing for other ceremonies.
-CommandResult<Done> check_founders_know_lists(Client& client, const QuorumSnapshot& survey,
+CommandResult<Done> check_founders_know_lists(Client& client, const QuorumSnapshot& snapshot,
                                               const ceremony::Proposal& proposal);
 
 struct HandedOver {

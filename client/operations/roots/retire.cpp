@@ -81,13 +81,13 @@ void warn_of_unfinished(const Observer& observer, const rpc::NodeDescription& an
 }
 
 CommandResult<Retiring> find_retiring(Client& client, const std::string& name) {
-  QUORATE_TRY(QuorumSnapshot survey, take_snapshot(client));
-  QUORATE_TRY(EpochRecord record, client.newest_root(name, survey.answers));
-  Retiring root{std::move(record), survey};
+  QUORATE_TRY(QuorumSnapshot snapshot, take_snapshot(client));
+  QUORATE_TRY(EpochRecord record, client.newest_root(name, snapshot.answers));
+  Retiring root{std::move(record), snapshot};
   const std::vector<std::string>& only = client.options().nodes;
   for (const ed25519::Point& node : identities_of(root.record.members)) {
     if (!only.empty() && std::ranges::count(only, node_name(client.roster(), node)) == 0) continue;
-    if (const auto reason = absence_reason(client.roster(), survey, node)) {
+    if (const auto reason = absence_reason(client.roster(), snapshot, node)) {
       root.absent.push_back({reason->node, Error{Code::unreachable, reason->reason}});
     } else {
       root.present.push_back(node);
@@ -95,7 +95,7 @@ CommandResult<Retiring> find_retiring(Client& client, const std::string& name) {
   }
   if (root.present.empty() && root.absent.empty())
     return usage("--nodes names no member of " + name);
-  for (const rpc::NodeDescription& answer : survey.answers) {
+  for (const rpc::NodeDescription& answer : snapshot.answers) {
     if (answer.description) warn_of_unfinished(client.observer(), answer, root.record);
     if (std::ranges::count(root.present, answer.node.identity) > 0)
       QUORATE_CHECK(add_retirements_of(client, answer, root));

@@ -49,24 +49,26 @@ CommandResult<Done> fill_in_constraints(RootParams& params, const x509::CaConstr
     subjects.emplace(x509::subject_text(terms->subject), record.root);
     if (!terms->crl.empty()) addresses.emplace(terms->crl, record.root);
   }
-  CaConstraintParams& terms = params.terms;
-  if (terms.subject.empty()) {
-    terms.subject = next_subject(x509::subject_text(old.subject));
-    while (subjects.contains(terms.subject)) terms.subject = next_subject(terms.subject);
+  CaConstraintParams& constraints = params.terms;
+  if (constraints.subject.empty()) {
+    constraints.subject = next_subject(x509::subject_text(old.subject));
+    while (subjects.contains(constraints.subject))
+      constraints.subject = next_subject(constraints.subject);
   }
-  if (terms.scope.empty()) {
-    for (const x509::Base& base : old.scope) terms.scope.push_back(x509::text(base));
-    if (old.scope.empty()) terms.scope.emplace_back("any");
+  if (constraints.scope.empty()) {
+    for (const x509::Base& base : old.scope) constraints.scope.push_back(x509::text(base));
+    if (old.scope.empty()) constraints.scope.emplace_back("any");
   }
-  if (terms.validity.empty()) {
+  if (constraints.validity.empty()) {
     constexpr std::uint64_t day_s = 86'400;
     const std::uint64_t days = (old.validity.valid_before - old.validity.valid_after) / day_s;
-    terms.validity = "+" + std::to_string(std::clamp<std::uint64_t>(days, 1, 36'500)) + "d";
+    constraints.validity = "+" + std::to_string(std::clamp<std::uint64_t>(days, 1, 36'500)) + "d";
   }
-  if (terms.crl.empty()) terms.crl = next_crl_address(old.crl, params.name);
-  terms.is_issuing = terms.is_issuing || old.issuing != x509::Issuing::none;
-  if (terms.usage.empty() && old.issuing == x509::Issuing::mutual_tls) terms.usage = "both";
-  QUORATE_TRY(const Bytes encoded, terms_of(terms, x509::root_purpose));
+  if (constraints.crl.empty()) constraints.crl = next_crl_address(old.crl, params.name);
+  constraints.is_issuing = constraints.is_issuing || old.issuing != x509::Issuing::none;
+  if (constraints.usage.empty() && old.issuing == x509::Issuing::mutual_tls)
+    constraints.usage = "both";
+  QUORATE_TRY(const Bytes encoded, terms_of(constraints, x509::root_purpose));
   QUORATE_TRY(const x509::CaConstraints new_options, x509::decode_terms(encoded));
   if (x509::is_same_subject(new_options.subject, old.subject))
     return usage("verifiers would confuse two roots with the same subject",
@@ -80,13 +82,13 @@ CommandResult<Done> fill_in_constraints(RootParams& params, const x509::CaConstr
 CommandResult<EpochRecord> deal_when_accepted(Client& client, DealingParams params,
                                               std::uint16_t modulus_bits, WaitPolicy wait_policy) {
   QUORATE_TRY(const ceremony::Proposal proposal, propose_dealing(client, params, modulus_bits));
-  QUORATE_TRY(const QuorumSnapshot survey, take_snapshot(client));
-  QUORATE_CHECK(check_present(client.roster(), survey, identities_of(proposal.target),
+  QUORATE_TRY(const QuorumSnapshot snapshot, take_snapshot(client));
+  QUORATE_CHECK(check_present(client.roster(), snapshot, identities_of(proposal.target),
                               "dealing needs every member"));
   announce_constraints(client.observer(), proposal.terms);
   QUORATE_TRY(std::vector<OpenCeremony> opened,
-              open_ceremonies(client, survey, {{proposal, params.signers}}, params.signers));
-  wait_for_operators(client, survey, params.signers, opened, wait_policy,
+              open_ceremonies(client, snapshot, {{proposal, params.signers}}, params.signers));
+  wait_for_operators(client, snapshot, params.signers, opened, wait_policy,
                      [&](std::size_t /*index*/) -> CommandResult<Done> {
                        QUORATE_CHECK(deal_root(client, params, modulus_bits));
                        return Done{};
@@ -101,7 +103,7 @@ struct Acknowledged {
 };
 
 // Of the members of `heir`: how many say that it replaces `old`, and how many did not answer.
-Acknowledged count_acknowledging(const QuorumSnapshot& survey, const EpochRecord& heir,
+Acknowledged count_acknowledging(const QuorumSnapshot& snapshot, const EpochRecord& heir,
                                  const EpochRecord& old) {
   const auto says_so = [&](const wire::Successor& successor) {
     return successor.root == old.root && successor.by == heir.root &&
@@ -109,7 +111,7 @@ Acknowledged count_acknowledging(const QuorumSnapshot& survey, const EpochRecord
   };
   Acknowledged out;
   for (const ceremony::Member& member : heir.members.members) {
-    const rpc::Description* const description = survey.of(member.identity);
+    const rpc::Description* const description = snapshot.of(member.identity);
     if (description == nullptr) {
       ++out.silent;
     } else if (description->details &&
@@ -121,14 +123,14 @@ Acknowledged count_acknowledging(const QuorumSnapshot& survey, const EpochRecord
 }
 
 Unexpected<CommandError> members_are_silent(const home::Roster& roster,
-                                            const QuorumSnapshot& survey, const EpochRecord& record,
-                                            const std::string& whether) {
+                                            const QuorumSnapshot& snapshot,
+                                            const EpochRecord& record, const std::string& whether) {
   CommandError reason{Exit::too_few, std::string(name(Code::too_few_nodes)),
                       "too few members of " + record.root + " say whether " + whether,
                       "try again when they answer; `quorate root show " + record.root +
                           " --format F` prints that root alone"};
   for (const ed25519::Point& node : identities_of(record.members)) {
-    if (auto absent = absence_reason(roster, survey, node))
+    if (auto absent = absence_reason(roster, snapshot, node))
       reason.nodes.push_back(*std::move(absent));
   }
   return Unexpected(std::move(reason));
@@ -136,12 +138,12 @@ Unexpected<CommandError> members_are_silent(const home::Roster& roster,
 
 }  // namespace
 
-NamedSuccessor succession_of(const QuorumSnapshot& survey, const EpochRecord& record) {
+NamedSuccessor succession_of(const QuorumSnapshot& snapshot, const EpochRecord& record) {
   std::map<std::pair<std::string, ByteArray<32>>, std::vector<std::uint64_t>> times;
   NamedSuccessor out;
   std::size_t silent = 0;
   for (const ceremony::Member& member : record.members.members) {
-    const rpc::Description* const description = survey.of(member.identity);
+    const rpc::Description* const description = snapshot.of(member.identity);
     if (description == nullptr) ++silent;
     if (description == nullptr || !description->details) continue;
     const auto& all = description->details->successors;
@@ -166,7 +168,7 @@ NamedSuccessor succession_of(const QuorumSnapshot& survey, const EpochRecord& re
 }
 
 CommandResult<std::vector<EpochRecord>> trusted_with(const home::Roster& roster,
-                                                     const QuorumSnapshot& survey,
+                                                     const QuorumSnapshot& snapshot,
                                                      const std::vector<EpochRecord>& pinned,
                                                      const EpochRecord& record) {
   std::vector<EpochRecord> line{record};
@@ -175,8 +177,8 @@ CommandResult<std::vector<EpochRecord>> trusted_with(const home::Roster& roster,
   };
   for (;;) {
     const EpochRecord& last = line.back();
-    const NamedSuccessor next = succession_of(survey, last);
-    if (next.is_in_doubt) return members_are_silent(roster, survey, last, "it has a successor");
+    const NamedSuccessor next = succession_of(snapshot, last);
+    if (next.is_in_doubt) return members_are_silent(roster, snapshot, last, "it has a successor");
     if (!next.agreed || has(next.agreed->by)) break;
     const auto found = std::ranges::find(pinned, next.agreed->by, &EpochRecord::root);
     if (found == pinned.end())
@@ -193,25 +195,25 @@ CommandResult<std::vector<EpochRecord>> trusted_with(const home::Roster& roster,
     size = line.size();
     for (const EpochRecord& other : pinned) {
       if (other.purpose != record.purpose || has(other.root)) continue;
-      const NamedSuccessor next = succession_of(survey, other);
+      const NamedSuccessor next = succession_of(snapshot, other);
       if (next.is_in_doubt && std::ranges::any_of(next.named, has) &&
-          !is_retired(roster, survey, other))
-        return members_are_silent(roster, survey, other, "it has a successor");
+          !is_retired(roster, snapshot, other))
+        return members_are_silent(roster, snapshot, other, "it has a successor");
       if (!next.agreed) continue;
       const auto heir = std::ranges::find(line, next.agreed->id, &EpochRecord::root_id);
       if (heir == line.end()) continue;
       // Else whoever holds any root of this purpose could have verifiers trust it as well.
-      const Acknowledged count = count_acknowledging(survey, *heir, other);
+      const Acknowledged count = count_acknowledging(snapshot, *heir, other);
       if (count.naming >= heir->members.threshold) {
         line.insert(line.begin(), other);
       } else if (count.naming + count.silent >= heir->members.threshold &&
-                 !is_retired(roster, survey, other)) {
-        return members_are_silent(roster, survey, *heir, "it replaces " + other.root);
+                 !is_retired(roster, snapshot, other)) {
+        return members_are_silent(roster, snapshot, *heir, "it replaces " + other.root);
       }
     }
   }
   std::erase_if(
-      line, [&](const EpochRecord& candidate) { return is_retired(roster, survey, candidate); });
+      line, [&](const EpochRecord& candidate) { return is_retired(roster, snapshot, candidate); });
   if (!line.empty()) return line;
   return rejection(std::string(name(Code::root_retired)),
                    "the root " + record.root + " is retired, and has no successor",
@@ -219,11 +221,11 @@ CommandResult<std::vector<EpochRecord>> trusted_with(const home::Roster& roster,
 }
 
 CommandResult<std::vector<EpochRecord>> roots_to_trust(Client& client, const std::string& name) {
-  QUORATE_TRY(QuorumSnapshot survey, take_snapshot(client));
-  QUORATE_TRY(const EpochRecord record, client.newest_root(name, survey.answers));
-  QUORATE_CHECK(client.learn_roots(survey.answers));
+  QUORATE_TRY(QuorumSnapshot snapshot, take_snapshot(client));
+  QUORATE_TRY(const EpochRecord record, client.newest_root(name, snapshot.answers));
+  QUORATE_CHECK(client.learn_roots(snapshot.answers));
   QUORATE_TRY(const std::vector<EpochRecord> pinned, client.roots());
-  return trusted_with(client.roster(), survey, pinned, record);
+  return trusted_with(client.roster(), snapshot, pinned, record);
 }
 
 CommandResult<RootParams> params_like(RootParams params, const EpochRecord& old,
@@ -250,9 +252,9 @@ CommandResult<RootParams> params_like(RootParams params, const EpochRecord& old,
 
 CommandResult<EpochRecord> create_root_like(Client& client, const RootParams& params,
                                             const std::string& old, WaitPolicy wait_policy) {
-  QUORATE_TRY(QuorumSnapshot survey, take_snapshot(client));
-  QUORATE_TRY(const EpochRecord model, client.newest_root(old, survey.answers));
-  QUORATE_CHECK(client.learn_roots(survey.answers));
+  QUORATE_TRY(QuorumSnapshot snapshot, take_snapshot(client));
+  QUORATE_TRY(const EpochRecord model, client.newest_root(old, snapshot.answers));
+  QUORATE_CHECK(client.learn_roots(snapshot.answers));
   QUORATE_TRY(const std::vector<EpochRecord> pinned, client.roots());
   QUORATE_TRY(const RootParams like, params_like(params, model, pinned, client.roster()));
   const auto existing = std::ranges::find(pinned, like.name, &EpochRecord::root);

@@ -23,14 +23,14 @@ struct NamedSuccessor {
   std::set<std::string> named{};     // by any member
 };
 // Unlike agreed_successor(), this includes a successor whose time has not come.
-NamedSuccessor succession_of(const QuorumSnapshot& survey, const EpochRecord& record);
+NamedSuccessor succession_of(const QuorumSnapshot& snapshot, const EpochRecord& record);
 
 // The roots among `pinned` whose signatures count in the place of `record`, oldest first: its
 // predecessors, itself and its successors, as far as they are not retired. Fails with exit code 3 if
 // the answer depends on members that are silent, since a file that lacks a root locks people out.
 // A predecessor counts only if a threshold of its successor's members name it too.
 CommandResult<std::vector<EpochRecord>> trusted_with(const home::Roster& roster,
-                                                     const QuorumSnapshot& survey,
+                                                     const QuorumSnapshot& snapshot,
                                                      const std::vector<EpochRecord>& pinned,
                                                      const EpochRecord& record);
 // The same, after asking the nodes.

@@ -75,15 +75,15 @@ ceremony::ProposalBounds QuorumSnapshot::bounds(const std::string& root,
 
 CommandResult<QuorumSnapshot> take_snapshot(Client& client) {
   QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
-  QuorumSnapshot survey{
+  QuorumSnapshot snapshot{
       rpc::describe(*quorum, timeout_for_a_node(client), rpc::WaitPolicy::first_failure)};
-  client.note_details(survey.answers);
-  return survey;
+  client.note_details(snapshot.answers);
+  return snapshot;
 }
 
-CommandResult<ceremony::Base> find_base(Client& client, QuorumSnapshot& survey,
+CommandResult<ceremony::Base> find_base(Client& client, QuorumSnapshot& snapshot,
                                         const std::string& name) {
-  QUORATE_TRY(EpochRecord record, client.newest_root(name, survey.answers));
+  QUORATE_TRY(EpochRecord record, client.newest_root(name, snapshot.answers));
   return ceremony::Base{std::move(record), client.is_imported(name)};
 }
 
@@ -101,9 +101,9 @@ bool is_retired(const home::Roster& roster, const QuorumSnapshot& survey,
   });
 }
 
-Identities identities_of(const ceremony::MemberSet& side) {
+Identities identities_of(const ceremony::MemberSet& member_set) {
   Identities nodes;
-  for (const ceremony::Member& member : side.members) nodes.push_back(member.identity);
+  for (const ceremony::Member& member : member_set.members) nodes.push_back(member.identity);
   return nodes;
 }
 
@@ -121,9 +121,10 @@ CommandResult<Identities> identities_of(const home::Roster& roster,
   return nodes;
 }
 
-bool has_members(const ceremony::MemberSet& side, std::uint16_t threshold,
+bool has_members(const ceremony::MemberSet& member_set, std::uint16_t threshold,
                  const Identities& members) {
-  return side.threshold == threshold && std::ranges::is_permutation(identities_of(side), members);
+  return member_set.threshold == threshold &&
+         std::ranges::is_permutation(identities_of(member_set), members);
 }
 
 std::string names_of(const home::Roster& roster, const Identities& nodes) {
@@ -132,10 +133,10 @@ std::string names_of(const home::Roster& roster, const Identities& nodes) {
   return joined(names);
 }
 
-std::optional<NodeOutcome> absence_reason(const home::Roster& roster, const QuorumSnapshot& survey,
-                                          const Point& node) {
+std::optional<NodeOutcome> absence_reason(const home::Roster& roster,
+                                          const QuorumSnapshot& snapshot, const Point& node) {
   const std::string called = node_name(roster, node);
-  for (const rpc::NodeDescription& answer : survey.answers) {
+  for (const rpc::NodeDescription& answer : snapshot.answers) {
     if (answer.node.identity != node) continue;
     if (!answer.description) {
       const Error& error = answer.description.error();
@@ -149,12 +150,12 @@ std::optional<NodeOutcome> absence_reason(const home::Roster& roster, const Quor
                      "it is not in roster.toml, or not in --nodes"};
 }
 
-CommandResult<Done> check_present(const home::Roster& roster, const QuorumSnapshot& survey,
+CommandResult<Done> check_present(const home::Roster& roster, const QuorumSnapshot& snapshot,
                                   const Identities& nodes, const std::string& next) {
   Identities absent;
   std::vector<NodeOutcome> reasons;
   for (const Point& node : nodes) {
-    if (auto reason = absence_reason(roster, survey, node)) {
+    if (auto reason = absence_reason(roster, snapshot, node)) {
       absent.push_back(node);
       reasons.push_back(*std::move(reason));
     }
@@ -165,7 +166,7 @@ CommandResult<Done> check_present(const home::Roster& roster, const QuorumSnapsh
                                  std::move(reasons)});
 }
 
-CommandResult<Done> check_releases(const home::Roster& roster, const QuorumSnapshot& survey,
+CommandResult<Done> check_releases(const home::Roster& roster, const QuorumSnapshot& snapshot,
                                    const ceremony::Proposal& proposal) {
   const bool is_integration = fits_purpose(statement::Kind::cosign, proposal.purpose) ||
                               needs_integrations(base_of(proposal));
@@ -175,7 +176,7 @@ CommandResult<Done> check_releases(const home::Roster& roster, const QuorumSnaps
   Identities old;
   std::vector<NodeOutcome> reasons;
   for (const Point& node : identities_of(proposal.target)) {
-    const rpc::Description* description = survey.of(node);
+    const rpc::Description* description = snapshot.of(node);
     if (description == nullptr || description->features.contains(feature)) continue;
     old.push_back(node);
     reasons.push_back({node_name(roster, node), std::string(name(Code::unknown_kind)),
@@ -189,11 +190,11 @@ CommandResult<Done> check_releases(const home::Roster& roster, const QuorumSnaps
       "upgrade " + names_of(roster, old) + ", or choose other members", std::move(reasons)});
 }
 
-CommandResult<Done> check_old_clients(const QuorumSnapshot& survey, const EpochRecord& record,
+CommandResult<Done> check_old_clients(const QuorumSnapshot& snapshot, const EpochRecord& record,
                                       const std::vector<std::string>& left_behind) {
   std::set<std::string> old;
   for (const ceremony::Member& member : record.members.members) {
-    const rpc::DescribedRoot* root = survey.root_at(member.identity, record);
+    const rpc::DescribedRoot* root = snapshot.root_at(member.identity, record);
     if (root != nullptr) old.insert(root->life.old_clients.begin(), root->life.old_clients.end());
   }
   // A member that is to be evicted could make up new names for ever.
@@ -257,12 +258,12 @@ std::optional<CommandError> refusals_of(const std::vector<StepAnswer>& answers,
   return out;
 }
 
-CommandResult<std::vector<EpochRecord>> list_roots(Client& client, QuorumSnapshot* survey) {
+CommandResult<std::vector<EpochRecord>> list_roots(Client& client, QuorumSnapshot* snapshot) {
   QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
   const std::vector<rpc::NodeDescription> answers =
       rpc::describe(*quorum, timeout_for_a_node(client), rpc::WaitPolicy::first_failure);
   QUORATE_CHECK(client.learn_roots(answers));
-  if (survey != nullptr) survey->answers = answers;
+  if (snapshot != nullptr) snapshot->answers = answers;
   QUORATE_TRY(std::vector<EpochRecord> roots, client.roots());
   if (std::ranges::any_of(answers,
                           [](const auto& response) { return response.description.has_value(); })) {

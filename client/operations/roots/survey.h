@@ -31,36 +31,37 @@ struct QuorumSnapshot {
 CommandResult<QuorumSnapshot> take_snapshot(Client& client);
 
 // The root in its current epoch. Nodes that are behind are sent its ceremony certificates first.
-CommandResult<ceremony::Base> find_base(Client& client, QuorumSnapshot& survey,
+CommandResult<ceremony::Base> find_base(Client& client, QuorumSnapshot& snapshot,
                                         const std::string& name);
 
 // Whether so many members say that they have destroyed their shares that the root can't sign again.
 // Members that have left the roster count with them, if one says so.
-bool is_retired(const home::Roster& roster, const QuorumSnapshot& survey,
+bool is_retired(const home::Roster& roster, const QuorumSnapshot& snapshot,
                 const EpochRecord& record);
 
-Identities identities_of(const ceremony::MemberSet& side);
+Identities identities_of(const ceremony::MemberSet& member_set);
 // Fails with `usage`, naming `flag`, for a name that is not in the roster.
 CommandResult<Identities> identities_of(const home::Roster& roster,
                                         const std::vector<std::string>& names,
                                         const std::string& flag);
-bool has_members(const ceremony::MemberSet& side, std::uint16_t threshold,
+bool has_members(const ceremony::MemberSet& member_set, std::uint16_t threshold,
                  const Identities& members);
 std::string names_of(const home::Roster& roster, const Identities& nodes);
 
 // Why the node can't take part: it does not answer, or its release can only create roots.
-std::optional<NodeOutcome> absence_reason(const home::Roster& roster, const QuorumSnapshot& survey,
+std::optional<NodeOutcome> absence_reason(const home::Roster& roster,
+                                          const QuorumSnapshot& snapshot,
                                           const ed25519::Point& node);
 // Fails with `too_few_nodes` and the advice `next` if one of the nodes is absent.
-CommandResult<Done> check_present(const home::Roster& roster, const QuorumSnapshot& survey,
+CommandResult<Done> check_present(const home::Roster& roster, const QuorumSnapshot& snapshot,
                                   const Identities& nodes, const std::string& next);
 
 // Fails with `too_few_nodes`, and names them, if members are of a release that can't hold such a root.
-CommandResult<Done> check_releases(const home::Roster& roster, const QuorumSnapshot& survey,
+CommandResult<Done> check_releases(const home::Roster& roster, const QuorumSnapshot& snapshot,
                                    const ceremony::Proposal& proposal);
 
 // Clients of an older release can't sign in a new epoch. Fails unless `left_behind` names them all.
-CommandResult<Done> check_old_clients(const QuorumSnapshot& survey, const EpochRecord& record,
+CommandResult<Done> check_old_clients(const QuorumSnapshot& snapshot, const EpochRecord& record,
                                       const std::vector<std::string>& left_behind);
 
 struct StepAnswer {
@@ -80,10 +81,10 @@ std::optional<CommandError> refusals_of(const std::vector<StepAnswer>& answers,
 
 // Looks at the nodes and their roots.
 
-// The roots that are pinned here, after pinning those on which their members agree. `survey`, if
+// The roots that are pinned here, after pinning those on which their members agree. `snapshot`, if
 // given, gets what the nodes said.
 CommandResult<std::vector<EpochRecord>> list_roots(Client& client,
-                                                   QuorumSnapshot* survey = nullptr);
+                                                   QuorumSnapshot* snapshot = nullptr);
 
 // Which nodes answer, and how many more failures each root survives.
 CommandResult<status::StatusReport> check_status(Client& client);

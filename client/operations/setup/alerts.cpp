@@ -52,11 +52,11 @@ CommandResult<std::vector<WatchedNode>> nodes_of_roster(const ClientOptions& opt
     return nodes;
   }
   QUORATE_TRY(Client client, Client::open(options, observer));
-  QUORATE_TRY(QuorumSnapshot survey, take_snapshot(client));
+  QUORATE_TRY(QuorumSnapshot snapshot, take_snapshot(client));
   // The roster learns who has come and who has left.
-  QUORATE_CHECK(client.learn_roots(survey.answers));
-  QUORATE_TRY(survey, take_snapshot(client));
-  for (const rpc::NodeDescription& answer : survey.answers) {
+  QUORATE_CHECK(client.learn_roots(snapshot.answers));
+  QUORATE_TRY(snapshot, take_snapshot(client));
+  for (const rpc::NodeDescription& answer : snapshot.answers) {
     const home::RosterNode* const node = client.roster().find(answer.node.identity);
     if (node == nullptr || node->is_retired) continue;
     nodes.push_back({node->name, std::nullopt});
@@ -65,7 +65,7 @@ CommandResult<std::vector<WatchedNode>> nodes_of_roster(const ClientOptions& opt
     };
     if (std::ranges::any_of(typed, is_its)) continue;
     QUORATE_CHECK(
-        check_present(client.roster(), survey, {node->identity},
+        check_present(client.roster(), snapshot, {node->identity},
                       "try again when it answers, or add --target " + node->name + "=HOST:PORT"));
     for (const encoding::Signed& signed_card : answer.description->cards) {
       const Result<wire::NodeCard> own = wire::verify_card(signed_card);

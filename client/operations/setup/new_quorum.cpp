@@ -55,9 +55,9 @@ CommandResult<Done> wait_with_client(
   return wait_for_others(observer, [&]() -> CommandResult<Done> {
     const QuietObserver quiet;
     QUORATE_TRY(Client client, Client::open(options, quiet));
-    QuorumSnapshot survey;
-    QUORATE_CHECK(list_roots(client, &survey));
-    return step(client, survey);
+    QuorumSnapshot snapshot;
+    QUORATE_CHECK(list_roots(client, &snapshot));
+    return step(client, snapshot);
   });
 }
 
@@ -277,12 +277,12 @@ class Founding {
   }
 
   // Each operator opens it at their own node, which then takes part for whoever leads.
-  CommandResult<EpochRecord> create_root(Client& client, const QuorumSnapshot& survey,
+  CommandResult<EpochRecord> create_root(Client& client, const QuorumSnapshot& snapshot,
                                          const ceremony::Proposal& proposal,
                                          const Signers& signers) const {
     std::vector<std::string> unopened;
     for (const changes::Offer& offer : offers_) {
-      const rpc::Description* const node = survey.of(offer.node);
+      const rpc::Description* const node = snapshot.of(offer.node);
       if (node != nullptr &&
           std::ranges::count(node->ceremonies, proposal, &rpc::DescribedCeremony::proposal) > 0)
         continue;
@@ -297,10 +297,10 @@ class Founding {
     // The own node has a share only from a ceremony that this operator has signed.
     const Result<EpochRecord> record = client.known_roots().find(proposal.root);
     if (record && std::ranges::all_of(offers_, [&](const changes::Offer& offer) {
-          return survey.has_share(offer.node, *record);
+          return snapshot.has_share(offer.node, *record);
         }))
       return *record;
-    if (is_leader()) return lead_ceremony(client, survey, {proposal, signers});
+    if (is_leader()) return lead_ceremony(client, snapshot, {proposal, signers});
     return not_yet(offers_.front().operator_card.name + "'s command creates the roots");
   }
 
@@ -322,10 +322,10 @@ class Founding {
     for (const ceremony::Proposal& proposal : proposals) {
       QUORATE_CHECK(wait_with_client(
           options_, observer_,
-          [&](Client& fresh, const QuorumSnapshot& survey) -> CommandResult<Done> {
+          [&](Client& fresh, const QuorumSnapshot& snapshot) -> CommandResult<Done> {
             QUORATE_TRY(EpochRecord root, is_founded
                                               ? fresh.root(proposal.root)
-                                              : create_root(fresh, survey, proposal, signers));
+                                              : create_root(fresh, snapshot, proposal, signers));
             roots_.push_back(std::move(root));
             return Done{};
           }));
@@ -436,9 +436,9 @@ class Founding {
     // The leader's timer signs the first list. Several at once would each have to merge the others'.
     QUORATE_CHECK(wait_with_client(
         options_, observer_,
-        [&](Client& /*client*/, const QuorumSnapshot& survey) -> CommandResult<Done> {
+        [&](Client& /*client*/, const QuorumSnapshot& snapshot) -> CommandResult<Done> {
           const rpc::Description* const own =
-              survey.of(std::ranges::find(offers_, own_, &changes::Offer::operator_card)->node);
+              snapshot.of(std::ranges::find(offers_, own_, &changes::Offer::operator_card)->node);
           if (is_leader() || (own != nullptr && !own->health.lists.empty())) return Done{};
           return not_yet(offers_.front().operator_card.name +
                          "'s timer signs the first revocation list");

@@ -51,13 +51,13 @@ CommandResult<Done> prepare_timer(const ClientOptions& options, const Observer& 
     return usage("the timer has no roster yet",
                  "add --from with the folder that `quorate setup roots` wrote");
   QUORATE_TRY(Client client, Client::open(options, observer));
-  QUORATE_TRY(const QuorumSnapshot survey, take_snapshot(client));
-  QUORATE_CHECK(client.learn_roots(survey.answers));
+  QUORATE_TRY(const QuorumSnapshot snapshot, take_snapshot(client));
+  QUORATE_CHECK(client.learn_roots(snapshot.answers));
   QUORATE_TRY(const std::vector<EpochRecord> roots, client.roots());
   if (std::ranges::count(roots, "revocation", &EpochRecord::purpose) == 0) {
     Identities all;
-    for (const rpc::NodeDescription& answer : survey.answers) all.push_back(answer.node.identity);
-    QUORATE_CHECK(check_present(client.roster(), survey, all,
+    for (const rpc::NodeDescription& answer : snapshot.answers) all.push_back(answer.node.identity);
+    QUORATE_CHECK(check_present(client.roster(), snapshot, all,
                                 "a node answers the timer once its operator has run `quorate-node "
                                 "admit DIR CARD --group timers`"));
     return usage("there is no root that signs revocation lists",

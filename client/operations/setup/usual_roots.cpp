@@ -44,10 +44,10 @@ bool has_profile_for(const rpc::Description& node, const std::string& root) {
 }
 
 // A root without a profile can be made, and then signs nothing. Older nodes don't name their profiles.
-void warn_of_missing_profiles(const Client& client, const QuorumSnapshot& survey,
+void warn_of_missing_profiles(const Client& client, const QuorumSnapshot& snapshot,
                               const std::vector<RootParams>& roots, const Identities& members) {
   for (const ed25519::Point& node : members) {
-    const rpc::Description& description = *survey.of(node);
+    const rpc::Description& description = *snapshot.of(node);
     if (!description.details) continue;
     std::vector<std::string> lacking;
     for (const RootParams& root : roots) {
@@ -61,11 +61,11 @@ void warn_of_missing_profiles(const Client& client, const QuorumSnapshot& survey
 }
 
 // Nodes that were set up by an earlier release have no profile for `access`, and would report a fault.
-void omit_unsupported_access(const Client& client, const QuorumSnapshot& survey,
+void omit_unsupported_access(const Client& client, const QuorumSnapshot& snapshot,
                              UsualRootsParams& params) {
   if (std::ranges::count(params.without, "access") > 0) return;
   for (const home::RosterNode& node : client.roster().nodes) {
-    const rpc::Description* description = survey.of(node.identity);
+    const rpc::Description* description = snapshot.of(node.identity);
     if (description == nullptr || has_profile_for(*description, "access")) continue;
     client.observer().note("leaving out the root access, for which " + node.name +
                            " lists no profile; only gateways need it: see " +
@@ -75,10 +75,10 @@ void omit_unsupported_access(const Client& client, const QuorumSnapshot& survey,
   }
 }
 
-void warn_of_different_policies(const Client& client, const QuorumSnapshot& survey,
+void warn_of_different_policies(const Client& client, const QuorumSnapshot& snapshot,
                                 const Identities& members) {
   const auto differs = [&](const ed25519::Point& node) {
-    return survey.of(node)->policies != survey.of(members.front())->policies;
+    return snapshot.of(node)->policies != snapshot.of(members.front())->policies;
   };
   const auto other = std::ranges::find_if(members, differs);
   if (other == members.end()) return;
@@ -88,7 +88,7 @@ void warn_of_different_policies(const Client& client, const QuorumSnapshot& surv
                          ", as after a mistyped domain; `quorate doctor` names the profiles");
 }
 
-CommandResult<Done> check_can_be_kept(const Client& client, const QuorumSnapshot& survey,
+CommandResult<Done> check_can_be_kept(const Client& client, const QuorumSnapshot& snapshot,
                                       const UsualRootsParams& params, const RootParams& wanted,
                                       const EpochRecord& record) {
   const std::string exists = "there is a root " + record.root + " already, ";
@@ -96,7 +96,8 @@ CommandResult<Done> check_can_be_kept(const Client& client, const QuorumSnapshot
                            record.root + " leaves it alone";
   if (record.purpose != wanted.purpose)
     return usage(exists + "with the purpose " + record.purpose, next);
-  if (is_retired(client.roster(), survey, record)) return usage(exists + "which is retired", next);
+  if (is_retired(client.roster(), snapshot, record))
+    return usage(exists + "which is retired", next);
   QUORATE_TRY(const Identities members,
               identities_of(client.roster(), wanted.members, "--members"));
   if ((params.threshold && *params.threshold != record.members.threshold) ||
@@ -106,9 +107,9 @@ CommandResult<Done> check_can_be_kept(const Client& client, const QuorumSnapshot
   if (record.purpose != x509::root_purpose) return Done{};
   QUORATE_TRY(const x509::Issuer issuer, x509_issuer(record));
   QUORATE_TRY(const Bytes encoded, terms_of(wanted.terms, wanted.purpose));
-  QUORATE_TRY(const x509::CaConstraints terms, x509::decode_terms(encoded));
+  QUORATE_TRY(const x509::CaConstraints constraints, x509::decode_terms(encoded));
   const x509::Scope& scope = issuer.terms.scope;
-  if (!scope.empty() && !std::ranges::all_of(terms.scope, [&](const x509::Base& base) {
+  if (!scope.empty() && !std::ranges::all_of(constraints.scope, [&](const x509::Base& base) {
         return x509::covers(scope, base);
       }))
     return usage(exists + "whose scope is only " + x509::text(scope), next);
@@ -117,7 +118,7 @@ CommandResult<Done> check_can_be_kept(const Client& client, const QuorumSnapshot
   return Done{};
 }
 
-CommandResult<Done> create_missing(Client& client, const QuorumSnapshot& survey,
+CommandResult<Done> create_missing(Client& client, const QuorumSnapshot& snapshot,
                                    UsualRootsParams& params,
                                    const std::vector<RootParams>& missing) {
   if (missing.empty()) return Done{};
@@ -140,19 +141,19 @@ CommandResult<Done> create_missing(Client& client, const QuorumSnapshot& survey,
   for (const CeremonyParams& plan : plans)
     announce_constraints(client.observer(), plan.proposal.terms);
   QUORATE_TRY(std::vector<OpenCeremony> opened,
-              open_ceremonies(client, survey, plans, params.signers));
+              open_ceremonies(client, snapshot, plans, params.signers));
   const auto lead = [&](std::size_t index) -> CommandResult<Done> {
     DealingParams root{missing[index], {}, {}};
     root.signers = params.signers;
     if (root.purpose == x509::root_purpose) {
       QUORATE_CHECK(deal_root(client, root, params.modulus_bits));
     } else {
-      QUORATE_CHECK(lead_ceremony(client, survey, {plans[index].proposal, root.signers}));
+      QUORATE_CHECK(lead_ceremony(client, snapshot, {plans[index].proposal, root.signers}));
     }
     client.observer().note("created " + root.name);
     return Done{};
   };
-  wait_for_operators(client, survey, params.signers, opened, params.wait_policy, lead);
+  wait_for_operators(client, snapshot, params.signers, opened, params.wait_policy, lead);
   if (auto failure = failure_of(client, opened)) return Unexpected(*std::move(failure));
   return Done{};
 }
@@ -261,19 +262,19 @@ CommandResult<SetUpRoots> set_up_roots(Client& client, UsualRootsParams params) 
       std::filesystem::equivalent(out.folder, client.home().folder(), absent))
     return usage("the files to hand out need another folder than the home, which has private keys");
   QUORATE_CHECK(usual_roots(params, client.roster()));
-  QUORATE_TRY(QuorumSnapshot survey, take_snapshot(client));
-  QUORATE_CHECK(client.learn_roots(survey.answers));
-  omit_unsupported_access(client, survey, params);
+  QUORATE_TRY(QuorumSnapshot snapshot, take_snapshot(client));
+  QUORATE_CHECK(client.learn_roots(snapshot.answers));
+  omit_unsupported_access(client, snapshot, params);
   // Learning may have changed the roster, and brought certificates to nodes that were behind.
   QUORATE_TRY(const std::vector<RootParams> wanted, usual_roots(params, client.roster()));
-  QUORATE_TRY(survey, take_snapshot(client));
+  QUORATE_TRY(snapshot, take_snapshot(client));
   QUORATE_TRY(const Identities members,
               identities_of(client.roster(), wanted.front().members, "--members"));
-  QUORATE_CHECK(check_present(client.roster(), survey, members,
+  QUORATE_CHECK(check_present(client.roster(), snapshot, members,
                               "creating roots needs every member: `quorate doctor` says what is "
                               "wrong; then run the same command again"));
-  warn_of_missing_profiles(client, survey, wanted, members);
-  warn_of_different_policies(client, survey, members);
+  warn_of_missing_profiles(client, snapshot, wanted, members);
+  warn_of_different_policies(client, snapshot, members);
 
   QUORATE_TRY(const std::vector<EpochRecord> pinned, client.roots());
   std::vector<RootParams> missing;
@@ -282,28 +283,28 @@ CommandResult<SetUpRoots> set_up_roots(Client& client, UsualRootsParams params) 
     if (found == pinned.end()) {
       missing.push_back(root);
     } else {
-      QUORATE_CHECK(check_can_be_kept(client, survey, params, root, *found));
+      QUORATE_CHECK(check_can_be_kept(client, snapshot, params, root, *found));
     }
   }
   // The dealt root comes last: `quorate-node accept` knows other nodes only as partners in a root.
   std::vector<RootParams> generated = missing;
   const bool deals = !generated.empty() && generated.back().purpose == x509::root_purpose;
   if (deals) generated.pop_back();
-  QUORATE_CHECK(create_missing(client, survey, params, generated));
+  QUORATE_CHECK(create_missing(client, snapshot, params, generated));
   if (!generated.empty()) params.signers.administrator_signatures.clear();  // they were for those
   if (deals) {
     // This brings each node its partners' cards, so that its operator sees their names.
-    QUORATE_TRY(survey, take_snapshot(client));
-    QUORATE_CHECK(client.learn_roots(survey.answers));
-    QUORATE_CHECK(create_missing(client, survey, params, {missing.back()}));
+    QUORATE_TRY(snapshot, take_snapshot(client));
+    QUORATE_CHECK(client.learn_roots(snapshot.answers));
+    QUORATE_CHECK(create_missing(client, snapshot, params, {missing.back()}));
   }
 
-  QUORATE_TRY(survey, take_snapshot(client));
+  QUORATE_TRY(snapshot, take_snapshot(client));
   for (const RootParams& root : wanted) {
-    QUORATE_TRY(EpochRecord record, client.newest_root(root.name, survey.answers));
+    QUORATE_TRY(EpochRecord record, client.newest_root(root.name, snapshot.answers));
     const bool is_new = std::ranges::count(missing, root.name, &RootParams::name) > 0;
     // An earlier run may have been cut off before the last member had its share.
-    if (!is_new) QUORATE_CHECK(settle_reshare(client, survey, record));
+    if (!is_new) QUORATE_CHECK(settle_reshare(client, snapshot, record));
     if (!is_new) QUORATE_CHECK(certify_unless_certified(client, record, params.signers));
     out.roots.push_back({std::move(record), is_new});
   }

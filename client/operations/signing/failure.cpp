@@ -247,13 +247,13 @@ std::set<frost::Identifier> blamed_members(const Client& client,
 std::map<std::string, Path> keep_evidence(Client& client, const ceremony::EpochRecord& record,
                                           const std::vector<signing::NodeReport>& nodes,
                                           const std::set<frost::Identifier>& honest,
-                                          std::optional<ceremony::SignedTranscript> certificate) {
+                                          std::optional<ceremony::SignedTranscript> transcript) {
   std::map<std::string, Path> files;
   for (const signing::NodeReport& node : nodes) {
     if (!node.evidence) continue;
-    if (!certificate) certificate = certificate_of(client, record, honest);
+    if (!transcript) transcript = certificate_of(client, record, honest);
     ceremony::WrongPartial evidence = *node.evidence;
-    evidence.certificate = certificate;
+    evidence.certificate = transcript;
     const Result<Path> saved_path = home::Blames(client.home()).keep(evidence);
     if (!saved_path) {
       client.observer().warn("the proof against " + node.name +

@@ -30,7 +30,7 @@ std::set<frost::Identifier> blamed_members(const Client& client,
 std::map<std::string, Path> keep_evidence(Client& client, const ceremony::EpochRecord& record,
                                           const std::vector<signing::NodeReport>& nodes,
                                           const std::set<frost::Identifier>& honest,
-                                          std::optional<ceremony::SignedTranscript> certificate);
+                                          std::optional<ceremony::SignedTranscript> transcript);
 
 // The files of every node that is blamed, by its name.
 using BlameFiles = std::map<std::string, std::vector<Path>>;

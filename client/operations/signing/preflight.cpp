@@ -31,9 +31,10 @@ bool are_alike(const rpc::Description& description, const rpc::Description& othe
 
 bool knows_other_members(const rpc::Description& description, const ceremony::EpochRecord& root) {
   return std::ranges::any_of(description.roots, [&](const rpc::DescribedRoot& described) {
-    const ceremony::MemberSet& side = described.record.members;
+    const ceremony::MemberSet& member_set = described.record.members;
     return is_same_root(described.record, root) && is_newer(described.record, root) &&
-           (side.members != root.members.members || side.threshold != root.members.threshold);
+           (member_set.members != root.members.members ||
+            member_set.threshold != root.members.threshold);
   });
 }
 
@@ -54,7 +55,7 @@ Preflight::Preflight(const Client& client, rpc::NodeConnections& quorum,
   const std::optional<ssh::PublicKey> public_key = file ? public_half(*file) : std::nullopt;
   if (!public_key) return;
   trial_.key = public_key->blob();
-  const rpc::Round::Options terms{timeout_, rpc::WaitPolicy::first_failure, 1, quorum.new_user()};
+  const rpc::Round::Options options{timeout_, rpc::WaitPolicy::first_failure, 1, quorum.new_user()};
   for (const rpc::Question& question : rpc::describe_questions(quorum)) {
     if (root.members.find(question.link->node().identity) == nullptr) continue;
     ++open_;
@@ -63,7 +64,7 @@ Preflight::Preflight(const Client& client, rpc::NodeConnections& quorum,
       rpc::NodeDescription response = rpc::description_from(*link, answers.front());
       if (response.description) described_.push_back(std::move(response));
     };
-    rounds_.emplace_back(quorum, std::vector{question}, terms, on_response);
+    rounds_.emplace_back(quorum, std::vector{question}, options, on_response);
   }
 }
 

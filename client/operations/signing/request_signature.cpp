@@ -136,10 +136,10 @@ CommandResult<Answers> send_request(const Client& client, std::optional<rpc::Sig
 }
 
 std::set<frost::Identifier> nodes_with(const signing::Report& report,
-                                       signing::SignerStatus conduct) {
+                                       signing::SignerStatus signer_status) {
   std::set<frost::Identifier> members;
   for (const signing::NodeReport& node : report.nodes) {
-    if (node.conduct == conduct) members.insert(node.node);
+    if (node.conduct == signer_status) members.insert(node.node);
   }
   return members;
 }
@@ -210,9 +210,9 @@ bool carry_handover(Client& client, rpc::NodeConnections& quorum, const Answers&
   if (std::ranges::count(nodes, number(Code::handover_pending), &signing::NodeReport::code) == 0)
     return false;
   rpc::ConnectedNodes connected(quorum, client.options().timeout());
-  const CommandResult<home::QuorumSnapshot> survey = client.survey(connected);
-  return survey &&
-         !ceremony::carry_handover(connected, *survey, answers.task.record).finished.empty();
+  const CommandResult<home::QuorumSnapshot> snapshot = client.survey(connected);
+  return snapshot &&
+         !ceremony::carry_handover(connected, *snapshot, answers.task.record).finished.empty();
 }
 
 // `signing` is there already if it fetched commitments while the evidence was made.

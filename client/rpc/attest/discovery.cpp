@@ -239,9 +239,9 @@ void Discovery::call(QueriedQuorum& query, rpc::Milliseconds timeout) {
 
 void Discovery::update(QueriedQuorum& query, std::vector<NodeDescription> answers,
                        rpc::Milliseconds timeout) {
-  rpc::UpdatingRoots::Options terms{query.home->roots, query.home->roster, timeout,
-                                    rpc::NewRoots::leave_unpinned, signs_access};
-  query.updating.emplace(*query.quorum, std::move(terms), std::move(answers),
+  rpc::UpdatingRoots::Options options{query.home->roots, query.home->roster, timeout,
+                                      rpc::NewRoots::leave_unpinned, signs_access};
+  query.updating.emplace(*query.quorum, std::move(options), std::move(answers),
                          [this, timeout, &query](rpc::UpdatedRoots updated) {
                            learn(query, std::move(updated), timeout);
                          });

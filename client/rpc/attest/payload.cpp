@@ -22,11 +22,11 @@ const char* field_of(Params::Confirmation kind) {
   return "";
 }
 
-Result<std::uint64_t> life_of(const Params& params, const AgreedConstraints& terms) {
-  if (!params.ttl_s) return std::min(default_lifetime_s, terms.max_lifetime_s);
-  if (*params.ttl_s > 0 && *params.ttl_s <= terms.max_lifetime_s) return *params.ttl_s;
-  return fail(Code::validity_not_allowed, "profile " + terms.profile + " allows at most " +
-                                              std::to_string(terms.max_lifetime_s) +
+Result<std::uint64_t> life_of(const Params& params, const AgreedConstraints& constraints) {
+  if (!params.ttl_s) return std::min(default_lifetime_s, constraints.max_lifetime_s);
+  if (*params.ttl_s > 0 && *params.ttl_s <= constraints.max_lifetime_s) return *params.ttl_s;
+  return fail(Code::validity_not_allowed, "profile " + constraints.profile + " allows at most " +
+                                              std::to_string(constraints.max_lifetime_s) +
                                               " seconds; this asks for " +
                                               std::to_string(*params.ttl_s));
 }
@@ -44,33 +44,34 @@ Result<Bytes> canonical_of(const json& payload) {
 
 }  // namespace
 
-Result<Bytes> compose(const Params& params, const AgreedConstraints& terms, std::uint64_t now_s,
-                      Entropy& entropy) {
-  QUORATE_TRY(const std::uint64_t lifetime_s, life_of(params, terms));
+Result<Bytes> compose(const Params& params, const AgreedConstraints& constraints,
+                      std::uint64_t now_s, Entropy& entropy) {
+  QUORATE_TRY(const std::uint64_t lifetime_s, life_of(params, constraints));
   ByteArray<16> id;
   entropy.fill(id);
   json subject = {{"id", params.person}};
   if (params.issuer) subject["idp"] = *params.issuer;
   if (params.subject) subject["idp_sub"] = *params.subject;
-  if (terms.version == 2 && !params.email.empty()) subject["email"] = params.email;
-  if (terms.version == 2 && !params.groups.empty()) subject["groups"] = params.groups;
+  if (constraints.version == 2 && !params.email.empty()) subject["email"] = params.email;
+  if (constraints.version == 2 && !params.groups.empty()) subject["groups"] = params.groups;
   const auto permissions = [&](const std::vector<std::string>& all) {
-    return terms.version == 1 && all.size() == 1 ? json(all.front()) : json(all);
+    return constraints.version == 1 && all.size() == 1 ? json(all.front()) : json(all);
   };
-  json payload = {{"act", permissions(params.actions)},
-                  {"aud", params.audience},
-                  {"bundle", {{"sha256", terms.bundle_sha256}, {"version", terms.bundle_version}}},
-                  {"cnf", {{field_of(params.key_kind), params.key}}},
-                  {"ev", json::array()},
-                  {"exp", now_s + lifetime_s},
-                  {"iat", now_s},
-                  {"jti", to_hex(id)},
-                  {"nbf", now_s},
-                  {"pol", {{"name", terms.profile}, {"sha256", terms.profile_sha256}}},
-                  {"res", permissions(params.resources)},
-                  {"rev", {{"list", terms.list}, {"number", terms.list_number}}},
-                  {"sub", subject},
-                  {"v", terms.version}};
+  json payload = {
+      {"act", permissions(params.actions)},
+      {"aud", params.audience},
+      {"bundle", {{"sha256", constraints.bundle_sha256}, {"version", constraints.bundle_version}}},
+      {"cnf", {{field_of(params.key_kind), params.key}}},
+      {"ev", json::array()},
+      {"exp", now_s + lifetime_s},
+      {"iat", now_s},
+      {"jti", to_hex(id)},
+      {"nbf", now_s},
+      {"pol", {{"name", constraints.profile}, {"sha256", constraints.profile_sha256}}},
+      {"res", permissions(params.resources)},
+      {"rev", {{"list", constraints.list}, {"number", constraints.list_number}}},
+      {"sub", subject},
+      {"v", constraints.version}};
   if (params.nonce) payload["nonce"] = *params.nonce;
   QUORATE_TRY(Bytes bytes, canonical_of(payload));
   if (bytes.size() > statement::payload_limit) {

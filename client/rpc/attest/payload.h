@@ -40,8 +40,8 @@ struct Params {
 // The payload without `req`. Valid from now on; its id is drawn. Fails with
 //   validity_not_allowed  a longer life than the profile has
 //   malformed, too_large  a field that no statement may have
-Result<Bytes> compose(const Params& params, const AgreedConstraints& terms, std::uint64_t now_s,
-                      Entropy& entropy);
+Result<Bytes> compose(const Params& params, const AgreedConstraints& constraints,
+                      std::uint64_t now_s, Entropy& entropy);
 
 // statement::with_req() gives what the roots sign; this goes back. `malformed` where it is no such
 // payload, or its `req` is wrong.

@@ -37,11 +37,11 @@ constexpr std::uint8_t longer_form = 0;
 constexpr std::size_t max_mac_key_length = 512;
 
 Result<WrapVariant> way_of(std::uint8_t number) {
-  const WrapVariant way{number};
-  if (std::find(every_way.begin(), every_way.end(), way) == every_way.end()) {
+  const WrapVariant variant{number};
+  if (std::find(every_way.begin(), every_way.end(), variant) == every_way.end()) {
     return fail(Code::io, "the token seals in a way that this release does not know");
   }
-  return way;
+  return variant;
 }
 
 Result<Sealing> read_sealing(Reader reader) {

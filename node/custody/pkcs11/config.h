@@ -56,8 +56,8 @@ inline constexpr std::array every_way = {
     WrapVariant::oaep_here,
 };
 
-constexpr WrapMode mode_of(WrapVariant way) {
-  return static_cast<WrapMode>(static_cast<std::uint8_t>(way) & 0x0f);
+constexpr WrapMode mode_of(WrapVariant variant) {
+  return static_cast<WrapMode>(static_cast<std::uint8_t>(variant) & 0x0f);
 }
 
 // Records what `quorate-node init` discovered about the token and created in it: how data keys are

@@ -64,8 +64,8 @@ class RefusedPin {
 // seal and open the canary.
 class SessionWrapper final : public DataKeyWrapper {
  public:
-  SessionWrapper(const Session& session, ObjectHandle key, WrapVariant way)
-      : session_(session), key_(key), way_(way) {}
+  SessionWrapper(const Session& session, ObjectHandle key, WrapVariant variant)
+      : session_(session), key_(key), way_(variant) {}
   WrapMode wrap_mode() const override { return mode_of(way_); }
   Result<Bytes> wrap(const KeyId& key, const DataKey& data_key, ByteView aad,
                      Entropy& entropy) override;

@@ -99,7 +99,7 @@ std::optional<std::vector<CK_MECHANISM_TYPE>> mechanisms_of(const Site& site) {
 std::vector<WrapVariant> ways_of(WrapMode mode) {
   std::vector<WrapVariant> ways;
   std::copy_if(every_way.begin(), every_way.end(), std::back_inserter(ways),
-               [&](WrapVariant way) { return mode_of(way) == mode; });
+               [&](WrapVariant variant) { return mode_of(variant) == mode; });
   return ways;
 }
 
@@ -130,8 +130,8 @@ Attempt<Chosen> try_mode(const Site& site, const std::vector<WrapVariant>& ways,
     key.handle = *found;
   }
   std::string reason;
-  for (const WrapVariant way : ways) {
-    sealing.way = way;
+  for (const WrapVariant variant : ways) {
+    sealing.way = variant;
     Attempt<Sealing> trial = try_way(site, key.handle, sealing);
     if (trial) return Chosen{*std::move(trial), key.refused_attributes};
     reason = trial.error();
@@ -174,12 +174,12 @@ std::optional<std::string> no_share_keys_reason(const Site& site, const Sealing&
 
 // Returns a warning if the service is known to be able to restore a key after `C_DestroyObject`.
 std::optional<std::string> how_keys_come_back(const Site& site, const TokenUri& token,
-                                              WrapVariant way) {
+                                              WrapVariant variant) {
   if (is_of_google(site.functions, site.slot)) {
     return "Google Cloud KMS can restore a destroyed key, by default for 30 days";
   }
   // AWS CloudHSM is recognised by its handling of IVs or by the module's path.
-  if (way == WrapVariant::gcm_iv_in_buffer ||
+  if (variant == WrapVariant::gcm_iv_in_buffer ||
       token.module_path.string().find("libcloudhsm") != std::string::npos) {
     return "AWS CloudHSM keeps a destroyed key in the cluster's backups, for 7 to 379 days";
   }
@@ -191,8 +191,9 @@ Result<TokenKeys> choose(const Site& site, const Params& params) {
   constexpr WrapMode modes[] = {WrapMode::gcm, WrapMode::gcm_device_iv, WrapMode::cbc,
                                 WrapMode::rsa_oaep};
   const auto mechanisms = mechanisms_of(site);
-  const auto is_advertised = [&](WrapVariant way) {
-    return !mechanisms || std::count(mechanisms->begin(), mechanisms->end(), mechanism_of(way)) > 0;
+  const auto is_advertised = [&](WrapVariant variant) {
+    return !mechanisms ||
+           std::count(mechanisms->begin(), mechanisms->end(), mechanism_of(variant)) > 0;
   };
   TokenKeys keys;
   for (const WrapMode mode : modes) {

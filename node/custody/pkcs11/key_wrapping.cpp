@@ -27,9 +27,9 @@ constexpr std::size_t appended_iv_size = 16;
 constexpr std::size_t mac_size = 16;
 constexpr std::size_t shortest_modulus = 256;
 
-// Returns the size of the IV at the start of a wrapped data key, or 0 if `way` uses no IV.
-std::size_t stored_iv_size(WrapVariant way) {
-  switch (way) {
+// Returns the size of the IV at the start of a wrapped data key, or 0 if `variant` uses no IV.
+std::size_t stored_iv_size(WrapVariant variant) {
+  switch (variant) {
     case WrapVariant::gcm:
     case WrapVariant::gcm_iv_in_buffer: return gcm_iv_size;
     case WrapVariant::gcm_iv_appended: return appended_iv_size;
@@ -41,8 +41,8 @@ std::size_t stored_iv_size(WrapVariant way) {
   return 0;
 }
 
-std::size_t ciphertext_size(WrapVariant way) {
-  return data_key_size + (way == WrapVariant::cbc ? 0 : gcm_tag_size);
+std::size_t ciphertext_size(WrapVariant variant) {
+  return data_key_size + (variant == WrapVariant::cbc ? 0 : gcm_tag_size);
 }
 
 // Owns a `CK_MECHANISM` and its parameters. This object, `iv` and `aad` must outlive the operation,
@@ -50,9 +50,9 @@ std::size_t ciphertext_size(WrapVariant way) {
 // SoftHSM silently accepts unsafe ones, such as an empty IV or a 0-bit tag.
 class Mechanism {
  public:
-  Mechanism(WrapVariant way, std::span<std::uint8_t> iv, ByteView aad) {
-    mechanism_.mechanism = mechanism_of(way);
-    switch (way) {
+  Mechanism(WrapVariant variant, std::span<std::uint8_t> iv, ByteView aad) {
+    mechanism_.mechanism = mechanism_of(variant);
+    switch (variant) {
       case WrapVariant::gcm:
       case WrapVariant::gcm_iv_in_buffer:
       case WrapVariant::gcm_iv_appended:
@@ -154,12 +154,12 @@ std::optional<Bytes> oaep_encrypt(const RsaPublicKey& key, OaepHash hash, const 
   return out;
 }
 
-Answer<Bytes> encrypt_to(const RsaPublicKey& key, WrapVariant way, const DataKey& data_key) {
+Answer<Bytes> encrypt_to(const RsaPublicKey& key, WrapVariant variant, const DataKey& data_key) {
   if (key.modulus.size() < shortest_modulus) {
     return problem(Remedy::report, "the RSA key has less than 2048 bits");
   }
   std::optional<Bytes> encrypted = oaep_encrypt(
-      key, way == WrapVariant::oaep_sha1 ? OaepHash::sha1 : OaepHash::sha256, data_key);
+      key, variant == WrapVariant::oaep_sha1 ? OaepHash::sha1 : OaepHash::sha256, data_key);
   if (!encrypted) {
     return problem(Remedy::report, "nothing can be encrypted to the public half of the key pair");
   }
@@ -185,8 +185,8 @@ std::optional<DataKey> oaep_remove(ByteView block, std::size_t modulus_size) {
 
 }  // namespace
 
-unsigned long mechanism_of(WrapVariant way) {
-  switch (way) {
+unsigned long mechanism_of(WrapVariant variant) {
+  switch (variant) {
     case WrapVariant::gcm:
     case WrapVariant::gcm_iv_in_buffer:
     case WrapVariant::gcm_iv_appended: return CKM_AES_GCM;
@@ -198,15 +198,15 @@ unsigned long mechanism_of(WrapVariant way) {
   QUORATE_INVARIANT(false);
 }
 
-std::size_t iv_size(WrapVariant way) {
-  return way == WrapVariant::gcm || way == WrapVariant::cbc ? stored_iv_size(way) : 0;
+std::size_t iv_size(WrapVariant variant) {
+  return variant == WrapVariant::gcm || variant == WrapVariant::cbc ? stored_iv_size(variant) : 0;
 }
 
-bool is_wrapped_size(WrapVariant way, std::size_t size) {
-  if (mode_of(way) == WrapMode::rsa_oaep) {
+bool is_wrapped_size(WrapVariant variant, std::size_t size) {
+  if (mode_of(variant) == WrapMode::rsa_oaep) {
     return size > mac_size && size <= longest_modulus + mac_size;
   }
-  return size == stored_iv_size(way) + ciphertext_size(way);
+  return size == stored_iv_size(variant) + ciphertext_size(variant);
 }
 
 Answer<Bytes> Session::wrap(ObjectHandle key, ByteView iv, const DataKey& data_key,
@@ -247,12 +247,12 @@ Answer<DataKey> Session::unwrap(ObjectHandle key, ByteView wrapped, ByteView aad
 
 Answer<Bytes> Session::encrypt(ObjectHandle key, ByteView iv, const DataKey& data_key,
                                ByteView aad) const {
-  const WrapVariant way = sealing_->way;
+  const WrapVariant variant = sealing_->way;
   // The blob must store the IV that the token actually used. The token may overwrite the supplied
   // IV, or append its own to the ciphertext.
   Bytes used_iv(iv.begin(), iv.end());
-  if (way == WrapVariant::gcm_iv_in_buffer) used_iv.resize(gcm_iv_size);
-  Mechanism mechanism(way, used_iv, aad);
+  if (variant == WrapVariant::gcm_iv_in_buffer) used_iv.resize(gcm_iv_size);
+  Mechanism mechanism(variant, used_iv, aad);
   CK_RV code = table(functions_).C_EncryptInit(handle_, mechanism.pointer(), key);
   if (code != CKR_OK) return problem("C_EncryptInit", code);
   Bytes out(data_key_size + gcm_tag_size + appended_iv_size);
@@ -261,17 +261,18 @@ Answer<Bytes> Session::encrypt(ObjectHandle key, ByteView iv, const DataKey& dat
       table(functions_)
           .C_Encrypt(handle_, unconst(data_key.expose().data()), data_key_size, out.data(), &size);
   if (code != CKR_OK) return problem("C_Encrypt", code);
-  const std::size_t appended = way == WrapVariant::gcm_iv_appended ? appended_iv_size : 0;
-  if (size != ciphertext_size(way) + appended) {
+  const std::size_t appended = variant == WrapVariant::gcm_iv_appended ? appended_iv_size : 0;
+  if (size != ciphertext_size(variant) + appended) {
     return problem(Remedy::report, "C_Encrypt gave " + std::to_string(size) + " bytes");
   }
-  const ByteView ciphertext = ByteView(out).first(ciphertext_size(way));
+  const ByteView ciphertext = ByteView(out).first(ciphertext_size(variant));
   if (appended > 0) {
     const ByteView appended_iv = ByteView(out).subspan(ciphertext.size(), appended);
     used_iv.assign(appended_iv.begin(), appended_iv.end());
   }
   // An all-zero IV means that the token did not generate one. Reusing an IV breaks GCM.
-  if (mode_of(way) == WrapMode::gcm_device_iv && sodium_is_zero(used_iv.data(), used_iv.size())) {
+  if (mode_of(variant) == WrapMode::gcm_device_iv &&
+      sodium_is_zero(used_iv.data(), used_iv.size())) {
     return problem(Remedy::report, "the token did not generate an IV");
   }
   append(used_iv, ciphertext);

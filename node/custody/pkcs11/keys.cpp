@@ -99,7 +99,7 @@ struct MayBeRefused {
 // The attribute templates for a new key. They point into this object, so it cannot be copied.
 class NewKey {
  public:
-  NewKey(const KeyId& key, WrapVariant way) : id_(key.id), only_(mechanism_of(way)) {
+  NewKey(const KeyId& key, WrapVariant variant) : id_(key.id), only_(mechanism_of(variant)) {
     const ByteView label = bytes_of(label_of(key.kind));
     // Every attribute is set explicitly, because by default SoftHSM does not even mark a key as
     // sensitive.
@@ -111,7 +111,7 @@ class NewKey {
             {attribute(CKA_DERIVE, no_), "CKA_DERIVE"},
             {attribute(CKA_MODIFIABLE, no_), "CKA_MODIFIABLE"},
             {attribute(cka_copyable, no_), "CKA_COPYABLE"}};
-    if (mode_of(way) == WrapMode::rsa_oaep) {
+    if (mode_of(variant) == WrapMode::rsa_oaep) {
       // `CKA_SIGN` is not set to false, because tpm2-pkcs11 cannot create such a key pair.
       public_half = {attribute(CKA_LABEL, label),        attribute(CKA_ID, ByteView(id_)),
                      attribute(CKA_TOKEN, yes_),         attribute(CKA_ENCRYPT, yes_),

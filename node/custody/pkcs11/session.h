@@ -145,9 +145,9 @@ class Session {
 };
 
 // Returns the size of the random IV that the caller of `wrap()` must supply, which may be 0.
-std::size_t iv_size(WrapVariant way);
+std::size_t iv_size(WrapVariant variant);
 // Returns whether `size` is an acceptable length for a wrapped data key.
-bool is_wrapped_size(WrapVariant way, std::size_t size);
-unsigned long mechanism_of(WrapVariant way);  // CK_MECHANISM_TYPE
+bool is_wrapped_size(WrapVariant variant, std::size_t size);
+unsigned long mechanism_of(WrapVariant variant);  // CK_MECHANISM_TYPE
 
 }  // namespace quorate::custody::pkcs11

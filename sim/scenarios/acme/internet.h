@@ -125,13 +125,13 @@ struct Subscriber {
 // As if this node had seen every name of the order.
 inline acme::NodeValidation witness_of(const ed25519::SigningKey& node, const acme::Order& order,
                                        acme::Method method = acme::Method::http_01) {
-  acme::NodeValidation witness{node.public_key().bytes(), {}};
+  acme::NodeValidation validation{node.public_key().bytes(), {}};
   const acme::OrderId id = acme::order_id(order);
   for (std::size_t index = 0; index < order.terms.names.size(); ++index) {
-    witness.results.push_back(
+    validation.results.push_back(
         acme::make_validation_result(node, id, index, {method, order.terms.opened, {10, 0, 0, 1}}));
   }
-  return witness;
+  return validation;
 }
 
 // It stands in all that servers send beside proofs, and so may stand in no reason.

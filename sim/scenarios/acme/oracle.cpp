@@ -60,8 +60,8 @@ void Oracle::reason_given(const std::string& actor, std::string_view reason) {
     cluster_.violate("P16", actor + " tells what a server sent: " + std::string(reason));
 }
 
-void Oracle::validation_ended(const Validating& looking, const acme::OrderParams& terms) {
-  orders_.try_emplace(looking.order, terms);
+void Oracle::validation_ended(const Validating& looking, const acme::OrderParams& params) {
+  orders_.try_emplace(looking.order, params);
   if (!looking.was_shown_proof) return;
   // A stated limit: a proof stays fresh longer, by as much as the clock was ahead.
   const std::uint64_t wall_ms = cluster_.node(looking.node).now().wall_ms;
@@ -92,11 +92,11 @@ std::string Oracle::fault_of(Host host, const statement::Statement& statement,
   if (by.names != leaf.names) return "the CSR has " + x509::text(by.names);
   const auto order = orders_.find(by.order);
   if (order == orders_.end()) return "no node has looked for the order that the CSR is for";
-  const acme::OrderParams& terms = order->second;
-  if (terms.account != internet_.account_of(by.party).account())
+  const acme::OrderParams& params = order->second;
+  if (params.account != internet_.account_of(by.party).account())
     return party_name(by.party) + " has finalized the order of another account";
-  if (terms.names != leaf.names || terms.opened != statement.not_before ||
-      terms.valid_before != leaf.validity.valid_before || terms.usages != leaf.usages)
+  if (params.names != leaf.names || params.opened != statement.not_before ||
+      params.valid_before != leaf.validity.valid_before || params.usages != leaf.usages)
     return "the order that the CSR is for has other terms";
   if (!has_seen_all(host, by.order))
     return "it has not seen the proofs of " + party_name(by.party) + " within the order's life";

@@ -30,7 +30,7 @@ class Oracle {
   void reason_given(const std::string& actor, std::string_view reason);
 
   // --- P15
-  void validation_ended(const Validating& looking, const acme::OrderParams& terms);
+  void validation_ended(const Validating& looking, const acme::OrderParams& params);
   // This party has signed a finalize request. Every CSR of a run has a key of its own.
   void finalized(Party party, const acme::OrderId& order, const Subscriber& certified,
                  std::vector<x509::Name> names);

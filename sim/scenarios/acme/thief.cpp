@@ -55,26 +55,26 @@ acme::Order Thief::open_order(Party party, std::vector<x509::Name> names) {
 }
 
 acme::Order Thief::open_order(Party party, std::vector<x509::Name> names, std::uint64_t opened) {
-  acme::OrderParams terms{.root_id = root_.root_id(),
-                          .root = root_name,
-                          .profile = nodes_profile,
-                          .account = around_.internet.account_of(party).account(),
-                          .opened = opened,
-                          .valid_before = opened + certificate_life_s,
-                          .names = acme::in_order(std::move(names))};
-  around_.cluster.entropy.fill(terms.random);
+  acme::OrderParams params{.root_id = root_.root_id(),
+                           .root = root_name,
+                           .profile = nodes_profile,
+                           .account = around_.internet.account_of(party).account(),
+                           .opened = opened,
+                           .valid_before = opened + certificate_life_s,
+                           .names = acme::in_order(std::move(names))};
+  around_.cluster.entropy.fill(params.random);
   std::vector<acme::Stamp> stamps;
   for (const Host host : around_.cluster.members_of(root_)) {
     if (around_.shape.is_key_stolen(host)) {
-      stamps.push_back(acme::make_stamp(around_.cluster.node(host).identity(), terms));
+      stamps.push_back(acme::make_stamp(around_.cluster.node(host).identity(), params));
       continue;
     }
     const Cluster::Reply reply =
-        around_.cluster.call(host, thief_name, node::Stamp{acme::encode(terms)});
+        around_.cluster.call(host, thief_name, node::Stamp{acme::encode(params)});
     if (const auto* stamped = reply ? std::get_if<node::Stamped>(&*reply) : nullptr)
       stamps.push_back({around_.cluster.identity(host).bytes(), stamped->stamp});
   }
-  return acme::make_order(std::move(terms), std::move(stamps));
+  return acme::make_order(std::move(params), std::move(stamps));
 }
 
 std::optional<acme::ValidationResult> Thief::validation(Host host, const acme::Order& order,
@@ -116,16 +116,17 @@ std::vector<acme::NodeValidation> Thief::forge_validations(const acme::Order& or
 std::vector<acme::NodeValidation> Thief::gather_validations(Party party, const acme::Order& order,
                                                             acme::Method method) {
   put_up(party, order, method);
-  std::vector<acme::NodeValidation> witnesses = forge_validations(order);
+  std::vector<acme::NodeValidation> validations = forge_validations(order);
   for (const Host host : honest_) {
     acme::NodeValidation witness{around_.cluster.identity(host).bytes(), {}};
     for (std::size_t index = 0; index < order.terms.names.size(); ++index) {
       if (auto result = validation(host, order, index, method))
         witness.results.push_back(*std::move(result));
     }
-    if (witness.results.size() == order.terms.names.size()) witnesses.push_back(std::move(witness));
+    if (witness.results.size() == order.terms.names.size())
+      validations.push_back(std::move(witness));
   }
-  return witnesses;
+  return validations;
 }
 
 Thief::Filled Thief::finalize(Party party, const acme::Order& order,
@@ -145,9 +146,9 @@ Thief::Filled Thief::prepare(Party party, std::vector<x509::Name> names, acme::M
 }
 
 bool Thief::have_signed(Filled filled) {
-  std::vector<acme::NodeValidation>& witnesses = filled.evidence.witnesses;
+  std::vector<acme::NodeValidation>& validations = filled.evidence.witnesses;
   std::stable_sort(
-      witnesses.begin(), witnesses.end(),
+      validations.begin(), validations.end(),
       [](const acme::NodeValidation& a, const acme::NodeValidation& b) { return a.node < b.node; });
   const Bytes bytes =
       statement::encode({statement::encode(filled.asked),
@@ -188,10 +189,10 @@ void Thief::claim_stateless_host() {
 
 void Thief::repeat_validations() {
   Filled filled = prepare(Party::thief, {around_.internet.site("web").name()});
-  std::vector<acme::NodeValidation>& witnesses = filled.evidence.witnesses;
-  if (witnesses.empty()) return;
-  const acme::NodeValidation again = witnesses.front();
-  witnesses.resize(root_.members.members.size() + 1, again);
+  std::vector<acme::NodeValidation>& validations = filled.evidence.witnesses;
+  if (validations.empty()) return;
+  const acme::NodeValidation again = validations.front();
+  validations.resize(root_.members.members.size() + 1, again);
   try_to_get(std::move(filled));
 }
 

@@ -29,13 +29,11 @@ std::string members_text(const Cluster& cluster, const Members& members) {
 
 // From the moment at which a leader has it, even one that is dead before any node hears of it.
 void note_certificate(Cluster& cluster, const ceremony::Proposal& proposal,
-                      const ceremony::SignedTranscript& certificate) {
+                      const ceremony::SignedTranscript& transcript) {
   RootHistory& history = cluster.roots[proposal.root];
-  const auto is_the_same = [&](const auto& known) {
-    return known.proposal == certificate.proposal;
-  };
+  const auto is_the_same = [&](const auto& known) { return known.proposal == transcript.proposal; };
   if (std::ranges::any_of(history.certificates, is_the_same)) return;
-  const EpochRecord record = ceremony::verify(certificate).value();
+  const EpochRecord record = ceremony::verify(transcript).value();
   if (!history.epochs.empty() && history.epochs.back().members.epoch != proposal.base.epoch) {
     history.has_forked = true;
     cluster.count("reshares that forked");
@@ -45,7 +43,7 @@ void note_certificate(Cluster& cluster, const ceremony::Proposal& proposal,
                            [&](const EpochRecord& other) { return is_newer(other, record); }) -
       history.epochs.begin();
   history.epochs.insert(history.epochs.begin() + found, record);
-  history.certificates.insert(history.certificates.begin() + found, certificate);
+  history.certificates.insert(history.certificates.begin() + found, transcript);
   ++cluster.ceremonies[std::string(name(proposal.kind))];
 }
 
@@ -98,10 +96,10 @@ Led lead(Command& command, const ceremony::Proposal& proposal, ceremony::Begin b
   }
 }
 
-std::set<ed25519::Point> members_without_share(const home::QuorumSnapshot& survey,
+std::set<ed25519::Point> members_without_share(const home::QuorumSnapshot& snapshot,
                                                const EpochRecord& base) {
   std::set<ed25519::Point> lacking;
-  for (const home::NodeSnapshot& response : survey.nodes) {
+  for (const home::NodeSnapshot& response : snapshot.nodes) {
     const home::RootAtNode* own = response.root(base.root_id());
     if (own == nullptr || base.members.find(response.node.identity) == nullptr) continue;
     if (own->state != "active" && own->state != "retiring" &&
@@ -112,14 +110,14 @@ std::set<ed25519::Point> members_without_share(const home::QuorumSnapshot& surve
 }
 
 bool carry_hand_over(Command& command, const EpochRecord& root) {
-  const home::QuorumSnapshot survey = command.survey();
+  const home::QuorumSnapshot snapshot = command.survey();
   const Activities::Span span = command.cluster.world.activities.begin(Activity::hand_over);
-  const ceremony::Carried carried = ceremony::carry_handover(command, survey, root);
+  const ceremony::Carried carried = ceremony::carry_handover(command, snapshot, root);
   for (const home::Node& member : carried.finished) command.say("handed over to " + member.name);
   for (const ceremony::StillWaiting& waiting : carried.waiting)
     command.say(waiting.node.name + " still waits: " + waiting.why.message);
   const auto is_in_epoch = [&](const ceremony::Member& member) {
-    const home::RootAtNode* own = survey.find(member.identity)->root(root.root_id());
+    const home::RootAtNode* own = snapshot.find(member.identity)->root(root.root_id());
     return own != nullptr && own->record == root;
   };
   return carried.waiting.empty() && std::ranges::all_of(root.members.members, is_in_epoch) &&
@@ -141,7 +139,7 @@ ceremony::Proposal proposal_for(Command& command, const EpochRecord& base, const
 
 bool change_epoch(Command& command, RootHistory& history, const Members* members) {
   const EpochRecord base = history.epochs.back();
-  const home::QuorumSnapshot survey = command.survey();
+  const home::QuorumSnapshot snapshot = command.survey();
   const bool is_hasty = command.fate.is_hasty;
   // A hasty leader goes on from a certificate, whoever has not seen it yet.
   const bool resumes = history.unfinished && history.leaders == 1 &&
@@ -152,7 +150,7 @@ bool change_epoch(Command& command, RootHistory& history, const Members* members
     command.say("takes up the unfinished " + std::string(name(proposal.kind)));
   } else if (members != nullptr && !is_hasty) {
     (void)command.list_exchange().gather();
-    if (!ceremony::try_notes(command, survey, base, proposal.target).empty()) {
+    if (!ceremony::try_notes(command, snapshot, base, proposal.target).empty()) {
       command.say("stops: the hand-over would fail");
       return false;
     }
@@ -161,7 +159,7 @@ bool change_epoch(Command& command, RootHistory& history, const Members* members
   history.unfinished = proposal;
   const Led outcome =
       lead(command, proposal, resumes ? ceremony::Begin::resume : ceremony::Begin::anew,
-           members_without_share(survey, base));
+           members_without_share(snapshot, base));
   if (outcome != Led::broken_off) history.unfinished.reset();
   // As the command does, it proposes a new ceremony where the old one can't go on.
   if (resumes && outcome == Led::spoiled) return change_epoch(command, history, members);

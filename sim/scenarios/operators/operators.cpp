@@ -89,10 +89,10 @@ std::optional<ceremony::Plan> Operators::hand_over() {
   return running->proposal ? std::optional(signed_plan(*running)) : std::nullopt;
 }
 
-Operators::Quorum Operators::quorum_of(const ceremony::MemberSet& side) const {
-  Quorum quorum{nodes_, side.threshold};
+Operators::Quorum Operators::quorum_of(const ceremony::MemberSet& member_set) const {
+  Quorum quorum{nodes_, member_set.threshold};
   std::erase_if(quorum.members, [&](const NodeHost* node) {
-    return side.find(node->identity().public_key()) == nullptr;
+    return member_set.find(node->identity().public_key()) == nullptr;
   });
   return quorum;
 }
@@ -106,9 +106,9 @@ bool Operators::is_sound(const Quorum& quorum, std::size_t more_weak) {
 
 // A node counts for every quorum that it has not left behind, proposed ones too.
 bool Operators::may_weaken(const NodeHost& node) const {
-  const auto can_spare = [&](const std::string& root, const ceremony::MemberSet& side) {
-    return side.find(node.identity().public_key()) == nullptr ||
-           side.epoch < promises_.epoch_at(node, root) || is_sound(quorum_of(side), 1);
+  const auto can_spare = [&](const std::string& root, const ceremony::MemberSet& member_set) {
+    return member_set.find(node.identity().public_key()) == nullptr ||
+           member_set.epoch < promises_.epoch_at(node, root) || is_sound(quorum_of(member_set), 1);
   };
   for (const auto& [root, epochs] : promises_.epochs()) {
     // An epoch whose only certificate is lost never was, and the observer can't unlearn it.

@@ -76,7 +76,7 @@ class Operators {
   const CertifiedEpoch& newest(const std::string& root) const {
     return promises_.epochs().at(root).back();
   }
-  Quorum quorum_of(const ceremony::MemberSet& side) const;
+  Quorum quorum_of(const ceremony::MemberSet& member_set) const;
   static bool is_sound(const Quorum& quorum, std::size_t more_weak = 0);
   bool may_weaken(const NodeHost& node) const;
   bool damage(Command& command);

@@ -286,7 +286,7 @@ void Promises::pressed(ClientHost& client, const Request& request, std::size_t c
               std::to_string(request.number));
 }
 
-void Promises::know_epoch(const ceremony::SignedTranscript& certificate,
+void Promises::know_epoch(const ceremony::SignedTranscript& transcript,
                           const ceremony::EpochRecord& record) {
   if (record.algorithm() != ceremony::Algorithm::ed25519)
     return;  // it has no sessions, and its shares are no scalars
@@ -294,7 +294,7 @@ void Promises::know_epoch(const ceremony::SignedTranscript& certificate,
     quorums_.emplace(std::tuple(record.root_id(), record.members.epoch, member.identity),
                      record.quorum());
   }
-  if (watches_secrecy_) secrecy_.certified(certificate, record);
+  if (watches_secrecy_) secrecy_.certified(transcript, record);
 }
 
 void Promises::created(ClientHost& client, const ceremony::Finished& end) {

@@ -169,7 +169,7 @@ class Promises : public Witness {
 
  protected:
   // P1a and P6 are checked in the epochs that were told here.
-  void know_epoch(const ceremony::SignedTranscript& certificate,
+  void know_epoch(const ceremony::SignedTranscript& transcript,
                   const ceremony::EpochRecord& record);
   Secrecy& secrecy() { return secrecy_; }
   // P8, of roots that have one epoch.

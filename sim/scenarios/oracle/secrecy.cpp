@@ -175,12 +175,12 @@ void Secrecy::learn_deal(Span& span, const ceremony::Proposal& proposal,
   }
 }
 
-void Secrecy::certified(const ceremony::SignedTranscript& certificate,
+void Secrecy::certified(const ceremony::SignedTranscript& transcript,
                         const ceremony::EpochRecord& record) {
-  const auto proposal = ceremony::decode_proposal(certificate.proposal);
+  const auto proposal = ceremony::decode_proposal(transcript.proposal);
   if (!proposal) return;
   std::vector<ceremony::Deal> deals;
-  for (const encoding::Signed& message : certificate.deals) {
+  for (const encoding::Signed& message : transcript.deals) {
     auto deal = ceremony::decode_deal(*proposal, message.body);
     if (!deal) return;
     deals.push_back(*std::move(deal));

@@ -100,8 +100,7 @@ class Secrecy {
   // but those whose transcripts are `destroyed`.
   void corrupt(const ed25519::Point& node, std::set<encoding::Hash> destroyed = {});
   // An epoch came to be, by a ceremony of any kind.
-  void certified(const ceremony::SignedTranscript& certificate,
-                 const ceremony::EpochRecord& record);
+  void certified(const ceremony::SignedTranscript& transcript, const ceremony::EpochRecord& record);
   // A root whose secret follows from all that, by its name.
   std::optional<std::string> find_known_root() const;
   // A partial signature left an honest node. What follows from it that must not, in words.
